@@ -138,6 +138,8 @@ export interface NodeControl {
   assignedTasks?(): readonly Task[];
   /** Returns undefined outside a swarm, and on a node without overlay support. */
   attachments?(): ContainerAttachments | undefined;
+  /** Waits while `attachments` is undefined only because the agent is starting. */
+  attachmentsReady?(signal: AbortSignal): Promise<void>;
   /** Returns undefined unless this node is on the overlay. Available without a manager. */
   networkMembers?(networkId: string): NetworkMembers | undefined;
   /** Socket path of the Docker Engine; undefined if the node has none. */

@@ -22,7 +22,7 @@ async function dockerSwarm(host: Host, worker: Host): Promise<Side> {
   return { host, manager: host.socketPath, worker: worker.socketPath };
 }
 
-/** Sets ufw's default policies, and restarts the engine without its own rules. */
+/** Sets ufw's default policies and a catch-all rule, and restarts the engine without its own rules. */
 async function restartBehindFirewall(host: Host): Promise<void> {
   await host.stopEngine();
   const rules = [
@@ -31,6 +31,7 @@ async function restartBehindFirewall(host: Host): Promise<void> {
     "-A INPUT -i lo -j ACCEPT",
     "-P INPUT DROP",
     "-P FORWARD DROP",
+    "-A FORWARD -j REJECT",
   ];
   for (const rule of rules) await host.exec(["iptables", ...rule.split(" ")]);
   await host.startEngine([], ["--iptables=false"]);
@@ -62,7 +63,11 @@ rigTest(
 
     const [skein, docker] = await Promise.all([
       runRows(ours, [...rows, ...SKEIN_ONLY]),
-      runRows(theirs, rows),
+      // Docker sometimes fails to start two containers at once on a new overlay.
+      runRows(
+        theirs,
+        rows.map((row) => (COMPOSE.includes(row) ? [row[0], row[1], "eventually"] : row)),
+      ),
     ]);
     await manager.kill();
     await restartBehindFirewall(manager.host);

@@ -1,4 +1,5 @@
 import type { ClientRequest, IncomingMessage, ServerResponse } from "node:http";
+import { buffer } from "node:stream/consumers";
 import { messageOf } from "../../base/errors.ts";
 import { ApiError } from "../api-error.ts";
 import { isBefore, parseApiVersion } from "../http/api-version.ts";
@@ -179,4 +180,21 @@ function pipeResponse(
     response.on("finish", end);
     upstream.pipe(response);
   });
+}
+
+/** Like `forwardResponse`, but buffers the body and passes it through `change`. */
+export async function forwardChanged(
+  engine: EngineTransport,
+  upstream: IncomingMessage,
+  response: ServerResponse,
+  change: (text: string) => Promise<string> | string,
+): Promise<void> {
+  const bytes = await buffer(upstream).catch((error: unknown) => {
+    throw unreachable(engine, error);
+  });
+  const body = await change(bytes.toString("utf8"));
+  const headers = withoutHopByHop(upstream.rawHeaders, ["content-length", "transfer-encoding"]);
+  const length = String(Buffer.byteLength(body));
+  response.writeHead(upstream.statusCode ?? 200, [...headers, "Content-Length", length]);
+  response.end(body);
 }

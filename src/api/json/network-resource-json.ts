@@ -178,6 +178,9 @@ const resource: JsonCodec<ResourceShape> = named(
 
 export const networkDescription = resource.schema;
 
+/** Docker adds this to any IPAM options. Skein also allocates addresses in order. */
+const SERIAL = { "com.docker.network.ipam.serial": "true" };
+
 function shapeOf(network: Network | undefined): ResourceShape {
   const { spec, ipam: allocation, driverState } = network ?? {};
   const driver: Driver = driverState ?? spec?.driverConfig ?? makeDriver();
@@ -196,7 +199,7 @@ function shapeOf(network: Network | undefined): ResourceShape {
     enableIpv6: spec?.ipv6Enabled === true || configs.some(({ subnet }) => subnet.includes(":")),
     ipam: {
       driver: allocation?.driver?.name ?? "",
-      ...(Object.keys(options).length === 0 ? {} : { options }),
+      ...(Object.keys(options).length === 0 ? {} : { options: { ...SERIAL, ...options } }),
       configs,
     },
     internal: spec?.internal ?? false,

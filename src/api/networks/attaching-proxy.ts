@@ -2,7 +2,7 @@ import type { IncomingMessage, ServerResponse } from "node:http";
 import { unescape } from "node:querystring";
 import { stringifyJson } from "../../base/json.ts";
 import { ApiError } from "../api-error.ts";
-import { forwardRequest, forwardResponse } from "../engine/pass-through.ts";
+import { forwardChanged, forwardRequest, forwardResponse } from "../engine/pass-through.ts";
 import { CONTAINERS } from "../http/body-limits.ts";
 import { readBody } from "../http/request-body.ts";
 import { writeVersionHeaders } from "../http/write-response.ts";
@@ -11,6 +11,7 @@ import { findNetwork, type NetworkMatch } from "./find-network.ts";
 import { LocalNetworks } from "./local-networks.ts";
 import {
   membersOf,
+  overlayWarnings,
   referencedNetworks,
   textOf,
   withNetworkNames,
@@ -22,6 +23,7 @@ import {
   type NetworkedContainersDeps,
 } from "./networked-containers.ts";
 
+const CREATE = /^POST \/containers\/create$/;
 const START = /^POST \/containers\/(.+)\/(?:re)?start$/;
 const STOP = /^POST \/containers\/(.+)\/(?:stop|kill)$/;
 const REMOVE = /^DELETE \/containers\/([^/]+)$/;
@@ -50,17 +52,23 @@ export class AttachingProxy {
   ): Promise<boolean> {
     const { engine, node } = this.#deps;
     if (!node?.attachments) return this.#labelled.pass(path, incoming, response, signal);
+    const line = `${incoming.method ?? ""} ${path.replace(VERSION, "")}`;
+    if (![CREATE, START, STOP, REMOVE, CONNECT].some((route) => route.test(line))) return false;
+    await node.attachmentsReady?.(signal);
     const attachments = node.attachments();
     if (attachments === undefined) return false;
-    const line = `${incoming.method ?? ""} ${path.replace(VERSION, "")}`;
     const [, started] = START.exec(line) ?? [];
     const [, stopped] = STOP.exec(line) ?? REMOVE.exec(line) ?? [];
     const [, network, action = ""] = CONNECT.exec(line) ?? [];
     const forward = (): Promise<IncomingMessage> => forwardRequest(engine, incoming, signal);
     let upstream: IncomingMessage | undefined;
-    if (line === "POST /containers/create") {
-      const body = await this.#createBody(attachments, incoming, signal);
+    if (CREATE.test(line)) {
+      const { body, warnings } = await this.#createRequest(attachments, incoming, signal);
       upstream = await forwardRequest(engine, incoming, signal, { body });
+      if (warnings.length > 0 && upstream.statusCode === 201) {
+        await forwardChanged(engine, upstream, response, (text) => withWarnings(text, warnings));
+        return true;
+      }
     } else if (started !== undefined) {
       upstream = await attachments.start(unescape(started), forward);
       if (upstream.statusCode === 204)
@@ -68,7 +76,6 @@ export class AttachingProxy {
     } else if (stopped !== undefined) upstream = await attachments.stop(unescape(stopped), forward);
     else if (network !== undefined)
       upstream = await this.#connect(attachments, unescape(network), action, incoming, signal);
-    else return false;
     if (upstream) await forwardResponse(upstream, response, signal);
     else {
       writeVersionHeaders(response);
@@ -78,21 +85,24 @@ export class AttachingProxy {
   }
 
   /** Replaces the ids of swarm networks, because the engine knows those networks only by name. */
-  async #createBody(
+  async #createRequest(
     attachments: ContainerAttachments,
     incoming: IncomingMessage,
     signal: AbortSignal,
-  ): Promise<Buffer> {
+  ): Promise<{ readonly body: Buffer; readonly warnings: readonly string[] }> {
     const bytes = await readBody(incoming, CONTAINERS.bytes);
     const body = jsonIn(bytes);
     const names = new Map<string, string>();
+    const warnings: string[] = [];
     for (const reference of referencedNetworks(body)) {
       const found = await this.#find(reference, signal);
+      if (mayBeOverlay(found)) warnings.push(...overlayWarnings(body, reference));
       const mayBeId = !found && SWARM_ID.test(reference);
       const name = mayBeId ? await attachments.networkName(reference) : found?.swarm && found.name;
       if (name !== undefined && name !== reference) names.set(reference, name);
     }
-    return names.size === 0 ? bytes : Buffer.from(stringifyJson(withNetworkNames(body, names)));
+    if (names.size === 0) return { body: bytes, warnings };
+    return { body: Buffer.from(stringifyJson(withNetworkNames(body, names))), warnings };
   }
 
   /** Connects or disconnects. Returns the engine's response if the request concerns no overlay. */
@@ -108,8 +118,7 @@ export class AttachingProxy {
     const container = textOf(fieldOf(json, "container"));
     const found = await this.#find(reference, signal);
     const name = found?.name ?? reference;
-    const driver = found?.swarm?.spec?.driverConfig?.name ?? "overlay";
-    if (container !== "" && !found?.local && driver === "overlay") {
+    if (container !== "" && mayBeOverlay(found)) {
       if (action === "connect") {
         await attachments.connect(container, name, membersOf(fieldOf(json, "endpointconfig")));
         return undefined;
@@ -136,6 +145,15 @@ export class AttachingProxy {
       throw error;
     }
   }
+}
+
+function mayBeOverlay(found: NetworkMatch | undefined): boolean {
+  return !found?.local && (found?.swarm?.spec?.driverConfig?.name ?? "overlay") === "overlay";
+}
+
+function withWarnings(text: string, warnings: readonly string[]): string {
+  const created = jsonIn(Buffer.from(text));
+  return stringifyJson({ ...created, Warnings: [created["Warnings"] ?? [], warnings].flat() });
 }
 
 /** The engine ignores the case of field names, and some clients rely on that. */

@@ -1,12 +1,10 @@
 import type { IncomingMessage, ServerResponse } from "node:http";
-import { buffer } from "node:stream/consumers";
 import type { EngineTransport } from "../engine/engine-transport.ts";
 import {
+  forwardChanged,
   forwardRequest,
   forwardResponse,
   passThrough,
-  unreachable,
-  withoutHopByHop,
 } from "../engine/pass-through.ts";
 import { parseFilters, valuesOf } from "../http/filters.ts";
 import { LocalNetworks, type LocalNetwork } from "./local-networks.ts";
@@ -73,13 +71,9 @@ export class ContainerNetworkIds {
     if (method !== "GET" || upstream.statusCode !== 200 || !LIST_OR_INSPECT.test(url)) {
       return forwardResponse(upstream, response, signal);
     }
-    const bytes = await buffer(upstream).catch((error: unknown) => {
-      throw unreachable(this.#engine, error);
-    });
-    const body = await this.#translate(containersForClient(url, bytes.toString("utf8")), signal);
-    const headers = withoutHopByHop(upstream.rawHeaders, ["content-length", "transfer-encoding"]);
-    response.writeHead(200, [...headers, "Content-Length", String(Buffer.byteLength(body))]);
-    response.end(body);
+    await forwardChanged(this.#engine, upstream, response, (text) =>
+      this.#translate(containersForClient(url, text), signal),
+    );
   }
 
   async #translate(json: string, signal: AbortSignal): Promise<string> {

@@ -1,7 +1,7 @@
 import { parseJson, stringifyJson } from "../../base/json.ts";
 import { RESERVED_OPTION, withoutReservation } from "../../model/labels/reservation.ts";
 import { parseFilters, valuesOf } from "../http/filters.ts";
-import { membersOf, type Json } from "./networked-container.ts";
+import { NETWORK_MODE_LABEL, membersOf, textOf, type Json } from "./networked-container.ts";
 
 const TASK_ID_LABEL = "com.docker.swarm.task.id";
 const LIST = /^((?:\/v[0-9.]+)?\/containers\/json\?)(.*is-task.*)$/;
@@ -38,7 +38,8 @@ export function taskFilterOf(url: string): TaskFilter | undefined {
 /** Applies `is-task` to the engine's response, and shows endpoints as the user requested them. */
 export function containersForClient(url: string, text: string): string {
   const filter = taskFilterOf(url);
-  if (filter === undefined && !text.includes(RESERVED_OPTION)) return text;
+  const isRewritten = text.includes(RESERVED_OPTION) || text.includes(NETWORK_MODE_LABEL);
+  if (filter === undefined && !isRewritten) return text;
   const value = parseJson(text);
   if (!Array.isArray(value)) return stringifyJson(asRequested(membersOf(value)));
   const containers = value
@@ -53,7 +54,22 @@ function asRequested(container: Json): Json {
     ([name, each]) => [name, withoutReservation(membersOf(each))] as const,
   );
   return {
-    ...container,
+    ...withRequestedMode(container),
     NetworkSettings: { ...settings, Networks: Object.fromEntries(endpoints) },
+  };
+}
+
+function withRequestedMode(container: Json): Json {
+  // A list entry has its labels at the top level.
+  const config = "Config" in container ? membersOf(container["Config"]) : undefined;
+  const { [NETWORK_MODE_LABEL]: label, ...Labels } = membersOf((config ?? container)["Labels"]);
+  if (label === undefined) return container;
+  const [id, name] = textOf(label).split("=");
+  const host = membersOf(container["HostConfig"]);
+  return {
+    ...container,
+    ...(config ? { Config: { ...config, Labels } } : { Labels }),
+    // The label may be inherited from an image that was committed on another network.
+    HostConfig: host["NetworkMode"] === name ? { ...host, NetworkMode: id } : host,
   };
 }

@@ -4,9 +4,10 @@ import { withDeadline } from "../../system/async/deadline.ts";
 import { ApiError } from "../api-error.ts";
 import type { EngineTransport } from "../engine/engine-transport.ts";
 import { callEngine, type EngineResponse } from "../engine/call-engine.ts";
+import type { Filters } from "../http/filters.ts";
 import type { NodeControl } from "../node-control.ts";
 import { backedNetwork } from "./backed-network.ts";
-import { membersJson } from "./network-members.ts";
+import { membersJson, withLocalTasks } from "./network-members.ts";
 
 /** Marks an engine network that backs a swarm network. The value is the swarm network's id. */
 const SWARM_NETWORK_LABEL = "io.skein.network";
@@ -14,7 +15,10 @@ const SWARM_NETWORK_LABEL = "io.skein.network";
 const ID_LOOKUP_TIMEOUT_MS = 2_000;
 
 export type TaskSource = Partial<
-  Pick<NodeControl, "assignedTasks" | "attachments" | "networkMembers" | "status">
+  Pick<
+    NodeControl,
+    "assignedTasks" | "attachments" | "attachmentsReady" | "networkMembers" | "status"
+  >
 >;
 
 export interface LocalNetwork {
@@ -33,6 +37,10 @@ export class LocalNetworks {
   constructor(engine: EngineTransport, node: TaskSource = {}) {
     this.#engine = engine;
     this.#node = node;
+  }
+
+  get isInSwarm(): boolean {
+    return (this.#node.status?.().localState ?? "inactive") !== "inactive";
   }
 
   /** Returns an empty list if the engine is unreachable. */
@@ -78,7 +86,20 @@ export class LocalNetworks {
   /** Returns the fields of `network inspect` that only a node on the overlay has. */
   members(networkId: string, isVerbose: boolean): Readonly<Record<string, unknown>> {
     const members = this.#node.networkMembers?.(networkId);
-    return members ? membersJson(members, this.#node.status?.(), isVerbose) : {};
+    if (!members) return {};
+    const current = withLocalTasks(members, this.#node.assignedTasks?.() ?? []);
+    return membersJson(current, this.#node.status?.(), isVerbose);
+  }
+
+  /**
+   * Returns the names of the removed networks. Spares the bridges of overlays, unless `filters` has
+   * `label!`: with a second value, the engine would spare only networks that match both.
+   */
+  async prune(url: string, filters: Filters, signal: AbortSignal): Promise<readonly string[]> {
+    const all = { "label!": [SWARM_NETWORK_LABEL], ...Object.fromEntries(filters) };
+    const query = `?filters=${encodeURIComponent(JSON.stringify(all))}`;
+    const { value } = await this.request("POST", url.replace(/\?.*/, "") + query, signal);
+    return (value as { readonly NetworksDeleted?: readonly string[] | null }).NetworksDeleted ?? [];
   }
 
   async releaseUnused(networkId: string): Promise<void> {

@@ -1,4 +1,9 @@
-import type { OverlayEndpoint, OverlayService } from "../../model/generated/types.ts";
+import {
+  TaskState,
+  type OverlayEndpoint,
+  type OverlayService,
+  type Task,
+} from "../../model/generated/types.ts";
 import type { NetworkMembers, NodeStatus } from "../node-control.ts";
 import type { Json } from "./networked-container.ts";
 
@@ -34,6 +39,20 @@ export function membersJson(
     },
   ]);
   return { Peers, Services: Object.fromEntries(entries) };
+}
+
+/** Marks this node's running tasks as serving: `/tasks` shows them before the managers' update arrives. */
+export function withLocalTasks(members: NetworkMembers, tasks: readonly Task[]): NetworkMembers {
+  const { RUNNING } = TaskState;
+  const running = new Set(
+    tasks.flatMap(({ id, status, desiredState }) =>
+      status?.state === RUNNING && desiredState === RUNNING ? id : [],
+    ),
+  );
+  const endpoints = members.endpoints.map((each) =>
+    running.has(each.taskId) ? { ...each, serving: true } : each,
+  );
+  return { ...members, endpoints };
 }
 
 function taskJson({ taskName, taskId, addresses, nodeAddress }: OverlayEndpoint): Json {

@@ -13,6 +13,9 @@ export type Json = Readonly<Record<string, unknown>>;
 /** Built-in values of `NetworkMode`. Source: moby api/types/container HostConfig. */
 const MODES = new Set(["", "default", "bridge", "host", "none", "nat"]);
 
+/** Holds `ID=NAME` if the user gave `NetworkMode` as an id, which the engine received as a name. */
+export const NETWORK_MODE_LABEL = "io.skein.network-mode";
+
 /** Lists the local and swarm networks named in a container create request. */
 export function referencedNetworks(body: Json): readonly string[] {
   const mode = textOf(membersOf(body["HostConfig"])["NetworkMode"]);
@@ -60,11 +63,25 @@ export function withNetworkNames(body: Json, names: ReadonlyMap<string, string>)
   const endpoints = Object.entries(endpointsOf(body)).map(
     ([key, each]) => [names.get(key) ?? key, each] as const,
   );
+  const name = names.get(mode) ?? mode;
+  const Labels = { ...membersOf(body["Labels"]), [NETWORK_MODE_LABEL]: `${mode}=${name}` };
   return {
     ...body,
-    HostConfig: { ...host, NetworkMode: names.get(mode) ?? mode },
+    ...(name !== mode && { Labels }),
+    HostConfig: { ...host, NetworkMode: name },
     NetworkingConfig: { EndpointsConfig: Object.fromEntries(endpoints) },
   };
+}
+
+/** A MAC address is not refused, because tools that recreate a container copy it from `inspect`. */
+export function overlayWarnings(body: Json, reference: string): readonly string[] {
+  const isPrimary = membersOf(body["HostConfig"])["NetworkMode"] === reference;
+  const own = textOf(membersOf(endpointsOf(body)[reference])["MacAddress"]);
+  const mac = own === "" && isPrimary ? textOf(body["MacAddress"]) : own;
+  if (mac === "") return [];
+  return [
+    `MacAddress ${mac} is ignored on network ${reference}: overlays derive it from the IP address. Use --ip for a stable one`,
+  ];
 }
 
 function refuseUnjoinable(reference: string, { spec }: Network, endpoint: Json): void {

@@ -32,7 +32,12 @@ import { NETWORK_FILTERS, isPrunable, matchesListFilters } from "./network-filte
 import { listedIds, pickSwarmNetwork, targetsOf, withTargets } from "./predefined-ids.ts";
 import { inspectedResource, listedResource } from "./versioned-resource.ts";
 import { json, param, type ApiResponse, type ApiRequest, type ApiRoute } from "../http/request.ts";
-import { checkSwarmNetwork, refuseName, undoIfGlobal } from "./create-checks.ts";
+import {
+  checkDriverName,
+  checkSwarmNetwork,
+  refuseGlobalPlugin,
+  refuseName,
+} from "./create-checks.ts";
 
 interface Deps {
   readonly control: ControlCall;
@@ -97,8 +102,8 @@ async function createNetwork(
   if (networks.some((each) => nameOf(each) === options.name && !isPredefined(each)))
     refuseName(options);
   checkDriverName(options.driver);
+  await refuseGlobalPlugin(options, local, signal);
   const { value, status } = await local.request("POST", request.url, signal, body);
-  if (networks.length > 0) await undoIfGlobal(options, networkOf(value).id, local, signal);
   return json(value, status);
 }
 
@@ -128,9 +133,8 @@ async function prune(
   local: LocalNetworks,
   request: ApiRequest,
 ): Promise<ApiResponse> {
-  const { value } = await local.request("POST", request.url, request.signal);
   const filters = parseFilters(request.query.get("filters") ?? "");
-  const removed: string[] = [];
+  const removed = [...(await local.prune(request.url, filters, request.signal))];
   if (valuesOf(filters, "until").length === 0) {
     for (const network of await clusterNetworks(control, local, request.signal)) {
       if (!isPrunable(network, filters)) continue;
@@ -144,9 +148,7 @@ async function prune(
       }
     }
   }
-  const report = value as { readonly NetworksDeleted?: readonly string[] | null };
-  const all = [...(report.NetworksDeleted ?? []), ...removed];
-  return json({ ...report, NetworksDeleted: all.length === 0 ? null : all });
+  return json({ NetworksDeleted: removed.length === 0 ? null : removed });
 }
 
 /** Lists swarm networks first, and hides the engine networks that back them. */
@@ -314,15 +316,6 @@ export async function withNetworkIds(
   }
   return withTargets(spec, ids);
 }
-
-/** Fails early: the engine would search for the plugin for 15 s. */
-function checkDriverName(name: string): void {
-  if (name === "" || PLUGIN_NAME.test(name)) return;
-  throw new ApiError(404, `plugin ${JSON.stringify(shortened(name, 100))} not found`);
-}
-
-/** An image reference, or the name of a file that describes a plugin. */
-const PLUGIN_NAME = /^[a-z0-9](?:[\w.:/@-]{0,253}\w)?$/i;
 
 export function isSwarmScoped({
   driver,

@@ -27,3 +27,16 @@ test("network create: a network of a global-scope plugin is refused and removed 
   t.regex(refused.text, /not supported in swarm mode/);
   t.like(engine.requests.at(-1), { method: "DELETE", url: "/networks/g1" });
 });
+
+test("network inspect: IPAM options include Docker's option for serial allocation", async (t) => {
+  await using scene = await ApiScene.managing();
+  await scene.post("/networks/create", {
+    Name: "back",
+    Driver: "overlay",
+    IPAM: { Driver: "default", Config: [], Options: { k: "v" } },
+  });
+
+  t.like((await scene.get("/networks/back")).json(), {
+    IPAM: { Options: { k: "v", "com.docker.network.ipam.serial": "true" } },
+  });
+});

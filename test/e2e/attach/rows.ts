@@ -62,6 +62,7 @@ export const CONNECT: readonly Row[] = [
     'w restart by-id && w exec by-id $PING by-id >/dev/null && w inspect -f "$NETWORKS" by-id',
     /: front$/,
   ],
+  ["w inspect -f '{{len .HostConfig.NetworkMode}} {{.Config.Labels}}' by-id", "25 map[]"],
   ["w stop by-id"],
   ["m network rm front", "front", "eventually"],
   ['m run -d --name retry --restart on-failure:1 --network back $IMAGE sh -c "$PING web; exit 1"'],
@@ -93,12 +94,18 @@ export const COMPOSE: readonly Row[] = [
 /** Docker answers these only after a timeout or a gossip round, or only in its newest versions. */
 export const SKEIN_ONLY: readonly Row[] = [
   ["m run --rm --network back --ip 10.97.1.50 $IMAGE true", /^failed: .*10.97.1.50 is in use/],
+  [
+    "w run --rm --network back --mac-address 02:00:00:00:00:07 $IMAGE true 2>&1",
+    /^WARNING: MacAddress 02:00:00:00:00:07 is ignored on network back/,
+  ],
+  ["m run --rm --network back $IMAGE $PING 10.97.1.50"],
   [`${OVERLAY} --ipv6 --subnet 10.97.6.0/24 --subnet fd97::/64 dual`],
   ["w run --rm --network dual --ip 10.1.1.1 $IMAGE true", /^failed: .*is in no subnet/],
   [
     "m run -d --name six --network dual --ip6 fd97::50 $IDLE && m exec six ip -o address",
     /10\.97\.6\..*fd97::50/s,
   ],
+  ["w run --rm --network dual $IMAGE ping -c1 fd97::50"],
   ["w run --rm --network dual $IMAGE $PING six"],
   [
     "m rename six seven && m network connect --link web:linked back seven && m exec seven $PING linked",
@@ -134,5 +141,10 @@ export const BEHIND_FIREWALL: readonly Row[] = [
     `${SERVICE} --name site -p 8080:80 --constraint node.role==worker --stop-signal KILL $IMAGE httpd -f -h /etc`,
   ],
   ["timeout 5 busybox wget -Y off -qO- http://$ADDRESS:8080/hosts", /localhost/, "eventually"],
-  ["m network connect mine always && m swarm leave --force; m exec always $PING always"],
+  [
+    "m rm -f late near >/dev/null && m network create spare >/dev/null && m network prune -f",
+    /^(?!.*ingress).*spare/s,
+  ],
+  ["engine network inspect ingress && m network create mine"],
+  ["m network connect mine always && m swarm leave --force && m exec always $PING always"],
 ];

@@ -6,7 +6,11 @@ import { attempt, until } from "../rig/shell.ts";
  * A shell command and its expected output. Without one, it must only succeed. The output of a failed
  * command is `failed: ` and its error. `eventually` repeats the command until the output matches.
  */
-export type Row = readonly [command: string, expected?: string | RegExp, mode?: "eventually"];
+export type Row = readonly [
+  command: string,
+  expected?: string | RegExp | undefined,
+  mode?: "eventually",
+];
 
 export interface Side {
   readonly host: Host;

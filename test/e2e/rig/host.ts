@@ -226,6 +226,11 @@ export class Host {
     await this.startEngine([], ["--userns-remap", "daemon"]);
   }
 
+  /** Returns the path on this machine of a file that only the engine sees, such as one in /run. */
+  enginePath(path: string): string {
+    return `/proc/${this.#engineAnchorPid}/root${path}`;
+  }
+
   /** Stops the engine gracefully, which also stops its containers. */
   async stopEngine(): Promise<void> {
     await this.#endEngine("SIGTERM");
@@ -284,7 +289,7 @@ export class Host {
    * process, even a zombie, has that pid.
    */
   async #removeStalePidFiles(): Promise<void> {
-    const containerd = `/proc/${this.#engineAnchorPid}/root/run/docker/containerd/containerd.pid`;
+    const containerd = this.enginePath("/run/docker/containerd/containerd.pid");
     for (const file of [this.#pidFile, containerd]) {
       await until(
         `the process in ${file} has ended`,
