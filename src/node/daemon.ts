@@ -103,6 +103,10 @@ export class Daemon implements NodeControl {
     return this.#supervisor.changes.listenToTasks(listener);
   }
 
+  attachmentsReady(signal: AbortSignal): Promise<void> {
+    return this.#supervisor.attachmentsReady(signal);
+  }
+
   attachments(): ContainerAttachments | undefined {
     return this.#supervisor.running?.member.attachments;
   }
@@ -172,6 +176,7 @@ export class Daemon implements NodeControl {
         await this.#deps.directory.save(state);
         this.#supervisor.start({ ...options, state });
         if (options.facts.role === NodeRole.MANAGER) await this.#supervisor.until(isVoter, signal);
+        else await this.#supervisor.registered(signal);
       });
     });
   }

@@ -1,5 +1,10 @@
+import { once } from "node:events";
 import { existsSync } from "node:fs";
+import { request, type IncomingMessage } from "node:http";
 import { join } from "node:path";
+import { text } from "node:stream/consumers";
+import type { ExecutionContext } from "ava";
+import { servePlugin } from "./attach/plugin.ts";
 import { IMAGE } from "./rig/engine-image.ts";
 import { rigTests } from "./rig/guard.ts";
 import { Rig } from "./rig/rig.ts";
@@ -13,6 +18,16 @@ const rigTest = await rigTests();
 /** Runs Docker's CLI against the daemon. `line` is split at spaces. */
 const docker = ({ socket }: Daemon, line: string): Promise<string> =>
   run(["docker", "--host", `unix://${socket}`, ...line.split(" ")]);
+
+/** Sends JSON verbatim. Returns the status and the body. */
+async function post({ socket }: Daemon, path: string, json = ""): Promise<string> {
+  const headers = { "Content-Type": "application/json" };
+  const call = request({ socketPath: socket, method: "POST", path, headers, agent: false }).end(
+    json,
+  );
+  const [response] = (await once(call, "response")) as [IncomingMessage];
+  return `${response.statusCode} ${await text(response)}`.trim();
+}
 
 const SERVICE = "service create --detach --no-resolve-image --stop-grace-period 0s";
 
@@ -116,13 +131,123 @@ rigTest("membership: join, restart and recovery through Docker's CLI", async (t)
   await second.kill();
   const output = await docker(
     first,
-    "swarm init --force-new-cluster --autolock --availability pause",
+    "swarm init --force-new-cluster --autolock --availability pause --listen-addr 0.0.0.0:2400",
   );
   t.regex(output, /SWMKEY-1-/);
   t.like(JSON.parse(await docker(first, "node inspect h1")), [
     {
       Spec: { Availability: "pause" },
+      ManagerStatus: { Addr: `${address}:2400` },
       Description: { Engine: { Labels: { "io.skein.networks.address": "192.0.2.1" } } },
     },
   ]);
 });
+
+async function checkRefusals(t: ExecutionContext, manager: Daemon, worker: Daemon): Promise<void> {
+  await using _onManager = await servePlugin(manager.host, "global");
+  await using _onWorker = await servePlugin(worker.host, "global");
+  await using _local = await servePlugin(manager.host, "local");
+  const unsupported = { message: /not supported in swarm mode/ };
+  await t.throwsAsync(docker(manager, "network create -d global wide"), unsupported);
+  await t.throwsAsync(docker(manager, "network create -d global --scope swarm wide"), unsupported);
+  await t.throwsAsync(docker(worker, "network create -d global wide"), unsupported);
+  await docker(manager, "network create -d local --scope swarm narrow");
+  t.notRegex(await manager.host.docker("network", "ls"), /wide|probe/);
+
+  const network = '{"Name":"six","Driver":"overlay","EnableIPv4":false}';
+  t.regex(await post(manager, "/networks/create", network), /^400 .*IPv4 cannot be disabled/);
+  const swap = `{"TaskTemplate":{"ContainerSpec":{"Image":"${IMAGE}"},"Resources":{"SwapBytes":1}}}`;
+  t.regex(await post(manager, "/services/create", swap), /^400 .*no memory-limit was set/);
+}
+
+/** Uses two values that are equal as doubles. */
+async function checkWideNumbers(
+  t: ExecutionContext,
+  manager: Daemon,
+  worker: Daemon,
+): Promise<void> {
+  const [even, odd] = [2n ** 53n, 2n ** 53n + 1n];
+  const spec = (force: bigint): string => `{"Name":"wide","TaskTemplate":{"ForceUpdate":${force},
+    "Placement":{"Constraints":["node.role==worker"]},"Networks":[{"Target":"back"}],
+    "ContainerSpec":{"Image":"${IMAGE}","Command":["sleep","1000"],"StopSignal":"KILL",
+    "Ulimits":[{"Name":"fsize","Soft":${odd},"Hard":${odd}}]}}}`;
+  const inspect = (field: string): Promise<string> =>
+    docker(manager, `service inspect -f {{.${field}}} wide`);
+  let container = "";
+  const untilNewContainer = (previous: string): Promise<void> =>
+    until(
+      "a new container runs",
+      async () => {
+        container = await worker.host.docker("ps", "-qf", "name=wide");
+        return container !== "" && container !== previous;
+      },
+      { withinMs: 60_000 },
+    );
+  t.regex(await post(manager, "/services/create", spec(even)), /^201/);
+  await untilNewContainer(container);
+  const path = `/services/wide/update?version=${await inspect("Version.Index")}`;
+  t.regex(await post(manager, path, spec(odd)), /^200/);
+  await untilNewContainer(container);
+  t.is(await inspect("Spec.TaskTemplate.ForceUpdate"), String(odd));
+  t.regex(await worker.host.docker("inspect", container), new RegExp(`"Hard": ${odd}`));
+}
+
+/** Kills the daemon at the first change that Docker's `line` makes on the engine. */
+async function killDuring(daemon: Daemon, proxy: StallingProxy, line: string): Promise<void> {
+  proxy.stalled.clear();
+  proxy.isArmed = true;
+  const interrupted = Promise.allSettled([docker(daemon, line)]);
+  await until("the engine has a request", () => proxy.stalled.size > 0);
+  await daemon.kill();
+  proxy.isArmed = false;
+  await interrupted;
+}
+
+rigTest(
+  "worker: refusals, 64-bit numbers, and kill -9 during a container start or a leave",
+  async (t) => {
+    await using rig = await Rig.up({ hosts: 2 });
+    const host = rig.host(2);
+    const proxyPath = join(host.directory, "proxy.sock");
+    using proxy = new StallingProxy(proxyPath, host.socketPath);
+    const manager = new Daemon(rig.host(1), ["--metrics-addr", "127.0.0.1:2400"]);
+    const worker = new Daemon(host, ["--docker-socket", proxyPath]);
+    await Promise.all([manager.start(), worker.start()]);
+    await t.throwsAsync(docker(manager, "swarm init --listen-addr 127.0.0.1:2400"), {
+      message: /Cannot listen on 127.0.0.1:2400: .*address already in use/,
+    });
+    await docker(manager, "swarm init");
+    const token = await docker(manager, "swarm join-token -q worker");
+    const joinLine = `swarm join --token ${token} ${manager.host.address}`;
+    await docker(worker, joinLine);
+    t.is(await docker(manager, "node inspect -f {{.Status.State}} h2"), "ready");
+    await docker(manager, "network create -d overlay --attachable --subnet 10.96.1.0/24 back");
+    await checkRefusals(t, manager, worker);
+    await checkWideNumbers(t, manager, worker);
+
+    await docker(
+      worker,
+      `create --name guest --network back --network-alias db --ip 10.96.1.50 ${IMAGE} sleep 1000`,
+    );
+    await killDuring(worker, proxy, "start guest");
+    const restarted = worker.start();
+    let outcome = "";
+    await until(
+      "the API accepts its first request",
+      async () => {
+        outcome = await post(worker, "/containers/guest/start").catch(() => "");
+        return outcome !== "";
+      },
+      { everyMs: 2 },
+    );
+    await restarted;
+    t.is(outcome, "204");
+    t.regex(await host.docker("exec", "guest", "ping", "-c1", "db"), /from 10\.96\.1\.50/);
+
+    await killDuring(worker, proxy, "swarm leave --force");
+    await worker.start();
+    await docker(worker, joinLine);
+    await docker(worker, "network connect back guest");
+    t.regex(await host.docker("exec", "guest", "ping", "-c1", "guest"), /from 10\.96\.1\./);
+  },
+);

@@ -7,6 +7,7 @@ import {
 } from "../../src/model/generated/types.ts";
 import { dataPathAddressOf } from "../../src/model/labels/data-path.ts";
 import {
+  forcedAddresses,
   resolveAddresses,
   sourceAddressFor,
   type MachineAddress,
@@ -154,4 +155,13 @@ test("data path: a node reports an explicit address always, and the default only
   for (const text of ["0.0.0.0", "192.0.2.7:4789", "wlan7"]) {
     t.throws(() => recorded(text, ""), { message: /^data path address must be a non-zero IP/ });
   }
+});
+
+test("forcedAddresses: a new listen address applies without an advertise address", (t) => {
+  const current = { listenAddress: "10.0.0.1:4000", advertiseAddress: "192.0.2.1:4000" };
+  const forced = (listen: string): unknown => forcedAddresses(listen, "", current);
+  for (const kept of ["", "0.0.0.0:2377", "0.0.0.0", "10.0.0.1:4000"])
+    t.is(forced(kept), undefined);
+  t.deepEqual(forced("0.0.0.0:5000"), { listen: "0.0.0.0:5000", advertise: "192.0.2.1:5000" });
+  t.deepEqual(forced("10.0.0.2"), { listen: "10.0.0.2:2377", advertise: "10.0.0.2:2377" });
 });

@@ -139,6 +139,23 @@ export function initAddresses(
 }
 
 /**
+ * Like `initAddresses`, for a forced cluster. Returns undefined if the node keeps its addresses.
+ * Clients send the default listen address when the flag is omitted.
+ */
+export function forcedAddresses(
+  listenText: string,
+  advertiseText: string,
+  current: { readonly listenAddress: string; readonly advertiseAddress: string },
+): ReturnType<typeof initAddresses> | undefined {
+  if (advertiseText !== "") return initAddresses(listenText, advertiseText);
+  if (listenText === "") return undefined;
+  const next = initAddresses(listenText, hostOf(current.advertiseAddress));
+  const { listen } = next;
+  if ([current.listenAddress, `0.0.0.0:${CLUSTER_PORT}`].includes(listen)) return undefined;
+  return isUnspecified(hostOf(listen)) ? next : { listen, advertise: listen };
+}
+
+/**
  * Like `initAddresses`, for a joining node. Call it before requesting a certificate: the cluster
  * records every node that it certifies, even if the join then fails.
  */

@@ -2,7 +2,7 @@ import type { InitRequest } from "../../api/node-control.ts";
 import { OperationalError, errorCodeOf } from "../../base/errors.ts";
 import { NodeRole } from "../../model/generated/types.ts";
 import { withDeadline } from "../../system/async/deadline.ts";
-import { initAddresses } from "../addresses/resolve.ts";
+import { forcedAddresses } from "../addresses/resolve.ts";
 import { resolveDataPath } from "../addresses/data-path.ts";
 import {
   checkManagersDown,
@@ -109,8 +109,7 @@ function nextState(
   knownManagers: readonly string[],
   { listenAddress, advertiseAddress, dataPathAddress }: InitRequest,
 ): NodeState {
-  const addresses =
-    advertiseAddress === "" ? undefined : initAddresses(listenAddress, advertiseAddress);
+  const addresses = forcedAddresses(listenAddress, advertiseAddress, state);
   const next = forcedClusterState(state, knownManagers, addresses);
   if (dataPathAddress === undefined && state.dataPath?.isExplicit !== false) return next;
   return { ...next, dataPath: resolveDataPath(dataPathAddress, next.advertiseAddress) };

@@ -12,7 +12,13 @@ import { LEAVING_LOCKED, LOCKED, NOT_JOINED_YET } from "../membership/docker-err
 import { leaveRaft, refuseLeaveWithoutForce } from "../membership/leave.ts";
 import type { MemberOptions } from "../membership/member-deps.ts";
 import type { Member } from "../membership/member.ts";
-import { phaseStatus, type Phase, checkOutside, isManagerStarting } from "../membership/phase.ts";
+import {
+  phaseStatus,
+  type Phase,
+  checkOutside,
+  isAgentStarting,
+  isManagerStarting,
+} from "../membership/phase.ts";
 import {
   loadMember,
   startMember,
@@ -29,6 +35,9 @@ const READY_TIMEOUT_MS = 15_000;
 
 /** How long requests wait for the first leader after a restart. The quorum may be lost. */
 const FIRST_LEADER_MS = 3_000;
+
+/** A worker's join succeeds after this time even without a session. */
+const FIRST_SESSION_MS = 10_000;
 
 /**
  * Owns the daemon's `Phase`: starts and stops the member, and restarts it after a failure. Callers
@@ -76,7 +85,9 @@ export class Supervisor {
         this.#phase = { kind: "outside" };
         return;
       }
-      if (state.phase === "leaving") {
+      // Leaving the raft group needs this node's keys.
+      const needsKey = state.mustLeaveRaft === true && (await directory.isLocked());
+      if (state.phase === "leaving" && !needsKey) {
         this.#resumeLeave(state);
         return;
       }
@@ -112,6 +123,17 @@ export class Supervisor {
     }
   }
 
+  /** See `NodeControl.attachmentsReady`. */
+  async attachmentsReady(signal: AbortSignal): Promise<void> {
+    if (!(await this.#within(READY_TIMEOUT_MS, () => !isAgentStarting(this.#phase), signal)))
+      throw new OperationalError("unavailable", "This node's agent is still starting: try again");
+  }
+
+  /** Waits briefly for the first session, which gives the managers this node's host name. */
+  async registered(signal: AbortSignal): Promise<void> {
+    await this.#within(FIRST_SESSION_MS, () => this.running?.member.hasSession !== false, signal);
+  }
+
   /** Shuts down without leaving the swarm. Containers keep running. */
   async stop(): Promise<void> {
     this.#retryTimer.cancel();
@@ -137,11 +159,10 @@ export class Supervisor {
     } else throw new OperationalError("unavailable", "This node is not part of a swarm");
   }
 
-  /** Throws unless the node is free to create or join a swarm. Retries a failed leave first. */
+  /** Throws unless the node is free to create or join a swarm. Finishes an interrupted leave first. */
   async ensureOutside(): Promise<void> {
     const phase = this.#phase;
-    if (phase.kind === "failed" && phase.state?.phase === "leaving")
-      await this.#finishLeave(phase.state);
+    if ("state" in phase && phase.state?.phase === "leaving") await this.#finishLeave(phase.state);
     checkOutside(this.#phase);
   }
 
@@ -149,7 +170,12 @@ export class Supervisor {
   async unlock(unlockKey: string, signal: AbortSignal): Promise<boolean> {
     if (this.#phase.kind !== "locked")
       throw new OperationalError("failedPrecondition", "swarm is not locked");
+    const { state } = this.#phase;
     if (!(await this.#deps.directory.unlock(parseUnlockKey(unlockKey)))) return false;
+    if (state.phase === "leaving") {
+      await this.#finishLeave(state);
+      return true;
+    }
     this.#phase = { kind: "outside" };
     await this.resume();
     // If the cluster was replaced while this node was locked, it ends up with no manager or log.
@@ -217,6 +243,18 @@ export class Supervisor {
 
   checkUnlocked(): void {
     if (this.#phase.kind === "locked") throw new OperationalError("unavailable", LOCKED);
+  }
+
+  /** Returns false after a timeout or an abort. */
+  async #within(timeoutMs: number, isDone: () => boolean, signal: AbortSignal): Promise<boolean> {
+    const { clock } = this.#deps;
+    const deadlineMs = clock.monotonicMs() + timeoutMs;
+    while (!isDone()) {
+      const ms = deadlineMs - clock.monotonicMs();
+      if (signal.aborted || ms <= 0) return false;
+      await this.#progress.wait(signal, { clock, ms });
+    }
+    return true;
   }
 
   async #leaveRunning(running: RunningMember, force: boolean): Promise<void> {

@@ -270,6 +270,7 @@ export class Member implements ManagerHost {
   onSessionMessage(message: SessionMessage): void {
     this.#isRemoved = false;
     this.#lastContactMs = Infinity;
+    this.#deps.onStatusChange?.();
     if (!this.#managerHandle) this.#newerCluster = undefined;
     const address = dataPathAddressOf(message.node);
     if (address !== "") this.#address = address;

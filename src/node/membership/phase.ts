@@ -31,14 +31,20 @@ const OUTSIDE: NodeStatus = {
   remoteManagers: [],
 };
 
+const LOCKED_WHILE_LEAVING =
+  'this manager was interrupted while leaving, and may still count towards the quorum. "skein swarm unlock" finishes the leave; ' +
+  '"leave --force", "init" and "join" finish it without notifying the other managers';
+
 /** Returns the status for `info`. A restarting manager reports `lastError` until it is up. */
 export function phaseStatus(phase: Phase, lastError: string): NodeStatus {
   switch (phase.kind) {
     case "outside":
     case "leaving":
       return OUTSIDE;
-    case "locked":
-      return { ...OUTSIDE, localState: "locked", error: LOCKED };
+    case "locked": {
+      const warning = phase.state.phase === "leaving" && { warning: LOCKED_WHILE_LEAVING };
+      return { ...OUTSIDE, localState: "locked", error: LOCKED, ...warning };
+    }
     case "member": {
       const { member } = phase.running;
       return memberStatus(member, member.hasManagerRole ? lastError : "");
@@ -68,6 +74,12 @@ export function isManagerStarting(phase: Phase): boolean {
   const { leading, leaderId, raftId } = manager.status();
   // A new leader serves requests only after it has applied its log.
   return !leading && (leaderId === undefined || leaderId === raftId);
+}
+
+/** True until the agent of a node with overlay networks has read its journal. */
+export function isAgentStarting(phase: Phase): boolean {
+  if (phase.kind !== "member") return false;
+  return phase.running.hostNetworks !== undefined && phase.running.member.attachments === undefined;
 }
 
 export function memberStatus(member: Member, error: string): NodeStatus {

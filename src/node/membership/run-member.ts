@@ -70,7 +70,10 @@ function runMemberAgent(
     storage,
     held: member.dependencies,
     onManagersLoaded: (add) => (member.addManager = add),
-    onStandalone: (standalone) => (member.attachments = standalone),
+    onStandalone: (standalone) => {
+      member.attachments = standalone;
+      deps.onStatusChange?.();
+    },
     onTasksLoaded: (tasks) => (member.assignedTasks = tasks),
     describe: (inner) => describe(deps, member, inner),
     describeWithoutEngine: withoutEngine && (() => withTlsInfo(member, withoutEngine())),

@@ -6,6 +6,7 @@ import {
   makeEncryptionConfig,
   makeGetUnlockKeyRequest,
 } from "../../../src/model/generated/types.ts";
+import { StateDirectory } from "../../../src/node/state/state-directory.ts";
 import { formatUnlockKey } from "../../../src/system/unlock-key.ts";
 import { CAService } from "../../../src/wire/generated/services.ts";
 import { Machine, never, until } from "../machines.ts";
@@ -144,3 +145,35 @@ test.serial("autolock: a manager that is demoted starts without a key", async (t
   await restart(two!);
   t.is(two!.daemon.status().localState, "active");
 });
+
+async function restartWhileLeaving(machine: Machine): Promise<void> {
+  await until("the keys are sealed", () => isSealed(machine));
+  await machine.stop();
+  const directory = await StateDirectory.open(machine.path);
+  await directory.save({ ...(await directory.load())!, phase: "leaving", mustLeaveRaft: true });
+  await directory.close();
+  await machine.start();
+}
+
+test.serial(
+  "autolock: unlock or init finishes an interrupted leave, and unlock keeps the quorum",
+  async (t) => {
+    t.timeout(120_000);
+    const [first, second] = (await Machine.boot(t, 2)) as [Machine, Machine];
+    await first.init();
+    await setAutolock(first, true);
+    await second.join(first, "manager");
+    const key = await keyOf(first);
+
+    await restartWhileLeaving(second);
+    t.regex(second.daemon.status().warning ?? "", /unlock" finishes the leave/);
+    t.true(await second.daemon.unlock(key, never));
+    t.is(second.daemon.status().localState, "inactive");
+    await until("one manager is left", async () => (await first.managers()).length === 1);
+
+    await restartWhileLeaving(first);
+    await first.init();
+    await restart(first);
+    t.is(first.daemon.status().localState, "active");
+  },
+);
