@@ -158,6 +158,15 @@ async function checkRefusals(t: ExecutionContext, manager: Daemon, worker: Daemo
   t.regex(await post(manager, "/networks/create", network), /^400 .*IPv4 cannot be disabled/);
   const swap = `{"TaskTemplate":{"ContainerSpec":{"Image":"${IMAGE}"},"Resources":{"SwapBytes":1}}}`;
   t.regex(await post(manager, "/services/create", swap), /^400 .*no memory-limit was set/);
+
+  const mac = { MacAddress: "02:00:00:00:00:07" };
+  for (const fields of [mac, { NetworkingConfig: { EndpointsConfig: { back: mac } } }]) {
+    const body = JSON.stringify({ Image: IMAGE, HostConfig: { NetworkMode: "back" }, ...fields });
+    t.regex(
+      await post(worker, "/containers/create", body),
+      /^201 .*:07 is ignored on network back/,
+    );
+  }
 }
 
 /** Uses two values that are equal as doubles. */

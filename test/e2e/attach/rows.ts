@@ -94,10 +94,6 @@ export const COMPOSE: readonly Row[] = [
 /** Docker answers these only after a timeout or a gossip round, or only in its newest versions. */
 export const SKEIN_ONLY: readonly Row[] = [
   ["m run --rm --network back --ip 10.97.1.50 $IMAGE true", /^failed: .*10.97.1.50 is in use/],
-  [
-    "w run --rm --network back --mac-address 02:00:00:00:00:07 $IMAGE true 2>&1",
-    /^WARNING: MacAddress 02:00:00:00:00:07 is ignored on network back/,
-  ],
   ["m run --rm --network back $IMAGE $PING 10.97.1.50"],
   [`${OVERLAY} --ipv6 --subnet 10.97.6.0/24 --subnet fd97::/64 dual`],
   ["w run --rm --network dual --ip 10.1.1.1 $IMAGE true", /^failed: .*is in no subnet/],
