@@ -35,7 +35,7 @@ export function firewallCommands(
   const missing = Object.entries(wanted).flatMap(([hook, matches]) => {
     const catchAll = findCatchAll(lines, hook);
     if (!catchAll) return [];
-    const reached = rulesOf(lines, catchAll.chain).slice(0, catchAll.index);
+    const reached = chainRules(lines, catchAll.chain).slice(0, catchAll.index);
     return matches.flatMap((match) => {
       const line = `-A ${catchAll.chain} ${match}${suffix}`;
       if (reached.includes(line)) kept.add(line);
@@ -54,7 +54,7 @@ export function firewallCommands(
 
 /** Follows unconditional jumps. iptables refuses loops between chains. */
 function findCatchAll(lines: readonly string[], chain: string): CatchAll | undefined {
-  for (const [index, rule] of rulesOf(lines, chain).entries()) {
+  for (const [index, rule] of chainRules(lines, chain).entries()) {
     const [, target] = UNCONDITIONAL.exec(rule) ?? [];
     if (target === "DROP" || target === "REJECT") return { chain, index };
     if (target === "ACCEPT" || target === "RETURN") break;
@@ -64,7 +64,7 @@ function findCatchAll(lines: readonly string[], chain: string): CatchAll | undef
   return lines.includes(`-P ${chain} DROP`) ? { chain } : undefined;
 }
 
-function rulesOf(lines: readonly string[], chain: string): readonly string[] {
+function chainRules(lines: readonly string[], chain: string): readonly string[] {
   return lines.filter((line) => line.startsWith(`-A ${chain} `));
 }
 
