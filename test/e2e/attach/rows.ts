@@ -117,9 +117,11 @@ export const SKEIN_ONLY: readonly Row[] = [
   ],
   ["m logs $(m ps -qf name=job)", /1 packets received/, "eventually"],
   [`m inspect -f ${onBack("DriverOpts")} $(m ps -qf name=job)`, "map[k:v]"],
+  // The engine alone can start a container only while the node still uses its networks.
+  ["m run -d --name other --network dual $IDLE"],
   ["m stop seven && engine start seven"],
   ["w exec fixed $PING seven", /1 packets received/, "eventually"],
-  ["m rm -f seven && m network rm dual"],
+  ["m rm -f seven other && m network rm dual"],
   ["m run -d --name always --restart always --network back $IDLE"],
   ["m service rm job"],
 ];
