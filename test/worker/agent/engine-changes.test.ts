@@ -128,7 +128,9 @@ for (const hostname of ["n1", "renamed"]) {
       let sessions = 0;
       worker.extraDeps = {
         describe: (signal) => worker.process.clock.sleep(4_000, signal).then(() => description),
-        reportUsage: async () => void sessions++,
+        reportUsage: async () => {
+          sessions++;
+        },
       };
 
       await worker.start();
