@@ -2,7 +2,7 @@ import { get } from "node:http";
 import { setTimeout } from "node:timers/promises";
 import { parseArgs } from "node:util";
 import { LargeCluster } from "./large/cluster.ts";
-import { Scenario } from "./large/scenario.ts";
+import { RACK_SHARE, Scenario } from "./large/scenario.ts";
 
 const STEPS = [
   "connect",
@@ -27,11 +27,15 @@ const READ_PAUSE_MS = 1000;
 /** Figures by step, then by name. */
 type Figures = Record<string, Record<string, number>>;
 
-/** `--nodes 1000,10000` selects the sizes. `--profile DIRECTORY` keeps logs and CPU profiles. */
+/** docs/performance.md describes the options. */
 export async function benchLarge(print: (text: string) => void): Promise<unknown> {
   const { values } = parseArgs({
     allowPositionals: true,
-    options: { nodes: { type: "string", default: "1000,10000" }, profile: { type: "string" } },
+    options: {
+      nodes: { type: "string", default: "1000,10000" },
+      direct: { type: "boolean" },
+      profile: { type: "string" },
+    },
   });
   const sizes = values.nodes.split(",").map(Number);
   if (!sizes.every((size) => size > 0 && size % 20 === 0))
@@ -39,6 +43,7 @@ export async function benchLarge(print: (text: string) => void): Promise<unknown
   const sideBySide: Record<string, Figures> = {};
   for (const nodes of sizes) {
     await using cluster = new LargeCluster(values.profile);
+    await cluster.form(nodes, values.direct ? nodes : nodes * RACK_SHARE);
     await measure(cluster, nodes, (step, figures) => {
       const rounded = Object.entries(figures).map(
         ([name, value]) => [name, Math.round(value)] as const,
@@ -55,7 +60,6 @@ async function measure(
   nodes: number,
   report: (step: string, figures: Figures[string]) => void,
 ): Promise<void> {
-  await cluster.form(nodes);
   await takeFigures(cluster);
   const scenario = new Scenario(cluster, nodes);
   const finished = new AbortController();

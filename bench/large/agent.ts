@@ -1,4 +1,3 @@
-import type { SecureContext } from "node:tls";
 import {
   AssignmentChange_AssignmentAction,
   TaskState,
@@ -12,7 +11,6 @@ import {
 } from "../../src/model/generated/types.ts";
 import { timestampOf } from "../../src/model/time.ts";
 import { SessionBackoff } from "../../src/system/async/retry.ts";
-import { Semaphore } from "../../src/system/async/semaphore.ts";
 import { Wake } from "../../src/system/async/wake.ts";
 import { realClock as clock } from "../../src/system/real/clock.ts";
 import { realEntropy } from "../../src/system/real/entropy.ts";
@@ -28,10 +26,8 @@ import { findLeader } from "../../src/worker/agent/leader-search.ts";
 import { runSession } from "../../src/worker/agent/session.ts";
 import { Reporter } from "../../src/worker/agent/tasks/reporter.ts";
 import { silent as log } from "../managers.ts";
-import { lightChannel } from "./light-channel.ts";
+import type { AgentDialer } from "./dialers.ts";
 
-/** All agents share one thread, on which more concurrent handshakes would time each other out. */
-const connecting = new Semaphore(24);
 const prng = realEntropy.prng();
 
 /** Sums over all agents of this process. */
@@ -39,7 +35,7 @@ export const totals = { sessions: 0, openedSessions: 0, startedTasks: 0 };
 
 /** The real leader search, session and reporter, with tasks that reach their desired state at once. */
 export class SimulatedAgent {
-  readonly #secureContext: SecureContext;
+  readonly #dialer: AgentDialer;
   readonly #description: NodeDescription;
   readonly #managers: KnownManagers;
   readonly #reporter = new Reporter({ clock, log, rpcTimeoutMs: AGENT_DEFAULTS.rpcTimeoutMs });
@@ -47,8 +43,8 @@ export class SimulatedAgent {
   #sessionId = "";
   #address: string | undefined;
 
-  constructor(context: SecureContext, description: NodeDescription, managers: readonly string[]) {
-    this.#secureContext = context;
+  constructor(dialer: AgentDialer, description: NodeDescription, managers: readonly string[]) {
+    this.#dialer = dialer;
     this.#description = description;
     this.#managers = new KnownManagers(managers);
   }
@@ -64,15 +60,16 @@ export class SimulatedAgent {
       const open = (onOpen: () => void): void => {
         session = this.#connect(lostAtMs, onOpen, signal).then(onOpen, onOpen);
       };
-      await connecting.run(signal, () => new Promise<void>(open)).catch(() => undefined);
+      await this.#dialer.connecting
+        .run(signal, () => new Promise<void>(open))
+        .catch(() => undefined);
       await session;
       await clock.sleep(new SessionBackoff(prng).nextMs(), signal);
     }
   }
 
   async #connect(lostAtMs: number, onOpen: () => void, signal: AbortSignal): Promise<void> {
-    const dialer = { certified: (address: string) => lightChannel(address, this.#secureContext) };
-    const search = { dialer, managers: this.#managers, clock, prng, log };
+    const search = { dialer: this.#dialer, managers: this.#managers, clock, prng, log };
     const target = await findLeader(search, { lostAtMs, justTried: this.#address }, signal);
     if (!target) return;
     this.#address = target.address;

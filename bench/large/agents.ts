@@ -1,6 +1,5 @@
 // The process that runs all simulated agents.
 import { setMaxListeners } from "node:events";
-import { createSecureContext } from "node:tls";
 import {
   makeEngineDescription,
   makeNodeDescription,
@@ -13,6 +12,7 @@ import { SKEIN_LABEL } from "../../src/model/labels/engine-kind.ts";
 import { serveCommands } from "../raft/child.ts";
 import { SimulatedAgent, totals } from "./agent.ts";
 import type { Enrolment } from "./enrol.ts";
+import { directDialer, sharedConnections } from "./dialers.ts";
 
 setMaxListeners(0);
 // A lost leader fails every stream at once, and stack traces would stall all agents.
@@ -36,12 +36,14 @@ function describe(index: number, trustRoot: Uint8Array): NodeDescription {
 
 const commands = {
   /** Creates the agents. `managers` starts with the leader. */
-  async create({ root, key, workers, managers }: Enrolment & { managers: readonly string[] }) {
+  async create(options: Enrolment & { managers: readonly string[]; directCount: number }) {
+    const { root, key, workers, managers, directCount } = options;
+    const forwardedDialer = sharedConnections(options);
     for (const [index, { id, certificate }] of workers.entries()) {
-      const context = createSecureContext({ key, cert: certificate });
+      const dialer = index < directCount ? directDialer(key, certificate) : forwardedDialer(id);
       // A new node knows only the address in its join command. Every tenth knows all managers.
       const known = index % 10 === 0 ? managers : managers.slice(0, 1);
-      nodes.push({ id, agent: new SimulatedAgent(context, describe(index, root), known) });
+      nodes.push({ id, agent: new SimulatedAgent(dialer, describe(index, root), known) });
     }
   },
 

@@ -49,6 +49,7 @@ function membershipOf({ address }: Manager): object {
 /** Real manager processes on loopback addresses, and one process of simulated agents. */
 export class LargeCluster implements AsyncDisposable {
   readonly agents = new Child<AgentCommands>("../large/agents.js", {
+    detached: true,
     execArgv: ["--max-semi-space-size=64"],
   });
   /** The managers that are alive. */
@@ -69,7 +70,7 @@ export class LargeCluster implements AsyncDisposable {
   }
 
   /** Starts three managers and creates the agents, which do not connect yet. */
-  async form(workerCount: number): Promise<void> {
+  async form(workerCount: number, directCount: number): Promise<void> {
     const founder = await this.#startDaemon(1);
     // Every node takes an address of the ingress network.
     const pool = { DefaultAddrPool: ["10.0.0.0/8"], SubnetSize: 16 };
@@ -77,7 +78,11 @@ export class LargeCluster implements AsyncDisposable {
     await request(founder, "POST", "/swarm/init", { ...membershipOf(founder), ...pool, Spec });
     await founder.child.kill();
     const enrolment = await enrol(join(this.#directory, founder.name), workerCount);
-    await this.agents.call("create", { ...enrolment, managers: [1, 2, 3].map(addressOf) });
+    await this.agents.call("create", {
+      ...enrolment,
+      directCount,
+      managers: [1, 2, 3].map(addressOf),
+    });
     this.managers.push(await this.#startDaemon(1));
     await until("the first manager leads", () => this.api("GET", "/swarm").then(() => true));
     await this.addManager();
@@ -134,6 +139,7 @@ export class LargeCluster implements AsyncDisposable {
     const socket = `${state}.sock`;
     const log = openSync(`${state}.log`, "w");
     const child = new Child<ManagerCommands>("../large/manager.js", {
+      detached: true, // Linux shares the CPUs between sessions.
       stdio: ["ignore", log, log, "ipc"],
     });
     closeSync(log);
@@ -142,6 +148,7 @@ export class LargeCluster implements AsyncDisposable {
       `--host=unix://${socket}`,
       `--hostname=${name}`,
       "--engine=process",
+      "--raft-election-ticks=40", // The managers compete for the same cores.
     ];
     await child.call("start", { args, isProfiled: this.#isProfiled });
     await until(

@@ -15,11 +15,14 @@ import { newId } from "../../src/system/entropy.ts";
 import { realClock as clock } from "../../src/system/real/clock.ts";
 import { realEntropy as entropy } from "../../src/system/real/entropy.ts";
 import { silent as log } from "../managers.ts";
+import type { NodeCredentials } from "../../src/rpc/credentials.ts";
 
 const VALIDITY_MS = 24 * 3_600_000;
 const [SEQUENCE, BIT_STRING, TWO_LENGTH_BYTES] = [0x30, 0x03, 0x82];
 
 export interface Enrolment {
+  readonly manager: NodeCredentials;
+  readonly clusterId: string;
   readonly root: Uint8Array;
   /** Shared by all workers. */
   readonly key: string;
@@ -46,7 +49,7 @@ export async function enrol(stateDirectory: string, count: number): Promise<Enro
   try {
     store.connect(raft, lifetime.signal);
     while (!raft.leading) await clock.sleep(10, lifetime.signal);
-    return await addWorkers(store, count);
+    return { manager: credentials, ...(await addWorkers(store, count)) };
   } finally {
     lifetime.abort();
     await running;
@@ -55,7 +58,10 @@ export async function enrol(stateDirectory: string, count: number): Promise<Enro
   }
 }
 
-async function addWorkers(store: ReplicatedStore, count: number): Promise<Enrolment> {
+async function addWorkers(
+  store: ReplicatedStore,
+  count: number,
+): Promise<Omit<Enrolment, "manager">> {
   const cluster = store.view(requireCluster);
   const { caCert, caKey, joinTokens } = cluster.rootCa!;
   const root = { certificate: Buffer.from(caCert).toString(), key: Buffer.from(caKey).toString() };
@@ -86,7 +92,7 @@ async function addWorkers(store: ReplicatedStore, count: number): Promise<Enrolm
       return { id, certificate };
     });
   });
-  return { root: caCert, key, workers: await Promise.all(workers) };
+  return { clusterId: cluster.id, root: caCert, key, workers: await Promise.all(workers) };
 }
 
 /** Replaces the signature of an edited certificate and returns PEM. Source: RFC 5280, 4.1. */

@@ -1,9 +1,15 @@
-import { connect, constants, type ClientHttp2Stream, type IncomingHttpHeaders } from "node:http2";
+import {
+  connect,
+  constants,
+  type ClientHttp2Session,
+  type ClientHttp2Stream,
+  type IncomingHttpHeaders,
+} from "node:http2";
 import type { SecureContext } from "node:tls";
 import { OperationalError, REASON_HEADER, parseReason } from "../../src/base/errors.ts";
 import { codeOfStatus } from "../../src/rpc/status.ts";
 import { Wake } from "../../src/system/async/wake.ts";
-import type { CallOptions, Channel, Method } from "../../src/system/rpc.ts";
+import type { CallOptions, Channel, Metadata, Method } from "../../src/system/rpc.ts";
 
 /** A compression flag and the message length. Source: gRPC over HTTP/2. */
 const PREFIX_BYTES = 5;
@@ -11,20 +17,24 @@ const HEADERS = { ":method": "POST", "content-type": "application/grpc", te: "tr
 
 let connectionCount = 0;
 
-/** gRPC directly on node:http2. Thousands of grpc-js clients would take the managers' CPU time. */
-export function lightChannel(address: string, secureContext: SecureContext): Channel {
+export function openConnection(address: string, secureContext: SecureContext): ClientHttp2Session {
   // Each worker address may have only 256 handshakes in progress.
   const localAddress = address.replace(/\d+:\d+$/, String(100 + (connectionCount++ % 100)));
   const options = { localAddress, secureContext, rejectUnauthorized: false };
   const session = connect(`https://${address}`, options);
   session.on("error", () => undefined); // Every open call reports it.
+  return session;
+}
+
+/** gRPC directly on node:http2. Thousands of grpc-js clients would take the managers' CPU time. */
+export function lightChannel(session: ClientHttp2Session, metadata: Metadata = {}): Channel {
   const call = <Request, Response>(
     method: Method<Request, Response>,
     request: Request,
     { signal }: CallOptions,
   ): AsyncGenerator<Response> => {
     if (session.closed || session.destroyed || signal.aborted) throw errorOf({});
-    const stream = session.request({ ...HEADERS, ":path": method.path });
+    const stream = session.request({ ...HEADERS, ...metadata, ":path": method.path });
     const frame = Buffer.concat([Buffer.alloc(PREFIX_BYTES), method.request.encode(request)]);
     frame.writeUInt32BE(frame.length - PREFIX_BYTES, 1);
     stream.end(frame);

@@ -47,7 +47,7 @@ const commands = {
       profiler = new Session();
       profiler.connect();
       await profiler.post("Profiler.enable");
-      await profiler.post("Profiler.setSamplingInterval", { interval: 4000 });
+      await profiler.post("Profiler.setSamplingInterval", { interval: 8000 });
       await profiler.post("Profiler.start");
     }
     process.argv.splice(2, Infinity, ...args);

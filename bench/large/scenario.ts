@@ -2,7 +2,7 @@ import { request, until, type LargeCluster } from "./cluster.ts";
 
 /** Together they have nine tasks per node. The service `web` has the tenth. */
 const SMALL_SERVICES = 90;
-const RACK_SHARE = 1 / 20;
+export const RACK_SHARE = 1 / 20;
 const PADDING = Buffer.alloc(400 << 10).toString("base64");
 
 interface Versioned {
