@@ -18,6 +18,7 @@ import { ignoreEndedStreams } from "./server/ended-streams.ts";
 import { Peers } from "./server/peers.ts";
 import { serviceOf } from "./server/serve.ts";
 import { AnonymousLimit } from "./server/anonymous-limit.ts";
+import { paceAgentCalls } from "./server/pace-agent-calls.ts";
 
 export interface RpcServerOptions extends AuthorizationRule {
   readonly credentials: NodeCredentials;
@@ -78,8 +79,8 @@ export class RpcServer {
     this.#stop = new AbortController();
     const stopping = this.#stop.signal;
     this.#state = { rule: options, peers: this.#peers, log, stopping, rechecks: new Set() };
-    const members = createGrpc({ "grpc.max_receive_message_length": MAX_REQUEST_BYTES });
-    const anonymous = createGrpc({
+    const members = createGrpc(clock, { "grpc.max_receive_message_length": MAX_REQUEST_BYTES });
+    const anonymous = createGrpc(clock, {
       "grpc.max_receive_message_length": MAX_ANONYMOUS_REQUEST_BYTES,
       "grpc.max_concurrent_streams": MAX_ANONYMOUS_CALLS,
       "grpc.max_connection_idle_ms": MAX_ANONYMOUS_IDLE_MS,
@@ -194,12 +195,16 @@ export class RpcServer {
 }
 
 /** Creates a gRPC server that serves injected sockets instead of listening. */
-function createGrpc(options: grpc.ServerOptions): {
+function createGrpc(
+  clock: Clock,
+  options: grpc.ServerOptions,
+): {
   readonly server: grpc.Server;
   readonly inject: (socket: Duplex) => void;
 } {
   const server = new grpc.Server({ ...GRPC_OPTIONS, ...options });
   ignoreEndedStreams(server);
+  paceAgentCalls(server, clock);
   const injector = server.createConnectionInjector(grpc.ServerCredentials.createInsecure());
   return { server, inject: (socket) => injector.injectConnection(socket) };
 }

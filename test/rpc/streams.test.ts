@@ -2,14 +2,16 @@ import { getEventListeners } from "node:events";
 import test from "ava";
 import { OperationalError, errorCodeOf } from "../../src/base/errors.ts";
 import {
+  makeHeartbeatResponse,
   makeListenSubscriptionsRequest,
   makePublishLogsResponse,
   makeSubscriptionMessage,
 } from "../../src/model/generated/types.ts";
 import { realClock } from "../../src/system/real/clock.ts";
 import { serve } from "../../src/system/rpc.ts";
-import { LogBrokerService } from "../../src/wire/generated/services.ts";
-import { dial, framed, listen, never, rawSession, until, worker } from "./lab.ts";
+import { DispatcherService, LogBrokerService } from "../../src/wire/generated/services.ts";
+import { TurnCounter } from "../support/turn-counter.ts";
+import { dial, framed, listen, never, rawCall, rawSession, until, worker } from "./lab.ts";
 import { publish, reader } from "./routes.ts";
 
 test("streams: cancellation or a lost connection aborts the reader of a client stream", async (t) => {
@@ -188,4 +190,21 @@ test("streams: a handler's error arrives after its earlier messages", async (t) 
   );
   t.is(error.code, "aborted");
   t.deepEqual(got, ["first"]);
+});
+
+test.serial("streams: a burst of heartbeats is served over several turns", async (t) => {
+  const served = new TurnCounter();
+  const route = serve(DispatcherService.Heartbeat, async () => {
+    served.add();
+    return makeHeartbeatResponse();
+  });
+  const connection = rawSession(t, (await listen(t, { routes: [route] })).address, worker);
+  const call = (): Promise<unknown> =>
+    rawCall(connection, route.method.path, framed(new Uint8Array()));
+  await call();
+
+  await Promise.all(Array.from({ length: 600 }, call));
+
+  t.is(served.total, 601);
+  t.true(served.maxPerTurn < 300, String(served.maxPerTurn));
 });

@@ -2,7 +2,7 @@ import type { IncomingHttpHeaders, ServerHttp2Stream } from "node:http2";
 import type grpc from "@grpc/grpc-js";
 import { assert } from "../../base/assert.ts";
 
-type StreamHandler = (
+export type StreamHandler = (
   interceptors: unknown,
   stream: ServerHttp2Stream,
   headers: IncomingHttpHeaders,

@@ -14,6 +14,7 @@ import { admit, revocationError, type AuthorizationRule } from "../authorize.ts"
 import { IncomingStream } from "./incoming.ts";
 import { dialableAddress, type Peers } from "./peers.ts";
 import { detailsOf, statusOfCode } from "../status.ts";
+import type { CallOrigin } from "../forwarded.ts";
 
 type AnyCall =
   | grpc.ServerUnaryCall<Buffer, Buffer>
@@ -139,13 +140,7 @@ async function inContext<T>(
   const metadata = textOf(call.metadata);
   const peer = { ...peers.peerOf(call), remoteAddress: dialableAddress(call.getPeer()) };
   const certificateProblem = peers.refusalOf(call);
-  const { caller, remoteAddress, forwardedBy } = admit(
-    method,
-    peer,
-    metadata,
-    rule,
-    certificateProblem,
-  );
+  const origin = admit(method, peer, metadata, rule, certificateProblem);
   const controller = new LazyAbortController();
   const recheck = (): void => {
     const reason = revocationError(method, peer, metadata, rule);
@@ -164,16 +159,7 @@ async function inContext<T>(
     rechecks.add(recheck);
   }
   try {
-    const context = {
-      caller,
-      remoteAddress,
-      forwardedBy,
-      metadata,
-      get signal() {
-        return controller.signal;
-      },
-    };
-    return await work(context);
+    return await work(new LazyContext(origin, metadata, controller));
   } catch (error) {
     // After an abort, report its reason instead of an internal error.
     throw controller.reason && !(error instanceof OperationalError) ? controller.reason : error;
@@ -196,6 +182,36 @@ function stopsOf(stopping: AbortSignal): Set<() => void> {
   stopsBySignal.set(stopping, stops);
   stopping.addEventListener("abort", () => stops.forEach((stop) => stop()), { once: true });
   return stops;
+}
+
+/** A getter in an object literal would keep each call in memory until the next full collection. */
+class LazyContext implements CallContext {
+  static readonly #signalProperty = {
+    enumerable: true, // Handlers may copy the context.
+    get(this: LazyContext): AbortSignal {
+      return this.#controller.signal;
+    },
+  };
+
+  readonly caller: CallContext["caller"];
+  readonly remoteAddress: string;
+  readonly forwardedBy: string | undefined;
+  readonly metadata: CallContext["metadata"];
+  declare readonly signal: AbortSignal;
+  readonly #controller: LazyAbortController;
+
+  constructor(
+    origin: CallOrigin,
+    metadata: CallContext["metadata"],
+    controller: LazyAbortController,
+  ) {
+    this.caller = origin.caller;
+    this.remoteAddress = origin.remoteAddress;
+    this.forwardedBy = origin.forwardedBy;
+    this.metadata = metadata;
+    this.#controller = controller;
+    Object.defineProperty(this, "signal", LazyContext.#signalProperty);
+  }
 }
 
 /** Creates its signal on first use, because most calls never need one. */
