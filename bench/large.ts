@@ -67,8 +67,9 @@ async function measure(
   try {
     for (const step of STEPS) {
       const startMs = performance.now();
-      await scenario[step]();
-      report(step, { ms: performance.now() - startMs, ...(await takeFigures(cluster)) });
+      await scenario[step]().finally(async () =>
+        report(step, { ms: performance.now() - startMs, ...(await takeFigures(cluster)) }),
+      );
     }
   } finally {
     finished.abort();

@@ -29,15 +29,19 @@ export class NetworkUsage {
   readonly #networks = new Map<string, NetworkMembers>();
   #ingressId: string | undefined;
 
-  constructor(tx: ReadTx) {
+  constructor(tx: ReadTx, tasks = tx.tasks.all()) {
     for (const network of tx.networks.all()) this.#trackIngress(network);
     for (const node of tx.nodes.all())
       this.#updateMembership("nodes", node.id, [], nodeNetworks(node));
     for (const service of tx.services.all()) {
       this.#updateMembership("services", service.id, [], this.#serviceNetworks(service));
     }
-    for (const task of tx.tasks.all())
-      this.#updateMembership("tasks", task.id, [], taskNetworks(task));
+    for (const task of tasks) this.addTask(task);
+  }
+
+  /** Indexes the current version of a task that the constructor left out. Idempotent. */
+  addTask(task: Task): void {
+    this.#updateMembership("tasks", task.id, [], taskNetworks(task));
   }
 
   on(networkId: string): NetworkMembers {

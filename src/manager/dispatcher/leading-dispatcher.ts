@@ -22,6 +22,8 @@ import { StatusWriter } from "./status-writer.ts";
  * Larger statuses are rejected, because they could push a batched write over the transaction limit.
  */
 const MAX_STATUS_BYTES = 64 * 1024;
+/** Each message causes calls in return. Changes for a waiting session merge into one message. */
+const MESSAGES_PER_TURN = 12;
 
 /**
  * Dispatcher state for one leadership term: sessions, pending task statuses and failure detection.
@@ -43,7 +45,7 @@ export class LeadingDispatcher {
     const { store, clock, log, nodeId, managers, stallMs } = deps;
     this.#deps = deps;
     this.#options = options;
-    this.sendLimit = new TurnLimit(clock, STREAMS_PER_TURN);
+    this.sendLimit = new TurnLimit(clock, MESSAGES_PER_TURN);
     this.#prng = deps.entropy.prng();
     this.#registrations = new RegistrationLimit(clock, {
       maxCount: options.maxRegistrations,

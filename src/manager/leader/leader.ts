@@ -14,7 +14,7 @@ import { replicaCounts } from "./loops/replicas.ts";
 import { runScheduling } from "./loops/scheduling.ts";
 import { updates } from "./loops/updates.ts";
 import { runReconciler, type Reconciler } from "./reconciler.ts";
-import { watchAddresses } from "./watch-addresses.ts";
+import { loadAddresses } from "./watch-addresses.ts";
 
 const FIRST_BACKOFF_MS = 200;
 const MAX_BACKOFF_MS = 5000;
@@ -89,7 +89,7 @@ export async function runLeader(leaderDeps: LeaderDeps, signal: AbortSignal): Pr
   // The leader's services have just scanned the store in this turn.
   await leaderDeps.clock.sleep(0, signal);
   // Subscribe before the loops do, so that the allocator is up to date when they see a commit.
-  const { allocator, stop } = watchAddresses(leaderDeps.store);
+  const { allocator, stop } = await loadAddresses(leaderDeps.store, leaderDeps.clock);
   leaderDeps.onAllocator?.(allocator);
   const deps: LoopDeps = { ...leaderDeps, allocator };
   const supervise = (name: string, run: (loopDeps: LoopDeps) => Promise<void>): Promise<void> =>

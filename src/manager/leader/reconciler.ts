@@ -1,7 +1,7 @@
 import { OperationalError } from "../../base/errors.ts";
 import type { Change, ReadTx, WriteTx } from "../store/store.ts";
 import type { Task } from "../../model/generated/types.ts";
-import { forEachInTurns } from "../../system/async/pacing.ts";
+import { TASKS_PER_TURN, forEachInTurns } from "../../system/async/pacing.ts";
 import { WorkQueue } from "./work-queue.ts";
 import type { LoopDeps } from "./loop-deps.ts";
 
@@ -34,9 +34,6 @@ const KEYS_PER_BATCH = 256;
 
 /** A resync reconciles every key, in case a change was missed. */
 const RESYNC_INTERVAL_MS = 30_000;
-
-/** Several loops scan at the same time. */
-const SCANNED_TASKS_PER_TURN = 1000;
 
 const RETRY_MS = 500;
 
@@ -98,7 +95,7 @@ async function queueTaskKeys(
 ): Promise<void> {
   if (!resyncKeyOf) return;
   const tasks = store.view((tx) => tx.tasks.all());
-  await forEachInTurns(clock, tasks, SCANNED_TASKS_PER_TURN, (task) => {
+  await forEachInTurns(clock, tasks, TASKS_PER_TURN, (task) => {
     const key = store.view((tx) => resyncKeyOf(task, tx));
     if (key !== undefined && !signal.aborted) queue.add(key);
   });

@@ -1,12 +1,39 @@
 import { AddressAllocator, type ObjectChange } from "../allocator/address-allocator.ts";
-import type { Change, Store } from "../store/store.ts";
+import type { Change, Commit, Store } from "../store/store.ts";
+import { TASKS_PER_TURN, forEachInTurns } from "../../system/async/pacing.ts";
+import type { Clock } from "../../system/clock.ts";
 
-/** Creates an address allocator and keeps it in sync with the store until `stop` is called. */
-export function watchAddresses(store: Store): {
+interface WatchedAllocator {
   readonly allocator: AddressAllocator;
   readonly stop: () => void;
-} {
-  const allocator = store.view((tx) => new AddressAllocator(tx));
+}
+
+/** Like `watchAddresses`, but loads nodes and tasks over several turns and then replays the commits. */
+export async function loadAddresses(store: Store, clock: Clock): Promise<WatchedAllocator> {
+  const none = { all: () => [] };
+  const allocator = store.view((tx) => new AddressAllocator({ ...tx, nodes: none, tasks: none }));
+  const [nodes, tasks] = store.view((tx) => [tx.nodes.all(), tx.tasks.all()] as const);
+  const missed: Commit[] = [];
+  const stopRecording = store.onCommit((commit) => missed.push(commit));
+  try {
+    await forEachInTurns(clock, nodes, TASKS_PER_TURN, (after) =>
+      allocator.onNodeChange({ before: undefined, after }),
+    );
+    await forEachInTurns(clock, tasks, TASKS_PER_TURN, (after) =>
+      allocator.onTaskChange({ before: undefined, after }),
+    );
+  } finally {
+    stopRecording();
+  }
+  for (const { changes } of missed) for (const change of changes) applyChange(allocator, change);
+  return watchAddresses(store, allocator);
+}
+
+/** Keeps an address allocator in sync with the store until `stop` is called. */
+export function watchAddresses(
+  store: Store,
+  allocator = store.view((tx) => new AddressAllocator(tx)),
+): WatchedAllocator {
   const stop = store.onCommit(({ changes }) => {
     for (const change of changes) applyChange(allocator, change);
   });

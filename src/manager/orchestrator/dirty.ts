@@ -46,13 +46,32 @@ function isEquivalent(
   task: Task,
   node: Node | undefined,
 ): boolean {
-  const relevant = isPulled(task) ? withPullOptionsOf(actual, wanted) : wanted;
-  if (deepEqual(relevant, actual)) return true;
-  if (node === undefined || deepEqual(relevant.placement, actual.placement)) return false;
-  return (
-    satisfiesAll(node, wanted.placement?.constraints ?? []) &&
-    deepEqual({ ...relevant, placement: actual.placement }, actual)
-  );
+  const difference = differencesOf(wanted, actual)[isPulled(task) ? "afterPull" : "beforePull"];
+  if (difference !== "placement") return difference === "none";
+  return node !== undefined && satisfiesAll(node, wanted.placement?.constraints ?? []);
+}
+
+type Difference = "none" | "placement" | "other";
+type Differences = Readonly<Record<"beforePull" | "afterPull", Difference>>;
+
+/** Keyed by the wanted spec, then the actual one. Thousands of tasks share the same two objects. */
+const comparedSpecs = new WeakMap<TaskSpec, WeakMap<TaskSpec, Differences>>();
+
+function differencesOf(wanted: TaskSpec, actual: TaskSpec): Differences {
+  const byActual = comparedSpecs.get(wanted) ?? new WeakMap<TaskSpec, Differences>();
+  const cached = byActual.get(actual);
+  if (cached) return cached;
+  const differences = {
+    beforePull: compare(wanted, actual),
+    afterPull: compare(withPullOptionsOf(actual, wanted), actual),
+  };
+  comparedSpecs.set(wanted, byActual.set(actual, differences));
+  return differences;
+}
+
+function compare(wanted: TaskSpec, actual: TaskSpec): Difference {
+  if (!deepEqual({ ...wanted, placement: actual.placement }, actual)) return "other";
+  return deepEqual(wanted.placement, actual.placement) ? "none" : "placement";
 }
 
 function isPulled(task: Task): boolean {

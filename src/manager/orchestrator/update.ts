@@ -282,6 +282,7 @@ function mayUpdateOn(node: Node | undefined): boolean {
 
 /** Returns the first task created by this update as the successor of a task with another spec. */
 function firstUpdatedTask(group: readonly Task[], service: Service): Task | undefined {
+  if (group.length < 2) return undefined;
   const sinceMs = isUpdating(service)
     ? timestampMs(service.updateStatus?.startedAt) - START_TOLERANCE_MS
     : 0;

@@ -16,7 +16,12 @@ import { childController, untilAborted } from "../../system/async/deadline.ts";
 import type { Change, ChangeOf, Commit, ReadTx, Store } from "../store/store.ts";
 import { NetworkUsage, type NetworkEntryKey } from "../assignment/network-usage.ts";
 import { Checks, type CheckTarget } from "./checks.ts";
-import { STREAMS_PER_TURN, TurnLimit, forEachInTurns } from "../../system/async/pacing.ts";
+import {
+  STREAMS_PER_TURN,
+  TASKS_PER_TURN,
+  TurnLimit,
+  forEachInTurns,
+} from "../../system/async/pacing.ts";
 import { isOnNetwork, isServing } from "../assignment/describe-networks.ts";
 import { Watcher } from "./watcher.ts";
 import { Withdrawals } from "./withdrawals.ts";
@@ -37,6 +42,8 @@ export class LeadingOverlays {
   readonly #store: Store;
   readonly #clock: Clock;
   readonly #usage: NetworkUsage;
+  /** Resolves once `#usage` has all tasks. An incomplete state would remove routes from nodes. */
+  readonly #indexed: Promise<void>;
   readonly #watches = new Map<string, Watch>();
   readonly #withdrawals: Withdrawals;
   readonly #checks: Checks;
@@ -56,7 +63,12 @@ export class LeadingOverlays {
     this.#withdrawals = new Withdrawals(clock, onRelease);
     this.#sendLimit = new TurnLimit(clock, STREAMS_PER_TURN);
     this.#checks = new Checks(clock);
-    this.#usage = store.view((tx) => new NetworkUsage(tx));
+    this.#usage = store.view((tx) => new NetworkUsage(tx, []));
+    const tasks = store.view((tx) => tx.tasks.all());
+    this.#indexed = forEachInTurns(clock, tasks, TASKS_PER_TURN, ({ id, networks }) => {
+      const current = networks.length > 0 ? store.view((tx) => tx.tasks.get(id)) : undefined;
+      if (current) this.#usage.addTask(current);
+    });
     this.#unsubscribe = store.onCommit((commit) => this.#onCommit(commit));
   }
 
@@ -90,6 +102,7 @@ export class LeadingOverlays {
     const { watcher } = watch;
     watcher.wake.set();
     try {
+      await this.#indexed;
       while (!signal.aborted) {
         await watcher.wake.wait(signal);
         await this.#clock.sleep(BATCH_DELAY_MS, signal);

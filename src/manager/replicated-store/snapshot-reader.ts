@@ -3,8 +3,10 @@ import {
   makeStoreSnapshot,
   type ClusterSnapshot,
   type StoreSnapshot,
+  type Task,
 } from "../../model/generated/types.ts";
 import { SnapshotCodec, StoreSnapshotCodec } from "../../wire/generated/codecs.ts";
+import { SpecInterner } from "../store/spec-interner.ts";
 import { concatenate } from "./entry.ts";
 
 /** Field number of `Snapshot.store`. */
@@ -39,6 +41,10 @@ interface Field {
 
 class Decoder {
   readonly #parts: StoreSnapshot[] = [];
+  /** Collected separately, because merging this many at the end would take a long turn. */
+  readonly #tasks: Task[] = [];
+  /** Drops duplicate specs while they are still cheap to collect. */
+  readonly #interner = new SpecInterner();
   /** Encoded top-level fields other than `store`. */
   readonly #head: Uint8Array[] = [];
   #rest: Uint8Array = new Uint8Array(0);
@@ -61,7 +67,7 @@ class Decoder {
     if (this.#rest.length > 0 || this.#storeBytesLeft > 0) throw damaged("it is truncated");
     const head = concatenate(this.#head);
     const { membership } = SnapshotCodec.decode(head);
-    return { membership, store: mergeSnapshots(this.#parts) };
+    return { membership, store: mergeSnapshots(this.#parts, this.#tasks) };
   }
 
   /** Consumes one top-level field. For `store`, consumes only the tag and length. */
@@ -86,18 +92,22 @@ class Decoder {
       if (!field) break;
       at = field.end;
     }
-    if (at > from) this.#parts.push(StoreSnapshotCodec.decode(bytes.subarray(from, at)));
+    if (at > from) {
+      const part = StoreSnapshotCodec.decode(bytes.subarray(from, at));
+      for (const task of part.tasks) this.#tasks.push(this.#interner.intern(task));
+      this.#parts.push({ ...part, tasks: [] });
+    }
     this.#storeBytesLeft -= at - from;
     return at;
   }
 }
 
-function mergeSnapshots(parts: readonly StoreSnapshot[]): StoreSnapshot {
+function mergeSnapshots(parts: readonly StoreSnapshot[], tasks: readonly Task[]): StoreSnapshot {
   return makeStoreSnapshot({
     nodes: parts.flatMap(({ nodes }) => nodes),
     services: parts.flatMap(({ services }) => services),
     networks: parts.flatMap(({ networks }) => networks),
-    tasks: parts.flatMap(({ tasks }) => tasks),
+    tasks,
     clusters: parts.flatMap(({ clusters }) => clusters),
     secrets: parts.flatMap(({ secrets }) => secrets),
     resources: parts.flatMap(({ resources }) => resources),

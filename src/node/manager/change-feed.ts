@@ -7,6 +7,9 @@ interface ChangeSource {
   status(): Pick<RaftStatus, "leaderId" | "commitIndex">;
 }
 
+/** A larger first commit is a snapshot. An event for each of its objects would stall the manager. */
+const MAX_FIRST_CHANGES = 5000;
+
 type Listener = (change: ClusterChange) => void;
 
 /** Publishes cluster changes. Subscriptions survive restarts of this node's manager. */
@@ -49,7 +52,8 @@ export class ChangeFeed {
 }
 
 /** Excludes replayed entries, which are all below the leader's commit index. */
-function isNew(manager: ChangeSource, { version }: Commit): boolean {
+function isNew(manager: ChangeSource, { version, changes }: Commit): boolean {
+  if (changes.length > MAX_FIRST_CHANGES) return false;
   const { leaderId, commitIndex } = manager.status();
   return leaderId !== undefined && version >= commitIndex;
 }
