@@ -54,6 +54,7 @@ export class SimulatedAgent {
   }
 
   async run(signal: AbortSignal): Promise<void> {
+    this.#address = undefined;
     while (!signal.aborted) {
       const lostAtMs = clock.monotonicMs();
       let session: Promise<void> | undefined;

@@ -148,7 +148,7 @@ export class LargeCluster implements AsyncDisposable {
       `--host=unix://${socket}`,
       `--hostname=${name}`,
       "--engine=process",
-      "--raft-election-ticks=40", // The managers compete for the same cores.
+      "--raft-election-ticks=100", // The managers compete for the same cores.
     ];
     await child.call("start", { args, isProfiled: this.#isProfiled });
     await until(

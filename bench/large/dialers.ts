@@ -14,7 +14,7 @@ export interface AgentDialer extends Pick<Dialer, "certified"> {
   readonly connecting: Semaphore;
 }
 
-const handshakes = new Semaphore(8);
+const handshakes = new Semaphore(12);
 
 export function directDialer(key: string, cert: string): AgentDialer {
   const context = createSecureContext({ key, cert });
@@ -46,8 +46,10 @@ export function sharedConnections({
           session = openConnection(address, context);
           sessions.set(key, session);
         }
-        const metadata = { ...forwardedMetadata({ caller, remoteAddress: address, metadata: {}, signal }) };
-delete metadata["redirect"]; // Lets a follower forward the call.
+        const metadata = {
+          ...forwardedMetadata({ caller, remoteAddress: address, metadata: {}, signal }),
+        };
+        delete metadata["redirect"]; // Lets a follower forward the call.
         return { ...lightChannel(session, metadata), close: () => undefined };
       },
     };
