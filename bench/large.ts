@@ -73,17 +73,17 @@ async function measure(
     }
   } finally {
     finished.abort();
+    for (const [name, times] of await reads) {
+      times.sort((left, right) => left - right);
+      report(name, { medianMs: times[times.length >> 1]!, maxMs: times.at(-1)! });
+    }
+    const isFalse = (line: string): boolean => !scenario.stoppedIds.some((id) => line.includes(id));
+    report("cluster", {
+      ...(await cluster.agents.call("totals", undefined)),
+      falselyDown: cluster.logged("node down").filter(isFalse).length,
+      leaders: cluster.logged("leading").length,
+    });
   }
-  for (const [name, times] of await reads) {
-    times.sort((left, right) => left - right);
-    report(name, { medianMs: times[times.length >> 1]!, maxMs: times.at(-1)! });
-  }
-  const isFalse = (line: string): boolean => !scenario.stoppedIds.some((id) => line.includes(id));
-  report("cluster", {
-    ...(await cluster.agents.call("totals", undefined)),
-    falselyDown: cluster.logged("node down").filter(isFalse).length,
-    leaders: cluster.logged("leading").length,
-  });
 }
 
 /** Returns the highest value of each figure among the managers. */

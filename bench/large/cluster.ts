@@ -97,6 +97,9 @@ export class LargeCluster implements AsyncDisposable {
       ...membershipOf(manager),
       JoinToken: JoinTokens.Manager,
       RemoteAddrs,
+    }).catch((error: unknown) => {
+      // Fetching a large snapshot can outlast the request. The text is Docker's.
+      if (!String(error).includes("will continue in the background")) throw error;
     });
     this.managers.push(manager);
     return manager;

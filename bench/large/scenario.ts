@@ -100,7 +100,9 @@ export class Scenario {
       "the new manager has the state",
       async () => this.#cluster.logged("state restored from a snapshot", [manager.name]).length > 0,
     );
-    await request(manager, "GET", "/services?status=true");
+    await until("the new manager serves reads", () =>
+      request(manager, "GET", "/services?status=true").then(() => true),
+    );
   }
 
   async #change(path: string, change: (spec: Versioned["Spec"]) => object): Promise<void> {
