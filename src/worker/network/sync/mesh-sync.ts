@@ -71,7 +71,8 @@ export class MeshSync {
   }
 
   async recordFingerprint(signal: AbortSignal): Promise<void> {
-    if (this.#isApplied) this.#fingerprint ??= await this.#readFingerprint(signal);
+    // Without an ingress network there is no table to read.
+    if (this.#isApplied && this.#network) this.#fingerprint ??= await this.#readFingerprint(signal);
   }
 
   /** Updates the table incrementally. Returns false if it must be rebuilt. */
