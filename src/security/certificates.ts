@@ -20,8 +20,11 @@ import { Semaphore } from "../system/async/semaphore.ts";
 import { expiryOf, inspectCertificate, inspectRoot } from "./inspect.ts";
 import { KEY_ALGORITHM, generateKeys, importSigningKey, keyPem, type SigningKey } from "./keys.ts";
 import { splitBundle, withNewline } from "./pem.ts";
+import { createRequest } from "./request.ts";
 import { CA_SERVER_NAME, unitOf, serverNamesOf } from "./roles.ts";
 import { x509 } from "./x509.ts";
+
+export { createRequest };
 
 const ROOT_VALIDITY_MS = 630_720_000_000; // 20 years. Source: swarmkit ca/certificates.go.
 
@@ -97,17 +100,6 @@ async function crossSign(previous: SigningRoot, nextCertificate: string): Promis
     webcrypto,
   );
   return withNewline(certificate.toString("pem"));
-}
-
-export async function createRequest(): Promise<{ readonly csr: Uint8Array; readonly key: string }> {
-  const lib = await x509();
-  const keys = await generateKeys();
-  const request = await lib.Pkcs10CertificateRequestGenerator.create(
-    { keys, signingAlgorithm: KEY_ALGORITHM },
-    webcrypto,
-  );
-  const csr = new TextEncoder().encode(withNewline(request.toString("pem")));
-  return { csr, key: await keyPem(keys) };
 }
 
 async function sign(
