@@ -1,9 +1,9 @@
-import { mkdtempSync, rmSync } from "node:fs";
+import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import test from "ava";
 import { copyRuntimeFiles } from "../../tools/release/runtime-files.ts";
-import { call, init, start } from "./skeind.ts";
+import { call, init, start, untilResponse } from "./skeind.ts";
 
 test("release: outside the checkout, the runtime files create a cluster and serve the board", async (t) => {
   const directory = mkdtempSync(join(tmpdir(), "skein-runtime-"));
@@ -11,7 +11,25 @@ test("release: outside the checkout, the runtime files create a cluster and serv
   copyRuntimeFiles(directory);
   const useCopy = `node=$1; shift 2; set -- "$node" "${directory}/build/bin/skeind.js" "$@"; `;
   const skeind = start(t, join(directory, "state"), useCopy);
+  await untilResponse(skeind, "/_ping", ({ status }) => status === 200);
+  // An upgrade deletes these files. The daemon loads the X.509 library only for `init`.
+  rmSync(join(directory, "build/chunks"), { recursive: true });
 
   await init(skeind);
   t.is((await call(skeind, "GET", "/board/"))?.status, 200);
+});
+
+test("release: the daemon's bundle is ASCII, so V8 keeps one byte per character", (t) => {
+  t.deepEqual(readFileSync("build/bin/skeind.js", "utf8").match(/\P{ASCII}.*/gu) ?? [], []);
+});
+
+test("release: the daemon's bundle contains neither separate libraries nor unused ones", (t) => {
+  const { sources } = JSON.parse(readFileSync("build/bin/skeind.js.map", "utf8")) as {
+    sources: string[];
+  };
+  const unwanted = /node_modules\/(@grpc|@opentelemetry|@peculiar|pino|tar-stream|yaml)\//;
+  t.deepEqual(
+    sources.filter((path) => unwanted.test(path)),
+    [],
+  );
 });

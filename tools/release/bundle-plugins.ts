@@ -1,6 +1,7 @@
 import { readFileSync } from "node:fs";
 import { relative } from "node:path";
 import type { Plugin } from "esbuild";
+import { LIBRARIES } from "./libraries.ts";
 
 /** Loads LevelDB's native addon. The only module that a bundle needs from `node_modules`. */
 export const ADDON_LOADER = "classic-level/binding.js";
@@ -43,6 +44,39 @@ export const moduleUrls: Plugin = {
         .replaceAll("import.meta.url", `new URL(${compiled}, import.meta.url).href`);
       return { contents, loader: "ts" };
     });
+  },
+};
+
+/** Omits prom-client's default metrics, push client and cluster support, with their dependencies. */
+export const metricTypesOnly: Plugin = {
+  name: "metric-types-only",
+  setup(bundler) {
+    bundler.onResolve({ filter: /^prom-client$/ }, ({ path }) => ({ path, namespace: "metrics" }));
+    bundler.onLoad({ filter: /^/, namespace: "metrics" }, () => ({
+      contents: ["Counter", "Gauge", "Histogram", "Registry"]
+        .map((name) => `export const ${name} = require("prom-client/lib/${name.toLowerCase()}");`)
+        .join("\n"),
+      resolveDir: ".",
+    }));
+  },
+};
+
+/**
+ * Reads large libraries from their own files on first use. A daemon keeps the source text of every
+ * file that it loads, and much of the memory that parsing the largest one took.
+ */
+export const separateLibraries: Plugin = {
+  name: "separate-libraries",
+  setup(bundler) {
+    const filter = new RegExp(`^(${Object.values(LIBRARIES).join("|")})(?:/.*)?$`);
+    bundler.onResolve({ filter }, ({ path }) => ({
+      path: path.replace(filter, "$1"),
+      namespace: "library",
+    }));
+    bundler.onLoad({ filter, namespace: "library" }, ({ path }) => ({
+      contents: `module.exports = require("./load-library.ts").loadLibrary("${path}");`,
+      resolveDir: "tools/release",
+    }));
   },
 };
 

@@ -4,11 +4,14 @@ import { build, type BuildOptions, type OutputFile } from "esbuild";
 import {
   externalAddon,
   lazyBuiltins,
+  metricTypesOnly,
   moduleUrls,
   namedExports,
+  separateLibraries,
   separateYaml,
 } from "./bundle-plugins.ts";
 import { sourceCommit } from "./commit.ts";
+import { LIBRARIES } from "./libraries.ts";
 
 /** Same depth as `build/bin`, which `moduleUrls` relies on. */
 const CHUNKS = "build/chunks";
@@ -35,11 +38,15 @@ const COMMON = {
 } satisfies BuildOptions;
 
 export async function bundlePrograms(): Promise<void> {
-  const plugins = [externalAddon, lazyBuiltins, moduleUrls];
+  const plugins = [externalAddon, lazyBuiltins, metricTypesOnly, moduleUrls];
   const results = await Promise.all([
-    // One file, because an upgrade would delete chunks that a running daemon has yet to load.
+    // No chunks, because an upgrade would delete those that a running daemon has yet to load.
     // `import()` still evaluates a module on first use.
-    build({ ...COMMON, entryPoints: { "bin/skeind": "bin/skeind.ts" }, plugins }),
+    build({
+      ...COMMON,
+      entryPoints: { "bin/skeind": "bin/skeind.ts" },
+      plugins: [...plugins, separateLibraries],
+    }),
     // Chunks, because parsing all commands takes longer than running one.
     build({
       ...COMMON,
@@ -50,7 +57,7 @@ export async function bundlePrograms(): Promise<void> {
     }),
     build({
       ...COMMON,
-      entryPoints: { "chunks/yaml": "yaml" },
+      entryPoints: { ...LIBRARIES, "chunks/grpc": "tools/release/grpc-library.ts" },
       format: "cjs",
       outExtension: { ".js": ".cjs" },
       banner: {},

@@ -137,7 +137,7 @@ class ConfigReader {
     if (isAlias(node)) this.#refuse(line, "aliases are not supported: repeat the value");
     if (!isScalar(node)) this.#refuse(line, `${subject} must be a single value, not a list or map`);
     const text = String(node.value);
-    if (node.type === "PLAIN" && /^[“”„‘’]|\u00a0|\u200b/.test(text)) {
+    if (node.type === "PLAIN" && /^[\u201c-\u201e\u2018\u2019]|\u00a0|\u200b/.test(text)) {
       this.#refuse(line, `${subject} has a typographic quote or space: use plain ones`);
     }
     return { text, line };
