@@ -1,74 +1,115 @@
-import { IMAGE } from "../test/e2e/rig/engine-image.ts";
-import {
-  createService,
-  get,
-  removeService,
-  runningTasks,
-  timeUntil,
-  tryScale,
-} from "./swarm/api.ts";
+import { mkdtempSync, readFileSync, rmSync, truncateSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { setTimeout as sleep } from "node:timers/promises";
 import { upDocker, upSkein, type Contender } from "./swarm/contender.ts";
-import { compare } from "./swarm/statistics.ts";
+import { cpuMsOf, machineCpuMs } from "./swarm/cpu-time.ts";
+import { asContainers, asService, type Deployment } from "./swarm/deployments.ts";
+import { compare, median } from "./swarm/statistics.ts";
 
-interface Times {
-  readonly create40: number[];
-  readonly scaleTo80: number[];
+/** Containers added by each step. */
+const TASKS = 40;
+/** The kernel destroys network namespaces in the background. */
+const SETTLE_MS = 1000;
+
+type Counts = Readonly<Record<string, number>>;
+
+interface Sample {
+  readonly name: Deployment["name"];
+  readonly from: number;
+  readonly wallMs: number;
+  readonly cpuMs: Counts;
+  readonly raftEntries: number;
+  readonly requests: Counts;
 }
 
-/** Times deploying 40 replicas and scaling to 80 on five real engines, until all tasks run. */
+/**
+ * Times deploying 40 replicas and scaling to 80 on five real engines, until all tasks run. Skein,
+ * Docker and the bare engines take turns. Both clusters stay up, so all share the same idle load.
+ */
 export async function benchConverge(
   rounds: number,
   print: (text: string) => void,
 ): Promise<unknown> {
-  const docker = await measure(upDocker, rounds, print);
-  const skein = await measure(upSkein, rounds, print);
+  const directory = mkdtempSync(join(tmpdir(), "skein-converge-"));
+  const requestLog = join(directory, "requests");
+  const preload = new URL(`swarm/log-requests.js?file=${requestLog}`, import.meta.url);
+  const [skein, docker] = await Promise.all([upSkein(["--import", preload.href]), upDocker()]);
+  const deployments = [asService(skein), asService(docker), asContainers(skein)];
+  const samples: Sample[] = [];
+  try {
+    for (let round = 0; round < rounds; round++) {
+      for (const deployment of round % 2 === 0 ? deployments : deployments.toReversed()) {
+        await sleep(SETTLE_MS);
+        for (const from of [0, TASKS]) {
+          samples.push(await measure(deployment, from, requestLog));
+          print(JSON.stringify(samples.at(-1)));
+        }
+        await deployment.remove();
+      }
+    }
+  } finally {
+    await Promise.all([skein.down(), docker.down()]);
+    rmSync(directory, { recursive: true });
+  }
   return {
     bench: "converge",
     hosts: 5,
     rounds,
-    create40: compare(skein.create40, docker.create40),
-    scaleTo80: compare(skein.scaleTo80, docker.scaleTo80),
+    create40: summarize(samples.filter(({ from }) => from === 0)),
+    scaleTo80: summarize(samples.filter(({ from }) => from === TASKS)),
   };
 }
 
-async function measure(
-  up: () => Promise<Contender>,
-  rounds: number,
-  print: (text: string) => void,
-): Promise<Times> {
-  const contender = await up();
-  const times: Times = { create40: [], scaleTo80: [] };
-  try {
-    const [{ socket } = { socket: "" }] = contender.members;
-    for (let round = 0; round < rounds; round++) {
-      const name = `bench${round}`;
-      const running = (count: number) => async (): Promise<boolean> =>
-        (await runningTasks(socket, name)) === count;
-      const from = performance.now();
-      await createService(socket, name, IMAGE, 40);
-      await timeUntil(running(40), 120_000);
-      times.create40.push(performance.now() - from);
-      const scale = performance.now();
-      await timeUntil(() => tryScale(socket, name, 80), 20_000);
-      await timeUntil(running(80), 120_000);
-      times.scaleTo80.push(performance.now() - scale);
-      print(
-        `${contender.name}: create 40 in ${Math.round(times.create40.at(-1) ?? 0)} ms, to 80 in ${Math.round(times.scaleTo80.at(-1) ?? 0)} ms`,
-      );
-      await removeService(socket, name);
-      await settle(contender);
-    }
-  } finally {
-    await contender.down();
-  }
-  return times;
+async function measure(deployment: Deployment, from: number, requestLog: string): Promise<Sample> {
+  truncateSync(requestLog);
+  const before = await cpuByProgram(deployment.contender);
+  const startMs = performance.now();
+  const raftEntries = await deployment.grow(from, from + TASKS);
+  const wallMs = Math.round(performance.now() - startMs);
+  const after = Object.entries(await cpuByProgram(deployment.contender));
+  const cpuMs = Object.fromEntries(after.map(([name, ms]) => [name, ms - (before[name] ?? 0)]));
+  const routes = readFileSync(requestLog, "utf8").split("\n").slice(0, -1);
+  const requests: Record<string, number> = { all: routes.length };
+  for (const route of routes) requests[route] = (requests[route] ?? 0) + 1;
+  return { name: deployment.name, from, wallMs, cpuMs, raftEntries, requests };
 }
 
-/** Waits for the last round's containers to be removed, so that they do not slow the next round. */
-async function settle({ members }: Contender): Promise<void> {
-  const [{ socket } = { socket: "" }] = members;
-  await timeUntil(async () => {
-    return (await get<readonly unknown[]>(socket, "/tasks"))?.length === 0;
-  }, 120_000);
-  await new Promise((wait) => setTimeout(wait, 3000));
+async function cpuByProgram({ name, members }: Contender): Promise<Counts> {
+  const cpuMs = { skeind: 0, dockerd: 0, bench: cpuMsOf(process.pid), ...machineCpuMs() };
+  for (const member of members) {
+    cpuMs.dockerd += cpuMsOf((await member.enginePid()) ?? 0);
+    if (name === "skein") cpuMs.skeind += cpuMsOf(await member.pid());
+  }
+  return cpuMs;
+}
+
+function summarize(samples: readonly Sample[]): object {
+  const column = <Key extends keyof Sample>(name: Sample["name"], key: Key): Sample[Key][] =>
+    samples.filter((each) => each.name === name).map((each) => each[key]);
+  const skeinOver = (other: Sample["name"]): number =>
+    Number((median(column("skein", "wallMs")) / median(column(other, "wallMs"))).toFixed(2));
+  return {
+    ...compare(column("skein", "wallMs"), column("docker", "wallMs")),
+    floorMs: { median: median(column("floor", "wallMs")), runs: column("floor", "wallMs") },
+    skeinOverDocker: skeinOver("docker"),
+    skeinOverFloor: skeinOver("floor"),
+    cpuMs: {
+      skein: medians(column("skein", "cpuMs")),
+      docker: medians(column("docker", "cpuMs")),
+      floor: medians(column("floor", "cpuMs")),
+    },
+    raftEntriesPerTask: {
+      skein: median(column("skein", "raftEntries")) / TASKS,
+      docker: median(column("docker", "raftEntries")) / TASKS,
+    },
+    engineRequestsPerTask: medians(column("skein", "requests"), TASKS),
+  };
+}
+
+function medians(runs: readonly Counts[], divisor = 1): Counts {
+  const keys = runs.flatMap((run) => Object.keys(run));
+  return Object.fromEntries(
+    keys.map((key) => [key, median(runs.map((run) => run[key] ?? 0)) / divisor]),
+  );
 }

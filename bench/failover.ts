@@ -10,6 +10,7 @@ import {
   upSkein,
   type Contender,
 } from "./swarm/contender.ts";
+import { SERVICE, asService } from "./swarm/deployments.ts";
 import { compare } from "./swarm/statistics.ts";
 
 interface Times {
@@ -17,7 +18,6 @@ interface Times {
   readonly workerKilled: number[];
 }
 
-const SERVICE = "bench";
 const REPLICAS = 20;
 
 /**
@@ -60,6 +60,7 @@ async function measure(
         `${contender.name}: leader killed, next write after ${Math.round(times.leaderKilled.at(-1) ?? 0)} ms`,
       );
       await waitForReplicas(contender, replicas);
+      await rebalance(contender, replicas);
       times.workerKilled.push(await killWorker(contender, replicas));
       print(
         `${contender.name}: worker killed, all run after ${Math.round(times.workerKilled.at(-1) ?? 0)} ms`,
@@ -101,6 +102,13 @@ async function killWorker({ members }: Contender, replicas: number): Promise<num
   await worker.restart();
   await untilReady(members);
   return ms;
+}
+
+/** Gives every node its share of tasks. A node that was down in the previous round has none. */
+async function rebalance(contender: Contender, replicas: number): Promise<void> {
+  const service = asService(contender);
+  await service.remove();
+  await service.grow(0, replicas);
 }
 
 async function waitForReplicas({ members }: Contender, count: number): Promise<void> {

@@ -3,6 +3,7 @@ import { request } from "node:http";
 /** Fields that Skein and Docker both return. */
 export interface TaskSummary {
   readonly ID: string;
+  readonly Version: { readonly Index: number };
   readonly NodeID?: string;
   readonly Status: { readonly State: string };
 }
@@ -123,11 +124,15 @@ export async function runningTasks(socketPath: string, name: string): Promise<nu
 /**
  * Returns the milliseconds until `done` is true. Polls faster than the Docker CLI, for precision.
  */
-export async function timeUntil(done: () => Promise<boolean>, withinMs: number): Promise<number> {
+export async function timeUntil(
+  done: () => Promise<boolean>,
+  withinMs: number,
+  pollMs = 20,
+): Promise<number> {
   const from = performance.now();
   while (!(await done())) {
     if (performance.now() - from > withinMs) throw new Error(`not within ${withinMs} ms`);
-    await new Promise((wait) => setTimeout(wait, 20));
+    await new Promise((wait) => setTimeout(wait, pollMs));
   }
   return performance.now() - from;
 }

@@ -13,6 +13,8 @@ export interface Contender {
 export interface ClusterMember {
   readonly host: string;
   readonly socket: string;
+  readonly engineSocket: string;
+  enginePid(): Promise<number | undefined>;
   pid(): Promise<number>;
   kill(): Promise<void>;
   restart(): Promise<void>;
@@ -42,6 +44,8 @@ export async function upDocker(): Promise<Contender> {
   const members = rig.hosts.map((host): ClusterMember => ({
     host: host.name,
     socket: host.socketPath,
+    engineSocket: host.socketPath,
+    enginePid: () => host.enginePid(),
     pid: async () => (await host.enginePid()) ?? 0,
     kill: () => host.killEngine(),
     restart: () => host.startEngine(),
@@ -50,9 +54,14 @@ export async function upDocker(): Promise<Contender> {
   return { name: "docker", members, down: () => rig.down() };
 }
 
-export async function upSkein(): Promise<Contender> {
+/** `nodeOptions` are passed to Node.js. */
+export async function upSkein(nodeOptions: readonly string[] = []): Promise<Contender> {
   const rig = await Rig.up({ hosts: HOSTS });
   const daemons = rig.hosts.map((host) => new Daemon(host));
+  for (const daemon of daemons) {
+    const { skein, skeind } = daemon.installation;
+    daemon.installation = { skein, skeind: skeind.toSpliced(1, 0, ...nodeOptions) };
+  }
   const [first, ...others] = daemons;
   if (!first) throw new Error("no host");
   await Promise.all(daemons.map((daemon) => daemon.start()));
@@ -75,6 +84,8 @@ export async function upSkein(): Promise<Contender> {
   const members = daemons.map((daemon): ClusterMember => ({
     host: daemon.name,
     socket: daemon.socket,
+    engineSocket: daemon.host.socketPath,
+    enginePid: () => daemon.host.enginePid(),
     pid: async () => daemon.pid,
     kill: () => daemon.kill(),
     restart: () => daemon.start(),

@@ -1,0 +1,23 @@
+import { readFileSync } from "node:fs";
+
+/** Unit of the CPU times in /proc (USER_HZ). */
+const TICK_MS = 10;
+
+/** CPU time of a process and its exited children, such as `nft` and `iptables`. */
+export function cpuMsOf(pid: number): number {
+  const stat = readFileSync(`/proc/${pid}/stat`, "utf8");
+  const fields = stat.slice(stat.lastIndexOf(")") + 2).split(" ");
+  return fields.slice(11, 15).reduce((ms, ticks) => ms + Number(ticks) * TICK_MS, 0);
+}
+
+/** CPU time of the whole machine. `niced` reveals background jobs that disturbed a run. */
+export function machineCpuMs(): { readonly machine: number; readonly niced: number } {
+  const [user = 0, niced = 0, system = 0, , , irq = 0, softIrq = 0] = readFileSync(
+    "/proc/stat",
+    "utf8",
+  )
+    .split(/\s+/)
+    .slice(1, 8)
+    .map((ticks) => Number(ticks) * TICK_MS);
+  return { machine: user + niced + system + irq + softIrq, niced };
+}
