@@ -46,11 +46,6 @@ const ORPHAN_CHECK_MS = 60_000;
 
 /** Grace period for a manager's node once Raft reports the manager unreachable. */
 const LOST_GRACE_MS = 500;
-/**
- * Longer grace period after a leadership transfer: the daemon may be restarting while its
- * containers run.
- */
-const RESTART_GRACE_MS = 5_000;
 
 /** From this many nodes on, reconnecting agents may have to queue for the leader. */
 const MANY_NODES = 100;
@@ -250,7 +245,9 @@ export class FailureDetector {
     if (this.#stopping.has(node.id)) return;
     // After a longer outage the managers themselves may still be reconnecting.
     if (isLost(node.id) && leaderlessMs() <= this.#heartbeatTimeoutMs()) {
-      this.#liveness.shortenDeadline(node.id, tookOver() ? RESTART_GRACE_MS : LOST_GRACE_MS);
+      // After a leadership transfer, the daemon may be restarting while its containers run.
+      const graceMs = tookOver() ? this.#deps.options.restartGraceMs : LOST_GRACE_MS;
+      this.#liveness.shortenDeadline(node.id, graceMs);
       return;
     }
     const timeoutMs = this.#registrationTimeoutMs(node);
