@@ -242,7 +242,7 @@ test.serial(
     scene.tookOver = true;
     scene.lead();
 
-    await scene.sim.advance(5_500);
+    await scene.sim.advance(15_500);
     t.is(scene.stateOf("old-leader"), "UNKNOWN");
     await scene.sim.advance(1_000);
     t.is(scene.stateOf("old-leader"), "DOWN");
