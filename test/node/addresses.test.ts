@@ -112,6 +112,8 @@ test("resolveAddresses: a node that joins by IPv6 advertises its stable IPv6 add
   t.is(resolveAddresses("0.0.0.0", "", DUAL, "fd00::7").advertise, "[fd00::7]:2377");
   t.is(resolveAddresses("0.0.0.0", "eth0", DUAL, "fd00::7").advertise, "[fd00::7]:2377");
   t.is(resolveAddresses("0.0.0.0", "", DUAL, "fd00::abcd").advertise, "[fd00::7]:2377");
+  const twoPrefixes = [on("eth0", "2001:db8::7"), ...DUAL];
+  t.is(resolveAddresses("0.0.0.0", "", twoPrefixes, "fd00::abcd").advertise, "[fd00::7]:2377");
   const table =
     "fd000000000000000000000000000007 02 40 00 80 eth0\nfd00000000000000000000000000abcd 02 40 00 01 eth0\n";
   t.deepEqual(temporaryAddresses(table), ["fd00::abcd"]);

@@ -1,6 +1,6 @@
 import { createSocket } from "node:dgram";
 import { once } from "node:events";
-import { isIP, isIPv6 } from "node:net";
+import { BlockList, isIP, isIPv6 } from "node:net";
 import { machineAddresses, type MachineAddress } from "./machine.ts";
 import {
   CLUSTER_PORT,
@@ -67,7 +67,8 @@ function defaultAddress(machine: readonly MachineAddress[], towardManager?: stri
   );
   const [first, second] = ofPreferredFamily(external, towardManager);
   // A single address is the better choice if the route uses a loopback or privacy address.
-  if (towardManager !== undefined && (!first || second)) return towardManager;
+  if (towardManager !== undefined && (!first || second))
+    return stableAddress(towardManager, external);
   if (!first) refuse("could not find the system's IP address", "noAddress");
   if (!second) return first.address;
   const where =
@@ -78,6 +79,14 @@ function defaultAddress(machine: readonly MachineAddress[], towardManager?: stri
     `could not choose an IP address to advertise since this system has multiple addresses on ${where}`,
     "noAddress",
   );
+}
+
+/** Replaces a privacy address, which expires, with the stable address in its /64. */
+function stableAddress(source: string, stable: readonly MachineAddress[]): string {
+  if (!isIPv6(source) || stable.some(({ address }) => address === source)) return source;
+  const subnet = new BlockList();
+  subnet.addSubnet(source, 64, "ipv6");
+  return stable.find(({ address }) => subnet.check(address, "ipv6"))?.address ?? source;
 }
 
 /** Prefers the family in which the node reaches its managers, by default IPv4. */
