@@ -246,8 +246,10 @@ export class FailureDetector {
     // After a longer outage the managers themselves may still be reconnecting.
     if (isLost(node.id) && leaderlessMs() <= this.#heartbeatTimeoutMs()) {
       // After a leadership transfer, the daemon may be restarting while its containers run.
-      const graceMs = tookOver() ? this.#deps.options.restartGraceMs : LOST_GRACE_MS;
-      this.#liveness.shortenDeadline(node.id, graceMs);
+      if (tookOver()) {
+        this.#stopping.add(node.id);
+        this.#liveness.expect(node.id, this.#deps.options.restartGraceMs);
+      } else this.#liveness.shortenDeadline(node.id, LOST_GRACE_MS);
       return;
     }
     const timeoutMs = this.#registrationTimeoutMs(node);
