@@ -92,7 +92,7 @@ export class SimulatedAgent {
 
   #runSession(channel: Channel, onAssigned: () => void, lifetime: AbortSignal): Promise<void> {
     const listen = async (...call: Parameters<Channel["serverStream"]>): Promise<void> => {
-      for await (const message of channel.serverStream(...call)) void message;
+      for await (const _ of channel.serverStream(...call));
     };
     return runSession(
       {

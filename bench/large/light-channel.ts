@@ -6,6 +6,7 @@ import {
   type IncomingHttpHeaders,
 } from "node:http2";
 import type { SecureContext } from "node:tls";
+import grpc from "@grpc/grpc-js";
 import { OperationalError, REASON_HEADER, parseReason } from "../../src/base/errors.ts";
 import { codeOfStatus } from "../../src/rpc/status.ts";
 import { Wake } from "../../src/system/async/wake.ts";
@@ -89,9 +90,10 @@ async function* readMessages<Request, Response>(
 }
 
 function errorOf(headers: IncomingHttpHeaders): OperationalError {
-  const status = headers["grpc-status"];
-  if (status === undefined) return new OperationalError("unavailable", "The call was interrupted");
+  const status = Object.values(grpc.status).find((each) => String(each) === headers["grpc-status"]);
+  if (typeof status !== "number")
+    return new OperationalError("unavailable", "The call was interrupted");
   const message = decodeURIComponent(String(headers["grpc-message"]));
   const reason = parseReason(headers[REASON_HEADER]);
-  return new OperationalError(codeOfStatus(Number(status)), message, { reason });
+  return new OperationalError(codeOfStatus(status), message, { reason });
 }

@@ -1,3 +1,5 @@
+import { must } from "../../base/assert.ts";
+
 export interface Identified {
   readonly id: string;
 }
@@ -74,7 +76,7 @@ export class SortedObjects<T extends Identified> {
   }
 
   #at(position: number): T {
-    return this.#objects[position] as T; // Callers pass only occupied positions.
+    return must(this.#objects[position], "SortedObjects: the position is empty");
   }
 
   /** Merges `#added` into `#order` from the back. Compares ids only in binary searches. */

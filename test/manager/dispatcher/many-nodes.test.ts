@@ -140,7 +140,12 @@ test.serial(
   async (t) => {
     using leader = await new Leader().start();
     let delayCount = 0;
-    const clock = { ...realClock, sleep: async () => void delayCount++ };
+    const clock = {
+      ...realClock,
+      sleep: async () => {
+        delayCount++;
+      },
+    };
     leader.routes = steerToLeader(leader.routes, clock, () => true);
     const channel = localChannel(leader.routes, identity("n0"));
     const delaysAfter = async (sessionId: string): Promise<number> => {

@@ -62,7 +62,10 @@ test("runReconciler: a resync scans the tasks over several turns", async (t) => 
         return id === "t4999" ? id : undefined;
       },
       keysFor: () => [],
-      reconcile: () => void controller.abort(),
+      reconcile: () => {
+        controller.abort();
+        return undefined;
+      },
     },
     { store, clock: realClock, entropy: new SimEntropy(new Prng(1)), log: SILENT_LOG, allocator },
     controller.signal,
