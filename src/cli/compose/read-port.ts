@@ -50,7 +50,7 @@ function readLongPort(node: Located, context: FieldContext): readonly PublishedP
     context.report.error(at, `${context.path}.target`, "is missing: the port inside the container");
     return [];
   }
-  if (ip !== undefined) reportHostIp(ip, at, context);
+  if (ip !== undefined) warnHostIpIgnored(ip, at, context);
   const range = isFixed(published) ? portRange(published) : undefined;
   if (target > MAX_PORT || (isFixed(published) && range?.length !== 1)) {
     context.report.error(
@@ -83,7 +83,7 @@ function readShortPort(raw: string, at: Position, context: FieldContext): readon
     context.report.error(at, context.path, `${JSON.stringify(raw)} is not a valid port: ${REMEDY}`);
     return [];
   }
-  if (ip !== undefined) reportHostIp(ip, at, context);
+  if (ip !== undefined) warnHostIpIgnored(ip, at, context);
   const port = (target: number, publishedPort: number | undefined): PublishedPort => ({
     at,
     target,
@@ -107,16 +107,7 @@ function isFixed(published: string | undefined): published is string {
   return published !== undefined && published !== "" && published !== "0";
 }
 
-/** An IPv4 address is only a warning, as in Docker, because many existing files have one. */
-function reportHostIp(ip: string, at: Position, { report, path }: FieldContext): void {
-  if (ip.includes(":") && /[^[\]:0]/.test(ip)) {
-    report.error(
-      at,
-      path,
-      `cannot publish only on ${ip}: services listen on all addresses of a node; remove the address`,
-    );
-    return;
-  }
+function warnHostIpIgnored(ip: string, at: Position, { report, path }: FieldContext): void {
   report.warn(at, path, `the address ${ip} is ignored: services listen on all addresses of a node`);
 }
 

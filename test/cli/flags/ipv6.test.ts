@@ -15,11 +15,10 @@ test("--dns and --host: malformed and unreachable link-local addresses are refus
   );
 });
 
-test("ports: a single IPv6 address is refused instead of publishing on all addresses", (t) => {
-  const errorsOf = (port: string): string =>
-    JSON.stringify(load([`services: {web: {image: nginx, ports: [${port}]}}`]).errors);
-
-  t.regex(errorsOf('"[::1]:8080:80"'), /cannot publish only on \[::1\]/);
-  t.regex(errorsOf('{target: 80, host_ip: "fd00::1"}'), /cannot publish only on fd00::1/);
-  t.is(errorsOf('"[::]:8080:80"'), "[]");
+test("ports: a single IPv6 address is ignored with a warning, as in the first release", (t) => {
+  for (const port of ['"[::1]:8080:80"', '{target: 80, host_ip: "fd00::1"}']) {
+    const { errors, warnings } = load([`services: {web: {image: nginx, ports: [${port}]}}`]);
+    t.deepEqual(errors, []);
+    t.regex(JSON.stringify(warnings), /::1/);
+  }
 });
