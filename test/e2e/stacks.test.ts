@@ -14,7 +14,7 @@ services:
     configs: [{source: site, target: site}]
     deploy:
       replicas: 2
-      update_config: {monitor: 1s, failure_action: "\${ON_FAILURE:-pause}", order: stop-first}
+      update_config: {monitor: "\${MONITOR:-1s}", failure_action: "\${ON_FAILURE:-pause}", order: stop-first}
     stop_grace_period: 1s
   worker:
     image: busybox:1
@@ -142,19 +142,25 @@ test.serial("stacks: a failed deployment exits with 1 and prints the reason", as
   await using fixture = await StackFixture.up();
   await fixture.deploy();
 
-  const paused = await fixture.deploy({ TAG: "2", COMMAND: "false" });
-  t.is(paused.code, 1);
+  // A failure counts only within the monitor period, which must suffice on a busy machine.
+  const failing = { COMMAND: "false", MONITOR: "20s" };
+  const paused = await fixture.deploy({ ...failing, TAG: "2" });
+  t.is(paused.code, 1, paused.stdout);
   t.regex(paused.stderr, /service update paused: /);
 
   const fixed = await fixture.deploy({ TAG: "3" });
   t.is(fixed.code, 0, fixed.stderr);
 
-  const rolledBack = await fixture.deploy({ TAG: "4", COMMAND: "false", ON_FAILURE: "rollback" });
-  t.is(rolledBack.code, 1);
+  const rolledBack = await fixture.deploy({ ...failing, TAG: "4", ON_FAILURE: "rollback" });
+  t.is(rolledBack.code, 1, rolledBack.stdout);
   t.regex(rolledBack.stderr, /service update rolled back: /);
 
-  const late = await fixture.deploy({ TAG: "5", COMMAND: "no-such-program" }, "--timeout", "3s");
-  t.is(late.code, 1);
+  const late = await fixture.deploy(
+    { ...failing, TAG: "5", COMMAND: "no-such-program" },
+    "--timeout",
+    "3s",
+  );
+  t.is(late.code, 1, late.stdout);
   t.regex(late.stderr, /update paused|has not converged/);
 });
 

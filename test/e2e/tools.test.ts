@@ -190,7 +190,9 @@ rigTest("docker service create: returns when the restart policy gives up", async
   for (const { stderr } of [job, failed]) t.regex(stderr, /non-zero exit \(1\)/);
   t.regex((await docker(cluster, "service inspect --pretty done")).stdout, /all tasks completed/);
 
-  const events = await docker(cluster, "events --until 0s --filter type=task");
+  // The CLI rounds a relative time down to whole seconds, which would omit the latest events.
+  const end = Math.ceil(Date.now() / 1000) + 1;
+  const events = await docker(cluster, `events --until ${end} --filter type=task`);
   t.regex(events.stdout, /task failed \w+ \(exitCode=1, .*reason=task: non-zero exit \(1\)/);
   t.regex(events.stdout, /task complete \w+ \(exitCode=0, name=done\.1/);
 });
