@@ -246,10 +246,8 @@ export class FailureDetector {
     // After a longer outage the managers themselves may still be reconnecting.
     if (isLost(node.id) && leaderlessMs() <= this.#heartbeatTimeoutMs()) {
       // After a leadership transfer, the daemon may be restarting while its containers run.
-      if (tookOver()) {
-        this.#stopping.add(node.id);
-        this.#liveness.expect(node.id, this.#deps.options.restartGraceMs);
-      } else this.#liveness.shortenDeadline(node.id, LOST_GRACE_MS);
+      if (tookOver()) this.onStopping(node.id);
+      else this.#liveness.shortenDeadline(node.id, LOST_GRACE_MS);
       return;
     }
     const timeoutMs = this.#registrationTimeoutMs(node);
