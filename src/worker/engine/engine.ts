@@ -54,6 +54,8 @@ export interface Engine {
   remove(taskId: string, signal: AbortSignal): Promise<void>;
   /** Returns undefined before `prepare` and after `remove`. */
   inspect(task: Task, signal: AbortSignal): Promise<RunStatus | undefined>;
+  /** Returns the status after a successful `prepare` or `start`, if it is known without a request. */
+  cachedStatus?(taskId: string): RunStatus | undefined;
   /** Lists this daemon's tasks, so that it can adopt or remove them after a restart. */
   list(signal: AbortSignal): Promise<readonly EngineTask[]>;
   /**

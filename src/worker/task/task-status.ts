@@ -51,6 +51,11 @@ export function statusAfter(
   return deepEqual(before, after) ? before : { ...after, timestamp: timestampOf(wallMs) };
 }
 
+/** True if the task is starting without errors, so that no control loop waits for this status. */
+export function isIntermediate({ state, err }: TaskStatus, desiredState: TaskState): boolean {
+  return state < Math.min(desiredState, TaskState.RUNNING) && err === "";
+}
+
 function applyOutcome(before: TaskStatus, step: Step, outcome: StepOutcome): TaskStatus {
   const { warnings = [] } = outcome;
   switch (outcome.kind) {

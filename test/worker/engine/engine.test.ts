@@ -2,7 +2,7 @@ import test from "ava";
 import { OperationalError } from "../../../src/base/errors.ts";
 import { exitOf, isTemporary } from "../../../src/worker/engine/engine.ts";
 import { containerView, nodeDescription } from "../../../src/worker/engine/docker/docker-views.ts";
-import { referenceQuery } from "../../../src/worker/engine/docker/image-pulls.ts";
+import { referenceQuery } from "../../../src/worker/engine/create/image-pulls.ts";
 import { JsonView } from "../../../src/worker/engine/json-view.ts";
 
 const EXITS: readonly [exitCode: number, cause: string | undefined, error: string | undefined][] = [

@@ -21,6 +21,7 @@ import { networkIdsOf, type AgentNetworks } from "../agent-networks.ts";
 import { taskFiles, type DependencyReader } from "./task-files.ts";
 import { isReservation } from "../../../model/labels/reservation.ts";
 import { untilAborted } from "../../../system/async/deadline.ts";
+import { Semaphore } from "../../../system/async/semaphore.ts";
 
 /**
  * Wraps an engine. Before a task is prepared or started, it waits for the task's networks, expands
@@ -32,6 +33,8 @@ export class ExpandingEngine implements Engine {
   readonly #describe: (signal: AbortSignal) => Promise<NodeDescription>;
   readonly #dependencies: DependencyReader;
   readonly #networks: Pick<AgentNetworks, "ready"> | undefined;
+  /** Tasks that start together wait for the first one's description. */
+  readonly #describing = new Semaphore(1);
   #node: NodeDescription | undefined;
 
   /**
@@ -87,6 +90,10 @@ export class ExpandingEngine implements Engine {
     return this.#engine.inspect(task, signal);
   }
 
+  cachedStatus(taskId: string): RunStatus | undefined {
+    return this.#engine.cachedStatus?.(taskId);
+  }
+
   list(signal: AbortSignal): Promise<readonly EngineTask[]> {
     return this.#engine.list(signal);
   }
@@ -130,7 +137,10 @@ export class ExpandingEngine implements Engine {
     try {
       await this.#networks?.ready(networkIdsOf(task), signal);
       if (isReservation(task)) return;
-      this.#node ??= await this.#describe(signal);
+      this.#node ??= await this.#describing.run(
+        signal,
+        async () => (this.#node ??= await this.#describe(signal)),
+      );
       // All templates of the task share one budget, because expansion blocks the event loop.
       const budget = new TemplateBudget();
       const expanded = valueOrThrow(expandTask(task, this.#node, budget));

@@ -17,6 +17,8 @@ export interface ReporterDeps {
 
 /** Status changes within this window are sent in one call. */
 const COALESCE_MS = 5;
+/** Longest delay of an intermediate status. Many tasks run by then, which saves Raft entries. */
+const INTERMEDIATE_MS = 500;
 const MAX_PER_CALL = 100;
 const BUSY_RETRY_MS = 200;
 
@@ -29,18 +31,20 @@ export class Reporter {
   readonly #wake = new Wake();
   readonly #statuses = new Map<string, TaskStatus>();
   readonly #unsent = new Set<string>();
+  readonly #urgent = new Wake();
 
   constructor(deps: ReporterDeps) {
     this.#deps = deps;
   }
 
   /** Queues a status, unless a later state is already recorded. */
-  report(taskId: string, status: TaskStatus): void {
+  report(taskId: string, status: TaskStatus, { mayWait } = { mayWait: false }): void {
     const known = this.#statuses.get(taskId);
     if (known !== undefined && known.state > status.state) return;
     this.#statuses.set(taskId, withShortTexts(status));
     this.#unsent.add(taskId);
     this.#wake.set();
+    if (!mayWait) this.#urgent.set();
   }
 
   forget(taskId: string): void {
@@ -52,8 +56,12 @@ export class Reporter {
   async run(channel: Channel, sessionId: string, signal: AbortSignal): Promise<void> {
     for (const taskId of this.#statuses.keys()) this.#unsent.add(taskId);
     this.#wake.set();
+    this.#urgent.set();
     for (;;) {
       await this.#wake.wait(signal);
+      const cancel = this.#deps.clock.after(INTERMEDIATE_MS, () => this.#urgent.set());
+      await this.#urgent.wait(signal);
+      cancel();
       await this.#deps.clock.sleep(COALESCE_MS, signal);
       while (this.#unsent.size > 0 && !signal.aborted) {
         const taskIds = [...this.#unsent].slice(0, MAX_PER_CALL);

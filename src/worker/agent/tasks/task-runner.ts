@@ -145,7 +145,7 @@ export class TaskRunner {
       case "enter": {
         // A task stays in `starting` until it is healthy, and clients need its container's id by then.
         const observation =
-          step.state === TaskState.STARTING ? await this.#observe(task, signal) : {};
+          step.state === TaskState.STARTING ? await this.#observeCached(task, signal) : {};
         if (!this.#dropped) this.#recordOutcome(step, { kind: "done", ...observation });
         return;
       }
@@ -181,7 +181,11 @@ export class TaskRunner {
     this.#currentWork = { work, controller };
     try {
       const exit = await this.#call(work, task, controller.signal);
-      const observation = work === "prepare" ? {} : await this.#observe(task, controller.signal);
+      if (work === "prepare") return { kind: "done" };
+      const observation =
+        work === "start"
+          ? await this.#observeCached(task, controller.signal)
+          : await this.#observe(task, controller.signal);
       if (exit?.error === undefined) return { kind: "done", ...observation };
       return { kind: "failed", error: exit.error, ...observation };
     } catch (error) {
@@ -213,6 +217,10 @@ export class TaskRunner {
     }
   }
 
+  async #observeCached(task: Task, signal: AbortSignal): Promise<Observation> {
+    return this.#deps.engine.cachedStatus?.(task.id) ?? this.#observe(task, signal);
+  }
+
   /** Inspects the container. Returns an empty observation on failure. */
   async #observe(task: Task, signal: AbortSignal): Promise<Observation> {
     try {
@@ -235,7 +243,8 @@ export class TaskRunner {
     const state = taskStateName(status.state);
     if (outcome.kind === "failed") this.#log.warn("task failed", { state, reason: outcome.error });
     else this.#log.debug("task state changed", { state });
-    this.#deps.keep(this.#task);
+    // The next state follows at once and would overwrite this one.
+    if (this.#step(this.#task).do !== "enter") this.#deps.keep(this.#task);
     this.#deps.report(this.#task);
   }
 

@@ -10,6 +10,7 @@ import { Wake } from "../../../system/async/wake.ts";
 import { isTemporary } from "../../engine/engine.ts";
 import type { Engine } from "../../engine/engine.ts";
 import { planAssignments } from "../../task/plan-assignments.ts";
+import { isIntermediate } from "../../task/task-status.ts";
 import type { EarlierTasks } from "./earlier-tasks.ts";
 import type { DependencyStore } from "./dependency-store.ts";
 import { Semaphore } from "../../../system/async/semaphore.ts";
@@ -60,7 +61,9 @@ export class TaskSet {
       isProvided: (task) =>
         (this.#hasFullAssignments || held.has(task)) && !awaitsCredentials(task),
       keep: (task) => deps.journal.put(task),
-      report: ({ id, status }) => status && deps.reporter.report(id, status),
+      report: ({ id, status, desiredState }) =>
+        status &&
+        deps.reporter.report(id, status, { mayWait: isIntermediate(status, desiredState) }),
     };
   }
 

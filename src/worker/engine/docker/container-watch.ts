@@ -5,7 +5,7 @@ import type { Clock } from "../../../system/clock.ts";
 import type { Wake } from "../../../system/async/wake.ts";
 import { OWNER_LABEL } from "./container-config.ts";
 import { hasProcess, needsPromptExit } from "../container-process.ts";
-import { type DockerEvents, TASK_ID_LABEL } from "./docker-events.ts";
+import { type ContainerEvent, type DockerEvents, TASK_ID_LABEL } from "./docker-events.ts";
 import { type DockerHttp, pathOf } from "./docker-http.ts";
 import { containerView, type ContainerView } from "./docker-views.ts";
 import { isTemporary, type EngineTask, type RunStatus } from "../engine.ts";
@@ -20,6 +20,12 @@ export interface ContainerWatchDeps {
   readonly shutDown: (task: Task, signal: AbortSignal) => Promise<void>;
 }
 
+interface CacheEntry {
+  readonly phase: ContainerView["phase"];
+  /** Absent while the request is in flight, or if the container is in another phase. */
+  view?: ContainerView;
+}
+
 /** Delay before a killed container is inspected again for the OOM flag. */
 const OOM_RECHECK_MS = 500;
 /** Interval of the process check while the engine is unreachable. */
@@ -30,9 +36,43 @@ export class ContainerWatch {
   readonly #deps: ContainerWatchDeps;
   /** Ids of tasks whose exit was detected without the engine and is about to be reported. */
   readonly #exited = new Set<string>();
+  /** Containers by task id, kept until their next event. Saves inspects between a task's steps. */
+  readonly #cache = new Map<string, CacheEntry>();
 
   constructor(deps: ContainerWatchDeps) {
     this.#deps = deps;
+  }
+
+  cached(taskId: string): ContainerView | undefined {
+    return this.#deps.events.isLost ? undefined : this.#cache.get(taskId)?.view;
+  }
+
+  /** Caches the result of `read` if it is in `phase` and no event arrives during the call. */
+  async remember(
+    taskId: string,
+    phase: CacheEntry["phase"],
+    read: () => Promise<ContainerView>,
+  ): Promise<ContainerView> {
+    const entry: CacheEntry = { phase };
+    this.#cache.set(taskId, entry);
+    const view = await read();
+    if (view.phase === phase) entry.view = view;
+    return view;
+  }
+
+  /** Call it before changing a container, because the event may arrive after the response. */
+  forget(taskId: string): void {
+    this.#cache.delete(taskId);
+  }
+
+  onEvent(event: ContainerEvent | undefined): void {
+    if (event === undefined) {
+      this.#cache.clear();
+      return;
+    }
+    // A start event often arrives after the inspect. A restart also sends `die`.
+    const isKnown = event.action === "start" && this.#cache.get(event.taskId)?.phase === "running";
+    if (!isKnown) this.forget(event.taskId);
   }
 
   async find(task: Task, signal: AbortSignal): Promise<ContainerView | undefined> {
@@ -146,8 +186,10 @@ export class ContainerWatch {
 
   /** Returns undefined while the engine is unreachable. A reconnect wakes all watchers. */
   async #tryGet(task: Task, signal: AbortSignal): Promise<ContainerView | undefined> {
+    const cached = this.cached(task.id);
+    if (cached?.phase === "running") return cached;
     try {
-      return await this.get(task, signal);
+      return await this.remember(task.id, "running", () => this.get(task, signal));
     } catch (error) {
       if (signal.aborted || !isTemporary(error)) throw error;
       return undefined;

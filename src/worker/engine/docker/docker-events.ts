@@ -17,6 +17,11 @@ const RETRY_MAX_MS = 2000;
 /** Wakes all watchers at this interval, in case an event was missed. */
 const RESYNC_INTERVAL_MS = 30_000;
 
+export interface ContainerEvent {
+  readonly taskId: string;
+  readonly action: string;
+}
+
 interface EventsDeps {
   readonly http: DockerHttp;
   /** Value of `OWNER_LABEL` on this daemon's containers. */
@@ -25,6 +30,8 @@ interface EventsDeps {
   readonly log: Log;
   /** Called when the event stream breaks, which may mean that the engine has stopped. */
   readonly onLost?: () => void;
+  /** Called before watchers are woken. The event is undefined if events may have been missed. */
+  readonly onEvent?: (event: ContainerEvent | undefined) => void;
 }
 
 /**
@@ -38,16 +45,18 @@ export class DockerEvents {
   readonly #clock: Clock;
   readonly #log: Log;
   readonly #onLost: () => void;
+  readonly #onEvent: EventsDeps["onEvent"];
   readonly #watchers = new Map<string, Set<Wake>>();
   readonly #startListeners = new Set<StartListener>();
   #isLost = false;
 
-  constructor({ http, owner, clock, log, onLost = () => undefined }: EventsDeps) {
+  constructor({ http, owner, clock, log, onLost = () => undefined, onEvent }: EventsDeps) {
     this.#http = http;
     this.#owner = owner;
     this.#clock = clock;
     this.#log = log;
     this.#onLost = onLost;
+    this.#onEvent = onEvent;
   }
 
   /** True from the end of an event stream until the next one opens. */
@@ -114,8 +123,10 @@ export class DockerEvents {
     try {
       for await (const event of events) {
         const taskId = event.at("Actor", "Attributes", TASK_ID_LABEL).text();
+        const action = event.at("Action").text();
+        this.#onEvent?.({ taskId, action });
         for (const wake of this.#watchers.get(taskId) ?? []) wake.set();
-        if (event.at("Action").text() !== "start") continue;
+        if (action !== "start") continue;
         for (const listener of this.#startListeners) listener(taskId);
       }
     } finally {
@@ -137,6 +148,7 @@ export class DockerEvents {
   }
 
   #wakeAll(): void {
+    this.#onEvent?.(undefined);
     for (const wakes of this.#watchers.values()) for (const wake of wakes) wake.set();
   }
 }

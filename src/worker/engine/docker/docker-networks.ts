@@ -41,6 +41,8 @@ const UNFILTERED = {
 const UNFILTERED_API = "1.48";
 /** Older engines ignore `EnableIPv4` and add an IPv4 subnet of their own. */
 const IPV6_ONLY_API = "1.48";
+/** Networks of every engine. They have neither DNS names nor overlay rules. */
+const BUILT_IN = ["bridge", "host", "none"];
 const MAX_CONCURRENT_INSPECTS = 8;
 
 /**
@@ -184,6 +186,7 @@ export class DockerNetworks implements EngineNetworks {
         this.localNames.invalidate();
         continue;
       }
+      if (BUILT_IN.includes(event.at("Actor", "Attributes", "name").text())) continue;
       this.localNames.invalidate(event.at("Actor", "ID").text());
       const containerId = event.at("Actor", "Attributes", "container").text();
       if (containerId !== "") onChange(containerId);

@@ -57,6 +57,12 @@ export function containerView(json: JsonView, taskIdLabel: string): ContainerVie
   };
 }
 
+/** State of a container immediately after its creation. */
+export function createdView(id: string, taskId: string): ContainerView {
+  const status = { container: makeContainerStatus({ containerId: id }), ports: makePortStatus() };
+  return { id, taskId, phase: "created", exitCode: 0, cause: undefined, health: "none", status };
+}
+
 /** A container that failed its health checks was stopped because of them. */
 function causeOf(state: JsonView, isUnhealthy: boolean): string | undefined {
   if (state.at("OOMKilled").isTrue()) return "out of memory";

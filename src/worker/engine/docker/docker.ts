@@ -6,14 +6,13 @@ import type {
   Task,
 } from "../../../model/generated/types.ts";
 import { fileMounts, type TaskFile } from "../../../model/task/task-file.ts";
-import { taskName } from "../../../model/task/task-name.ts";
 import type { Clock } from "../../../system/clock.ts";
 import type { Log } from "../../../system/log.ts";
 import { AttachedContainers } from "./attached-containers.ts";
 import { containerConfig, graceSeconds } from "./container-config.ts";
 import { DockerEvents, TASK_ID_LABEL } from "./docker-events.ts";
 import { logLines, logsQuery } from "../docker-logs.ts";
-import { engineSecurity, type EngineSecurity } from "../docker-security.ts";
+import { engineSecurity, type EngineSecurity } from "../create/docker-security.ts";
 import { DockerHttp, pathOf } from "./docker-http.ts";
 import { DockerNetworks } from "./docker-networks.ts";
 import { nodeDescription, type ContainerView } from "./docker-views.ts";
@@ -28,11 +27,12 @@ import {
   type RunStatus,
   type StartListener,
 } from "../engine.ts";
-import { ImagePulls, describePullFailure, isImmutable } from "./image-pulls.ts";
+import { ImagePulls } from "../create/image-pulls.ts";
 import { endpointsOf, nodeLocalEndpoints, nodeLocalOf, overlaysOf } from "./joined-networks.ts";
 import { NodeLocalNetworks, createdNetworksOf } from "./node-local-networks.ts";
 import { MemoryFiles } from "../memory-files.ts";
 import { ContainerWatch } from "./container-watch.ts";
+import { createContainer, type CreateDeps } from "../create/create-container.ts";
 import { volumeWarnings } from "./volume-warnings.ts";
 
 export interface DockerOptions {
@@ -68,7 +68,7 @@ export class DockerEngine implements Engine {
   readonly #log: Log;
   readonly #http: DockerHttp;
   readonly #events: DockerEvents;
-  readonly #pulls: ImagePulls;
+  readonly #createDeps: CreateDeps;
   readonly #files: MemoryFiles;
   readonly #onStarted: DockerOptions["onStarted"];
   readonly networks: DockerNetworks;
@@ -91,6 +91,7 @@ export class DockerEngine implements Engine {
       owner,
       clock,
       log: this.#log,
+      onEvent: (event) => this.#containers.onEvent(event),
       onLost: () => {
         this.#security = undefined;
         options.onDisconnected?.();
@@ -106,7 +107,8 @@ export class DockerEngine implements Engine {
     this.networks = new DockerNetworks(this.#http, owner);
     this.#nodeLocal = new NodeLocalNetworks(this.#http);
     this.#attached = new AttachedContainers(this.#http, this.networks);
-    this.#pulls = new ImagePulls(this.#http, clock);
+    const pulls = new ImagePulls(this.#http, clock);
+    this.#createDeps = { http: this.#http, pulls, containers: this.#containers, log: this.#log };
     this.#files = new MemoryFiles(memoryDirectory);
     this.#eventLoop = this.#events.run(this.#lifetime.signal);
   }
@@ -170,18 +172,12 @@ export class DockerEngine implements Engine {
     const joined = await this.networks.joinedBy(task, signal);
     const config = containerConfig(task, this.#owner, files, joined, labels);
     const endpoints = { ...endpointsOf(joined), ...nodeLocalEndpoints(nodeLocalOf(task)) };
-    const existing = await this.#containers.find(task, signal);
-    if (!existing && joined.length > 1 && (await this.#http.supports(SEVERAL_NETWORKS_API))) {
-      await this.#create(
-        task,
-        { ...config, NetworkingConfig: { EndpointsConfig: endpoints } },
-        signal,
-      );
-      return;
-    }
-    const { id } = existing ?? (await this.#create(task, config, signal));
+    const hasAll = joined.length > 1 && (await this.#http.supports(SEVERAL_NETWORKS_API));
+    const body = hasAll ? { ...config, NetworkingConfig: { EndpointsConfig: endpoints } } : config;
+    const { id, isNew } = await createContainer(this.#createDeps, task, body, signal);
     // An earlier attempt may have stopped after creating the container with its first network.
-    if (task.networks.length > 1) await this.networks.connect(id, endpoints, signal);
+    const isConnected = task.networks.length <= 1 || (hasAll && isNew);
+    if (!isConnected) await this.networks.connect(id, endpoints, signal);
   }
 
   async start(task: Task, signal: AbortSignal): Promise<void> {
@@ -192,7 +188,9 @@ export class DockerEngine implements Engine {
       }
       return;
     }
-    const container = await this.#containers.get(task, signal);
+    const container =
+      this.#containers.cached(task.id) ?? (await this.#containers.get(task, signal));
+    this.#containers.forget(task.id);
     if (container.phase === "created") await this.#startContainer(task, container, signal);
     const now = await this.#containers.observe(task, ({ health }) => health !== "starting", signal);
     if (now.phase === "running" || now.health === "none") return; // `wait` reports an early exit.
@@ -219,6 +217,7 @@ export class DockerEngine implements Engine {
   async shutDown(task: Task, signal: AbortSignal): Promise<void> {
     const attachedId = AttachedContainers.idOf(task);
     if (attachedId !== undefined) return this.#attached.leave(attachedId, task, signal);
+    this.#containers.forget(task.id);
     const container = await this.#containers.find(task, signal);
     // Stop a created container too: a crashed daemon may have left a start request in flight.
     if (container !== undefined && container.phase !== "ended") {
@@ -227,6 +226,7 @@ export class DockerEngine implements Engine {
   }
 
   async remove(taskId: string, signal: AbortSignal): Promise<void> {
+    this.#containers.forget(taskId);
     const { wake, release } = this.#events.watch(taskId);
     try {
       for (;;) {
@@ -251,6 +251,10 @@ export class DockerEngine implements Engine {
 
   inspect(task: Task, signal: AbortSignal): Promise<RunStatus | undefined> {
     return this.#containers.status(task, signal);
+  }
+
+  cachedStatus(taskId: string): RunStatus | undefined {
+    return this.#containers.cached(taskId)?.status;
   }
 
   async list(signal: AbortSignal): Promise<readonly EngineTask[]> {
@@ -293,53 +297,6 @@ export class DockerEngine implements Engine {
 
   async #readSecurity(signal: AbortSignal): Promise<EngineSecurity> {
     return (this.#security ??= engineSecurity(await this.#http.call({ path: "/info" }, signal)));
-  }
-
-  async #create(
-    task: Task,
-    config: Readonly<Record<string, unknown>>,
-    signal: AbortSignal,
-  ): Promise<{ readonly id: string }> {
-    const pullFailure = await this.#ensureImage(task, signal);
-    const path = pathOf("/containers/create", { name: taskName(task) });
-    try {
-      const answer = await this.#http.change({ method: "POST", path, body: config }, signal);
-      return { id: answer.at("Id").text() };
-    } catch (error) {
-      // An earlier attempt may have created the container although its response was lost.
-      const isTaken = errorCodeOf(error) === "alreadyExists";
-      const existing = isTaken ? await this.#containers.find(task, signal) : undefined;
-      if (existing !== undefined) return existing;
-      if (pullFailure !== undefined && errorCodeOf(error) === "notFound") {
-        const text = describePullFailure(containerSpecOf(task).image, pullFailure, error);
-        throw new OperationalError("notFound", text, { cause: error });
-      }
-      throw error;
-    }
-  }
-
-  /**
-   * Pulls the task's image, because its tag may have moved. Returns the pull error, or undefined if
-   * an image is available.
-   * Source of the behaviour: moby daemon/cluster/executor/container/adapter.go.
-   */
-  async #ensureImage(task: Task, signal: AbortSignal): Promise<string | undefined> {
-    const { image, pullOptions } = containerSpecOf(task);
-    const localId = await this.#pulls.localId(image, signal);
-    const isLocal = localId !== undefined;
-    if (isLocal && isImmutable(image, localId)) return undefined;
-    try {
-      const attempts = isLocal ? "once" : "withRetries";
-      await this.#pulls.pull(image, pullOptions?.registryAuth ?? "", signal, attempts);
-      return undefined;
-    } catch (error) {
-      if (signal.aborted || (!isLocal && isTemporary(error))) throw error;
-      const reason = messageOf(error);
-      const fields = { taskId: task.id, image, reason };
-      if (isLocal) this.#log.info("cannot pull image, using the local one", fields);
-      else this.#log.warn("cannot pull image", fields);
-      return isLocal ? undefined : reason;
-    }
   }
 
   async #startContainer(task: Task, { id }: ContainerView, signal: AbortSignal): Promise<void> {

@@ -116,3 +116,23 @@ test.serial("ExpandingEngine: the error for a missing secret names the secret", 
     message: 'secret "key" (s1) is not on this node: was it removed?',
   });
 });
+
+test.serial(
+  "ExpandingEngine: tasks that start together read the node description once",
+  async (t) => {
+    const { sim, host } = setUp();
+    let reads = 0;
+    const describe = async () => makeNodeDescription({ hostname: `read-${++reads}` });
+    const engine = new ExpandingEngine(
+      host.connect(sim.process("w2")),
+      describe,
+      new DependencyStore(),
+    );
+
+    await sim.finish(
+      Promise.all(["a", "b"].map((id) => engine.prepare({ ...task(""), id }, NEVER))),
+    );
+
+    t.is(reads, 1);
+  },
+);

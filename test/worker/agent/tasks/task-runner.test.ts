@@ -15,6 +15,7 @@ class RunnerScene {
   readonly process = this.sim.process("agent");
   readonly engine = this.host.connect(this.process);
   isProvided = true;
+  readonly journaled: unknown[] = [];
   readonly runner = new TaskRunner(
     {
       engine: this.engine,
@@ -22,7 +23,7 @@ class RunnerScene {
       log: this.process.log,
       permits: new Semaphore(1),
       isProvided: () => this.isProvided,
-      keep: () => undefined,
+      keep: ({ status }) => void this.journaled.push(status?.state),
       report: () => undefined,
     },
     ASSIGNED.id,
@@ -78,4 +79,12 @@ test.serial("TaskRunner: creates no container until the task's dependencies arri
   await scene.sim.advance(1_000);
 
   t.is(scene.host.running.length, 1);
+});
+
+test.serial("TaskRunner: does not journal a state that it leaves at once", async (t) => {
+  const scene = new RunnerScene();
+  await scene.start();
+
+  const { ASSIGNED, PREPARING, STARTING, RUNNING } = TaskState;
+  t.deepEqual(scene.journaled, [ASSIGNED, PREPARING, STARTING, RUNNING]);
 });

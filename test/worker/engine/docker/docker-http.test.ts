@@ -9,7 +9,7 @@ import type { Clock } from "../../../../src/system/clock.ts";
 import { realClock } from "../../../../src/system/real/clock.ts";
 import { DockerHttp } from "../../../../src/worker/engine/docker/docker-http.ts";
 import { isTemporary } from "../../../../src/worker/engine/engine.ts";
-import { ImagePulls } from "../../../../src/worker/engine/docker/image-pulls.ts";
+import { ImagePulls } from "../../../../src/worker/engine/create/image-pulls.ts";
 
 const NEVER = new AbortController().signal;
 

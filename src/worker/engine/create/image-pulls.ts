@@ -2,7 +2,7 @@ import { OperationalError, errorCodeOf, messageOf } from "../../../base/errors.t
 import type { Clock } from "../../../system/clock.ts";
 import { unlessAborted } from "../../../system/async/deadline.ts";
 import { retry } from "../../../system/async/retry.ts";
-import { pathOf, type DockerHttp } from "./docker-http.ts";
+import { pathOf, type DockerHttp } from "../docker/docker-http.ts";
 
 /**
  * Delays between pull attempts. After the last attempt the task fails and its restart policy
@@ -16,6 +16,7 @@ const RATE_LIMITED = /too ?many ?requests|(^|[ (])429\b/i;
 /** Engine messages for registry failures that are worth retrying. */
 const TRANSIENT_FAILURE =
   /connection re(fused|set)|i\/o timeout|TLS handshake timeout|deadline exceeded|temporary failure|unexpected EOF|: EOF|(^|[ (])50[0234] |service unavailable|bad gateway/i;
+const SHORT_ID = /^(?:sha256:)?([0-9a-f]{12,})$/;
 
 /**
  * Shares one pull among all tasks that need the same image. The pull is cancelled when its last
@@ -42,18 +43,33 @@ export class ImagePulls {
     }
   }
 
+  /** True if `image` always names the same content. Only a short id needs a request. */
+  async isPinned(image: string, signal: AbortSignal): Promise<boolean> {
+    if (isImmutable(image)) return true;
+    return SHORT_ID.test(image) && isImmutable(image, await this.localId(image, signal));
+  }
+
   /** Throws the registry's or the engine's error if the image cannot be pulled. */
-  async pull(
+  async pull(image: string, registryAuth: string, signal: AbortSignal): Promise<void> {
+    await this.#share(image, registryAuth, signal, "none");
+  }
+
+  /** Like `pull`, but if an attempt fails and the engine has the image, returns the error text. */
+  refresh(image: string, registryAuth: string, signal: AbortSignal): Promise<string | undefined> {
+    return this.#share(image, registryAuth, signal, "localImage");
+  }
+
+  async #share(
     image: string,
     registryAuth: string,
     signal: AbortSignal,
-    attempts: Attempts = "withRetries",
-  ): Promise<void> {
+    fallback: Fallback,
+  ): Promise<string | undefined> {
     // Pulls with different credentials are not shared, because one of them may be refused.
-    const key = `${image} ${registryAuth} ${attempts}`;
+    const key = `${image} ${registryAuth} ${fallback}`;
     let pull = this.#inFlight.get(key);
     if (pull === undefined) {
-      pull = this.#begin(image, registryAuth, attempts);
+      pull = this.#begin(image, registryAuth, fallback);
       this.#inFlight.set(key, pull);
       const forget = (): void => {
         if (this.#inFlight.get(key) === pull) this.#inFlight.delete(key);
@@ -62,7 +78,7 @@ export class ImagePulls {
     }
     pull.waiting++;
     try {
-      await unlessAborted(pull.done, signal);
+      return await unlessAborted(pull.done, signal);
     } finally {
       pull.waiting--;
       if (pull.waiting === 0) {
@@ -74,23 +90,22 @@ export class ImagePulls {
     }
   }
 
-  #begin(image: string, registryAuth: string, attempts: Attempts): Pull {
+  /** Retries with backoff while the registry is overloaded or rate limiting. */
+  #begin(image: string, registryAuth: string, fallback: Fallback): Pull {
     const controller = new AbortController();
     const { signal } = controller;
-    const done =
-      attempts === "once"
-        ? this.#pullOnce(image, registryAuth, signal)
-        : this.#pullWithRetries(image, registryAuth, signal);
-    return { controller, waiting: 0, done };
-  }
-
-  /** Retries with backoff while the registry is overloaded or rate limiting. */
-  async #pullWithRetries(image: string, registryAuth: string, signal: AbortSignal): Promise<void> {
     const backoff = (error: unknown, failureCount: number): number | undefined =>
       retriesAfter(messageOf(error))[failureCount - 1];
-    await retry({ clock: this.#clock, signal, backoff }, () =>
-      this.#pullOnce(image, registryAuth, signal),
-    );
+    const done = retry({ clock: this.#clock, signal, backoff }, async () => {
+      try {
+        await this.#pullOnce(image, registryAuth, signal);
+        return undefined;
+      } catch (error) {
+        if (fallback === "none" || (await this.localId(image, signal)) === undefined) throw error;
+        return messageOf(error);
+      }
+    });
+    return { controller, waiting: 0, done };
   }
 
   async #pullOnce(image: string, registryAuth: string, signal: AbortSignal): Promise<void> {
@@ -111,12 +126,11 @@ function retriesAfter(reason: string): readonly number[] {
   return TRANSIENT_FAILURE.test(reason) ? RETRIES_MS : [];
 }
 
-/** Retry policy for transient registry failures. */
-export type Attempts = "once" | "withRetries";
+type Fallback = "none" | "localImage";
 
 interface Pull {
   readonly controller: AbortController;
-  readonly done: Promise<void>;
+  readonly done: Promise<string | undefined>;
   waiting: number;
 }
 
@@ -127,7 +141,7 @@ function padded(base64: string): string {
 
 /** Returns true if `image` is a digest reference or an image id, which may abbreviate `localId`. */
 export function isImmutable(image: string, localId = ""): boolean {
-  const prefix = /^(?:sha256:)?([0-9a-f]{12,})$/.exec(image)?.[1];
+  const prefix = SHORT_ID.exec(image)?.[1];
   if (prefix !== undefined && localId.startsWith(`sha256:${prefix}`)) return true;
   return image.includes("@") || /^(sha256:)?[0-9a-f]{64}$/.test(image);
 }

@@ -1,5 +1,5 @@
-import { OperationalError } from "../../base/errors.ts";
-import type { JsonView } from "./json-view.ts";
+import { OperationalError } from "../../../base/errors.ts";
+import type { JsonView } from "../json-view.ts";
 
 /** Engine settings that determine how a container can read a file of the host. */
 export interface EngineSecurity {

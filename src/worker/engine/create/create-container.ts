@@ -1,0 +1,92 @@
+import { OperationalError, errorCodeOf, messageOf } from "../../../base/errors.ts";
+import type { Task } from "../../../model/generated/types.ts";
+import { taskName } from "../../../model/task/task-name.ts";
+import type { Log } from "../../../system/log.ts";
+import type { ContainerWatch } from "../docker/container-watch.ts";
+import { pathOf, type DockerHttp } from "../docker/docker-http.ts";
+import { createdView } from "../docker/docker-views.ts";
+import { describePullFailure, type ImagePulls } from "./image-pulls.ts";
+import { containerSpecOf, isTemporary } from "../engine.ts";
+
+export interface CreateDeps {
+  readonly http: DockerHttp;
+  readonly pulls: ImagePulls;
+  readonly containers: ContainerWatch;
+  readonly log: Log;
+}
+
+interface Created {
+  readonly id: string;
+  /** False if an earlier attempt created the container. */
+  readonly isNew: boolean;
+}
+
+/**
+ * Creates the task's container unless it exists. A tag is pulled first, because it may have moved.
+ * A digest or id is pulled only if the engine does not have it.
+ * Source of the behaviour: moby daemon/cluster/executor/container/adapter.go.
+ */
+export async function createContainer(
+  deps: CreateDeps,
+  task: Task,
+  config: object,
+  signal: AbortSignal,
+): Promise<Created> {
+  if (await deps.pulls.isPinned(containerSpecOf(task).image, signal)) {
+    try {
+      return await createOrFind(deps, task, config, signal);
+    } catch (error) {
+      if (errorCodeOf(error) !== "notFound") throw error;
+    }
+  }
+  const pullFailure = await pullImage(deps, task, signal);
+  try {
+    return await createOrFind(deps, task, config, signal);
+  } catch (error) {
+    if (pullFailure === undefined || errorCodeOf(error) !== "notFound") throw error;
+    const text = describePullFailure(containerSpecOf(task).image, pullFailure, error);
+    throw new OperationalError("notFound", text, { cause: error });
+  }
+}
+
+async function createOrFind(
+  { http, containers }: CreateDeps,
+  task: Task,
+  body: object,
+  signal: AbortSignal,
+): Promise<Created> {
+  const path = pathOf("/containers/create", { name: taskName(task) });
+  try {
+    const { id } = await containers.remember(task.id, "created", async () => {
+      const response = await http.change({ method: "POST", path, body }, signal);
+      return createdView(response.at("Id").text(), task.id);
+    });
+    return { id, isNew: true };
+  } catch (error) {
+    if (signal.aborted || isTemporary(error)) throw error;
+    // Any error may hide a name conflict, because the engine checks the image and settings first.
+    const existing = await containers.find(task, signal);
+    if (existing === undefined) throw error;
+    return { id: existing.id, isNew: false };
+  }
+}
+
+/** Returns the pull error, or undefined if an image is available. */
+async function pullImage(
+  { pulls, log }: CreateDeps,
+  task: Task,
+  signal: AbortSignal,
+): Promise<string | undefined> {
+  const { image, pullOptions } = containerSpecOf(task);
+  const fields = { taskId: task.id, image };
+  try {
+    const reason = await pulls.refresh(image, pullOptions?.registryAuth ?? "", signal);
+    if (reason !== undefined)
+      log.info("cannot pull image, using the local one", { ...fields, reason });
+    return undefined;
+  } catch (error) {
+    if (signal.aborted || isTemporary(error)) throw error;
+    log.warn("cannot pull image", { ...fields, reason: messageOf(error) });
+    return messageOf(error);
+  }
+}
