@@ -113,7 +113,12 @@ async function run(
   if (!tap) return code === 0 ? { ...NONE, passed: 1 } : { ...NONE, failed: 1 };
   // A run that crashed or found no tests counts as a failure.
   const silent = counts.passed + counts.failed + counts.skipped === 0;
-  return counts.failed === 0 && (code !== 0 || silent)
-    ? add(counts, { ...NONE, failed: 1 })
-    : counts;
+  if (counts.failed > 0 || (code === 0 && !silent)) return counts;
+  const failure = { ...NONE, failed: 1 };
+  // The TAP output does not mention a file that stays alive after its tests have passed.
+  const text = `  ✘ ${name}: ava exited with ${code} but no test failed. Run it without --tap to see which file crashed or did not exit`;
+  print(text);
+  failures.read(text, failure);
+  failures.end(name, true);
+  return add(counts, failure);
 }
