@@ -4,6 +4,11 @@ export const TIMINGS = {
   snapshot: ["swarm_raft_snapshot_latency_seconds", "Time to write a snapshot."],
   write: ["swarm_store_write_tx_latency_seconds", "Time of a write transaction, with queueing."],
   batch: ["swarm_store_batch_latency_seconds", "Time to run and commit a group of transactions."],
+  lock: [
+    "swarm_store_memory_store_lock_duration_seconds",
+    "Time that a group blocks other writes.",
+  ],
+  read: ["swarm_store_read_tx_latency_seconds", "Time of a read transaction."],
   taskStart: ["swarm_dispatcher_scheduling_delay_seconds", "Time from task creation to running."],
   placement: ["skein_placement_seconds", "Time from task creation to its assignment to a node."],
   eventLoop: ["skein_event_loop_delay_seconds", "Lateness of a periodic timer."],

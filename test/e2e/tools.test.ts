@@ -106,19 +106,23 @@ async function untilOutput(command: () => Promise<string>, text = ""): Promise<v
   );
 }
 
-async function checkMonitoring(prometheus: (line: string) => Promise<string>): Promise<void> {
+/** Returns the job, URL and health of each target. */
+async function checkMonitoring(prometheus: (line: string) => Promise<string>): Promise<string> {
+  let targets: { labels: { job: string }; scrapeUrl: string; health: string }[] = [];
   const get = (path: string): Promise<string> =>
     prometheus(`wget -Y off -qO- http://127.0.0.1:9090/api/v1/${path}`);
   await untilOutput(async () => {
     const { data } = JSON.parse(await get("targets")) as {
-      data: { activeTargets: { labels: { job: string }; health: string }[] };
+      data: { activeTargets: typeof targets };
     };
-    return data.activeTargets
+    targets = data.activeTargets;
+    return targets
       .map(({ labels, health }) => `${labels.job} ${health}`)
       .sort()
       .join();
   }, "skein up,skein up,tools_prometheus up");
   await untilOutput(() => get("query?query=skein_dispatcher_sessions"), ',"2"]');
+  return targets.map((each) => `${each.labels.job} ${each.scrapeUrl} ${each.health}`).join("\n");
 }
 
 rigTest("tools: the recipes keep their API access when the daemons restart", async (t) => {
@@ -145,7 +149,7 @@ rigTest("tools: the recipes keep their API access when the daemons restart", asy
     );
   };
   await checkTools("tools_prometheus");
-  await checkMonitoring(prometheus);
+  t.log(await checkMonitoring(prometheus));
 
   // The worker is back first, so that a slow start cannot get it marked down.
   for (const daemon of cluster.daemons.toReversed()) await daemon.kill("SIGTERM");

@@ -74,7 +74,10 @@ export class ReplicatedStore implements Store {
   }
 
   view<T>(read: (tx: ReadTx) => T): T {
-    return read(this.#state.view);
+    const stopTimer = this.#startTimer("read");
+    const result = read(this.#state.view);
+    stopTimer?.();
+    return result;
   }
 
   /** Returns a scratch layer over the committed state. It is valid until the next commit. */
@@ -193,6 +196,7 @@ export class ReplicatedStore implements Store {
         continue;
       }
       const stopTimer = this.#startTimer("batch");
+      const stopLockTimer = this.#startTimer("lock");
       const stamp = { version: this.#appliedIndex, at: timestampOf(this.#clock.wallMs()) };
       const group = new GroupCommit(this.#state.beginBatch(), stamp);
       slice ??= new TimeSlice(this.#clock);
@@ -202,6 +206,7 @@ export class ReplicatedStore implements Store {
       this.#waiting = this.#waiting.slice(step.value);
       await this.#propose(group, stamp.version);
       stopTimer?.();
+      stopLockTimer?.();
       // A group without writes does no I/O, so the next one runs in the same turn.
       if (this.#appliedIndex !== stamp.version) slice = undefined;
       else if (slice.isExpired) await slice.renew();

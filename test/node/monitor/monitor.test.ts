@@ -79,6 +79,8 @@ test.serial("monitoring: metrics and events report failing and pending tasks", a
     /^swarm_manager_nodes{state="ready"} 1$/m,
     /^swarm_manager_tasks_total{state="orphaned"} 0$/m,
     /^swarm_raft_transaction_latency_seconds_count [1-9]/m,
+    /^swarm_store_read_tx_latency_seconds_count [1-9]/m,
+    /^swarm_store_memory_store_lock_duration_seconds_count [1-9]/m,
     /^skein_placement_seconds_count 2$/m,
     /^skein_dispatcher_sessions 1$/m,
     /^skein_raft_elections_total 1$/m,
