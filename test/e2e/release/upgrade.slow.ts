@@ -4,7 +4,7 @@ import { IMAGE } from "../rig/engine-image.ts";
 import { rigTests } from "../rig/guard.ts";
 import { run, until } from "../rig/shell.ts";
 import { Cluster } from "../skein/cluster.ts";
-import { builtIn, type Daemon } from "../skein/daemon.ts";
+import { UNIT_NICENESS, builtIn, type Daemon } from "../skein/daemon.ts";
 import { Load } from "../skein/load.ts";
 import { programService } from "../skein/programs.ts";
 import { COMMIT, firstReleaseClone, releaseFile } from "./builds.ts";
@@ -18,8 +18,19 @@ const NODES = 5;
 const FROZEN_ENGINES = [3, 5];
 
 /**
+ * Command prefix that applies the unit's `CPUWeight`. Each daemon of the rig has its own session, and
+ * a kernel with autogroups applies `nice` only within a session.
+ */
+const UNIT_WEIGHT = [
+  "sh",
+  "-ec",
+  `[ ! -e /proc/self/autogroup ] || echo ${UNIT_NICENESS} >/proc/self/autogroup; exec "$@"`,
+  "sh",
+];
+
+/**
  * Host numbers. h1 to h3 are managers, and the leader h1 is the last of them, as in docs/upgrade.md.
- * Until then each restart must take under 2 s, which an overloaded machine does not achieve.
+ * Until then each restart must take under 2 s.
  */
 const ORDERS = { "managers first": [2, 3, 1, 4, 5], "workers first": [5, 4, 3, 2, 1] };
 
@@ -28,7 +39,8 @@ for (const [name, order] of Object.entries(ORDERS)) {
     `rolling upgrade from the first release, ${name}: no request fails and no task moves`,
     async (t) => {
       const archive = await releaseFile("x64.tar.gz");
-      const installation = builtIn(await firstReleaseClone());
+      const released = builtIn(await firstReleaseClone());
+      const installation = { ...released, skeind: [...UNIT_WEIGHT, ...released.skeind] };
       await using cluster = await Cluster.up(
         { hosts: NODES },
         { managers: 3, nodes: NODES, installation },
@@ -42,7 +54,7 @@ for (const [name, order] of Object.entries(ORDERS)) {
       for (const number of order) {
         const daemon = cluster.daemon(number);
         daemon.installation = {
-          skeind: [join(prefix, "bin/skeind")],
+          skeind: [...UNIT_WEIGHT, join(prefix, "bin/skeind")],
           skein: [join(prefix, "bin/skein")],
         };
         t.log(await restart(daemon, FROZEN_ENGINES.includes(number)));
