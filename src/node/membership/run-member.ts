@@ -67,6 +67,7 @@ function runMemberAgent(
     dialer: member.agentDialer,
     managers: member.state.managers,
     ownManager: () => member.manager?.agentChannel() ?? member.dialNewerCluster(),
+    ownAddress: member.state.advertiseAddress,
     storage,
     held: member.dependencies,
     onManagersLoaded: (add) => (member.addManager = add),

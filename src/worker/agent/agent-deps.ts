@@ -36,6 +36,8 @@ export interface AgentDeps {
   readonly managers: readonly string[];
   /** Returns a channel to this node's own manager, if it runs one. That manager is tried first. */
   readonly ownManager?: () => Channel | undefined;
+  /** This node's `host:port`. A starting agent tries it last: its manager has no leader yet. */
+  readonly ownAddress?: string;
   readonly engine: Engine;
   readonly storage: Storage;
   /**

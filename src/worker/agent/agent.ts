@@ -165,6 +165,7 @@ class Sessions {
     this.#backoff = new SessionBackoff(this.#prng);
     this.#descriptionChanged = deps.described ?? new Wake();
     this.#describer = new NodeDescriber({ ...deps, described: this.#descriptionChanged });
+    this.#lastAddress = deps.ownAddress;
     this.#openTimeoutMs = deps.options.openTimeoutMs;
     this.#lostAtMs = deps.clock.monotonicMs();
   }

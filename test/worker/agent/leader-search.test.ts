@@ -44,6 +44,22 @@ test.serial("findLeader: a worker reconnects within 2.1 s after a long outage", 
   });
 });
 
+test.serial("findLeader: a starting agent does not wait for its own address", async (t) => {
+  await forSeeds(t, 10, async (seed) => {
+    const scene = await Scene.begin({}, seed);
+    scene.addManager("m2");
+    await scene.addNode("n1");
+    scene.lead();
+    scene.network.links.setUp("m2", false);
+    const worker = new WorkerHost(scene, "n1");
+    worker.managers = ["m1:2377", "m2:2377"];
+    worker.extraDeps = { ownAddress: "m2:2377" };
+
+    await worker.start();
+    await scene.sim.runUntil(() => worker.sessionCount === 1, 240, "the first session");
+  });
+});
+
 test.serial("findLeader: dead managers do not delay the reconnect", async (t) => {
   await forSeeds(t, 10, async (seed) => {
     const { scene, worker } = await begin(seed);
