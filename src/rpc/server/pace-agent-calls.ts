@@ -19,8 +19,12 @@ export function paceAgentCalls(server: grpc.Server, clock: Clock): void {
   const serveBacklog = (): void => {
     const calls = backlog.splice(0, Math.max(CALLS_PER_TURN, backlog.length * BACKLOG_SHARE));
     if (backlog.length > 0) clock.after(0, serveBacklog);
-    for (const [interceptors, stream, headers] of calls)
-      if (!stream.closed) handle(interceptors, stream, headers);
+    for (const [interceptors, stream, headers] of calls) {
+      if (stream.closed) continue;
+      handle(interceptors, stream, headers);
+      // A request without a body ends while it waits, before grpc-js listens for the event.
+      if (stream.readableEnded) stream.emit("end");
+    }
   };
   internals._streamHandler = (interceptors, stream, headers) => {
     if (headers[":path"]?.startsWith(DISPATCHER_PREFIX) !== true) {
