@@ -115,8 +115,8 @@ async function run(
   const silent = counts.passed + counts.failed + counts.skipped === 0;
   if (counts.failed > 0 || (code === 0 && !silent)) return counts;
   const failure = { ...NONE, failed: 1 };
-  // The TAP output does not mention a file that stays alive after its tests have passed.
-  const text = `  ✘ ${name}: ava exited with ${code} but no test failed. Run it without --tap to see which file crashed or did not exit`;
+  // ava's TAP reporter crashes on a timeout instead of naming the test.
+  const text = `  ✘ ${name}: ava exited with ${code} but no test failed. Run it without --tap to see which test or file hangs`;
   print(text);
   failures.read(text, failure);
   failures.end(name, true);
