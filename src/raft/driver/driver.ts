@@ -46,8 +46,8 @@ const DEFER_MS = 20;
 /** Larger writes start without yielding first: their many callers would delay the write. */
 const SMALL_WRITE_ENTRIES = 16;
 
-/** Longer than the 1 s that a dispatcher takes to notice a change in the manager list. */
-const ANNOUNCE_MS = 1500;
+/** Covers an agent's longest retry delay (2 s) and the dispatcher's poll of the managers (1 s). */
+const ANNOUNCE_MS = 3000;
 
 /** Inbox limit. Further messages are dropped. */
 const MAX_INBOX = 4096;
