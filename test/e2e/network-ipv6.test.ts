@@ -168,6 +168,21 @@ async function checkIpv6Only(t: ExecutionContext, cluster: Cluster): Promise<voi
   );
 }
 
+/** Restarts the daemon, which then resyncs at once. The last MTU is the original one. */
+async function checkMtuChanges(t: ExecutionContext, cluster: Cluster): Promise<void> {
+  const daemon = cluster.daemon(1);
+  const read = async (): Promise<string> =>
+    (await runIn(cluster, daemon, "web", "cat /sys/class/net/eth0/mtu")) +
+    (await daemon.host.exec("ip -o link show type veth".split(" ")));
+  for (const mtu of [1400, 1500]) {
+    await daemon.kill("SIGTERM");
+    await daemon.host.exec(`ip link set eth0 mtu ${mtu}`.split(" "));
+    await daemon.start();
+    const bothEnds = new RegExp(`^${mtu - 50}.* mtu ${mtu - 50} `, "s");
+    await untilOutput(t, `the task follows MTU ${mtu}`, read, bothEnds);
+  }
+}
+
 rigTest("IPv6: published ports and outbound traffic work beside a node without IPv6", async (t) => {
   const hosts = [{}, { engine: "newer" }, {}, { engine: "none" }] as const;
   await using cluster = await Cluster.up({ hosts, protocols: "dual" }, { managers: 1, nodes: 2 });
@@ -216,6 +231,8 @@ rigTest("IPv6: an IPv4 ingress relays TCP, and its replacements add UDP", async 
     ["--ingress --opt skein.ipv6=auto", client, client],
     ["--ingress --ipv6", client, client],
   ] as const) {
+    if (flags !== "--ingress")
+      await skein("service update -d --publish-rm 80 --publish-rm 80/udp web");
     await skein("network rm ingress");
     await skein(`network create ${flags} ingress`);
     await skein("service update -d --publish-add 8080:80 --publish-add 8080:80/udp web");
@@ -224,8 +241,9 @@ rigTest("IPv6: an IPv4 ingress relays TCP, and its replacements add UDP", async 
       [outside, "tcp", ipv6Of(h1), 8080, tcp],
       [outside, "udp", ipv6Of(h1), 8080, udp],
     ]);
-    await skein("service update -d --publish-rm 80 --publish-rm 80/udp web");
   }
+  await checkMtuChanges(t, cluster);
+  await checkCalls(t, [[outside, "tcp", ipv6Of(h1), 8080, client]]);
   t.not(
     (await manager.skein("service", "update", "--publish-add", "[::1]:8080:80", "web")).code,
     0,

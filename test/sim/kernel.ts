@@ -32,6 +32,9 @@ const slotOf = (entry: TunnelEntry): string => `${entry.kind} ${entryKey(entry)}
 export class SimHostNetworks {
   readonly links = new Map<string, Link>();
   readonly entries = new Map<string, Map<string, TunnelEntry>>();
+  underlayMtu = 1500;
+  /** Log of changed container MTUs, as `addresses: mtu`. */
+  readonly mtuChanges: string[] = [];
   routes: readonly Route[] = [];
   nameservers: readonly string[] = [];
   /** Keyed by interface name. */
@@ -134,7 +137,11 @@ export class SimKernel implements Kernel {
   }
 
   underlayMtu(): Promise<number> {
-    return this.#call(() => 1500);
+    return this.#call(() => this.#host.underlayMtu);
+  }
+
+  setMtu(_namespace: NetworkNamespace, addresses: readonly string[], mtu: number): Promise<void> {
+    return this.#change(() => void this.#host.mtuChanges.push(`${addresses.join(" ")}: ${mtu}`));
   }
 
   putTunnel({ name, vxlanId, port, bridge, mtu, local, over, alias }: TunnelSpec): Promise<void> {

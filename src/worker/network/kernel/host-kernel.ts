@@ -18,7 +18,7 @@ import type {
   WireGuard,
 } from "./kernel.ts";
 import { readNameservers } from "../dns/nameservers.ts";
-import { redirectResolver, replaceMac } from "./namespaces.ts";
+import { redirectResolver, replaceMac, setMtu } from "./namespaces.ts";
 import { outputOf, type Run } from "./programs.ts";
 import { HostRules } from "./host-rules.ts";
 import type { FirewalledNetwork } from "../../overlay/firewall-rules.ts";
@@ -128,6 +128,15 @@ export class HostKernel implements Kernel {
     signal: AbortSignal,
   ): Promise<void> {
     return replaceMac(this.#run, namespace, { from, to }, signal);
+  }
+
+  setMtu(
+    namespace: NetworkNamespace,
+    addresses: readonly string[],
+    mtu: number,
+    signal: AbortSignal,
+  ): Promise<void> {
+    return setMtu(this.#run, namespace, { addresses, mtu }, signal);
   }
 
   redirectResolver(

@@ -116,6 +116,13 @@ export interface Kernel {
     to: string,
     signal: AbortSignal,
   ): Promise<void>;
+  /** Sets the MTU on both ends of the veth pair that has one of `addresses`, if any. */
+  setMtu?(
+    namespace: NetworkNamespace,
+    addresses: readonly string[],
+    mtu: number,
+    signal: AbortSignal,
+  ): Promise<void>;
   removeLink(name: string, signal: AbortSignal): Promise<void>;
   /**
    * Applies `spec`. Also enables loose reverse-path filtering and loopback routing, which the

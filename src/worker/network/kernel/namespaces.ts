@@ -4,6 +4,7 @@ import { JsonView } from "../../engine/json-view.ts";
 import type { NetworkNamespace } from "./kernel.ts";
 import { outputOf, type Run } from "./programs.ts";
 import { resolverScript } from "../../overlay/container-rules.ts";
+import { bareAddress } from "../../overlay/addresses.ts";
 
 /** Arguments: device and address. The settings make the kernel update the neighbours' caches. */
 const SET_MAC = `
@@ -51,4 +52,40 @@ export async function redirectResolver(
 ): Promise<void> {
   const script = `${resolverScript(gateway).join("\n")}\n`;
   await outputOf(run, [...(await nsenterPrefix(namespace)), "sh", "-c", REDIRECT], script, signal);
+}
+
+export async function setMtu(
+  run: Run,
+  namespace: NetworkNamespace,
+  { addresses, mtu }: { readonly addresses: readonly string[]; readonly mtu: number },
+  signal: AbortSignal,
+): Promise<void> {
+  const prefix = await nsenterPrefix(namespace);
+  const output = (...argv: string[]): Promise<string> => outputOf(run, argv, "", signal);
+  const bare = addresses.map(bareAddress);
+  const inner = JsonView.parse(await output(...prefix, "ip", "-j", "address"))
+    .items()
+    .find((link) =>
+      link
+        .at("addr_info")
+        .items()
+        .some((each) => bare.includes(each.at("local").text())),
+    );
+  if (inner === undefined) return;
+  const outer = JsonView.parse(await output("ip", "-j", "link", "show", "type", "veth"))
+    .items()
+    .find((link) => link.at("ifindex").number() === inner.at("link_index").number());
+  if (outer === undefined) return;
+  const command = (link: JsonView): string[] => [
+    "ip",
+    "link",
+    "set",
+    "dev",
+    link.at("ifname").text(),
+    "mtu",
+    String(mtu),
+  ];
+  await output(...prefix, ...command(inner));
+  // The host's end comes last, because a resync checks only that one.
+  await output(...command(outer));
 }

@@ -16,6 +16,7 @@ import type { WireGuardSync } from "./wireguard-sync.ts";
 import { isIpv6 } from "../../overlay/addresses.ts";
 import { ipv6Script } from "../../overlay/firewall-rules.ts";
 import { isUsedBy } from "../../overlay/tunnel-entries.ts";
+import { MtuSync } from "./mtu-sync.ts";
 
 export interface LinkSyncDeps extends SyncDeps {
   readonly log: Log;
@@ -31,6 +32,7 @@ export interface LinkSyncDeps extends SyncDeps {
 
 /** Keeps the bridges, tunnels and tunnel entries of all networks in sync with the plan. */
 export class LinkSync {
+  readonly mtus: MtuSync;
   readonly #deps: LinkSyncDeps;
   readonly #log: Log;
   readonly #plan: OverlayPlan;
@@ -41,6 +43,7 @@ export class LinkSync {
   #hasIpv6Rules = false;
 
   constructor(deps: LinkSyncDeps) {
+    this.mtus = new MtuSync(deps.kernel, deps.log);
     this.#deps = deps;
     this.#log = deps.log;
     this.#plan = deps.plan;
@@ -78,7 +81,10 @@ export class LinkSync {
       isResync || pending.networks.has(id) || this.#up.has(id) === this.#guard.isBlocked(id);
     let due = [...this.#plan.networks.values()].filter(isDue);
     const gone = [...this.#up.keys()].filter((id) => !this.#plan.networks.has(id));
-    for (const id of gone) this.#up.delete(id);
+    for (const id of gone) {
+      this.#up.delete(id);
+      this.mtus.forget(id);
+    }
     const hasChanges = due.length > 0 || gone.length > 0 || pending.wireGuard;
     const isFailed = [...this.#failed.keys()].some((id) => !this.#guard.isBlocked(id));
     if (isResync || hasChanges || isFailed) {
@@ -164,6 +170,7 @@ export class LinkSync {
       const actual = await this.#syncVariant(plan, host, wasUp, signal);
       if (!this.#up.has(plan.id)) this.#log.info("network is up", { network: plan.name });
       this.#up.set(plan.id, actual);
+      this.mtus.observe(actual, host);
       this.#failed.delete(plan.id);
     } catch (error) {
       signal.throwIfAborted();

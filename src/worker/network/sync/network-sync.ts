@@ -138,7 +138,7 @@ export function prefersDualStack(plan: NetworkPlan, host: HostState, hasIpv6: bo
   return existing?.subnets.some(isIpv6) ?? hasIpv6;
 }
 
-function overlayMtu({ encryption, mtu: configured }: NetworkPlan, host: HostState): number {
+export function overlayMtu({ encryption, mtu: configured }: NetworkPlan, host: HostState): number {
   if (configured > 0) return configured;
   const { underlayMtu, local } = host;
   const mtu =
@@ -175,6 +175,7 @@ function sameNetwork(existing: EngineNetwork, desired: EngineNetwork): boolean {
   const matters = (text: string): boolean => !isIpv6(text) || desired.subnets.some(isIpv6);
   const normalize = (network: EngineNetwork): unknown => ({
     ...network,
+    mtu: 0, // Changed in place, because the engine cannot remove a bridge that is in use.
     subnets: network.subnets.filter(matters).toSorted(),
     gateways: network.gateways.filter(matters).map(bareAddress).toSorted(),
   });

@@ -305,6 +305,7 @@ export class NodeNetworks {
     }
     await this.#links.sync(pending, false, signal);
     await this.#applyMesh(pending.mesh, signal);
+    await this.#links.mtus.apply(this.#rules, signal);
     await this.#rules.apply(this.#plan, pending.balancers, signal);
     this.#pending = new PendingChanges();
     const unserved = await this.#deps.onNetworks([...this.#links.up.values()]);
@@ -348,6 +349,7 @@ export class NodeNetworks {
     await this.#rules.recordFingerprints(isIdle, signal);
     if (clock.monotonicMs() < this.#resyncAtMs || !isIdle()) return;
     await this.#links.sync(new PendingChanges(), true, signal);
+    await this.#links.mtus.apply(this.#rules, signal);
     if (isIdle()) await this.#mesh.check(this.#meshPlan(), signal);
     if (!(await this.#rules.check(this.#plan, isIdle, signal))) return;
     this.#resyncAtMs = clock.monotonicMs() + RESYNC_INTERVAL_MS;
