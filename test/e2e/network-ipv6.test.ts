@@ -15,6 +15,7 @@ import { IMAGE } from "./rig/engine-image.ts";
 const rigTest = await rigTests();
 
 const ECHO = [process.execPath, resolve("build/test/e2e/skein/peer-echo.js")];
+const HOST_PORT = "mode=host,published=8082,target=80";
 const NODE_IPV4 = /^10\.0\.\d+\.\d+ hi$/;
 const NODE_IPV6 = /^fd\S+::a00:\w+ hi$/;
 
@@ -86,6 +87,8 @@ async function checkPublishedPorts(t: ExecutionContext, cluster: Cluster): Promi
     [outside, "tcp", ipv6Of(h1), 8083, NODE_IPV4],
     [outside, "tcp", ipv6Of(h2), 8082, / hi$/],
     [h2, "tcp", "::1", 8082, / hi$/],
+    [outside, "udp", ipv6Of(h2), 8082, / hi$/],
+    [h2, "udp", "::1", 8082, / hi$/],
   ]);
   // The first connection must succeed, although the task listens only on IPv4.
   for (const host of [h1, h2])
@@ -120,6 +123,8 @@ async function checkOutbound(t: ExecutionContext, cluster: Cluster): Promise<voi
   const answers = await runIn(cluster, first, "one", "nslookup outside.test");
   t.regex(answers, /192\.0\.2\.1/);
   t.regex(answers, /2001:db8::1/);
+  t.regex(await runIn(cluster, second, "two", "nslookup outside.test"), /2001:db8::1/);
+  t.regex(await runIn(cluster, second, "two", "cat /etc/hosts"), /fd00::9\sdb/);
   t.regex((await first.skein("network", "check", "dual")).stdout, /leads to 1 task/);
 }
 
@@ -196,9 +201,15 @@ rigTest("IPv6: published ports and outbound traffic work beside a node without I
   await writeFile(join(first.host.directory, "resolv.conf"), "nameserver fe80::53%eth0\n");
   await first.host.exec("ip route add default via fe80::53 dev eth0 proto ra".split(" "));
   await first.must("network", "create", "--ipv6", "dual");
+  const names = `--dns ${ipv6Of(outside)} --host db:[fd00::9]`;
   await Promise.all([
     createEcho(cluster, "one", "h1", "-p 8080:80 -p 8080:80/udp -p 8081:81"),
-    createEcho(cluster, "two", "h2", "--network dual -p mode=host,published=8082,target=80"),
+    createEcho(
+      cluster,
+      "two",
+      "h2",
+      `--network dual ${names} -p ${HOST_PORT} -p ${HOST_PORT},protocol=udp`,
+    ),
     createEcho(cluster, "three", "h3", "-p 8083:80"),
   ]);
 
@@ -225,6 +236,7 @@ rigTest("IPv6: an IPv4 ingress relays TCP, and its replacements add UDP", async 
   await providePrograms([h1]);
   await createEcho(cluster, "web", "h1", "--label skein.mesh=local-first");
   const client = new RegExp(`^${ipv6Of(outside)} hi$`);
+  const header = new RegExp(`PROXY TCP6 ${ipv6Of(outside)} ${ipv6Of(h1)} \\d+ 8080`);
 
   for (const [flags, tcp, udp] of [
     ["--ingress", NODE_IPV4, /ECONNREFUSED/],
@@ -238,9 +250,13 @@ rigTest("IPv6: an IPv4 ingress relays TCP, and its replacements add UDP", async 
     await skein("service update -d --publish-add 8080:80 --publish-add 8080:80/udp web");
     await checkCalls(t, [
       [h1, "tcp", "::1", 8080, NODE_IPV4],
+      [h1, "tcp", ipv6Of(h1), 8080, / hi$/],
       [outside, "tcp", ipv6Of(h1), 8080, tcp],
       [outside, "udp", ipv6Of(h1), 8080, udp],
     ]);
+    await skein("service update -d --label-add skein.mesh.proxy-protocol=v1 web");
+    await checkCalls(t, [[outside, "tcp", ipv6Of(h1), 8080, header]]);
+    await skein("service update -d --label-rm skein.mesh.proxy-protocol web");
   }
   await checkMtuChanges(t, cluster);
   await checkCalls(t, [[outside, "tcp", ipv6Of(h1), 8080, client]]);
