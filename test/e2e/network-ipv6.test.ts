@@ -154,13 +154,15 @@ async function checkIpv6Only(t: ExecutionContext, cluster: Cluster): Promise<voi
   const docker = ["docker", "-H", `unix://${first.socket}`];
   const run = [
     ...docker,
-    ..."run --rm --network six --ip6 fd66::99".split(" "),
+    ..."run --rm --network six --ip6 fd66::1:0:99".split(" "),
     IMAGE,
     "sh",
     "-c",
     call,
   ];
-  await untilOutput(t, "a container calls by name", () => first.host.exec(run), /^fd66::99 hi/);
+  await untilOutput(t, "a container calls by name", () => first.host.exec(run), /^fd66::1:0:99 hi/);
+  const duplicate = await first.host.attempt(run.map((word) => word.replace(":0:99", ":0:2")));
+  t.regex(duplicate.stderr, /same MAC address/);
   await first.must(
     ..."service create -d --name old --network six --constraint node.hostname==h2".split(" "),
     IMAGE,

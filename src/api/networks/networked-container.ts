@@ -26,6 +26,7 @@ export function referencedNetworks(body: Json): readonly string[] {
 /**
  * Moves swarm networks from a create request into a label, because the engine does not know them.
  * The agent attaches the container once it runs. `networks` is keyed by the references in `body`.
+ * The label cannot hold an address. skeind uses `AttachingProxy` instead, which supports `--ip` and `--ip6`.
  */
 export function withClusterNetworks(body: Json, networks: ReadonlyMap<string, Network>): Json {
   const host = membersOf(body["HostConfig"]);

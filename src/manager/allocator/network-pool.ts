@@ -1,6 +1,7 @@
 import { err, ok, type Result } from "../../base/result.ts";
 import type { Network } from "../../model/generated/types.ts";
 import { SubnetBitmap } from "./subnet-bitmap.ts";
+import { parseIpAddress } from "../../model/ip-address.ts";
 
 /** At most a quarter of a subnet is reserved for nodes that are not attached yet. */
 const RESERVE_DIVISOR = 4;
@@ -10,10 +11,13 @@ export class NetworkPool {
   readonly name: string;
   readonly #bitmaps: readonly SubnetBitmap[];
   readonly #uncommitted = new Map<string, string>();
+  /** Taken addresses by `macSuffix`. Undefined if the MAC addresses derive from IPv4 addresses. */
+  readonly #byMac: Map<string, string> | undefined;
 
   constructor({ id, spec, ipam }: Network) {
     this.name = spec?.annotations?.name ?? id;
     this.#bitmaps = (ipam?.configs ?? []).flatMap((config) => SubnetBitmap.of(config) ?? []);
+    this.#byMac = this.#bitmaps.some(({ isIpv4 }) => isIpv4) ? undefined : new Map();
   }
 
   /** Maps each allocated but uncommitted address to its owner. */
@@ -76,12 +80,13 @@ export class NetworkPool {
           ? `address ${text} is in no subnet of network ${this.name}`
           : bitmap.isTaken(address)
             ? `address ${text} is in use on network ${this.name}`
-            : undefined;
+            : this.#macRefusal(text);
       if (refusal !== undefined || address === undefined) {
         for (const each of allocated) this.#releaseOne(each);
         return err(refusal ?? `address ${text} is not valid`);
       }
       bitmap?.takeFixed(address);
+      this.#byMac?.set(macSuffix(address), address);
       allocated.push(address);
     }
     return this.#complete(owner, allocated, 0);
@@ -91,6 +96,7 @@ export class NetworkPool {
   take(addresses: readonly string[]): void {
     for (const address of addresses) {
       this.#uncommitted.delete(address);
+      this.#byMac?.set(macSuffix(address), address);
       for (const bitmap of this.#bitmaps) if (bitmap.take(address)) break;
     }
   }
@@ -105,6 +111,7 @@ export class NetworkPool {
 
   #releaseOne(address: string): void {
     this.#uncommitted.delete(address);
+    if (this.#byMac?.get(macSuffix(address)) === address) this.#byMac.delete(macSuffix(address));
     for (const bitmap of this.#bitmaps) if (bitmap.release(address)) return;
   }
 
@@ -112,10 +119,31 @@ export class NetworkPool {
     for (const bitmap of bitmaps) {
       if (bitmap.freeCount <= Math.min(reserveCount, Math.floor(bitmap.size / RESERVE_DIVISOR)))
         continue;
-      const address = bitmap.takeNext();
+      const address = this.#takeNext(bitmap);
       if (address !== undefined) return address;
     }
     return undefined;
+  }
+
+  /** Skips addresses whose MAC address is in use. */
+  #takeNext(bitmap: SubnetBitmap): string | undefined {
+    if (!this.#byMac) return bitmap.takeNext();
+    for (let left = bitmap.freeCount; left > 0; left--) {
+      const address = bitmap.takeNext();
+      if (address === undefined) break;
+      if (!this.#byMac.has(macSuffix(address))) {
+        this.#byMac.set(macSuffix(address), address);
+        return address;
+      }
+      bitmap.release(address);
+    }
+    return undefined;
+  }
+
+  #macRefusal(address: string): string | undefined {
+    const other = this.#byMac?.get(macSuffix(address));
+    if (other === undefined) return undefined;
+    return `address ${address} would have the same MAC address as ${other} on network ${this.name}: choose one that differs in the last 32 bits`;
   }
 
   #exhaustedMessage(bitmaps: readonly SubnetBitmap[]): string {
@@ -125,4 +153,13 @@ export class NetworkPool {
       "remove tasks, or use a network with a larger subnet"
     );
   }
+}
+
+/** Returns the bytes from which `hardwareAddress` derives the MAC address. */
+function macSuffix(address: string): string {
+  return (
+    parseIpAddress(address.split("/", 1)[0] ?? "")
+      ?.slice(-4)
+      .join() ?? address
+  );
 }

@@ -1,5 +1,6 @@
 import {
   baseOf,
+  containsIp,
   distanceIp,
   formatIp,
   isIpv4,
@@ -11,7 +12,7 @@ import {
 } from "../../model/ip-address.ts";
 import type { IPAMConfig } from "../../model/generated/types.ts";
 
-/** Limits the bitmap size. Larger subnets use only their first million addresses. */
+/** Limits the bitmap size. Automatic allocation uses only the first million addresses of a subnet. */
 const MAX_ADDRESSES = 2 ** 20;
 
 /**
@@ -26,6 +27,9 @@ export class SubnetBitmap {
   readonly #prefixText: string;
   readonly #bits: Uint32Array;
   readonly #length: number;
+  readonly #parsed: IpSubnet;
+  /** Taken IPv6 addresses beyond the bitmap, which users have chosen. */
+  readonly #sparse = new Set<string>();
   /** Offsets available for automatic allocation: `[from, to)`. */
   readonly #from: number;
   readonly #to: number;
@@ -40,6 +44,7 @@ export class SubnetBitmap {
 
   private constructor({ subnet: text, range, gateway, reserved }: IPAMConfig, subnet: IpSubnet) {
     this.subnet = text;
+    this.#parsed = subnet;
     this.#base = baseOf(subnet);
     this.isIpv4 = isIpv4(this.#base);
     this.#prefixText = text.slice(text.indexOf("/"));
@@ -83,7 +88,7 @@ export class SubnetBitmap {
    */
   take(text: string): boolean {
     const offset = this.#offsetOf(text);
-    if (offset === undefined) return false;
+    if (offset === undefined) return this.#markSparse(text, true);
     if (!this.#isMarked(offset)) this.#cursor = Math.max(this.#cursor, offset + 1);
     this.#mark(offset, true);
     return true;
@@ -92,27 +97,45 @@ export class SubnetBitmap {
   /** Leaves the cursor in place: users who choose an address often choose the next one too. */
   takeFixed(text: string): void {
     const offset = this.#offsetOf(text);
-    if (offset !== undefined) this.#mark(offset, true);
+    if (offset === undefined) this.#markSparse(text, true);
+    else this.#mark(offset, true);
   }
 
   /** Returns false if the address is outside the subnet. */
   release(text: string): boolean {
     const offset = this.#offsetOf(text);
-    if (offset === undefined) return false;
+    if (offset === undefined) return this.#markSparse(text, false);
     this.#mark(offset, false);
     return true;
   }
 
   isTaken(text: string): boolean {
     const offset = this.#offsetOf(text);
-    return offset !== undefined && this.#isMarked(offset);
+    return offset === undefined
+      ? this.#sparse.has(this.#sparseKey(text) ?? "")
+      : this.#isMarked(offset);
   }
 
   /** Returns the address in CIDR notation, or undefined if it is not assignable in this subnet. */
   inSubnet(text: string): string | undefined {
     const offset = this.#offsetOf(text);
-    const address = offset === undefined || offset === 0 ? undefined : plusIp(this.#base, offset);
+    if (offset === undefined) return this.#sparseKey(text);
+    const address = offset === 0 ? undefined : plusIp(this.#base, offset);
     return address && `${formatIp(address)}${this.#prefixText}`;
+  }
+
+  #sparseKey(text: string): string | undefined {
+    const address = this.isIpv4 ? undefined : parseIpAddress(text.split("/", 1)[0] ?? "");
+    if (!address || !containsIp(this.#parsed, address)) return undefined;
+    return `${formatIp(address)}${this.#prefixText}`;
+  }
+
+  #markSparse(text: string, taken: boolean): boolean {
+    const key = this.#sparseKey(text);
+    if (key === undefined) return false;
+    if (taken) this.#sparse.add(key);
+    else this.#sparse.delete(key);
+    return true;
   }
 
   #offsetOf(text: string): number | undefined {

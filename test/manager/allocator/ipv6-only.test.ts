@@ -3,6 +3,8 @@ import { allocateNetwork } from "../../../src/manager/allocator/allocate-network
 import {
   makeDriver,
   makeEngineDescription,
+  makeIPAMConfig,
+  makeIPAMOptions,
   makeNetwork,
   makeNetworkAttachment,
   makeNetworkSpec,
@@ -14,6 +16,7 @@ import {
 import { IPV6_ONLY_LABEL } from "../../../src/model/labels/network-support.ts";
 import { ENABLE_IPV4_OPTION, isIpv6Only, vxlanIdsOf } from "../../../src/model/overlay-options.ts";
 import { missingPlugin } from "../../../src/scheduler/plugins.ts";
+import { NetworkPool } from "../../../src/manager/allocator/network-pool.ts";
 
 function nodeWith(labels: Record<string, string>): Node {
   const engine = makeEngineDescription({ labels, plugins: [{ type: "Network", name: "overlay" }] });
@@ -36,4 +39,44 @@ test("IPv6-only network: gets a VXLAN id, and its tasks fit only nodes that supp
   t.false(
     allocateNetwork(makeNetwork({ spec: { ...spec, ingress: true } }), [], undefined, [newer]).ok,
   );
+});
+
+function poolOf(...subnets: string[]): NetworkPool {
+  const configs = subnets.map((subnet) => makeIPAMConfig({ subnet }));
+  return new NetworkPool(makeNetwork({ ipam: makeIPAMOptions({ configs }) }));
+}
+
+test("IPv6-only network: a fixed address is refused while its MAC address is in use", (t) => {
+  for (const fixed of ["fd66::1:0:2", "FD67:0::2"]) {
+    const pool = poolOf("fd66::/64", "fd67::/64");
+    pool.take(["fd66::2/64"]);
+    t.regex(JSON.stringify(pool.allocateExact("a", [fixed])), /same MAC address as fd66::2/);
+
+    pool.release(["fd66::2/64"]);
+    t.true(pool.allocateExact("a", [fixed]).ok);
+    t.false(pool.allocateExact("b", ["fd66::2"]).ok);
+  }
+});
+
+test("IPv6-only network: automatic allocation skips MAC addresses in use", (t) => {
+  const pool = poolOf("fd66::/126", "fd67::/126");
+  pool.allocateExact("a", ["fd67::2"]);
+
+  const results = ["b", "c", "d"].map((owner) => pool.allocate(owner, 0));
+
+  t.deepEqual(
+    results.flatMap((each) => (each.ok ? each.value : [])),
+    ["fd66::1/126", "fd66::3/126"],
+  );
+});
+
+test("dual-stack network: any address of the /64 can be chosen, by one owner at a time", (t) => {
+  const pool = poolOf("10.0.0.0/24", "fd66::/64");
+  pool.take(["fd66::2/64", "fd66::1:0:2/64"]);
+  t.regex(JSON.stringify(pool.allocateExact("a", ["FD66::1:0:2"])), /is in use/);
+
+  pool.release(["fd66::1:0:2/64"]);
+  t.like(pool.allocateExact("a", ["FD66::1:0:2"]), { value: ["10.0.0.1/24", "fd66::1:0:2/64"] });
+  t.false(pool.allocateExact("b", ["fd66::1:0:2"]).ok);
+  t.false(pool.allocateExact("b", ["fd67::1:0:2"]).ok);
 });
