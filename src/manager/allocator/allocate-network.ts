@@ -161,8 +161,11 @@ function chooseDerivedSubnet(
     );
   }
   const pooled = fromIpv6Pools(inUse, cluster);
-  // Published ports must work even if the pools are used up.
-  const config = pooled.ok
+  const subnet = pooled.ok ? parseIpSubnet(pooled.value.subnet) : undefined;
+  // The last /64 of the pools is left for the user's networks.
+  const hasSpare =
+    subnet !== undefined && fromIpv6Pools([...inUse, { subnet, owner: "ingress" }], cluster).ok;
+  const config = hasSpare
     ? pooled
     : fromIpv6Pools(inUse, cluster && { ...cluster, defaultAddressPool: [] });
   return config.ok ? ok({ [DERIVED_IPV6_OPTION]: config.value.subnet }) : config;

@@ -70,3 +70,13 @@ test("network inspect: an IPv6 subnet implies EnableIPv6", async (t) => {
 
   t.like((await scene.get("/networks/back")).json(), { EnableIPv4: true, EnableIPv6: true });
 });
+
+test("init: ingress leaves a pool of one /64 to the first IPv6 network", async (t) => {
+  await using scene = await ApiScene.open();
+  await scene.post("/swarm/init", { ...LISTEN, DefaultAddrPool: ["fd00::/64"] });
+
+  await scene.post("/networks/create", { ...OVERLAY, EnableIPv6: true });
+
+  t.like((await scene.get("/networks/ingress")).json(), { EnableIPv6: true });
+  t.like((await scene.get("/networks/back")).json(), subnets("10.0.1.0/24", "fd00::/64"));
+});
