@@ -167,3 +167,21 @@ test("forcedAddresses: a new listen address applies without an advertise address
   t.deepEqual(forced("0.0.0.0:5000"), { listen: "0.0.0.0:5000", advertise: "192.0.2.1:5000" });
   t.deepEqual(forced("10.0.0.2"), { listen: "10.0.0.2:2377", advertise: "10.0.0.2:2377" });
 });
+
+test("resolveAddresses: with a global and a unique local prefix, init takes the local one and join follows the route", (t) => {
+  const machine = [on("eth0", "2001:db8::7"), on("eth0", "fd00::7")];
+  for (const [listen, advertise] of [
+    ["::", ""],
+    ["::", "eth0"],
+    ["eth0", ""],
+  ] as const) {
+    t.is(resolveAddresses(listen, advertise, machine).advertise, "[fd00::7]:2377");
+    t.is(
+      resolveAddresses(listen, advertise, machine, "2001:db8::abcd").advertise,
+      "[2001:db8::7]:2377",
+    );
+  }
+  t.throws(() => resolveAddresses("::", "", [...machine, on("eth1", "2001:db8:1::7")]), {
+    message: /different interfaces/,
+  });
+});

@@ -37,7 +37,7 @@ export function resolveAddresses(
   const bare = withoutScheme(listenText);
   if (!/^[\w.:%[\]-]+$/.test(bare)) refuse(`could not parse listen address ${listenText}`);
   const { host, port } = splitOptionalPort(bare);
-  const listenHost = host === "" ? "0.0.0.0" : resolveHost(host, machine, "listen");
+  const listenHost = host === "" ? "0.0.0.0" : resolveHost(host, machine, "listen", towardManager);
   const listen = formatAddress(listenHost, port);
   if (advertiseText !== "") {
     const wanted = splitOptionalPort(advertiseText);
@@ -65,10 +65,11 @@ function defaultAddress(machine: readonly MachineAddress[], towardManager?: stri
     ({ internal, address, interface: name }) =>
       !internal && !address.startsWith("169.254.") && !CONTAINER_INTERFACE.test(name),
   );
-  const [first, second] = ofPreferredFamily(external, towardManager);
+  const candidates = ofPreferredFamily(external, towardManager);
   // A single address is the better choice if the route uses a loopback or privacy address.
-  if (towardManager !== undefined && (!first || second))
+  if (towardManager !== undefined && candidates.length !== 1)
     return stableAddress(towardManager, external);
+  const [first, second] = preferUniqueLocal(candidates);
   if (!first) refuse("could not find the system's IP address", "noAddress");
   if (!second) return first.address;
   const where =
@@ -101,6 +102,17 @@ function ofPreferredFamily(
   return preferred.length > 0 ? preferred : usable;
 }
 
+/** fc00::/7. Source: RFC 4193. */
+const UNIQUE_LOCAL = /^f[cd][0-9a-f]{2}:/;
+
+/** On an interface with both kinds, omits the global addresses, whose prefix the provider may change. */
+function preferUniqueLocal(addresses: readonly MachineAddress[]): readonly MachineAddress[] {
+  const local = addresses.filter(({ address }) => UNIQUE_LOCAL.test(address));
+  return addresses.filter(
+    (each) => local.includes(each) || !local.some((other) => other.interface === each.interface),
+  );
+}
+
 const INVALID_HOST = {
   listen: "listen address must be an IP address or network interface (with optional port number)",
   advertise:
@@ -119,7 +131,10 @@ export function resolveHost(
   const ip = parseNodeIp(host);
   if (ip !== undefined && (purpose === "listen" || !isUnspecified(ip))) return ip;
   const ofInterface = machine.filter((each) => each.interface === host);
-  const [first, second] = ofPreferredFamily(ofInterface, towardManager);
+  const candidates = ofPreferredFamily(ofInterface, towardManager);
+  const routed = stableAddress(towardManager ?? "", candidates);
+  if (isIPv6(routed) && candidates.some(({ address }) => address === routed)) return routed;
+  const [first, second] = preferUniqueLocal(candidates);
   if (!first) refuse(INVALID_HOST[purpose]);
   if (second) {
     refuse(
