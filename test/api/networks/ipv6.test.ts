@@ -1,5 +1,13 @@
 import test from "ava";
 import { ApiScene } from "../support/api-scene.ts";
+import { checkAddresses } from "../../../src/manager/validation/validate-addresses.ts";
+import {
+  makeContainerSpec,
+  makeService,
+  makeServiceSpec,
+  makeTaskSpec,
+  type ServiceSpec,
+} from "../../../src/model/generated/types.ts";
 
 const LISTEN = { ListenAddr: "0.0.0.0:2377" };
 const OVERLAY = { Name: "back", Driver: "overlay" };
@@ -79,4 +87,45 @@ test("init: ingress leaves a pool of one /64 to the first IPv6 network", async (
 
   t.like((await scene.get("/networks/ingress")).json(), { EnableIPv6: true });
   t.like((await scene.get("/networks/back")).json(), subnets("10.0.1.0/24", "fd00::/64"));
+});
+
+test("service create and update: only hosts entries and nameservers that cannot work are refused", async (t) => {
+  await using scene = await ApiScene.managing();
+  const specOf = (Name: string, fields: object): object => ({
+    Name,
+    TaskTemplate: { ContainerSpec: { Image: "app", ...fields } },
+  });
+  const usable = {
+    Hosts: ["fe80::1 db", " FD00::1  db sql", "host-gateway h", "169.254.1.1 l", "ignored", ""],
+    DNSConfig: { Nameservers: ["fe80::1", "fe80::1%eth0"] },
+  };
+  t.is((await scene.post("/services/create", specOf("web", usable))).status, 201);
+  const { Version } = (await scene.get("/services/web")).json() as { Version: { Index: number } };
+
+  for (const [fields, reason] of [
+    [{ Hosts: ["fd00::1::2 db"] }, /Hosts.*not an IP address/],
+    [{ Hosts: ["10.0.0.256 db"] }, /Hosts.*not an IP address/],
+    [{ Hosts: ["FE80::1 db"] }, /Hosts.*link-local/],
+    [{ DNSConfig: { Nameservers: ["fe80::1"] } }, /Nameservers.*link-local/],
+  ] as const) {
+    for (const { status, text } of [
+      await scene.post("/services/create", specOf("new", fields)),
+      await scene.post(`/services/web/update?version=${Version.Index}`, specOf("web", fields)),
+    ]) {
+      t.is(status, 400);
+      t.regex(text, reason);
+    }
+  }
+});
+
+test("checkAddresses: a service may keep or roll back to a stored invalid address, but not add one", (t) => {
+  const specOf = (...hosts: string[]): ServiceSpec =>
+    makeServiceSpec({ task: makeTaskSpec({ container: makeContainerSpec({ hosts }) }) });
+  const stored = makeService({ spec: specOf("fe80::1 db"), previousSpec: specOf("1.2.3 db") });
+
+  t.notThrows(() => checkAddresses(specOf("fe80::1 db", "10.0.0.1 web"), stored));
+  t.notThrows(() => checkAddresses(stored.previousSpec, stored));
+  t.throws(() => checkAddresses(specOf("fe80::1 db", "fe80::2 web"), stored), {
+    message: /fe80::2/,
+  });
 });

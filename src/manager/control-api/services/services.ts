@@ -28,6 +28,7 @@ import { candidatesByName, labelsOf, matchesCommon, nameOf } from "../../store/f
 import { changesNetworks, checkNetworks } from "../networks.ts";
 import { checkVersion, notFound, precondition, unimplemented } from "../../validation/refuse.ts";
 import { serviceStatus } from "./service-status.ts";
+import { checkAddresses } from "../../validation/validate-addresses.ts";
 import { checkReferences } from "../../validation/validate-references.ts";
 import { checkTaskCount } from "../../validation/validate-task-count.ts";
 import { checkPorts, validateServiceSpec } from "../../validation/validate-service.ts";
@@ -111,6 +112,7 @@ function createRoutes(deps: ControlDeps): readonly Route[] {
 export function createService(tx: WriteTx, service: Service, spec: ServiceSpec): void {
   checkPorts(tx, service.id, spec.endpoint);
   checkReferences(tx, spec.task);
+  checkAddresses(spec);
   checkNetworks(tx, spec);
   checkTaskCount(tx, spec, undefined);
   checkTaskBytes(tx, spec);
@@ -137,6 +139,7 @@ export function updateService(
     checkPorts(tx, serviceId, next.spec?.endpoint);
   }
   checkReferences(tx, next.spec?.task);
+  checkAddresses(next.spec, service);
   if (next.spec) checkTaskCount(tx, next.spec, service.spec);
   if (next.spec && changesNetworks(service.spec, next.spec)) checkNetworks(tx, next.spec);
   if (!hasSeenCurrentSpec(service, request.serviceVersion)) {
