@@ -145,5 +145,13 @@ for (const [title, protocols, hasFlag] of [
     );
     await first.must("service", "scale", "--detach", "web=2");
     await cluster.untilRunning(first, "web", 2);
+    await first.must(
+      ..."service create -d --name apart -p 8081:80 --constraint node.hostname==h3".split(" "),
+      IMAGE,
+      "httpd",
+      "-f",
+    );
+    await cluster.untilRunning(first, "apart", 1);
+    t.regex((await first.skein("service", "ps", "apart")).stderr, /IPv4 \(h3\).*IPv6 \(h1, h2/);
   });
 }

@@ -9,7 +9,7 @@ import type { NamedTask } from "../format/objects/task-rows.ts";
 export async function nameTasks(
   client: EngineClient,
   tasks: readonly Task[],
-  { resolve }: { readonly resolve: boolean },
+  { resolve, onNode }: { readonly resolve: boolean; readonly onNode?: (node: Node) => void },
 ): Promise<readonly NamedTask[]> {
   const services = new Map<string, string>();
   const nodes = new Map<string, string>();
@@ -20,6 +20,7 @@ export async function nameTasks(
     }
     for (const id of new Set(tasks.map((task) => task.NodeID ?? "").filter((id) => id !== ""))) {
       const node = await findObject<Node>(client, `/nodes/${id}`);
+      if (node) onNode?.(node);
       const name = node?.Spec.Name ?? node?.Description.Hostname;
       if (name) nodes.set(id, name);
     }

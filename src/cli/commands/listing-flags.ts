@@ -3,6 +3,10 @@ import { switchFlag, textFlag } from "../flags/flag.ts";
 import { JSON_ARRAY, printListing } from "../format/listing.ts";
 import type { NamedTask } from "../format/objects/task-rows.ts";
 import { sortTasks, taskRows, TASK_STYLE } from "../format/objects/task-rows.ts";
+import { mixedFamiliesWarning } from "../client/mixed-families.ts";
+import { nameTasks } from "../client/task-names.ts";
+import type { Node } from "../engine-api/node.ts";
+import type { Task } from "../engine-api/task.ts";
 
 export const LISTING_FLAGS = {
   quiet: switchFlag("quiet", "Print only IDs", { short: "q" }),
@@ -24,6 +28,22 @@ interface TaskListingFlags {
   readonly quiet?: boolean;
   readonly format?: string;
   readonly noTrunc?: boolean;
+}
+
+/** Prints tasks with their names. Below the default table, warns about nodes that overlays cannot connect. */
+export async function listTasks(
+  context: CommandContext,
+  tasks: readonly Task[],
+  flags: TaskListingFlags & { readonly noResolve?: boolean },
+): Promise<void> {
+  const { client, stderr } = context;
+  const nodes: Node[] = [];
+  const resolve = flags.noResolve !== true;
+  const named = await nameTasks(client, tasks, { resolve, onNode: (node) => nodes.push(node) });
+  printTasks(context, named, flags);
+  if (flags.quiet === true || flags.format !== undefined) return;
+  const warning = await mixedFamiliesWarning(client, tasks, nodes);
+  if (warning !== undefined) stderr.write(`${warning}\n`);
 }
 
 export function printTasks(

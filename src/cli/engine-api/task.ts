@@ -63,5 +63,8 @@ export interface Task extends Meta {
     readonly PortStatus?: { readonly Ports?: readonly PortConfig[] };
   };
   readonly DesiredState: string;
+  readonly NetworksAttachments?: readonly {
+    readonly Network?: { readonly DriverState?: { readonly Name?: string } };
+  }[];
   readonly JobIteration?: { readonly Index?: number };
 }

@@ -8,8 +8,7 @@ import { OperationalError } from "../../../base/errors.ts";
 import { filterFlag, filterQuery } from "../../flags/filter-flag.ts";
 import { printListing } from "../../format/listing.ts";
 import { serviceRow, SERVICE_STYLE, sortServices } from "../../format/objects/service-rows.ts";
-import { nameTasks } from "../../client/task-names.ts";
-import { LISTING_FLAGS, printTasks, TASK_LISTING_FLAGS } from "../listing-flags.ts";
+import { LISTING_FLAGS, listTasks, TASK_LISTING_FLAGS } from "../listing-flags.ts";
 
 /** The first API version that counts a service's tasks for the client. */
 const TASK_COUNTS_API = "1.41";
@@ -74,11 +73,10 @@ export const ps = defineCommand({
       ...ids.map((id) => ["service", id] as const),
     ]);
     const tasks = await client.get<Task[]>("/tasks", { filters });
-    const resolve = flags.noResolve !== true;
     // Print full IDs with --quiet, for use in other commands. Docker does this only for `service
     // ps`.
     const noTrunc = flags.quiet === true || flags.noTrunc === true;
-    printTasks(context, await nameTasks(client, tasks, { resolve }), { ...flags, noTrunc });
+    await listTasks(context, tasks, { ...flags, noTrunc });
     if (missing.length > 0) throw new OperationalError("notFound", missing.join("\n"));
   },
 });

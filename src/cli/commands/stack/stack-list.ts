@@ -9,8 +9,7 @@ import { naturalOrder } from "../../format/natural-order.ts";
 import { serviceRow, SERVICE_STYLE, sortServices } from "../../format/objects/service-rows.ts";
 import { STACK_LABEL } from "../../../model/labels/stack-labels.ts";
 import { listStackObjects } from "../../stack/stack-labels.ts";
-import { nameTasks } from "../../client/task-names.ts";
-import { LISTING_FLAGS, printTasks, TASK_LISTING_FLAGS } from "../listing-flags.ts";
+import { LISTING_FLAGS, listTasks, TASK_LISTING_FLAGS } from "../listing-flags.ts";
 import { checkStackName } from "./stack-flags.ts";
 
 /** The first API version that counts a service's tasks for the client. */
@@ -104,7 +103,6 @@ export const ps = defineCommand({
       filters: flags.filter ?? [],
     });
     if (tasks.length === 0) refuse(`nothing found in stack: ${stack}`);
-    const resolve = flags.noResolve !== true;
-    printTasks(context, await nameTasks(context.client, tasks, { resolve }), flags);
+    await listTasks(context, tasks, flags);
   },
 });
