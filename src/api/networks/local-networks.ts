@@ -4,7 +4,8 @@ import { withDeadline } from "../../system/async/deadline.ts";
 import { ApiError } from "../api-error.ts";
 import type { EngineTransport } from "../engine/engine-transport.ts";
 import { callEngine, type EngineResponse } from "../engine/call-engine.ts";
-import type { Filters } from "../http/filters.ts";
+import { pruneFilter } from "../engine/prune-filter.ts";
+import { valuesOf, type Filters } from "../http/filters.ts";
 import type { NodeControl } from "../node-control.ts";
 import { backedNetwork } from "./backed-network.ts";
 import { membersJson, withLocalTasks } from "./network-members.ts";
@@ -91,15 +92,34 @@ export class LocalNetworks {
     return membersJson(current, this.#node.status?.(), isVerbose);
   }
 
-  /**
-   * Returns the names of the removed networks. Spares the bridges of overlays, unless `filters` has
-   * `label!`: with a second value, the engine would spare only networks that match both.
-   */
+  /** Returns the names of the removed networks. Spares the bridges of overlays. */
   async prune(url: string, filters: Filters, signal: AbortSignal): Promise<readonly string[]> {
-    const all = { "label!": [SWARM_NETWORK_LABEL], ...Object.fromEntries(filters) };
+    // With a second value of `label!`, the engine would spare only networks that match both.
+    if (valuesOf(filters, "label!").length > 0) return this.#pruneEach(filters, signal);
+    const all = { ...Object.fromEntries(filters), "label!": [SWARM_NETWORK_LABEL] };
     const query = `?filters=${encodeURIComponent(JSON.stringify(all))}`;
     const { value } = await this.request("POST", url.replace(/\?.*/, "") + query, signal);
     return (value as { readonly NetworksDeleted?: readonly string[] | null }).NetworksDeleted ?? [];
+  }
+
+  async #pruneEach(filters: Filters, signal: AbortSignal): Promise<readonly string[]> {
+    const matches = pruneFilter(filters, this.#engine.clock.wallMs());
+    const custom = encodeURIComponent(JSON.stringify({ type: ["custom"] }));
+    const removed: string[] = [];
+    for (const { id, name, carries, json } of await this.list(
+      `/networks?filters=${custom}`,
+      signal,
+    )) {
+      if (carries !== undefined || !matches(json)) continue;
+      try {
+        await this.request("DELETE", `/networks/${id}`, signal);
+        removed.push(name);
+      } catch (error) {
+        // The engine refuses to remove a network that is in use.
+        if (!(error instanceof ApiError) || error.status === 503) throw error;
+      }
+    }
+    return removed;
   }
 
   async releaseUnused(networkId: string): Promise<void> {

@@ -143,6 +143,10 @@ export const BEHIND_FIREWALL: readonly Row[] = [
     "m rm -f late near >/dev/null && m network create spare >/dev/null && m network prune -f",
     /^(?!.*ingress).*spare/s,
   ],
+  [
+    "m network create spare >/dev/null && m network create --label x kept >/dev/null && m network prune -f --filter 'label!=x'",
+    /^(?!.*(ingress|kept)).*spare/s,
+  ],
   ["engine network inspect ingress && m network create mine"],
   ["m network connect mine always && m swarm leave --force && m exec always $PING always"],
 ];
