@@ -136,6 +136,7 @@ for (const [title, protocols, hasFlag] of [
       tunnels.map((each) => each.split(" ").at(-1)),
       cluster.rig.hosts.map((host) => (usesIpv6 ? ipv6Of(host) : host.address)),
     );
+    t.is((await first.skein("service", "ps", "web")).stderr, "");
     if (!hasFlag) return;
 
     await third.must("leave", "--force");

@@ -40,11 +40,3 @@ test("listen: tcp://localhost is served on every loopback address of this machin
     t.is(answer.statusCode, 200, address);
   }
 });
-
-test("listen: the IPv6 wildcard address is refused without TLS", async (t) => {
-  const deps = { clock: realClock, entropy: new SimEntropy(new Prng(1)), log: SILENT_LOG };
-
-  await t.throwsAsync(ApiServer.open({ ...deps, node: new SoloNode(deps) }, ["tcp://[::]:2399"]), {
-    message: /tls/i,
-  });
-});

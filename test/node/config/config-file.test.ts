@@ -41,6 +41,7 @@ for (const [text, message] of [
   ["raft-heartbeat-ticks: 50", /:2: --raft-election-ticks \d+ must be more/],
   ["label:\n  - a=b\n  - c", /:4: --label "c" must have the form/],
   ["host:\n  - unix:///a\n  - tcp://0.0.0.0:2375", /:4: .*without TLS/],
+  ["host: tcp://[::]:2375", /:2: .*without TLS/],
   ["host: tcp://127.0.0.1:99999", /:2: .*tcp:\/\/host:port/],
   ["group: no-such-group", /:2: .*no such group/],
   ["tlsverify: true", /:2: .*must be used together/],
