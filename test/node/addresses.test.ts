@@ -185,3 +185,10 @@ test("resolveAddresses: with a global and a unique local prefix, init takes the 
     message: /different interfaces/,
   });
 });
+
+test("data path: an interface name resolves to the advertised IP version and prefix", (t) => {
+  const machine = [...DUAL, on("eth0", "2001:db8::7")];
+
+  t.is(resolveDataPath("eth0", "[2001:db8::7]:2377", machine).address, "2001:db8::7");
+  t.is(resolveDataPath("eth0", "192.0.2.7:2377", machine).address, "192.0.2.7");
+});

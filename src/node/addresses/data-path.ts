@@ -13,7 +13,10 @@ export function resolveDataPath(
 ): DataPath {
   if (text === undefined) return { address: hostOf(advertiseAddress), isExplicit: false };
   const host = text.replace(/^\[(.*)\]$/, "$1");
-  return { address: resolveHost(host, machine, "dataPath"), isExplicit: true };
+  return {
+    address: resolveHost(host, machine, "dataPath", hostOf(advertiseAddress)),
+    isExplicit: true,
+  };
 }
 
 /**
