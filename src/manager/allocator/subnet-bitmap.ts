@@ -12,7 +12,7 @@ import {
 } from "../../model/ip-address.ts";
 import type { IPAMConfig } from "../../model/generated/types.ts";
 
-/** Limits the bitmap size. Automatic allocation uses only the first million addresses of a subnet. */
+/** Limits the bitmap size. Automatic allocation uses only the first million addresses of its range. */
 const MAX_ADDRESSES = 2 ** 20;
 
 /**
@@ -28,7 +28,7 @@ export class SubnetBitmap {
   readonly #bits: Uint32Array;
   readonly #length: number;
   readonly #parsed: IpSubnet;
-  /** Taken IPv6 addresses beyond the bitmap, which users have chosen. */
+  /** Taken addresses outside the bitmap, which users have chosen. */
   readonly #sparse = new Set<string>();
   /** Offsets available for automatic allocation: `[from, to)`. */
   readonly #from: number;
@@ -45,15 +45,16 @@ export class SubnetBitmap {
   private constructor({ subnet: text, range, gateway, reserved }: IPAMConfig, subnet: IpSubnet) {
     this.subnet = text;
     this.#parsed = subnet;
-    this.#base = baseOf(subnet);
+    const ipRange = parseIpSubnet(range);
+    const covered = coveredPart(subnet, ipRange);
+    this.#base = baseOf(covered);
     this.isIpv4 = isIpv4(this.#base);
     this.#prefixText = text.slice(text.indexOf("/"));
-    const size = Math.min(2 ** Math.min(31, 128 - subnet.prefixBits), MAX_ADDRESSES);
+    const size = Math.min(2 ** Math.min(31, 128 - covered.prefixBits), MAX_ADDRESSES);
     this.#length = size;
     this.#bits = new Uint32Array(Math.ceil(size / 32));
     // Exclude the network address and the IPv4 broadcast address.
     const last = this.isIpv4 && size < MAX_ADDRESSES ? size - 1 : size;
-    const ipRange = parseIpSubnet(range);
     const start = ipRange && distanceIp(this.#base, baseOf(ipRange));
     this.#from = Math.max(1, start ?? 0);
     const rangeSize = ipRange ? 2 ** Math.min(31, 128 - ipRange.prefixBits) : size;
@@ -125,8 +126,9 @@ export class SubnetBitmap {
   }
 
   #sparseKey(text: string): string | undefined {
-    const address = this.isIpv4 ? undefined : parseIpAddress(text.split("/", 1)[0] ?? "");
+    const address = parseIpAddress(text.split("/", 1)[0] ?? "");
     if (!address || !containsIp(this.#parsed, address)) return undefined;
+    if (distanceIp(baseOf(this.#parsed), address) === 0) return undefined;
     return `${formatIp(address)}${this.#prefixText}`;
   }
 
@@ -169,4 +171,11 @@ export class SubnetBitmap {
     this.#bits[word] = (this.#bits[word] ?? 0) ^ (1 << (offset & 31));
     if (offset >= this.#from && offset < this.#to) this.#freeCount += taken ? -1 : 1;
   }
+}
+
+/** Returns the range if it lies beyond a bitmap that starts with the subnet, else the subnet. */
+function coveredPart(subnet: IpSubnet, range: IpSubnet | undefined): IpSubnet {
+  if (!range || !containsIp(subnet, baseOf(range))) return subnet;
+  const start = distanceIp(baseOf(subnet), baseOf(range)) ?? Infinity;
+  return start < MAX_ADDRESSES ? subnet : range;
 }
