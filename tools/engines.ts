@@ -5,7 +5,6 @@ import { ENGINES, parseEngineName, type EngineName } from "../test/e2e/rig/newer
 import { prerequisites } from "../test/e2e/rig/prerequisites.ts";
 import { Rig } from "../test/e2e/rig/rig.ts";
 
-const CONFIGS = ["ava.parallel.config.js", "ava.alone.config.js"];
 const FILES = [
   ...["agent", "container-fields", "docker-cli", "docker-engine*", "engine-*"],
   ...["logs", "network*", "overlay", "secrets", "services", "stacks"],
@@ -19,19 +18,14 @@ const results: string[] = [];
 for (const engine of selected.length > 0 ? selected : ENGINES) {
   const title = `Docker Engine ${await versionOf(engine)} (${engine})`;
   console.log(title);
-  const hasPassed = CONFIGS.map((config) => runTests(config, engine)).every(Boolean);
-  results.push(`${title}: ${hasPassed ? "passed" : "failed"}`);
-  if (!hasPassed) process.exitCode = 1;
-}
-console.log(results.join("\n"));
-
-function runTests(config: string, engine: EngineName): boolean {
-  const { status } = spawnSync("npx", ["ava", "--config", config, ...FILES], {
+  const { status } = spawnSync("npx", ["ava", "--config", "ava.parallel.config.js", ...FILES], {
     stdio: "inherit",
     env: { ...process.env, RIG_ENGINE: engine },
   });
-  return status === 0;
+  results.push(`${title}: ${status === 0 ? "passed" : "failed"}`);
+  if (status !== 0) process.exitCode = 1;
 }
+console.log(results.join("\n"));
 
 async function versionOf(engine: EngineName): Promise<string> {
   await using rig = await Rig.up({ hosts: [{ engine }] });
