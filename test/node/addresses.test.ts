@@ -192,3 +192,17 @@ test("data path: an interface name resolves to the advertised IP version and pre
   t.is(resolveDataPath("eth0", "[2001:db8::7]:2377", machine).address, "2001:db8::7");
   t.is(resolveDataPath("eth0", "192.0.2.7:2377", machine).address, "192.0.2.7");
 });
+
+test("resolveAddresses: a listen interface resolves to the advertised address", (t) => {
+  const machine = [...DUAL, on("eth0", "2001:db8::7")];
+  for (const advertise of ["[2001:db8::7]:2377", "[fd00::7]:2377", "192.0.2.7:2377"])
+    t.deepEqual(resolveAddresses("eth0", advertise, machine), { listen: advertise, advertise });
+});
+
+test("resolveAddresses: an IPv6 host skips guest bridges and DHCP fallback addresses", (t) => {
+  const machine = [...IPV6, on("virbr0", "192.168.122.1"), on("podman0", "10.88.0.1")];
+  t.is(resolveAddresses("::", "", machine).advertise, "[fd00::7]:2377");
+  t.is(resolveAddresses("::", "eth0", machine).advertise, "[fd00::7]:2377");
+  t.is(resolveAddresses("::", "", machine, "192.168.122.1").advertise, "192.168.122.1:2377");
+  t.throws(() => resolveAddresses("::", "ff02::1", machine), { message: /multicast/ });
+});

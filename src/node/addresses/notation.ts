@@ -28,13 +28,17 @@ function refuseUnbracketedPort(text: string): void {
   );
 }
 
-/** Returns the canonical form, or undefined if `host` is not an IP address. Throws if it is link-local. */
+/** Returns the canonical form, or undefined if `host` is not an IP address. Throws if it is unusable. */
 export function parseNodeIp(host: string): string | undefined {
   if (isLinkLocal(host)) {
     refuse(
       `${host} is a link-local address, which nodes cannot use: choose a global or unique local one`,
     );
   }
+  if (/^ff[0-9a-f]{2}:/i.test(host))
+    refuse(
+      `${host} is a multicast address, which nodes cannot use: choose a global or unique local one`,
+    );
   return canonicalIp(host);
 }
 

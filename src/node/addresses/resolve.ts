@@ -37,10 +37,12 @@ export function resolveAddresses(
   const bare = withoutScheme(listenText);
   if (!/^[\w.:%[\]-]+$/.test(bare)) refuse(`could not parse listen address ${listenText}`);
   const { host, port } = splitOptionalPort(bare);
-  const listenHost = host === "" ? "0.0.0.0" : resolveHost(host, machine, "listen", towardManager);
+  const wanted = splitOptionalPort(advertiseText);
+  // An interface with several addresses must listen on the advertised one.
+  const preferred = parseNodeIp(wanted.host) ?? towardManager;
+  const listenHost = host === "" ? "0.0.0.0" : resolveHost(host, machine, "listen", preferred);
   const listen = formatAddress(listenHost, port);
   if (advertiseText !== "") {
-    const wanted = splitOptionalPort(advertiseText);
     const advertiseHost = resolveHost(wanted.host, machine, "advertise", towardManager);
     return { listen, advertise: formatAddress(advertiseHost, wanted.port ?? port) };
   }
@@ -50,6 +52,9 @@ export function resolveAddresses(
 
 /** Interfaces of Docker and Skein, which other machines cannot reach. */
 const CONTAINER_INTERFACE = /^(docker0|docker_gwbridge|br-[0-9a-f]{12}|sk[bw]\w+)$/;
+
+/** Bridges of other container engines and of hypervisors. Only their guests reach them. */
+const GUEST_BRIDGE = /^(virbr|podman|cni|cni-podman|lx[cd]br|incusbr)\d+$/;
 
 /** True if other machines can reach this one by an IPv6 address that is not link-local. */
 export function hasOwnIpv6(machine: readonly MachineAddress[]): boolean {
@@ -65,7 +70,11 @@ function defaultAddress(machine: readonly MachineAddress[], towardManager?: stri
     ({ internal, address, interface: name }) =>
       !internal && !address.startsWith("169.254.") && !CONTAINER_INTERFACE.test(name),
   );
-  const candidates = ofPreferredFamily(external, towardManager);
+  const uplinks = external.filter(
+    ({ address, interface: name }) =>
+      address === towardManager || !(GUEST_BRIDGE.test(name) || isLinkLocal(address)),
+  );
+  const candidates = ofPreferredFamily(uplinks.length > 0 ? uplinks : external, towardManager);
   // A single address is the better choice if the route uses a loopback or privacy address.
   if (towardManager !== undefined && candidates.length !== 1)
     return stableAddress(towardManager, external);
@@ -98,8 +107,12 @@ function ofPreferredFamily(
   const usable = addresses.filter(
     ({ address }) => !isLinkLocal(address) && !isUnspecified(address),
   );
-  const preferred = usable.filter(({ family }) => (family === "IPv6") === isIPv6(towardManager));
-  return preferred.length > 0 ? preferred : usable;
+  // DHCP clients fall back to 169.254.0.0/16 on a network without IPv4.
+  const routable = usable.filter(
+    ({ address }) => address === towardManager || !address.startsWith("169.254."),
+  );
+  const preferred = routable.filter(({ family }) => (family === "IPv6") === isIPv6(towardManager));
+  return [preferred, routable].find(({ length }) => length > 0) ?? usable;
 }
 
 /** fc00::/7. Source: RFC 4193. */
