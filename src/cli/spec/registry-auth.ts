@@ -27,7 +27,7 @@ export async function registryAuthHeader(
 ): Promise<Readonly<Record<string, string>>> {
   const registry = registryOf(image);
   const credentials =
-    credentialsIn(entryFor(registry, environmentAuths(cli))) ??
+    (await configuredCredentials(registry, environmentConfig(cli), cli)) ??
     (await configuredCredentials(registry, await readConfig(cli), cli));
   if (!credentials) return {};
   const header = base64Url(JSON.stringify({ ...credentials, serveraddress: registry }));
@@ -35,11 +35,9 @@ export async function registryAuthHeader(
 }
 
 /** CI systems pass credentials in DOCKER_AUTH_CONFIG, in the format of config.json. */
-function environmentAuths({ env }: CliEnvironment): JsonObject {
+function environmentConfig({ env }: CliEnvironment): JsonObject {
   const text = env["DOCKER_AUTH_CONFIG"] ?? "";
-  if (text === "") return {};
-  const { auths } = parseConfig(text, "the variable DOCKER_AUTH_CONFIG");
-  return isRecord(auths) ? auths : {};
+  return text === "" ? {} : parseConfig(text, "the variable DOCKER_AUTH_CONFIG");
 }
 
 async function configuredCredentials(
@@ -76,10 +74,11 @@ interface Entry {
 
 /** Keys are hostnames, or URLs written by older clients. Source: docker, ConvertToHostname. */
 function entryFor(registry: string, entries: JsonObject): Entry | undefined {
-  const keys = Object.keys(entries);
-  const key =
-    keys.find((one) => one === registry) ?? keys.find((one) => hostOf(one) === hostOf(registry));
-  return key === undefined ? undefined : { key, value: entries[key] };
+  const matches = [registry, ...Object.keys(entries)]
+    .filter((key) => Object.hasOwn(entries, key) && hostOf(key) === hostOf(registry))
+    .map((key) => ({ key, value: entries[key] }));
+  // A login through a credential helper leaves an empty entry.
+  return matches.find((entry) => credentialsIn(entry) !== undefined) ?? matches[0];
 }
 
 function hostOf(key: string): string {

@@ -71,6 +71,12 @@ const STORED_FORMS: readonly (readonly [
     { "http://reg.example:5000/v2/": { auth: AUTH } },
     { ...ME, serveraddress: "reg.example:5000" },
   ],
+  [
+    "an empty entry beside a full one",
+    "reg.example/app",
+    { "reg.example": {}, "https://reg.example": { auth: AUTH } },
+    { ...ME, serveraddress: "reg.example" },
+  ],
   ["Docker Hub by its host", "app", { "docker.io": { auth: AUTH } }, { ...ME, serveraddress: HUB }],
   ["separate username and password fields", "me/app", { [HUB]: ME }, { ...ME, serveraddress: HUB }],
   [
@@ -134,6 +140,10 @@ test("service create: --with-registry-auth uses credential helpers", async (t) =
     t.deepEqual(await sent("old.example/app"), { ...ME, serveraddress: "old.example" });
     t.deepEqual(await sent("new.example/app"), { ...ME, serveraddress: "new.example" });
     t.is(await sent("app"), undefined);
+    const inCi = { ...env, DOCKER_AUTH_CONFIG: JSON.stringify(config) };
+    t.like(sentCredentials(await createWithAuth("reg.example/app", {}, inCi)), {
+      identitytoken: "t",
+    });
     const { code, stderr } = await createWithAuth("gone.example/app", config, env);
     t.is(code, 1);
     t.regex(stderr, /credentials of gone\.example: docker-credential-gone cannot be run: .*ENOENT/);
