@@ -53,10 +53,10 @@ export class SubnetBitmap {
     const size = Math.min(2 ** Math.min(31, 128 - covered.prefixBits), MAX_ADDRESSES);
     this.#length = size;
     this.#bits = new Uint32Array(Math.ceil(size / 32));
-    // Exclude the network address and the IPv4 broadcast address.
-    const last = this.isIpv4 && size < MAX_ADDRESSES ? size - 1 : size;
+    const first = this.#isAssignable(this.#base) ? 0 : 1;
+    const last = this.#isAssignable(plusIp(this.#base, size - 1)) ? size : size - 1;
     const start = ipRange && distanceIp(this.#base, baseOf(ipRange));
-    this.#from = Math.max(1, start ?? 0);
+    this.#from = Math.max(first, start ?? 0);
     const rangeSize = ipRange ? 2 ** Math.min(31, 128 - ipRange.prefixBits) : size;
     this.#to = Math.max(this.#from, Math.min(last, (start ?? 0) + rangeSize));
     this.#cursor = this.#from;
@@ -113,27 +113,26 @@ export class SubnetBitmap {
   isTaken(text: string): boolean {
     const offset = this.#offsetOf(text);
     return offset === undefined
-      ? this.#sparse.has(this.#sparseKey(text) ?? "")
+      ? this.#sparse.has(this.inSubnet(text) ?? "")
       : this.#isMarked(offset);
   }
 
   /** Returns the address in CIDR notation, or undefined if it is not assignable in this subnet. */
   inSubnet(text: string): string | undefined {
-    const offset = this.#offsetOf(text);
-    if (offset === undefined) return this.#sparseKey(text);
-    const address = offset === 0 ? undefined : plusIp(this.#base, offset);
-    return address && `${formatIp(address)}${this.#prefixText}`;
-  }
-
-  #sparseKey(text: string): string | undefined {
     const address = parseIpAddress(text.split("/", 1)[0] ?? "");
-    if (!address || !containsIp(this.#parsed, address)) return undefined;
-    if (distanceIp(baseOf(this.#parsed), address) === 0) return undefined;
+    if (!address || !this.#isAssignable(address)) return undefined;
     return `${formatIp(address)}${this.#prefixText}`;
   }
 
+  /** Excludes the network address and the IPv4 broadcast address. */
+  #isAssignable(address: IpAddress | undefined): boolean {
+    if (!address || !containsIp(this.#parsed, address)) return false;
+    const offset = distanceIp(baseOf(this.#parsed), address);
+    return offset !== 0 && !(this.isIpv4 && offset === 2 ** (128 - this.#parsed.prefixBits) - 1);
+  }
+
   #markSparse(text: string, taken: boolean): boolean {
-    const key = this.#sparseKey(text);
+    const key = this.inSubnet(text);
     if (key === undefined) return false;
     if (taken) this.#sparse.add(key);
     else this.#sparse.delete(key);
