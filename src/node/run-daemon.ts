@@ -37,7 +37,7 @@ export async function runDaemon(
   signal: AbortSignal,
   config?: Configuration<DaemonOptions>,
 ): Promise<void> {
-  if (config?.path !== undefined) await checkConfiguration(config);
+  if (config?.path !== undefined) await checkConfiguration(config, { isStarting: true });
   const log = realLog({ level: options.logLevel, format: options.logFormat });
   exitOnUncaught(log);
   captureLibraryLogs(log);

@@ -14,7 +14,10 @@ interface ApiOptions {
 }
 
 /** Checks addresses, the socket group, directories and key files. Opens no port and writes nothing. */
-export async function checkConfiguration(config: Configuration<ApiOptions>): Promise<void> {
+export async function checkConfiguration(
+  config: Configuration<ApiOptions>,
+  { isStarting } = { isStarting: false },
+): Promise<void> {
   const { hosts, tls, socketGroup, backup, stateDirectory, memoryDirectory } = config.options;
   try {
     for (const host of hosts) checkHost(host, tls !== undefined);
@@ -25,7 +28,8 @@ export async function checkConfiguration(config: Configuration<ApiOptions>): Pro
     // Not at startup, which an unresponsive network file system would block.
     if (backup && config.values["check-config"] === true)
       await checkDirectory("--backup-directory", backup.directory);
-    if (backup) await checkBackupKey(backup.keyFile);
+    // A late mount must not keep the node down. The schedule reports the failure and retries.
+    if (backup && !isStarting) await checkBackupKey(backup.keyFile);
   } catch (error) {
     throw config.locate(error);
   }

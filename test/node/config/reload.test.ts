@@ -26,3 +26,13 @@ test("SIGHUP: applies reloadable options, reports the others and survives a faul
   await reload("log-format: json\nlog-level: loud", /Z ERROR reload failed.*skeind.yaml:2/);
   await reload("", /"msg":"configuration reloaded"/);
 });
+
+test("startup: a missing backup key does not keep the daemon down", async (t) => {
+  t.timeout(120_000);
+  const folder = mkdtempSync(join(tmpdir(), "skein-reload-"));
+  t.teardown(() => rmSync(folder, { recursive: true, force: true }));
+  const path = join(folder, "skeind.yaml");
+  writeFileSync(path, `backup: { directory: ${folder}/backups, key-file: ${folder}/missing }`);
+  const skeind = start(t, join(folder, "state"), "", ["--config", path]);
+  await t.notThrowsAsync(untilResponse(skeind, "/_ping", () => true));
+});
