@@ -89,7 +89,13 @@ export async function runLeader(leaderDeps: LeaderDeps, signal: AbortSignal): Pr
   // The leader's services have just scanned the store in this turn.
   await leaderDeps.clock.sleep(0, signal);
   // Subscribe before the loops do, so that the allocator is up to date when they see a commit.
-  const { allocator, stop } = await loadAddresses(leaderDeps.store, leaderDeps.clock);
+  const addresses = await loadAddresses(leaderDeps.store, leaderDeps.clock, signal).catch(
+    (error: unknown) => {
+      if (!signal.aborted) throw error;
+    },
+  );
+  if (!addresses) return;
+  const { allocator, stop } = addresses;
   leaderDeps.onAllocator?.(allocator);
   const deps: LoopDeps = { ...leaderDeps, allocator };
   const supervise = (name: string, run: (loopDeps: LoopDeps) => Promise<void>): Promise<void> =>

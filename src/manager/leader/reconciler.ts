@@ -95,10 +95,11 @@ async function queueTaskKeys(
 ): Promise<void> {
   if (!resyncKeyOf) return;
   const tasks = store.view((tx) => tx.tasks.all());
-  await forEachInTurns(clock, tasks, TASKS_PER_TURN, (task) => {
+  const queueKeyOf = (task: Task): void => {
     const key = store.view((tx) => resyncKeyOf(task, tx));
-    if (key !== undefined && !signal.aborted) queue.add(key);
-  });
+    if (key !== undefined) queue.add(key);
+  };
+  await forEachInTurns(clock, tasks, TASKS_PER_TURN, queueKeyOf, signal);
 }
 
 async function reconcileOne(

@@ -8,23 +8,39 @@ interface WatchedAllocator {
   readonly stop: () => void;
 }
 
-/** Like `watchAddresses`, but loads nodes and tasks over several turns and then replays the commits. */
-export async function loadAddresses(store: Store, clock: Clock): Promise<WatchedAllocator> {
+/**
+ * Like `watchAddresses`, but loads nodes and tasks over several turns and then replays the commits.
+ * Throws if `signal` aborts, because an incomplete allocator would assign addresses twice.
+ */
+export async function loadAddresses(
+  store: Store,
+  clock: Clock,
+  signal?: AbortSignal,
+): Promise<WatchedAllocator> {
   const none = { all: () => [] };
   const allocator = store.view((tx) => new AddressAllocator({ ...tx, nodes: none, tasks: none }));
   const [nodes, tasks] = store.view((tx) => [tx.nodes.all(), tx.tasks.all()] as const);
   const missed: Commit[] = [];
   const stopRecording = store.onCommit((commit) => missed.push(commit));
   try {
-    await forEachInTurns(clock, nodes, TASKS_PER_TURN, (after) =>
-      allocator.onNodeChange({ before: undefined, after }),
+    await forEachInTurns(
+      clock,
+      nodes,
+      TASKS_PER_TURN,
+      (after) => allocator.onNodeChange({ before: undefined, after }),
+      signal,
     );
-    await forEachInTurns(clock, tasks, TASKS_PER_TURN, (after) =>
-      allocator.onTaskChange({ before: undefined, after }),
+    await forEachInTurns(
+      clock,
+      tasks,
+      TASKS_PER_TURN,
+      (after) => allocator.onTaskChange({ before: undefined, after }),
+      signal,
     );
   } finally {
     stopRecording();
   }
+  signal?.throwIfAborted();
   for (const { changes } of missed) for (const change of changes) applyChange(allocator, change);
   return watchAddresses(store, allocator);
 }

@@ -44,6 +44,7 @@ export class LeadingOverlays {
   readonly #usage: NetworkUsage;
   /** Resolves once `#usage` has all tasks. An incomplete state would remove routes from nodes. */
   readonly #indexed: Promise<void>;
+  readonly #term = new AbortController();
   readonly #watches = new Map<string, Watch>();
   readonly #withdrawals: Withdrawals;
   readonly #checks: Checks;
@@ -65,10 +66,11 @@ export class LeadingOverlays {
     this.#checks = new Checks(clock);
     this.#usage = store.view((tx) => new NetworkUsage(tx, []));
     const tasks = store.view((tx) => tx.tasks.all());
-    this.#indexed = forEachInTurns(clock, tasks, TASKS_PER_TURN, ({ id, networks }) => {
+    const index = ({ id, networks }: Task): void => {
       const current = networks.length > 0 ? store.view((tx) => tx.tasks.get(id)) : undefined;
       if (current) this.#usage.addTask(current);
-    });
+    };
+    this.#indexed = forEachInTurns(clock, tasks, TASKS_PER_TURN, index, this.#term.signal);
     this.#unsubscribe = store.onCommit((commit) => this.#onCommit(commit));
   }
 
@@ -80,6 +82,7 @@ export class LeadingOverlays {
     try {
       await untilAborted(signal);
     } finally {
+      this.#term.abort();
       this.#unsubscribe();
       this.#withdrawals.close();
       const watches = [...this.#watches.values()];
@@ -103,10 +106,11 @@ export class LeadingOverlays {
     watcher.wake.set();
     try {
       await this.#indexed;
+      if (this.#term.signal.aborted) return;
       while (!signal.aborted) {
         await watcher.wake.wait(signal);
         await this.#clock.sleep(BATCH_DELAY_MS, signal);
-        await this.#sendLimit.wait();
+        await this.#sendLimit.wait(signal);
         if (signal.aborted || this.#watches.get(nodeId) !== watch) break;
         const change = this.#store.view((tx) => watcher.take(tx, this.#usage, this.#version));
         for (const id of watcher.networkIds) this.#sentNetworkIds.add(id);

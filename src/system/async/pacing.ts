@@ -14,16 +14,21 @@ function nextTurn(clock: Clock): Promise<void> {
   return new Promise((resolve) => clock.after(0, resolve));
 }
 
-/** Visits the first `perTurn` items synchronously, and as many in each following turn. */
+/**
+ * Visits the first `perTurn` items synchronously, and as many in each following turn. Skips the
+ * remaining items once `signal` aborts.
+ */
 export async function forEachInTurns<T>(
   clock: Clock,
   items: Iterable<T>,
   perTurn: number,
   visit: (item: T) => void,
+  signal?: AbortSignal,
 ): Promise<void> {
   let count = 0;
   for (const item of items) {
     if (count > 0 && count % perTurn === 0) await nextTurn(clock);
+    if (signal?.aborted) return;
     count++;
     visit(item);
   }
@@ -54,20 +59,41 @@ export class TimeSlice {
 export class TurnLimit {
   readonly #clock: Clock;
   readonly #perTurn: number;
+  /** Callers that have continued since the last yield. */
   #count = 0;
-  #turn = Promise.resolve();
+  readonly #waiting = new Set<() => void>();
+  #isScheduled = false;
 
   constructor(clock: Clock, perTurn: number) {
     this.#clock = clock;
     this.#perTurn = perTurn;
   }
 
-  wait(): Promise<void> {
-    if (this.#count === this.#perTurn) {
+  /** Also resolves when `signal` aborts, which frees the caller's position in the queue. */
+  wait(signal?: AbortSignal): Promise<void> {
+    if (signal?.aborted || this.#count++ < this.#perTurn) return Promise.resolve();
+    return new Promise((resolve) => {
+      const release = (): void => {
+        this.#waiting.delete(release);
+        signal?.removeEventListener("abort", release);
+        resolve();
+      };
+      this.#waiting.add(release);
+      signal?.addEventListener("abort", release);
+      if (!this.#isScheduled) this.#releaseInNextTurn();
+    });
+  }
+
+  #releaseInNextTurn(): void {
+    this.#isScheduled = true;
+    this.#clock.after(0, () => {
+      this.#isScheduled = false;
       this.#count = 0;
-      this.#turn = this.#turn.then(() => nextTurn(this.#clock));
-    }
-    this.#count++;
-    return this.#turn;
+      for (const release of this.#waiting) {
+        release();
+        if (++this.#count === this.#perTurn) break;
+      }
+      if (this.#waiting.size > 0) this.#releaseInNextTurn();
+    });
   }
 }

@@ -87,3 +87,23 @@ test("ChangeFeed: a new manager publishes no events for a large initial state", 
 
   t.is(count, 1);
 });
+
+test("loadAddresses: an abort ends the scan without returning an allocator", async (t) => {
+  const leadership = new AbortController();
+  const loading = loadAddresses(await filledStore(), realClock, leadership.signal);
+
+  leadership.abort(new Error("deposed"));
+
+  await t.throwsAsync(loading, { message: "deposed" });
+});
+
+test("LeadingOverlays: a leader deposed during the scan sends no incomplete state", async (t) => {
+  const overlays = new LeadingOverlays(
+    { store: await filledStore(), clock: realClock },
+    () => undefined,
+  );
+
+  await overlays.run(AbortSignal.abort());
+
+  t.true((await overlays.watch("n1", new AbortController().signal).next()).done);
+});

@@ -49,9 +49,14 @@ export function usageRoutes({
       if (context.caller?.role !== NodeRole.MANAGER) return makeUsageTotals();
       store.view(dropStale);
       const sums = new Map<string, UsageTotal>();
-      await forEachInTurns(clock, latest.values(), NODES_PER_TURN, ({ totals }) =>
-        addAll(sums, totals),
+      await forEachInTurns(
+        clock,
+        latest.values(),
+        NODES_PER_TURN,
+        ({ totals }) => addAll(sums, totals),
+        context.signal,
       );
+      context.signal.throwIfAborted();
       return makeUsageTotals({ totals: [...sums.values()] });
     }),
     serve(UsageService.GetReport, async ({ nodeId }) => {

@@ -1,0 +1,34 @@
+import { getEventListeners } from "node:events";
+import { setImmediate } from "node:timers/promises";
+import test from "ava";
+import { TurnLimit, forEachInTurns } from "../../../src/system/async/pacing.ts";
+import { realClock } from "../../../src/system/real/clock.ts";
+
+test("forEachInTurns: an abort skips the remaining items", async (t) => {
+  const controller = new AbortController();
+  const visited: number[] = [];
+
+  const done = forEachInTurns(realClock, [1, 2, 3], 2, (at) => visited.push(at), controller.signal);
+  controller.abort();
+  await done;
+
+  t.deepEqual(visited, [1, 2]);
+});
+
+test("TurnLimit: an aborted caller continues at once and frees its position", async (t) => {
+  const limit = new TurnLimit(realClock, 1);
+  const [aborted, live] = [new AbortController(), new AbortController()];
+  const order: number[] = [];
+  const waits = [live, live, aborted, live].map(({ signal }, at) =>
+    limit.wait(signal).then(() => order.push(at)),
+  );
+
+  aborted.abort();
+  await waits[2];
+  t.deepEqual(order, [0, 2]);
+  await setImmediate();
+  t.deepEqual(order, [0, 2, 1]);
+  await setImmediate();
+  t.deepEqual(order, [0, 2, 1, 3]);
+  t.deepEqual(getEventListeners(live.signal, "abort"), []);
+});
