@@ -35,7 +35,7 @@ export function lightChannel(session: ClientHttp2Session, metadata: Metadata = {
     { signal }: CallOptions,
   ): AsyncGenerator<Response> => {
     if (session.closed || session.destroyed || signal.aborted) throw errorOf({});
-    const stream = session.request({ ...HEADERS, ...metadata, ":path": method.path });
+    const stream = session.request({ ":path": method.path, ...HEADERS, ...metadata });
     const frame = Buffer.concat([Buffer.alloc(PREFIX_BYTES), method.request.encode(request)]);
     frame.writeUInt32BE(frame.length - PREFIX_BYTES, 1);
     stream.end(frame);

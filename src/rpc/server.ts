@@ -12,6 +12,7 @@ import { OperationalError, messageOf } from "../base/errors.ts";
 import type { Clock } from "../system/clock.ts";
 import type { Log } from "../system/log.ts";
 import type { Route } from "../system/rpc.ts";
+import { STREAMS_PER_TURN, TurnLimit } from "../system/async/pacing.ts";
 import type { AuthorizationRule } from "./authorize.ts";
 import type { NodeCredentials } from "./credentials.ts";
 import { ignoreEndedStreams } from "./server/ended-streams.ts";
@@ -19,6 +20,7 @@ import { Peers } from "./server/peers.ts";
 import { serviceOf } from "./server/serve.ts";
 import { AnonymousLimit } from "./server/anonymous-limit.ts";
 import { paceAgentCalls } from "./server/pace-agent-calls.ts";
+import { widenRaftWindows } from "./server/widen-raft-windows.ts";
 
 export interface RpcServerOptions extends AuthorizationRule {
   readonly credentials: NodeCredentials;
@@ -78,8 +80,19 @@ export class RpcServer {
     this.#peers = new Peers(clock);
     this.#stop = new AbortController();
     const stopping = this.#stop.signal;
-    this.#state = { rule: options, peers: this.#peers, log, stopping, rechecks: new Set() };
-    const members = createGrpc(clock, { "grpc.max_receive_message_length": MAX_REQUEST_BYTES });
+    this.#state = {
+      rule: options,
+      peers: this.#peers,
+      log,
+      stopping,
+      rechecks: new Set(),
+      cancelLimit: new TurnLimit(clock, STREAMS_PER_TURN),
+    };
+    const members = createGrpc(
+      clock,
+      { "grpc.max_receive_message_length": MAX_REQUEST_BYTES },
+      widenRaftWindows,
+    );
     const anonymous = createGrpc(clock, {
       "grpc.max_receive_message_length": MAX_ANONYMOUS_REQUEST_BYTES,
       "grpc.max_concurrent_streams": MAX_ANONYMOUS_CALLS,
@@ -198,6 +211,7 @@ export class RpcServer {
 function createGrpc(
   clock: Clock,
   options: grpc.ServerOptions,
+  customize?: (server: grpc.Server) => void,
 ): {
   readonly server: grpc.Server;
   readonly inject: (socket: Duplex) => void;
@@ -205,6 +219,7 @@ function createGrpc(
   const server = new grpc.Server({ ...GRPC_OPTIONS, ...options });
   ignoreEndedStreams(server);
   paceAgentCalls(server, clock);
+  customize?.(server);
   const injector = server.createConnectionInjector(grpc.ServerCredentials.createInsecure());
   return { server, inject: (socket) => injector.injectConnection(socket) };
 }

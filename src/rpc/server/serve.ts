@@ -15,6 +15,7 @@ import { IncomingStream } from "./incoming.ts";
 import { dialableAddress, type Peers } from "./peers.ts";
 import { detailsOf, statusOfCode } from "../status.ts";
 import type { CallOrigin } from "../forwarded.ts";
+import type { TurnLimit } from "../../system/async/pacing.ts";
 
 type AnyCall =
   | grpc.ServerUnaryCall<Buffer, Buffer>
@@ -34,7 +35,12 @@ export interface ServerState {
   readonly stopping: AbortSignal;
   /** One callback per open stream, which ends the stream if it is no longer authorized. */
   readonly rechecks: Set<() => void>;
+  /** Paces the cleanup of server streams, because a lost rack cancels thousands at once. */
+  readonly cancelLimit?: TurnLimit;
 }
+
+/** Shared, because capturing a stack trace costs as much as the rest of a cancellation. */
+const DISCONNECTED = new OperationalError("cancelled", "The caller disconnected");
 
 /**
  * Exposes routes as raw-byte gRPC services, so that decoding errors get our own status and message.
@@ -134,11 +140,11 @@ function serveClientStream(
 async function inContext<T>(
   call: AnyCall,
   method: AnyMethod,
-  { rule, peers, stopping, rechecks }: ServerState,
+  { rule, peers, stopping, rechecks, cancelLimit }: ServerState,
   work: (context: CallContext) => Promise<T>,
 ): Promise<T> {
   const metadata = textOf(call.metadata);
-  const peer = { ...peers.peerOf(call), remoteAddress: dialableAddress(call.getPeer()) };
+  const peer = { remoteAddress: dialableAddress(call.getPeer()), ...peers.peerOf(call) };
   const certificateProblem = peers.refusalOf(call);
   const origin = admit(method, peer, metadata, rule, certificateProblem);
   const controller = new LazyAbortController();
@@ -147,11 +153,14 @@ async function inContext<T>(
     if (reason) controller.abort(reason);
   };
   const stop = (): void => controller.abort(stopping.reason as Error);
-  const onCancelled = (): void =>
-    controller.abort(new OperationalError("cancelled", "The caller disconnected"));
+  const cancel = (): void => controller.abort(DISCONNECTED);
+  const onCancelled = (): void => {
+    if (cancelLimit && method.kind === "serverStream") void cancelLimit.wait().then(cancel);
+    else cancel();
+  };
   // All call types emit this event, but their typings are incompatible.
   (call as EventEmitter).once("cancelled", onCancelled);
-  if (call.cancelled) onCancelled();
+  if (call.cancelled) cancel();
   // Unary calls may finish during the shutdown grace period.
   if (method.kind !== "unary") {
     if (stopping.aborted) stop();

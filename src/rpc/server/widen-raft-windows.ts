@@ -1,0 +1,31 @@
+import type { Http2Session } from "node:http2";
+import type grpc from "@grpc/grpc-js";
+import { RaftService, RaftTransportService } from "../../wire/generated/services.ts";
+import type { StreamHandler } from "./ended-streams.ts";
+
+const WINDOW_BYTES: ReadonlyMap<string | undefined, number> = new Map([
+  // Heartbeats share this connection, and on a slow link they wait behind one window of entries.
+  [RaftTransportService.Carry.path, 256 << 10],
+  // A snapshot has its own connection.
+  [RaftService.StreamRaftMessage.path, 2 << 20],
+]);
+
+/**
+ * Raises the HTTP/2 flow-control window of Raft connections. A leader sends at most one window per
+ * round trip or event-loop turn, so the default of 64 KiB limits a busy one to a few MB/s.
+ */
+export function widenRaftWindows(server: grpc.Server): void {
+  const internals = server as unknown as { _streamHandler: StreamHandler }; // Private API.
+  const handle = internals._streamHandler.bind(server);
+  const widened = new WeakSet<Http2Session>();
+  internals._streamHandler = (interceptors, stream, headers) => {
+    const { session } = stream;
+    const bytes = WINDOW_BYTES.get(headers[":path"]);
+    if (bytes !== undefined && session?.destroyed === false && !widened.has(session)) {
+      widened.add(session);
+      session.settings({ initialWindowSize: bytes });
+      session.setLocalWindowSize(bytes);
+    }
+    handle(interceptors, stream, headers);
+  };
+}
