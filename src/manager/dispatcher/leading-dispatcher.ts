@@ -32,6 +32,8 @@ const MESSAGES_PER_TURN = 12;
 export class LeadingDispatcher {
   /** One commit can concern hundreds of sessions. */
   readonly sendLimit: TurnLimit;
+  /** For a session's first message, which would time out behind a deployment's assignments. */
+  readonly openLimit: TurnLimit;
   readonly #deps: DispatcherDeps;
   readonly #options: DispatcherOptions;
   readonly #prng: Prng;
@@ -46,6 +48,7 @@ export class LeadingDispatcher {
     this.#deps = deps;
     this.#options = options;
     this.sendLimit = new TurnLimit(clock, MESSAGES_PER_TURN);
+    this.openLimit = new TurnLimit(clock, MESSAGES_PER_TURN);
     this.#prng = deps.entropy.prng();
     this.#registrations = new RegistrationLimit(clock, {
       maxCount: options.maxRegistrations,

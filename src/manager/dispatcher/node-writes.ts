@@ -54,7 +54,9 @@ export async function refreshReady(store: Store, registration: Registration): Pr
 }
 
 function withRegistration(node: Node, registration: Registration): Node {
-  const description = currentDescription(node, registration);
+  const current = currentDescription(node, registration);
+  // The leader's loops compare by identity, and a new leader registers every node again.
+  const description = deepEqual(current, node.description) ? node.description : current;
   const missing = description?.engine?.labels[ENGINE_MISSING_LABEL];
   // A node without a working engine cannot run tasks, so it is DOWN.
   const state = missing === undefined ? NodeStatus_State.READY : NodeStatus_State.DOWN;

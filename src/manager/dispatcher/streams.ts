@@ -36,7 +36,7 @@ export async function* sessionMessages(
   let lastSent: SessionMessage | undefined;
   try {
     while (!stream.signal.aborted) {
-      await dispatcher.sendLimit.wait();
+      await (lastSent ? dispatcher.sendLimit : dispatcher.openLimit).wait(stream.signal);
       if (stream.signal.aborted) break;
       const message = describeSession(
         dispatcher,
@@ -93,6 +93,8 @@ export async function* assignmentMessages(
   const stream = openStream(session, session.openTaskFeed(), signal);
   const assignments = new NodeAssignments();
   let sequence = 0;
+  const collectChanges = (): void =>
+    store.view((tx) => applyTaskChanges(tx, stream.feed.takeDirty(), nodeId, assignments, stops));
   try {
     store.view((tx) => {
       for (const task of tx.tasks.onNode(nodeId))
@@ -106,8 +108,10 @@ export async function* assignmentMessages(
     while (!stream.signal.aborted) {
       await stream.feed.wake.wait(stream.signal);
       await clock.sleep(options.assignmentBatchMs, stream.signal);
-      await sendLimit?.wait();
-      store.view((tx) => applyTaskChanges(tx, stream.feed.takeDirty(), nodeId, assignments, stops));
+      collectChanges();
+      // Most commits only record the agent's own reports, and must not use up the limit.
+      if (assignments.changed) await sendLimit?.wait(stream.signal);
+      collectChanges();
       while (assignments.changed && !stream.signal.aborted) {
         yield makeAssignmentsMessage({
           type: AssignmentsMessage_Type.INCREMENTAL,
