@@ -35,6 +35,8 @@ const WIRE_KINDS: Readonly<Record<ActionName, StoreActionKind>> = {
 };
 
 export function toStoreAction(action: Action): StoreAction {
+  // A computed key is slow, and most actions are on tasks.
+  if (action.kind === "task") return { action: WIRE_KINDS[action.action], task: action.object };
   return makeStoreAction({ action: WIRE_KINDS[action.action], [action.kind]: action.object });
 }
 

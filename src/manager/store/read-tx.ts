@@ -16,55 +16,55 @@ export type Readers = { readonly [K in ObjectKind]: TableReader<ObjectTypes[K]> 
 /** Wraps the raw tables in the typed query interface. */
 export function readTx(tables: Readers): ReadTx {
   return {
-    nodes: nodeTable(tables.node),
-    services: serviceTable(tables.service),
-    tasks: taskTable(tables.task),
-    networks: namedTable(tables.network),
-    clusters: namedTable(tables.cluster),
-    secrets: namedTable(tables.secret),
-    configs: namedTable(tables.config),
-    resources: namedTable(tables.resource),
-    extensions: namedTable(tables.extension),
-    volumes: namedTable(tables.volume),
+    nodes: new NodeView(tables.node),
+    services: new ServiceView(tables.service),
+    tasks: new TaskView(tables.task),
+    networks: new NamedView(tables.network),
+    clusters: new NamedView(tables.cluster),
+    secrets: new NamedView(tables.secret),
+    configs: new NamedView(tables.config),
+    resources: new NamedView(tables.resource),
+    extensions: new NamedView(tables.extension),
+    volumes: new NamedView(tables.volume),
   };
 }
 
-function table<T>(reader: TableReader<T>): Table<T> {
-  return {
-    get: (id) => reader.get(id),
-    all: () => reader.all(),
-    get size() {
-      return reader.size;
-    },
-  };
+/** Classes, because every batch creates these views, and object literals with getters are slow. */
+class View<T> implements Table<T> {
+  protected readonly reader: TableReader<T>;
+
+  constructor(reader: TableReader<T>) {
+    this.reader = reader;
+  }
+
+  readonly get: Table<T>["get"] = (id) => this.reader.get(id);
+  readonly all: Table<T>["all"] = () => this.reader.all();
+
+  get size(): number {
+    return this.reader.size;
+  }
 }
 
-function namedTable<T>(reader: TableReader<T>): NamedTable<T> {
-  return Object.assign(table(reader), {
-    byName: (name: string) => reader.list("name", nameKey(name))[0],
-  });
+class NamedView<T> extends View<T> implements NamedTable<T> {
+  readonly byName: NamedTable<T>["byName"] = (name) => this.reader.list("name", nameKey(name))[0];
 }
 
-function nodeTable(reader: Readers["node"]): NodeTable {
-  return Object.assign(table(reader), {
-    byHostname: (hostname: string) => reader.list("hostname", hostname),
-    byWireGuardKey: (key: string) => reader.list("key", key),
-  });
+class NodeView extends View<ObjectTypes["node"]> implements NodeTable {
+  readonly byHostname: NodeTable["byHostname"] = (name) => this.reader.list("hostname", name);
+  readonly byWireGuardKey: NodeTable["byWireGuardKey"] = (key) => this.reader.list("key", key);
 }
 
-function serviceTable(reader: Readers["service"]): ServiceTable {
-  const using: ServiceTable["using"] = (kind, id) => reader.list("uses", referenceKey(kind, id));
-  const publishing: ServiceTable["publishing"] = (protocol, publishedPort) =>
-    reader.list("port", portKey(protocol, publishedPort));
-  return Object.assign(namedTable(reader), { using, publishing });
+class ServiceView extends NamedView<ObjectTypes["service"]> implements ServiceTable {
+  readonly using: ServiceTable["using"] = (kind, id) =>
+    this.reader.list("uses", referenceKey(kind, id));
+  readonly publishing: ServiceTable["publishing"] = (protocol, publishedPort) =>
+    this.reader.list("port", portKey(protocol, publishedPort));
 }
 
-function taskTable(reader: Readers["task"]): TaskTable {
-  const using: TaskTable["using"] = (kind, id) => reader.list("uses", referenceKey(kind, id));
-  return Object.assign(table(reader), {
-    ofService: (serviceId: string) => reader.list("service", serviceId),
-    inSlot: (serviceId: string, slot: number) => reader.list("slot", slotKey(serviceId, slot)),
-    onNode: (nodeId: string) => reader.list("node", nodeId),
-    using,
-  });
+class TaskView extends View<ObjectTypes["task"]> implements TaskTable {
+  readonly ofService: TaskTable["ofService"] = (id) => this.reader.list("service", id);
+  readonly inSlot: TaskTable["inSlot"] = (id, slot) => this.reader.list("slot", slotKey(id, slot));
+  readonly onNode: TaskTable["onNode"] = (id) => this.reader.list("node", id);
+  readonly using: TaskTable["using"] = (kind, id) =>
+    this.reader.list("uses", referenceKey(kind, id));
 }

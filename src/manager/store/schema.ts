@@ -72,6 +72,10 @@ export const NARROW_TASK_INDEXES: SameKeys<Task> = {
   slot: (left, right) => left.slot === right.slot && left.serviceId === right.serviceId,
 };
 
+export const NARROW_SERVICE_INDEXES: SameKeys<Service> = {
+  name: (left, right) => left.spec?.annotations?.name === right.spec?.annotations?.name,
+};
+
 function keyOf(text: string | undefined): readonly string[] {
   return text === undefined || text === "" ? NO_KEYS : [text];
 }

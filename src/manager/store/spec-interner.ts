@@ -19,7 +19,12 @@ export class SpecInterner {
     const key = keyOf(id, specVersion);
     const cached = this.#cache.get(key);
     if (spec === undefined || deepEqual(cached?.spec, spec.task)) return;
-    this.#remember(key, { ...cached, spec: spec.task, serviceAnnotations: spec.annotations });
+    this.#remember(key, {
+      spec: spec.task,
+      serviceAnnotations: spec.annotations,
+      endpoint: cached?.endpoint,
+      logDriver: cached?.logDriver,
+    });
   }
 
   /** Returns a copy of the task that uses the cached objects for equal fields. */

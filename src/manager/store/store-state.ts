@@ -5,7 +5,7 @@ import { OBJECT_KINDS, type Action, type ActionOf } from "./action.ts";
 import { Batch, performAll } from "./batch.ts";
 import { SpecInterner } from "./spec-interner.ts";
 import { readTx } from "./read-tx.ts";
-import { NARROW_TASK_INDEXES, SCHEMAS } from "./schema.ts";
+import { NARROW_SERVICE_INDEXES, NARROW_TASK_INDEXES, SCHEMAS } from "./schema.ts";
 import type { Change, ObjectKind, ObjectTypes, ReadTx } from "./store.ts";
 import { StoredTable } from "./table.ts";
 
@@ -14,7 +14,7 @@ type Tables = { readonly [K in ObjectKind]: StoredTable<ObjectTypes[K]> };
 function emptyTables(): Tables {
   return {
     node: new StoredTable(SCHEMAS.node),
-    service: new StoredTable(SCHEMAS.service),
+    service: new StoredTable(SCHEMAS.service, NARROW_SERVICE_INDEXES),
     task: new StoredTable(SCHEMAS.task, NARROW_TASK_INDEXES),
     network: new StoredTable(SCHEMAS.network),
     cluster: new StoredTable(SCHEMAS.cluster),

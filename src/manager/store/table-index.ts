@@ -87,8 +87,10 @@ export class NarrowIndex<T extends Identified> implements TableIndex<T> {
   list(key: string): readonly T[] {
     const ids = this.#ids.get(key);
     if (ids === undefined) return EMPTY;
-    const objects = listOf(ids).flatMap((id) => this.#get(id) ?? []);
-    return objects.sort(byId);
+    const objects = listOf(ids)
+      .map((id) => this.#get(id))
+      .filter((object) => object !== undefined);
+    return objects.length > 1 ? objects.sort(byId) : objects;
   }
 
   put(object: T, previous: T | undefined): void {

@@ -55,10 +55,9 @@ export class Transaction implements WriteTx {
   create<K extends ObjectKind>(kind: K, object: ObjectTypes[K], newerThan?: Timestamp): void {
     const { version, at } = this.#stamp;
     const createdAt = laterThan(newerThan, at);
-    this.#perform("create", kind, {
-      ...object,
-      meta: makeMeta({ version: makeVersion({ index: version }), createdAt, updatedAt: at }),
-    });
+    const meta = makeMeta({ version: makeVersion({ index: version }), createdAt, updatedAt: at });
+    // Adding a property after a spread would give each object its own hidden class in V8.
+    this.#perform("create", kind, Object.assign({}, object, { meta }));
   }
 
   update<K extends ObjectKind>(kind: K, object: ObjectTypes[K]): void {

@@ -1,6 +1,9 @@
-import type { IndexName, KeysOf, TableSchema } from "./schema.ts";
+import type { IndexName, TableSchema } from "./schema.ts";
 import { byId, type Identified } from "./sorted-objects.ts";
 import type { TableReader } from "./table.ts";
+
+/** A binary search reads about this many objects. */
+const SEARCH_COST = 16;
 
 /**
  * Copy-on-write view of a table. Stores only the changes; other reads fall through to the base
@@ -8,16 +11,16 @@ import type { TableReader } from "./table.ts";
  */
 export class UncommittedTable<T extends Identified> implements TableReader<T> {
   readonly #base: TableReader<T>;
-  readonly #indexes: readonly (readonly [name: string, keysOf: KeysOf<T>])[];
+  readonly #schema: TableSchema<T>;
   /** Changed objects by id. Undefined marks a removal. */
   readonly #changed = new Map<string, T | undefined>();
-  /** Ids of changed objects by `index/key`. Built lazily, because most batches use no index. */
-  #indexed: Map<string, Set<string>> | undefined;
+  /** Ids of changed objects by index and key. Each index is built on first use. */
+  #indexed: Map<IndexName, Map<string, Set<string>>> | undefined;
   #size: number;
 
   constructor(base: TableReader<T>, schema: TableSchema<T>) {
     this.#base = base;
-    this.#indexes = Object.entries(schema);
+    this.#schema = schema;
     this.#size = base.size;
   }
 
@@ -35,8 +38,9 @@ export class UncommittedTable<T extends Identified> implements TableReader<T> {
   }
 
   list(index: IndexName, key: string): readonly T[] {
-    const ids = this.#index().get(`${index}/${key}`);
-    const changed = [...(ids ?? [])].flatMap((id) => this.#changed.get(id) ?? []);
+    if (this.#changed.size === 0) return this.#base.list(index, key);
+    const ids = this.#index(index).get(key);
+    const changed = ids ? [...ids].flatMap((id) => this.#changed.get(id) ?? []) : [];
     return this.#merge(this.#base.list(index, key), changed);
   }
 
@@ -57,35 +61,60 @@ export class UncommittedTable<T extends Identified> implements TableReader<T> {
   #replace(id: string, before: T | undefined, after: T | undefined): void {
     this.#changed.set(id, after);
     if (this.#indexed === undefined) return;
-    for (const [index, keysOf] of this.#indexes) {
-      if (before) {
-        for (const key of keysOf(before)) this.#indexed.get(`${index}/${key}`)?.delete(id);
-      }
-      if (after) {
-        for (const key of keysOf(after)) add(this.#indexed, `${index}/${key}`, id);
-      }
+    for (const [index, ids] of this.#indexed) {
+      for (const key of this.#keysOf(index, before)) ids.get(key)?.delete(id);
+      for (const key of this.#keysOf(index, after)) add(ids, key, id);
     }
   }
 
-  #index(): ReadonlyMap<string, ReadonlySet<string>> {
-    if (this.#indexed !== undefined) return this.#indexed;
-    const indexed = new Map<string, Set<string>>();
+  #keysOf(index: IndexName, object: T | undefined): readonly string[] {
+    return (object && this.#schema[index]?.(object)) ?? [];
+  }
+
+  #index(index: IndexName): ReadonlyMap<string, ReadonlySet<string>> {
+    const existing = this.#indexed?.get(index);
+    if (existing) return existing;
+    const ids = new Map<string, Set<string>>();
     for (const [id, object] of this.#changed) {
-      if (object === undefined) continue;
-      for (const [index, keysOf] of this.#indexes) {
-        for (const key of keysOf(object)) add(indexed, `${index}/${key}`, id);
-      }
+      for (const key of this.#keysOf(index, object)) add(ids, key, id);
     }
-    this.#indexed = indexed;
-    return indexed;
+    (this.#indexed ??= new Map()).set(index, ids);
+    return ids;
   }
 
   #merge(base: readonly T[], changed: readonly T[]): readonly T[] {
     if (this.#changed.size === 0) return base;
+    if (base.length > SEARCH_COST * this.#changed.size) return this.#mergeBySearch(base, changed);
     const unchanged = base.filter(({ id }) => !this.#changed.has(id));
     if (changed.length === 0) return unchanged.length === base.length ? base : unchanged;
     return [...unchanged, ...changed].sort(byId);
   }
+
+  /** Copies the ranges between changed ids without reading their objects. */
+  #mergeBySearch(base: readonly T[], changed: readonly T[]): readonly T[] {
+    const matching = new Set(changed);
+    const parts: (readonly T[])[] = [];
+    let from = 0;
+    for (const id of [...this.#changed.keys()].sort()) {
+      const rank = rankOf(base, id, from);
+      parts.push(base.slice(from, rank));
+      from = base[rank]?.id === id ? rank + 1 : rank;
+      const object = this.#changed.get(id);
+      if (object && matching.has(object)) parts.push([object]);
+    }
+    return new Array<T>().concat(...parts, base.slice(from));
+  }
+}
+
+/** Returns the first position at or after `from` whose id is not below `id`. */
+function rankOf(sorted: readonly Identified[], id: string, from: number): number {
+  let [low, high] = [from, sorted.length];
+  while (low < high) {
+    const middle = (low + high) >>> 1;
+    if ((sorted[middle]?.id ?? id) < id) low = middle + 1;
+    else high = middle;
+  }
+  return low;
 }
 
 function add(indexed: Map<string, Set<string>>, key: string, id: string): void {
