@@ -24,9 +24,27 @@ type Read<T> = (reader: Reader, end: number, depth: number) => T;
 /** Creates a codec whose `decode` throws `invalidArgument` for corrupt or truncated input. */
 export function codec<T>(name: string, write: Write<T>, read: Read<T>): Codec<T> {
   return {
-    encode: (message) => write(protobuf.Writer.create(), message).finish(),
-    decode: (bytes) => decode(name, read, protobuf.Reader.create(bytes)),
+    encode: (message) => encode(write, message),
+    decode: (bytes) => decode(name, read, protobuf.Reader.create(asBuffer(bytes))),
   };
+}
+
+/** A writer that has grown beyond this is not kept. */
+const MAX_REUSED_BYTES = 64 << 10;
+/** Reused, because a new writer reallocates its buffer several times for a single task. */
+let spareWriter: Writer | undefined;
+
+function encode<T>(write: Write<T>, message: T): Uint8Array {
+  const writer = spareWriter ?? protobuf.Writer.create();
+  spareWriter = undefined; // A writer that throws is left inside a nested message.
+  const bytes = write(writer, message).finish();
+  if (bytes.length <= MAX_REUSED_BYTES) spareWriter = writer.reset();
+  return bytes;
+}
+
+/** From other arrays, protobufjs concatenates each string, and V8 keeps all of its fragments. */
+function asBuffer(bytes: Uint8Array): Buffer {
+  return Buffer.isBuffer(bytes) ? bytes : Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length);
 }
 
 /** Readers that own their buffer, so decoded fields can refer to it without copying. */

@@ -273,3 +273,11 @@ test("codecs: spec integers keep 64 bits, and internal counters above 2^53 are r
   t.throws(() => codecs.VersionCodec.decode(index), { message: /beyond 2\^53/ });
   t.throws(() => codecs.VersionCodec.encode({ index: 2 ** 53 }), { message: /below 2\^53/ });
 });
+
+test("codecs: encoding is unaffected by earlier calls, including failed ones", (t) => {
+  const first = codecs.TaskCodec.encode(makeTask({ id: "a" }));
+  t.throws(() => codecs.TaskCodec.encode(makeTask({ id: "b", specVersion: { index: 0.5 } })));
+  const second = codecs.TaskCodec.encode(makeTask({ id: "c" }));
+
+  t.deepEqual([...first, ...second], [10, 1, 97, 10, 1, 99]);
+});
