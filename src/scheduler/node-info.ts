@@ -65,7 +65,8 @@ export class NodeInfo {
   #memoryBytes = 0;
   #generic: GenericPool;
   readonly #ports = new Map<string, number>();
-  readonly #failures = new Map<string, Failure[]>();
+  /** Created on the first failure, because every round reads it for every node. */
+  #failures: Map<string, Failure[]> | undefined;
 
   constructor(node: Node) {
     this.id = node.id;
@@ -178,6 +179,7 @@ export class NodeInfo {
   /** Records a task failure. Repeated reports for the same task count once. */
   noteFailure(task: Task, atMs: number): void {
     const key = groupKey(task);
+    this.#failures ??= new Map();
     const existing = (this.#failures.get(key) ?? []).filter(
       (failure) => failure.atMs > atMs - FAULTY_WINDOW_MS,
     );
@@ -190,10 +192,10 @@ export class NodeInfo {
    * Returns the group's recent failures on this node, or 0 if there are fewer than `FAULTY_COUNT`.
    */
   faults(group: string, nowMs: number): number {
-    const failures = this.#failures.get(group);
+    const failures = this.#failures?.get(group);
     if (failures === undefined) return 0;
     const recent = failures.filter(({ atMs }) => atMs > nowMs - FAULTY_WINDOW_MS);
-    if (recent.length === 0) this.#failures.delete(group);
+    if (recent.length === 0) this.#failures?.delete(group);
     return recent.length >= FAULTY_COUNT ? recent.length : 0;
   }
 

@@ -158,6 +158,7 @@ export class Scheduler {
       admitsMore: (node) => admitsAll(dynamicChecks, node),
       faultsOf: (node) => node.faults(group, round.nowMs),
       packs: (placementOf(first) ?? this.#defaultPlacement) === "binpack",
+      maxPlacements: tasks.length,
     });
     let placedCount = 0;
     for (const task of tasks) {

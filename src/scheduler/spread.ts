@@ -36,6 +36,8 @@ export interface SpreadOptions {
   readonly faultsOf: (node: NodeInfo) => number;
   /** Enables bin packing: within a branch, prefer the fullest eligible node. */
   readonly packs: boolean;
+  /** Number of tasks to place. No more nodes than this can be chosen, so the rest are not ranked. */
+  readonly maxPlacements?: number;
 }
 
 /**
@@ -105,17 +107,29 @@ class Leaf implements Branch {
   #taskCount: number;
 
   constructor(nodes: readonly NodeInfo[], options: SpreadOptions) {
-    const { serviceId, admits, faultsOf } = options;
+    const { serviceId, admits, faultsOf, packs, maxPlacements = Infinity } = options;
+    const better = packs ? isFuller : isBetter;
     this.#options = options;
-    this.#taskCount = nodes.reduce((sum, node) => sum + node.activeOf(serviceId), 0);
-    const candidates = nodes.filter(admits).map((node) => ({
-      node,
-      faults: faultsOf(node),
-      ownCount: node.activeOf(serviceId),
-      totalCount: node.activeCount,
-      fullness: options.packs ? node.fullness : 0,
-    }));
-    this.#candidates = new Heap(options.packs ? isFuller : isBetter, candidates);
+    this.#taskCount = 0;
+    const candidates: Candidate[] = [];
+    let cutoff: Candidate | undefined;
+    for (const node of nodes) {
+      const candidate = {
+        node,
+        faults: faultsOf(node),
+        ownCount: node.activeOf(serviceId),
+        totalCount: node.activeCount,
+        fullness: packs ? node.fullness : 0,
+      };
+      this.#taskCount += candidate.ownCount;
+      // Filters cost far more than a comparison.
+      if ((cutoff && better(cutoff, candidate)) || !admits(node)) continue;
+      if (candidates.push(candidate) < 2 * maxPlacements) continue;
+      candidates.sort((left, right) => (better(left, right) ? -1 : 1));
+      candidates.length = maxPlacements;
+      cutoff = candidates.at(-1);
+    }
+    this.#candidates = new Heap(better, candidates);
   }
 
   get taskCount(): number {

@@ -1,5 +1,7 @@
 import test from "ava";
+import { NodeInfo } from "../../src/scheduler/node-info.ts";
 import { Scheduler } from "../../src/scheduler/scheduler.ts";
+import { spreadTree } from "../../src/scheduler/spread.ts";
 import { node, task } from "../support/build.ts";
 
 test("Scheduler: a round ends at its limit of node visits, and the next one continues", (t) => {
@@ -11,4 +13,32 @@ test("Scheduler: a round ends at its limit of node visits, and the next one cont
 
   t.deepEqual([first.placements.length, first.unfinished], [2, true]);
   t.deepEqual([second.placements.length, second.unfinished], [1, false]);
+});
+
+test("spreadTree: with few tasks, filters few nodes and chooses the same ones", (t) => {
+  const place = (maxPlacements: number): { ids: string[]; filteredCount: number } => {
+    const nodes = Array.from(
+      { length: 1000 },
+      (_, at) => new NodeInfo(node(`n${(at * 377) % 1000}`)),
+    );
+    let filteredCount = 0;
+    const tree = spreadTree(nodes, {
+      serviceId: "web",
+      preferences: [],
+      admits: ({ id }) => {
+        filteredCount++;
+        return !id.endsWith("0");
+      },
+      admitsMore: () => false,
+      faultsOf: () => 0,
+      packs: false,
+      maxPlacements,
+    });
+    const ids: string[] = [];
+    for (; ids.length < 5; tree.advance()) ids.push(tree.best!.node.id);
+    return { ids, filteredCount };
+  };
+
+  t.deepEqual(place(5).ids, place(Infinity).ids);
+  t.true(place(5).filteredCount < 100);
 });
