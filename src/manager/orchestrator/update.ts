@@ -132,7 +132,7 @@ export function planUpdate(view: UpdateView): UpdatePlan {
   if (isUpdating(service) && failure !== undefined) return { verdict: failure, steps: [] };
 
   const delayMs = durationMs(config.delay, 0);
-  const awaited = slots.flatMap((slot) => slot.awaited ?? []);
+  const awaited = slots.map((slot) => slot.awaited).filter((task) => task !== undefined);
   const delaysLeftMs = awaited.map((task) => busyForMs(task, delayMs, view)).filter((ms) => ms > 0);
   const parallelism = Number(config.parallelism);
   const freeCount = parallelism === 0 ? Infinity : Math.max(0, parallelism - delaysLeftMs.length);
@@ -181,7 +181,9 @@ function failureOf(
   const total = slots.filter(
     ({ fresh, clean }) => fresh !== undefined || clean.length === 0,
   ).length;
-  const failures = slots.flatMap((slot) => failureAt(slot, monitorMs, view) ?? []);
+  const failures = slots
+    .map((slot) => failureAt(slot, monitorMs, view))
+    .filter((id) => id !== undefined);
   const [first] = failures;
   if (first === undefined || failures.length / total <= config.maxFailureRatio) return undefined;
   const cause = `due to failure or early termination of task ${first}`;

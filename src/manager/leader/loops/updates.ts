@@ -4,6 +4,7 @@ import {
   UpdateStatus_UpdateState,
   makeUpdateStatus,
   type Service,
+  type Task,
 } from "../../../model/generated/types.ts";
 import { isTerminal } from "../../../model/task/task-state.ts";
 import { timestampOf } from "../../../model/time.ts";
@@ -21,14 +22,23 @@ import type { LoopDeps } from "../loop-deps.ts";
 import { MAX_WRITES, type Reconciler } from "../reconciler.ts";
 import { startIfDue } from "./replacements.ts";
 import { requestStop, createTask, tryAllocateService } from "../task-writes.ts";
+import { completedOrFailed } from "../../orchestrator/restart.ts";
 
 /** Each step writes the old task and the new one. */
 const MAX_STEPS = MAX_WRITES / 2;
+
+/** Steps of a plan that did not fit into its transaction, with the state that they were based on. */
+interface Backlog {
+  readonly service: Service;
+  readonly tasks: ReadonlySet<Task>;
+  readonly steps: readonly UpdateStep[];
+}
 
 /** Runs rolling updates: replaces outdated tasks according to the service's update config. */
 export function updates(deps: LoopDeps): Reconciler {
   // Start times of ended tasks. The store records only their end time.
   const startTimesMs = new Map<string, number>();
+  const backlogs = new Map<string, Backlog>();
   return {
     name: "updates",
     // Tasks change often during an update, and each pass scans all tasks of the service.
@@ -45,6 +55,8 @@ export function updates(deps: LoopDeps): Reconciler {
       if (service === undefined) return [];
       if (isUpdating(service)) {
         recordStartTime(change, startTimesMs);
+        // A failure may pause the update.
+        if (completedOrFailed(task)) backlogs.delete(service.id);
         return [service.id];
       }
       if (mayHaveOutcome(service) && affectsOutcome(change)) return [service.id];
@@ -54,6 +66,7 @@ export function updates(deps: LoopDeps): Reconciler {
 
     reconcile(tx, serviceId) {
       const service = tryAllocateService(tx, deps.allocator, serviceId);
+      if (resumeBacklog(tx, deps, backlogs, serviceId)) return 0;
       if (service && isJob(service) && isUpdating(service)) {
         // Swarm and Skein's first release leave a rolled-back job in this state.
         tx.update("service", { ...service, updateStatus: undefined });
@@ -61,18 +74,53 @@ export function updates(deps: LoopDeps): Reconciler {
       }
       if (service && writeOutcome(tx, deps, service)) return 0;
       if (!service || !(service.spec?.replicated ?? service.spec?.global)) return undefined;
+      const tasks = tx.tasks.ofService(serviceId);
+      const isCurrent = (task: Task): boolean => hasSpecVersion(task, service.specVersion);
+      if (!isUpdating(service) && tasks.every(isCurrent)) return undefined;
       const plan = planUpdate({
         service,
-        tasks: tx.tasks.ofService(serviceId),
+        tasks,
         findNode: (nodeId) => tx.nodes.get(nodeId),
         runningSinceMs: (taskId) => startTimesMs.get(taskId),
         nowMs: deps.clock.wallMs(),
       });
       for (const step of plan.steps.slice(0, MAX_STEPS)) applyStep(tx, deps, service, step);
       writeUpdateStatus(tx, deps, service, plan.verdict);
-      return plan.steps.length > MAX_STEPS ? 0 : plan.lookAgainInMs;
+      const steps = plan.steps.slice(MAX_STEPS);
+      if (steps.length === 0) return plan.lookAgainInMs;
+      backlogs.set(serviceId, { service, tasks: new Set(tasks), steps });
+      return 0;
     },
   };
+}
+
+/**
+ * Applies the next steps without planning, which scans all tasks of the service. Returns false if
+ * there are none, or if the service or one of their slots has changed.
+ */
+function resumeBacklog(
+  tx: WriteTx,
+  deps: LoopDeps,
+  backlogs: Map<string, Backlog>,
+  serviceId: string,
+): boolean {
+  const backlog = backlogs.get(serviceId);
+  backlogs.delete(serviceId);
+  if (!backlog) return false;
+  const { service, tasks, steps } = backlog;
+  // The steps of a global service also depend on the nodes.
+  if (!service.spec?.replicated) return false;
+  if (service !== tx.services.get(serviceId) || !isUpdating(service)) return false;
+  const isStillValid = (step: UpdateStep): boolean => {
+    const current = step.kind === "replace" ? tx.tasks.inSlot(serviceId, step.slot) : [];
+    return current.length > 0 && current.every((task) => tasks.has(task));
+  };
+  const next = steps.slice(0, MAX_STEPS);
+  if (!next.every(isStillValid)) return false;
+  for (const step of next) applyStep(tx, deps, service, step);
+  if (steps.length > MAX_STEPS)
+    backlogs.set(serviceId, { service, tasks, steps: steps.slice(MAX_STEPS) });
+  return true;
 }
 
 function affectsOutcome({ action, object: task }: ChangeOf<"task">): boolean {
