@@ -9,11 +9,15 @@ import {
 import { badRequest } from "../api-error.ts";
 import { isOlder, type ApiVersion } from "../http/api-version.ts";
 
+/** The highest version that is checked below. */
+const NEWEST_FIELD_VERSION = "1.46";
+
 /**
  * Drops fields that are newer than the client's API version, because the client does not expect
  * them to take effect. Source: moby adjustForAPIVersion.
  */
 export function withoutNewerThan(version: ApiVersion, spec: ServiceSpec): ServiceSpec {
+  if (!isOlder(version, NEWEST_FIELD_VERSION)) return spec;
   const task = spec.task && olderTask(version, spec.task);
   const { replicatedJob, globalJob, ...rest } = spec;
   const job = replicatedJob !== undefined || globalJob !== undefined;

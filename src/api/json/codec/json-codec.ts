@@ -54,14 +54,15 @@ export function record<T extends object>(
 ): JsonCodec<T> {
   // Erasing the types is safe: each codec is used only with its own field.
   const list = Object.entries(fields as Readonly<Record<string, Field<unknown> | null>>).flatMap(
-    ([key, field]) => (field === HIDDEN ? [] : [{ key, field }]),
+    ([key, field]) =>
+      field === HIDDEN ? [] : [{ key, field, lowerName: field.name.toLowerCase() }],
   );
   return {
     read: (value, path) => {
       const members = membersOf(value, path);
       const found: Record<string, unknown> = {};
-      for (const { key, field } of list) {
-        const member = members.get(field.name.toLowerCase());
+      for (const { key, field, lowerName } of list) {
+        const member = members.get(lowerName);
         if (member === undefined || member === null) continue;
         found[key] = field.form.read(member, path === "" ? field.name : `${path}.${field.name}`);
       }

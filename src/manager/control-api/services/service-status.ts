@@ -3,6 +3,7 @@ import {
   TaskState,
   makeListServiceStatusesResponse_ServiceStatus,
   type ListServiceStatusesResponse_ServiceStatus,
+  type Node,
   type Task,
 } from "../../../model/generated/types.ts";
 import type { ReadTx } from "../../store/store.ts";
@@ -17,6 +18,7 @@ export function serviceStatus(
 ): ListServiceStatusesResponse_ServiceStatus {
   const service = tx.services.get(serviceId);
   const tasks = tx.tasks.ofService(serviceId);
+  const downIds = downNodeIds(tx.nodes.all());
   const iteration = service?.jobStatus?.jobIteration?.index;
   const current =
     iteration === undefined
@@ -29,8 +31,7 @@ export function serviceStatus(
     // Task states reported by a node that is now down are stale.
     runningTasks: count(
       ({ status, nodeId }) =>
-        status?.state === TaskState.RUNNING &&
-        tx.nodes.get(nodeId)?.status?.state !== NodeStatus_State.DOWN,
+        status?.state === TaskState.RUNNING && (downIds.size === 0 || !downIds.has(nodeId)),
     ),
     desiredTasks:
       (replicated && Number(replicated.replicas)) ??
@@ -46,4 +47,14 @@ export function serviceStatus(
     completedTasks:
       iteration === undefined ? 0 : count(({ status }) => status?.state === TaskState.COMPLETE),
   });
+}
+
+/** Keyed by the store's list of nodes. Reading each task's node took most of `service ls`. */
+const downIdsCache = new WeakMap<readonly Node[], ReadonlySet<string>>();
+
+function downNodeIds(nodes: readonly Node[]): ReadonlySet<string> {
+  const isDown = ({ status }: Node): boolean => status?.state === NodeStatus_State.DOWN;
+  const ids = downIdsCache.get(nodes) ?? new Set(nodes.filter(isDown).map(({ id }) => id));
+  downIdsCache.set(nodes, ids);
+  return ids;
 }
