@@ -20,22 +20,38 @@ type Print = (text: string) => void;
 
 /** Compares the HTTP API with Docker's (three managers each) and measures the proxy overhead. */
 export async function benchApi(rounds: number, print: Print): Promise<unknown> {
-  const results: Record<string, unknown> = {};
-  for (const up of [upSkein, upDocker]) {
-    const contender = await up();
-    print(`${contender.name}: up`);
-    try {
+  const running: Contender[] = [];
+  try {
+    for (const up of [upSkein, upDocker]) running.push(await up());
+    const [skein, docker] = await measureCreates(running, rounds, print);
+    const rates = { skein: skein!, docker: docker! };
+    const ratios = rates.skein.map((round, at) =>
+      round.map((rate, column) => rate / rates.docker[at]![column]!),
+    );
+    const results: Record<string, unknown> = { createsOfDocker: mediansByClients(ratios) };
+    for (const contender of [...running]) {
       results[contender.name] = {
-        createsPerSecond: await measureCreates(contender, print),
+        createsPerSecond: mediansByClients(rates[contender.name]),
         lists: await measureLists(contender, rounds, print),
       };
       if (contender.name === "skein")
         results["passThrough"] = await passThrough(contender, rounds, print);
-    } finally {
-      await contender.down();
+      await running.shift()?.down();
     }
+    return results;
+  } finally {
+    for (const contender of running) await contender.down();
   }
-  return results;
+}
+
+/** One row per round, and one column per entry of `CLIENTS`. */
+type Samples = number[][];
+
+function mediansByClients(samples: Samples): Record<string, number> {
+  const medianOf = (column: number): number => exactMedian(samples.map((round) => round[column]!));
+  return Object.fromEntries(
+    CLIENTS.map((clients, at) => [clients, Number(medianOf(at).toFixed(2))]),
+  );
 }
 
 function send(
@@ -61,21 +77,29 @@ function send(
   });
 }
 
+/** Alternates between the contenders, because the machine's speed drifts. */
 async function measureCreates(
-  { members, name }: Contender,
+  contenders: readonly Contender[],
+  rounds: number,
   print: Print,
-): Promise<Record<string, number>> {
-  const socket = members[0]?.socket ?? "";
-  const result: Record<string, number> = {};
-  await createRate(socket, "warm", WARM_UP.clients, WARM_UP.ms);
-  await clear(socket);
-  for (const clients of CLIENTS) {
-    const rate = await createRate(socket, `c${clients}`, clients, CREATES_MS);
-    result[String(clients)] = rate;
-    print(`${name}: ${rate} creates per second with ${clients} clients`);
+): Promise<Samples[]> {
+  const samples = contenders.map((): Samples => []);
+  for (let round = 0; round < rounds; round++) {
+    for (const [at, { members, name }] of contenders.entries()) {
+      const socket = members[0]?.socket ?? "";
+      if (round === 0) {
+        await createRate(socket, "warm", WARM_UP.clients, WARM_UP.ms);
+        await clear(socket);
+      }
+      const rates: number[] = [];
+      for (const clients of CLIENTS)
+        rates.push(await createRate(socket, `c${clients}`, clients, CREATES_MS));
+      await clear(socket);
+      samples[at]?.push(rates);
+      print(`${name}: ${rates.join(", ")} creates per second with ${CLIENTS.join(", ")} clients`);
+    }
   }
-  await clear(socket);
-  return result;
+  return samples;
 }
 
 /** Returns services created per second by closed-loop clients. */
@@ -113,7 +137,11 @@ async function clear(socket: string): Promise<void> {
   const agent = new Agent({ keepAlive: true, maxSockets: 32 });
   const { text } = await send(agent, socket, "GET", "/services");
   const services = JSON.parse(text) as readonly { readonly ID: string }[];
-  await Promise.all(services.map(({ ID }) => send(agent, socket, "DELETE", `/services/${ID}`)));
+  const remaining = services.values();
+  const client = async (): Promise<void> => {
+    for (const { ID } of remaining) await send(agent, socket, "DELETE", `/services/${ID}`);
+  };
+  await Promise.all(Array.from({ length: agent.maxSockets }, client));
   agent.destroy();
 }
 
