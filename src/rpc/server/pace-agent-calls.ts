@@ -35,8 +35,12 @@ export function paceAgentCalls(server: grpc.Server, clock: Clock, maxBacklog = M
   const handle = internals._streamHandler.bind(server);
   const backlog: Parameters<StreamHandler>[] = [];
   const serveOldest = (count: number): void => {
-    for (const [interceptors, stream, headers] of backlog.splice(0, count))
-      if (!stream.closed) handle(interceptors, stream, headers);
+    for (const [interceptors, stream, headers] of backlog.splice(0, count)) {
+      if (stream.closed) continue;
+      handle(interceptors, stream, headers);
+      // A request without a body ends even while it is not read, and grpc-js waits for that event.
+      if (stream.readableEnded) stream.emit("end");
+    }
   };
   const serveBacklog = (): void => {
     serveOldest(Math.max(CALLS_PER_TURN, backlog.length * BACKLOG_SHARE));
