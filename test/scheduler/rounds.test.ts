@@ -35,7 +35,10 @@ test("spreadTree: with few tasks, filters few nodes and chooses the same ones", 
       maxPlacements,
     });
     const ids: string[] = [];
-    for (; ids.length < 5; tree.advance()) ids.push(tree.best!.node.id);
+    while (ids.length < 5) {
+      ids.push(tree.best!.node.id);
+      tree.advance();
+    }
     return { ids, filteredCount };
   };
 
