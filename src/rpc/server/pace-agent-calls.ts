@@ -16,10 +16,10 @@ const PACED_PATHS: ReadonlySet<string | undefined> = new Set(
     PassagesService.Listen,
   ].map(({ path }) => path),
 );
-/** About 20 ms of work. */
-const CALLS_PER_TURN = 64;
+/** About 30 ms of work. */
+const CALLS_PER_TURN = 96;
 /** With a fixed limit, slow turns would let the backlog grow until all heartbeats time out. */
-const BACKLOG_SHARE = 1 / 16;
+const BACKLOG_SHARE = 1 / 3;
 /**
  * Beyond this, each new call makes the oldest one run at once. Refusing a heartbeat would end its
  * session, and a new session costs far more.
