@@ -10,20 +10,24 @@ export interface Entropy {
 
 /** Encodes big-endian bytes in base 36, zero-padded to `length`. */
 export function base36(bytes: Uint8Array, length: number): string {
-  let hex = "0x0";
-  for (const byte of bytes) hex += byte.toString(16).padStart(2, "0");
-  return BigInt(hex).toString(36).padStart(length, "0");
+  return toBigInt(bytes).toString(36).padStart(length, "0");
 }
+
+function toBigInt(bytes: Uint8Array): bigint {
+  let value = 0n;
+  for (const byte of bytes) value = (value << 8n) | BigInt(byte);
+  return value;
+}
+
+const ID_LIMIT = 36n ** 25n;
 
 /** Generates an object id: 128 random bits as 25 base-36 digits. Source: swarmkit identity. */
 export function newId(entropy: Entropy): string {
-  const bytes = entropy.bytes(17);
-  return base36(bytes, 25).slice(-25);
+  // Slicing a longer string would make every comparison of the id slow in V8.
+  return (toBigInt(entropy.bytes(17)) % ID_LIMIT).toString(36).padStart(25, "0");
 }
 
 /** Generates a Raft member id: a random positive 63-bit integer. Ids are never reused. */
 export function newRaftId(entropy: Entropy): bigint {
-  let id = 0n;
-  for (const byte of entropy.bytes(8)) id = id * 256n + BigInt(byte);
-  return id & 0x7fff_ffff_ffff_ffffn || 1n;
+  return toBigInt(entropy.bytes(8)) & 0x7fff_ffff_ffff_ffffn || 1n;
 }

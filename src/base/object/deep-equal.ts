@@ -26,12 +26,15 @@ function equalBytes(left: Uint8Array, right: Uint8Array): boolean {
   return true;
 }
 
+/** Counts the defined properties, because looking a key up in the other object is the slow part. */
 function equalRecords(left: PlainObject, right: PlainObject): boolean {
+  let count = 0;
   for (const key in left) {
-    if (!deepEqual(left[key], right[key])) return false;
+    const value = left[key];
+    if (value === undefined) continue;
+    if (!deepEqual(value, right[key])) return false;
+    count++;
   }
-  for (const key in right) {
-    if (right[key] !== undefined && left[key] === undefined) return false;
-  }
-  return true;
+  for (const key in right) if (right[key] !== undefined) count--;
+  return count === 0;
 }
