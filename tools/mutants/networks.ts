@@ -26,7 +26,7 @@ export const NETWORK_MUTANTS: readonly Mutant[] = [
       {
         name: "broadcast address allocated",
         bug: "A task gets the broadcast address.",
-        find: "? size - 1 : size",
+        find: "? size : size - 1",
         replace: "? size : size",
       },
       {
