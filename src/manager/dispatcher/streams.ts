@@ -93,8 +93,6 @@ export async function* assignmentMessages(
   const stream = openStream(session, session.openTaskFeed(), signal);
   const assignments = new NodeAssignments();
   let sequence = 0;
-  const collectChanges = (): void =>
-    store.view((tx) => applyTaskChanges(tx, stream.feed.takeDirty(), nodeId, assignments, stops));
   try {
     store.view((tx) => {
       for (const task of tx.tasks.onNode(nodeId))
@@ -108,10 +106,9 @@ export async function* assignmentMessages(
     while (!stream.signal.aborted) {
       await stream.feed.wake.wait(stream.signal);
       await clock.sleep(options.assignmentBatchMs, stream.signal);
-      collectChanges();
-      // Most commits only record the agent's own reports, and must not use up the limit.
-      if (assignments.changed) await sendLimit?.wait(stream.signal);
-      collectChanges();
+      // Backpressure: status reports also use up the limit, so a flood of them slows assignments.
+      await sendLimit?.wait(stream.signal);
+      store.view((tx) => applyTaskChanges(tx, stream.feed.takeDirty(), nodeId, assignments, stops));
       while (assignments.changed && !stream.signal.aborted) {
         yield makeAssignmentsMessage({
           type: AssignmentsMessage_Type.INCREMENTAL,
