@@ -38,7 +38,8 @@ export function createTask(
   const at = timestampOf(clock.wallMs());
   const [cluster] = tx.clusters.all();
   const task = newTask(service, {
-    ...target,
+    slot: target.slot,
+    nodeId: target.nodeId,
     id: newId(entropy),
     at,
     desiredState,

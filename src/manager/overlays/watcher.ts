@@ -110,7 +110,6 @@ function describeAll(
       return [];
     });
   return makeOverlayChange({
-    ...head,
     networks: collect("network", (id) => describeNetwork(tx, id, nodeId)),
     peers: collect("peer", (id, peerId) =>
       peerId === nodeId ? undefined : describePeer(tx, id, peerId),
@@ -121,6 +120,7 @@ function describeAll(
     removedPeers: removed("peer"),
     removedEndpoints: removed("endpoint"),
     removedServices: removed("service"),
+    ...head,
   });
 }
 

@@ -222,7 +222,7 @@ export class Raft {
     if (this.#role instanceof Leader) return this.#role.read({ context, from: undefined });
     const { leader } = this.#role;
     if (leader === undefined) return err({ code: "notLeader" });
-    this.#ctx.send({ ...this.#ctx.envelope(leader), type: "readIndexRequest", context });
+    this.#ctx.send({ type: "readIndexRequest", ...this.#ctx.envelope(leader), context });
     return ok(undefined);
   }
 
@@ -316,10 +316,10 @@ export class Raft {
     if (message.type === "appendRequest" || message.type === "heartbeatRequest") {
       // Send our term to the stale leader. It cannot learn the term otherwise: its followers ignore
       // our vote requests, and we may not even be able to campaign.
-      ctx.sendAfterWrite({ ...ctx.envelope(from), type: "appendResponse", index: 0 });
+      ctx.sendAfterWrite({ type: "appendResponse", ...ctx.envelope(from), index: 0 });
     } else if (message.type === "preVoteRequest") {
       // In a mixed cluster, the pre-candidate may be waiting for this rejection.
-      ctx.sendAfterWrite({ ...ctx.envelope(from), type: "preVoteResponse", granted: false });
+      ctx.sendAfterWrite({ type: "preVoteResponse", ...ctx.envelope(from), granted: false });
     }
   }
 

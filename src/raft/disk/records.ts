@@ -107,7 +107,7 @@ function unpackEntry(payload: Uint8Array, label: string): Entry {
   if (type === undefined) {
     throw corruptionError(label, `its type ${code} is unknown: a newer version wrote it`);
   }
-  return { ...unpackHeader(payload), type, data: payload.subarray(ENTRY_HEADER_BYTES) };
+  return { type, ...unpackHeader(payload), data: payload.subarray(ENTRY_HEADER_BYTES) };
 }
 
 /** Returns undefined for older formats. */

@@ -95,42 +95,42 @@ export function messageFromWire(wire: RaftpbMessage): Message | undefined {
       return appendResponseFromWire(wire);
     case RaftpbMessageType.MsgSnap:
       return {
-        ...envelope,
         type: "snapshotRequest",
+        ...envelope,
         snapshot: snapshotFromWire(wire.snapshot),
       };
     case RaftpbMessageType.MsgHeartbeat:
       return {
-        ...envelope,
         type: "heartbeatRequest",
+        ...envelope,
         commitIndex: wire.commit,
         context: wire.context,
       };
     case RaftpbMessageType.MsgHeartbeatResp:
-      return { ...envelope, type: "heartbeatResponse", context: wire.context };
+      return { type: "heartbeatResponse", ...envelope, context: wire.context };
     case RaftpbMessageType.MsgVote:
       return {
-        ...envelope,
         type: "voteRequest",
+        ...envelope,
         last: position,
         transfer: sameBytes(wire.context, TRANSFER),
       };
     case RaftpbMessageType.MsgPreVote:
-      return { ...envelope, type: "preVoteRequest", last: position };
+      return { type: "preVoteRequest", ...envelope, last: position };
     case RaftpbMessageType.MsgVoteResp:
-      return { ...envelope, type: "voteResponse", granted: !wire.reject };
+      return { type: "voteResponse", ...envelope, granted: !wire.reject };
     case RaftpbMessageType.MsgPreVoteResp:
-      return { ...envelope, type: "preVoteResponse", granted: !wire.reject };
+      return { type: "preVoteResponse", ...envelope, granted: !wire.reject };
     case RaftpbMessageType.MsgTimeoutNow:
-      return { ...envelope, type: "timeoutNow" };
+      return { type: "timeoutNow", ...envelope };
     case RaftpbMessageType.MsgTransferLeader:
-      return { ...envelope, type: "transferRequest" };
+      return { type: "transferRequest", ...envelope };
     case RaftpbMessageType.MsgReadIndex:
-      return { ...envelope, type: "readIndexRequest", context };
+      return { type: "readIndexRequest", ...envelope, context };
     case RaftpbMessageType.MsgReadIndexResp:
-      return { ...envelope, type: "readIndexResponse", context, index: wire.index };
+      return { type: "readIndexResponse", ...envelope, context, index: wire.index };
     case RaftpbMessageType.MsgProp:
-      return { ...envelope, type: "proposalRequest", payloads: payloadsFromWire(wire) };
+      return { type: "proposalRequest", ...envelope, payloads: payloadsFromWire(wire) };
     default:
       return undefined;
   }

@@ -93,9 +93,9 @@ export const serviceSpec: JsonCodec<ServiceSpec> = named(
   mapped(
     record<ServiceSpecShape>(
       (fields) => ({
-        ...NO_ANNOTATIONS,
         mode: { replicated: ONE_REPLICA },
         networks: [],
+        ...NO_ANNOTATIONS,
         ...fields,
       }),
       {

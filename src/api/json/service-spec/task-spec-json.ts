@@ -119,14 +119,14 @@ function toModel(fields: TaskSpecShape): TaskSpec {
     placement: taskPlacement,
   } = fields;
   return makeTaskSpec({
+    networks: fields.networks,
+    forceUpdate: fields.forceUpdate,
     ...(container && { container: { ...container, pidsLimit: taskRequirements?.pidsLimit ?? 0 } }),
     ...(attachment && { attachment }),
     ...(taskRequirements && { resources: taskRequirements.resources }),
     ...(restart && { restart }),
     ...(taskPlacement && { placement: taskPlacement }),
     ...(fields.logDriver && { logDriver: fields.logDriver }),
-    networks: fields.networks,
-    forceUpdate: fields.forceUpdate,
   });
 }
 

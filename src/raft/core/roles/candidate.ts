@@ -37,12 +37,12 @@ export class Candidate implements RoleBehaviour {
     for (const voter of [...votersOf(ctx.configuration)].sort(compareIds)) {
       const envelope = { from: ctx.id, to: voter, term };
       if (voter === ctx.id) {
-        ctx.sendAfterWrite({ ...envelope, type: this.#responseType, granted: true });
+        ctx.sendAfterWrite({ type: this.#responseType, ...envelope, granted: true });
       } else if (this.role === "preCandidate") {
-        ctx.send({ ...envelope, type: "preVoteRequest", last });
+        ctx.send({ type: "preVoteRequest", ...envelope, last });
       } else {
         const transfer = this.#reason === "transfer";
-        ctx.sendAfterWrite({ ...envelope, type: "voteRequest", last, transfer });
+        ctx.sendAfterWrite({ type: "voteRequest", ...envelope, last, transfer });
       }
     }
   }

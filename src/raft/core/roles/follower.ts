@@ -101,8 +101,8 @@ export class Follower implements RoleBehaviour {
     if (match === undefined) {
       const hint = log.findConflictByTerm(Math.min(previous.index, log.lastIndex), previous.term);
       this.#ctx.sendAfterWrite({
-        ...this.#ctx.envelope(request.from),
         type: "appendResponse",
+        ...this.#ctx.envelope(request.from),
         index: previous.index,
         hint,
       });
@@ -116,8 +116,8 @@ export class Follower implements RoleBehaviour {
   #onHeartbeat(request: HeartbeatRequest): void {
     this.#ctx.log.commitTo(request.commitIndex);
     this.#ctx.send({
-      ...this.#ctx.envelope(request.from),
       type: "heartbeatResponse",
+      ...this.#ctx.envelope(request.from),
       context: request.context,
     });
   }
@@ -143,6 +143,6 @@ export class Follower implements RoleBehaviour {
   }
 
   #respond(to: RaftId, index: number): void {
-    this.#ctx.sendAfterWrite({ ...this.#ctx.envelope(to), type: "appendResponse", index });
+    this.#ctx.sendAfterWrite({ type: "appendResponse", ...this.#ctx.envelope(to), index });
   }
 }

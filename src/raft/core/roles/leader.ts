@@ -310,7 +310,7 @@ export class Leader implements RoleBehaviour {
       ctx.reads.push({ context, index });
       return;
     }
-    ctx.send({ ...ctx.envelope(from), type: "readIndexResponse", context, index });
+    ctx.send({ type: "readIndexResponse", ...ctx.envelope(from), context, index });
     this.replicator.flushDeferred(from); // The follower needs these entries to serve the read.
   }
 
@@ -318,7 +318,7 @@ export class Leader implements RoleBehaviour {
     const to = this.#transferee;
     if (to === undefined) return;
     if (this.replicator.matchOf(to) !== this.#ctx.log.lastIndex) return;
-    this.#ctx.send({ ...this.#ctx.envelope(to), type: "timeoutNow" });
+    this.#ctx.send({ type: "timeoutNow", ...this.#ctx.envelope(to) });
   }
 
   /** Steps down once a majority has acknowledged this leader's removal. */
@@ -328,7 +328,7 @@ export class Leader implements RoleBehaviour {
     const successor = this.#removal.successor(configuration, (member) =>
       this.replicator.matchOf(member),
     );
-    this.#ctx.send({ ...this.#ctx.envelope(successor), type: "timeoutNow" });
+    this.#ctx.send({ type: "timeoutNow", ...this.#ctx.envelope(successor) });
     this.#ctx.becomeFollower(this.#ctx.term, undefined);
   }
 

@@ -138,8 +138,8 @@ export class Replicator {
     const { log } = this.#ctx;
     for (const [follower, progress] of this.#progress) {
       this.#ctx.send({
-        ...this.#ctx.envelope(follower),
         type: "heartbeatRequest",
+        ...this.#ctx.envelope(follower),
         commitIndex: Math.min(progress.match, log.commitIndex),
         context: contextFor(follower, progress.match),
       });
@@ -227,8 +227,8 @@ export class Replicator {
     const entries = progress.mayCarryEntries ? log.slice(progress.next, maxMessageBytes) : [];
     if (entries.length === 0 && !options.evenEmpty) return false;
     this.#ctx.send({
-      ...this.#ctx.envelope(follower),
       type: "appendRequest",
+      ...this.#ctx.envelope(follower),
       previous: { term, index },
       entries,
       commitIndex: log.commitIndex,
@@ -244,8 +244,8 @@ export class Replicator {
     const snapshot = must(this.#ctx.log.snapshot, "Replicator: compacted without a snapshot");
     progress.becomeSnapshot(snapshot.index);
     this.#ctx.send({
-      ...this.#ctx.envelope(follower),
       type: "snapshotOrder",
+      ...this.#ctx.envelope(follower),
       snapshot,
     });
     this.#ctx.options.trace?.({ kind: "snapshotSent", to: follower, index: snapshot.index });
