@@ -15,7 +15,7 @@ import type { Route } from "../system/rpc.ts";
 import { STREAMS_PER_TURN, TurnLimit } from "../system/async/pacing.ts";
 import type { AuthorizationRule } from "./authorize.ts";
 import type { NodeCredentials } from "./credentials.ts";
-import { ignoreEndedStreams } from "./server/ended-streams.ts";
+import { completeResponseOptions, ignoreEndedStreams } from "./server/intercept-streams.ts";
 import { Peers } from "./server/peers.ts";
 import { serviceOf } from "./server/serve.ts";
 import { AnonymousLimit } from "./server/anonymous-limit.ts";
@@ -217,6 +217,7 @@ function createGrpc(
   readonly inject: (socket: Duplex) => void;
 } {
   const server = new grpc.Server({ ...GRPC_OPTIONS, ...options });
+  completeResponseOptions(server);
   ignoreEndedStreams(server);
   paceAgentCalls(server, clock);
   customize?.(server);

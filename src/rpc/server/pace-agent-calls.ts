@@ -1,3 +1,4 @@
+import type { ServerHttp2Stream } from "node:http2";
 import type grpc from "@grpc/grpc-js";
 import type { Clock } from "../../system/clock.ts";
 import {
@@ -6,7 +7,7 @@ import {
   OverlaysService,
   PassagesService,
 } from "../../wire/generated/services.ts";
-import type { StreamHandler } from "./ended-streams.ts";
+import { ignoreError, interceptStreams } from "./intercept-streams.ts";
 
 const PACED_PATHS: ReadonlySet<string | undefined> = new Set(
   [
@@ -31,13 +32,11 @@ const MAX_BACKLOG = 4096;
  * in between.
  */
 export function paceAgentCalls(server: grpc.Server, clock: Clock, maxBacklog = MAX_BACKLOG): void {
-  const internals = server as unknown as { _streamHandler: StreamHandler }; // Private API.
-  const handle = internals._streamHandler.bind(server);
-  const backlog: Parameters<StreamHandler>[] = [];
+  const backlog: (readonly [ServerHttp2Stream, next: () => void])[] = [];
   const serveOldest = (count: number): void => {
-    for (const [interceptors, stream, headers] of backlog.splice(0, count)) {
+    for (const [stream, next] of backlog.splice(0, count)) {
       if (stream.closed) continue;
-      handle(interceptors, stream, headers);
+      next();
       // A request without a body ends even while it is not read, and grpc-js waits for that event.
       if (stream.readableEnded) stream.emit("end");
     }
@@ -46,13 +45,13 @@ export function paceAgentCalls(server: grpc.Server, clock: Clock, maxBacklog = M
     serveOldest(Math.max(CALLS_PER_TURN, backlog.length * BACKLOG_SHARE));
     if (backlog.length > 0) clock.after(0, serveBacklog);
   };
-  internals._streamHandler = (interceptors, stream, headers) => {
-    if (!PACED_PATHS.has(headers[":path"])) {
-      handle(interceptors, stream, headers);
+  interceptStreams(server, (stream, path, next) => {
+    if (!PACED_PATHS.has(path)) {
+      next();
       return;
     }
-    stream.on("error", () => undefined);
-    if (backlog.push([interceptors, stream, headers]) === 1) clock.after(0, serveBacklog);
+    stream.on("error", ignoreError);
+    if (backlog.push([stream, next]) === 1) clock.after(0, serveBacklog);
     if (backlog.length > maxBacklog) serveOldest(1);
-  };
+  });
 }

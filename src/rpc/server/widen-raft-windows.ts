@@ -1,7 +1,7 @@
 import type { Http2Session } from "node:http2";
 import type grpc from "@grpc/grpc-js";
 import { RaftService, RaftTransportService } from "../../wire/generated/services.ts";
-import type { StreamHandler } from "./ended-streams.ts";
+import { interceptStreams } from "./intercept-streams.ts";
 
 const WINDOW_BYTES: ReadonlyMap<string | undefined, number> = new Map([
   // Heartbeats share this connection, and on a slow link they wait behind one window of entries.
@@ -15,17 +15,15 @@ const WINDOW_BYTES: ReadonlyMap<string | undefined, number> = new Map([
  * round trip or event-loop turn, so the default of 64 KiB limits a busy one to a few MB/s.
  */
 export function widenRaftWindows(server: grpc.Server): void {
-  const internals = server as unknown as { _streamHandler: StreamHandler }; // Private API.
-  const handle = internals._streamHandler.bind(server);
   const widened = new WeakSet<Http2Session>();
-  internals._streamHandler = (interceptors, stream, headers) => {
+  interceptStreams(server, (stream, path, next) => {
     const { session } = stream;
-    const bytes = WINDOW_BYTES.get(headers[":path"]);
+    const bytes = WINDOW_BYTES.get(path);
     if (bytes !== undefined && session?.destroyed === false && !widened.has(session)) {
       widened.add(session);
       session.settings({ initialWindowSize: bytes });
       session.setLocalWindowSize(bytes);
     }
-    handle(interceptors, stream, headers);
-  };
+    next();
+  });
 }
