@@ -72,8 +72,9 @@ function wrap(
           options(context),
         );
       };
-    case "serverStream":
-      return async function* (request: unknown, context: CallContext) {
+    case "serverStream": {
+      const handle = handler as ServerStreamHandler<unknown, unknown>;
+      const forward = async function* (request: unknown, context: CallContext) {
         const channel = remoteLeader();
         yield* channel
           ? channel.serverStream(
@@ -81,8 +82,12 @@ function wrap(
               request,
               options(context),
             )
-          : (handler as ServerStreamHandler<unknown, unknown>)(request, context);
+          : handle(request, context);
       };
+      // A leader has five streams per node, and each generator in between takes memory.
+      return (request: unknown, context: CallContext) =>
+        (leader() === "self" ? handle : forward)(request, context);
+    }
     case "clientStream":
       return async (requests: AsyncIterable<unknown>, context: CallContext) => {
         const channel = remoteLeader();

@@ -89,9 +89,9 @@ function sessionRoutes(
       const session = leading().sessionOf(callerIdOf(context), sessionId);
       yield* taskLists(deps, options, session, context.signal);
     }),
-    serve(DispatcherService.Assignments, async function* ({ sessionId }, context) {
+    serve(DispatcherService.Assignments, ({ sessionId }, context) => {
       const session = leading().sessionOf(callerIdOf(context), sessionId);
-      yield* assignmentMessages(deps, options, session, context.signal, leading().sendLimit);
+      return assignmentMessages(deps, options, session, context.signal, leading().sendLimit);
     }),
   ];
 }

@@ -143,7 +143,7 @@ export class LeadingDispatcher {
 
   /** Starts the reconnect grace period when the agent's last Session stream closes. */
   onStreamClosed(session: Session): void {
-    if (session.ended.aborted || session.attachedCount > 0) return;
+    if (session.hasEnded || session.attachedCount > 0) return;
     this.#failureDetector.onDisconnected(session.nodeId);
   }
 

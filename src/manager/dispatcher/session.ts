@@ -1,9 +1,9 @@
 import { OperationalError } from "../../base/errors.ts";
-import { Wake } from "../../system/async/wake.ts";
+import { StreamWake } from "../../system/async/stream-wake.ts";
 
 /** Change notifications for one open stream of a session. */
 export class Feed {
-  readonly wake = new Wake();
+  readonly wake = new StreamWake();
   readonly #dirty = new Set<string>();
 
   mark(taskId: string): void {
@@ -22,7 +22,9 @@ export class Feed {
 export class Session {
   readonly id: string;
   readonly nodeId: string;
-  readonly #ended = new AbortController();
+  #endReason: OperationalError | undefined;
+  /** Created on first use. */
+  #ended: AbortController | undefined;
   readonly #sessionFeeds = new Set<Feed>();
   readonly #taskFeeds = new Set<Feed>();
 
@@ -33,7 +35,13 @@ export class Session {
 
   /** Aborts with an OperationalError when the session ends. */
   get ended(): AbortSignal {
+    this.#ended ??= new AbortController();
+    if (this.#endReason) this.#ended.abort(this.#endReason);
     return this.#ended.signal;
+  }
+
+  get hasEnded(): boolean {
+    return this.#endReason !== undefined;
   }
 
   /** Number of open Session streams. */
@@ -42,24 +50,24 @@ export class Session {
   }
 
   end(reason: OperationalError): void {
-    this.#ended.abort(reason);
+    this.#endReason ??= reason;
+    this.#ended?.abort(reason);
+    for (const { wake } of [...this.#sessionFeeds, ...this.#taskFeeds]) wake.end();
   }
 
   /** Throws the abort reason if the session has ended. */
   check(): void {
-    if (!this.#ended.signal.aborted) return;
-    const reason: unknown = this.#ended.signal.reason;
-    throw reason instanceof OperationalError ? reason : invalidSession();
+    if (this.#endReason) throw this.#endReason;
   }
 
   /** Opens a feed that wakes when the session message may have changed. */
   openSessionFeed(): Feed {
-    return addFeed(this.#sessionFeeds);
+    return this.#addFeed(this.#sessionFeeds);
   }
 
   /** Opens a feed that collects the ids of the node's changed tasks. */
   openTaskFeed(): Feed {
-    return addFeed(this.#taskFeeds);
+    return this.#addFeed(this.#taskFeeds);
   }
 
   close(feed: Feed): void {
@@ -74,12 +82,13 @@ export class Session {
   taskChanged(taskId: string): void {
     for (const feed of this.#taskFeeds) feed.mark(taskId);
   }
-}
 
-function addFeed(feeds: Set<Feed>): Feed {
-  const feed = new Feed();
-  feeds.add(feed);
-  return feed;
+  #addFeed(feeds: Set<Feed>): Feed {
+    const feed = new Feed();
+    feeds.add(feed);
+    if (this.hasEnded) feed.wake.end();
+    return feed;
+  }
 }
 
 /** Source of the text: swarmkit dispatcher. Docker's agents expect it. */

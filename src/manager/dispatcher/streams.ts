@@ -12,7 +12,6 @@ import type {
   Task,
   TasksMessage,
 } from "../../model/generated/types.ts";
-import { childController } from "../../system/async/deadline.ts";
 import type { ReadTx } from "../store/store.ts";
 import { NodeAssignments } from "../assignment/node-assignments.ts";
 import type { Lookup } from "../assignment/node-assignments.ts";
@@ -20,7 +19,7 @@ import type { TurnLimit } from "../../system/async/pacing.ts";
 import type { DispatcherDeps, StopGate } from "./dispatcher-deps.ts";
 import type { LeadingDispatcher } from "./leading-dispatcher.ts";
 import type { DispatcherOptions } from "./options.ts";
-import type { Feed, Session } from "./session.ts";
+import type { Session } from "./session.ts";
 
 // Streams from the dispatcher to an agent. Each ends when the caller cancels, and fails when its
 // session ends.
@@ -32,12 +31,13 @@ export async function* sessionMessages(
   session: Session,
   signal: AbortSignal,
 ): AsyncGenerator<SessionMessage> {
-  const stream = openStream(session, session.openSessionFeed(), signal);
+  const feed = session.openSessionFeed();
+  const release = feed.wake.endWith(signal);
   let lastSent: SessionMessage | undefined;
   try {
-    while (!stream.signal.aborted) {
-      await (lastSent ? dispatcher.sendLimit : dispatcher.openLimit).wait(stream.signal);
-      if (stream.signal.aborted) break;
+    while (!feed.wake.hasEnded) {
+      await (lastSent ? dispatcher.sendLimit : dispatcher.openLimit).wait(signal);
+      if (feed.wake.hasEnded) break;
       const message = describeSession(
         dispatcher,
         store.view((tx) => tx.nodes.get(session.nodeId)),
@@ -47,11 +47,12 @@ export async function* sessionMessages(
         lastSent = message;
         yield message;
       }
-      await stream.feed.wake.wait(stream.signal);
+      await feed.wake.wait();
     }
     session.check();
   } finally {
-    stream.close();
+    session.close(feed);
+    release();
     dispatcher.onStreamClosed(session);
   }
 }
@@ -90,7 +91,8 @@ export async function* assignmentMessages(
   sendLimit?: TurnLimit,
 ): AsyncGenerator<AssignmentsMessage> {
   const { nodeId } = session;
-  const stream = openStream(session, session.openTaskFeed(), signal);
+  const feed = session.openTaskFeed();
+  const release = feed.wake.endWith(signal);
   const assignments = new NodeAssignments();
   let sequence = 0;
   try {
@@ -103,13 +105,14 @@ export async function* assignmentMessages(
       resultsIn: String(sequence),
       changes: assignments.take(Infinity),
     });
-    while (!stream.signal.aborted) {
-      await stream.feed.wake.wait(stream.signal);
-      await clock.sleep(options.assignmentBatchMs, stream.signal);
+    while (!feed.wake.hasEnded) {
+      await feed.wake.wait();
+      if (feed.wake.hasEnded) break;
+      await clock.sleep(options.assignmentBatchMs, signal);
       // Backpressure: status reports also use up the limit, so a flood of them slows assignments.
-      await sendLimit?.wait(stream.signal);
-      store.view((tx) => applyTaskChanges(tx, stream.feed.takeDirty(), nodeId, assignments, stops));
-      while (assignments.changed && !stream.signal.aborted) {
+      await sendLimit?.wait(signal);
+      store.view((tx) => applyTaskChanges(tx, feed.takeDirty(), nodeId, assignments, stops));
+      while (assignments.changed && !feed.wake.hasEnded) {
         yield makeAssignmentsMessage({
           type: AssignmentsMessage_Type.INCREMENTAL,
           appliesTo: String(sequence),
@@ -120,7 +123,8 @@ export async function* assignmentMessages(
     }
     session.check();
   } finally {
-    stream.close();
+    session.close(feed);
+    release();
   }
 }
 
@@ -159,42 +163,22 @@ export async function* taskLists(
   session: Session,
   signal: AbortSignal,
 ): AsyncGenerator<TasksMessage> {
-  const stream = openStream(session, session.openTaskFeed(), signal);
+  const feed = session.openTaskFeed();
+  const release = feed.wake.endWith(signal);
   const isAssigned = (state: TaskState | undefined): boolean =>
     state !== undefined && state >= TaskState.ASSIGNED;
   try {
-    while (!stream.signal.aborted) {
+    while (!feed.wake.hasEnded) {
       const tasks = store.view((tx) => tx.tasks.onNode(session.nodeId));
       yield makeTasksMessage({ tasks: tasks.filter(({ status }) => isAssigned(status?.state)) });
-      await stream.feed.wake.wait(stream.signal);
-      await clock.sleep(options.assignmentBatchMs, stream.signal);
-      stream.feed.takeDirty();
+      await feed.wake.wait();
+      if (feed.wake.hasEnded) break;
+      await clock.sleep(options.assignmentBatchMs, signal);
+      feed.takeDirty();
     }
     session.check();
   } finally {
-    stream.close();
+    session.close(feed);
+    release();
   }
-}
-
-interface Stream {
-  readonly feed: Feed;
-  /** Aborts when the caller cancels or the session ends. */
-  readonly signal: AbortSignal;
-  readonly close: () => void;
-}
-
-function openStream(session: Session, feed: Feed, caller: AbortSignal): Stream {
-  const { controller, release } = childController(caller);
-  const onEnd = (): void => controller.abort();
-  if (session.ended.aborted) onEnd();
-  session.ended.addEventListener("abort", onEnd, { once: true });
-  return {
-    feed,
-    signal: controller.signal,
-    close: () => {
-      session.close(feed);
-      session.ended.removeEventListener("abort", onEnd);
-      release();
-    },
-  };
 }

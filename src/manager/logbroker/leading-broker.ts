@@ -41,10 +41,7 @@ export class LeadingBroker {
   readonly #requests = new Map<string, NodeRequest>();
   /** The function that ends each call when leadership is lost. */
   readonly #openCalls = new Set<() => void>();
-  readonly #listeners = new Map<
-    string,
-    { readonly listener: Listener; readonly end: () => void }
-  >();
+  readonly #listeners = new Map<string, Listener>();
 
   constructor(deps: LogBrokerDeps, leadership: AbortSignal) {
     this.#deps = deps;
@@ -99,18 +96,18 @@ export class LeadingBroker {
 
   /** Streams log requests to the node's agent. */
   async *listen(nodeId: string, caller: AbortSignal): AsyncGenerator<SubscriptionMessage> {
-    const { signal, end, release } = this.#whileLeading(caller);
     const listener = new Listener();
+    const release = this.#onLeadershipLost(() => listener.wake.end(notLeading()));
     // An agent may reconnect before its old stream is detected as broken.
-    this.#listeners.get(nodeId)?.end();
-    this.#listeners.set(nodeId, { listener, end: () => end(streamReplacedError()) });
+    this.#listeners.get(nodeId)?.wake.end(streamReplacedError());
+    this.#listeners.set(nodeId, listener);
     try {
       for (const subscription of this.#subscriptions) subscription.onConnected(nodeId);
-      yield* listener.messages(signal);
-      signal.throwIfAborted();
+      yield* listener.messages(caller);
+      listener.wake.throwIfEnded();
     } finally {
       release();
-      if (this.#listeners.get(nodeId)?.listener === listener) {
+      if (this.#listeners.get(nodeId) === listener) {
         this.#listeners.delete(nodeId);
         for (const subscription of this.#subscriptions) subscription.onDisconnected(nodeId);
       }
@@ -204,7 +201,7 @@ export class LeadingBroker {
       forgetAsk: (requestId) => this.#requests.delete(requestId),
       tell: (nodeId, message) => {
         const found = this.#listeners.get(nodeId);
-        found?.listener.put(message);
+        found?.put(message);
         return found !== undefined;
       },
     };
@@ -228,21 +225,24 @@ export class LeadingBroker {
   /** Derives a signal that aborts when the caller cancels or leadership ends. */
   #whileLeading(caller: AbortSignal): {
     readonly signal: AbortSignal;
-    readonly end: (reason: Error) => void;
     readonly release: () => void;
   } {
     const { controller, release } = childController(caller);
-    const onEnd = (): void => controller.abort(notLeading());
-    if (this.#leadership.aborted) onEnd();
-    this.#openCalls.add(onEnd);
+    const unsubscribe = this.#onLeadershipLost(() => controller.abort(notLeading()));
     return {
       signal: controller.signal,
-      end: (reason) => controller.abort(reason),
       release: () => {
-        this.#openCalls.delete(onEnd);
+        unsubscribe();
         release();
       },
     };
+  }
+
+  /** Returns a function that unsubscribes. */
+  #onLeadershipLost(end: () => void): () => void {
+    if (this.#leadership.aborted) end();
+    this.#openCalls.add(end);
+    return () => this.#openCalls.delete(end);
   }
 }
 

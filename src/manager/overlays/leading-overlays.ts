@@ -12,7 +12,7 @@ import {
   type Task,
 } from "../../model/generated/types.ts";
 import type { Clock } from "../../system/clock.ts";
-import { childController, untilAborted } from "../../system/async/deadline.ts";
+import { untilAborted } from "../../system/async/deadline.ts";
 import type { Change, ChangeOf, Commit, ReadTx, Store } from "../store/store.ts";
 import { NetworkUsage, type NetworkEntryKey } from "../assignment/network-usage.ts";
 import { Checks, type CheckTarget } from "./checks.ts";
@@ -29,11 +29,6 @@ import { Withdrawals } from "./withdrawals.ts";
 /** Batching window for changes sent to a node. */
 const BATCH_DELAY_MS = 5;
 
-interface Watch {
-  readonly watcher: Watcher;
-  readonly controller: AbortController;
-}
-
 /**
  * Overlay state for one leadership term: network membership, and the changes that each node has
  * received and applied.
@@ -45,7 +40,7 @@ export class LeadingOverlays {
   /** Resolves once `#usage` has all tasks. An incomplete state would remove routes from nodes. */
   readonly #indexed: Promise<void>;
   readonly #term = new AbortController();
-  readonly #watches = new Map<string, Watch>();
+  readonly #watchers = new Map<string, Watcher>();
   readonly #withdrawals: Withdrawals;
   readonly #checks: Checks;
   readonly #sendLimit: TurnLimit;
@@ -85,46 +80,43 @@ export class LeadingOverlays {
       this.#term.abort();
       this.#unsubscribe();
       this.#withdrawals.close();
-      const watches = [...this.#watches.values()];
-      void forEachInTurns(this.#clock, watches, STREAMS_PER_TURN, ({ controller }) =>
-        controller.abort(),
-      );
-      this.#watches.clear();
+      const watchers = [...this.#watchers.values()];
+      void forEachInTurns(this.#clock, watchers, STREAMS_PER_TURN, ({ wake }) => wake.end());
+      this.#watchers.clear();
     }
   }
 
   /**
    * Yields the node's full overlay state, then changes. A new call ends the node's previous stream.
    */
-  async *watch(nodeId: string, caller: AbortSignal): AsyncGenerator<OverlayChange> {
-    this.#watches.get(nodeId)?.controller.abort();
-    const { controller, release } = childController(caller);
-    const watch: Watch = { watcher: new Watcher(nodeId), controller };
-    this.#watches.set(nodeId, watch);
-    const { signal } = controller;
-    const { watcher } = watch;
+  async *watch(nodeId: string, signal: AbortSignal): AsyncGenerator<OverlayChange> {
+    this.#watchers.get(nodeId)?.wake.end();
+    const watcher = new Watcher(nodeId);
+    this.#watchers.set(nodeId, watcher);
+    const release = watcher.wake.endWith(signal);
     watcher.wake.set();
     try {
       await this.#indexed;
       if (this.#term.signal.aborted) return;
-      while (!signal.aborted) {
-        await watcher.wake.wait(signal);
+      while (!watcher.wake.hasEnded) {
+        await watcher.wake.wait();
+        if (watcher.wake.hasEnded) break;
         await this.#clock.sleep(BATCH_DELAY_MS, signal);
         await this.#sendLimit.wait(signal);
-        if (signal.aborted || this.#watches.get(nodeId) !== watch) break;
+        if (signal.aborted || this.#watchers.get(nodeId) !== watcher) break;
         const change = this.#store.view((tx) => watcher.take(tx, this.#usage, this.#version));
         for (const id of watcher.networkIds) this.#sentNetworkIds.add(id);
         if (change) yield change;
       }
     } finally {
-      if (this.#watches.get(nodeId) === watch) this.#watches.delete(nodeId);
+      if (this.#watchers.get(nodeId) === watcher) this.#watchers.delete(nodeId);
       release();
     }
   }
 
   /** Records that the node has applied all changes up to `version`. */
   onApplied(nodeId: string, version: number): void {
-    const watcher = this.#watches.get(nodeId)?.watcher;
+    const watcher = this.#watchers.get(nodeId);
     if (!watcher || version > this.#version) return; // A version from another leader.
     watcher.applied = Math.max(watcher.applied, version);
     this.#withdrawals.onApplied(nodeId, version);
@@ -140,7 +132,7 @@ export class LeadingOverlays {
     }
     const targets = this.#store.view((tx) => this.#checkTargets(tx, networkId));
     const send = (nodeId: string, check: OverlayCheck): boolean =>
-      this.#watches.get(nodeId)?.watcher.requestCheck(check) === true;
+      this.#watchers.get(nodeId)?.requestCheck(check) === true;
     return this.#checks.run(networkId, targets, send, signal);
   }
 
@@ -182,13 +174,13 @@ export class LeadingOverlays {
   #notifyWatchers(entry: NetworkEntryKey): void {
     const { nodes } = this.#usage.on(entry.networkId);
     if (this.#sentNetworkIds.has(entry.networkId)) {
-      for (const nodeId of nodes) this.#watches.get(nodeId)?.watcher.mark(entry);
+      for (const nodeId of nodes) this.#watchers.get(nodeId)?.mark(entry);
     }
     // A peer change may also change that node's own set of networks.
-    if (entry.kind === "peer") this.#watches.get(entry.id)?.watcher.wake.set();
+    if (entry.kind === "peer") this.#watchers.get(entry.id)?.wake.set();
     // Publishing the first port enables the mesh on all nodes; removing the last disables it.
     if (entry.kind === "service" && this.#usage.on(entry.networkId).services.size <= 1) {
-      for (const nodeId of nodes) this.#watches.get(nodeId)?.watcher.wake.set();
+      for (const nodeId of nodes) this.#watchers.get(nodeId)?.wake.set();
     }
   }
 
@@ -213,7 +205,7 @@ export class LeadingOverlays {
 
   #watchingNodeIds(networkId: string): readonly string[] {
     return [...this.#usage.on(networkId).nodes].filter(
-      (nodeId) => this.#watches.get(nodeId)?.watcher.hasNetwork(networkId) === true,
+      (nodeId) => this.#watchers.get(nodeId)?.hasNetwork(networkId) === true,
     );
   }
 }

@@ -41,13 +41,13 @@ export function localChannel(routes: readonly Route[], caller: Identity): Channe
       const handler = handlerOf(method) as UnaryHandler<Request, Response>;
       return handler(request, contextOf(options));
     },
-    serverStream: <Request, Response>(
+    async *serverStream<Request, Response>(
       method: Method<Request, Response, "serverStream">,
       request: Request,
       options: CallOptions,
-    ) => {
+    ) {
       const handler = handlerOf(method) as ServerStreamHandler<Request, Response>;
-      return handler(request, contextOf(options));
+      yield* handler(request, contextOf(options));
     },
     clientStream: <Request, Response>(
       method: Method<Request, Response, "clientStream">,
