@@ -1,4 +1,5 @@
 import { OperationalError } from "../../base/errors.ts";
+import { LazyContext } from "../../rpc/lazy-context.ts";
 import type {
   CallContext,
   CallOptions,
@@ -24,12 +25,9 @@ export function localChannel(routes: readonly Route[], caller: Identity): Channe
     if (!route) throw new OperationalError("unimplemented", `Unknown method ${method.path}`);
     return route.handler;
   };
-  const contextOf = ({ signal, metadata }: CallOptions): CallContext => ({
-    caller,
-    remoteAddress: "local",
-    metadata: metadata ?? {},
-    signal,
-  });
+  const origin = { caller, remoteAddress: "local" };
+  const contextOf = (options: CallOptions): CallContext =>
+    new LazyContext(origin, options.metadata ?? {}, options);
 
   // The casts are safe: `serve` checked each handler against its method's types.
   return {

@@ -14,7 +14,7 @@ import { admit, revocationError, type AuthorizationRule } from "../authorize.ts"
 import { IncomingStream } from "./incoming.ts";
 import { dialableAddress, type Peers } from "./peers.ts";
 import { detailsOf, statusOfCode } from "../status.ts";
-import type { CallOrigin } from "../forwarded.ts";
+import { LazyContext } from "../lazy-context.ts";
 import type { TurnLimit } from "../../system/async/pacing.ts";
 
 type AnyCall =
@@ -191,36 +191,6 @@ function stopsOf(stopping: AbortSignal): Set<() => void> {
   stopsBySignal.set(stopping, stops);
   stopping.addEventListener("abort", () => stops.forEach((stop) => stop()), { once: true });
   return stops;
-}
-
-/** A getter in an object literal would keep each call in memory until the next full collection. */
-class LazyContext implements CallContext {
-  static readonly #signalProperty = {
-    enumerable: true, // Handlers may copy the context.
-    get(this: LazyContext): AbortSignal {
-      return this.#controller.signal;
-    },
-  };
-
-  readonly caller: CallContext["caller"];
-  readonly remoteAddress: string;
-  readonly forwardedBy: string | undefined;
-  readonly metadata: CallContext["metadata"];
-  declare readonly signal: AbortSignal;
-  readonly #controller: LazyAbortController;
-
-  constructor(
-    origin: CallOrigin,
-    metadata: CallContext["metadata"],
-    controller: LazyAbortController,
-  ) {
-    this.caller = origin.caller;
-    this.remoteAddress = origin.remoteAddress;
-    this.forwardedBy = origin.forwardedBy;
-    this.metadata = metadata;
-    this.#controller = controller;
-    Object.defineProperty(this, "signal", LazyContext.#signalProperty);
-  }
 }
 
 /** Creates its signal on first use, because most calls never need one. */
