@@ -15,7 +15,15 @@ export function base36(bytes: Uint8Array, length: number): string {
 
 function toBigInt(bytes: Uint8Array): bigint {
   let value = 0n;
-  for (const byte of bytes) value = (value << 8n) | BigInt(byte);
+  // Three bytes at a time, because every BigInt operation allocates.
+  let group = 0;
+  let remaining = bytes.length;
+  for (const byte of bytes) {
+    group = (group << 8) | byte;
+    if (--remaining % 3 > 0) continue;
+    value = (value << 24n) | BigInt(group);
+    group = 0;
+  }
   return value;
 }
 

@@ -30,10 +30,12 @@ export function isBefore(one: ApiVersion, other: ApiVersion): boolean {
   return one.major < other.major || (one.major === other.major && one.minor < other.minor);
 }
 
+const NEWEST_VERSION = parseApiVersion(NEWEST);
+
 /** Validates the version from a request path. Defaults to the newest. */
 export function requestedVersion(text: string | undefined): ApiVersion {
-  const version = parseApiVersion(text ?? NEWEST);
-  if (isBefore(parseApiVersion(NEWEST), version)) {
+  const version = text === undefined ? NEWEST_VERSION : parseApiVersion(text);
+  if (isBefore(NEWEST_VERSION, version)) {
     return badRequest(
       `client version ${text ?? ""} is too new. Maximum supported API version is ${NEWEST}`,
     );

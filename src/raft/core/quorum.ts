@@ -21,7 +21,7 @@ export function majorityIndex(
   voters: ReadonlySet<RaftId>,
   matchOf: (voter: RaftId) => LogIndex,
 ): LogIndex {
-  const descending = Array.from(voters, matchOf).sort((a, b) => b - a);
+  const descending = [...voters].map(matchOf).sort((a, b) => b - a);
   return descending[majorityOf(voters.size) - 1] ?? 0;
 }
 

@@ -54,8 +54,7 @@ export class StatusTracker {
   statusKey(): string {
     const { role, leader } = this.#driver.raft.view();
     const { raft, running, removed } = this.#driver;
-    const parts = [role, leader, raft.leading, running, removed, this.#registry.version];
-    return parts.map(String).join();
+    return `${role},${leader},${raft.leading},${running},${removed},${this.#registry.version}`;
   }
 
   hasLeaderContact(withinMs: number): boolean {

@@ -135,7 +135,9 @@ export function membersOf(value: unknown, path: string): ReadonlyMap<string, unk
   if (!isRecord(value)) {
     return refuseKind(value, path, "an object");
   }
-  return new Map(Object.entries(value).map(([name, member]) => [name.toLowerCase(), member]));
+  const members = new Map<string, unknown>();
+  for (const name of Object.keys(value)) members.set(name.toLowerCase(), value[name]);
+  return members;
 }
 
 const GO_KINDS: Readonly<Record<string, string>> = { boolean: "bool", bigint: "number" };

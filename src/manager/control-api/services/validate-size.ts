@@ -34,7 +34,7 @@ export function checkSize({ spec, previousSpec }: Service): void {
 
 /** Smaller services skip the cluster-wide check, which reads every service. */
 const SMALL_SERVICE_BYTES = 256 * 1024;
-const taskBytesCache = new WeakMap<ServiceSpec, number>();
+const sizes = new WeakMap<ServiceSpec, number>();
 
 /**
  * Rejects a spec whose copies in tasks would not fit in a snapshot. An oversized service can still
@@ -54,16 +54,16 @@ export function checkTaskBytes(tx: ReadTx, spec: ServiceSpec, previous?: Service
 }
 
 function taskBytesOf(spec: ServiceSpec | undefined): number {
-  if (spec === undefined) return 0;
-  const bytes =
-    taskBytesCache.get(spec) ?? sizeOf(spec) * Math.min(requestedTasks(spec), MAX_SERVICE_TASKS);
-  taskBytesCache.set(spec, bytes);
-  return bytes;
+  return spec ? sizeOf(spec) * Math.min(requestedTasks(spec), MAX_SERVICE_TASKS) : 0;
 }
 
 function sizeOf(spec: ServiceSpec | undefined): number {
   if (spec === undefined) return 0;
+  const cached = sizes.get(spec);
+  if (cached !== undefined) return cached;
   const ports = spec.endpoint ? EndpointSpecCodec.encode(spec.endpoint).length : 0;
   // Published ports are stored three times.
-  return ServiceSpecCodec.encode(spec).length + 2 * ports;
+  const size = ServiceSpecCodec.encode(spec).length + 2 * ports;
+  sizes.set(spec, size);
+  return size;
 }
