@@ -1,7 +1,7 @@
 import { OperationalError } from "../../base/errors.ts";
 import type { Change, ReadTx, WriteTx } from "../store/store.ts";
 import type { Task } from "../../model/generated/types.ts";
-import { TASKS_PER_TURN, forEachInTurns } from "../../system/async/pacing.ts";
+import { TASKS_PER_TURN } from "../../system/async/pacing.ts";
 import { WorkQueue } from "./work-queue.ts";
 import type { LoopDeps } from "./loop-deps.ts";
 
@@ -95,11 +95,15 @@ async function queueTaskKeys(
 ): Promise<void> {
   if (!resyncKeyOf) return;
   const tasks = store.view((tx) => tx.tasks.all());
-  const queueKeyOf = (task: Task): void => {
-    const key = store.view((tx) => resyncKeyOf(task, tx));
-    if (key !== undefined) queue.add(key);
-  };
-  await forEachInTurns(clock, tasks, TASKS_PER_TURN, queueKeyOf, signal);
+  for (let from = 0; from < tasks.length && !signal.aborted; from += TASKS_PER_TURN) {
+    store.view((tx) => {
+      for (const task of tasks.slice(from, from + TASKS_PER_TURN)) {
+        const key = resyncKeyOf(task, tx);
+        if (key !== undefined) queue.add(key);
+      }
+    });
+    if (from + TASKS_PER_TURN < tasks.length) await clock.sleep(0, signal);
+  }
 }
 
 async function reconcileOne(
