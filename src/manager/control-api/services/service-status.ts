@@ -28,11 +28,7 @@ export function serviceStatus(
   const { replicated, replicatedJob, global, globalJob } = service?.spec ?? {};
   return makeListServiceStatusesResponse_ServiceStatus({
     serviceId,
-    // Task states reported by a node that is now down are stale.
-    runningTasks: count(
-      ({ status, nodeId }) =>
-        status?.state === TaskState.RUNNING && (downIds.size === 0 || !downIds.has(nodeId)),
-    ),
+    runningTasks: countRunning(current, downIds),
     desiredTasks:
       (replicated && Number(replicated.replicas)) ??
       (replicatedJob && Number(replicatedJob.maxConcurrent)) ??
@@ -49,6 +45,7 @@ export function serviceStatus(
   });
 }
 
+const NO_IDS: ReadonlySet<string> = new Set();
 /** Keyed by the store's list of nodes. Reading each task's node took most of `service ls`. */
 const downIdsCache = new WeakMap<readonly Node[], ReadonlySet<string>>();
 
@@ -56,5 +53,24 @@ function downNodeIds(nodes: readonly Node[]): ReadonlySet<string> {
   const isDown = ({ status }: Node): boolean => status?.state === NodeStatus_State.DOWN;
   const ids = downIdsCache.get(nodes) ?? new Set(nodes.filter(isDown).map(({ id }) => id));
   downIdsCache.set(nodes, ids);
-  return ids;
+  return ids.size === 0 ? NO_IDS : ids;
+}
+
+/** Keyed by the store's list of a service's tasks, so that an unchanged service is not scanned. */
+const runningCache = new WeakMap<
+  readonly Task[],
+  { readonly downIds: ReadonlySet<string>; readonly count: number }
+>();
+
+/** Excludes tasks on down nodes, whose reported states are stale. */
+function countRunning(tasks: readonly Task[], downIds: ReadonlySet<string>): number {
+  const cached = runningCache.get(tasks);
+  if (cached?.downIds === downIds) return cached.count;
+  let count = 0;
+  for (const { status, nodeId } of tasks) {
+    if (status?.state === TaskState.RUNNING && (downIds.size === 0 || !downIds.has(nodeId)))
+      count++;
+  }
+  runningCache.set(tasks, { downIds, count });
+  return count;
 }
