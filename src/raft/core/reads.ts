@@ -65,7 +65,7 @@ export class LeaderReads {
   }
 
   add(read: ReadRequest, commitIndex: LogIndex): void {
-    this.#waiting.push({ round: this.#round + 1, index: commitIndex, ...read });
+    this.#waiting.push({ ...read, round: this.#round + 1, index: commitIndex });
     this.#roundDue = true;
   }
 
