@@ -22,7 +22,7 @@ export function withCause(
 ): Task {
   if (reason === undefined) return task;
   const annotations = task.annotations ?? makeAnnotations();
+  const labels = { ...annotations.labels, [label]: reason };
   // A spread would create a hidden class for each task (docs/performance.md).
-  const labels = Object.assign({}, annotations.labels, { [label]: reason });
   return Object.assign({}, task, { annotations: { ...annotations, labels } });
 }
