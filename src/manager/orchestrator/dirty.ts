@@ -19,6 +19,13 @@ export function isDirty(service: Service, task: Task, node: Node | undefined): b
   return !hasSpecVersion(task, service.specVersion) && specDiffers(service, task, node);
 }
 
+/** False if `isDirty` ignores its node. */
+export function dependsOnNode({ spec, specVersion }: Service, task: Task): boolean {
+  if (hasSpecVersion(task, specVersion) || !spec?.task || !task.spec) return false;
+  const { beforePull, afterPull } = differencesOf(spec.task, task.spec);
+  return beforePull === "placement" || afterPull === "placement";
+}
+
 /**
  * The `upToDate` task filter, which clients use to wait for an update. Stricter than `!isDirty`:
  * the service and both specs must exist, and a missing spec version never matches.

@@ -8,7 +8,7 @@ import {
   type Task,
 } from "../../model/generated/types.ts";
 import { availabilityOf } from "./node-fitness.ts";
-import { isUpdating } from "./update.ts";
+import { isUpdating } from "./update/update.ts";
 import { byAge, isLive, isWanted } from "./task-order.ts";
 
 /**

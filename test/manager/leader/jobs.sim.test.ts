@@ -21,7 +21,7 @@ import {
   type Task,
 } from "../../../src/model/generated/types.ts";
 import { updateService } from "../../../src/manager/control-api/services/services.ts";
-import { isUpdating } from "../../../src/manager/orchestrator/update.ts";
+import { isUpdating } from "../../../src/manager/orchestrator/update/update.ts";
 import { timestampMs, durationOf } from "../../../src/model/time.ts";
 import { node } from "../../support/build.ts";
 import { TestCluster, webService, withImage, withReplicas } from "../support/cluster.ts";

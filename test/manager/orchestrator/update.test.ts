@@ -16,7 +16,7 @@ import {
   type UpdateConfig,
 } from "../../../src/model/generated/types.ts";
 import { durationOf, timestampOf } from "../../../src/model/time.ts";
-import { planUpdate, type UpdatePlan } from "../../../src/manager/orchestrator/update.ts";
+import { planUpdate, type UpdatePlan } from "../../../src/manager/orchestrator/update/update.ts";
 import { node } from "../../support/build.ts";
 import { service, task } from "./tasks.ts";
 

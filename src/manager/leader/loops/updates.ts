@@ -16,7 +16,9 @@ import {
   planUpdate,
   type UpdateStep,
   type UpdateVerdict,
-} from "../../orchestrator/update.ts";
+  type UpdateView,
+} from "../../orchestrator/update/update.ts";
+import { UpdateSlots } from "../../orchestrator/update/update-slots.ts";
 import type { ChangeOf, WriteTx } from "../../store/store.ts";
 import type { LoopDeps } from "../loop-deps.ts";
 import { MAX_WRITES, type Reconciler } from "../reconciler.ts";
@@ -26,6 +28,8 @@ import { completedOrFailed } from "../../orchestrator/restart.ts";
 
 /** Each step writes the old task and the new one. */
 const MAX_STEPS = MAX_WRITES / 2;
+/** About 10 ms of work. A larger service is planned after several passes. */
+const SLOTS_PER_PASS = 2500;
 
 /** Steps of a plan that did not fit into its transaction, with the state that they were based on. */
 interface Backlog {
@@ -39,9 +43,10 @@ export function updates(deps: LoopDeps): Reconciler {
   // Start times of ended tasks. The store records only their end time.
   const startTimesMs = new Map<string, number>();
   const backlogs = new Map<string, Backlog>();
+  const slotCaches = new Map<string, UpdateSlots>();
   return {
     name: "updates",
-    // Tasks change often during an update, and each pass scans all tasks of the service.
+    // Tasks change often during an update, and each pass compares all tasks of the service.
     batchDelayMs: 20,
 
     allKeys: (tx) => tx.services.all().map(({ id }) => id),
@@ -67,6 +72,8 @@ export function updates(deps: LoopDeps): Reconciler {
     reconcile(tx, serviceId) {
       const service = tryAllocateService(tx, deps.allocator, serviceId);
       if (resumeBacklog(tx, deps, backlogs, serviceId)) return 0;
+      const cached = slotCaches.get(serviceId);
+      slotCaches.delete(serviceId);
       if (service && isJob(service) && isUpdating(service)) {
         // Swarm and Skein's first release leave a rolled-back job in this state.
         tx.update("service", { ...service, updateStatus: undefined });
@@ -77,13 +84,18 @@ export function updates(deps: LoopDeps): Reconciler {
       const tasks = tx.tasks.ofService(serviceId);
       const isCurrent = (task: Task): boolean => hasSpecVersion(task, service.specVersion);
       if (!isUpdating(service) && tasks.every(isCurrent)) return undefined;
-      const plan = planUpdate({
+      const view: UpdateView = {
         service,
         tasks,
         findNode: (nodeId) => tx.nodes.get(nodeId),
         runningSinceMs: (taskId) => startTimesMs.get(taskId),
         nowMs: deps.clock.wallMs(),
-      });
+      };
+      const slots = cached?.service === service ? cached : new UpdateSlots(service);
+      const isPrepared = slots.prepare(view, SLOTS_PER_PASS);
+      if (!isPrepared || isUpdating(service)) slotCaches.set(serviceId, slots);
+      if (!isPrepared) return 0;
+      const plan = planUpdate(view, slots);
       for (const step of plan.steps.slice(0, MAX_STEPS)) applyStep(tx, deps, service, step);
       writeUpdateStatus(tx, deps, service, plan.verdict);
       const steps = plan.steps.slice(MAX_STEPS);

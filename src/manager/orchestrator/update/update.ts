@@ -1,32 +1,22 @@
 import {
-  NodeSpec_Availability,
   TaskState,
   UpdateConfig_FailureAction,
   UpdateConfig_UpdateOrder,
   UpdateStatus_UpdateState,
   makeUpdateConfig,
-  type Node,
   type Service,
   type Task,
   type UpdateConfig,
-} from "../../model/generated/types.ts";
-import { updateLimitMs } from "../../model/labels/service-options.ts";
-import { durationText } from "../../model/duration-text.ts";
-import { taskStateName } from "../../model/task/task-state.ts";
-import { durationMs, durationOf, timestampMs } from "../../model/time.ts";
-import { isDirty } from "./dirty.ts";
-import { availabilityOf, isInvalidNode } from "./node-fitness.ts";
-import { tasksFillingSlot } from "./replicated.ts";
-import { completedOrFailed } from "./restart.ts";
-import {
-  byAge,
-  createdAtMs,
-  hasSpecVersion,
-  isWanted,
-  newestOf,
-  reachedAtMs,
-  stateOf,
-} from "./task-order.ts";
+} from "../../../model/generated/types.ts";
+import { updateLimitMs } from "../../../model/labels/service-options.ts";
+import { durationText } from "../../../model/duration-text.ts";
+import { taskStateName } from "../../../model/task/task-state.ts";
+import { durationMs, durationOf } from "../../../model/time.ts";
+import { completedOrFailed } from "../restart.ts";
+import { createdAtMs, isWanted, reachedAtMs, stateOf } from "../task-order.ts";
+import { UpdateSlots, isUpdating, type SlotsView, type UpdateSlot } from "./update-slots.ts";
+
+export { isUpdating };
 
 /** Source: swarmkit api/defaults/service.go. */
 const DEFAULT_MONITOR_MS = 5000;
@@ -34,9 +24,6 @@ const DEFAULT_UPDATE: UpdateConfig = makeUpdateConfig({
   parallelism: 1,
   monitor: durationOf(DEFAULT_MONITOR_MS),
 });
-
-/** An update's first task may be timestamped up to this long before the update's start. */
-const START_TOLERANCE_MS = 1000;
 
 /**
  * Recheck interval while a scale-down is pending. Scaling first avoids updating surplus replicas.
@@ -66,36 +53,13 @@ export interface UpdatePlan {
   readonly lookAgainInMs?: number | undefined;
 }
 
-export interface UpdateView {
-  readonly service: Service;
-  readonly tasks: readonly Task[];
-  readonly findNode: (nodeId: string) => Node | undefined;
+export interface UpdateView extends SlotsView {
   /** The task's start time, if known. The store loses it when the task ends. */
   readonly runningSinceMs: (taskId: string) => number | undefined;
   readonly nowMs: number;
 }
 
-/** Update state of one replica slot, or of one node for a global service. */
-interface UpdateSlot {
-  readonly slot: number;
-  readonly nodeId: string;
-  readonly clean: readonly Task[];
-  readonly dirty: readonly Task[];
-  /** The first task that this update created in the slot. It is monitored for failure. */
-  readonly fresh: Task | undefined;
-  /** The task that the update waits for: `fresh`, or its successor if it was moved. */
-  readonly awaited: Task | undefined;
-}
-
 const EMPTY_PLAN: UpdatePlan = { verdict: { kind: "goOn" }, steps: [] };
-
-export function isUpdating({ updateStatus }: Service): boolean {
-  const state = updateStatus?.state;
-  return (
-    state === UpdateStatus_UpdateState.UPDATING ||
-    state === UpdateStatus_UpdateState.ROLLBACK_STARTED
-  );
-}
 
 function isRollback({ updateStatus }: Service): boolean {
   return updateStatus?.state === UpdateStatus_UpdateState.ROLLBACK_STARTED;
@@ -114,10 +78,10 @@ function isPaused({ updateStatus }: Service): boolean {
  * inputs except task start times come from the store, so a new leader can resume the update.
  * Source: swarmkit manager/orchestrator/update.
  */
-export function planUpdate(view: UpdateView): UpdatePlan {
+export function planUpdate(view: UpdateView, cache = new UpdateSlots(view.service)): UpdatePlan {
   const { service } = view;
   if (isPaused(service)) return EMPTY_PLAN;
-  const slots = updateSlotsOf(view);
+  const slots = cache.list(view);
   const replicas = service.spec?.replicated?.replicas;
   if (replicas !== undefined && slots.length > replicas) {
     return { ...EMPTY_PLAN, lookAgainInMs: SCALE_DOWN_WAIT_MS };
@@ -243,57 +207,4 @@ function replacement({ slot, nodeId, dirty }: UpdateSlot, config: UpdateConfig):
     stopTaskIds: startsFirst ? [] : dirty.filter(isWanted).map(({ id }) => id),
     desiredState: startsFirst ? TaskState.RUNNING : TaskState.READY,
   };
-}
-
-/** Returns the filled slots that may be updated, sorted by slot number and node. */
-function updateSlotsOf(view: UpdateView): readonly UpdateSlot[] {
-  const { service, tasks, findNode } = view;
-  const isGlobal = service.spec?.global !== undefined;
-  const groups = new Map<string | number, Task[]>();
-  for (const task of tasks) {
-    const key = isGlobal ? task.nodeId : task.slot;
-    const group = groups.get(key);
-    if (group) group.push(task);
-    else groups.set(key, [task]);
-  }
-  const slots: UpdateSlot[] = [];
-  for (const group of groups.values()) {
-    const [first] = group;
-    if (first === undefined) continue;
-    const { slot, nodeId } = first;
-    if (isGlobal && !mayUpdateOn(findNode(nodeId))) continue;
-    const currentTasks = tasksFillingSlot({ tasks: group }, service);
-    if (currentTasks.length === 0) continue;
-    const dirty = currentTasks.filter((task) => isDirty(service, task, findNode(task.nodeId)));
-    const clean = currentTasks.filter((task) => !dirty.includes(task));
-    const fresh = firstUpdatedTask(group, service);
-    const moved = fresh && !isWanted(fresh) && stateOf(fresh) < TaskState.RUNNING;
-    const awaited = moved ? newestOf(clean) : fresh;
-    slots.push({ slot, nodeId: isGlobal ? nodeId : "", clean, dirty, fresh, awaited });
-  }
-  return slots.sort((a, b) => a.slot - b.slot || (a.nodeId < b.nodeId ? -1 : 1));
-}
-
-function mayUpdateOn(node: Node | undefined): boolean {
-  return (
-    node !== undefined &&
-    !isInvalidNode(node) &&
-    availabilityOf(node) === NodeSpec_Availability.ACTIVE
-  );
-}
-
-/** Returns the first task created by this update as the successor of a task with another spec. */
-function firstUpdatedTask(group: readonly Task[], service: Service): Task | undefined {
-  if (group.length < 2) return undefined;
-  const sinceMs = isUpdating(service)
-    ? timestampMs(service.updateStatus?.startedAt) - START_TOLERANCE_MS
-    : 0;
-  const hasCurrentSpec = (task: Task): boolean => hasSpecVersion(task, service.specVersion);
-  const [first] = group
-    .filter((task) => hasCurrentSpec(task) && createdAtMs(task) >= sinceMs)
-    .sort(byAge);
-  if (first === undefined) return undefined;
-  return group.some((other) => !hasCurrentSpec(other) && byAge(other, first) < 0)
-    ? first
-    : undefined;
 }

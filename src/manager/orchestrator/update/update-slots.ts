@@ -1,0 +1,176 @@
+import {
+  NodeSpec_Availability,
+  TaskState,
+  UpdateStatus_UpdateState,
+  type Node,
+  type Service,
+  type Task,
+} from "../../../model/generated/types.ts";
+import { timestampMs } from "../../../model/time.ts";
+import { dependsOnNode, isDirty } from "../dirty.ts";
+import { availabilityOf, isInvalidNode } from "../node-fitness.ts";
+import { tasksFillingSlot } from "../replicated.ts";
+import { byAge, createdAtMs, hasSpecVersion, isWanted, newestOf, stateOf } from "../task-order.ts";
+
+/** An update's first task may be timestamped up to this long before the update's start. */
+const START_TOLERANCE_MS = 1000;
+
+/** Update state of one replica slot, or of one node for a global service. */
+export interface UpdateSlot {
+  readonly slot: number;
+  readonly nodeId: string;
+  readonly clean: readonly Task[];
+  readonly dirty: readonly Task[];
+  /** The first task that this update created in the slot. It is monitored for failure. */
+  readonly fresh: Task | undefined;
+  /** The task that the update waits for: `fresh`, or its successor if it was moved. */
+  readonly awaited: Task | undefined;
+}
+
+export interface SlotsView {
+  readonly service: Service;
+  /** `UpdateSlots` is fastest if they are sorted by id. */
+  readonly tasks: readonly Task[];
+  readonly findNode: (nodeId: string) => Node | undefined;
+}
+
+interface SlotGroup {
+  readonly key: string | number;
+  tasks: readonly Task[];
+  /** Undefined if the slot is empty or may not be updated. */
+  state: UpdateSlot | undefined;
+}
+
+export function isUpdating({ updateStatus }: Service): boolean {
+  const state = updateStatus?.state;
+  return (
+    state === UpdateStatus_UpdateState.UPDATING ||
+    state === UpdateStatus_UpdateState.ROLLBACK_STARTED
+  );
+}
+
+/**
+ * The slots of one version of a service. Finds changed tasks by identity, and recomputes only their
+ * slots and those that depend on a node.
+ */
+export class UpdateSlots {
+  readonly service: Service;
+  #tasks: readonly Task[] = [];
+  readonly #groups = new Map<string | number, SlotGroup>();
+  #sorted: readonly SlotGroup[] | undefined;
+  readonly #stale = new Set<SlotGroup>();
+  readonly #nodeDependent = new Set<SlotGroup>();
+
+  constructor(service: Service) {
+    this.service = service;
+  }
+
+  /** Does part of the work of `list` in advance. Returns false if more than `limit` slots were stale. */
+  prepare({ tasks, findNode }: SlotsView, limit: number): boolean {
+    this.#replaceTasks(tasks);
+    let count = 0;
+    for (const group of this.#stale) {
+      if (count++ === limit) return false;
+      this.#stale.delete(group);
+      if (group.tasks.some((task) => this.#isGlobal || dependsOnNode(this.service, task)))
+        this.#nodeDependent.add(group);
+      else {
+        this.#nodeDependent.delete(group);
+        group.state = slotOf(group.tasks, this.service, findNode);
+      }
+    }
+    return true;
+  }
+
+  /** Returns the filled slots that may be updated, sorted by slot number or node. */
+  list(view: SlotsView): readonly UpdateSlot[] {
+    this.prepare(view, Infinity);
+    for (const group of this.#nodeDependent)
+      group.state = slotOf(group.tasks, this.service, view.findNode);
+    this.#sorted ??= [...this.#groups.values()].sort((a, b) => (a.key < b.key ? -1 : 1));
+    return this.#sorted.map(({ state }) => state).filter((state) => state !== undefined);
+  }
+
+  get #isGlobal(): boolean {
+    return this.service.spec?.global !== undefined;
+  }
+
+  /** Walks both lists in step, and reads a task only where they differ. */
+  #replaceTasks(tasks: readonly Task[]): void {
+    const removed: Task[] = [];
+    const added: Task[] = [];
+    let at = 0;
+    for (const task of tasks) {
+      let old = this.#tasks[at];
+      for (; old && old !== task && old.id <= task.id; old = this.#tasks[++at]) removed.push(old);
+      if (old === task) at++;
+      else added.push(task);
+    }
+    for (const task of removed.concat(this.#tasks.slice(at))) {
+      const group = this.#staleGroupOf(task);
+      group.tasks = group.tasks.filter((other) => other !== task);
+    }
+    for (const task of added) {
+      const group = this.#staleGroupOf(task);
+      group.tasks = group.tasks.concat(task);
+    }
+    this.#tasks = tasks;
+  }
+
+  #staleGroupOf({ nodeId, slot }: Task): SlotGroup {
+    const key = this.#isGlobal ? nodeId : slot;
+    let group = this.#groups.get(key);
+    if (!group) {
+      group = { key, tasks: [], state: undefined };
+      this.#groups.set(key, group);
+      this.#sorted = undefined;
+    }
+    this.#stale.add(group);
+    return group;
+  }
+}
+
+function slotOf(
+  tasks: readonly Task[],
+  service: Service,
+  findNode: SlotsView["findNode"],
+): UpdateSlot | undefined {
+  const group = tasks.length > 1 ? tasks.toSorted((a, b) => (a.id < b.id ? -1 : 1)) : tasks;
+  const [first] = group;
+  const isGlobal = service.spec?.global !== undefined;
+  if (first === undefined || (isGlobal && !mayUpdateOn(findNode(first.nodeId)))) return undefined;
+  const currentTasks = tasksFillingSlot({ tasks: group }, service);
+  if (currentTasks.length === 0) return undefined;
+  const dirty = currentTasks.filter((task) =>
+    isDirty(service, task, dependsOnNode(service, task) ? findNode(task.nodeId) : undefined),
+  );
+  const clean = currentTasks.filter((task) => !dirty.includes(task));
+  const fresh = firstUpdatedTask(group, service);
+  const moved = fresh && !isWanted(fresh) && stateOf(fresh) < TaskState.RUNNING;
+  const awaited = moved ? newestOf(clean) : fresh;
+  return { slot: first.slot, nodeId: isGlobal ? first.nodeId : "", clean, dirty, fresh, awaited };
+}
+
+function mayUpdateOn(node: Node | undefined): boolean {
+  return (
+    node !== undefined &&
+    !isInvalidNode(node) &&
+    availabilityOf(node) === NodeSpec_Availability.ACTIVE
+  );
+}
+
+/** Returns the first task created by this update as the successor of a task with another spec. */
+function firstUpdatedTask(group: readonly Task[], service: Service): Task | undefined {
+  if (group.length < 2) return undefined;
+  const sinceMs = isUpdating(service)
+    ? timestampMs(service.updateStatus?.startedAt) - START_TOLERANCE_MS
+    : 0;
+  const hasCurrentSpec = (task: Task): boolean => hasSpecVersion(task, service.specVersion);
+  const [first] = group
+    .filter((task) => hasCurrentSpec(task) && createdAtMs(task) >= sinceMs)
+    .sort(byAge);
+  if (first === undefined) return undefined;
+  return group.some((other) => !hasCurrentSpec(other) && byAge(other, first) < 0)
+    ? first
+    : undefined;
+}
