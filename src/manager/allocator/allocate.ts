@@ -8,6 +8,7 @@ import {
   makeNetworkAttachment,
   makeNetworkAttachmentConfig,
   makeTaskStatus,
+  type Endpoint,
   type Endpoint_VirtualIP,
   type Network,
   type NetworkAttachment,
@@ -91,18 +92,28 @@ export function allocateTask(
 ): Result<Task, string> {
   const networks = allocateAttachments(task, service, allocator, view);
   if (!networks.ok) return networks;
-  const spec = task.endpoint?.spec;
-  const allocated = service?.endpoint;
   return ok({
     ...task,
-    networks: networks.value,
-    endpoint: makeEndpoint({
-      spec,
-      ports: resolvePorts(spec?.ports ?? [], allocated?.ports ?? []),
-      virtualIps: allocated?.virtualIps ?? [],
-    }),
+    networks: networks.value.length > 0 ? networks.value : NO_NETWORKS,
+    endpoint: taskEndpointOf(task.endpoint?.spec, service),
     status: makeTaskStatus({ state: TaskState.PENDING, timestamp: at, message: PENDING_MESSAGE }),
   });
+}
+
+const NO_NETWORKS: Task["networks"] = Object.freeze([]);
+/** The last endpoint computed for each service, which its tasks share. */
+const taskEndpoints = new WeakMap<Service, Endpoint>();
+
+function taskEndpointOf(spec: Endpoint["spec"], service: Service | undefined): Endpoint {
+  const cached = service && taskEndpoints.get(service);
+  if (cached && cached.spec === spec) return cached;
+  const endpoint = makeEndpoint({
+    spec,
+    ports: resolvePorts(spec?.ports ?? [], service?.endpoint?.ports ?? []),
+    virtualIps: service?.endpoint?.virtualIps ?? [],
+  });
+  if (service) taskEndpoints.set(service, endpoint);
+  return endpoint;
 }
 
 /** Records why a task is still NEW. Returns the same object if the reason is unchanged. */

@@ -2,7 +2,10 @@ import { deepEqual } from "../../base/object/deep-equal.ts";
 import type { Service, Task, Version } from "../../model/generated/types.ts";
 
 /** Fields that are usually equal across a service's tasks. */
-type InternedFields = Pick<Task, "spec" | "serviceAnnotations" | "endpoint" | "logDriver">;
+type InternedFields = Pick<
+  Task,
+  "serviceId" | "specVersion" | "spec" | "serviceAnnotations" | "endpoint" | "logDriver"
+>;
 
 /** The cache is cleared at this size. That only reduces sharing and does not affect correctness. */
 const MAX_SPECS = 10_000;
@@ -20,6 +23,8 @@ export class SpecInterner {
     const cached = this.#cache.get(key);
     if (spec === undefined || deepEqual(cached?.spec, spec.task)) return;
     this.#remember(key, {
+      serviceId: id,
+      specVersion,
       spec: spec.task,
       serviceAnnotations: spec.annotations,
       endpoint: cached?.endpoint,
@@ -33,6 +38,8 @@ export class SpecInterner {
     const key = keyOf(task.serviceId, task.specVersion);
     const cached = this.#cache.get(key);
     const fields: InternedFields = {
+      serviceId: cached?.serviceId ?? task.serviceId,
+      specVersion: reuseIfEqual(cached?.specVersion, task.specVersion),
       spec: reuseIfEqual(cached?.spec, task.spec),
       serviceAnnotations: reuseIfEqual(cached?.serviceAnnotations, task.serviceAnnotations),
       endpoint: reuseIfEqual(cached?.endpoint, task.endpoint),
