@@ -25,7 +25,7 @@ const TIMEOUT_MS = 120_000;
 /** Faster polling would take noticeable CPU time from the engines. */
 const POLL_MS = 100;
 /** The same limit as in Skein's engine client on a small host. */
-const CALLS_PER_ENGINE = 4;
+const CALLS_PER_ENGINE = 2;
 
 export function asService(contender: Contender): Deployment {
   const socket = contender.members[0]?.socket ?? "";

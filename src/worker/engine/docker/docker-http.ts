@@ -24,10 +24,12 @@ const RESPONSE_TIMEOUT_MS = 120_000;
 /** More concurrent requests would only queue inside the engine. */
 const MAX_QUICK_CALLS = 32;
 /**
- * Limit of concurrent mutations. More did not raise throughput (measured from 2 to 40 on 2 CPUs)
- * and delayed the first containers.
+ * Limit of concurrent mutations. They are CPU-bound, and contention makes each one slower: on two
+ * CPUs, 40 containers cost 15 % more CPU time with eight at a time than with two.
  */
-const MAX_CHANGES = Math.max(4, availableParallelism());
+const MAX_CHANGES = Math.max(2, availableParallelism());
+/** A mutation that takes longer is probably waiting, as for a volume plugin, and frees its permit. */
+const CHANGE_HOLD_MS = 5_000;
 const PING_TIMEOUT_MS = 10_000;
 const MAX_LINE_CHARS = 4 * 1024 * 1024;
 
@@ -49,12 +51,13 @@ export class DockerHttp {
   /** Separate pool for long polls and streams, so that they cannot block short requests. */
   readonly #slowAgent = new Agent({ keepAlive: false });
   readonly #lifetime = new AbortController();
-  readonly #changes = new Semaphore(MAX_CHANGES);
+  readonly #changes: Semaphore;
   #prefix: Promise<string> | undefined;
 
   constructor({ socketPath, clock }: { socketPath: string; clock: Clock }) {
     this.#socketPath = socketPath;
     this.#clock = clock;
+    this.#changes = new Semaphore(MAX_CHANGES, { clock, holdMs: CHANGE_HOLD_MS });
     setMaxListeners(0, this.#lifetime.signal); // One listener per call is not a leak.
   }
 
