@@ -1,4 +1,4 @@
-import { closeSync, mkdtempSync, openSync, readFileSync, rmSync } from "node:fs";
+import { closeSync, mkdirSync, mkdtempSync, openSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { setTimeout } from "node:timers/promises";
@@ -60,6 +60,7 @@ export class LargeCluster implements AsyncDisposable {
 
   /** With `profileDirectory`, the managers' logs and CPU profiles are kept there. */
   constructor(profileDirectory: string | undefined) {
+    if (profileDirectory !== undefined) mkdirSync(profileDirectory, { recursive: true });
     this.#directory = mkdtempSync(resolve(profileDirectory ?? tmpdir(), "skein-bench-large-"));
     this.#isProfiled = profileDirectory !== undefined;
   }

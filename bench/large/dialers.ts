@@ -14,13 +14,16 @@ export interface AgentDialer extends Pick<Dialer, "certified"> {
   readonly connecting: Semaphore;
 }
 
-const handshakes = new Semaphore(12);
+const handshakes = new Semaphore(32);
 
 export function directDialer(key: string, cert: string): AgentDialer {
   const context = createSecureContext({ key, cert });
   return {
     connecting: handshakes,
-    certified: (address) => lightChannel(openConnection(address, context)),
+    certified(address) {
+      const session = openConnection(address, context);
+      return { ...lightChannel(session), close: () => session.destroy() };
+    },
   };
 }
 
@@ -30,7 +33,7 @@ export function sharedConnections({
   clusterId,
 }: Enrolment): (nodeId: string) => AgentDialer {
   const context = createSecureContext({ key: manager.key, cert: manager.certificate });
-  const connecting = new Semaphore(48);
+  const connecting = new Semaphore(128);
   const sessions = new Map<string, ClientHttp2Session>();
   const { signal } = new AbortController();
   let agentCount = 0;
@@ -50,7 +53,7 @@ export function sharedConnections({
           ...forwardedMetadata({ caller, remoteAddress: address, metadata: {}, signal }),
         };
         delete metadata["redirect"]; // Lets a follower forward the call.
-        return { ...lightChannel(session, metadata), close: () => undefined };
+        return lightChannel(session, metadata);
       },
     };
   };

@@ -6,14 +6,17 @@ import {
   type IncomingHttpHeaders,
 } from "node:http2";
 import type { SecureContext } from "node:tls";
-import grpc from "@grpc/grpc-js";
 import { OperationalError, REASON_HEADER, parseReason } from "../../src/base/errors.ts";
+import { multiplexChannel } from "../../src/rpc/multiplex/multiplex-channel.ts";
+import { MultiplexClient } from "../../src/rpc/multiplex/multiplex-client.ts";
+import { MULTIPLEX_PATH } from "../../src/rpc/multiplex/protocol.ts";
 import { codeOfStatus } from "../../src/rpc/status.ts";
-import { Wake } from "../../src/system/async/wake.ts";
-import type { CallOptions, Channel, Metadata, Method } from "../../src/system/rpc.ts";
+import type { Channel, Metadata } from "../../src/system/rpc.ts";
 
 /** A compression flag and the message length. Source: gRPC over HTTP/2. */
 const PREFIX_BYTES = 5;
+const NO_LENGTH = Buffer.alloc(PREFIX_BYTES);
+const NO_BYTES = Buffer.alloc(0);
 const HEADERS = { ":method": "POST", "content-type": "application/grpc", te: "trailers" };
 
 let connectionCount = 0;
@@ -27,73 +30,62 @@ export function openConnection(address: string, secureContext: SecureContext): C
   return session;
 }
 
-/** gRPC directly on node:http2. Thousands of grpc-js clients would take the managers' CPU time. */
+/**
+ * The real multiplexing client directly on node:http2. Thousands of grpc-js clients would take the
+ * managers' CPU time.
+ */
 export function lightChannel(session: ClientHttp2Session, metadata: Metadata = {}): Channel {
-  const call = <Request, Response>(
-    method: Method<Request, Response>,
-    request: Request,
-    { signal }: CallOptions,
-  ): AsyncGenerator<Response> => {
-    if (session.closed || session.destroyed || signal.aborted) throw errorOf({});
-    const stream = session.request({ ":path": method.path, ...HEADERS, ...metadata });
-    const frame = Buffer.concat([Buffer.alloc(PREFIX_BYTES), method.request.encode(request)]);
-    frame.writeUInt32BE(frame.length - PREFIX_BYTES, 1);
-    stream.end(frame);
-    return readMessages(stream, method, signal);
+  if (session.closed || session.destroyed) throw errorOf({});
+  const stream = session.request({ ":path": MULTIPLEX_PATH, ...HEADERS, ...metadata });
+  const client = new MultiplexClient((bytes, onWritten) => {
+    const frame = Buffer.concat([NO_LENGTH, bytes]);
+    frame.writeUInt32BE(bytes.length, 1);
+    if (!stream.closed) stream.write(frame, onWritten);
+  });
+  readMessages(stream, client);
+  const refuse = (): never => {
+    throw errorOf({});
   };
-  return {
-    serverStream: call,
-    async unary(method, request, options) {
-      const responses = [];
-      for await (const response of call(method, request, options)) responses.push(response);
-      return responses[0]!;
+  const close = (): void => stream.close(constants.NGHTTP2_CANCEL);
+  return multiplexChannel(
+    { unary: refuse, serverStream: refuse, clientStream: refuse, close },
+    {
+      multiplexer: () => (stream.closed ? undefined : client),
+      watch(call, signal) {
+        const cancel = (): void => call.cancel();
+        signal.addEventListener("abort", cancel);
+        return () => signal.removeEventListener("abort", cancel);
+      },
+      errorOf: (error) => error as Error,
     },
-    clientStream() {
-      throw new OperationalError("unimplemented", "Simulated agents open no client streams");
-    },
-    close: () => session.destroy(),
-  };
+  );
 }
 
-async function* readMessages<Request, Response>(
-  stream: ClientHttp2Stream,
-  method: Method<Request, Response>,
-  signal: AbortSignal,
-): AsyncGenerator<Response> {
-  const wake = new Wake();
-  const onAbort = (): void => wake.set();
-  let unread: Buffer = Buffer.alloc(0);
+function readMessages(stream: ClientHttp2Stream, client: MultiplexClient): void {
+  let unread: Buffer = NO_BYTES;
   let headers: IncomingHttpHeaders = {};
   stream.on("response", (received) => (headers = received));
   stream.on("trailers", (received: IncomingHttpHeaders) => (headers = received));
-  stream.on("error", onAbort).on("close", onAbort);
+  stream.on("error", () => undefined); // "close" follows.
+  stream.on("end", () => stream.close());
+  stream.on("close", () => client.onEnd(errorOf(headers)));
   stream.on("data", (chunk: Buffer) => {
     unread = unread.length === 0 ? chunk : Buffer.concat([unread, chunk]);
-    wake.set();
-  });
-  signal.addEventListener("abort", onAbort);
-  try {
-    while (!signal.aborted) {
-      const end = unread.length < PREFIX_BYTES ? Infinity : PREFIX_BYTES + unread.readUInt32BE(1);
-      if (end <= unread.length) {
-        const message = method.response.decode(unread.subarray(PREFIX_BYTES, end));
-        unread = unread.subarray(end);
-        yield message;
-      } else if (stream.destroyed) break;
-      else await wake.wait();
+    while (unread.length >= PREFIX_BYTES) {
+      const end = PREFIX_BYTES + unread.readUInt32BE(1);
+      if (end > unread.length) break;
+      client.onMessage(unread.subarray(PREFIX_BYTES, end));
+      unread = end === unread.length ? NO_BYTES : unread.subarray(end);
     }
-    if (headers["grpc-status"] !== "0") throw errorOf(headers);
-  } finally {
-    signal.removeEventListener("abort", onAbort);
-    if (!stream.destroyed) stream.close(constants.NGHTTP2_CANCEL);
-  }
+  });
 }
 
+/** Shared, because a lost leader fails every stream at once. */
+const INTERRUPTED = new OperationalError("unavailable", "The call was interrupted");
+
 function errorOf(headers: IncomingHttpHeaders): OperationalError {
-  const status = Object.values(grpc.status).find((each) => String(each) === headers["grpc-status"]);
-  if (typeof status !== "number")
-    return new OperationalError("unavailable", "The call was interrupted");
+  if (headers["grpc-status"] === undefined) return INTERRUPTED;
   const message = decodeURIComponent(String(headers["grpc-message"]));
   const reason = parseReason(headers[REASON_HEADER]);
-  return new OperationalError(codeOfStatus(status), message, { reason });
+  return new OperationalError(codeOfStatus(Number(headers["grpc-status"])), message, { reason });
 }

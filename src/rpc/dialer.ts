@@ -4,6 +4,7 @@ import type { Channel, Dialer } from "../system/rpc.ts";
 import { callUnary, readStream, writeStream } from "./client/calls.ts";
 import type { NodeCredentials } from "./credentials.ts";
 import { PeerClient } from "./client/peer-client.ts";
+import { multiplexChannel } from "./multiplex/multiplex-channel.ts";
 
 const OPTIONS: grpc.ClientOptions = {
   "grpc.max_receive_message_length": -1,
@@ -26,11 +27,11 @@ const OPTIONS: grpc.ClientOptions = {
 };
 
 /** Dials over TLS. Reads `credentials` on every call to pick up renewed certificates. */
-export function grpcDialer(credentials: () => NodeCredentials): Dialer {
+export function grpcDialer(credentials: () => NodeCredentials, { multiplex = false } = {}): Dialer {
   const toChannelCredentials = credentialsCache();
   return {
     certified: (address) =>
-      open(address, () => toChannelCredentials(credentials()), MANAGER_SERVER_NAME),
+      open(address, () => toChannelCredentials(credentials()), MANAGER_SERVER_NAME, multiplex),
     anonymous: dialAnonymously,
   };
 }
@@ -74,6 +75,7 @@ function open(
   address: string,
   credentials: () => grpc.ChannelCredentials,
   serverName: string,
+  multiplex = false,
 ): Channel {
   const options = {
     ...OPTIONS,
@@ -83,10 +85,11 @@ function open(
   const connect = (current: grpc.ChannelCredentials): grpc.Client =>
     new grpc.Client(`dns:${address}`, current, options);
   const peer = new PeerClient({ credentials, connect }, address);
-  return {
+  const plain: Channel = {
     unary: (method, request, options) => callUnary(peer, method, request, options),
     serverStream: (method, request, options) => readStream(peer, method, request, options),
     clientStream: (method, options) => writeStream(peer, method, options),
     close: () => peer.close(),
   };
+  return multiplex ? multiplexChannel(plain, peer) : plain;
 }

@@ -24,5 +24,5 @@ export interface RpcTransport {
 
 export const grpcTransport: RpcTransport = {
   listen: (address, options) => RpcServer.listen(address, options),
-  dialer: grpcDialer,
+  dialer: (credentials) => grpcDialer(credentials, { multiplex: true }),
 };

@@ -16,6 +16,7 @@ import { STREAMS_PER_TURN, TurnLimit } from "../system/async/pacing.ts";
 import type { AuthorizationRule } from "./authorize.ts";
 import type { NodeCredentials } from "./credentials.ts";
 import { completeResponseOptions, ignoreEndedStreams } from "./server/intercept-streams.ts";
+import { serveMultiplexed, type MultiplexState } from "./multiplex/multiplex-server.ts";
 import { Peers } from "./server/peers.ts";
 import { serviceOf } from "./server/serve.ts";
 import { AnonymousLimit } from "./server/anonymous-limit.ts";
@@ -45,6 +46,8 @@ const MAX_ANONYMOUS_PER_ADDRESS = 256;
 const MAX_ANONYMOUS = 8_192;
 /** Grace period for in-flight calls on shutdown. */
 const DRAIN_MS = 1000;
+/** About 10 ms of multiplexed heartbeats and reports. */
+const UNARY_CALLS_PER_TURN = 256;
 
 const GRPC_OPTIONS: grpc.ServerOptions = {
   "grpc.max_send_message_length": -1,
@@ -68,8 +71,8 @@ export class RpcServer {
   readonly #peers: Peers;
   readonly #clock: Clock;
   readonly #stop: AbortController;
-  readonly #state: Parameters<typeof serviceOf>[1];
-  readonly #servedPaths = new Set<string>();
+  readonly #state: MultiplexState;
+  readonly #routes = new Map<string, Route>();
   #root: string;
 
   private constructor(tls: TlsServer, options: RpcServerOptions) {
@@ -87,6 +90,11 @@ export class RpcServer {
       stopping,
       rechecks: new Set(),
       cancelLimit: new TurnLimit(clock, STREAMS_PER_TURN),
+      routes: this.#routes,
+      startLimits: {
+        unary: new TurnLimit(clock, UNARY_CALLS_PER_TURN),
+        serverStream: new TurnLimit(clock, STREAMS_PER_TURN),
+      },
     };
     const members = createGrpc(
       clock,
@@ -98,6 +106,7 @@ export class RpcServer {
       "grpc.max_concurrent_streams": MAX_ANONYMOUS_CALLS,
       "grpc.max_connection_idle_ms": MAX_ANONYMOUS_IDLE_MS,
     });
+    serveMultiplexed(members.server, this.#state);
     this.#servers = [members.server, anonymous.server];
     this.addRoutes(routes);
     tls.on("secureConnection", (socket) => {
@@ -169,11 +178,11 @@ export class RpcServer {
 
   /** Ignores methods that are already registered. */
   addRoutes(routes: readonly Route[]): void {
-    const fresh = routes.filter(({ method }) => !this.#servedPaths.has(method.path));
+    const fresh = routes.filter(({ method }) => !this.#routes.has(method.path));
     for (const { definition, implementation } of serviceOf(fresh, this.#state)) {
       for (const server of this.#servers) server.addService(definition, implementation);
     }
-    for (const { method } of fresh) this.#servedPaths.add(method.path);
+    for (const route of fresh) this.#routes.set(route.method.path, route);
   }
 
   /**

@@ -1,6 +1,8 @@
 import grpc from "@grpc/grpc-js";
-import type { ErrorCode } from "../base/errors.ts";
+import { OperationalError, REASON_HEADER, type ErrorCode } from "../base/errors.ts";
 import { shortened, wellFormed } from "../base/text.ts";
+import type { CallStatus } from "../model/generated/types.ts";
+import type { Log } from "../system/log.ts";
 
 const STATUS: Readonly<Record<ErrorCode, grpc.status>> = {
   cancelled: grpc.status.CANCELLED,
@@ -25,8 +27,8 @@ export function statusOfCode(code: ErrorCode): grpc.status {
   return STATUS[code];
 }
 
-export function codeOfStatus(status: grpc.status): ErrorCode {
-  const found = Object.entries(STATUS).find(([, value]) => value === status);
+export function codeOfStatus(status: number): ErrorCode {
+  const found = Object.entries<number>(STATUS).find(([, value]) => value === status);
   return found ? (found[0] as ErrorCode) : "unknown"; // A key of the table above.
 }
 
@@ -42,4 +44,21 @@ const MAX_DETAILS_BYTES = 4096;
  */
 export function detailsOf(message: string): string {
   return shortened(wellFormed(message), MAX_DETAILS_BYTES, (text) => encodeURI(text).length);
+}
+
+/** Unexpected errors are logged, and their details are hidden from the caller. */
+export function callStatusOf(error: unknown, path: string, log: Log): CallStatus {
+  if (error instanceof OperationalError) {
+    const { code, message, reason = "" } = error;
+    return { code: statusOfCode(code), details: detailsOf(message), reason };
+  }
+  log.error("a call failed for an unexpected reason", { method: path, error });
+  const details = "Internal error; see the manager's log";
+  return { code: grpc.status.INTERNAL, details, reason: "" };
+}
+
+export function grpcStatusOf({ code, details, reason }: CallStatus): grpc.StatusObject {
+  const metadata = new grpc.Metadata();
+  if (reason !== "") metadata.set(REASON_HEADER, reason);
+  return { code, details, metadata };
 }

@@ -25,6 +25,7 @@ type Read<T> = (reader: Reader, end: number, depth: number) => T;
 export function codec<T>(name: string, write: Write<T>, read: Read<T>): Codec<T> {
   return {
     encode: (message) => encode(write, message),
+    // From other arrays, protobufjs concatenates each string, and V8 keeps all of its fragments.
     decode: (bytes) => decode(name, read, protobuf.Reader.create(asBuffer(bytes))),
   };
 }
@@ -42,27 +43,35 @@ function encode<T>(write: Write<T>, message: T): Uint8Array {
   return bytes;
 }
 
-/** From other arrays, protobufjs concatenates each string, and V8 keeps all of its fragments. */
-function asBuffer(bytes: Uint8Array): Buffer {
+/** Shares the memory of `bytes`. */
+export function asBuffer(bytes: Uint8Array): Buffer {
   return Buffer.isBuffer(bytes) ? bytes : Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length);
 }
 
-/** Readers that own their buffer, so decoded fields can refer to it without copying. */
-const zeroCopyReaders = new WeakSet<Reader>();
+/** Marks a reader whose buffer is never reused, so decoded fields can refer to it without copying. */
+interface ViewReader extends Reader {
+  isView?: true;
+}
+
+/** Like `codec`, but decoded byte fields are views of the input, which must not change. */
+export function viewCodec<T>(name: string, write: Write<T>, read: Read<T>): Codec<T> {
+  return {
+    encode: (message) => encode(write, message),
+    decode: (bytes) => {
+      const reader: ViewReader = protobuf.Reader.create(bytes);
+      reader.isView = true;
+      return decode(name, read, reader);
+    },
+  };
+}
 
 /**
  * Like `codec`, but decoded byte fields share one copy of the input. Saves allocation overhead for
  * messages with many small fields of equal lifetime.
  */
 export function sharingCodec<T>(name: string, write: Write<T>, read: Read<T>): Codec<T> {
-  return {
-    ...codec(name, write, read),
-    decode: (bytes) => {
-      const reader = protobuf.Reader.create(new Uint8Array(bytes));
-      zeroCopyReaders.add(reader);
-      return decode(name, read, reader);
-    },
-  };
+  const views = viewCodec(name, write, read);
+  return { ...views, decode: (bytes) => views.decode(new Uint8Array(bytes)) };
 }
 
 function decode<T>(name: string, read: Read<T>, reader: Reader): T {
@@ -127,9 +136,9 @@ export function grown<T>(list: readonly T[]): T[] {
 }
 
 /** Copies the bytes unless the reader owns its buffer, because the transport reuses buffers. */
-export function readBytes(reader: Reader): Uint8Array {
+export function readBytes(reader: ViewReader): Uint8Array {
   const bytes = reader.bytes();
-  return zeroCopyReaders.has(reader) ? bytes : new Uint8Array(bytes);
+  return reader.isView ? bytes : new Uint8Array(bytes);
 }
 
 export function readInt64(reader: Reader): number {
@@ -142,7 +151,8 @@ export function readUint64(reader: Reader): number {
 
 function checkSafeInteger(value: number): number {
   if (!Number.isSafeInteger(value)) throw new RangeError(`${value} is beyond 2^53`);
-  return value;
+  // The reader computes a double. Once a field has held one, V8 boxes that field in every object.
+  return value === (value | 0) ? value | 0 : value;
 }
 
 export function writeInt64(writer: Writer, value: number): void {
@@ -157,7 +167,7 @@ export function readInteger(reader: Reader, signed: boolean): Integer {
   const start = reader.pos;
   const read = signed ? reader.int64() : reader.uint64();
   const value = read as unknown as number; // Long is disabled.
-  if (Number.isSafeInteger(value)) return value;
+  if (Number.isSafeInteger(value)) return checkSafeInteger(value);
   reader.pos = start;
   const bits = readId(reader);
   return toInteger(signed ? BigInt.asIntN(64, bits) : bits);

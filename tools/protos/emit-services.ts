@@ -13,9 +13,14 @@ const ROLES: Readonly<Record<string, string>> = {
   "swarm-manager": "NodeRole.MANAGER",
 };
 
+/** Part of the transport: `src/rpc` serves it, and it has no route. */
+const MULTIPLEX = "skein.v1.Multiplex";
+
 /** Emits each method's path, codecs, streaming kind and authorized roles. */
 export function emitServices(definitions: readonly Definition[]): string {
-  const services = definitions.filter((definition) => definition.kind === "service");
+  const services = definitions
+    .filter((definition) => definition.kind === "service")
+    .filter(({ name }) => name !== MULTIPLEX);
   return [HEADER, ...services.map(emitService)].join("\n");
 }
 

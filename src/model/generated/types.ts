@@ -117,6 +117,106 @@ export function makeExplainResponse(fields: Partial<ExplainResponse> = {}): Expl
   };
 }
 
+export interface RequestFrames {
+  readonly frames: readonly RequestFrame[];
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a RequestFrames. Omitted fields are absent or zero. */
+export function makeRequestFrames(fields: Partial<RequestFrames> = {}): RequestFrames {
+  return {
+    frames: NOTHING,
+    ...fields,
+  };
+}
+
+export interface RequestFrame {
+  readonly callId: number;
+  readonly call?: CallStart | undefined;
+  readonly credit?: number | undefined;
+  readonly cancel?: boolean | undefined;
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a RequestFrame. Omitted fields are absent or zero. */
+export function makeRequestFrame(fields: Partial<RequestFrame> = {}): RequestFrame {
+  return {
+    callId: 0,
+    ...fields,
+  };
+}
+
+export interface CallStart {
+  readonly path: string;
+  readonly metadata: Readonly<Record<string, string>>;
+  readonly request: Uint8Array;
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a CallStart. Omitted fields are absent or zero. */
+export function makeCallStart(fields: Partial<CallStart> = {}): CallStart {
+  return {
+    path: "",
+    metadata: NO_ENTRIES,
+    request: NO_BYTES,
+    ...fields,
+  };
+}
+
+export interface ResponseFrames {
+  readonly frames: readonly ResponseFrame[];
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a ResponseFrames. Omitted fields are absent or zero. */
+export function makeResponseFrames(fields: Partial<ResponseFrames> = {}): ResponseFrames {
+  return {
+    frames: NOTHING,
+    ...fields,
+  };
+}
+
+export interface ResponseFrame {
+  readonly callId: number;
+  readonly chunk: Uint8Array;
+  readonly endsMessage: boolean;
+  readonly status?: CallStatus | undefined;
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a ResponseFrame. Omitted fields are absent or zero. */
+export function makeResponseFrame(fields: Partial<ResponseFrame> = {}): ResponseFrame {
+  return {
+    callId: 0,
+    chunk: NO_BYTES,
+    endsMessage: false,
+    ...fields,
+  };
+}
+
+export interface CallStatus {
+  readonly code: number;
+  readonly details: string;
+  readonly reason: string;
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a CallStatus. Omitted fields are absent or zero. */
+export function makeCallStatus(fields: Partial<CallStatus> = {}): CallStatus {
+  return {
+    code: 0,
+    details: "",
+    reason: "",
+    ...fields,
+  };
+}
+
 export interface WatchOverlaysRequest {
   readonly sessionId: string;
   /** Unknown fields from a newer peer, preserved for re-encoding. */

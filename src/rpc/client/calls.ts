@@ -1,5 +1,6 @@
 import grpc from "@grpc/grpc-js";
 import type { CallOptions, ClientStream, Codec, Method } from "../../system/rpc.ts";
+import { asBuffer } from "../../wire/runtime.ts";
 import { cancelByReset } from "./cancelling.ts";
 import { limitConnecting } from "./connecting.ts";
 import { cancelledBy } from "./failures.ts";
@@ -131,10 +132,7 @@ function deferred<T>(): Deferred<T> {
 }
 
 function toBuffer<T>(codec: Codec<T>): (message: T) => Buffer {
-  return (message) => {
-    const bytes = codec.encode(message);
-    return Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength);
-  };
+  return (message) => asBuffer(codec.encode(message));
 }
 
 function fromBuffer<T>(codec: Codec<T>): (bytes: Buffer) => T {

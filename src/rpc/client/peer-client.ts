@@ -1,7 +1,9 @@
 import { setMaxListeners } from "node:events";
 import type grpc from "@grpc/grpc-js";
 import { OperationalError } from "../../base/errors.ts";
+import type { MultiplexClient } from "../multiplex/multiplex-client.ts";
 import { errorOfStatus } from "./failures.ts";
+import { MultiplexedStream } from "./multiplexed-stream.ts";
 
 export interface Connector {
   /** Must return the same object until the credentials change. */
@@ -16,6 +18,7 @@ interface Call {
 interface Connection {
   readonly credentials: grpc.ChannelCredentials;
   readonly client: grpc.Client;
+  readonly multiplexed: MultiplexedStream;
   readonly calls: Set<Call>;
 }
 
@@ -45,14 +48,23 @@ export class PeerClient {
 
   /** Client for the next call. Pass that call to `watch` before any await. */
   get client(): grpc.Client {
+    return this.#current().client;
+  }
+
+  /** Like `client`, for multiplexed calls. */
+  multiplexer(): MultiplexClient | undefined {
+    return this.#isClosed ? undefined : this.#current().multiplexed.multiplexer;
+  }
+
+  #current(): Connection {
     const credentials = this.#connector.credentials();
     if (credentials !== this.#connection.credentials) {
       const previous = this.#connection;
       this.#connection = this.#connect(credentials);
       if (previous.calls.size > 0) this.#draining.add(previous);
-      else previous.client.close();
+      else disconnect(previous);
     }
-    return this.#connection.client;
+    return this.#connection;
   }
 
   /** Cancels the call when `signal` aborts or this client closes. Returns a cleanup function. */
@@ -66,8 +78,7 @@ export class PeerClient {
     return () => {
       signal.removeEventListener("abort", cancel);
       connection.calls.delete(call);
-      if (connection.calls.size === 0 && this.#draining.delete(connection))
-        connection.client.close();
+      if (connection.calls.size === 0 && this.#draining.delete(connection)) disconnect(connection);
     };
   }
 
@@ -83,18 +94,24 @@ export class PeerClient {
     this.#isClosed = true;
     const connections = [this.#connection, ...this.#draining];
     this.#draining.clear();
-    for (const { calls, client } of connections) {
+    for (const connection of connections) {
       try {
-        for (const call of calls) call.cancel();
+        for (const call of connection.calls) call.cancel();
       } finally {
-        client.close();
+        disconnect(connection);
       }
     }
   }
 
   #connect(credentials: grpc.ChannelCredentials): Connection {
-    return { credentials, client: this.#connector.connect(credentials), calls: new Set() };
+    const client = this.#connector.connect(credentials);
+    return { credentials, client, multiplexed: new MultiplexedStream(client), calls: new Set() };
   }
+}
+
+function disconnect({ multiplexed, client }: Connection): void {
+  multiplexed.close();
+  client.close();
 }
 
 export function closedError(): OperationalError {

@@ -1,22 +1,10 @@
 import type { ServerHttp2Stream } from "node:http2";
 import type grpc from "@grpc/grpc-js";
 import type { Clock } from "../../system/clock.ts";
-import {
-  DispatcherService,
-  LogBrokerService,
-  OverlaysService,
-  PassagesService,
-} from "../../wire/generated/services.ts";
+import { AGENT_PATHS, MULTIPLEX_PATH } from "../multiplex/protocol.ts";
 import { ignoreError, interceptStreams } from "./intercept-streams.ts";
 
-const PACED_PATHS: ReadonlySet<string | undefined> = new Set(
-  [
-    ...Object.values(DispatcherService),
-    LogBrokerService.ListenSubscriptions,
-    OverlaysService.Watch,
-    PassagesService.Listen,
-  ].map(({ path }) => path),
-);
+const PACED_PATHS: ReadonlySet<string | undefined> = new Set([...AGENT_PATHS, MULTIPLEX_PATH]);
 /** About 30 ms of work. */
 const CALLS_PER_TURN = 96;
 /** With a fixed limit, slow turns would let the backlog grow until all heartbeats time out. */

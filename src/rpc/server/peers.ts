@@ -58,18 +58,23 @@ export class Peers {
     return { ...(refusal === undefined ? {} : { refusal }) };
   }
 
-  /** Identifies the caller. Closes the connection if its certificate has expired. */
-  peerOf(
+  /**
+   * Returns a function that identifies the caller. It closes the connection and throws once the
+   * certificate has expired.
+   */
+  identifierOf(
     call: Pick<grpc.ServerUnaryCall<never, never>, "getAuthContext">,
-  ): Pick<Peer, "caller" | "issuedAtMs"> {
+    remoteAddress: string,
+  ): () => Peer {
     // gRPC exposes the certificate only if the handshake verified it.
     const certificate = call.getAuthContext().sslPeerCertificate;
-    const peer = certificate && this.#certified.get(certificate);
-    if (!peer) return { caller: undefined, issuedAtMs: undefined };
-    const { identity: caller, issuedAtMs } = peer;
-    if (this.#clock.wallMs() <= peer.notAfterMs) return { caller, issuedAtMs };
-    peer.socket.destroy(); // Forces the peer to reconnect with its renewed certificate.
-    throw new OperationalError("unauthenticated", "The caller's certificate has expired");
+    const certified = certificate && this.#certified.get(certificate);
+    const peer = { caller: certified?.identity, issuedAtMs: certified?.issuedAtMs, remoteAddress };
+    return () => {
+      if (!certified || this.#clock.wallMs() <= certified.notAfterMs) return peer;
+      certified.socket.destroy(); // Forces the peer to reconnect with its renewed certificate.
+      throw new OperationalError("unauthenticated", "The caller's certificate has expired");
+    };
   }
 
   /** Returns the problem with the caller's certificate, if it was rejected. */

@@ -1,6 +1,5 @@
 import { once, type EventEmitter } from "node:events";
 import grpc from "@grpc/grpc-js";
-import { OperationalError, REASON_HEADER } from "../../base/errors.ts";
 import type { Log } from "../../system/log.ts";
 import type {
   CallContext,
@@ -13,7 +12,9 @@ import type {
 import { admit, revocationError, type AuthorizationRule } from "../authorize.ts";
 import { IncomingStream } from "./incoming.ts";
 import { dialableAddress, type Peers } from "./peers.ts";
-import { detailsOf, statusOfCode } from "../status.ts";
+import { callStatusOf, grpcStatusOf } from "../status.ts";
+import { asBuffer } from "../../wire/runtime.ts";
+import { DISCONNECTED, LazyAbortController, failureOf } from "./lazy-abort-controller.ts";
 import { LazyContext } from "../lazy-context.ts";
 import type { TurnLimit } from "../../system/async/pacing.ts";
 
@@ -38,9 +39,6 @@ export interface ServerState {
   /** Paces the cleanup of server streams, because a lost rack cancels thousands at once. */
   readonly cancelLimit?: TurnLimit;
 }
-
-/** Shared, because capturing a stack trace costs as much as the rest of a cancellation. */
-const DISCONNECTED = new OperationalError("cancelled", "The caller disconnected");
 
 /**
  * Exposes routes as raw-byte gRPC services, so that decoding errors get our own status and message.
@@ -144,7 +142,7 @@ async function inContext<T>(
   work: (context: CallContext) => Promise<T>,
 ): Promise<T> {
   const metadata = textOf(call.metadata);
-  const peer = { remoteAddress: dialableAddress(call.getPeer()), ...peers.peerOf(call) };
+  const peer = peers.identifierOf(call, dialableAddress(call.getPeer()))();
   const certificateProblem = peers.refusalOf(call);
   const origin = admit(method, peer, metadata, rule, certificateProblem);
   const controller = new LazyAbortController();
@@ -170,8 +168,7 @@ async function inContext<T>(
   try {
     return await work(new LazyContext(origin, metadata, controller));
   } catch (error) {
-    // After an abort, report its reason instead of an internal error.
-    throw controller.reason && !(error instanceof OperationalError) ? controller.reason : error;
+    throw failureOf(error, controller.reason);
   } finally {
     if (method.kind !== "unary") {
       stopsOf(stopping).delete(stop);
@@ -184,7 +181,7 @@ async function inContext<T>(
 const stopsBySignal = new WeakMap<AbortSignal, Set<() => void>>();
 
 /** Shares one abort listener among all streams, because adding a listener scans the existing ones. */
-function stopsOf(stopping: AbortSignal): Set<() => void> {
+export function stopsOf(stopping: AbortSignal): Set<() => void> {
   const existing = stopsBySignal.get(stopping);
   if (existing) return existing;
   const stops = new Set<() => void>();
@@ -193,27 +190,7 @@ function stopsOf(stopping: AbortSignal): Set<() => void> {
   return stops;
 }
 
-/** Creates its signal on first use, because most calls never need one. */
-class LazyAbortController {
-  #controller: AbortController | undefined;
-  /** Undefined until aborted. */
-  reason: Error | undefined;
-
-  get signal(): AbortSignal {
-    if (!this.#controller) {
-      this.#controller = new AbortController();
-      if (this.reason) this.#controller.abort(this.reason);
-    }
-    return this.#controller.signal;
-  }
-
-  abort(reason: Error): void {
-    this.reason ??= reason;
-    this.#controller?.abort(reason);
-  }
-}
-
-function textOf(metadata: grpc.Metadata): Record<string, string> {
+export function textOf(metadata: grpc.Metadata): Record<string, string> {
   const all: Record<string, string> = {};
   for (const [key, value] of Object.entries(metadata.getMap())) {
     if (typeof value === "string") all[key] = value;
@@ -222,20 +199,9 @@ function textOf(metadata: grpc.Metadata): Record<string, string> {
 }
 
 function toBuffer(method: AnyMethod, message: unknown): Buffer {
-  const bytes = method.response.encode(message);
-  return Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength);
+  return asBuffer(method.response.encode(message));
 }
 
-/** Unexpected errors are logged, and their details are hidden from the caller. */
 function statusOf(error: unknown, path: string, log: Log): Partial<grpc.StatusObject> {
-  if (error instanceof OperationalError) {
-    const metadata = new grpc.Metadata();
-    if (error.reason !== undefined) metadata.set(REASON_HEADER, error.reason);
-    return { code: statusOfCode(error.code), details: detailsOf(error.message), metadata };
-  }
-  log.error("a call failed for an unexpected reason", { method: path, error });
-  return {
-    code: grpc.status.INTERNAL,
-    details: "Internal error; see the manager's log",
-  };
+  return grpcStatusOf(callStatusOf(error, path, log));
 }

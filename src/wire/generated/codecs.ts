@@ -286,6 +286,341 @@ export function readExplainResponse(r: Reader, end: number, depth: number): mode
 
 export const ExplainResponseCodec: Codec<model.ExplainResponse> = rt.codec("ExplainResponse", writeExplainResponse, readExplainResponse);
 
+export function writeRequestFrames(w: Writer, m: model.RequestFrames): Writer {
+  for (const item of m.frames) {
+    w.uint32(10);
+    writeRequestFrame(w.fork(), item).ldelim();
+  }
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readRequestFrames(r: Reader, end: number, depth: number): model.RequestFrames {
+  rt.checkDepth(depth);
+  let frames: model.RequestFrames["frames"] = rt.NOTHING;
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        rt.checkWire(tag, 2);
+        (frames = rt.grown(frames)).push(readRequestFrame(r, rt.readEnd(r), depth + 1));
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+    frames,
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const RequestFramesCodec: Codec<model.RequestFrames> = rt.codec("RequestFrames", writeRequestFrames, readRequestFrames);
+
+export function writeRequestFrame(w: Writer, m: model.RequestFrame): Writer {
+  if (m.callId !== 0) {
+    w.uint32(8);
+    rt.writeInt64(w, m.callId);
+  }
+  if (m.call !== undefined) {
+    w.uint32(18);
+    writeCallStart(w.fork(), m.call).ldelim();
+  }
+  if (m.credit !== undefined) {
+    w.uint32(24);
+    w.uint32(m.credit);
+  }
+  if (m.cancel !== undefined) {
+    w.uint32(32);
+    w.bool(m.cancel);
+  }
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readRequestFrame(r: Reader, end: number, depth: number): model.RequestFrame {
+  rt.checkDepth(depth);
+  let callId: model.RequestFrame["callId"] = 0;
+  let call: model.RequestFrame["call"] = undefined;
+  let credit: model.RequestFrame["credit"] = undefined;
+  let cancel: model.RequestFrame["cancel"] = undefined;
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        rt.checkWire(tag, 0);
+        callId = rt.readUint64(r);
+        break;
+      }
+      case 2: {
+        rt.checkWire(tag, 2);
+        credit = undefined;
+        cancel = undefined;
+        call = readCallStart(r, rt.readEnd(r), depth + 1);
+        break;
+      }
+      case 3: {
+        rt.checkWire(tag, 0);
+        call = undefined;
+        cancel = undefined;
+        credit = r.uint32();
+        break;
+      }
+      case 4: {
+        rt.checkWire(tag, 0);
+        call = undefined;
+        credit = undefined;
+        cancel = r.bool();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+    callId,
+    call,
+    credit,
+    cancel,
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const RequestFrameCodec: Codec<model.RequestFrame> = rt.codec("RequestFrame", writeRequestFrame, readRequestFrame);
+
+export function writeCallStart(w: Writer, m: model.CallStart): Writer {
+  if (m.path !== "") {
+    w.uint32(10);
+    w.string(m.path);
+  }
+  for (const key of Object.keys(m.metadata).sort()) {
+    const item = m.metadata[key];
+    if (item === undefined) continue;
+    w.uint32(18).fork().uint32(10).string(key).uint32(18);
+    w.string(item);
+    w.ldelim();
+  }
+  if (m.request.length > 0) {
+    w.uint32(26);
+    w.bytes(m.request);
+  }
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readCallStart(r: Reader, end: number, depth: number): model.CallStart {
+  rt.checkDepth(depth);
+  let path: model.CallStart["path"] = "";
+  let metadata: model.CallStart["metadata"] = rt.NO_ENTRIES;
+  let request: model.CallStart["request"] = rt.NO_BYTES;
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        rt.checkWire(tag, 2);
+        path = r.string();
+        break;
+      }
+      case 2: {
+        rt.checkWire(tag, 2);
+        metadata = rt.readEntry(r, metadata, () => "", () => r.string());
+        break;
+      }
+      case 3: {
+        rt.checkWire(tag, 2);
+        request = rt.readBytes(r);
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+    path,
+    metadata,
+    request,
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const CallStartCodec: Codec<model.CallStart> = rt.codec("CallStart", writeCallStart, readCallStart);
+
+export function writeResponseFrames(w: Writer, m: model.ResponseFrames): Writer {
+  for (const item of m.frames) {
+    w.uint32(10);
+    writeResponseFrame(w.fork(), item).ldelim();
+  }
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readResponseFrames(r: Reader, end: number, depth: number): model.ResponseFrames {
+  rt.checkDepth(depth);
+  let frames: model.ResponseFrames["frames"] = rt.NOTHING;
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        rt.checkWire(tag, 2);
+        (frames = rt.grown(frames)).push(readResponseFrame(r, rt.readEnd(r), depth + 1));
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+    frames,
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const ResponseFramesCodec: Codec<model.ResponseFrames> = rt.codec("ResponseFrames", writeResponseFrames, readResponseFrames);
+
+export function writeResponseFrame(w: Writer, m: model.ResponseFrame): Writer {
+  if (m.callId !== 0) {
+    w.uint32(8);
+    rt.writeInt64(w, m.callId);
+  }
+  if (m.chunk.length > 0) {
+    w.uint32(18);
+    w.bytes(m.chunk);
+  }
+  if (m.endsMessage) {
+    w.uint32(24);
+    w.bool(m.endsMessage);
+  }
+  if (m.status !== undefined) {
+    w.uint32(34);
+    writeCallStatus(w.fork(), m.status).ldelim();
+  }
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readResponseFrame(r: Reader, end: number, depth: number): model.ResponseFrame {
+  rt.checkDepth(depth);
+  let callId: model.ResponseFrame["callId"] = 0;
+  let chunk: model.ResponseFrame["chunk"] = rt.NO_BYTES;
+  let endsMessage: model.ResponseFrame["endsMessage"] = false;
+  let status: model.ResponseFrame["status"] = undefined;
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        rt.checkWire(tag, 0);
+        callId = rt.readUint64(r);
+        break;
+      }
+      case 2: {
+        rt.checkWire(tag, 2);
+        chunk = rt.readBytes(r);
+        break;
+      }
+      case 3: {
+        rt.checkWire(tag, 0);
+        endsMessage = r.bool();
+        break;
+      }
+      case 4: {
+        rt.checkWire(tag, 2);
+        status = readCallStatus(r, rt.readEnd(r), depth + 1);
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+    callId,
+    chunk,
+    endsMessage,
+    status,
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const ResponseFrameCodec: Codec<model.ResponseFrame> = rt.codec("ResponseFrame", writeResponseFrame, readResponseFrame);
+
+export function writeCallStatus(w: Writer, m: model.CallStatus): Writer {
+  if (m.code !== 0) {
+    w.uint32(8);
+    w.uint32(m.code);
+  }
+  if (m.details !== "") {
+    w.uint32(18);
+    w.string(m.details);
+  }
+  if (m.reason !== "") {
+    w.uint32(26);
+    w.string(m.reason);
+  }
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readCallStatus(r: Reader, end: number, depth: number): model.CallStatus {
+  rt.checkDepth(depth);
+  let code: model.CallStatus["code"] = 0;
+  let details: model.CallStatus["details"] = "";
+  let reason: model.CallStatus["reason"] = "";
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        rt.checkWire(tag, 0);
+        code = r.uint32();
+        break;
+      }
+      case 2: {
+        rt.checkWire(tag, 2);
+        details = r.string();
+        break;
+      }
+      case 3: {
+        rt.checkWire(tag, 2);
+        reason = r.string();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+    code,
+    details,
+    reason,
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const CallStatusCodec: Codec<model.CallStatus> = rt.codec("CallStatus", writeCallStatus, readCallStatus);
+
 export function writeWatchOverlaysRequest(w: Writer, m: model.WatchOverlaysRequest): Writer {
   if (m.sessionId !== "") {
     w.uint32(10);

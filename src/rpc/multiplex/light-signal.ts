@@ -1,0 +1,50 @@
+type Listener = Parameters<AbortSignal["addEventListener"]>[1];
+
+/**
+ * An `AbortSignal` that is not an `EventTarget`. In Node.js 20, each real signal takes two maps and
+ * a hidden class of its own, and a leader has five signals per node. Listeners run once.
+ */
+export class LightSignal implements AbortSignal {
+  aborted = false;
+  reason: Error | undefined;
+  readonly onabort = null;
+  #listeners: readonly Listener[] = [];
+
+  throwIfAborted(): void {
+    if (this.reason) throw this.reason;
+  }
+
+  addEventListener(_type: string, listener: Listener): void {
+    if (!this.#listeners.includes(listener)) this.#listeners = this.#listeners.concat(listener);
+  }
+
+  removeEventListener(_type: string, listener: Listener): void {
+    const at = this.#listeners.indexOf(listener);
+    if (at >= 0) this.#listeners = this.#listeners.toSpliced(at, 1);
+  }
+
+  dispatchEvent(event: Event): boolean {
+    for (const listener of this.#listeners) {
+      if (!this.#listeners.includes(listener)) continue; // An earlier listener has removed it.
+      this.removeEventListener(event.type, listener);
+      if (typeof listener === "function") listener(event);
+      else listener.handleEvent(event);
+    }
+    return true;
+  }
+
+  /** Lets `events.setMaxListeners` accept this signal, which has no limit. */
+  setMaxListeners(): void {
+    return undefined;
+  }
+
+  /** The first reason wins. */
+  abort(reason: Error): void {
+    if (this.aborted) return;
+    this.aborted = true;
+    this.reason = reason;
+    this.dispatchEvent(ABORT);
+  }
+}
+
+const ABORT = new Event("abort");

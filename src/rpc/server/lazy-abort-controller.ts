@@ -1,0 +1,29 @@
+import { OperationalError } from "../../base/errors.ts";
+
+/** Shared, because capturing a stack trace costs as much as the rest of a cancellation. */
+export const DISCONNECTED = new OperationalError("cancelled", "The caller disconnected");
+
+/** Creates its signal on first use, because most calls never need one. */
+export class LazyAbortController {
+  #controller: AbortController | undefined;
+  /** Undefined until aborted. */
+  reason: Error | undefined;
+
+  get signal(): AbortSignal {
+    if (!this.#controller) {
+      this.#controller = new AbortController();
+      if (this.reason) this.#controller.abort(this.reason);
+    }
+    return this.#controller.signal;
+  }
+
+  abort(reason: Error): void {
+    this.reason ??= reason;
+    this.#controller?.abort(reason);
+  }
+}
+
+/** After an abort, returns its reason instead of an internal error. */
+export function failureOf(error: unknown, abortReason: Error | undefined): unknown {
+  return abortReason && !(error instanceof OperationalError) ? abortReason : error;
+}
