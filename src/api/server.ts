@@ -7,6 +7,7 @@ import {
 import { Socket } from "node:net";
 import type { Duplex } from "node:stream";
 import { OperationalError, messageOf, reasonOf } from "../base/errors.ts";
+import { LightSignal } from "../system/async/light-signal.ts";
 import { ApiError, errorResponseOf } from "./api-error.ts";
 import { requestedVersion } from "./http/api-version.ts";
 import { SETTINGS } from "./http/body-limits.ts";
@@ -54,7 +55,7 @@ export class ApiServer {
   /** Tracked separately, because the HTTP server sees a TLS socket only after the handshake. */
   readonly #tlsSockets = new Set<Socket>();
   /** Streaming requests, which are aborted on shutdown without a grace period. */
-  readonly #streams = new Set<AbortController>();
+  readonly #streams = new Set<LightSignal>();
   #closing = false;
 
   private constructor(deps: ApiDeps, routes: typeof apiRoutes) {
@@ -154,11 +155,11 @@ export class ApiServer {
     response: ServerResponse,
     guard: BrowserGuard | undefined,
   ): Promise<void> {
-    const controller = new AbortController();
+    const signal = new LightSignal();
     response.on("close", () => {
       // A completed response needs no abort.
       if (!response.writableFinished) {
-        controller.abort(new OperationalError("cancelled", "The client disconnected"));
+        signal.abort(new OperationalError("cancelled", "The client disconnected"));
       }
       if (this.#closing) closeIdle(this.#servers);
     });
@@ -166,28 +167,28 @@ export class ApiServer {
     try {
       if (guard) rejectCrossSite(request.headers, guard);
       await this.#deps.started;
-      await this.#dispatch(request, response, controller);
+      await this.#dispatch(request, response, signal);
     } catch (error) {
-      if (controller.signal.aborted) return;
+      if (signal.aborted) return;
       this.#reportError(request, response, error);
     } finally {
-      this.#streams.delete(controller);
+      this.#streams.delete(signal);
     }
   }
 
   async #dispatch(
     request: IncomingMessage,
     response: ServerResponse,
-    controller: AbortController,
+    signal: LightSignal,
   ): Promise<void> {
     const url = request.url ?? "/";
     const queryAt = url.indexOf("?");
     const path = queryAt < 0 ? url : url.slice(0, queryAt);
-    if (dependsOnRole(path)) await this.#deps.node.ready?.(controller.signal);
+    if (dependsOnRole(path)) await this.#deps.node.ready?.(signal);
     const match = this.#router.find(request.method ?? "", path);
     this.#countRequest(response, match ? `${match.route.method} ${match.route.path}` : "other");
     if (!match) {
-      await this.#forwardToEngine(request, response, path, controller);
+      await this.#forwardToEngine(request, response, path, signal);
       return;
     }
     writeVersionHeaders(response);
@@ -200,14 +201,14 @@ export class ApiServer {
       headers: request.headers,
       bytes: () => request.iterator({ destroyOnReturn: false }),
       json: async () => (body = await readJson(request, match.route.body ?? SETTINGS)),
-      signal: controller.signal,
+      signal,
     };
     response.setHeader("Docker-Experimental", "false");
     const result = await match.route.handle(apiRequest).catch((error: unknown) => {
       throw withLargestField(error, body);
     });
-    if (result.kind === "lines" || result.kind === "bytes") this.#streams.add(controller);
-    await writeResponse(response, result, controller.signal);
+    if (result.kind === "lines" || result.kind === "bytes") this.#streams.add(signal);
+    await writeResponse(response, result, signal);
   }
 
   #countRequest(response: ServerResponse, route: string): void {
@@ -224,30 +225,30 @@ export class ApiServer {
     request: IncomingMessage,
     response: ServerResponse,
     path: string,
-    controller: AbortController,
+    signal: LightSignal,
   ): Promise<void> {
     if (this.#deps.board && BOARD_PATH.test(path)) {
-      this.#streams.add(controller);
-      return this.#deps.board(request, response, controller.signal);
+      this.#streams.add(signal);
+      return this.#deps.board(request, response, signal);
     }
     if (isClusterPath(path)) throw new ApiError(404, "page not found", { reason: "unknownRoute" });
     const route = this.#containerRoute(request);
     if (route !== undefined) {
       requestedVersion(versionOf(path));
-      this.#streams.add(controller);
-      if (await this.#containers.pass(route, request, response, controller.signal)) return;
-      this.#streams.delete(controller);
+      this.#streams.add(signal);
+      if (await this.#containers.pass(route, request, response, signal)) return;
+      this.#streams.delete(signal);
     }
     if (!this.#engine) {
       const result = withoutEngine(request.method ?? "", path);
       writeVersionHeaders(response);
-      await writeResponse(response, result, controller.signal);
+      await writeResponse(response, result, signal);
       return;
     }
     requestedVersion(versionOf(path));
-    this.#streams.add(controller);
-    if (await this.#networked?.pass(path, request, response, controller.signal)) return;
-    await this.#networkIds?.pass(request, response, controller.signal);
+    this.#streams.add(signal);
+    if (await this.#networked?.pass(path, request, response, signal)) return;
+    await this.#networkIds?.pass(request, response, signal);
   }
 
   /** Returns undefined unless the request may target a container on another node. */
@@ -263,17 +264,16 @@ export class ApiServer {
     guard: BrowserGuard | undefined,
   ): Promise<void> {
     const [path = "/"] = (request.url ?? "/").split("?");
-    const controller = new AbortController();
+    const signal = new LightSignal();
     await this.#deps.started;
     const isOwnRoute =
       this.#router.find(request.method ?? "", path) !== undefined || isClusterPath(path);
     const route = isOwnRoute ? undefined : this.#containerRoute(request);
-    const { signal } = controller;
     if (isOwnRoute || (!this.#engine && !route) || (guard && isCrossSite(request, guard))) {
       await this.#declineUpgrade(request, socket, guard);
       return;
     }
-    this.#streams.add(controller);
+    this.#streams.add(signal);
     try {
       if (route) await this.#containers.upgrade(route, request, socket, head, signal);
       else if (this.#engine) {
@@ -281,7 +281,7 @@ export class ApiServer {
         await passUpgrade(target, request, socket, head, signal);
       }
     } finally {
-      this.#streams.delete(controller);
+      this.#streams.delete(signal);
     }
   }
 

@@ -1,4 +1,4 @@
-import { LightSignal } from "./light-signal.ts";
+import { LightSignal } from "../../system/async/light-signal.ts";
 import { INITIAL_CREDIT } from "./protocol.ts";
 
 /** Cancellation and flow control of one multiplexed call on the server. */

@@ -1,8 +1,8 @@
 type Listener = Parameters<AbortSignal["addEventListener"]>[1];
 
 /**
- * An `AbortSignal` that is not an `EventTarget`. In Node.js 20, each real signal takes two maps and
- * a hidden class of its own, and a leader has five signals per node. Listeners run once.
+ * An `AbortSignal` and its controller, for calls and requests. In Node.js 20, each real signal takes
+ * two maps and a hidden class of its own. Suits few listeners, which it keeps in a list.
  */
 export class LightSignal implements AbortSignal {
   aborted = false;
