@@ -47,7 +47,7 @@ const MAX_ANONYMOUS = 8_192;
 /** Grace period for in-flight calls on shutdown. */
 const DRAIN_MS = 1000;
 /** About 10 ms of multiplexed heartbeats and reports. */
-const UNARY_CALLS_PER_TURN = 256;
+const UNARY_CALLS_PER_TURN = 128;
 
 const GRPC_OPTIONS: grpc.ServerOptions = {
   "grpc.max_send_message_length": -1,

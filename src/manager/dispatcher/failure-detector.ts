@@ -10,6 +10,7 @@ import {
 import { timestampMs } from "../../model/time.ts";
 import type { Clock } from "../../system/clock.ts";
 import type { Log } from "../../system/log.ts";
+import { forEachInTurns } from "../../system/async/pacing.ts";
 import { runConcurrently } from "../../system/async/run-concurrently.ts";
 import { Wake } from "../../system/async/wake.ts";
 import type { Store } from "../store/store.ts";
@@ -53,6 +54,9 @@ const MANY_NODES = 100;
 const QUEUE_GRACE_MS = 200;
 /** The queue after a leader change counts as drained once no node has registered for this long. */
 const QUEUE_IDLE_MS = 5_000;
+
+/** A few milliseconds of work. */
+const NODES_PER_TURN = 1000;
 
 /** Delay before a failed write is retried. */
 const RETRY_MS = 500;
@@ -148,7 +152,7 @@ export class FailureDetector {
 
   async run(signal: AbortSignal): Promise<void> {
     try {
-      this.#takeOver();
+      await this.#takeOver(signal);
       await runConcurrently(signal, [
         (inner) => this.#awaitMissing(inner),
         (inner) => this.#markDown(inner),
@@ -187,21 +191,30 @@ export class FailureDetector {
       : reconnectLimitMs(this.#heartbeatTimeoutMs());
   }
 
-  #takeOver(): void {
+  #takeOver(signal: AbortSignal): Promise<void> {
     const { store, clock } = this.#deps;
     this.#leaderSinceMs = clock.monotonicMs();
-    for (const node of store.view((tx) => tx.nodes.all())) {
-      const { id, status, meta } = node;
-      if (status?.state === NodeStatus_State.DOWN) {
-        // The time is not recorded, so use the node's last update as an upper bound.
-        const sinceWallMs = timestampMs(meta?.updatedAt) || clock.wallMs();
-        const agoMs = Math.max(0, clock.wallMs() - sinceWallMs);
-        this.#downSinceMs.set(id, clock.monotonicMs() - agoMs);
-      } else {
-        const timeoutMs = this.#registrationTimeoutMs(node);
-        this.#missing.set(id, { node, timeoutMs });
-        this.#liveness.expect(id, timeoutMs);
-      }
+    const expect = ({ id }: Node): void => {
+      // The node may have registered or been removed in an earlier turn.
+      const node = store.view((tx) => tx.nodes.get(id));
+      if (node && !this.#liveness.has(id)) this.#expectNode(node);
+    };
+    const nodes = store.view((tx) => tx.nodes.all());
+    return forEachInTurns(clock, nodes, NODES_PER_TURN, expect, signal);
+  }
+
+  #expectNode(node: Node): void {
+    const { clock } = this.#deps;
+    const { id, status, meta } = node;
+    if (status?.state === NodeStatus_State.DOWN) {
+      // The time is not recorded, so use the node's last update as an upper bound.
+      const sinceWallMs = timestampMs(meta?.updatedAt) || clock.wallMs();
+      const agoMs = Math.max(0, clock.wallMs() - sinceWallMs);
+      this.#downSinceMs.set(id, clock.monotonicMs() - agoMs);
+    } else {
+      const timeoutMs = this.#registrationTimeoutMs(node);
+      this.#missing.set(id, { node, timeoutMs });
+      this.#liveness.expect(id, timeoutMs);
     }
   }
 
@@ -233,7 +246,8 @@ export class FailureDetector {
     while (this.#missing.size > 0) {
       await clock.sleep(options.unknownAfterMs, signal);
       if (signal.aborted) return;
-      for (const missing of this.#missing.values()) this.#shortenWait(missing);
+      const shorten = (missing: MissingNode): void => this.#shortenWait(missing);
+      await forEachInTurns(clock, this.#missing.values(), NODES_PER_TURN, shorten, signal);
       await this.#writeUnknown(signal);
     }
   }

@@ -34,6 +34,10 @@ export class Liveness {
     this.#onTimeout = onTimeout;
   }
 
+  has(nodeId: string): boolean {
+    return this.#timers.has(nodeId);
+  }
+
   /** Sets the node's deadline to `allowedMs` from now. */
   expect(nodeId: string, allowedMs: number): void {
     const deadlineMs = this.#clock.monotonicMs() + allowedMs;

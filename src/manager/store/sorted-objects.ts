@@ -10,7 +10,7 @@ export function byId(left: Identified, right: Identified): number {
 }
 
 /** Sorting this many ids takes about a millisecond, so no later `list()` has a long sort to do. */
-const MAX_UNSORTED = 2048;
+const MAX_UNSORTED = 512;
 /** Empty positions are reused once they outnumber the objects by this many. */
 const SPARE_POSITIONS = 16;
 

@@ -5,8 +5,8 @@ import type { Clock } from "../clock.ts";
 /** Waking or ending a stream costs about 0.1 ms, most of it in callbacks that run later. */
 export const STREAMS_PER_TURN = 32;
 
-/** For scans of all tasks. Several run at the same time on a new leader. */
-export const TASKS_PER_TURN = 1000;
+/** For scans of all tasks. Seven loops of the leader scan at the same time. */
+export const TASKS_PER_TURN = 400;
 
 const SLICE_MS = 10;
 

@@ -176,3 +176,19 @@ test.serial("dispatcher: the reconnect grace period grows with the number of nod
   await scene.sim.advance(300);
   t.is(scene.stateOf("n0"), "DOWN");
 });
+
+test.serial(
+  "dispatcher: a node that registers while a new leader still scans the nodes stays ready",
+  async (t) => {
+    const scene = await Scene.begin();
+    const ids = Array.from({ length: 3000 }, (_, at) => `n${at}`).sort();
+    for (const id of ids) await scene.addNode(id, NodeStatus_State.READY);
+    const [silent = "", early = ""] = ids.slice(-2);
+    scene.lead();
+
+    await scene.worker(early).register();
+    await scene.sim.advance(1_500);
+
+    t.deepEqual([scene.stateOf(silent), scene.stateOf(early)], ["UNKNOWN", "READY"]);
+  },
+);

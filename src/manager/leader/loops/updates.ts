@@ -29,7 +29,7 @@ import { completedOrFailed } from "../../orchestrator/restart.ts";
 /** Each step writes the old task and the new one. */
 const MAX_STEPS = MAX_WRITES / 2;
 /** About 10 ms of work. A larger service is planned after several passes. */
-const SLOTS_PER_PASS = 2500;
+const SLOTS_PER_PASS = 1500;
 
 /** Steps of a plan that did not fit into its transaction, with the state that they were based on. */
 interface Backlog {
