@@ -1,3 +1,4 @@
+import { deepEqual } from "../../base/object/deep-equal.ts";
 import { withBlacklisted } from "../../model/blacklist.ts";
 import {
   NodeRole,
@@ -6,6 +7,7 @@ import {
   RaftMemberStatus_Reachability,
   TaskState,
   makeGetNodeResponse,
+  makeListNodesRequest_Filters,
   makeListNodesResponse,
   makeManagerStatus,
   makeRemoveNodeResponse,
@@ -39,7 +41,7 @@ export function nodeRoutes(deps: ControlDeps): readonly Route[] {
       const members = membersById(deps.members());
       const nodes = store
         .view((tx) => tx.nodes.all())
-        .filter((node) => matches(node, filters))
+        .filter(matcherOf(filters))
         .map((node) => withManagerStatus(node, members));
       return makeListNodesResponse({ nodes });
     }),
@@ -83,15 +85,24 @@ function withManagerStatus(node: Node, members: ReadonlyMap<string, ManagerMembe
   };
 }
 
-function matches(node: Node, filters: ListNodesRequest_Filters | undefined): boolean {
-  if (!filters) return true;
+/** Reads a node's description and spec only if a filter needs them: a list may have thousands. */
+function matcherOf(filters: ListNodesRequest_Filters | undefined): (node: Node) => boolean {
+  const { idPrefixes = [], roles = [] } = filters ?? {};
+  const isShallow =
+    !filters || deepEqual(filters, makeListNodesRequest_Filters({ idPrefixes, roles }));
+  return (node) =>
+    anyOf(roles, (role) => role === node.role) &&
+    anyOf(idPrefixes, (prefix) => node.id.startsWith(prefix)) &&
+    (isShallow || matchesDetails(node, filters));
+}
+
+function matchesDetails(node: Node, filters: ListNodesRequest_Filters): boolean {
   const hostname = node.description?.hostname ?? "";
   const engineLabels = node.description?.engine?.labels ?? {};
   return (
     matchesCommon(filters, node.id, hostname, engineLabels) &&
     hasLabels(labelsOf(node.spec?.annotations), filters.nodeLabels) &&
-    anyOf(filters.memberships, (membership) => membership === node.spec?.membership) &&
-    anyOf(filters.roles, (role) => role === node.role)
+    anyOf(filters.memberships, (membership) => membership === node.spec?.membership)
   );
 }
 
