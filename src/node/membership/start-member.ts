@@ -13,6 +13,7 @@ import type { EngineKind } from "../engine/engine-kind.ts";
 import { openNetworks, type HostNetworks } from "../engine/host-networks.ts";
 import type { StateDirectory } from "../state/state-directory.ts";
 import type { NodeState } from "../state/state-file.ts";
+import { paceMarkingByAllocation } from "../../system/real/runtime.ts";
 import { reportUsage, type UsageDeps } from "../../worker/usage/report-usage.ts";
 import type { MemberDeps, MemberOptions } from "./member-deps.ts";
 import { Member } from "./member.ts";
@@ -64,6 +65,10 @@ export function startMember(
   const memberDeps: MemberDeps = {
     ...deps,
     ...listeners,
+    onManager: (manager) => {
+      paceMarkingByAllocation();
+      return listeners.onManager?.(manager) ?? (() => undefined);
+    },
     engine,
     transport: grpcTransport,
     timing: { ...FAST_TIMING, ...options.raft },
