@@ -10,7 +10,7 @@ import type { RaftMembership } from "./raft-seam.ts";
 import { concatenate } from "./entry.ts";
 
 /** Limits each encoding step to a few milliseconds. */
-const STEP_OBJECTS = 200;
+const STEP_OBJECTS = 500;
 const STEP_BYTES = 256 << 10;
 
 /** Tag of `Snapshot.store`: field 3, length-delimited. */

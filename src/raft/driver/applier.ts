@@ -1,4 +1,5 @@
 import { assert } from "../../base/assert.ts";
+import type { Clock } from "../../system/clock.ts";
 import type { Log } from "../../system/log.ts";
 import { decodeMembershipChange, type EncodedChange } from "../wire/membership-codec.ts";
 import type { Compaction } from "../disk/compaction.ts";
@@ -29,6 +30,7 @@ export interface ApplierDeps {
   readonly compaction: Compaction;
   readonly snapshots: SnapshotTraffic;
   readonly peers: Peers;
+  readonly clock: Clock;
   readonly log: Log;
   /** Schedules a driver turn. */
   readonly wake: () => void;
@@ -39,6 +41,7 @@ export class Applier {
   readonly #deps: ApplierDeps;
   #snapshotWanted = false;
   #snapshotting = false;
+  #snapshotStartMs = 0;
   #restored: Membership | undefined;
 
   constructor(deps: ApplierDeps) {
@@ -97,19 +100,21 @@ export class Applier {
       compactTerm === undefined ? NO_ENTRY : { term: compactTerm, index: compactIndex };
     const chunks = stateMachine.snapshot(registry.membership());
     this.#snapshotting = true;
+    this.#snapshotStartMs = this.#deps.clock.monotonicMs();
     compaction.snapshotStarted();
     const meta = { term, index, conf: raft.conf };
     snapshots.create(meta, chunks, compactTo, signal);
   }
 
   onCompacted({ snapshot, compactTo }: LocalSnapshot, isNewest: boolean): void {
-    const { raft, compaction, log } = this.#deps;
+    const { raft, compaction, clock, log } = this.#deps;
     this.#snapshotting = false;
     if (!isNewest) return;
     const { term, index, conf, stored } = snapshot;
     raft.compact({ term, index, conf }, compactTo.index);
     compaction.snapshotStored(stored?.bytes ?? 0);
-    log.info("log compacted", { index, count: stored?.bytes });
+    const durationMs = Math.round(clock.monotonicMs() - this.#snapshotStartMs);
+    log.info("log compacted", { index, count: stored?.bytes, durationMs });
   }
 
   #apply(entry: Entry): void {
