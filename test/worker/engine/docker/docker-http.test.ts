@@ -1,7 +1,7 @@
 import { createServer, type IncomingMessage, type ServerResponse } from "node:http";
 import { once } from "node:events";
 import { mkdtemp, rm } from "node:fs/promises";
-import { tmpdir } from "node:os";
+import { availableParallelism, tmpdir } from "node:os";
 import { join } from "node:path";
 import test from "ava";
 import { OperationalError, type ErrorCode } from "../../../../src/base/errors.ts";
@@ -59,6 +59,37 @@ for (const [apiVersion, used] of VERSIONS) {
     });
   });
 }
+
+test("DockerHttp: sends one change per CPU at a time, unless they hang", async (t) => {
+  const limit = Math.max(2, availableParallelism());
+  const hanging: ServerResponse[] = [];
+  const answer: Answer = ({ method }, response) =>
+    method === "POST" ? hanging.push(response) : response.end("{}");
+  await withServer({ answer }, async (_, socketPath) => {
+    const expirations: (() => void)[] = [];
+    const after: Clock["after"] = (ms, wake) => {
+      if (ms === 5_000) expirations.push(wake);
+      return () => undefined;
+    };
+    const http = new DockerHttp({ socketPath, clock: { ...realClock, after } });
+    const untilSent = async (count: number): Promise<void> => {
+      while (hanging.length < count) await realClock.sleep(5, NEVER);
+    };
+    const changes = Array.from({ length: limit + 1 }, () =>
+      http.change({ method: "POST", path: "/containers/create" }, NEVER),
+    );
+
+    await untilSent(2);
+    t.is(expirations.length, limit);
+    expirations[0]?.();
+    await untilSent(3);
+    await realClock.sleep(0, NEVER);
+
+    t.is(expirations.length, limit + 1);
+    http.close();
+    await Promise.allSettled(changes);
+  });
+});
 
 test("DockerHttp: rejects an outdated engine and names the required version", async (t) => {
   const answer: Answer = (_, response) => response.end("{}");
