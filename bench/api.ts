@@ -2,6 +2,7 @@ import { Agent, request } from "node:http";
 import { connect } from "node:net";
 import { timeUntil } from "./swarm/api.ts";
 import { upDocker, upSkein, type Contender } from "./swarm/contender.ts";
+import { LoadConnection } from "./swarm/load-connection.ts";
 import { median } from "./swarm/statistics.ts";
 
 const IMAGE = "skein/busybox:1";
@@ -109,22 +110,20 @@ async function createRate(
   clients: number,
   limitMs: number,
 ): Promise<number> {
-  const agent = new Agent({ keepAlive: true, maxSockets: clients });
   let done = 0;
   const from = performance.now();
   const client = async (number: number): Promise<void> => {
+    using connection = new LoadConnection(socket);
     for (let at = 0; performance.now() - from < limitMs; at++) {
       const spec = {
         Name: `${prefix}-${number}-${at}`,
         TaskTemplate: { ContainerSpec: { Image: IMAGE } },
         Mode: { Replicated: { Replicas: 0 } },
       };
-      const { status } = await send(agent, socket, "POST", "/services/create", spec);
-      if (status === 201) done++;
+      if ((await connection.post("/services/create", spec)) === 201) done++;
     }
   };
   await Promise.all(Array.from({ length: clients }, (_, number) => client(number)));
-  agent.destroy();
   return Math.round((done * 1000) / (performance.now() - from));
 }
 

@@ -52,7 +52,17 @@ export async function benchLarge(print: (text: string) => void): Promise<unknown
       for (const [name, value] of rounded) ((sideBySide[step] ??= {})[name] ??= {})[nodes] = value;
     });
   }
-  return sideBySide;
+  return sizes.length > 1 ? { ...sideBySide, growth: growthOf(sideBySide, sizes) } : sideBySide;
+}
+
+/** Divides the figures of the last size by those of the first. Linear growth equals `nodes`. */
+function growthOf(sideBySide: Record<string, Figures>, sizes: readonly number[]): object {
+  const [first = 1, last = 1] = [sizes[0], sizes.at(-1)];
+  const ratioOf = (bySize: Figures[string] = {}): number =>
+    Number(((bySize[last] ?? NaN) / (bySize[first] ?? NaN)).toFixed(1));
+  const steps = STEPS.map((step) => [step, ratioOf(sideBySide[step]?.["ms"])] as const);
+  const reads = Object.keys(READS).map((name) => [name, ratioOf(sideBySide[name]?.["medianMs"])] as const);
+  return { nodes: last / first, ...Object.fromEntries([...steps, ...reads]) };
 }
 
 async function measure(
@@ -67,9 +77,13 @@ async function measure(
   try {
     for (const step of STEPS) {
       const startMs = performance.now();
-      await scenario[step]().finally(async () =>
-        report(step, { ms: performance.now() - startMs, ...(await takeFigures(cluster)) }),
-      );
+      let ownMs: unknown;
+      try {
+        ownMs = await scenario[step]();
+      } finally {
+        const ms = typeof ownMs === "number" ? ownMs : performance.now() - startMs;
+        report(step, { ms, ...(await takeFigures(cluster)) });
+      }
     }
   } finally {
     finished.abort();

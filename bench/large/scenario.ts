@@ -77,8 +77,11 @@ export class Scenario {
     await this.#untilConnected(openedSessions + this.#nodes);
   }
 
-  /** A snapshot is due only once the log has outgrown the previous one, so this pads the log. */
-  async snapshot(): Promise<void> {
+  /**
+   * Pads the log until it has outgrown the previous snapshot. Returns the duration of the slowest
+   * manager's snapshot, which excludes the padding.
+   */
+  async snapshot(): Promise<number> {
     const cluster = this.#cluster;
     const counts = (): number[] =>
       cluster.managers.map(({ name }) => cluster.logged("log compacted", [name]).length);
@@ -92,6 +95,8 @@ export class Scenario {
       }
       return counts().every((count, at) => count > before[at]!);
     });
+    const lines = cluster.managers.map(({ name }) => cluster.logged("log compacted", [name]).at(-1)!);
+    return Math.max(...lines.map((line) => (JSON.parse(line) as { durationMs: number }).durationMs));
   }
 
   async addManager(): Promise<void> {
