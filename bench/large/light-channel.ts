@@ -64,7 +64,10 @@ export function lightChannel(session: ClientHttp2Session, metadata: Metadata = {
 function readMessages(stream: ClientHttp2Stream, client: MultiplexClient): void {
   let unread: Buffer = NO_BYTES;
   let headers: IncomingHttpHeaders = {};
-  stream.on("response", (received) => (headers = received));
+  stream.on("response", (received) => {
+    headers = received;
+    client.onHeaders();
+  });
   stream.on("trailers", (received: IncomingHttpHeaders) => (headers = received));
   stream.on("error", () => undefined); // "close" follows.
   stream.on("end", () => stream.close());

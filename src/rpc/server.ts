@@ -48,6 +48,8 @@ const MAX_ANONYMOUS = 8_192;
 const DRAIN_MS = 1000;
 /** About 10 ms of multiplexed heartbeats and reports. */
 const UNARY_CALLS_PER_TURN = 128;
+/** With a fixed limit, slow turns would let the backlog grow until all heartbeats time out. */
+const UNARY_BACKLOG_SHARE = 1 / 8;
 
 const GRPC_OPTIONS: grpc.ServerOptions = {
   "grpc.max_send_message_length": -1,
@@ -92,7 +94,7 @@ export class RpcServer {
       cancelLimit: new TurnLimit(clock, STREAMS_PER_TURN),
       routes: this.#routes,
       startLimits: {
-        unary: new TurnLimit(clock, UNARY_CALLS_PER_TURN),
+        unary: new TurnLimit(clock, UNARY_CALLS_PER_TURN, UNARY_BACKLOG_SHARE),
         serverStream: new TurnLimit(clock, STREAMS_PER_TURN),
       },
     };

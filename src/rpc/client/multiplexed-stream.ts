@@ -32,6 +32,7 @@ export class MultiplexedStream {
       if (this.#open === open) this.#open = undefined;
       multiplexer.onEnd(error);
     };
+    call.once("metadata", () => multiplexer.onHeaders());
     call.on("data", (bytes: Buffer) => {
       try {
         multiplexer.onMessage(bytes);

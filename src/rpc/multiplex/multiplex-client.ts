@@ -16,18 +16,29 @@ const OK = 0;
 export class MultiplexClient {
   readonly #outbox: Outbox<RequestFrame>;
   readonly #calls = new Map<number, MultiplexedCall>();
+  /** First frames that may still be in the outbox, by call id. */
+  readonly #unsent = new Map<number, RequestFrame>();
   #lastCallId = 0;
 
   /** `write` sends one gRPC message. */
   constructor(write: (bytes: Uint8Array, onWritten: () => void) => void) {
-    this.#outbox = new Outbox((frames, onWritten) => write(REQUESTS.encode({ frames }), onWritten));
+    this.#outbox = new Outbox(
+      (frames, onWritten) => write(REQUESTS.encode({ frames }), onWritten),
+      ({ call }) => call?.request.length ?? 0,
+    );
+  }
+
+  /** Calls wait for the server's headers, so that one cancelled while connecting is never sent. */
+  onHeaders(): void {
+    this.#outbox.open();
   }
 
   start(start: CallStart): MultiplexedCall {
-    const callId = ++this.#lastCallId;
-    const call = new MultiplexedCall(this, callId);
-    this.#calls.set(callId, call);
-    this.#outbox.add({ callId, call: start });
+    const frame = { callId: ++this.#lastCallId, call: start };
+    const call = new MultiplexedCall(this, frame.callId);
+    this.#calls.set(frame.callId, call);
+    this.#unsent.set(frame.callId, frame);
+    this.#outbox.add(frame, () => this.#unsent.delete(frame.callId));
     return call;
   }
 
@@ -36,7 +47,10 @@ export class MultiplexClient {
   }
 
   cancel(callId: number): void {
-    if (this.#calls.delete(callId)) this.#outbox.add({ callId, cancel: true });
+    const frame = this.#unsent.get(callId);
+    this.#unsent.delete(callId);
+    const isWithdrawn = frame !== undefined && this.#outbox.withdraw(frame);
+    if (this.#calls.delete(callId) && !isWithdrawn) this.#outbox.add({ callId, cancel: true });
   }
 
   /** Throws `invalidArgument` if the message is malformed. */

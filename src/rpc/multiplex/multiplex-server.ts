@@ -1,10 +1,11 @@
-import type grpc from "@grpc/grpc-js";
+import grpc from "@grpc/grpc-js";
 import { OperationalError } from "../../base/errors.ts";
-import type {
-  CallStart,
-  CallStatus,
-  RequestFrame,
-  ResponseFrame,
+import {
+  NodeRole,
+  type CallStart,
+  type CallStatus,
+  type RequestFrame,
+  type ResponseFrame,
 } from "../../model/generated/types.ts";
 import type { TurnLimit } from "../../system/async/pacing.ts";
 import type { Metadata, Route, ServerStreamHandler, UnaryHandler } from "../../system/rpc.ts";
@@ -15,7 +16,7 @@ import { dialableAddress } from "../server/peers.ts";
 import { stopsOf, textOf, type ServerState } from "../server/serve.ts";
 import { callStatusOf, grpcStatusOf } from "../status.ts";
 import { Outbox } from "./outbox.ts";
-import { CHUNK_BYTES, MULTIPLEX_PATH, REQUESTS, RESPONSES } from "./protocol.ts";
+import { CHUNK_BYTES, MAX_FRAMES, MULTIPLEX_PATH, REQUESTS, RESPONSES } from "./protocol.ts";
 import { ServedCall } from "./served-call.ts";
 
 export interface MultiplexState extends ServerState {
@@ -25,9 +26,10 @@ export interface MultiplexState extends ServerState {
   readonly startLimits: Readonly<Record<"unary" | "serverStream", TurnLimit>>;
 }
 
-/** Reading pauses while this many frames wait for a peer that does not read. */
-const MAX_UNWRITTEN = 4096;
+/** Reading pauses while this many calls wait to start, or frames for a peer that does not read. */
+const MAX_QUEUED = 2048;
 
+const OPEN = { path: MULTIPLEX_PATH, authorized: [NodeRole.WORKER, NodeRole.MANAGER] };
 const OK: CallStatus = { code: 0, details: "", reason: "" };
 
 export function serveMultiplexed(server: grpc.Server, state: MultiplexState): void {
@@ -45,6 +47,7 @@ class MultiplexServer {
   readonly #outbox: Outbox<ResponseFrame>;
   /** Calls stay here until their status is written. */
   readonly #calls = new Map<number, ServedCall>();
+  #startingCount = 0;
   #isEnded = false;
 
   constructor(stream: grpc.ServerDuplexStream<Buffer, Buffer>, state: MultiplexState) {
@@ -52,10 +55,13 @@ class MultiplexServer {
     this.#state = state;
     this.#metadata = textOf(stream.metadata);
     this.#identify = state.peers.identifierOf(stream, dialableAddress(stream.getPeer()));
-    this.#outbox = new Outbox((frames, onWritten) => {
-      if (!this.#isEnded) stream.write(asBuffer(RESPONSES.encode({ frames })), onWritten);
-      if (stream.isPaused() && this.#outbox.length < MAX_UNWRITTEN) stream.resume();
-    });
+    this.#outbox = new Outbox(
+      (frames, onWritten) => {
+        if (!this.#isEnded) stream.write(asBuffer(RESPONSES.encode({ frames })), onWritten);
+        this.#applyBackpressure();
+      },
+      ({ chunk }) => chunk.length,
+    );
   }
 
   /** Serves calls until the peer disconnects or the server stops. */
@@ -69,6 +75,10 @@ class MultiplexServer {
     rechecks.add(this.#recheck);
     if (this.#stream.cancelled) this.#end(DISCONNECTED);
     else if (stopping.aborted) this.#stop();
+    else this.#recheck();
+    if (this.#isEnded) return;
+    this.#stream.sendMetadata(new grpc.Metadata());
+    this.#outbox.open();
   }
 
   /** Unary calls may finish during the shutdown grace period. */
@@ -79,7 +89,12 @@ class MultiplexServer {
   };
 
   readonly #recheck = (): void => {
-    for (const call of this.#calls.values()) if (call.isStream) call.recheck?.();
+    try {
+      admit(OPEN, this.#identify(), this.#metadata, this.#state.rule);
+      for (const call of this.#calls.values()) call.recheck?.();
+    } catch (error) {
+      this.#end(error);
+    }
   };
 
   #end(error: unknown): void {
@@ -96,18 +111,29 @@ class MultiplexServer {
   #cancel(callId: number): void {
     const call = this.#calls.get(callId);
     const { cancelLimit } = this.#state;
-    if (call?.isStream && cancelLimit) void cancelLimit.wait().then(() => call.abort(DISCONNECTED));
+    const isOpenStream = call?.recheck !== undefined;
+    if (isOpenStream && cancelLimit) void cancelLimit.wait().then(() => call.abort(DISCONNECTED));
     else call?.abort(DISCONNECTED);
   }
 
   #onMessage(bytes: Buffer): void {
     if (this.#isEnded) return;
     try {
-      for (const frame of REQUESTS.decode(bytes).frames) this.#onFrame(frame);
+      const { frames } = REQUESTS.decode(bytes);
+      if (frames.length > MAX_FRAMES) {
+        const text = `A message has ${frames.length} frames, and at most ${MAX_FRAMES} are allowed`;
+        throw new OperationalError("invalidArgument", text);
+      }
+      for (const frame of frames) this.#onFrame(frame);
     } catch (error) {
       this.#end(error);
     }
-    if (this.#outbox.length >= MAX_UNWRITTEN) this.#stream.pause();
+    this.#applyBackpressure();
+  }
+
+  #applyBackpressure(): void {
+    if (this.#startingCount + this.#outbox.length >= MAX_QUEUED) this.#stream.pause();
+    else if (this.#stream.isPaused()) this.#stream.resume();
   }
 
   #onFrame({ callId, call: start, credit, cancel }: RequestFrame): void {
@@ -139,7 +165,10 @@ class MultiplexServer {
     if (route === undefined || route.method.kind === "clientStream")
       throw new OperationalError("unimplemented", `Cannot multiplex the method "${start.path}"`);
     const { method, handler } = route;
-    await startLimits[route.method.kind].wait();
+    this.#startingCount++;
+    await startLimits[route.method.kind].wait(call);
+    this.#startingCount--;
+    this.#applyBackpressure();
     call.throwIfAborted();
     const peer = this.#identify();
     const isEmpty = Object.keys(start.metadata).length === 0;

@@ -26,6 +26,9 @@ export const RESPONSES = viewCodec(
 /** Messages that a server stream may send before its reader has consumed any. */
 export const INITIAL_CREDIT = 16;
 
+/** Limit of frames in one gRPC message. */
+export const MAX_FRAMES = 1024;
+
 /** Longer responses are split, and longer requests get their own HTTP/2 stream. */
 export const CHUNK_BYTES = 16 << 10;
 

@@ -27,8 +27,15 @@ export class LightSignal implements AbortSignal {
     for (const listener of this.#listeners) {
       if (!this.#listeners.includes(listener)) continue; // An earlier listener has removed it.
       this.removeEventListener(event.type, listener);
-      if (typeof listener === "function") listener(event);
-      else listener.handleEvent(event);
+      try {
+        if (typeof listener === "function") listener(event);
+        else listener.handleEvent(event);
+      } catch (error) {
+        // As in an `EventTarget`, the error is uncaught and the other listeners still run.
+        process.nextTick(() => {
+          throw error;
+        });
+      }
     }
     return true;
   }

@@ -59,13 +59,16 @@ export class TimeSlice {
 export class TurnLimit {
   readonly #clock: Clock;
   readonly #perTurn: number;
+  readonly #backlogShare: number;
   /** Callers that have continued since the last yield. */
   #count = 0;
   readonly #waiting = new Set<() => void>();
   #isScheduled = false;
 
-  constructor(clock: Clock, perTurn: number) {
+  /** At least `backlogShare` of the waiting callers continue, which bounds their delay. */
+  constructor(clock: Clock, perTurn: number, backlogShare = 0) {
     this.#clock = clock;
+    this.#backlogShare = backlogShare;
     this.#perTurn = perTurn;
   }
 
@@ -89,9 +92,10 @@ export class TurnLimit {
     this.#clock.after(0, () => {
       this.#isScheduled = false;
       this.#count = 0;
+      const limit = Math.max(this.#perTurn, this.#waiting.size * this.#backlogShare);
       for (const release of this.#waiting) {
         release();
-        if (++this.#count === this.#perTurn) break;
+        if (++this.#count >= limit) break;
       }
       if (this.#waiting.size > 0) this.#releaseInNextTurn();
     });

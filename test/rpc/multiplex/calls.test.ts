@@ -177,5 +177,5 @@ test.serial("multiplex: a burst of calls is served over several turns", async (t
 
   await Promise.all(channels.flatMap((each) => Array.from({ length: 100 }, () => heartbeat(each))));
 
-  t.true(served.maxPerTurn <= 3 * 128, String(served.maxPerTurn));
+  t.true(served.maxPerTurn <= (3 * 2000) / 8, String(served.maxPerTurn));
 });

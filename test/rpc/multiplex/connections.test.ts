@@ -1,3 +1,6 @@
+import { once } from "node:events";
+import { connect, createServer, type AddressInfo, type Socket } from "node:net";
+import { pipeline } from "node:stream";
 import { promisify } from "node:util";
 import grpc from "@grpc/grpc-js";
 import test from "ava";
@@ -73,7 +76,7 @@ test("multiplex: authorizes each call, and ends the streams of a removed node", 
   server.recheckCalls();
 
   t.like(await t.throwsAsync(stream.next()), { ...DENIED, reason: "nodeRemoved" });
-  await t.throwsAsync(heartbeat(channel), DENIED);
+  await t.throwsAsync(heartbeat(channel), { ...DENIED, message: new RegExp(MULTIPLEX_PATH) });
 });
 
 test("multiplex: certificates of another cluster or root are refused with the cause", async (t) => {
@@ -105,7 +108,7 @@ test("multiplex: a worker cannot reach a method for managers", async (t) => {
   t.is(frame?.status?.code, grpc.status.PERMISSION_DENIED);
 });
 
-test("multiplex: a malformed frame or a repeated call id ends only that stream", async (t) => {
+test("multiplex: a malformed frame, a repeated call id or too many frames end only that stream", async (t) => {
   const { address } = await listen(t, { routes: [beat, session] });
   const raw = rawSession(t, address, worker);
 
@@ -114,6 +117,8 @@ test("multiplex: a malformed frame or a repeated call id ends only that stream",
 
   t.regex(malformed.message, /^Malformed RequestFrames/);
   t.is((await rawCall(raw, MULTIPLEX_PATH, twice)).message, "The call id 1 is already in use");
+  const many = bodyOf(...Array.from({ length: 1025 }, (_, at) => startOf(at, Heartbeat.path)));
+  t.regex((await rawCall(raw, MULTIPLEX_PATH, many)).message, /1025 frames, and at most 1024/);
   t.is((await rawCall(raw, Heartbeat.path, framed(new Uint8Array()))).status, "0");
 });
 
@@ -194,4 +199,27 @@ test("multiplex: a channel names an unreachable peer, and recovers when it retur
   await listen(t, { routes: [beat] }, address);
 
   while (!(await heartbeat(channel).catch(() => false))) await realClock.sleep(20, never);
+});
+
+test("multiplex: a call that is cancelled while connecting never reaches its handler", async (t) => {
+  const sessionIds: string[] = [];
+  const recording = serve(Heartbeat, async ({ sessionId }) => {
+    sessionIds.push(sessionId);
+    return makeHeartbeatResponse();
+  });
+  const { server } = await listen(t, { routes: [recording] });
+  const proxy = createServer().listen(0, "127.0.0.1");
+  t.teardown(() => void proxy.close());
+  await once(proxy, "listening");
+  const channel = dialMultiplexed(t, worker, `127.0.0.1:${(proxy.address() as AddressInfo).port}`);
+  const controller = new AbortController();
+  const abandoned = channel.unary(Heartbeat, { sessionId: "abandoned" }, controller);
+  const [client] = (await once(proxy, "connection")) as [Socket];
+
+  controller.abort();
+  await t.throwsAsync(abandoned, { code: "cancelled" });
+  pipeline(client, connect(server.port, "127.0.0.1"), client, () => undefined);
+  await channel.unary(Heartbeat, { sessionId: "wanted" }, { signal: never });
+
+  t.deepEqual(sessionIds, ["wanted"]);
 });

@@ -32,3 +32,14 @@ test("TurnLimit: an aborted caller continues at once and frees its position", as
   t.deepEqual(order, [0, 2, 1, 3]);
   t.deepEqual(getEventListeners(live.signal, "abort"), []);
 });
+
+test("TurnLimit: a share of a long backlog continues in each turn", async (t) => {
+  const limit = new TurnLimit(realClock, 1, 1 / 4);
+  let count = 0;
+  const waits = Array.from({ length: 101 }, () => limit.wait().then(() => count++));
+
+  await setImmediate();
+
+  t.is(count, 1 + 25);
+  await Promise.all(waits);
+});
