@@ -1,4 +1,5 @@
 import { IMAGE } from "../../test/e2e/rig/engine-image.ts";
+import { MAX_CHANGES } from "../../src/worker/engine/docker/docker-http.ts";
 import {
   call,
   createService,
@@ -24,8 +25,6 @@ export const SERVICE = "bench";
 const TIMEOUT_MS = 120_000;
 /** Faster polling would take noticeable CPU time from the engines. */
 const POLL_MS = 100;
-/** The same limit as in Skein's engine client on a small host. */
-const CALLS_PER_ENGINE = 2;
 
 export function asService(contender: Contender): Deployment {
   const socket = contender.members[0]?.socket ?? "";
@@ -59,11 +58,11 @@ export function asService(contender: Contender): Deployment {
   };
 }
 
-/** The engines' floor: one create and one start per container, without an orchestrator. */
+/** The engines' floor: one create and one start per container, at Skein's concurrency. */
 export function asContainers(contender: Contender): Deployment {
   const created: { readonly socket: string; readonly path: string }[] = [];
-  const run = async (socket: string, count: number): Promise<void> => {
-    for (let done = 0; done < count; done++) {
+  const run = async (socket: string, queue: Iterable<unknown>): Promise<void> => {
+    for (const _ of queue) {
       const config = { Image: IMAGE, Cmd: ["sleep", "100000"] };
       const { Id } = (await send(socket, "POST", "/containers/create", config)) as { Id: string };
       created.push({ socket, path: `/containers/${Id}` });
@@ -74,10 +73,12 @@ export function asContainers(contender: Contender): Deployment {
     name: "floor",
     contender,
     async grow(from, to) {
-      const sockets = contender.members.flatMap(({ engineSocket }) =>
-        Array<string>(CALLS_PER_ENGINE).fill(engineSocket),
-      );
-      await Promise.all(sockets.map((socket) => run(socket, (to - from) / sockets.length)));
+      const { members } = contender;
+      const runs = members.flatMap(({ engineSocket }) => {
+        const queue = Array.from({ length: (to - from) / members.length }).values();
+        return Array.from({ length: MAX_CHANGES }, () => run(engineSocket, queue));
+      });
+      await Promise.all(runs);
       return 0;
     },
     async remove() {

@@ -27,7 +27,7 @@ const MAX_QUICK_CALLS = 32;
  * Limit of concurrent mutations. They are CPU-bound, and contention makes each one slower: on two
  * CPUs, 40 containers cost 15 % more CPU time with eight at a time than with two.
  */
-const MAX_CHANGES = Math.max(2, availableParallelism());
+export const MAX_CHANGES = Math.max(2, availableParallelism());
 /** A mutation that takes longer is probably waiting, as for a volume plugin, and frees its permit. */
 const CHANGE_HOLD_MS = 5_000;
 const PING_TIMEOUT_MS = 10_000;
@@ -48,6 +48,8 @@ export class DockerHttp {
   readonly #socketPath: string;
   readonly #clock: Clock;
   readonly #quickAgent = new Agent({ keepAlive: true, maxSockets: MAX_QUICK_CALLS });
+  /** Separate pool, so that mutations that hang cannot block inspects. */
+  readonly #changeAgent = new Agent({ keepAlive: true });
   /** Separate pool for long polls and streams, so that they cannot block short requests. */
   readonly #slowAgent = new Agent({ keepAlive: false });
   readonly #lifetime = new AbortController();
@@ -65,9 +67,17 @@ export class DockerHttp {
    * Sends a request and parses the response. Throws an `OperationalError` with the engine's
    * message.
    */
-  async call(dockerRequest: DockerRequest, signal: AbortSignal): Promise<JsonView> {
-    const timeoutMs = RESPONSE_TIMEOUT_MS + (dockerRequest.extraMs ?? 0);
+  call(dockerRequest: DockerRequest, signal: AbortSignal): Promise<JsonView> {
     const agent = dockerRequest.extraMs === undefined ? this.#quickAgent : this.#slowAgent;
+    return this.#callWith(agent, dockerRequest, signal);
+  }
+
+  async #callWith(
+    agent: Agent,
+    dockerRequest: DockerRequest,
+    signal: AbortSignal,
+  ): Promise<JsonView> {
+    const timeoutMs = RESPONSE_TIMEOUT_MS + (dockerRequest.extraMs ?? 0);
     const text = await this.#withTimeout(timeoutMs, signal, async (deadline) =>
       readAll(await this.#send(dockerRequest, agent, deadline)),
     );
@@ -80,7 +90,7 @@ export class DockerHttp {
    */
   async change(dockerRequest: DockerRequest, signal: AbortSignal): Promise<JsonView> {
     const answer = await this.#changes.run(signal, () =>
-      this.call(dockerRequest, this.#lifetime.signal),
+      this.#callWith(this.#changeAgent, dockerRequest, this.#lifetime.signal),
     );
     signal.throwIfAborted();
     return answer;
@@ -122,6 +132,7 @@ export class DockerHttp {
   close(): void {
     this.#lifetime.abort(new OperationalError("cancelled", "The engine's connection is closed"));
     this.#quickAgent.destroy();
+    this.#changeAgent.destroy();
     this.#slowAgent.destroy();
   }
 

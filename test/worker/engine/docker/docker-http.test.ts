@@ -1,13 +1,13 @@
 import { createServer, type IncomingMessage, type ServerResponse } from "node:http";
 import { once } from "node:events";
 import { mkdtemp, rm } from "node:fs/promises";
-import { availableParallelism, tmpdir } from "node:os";
+import { tmpdir } from "node:os";
 import { join } from "node:path";
 import test from "ava";
 import { OperationalError, type ErrorCode } from "../../../../src/base/errors.ts";
 import type { Clock } from "../../../../src/system/clock.ts";
 import { realClock } from "../../../../src/system/real/clock.ts";
-import { DockerHttp } from "../../../../src/worker/engine/docker/docker-http.ts";
+import { DockerHttp, MAX_CHANGES } from "../../../../src/worker/engine/docker/docker-http.ts";
 import { isTemporary } from "../../../../src/worker/engine/engine.ts";
 import { ImagePulls } from "../../../../src/worker/engine/create/image-pulls.ts";
 
@@ -60,11 +60,11 @@ for (const [apiVersion, used] of VERSIONS) {
   });
 }
 
-test("DockerHttp: sends one change per CPU at a time, unless they hang", async (t) => {
-  const limit = Math.max(2, availableParallelism());
-  const hanging: ServerResponse[] = [];
+test("DockerHttp: changes are limited, but hanging ones block neither changes nor reads", async (t) => {
+  const count = MAX_CHANGES + 40;
+  let hangingCount = 0;
   const answer: Answer = ({ method }, response) =>
-    method === "POST" ? hanging.push(response) : response.end("{}");
+    method === "POST" ? hangingCount++ : response.end("{}");
   await withServer({ answer }, async (_, socketPath) => {
     const expirations: (() => void)[] = [];
     const after: Clock["after"] = (ms, wake) => {
@@ -72,20 +72,19 @@ test("DockerHttp: sends one change per CPU at a time, unless they hang", async (
       return () => undefined;
     };
     const http = new DockerHttp({ socketPath, clock: { ...realClock, after } });
-    const untilSent = async (count: number): Promise<void> => {
-      while (hanging.length < count) await realClock.sleep(5, NEVER);
-    };
-    const changes = Array.from({ length: limit + 1 }, () =>
+    const changes = Array.from({ length: count }, () =>
       http.change({ method: "POST", path: "/containers/create" }, NEVER),
     );
+    while (hangingCount < MAX_CHANGES) await realClock.sleep(5, NEVER);
+    await http.call({ path: "/info" }, NEVER);
+    t.is(hangingCount, MAX_CHANGES);
 
-    await untilSent(2);
-    t.is(expirations.length, limit);
-    expirations[0]?.();
-    await untilSent(3);
-    await realClock.sleep(0, NEVER);
+    while (hangingCount < count) {
+      for (const expire of expirations.splice(0)) expire();
+      await realClock.sleep(5, NEVER);
+    }
 
-    t.is(expirations.length, limit + 1);
+    await t.notThrowsAsync(http.call({ path: "/info" }, NEVER));
     http.close();
     await Promise.allSettled(changes);
   });
