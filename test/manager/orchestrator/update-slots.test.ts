@@ -29,6 +29,8 @@ const VERSIONS = [
   { version: 9, spec: NEW_SPEC },
 ];
 
+const NODES = new Map(["n1", "n2"].map((id) => [id, node(id)]));
+
 const anyChange = fc.record({
   id: fc.constantFrom("a", "b", "c", "d", "e", "f"),
   isRemoval: fc.boolean(),
@@ -57,7 +59,7 @@ test("UpdateSlots: after any changes to tasks and nodes, equals a full computati
           if (isRemoval) stored.delete(id);
           else stored.set(id, task(id, { ...options, ...version }));
         }
-        const findNode = (id: string): Node | undefined => (hasNodes ? node(id) : undefined);
+        const findNode = (id: string): Node | undefined => (hasNodes ? NODES.get(id) : undefined);
         const view = { service: subject, tasks: [...stored.values()].sort(byId), findNode };
         if (slots.prepare(view, preparedCount))
           t.deepEqual(slots.list(view), new UpdateSlots(subject).list(view));

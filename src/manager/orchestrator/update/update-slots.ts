@@ -41,6 +41,9 @@ interface SlotGroup {
   state: UpdateSlot | undefined;
 }
 
+/** A node that a slot's state was computed from. */
+type NodeRead = readonly [id: string, node: Node | undefined];
+
 export function isUpdating({ updateStatus }: Service): boolean {
   const state = updateStatus?.state;
   return (
@@ -50,8 +53,8 @@ export function isUpdating({ updateStatus }: Service): boolean {
 }
 
 /**
- * The slots of one version of a service. Finds changed tasks by identity, and recomputes only their
- * slots and those that depend on a node.
+ * The slots of one version of a service. Finds changed tasks and nodes by identity, and recomputes
+ * only their slots.
  */
 export class UpdateSlots {
   readonly service: Service;
@@ -59,25 +62,29 @@ export class UpdateSlots {
   readonly #groups = new Map<string | number, SlotGroup>();
   #sorted: readonly SlotGroup[] | undefined;
   readonly #stale = new Set<SlotGroup>();
-  readonly #nodeDependent = new Set<SlotGroup>();
+  readonly #nodeReads = new Map<SlotGroup, readonly NodeRead[]>();
 
   constructor(service: Service) {
     this.service = service;
   }
 
-  /** Does part of the work of `list` in advance. Returns false if more than `limit` slots were stale. */
+  /** Catches up with `view`. Returns false if more than `limit` slots were stale: call it again. */
   prepare({ tasks, findNode }: SlotsView, limit: number): boolean {
     this.#replaceTasks(tasks);
+    for (const [group, reads] of this.#nodeReads)
+      if (reads.some(([id, node]) => findNode(id) !== node)) this.#stale.add(group);
     let count = 0;
     for (const group of this.#stale) {
       if (count++ === limit) return false;
       this.#stale.delete(group);
-      if (group.tasks.some((task) => this.#isGlobal || dependsOnNode(this.service, task)))
-        this.#nodeDependent.add(group);
-      else {
-        this.#nodeDependent.delete(group);
-        group.state = slotOf(group.tasks, this.service, findNode);
-      }
+      const reads: NodeRead[] = [];
+      group.state = slotOf(group.tasks, this.service, (id) => {
+        const node = findNode(id);
+        reads.push([id, node]);
+        return node;
+      });
+      if (reads.length > 0) this.#nodeReads.set(group, reads);
+      else this.#nodeReads.delete(group);
     }
     return true;
   }
@@ -85,8 +92,6 @@ export class UpdateSlots {
   /** Returns the filled slots that may be updated, sorted by slot number or node. */
   list(view: SlotsView): readonly UpdateSlot[] {
     this.prepare(view, Infinity);
-    for (const group of this.#nodeDependent)
-      group.state = slotOf(group.tasks, this.service, view.findNode);
     this.#sorted ??= [...this.#groups.values()].sort((a, b) => (a.key < b.key ? -1 : 1));
     return this.#sorted.map(({ state }) => state).filter((state) => state !== undefined);
   }
