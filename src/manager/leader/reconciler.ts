@@ -72,12 +72,12 @@ export async function runReconciler(
     resync();
     while (!signal.aborted) {
       await queue.wait(signal);
-      // Always yield: the commit's callers get their responses first, and reconciling without
-      // writes does no I/O, so it could starve the event loop.
-      await clock.sleep(reconciler.batchDelayMs ?? 0, signal);
+      if (reconciler.batchDelayMs !== undefined) await clock.sleep(reconciler.batchDelayMs, signal);
       if (signal.aborted) break;
       const keys = queue.take(KEYS_PER_BATCH);
       await Promise.all(keys.map((key) => reconcileOne(reconciler, key, queue, deps, signal)));
+      // Yield explicitly: reconciling without writes does no I/O and could starve the event loop.
+      await clock.sleep(0, signal);
     }
   } finally {
     cancelResync();

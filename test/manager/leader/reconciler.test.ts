@@ -71,5 +71,5 @@ test("runReconciler: a resync scans the tasks over several turns", async (t) => 
     controller.signal,
   );
 
-  t.like(scanned, { total: 4000, maxPerTurn: 1000 });
+  t.like(scanned, { total: 4000, maxPerTurn: 400 });
 });
