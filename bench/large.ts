@@ -34,6 +34,7 @@ export async function benchLarge(print: (text: string) => void): Promise<unknown
     options: {
       nodes: { type: "string", default: "1000,10000" },
       direct: { type: "boolean" },
+      "election-ticks": { type: "string" },
       profile: { type: "string" },
     },
   });
@@ -42,7 +43,7 @@ export async function benchLarge(print: (text: string) => void): Promise<unknown
     throw new Error("--nodes takes multiples of 20, such as 1000,10000");
   const sideBySide: Record<string, Figures> = {};
   for (const nodes of sizes) {
-    await using cluster = new LargeCluster(values.profile);
+    await using cluster = new LargeCluster(values.profile, values["election-ticks"]);
     await cluster.form(nodes, values.direct ? nodes : nodes * RACK_SHARE);
     await measure(cluster, nodes, (step, figures) => {
       const rounded = Object.entries(figures).map(
@@ -61,7 +62,9 @@ function growthOf(sideBySide: Record<string, Figures>, sizes: readonly number[])
   const ratioOf = (bySize: Figures[string] = {}): number =>
     Number(((bySize[last] ?? NaN) / (bySize[first] ?? NaN)).toFixed(1));
   const steps = STEPS.map((step) => [step, ratioOf(sideBySide[step]?.["ms"])] as const);
-  const reads = Object.keys(READS).map((name) => [name, ratioOf(sideBySide[name]?.["medianMs"])] as const);
+  const reads = Object.keys(READS).map(
+    (name) => [name, ratioOf(sideBySide[name]?.["medianMs"])] as const,
+  );
   return { nodes: last / first, ...Object.fromEntries([...steps, ...reads]) };
 }
 
@@ -87,9 +90,10 @@ async function measure(
     }
   } finally {
     finished.abort();
-    for (const [name, times] of await reads) {
-      times.sort((left, right) => left - right);
-      report(name, { medianMs: times[times.length >> 1]!, maxMs: times.at(-1)! });
+    for (const [name, all] of await reads) {
+      const times = all.filter((ms) => ms !== undefined).sort((left, right) => left - right);
+      const failed = all.length - times.length;
+      report(name, { medianMs: times[times.length >> 1]!, maxMs: times.at(-1)!, failed });
     }
     const isFalse = (line: string): boolean => !scenario.stoppedIds.some((id) => line.includes(id));
     report("cluster", {
@@ -109,19 +113,19 @@ async function takeFigures({ managers }: LargeCluster): Promise<Figures[string]>
   return highest;
 }
 
-/** Lists on each manager in turn. Returns the durations of the successful requests. */
+/** Lists on each manager in turn. Returns the durations, with undefined for a failed request. */
 async function keepReading(
   cluster: LargeCluster,
   signal: AbortSignal,
-): Promise<Map<string, number[]>> {
-  const times = new Map<string, number[]>();
+): Promise<Map<string, (number | undefined)[]>> {
+  const times = new Map<string, (number | undefined)[]>();
   for (let round = 0; !signal.aborted; round++) {
     for (const [name, path] of Object.entries(READS)) {
       const manager = cluster.managers[round % cluster.managers.length];
       if (!manager || signal.aborted) break;
       const startMs = performance.now();
-      if (await read(manager.socket, path))
-        times.set(name, [...(times.get(name) ?? []), performance.now() - startMs]);
+      const ms = (await read(manager.socket, path)) ? performance.now() - startMs : undefined;
+      times.set(name, [...(times.get(name) ?? []), ms]);
       await setTimeout(READ_PAUSE_MS);
     }
   }

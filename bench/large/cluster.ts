@@ -1,4 +1,13 @@
-import { closeSync, existsSync, writeFileSync, mkdirSync, mkdtempSync, openSync, readFileSync, rmSync } from "node:fs";
+import {
+  closeSync,
+  existsSync,
+  writeFileSync,
+  mkdirSync,
+  mkdtempSync,
+  openSync,
+  readFileSync,
+  rmSync,
+} from "node:fs";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { setTimeout } from "node:timers/promises";
@@ -63,9 +72,11 @@ export class LargeCluster implements AsyncDisposable {
   readonly #names = new Set<string>();
   readonly #directory: string;
   readonly #isProfiled: boolean;
+  readonly #options: readonly string[];
 
   /** With `profileDirectory`, the managers' logs and CPU profiles are kept there. */
-  constructor(profileDirectory: string | undefined) {
+  constructor(profileDirectory: string | undefined, electionTicks: string | undefined) {
+    this.#options = electionTicks === undefined ? [] : [`--raft-election-ticks=${electionTicks}`];
     if (profileDirectory !== undefined) mkdirSync(profileDirectory, { recursive: true });
     this.#directory = mkdtempSync(resolve(profileDirectory ?? tmpdir(), "skein-bench-large-"));
     this.#isProfiled = profileDirectory !== undefined;
@@ -159,7 +170,7 @@ export class LargeCluster implements AsyncDisposable {
       `--host=unix://${socket}`,
       `--hostname=${name}`,
       "--engine=process",
-      "--raft-election-ticks=100", // The managers compete for the same cores.
+      ...this.#options,
     ];
     await child.call("start", { args, isProfiled: this.#isProfiled });
     await until(

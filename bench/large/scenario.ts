@@ -95,8 +95,12 @@ export class Scenario {
       }
       return counts().every((count, at) => count > before[at]!);
     });
-    const lines = cluster.managers.map(({ name }) => cluster.logged("log compacted", [name]).at(-1)!);
-    return Math.max(...lines.map((line) => (JSON.parse(line) as { durationMs: number }).durationMs));
+    const lines = cluster.managers.map(({ name }) =>
+      cluster.logged("log compacted", [name]).at(-1)!,
+    );
+    return Math.max(
+      ...lines.map((line) => (JSON.parse(line) as { durationMs: number }).durationMs),
+    );
   }
 
   async addManager(): Promise<void> {
