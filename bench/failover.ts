@@ -11,7 +11,7 @@ import {
   type Contender,
 } from "./swarm/contender.ts";
 import { SERVICE, asService } from "./swarm/deployments.ts";
-import { compare } from "./swarm/statistics.ts";
+import { compare, median } from "./swarm/statistics.ts";
 
 interface Times {
   readonly leaderKilled: number[];
@@ -19,6 +19,8 @@ interface Times {
 }
 
 const REPLICAS = 20;
+/** Each poll makes three requests, which take CPU time from the starting containers. */
+const POLL_MS = 50;
 
 /**
  * Times recovery after kill -9: of the leader, until the next write succeeds, and of a worker,
@@ -29,7 +31,7 @@ export async function benchFailover(
   print: (text: string) => void,
 ): Promise<unknown> {
   const docker = await measure(upDocker, rounds, print);
-  const skein = await measure(upSkein, rounds, print, underLoad);
+  const skein = await measure(upSkein, rounds, print, (each) => underLoad(each, rounds, print));
   return {
     bench: "failover",
     hosts: 5,
@@ -44,7 +46,7 @@ async function measure(
   up: () => Promise<Contender>,
   rounds: number,
   print: (text: string) => void,
-  after?: (contender: Contender, print: (text: string) => void) => Promise<unknown>,
+  after?: (contender: Contender) => Promise<unknown>,
 ): Promise<Times & { readonly extra: unknown }> {
   const contender = await up();
   const times: Times = { leaderKilled: [], workerKilled: [] };
@@ -66,7 +68,7 @@ async function measure(
         `${contender.name}: worker killed, all run after ${Math.round(times.workerKilled.at(-1) ?? 0)} ms`,
       );
     }
-    return { ...times, extra: await after?.(contender, print) };
+    return { ...times, extra: await after?.(contender) };
   } finally {
     await contender.down();
   }
@@ -92,12 +94,18 @@ async function killWorker({ members }: Contender, replicas: number): Promise<num
   const worker = members[4];
   if (!worker) throw new Error("no worker");
   const killed = worker.kill();
-  const ms = await timeUntil(async () => {
-    const nodes = await listNodes(members);
-    const state = nodes?.find(({ Description }) => Description.Hostname === worker.host)?.Status
-      .State;
-    return state === "down" && (await runningTasks(members[0]?.socket ?? "", SERVICE)) === replicas;
-  }, 120_000);
+  const ms = await timeUntil(
+    async () => {
+      const nodes = await listNodes(members);
+      const state = nodes?.find(({ Description }) => Description.Hostname === worker.host)?.Status
+        .State;
+      return (
+        state === "down" && (await runningTasks(members[0]?.socket ?? "", SERVICE)) === replicas
+      );
+    },
+    120_000,
+    POLL_MS,
+  );
   await killed;
   await worker.restart();
   await untilReady(members);
@@ -123,14 +131,21 @@ const BURNERS = 4;
 
 /**
  * Overloads the CPU for a minute. No node should be marked down, and the leader should not change.
+ * Then kills the leader under the same load.
  */
-async function underLoad({ members }: Contender, print: (text: string) => void): Promise<unknown> {
+async function underLoad(
+  contender: Contender,
+  rounds: number,
+  print: (text: string) => void,
+): Promise<unknown> {
+  const { members } = contender;
   const burners: ChildProcess[] = Array.from({ length: BURNERS }, () =>
     spawn(process.execPath, ["-e", "for (;;);"], { stdio: "ignore" }),
   );
   let polls = 0;
   let notReady = 0;
   const leaders: string[] = [];
+  const leaderKilledMs: number[] = [];
   try {
     const from = performance.now();
     while (performance.now() - from < LOAD_MS) {
@@ -144,6 +159,10 @@ async function underLoad({ members }: Contender, print: (text: string) => void):
       }
       await new Promise((wait) => setTimeout(wait, 100));
     }
+    for (let round = 0; round < rounds; round++) {
+      leaderKilledMs.push(Math.round(await killLeader(contender, REPLICAS + (round % 2))));
+      await waitForReplicas(contender, REPLICAS + (round % 2));
+    }
   } finally {
     for (const burner of burners) burner.kill("SIGKILL");
   }
@@ -156,5 +175,6 @@ async function underLoad({ members }: Contender, print: (text: string) => void):
     looks: polls,
     leaderChanges: leaders.length - 1,
     nodesSeenNotReady: notReady,
+    leaderKilledUntilNextWrite: { median: median(leaderKilledMs), runs: leaderKilledMs },
   };
 }

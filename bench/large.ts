@@ -124,21 +124,23 @@ async function keepReading(
       const manager = cluster.managers[round % cluster.managers.length];
       if (!manager || signal.aborted) break;
       const startMs = performance.now();
-      const ms = (await read(manager.socket, path)) ? performance.now() - startMs : undefined;
-      times.set(name, [...(times.get(name) ?? []), ms]);
+      const status = await read(manager.socket, path);
+      const ms = status === 200 ? performance.now() - startMs : undefined;
+      // The service does not exist during the first step.
+      if (status !== 404) times.set(name, [...(times.get(name) ?? []), ms]);
       await setTimeout(READ_PAUSE_MS);
     }
   }
   return times;
 }
 
-/** Discards the body, because parsing it would take the managers' CPU time. */
-function read(socketPath: string, path: string): Promise<boolean> {
+/** Returns the status, or 0. Discards the body, because parsing it would take the managers' CPU time. */
+function read(socketPath: string, path: string): Promise<number> {
   return new Promise((resolve) => {
     get({ socketPath, path, agent: false }, (response) => {
       response
         .resume()
-        .on("close", () => resolve(response.complete && response.statusCode === 200));
-    }).on("error", () => resolve(false));
+        .on("close", () => resolve(response.complete ? (response.statusCode ?? 0) : 0));
+    }).on("error", () => resolve(0));
   });
 }
