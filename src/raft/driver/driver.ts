@@ -275,7 +275,7 @@ export class Driver {
     this.#tick();
     // While the disk is busy, proposals accumulate to share one message and one sync.
     if (!this.#disk.busy) this.#proposals.appendTo(this.raft, this.#batcher);
-    this.reads.flush();
+    this.reads.flush(this.raft.view().term);
     const ready = this.raft.ready();
     const { messages, write } = ready;
     for (const message of inbox) this.#snapshots.discardUnused(message, write);

@@ -1,5 +1,5 @@
 import { OperationalError } from "../../base/errors.ts";
-import type { LogIndex } from "../core/messages.ts";
+import type { LogIndex, Term } from "../core/messages.ts";
 import type { ReadState } from "../core/reads.ts";
 
 /** Limit on waiting callers. Further reads fail with `resourceExhausted`. */
@@ -14,6 +14,7 @@ interface Caller {
 interface Batch {
   readonly callers: Set<Caller>;
   readonly sentAtMs: number;
+  readonly term: Term;
 }
 
 export interface BarrierSeams {
@@ -29,8 +30,8 @@ export interface BarrierSeams {
 
 /**
  * Barriers for linearizable reads. All callers of one turn share a read index request. A request
- * that times out is retried with a new context, so that a late response cannot confirm a newer
- * read.
+ * is retried after a timeout or an election, with a new context, so that a late response cannot
+ * confirm a newer read.
  */
 export class ReadBarriers {
   readonly #seams: BarrierSeams;
@@ -71,18 +72,18 @@ export class ReadBarriers {
     });
   }
 
-  /** Sends one request for all queued and timed-out callers. Called once per turn. */
-  flush(): void {
+  /** Sends one request for all queued callers and those to retry. Called once per turn. */
+  flush(term: Term = 0): void {
     const nowMs = this.#seams.nowMs();
-    for (const [key, { callers, sentAtMs }] of this.#inFlight) {
-      if (nowMs - sentAtMs < this.#seams.retryMs) continue;
+    for (const [key, batch] of this.#inFlight) {
+      if (batch.term === term && nowMs - batch.sentAtMs < this.#seams.retryMs) continue;
       this.#inFlight.delete(key);
-      for (const caller of callers) this.#queued.add(caller);
+      for (const caller of batch.callers) this.#queued.add(caller);
     }
     if (this.#queued.size === 0) return;
     const context = this.#nextContext();
     if (!this.#seams.ask(context)) return;
-    this.#inFlight.set(keyOf(context), { callers: new Set(this.#queued), sentAtMs: nowMs });
+    this.#inFlight.set(keyOf(context), { callers: new Set(this.#queued), sentAtMs: nowMs, term });
     this.#queued.clear();
   }
 
