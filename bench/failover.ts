@@ -87,6 +87,8 @@ async function killLeader({ members }: Contender, replicas: number): Promise<num
   await killed;
   await leader.restart();
   await untilReady(members);
+  // Its node may never have been down. Until it has rejoined, another kill would end the quorum.
+  await timeUntil(() => tryScale(leader.socket, SERVICE, replicas), 120_000);
   return ms;
 }
 
