@@ -163,7 +163,7 @@ class MultiplexServer {
     const { rule, stopping, startLimits } = this.#state;
     stopping.throwIfAborted();
     if (route === undefined || route.method.kind === "clientStream")
-      throw new OperationalError("unimplemented", `Cannot multiplex the method "${start.path}"`);
+      throw new OperationalError("unimplemented", `Unknown method ${start.path}`);
     const { method, handler } = route;
     this.#startingCount++;
     await startLimits[route.method.kind].wait(call);
