@@ -18,6 +18,9 @@ export interface Side {
   readonly sockets: readonly string[];
 }
 
+/** The outputs name the leader, so a stall must not cause an election. Docker waits 10 s. */
+const STABLE_LEADER = ["--raft-election-ticks", "60"];
+
 /** A Skein cluster and a Docker swarm side by side, with three managers each. */
 export class BothSides implements AsyncDisposable {
   readonly ours: Side;
@@ -44,7 +47,7 @@ export class BothSides implements AsyncDisposable {
     const rig = await Rig.up({
       hosts: Array.from({ length: 2 * MANAGERS }, () => ({ engine: RECENT_ENGINE }) as const),
     });
-    const daemons = rig.hosts.slice(0, MANAGERS).map((host) => new Daemon(host));
+    const daemons = rig.hosts.slice(0, MANAGERS).map((host) => new Daemon(host, STABLE_LEADER));
     const sides = new BothSides(rig, daemons);
     try {
       await Promise.all(daemons.map((daemon) => daemon.start()));
