@@ -93,10 +93,7 @@ export class RpcServer {
       rechecks: new Set(),
       cancelLimit: new TurnLimit(clock, STREAMS_PER_TURN),
       routes: this.#routes,
-      startLimits: {
-        unary: new TurnLimit(clock, UNARY_CALLS_PER_TURN, UNARY_BACKLOG_SHARE),
-        serverStream: new TurnLimit(clock, STREAMS_PER_TURN),
-      },
+      startLimits: startLimitsOf(clock),
     };
     const members = createGrpc(
       clock,
@@ -216,6 +213,13 @@ export class RpcServer {
     await Promise.all([closed, ...drained]);
     force();
   }
+}
+
+function startLimitsOf(clock: Clock): MultiplexState["startLimits"] {
+  return {
+    unary: new TurnLimit(clock, UNARY_CALLS_PER_TURN, UNARY_BACKLOG_SHARE),
+    serverStream: new TurnLimit(clock, STREAMS_PER_TURN),
+  };
 }
 
 /** Creates a gRPC server that serves injected sockets instead of listening. */

@@ -60,5 +60,5 @@ export function callStatusOf(error: unknown, path: string, log: Log): CallStatus
 export function grpcStatusOf({ code, details, reason }: CallStatus): grpc.StatusObject {
   const metadata = new grpc.Metadata();
   if (reason !== "") metadata.set(REASON_HEADER, reason);
-  return { code, details, metadata };
+  return { code: statusOfCode(codeOfStatus(code)), details, metadata };
 }

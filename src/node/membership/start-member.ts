@@ -65,10 +65,7 @@ export function startMember(
   const memberDeps: MemberDeps = {
     ...deps,
     ...listeners,
-    onManager: (manager) => {
-      paceMarkingByAllocation();
-      return listeners.onManager?.(manager) ?? (() => undefined);
-    },
+    onManager: withPacedMarking(listeners.onManager),
     engine,
     transport: grpcTransport,
     timing: { ...FAST_TIMING, ...options.raft },
@@ -105,6 +102,14 @@ export function startMember(
     }
   };
   return { member, engine, hostNetworks, controller, ended: run() };
+}
+
+/** Only a manager's heap grows large. */
+function withPacedMarking(onManager: MemberDeps["onManager"]): Required<MemberDeps>["onManager"] {
+  return (manager) => {
+    paceMarkingByAllocation();
+    return onManager?.(manager) ?? (() => undefined);
+  };
 }
 
 function usageDeps({ clock, log, options, engineKind }: DaemonDeps, member: Member): UsageDeps {

@@ -32,7 +32,7 @@ export class LightSignal implements AbortSignal {
         else listener.handleEvent(event);
       } catch (error) {
         // As in an `EventTarget`, the error is uncaught and the other listeners still run.
-        process.nextTick(() => {
+        queueMicrotask(() => {
           throw error;
         });
       }
