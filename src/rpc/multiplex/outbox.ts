@@ -33,7 +33,7 @@ export class Outbox<Frame> {
     this.#queue.set(frame, onWritten);
     if (this.#isBusy) return;
     this.#isBusy = true;
-    queueMicrotask(() => this.#writeNext());
+    void Promise.resolve().then(() => this.#writeNext());
   }
 
   /** Returns false if the frame has already been passed to `write`. */

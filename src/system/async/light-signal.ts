@@ -31,10 +31,8 @@ export class LightSignal implements AbortSignal {
         if (typeof listener === "function") listener(event);
         else listener.handleEvent(event);
       } catch (error) {
-        // As in an `EventTarget`, the error is uncaught and the other listeners still run.
-        queueMicrotask(() => {
-          throw error;
-        });
+        // As in an `EventTarget`, the other listeners still run and the error stays unhandled.
+        void Promise.reject(error);
       }
     }
     return true;
