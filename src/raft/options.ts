@@ -89,6 +89,8 @@ export interface RaftNodeOptions {
   readonly dialer: Dialer;
   readonly stateMachine: StateMachine;
   readonly timing?: RaftTiming;
+  /** Raises the election timeout to the largest multiple that does not exceed the result. */
+  readonly minElectionMs?: () => number;
   readonly limits?: Partial<RaftLimits>;
   /** Extra manager addresses (`host:port`) to query when checking for this member's removal. */
   readonly managers?: () => readonly string[];

@@ -73,6 +73,11 @@ export class ReplicatedStore implements Store {
     return this.#appliedIndex;
   }
 
+  /** Unlike `view`, it records no timing, so it may be read on every Raft tick. */
+  get nodeCount(): number {
+    return this.#state.view.nodes.size;
+  }
+
   view<T>(read: (tx: ReadTx) => T): T {
     const stopTimer = this.#startTimer("read");
     const result = read(this.#state.view);

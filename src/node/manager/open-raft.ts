@@ -13,6 +13,12 @@ import type { NodeState } from "../state/state-file.ts";
 import { lostNodes } from "./lost-nodes.ts";
 import type { ManagerContext, ManagerOptions } from "./manager-deps.ts";
 
+/**
+ * An election makes every node reconnect. In a large cluster, that stalls the new leader for long
+ * enough to cause the next election, unless the timeout grows with the number of nodes.
+ */
+const ELECTION_MS_PER_NODE = 0.5;
+
 /** Timeout of one Join call, which may be forwarded to the leader. */
 const JOIN_MS = 10_000;
 const JOIN_RETRY_MS = 500;
@@ -33,7 +39,8 @@ export async function openRaft(
     onFormerManagers: deps.saveFormerManagers,
     lostNodes: () => lostNodes(store, state.advertiseAddress),
   };
-  const options = { ...deps, epochs, storage, stateMachine: store };
+  const minElectionMs = (): number => ELECTION_MS_PER_NODE * store.nodeCount;
+  const options = { ...deps, epochs, storage, stateMachine: store, minElectionMs };
   return { raft: await openRaftNode(deps, state, options, signal), store };
 }
 

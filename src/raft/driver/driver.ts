@@ -91,7 +91,7 @@ export class Driver {
   #fault: { readonly error: unknown } | undefined;
 
   constructor(options: DriverOptions) {
-    const { clock, store, raftId, entropy, timing, limits, dialer } = options;
+    const { clock, store, raftId, entropy, timing, limits, dialer, minElectionMs } = options;
     const log = options.log.child("raft", { raftId: String(raftId) });
     this.#clock = clock;
     this.#log = log;
@@ -105,7 +105,7 @@ export class Driver {
       coreOptions(raftId, timing, limits, entropy.prng(), (record) => tracer.note(record)),
       { hardState: store.hardState, log: store.takeLog() },
     );
-    this.ticker = new Ticker({ clock, log, ...timing }, (tick) => {
+    this.ticker = new Ticker({ clock, log, ...timing, minElectionMs }, (tick) => {
       this.#pendingTick = tick;
       this.wake();
     });

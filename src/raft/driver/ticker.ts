@@ -6,6 +6,8 @@ export interface TickerOptions {
   readonly log: Log;
   readonly tickMs: number;
   readonly electionTicks: number;
+  /** See `RaftNodeOptions`. */
+  readonly minElectionMs?: (() => number) | undefined;
 }
 
 export interface Tick {
@@ -15,7 +17,7 @@ export interface Tick {
   readonly overslept: boolean;
 }
 
-/** Upper bound of the election timeout multiplier. */
+/** Upper bound of the multiplier that stalls cause. */
 const MAX_FACTOR = 8;
 /** The multiplier is halved after this long without a stall. */
 const DECAY_MS = 10_000;
@@ -40,12 +42,13 @@ export class Ticker {
 
   /** Current multiplier of the election timeout. */
   get factor(): number {
-    return this.#factor;
+    const { tickMs, electionTicks, minElectionMs } = this.#options;
+    return Math.max(this.#factor, Math.floor((minElectionMs?.() ?? 0) / (tickMs * electionTicks)));
   }
 
   /** Current election timeout, without jitter. */
   get electionMs(): number {
-    return this.#options.tickMs * this.#options.electionTicks * this.#factor;
+    return this.#options.tickMs * this.#options.electionTicks * this.factor;
   }
 
   start(): void {
@@ -94,7 +97,7 @@ export class Ticker {
     this.#schedule();
     this.#decayFactor();
     this.#ticks++;
-    this.#onTick({ election: this.#ticks % this.#factor === 0, overslept: late });
+    this.#onTick({ election: this.#ticks % this.factor === 0, overslept: late });
   }
 
   #decayFactor(): void {

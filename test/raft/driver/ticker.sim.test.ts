@@ -75,3 +75,21 @@ test.serial(
     t.is(ticker.factor, 1);
   },
 );
+
+test.serial("Ticker: a minimum slows only the election timer, in whole multiples", async (t) => {
+  const sim = new Simulation(1);
+  const { clock, log } = sim.process("m1");
+  let minMs = 499;
+  const ticks: Tick[] = [];
+  const options = { clock, log, tickMs: 50, electionTicks: 5, minElectionMs: () => minMs };
+  const ticker = new Ticker(options, (tick) => ticks.push(tick));
+  t.is(ticker.electionMs, 250);
+
+  minMs = 5000;
+  ticker.start();
+  await sim.advance(5000);
+  ticker.stop();
+
+  t.is(ticker.electionMs, 5000);
+  t.deepEqual([ticks.length, ticks.filter(({ election }) => election).length], [100, 5]);
+});
