@@ -32,7 +32,9 @@ export class LightSignal implements AbortSignal {
         else listener.handleEvent(event);
       } catch (error) {
         // As in an `EventTarget`, the other listeners still run and the error stays unhandled.
-        void Promise.reject(error);
+        void Promise.resolve().then(() => {
+          throw error;
+        });
       }
     }
     return true;
