@@ -1,3 +1,4 @@
+import { setImmediate } from "node:timers/promises";
 import { MAX_FRAMES } from "./protocol.ts";
 
 /** A batch is closed at this size, which keeps it below the server's limit for a request. */
@@ -33,7 +34,7 @@ export class Outbox<Frame> {
     this.#queue.set(frame, onWritten);
     if (this.#isBusy) return;
     this.#isBusy = true;
-    void Promise.resolve().then(() => this.#writeNext());
+    void setImmediate().then(() => this.#writeNext()); // Collects the frames of this turn.
   }
 
   /** Returns false if the frame has already been passed to `write`. */
