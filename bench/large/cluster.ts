@@ -1,13 +1,4 @@
-import {
-  closeSync,
-  existsSync,
-  writeFileSync,
-  mkdirSync,
-  mkdtempSync,
-  openSync,
-  readFileSync,
-  rmSync,
-} from "node:fs";
+import { closeSync, mkdirSync, mkdtempSync, openSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { setTimeout } from "node:timers/promises";
@@ -47,12 +38,6 @@ export async function request<T>(
   throw new Error(`${method} ${path}: ${JSON.stringify(response)}`);
 }
 
-/** Real agents run on other machines. Linux weighs a session by its group's nice value. */
-function lowerPriority(pid: number): void {
-  const group = `/proc/${pid}/autogroup`;
-  if (existsSync(group)) writeFileSync(group, "5");
-}
-
 function addressOf(number: number): string {
   return `127.35.${process.pid % 250}.${number}:2377`;
 }
@@ -89,7 +74,6 @@ export class LargeCluster implements AsyncDisposable {
 
   /** Starts three managers and creates the agents, which do not connect yet. */
   async form(workerCount: number, directCount: number): Promise<void> {
-    lowerPriority(this.agents.pid);
     const founder = await this.#startDaemon(1);
     // Every node takes an address of the ingress network.
     const pool = { DefaultAddrPool: ["10.0.0.0/8"], SubnetSize: 16 };
