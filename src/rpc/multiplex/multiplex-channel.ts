@@ -8,7 +8,7 @@ import { AGENT_PATHS, CHUNK_BYTES } from "./protocol.ts";
 export const UNSUPPORTED = new OperationalError("unimplemented", "The peer cannot multiplex calls");
 
 export interface MultiplexPeer {
-  /** Opens a stream if there is none. Returns undefined if the peer does not support it. */
+  /** Opens the stream on first use. Returns undefined if the peer cannot multiplex calls. */
   multiplexer(): MultiplexClient | undefined;
   /** Cancels the call when `signal` aborts. Returns a function that unsubscribes. */
   watch(call: Pick<MultiplexedCall, "cancel">, signal: AbortSignal): () => void;
