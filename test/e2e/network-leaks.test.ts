@@ -55,11 +55,18 @@ async function updateService({ daemons: [first] }: Cluster, cycle: number): Prom
   });
 }
 
-async function killContainer({ daemons }: Cluster, cycle: number): Promise<void> {
-  const daemon = daemons[cycle % daemons.length]!;
-  const filter = ["--filter", "label=com.docker.swarm.service.name=web"];
-  const [id] = (await daemon.host.docker("ps", "-q", ...filter)).split("\n");
-  if (id !== undefined && id !== "") await daemon.host.docker("kill", id);
+/** Waits for the manager, which counts the task as running until the agent reports the exit. */
+async function killContainer(cluster: Cluster, cycle: number): Promise<void> {
+  const daemon = cluster.daemons[cycle % cluster.daemons.length]!;
+  const [id] = await cluster.containersOn(daemon, "web");
+  if (id === undefined) return;
+  const label = '{{index .Config.Labels "com.docker.swarm.task.id"}}';
+  const taskId = await daemon.host.docker("inspect", "--format", label, id);
+  await daemon.host.docker("kill", id);
+  await until("the manager no longer lists the killed task as desired", async () => {
+    const tasks = await cluster.wanted(cluster.daemon(1), "web");
+    return tasks?.every(({ ID }) => ID !== taskId) === true;
+  });
 }
 
 /** Restarts a worker's daemon. Its containers keep running. */
