@@ -13,7 +13,7 @@ import type { EngineKind } from "../engine/engine-kind.ts";
 import { openNetworks, type HostNetworks } from "../engine/host-networks.ts";
 import type { StateDirectory } from "../state/state-directory.ts";
 import type { NodeState } from "../state/state-file.ts";
-import { paceMarkingByAllocation } from "../../system/real/runtime.ts";
+import { tuneV8 } from "../../system/real/v8-tuning.ts";
 import { reportUsage, type UsageDeps } from "../../worker/usage/report-usage.ts";
 import type { MemberDeps, MemberOptions } from "./member-deps.ts";
 import { Member } from "./member.ts";
@@ -65,7 +65,7 @@ export function startMember(
   const memberDeps: MemberDeps = {
     ...deps,
     ...listeners,
-    onManager: withPacedMarking(listeners.onManager),
+    onManager: withManagerTuning(listeners.onManager),
     engine,
     transport: grpcTransport,
     timing: { ...FAST_TIMING, ...options.raft },
@@ -104,10 +104,9 @@ export function startMember(
   return { member, engine, hostNetworks, controller, ended: run() };
 }
 
-/** Only a manager's heap grows large. */
-function withPacedMarking(onManager: MemberDeps["onManager"]): Required<MemberDeps>["onManager"] {
+function withManagerTuning(onManager: MemberDeps["onManager"]): Required<MemberDeps>["onManager"] {
   return (manager) => {
-    paceMarkingByAllocation();
+    tuneV8("manager");
     return onManager?.(manager) ?? (() => undefined);
   };
 }

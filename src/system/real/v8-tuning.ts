@@ -1,0 +1,34 @@
+/** V8 settings that depend on the node's role. */
+export type RuntimeRole = "worker" | "manager";
+
+type FlagsByRole = Readonly<Record<RuntimeRole, readonly string[]>>;
+
+/**
+ * By major version of Node.js, because V8 renames its flags. Other versions keep their defaults.
+ *
+ * A worker optimizes only functions that are ten times as hot, so an idle one never loads the
+ * optimizing compiler. A manager restores V8's thresholds, and keeps the garbage collector from
+ * marking its large heap on the event loop within 500 ms.
+ */
+const FLAGS: Readonly<Record<string, FlagsByRole>> = {
+  20: {
+    worker: ["--interrupt-budget=675840"],
+    manager: ["--interrupt-budget=67584", "--no-incremental-marking-task"],
+  },
+  24: {
+    worker: ["--invocation-count-for-maglev=4000", "--invocation-count-for-turbofan=30000"],
+    manager: [
+      "--invocation-count-for-maglev=400",
+      "--invocation-count-for-turbofan=3000",
+      "--external-memory-accounted-in-global-limit",
+    ],
+  },
+};
+
+export function v8FlagsOf(role: RuntimeRole): readonly string[] {
+  return FLAGS[Number.parseInt(process.versions.node)]?.[role] ?? [];
+}
+
+export function tuneV8(role: RuntimeRole): void {
+  for (const flag of v8FlagsOf(role)) process.getBuiltinModule("node:v8").setFlagsFromString(flag);
+}
