@@ -11,6 +11,7 @@ import type { Batch } from "../store/batch.ts";
 import { TimeSlice } from "../../system/async/pacing.ts";
 import { decodeActions, joinEntry } from "./entry.ts";
 import { GroupCommit, type QueuedTransaction } from "./group-commit.ts";
+import { GroupDelay } from "./group-delay.ts";
 import type { Proposer, RaftMembership } from "./raft-seam.ts";
 import { decodeSnapshot } from "./snapshot-reader.ts";
 import { encodeSnapshot } from "./snapshot.ts";
@@ -44,9 +45,10 @@ export class ReplicatedStore implements Store {
   readonly #metrics: Metrics | undefined;
   readonly #state = new StoreState();
   readonly #listeners = new Set<(commit: Commit) => void>();
+  readonly #delay: GroupDelay;
   #appliedIndex = 0;
   #raft: { readonly proposer: Proposer; readonly signal: AbortSignal } | undefined;
-  #waiting: QueuedTransaction[] = [];
+  readonly #waiting: QueuedTransaction[] = [];
   #draining: Promise<void> | undefined;
 
   constructor(deps: {
@@ -59,6 +61,7 @@ export class ReplicatedStore implements Store {
     this.#clock = deps.clock;
     this.#entropy = deps.entropy;
     this.#log = deps.log;
+    this.#delay = new GroupDelay(deps.clock);
   }
 
   /**
@@ -109,6 +112,7 @@ export class ReplicatedStore implements Store {
         },
         reject,
       });
+      if (!divisible) this.#delay.onQueued();
       this.#draining ??= this.#drain();
     });
   }
@@ -194,10 +198,9 @@ export class ReplicatedStore implements Store {
     while (this.#waiting.length > 0) {
       // Let transactions queued in the same tick join this group.
       await Promise.resolve();
+      if (this.#delay.isWaiting) await this.#delay.wait();
       if (this.#isCatchingUp()) {
-        const refused = this.#waiting;
-        this.#waiting = [];
-        for (const waiting of refused) waiting.reject(catchingUp());
+        for (const waiting of this.#dequeue(Infinity)) waiting.reject(catchingUp());
         continue;
       }
       const stopTimer = this.#startTimer("batch");
@@ -208,15 +211,24 @@ export class ReplicatedStore implements Store {
       const steps = group.runInSteps(this.#waiting, () => slice?.isExpired === true);
       let step = steps.next();
       for (; step.done !== true; step = steps.next()) if (slice.isExpired) await slice.renew();
-      this.#waiting = this.#waiting.slice(step.value);
+      const requestCount = countRequests(this.#dequeue(step.value));
+      const startMs = this.#clock.monotonicMs();
       await this.#propose(group, stamp.version);
       stopTimer?.();
       stopLockTimer?.();
       // A group without writes does no I/O, so the next one runs in the same turn.
-      if (this.#appliedIndex !== stamp.version) slice = undefined;
-      else if (slice.isExpired) await slice.renew();
+      if (this.#appliedIndex !== stamp.version) {
+        slice = undefined;
+        this.#delay.onCommitted(requestCount, startMs);
+      } else if (slice.isExpired) await slice.renew();
     }
     this.#draining = undefined;
+  }
+
+  #dequeue(count: number): readonly QueuedTransaction[] {
+    const taken = this.#waiting.splice(0, count);
+    this.#delay.onDequeued(countRequests(taken));
+    return taken;
   }
 
   /**
@@ -266,6 +278,11 @@ export class ReplicatedStore implements Store {
     }
     return index;
   }
+}
+
+/** The leader's loops write divisible transactions, and no client waits for those. */
+function countRequests(transactions: readonly QueuedTransaction[]): number {
+  return transactions.reduce((count, { divisible }) => count + Number(!divisible), 0);
 }
 
 function catchingUp(): OperationalError {
