@@ -11,6 +11,7 @@ import { isInConf, votersOf } from "../core/membership.ts";
 import { Raft } from "../core/raft.ts";
 import type { Ready, Write } from "../core/ready.ts";
 import { DiskQueue } from "../disk/disk-queue.ts";
+import { DeferralTimer } from "../peers/deferral-timer.ts";
 import { EpochWatch } from "../peers/epoch-watch.ts";
 import { OwnRemoval } from "./own-removal.ts";
 import { ProposalBatcher } from "./proposal-batcher.ts";
@@ -39,9 +40,6 @@ export interface DriverOptions extends RaftNodeOptions {
   /** Called after every turn. */
   readonly onTurn: () => void;
 }
-
-/** Delay of deferred appends. Well below every timeout. */
-const DEFER_MS = 20;
 
 /** Larger writes start without yielding first: their many callers would delay the write. */
 const SMALL_WRITE_ENTRIES = 16;
@@ -79,6 +77,7 @@ export class Driver {
   readonly #snapshots: SnapshotTraffic;
   readonly #wake = new Wake();
   readonly #batcher: ProposalBatcher;
+  readonly #deferral: DeferralTimer;
   readonly #controller = new AbortController();
   #started = false;
   #inbox: Message[] = [];
@@ -87,7 +86,6 @@ export class Driver {
   #pendingTick: Tick | undefined;
   #leaving = false;
   #cancelLeave: () => void = () => undefined;
-  #cancelFlush: (() => void) | undefined;
   #fault: { readonly error: unknown } | undefined;
 
   constructor(options: DriverOptions) {
@@ -110,6 +108,7 @@ export class Driver {
       this.wake();
     });
     this.#batcher = new ProposalBatcher(clock, () => this.wake());
+    this.#deferral = new DeferralTimer(clock, this.raft, () => this.wake());
     this.#disk = new DiskQueue(store, clock, {
       replaced: (snapshot) => this.#applier.restore(snapshot),
       written: (writes, tookMs) => this.#onWritten(writes, tookMs),
@@ -217,7 +216,7 @@ export class Driver {
       this.ticker.stop();
       this.#cancelLeave();
       this.#batcher.stop();
-      this.#cancelFlush?.();
+      this.#deferral.stop();
       this.#snapshots.stop();
       this.epochs.stop();
       await this.peers.close();
@@ -280,15 +279,8 @@ export class Driver {
     const { messages, write } = ready;
     for (const message of inbox) this.#snapshots.discardUnused(message, write);
     for (const message of messages) this.#send(message);
-    if (this.raft.hasDeferred)
-      this.#cancelFlush ??= this.#clock.after(DEFER_MS, () => this.#flushDeferred());
+    if (this.raft.hasDeferred) this.#deferral.start();
     return ready;
-  }
-
-  #flushDeferred(): void {
-    this.#cancelFlush = undefined;
-    this.raft.flushDeferred();
-    this.wake();
   }
 
   /**
