@@ -35,7 +35,8 @@ export async function benchConverge(
   const requestLog = join(directory, "requests");
   const preload = new URL(`swarm/log-requests.js?file=${requestLog}`, import.meta.url);
   const [skein, docker] = await Promise.all([upSkein(["--import", preload.href]), upDocker()]);
-  const deployments = [asService(skein), asService(docker), asContainers(skein)];
+  // Skein's daemons would inspect the bare containers, which would raise the floor.
+  const deployments = [asService(skein), asService(docker), asContainers(docker)];
   const samples: Sample[] = [];
   try {
     for (let round = 0; round < rounds; round++) {
@@ -87,13 +88,14 @@ async function cpuByProgram({ name, members }: Contender): Promise<Counts> {
 function summarize(samples: readonly Sample[]): object {
   const column = <Key extends keyof Sample>(name: Sample["name"], key: Key): Sample[Key][] =>
     samples.filter((each) => each.name === name).map((each) => each[key]);
-  const skeinOver = (other: Sample["name"]): number =>
-    Number((median(column("skein", "wallMs")) / median(column(other, "wallMs"))).toFixed(2));
+  const ratioOf = (name: Sample["name"], other: Sample["name"]): number =>
+    Number((median(column(name, "wallMs")) / median(column(other, "wallMs"))).toFixed(2));
   return {
     ...compare(column("skein", "wallMs"), column("docker", "wallMs")),
     floorMs: { median: median(column("floor", "wallMs")), runs: column("floor", "wallMs") },
-    skeinOverDocker: skeinOver("docker"),
-    skeinOverFloor: skeinOver("floor"),
+    skeinOverDocker: ratioOf("skein", "docker"),
+    skeinOverFloor: ratioOf("skein", "floor"),
+    floorOverDocker: ratioOf("floor", "docker"),
     cpuMs: {
       skein: medians(column("skein", "cpuMs")),
       docker: medians(column("docker", "cpuMs")),
