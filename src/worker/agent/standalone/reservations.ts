@@ -38,6 +38,8 @@ export interface ReservationsDeps {
 }
 
 const RETRY_MS = 200;
+/** A delayed release can remove the reservation that the manager returned, before it is assigned. */
+const REPEAT_MS = 2000;
 /** The previous owner of a fixed address may have just exited, and not have released it yet. */
 const ADDRESS_IN_USE_RETRIES = 10;
 
@@ -86,14 +88,26 @@ export class Reservations {
 
   /** Resolves once the reservation is assigned to this node. Retries while there is no leader. */
   async reserve(request: ReservationRequest, signal: AbortSignal): Promise<Reservation> {
-    const id = await this.#request(request, signal);
-    while (!signal.aborted) {
-      const reservation = this.all().find((each) => each.id === id);
-      if (reservation) return reservation;
-      await this.#condition.wait(signal);
+    const { clock } = this.#deps;
+    let id = await this.#request(request, signal);
+    let repeatAtMs = clock.monotonicMs() + REPEAT_MS;
+    try {
+      for (;;) {
+        signal.throwIfAborted();
+        const reservation = this.all().find((each) => each.id === id);
+        if (reservation) return reservation;
+        const ms = repeatAtMs - clock.monotonicMs();
+        if (ms > 0) {
+          await this.#condition.wait(signal, { clock, ms });
+        } else {
+          id = await this.#request(request, signal);
+          repeatAtMs = clock.monotonicMs() + REPEAT_MS;
+        }
+      }
+    } catch (error) {
+      this.discard({ id, containerId: request.containerId });
+      throw error;
     }
-    this.discard({ id, containerId: request.containerId });
-    throw signal.reason;
   }
 
   /** Stops using a reservation. `flush` then notifies the managers. */

@@ -210,6 +210,23 @@ test("StandaloneNetworks: a restart between disconnect and connect keeps the con
     assert.deepEqual(endpoints(), []);
   }));
 
+test("StandaloneNetworks: a reservation that is released before its assignment is requested again", async (t) => {
+  const scene = new Scene(1);
+  const { sim, store } = scene.cluster;
+  await sim.finish(scene.standalone.connect("c1", "back", {}));
+  const unsubscribe = store.onCommit(({ changes }) => {
+    const created = changes.find(({ kind }) => kind === "task");
+    if (!created) return;
+    unsubscribe();
+    void store.update((tx) => tx.remove("task", created.object.id));
+  });
+
+  await sim.finish(scene.start("c1"));
+
+  t.true(scene.engine.containers.get("c1")?.isRunning);
+  t.is(scene.stored.length, 1);
+});
+
 test("reservation: the leader holds it until the nodes on its network have applied it", async (t) => {
   const scene = new Scene(1);
   const { sim, store, process } = scene.cluster;
