@@ -104,13 +104,13 @@ async function measure(
   }
 }
 
-/** Returns the highest value of each figure among the managers. */
-async function takeFigures({ managers }: LargeCluster): Promise<Figures[string]> {
+/** Returns the highest value of each figure among the managers, and the agents' CPU time. */
+async function takeFigures({ managers, agents }: LargeCluster): Promise<Figures[string]> {
   const all = await Promise.all(managers.map(({ child }) => child.call("takeFigures", undefined)));
   const highest: Figures[string] = {};
   for (const [name, value] of all.flatMap((figures) => Object.entries(figures)))
     highest[name] = Math.max(highest[name] ?? 0, value);
-  return highest;
+  return { ...highest, agentsCpuMs: await agents.call("takeCpuMs", undefined) };
 }
 
 /** Lists on each manager in turn. Returns the durations, with undefined for a failed request. */

@@ -21,6 +21,8 @@ Error.stackTraceLimit = 0;
 const nodes: { readonly id: string; readonly agent: SimulatedAgent; lifetime?: AbortController }[] =
   [];
 
+let previousCpuUsage = process.cpuUsage();
+
 function describe(index: number, trustRoot: Uint8Array): NodeDescription {
   return makeNodeDescription({
     hostname: `worker-${index}`,
@@ -64,6 +66,13 @@ const commands = {
   },
 
   totals: async (_: undefined) => totals,
+
+  /** Returns this process's CPU time since the previous call. */
+  async takeCpuMs(_: undefined) {
+    const { user, system } = process.cpuUsage(previousCpuUsage);
+    previousCpuUsage = process.cpuUsage();
+    return (user + system) / 1000;
+  },
 };
 
 export type AgentCommands = typeof commands;

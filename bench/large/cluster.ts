@@ -50,7 +50,8 @@ function membershipOf({ address }: Manager): object {
 export class LargeCluster implements AsyncDisposable {
   readonly agents = new Child<AgentCommands>("../large/agents.js", {
     detached: true,
-    execArgv: ["--max-semi-space-size=64"],
+    // A full collection would pause all agents at once, and take the managers' cores.
+    execArgv: ["--max-semi-space-size=64", "--initial-old-space-size=3072"],
   });
   /** The managers that are alive. */
   managers: Manager[] = [];
