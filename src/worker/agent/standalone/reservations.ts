@@ -100,7 +100,7 @@ export class Reservations {
         if (ms > 0) {
           await this.#condition.wait(signal, { clock, ms });
         } else {
-          id = await this.#request(request, signal);
+          id = (await this.#repeat(request, signal)) ?? id;
           repeatAtMs = clock.monotonicMs() + REPEAT_MS;
         }
       }
@@ -128,6 +128,18 @@ export class Reservations {
       for (const id of this.#released) if (!assigned.has(id)) this.#released.delete(id);
       this.#released.add(attachmentId);
       this.#releasing.delete(attachmentId);
+    }
+  }
+
+  /** Returns undefined if no manager responds, so that the caller checks its assignments again. */
+  async #repeat(request: ReservationRequest, signal: AbortSignal): Promise<string | undefined> {
+    try {
+      return await withDeadline(this.#deps.clock, REPEAT_MS, signal, (deadline) =>
+        this.#request(request, deadline),
+      );
+    } catch (error) {
+      if (errorCodeOf(error) === "deadlineExceeded") return undefined;
+      throw error;
     }
   }
 

@@ -32,6 +32,8 @@ class Scene {
   #agent = new AbortController();
   standalone: StandaloneNetworks;
   tasks: readonly Task[] = [];
+  assignmentDelayMs = 0;
+  isManagerReachable = true;
 
   constructor(seed: number) {
     this.cluster = new TestCluster(seed, [node("n1")]);
@@ -79,6 +81,8 @@ class Scene {
     return this.cluster.store.onCommit(() => {
       void stream.run(async () => {
         await this.#delay();
+        if (this.assignmentDelayMs > 0)
+          await this.cluster.process.clock.sleep(this.assignmentDelayMs, NEVER);
         const before = this.tasks;
         this.tasks = this.stored.filter(({ status }) => status!.state >= TaskState.ASSIGNED);
         for (const task of this.tasks) if (!before.includes(task)) listener(task);
@@ -105,6 +109,7 @@ class Scene {
     return {
       ...channel,
       unary: async (...call) => {
+        if (!this.isManagerReachable) throw new OperationalError("unavailable", "no manager");
         const response = await channel.unary(...call);
         await this.#delay();
         if (sim.prng.below(5) === 0) throw new OperationalError("unavailable", "response lost");
@@ -225,6 +230,20 @@ test("StandaloneNetworks: a reservation that is released before its assignment i
 
   t.true(scene.engine.containers.get("c1")?.isRunning);
   t.is(scene.stored.length, 1);
+});
+
+test("StandaloneNetworks: a late assignment is used while no manager answers requests", async (t) => {
+  const scene = new Scene(1);
+  const { sim } = scene.cluster;
+  await sim.finish(scene.standalone.connect("c1", "back", {}));
+  scene.assignmentDelayMs = 3_000;
+  const started = scene.start("c1");
+  await sim.advance(1_500);
+  scene.isManagerReachable = false;
+
+  await sim.finish(started);
+
+  t.true(scene.engine.containers.get("c1")?.isRunning);
 });
 
 test("reservation: the leader holds it until the nodes on its network have applied it", async (t) => {
