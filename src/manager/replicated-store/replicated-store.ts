@@ -212,15 +212,12 @@ export class ReplicatedStore implements Store {
       let step = steps.next();
       for (; step.done !== true; step = steps.next()) if (slice.isExpired) await slice.renew();
       const requestCount = countRequests(this.#dequeue(step.value));
-      const startMs = this.#clock.monotonicMs();
-      await this.#propose(group, stamp.version);
+      await this.#propose(group, stamp.version, requestCount);
       stopTimer?.();
       stopLockTimer?.();
       // A group without writes does no I/O, so the next one runs in the same turn.
-      if (this.#appliedIndex !== stamp.version) {
-        slice = undefined;
-        this.#delay.onCommitted(requestCount, startMs);
-      } else if (slice.isExpired) await slice.renew();
+      if (this.#appliedIndex !== stamp.version) slice = undefined;
+      else if (slice.isExpired) await slice.renew();
     }
     this.#draining = undefined;
   }
@@ -239,13 +236,15 @@ export class ReplicatedStore implements Store {
     return this.#raft?.proposer.catchingUp === true;
   }
 
-  async #propose(group: GroupCommit, version: number): Promise<void> {
+  async #propose(group: GroupCommit, version: number, requestCount: number): Promise<void> {
     let base = version;
     let failure: unknown;
     for (const entry of group.entries) {
       if (failure === undefined && entry.actions.length > 0) {
         try {
+          const startMs = this.#clock.monotonicMs();
           base = await this.#proposeOne(entry.actions, entry.data, base);
+          this.#delay.onCommitted(requestCount, startMs);
         } catch (error) {
           failure = error;
         }
@@ -280,7 +279,7 @@ export class ReplicatedStore implements Store {
   }
 }
 
-/** The leader's loops write divisible transactions, and no client waits for those. */
+/** Excludes divisible transactions, nearly all of which come from the leader's loops. */
 function countRequests(transactions: readonly QueuedTransaction[]): number {
   return transactions.reduce((count, { divisible }) => count + Number(!divisible), 0);
 }

@@ -3,8 +3,6 @@ import { makeNode } from "../../../src/model/generated/types.ts";
 import { Simulation } from "../../sim/simulation.ts";
 import { testStore } from "../support/test-store.ts";
 
-const TURNAROUND_MS = 0.5;
-
 interface Outcome {
   readonly entryCount: number;
   /** Duration of each write, in the order of their ends. */
@@ -14,7 +12,7 @@ interface Outcome {
 /** Runs closed-loop clients that start 0.1 ms apart. `writeCounts` has one element per client. */
 async function runClients(
   writeCounts: readonly number[],
-  { commitMs = 2, divisible = false } = {},
+  { commitMs = 2, turnaroundMs = 0.5, divisible = false } = {},
 ): Promise<Outcome> {
   const sim = new Simulation(1);
   const { clock } = sim.process("m1");
@@ -30,7 +28,7 @@ async function runClients(
         divisible,
       });
       latenciesMs.push(Math.round(clock.monotonicMs() - startMs));
-      await clock.sleep(TURNAROUND_MS, signal);
+      if (turnaroundMs > 0) await clock.sleep(turnaroundMs, signal);
     }
   });
   await sim.advance(10_000);
@@ -40,6 +38,19 @@ async function runClients(
 
 test.serial("GroupDelay: a single client waits only for its commit", async (t) => {
   t.deepEqual(await runClients([3]), { entryCount: 3, latenciesMs: [2, 2, 2] });
+  t.like(await runClients([3], { turnaroundMs: 0 }), { latenciesMs: [2, 2, 2] });
+});
+
+test.serial("GroupDelay: clients that return too late are rarely delayed", async (t) => {
+  for (const [clients, turnaroundMs] of [
+    [2, 4.5],
+    [4, 5],
+    [8, 10],
+  ] as const) {
+    const { latenciesMs } = await runClients(Array<number>(clients).fill(300), { turnaroundMs });
+    const meanMs = latenciesMs.reduce((sum, ms) => sum + ms) / latenciesMs.length;
+    t.true(meanMs < 2.5, `${clients} clients waited ${meanMs} ms on average`);
+  }
 });
 
 test.serial("GroupDelay: concurrent clients share one entry per round", async (t) => {
