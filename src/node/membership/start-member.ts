@@ -107,7 +107,11 @@ export function startMember(
 function withManagerTuning(onManager: MemberDeps["onManager"]): Required<MemberDeps>["onManager"] {
   return (manager) => {
     tuneV8("manager");
-    return onManager?.(manager) ?? (() => undefined);
+    const onStopped = onManager?.(manager);
+    return () => {
+      onStopped?.();
+      tuneV8("worker");
+    };
   };
 }
 

@@ -6,9 +6,9 @@ type FlagsByRole = Readonly<Record<RuntimeRole, readonly string[]>>;
 /**
  * By major version of Node.js, because V8 renames its flags. Other versions keep their defaults.
  *
- * A worker optimizes only functions that are ten times as hot, so an idle one never loads the
- * optimizing compiler. A manager restores V8's thresholds, and keeps the garbage collector from
- * marking its large heap on the event loop within 500 ms.
+ * A worker optimizes only functions that are ten times as hot, which saves the optimizing compiler's
+ * memory. A manager restores V8's thresholds. Its last flag avoids long stalls while a large heap is
+ * marked: Node.js 20 marks in scheduled tasks, and Node.js 24 after every 64 MB of buffers.
  */
 const FLAGS: Readonly<Record<string, FlagsByRole>> = {
   20: {
