@@ -36,6 +36,14 @@ test.serial("DeferralTimer: flushes when proposals pause", async (t) => {
   t.is(flushedMs, 60);
 });
 
-test.serial("DeferralTimer: a stalled fast follower delays a commit by 20 ms", async (t) => {
-  t.is(await flushTimeMs((log) => log.lastIndex++), 20);
-});
+test.serial(
+  "DeferralTimer: flushes at the first check that finds an earlier entry uncommitted",
+  async (t) => {
+    t.is(await flushTimeMs((log) => log.lastIndex++), 20);
+    const stallingAfterStart = await flushTimeMs((log) => {
+      log.commitIndex = 1;
+      log.lastIndex++;
+    });
+    t.is(stallingAfterStart, 40);
+  },
+);
