@@ -112,6 +112,7 @@ export interface UpdateOptions {
   /**
    * Allows splitting an oversized transaction across log entries. Use it only if a partial commit
    * can be completed later. Without it, such a transaction fails with `resourceExhausted`.
+   * A divisible transaction counts as background work: no group waits for its caller's next one.
    */
   readonly divisible?: boolean;
 }
