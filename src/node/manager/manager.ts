@@ -65,6 +65,7 @@ export async function runManager(
 ): Promise<void> {
   const { clock, log, directory } = context;
   while (!signal.aborted) {
+    context.onRole?.(host.hasManagerRole ? "manager" : "worker");
     if (!host.hasManagerRole) {
       // A worker certificate is issued only after the member has left the raft group.
       await host.retireRaftLog(signal);

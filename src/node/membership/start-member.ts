@@ -65,7 +65,7 @@ export function startMember(
   const memberDeps: MemberDeps = {
     ...deps,
     ...listeners,
-    onManager: withManagerTuning(listeners.onManager),
+    onRole: tuneV8,
     engine,
     transport: grpcTransport,
     timing: { ...FAST_TIMING, ...options.raft },
@@ -102,17 +102,6 @@ export function startMember(
     }
   };
   return { member, engine, hostNetworks, controller, ended: run() };
-}
-
-function withManagerTuning(onManager: MemberDeps["onManager"]): Required<MemberDeps>["onManager"] {
-  return (manager) => {
-    tuneV8("manager");
-    const onStopped = onManager?.(manager);
-    return () => {
-      onStopped?.();
-      tuneV8("worker");
-    };
-  };
 }
 
 function usageDeps({ clock, log, options, engineKind }: DaemonDeps, member: Member): UsageDeps {
