@@ -46,7 +46,7 @@ export const DISPATCHER_DEFAULTS: DispatcherOptions = {
   heartbeatPeriodMs: 1_000,
   heartbeatJitter: 0.1,
   missedBeats: 3,
-  reconnectGraceMs: 2_000,
+  reconnectGraceMs: 1_800,
   restartGraceMs: 15_000,
   unknownGraceFactor: 3,
   unknownAfterMs: 1_000,
