@@ -8,6 +8,8 @@ import { median } from "./swarm/statistics.ts";
 const IMAGE = "skein/busybox:1";
 const CLIENTS = [1, 16, 64];
 const CREATES_MS = 5_000;
+/** On a shared machine, a single client's rate can halve or double within seconds. */
+const SLICE_MS = 1_000;
 /** Real daemons are long-running, so both contenders warm up before the measurement. */
 const WARM_UP = { clients: 16, ms: 10_000 };
 const SERVICES = 1_000;
@@ -85,15 +87,17 @@ async function measureCreates(
   print: Print,
 ): Promise<Samples[]> {
   const samples = contenders.map((): Samples => []);
+  const sockets = contenders.map(({ members }) => members[0]?.socket ?? "");
+  for (const socket of sockets) {
+    await createRate(socket, "warm", WARM_UP.clients, WARM_UP.ms);
+    await clear(socket);
+  }
   for (let round = 0; round < rounds; round++) {
-    for (const [at, { members, name }] of contenders.entries()) {
-      const socket = members[0]?.socket ?? "";
-      if (round === 0) {
-        await createRate(socket, "warm", WARM_UP.clients, WARM_UP.ms);
-        await clear(socket);
-      }
-      const rates: number[] = [];
-      for (const clients of CLIENTS)
+    const singleRates = await singleClientRates(sockets);
+    for (const [at, { name }] of contenders.entries()) {
+      const socket = sockets[at]!;
+      const rates = [singleRates[at]!];
+      for (const clients of CLIENTS.slice(1))
         rates.push(await createRate(socket, `c${clients}`, clients, CREATES_MS));
       await clear(socket);
       samples[at]?.push(rates);
@@ -101,6 +105,20 @@ async function measureCreates(
     }
   }
   return samples;
+}
+
+/**
+ * Alternates between the contenders in short slices. With many clients, one contender's background
+ * work would slow down the other's slice.
+ */
+async function singleClientRates(sockets: readonly string[]): Promise<number[]> {
+  const sliceCount = CREATES_MS / SLICE_MS;
+  const sums = sockets.map(() => 0);
+  for (let slice = 0; slice < sliceCount; slice++) {
+    for (const [at, socket] of sockets.entries())
+      sums[at]! += await createRate(socket, `single${slice}`, 1, SLICE_MS);
+  }
+  return sums.map((sum) => Math.round(sum / sliceCount));
 }
 
 /** Returns services created per second by closed-loop clients. */
