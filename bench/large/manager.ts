@@ -12,24 +12,26 @@ const PROFILED_TURN_MS = 30;
 const schedstat = openSync("/proc/thread-self/schedstat", "r");
 const buffer = Buffer.alloc(64);
 
-/** Excludes the time in which other processes had the core. */
-function threadCpuMs(): number {
-  return parseInt(buffer.toString("latin1", 0, readSync(schedstat, buffer, 0, 64, 0))) / 1e6;
+/** Returns the time, and how long this thread has run on a core and waited for one. */
+function sample(): { atMs: number; cpuMs: number; waitMs: number } {
+  const text = buffer.toString("latin1", 0, readSync(schedstat, buffer, 0, 64, 0));
+  const [cpuMs = 0, waitMs = 0] = text.split(" ").map((ns) => Number(ns) / 1e6);
+  return { atMs: Number(process.hrtime.bigint()) / 1e6, cpuMs, waitMs };
 }
 
-const monotonicMs = (): number => Number(process.hrtime.bigint()) / 1e6;
-const noFigures = { cpuMs: 0, turnMs: 0, turnCpuMs: 0, longTurns: 0, gcPauseMs: 0 };
+const noFigures = { cpuMs: 0, turnMs: 0, turnCpuMs: 0, turnWaitMs: 0, longTurns: 0, gcPauseMs: 0 };
 let figures = { ...noFigures };
-let last = { atMs: monotonicMs(), cpuMs: threadCpuMs() };
+let last = sample();
 let profiler: Session | undefined;
 const turns: { fromMs: number; toMs: number; cpuMs: number }[] = [];
 
 function probe(): void {
-  const now = { atMs: monotonicMs(), cpuMs: threadCpuMs() };
+  const now = sample();
   const cpuMs = now.cpuMs - last.cpuMs;
   figures.cpuMs += cpuMs;
   figures.turnMs = Math.max(figures.turnMs, now.atMs - last.atMs);
   figures.turnCpuMs = Math.max(figures.turnCpuMs, cpuMs);
+  figures.turnWaitMs = Math.max(figures.turnWaitMs, now.waitMs - last.waitMs);
   if (cpuMs > LONG_TURN_MS) figures.longTurns++;
   if (profiler && cpuMs > PROFILED_TURN_MS)
     turns.push({ fromMs: last.atMs, toMs: now.atMs, cpuMs });
