@@ -72,3 +72,26 @@ test.serial(
     t.deepEqual(matchIndexes(), [before + 3, before + 5]);
   },
 );
+
+test.serial("Driver: steady commits defer a slow follower for up to 100 ms", async (t) => {
+  const sim = new Simulation(14);
+  const cluster = new RaftCluster(sim);
+  await cluster.form(3);
+  const leader = cluster.leader();
+  await sim.advance(1000);
+  const slowestIndex = (): number =>
+    Math.min(...leader.running.status().members.map(({ matchIndex = Infinity }) => matchIndex));
+  const intervalsMs: number[] = [];
+  let last = { index: slowestIndex(), atMs: sim.nowMs };
+
+  while (intervalsMs.length < 6) {
+    await sim.finish(cluster.propose(leader, `p${sim.nowMs}`));
+    await sim.advance(2);
+    if (slowestIndex() === last.index) continue;
+    intervalsMs.push(sim.nowMs - last.atMs);
+    last = { index: slowestIndex(), atMs: sim.nowMs };
+  }
+
+  t.true(Math.max(...intervalsMs) > 60, `catch-ups after ${intervalsMs.join(", ")} ms`);
+  t.true(Math.max(...intervalsMs) < 130, `catch-ups after ${intervalsMs.join(", ")} ms`);
+});
