@@ -1,3 +1,4 @@
+import { openManager } from "../../src/node/manager/manager.ts";
 import type { MemberDeps, MemberOptions } from "../../src/node/membership/member-deps.ts";
 import { Member as CurrentMember } from "../../src/node/membership/member.ts";
 import { runMember } from "../../src/node/membership/run-member.ts";
@@ -18,6 +19,7 @@ export class Member extends CurrentMember {
       ...released,
       directory: adaptFiles(released.directory),
       transport: adaptTransport(released.carrier),
+      openManager,
     };
     super(deps, { ...options, initialObjects: options.seed, forceNewCluster: options.alone });
     this.#deps = deps;

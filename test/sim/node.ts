@@ -15,6 +15,7 @@ import { createCluster } from "../../src/node/membership/create-cluster.ts";
 import { enrol } from "../../src/node/membership/enrol.ts";
 import { clearTasks, leaveRaft } from "../../src/node/membership/leave.ts";
 import type { MemberDeps } from "../../src/node/membership/member-deps.ts";
+import { openManager } from "../../src/node/manager/manager.ts";
 import { Member } from "../../src/node/membership/member.ts";
 import { runMember } from "../../src/node/membership/run-member.ts";
 import type { NodeState } from "../../src/node/state/state-file.ts";
@@ -89,6 +90,7 @@ export async function runNode(
     transport: network.carrier(process),
     timing: FAST_TIMING,
     limits,
+    openManager,
     describe: async (signal) => describeSkein(await engine.describe(signal)),
   };
   const member = new Member(deps, { ...membership, facts });

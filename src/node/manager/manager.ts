@@ -1,4 +1,3 @@
-import { errorCodeOf, messageOf } from "../../base/errors.ts";
 import { Demotions } from "../../manager/ca/demotions.ts";
 import { followLeadership, runLeader } from "../../manager/leader/leader.ts";
 import type { ReplicatedStore } from "../../manager/replicated-store/replicated-store.ts";
@@ -9,10 +8,9 @@ import type { RpcListener } from "../../rpc/rpc-transport.ts";
 import { CfsslSigner } from "../../security/cfssl-signer.ts";
 import { childController, withDeadline } from "../../system/async/deadline.ts";
 import { runConcurrently } from "../../system/async/run-concurrently.ts";
-import type { Wake } from "../../system/async/wake.ts";
 import { gauge, type MetricFamily } from "../../system/metrics.ts";
 import type { Channel, Route } from "../../system/rpc.ts";
-import { StorageFailure, type Storage } from "../../system/storage/storage.ts";
+import type { Storage } from "../../system/storage/storage.ts";
 import { runEngineGossip } from "../engine/engine-gossip.ts";
 import { RaftMetrics } from "../monitor/raft-metrics.ts";
 import { StoreMetrics } from "../monitor/store-metrics.ts";
@@ -29,106 +27,14 @@ import { openRaft } from "./open-raft.ts";
 import { ManagerServices } from "./services.ts";
 
 const TRANSFER_TIMEOUT_MS = 2000;
-const RESTART_MS = 1000;
-/** How long a removed manager waits for its worker certificate. */
-const ROLE_CHANGE_MS = 3000;
 /** With more nodes, a follower lists them from its own store. */
 const MAX_FORWARDED_NODES = 100;
-
-/** The node that a manager runs on. Implemented by `Member`. */
-export interface ManagerHost {
-  readonly state: NodeState;
-  readonly hasManagerRole: boolean;
-  readonly certificateChanged: Wake;
-  managerOptions(): ManagerOptions;
-  saveRaftId(raftId: bigint): Promise<void>;
-  /** Publishes the manager to the rest of the node. Returns a function that detaches it. */
-  attachManager(handle: ManagerHandle): () => void;
-  setFault(message: string): void;
-  removeRaftLog(): Promise<void>;
-  archiveRaftLog(newerCluster: NewerCluster): Promise<void>;
-  retireRaftLog(signal: AbortSignal): Promise<void>;
-}
 
 export interface ManagerHandle {
   readonly manager: Manager;
   readonly server: RpcListener;
   /** Closes the cluster port and the raft log. */
   close(): Promise<void>;
-}
-
-/** Runs a manager whenever the node's certificate has that role, and restarts it after failures. */
-export async function runManager(
-  context: ManagerContext,
-  host: ManagerHost,
-  signal: AbortSignal,
-): Promise<void> {
-  const { clock, log, directory } = context;
-  while (!signal.aborted) {
-    context.onRole?.(host.hasManagerRole ? "manager" : "worker");
-    if (!host.hasManagerRole) {
-      // A worker certificate is issued only after the member has left the raft group.
-      await host.retireRaftLog(signal);
-      if (signal.aborted) return;
-      await directory.setUnlockKey(undefined); // Workers start without a key.
-      await host.certificateChanged.wait(signal);
-      continue;
-    }
-    const { controller, release } = childController(signal);
-    const demotion = abortWhenDemoted(host, controller);
-    try {
-      await runOnce(context, host, controller.signal);
-      host.setFault("");
-    } catch (error) {
-      if (controller.signal.aborted) continue;
-      // A restart cannot fix data loss or a disk that rejects writes.
-      if (error instanceof StorageFailure || errorCodeOf(error) === "dataLoss") throw error;
-      host.setFault(messageOf(error));
-      log.error("this node's manager failed", { error, retryInMs: RESTART_MS });
-      await clock.sleep(RESTART_MS, signal);
-    } finally {
-      controller.abort();
-      release();
-      await demotion;
-    }
-  }
-}
-
-async function abortWhenDemoted(host: ManagerHost, controller: AbortController): Promise<void> {
-  while (!controller.signal.aborted) {
-    await host.certificateChanged.wait(controller.signal);
-    if (!host.hasManagerRole) controller.abort();
-  }
-}
-
-async function runOnce(
-  context: ManagerContext,
-  host: ManagerHost,
-  signal: AbortSignal,
-): Promise<void> {
-  const { clock, log } = context;
-  const handle = await openManager({ ...context, ...host.managerOptions() }, host.state, signal);
-  const { manager } = handle;
-  const { raftId } = manager.status();
-  try {
-    await host.saveRaftId(raftId);
-  } catch (error) {
-    await handle.close();
-    throw error;
-  }
-  const detach = host.attachManager(handle);
-  try {
-    const outcome = await manager.run(signal).finally(() => handle.close());
-    if (outcome === "stopped") return;
-    if (outcome === "removed") log.info("removed from the managers", { raftId: String(raftId) });
-  } finally {
-    detach();
-  }
-  if (manager.newerCluster) await host.archiveRaftLog(manager.newerCluster);
-  else await host.removeRaftLog();
-  // A worker certificate normally arrives and aborts `signal`. If not, the node may already have
-  // been promoted again, so it requests admission once more.
-  await clock.sleep(ROLE_CHANGE_MS, signal);
 }
 
 /** Opens the cluster port before the raft log, because the leader dials back to admit a member. */

@@ -5,12 +5,12 @@ import type { AgentNetworks } from "../../worker/agent/agent-networks.ts";
 import type { PassageServer } from "../../worker/agent/passages.ts";
 import type { Engine } from "../../worker/engine/engine.ts";
 import type { InitialObjects } from "../manager/initial-objects.ts";
-import type { ManagerContext } from "../manager/manager-deps.ts";
 import type { Manager } from "../manager/manager.ts";
 import type { NodeState } from "../state/state-file.ts";
 import type { Channel } from "../../system/rpc.ts";
+import type { RunManagerContext } from "./run-manager.ts";
 
-export interface MemberDeps extends ManagerContext {
+export interface MemberDeps extends RunManagerContext {
   readonly engine: Engine;
   /** Absent if this node does not support overlay networks. */
   readonly networks?: AgentNetworks | undefined;

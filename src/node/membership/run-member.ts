@@ -5,9 +5,9 @@ import type { Context } from "../../system/context.ts";
 import type { Storage } from "../../system/storage/storage.ts";
 import type { AgentDeps } from "../../worker/agent/agent-deps.ts";
 import { runAgent } from "../../worker/agent/agent.ts";
-import { runManager } from "../manager/manager.ts";
 import type { MemberDeps } from "./member-deps.ts";
 import type { Member } from "./member.ts";
+import { runManager } from "./run-manager.ts";
 
 const RETRY_MS = 5_000;
 

@@ -1,0 +1,108 @@
+import { errorCodeOf, messageOf } from "../../base/errors.ts";
+import type { NewerCluster } from "../../raft/peers/epoch-watch.ts";
+import { childController } from "../../system/async/deadline.ts";
+import type { Wake } from "../../system/async/wake.ts";
+import { StorageFailure } from "../../system/storage/storage.ts";
+import type { ManagerContext, ManagerOptions } from "../manager/manager-deps.ts";
+import type { ManagerHandle, openManager } from "../manager/manager.ts";
+import type { NodeState } from "../state/state-file.ts";
+
+const RESTART_MS = 1000;
+/** How long a removed manager waits for its worker certificate. */
+const ROLE_CHANGE_MS = 3000;
+
+export interface RunManagerContext extends ManagerContext {
+  /** Set by simulations, in which `import()` would take real time. */
+  readonly openManager?: typeof openManager;
+}
+
+/** The node that a manager runs on. Implemented by `Member`. */
+export interface ManagerHost {
+  readonly state: NodeState;
+  readonly hasManagerRole: boolean;
+  readonly certificateChanged: Wake;
+  managerOptions(): ManagerOptions;
+  saveRaftId(raftId: bigint): Promise<void>;
+  /** Publishes the manager to the rest of the node. Returns a function that detaches it. */
+  attachManager(handle: ManagerHandle): () => void;
+  setFault(message: string): void;
+  removeRaftLog(): Promise<void>;
+  archiveRaftLog(newerCluster: NewerCluster): Promise<void>;
+  retireRaftLog(signal: AbortSignal): Promise<void>;
+}
+
+/** Runs a manager whenever the node's certificate has that role, and restarts it after failures. */
+export async function runManager(
+  context: RunManagerContext,
+  host: ManagerHost,
+  signal: AbortSignal,
+): Promise<void> {
+  const { clock, log, directory } = context;
+  while (!signal.aborted) {
+    context.onRole?.(host.hasManagerRole ? "manager" : "worker");
+    if (!host.hasManagerRole) {
+      // A worker certificate is issued only after the member has left the raft group.
+      await host.retireRaftLog(signal);
+      if (signal.aborted) return;
+      await directory.setUnlockKey(undefined); // Workers start without a key.
+      await host.certificateChanged.wait(signal);
+      continue;
+    }
+    const { controller, release } = childController(signal);
+    const demotion = abortWhenDemoted(host, controller);
+    try {
+      await runOnce(context, host, controller.signal);
+      host.setFault("");
+    } catch (error) {
+      if (controller.signal.aborted) continue;
+      // A restart cannot fix data loss or a disk that rejects writes.
+      if (error instanceof StorageFailure || errorCodeOf(error) === "dataLoss") throw error;
+      host.setFault(messageOf(error));
+      log.error("this node's manager failed", { error, retryInMs: RESTART_MS });
+      await clock.sleep(RESTART_MS, signal);
+    } finally {
+      controller.abort();
+      release();
+      await demotion;
+    }
+  }
+}
+
+async function abortWhenDemoted(host: ManagerHost, controller: AbortController): Promise<void> {
+  while (!controller.signal.aborted) {
+    await host.certificateChanged.wait(controller.signal);
+    if (!host.hasManagerRole) controller.abort();
+  }
+}
+
+async function runOnce(
+  context: RunManagerContext,
+  host: ManagerHost,
+  signal: AbortSignal,
+): Promise<void> {
+  const { clock, log } = context;
+  // Loaded on demand, so that a worker does not keep the code in memory.
+  const open = context.openManager ?? (await import("../manager/manager.ts")).openManager;
+  const handle = await open({ ...context, ...host.managerOptions() }, host.state, signal);
+  const { manager } = handle;
+  const { raftId } = manager.status();
+  try {
+    await host.saveRaftId(raftId);
+  } catch (error) {
+    await handle.close();
+    throw error;
+  }
+  const detach = host.attachManager(handle);
+  try {
+    const outcome = await manager.run(signal).finally(() => handle.close());
+    if (outcome === "stopped") return;
+    if (outcome === "removed") log.info("removed from the managers", { raftId: String(raftId) });
+  } finally {
+    detach();
+  }
+  if (manager.newerCluster) await host.archiveRaftLog(manager.newerCluster);
+  else await host.removeRaftLog();
+  // A worker certificate normally arrives and aborts `signal`. If not, the node may already have
+  // been promoted again, so it requests admission once more.
+  await clock.sleep(ROLE_CHANGE_MS, signal);
+}
