@@ -1,5 +1,5 @@
 import { readFileSync } from "node:fs";
-import { relative } from "node:path";
+import { basename, relative } from "node:path";
 import type { Plugin } from "esbuild";
 import { LIBRARIES } from "./libraries.ts";
 
@@ -61,10 +61,7 @@ export const metricTypesOnly: Plugin = {
   },
 };
 
-/**
- * Reads large libraries from their own files on first use. A daemon keeps the source text of every
- * file that it loads, and much of the memory that parsing the largest one took.
- */
+/** Reads large libraries from their own files on first use. */
 export const separateLibraries: Plugin = {
   name: "separate-libraries",
   setup(bundler) {
@@ -73,10 +70,12 @@ export const separateLibraries: Plugin = {
       path: path.replace(filter, "$1"),
       namespace: "library",
     }));
-    bundler.onLoad({ filter, namespace: "library" }, ({ path }) => ({
-      contents: `module.exports = require("./load-library.ts").loadLibrary("${path}");`,
-      resolveDir: "tools/release",
-    }));
+    for (const [path, name] of Object.entries(LIBRARIES)) {
+      // `importChunk` is defined in daemon/entry.ts.
+      bundler.onLoad({ filter: new RegExp(`^${name}$`), namespace: "library" }, () => ({
+        contents: `module.exports = importChunk("${basename(path)}.cjs");`,
+      }));
+    }
   },
 };
 

@@ -1,16 +1,16 @@
 import { mkdirSync, readdirSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { resolve } from "node:path";
-import { build, type BuildOptions, type OutputFile } from "esbuild";
+import { build, type BuildOptions } from "esbuild";
 import {
   externalAddon,
   lazyBuiltins,
   metricTypesOnly,
   moduleUrls,
   namedExports,
-  separateLibraries,
   separateYaml,
 } from "./bundle-plugins.ts";
 import { sourceCommit } from "./commit.ts";
+import { bundleDaemon, type BundleFile } from "./daemon/bundle-daemon.ts";
 import { LIBRARIES } from "./libraries.ts";
 
 /** Same depth as `build/bin`, which `moduleUrls` relies on. */
@@ -39,14 +39,8 @@ const COMMON = {
 
 export async function bundlePrograms(): Promise<void> {
   const plugins = [externalAddon, lazyBuiltins, metricTypesOnly, moduleUrls];
-  const results = await Promise.all([
-    // No chunks, because an upgrade would delete those that a running daemon has yet to load.
-    // `import()` still evaluates a module on first use.
-    build({
-      ...COMMON,
-      entryPoints: { "bin/skeind": "bin/skeind.ts" },
-      plugins: [...plugins, separateLibraries],
-    }),
+  const [daemon, ...results] = await Promise.all([
+    bundleDaemon(COMMON, plugins),
     // Chunks, because parsing all commands takes longer than running one.
     build({
       ...COMMON,
@@ -63,16 +57,16 @@ export async function bundlePrograms(): Promise<void> {
       banner: {},
     }),
   ]);
-  writeOutput(results.flatMap(({ outputFiles }) => outputFiles));
+  writeOutput([...daemon, ...results.flatMap(({ outputFiles }) => outputFiles)]);
 }
 
-function writeOutput(files: readonly OutputFile[]): void {
+function writeOutput(files: readonly BundleFile[]): void {
   mkdirSync(CHUNKS, { recursive: true });
   const stale = new Set(readdirSync(CHUNKS).map((name) => resolve(CHUNKS, name)));
-  for (const { path, contents, text } of files) {
-    // Atomic, so that a program can start during a build.
+  for (const { path, text } of files) {
+    // Atomic, so that a starting program never reads a partial file.
     const temporary = `build/.bundle-${process.pid}`;
-    writeFileSync(temporary, contents, { mode: text.startsWith("#!") ? 0o755 : 0o644 });
+    writeFileSync(temporary, text, { mode: text.startsWith("#!") ? 0o755 : 0o644 });
     renameSync(temporary, path);
     stale.delete(path);
   }
