@@ -1,3 +1,5 @@
+// `namedExports` evaluates the X.509 library, which needs this polyfill first.
+import "reflect-metadata";
 import { basename } from "node:path";
 import { build, type BuildOptions, type Plugin } from "esbuild";
 import { must } from "../../../src/base/assert.ts";
