@@ -54,6 +54,8 @@ rigTest(
       ...sleep,
     );
     await write(h1, "before");
+    // A write is acknowledged by a majority, which need not include h3.
+    await until("h3 has the write", async () => (await configsOf(h3)).length === 1, SLOW);
 
     await network.partition([["h1"], ["h2"], ["h3"]]);
     await until("h3 forces a new cluster", () => isForced(h3), SLOW);
