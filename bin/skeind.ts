@@ -1,5 +1,4 @@
 #!/usr/bin/env node
-import "../src/system/real/v8-startup.ts";
 import { setMaxListeners } from "node:events";
 import { errorCodeOf } from "../src/base/errors.ts";
 import { stopFreezing } from "../src/base/object/deep-freeze.ts";

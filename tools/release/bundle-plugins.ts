@@ -88,17 +88,3 @@ export const separateYaml: Plugin = {
     );
   },
 };
-
-/** Keeps the named exports of `import("package")`. A CommonJS chunk would have only `default`. */
-export const namedExports: Plugin = {
-  name: "named-exports",
-  setup(bundler) {
-    bundler.onResolve({ filter: /^[^.][^:]*$/ }, ({ path, kind }) =>
-      kind === "dynamic-import" ? { path, namespace: "exports" } : undefined,
-    );
-    bundler.onLoad({ filter: /^/, namespace: "exports" }, async ({ path }) => {
-      const names = Object.keys((await import(path)) as object).map((name) => `"${name}"`);
-      return { contents: `export { ${names.join()} } from "${path}";`, resolveDir: "." };
-    });
-  },
-};

@@ -6,7 +6,6 @@ import {
   lazyBuiltins,
   metricTypesOnly,
   moduleUrls,
-  namedExports,
   separateYaml,
 } from "./bundle-plugins.ts";
 import { sourceCommit } from "./commit.ts";
@@ -47,7 +46,7 @@ export async function bundlePrograms(): Promise<void> {
       entryPoints: { "bin/skein": "bin/skein.ts" },
       splitting: true,
       chunkNames: "chunks/[name]-[hash]",
-      plugins: [...plugins, separateYaml, namedExports],
+      plugins: [...plugins, separateYaml],
     }),
     build({
       ...COMMON,

@@ -1,9 +1,7 @@
-// `namedExports` evaluates the X.509 library, which needs this polyfill first.
-import "reflect-metadata";
 import { basename } from "node:path";
 import { build, type BuildOptions, type Plugin } from "esbuild";
 import { must } from "../../../src/base/assert.ts";
-import { namedExports, separateLibraries } from "../bundle-plugins.ts";
+import { separateLibraries } from "../bundle-plugins.ts";
 import { LIBRARIES } from "../libraries.ts";
 import { chunkScript } from "./chunk-script.ts";
 
@@ -11,14 +9,6 @@ export interface BundleFile {
   readonly path: string;
   readonly text: string;
 }
-
-/** `entry.ts` sets the flags instead, before any chunk is evaluated. */
-const withoutV8Startup: Plugin = {
-  name: "without-v8-startup",
-  setup(bundler) {
-    bundler.onLoad({ filter: /\/v8-startup\.ts$/ }, () => ({ contents: "" }));
-  },
-};
 
 /**
  * Splits the daemon at every `import()`, so that a worker does not parse the manager's chunk. A
@@ -37,7 +27,7 @@ export async function bundleDaemon(
     outExtension: { ".js": ".cjs" },
     banner: {},
     define: { ...common.define, "import.meta.url": "bundleUrl" },
-    plugins: [...plugins, withoutV8Startup, namedExports, separateLibraries],
+    plugins: [...plugins, separateLibraries],
   });
   const all = outputFiles.map(({ path }) => basename(path)).filter((name) => name.endsWith(".cjs"));
   const main = must(

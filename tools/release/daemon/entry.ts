@@ -1,10 +1,10 @@
 #!/usr/bin/env node
 /** Becomes `build/bin/skeind.js`. Loads each chunk and library when it is first imported. */
-import "../../../src/system/real/v8-startup.ts";
 import { closeSync, openSync, readFileSync } from "node:fs";
 import { createRequire } from "node:module";
 import { fileURLToPath } from "node:url";
 import { compileFunction } from "node:vm";
+import { tuneV8 } from "../../../src/system/real/v8-tuning.ts";
 
 /** Set by the bundler: file names in `build/chunks`. */
 declare const DAEMON_CHUNKS: { readonly main: string; readonly all: readonly string[] };
@@ -37,4 +37,6 @@ function evaluate(name: string): unknown {
   return module.exports;
 }
 
+// Evaluating the chunks is enough to load the optimizing compiler, so the flags come first.
+tuneV8("worker");
 await importChunk(DAEMON_CHUNKS.main);
