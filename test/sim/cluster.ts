@@ -229,7 +229,7 @@ export class SimCluster implements FaultTarget {
     machine.start();
   }
 
-  /** Simulates `skein init --force-new-cluster` on a manager. */
+  /** Simulates `skein init --force-new-cluster` on a manager, or on a worker with an archived log. */
   async force(machine: SimMachine): Promise<void> {
     const { state, knownManagers } = must(
       this.memberOf(machine),
@@ -237,11 +237,8 @@ export class SimCluster implements FaultTarget {
     );
     machine.kill();
     const process = this.sim.process(machine.name);
-    const forcedState = {
-      ...forcedClusterState(state, knownManagers, undefined),
-      forcesNewCluster: true,
-    };
-    await this.sim.finish(new SimFiles(machine, process).save(forcedState));
+    const forcedState = forcedClusterState(state, knownManagers, undefined);
+    await this.sim.finish(new SimFiles(machine, process).prepareForce(forcedState));
     process.kill();
     machine.start();
   }

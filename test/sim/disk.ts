@@ -145,6 +145,13 @@ export class SimDisk {
     });
   }
 
+  /** Durably adds or replaces these keys, like a rename of their files. */
+  put(entries: Contents): void {
+    this.#files.edit((contents) => {
+      for (const [key, value] of entries) contents.set(key, value);
+    });
+  }
+
   /** Simulates a power loss. Kill the owning process first. */
   losePower(): void {
     assert(this.#owner?.isAlive !== true, `Kill ${this.#owner?.name} before its power`);

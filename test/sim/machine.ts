@@ -12,6 +12,8 @@ export type Daemon = (machine: SimMachine, process: SimProcess) => Promise<void>
 export class SimMachine {
   readonly name: string;
   readonly engine: SimEngineHost;
+  /** Disk contents from the time when this machine's cluster was replaced. */
+  archive: Readonly<Record<"raft" | "files", SimDisk["contents"]>> | undefined;
   readonly #sim: Simulation;
   readonly #links: Links;
   readonly #daemon: Daemon;
@@ -100,6 +102,7 @@ export class SimMachine {
     if (what === "everything") this.losePower();
     else this.kill();
     for (const disk of this.#disks.values()) disk.erase();
+    this.archive = undefined;
     if (what === "everything") this.engine.wipe();
   }
 

@@ -1,3 +1,4 @@
+import { must } from "../../src/base/assert.ts";
 import { KeyVault } from "../../src/node/state/key-vault.ts";
 import { RAFT_LOG } from "../../src/node/state/data-keys.ts";
 import { openEncrypted } from "../../src/node/state/encrypted-store.ts";
@@ -24,6 +25,8 @@ export class SimFiles implements MemberFiles {
   readonly #process: SimProcess;
   readonly #files: Storage;
   #raft: EncryptedStorage | undefined;
+  /** A worker certificate may arrive before the log is archived. */
+  #managerCredentials: Uint8Array | undefined;
 
   constructor(machine: SimMachine, process: SimProcess) {
     this.#machine = machine;
@@ -53,6 +56,7 @@ export class SimFiles implements MemberFiles {
   }
 
   async openRaft(): Promise<Storage> {
+    this.#managerCredentials ??= this.#machine.disk("files").contents.get(CREDENTIALS);
     const { entropy } = this.#process;
     const randomBytes = (count: number): Uint8Array => entropy.bytes(count);
     const files = keyFiles(this.#files);
@@ -77,11 +81,28 @@ export class SimFiles implements MemberFiles {
     this.#machine.disk("files").erase(LOG_KEYS);
   }
 
-  /** Unlike the real state directory, this discards the old log. */
   async archiveRaftLog(_kept: NodeState, next: NodeState): Promise<string> {
+    const files = new Map(this.#machine.disk("files").contents);
+    if (this.#managerCredentials) files.set(CREDENTIALS, this.#managerCredentials);
+    this.#machine.archive = { raft: new Map(this.#machine.disk("raft").contents), files };
     await this.save(next);
     await this.removeRaftLog();
     return "replaced";
+  }
+
+  /** Makes the next start force a new cluster, from the archived log if this node is a worker. */
+  async prepareForce({ replacedLog, ...state }: NodeState): Promise<void> {
+    const isReplaced = state.raftId === undefined && replacedLog !== undefined;
+    const raftId = isReplaced ? await this.#restoreReplaced() : state.raftId;
+    await this.save({ ...state, ...(raftId !== undefined && { raftId }), forcesNewCluster: true });
+  }
+
+  /** Restores the archived log with its keys and certificate. Returns its Raft id. */
+  async #restoreReplaced(): Promise<string | undefined> {
+    const { raft, files } = must(this.#machine.archive, `${this.#machine.name} has no archive`);
+    this.#machine.disk("raft").put(raft);
+    this.#machine.disk("files").put(files);
+    return (await this.load())?.state.raftId;
   }
 
   async forget(): Promise<void> {

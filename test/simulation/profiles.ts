@@ -1,4 +1,5 @@
 import { chaos } from "../cluster/chaos.ts";
+import { forcedBack } from "../cluster/forced-back.ts";
 import { forcedClusters } from "../cluster/forced.ts";
 import { CoreSim } from "../raft/support/core-sim.ts";
 import { NodeSim } from "../raft/support/node-sim.ts";
@@ -80,6 +81,11 @@ export const PROFILES: readonly Profile[] = [
     name: "forced",
     about: "new clusters forced on managers that are cut off, which then reconnect in any order",
     run: (run) => forcedClusters(run),
+  },
+  {
+    name: "forced-back",
+    about: "a forced cluster replaces the old one, whose archived log is then forced in turn",
+    run: (run) => forcedBack(run),
   },
   {
     name: "raft-only",

@@ -11,6 +11,7 @@ const SEED_COUNTS: Readonly<Record<string, number>> = {
   churn: 1,
   "key-renewal": 50,
   forced: 10,
+  "forced-back": 5,
 };
 
 async function assertPasses(
@@ -26,7 +27,7 @@ async function assertPasses(
 
 for (const name of [
   ...["default", "updates", "drains", "jobs", "secrets", "roots", "roles", "churn"],
-  ...["raft-only", "raft-core", "key-renewal", "forced"],
+  ...["raft-only", "raft-core", "key-renewal", "forced", "forced-back"],
 ]) {
   test.serial(`simulation: profile ${name} passes with new seeds`, async (t) => {
     const from = Date.now() % 1_000_000_000;
