@@ -37,6 +37,24 @@ async function containers(cluster: Cluster, service: string): Promise<number> {
   return lists.flat().length;
 }
 
+/** On failure, reports the service's tasks and each host's containers and log. */
+async function untilRunsOnce(cluster: Cluster, manager: Daemon, service: string): Promise<void> {
+  try {
+    await until(
+      `${service} runs once`,
+      async () => (await containers(cluster, service)) === 1,
+      SLOW,
+    );
+  } catch (error) {
+    const tasks = await manager.must("service", "ps", "--no-trunc", service);
+    const hosts = cluster.daemons.map(async (daemon) => {
+      const ids = await cluster.containersOn(daemon, service);
+      return `${daemon.name} runs [${ids.join()}]\n${daemon.log()}`;
+    });
+    throw new Error([error, tasks, ...(await Promise.all(hosts))].join("\n"), { cause: error });
+  }
+}
+
 async function isForced(daemon: Daemon): Promise<boolean> {
   return (await daemon.skein("init", "--force-new-cluster")).code === 0;
 }
@@ -114,10 +132,6 @@ rigTest(
     await until("h3 is a worker", () => isWorker(h3), SLOW);
     await cluster.untilReady(3, h1);
     await cluster.untilRunning(h1, "db", 1);
-    await until(
-      "the database runs once",
-      async () => (await containers(cluster, "db")) === 1,
-      SLOW,
-    );
+    await untilRunsOnce(cluster, h1, "db");
   },
 );
