@@ -9,9 +9,13 @@ const IMAGE = "skein/busybox:1";
 const CLIENTS = [1, 16, 64];
 const CREATES_MS = 5_000;
 /** On a shared machine, a single client's rate can halve or double within seconds. */
-const SLICE_MS = 1_000;
+const SLICE_MS = 250;
 /** Real daemons are long-running, so both contenders warm up before the measurement. */
-const WARM_UP = { clients: 16, ms: 10_000 };
+const WARM_UP = [
+  { clients: 16, ms: 10_000 },
+  // Concurrent clients share Raft entries, so they leave the code for each entry cold.
+  { clients: 1, ms: 10_000 },
+];
 const SERVICES = 1_000;
 const TASKS_PER_SERVICE = 20;
 /** Requests per listing and round. The first `UNMEASURED` requests are warm-up. */
@@ -89,7 +93,7 @@ async function measureCreates(
   const samples = contenders.map((): Samples => []);
   const sockets = contenders.map(({ members }) => members[0]?.socket ?? "");
   for (const socket of sockets) {
-    await createRate(socket, "warm", WARM_UP.clients, WARM_UP.ms);
+    for (const { clients, ms } of WARM_UP) await createRate(socket, `warm${clients}`, clients, ms);
     await clear(socket);
   }
   for (let round = 0; round < rounds; round++) {
