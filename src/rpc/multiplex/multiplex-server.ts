@@ -8,7 +8,13 @@ import {
   type ResponseFrame,
 } from "../../model/generated/types.ts";
 import type { TurnLimit } from "../../system/async/pacing.ts";
-import type { Metadata, Route, ServerStreamHandler, UnaryHandler } from "../../system/rpc.ts";
+import type {
+  Codec,
+  Metadata,
+  Route,
+  ServerStreamHandler,
+  UnaryHandler,
+} from "../../system/rpc.ts";
 import { NO_BYTES, asBuffer } from "../../wire/runtime.ts";
 import { admit, revocationError, type Peer } from "../authorize.ts";
 import { DISCONNECTED, failureOf } from "../server/lazy-abort-controller.ts";
@@ -140,16 +146,19 @@ class MultiplexServer {
     if (credit !== undefined) this.#calls.get(callId)?.grant(credit);
     if (cancel === true) this.#cancel(callId);
     if (start === undefined) return;
+    const { path, metadata, request } = start;
     if (this.#calls.has(callId))
       throw new OperationalError("invalidArgument", `The call id ${callId} is already in use`);
-    const route = this.#state.routes.get(start.path);
+    const route = this.#state.routes.get(path);
     const call = new ServedCall(callId, route?.method.kind === "serverStream");
     this.#calls.set(callId, call);
-    this.#run(call, route, start).then(
+    // A stream lives for days, and a view would retain a pooled buffer of up to 64 KiB.
+    const owned = call.isStream ? { path, metadata, request: new Uint8Array(request) } : start;
+    this.#run(call, route, owned).then(
       (last) => this.#finish(call, last, OK),
       (error: unknown) => {
         const failure = failureOf(error, call.reason);
-        this.#finish(call, undefined, callStatusOf(failure, start.path, this.#state.log));
+        this.#finish(call, undefined, callStatusOf(failure, path, this.#state.log));
       },
     );
   }
@@ -186,13 +195,16 @@ class MultiplexServer {
       if (reason) call.abort(reason);
     };
     const messages = (handler as ServerStreamHandler<unknown, unknown>)(request, context);
-    for await (const message of messages) {
-      const last = await this.#sendLeadingChunks(call, method.response.encode(message));
-      await this.#send(call, last, true);
-      await call.useCredit();
-    }
+    for await (const message of messages) await this.#sendMessage(call, method.response, message);
     call.throwIfAborted(); // An aborted handler may return without throwing.
     return undefined;
+  }
+
+  /** Separate from the stream's loop, whose frame would retain the bytes until the next message. */
+  async #sendMessage(call: ServedCall, codec: Codec<unknown>, message: unknown): Promise<void> {
+    const last = await this.#sendLeadingChunks(call, codec.encode(message));
+    await this.#send(call, last, true);
+    await call.useCredit();
   }
 
   /** Returns the last chunk. Waits for each write, so that other calls' frames get in between. */
