@@ -2,6 +2,7 @@ import { get } from "node:http";
 import { setTimeout } from "node:timers/promises";
 import { parseArgs } from "node:util";
 import { LargeCluster } from "./large/cluster.ts";
+import { measureFloorTurnMs } from "./large/floor.ts";
 import { RACK_SHARE, Scenario } from "./large/scenario.ts";
 
 const STEPS = [
@@ -43,15 +44,17 @@ export async function benchLarge(print: (text: string) => void): Promise<unknown
     throw new Error("--nodes takes multiples of 20, such as 1000,10000");
   const sideBySide: Record<string, Figures> = {};
   for (const nodes of sizes) {
-    await using cluster = new LargeCluster(values.profile, values["election-ticks"]);
-    await cluster.form(nodes, values.direct ? nodes : nodes * RACK_SHARE);
-    await measure(cluster, nodes, (step, figures) => {
+    const report = (step: string, figures: Figures[string]): void => {
       const rounded = Object.entries(figures).map(
         ([name, value]) => [name, Math.round(value)] as const,
       );
       print(`${nodes} nodes, ${step}: ${rounded.map((pair) => pair.join(" ")).join(", ")}`);
       for (const [name, value] of rounded) ((sideBySide[step] ??= {})[name] ??= {})[nodes] = value;
-    });
+    };
+    report("floor", { turnMs: await measureFloorTurnMs(nodes) });
+    await using cluster = new LargeCluster(values.profile, values["election-ticks"]);
+    await cluster.form(nodes, values.direct ? nodes : nodes * RACK_SHARE);
+    await measure(cluster, nodes, report);
   }
   return sizes.length > 1 ? { ...sideBySide, growth: growthOf(sideBySide, sizes) } : sideBySide;
 }

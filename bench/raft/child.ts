@@ -65,12 +65,12 @@ export class Child<C extends Commands> {
     });
   }
 
-  /** Sends SIGKILL and waits for the process to exit. */
   /** Stops the process without closing its connections, as a power loss does. */
   freeze(): void {
     this.#process.kill("SIGSTOP");
   }
 
+  /** Sends SIGKILL and waits for the process to exit. */
   async kill(): Promise<void> {
     if (this.#process.exitCode !== null || this.#process.signalCode !== null) return;
     const ended = new Promise((resolve) => this.#process.once("exit", resolve));
