@@ -13,7 +13,7 @@ export interface ReleasedFiles extends Omit<
   forgetRaft(): Promise<void>;
 }
 
-export type ReleasedDeps<Deps> = Omit<Deps, "directory" | "transport"> & {
+export type ReleasedDeps<Deps> = Omit<Deps, "directory" | "transport" | "openManager"> & {
   readonly directory: ReleasedFiles | MemberFiles;
   readonly carrier: RpcTransport;
 };

@@ -12,8 +12,8 @@ const RESTART_MS = 1000;
 const ROLE_CHANGE_MS = 3000;
 
 export interface RunManagerContext extends ManagerContext {
-  /** Set by simulations, in which `import()` would take real time. */
-  readonly openManager?: typeof openManager;
+  /** A seam, because the daemon imports this code on demand, which takes real time. */
+  readonly openManager: typeof openManager;
 }
 
 /** The node that a manager runs on. Implemented by `Member`. */
@@ -81,9 +81,8 @@ async function runOnce(
   signal: AbortSignal,
 ): Promise<void> {
   const { clock, log } = context;
-  // Loaded on demand, so that a worker does not keep the code in memory.
-  const open = context.openManager ?? (await import("../manager/manager.ts")).openManager;
-  const handle = await open({ ...context, ...host.managerOptions() }, host.state, signal);
+  const deps = { ...context, ...host.managerOptions() };
+  const handle = await context.openManager(deps, host.state, signal);
   const { manager } = handle;
   const { raftId } = manager.status();
   try {

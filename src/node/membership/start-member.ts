@@ -66,6 +66,7 @@ export function startMember(
     ...deps,
     ...listeners,
     onRole: tuneV8,
+    openManager,
     engine,
     transport: grpcTransport,
     timing: { ...FAST_TIMING, ...options.raft },
@@ -103,6 +104,10 @@ export function startMember(
   };
   return { member, engine, hostNetworks, controller, ended: run() };
 }
+
+/** Imports on demand, so that a worker does not keep the manager's code in memory. */
+const openManager: MemberDeps["openManager"] = async (...parameters) =>
+  (await import("../manager/manager.ts")).openManager(...parameters);
 
 function usageDeps({ clock, log, options, engineKind }: DaemonDeps, member: Member): UsageDeps {
   return {
