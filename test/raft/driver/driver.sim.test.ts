@@ -84,7 +84,7 @@ test.serial("Driver: steady commits defer a slow follower for up to 100 ms", asy
   const intervalsMs: number[] = [];
   let last = { index: slowestIndex(), atMs: sim.nowMs };
 
-  while (intervalsMs.length < 6) {
+  for (let commit = 0; commit < 1000 && intervalsMs.length < 6; commit++) {
     await sim.finish(cluster.propose(leader, `p${sim.nowMs}`));
     await sim.advance(2);
     if (slowestIndex() === last.index) continue;
@@ -92,6 +92,7 @@ test.serial("Driver: steady commits defer a slow follower for up to 100 ms", asy
     last = { index: slowestIndex(), atMs: sim.nowMs };
   }
 
+  t.is(intervalsMs.length, 6);
   t.true(Math.max(...intervalsMs) > 60, `catch-ups after ${intervalsMs.join(", ")} ms`);
   t.true(Math.max(...intervalsMs) < 130, `catch-ups after ${intervalsMs.join(", ")} ms`);
 });
