@@ -9,8 +9,8 @@ import { compare, median } from "./swarm/statistics.ts";
 
 /** Containers added by each step. */
 const TASKS = 40;
-/** The kernel destroys network namespaces in the background. */
-const SETTLE_MS = 1000;
+/** The kernel destroys network namespaces in the background, which would slow the next contender. */
+const SETTLE_MS = 10_000;
 
 type Counts = Readonly<Record<string, number>>;
 
