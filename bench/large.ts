@@ -2,7 +2,7 @@ import { get } from "node:http";
 import { setTimeout } from "node:timers/promises";
 import { parseArgs } from "node:util";
 import { LargeCluster } from "./large/cluster.ts";
-import { measureFloorTurnMs } from "./large/floor.ts";
+import { measureReferenceTurnMs } from "./large/reference.ts";
 import { RACK_SHARE, Scenario } from "./large/scenario.ts";
 
 const STEPS = [
@@ -51,7 +51,7 @@ export async function benchLarge(print: (text: string) => void): Promise<unknown
       print(`${nodes} nodes, ${step}: ${rounded.map((pair) => pair.join(" ")).join(", ")}`);
       for (const [name, value] of rounded) ((sideBySide[step] ??= {})[name] ??= {})[nodes] = value;
     };
-    report("floor", { turnMs: await measureFloorTurnMs(nodes) });
+    report("reference", { turnMs: await measureReferenceTurnMs(nodes) });
     await using cluster = new LargeCluster(values.profile, values["election-ticks"]);
     await cluster.form(nodes, values.direct ? nodes : nodes * RACK_SHARE);
     await measure(cluster, nodes, report);

@@ -1,15 +1,18 @@
-// A process without Skein's code. It only keeps objects and replaces some of them in each turn.
+// A process with a manager's V8 flags. It only keeps objects and replaces some in each turn.
 import { setTimeout } from "node:timers/promises";
+import { tuneV8 } from "../../src/system/real/v8-tuning.ts";
 import { serveCommands } from "../raft/child.ts";
 
 const PAUSE_MS = 10;
-const REPLACED_PER_TURN = 500;
+/** About as many task writes as a manager applies while 10,000 nodes deploy. */
+const REPLACED_PER_TURN = 50;
 const OBJECTS_PER_CHECK = 1000;
 
 function makeObject(number: number): object {
   return { id: `t${number}`, meta: { version: { number } }, status: { at: { number } } };
 }
 
+tuneV8("manager");
 const objects: object[] = [];
 
 const commands = {
@@ -35,5 +38,5 @@ const commands = {
   },
 };
 
-export type FloorCommands = typeof commands;
+export type ReferenceCommands = typeof commands;
 serveCommands(commands);
