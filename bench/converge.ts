@@ -40,7 +40,8 @@ export async function benchConverge(
   const samples: Sample[] = [];
   try {
     for (let round = 0; round < rounds; round++) {
-      for (const deployment of round % 2 === 0 ? deployments : deployments.toReversed()) {
+      const first = round % deployments.length;
+      for (const deployment of [...deployments.slice(first), ...deployments.slice(0, first)]) {
         await sleep(SETTLE_MS);
         for (const from of [0, TASKS]) {
           samples.push(await measure(deployment, from, requestLog));
