@@ -13,7 +13,7 @@ const SLICE_MS = 250;
 /** Real daemons are long-running, so both contenders warm up before the measurement. */
 const WARM_UP = [
   { clients: 16, ms: 10_000 },
-  // Concurrent clients share Raft entries, so they leave the code for each entry cold.
+  // Concurrent clients share Raft entries, so they do not warm up the per-entry code.
   { clients: 1, ms: 10_000 },
 ];
 const SERVICES = 1_000;

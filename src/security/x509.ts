@@ -10,7 +10,7 @@ export function x509(): Promise<X509> {
   return (loaded ??= load());
 }
 
-/** Loading blocks the event loop for about 60 ms, so the caller continues in another turn. */
+/** Loading blocks the event loop for up to 100 ms, so the caller continues in another turn. */
 async function load(): Promise<X509> {
   const module = await import("./x509-library.ts");
   await setImmediate();

@@ -1,3 +1,4 @@
+import { must } from "../../src/base/assert.ts";
 import type { Prng } from "../../src/base/prng.ts";
 import { SimCluster } from "../sim/cluster.ts";
 import type { SimMachine } from "../sim/machine.ts";
@@ -36,7 +37,8 @@ export async function forcedBack(run: SimRun): Promise<void> {
   network.links.heal();
   await untilWorkers(cluster, [newer]);
   // Stands in for the leader's invitation, which needs real sockets (`runAdoption`).
-  cluster.memberOf(older[1])?.addManager?.(addressOf(older[0]));
+  const invite = must(cluster.memberOf(older[1])?.addManager, `${older[1].name} has no agent`);
+  invite(addressOf(older[0]));
   await cluster.converge(CONVERGE_MS);
   run.count("virtual seconds", Math.round(sim.nowMs / 1000));
   run.fingerprint = sim.trace.fingerprint;

@@ -84,7 +84,7 @@ export const PROFILES: readonly Profile[] = [
   },
   {
     name: "forced-back",
-    about: "a forced cluster replaces the old one, whose archived log is then forced in turn",
+    about: "a forced cluster replaces the old one, then an old manager restores its archived log",
     run: (run) => forcedBack(run),
   },
   {

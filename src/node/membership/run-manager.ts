@@ -12,7 +12,7 @@ const RESTART_MS = 1000;
 const ROLE_CHANGE_MS = 3000;
 
 export interface RunManagerContext extends ManagerContext {
-  /** A seam, because the daemon imports this code on demand, which takes real time. */
+  /** The daemon imports it on demand. Simulations pass it, because they cannot wait for `import()`. */
   readonly openManager: typeof openManager;
 }
 
