@@ -77,6 +77,7 @@ export class SimFiles implements MemberFiles {
 
   async removeRaftLog(): Promise<void> {
     this.#raft = undefined;
+    this.#managerCredentials = undefined;
     this.#machine.disk("raft").erase();
     this.#machine.disk("files").erase(LOG_KEYS);
   }
