@@ -20,6 +20,8 @@ const FIRST_BACKOFF_MS = 200;
 const MAX_BACKOFF_MS = 5000;
 /** Delay before `lead` restarts after a failure. */
 const RESTART_MS = 500;
+/** Difference between the loops' resync intervals, so that their scans start in different turns. */
+const RESYNC_OFFSET_MS = 100;
 
 export interface LeadershipSource {
   /** True while this member leads and has applied everything before its term. */
@@ -102,12 +104,14 @@ export async function runLeader(leaderDeps: LeaderDeps, signal: AbortSignal): Pr
     keepRunning(name, run, deps, signal);
   try {
     const running: Promise<void>[] = [];
-    for (const createReconciler of reconcilers) {
+    for (const [index, createReconciler] of reconcilers.entries()) {
       // Each loop starts with a full scan. Yield between scans so that heartbeats are sent.
       await deps.clock.sleep(0, signal);
       const { name } = createReconciler(deps);
       running.push(
-        supervise(name, (loopDeps) => runReconciler(createReconciler(loopDeps), loopDeps, signal)),
+        supervise(name, (loopDeps) =>
+          runReconciler(createReconciler(loopDeps), loopDeps, signal, index * RESYNC_OFFSET_MS),
+        ),
       );
     }
     await deps.clock.sleep(0, signal);

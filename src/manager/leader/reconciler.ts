@@ -34,6 +34,8 @@ const KEYS_PER_BATCH = 256;
 
 /** A resync reconciles every key, in case a change was missed. */
 const RESYNC_INTERVAL_MS = 30_000;
+/** Larger stores resync less often, so that resyncs take a constant share of the CPU time. */
+const RESYNC_MS_PER_TASK = 3;
 
 const RETRY_MS = 500;
 
@@ -42,11 +44,15 @@ const SLOW_RECONCILE_MS = 4;
 const THROTTLE_FACTOR = 4;
 const MAX_THROTTLE_MS = 2000;
 
-/** Runs the reconciler on every commit and resync until `signal` aborts. */
+/**
+ * Runs the reconciler on every commit and resync until `signal` aborts. `resyncOffsetMs` is added
+ * to the resync interval.
+ */
 export async function runReconciler(
   reconciler: Reconciler,
   deps: LoopDeps,
   signal: AbortSignal,
+  resyncOffsetMs = 0,
 ): Promise<void> {
   const { store, clock } = deps;
   const queue = new WorkQueue<string>(clock);
@@ -66,7 +72,9 @@ export async function runReconciler(
     queueTaskKeys(reconciler, queue, deps, signal).catch((error: unknown) =>
       deps.log.error("resync failed", { reason: reconciler.name, error }),
     );
-    cancelResync = clock.after(RESYNC_INTERVAL_MS, resync);
+    const taskCount = store.view((tx) => tx.tasks.size);
+    const intervalMs = Math.max(RESYNC_INTERVAL_MS, taskCount * RESYNC_MS_PER_TASK);
+    cancelResync = clock.after(intervalMs + resyncOffsetMs, resync);
   };
   try {
     resync();

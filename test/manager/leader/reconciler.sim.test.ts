@@ -4,7 +4,7 @@ import { AddressAllocator } from "../../../src/manager/allocator/address-allocat
 import { runReconciler } from "../../../src/manager/leader/reconciler.ts";
 import type { Clock } from "../../../src/system/clock.ts";
 import { Simulation } from "../../sim/simulation.ts";
-import { node } from "../../support/build.ts";
+import { node, task } from "../../support/build.ts";
 import { SILENT_LOG, testStore } from "../support/test-store.ts";
 
 /** Runs a reconciler with one key that every commit affects, and counts its calls. */
@@ -39,6 +39,15 @@ class CountingLoop {
       { store: this.#store, clock: busyClock, entropy, log: SILENT_LOG, allocator },
       this.controller.signal,
     ).catch((error: unknown) => this.sim.fail(error));
+  }
+
+  async addTasks(count: number): Promise<void> {
+    const tasks = Array.from({ length: count }, (_, at) => task(`t${at}`));
+    await this.sim.finish(
+      this.#store.update((tx) => tasks.forEach((each) => tx.create("task", each)), {
+        divisible: true,
+      }),
+    );
   }
 
   async commit(nodeId: string): Promise<void> {
@@ -79,3 +88,16 @@ test.serial(
     t.deepEqual(loop.calls, { allKeys: 1, keysFor: 0, reconcile: 1 });
   },
 );
+
+test.serial("runReconciler: a small store resyncs within 30 s, a large one later", async (t) => {
+  const loop = new CountingLoop({});
+  await loop.sim.advance(10);
+  await loop.addTasks(12_000);
+
+  await loop.sim.advance(30_000);
+  t.is(loop.calls.allKeys, 2);
+  await loop.sim.advance(35_000);
+  t.is(loop.calls.allKeys, 2);
+  await loop.sim.advance(2_000);
+  t.is(loop.calls.allKeys, 3);
+});
