@@ -71,7 +71,10 @@ export class SortedObjects<T extends Identified> {
   list(): readonly T[] {
     if (this.#list) return this.#list;
     this.#sort();
-    this.#list = this.#order.map((position) => this.#at(position));
+    // `map` would read every object to choose the array's representation, which is ten times slower.
+    const list = this.#objects.slice(0, this.#order.length);
+    for (let rank = 0; rank < list.length; rank++) list[rank] = this.#at(this.#order[rank] ?? 0);
+    this.#list = list as T[]; // Every element has been overwritten.
     return this.#list;
   }
 
@@ -84,15 +87,14 @@ export class SortedObjects<T extends Identified> {
     if (this.#removedCount > 0) this.#freeRemoved();
     if (this.#added.length === 0) return;
     const added = this.#added.sort((left, right) => byId(this.#at(right), this.#at(left)));
-    const order = this.#order.concat(added);
-    let from = this.#order.length;
-    let to = order.length;
+    const order = this.#order;
+    let from = order.length;
+    let to = order.push(...added);
     for (const position of added) {
       const rank = this.#rankOf(this.#at(position).id, from);
       while (from > rank) order[--to] = order[--from] ?? 0;
       order[--to] = position;
     }
-    this.#order = order;
     this.#added = [];
   }
 
