@@ -1,3 +1,5 @@
+import { favourMainThread } from "./v8-threads.ts";
+
 /** V8 settings that depend on the node's role. */
 export type RuntimeRole = "worker" | "manager";
 
@@ -31,4 +33,5 @@ export function v8FlagsOf(role: RuntimeRole): readonly string[] {
 
 export function tuneV8(role: RuntimeRole): void {
   for (const flag of v8FlagsOf(role)) process.getBuiltinModule("node:v8").setFlagsFromString(flag);
+  if (role === "manager") favourMainThread();
 }
