@@ -64,11 +64,17 @@ function growthOf(sideBySide: Record<string, Figures>, sizes: readonly number[])
   const [first = 1, last = 1] = [sizes[0], sizes.at(-1)];
   const ratioOf = (bySize: Figures[string] = {}): number =>
     Number(((bySize[last] ?? NaN) / (bySize[first] ?? NaN)).toFixed(1));
-  const steps = STEPS.map((step) => [step, ratioOf(sideBySide[step]?.["ms"])] as const);
+  const bySteps = (figure: string): object =>
+    Object.fromEntries(STEPS.map((step) => [step, ratioOf(sideBySide[step]?.[figure])]));
   const reads = Object.keys(READS).map(
     (name) => [name, ratioOf(sideBySide[name]?.["medianMs"])] as const,
   );
-  return { nodes: last / first, ...Object.fromEntries([...steps, ...reads]) };
+  return {
+    nodes: last / first,
+    ...bySteps("ms"),
+    ...Object.fromEntries(reads),
+    managersCpu: bySteps("managersCpuMs"),
+  };
 }
 
 async function measure(
@@ -107,13 +113,14 @@ async function measure(
   }
 }
 
-/** Returns the highest value of each figure among the managers, and the agents' CPU time. */
+/** Returns the highest value of each figure among the managers, and each side's CPU time. */
 async function takeFigures({ managers, agents }: LargeCluster): Promise<Figures[string]> {
   const all = await Promise.all(managers.map(({ child }) => child.call("takeFigures", undefined)));
   const highest: Figures[string] = {};
   for (const [name, value] of all.flatMap((figures) => Object.entries(figures)))
     highest[name] = Math.max(highest[name] ?? 0, value);
-  return { ...highest, agentsCpuMs: await agents.call("takeCpuMs", undefined) };
+  const managersCpuMs = all.reduce((sum, { processCpuMs }) => sum + processCpuMs, 0);
+  return { ...highest, managersCpuMs, agentsCpuMs: await agents.call("takeCpuMs", undefined) };
 }
 
 /** Lists on each manager in turn. Returns the durations, with undefined for a failed request. */

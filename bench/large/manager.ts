@@ -22,6 +22,7 @@ function sample(): { atMs: number; cpuMs: number; waitMs: number } {
 const noFigures = { cpuMs: 0, turnMs: 0, turnCpuMs: 0, turnWaitMs: 0, longTurns: 0, gcPauseMs: 0 };
 let figures = { ...noFigures };
 let last = sample();
+let previousCpuUsage = process.cpuUsage();
 let profiler: Session | undefined;
 const turns: { fromMs: number; toMs: number; cpuMs: number }[] = [];
 
@@ -59,7 +60,10 @@ const commands = {
   /** Returns the figures since the previous call. */
   async takeFigures(_: undefined) {
     probe();
-    const taken = { ...figures, residentMb: process.memoryUsage.rss() / 2 ** 20 };
+    const { user, system } = process.cpuUsage(previousCpuUsage);
+    previousCpuUsage = process.cpuUsage();
+    const residentMb = process.memoryUsage.rss() / 2 ** 20;
+    const taken = { ...figures, residentMb, processCpuMs: (user + system) / 1000 };
     figures = { ...noFigures };
     return taken;
   },
