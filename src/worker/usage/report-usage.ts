@@ -23,6 +23,9 @@ const INTERVAL_MS = 20_000;
 const MS_PER_TASK = 400;
 const MAX_INTERVAL_MS = 60_000;
 const TIMEOUT_MS = 10_000;
+/** Longest wait for starting tasks. A task may stay in `starting` until it is healthy. */
+const MAX_POSTPONE_MS = 10_000;
+const POLL_MS = 1000;
 /** Older engines answer once per second, so tasks cannot be read one by one. */
 const CONCURRENT_READS = 8;
 
@@ -47,6 +50,8 @@ export async function reportUsage(
   let previous: Readings = new Map();
   await clock.sleep(FIRST_DELAY_MS, signal);
   while (!signal.aborted) {
+    await awaitStarts(deps, signal);
+    if (signal.aborted) return;
     const running = deps
       .tasks()
       .filter(({ spec, status }) => spec?.container && status?.state === TaskState.RUNNING);
@@ -79,6 +84,18 @@ export async function reportUsage(
       signal,
     );
   }
+}
+
+/** Sampling would take the engine's CPU time from a deployment. */
+async function awaitStarts({ clock, tasks }: UsageDeps, signal: AbortSignal): Promise<void> {
+  const isStarting = ({ status, desiredState }: Task): boolean =>
+    desiredState === TaskState.RUNNING && (status?.state ?? TaskState.NEW) < TaskState.RUNNING;
+  for (
+    let waitedMs = 0;
+    waitedMs < MAX_POSTPONE_MS && tasks().some(isStarting);
+    waitedMs += POLL_MS
+  )
+    await clock.sleep(POLL_MS, signal);
 }
 
 async function readAll(

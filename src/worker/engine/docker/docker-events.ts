@@ -16,6 +16,9 @@ const RETRY_FIRST_MS = 100;
 const RETRY_MAX_MS = 2000;
 /** Wakes all watchers at this interval, in case an event was missed. */
 const RESYNC_INTERVAL_MS = 30_000;
+/** A resync inspects every container, so it waits this long for creates and starts to finish. */
+const MAX_POSTPONE_MS = 10_000;
+const POLL_MS = 1000;
 
 export interface ContainerEvent {
   readonly taskId: string;
@@ -137,11 +140,16 @@ export class DockerEvents {
 
   #startResync(): () => void {
     let cancel = (): void => undefined;
+    const resync = (waitedMs: number): void => {
+      if (this.#http.isChanging && waitedMs < MAX_POSTPONE_MS) {
+        cancel = this.#clock.after(POLL_MS, () => resync(waitedMs + POLL_MS));
+        return;
+      }
+      this.#wakeAll();
+      arm();
+    };
     const arm = (): void => {
-      cancel = this.#clock.after(RESYNC_INTERVAL_MS, () => {
-        this.#wakeAll();
-        arm();
-      });
+      cancel = this.#clock.after(RESYNC_INTERVAL_MS, () => resync(0));
     };
     arm();
     return () => cancel();

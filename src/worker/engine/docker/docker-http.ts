@@ -54,6 +54,7 @@ export class DockerHttp {
   readonly #slowAgent = new Agent({ keepAlive: false });
   readonly #lifetime = new AbortController();
   readonly #changes: Semaphore;
+  #changeCount = 0;
   #prefix: Promise<string> | undefined;
 
   constructor({ socketPath, clock }: { socketPath: string; clock: Clock }) {
@@ -61,6 +62,11 @@ export class DockerHttp {
     this.#clock = clock;
     this.#changes = new Semaphore(MAX_CHANGES, { clock, holdMs: CHANGE_HOLD_MS });
     setMaxListeners(0, this.#lifetime.signal); // One listener per call is not a leak.
+  }
+
+  /** True while a mutation is queued or in flight. */
+  get isChanging(): boolean {
+    return this.#changeCount > 0;
   }
 
   /**
@@ -89,9 +95,10 @@ export class DockerHttp {
    * it cannot take effect after the caller has moved on. The abort reason is thrown afterwards.
    */
   async change(dockerRequest: DockerRequest, signal: AbortSignal): Promise<JsonView> {
-    const answer = await this.#changes.run(signal, () =>
-      this.#callWith(this.#changeAgent, dockerRequest, this.#lifetime.signal),
-    );
+    this.#changeCount++;
+    const answer = await this.#changes
+      .run(signal, () => this.#callWith(this.#changeAgent, dockerRequest, this.#lifetime.signal))
+      .finally(() => this.#changeCount--);
     signal.throwIfAborted();
     return answer;
   }
