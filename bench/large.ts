@@ -12,10 +12,14 @@ const STEPS = [
   "update",
   "loseRack",
   "regainRack",
+  "idle",
   "changeLeader",
   "snapshot",
   "addManager",
 ] as const;
+
+/** These steps also carry the load of `idle`, because nearly all agents stay connected. */
+const CONNECTED_STEPS = ["create", "scale", "update", "loseRack", "regainRack"] as const;
 
 /** The list requests of `docker service ls`, `node ls` and `service ps`. */
 const READS = {
@@ -55,8 +59,18 @@ export async function benchLarge(print: (text: string) => void): Promise<unknown
     await using cluster = new LargeCluster(values.profile, values["election-ticks"]);
     await cluster.form(nodes, values.direct ? nodes : nodes * RACK_SHARE);
     await measure(cluster, nodes, report);
+    report("netCpuMs", netCpuMsOf(sideBySide, nodes));
   }
   return sizes.length > 1 ? { ...sideBySide, growth: growthOf(sideBySide, sizes) } : sideBySide;
+}
+
+/** Returns the managers' CPU time by step, without the steady load for the step's duration. */
+function netCpuMsOf(sideBySide: Record<string, Figures>, nodes: number): Figures[string] {
+  const figureOf = (step: string, name: string): number => sideBySide[step]?.[name]?.[nodes] ?? NaN;
+  const idleCores = figureOf("idle", "managersCpuMs") / figureOf("idle", "ms");
+  const netMsOf = (step: string): number =>
+    figureOf(step, "managersCpuMs") - idleCores * figureOf(step, "ms");
+  return Object.fromEntries(CONNECTED_STEPS.map((step) => [step, netMsOf(step)]));
 }
 
 /** Divides the figures of the last size by those of the first. Linear growth equals `nodes`. */
@@ -74,6 +88,9 @@ function growthOf(sideBySide: Record<string, Figures>, sizes: readonly number[])
     ...bySteps("ms"),
     ...Object.fromEntries(reads),
     managersCpu: bySteps("managersCpuMs"),
+    netCpu: Object.fromEntries(
+      CONNECTED_STEPS.map((step) => [step, ratioOf(sideBySide["netCpuMs"]?.[step])]),
+    ),
   };
 }
 

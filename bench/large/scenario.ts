@@ -1,8 +1,11 @@
+import { setTimeout } from "node:timers/promises";
 import { request, until, type LargeCluster } from "./cluster.ts";
 
 /** Together they have nine tasks per node. The service `web` has the tenth. */
 const SMALL_SERVICES = 90;
 export const RACK_SHARE = 1 / 20;
+/** Two heartbeat periods. */
+const IDLE_MS = 20_000;
 const PADDING = Buffer.alloc(400 << 10).toString("base64");
 
 interface Versioned {
@@ -69,6 +72,11 @@ export class Scenario {
   async regainRack(): Promise<void> {
     await this.#cluster.agents.call("start", this.#nodes * RACK_SHARE);
     await this.#untilConnected();
+  }
+
+  /** Measures the steady load of heartbeats and lists. */
+  async idle(): Promise<void> {
+    await setTimeout(IDLE_MS);
   }
 
   async changeLeader(): Promise<void> {
