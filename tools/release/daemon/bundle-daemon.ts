@@ -4,6 +4,7 @@ import { must } from "../../../src/base/assert.ts";
 import { separateLibraries } from "../bundle-plugins.ts";
 import { LIBRARIES } from "../libraries.ts";
 import { chunkScript } from "./chunk-script.ts";
+import { checkDynamicImports } from "./dynamic-imports.ts";
 
 export interface BundleFile {
   readonly path: string;
@@ -18,10 +19,11 @@ export async function bundleDaemon(
   common: BuildOptions & { readonly write: false },
   plugins: readonly Plugin[],
 ): Promise<readonly BundleFile[]> {
-  const { outputFiles } = await build({
+  const { outputFiles, metafile } = await build({
     ...common,
     entryPoints: ["bin/skeind.ts"],
     splitting: true,
+    metafile: true,
     entryNames: "chunks/skeind-main-[hash]",
     chunkNames: "chunks/skeind-[name]-[hash]",
     outExtension: { ".js": ".cjs" },
@@ -29,6 +31,7 @@ export async function bundleDaemon(
     define: { ...common.define, "import.meta.url": "bundleUrl" },
     plugins: [...plugins, separateLibraries],
   });
+  checkDynamicImports(metafile);
   const all = outputFiles.map(({ path }) => basename(path)).filter((name) => name.endsWith(".cjs"));
   const main = must(
     all.find((name) => name.startsWith("skeind-main-")),

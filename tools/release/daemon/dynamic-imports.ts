@@ -1,0 +1,13 @@
+import type { Metafile } from "esbuild";
+
+/** Throws if a module imports CommonJS on demand: its chunk would export only `default`. */
+export function checkDynamicImports({ inputs }: Metafile): void {
+  for (const [importer, { imports }] of Object.entries(inputs)) {
+    for (const { kind, path } of imports) {
+      if (kind !== "dynamic-import" || inputs[path]?.format !== "cjs") continue;
+      throw new Error(
+        `${importer} must not import() the CommonJS module ${path}: import it statically in a module of ours, and import() that`,
+      );
+    }
+  }
+}
