@@ -58,7 +58,7 @@ export async function benchLarge(print: (text: string) => void): Promise<unknown
     report("reference", { turnMs: await measureReferenceTurnMs(nodes) });
     await using cluster = new LargeCluster(values.profile, values["election-ticks"]);
     await cluster.form(nodes, values.direct ? nodes : nodes * RACK_SHARE);
-    await measure(cluster, nodes, report);
+    await measure(cluster, nodes, report, print);
     report("netCpuMs", netCpuMsOf(sideBySide, nodes));
   }
   return sizes.length > 1 ? { ...sideBySide, growth: growthOf(sideBySide, sizes) } : sideBySide;
@@ -98,11 +98,12 @@ async function measure(
   cluster: LargeCluster,
   nodes: number,
   report: (step: string, figures: Figures[string]) => void,
+  print: (text: string) => void,
 ): Promise<void> {
   await takeFigures(cluster);
   const scenario = new Scenario(cluster, nodes);
   const finished = new AbortController();
-  const reads = keepReading(cluster, finished.signal);
+  const reads = keepReading(cluster, print, finished.signal);
   try {
     for (const step of STEPS) {
       const startMs = performance.now();
@@ -143,6 +144,7 @@ async function takeFigures({ managers, agents }: LargeCluster): Promise<Figures[
 /** Lists on each manager in turn. Returns the durations, with undefined for a failed request. */
 async function keepReading(
   cluster: LargeCluster,
+  print: (text: string) => void,
   signal: AbortSignal,
 ): Promise<Map<string, (number | undefined)[]>> {
   const times = new Map<string, (number | undefined)[]>();
@@ -151,23 +153,29 @@ async function keepReading(
       const manager = cluster.managers[round % cluster.managers.length];
       if (!manager || signal.aborted) break;
       const startMs = performance.now();
-      const status = await read(manager.socket, path);
+      const { status, error } = await read(manager.socket, path);
       const ms = status === 200 ? performance.now() - startMs : undefined;
       // The service does not exist during the first step.
-      if (status !== 404) times.set(name, [...(times.get(name) ?? []), ms]);
+      if (status !== 404) {
+        times.set(name, [...(times.get(name) ?? []), ms]);
+        if (ms === undefined) print(`${name} failed on ${manager.name}: ${status} ${error}`);
+      }
       await setTimeout(READ_PAUSE_MS);
     }
   }
   return times;
 }
 
-/** Returns the status, or 0. Discards the body, because parsing it would take the managers' CPU time. */
-function read(socketPath: string, path: string): Promise<number> {
+/** The status is 0 without a complete response. Discards a list: parsing it would take the managers' CPU time. */
+function read(socketPath: string, path: string): Promise<{ status: number; error: string }> {
   return new Promise((resolve) => {
     get({ socketPath, path, agent: false }, (response) => {
+      const { statusCode = 0 } = response;
+      let error = "";
+      if (statusCode !== 200) response.on("data", (chunk) => (error += String(chunk)));
       response
         .resume()
-        .on("close", () => resolve(response.complete ? (response.statusCode ?? 0) : 0));
-    }).on("error", () => resolve(0));
+        .on("close", () => resolve({ status: response.complete ? statusCode : 0, error }));
+    }).on("error", ({ message }) => resolve({ status: 0, error: message }));
   });
 }
