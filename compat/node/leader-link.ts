@@ -18,6 +18,7 @@ export class LeaderLink extends CurrentLink {
       get leader() {
         return raft.leader;
       },
+      memberOf: () => raft.leader,
       observe: () => () => undefined,
       readIndex: () => Promise.reject(new OperationalError("unimplemented", "No read barrier")),
     };

@@ -126,8 +126,9 @@ export class RaftNode {
 
   static async #resume(options: RaftNodeOptions, store: LogStore): Promise<RaftNode> {
     if (!store.identity) throw neverInitialised();
-    const { raftId, introduced } = store.identity;
-    const registry = new MemberRegistry();
+    const { raftId } = store.identity;
+    const introduced = store.identity.introduced.map(memberFromWire);
+    const registry = new MemberRegistry(introduced);
     const snapshot = store.openSnapshot();
     if (snapshot) {
       const { meta, reader } = snapshot;
@@ -138,8 +139,7 @@ export class RaftNode {
       }
     }
     const node = new RaftNode(options, store, raftId, registry);
-    const known = snapshot ? registry.members.values() : introduced.map(memberFromWire);
-    node.#driver.peers.setMembers(known);
+    node.#driver.peers.setMembers(snapshot ? registry.members.values() : introduced);
     return node;
   }
 
@@ -361,7 +361,7 @@ export class RaftNode {
 
   get leader(): Member | undefined {
     const { leader } = this.#driver.raft.view();
-    return leader === undefined ? undefined : this.#registry.members.get(leader);
+    return leader === undefined ? undefined : this.#registry.find(leader);
   }
 
   get formerManagers(): readonly string[] {

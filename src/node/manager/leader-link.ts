@@ -14,7 +14,7 @@ import {
 } from "../../model/generated/types.ts";
 import { LeaderChannel } from "./leader-channel.ts";
 
-type Raft = Pick<RaftNode, "raftId" | "leading" | "leader" | "observe" | "readIndex">;
+type Raft = Pick<RaftNode, "raftId" | "leading" | "leader" | "memberOf" | "observe" | "readIndex">;
 
 /**
  * Grace period for in-flight calls to a former leader, which responds promptly unless it is frozen
@@ -45,8 +45,13 @@ export class LeaderLink {
     this.#stopObserving = raft.observe(() => this.#closeAllExcept(this.#leaderAddress()));
   }
 
-  /** The leader, as far as this member knows. */
+  /** The leader for forwarded calls. Undefined while this manager joins: it cannot authorize them yet. */
   address(): LeaderAddress {
+    const { leader } = this.#raft;
+    return leader && !this.#raft.memberOf(leader.raftId) ? undefined : this.#current();
+  }
+
+  #current(): LeaderAddress {
     if (this.#raft.leading) return "self";
     const address = this.#leaderAddress();
     return address === undefined ? undefined : this.#channelTo(address);
@@ -54,7 +59,7 @@ export class LeaderLink {
 
   /** The channel to the leader: `local` if this member leads. */
   channel(local: Channel): Channel {
-    const address = this.address();
+    const address = this.#current();
     if (address === undefined)
       throw new OperationalError("unavailable", NO_LEADER, { reason: "noLeader" });
     return address === "self" ? local : address;

@@ -8,6 +8,12 @@ export class MemberRegistry {
   #members = new Map<RaftId, Member>();
   #removed = new Set<RaftId>();
   #version = 0;
+  readonly #introduced: readonly Member[];
+
+  /** `introduced` are the members in the join response. */
+  constructor(introduced: readonly Member[] = []) {
+    this.#introduced = introduced;
+  }
 
   /** Incremented on every change. */
   get version(): number {
@@ -16,6 +22,12 @@ export class MemberRegistry {
 
   get members(): ReadonlyMap<RaftId, Member> {
     return this.#members;
+  }
+
+  /** Falls back to the join response, because a new member may wait long for its first snapshot. */
+  find(raftId: RaftId): Member | undefined {
+    if (this.isRemoved(raftId)) return undefined;
+    return this.#members.get(raftId) ?? this.#introduced.find((each) => each.raftId === raftId);
   }
 
   isRemoved(raftId: RaftId): boolean {

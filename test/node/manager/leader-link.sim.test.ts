@@ -101,3 +101,23 @@ test.serial("LeaderLink: a follower that loses its leader briefly keeps its call
   t.is(await sim.finish(answer), Number(leader.raftId));
   link.close();
 });
+
+test.serial(
+  "LeaderLink: a joining manager without state reaches the leader, but forwards nothing",
+  async (t) => {
+    const managers = await cluster();
+    const { sim } = managers;
+    const [leader, joining] = [managers.leader(), managers.add(4)];
+    await sim.finish(managers.start(joining, "join"));
+    joining.disk.hang(5000);
+    await sim.finish(leader.running.addMember(joining.member, managers.signal));
+    const link = linkOf(managers, joining);
+    await sim.runUntil(() => joining.running.status().leaderId !== undefined, 1000, "a heartbeat");
+
+    t.is(await sim.finish(callLeader(link)), Number(leader.raftId));
+    t.is(joining.running.status().appliedIndex, 0);
+    t.is(link.address(), undefined);
+    await sim.runUntil(() => link.address() !== undefined, 10_000, "it has the state");
+    link.close();
+  },
+);
