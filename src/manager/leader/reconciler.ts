@@ -32,10 +32,11 @@ export const MAX_WRITES = 250;
 /** Keys reconciled concurrently, so that their writes share a group commit. */
 const KEYS_PER_BATCH = 256;
 
-/** A resync reconciles every key, in case a change was missed. */
+/**
+ * A resync reconciles every key, in case a change was missed. It also retries failed allocations for
+ * nodes and networks, and applies a lowered task history limit.
+ */
 const RESYNC_INTERVAL_MS = 30_000;
-/** Larger stores resync less often, so that resyncs take a constant share of the CPU time. */
-const RESYNC_MS_PER_TASK = 3;
 
 const RETRY_MS = 500;
 
@@ -72,9 +73,7 @@ export async function runReconciler(
     queueTaskKeys(reconciler, queue, deps, signal).catch((error: unknown) =>
       deps.log.error("resync failed", { reason: reconciler.name, error }),
     );
-    const taskCount = store.view((tx) => tx.tasks.size);
-    const intervalMs = Math.max(RESYNC_INTERVAL_MS, taskCount * RESYNC_MS_PER_TASK);
-    cancelResync = clock.after(intervalMs + resyncOffsetMs, resync);
+    cancelResync = clock.after(RESYNC_INTERVAL_MS + resyncOffsetMs, resync);
   };
   try {
     resync();

@@ -4,7 +4,7 @@ import { AddressAllocator } from "../../../src/manager/allocator/address-allocat
 import { runReconciler } from "../../../src/manager/leader/reconciler.ts";
 import type { Clock } from "../../../src/system/clock.ts";
 import { Simulation } from "../../sim/simulation.ts";
-import { node, task } from "../../support/build.ts";
+import { node } from "../../support/build.ts";
 import { SILENT_LOG, testStore } from "../support/test-store.ts";
 
 /** Runs a reconciler with one key that every commit affects, and counts its calls. */
@@ -16,7 +16,7 @@ class CountingLoop {
   /** Synchronous work takes no simulated time, so the clock adds it. */
   #workedMs = 0;
 
-  constructor({ workMs = 0, failures = 0 }) {
+  constructor({ workMs = 0, failures = 0, resyncOffsetMs = 0 }) {
     const { clock, entropy } = this.sim.process("leader");
     const busyClock: Clock = {
       monotonicMs: () => clock.monotonicMs() + this.#workedMs,
@@ -38,16 +38,8 @@ class CountingLoop {
       { name: "counting", allKeys: keys("allKeys"), keysFor: keys("keysFor"), reconcile },
       { store: this.#store, clock: busyClock, entropy, log: SILENT_LOG, allocator },
       this.controller.signal,
+      resyncOffsetMs,
     ).catch((error: unknown) => this.sim.fail(error));
-  }
-
-  async addTasks(count: number): Promise<void> {
-    const tasks = Array.from({ length: count }, (_, at) => task(`t${at}`));
-    await this.sim.finish(
-      this.#store.update((tx) => tasks.forEach((each) => tx.create("task", each)), {
-        divisible: true,
-      }),
-    );
   }
 
   async commit(nodeId: string): Promise<void> {
@@ -89,15 +81,11 @@ test.serial(
   },
 );
 
-test.serial("runReconciler: a small store resyncs within 30 s, a large one later", async (t) => {
-  const loop = new CountingLoop({});
-  await loop.sim.advance(10);
-  await loop.addTasks(12_000);
+test.serial("runReconciler: resyncs after 30 s plus its offset", async (t) => {
+  const loop = new CountingLoop({ resyncOffsetMs: 500 });
 
-  await loop.sim.advance(30_000);
+  await loop.sim.advance(30_400);
+  t.is(loop.calls.allKeys, 1);
+  await loop.sim.advance(200);
   t.is(loop.calls.allKeys, 2);
-  await loop.sim.advance(35_000);
-  t.is(loop.calls.allKeys, 2);
-  await loop.sim.advance(2_000);
-  t.is(loop.calls.allKeys, 3);
 });
