@@ -3,10 +3,10 @@ import { existsSync, opendirSync } from "node:fs";
 /** A larger heap takes long enough to mark that the main thread would stall. */
 const LARGE_HEAP_BYTES = 128 << 20;
 const POLL_MS = 1000;
-/** Four threads at this distance together get less than half as much CPU time as the main thread. */
+/** With this increment, the four workers together get less than half as much CPU time as the main thread. */
 const NICE_INCREMENT = 10;
 const MAX_NICE = 19;
-/** Node.js starts V8's four workers after the main thread and its timer thread. Only 24 names them. */
+/** Node.js starts V8's four workers after the main thread and its timer thread. */
 const V8_WORKERS = { from: 2, to: 6 };
 const KNOWN_NODE_VERSIONS = [20, 22, 24];
 const THREADS = "/proc/self/task";
@@ -20,7 +20,10 @@ let poll: NodeJS.Timeout | undefined;
  */
 export function favourMainThread(): void {
   const isKnownVersion = KNOWN_NODE_VERSIONS.includes(Number.parseInt(process.versions.node));
-  if (poll || !isKnownVersion || !existsSync(THREADS)) return;
+  // Workers are found by position, because Node.js 20 and 22 do not name them.
+  const options = [...process.execArgv, process.env["NODE_OPTIONS"]].join(" ");
+  const hasDefaultPool = !/--v8.pool.size/.test(options);
+  if (poll || !isKnownVersion || !hasDefaultPool || !existsSync(THREADS)) return;
   poll = setInterval(() => {
     if (process.getBuiltinModule("node:v8").getHeapStatistics().used_heap_size < LARGE_HEAP_BYTES)
       return;
