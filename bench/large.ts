@@ -103,9 +103,11 @@ async function measure(
   await takeFigures(cluster);
   const scenario = new Scenario(cluster, nodes);
   const finished = new AbortController();
-  const reads = keepReading(cluster, print, finished.signal);
+  let current: (typeof STEPS)[number] | undefined;
+  const reads = keepReading(cluster, print, () => current === "idle", finished.signal);
   try {
     for (const step of STEPS) {
+      current = step;
       const startMs = performance.now();
       let ownMs: unknown;
       try {
@@ -145,6 +147,7 @@ async function takeFigures({ managers, agents }: LargeCluster): Promise<Figures[
 async function keepReading(
   cluster: LargeCluster,
   print: (text: string) => void,
+  isIdle: () => boolean,
   signal: AbortSignal,
 ): Promise<Map<string, (number | undefined)[]>> {
   const times = new Map<string, (number | undefined)[]>();
@@ -155,8 +158,8 @@ async function keepReading(
       const startMs = performance.now();
       const { status, error } = await read(manager.socket, path);
       const ms = status === 200 ? performance.now() - startMs : undefined;
-      // The service does not exist during the first step.
-      if (status !== 404) {
+      // The service does not exist during the first step. Lists while idle would dominate a small run.
+      if (status !== 404 && !(isIdle() && status === 200)) {
         times.set(name, [...(times.get(name) ?? []), ms]);
         if (ms === undefined) print(`${name} failed on ${manager.name}: ${status} ${error}`);
       }
@@ -166,7 +169,7 @@ async function keepReading(
   return times;
 }
 
-/** The status is 0 without a complete response. Discards a list: parsing it would take the managers' CPU time. */
+/** The status is 0 without a complete response. Ignores a successful body, whose parsing would take the managers' CPU time. */
 function read(socketPath: string, path: string): Promise<{ status: number; error: string }> {
   return new Promise((resolve) => {
     get({ socketPath, path, agent: false }, (response) => {
