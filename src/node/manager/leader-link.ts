@@ -48,10 +48,10 @@ export class LeaderLink {
   /** The leader for forwarded calls. Undefined while this manager joins: it cannot authorize them yet. */
   address(): LeaderAddress {
     const { leader } = this.#raft;
-    return leader && !this.#raft.memberOf(leader.raftId) ? undefined : this.#current();
+    return leader && !this.#raft.memberOf(leader.raftId) ? undefined : this.#knownLeader();
   }
 
-  #current(): LeaderAddress {
+  #knownLeader(): LeaderAddress {
     if (this.#raft.leading) return "self";
     const address = this.#leaderAddress();
     return address === undefined ? undefined : this.#channelTo(address);
@@ -59,7 +59,7 @@ export class LeaderLink {
 
   /** The channel to the leader: `local` if this member leads. */
   channel(local: Channel): Channel {
-    const address = this.#current();
+    const address = this.#knownLeader();
     if (address === undefined)
       throw new OperationalError("unavailable", NO_LEADER, { reason: "noLeader" });
     return address === "self" ? local : address;

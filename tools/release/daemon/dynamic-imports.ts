@@ -6,7 +6,7 @@ export function checkDynamicImports({ inputs }: Metafile): void {
     for (const { kind, path } of imports) {
       if (kind !== "dynamic-import" || inputs[path]?.format !== "cjs") continue;
       throw new Error(
-        `${importer} must not import() the CommonJS module ${path}: import it statically in a module of ours, and import() that`,
+        `${importer} must not import() the CommonJS module ${path}: re-export it from a TypeScript module, and import() that module`,
       );
     }
   }
