@@ -141,6 +141,8 @@ const READ_METHODS: ReadonlySet<string> = new Set(
 const BARRIER_MS = 500;
 /** Time to wait for a new leader if the leader is lost during a read. */
 const ELECTION_MS = 3000;
+/** A large list of nodes waits this long for the barrier, and still meets the API's 20 s timeout. */
+const CATCH_UP_MS = 15_000;
 
 export interface FollowerReadDeps {
   readonly clock: Clock;
@@ -149,7 +151,7 @@ export interface FollowerReadDeps {
   readonly local: Channel;
   /** Resolves once the store has applied every entry committed before the call. */
   readonly barrier: (signal: AbortSignal) => Promise<void>;
-  /** True if encoding the list of all nodes would stall the leader. */
+  /** True if encoding the list of all nodes may stall the leader. */
   readonly isLarge?: (() => boolean) | undefined;
 }
 
@@ -202,7 +204,7 @@ export function withFollowerReads({
       if (
         method.path === ControlService.ListNodes.path &&
         isLarge?.() &&
-        (await caughtUp(ELECTION_MS, signal))
+        (await caughtUp(CATCH_UP_MS, signal))
       ) {
         // The casts are safe: the path determines the types.
         return (await listNodes(

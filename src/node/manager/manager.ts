@@ -106,7 +106,9 @@ export class Manager {
 
   /** Returns the channel that the HTTP API uses for the Control and Logs services. */
   control(): Channel {
-    const isLarge = (): boolean => this.store.view((tx) => tx.nodes.size > MAX_FORWARDED_NODES);
+    // A joining manager does not know the cluster's size yet.
+    const isLarge = (): boolean =>
+      !this.isInitialized() || this.store.view((tx) => tx.nodes.size > MAX_FORWARDED_NODES);
     return this.#link.controlChannel(this.#services.local, isLarge);
   }
 

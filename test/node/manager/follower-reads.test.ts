@@ -17,6 +17,7 @@ import { localChannel } from "../../../src/node/manager/local-channel.ts";
 import { realClock } from "../../../src/system/real/clock.ts";
 import { serve, type Channel } from "../../../src/system/rpc.ts";
 import { ControlService } from "../../../src/wire/generated/services.ts";
+import { Simulation } from "../../sim/simulation.ts";
 
 const NEVER = new AbortController().signal;
 
@@ -138,3 +139,30 @@ test("withFollowerReads: in a large cluster, asks the leader only for the manage
   );
   t.deepEqual(requested, [["m1"]]);
 });
+
+test.serial(
+  "withFollowerReads: a large list of nodes waits for a follower that catches up",
+  async (t) => {
+    const sim = new Simulation(1);
+    const { clock } = sim.process("follower");
+    const manager = (id: string): Channel => {
+      const list = async () => makeListNodesResponse({ nodes: [makeNode({ id })] });
+      const caller = { nodeId: "m1", role: NodeRole.MANAGER, organization: "c" };
+      return localChannel([serve(ControlService.ListNodes, list)], caller);
+    };
+    const channel = withFollowerReads({
+      clock,
+      leader: manager("leader"),
+      local: manager("here"),
+      async barrier(signal) {
+        await clock.sleep(10_000, signal);
+        signal.throwIfAborted();
+      },
+      isLarge: () => true,
+    });
+
+    const list = channel.unary(ControlService.ListNodes, makeListNodesRequest(), { signal: NEVER });
+
+    t.is((await sim.finish(list, 20_000)).nodes[0]?.id, "here");
+  },
+);
