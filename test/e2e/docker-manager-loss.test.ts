@@ -44,6 +44,8 @@ rigTest(
     await cluster.untilReady(3, survivor);
 
     t.is(await engine.docker("ps", "-q", "--no-trunc"), before);
-    t.is((await survivor.get<readonly unknown[]>("/tasks"))?.length, 1, "no task was replaced");
+    const tasks = await survivor.get<readonly unknown[]>("/tasks");
+    const logs = cluster.daemons.map((daemon) => `${daemon.name}:\n${daemon.log()}`);
+    t.is(tasks?.length, 1, ["no task was replaced", ...logs].join("\n"));
   },
 );
