@@ -10,6 +10,7 @@ import {
 } from "../../src/model/generated/types.ts";
 import { SKEIN_LABEL } from "../../src/model/labels/engine-kind.ts";
 import { serveCommands } from "../raft/child.ts";
+import { takeOwnCpuMs } from "../swarm/cpu-time.ts";
 import { SimulatedAgent, totals } from "./agent.ts";
 import type { Enrolment } from "./enrol.ts";
 import { directDialer, sharedConnections } from "./dialers.ts";
@@ -20,8 +21,6 @@ Error.stackTraceLimit = 0;
 
 const nodes: { readonly id: string; readonly agent: SimulatedAgent; lifetime?: AbortController }[] =
   [];
-
-let previousCpuUsage = process.cpuUsage();
 
 function describe(index: number, trustRoot: Uint8Array): NodeDescription {
   return makeNodeDescription({
@@ -67,12 +66,7 @@ const commands = {
 
   totals: async (_: undefined) => totals,
 
-  /** Returns this process's CPU time since the previous call. */
-  async takeCpuMs(_: undefined) {
-    const { user, system } = process.cpuUsage(previousCpuUsage);
-    previousCpuUsage = process.cpuUsage();
-    return (user + system) / 1000;
-  },
+  takeCpuMs: async (_: undefined) => takeOwnCpuMs(),
 };
 
 export type AgentCommands = typeof commands;

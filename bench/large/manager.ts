@@ -3,6 +3,7 @@ import { openSync, readSync, writeFileSync } from "node:fs";
 import { Session } from "node:inspector/promises";
 import { PerformanceObserver } from "node:perf_hooks";
 import { serveCommands } from "../raft/child.ts";
+import { takeOwnCpuMs } from "../swarm/cpu-time.ts";
 
 /** Resolution of the measurement: a turn is the gap between two runs of this timer. */
 const PROBE_MS = 10;
@@ -22,7 +23,6 @@ function sample(): { atMs: number; cpuMs: number; waitMs: number } {
 const noFigures = { cpuMs: 0, turnMs: 0, turnCpuMs: 0, turnWaitMs: 0, longTurns: 0, gcPauseMs: 0 };
 let figures = { ...noFigures };
 let last = sample();
-let previousCpuUsage = process.cpuUsage();
 let profiler: Session | undefined;
 const turns: { fromMs: number; toMs: number; cpuMs: number }[] = [];
 
@@ -60,10 +60,8 @@ const commands = {
   /** Returns the figures since the previous call. */
   async takeFigures(_: undefined) {
     probe();
-    const { user, system } = process.cpuUsage(previousCpuUsage);
-    previousCpuUsage = process.cpuUsage();
     const residentMb = process.memoryUsage.rss() / 2 ** 20;
-    const taken = { ...figures, residentMb, processCpuMs: (user + system) / 1000 };
+    const taken = { ...figures, residentMb, processCpuMs: takeOwnCpuMs() };
     figures = { ...noFigures };
     return taken;
   },

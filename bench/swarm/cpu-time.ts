@@ -21,3 +21,12 @@ export function machineCpuMs(): { readonly machine: number; readonly niced: numb
     .map((ticks) => Number(ticks) * TICK_MS);
   return { machine: user + niced + system + irq + softIrq, niced };
 }
+
+let previousCpuUsage = process.cpuUsage();
+
+/** Returns this process's CPU time since the previous call. */
+export function takeOwnCpuMs(): number {
+  const { user, system } = process.cpuUsage(previousCpuUsage);
+  previousCpuUsage = process.cpuUsage();
+  return (user + system) / 1000;
+}
