@@ -1,22 +1,22 @@
-import { createServer, ServerResponse, type IncomingMessage, type Server } from "node:http";
+import { createServer, type IncomingMessage, type Server, type ServerResponse } from "node:http";
 import {
   createServer as createTlsServer,
   type Server as TlsServer,
   type ServerOptions,
 } from "node:https";
-import { Socket } from "node:net";
+import type { Socket } from "node:net";
 import type { Duplex } from "node:stream";
 import { OperationalError, messageOf, reasonOf } from "../base/errors.ts";
 import { LightSignal } from "../system/async/light-signal.ts";
 import { ApiError, errorResponseOf } from "./api-error.ts";
 import { requestedVersion } from "./http/api-version.ts";
 import { SETTINGS } from "./http/body-limits.ts";
-import { withoutEngine } from "./engine/without-engine.ts";
+import { noEngine, withoutEngine } from "./engine/without-engine.ts";
 import { TooLargeError, controlOf } from "./control-client.ts";
 import { LocalEngine } from "./engine/local-engine.ts";
 import { AttachingProxy } from "./networks/attaching-proxy.ts";
 import { ContainerNetworkIds } from "./networks/container-network-ids.ts";
-import { passUpgrade } from "./engine/upgrade.ts";
+import { passUpgrade, refuseUpgrade } from "./engine/upgrade.ts";
 import { parseContainerRoute, type ContainerRoute } from "./remote/endpoints.ts";
 import { RemoteContainers } from "./remote/remote-containers.ts";
 import { EventRing } from "./events/event-ring.ts";
@@ -26,6 +26,7 @@ import { readJson } from "./http/request-body.ts";
 import { rejectCrossSite, type BrowserGuard } from "./http/browser-guard.ts";
 import { largestField } from "./json/codec/largest-field.ts";
 import { Router, versionOf } from "./http/router.ts";
+import { upgradeFilter } from "./http/upgrade-filter.ts";
 import { apiRoutes, isClusterPath, type ApiDeps, dependsOnRole } from "./routes.ts";
 import { writeResponse, writeError, writeVersionHeaders } from "./http/write-response.ts";
 
@@ -39,6 +40,8 @@ const KEEP_ALIVE_MS = 5 * 60_000;
 const CLIENT_CLOSED = 499;
 
 const BOARD_PATH = /^(\/v[0-9.]+)?\/board(\/|$)/;
+/** BuildKit's endpoints, the only ones on which the engine switches to HTTP/2. */
+const H2C_PATH = /^(\/v[0-9.]+)?\/(session|grpc)$/;
 
 type AnyServer = Server | TlsServer;
 
@@ -115,21 +118,27 @@ export class ApiServer {
     const { allowedHosts = [] } = this.#deps;
     const guard = host.startsWith("unix:") ? undefined : { secured, allowedHosts };
     const listener = (request: IncomingMessage, response: ServerResponse): void => {
+      // After a declined upgrade, Node.js would drop a pipelined request.
+      if (request.headers.upgrade !== undefined) response.shouldKeepAlive = false;
       this.#serve(request, response, guard).catch((error: unknown) => {
         log.error("cannot send a response", { path: request.url, error });
         response.destroy();
       });
     };
+    const options = {
+      maxHeaderSize: MAX_HEADER_BYTES,
+      ...upgradeFilter((request) => this.#acceptsUpgrade(request, guard)),
+    };
     const server: AnyServer = secured
-      ? createTlsServer({ ...tls, maxHeaderSize: MAX_HEADER_BYTES }, listener)
-      : createServer({ maxHeaderSize: MAX_HEADER_BYTES }, listener);
+      ? createTlsServer({ ...tls, ...options }, listener)
+      : createServer(options, listener);
     if (secured) this.#trackTlsSockets(server, host);
     // Streams may stay open indefinitely.
     server.requestTimeout = 0;
     server.keepAliveTimeout = KEEP_ALIVE_MS;
     server.on("upgrade", (request: IncomingMessage, socket: Duplex, head: Buffer) => {
       socket.on("error", () => undefined); // Node.js has just removed its own listener. "close" follows.
-      this.#upgrade(request, socket, head, guard).catch((error: unknown) => {
+      this.#upgrade(request, socket, head).catch((error: unknown) => {
         this.#deps.log.error("cannot forward a stream", { path: request.url, error });
         socket.destroy();
       });
@@ -256,51 +265,36 @@ export class ApiServer {
     return this.#containers.isManager ? parseContainerRoute(method, url) : undefined;
   }
 
-  /** Forwards an upgrade request to an engine. None of the daemon's own routes upgrade. */
-  async #upgrade(
-    request: IncomingMessage,
-    socket: Duplex,
-    head: Buffer,
-    guard: BrowserGuard | undefined,
-  ): Promise<void> {
-    const [path = "/"] = (request.url ?? "/").split("?");
+  /** Only engines upgrade. Clients such as `curl --http2` offer h2c with every request. */
+  #acceptsUpgrade(request: IncomingMessage, guard: BrowserGuard | undefined): boolean {
+    const { method = "", url = "/", headers } = request;
+    const [path = "/"] = url.split("?");
+    if (headers.upgrade?.toLowerCase() === "h2c" && !H2C_PATH.test(path)) return false;
+    try {
+      if (guard) rejectCrossSite(headers, guard);
+      if (this.#router.find(method, path) || isClusterPath(path) || BOARD_PATH.test(path))
+        return false;
+      return this.#engine !== undefined || parseContainerRoute(method, url) !== undefined;
+    } catch {
+      return false; // `#serve` repeats the checks and sends the error.
+    }
+  }
+
+  /** Forwards an upgrade request to an engine. */
+  async #upgrade(request: IncomingMessage, socket: Duplex, head: Buffer): Promise<void> {
     const signal = new LightSignal();
     await this.#deps.started;
-    const isOwnRoute =
-      this.#router.find(request.method ?? "", path) !== undefined || isClusterPath(path);
-    const route = isOwnRoute ? undefined : this.#containerRoute(request);
-    if (isOwnRoute || (!this.#engine && !route) || (guard && isCrossSite(request, guard))) {
-      await this.#declineUpgrade(request, socket, guard);
-      return;
-    }
+    const route = this.#containerRoute(request);
     this.#streams.add(signal);
     try {
       if (route) await this.#containers.upgrade(route, request, socket, head, signal);
       else if (this.#engine) {
         const target = { way: this.#engine, url: request.url ?? "/" };
         await passUpgrade(target, request, socket, head, signal);
-      }
+      } else refuseUpgrade(socket, noEngine());
     } finally {
       this.#streams.delete(signal);
     }
-  }
-
-  /** Responds over HTTP/1.1, for clients that offer h2c with every request. */
-  async #declineUpgrade(
-    request: IncomingMessage,
-    socket: Duplex,
-    guard: BrowserGuard | undefined,
-  ): Promise<void> {
-    if (!(socket instanceof Socket)) {
-      socket.destroy(); // Unreachable: the server only listens on real sockets.
-      return;
-    }
-    const response = new ServerResponse(request);
-    response.shouldKeepAlive = false;
-    response.assignSocket(socket);
-    response.on("finish", () => socket.end());
-    socket.on("error", () => undefined); // Handled by the "close" event that follows.
-    await this.#serve(request, response, guard);
   }
 
   #reportError(request: IncomingMessage, response: ServerResponse, error: unknown): void {
@@ -325,15 +319,6 @@ function withLargestField(error: unknown, body: unknown): unknown {
   if (!(error instanceof TooLargeError)) return error;
   const message = `${error.message}. The largest field is ${largestField(body)}`;
   return new ApiError(error.status, message, { reason: error.reason, cause: error });
-}
-
-function isCrossSite({ headers }: IncomingMessage, guard: BrowserGuard): boolean {
-  try {
-    rejectCrossSite(headers, guard);
-    return false;
-  } catch {
-    return true; // `#serve` repeats the check and sends the error.
-  }
 }
 
 function closeServer(server: AnyServer): Promise<void> {

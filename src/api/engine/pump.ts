@@ -14,6 +14,8 @@ export function pump(from: Duplex, to: Duplex): void {
     from.pause();
     to.once("drain", () => from.resume());
   });
-  from.once("end", () => to.end());
+  // A client without input may half-close before the engine has responded.
+  if (from.readableEnded) to.end();
+  else from.once("end", () => to.end());
   from.resume();
 }

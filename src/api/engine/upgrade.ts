@@ -1,13 +1,11 @@
 import { STATUS_CODES, type ClientRequest, type IncomingMessage } from "node:http";
 import type { Duplex } from "node:stream";
 import type { Clock } from "../../system/clock.ts";
-import { errorResponseOf, badRequest } from "../api-error.ts";
+import { errorResponseOf } from "../api-error.ts";
 import { pathForEngine, unreachable, withoutHopByHop } from "./pass-through.ts";
 import { pump } from "./pump.ts";
 import type { EngineTransport } from "./engine-transport.ts";
-
-/** Ample for an exec start request. Stream data after the body does not count. */
-const MAX_BODY_BYTES = 1024 * 1024;
+import { readUpgradeBody } from "./upgrade-body.ts";
 
 export interface UpgradeTarget {
   readonly way: EngineTransport;
@@ -31,8 +29,7 @@ export async function passUpgrade(
   signal.addEventListener("abort", abort, { once: true });
   client.on("error", () => undefined); // Handled by the "close" event that follows.
   try {
-    const { body, rest } = await readBody(incoming, client, head);
-    if (rest.length > 0) client.unshift(rest);
+    const body = await readUpgradeBody(incoming, client, head);
     const first = await sendUpgrade(target, incoming, client, body);
     if (fallback === undefined || "engine" in first || first.answer.statusCode !== 404) {
       await relay(target.way, client, first);
@@ -53,6 +50,7 @@ export async function passUpgrade(
 /** Sends an error response and closes the connection. */
 export function refuseUpgrade(client: Duplex, error: unknown): void {
   if (client.destroyed) return;
+  client.resume(); // Unread data would keep the socket open after the client has closed it.
   const { status, message } = errorResponseOf(error);
   const text = `${JSON.stringify({ message })}\n`;
   client.end(
@@ -111,7 +109,7 @@ async function relay(
     const headers = withoutHopByHop(answer.rawHeaders, ["transfer-encoding"]);
     client.write(headOf(answer, [...headers, "Connection", "close"]));
     answer.on("error", () => client.destroy());
-    answer.pipe(client);
+    answer.pipe(client.resume()); // Discards input, as in `refuseUpgrade`.
     client.on("close", resolve);
   }).finally(() => call.socket?.destroy());
 }
@@ -148,40 +146,4 @@ function joinStreams(
   if (early.length > 0) engine.unshift(early);
   // Delay the stream: some clients discard data that arrives together with the headers.
   clock.after(1, () => pump(engine, client));
-}
-
-/** Reads Content-Length bytes. `rest` contains any stream data that followed them. */
-async function readBody(
-  incoming: IncomingMessage,
-  client: Duplex,
-  head: Buffer,
-): Promise<{ readonly body: Buffer; readonly rest: Buffer }> {
-  if (incoming.headers["transfer-encoding"] !== undefined) {
-    return badRequest("a request that upgrades its connection must have a Content-Length header");
-  }
-  const length = Number(incoming.headers["content-length"] ?? "0");
-  if (length > MAX_BODY_BYTES)
-    return badRequest(`the body must be at most ${MAX_BODY_BYTES} bytes`);
-  let read = head;
-  while (read.length < length) {
-    const chunk = await nextChunk(client);
-    read = Buffer.concat([read, chunk]);
-  }
-  return { body: read.subarray(0, length), rest: read.subarray(length) };
-}
-
-function nextChunk(client: Duplex): Promise<Buffer> {
-  return new Promise((resolve, reject) => {
-    const settle = (act: () => void): void => {
-      client.off("readable", readable).off("end", ended).off("close", ended);
-      act();
-    };
-    const readable = (): void => {
-      const chunk = client.read() as Buffer | null; // No encoding is set.
-      if (chunk !== null) settle(() => resolve(chunk));
-    };
-    const ended = (): void => settle(() => reject(new Error("the client disconnected")));
-    client.on("readable", readable).on("end", ended).on("close", ended);
-    readable();
-  });
 }

@@ -18,7 +18,11 @@ export function withoutEngine(method: string, path: string): ApiResponse {
     throw new ApiError(404, "page not found", { reason: "unknownRoute" });
   const empty = method === "GET" ? EMPTY_LISTS.get(plain) : undefined;
   if (empty !== undefined) return json(empty);
-  throw new ApiError(
+  throw noEngine();
+}
+
+export function noEngine(): ApiError {
+  return new ApiError(
     501,
     "This node has no Docker Engine: it runs tasks as plain processes. Use a node that has one",
   );

@@ -4,6 +4,7 @@ import { createServer, type IncomingMessage, type Server, type ServerResponse } 
 import type { Socket } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { buffer } from "node:stream/consumers";
 
 type Handler = (request: IncomingMessage, response: ServerResponse) => void;
 type Upgrade = (request: IncomingMessage, socket: Socket, head: Buffer) => void;
@@ -34,7 +35,10 @@ export class StandInEngine implements AsyncDisposable {
       engine.requests.push(request);
       engine.handler(request, response);
     });
-    server.on("upgrade", upgrade);
+    // Node.js 26 delivers the body through the request, older versions as the start of the stream.
+    server.on("upgrade", (request: IncomingMessage, socket: Socket, head: Buffer) => {
+      void buffer(request).then((body) => upgrade(request, socket, Buffer.concat([body, head])));
+    });
     const engine = new StandInEngine(mkdtempSync(join(tmpdir(), "engine-")), server);
     server.listen(engine.socket);
     await once(server, "listening");
