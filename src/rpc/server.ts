@@ -91,6 +91,7 @@ export class RpcServer {
       log,
       stopping,
       rechecks: new Set(),
+      unaryAborts: new Set(),
       cancelLimit: new TurnLimit(clock, STREAMS_PER_TURN),
       routes: this.#routes,
       startLimits: startLimitsOf(clock),
@@ -212,6 +213,8 @@ export class RpcServer {
     });
     await Promise.all([closed, ...drained]);
     force();
+    // Node.js 24 reports the streams of a closed connection as cancelled only in a later turn.
+    for (const abort of [...this.#state.unaryAborts]) abort();
   }
 }
 

@@ -20,6 +20,7 @@ import {
 } from "../../src/model/generated/types.ts";
 import { dialAnonymously } from "../../src/rpc/dialer.ts";
 import type { Clock } from "../../src/system/clock.ts";
+import type { Log } from "../../src/system/log.ts";
 import { realClock } from "../../src/system/real/clock.ts";
 import { serve, type CallContext } from "../../src/system/rpc.ts";
 import {
@@ -27,6 +28,7 @@ import {
   DispatcherService,
   LogBrokerService,
 } from "../../src/wire/generated/services.ts";
+import { SILENT_LOG } from "../manager/support/test-store.ts";
 import {
   certificates,
   credentials,
@@ -286,17 +288,32 @@ test("stopping: ends streams, drains unary calls and aborts stuck ones", async (
 });
 
 test("stopping: a connection without a handshake does not block shutdown", async (t) => {
-  const { server, address } = await listen(t, { routes: [beat] });
+  const handshakeErrors: unknown[] = [];
+  const log: Log = {
+    ...SILENT_LOG,
+    debug: (_, fields) => handshakeErrors.push((fields?.error as NodeJS.ErrnoException).code),
+  };
+  const graceTimers: (() => void)[] = [];
+  const clock: Clock = {
+    ...realClock,
+    after: (ms, wake) => {
+      if (ms === 1000) graceTimers.push(wake);
+      return realClock.after(ms, wake);
+    },
+  };
+  const { server, address } = await listen(t, { routes: [beat], clock, log });
   const [host, port] = address.split(":") as [string, string];
   const silent = connectTcp(Number(port), host);
   t.teardown(() => silent.destroy());
   await new Promise((resolve) => silent.once("connect", resolve));
   await heartbeat(dial(t, worker, address));
-  const since = Date.now();
 
-  await server.close();
+  const closed = server.close();
+  t.is(graceTimers.length, 1);
+  graceTimers[0]?.();
+  await Promise.all([closed, once(silent.resume(), "close")]);
 
-  t.true(Date.now() - since < 5000, `${Date.now() - since} ms`);
+  t.false(handshakeErrors.includes("ERR_TLS_HANDSHAKE_TIMEOUT"));
 });
 
 test("connections: are closed after a failed handshake or if no data follows the handshake", async (t) => {

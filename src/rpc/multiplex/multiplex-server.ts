@@ -72,13 +72,14 @@ class MultiplexServer {
 
   /** Serves calls until the peer disconnects or the server stops. */
   serve(): void {
-    const { stopping, rechecks } = this.#state;
+    const { stopping, rechecks, unaryAborts } = this.#state;
     this.#stream.on("data", (bytes: Buffer) => this.#onMessage(bytes));
     // A client that half-closes can neither grant credit nor cancel.
-    this.#stream.on("end", () => this.#end(DISCONNECTED));
-    this.#stream.on("cancelled", () => this.#end(DISCONNECTED));
+    this.#stream.on("end", this.#disconnect);
+    this.#stream.on("cancelled", this.#disconnect);
     stopsOf(stopping).add(this.#stop);
     rechecks.add(this.#recheck);
+    unaryAborts.add(this.#disconnect);
     if (this.#stream.cancelled) this.#end(DISCONNECTED);
     else if (stopping.aborted) this.#stop();
     else this.#recheck();
@@ -86,6 +87,8 @@ class MultiplexServer {
     this.#stream.sendMetadata(new grpc.Metadata());
     this.#outbox.open();
   }
+
+  readonly #disconnect = (): void => this.#end(DISCONNECTED);
 
   /** Unary calls may finish during the shutdown grace period. */
   readonly #stop = (): void => {
@@ -106,9 +109,10 @@ class MultiplexServer {
   #end(error: unknown): void {
     if (this.#isEnded) return;
     this.#isEnded = true;
-    const { stopping, rechecks, log } = this.#state;
+    const { stopping, rechecks, unaryAborts, log } = this.#state;
     stopsOf(stopping).delete(this.#stop);
     rechecks.delete(this.#recheck);
+    unaryAborts.delete(this.#disconnect);
     for (const callId of this.#calls.keys()) this.#cancel(callId);
     if (!this.#stream.cancelled)
       this.#stream.emit("error", grpcStatusOf(callStatusOf(error, this.#stream.getPath(), log)));

@@ -36,6 +36,8 @@ export interface ServerState {
   readonly stopping: AbortSignal;
   /** One callback per open stream, which ends the stream if it is no longer authorized. */
   readonly rechecks: Set<() => void>;
+  /** Callbacks that abort the unary calls in flight, for the end of the shutdown grace period. */
+  readonly unaryAborts: Set<() => void>;
   /** Paces the cleanup of server streams, because a lost rack cancels thousands at once. */
   readonly cancelLimit?: TurnLimit;
 }
@@ -138,7 +140,7 @@ function serveClientStream(
 async function inContext<T>(
   call: AnyCall,
   method: AnyMethod,
-  { rule, peers, stopping, rechecks, cancelLimit }: ServerState,
+  { rule, peers, stopping, rechecks, unaryAborts, cancelLimit }: ServerState,
   work: (context: CallContext) => Promise<T>,
 ): Promise<T> {
   const metadata = textOf(call.metadata);
@@ -160,7 +162,8 @@ async function inContext<T>(
   (call as EventEmitter).once("cancelled", onCancelled);
   if (call.cancelled) cancel();
   // Unary calls may finish during the shutdown grace period.
-  if (method.kind !== "unary") {
+  if (method.kind === "unary") unaryAborts.add(cancel);
+  else {
     if (stopping.aborted) stop();
     stopsOf(stopping).add(stop);
     rechecks.add(recheck);
@@ -170,7 +173,8 @@ async function inContext<T>(
   } catch (error) {
     throw failureOf(error, controller.reason);
   } finally {
-    if (method.kind !== "unary") {
+    if (method.kind === "unary") unaryAborts.delete(cancel);
+    else {
       stopsOf(stopping).delete(stop);
       rechecks.delete(recheck);
     }

@@ -188,6 +188,23 @@ test("multiplex: a stopping server ends streams and drains unary calls", async (
   await closed;
 });
 
+test("multiplex: a stuck unary call is aborted before the server has closed", async (t) => {
+  const signals: AbortSignal[] = [];
+  const stuck = serve(Heartbeat, async (_request, { signal }) => {
+    signals.push(signal);
+    await realClock.sleep(600_000, signal);
+    return makeHeartbeatResponse();
+  });
+  const { server, address } = await listen(t, { routes: [stuck] });
+  const failed = t.throwsAsync(heartbeat(dialMultiplexed(t, worker, address)));
+  await until(() => signals.length === 1, "the call to arrive");
+
+  await server.close();
+
+  t.true(signals[0]?.aborted);
+  await failed;
+});
+
 test("multiplex: a channel names an unreachable peer, and recovers when it returns", async (t) => {
   const { server, address } = await listen(t, { routes: [beat] });
   const channel = dialMultiplexed(t, worker, address);
