@@ -214,12 +214,13 @@ test("certificates: a cross-signed chain verifies against either root", async (t
 
 test("certificates: an intermediate must be an unexpired CA certificate", async (t) => {
   const next = await certificates.createRoot();
-  const leaf = await certificates.sign(next, csr, subject, HOUR);
+  const leaf = await certificates.sign(next, csr, subject, 72 * HOUR);
+  const inTwoDays = x509Certificates({ ...realClock, wallMs: () => Date.now() + 48 * HOUR });
   const refused = async (intermediate: string, message: RegExp): Promise<unknown> =>
-    t.throwsAsync(certificates.inspect(leaf + intermediate, root.certificate), { message });
+    t.throwsAsync(inTwoDays.inspect(leaf + intermediate, root.certificate), { message });
 
   await refused(crossSign(t, next, root, "CA:FALSE", "30"), /another root/);
-  await refused(crossSign(t, next, root, "CA:TRUE", "-1"), /issuer's certificate expired/);
+  await refused(crossSign(t, next, root, "CA:TRUE", "1"), /issuer's certificate expired/);
   // A node certificate cannot act as a CA.
   const rogue = { certificate: node, key };
   const forged = await certificates.sign(rogue, csr, { ...subject, nodeId: "n2" }, HOUR);
