@@ -63,7 +63,7 @@ export class RaftNode {
       limits,
       onTurn: () => this.#watchers.notify(this.#tracker.statusKey(), () => this.status()),
     });
-    this.#tracker = new StatusTracker(this.#driver, registry, options.clock);
+    this.#tracker = new StatusTracker(this.#driver, registry, options.clock, timing);
     this.#election = new EarlyElection({ ...options, driver: this.#driver, registry, timing });
     this.#changes = new MembershipChanges({
       registry,

@@ -6,6 +6,11 @@ export interface MemberStatus extends Member {
   readonly leader: boolean;
   /** On the leader: the member responded recently. On others: the last send to it succeeded. */
   readonly reachable: boolean;
+  /**
+   * On the leader: monotonic time since which the member has responded without a gap. Undefined
+   * during a gap. Unlike `reachable`, it does not depend on the election timeout, which stalls raise.
+   */
+  readonly steadySinceMs?: number | undefined;
   readonly learner: boolean;
   /** On the leader: the last entry that this member is known to hold durably. */
   readonly matchIndex: LogIndex | undefined;

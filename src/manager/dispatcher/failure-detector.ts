@@ -27,6 +27,7 @@ export interface FailureDetectorDeps {
   readonly stallMs: () => number;
   readonly managers: () => readonly WeightedPeer[];
   readonly isLost: (nodeId: string) => boolean;
+  readonly wasInterrupted: (nodeId: string, sinceMs: number) => boolean;
   readonly leaderlessMs: () => number;
   readonly tookOver: () => boolean;
   readonly options: DispatcherOptions;
@@ -85,8 +86,8 @@ export class FailureDetector {
   #returnedCount = 0;
   /** Timeouts are deferred until this monotonic time. */
   #queueDrainedAtMs = -Infinity;
-  /** The manager that forwards a node's calls, by node. */
-  readonly #forwarders = new Map<string, string>();
+  /** The manager that forwarded a node's last heartbeat and the monotonic time of it, by node. */
+  readonly #forwarders = new Map<string, { readonly id: string; readonly atMs: number }>();
   /** Monotonic time at which each node went down. */
   readonly #downSinceMs = new Map<string, number>();
   /** Nodes whose daemons are being stopped, perhaps to be restarted. */
@@ -104,7 +105,7 @@ export class FailureDetector {
   /** Resets the node's timeout. `forwardedBy` is the manager that forwarded the call, if any. */
   onHeartbeat(nodeId: string, forwardedBy?: string): void {
     if (forwardedBy === undefined) this.#forwarders.delete(nodeId);
-    else this.#forwarders.set(nodeId, forwardedBy);
+    else this.#forwarders.set(nodeId, { id: forwardedBy, atMs: this.#deps.clock.monotonicMs() });
     // A last heartbeat may arrive after the announcement.
     if (!this.#stopping.has(nodeId)) this.#liveness.expect(nodeId, this.#heartbeatTimeoutMs());
     if (this.#missing.delete(nodeId) && ++this.#returnedCount >= MANY_NODES)
@@ -225,8 +226,9 @@ export class FailureDetector {
     }
     const forwarder = this.#forwarders.get(nodeId);
     this.#forwarders.delete(nodeId);
-    if (forwarder !== undefined && this.#deps.isLost(forwarder)) {
-      // The forwarding manager is dead. Allow the node time to fail over.
+    if (forwarder !== undefined && this.#deps.wasInterrupted(forwarder.id, forwarder.atMs)) {
+      // The forwarding manager may have caused the silence, even if it is back or Raft has not
+      // given it up yet. Allow the node time to fail over.
       this.#switching.add(nodeId);
       this.#liveness.expect(nodeId, this.#failoverTimeoutMs(nodeId));
       return;

@@ -67,6 +67,7 @@ export class LeadingDispatcher {
       managers,
       stallMs,
       isLost: deps.isLost,
+      wasInterrupted: deps.wasInterrupted ?? deps.isLost,
       leaderlessMs: deps.leaderlessMs ?? (() => 0),
       tookOver: deps.tookOver ?? (() => false),
       options,

@@ -146,6 +146,10 @@ export class ManagerServices {
       isLost: (id) =>
         store.view((tx) => tx.nodes.get(id)?.role !== NodeRole.WORKER) &&
         raft.status().members.some((peer) => peer.nodeId === id && !peer.reachable),
+      wasInterrupted: (id, sinceMs) =>
+        raft
+          .status()
+          .members.some((peer) => peer.nodeId === id && (peer.steadySinceMs ?? Infinity) > sinceMs),
       leaderlessMs: () => this.outage.lengthMs(),
       tookOver: () => raft.tookOver,
     });

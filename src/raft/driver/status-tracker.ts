@@ -3,7 +3,11 @@ import { isVoter } from "../core/membership.ts";
 import type { LogIndex, RaftId } from "../core/messages.ts";
 import type { Driver } from "./driver.ts";
 import type { MemberRegistry } from "./member-registry.ts";
+import type { RaftTiming } from "../options.ts";
 import type { RaftStatus } from "../status.ts";
+
+/** A response to a heartbeat that is later than this counts as a gap in contact. */
+const LATE_RESPONSE_MS = 500;
 
 /** Derives a member's status from the driver and the time of each peer's last message. */
 export class StatusTracker {
@@ -11,20 +15,26 @@ export class StatusTracker {
   readonly #registry: MemberRegistry;
   readonly #clock: Clock;
   readonly #lastContactMs = new Map<RaftId, number>();
+  readonly #steadySinceMs = new Map<RaftId, number>();
+  readonly #gapMs: number;
 
-  constructor(driver: Driver, registry: MemberRegistry, clock: Clock) {
+  constructor(driver: Driver, registry: MemberRegistry, clock: Clock, timing: RaftTiming) {
     this.#driver = driver;
     this.#registry = registry;
     this.#clock = clock;
+    this.#gapMs = timing.tickMs * timing.heartbeatTicks + LATE_RESPONSE_MS;
   }
 
   recordContact(peer: RaftId): void {
-    this.#lastContactMs.set(peer, this.#clock.monotonicMs());
+    const nowMs = this.#clock.monotonicMs();
+    if (this.#isInGap(peer, nowMs)) this.#steadySinceMs.set(peer, nowMs);
+    this.#lastContactMs.set(peer, nowMs);
   }
 
   status(): RaftStatus {
     const { role, term, leader, commitIndex, appliedIndex, configuration } =
       this.#driver.raft.view();
+    const nowMs = this.#clock.monotonicMs();
     return {
       raftId: this.#driver.raft.id,
       role,
@@ -39,6 +49,7 @@ export class StatusTracker {
         address,
         leader: raftId === leader,
         reachable: this.#isReachable(raftId),
+        steadySinceMs: this.#isInGap(raftId, nowMs) ? undefined : this.#steadySinceMs.get(raftId),
         learner: !isVoter(configuration, raftId),
         matchIndex: this.#matchIndexOf(raftId),
       })),
@@ -78,6 +89,10 @@ export class StatusTracker {
     return raftId === this.#driver.raft.id
       ? raft.log.stableIndex
       : raft.followers.get(raftId)?.match;
+  }
+
+  #isInGap(peer: RaftId, nowMs: number): boolean {
+    return nowMs - (this.#lastContactMs.get(peer) ?? -Infinity) >= this.#gapMs;
   }
 
   #isReachable(raftId: RaftId): boolean {
