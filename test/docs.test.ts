@@ -1,12 +1,10 @@
-import { execFileSync } from "node:child_process";
 import { existsSync, readFileSync } from "node:fs";
 import { posix } from "node:path";
 import test from "ava";
 import { daemonCommand } from "../src/node/daemon-options.ts";
+import { projectFiles } from "./support/project-files.ts";
 
-const files = execFileSync("git", ["ls-files", "-co", "--exclude-standard"], { encoding: "utf8" })
-  .split("\n")
-  .filter((path) => existsSync(path));
+const files = projectFiles();
 const pages = files.filter((path) => path.endsWith(".md"));
 
 function read(path: string): string {

@@ -3,6 +3,7 @@ import { existsSync, readFileSync, readdirSync } from "node:fs";
 import { dirname } from "node:path";
 import test from "ava";
 import { MUTANTS } from "../tools/mutants/list.ts";
+import { projectFiles } from "./support/project-files.ts";
 
 type Layers = Readonly<Record<string, readonly string[]>>;
 // The table is plain JavaScript at the root, two folders up from the compiled test.
@@ -11,15 +12,11 @@ const { CODEC, PURE, SEAMS, SHELL } = (await import(table)) as Record<string, La
   Record<"CODEC" | "PURE" | "SEAMS" | "SHELL", Layers>
 >;
 
-const sources = execFileSync(
-  "git",
-  ["ls-files", "-co", "--exclude-standard", "src", "bin", "test", "tools", "bench", "compat"],
-  {
-    encoding: "utf8",
-  },
-)
-  .split("\n")
-  .filter((path) => /\.(tsx?|css)$/.test(path) && !path.includes("/generated/"));
+const sources = projectFiles().filter(
+  (path) =>
+    /^(src|bin|test|tools|bench|compat)\/.*\.(tsx?|css)$/.test(path) &&
+    !path.includes("/generated/"),
+);
 
 test("tidy: tsconfig.pure.json includes exactly the pure layers", (t) => {
   const config = readFileSync("tsconfig.pure.json", "utf8").replace(/^\s*\/\/.*$/gm, "");
@@ -95,14 +92,16 @@ test("tidy: there are no skipped or exclusive tests, suppressed checks or to-do 
     "eslint-" + "disable",
     "@ts-" + "ignore",
   ];
-  // Only the rig may skip tests. It adds the missing requirement to the title.
-  const allowed = ["test/e2e/rig/guard.ts: " + "test.sk" + "ip"];
+  // Only these helpers may skip tests. They add the missing requirement to the title.
+  const allowed = ["test/e2e/rig/guard.ts", "test/support/requirements.ts"].map(
+    (path) => `${path}: test.sk` + "ip",
+  );
   const found = sources.flatMap((path) => {
     const text = readFileSync(path, "utf8");
     return forbidden.filter((word) => text.includes(word)).map((word) => `${path}: ${word}`);
   });
 
-  t.deepEqual(found, allowed);
+  t.deepEqual(found.sort(), allowed);
 });
 
 test("tidy: the search text of every mutant occurs exactly once", (t) => {

@@ -1,6 +1,7 @@
 import { execFile } from "node:child_process";
 import { promisify } from "node:util";
 import test from "ava";
+import { testNeeding } from "../support/requirements.ts";
 import { node, service } from "./cluster.ts";
 import { RecordedDaemon } from "./recorded-daemon.ts";
 import { skein } from "./run-in-process.ts";
@@ -36,15 +37,18 @@ for (const [line, expected] of [
   });
 }
 
-test("completion: the bash script asks the daemon named on the command line", async (t) => {
-  await using daemon = await new RecordedDaemon(routes).listen();
-  const script = `skein() { "${process.execPath}" build/bin/skein.js "$@"; }
+testNeeding("bash")(
+  "completion: the bash script asks the daemon named on the command line",
+  async (t) => {
+    await using daemon = await new RecordedDaemon(routes).listen();
+    const script = `skein() { "${process.execPath}" build/bin/skein.js "$@"; }
     ${(await skein(["completion", "bash"])).stdout}
     COMP_LINE="skein -H ${daemon.host} service ps "
     COMP_POINT=\${#COMP_LINE}
     _skein
     echo "\${COMPREPLY[@]}"`;
-  const { stdout } = await promisify(execFile)("bash", ["-c", script]);
+    const { stdout } = await promisify(execFile)("bash", ["-c", script]);
 
-  t.is(stdout, "web api\n");
-});
+    t.is(stdout, "web api\n");
+  },
+);

@@ -3,7 +3,8 @@ import { randomBytes } from "node:crypto";
 import { chmodSync, mkdirSync, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import test, { type ExecutionContext } from "ava";
+import type { ExecutionContext } from "ava";
+import { isRoot, testNeeding } from "../support/requirements.ts";
 import {
   call,
   init,
@@ -16,7 +17,7 @@ import {
 
 // Runs daemons on a full or read-only disk. Uses a small tmpfs as root, otherwise a file size limit
 // and directory permissions.
-const isRoot = process.getuid?.() === 0;
+const diskTest = testNeeding(isRoot ? "CAP_SYS_ADMIN" : "prlimit").serial;
 
 interface Disk {
   readonly path: string;
@@ -72,7 +73,7 @@ async function untilLogged(skeind: Skeind, count: number, text: string): Promise
 const start = (t: ExecutionContext, disk: Disk): Skeind =>
   startIn(t, join(disk.path, "state"), disk.shellPrefix);
 
-test.serial(
+diskTest(
   "daemon: stays up in state error on a full disk and recovers when space is freed",
   async (t) => {
     const disk = smallDisk(t);
@@ -115,7 +116,7 @@ test.serial(
   },
 );
 
-test.serial("daemon: a node with a full disk can leave, which frees space", async (t) => {
+diskTest("daemon: a node with a full disk can leave, which frees space", async (t) => {
   const disk = smallDisk(t);
   const skeind = start(t, disk);
   await init(skeind);
@@ -130,45 +131,49 @@ test.serial("daemon: a node with a full disk can leave, which frees space", asyn
   t.is((await create(skeind, "again", 10))?.status, 201);
 });
 
-test.serial("daemon: writes after a failed data key rotation are durable", async (t) => {
-  const path = mkdtempSync(join(tmpdir(), "skein-renewal-"));
-  t.teardown(() => rmSync(path, { recursive: true, force: true }));
-  const skeind = startIn(t, path);
-  await init(skeind);
-  for (let count = 0; count < 10; count++) await create(skeind, `large${count}`, 60_000);
-  const limit = (bytes: string): unknown =>
-    execFileSync("prlimit", ["--pid", `${skeind.process.pid}`, `--fsize=${bytes}:`]);
-  // Key files can be written; the log, which locking encrypts again, outgrows the limit.
-  limit("900000");
-  const { body } = (await call(skeind, "GET", "/swarm")) ?? {};
-  const { Version, Spec } = body as { Version: { Index: number }; Spec: object };
-  const locking = { ...Spec, EncryptionConfig: { AutoLockManagers: true } };
-  await call(skeind, "POST", `/swarm/update?version=${Version.Index}`, locking);
-  await untilLogged(skeind, 1, "File too large");
-  limit("unlimited");
+testNeeding("prlimit").serial(
+  "daemon: writes after a failed data key rotation are durable",
+  async (t) => {
+    const path = mkdtempSync(join(tmpdir(), "skein-renewal-"));
+    t.teardown(() => rmSync(path, { recursive: true, force: true }));
+    const skeind = startIn(t, path);
+    await init(skeind);
+    for (let count = 0; count < 10; count++) await create(skeind, `large${count}`, 60_000);
+    const limit = (bytes: string): unknown =>
+      execFileSync("prlimit", ["--pid", `${skeind.process.pid}`, `--fsize=${bytes}:`]);
+    // Key files can be written; the log, which locking encrypts again, outgrows the limit.
+    limit("900000");
+    const { body } = (await call(skeind, "GET", "/swarm")) ?? {};
+    const { Version, Spec } = body as { Version: { Index: number }; Spec: object };
+    const locking = { ...Spec, EncryptionConfig: { AutoLockManagers: true } };
+    await call(skeind, "POST", `/swarm/update?version=${Version.Index}`, locking);
+    await untilLogged(skeind, 1, "File too large");
+    limit("unlimited");
 
-  const names: string[] = [];
-  for (const deadline = Date.now() + 60_000; names.length < 40 && Date.now() < deadline;) {
-    const name = `small${names.length}-${Date.now()}`;
-    if ((await create(skeind, name, 10))?.status === 201) names.push(name);
-  }
-  t.is(names.length, 40);
-  const answer = await untilResponse(skeind, "/swarm/unlockkey", ({ status }) => status === 200);
-  skeind.process.kill("SIGKILL");
-  await skeind.exitCode;
-  const restarted = startIn(t, path);
-  await untilSwarm(restarted, ({ LocalNodeState }) => LocalNodeState === "locked");
-  const unlocked = await call(restarted, "POST", "/swarm/unlock", answer.body as object);
-  t.is(unlocked?.status, 200, JSON.stringify(unlocked));
-  const services = await untilResponse(restarted, "/services", ({ status }) => status === 200);
-  const found = (services.body as { Spec: { Name: string } }[]).map(({ Spec }) => Spec.Name);
-  t.deepEqual(
-    names.filter((name) => !found.includes(name)),
-    [],
-  );
-});
+    const names: string[] = [];
+    const deadline = Date.now() + 120_000;
+    for (let attempt = 0; names.length < 40 && Date.now() < deadline; attempt++) {
+      const name = `small${attempt}`;
+      if ((await create(skeind, name, 10))?.status === 201) names.push(name);
+    }
+    t.is(names.length, 40);
+    const answer = await untilResponse(skeind, "/swarm/unlockkey", ({ status }) => status === 200);
+    skeind.process.kill("SIGKILL");
+    await skeind.exitCode;
+    const restarted = startIn(t, path);
+    await untilSwarm(restarted, ({ LocalNodeState }) => LocalNodeState === "locked");
+    const unlocked = await call(restarted, "POST", "/swarm/unlock", answer.body as object);
+    t.is(unlocked?.status, 200, JSON.stringify(unlocked));
+    const services = await untilResponse(restarted, "/services", ({ status }) => status === 200);
+    const found = (services.body as { Spec: { Name: string } }[]).map(({ Spec }) => Spec.Name);
+    t.deepEqual(
+      names.filter((name) => !found.includes(name)),
+      [],
+    );
+  },
+);
 
-test.serial("daemon: reports a read-only disk and recovers when it is writable", async (t) => {
+diskTest("daemon: reports a read-only disk and recovers when it is writable", async (t) => {
   const disk = smallDisk(t);
   mkdirSync(join(disk.path, "state"));
   const skeind = start(t, disk);
@@ -192,7 +197,7 @@ test.serial("daemon: reports a read-only disk and recovers when it is writable",
   await untilResponse(start(t, disk), "/services", ({ status }) => status === 200);
 });
 
-test.serial("daemon: reports a damaged log, and can leave and create a new cluster", async (t) => {
+diskTest("daemon: reports a damaged log, and can leave and create a new cluster", async (t) => {
   const disk = smallDisk(t);
   const skeind = start(t, disk);
   await init(skeind);

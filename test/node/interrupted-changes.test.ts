@@ -2,12 +2,13 @@ import { execFileSync } from "node:child_process";
 import { chmodSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import test, { type ExecutionContext } from "ava";
+import type { ExecutionContext } from "ava";
+import { isRoot, testNeeding } from "../support/requirements.ts";
 import { address, call, init, start, untilResponse } from "./skeind.ts";
 
 // Makes membership changes fail halfway in real daemons. Root ignores permissions, so as root the
 // tests fill the disk or turn a directory into a mount point.
-const isRoot = process.getuid?.() === 0;
+const diskTest = (isRoot ? testNeeding("CAP_SYS_ADMIN") : testNeeding()).serial;
 
 function stateDirectory(t: ExecutionContext): { readonly disk: string; readonly state: string } {
   const disk = mkdtempSync(join(tmpdir(), "skein-interrupted-"));
@@ -19,7 +20,7 @@ function stateDirectory(t: ExecutionContext): { readonly disk: string; readonly 
   return { disk, state: join(disk, "state") };
 }
 
-test.serial("init --force-new-cluster: on a full disk the node keeps its swarm", async (t) => {
+diskTest("init --force-new-cluster: on a full disk the node keeps its swarm", async (t) => {
   const { disk, state } = stateDirectory(t);
   const skeind = start(t, state);
   await init(skeind);
@@ -40,7 +41,7 @@ test.serial("init --force-new-cluster: on a full disk the node keeps its swarm",
   t.is((body as readonly object[]).length, 1);
 });
 
-test.serial("leave: can be retried after failing halfway", async (t) => {
+diskTest("leave: can be retried after failing halfway", async (t) => {
   const { state } = stateDirectory(t);
   const skeind = start(t, state);
   await init(skeind);

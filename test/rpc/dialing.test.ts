@@ -20,6 +20,7 @@ import {
   LogBrokerService,
 } from "../../src/wire/generated/services.ts";
 import { rpcConformance } from "../conformance/rpc.ts";
+import { testNeeding } from "../support/requirements.ts";
 import {
   certificates,
   credentials,
@@ -209,7 +210,7 @@ test("forwarding: requires a manager of this cluster, and keeps anonymous caller
   t.is(seen[0]?.metadata["forwarded_cert"], "true");
 });
 
-test("peers: remote addresses are normalized for dialing", async (t) => {
+testNeeding("IPv6")("peers: remote addresses are normalized for dialing", async (t) => {
   t.is(dialableAddress("192.0.2.1:2377"), "192.0.2.1:2377");
   t.is(dialableAddress("::ffff:192.0.2.1:2377"), "192.0.2.1:2377");
   t.is(dialableAddress("2001:db8::1:2377"), "[2001:db8::1]:2377");

@@ -1,5 +1,5 @@
-import { execFile, spawnSync } from "node:child_process";
-import test, { type ExecutionContext } from "ava";
+import { execFile } from "node:child_process";
+import { testNeeding } from "../../support/requirements.ts";
 import type { ApiScene } from "./api-scene.ts";
 
 export interface DockerResult {
@@ -8,15 +8,7 @@ export interface DockerResult {
   readonly err: string;
 }
 
-/**
- * Declares a test that needs the Docker CLI. Without it, the test is marked as todo, or fails if
- * CI=true.
- */
-export function dockerTest(title: string, body: (t: ExecutionContext) => Promise<void>): void {
-  if (spawnSync("docker", ["--version"]).status === 0) test(title, body);
-  else if (process.env["CI"] === "true") test(title, (t) => t.fail("docker is not installed"));
-  else test.todo(`${title} (docker is not installed)`);
-}
+export const dockerTest = testNeeding("docker");
 
 /** Runs the docker command line against the scene's daemon. */
 export function docker(scene: ApiScene, ...args: readonly string[]): Promise<DockerResult> {

@@ -1,7 +1,7 @@
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import type { Readable, Writable } from "node:stream";
-import test from "ava";
+import { testNeeding } from "../../support/requirements.ts";
 
 const MODULE = JSON.stringify(new URL("../../../src/system/real/log.js", import.meta.url).href);
 const PRELUDE = `
@@ -59,7 +59,9 @@ function numbersIn(text: string): number[] {
 const upTo = (count: number): number[] => Array.from({ length: count }, (_, at) => at);
 
 for (const kind of ["socket", "pipe"] as const) {
-  test(`log: a ${kind} that is not read does not block, and the gap is reported`, async (t) => {
+  const kindTest = kind === "pipe" ? testNeeding("bash") : testNeeding();
+
+  kindTest(`log: a ${kind} that is not read does not block, and the gap is reported`, async (t) => {
     const script = `write(0, 20_000); process.stdout.write("free"); await waitForInput(); write(20_000, 20_010);
       process.exit(0);`;
     const logging = start(script, kind);
@@ -77,18 +79,21 @@ for (const kind of ["socket", "pipe"] as const) {
     t.is(await logging.exit, 0);
   });
 
-  test(`log: at exit a slow reader of a ${kind} gets every line and the fatal error`, async (t) => {
-    const script = `write(0, 5_000); process.stdout.write("ending"); printFatalError("skeind: the reason\\n");
+  kindTest(
+    `log: at exit a slow reader of a ${kind} gets every line and the fatal error`,
+    async (t) => {
+      const script = `write(0, 5_000); process.stdout.write("ending"); printFatalError("skeind: the reason\\n");
       process.exit(1);`;
-    const logging = start(script, kind);
-    await once(logging.stdout, "data");
-    const lines = (await logging.read()).trimEnd().split("\n");
-    t.is(lines.pop(), "skeind: the reason");
-    t.deepEqual(numbersIn(lines.join("\n")), upTo(5_000));
-    t.is(await logging.exit, 1);
-  });
+      const logging = start(script, kind);
+      await once(logging.stdout, "data");
+      const lines = (await logging.read()).trimEnd().split("\n");
+      t.is(lines.pop(), "skeind: the reason");
+      t.deepEqual(numbersIn(lines.join("\n")), upTo(5_000));
+      t.is(await logging.exit, 1);
+    },
+  );
 
-  test(`log: an uncaught exception comes after every line on a ${kind}`, async (t) => {
+  kindTest(`log: an uncaught exception comes after every line on a ${kind}`, async (t) => {
     const script = `write(0, 5_000); process.stdout.write("ending"); throw new Error("a bug");`;
     const logging = start(script, kind);
     await once(logging.stdout, "data");
@@ -99,7 +104,7 @@ for (const kind of ["socket", "pipe"] as const) {
     t.is(await logging.exit, 1);
   });
 
-  test(`log: a ${kind} that is never read does not keep the process from ending`, async (t) => {
+  kindTest(`log: a ${kind} that is never read does not keep the process from ending`, async (t) => {
     t.is(await start(`write(0, 20_000); process.exit(3);`, kind).exit, 3);
     t.is(await start(`write(0, 20_000); throw new Error("a bug");`, kind).exit, 1);
   });

@@ -28,6 +28,7 @@ import {
 import { realLog } from "../../../src/system/real/log.ts";
 import type { Log } from "../../../src/system/log.ts";
 import { clockConformance } from "../../conformance/clock.ts";
+import { testNeeding } from "../../support/requirements.ts";
 
 // Timers have millisecond resolution and may fire 1 ms early according to `performance.now`.
 clockConformance("real", test, () => ({
@@ -165,7 +166,7 @@ test("log: redacts secrets in known fields and inside strings", (t) => {
   t.regex(text, /cannot parse \[private key redacted\]/);
 });
 
-test("log: write failures neither crash the process nor leak memory", async (t) => {
+testNeeding("bash")("log: write failures neither crash the process nor leak memory", async (t) => {
   const module = new URL("../../../src/system/real/log.js", import.meta.url).href;
   const script = `import { realLog } from ${JSON.stringify(module)};
     const log = realLog({ level: "info" });

@@ -16,6 +16,7 @@ import { OperationalError } from "../../../src/base/errors.ts";
 import { lockDirectory } from "../../../src/system/real/directory-lock.ts";
 import { openLevelStorage } from "../../../src/system/real/storage.ts";
 import { put, read, storageConformance } from "../../conformance/storage.ts";
+import { testNeeding } from "../../support/requirements.ts";
 
 function folder(t: ExecutionContext): string {
   const path = mkdtempSync(join(tmpdir(), "skein-storage-"));
@@ -91,11 +92,13 @@ test("LevelDB storage: kill -9 loses no batch that was acknowledged as synced", 
   t.is(next[0] === undefined, next[1] === undefined);
 });
 
-test("LevelDB storage: a failed write blocks further writes until the storage is reopened", async (t) => {
-  const path = join(folder(t), "db");
-  const module = new URL("../../../src/system/real/storage.js", import.meta.url).href;
-  // A file size limit simulates a full disk and can be lifted afterwards.
-  const script = `import { execFileSync } from "node:child_process";
+testNeeding("prlimit")(
+  "LevelDB storage: a failed write blocks further writes until the storage is reopened",
+  async (t) => {
+    const path = join(folder(t), "db");
+    const module = new URL("../../../src/system/real/storage.js", import.meta.url).href;
+    // A file size limit simulates a full disk and can be lifted afterwards.
+    const script = `import { execFileSync } from "node:child_process";
     import { openLevelStorage } from ${JSON.stringify(module)};
     const limit = (bytes) => execFileSync("prlimit", ["--pid", process.pid, "--fsize=" + bytes + ":"]);
     const storage = await openLevelStorage(${JSON.stringify(path)}, { create: true });
@@ -110,18 +113,23 @@ test("LevelDB storage: a failed write blocks further writes until the storage is
     limit("unlimited");
     for (let index = 0; index < 40; index++) await attempt("after" + index, 1000);
     console.log(JSON.stringify(results));`;
-  const child = await promisify(execFile)(process.execPath, ["--input-type=module", "-e", script]);
-  const [before, failure = "", ...after] = JSON.parse(child.stdout) as string[];
+    const child = await promisify(execFile)(process.execPath, [
+      "--input-type=module",
+      "-e",
+      script,
+    ]);
+    const [before, failure = "", ...after] = JSON.parse(child.stdout) as string[];
 
-  t.is(before, "before");
-  t.regex(failure, /^Cannot write the database .*: File too large\. Free some space/);
-  t.deepEqual(after, Array<string>(40).fill(failure));
-  const storage = await openLevelStorage(path, { create: false, onTorn: () => undefined });
-  t.teardown(() => storage.close());
-  t.is((await storage.get("before"))?.length, 1000);
-  await storage.batch([put("again", "1")], { sync: true });
-  t.deepEqual((await read(storage)).length, 2);
-});
+    t.is(before, "before");
+    t.regex(failure, /^Cannot write the database .*: File too large\. Free some space/);
+    t.deepEqual(after, Array<string>(40).fill(failure));
+    const storage = await openLevelStorage(path, { create: false, onTorn: () => undefined });
+    t.teardown(() => storage.close());
+    t.is((await storage.get("before"))?.length, 1000);
+    await storage.batch([put("again", "1")], { sync: true });
+    t.deepEqual((await read(storage)).length, 2);
+  },
+);
 
 test("LevelDB storage: a missing database is notFound when create is false", async (t) => {
   const path = join(folder(t), "db");

@@ -3,7 +3,7 @@ import { once } from "node:events";
 import { lstat, mkdtemp, readFile, rename, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { basename, join } from "node:path";
-import test, { type ExecutionContext } from "ava";
+import test from "ava";
 import {
   makeConfigReference,
   makeFileTarget,
@@ -20,6 +20,7 @@ import { ProcessEngine } from "../../../src/worker/engine/process.ts";
 import { signalOf } from "../../../src/worker/engine/process-launch.ts";
 import { SHELL_PROGRAMS, engineTask } from "../../conformance/engine-fixture.ts";
 import { engineConformance } from "../../conformance/engine.ts";
+import { testNeeding } from "../../support/requirements.ts";
 
 const NEVER = new AbortController().signal;
 
@@ -177,10 +178,7 @@ test("process engine: a task does not inherit the daemon's environment", async (
   });
 });
 
-/** Declares a test that needs root. It passes trivially for other users. */
-const asRoot = (title: string, body: (t: ExecutionContext) => Promise<void>): void => {
-  test(title, process.getuid?.() === 0 ? body : (t) => t.pass("only root can switch users"));
-};
+const asRoot = testNeeding("root");
 
 asRoot(
   "process engine: a task of another user cannot pass off a foreign process as its own",

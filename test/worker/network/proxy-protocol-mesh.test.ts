@@ -5,6 +5,7 @@ import test from "ava";
 import { realClock } from "../../../src/system/real/clock.ts";
 import { ProxyProtocolMesh } from "../../../src/worker/network/proxy-protocol-mesh.ts";
 import type { ProxiedPort } from "../../../src/worker/overlay/balancers.ts";
+import { testNeeding } from "../../support/requirements.ts";
 
 const silent = { debug() {}, info() {}, warn() {}, error() {}, child: () => silent };
 
@@ -60,7 +61,7 @@ const portOf = (
   ...more,
 });
 
-test.serial(
+testNeeding("IPv6").serial(
   "proxy protocol: the backend receives the header and then all data, over IPv4 and IPv6",
   async (t) => {
     const task = await newTask();

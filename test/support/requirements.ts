@@ -1,0 +1,56 @@
+import { accessSync, constants, readFileSync } from "node:fs";
+import { networkInterfaces } from "node:os";
+import { delimiter, join } from "node:path";
+import test, { type ExecutionContext } from "ava";
+
+type Program = "bash" | "docker" | "openssl" | "prlimit";
+export type Requirement = "root" | "CAP_SYS_ADMIN" | "IPv6" | Program;
+
+type Register = (title: string, body: (t: ExecutionContext) => void | Promise<void>) => void;
+
+const CAP_SYS_ADMIN = 1n << 21n;
+
+export const isRoot = process.getuid?.() === 0;
+
+/**
+ * Returns `test` if this machine meets all `requirements`. Otherwise tests are registered as
+ * skipped, with the suffix ` (skipped: needs WHAT)`, which the test runner collects.
+ */
+export function testNeeding(
+  ...requirements: readonly Requirement[]
+): Register & { readonly serial: Register } {
+  const missing = requirements.find((each) => !isMet(each));
+  if (missing === undefined) return test;
+  const skip: Register = (title, body) => test.skip(`${title} (skipped: needs ${missing})`, body);
+  return Object.assign(skip, { serial: skip });
+}
+
+function isMet(requirement: Requirement): boolean {
+  if (requirement === "root") return isRoot;
+  if (requirement === "CAP_SYS_ADMIN") return mayMount();
+  if (requirement === "IPv6") return hasIpv6Loopback();
+  return (process.env["PATH"] ?? "")
+    .split(delimiter)
+    .some((folder) => isExecutable(join(folder, requirement)));
+}
+
+/** In a container, root usually lacks this capability. */
+function mayMount(): boolean {
+  const [, mask = "0"] = /^CapEff:\s*(\w+)/m.exec(readFileSync("/proc/self/status", "utf8")) ?? [];
+  return (BigInt(`0x${mask}`) & CAP_SYS_ADMIN) !== 0n;
+}
+
+function hasIpv6Loopback(): boolean {
+  return Object.values(networkInterfaces()).some((addresses) =>
+    addresses?.some(({ address }) => address === "::1"),
+  );
+}
+
+function isExecutable(path: string): boolean {
+  try {
+    accessSync(path, constants.X_OK);
+    return true;
+  } catch {
+    return false;
+  }
+}
