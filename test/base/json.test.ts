@@ -1,6 +1,8 @@
+import assert from "node:assert/strict";
 import test from "ava";
 import fc from "fast-check";
 import { parseJson, stringifyJson } from "../../src/base/json.ts";
+import { holds } from "../support/properties.ts";
 
 const LIMITS = { depth: 100, objects: 1_000 };
 
@@ -40,11 +42,12 @@ test("parseJson: strings with quotes, backslashes and digits are not mistaken fo
 });
 
 test("parseJson: round-trips any output of JSON.stringify", (t) => {
-  fc.assert(
+  holds(
+    t,
     fc.property(fc.jsonValue(), fc.nat(4), (value, indent) => {
       const text = JSON.stringify(value, undefined, indent);
-      t.is(stringifyJson(value, indent), text);
-      t.is(stringifyJson(parseJson(text), indent), text);
+      assert.equal(stringifyJson(value, indent), text);
+      assert.equal(stringifyJson(parseJson(text), indent), text);
     }),
   );
 });

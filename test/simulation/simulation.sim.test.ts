@@ -1,10 +1,12 @@
 import test from "ava";
 import { attempt, replayOf } from "./attempt.ts";
+import { firstSeedOf } from "./first-seed.ts";
 import { profileOf } from "./profiles.ts";
 import { REGRESSIONS } from "./regressions.ts";
 import type { RunPlan, SimRun } from "./run.ts";
 import { shrink } from "./shrink.ts";
 
+const FIRST_SEED = firstSeedOf(".");
 const DEFAULT_SEED_COUNT = 2;
 /** Seed counts for unusually slow or fast profiles. */
 const SEED_COUNTS: Readonly<Record<string, number>> = {
@@ -29,11 +31,10 @@ for (const name of [
   ...["default", "updates", "drains", "jobs", "secrets", "roots", "roles", "churn"],
   ...["raft-only", "raft-core", "key-renewal", "forced", "forced-back"],
 ]) {
-  test.serial(`simulation: profile ${name} passes with new seeds`, async (t) => {
-    const from = Date.now() % 1_000_000_000;
+  test.serial(`simulation: profile ${name} passes with this commit's seeds`, async (t) => {
     const count = SEED_COUNTS[name] ?? DEFAULT_SEED_COUNT;
-    t.log(`seeds ${from} to ${from + count - 1}`);
-    for (let seed = from; seed < from + count; seed++) await assertPasses(t, name, { seed });
+    t.log(`seeds ${FIRST_SEED} to ${FIRST_SEED + count - 1}`);
+    for (let at = 0; at < count; at++) await assertPasses(t, name, { seed: FIRST_SEED + at });
     t.pass();
   });
 }

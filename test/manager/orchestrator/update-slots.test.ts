@@ -1,3 +1,4 @@
+import assert from "node:assert/strict";
 import test from "ava";
 import fc from "fast-check";
 import { UpdateSlots } from "../../../src/manager/orchestrator/update/update-slots.ts";
@@ -11,6 +12,7 @@ import {
   type Node,
 } from "../../../src/model/generated/types.ts";
 import { node } from "../../support/build.ts";
+import { holds } from "../../support/properties.ts";
 import { service, task } from "./tasks.ts";
 
 const { READY, RUNNING, SHUTDOWN, FAILED } = TaskState;
@@ -62,11 +64,11 @@ test("UpdateSlots: after any changes to tasks and nodes, equals a full computati
         const findNode = (id: string): Node | undefined => (hasNodes ? NODES.get(id) : undefined);
         const view = { service: subject, tasks: [...stored.values()].sort(byId), findNode };
         if (slots.prepare(view, preparedCount))
-          t.deepEqual(slots.list(view), new UpdateSlots(subject).list(view));
+          assert.deepEqual(slots.list(view), new UpdateSlots(subject).list(view));
       }
     },
   );
-  fc.assert(property);
+  holds(t, property);
 });
 
 test("UpdateSlots: recomputes only the slot of a changed task", (t) => {
