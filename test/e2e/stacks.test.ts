@@ -3,6 +3,7 @@ import { mkdtemp, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import test from "ava";
+import { reserveLoopbackNetwork } from "../support/addresses.ts";
 import { attempt, until, type Outcome } from "./rig/shell.ts";
 
 const COMPOSE = `
@@ -54,7 +55,7 @@ class StackFixture implements AsyncDisposable {
     const fixture = new StackFixture(folder, memory, daemon);
     await until("the daemon answers", async () => (await fixture.skein("version")).code === 0);
     // A loopback address that no concurrent run uses.
-    const address = `127.77.${Math.floor(process.pid / 250) % 250}.${1 + (process.pid % 250)}:4377`;
+    const address = `${await reserveLoopbackNetwork()}.1:4377`;
     await fixture.skein("init", "--advertise-addr", address, "--listen-addr", address);
     await writeFile(join(folder, "compose.yaml"), COMPOSE);
     await fixture.password("one");

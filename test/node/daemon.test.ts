@@ -24,11 +24,12 @@ import { realClock } from "../../src/system/real/clock.ts";
 import { realEntropy } from "../../src/system/real/entropy.ts";
 import { realLog } from "../../src/system/real/log.ts";
 import { ControlService } from "../../src/wire/generated/services.ts";
+import { reserveLoopbackNetwork } from "../support/addresses.ts";
 
 // Runs in-process daemons with real disks, TLS and task processes, on loopback addresses unique to
 // this test run.
 const never = new AbortController().signal;
-const network = `127.${100 + (process.pid % 100)}.${Math.floor(process.pid / 100) % 250}`;
+const network = await reserveLoopbackNetwork();
 const addressOf = (number: number): string => `${network}.${number}:4377`;
 
 interface Machine {

@@ -2,7 +2,6 @@ import { setMaxListeners } from "node:events";
 import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { threadId } from "node:worker_threads";
 import type { ExecutionContext } from "ava";
 import {
   NodeRole,
@@ -33,6 +32,7 @@ import { realEntropy } from "../../src/system/real/entropy.ts";
 import { realLog } from "../../src/system/real/log.ts";
 import type { UnaryMethod } from "../../src/system/rpc.ts";
 import { ControlService } from "../../src/wire/generated/services.ts";
+import { reserveLoopbackNetwork } from "../support/addresses.ts";
 
 // As in skeind: many loops share one abort signal.
 setMaxListeners(0);
@@ -42,9 +42,7 @@ export const never = new AbortController().signal;
 /** Set TEST_LOG=info to see the daemons' logs. */
 const LOG_LEVEL = process.env["TEST_LOG"] ?? "silent";
 
-// Loopback addresses unique to this test file and run.
-const thirdOctet = (Math.floor(process.pid / 100) + 7 * threadId) % 250;
-const network = `127.${100 + (process.pid % 100)}.${thirdOctet}`;
+const network = await reserveLoopbackNetwork();
 
 /** Polls until `done` returns true. The 30 s timeout allows for a busy machine. */
 export async function until(what: string, done: () => Promise<boolean> | boolean): Promise<void> {

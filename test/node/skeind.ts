@@ -3,12 +3,10 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { request } from "node:http";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
-import { threadId } from "node:worker_threads";
 import type { ExecutionContext } from "ava";
+import { reserveLoopbackNetwork } from "../support/addresses.ts";
 
-// Loopback address unique to this test file and run.
-const thirdOctet = (Math.floor(process.pid / 100) + 7 * threadId) % 250;
-export const address = `127.${100 + (process.pid % 100)}.${thirdOctet}.99:4377`;
+export const address = `${await reserveLoopbackNetwork()}.99:4377`;
 
 /** A daemon running as a child process. */
 export interface Skeind {

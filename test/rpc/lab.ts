@@ -9,6 +9,7 @@ import type { SigningRoot } from "../../src/system/certificates.ts";
 import { realClock } from "../../src/system/real/clock.ts";
 import { realLog } from "../../src/system/real/log.ts";
 import type { Channel } from "../../src/system/rpc.ts";
+import { reservePort } from "../support/addresses.ts";
 
 export const CLUSTER = "cluster1";
 export const never = new AbortController().signal;
@@ -37,13 +38,13 @@ export async function credentials(
 export const manager = await credentials("manager1", NodeRole.MANAGER);
 export const worker = await credentials("worker1", NodeRole.WORKER);
 
-/** Starts a server that is closed when the test ends. */
+/** Starts a server that is closed when the test ends. Its port is reserved, so it can restart. */
 export async function listen(
   t: ExecutionContext,
   options: Partial<RpcServerOptions> & Pick<RpcServerOptions, "routes">,
-  address = "127.0.0.1:0",
+  address?: string,
 ): Promise<{ readonly server: RpcServer; readonly address: string }> {
-  const server = await RpcServer.listen(address, {
+  const server = await RpcServer.listen(address ?? `127.0.0.1:${await reservePort()}`, {
     credentials: manager,
     log: realLog({ level: "silent" }),
     clock: realClock,

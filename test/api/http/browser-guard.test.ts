@@ -1,6 +1,5 @@
 import { once } from "node:events";
 import { request, type IncomingHttpHeaders } from "node:http";
-import { createServer } from "node:net";
 import test from "ava";
 import { rejectCrossSite } from "../../../src/api/http/browser-guard.ts";
 import { ApiServer } from "../../../src/api/server.ts";
@@ -8,6 +7,7 @@ import { Prng } from "../../../src/base/prng.ts";
 import { realClock } from "../../../src/system/real/clock.ts";
 import { SILENT_LOG } from "../../manager/support/test-store.ts";
 import { SimEntropy } from "../../sim/entropy.ts";
+import { reservePort } from "../../support/addresses.ts";
 import { SoloNode } from "../support/solo-node.ts";
 
 const PLAIN = { secured: false, allowedHosts: ["proxy.internal"] };
@@ -61,11 +61,7 @@ for (const [title, headers, plain, secured] of CASES) {
 
 /** Starts the API on a free TCP port, outside any swarm. */
 async function startApi(): Promise<{ readonly api: ApiServer; readonly port: number }> {
-  const free = createServer().listen(0, "127.0.0.1");
-  await once(free, "listening");
-  const { port } = free.address() as { port: number };
-  free.close();
-  await once(free, "close");
+  const port = await reservePort();
   const deps = { clock: realClock, entropy: new SimEntropy(new Prng(1)), log: SILENT_LOG };
   const hosts = [`tcp://127.0.0.1:${port}`];
   return { port, api: await ApiServer.open({ ...deps, node: new SoloNode(deps) }, hosts) };

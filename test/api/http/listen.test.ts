@@ -1,6 +1,5 @@
 import { once } from "node:events";
 import { request } from "node:http";
-import { createServer, type AddressInfo } from "node:net";
 import test from "ava";
 import { addressesOf } from "../../../src/api/http/listen.ts";
 import { ApiServer } from "../../../src/api/server.ts";
@@ -8,6 +7,7 @@ import { Prng } from "../../../src/base/prng.ts";
 import { realClock } from "../../../src/system/real/clock.ts";
 import { SILENT_LOG } from "../../manager/support/test-store.ts";
 import { SimEntropy } from "../../sim/entropy.ts";
+import { reservePort } from "../../support/addresses.ts";
 import { SoloNode } from "../support/solo-node.ts";
 
 test("addressesOf: localhost means the loopback addresses, without IPv6 only 127.0.0.1", (t) => {
@@ -23,11 +23,7 @@ test("addressesOf: localhost means the loopback addresses, without IPv6 only 127
 });
 
 test("listen: tcp://localhost is served on every loopback address of this machine", async (t) => {
-  const free = createServer().listen(0, "127.0.0.1");
-  await once(free, "listening");
-  const { port } = free.address() as AddressInfo;
-  free.close();
-  await once(free, "close");
+  const port = await reservePort();
   const deps = { clock: realClock, entropy: new SimEntropy(new Prng(1)), log: SILENT_LOG };
   const host = `tcp://localhost:${port}`;
   await using api = await ApiServer.open({ ...deps, node: new SoloNode(deps) }, [host]);

@@ -1,7 +1,7 @@
 import { once } from "node:events";
 import { readFileSync, writeFileSync } from "node:fs";
 import { request } from "node:https";
-import { createServer, type AddressInfo, type Socket } from "node:net";
+import type { Socket } from "node:net";
 import { connect, type TLSSocket } from "node:tls";
 import { execFile } from "node:child_process";
 import test from "ava";
@@ -12,19 +12,11 @@ import { Prng } from "../../../src/base/prng.ts";
 import { realClock } from "../../../src/system/real/clock.ts";
 import { SILENT_LOG } from "../../manager/support/test-store.ts";
 import { SimEntropy } from "../../sim/entropy.ts";
+import { reservePort } from "../../support/addresses.ts";
 import { dockerTest } from "../support/docker-cli.ts";
 import { SoloNode } from "../support/solo-node.ts";
 import { StandInEngine } from "../support/stand-in-engine.ts";
 import { TestCa, type TlsIdentity } from "../support/tls-files.ts";
-
-async function freePort(): Promise<number> {
-  const server = createServer().listen(0, "127.0.0.1");
-  await once(server, "listening");
-  const { port } = server.address() as AddressInfo;
-  server.close();
-  await once(server, "close");
-  return port;
-}
 
 /** Starts the API with TLS on a free port. */
 async function serve(
@@ -34,7 +26,7 @@ async function serve(
   const deps = { clock: realClock, entropy: new SimEntropy(new Prng(1)), log: SILENT_LOG };
   const node = new SoloNode(deps);
   node.socket = engineSocket;
-  const port = await freePort();
+  const port = await reservePort();
   const tls = await mutualTls(identity);
   return {
     server: await ApiServer.open({ ...deps, node }, [`tcp://127.0.0.1:${port}`], tls),
@@ -167,7 +159,7 @@ test("tls: plain TCP is allowed only on loopback addresses", async (t) => {
       return messageOf(error);
     }
   };
-  const port = await freePort();
+  const port = await reservePort();
 
   for (const host of ["0.0.0.0", "", "192.0.2.1", "[::]", "localhost.example.org", "127.0.0.256"]) {
     t.regex(await open(`tcp://${host}:${port}`), /without TLS: .* Use --tlsverify/, host);

@@ -1,6 +1,4 @@
-import { once } from "node:events";
 import { readFileSync } from "node:fs";
-import { createServer, type AddressInfo } from "node:net";
 import { join } from "node:path";
 import { Readable } from "node:stream";
 import test from "ava";
@@ -17,6 +15,7 @@ import { isPortOfManager } from "../../../src/node/backup/adoption.ts";
 import { readBackup } from "../../../src/node/backup/read-backup.ts";
 import { formatUnlockKey } from "../../../src/system/unlock-key.ts";
 import { CAService, ControlService } from "../../../src/wire/generated/services.ts";
+import { reservePort } from "../../support/addresses.ts";
 import { Machine, never, until } from "../machines.ts";
 import { backUp, passphrase, restore } from "./support.ts";
 
@@ -40,14 +39,6 @@ function untilConnected(manager: Machine, node: Machine): Promise<void> {
 }
 
 /** Managers see every loopback peer as 127.0.0.1, and call it on their own port. */
-async function freePort(): Promise<number> {
-  const server = createServer().listen(0, "127.0.0.1");
-  await once(server, "listening");
-  const { port } = server.address() as AddressInfo;
-  await once(server.close(), "close");
-  return port;
-}
-
 function onPort(
   address: string,
   port: number,
@@ -112,7 +103,7 @@ test.serial(
   async (t) => {
     t.timeout(180_000);
     const [old, worker, first, second] = (await Machine.boot(t, 4)) as Machines;
-    const port = await freePort();
+    const port = await reservePort();
     await old.init();
     await worker.daemon.join(
       {
@@ -157,7 +148,7 @@ test.serial(
     const file = await backUp(old);
     await old.stop();
 
-    const addresses = onPort(next.address, await freePort());
+    const addresses = onPort(next.address, await reservePort());
     const { Workers, Addr } = await restore(next, file, { adopt: true, ...addresses });
     t.like(Workers, [{ State: "unreachable" }]);
     await worker.start();
@@ -174,7 +165,7 @@ test.serial(
 );
 
 test("adoption: a worker does not take the port of a manager on its own machine", async (t) => {
-  const port = await freePort();
+  const port = await reservePort();
   t.true(await isPortOfManager(`0.0.0.0:${port}`, [`127.0.0.1:${port}`]));
   t.false(await isPortOfManager(`0.0.0.0:${port + 1}`, [`127.0.0.1:${port}`]));
   t.false(await isPortOfManager(`127.0.0.2:${port}`, [`127.0.0.1:${port}`]));

@@ -8,6 +8,7 @@ import { grpcDialer } from "../../../src/rpc/dialer.ts";
 import { realClock } from "../../../src/system/real/clock.ts";
 import { realEntropy } from "../../../src/system/real/entropy.ts";
 import { realLog } from "../../../src/system/real/log.ts";
+import { reservePort } from "../../support/addresses.ts";
 import { dial, listen, manager, never, until, worker } from "../lab.ts";
 import { beat, heartbeat } from "../routes.ts";
 
@@ -21,13 +22,13 @@ async function silentServer(
     socket.on("error", () => undefined).resume();
     socket.once("close", () => open.delete(socket));
   });
-  server.listen(0, "127.0.0.1");
+  const port = await reservePort();
+  server.listen(port, "127.0.0.1");
   await once(server, "listening");
   t.teardown(() => {
     for (const socket of open) socket.destroy();
     server.close();
   });
-  const { port } = server.address() as { port: number };
   return { server, address: `127.0.0.1:${port}`, open };
 }
 

@@ -4,21 +4,14 @@ import test from "ava";
 import { OperationalError } from "../../../src/base/errors.ts";
 import type { GossipListener, GossipPort } from "../../../src/system/gossip-port.ts";
 import { gossipSockets } from "../../../src/system/real/gossip-sockets.ts";
+import { reservePort } from "../../support/addresses.ts";
 
 const NEVER = new AbortController().signal;
-let lastPort = 41_000 + (process.pid % 5_000);
 
-/** Listens on the next free port. */
 async function open(listener: Partial<GossipListener>): Promise<[GossipPort, number]> {
-  for (;;) {
-    const port = lastPort++;
-    try {
-      const handlers = { packet: () => undefined, message: () => undefined, ...listener };
-      return [await gossipSockets.open({ host: "127.0.0.1", port }, handlers), port];
-    } catch (error) {
-      if (lastPort > 60_000) throw error;
-    }
-  }
+  const port = await reservePort();
+  const handlers = { packet: () => undefined, message: () => undefined, ...listener };
+  return [await gossipSockets.open({ host: "127.0.0.1", port }, handlers), port];
 }
 
 function message(body: string): Uint8Array {

@@ -1,7 +1,8 @@
 import { once } from "node:events";
-import { connect, createServer, type AddressInfo } from "node:net";
+import { connect, createServer } from "node:net";
 import { text } from "node:stream/consumers";
 import { MeshProxy } from "../../../src/worker/network/mesh-proxy.ts";
+import { reservePort } from "../../support/addresses.ts";
 import { testNeeding } from "../../support/requirements.ts";
 
 const silent = { debug() {}, info() {}, warn() {}, error() {}, child: () => silent };
@@ -14,9 +15,9 @@ testNeeding("IPv6")(
       socket.on("data", (bytes) => (byteCount += bytes.length));
       socket.on("end", () => socket.end(`heard ${byteCount}`));
     });
-    task.listen(0, "127.0.0.1");
+    const port = await reservePort();
+    task.listen(port, "127.0.0.1");
     await once(task, "listening");
-    const { port } = task.address() as AddressInfo;
     const proxy = new MeshProxy(silent);
     await proxy.serve([port]);
 

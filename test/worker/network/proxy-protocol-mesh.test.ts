@@ -5,6 +5,7 @@ import test from "ava";
 import { realClock } from "../../../src/system/real/clock.ts";
 import { ProxyProtocolMesh } from "../../../src/worker/network/proxy-protocol-mesh.ts";
 import type { ProxiedPort } from "../../../src/worker/overlay/balancers.ts";
+import { reservePort } from "../../support/addresses.ts";
 import { testNeeding } from "../../support/requirements.ts";
 
 const silent = { debug() {}, info() {}, warn() {}, error() {}, child: () => silent };
@@ -20,13 +21,6 @@ async function newTask(host = "127.0.0.1", port = 0): Promise<{ server: Server; 
   server.listen(port, host);
   await once(server, "listening");
   return { server, port: (server.address() as AddressInfo).port };
-}
-
-async function freePort(): Promise<number> {
-  const { server, port } = await newTask();
-  server.close();
-  await once(server, "close");
-  return port;
 }
 
 async function ask(
@@ -65,7 +59,7 @@ testNeeding("IPv6").serial(
   "proxy protocol: the backend receives the header and then all data, over IPv4 and IPv6",
   async (t) => {
     const task = await newTask();
-    const published = await freePort();
+    const published = await reservePort();
     const mesh = new ProxyProtocolMesh({ clock: realClock, log: silent });
     t.deepEqual(await mesh.open([portOf(published, task.port)]), []);
 
@@ -92,9 +86,9 @@ testNeeding("IPv6").serial(
 test.serial(
   "proxy protocol: new connections rotate over the current backends, and open ones survive updates",
   async (t) => {
-    const target = await freePort();
+    const target = await reservePort();
     const tasks = [await newTask("127.0.0.1", target), await newTask("127.0.0.2", target)];
-    const published = await freePort();
+    const published = await reservePort();
     const mesh = new ProxyProtocolMesh({ clock: realClock, log: silent });
     const both = portOf(published, target, { backends: ["127.0.0.1", "127.0.0.2"] });
     await mesh.open([both]);
@@ -123,8 +117,8 @@ test.serial(
 test.serial(
   "proxy protocol: tries another backend on failure, and resets the client if all fail",
   async (t) => {
-    const task = await newTask("127.0.0.2");
-    const published = await freePort();
+    const task = await newTask("127.0.0.2", await reservePort());
+    const published = await reservePort();
     const mesh = new ProxyProtocolMesh({ clock: realClock, log: silent });
     await mesh.open([portOf(published, task.port, { backends: ["127.0.0.1", "127.0.0.2"] })]);
     for (let count = 0; count < 3; count++)

@@ -14,6 +14,7 @@ import { DnsForwarder } from "../../../../src/worker/network/dns/dns-forwarder.t
 import { NameServer } from "../../../../src/worker/network/dns/name-server.ts";
 import { OverlayPlan } from "../../../../src/worker/overlay/overlay-plan.ts";
 import { SimEntropy } from "../../../sim/entropy.ts";
+import { reservePort } from "../../../support/addresses.ts";
 import { parseAnswer, queryFor, type ParsedAnswer } from "../../../support/dns.ts";
 
 /** No query times out. */
@@ -52,7 +53,7 @@ async function startServer(): Promise<{
   release: () => void;
 }> {
   const resolvers: (() => void)[] = [];
-  const port = await freePort();
+  const port = await reservePort();
   const server = new NameServer({
     names: () => plan.names,
     asker: () => Promise.resolve({ networkIds: ["back"], nameservers: [] }),
@@ -137,7 +138,7 @@ test("NameServer: a flood of external queries from one container does not block 
     if (Buffer.from(message).includes("neighbour")) upstream.send(asAnswer(message), from.port);
     else flooding++;
   });
-  const port = await freePort();
+  const port = await reservePort();
   const server = new NameServer({
     names: () => plan.names,
     asker: () => Promise.resolve({ networkIds: ["back"], nameservers: ["127.0.0.1"] }),
@@ -193,15 +194,6 @@ function asAnswer(query: Uint8Array): Uint8Array {
   const answer = Uint8Array.from(query);
   answer[2] = 0x80;
   return answer;
-}
-
-async function freePort(): Promise<number> {
-  const socket = createSocket("udp4");
-  socket.bind(0, "127.0.0.1");
-  await once(socket, "listening");
-  const { port } = socket.address();
-  socket.close();
-  return port;
 }
 
 /** Creates a DNS client bound to `address`. */
