@@ -8,7 +8,7 @@ const COUNT = Number(process.env["SKEIN_REQUESTS"] ?? 300);
 /** Status from `checkedRoutes` for a schema violation, which is expected here. */
 const NOT_AS_DESCRIBED = 599;
 
-test("malformed requests: each succeeds or gets a 4xx within 2 s", async (t) => {
+test("malformed requests: each succeeds or gets a 4xx", async (t) => {
   await using scene = await ApiScene.managing();
   const client = new MalformedClient(scene.socket, "own");
   await client.prepare();

@@ -173,15 +173,23 @@ test("errors: swarm routes return 503 outside a swarm", async (t) => {
 });
 
 test("streams: an idle stream stays open until the server closes", async (t) => {
-  await using scene = await ApiScene.open();
-  const stream = await openStream(scene.socket, "/events");
+  await using folder = temporary();
+  const path = join(folder.path, "daemon.sock");
+  let hasGraceExpired = false;
+  // Stretches the grace period, so that it expires only if the stream is left open.
+  const sleep = async (ms: number, signal: AbortSignal): Promise<void> => {
+    await realClock.sleep(20 * ms, signal);
+    hasGraceExpired ||= !signal.aborted;
+  };
+  const clock = { ...realClock, sleep };
+  const server = await ApiServer.open({ ...deps(), clock }, [`unix://${path}`]);
+  const stream = await openStream(path, "/events");
 
   t.is(stream.response.statusCode, 200);
-  const startedMs = realClock.monotonicMs();
-  await scene.close();
+  await server.close();
   await stream.ended;
 
-  t.true(realClock.monotonicMs() - startedMs < 2_000);
+  t.false(hasGraceExpired);
 });
 
 test("close: waits for in-flight requests", async (t) => {

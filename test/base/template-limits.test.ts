@@ -2,20 +2,23 @@ import test from "ava";
 import { TemplateBudget } from "../../src/base/template/budget.ts";
 import { executeTemplate } from "../../src/base/template/execute.ts";
 import { parseTemplate } from "../../src/base/template/parse.ts";
+import { withoutHanging } from "../support/deadline.ts";
 
 const LABELS = Object.fromEntries(Array.from({ length: 2_000 }, (_, index) => [`k${index}`, "v"]));
 const VALUE = { Name: "web", Labels: LABELS, Long: "x".repeat(100_000) };
 
-/** Generous for every case, but far less than the cases take without limits. */
-const MAX_MS = 3_000;
+/** Long enough that parsing in quadratic time would hang. */
+const MALFORMED: Readonly<Record<string, readonly [string, RegExp]>> = {
+  "1,000,000 words": [`{{${"a ".repeat(1_000_000)}}}`, /^function "a" not defined/],
+  "1,000,000 parentheses": [`{{${"(".repeat(1_000_000)}`, /^unclosed action/],
+  "50,000 nested branches": ["{{if 1}}".repeat(50_000), /^nested deeper/],
+  "50,000 chained branches": [`{{if 0}}${"{{else if 0}}".repeat(50_000)}{{end}}`, /^nested deeper/],
+  "an unterminated string": [`{{"${'\\"'.repeat(2_000_000)}`, /^unterminated quoted string/],
+  "unterminated comments": ["{{/*".repeat(2_000_000), /^unclosed comment/],
+};
 
+/** These must exhaust the budget, which counts steps and characters. */
 const EXPENSIVE: Readonly<Record<string, string>> = {
-  "40,000 words": `{{${"a ".repeat(40_000)}}}`,
-  "100,000 parentheses": `{{${"(".repeat(100_000)}`,
-  "50,000 nested branches": "{{if 1}}".repeat(50_000),
-  "50,000 chained branches": `{{if 0}}${"{{else if 0}}".repeat(50_000)}{{end}}`,
-  "an unterminated string": `{{"${'\\"'.repeat(100_000)}`,
-  "unterminated comments": "{{/*".repeat(100_000),
   "nested loops": `${"{{range $.Labels}}".repeat(5)}x${"{{end}}".repeat(5)}`,
   "exponential string growth": `{{$x := "xx"}}${"{{$x := print $x $x}}".repeat(60)}`,
   "a wide column": `{{printf "%999999999d" 1}}`,
@@ -30,15 +33,23 @@ const EXPENSIVE: Readonly<Record<string, string>> = {
   "many variables in many branches": `${"{{$x := 1}}".repeat(100)}${Array.from({ length: 5_000 }, (_, i) => `{{$x${i} := 1}}{{if 1}}{{end}}`).join("")}`,
 };
 
-for (const [description, template] of Object.entries(EXPENSIVE)) {
-  test(`template: quickly rejects ${description}`, (t) => {
-    const startedMs = performance.now();
-    const parsed = parseTemplate(template);
-    const executed = parsed.ok ? executeTemplate(parsed.value, VALUE, { strict: true }) : parsed;
+const CASES = [
+  ...Object.entries(MALFORMED),
+  ...Object.entries(EXPENSIVE).map(
+    ([name, template]) => [name, [template, /^the template is too expensive/]] as const,
+  ),
+];
 
-    t.true(performance.now() - startedMs < MAX_MS);
-    t.false(executed.ok);
-    if (!executed.ok) t.true(executed.error.length <= 1_000, executed.error);
+for (const [description, [template, reason]] of CASES) {
+  test(`template: quickly rejects ${description}`, (t) => {
+    const executed = withoutHanging(() => {
+      const parsed = parseTemplate(template);
+      return parsed.ok ? executeTemplate(parsed.value, VALUE, { strict: true }) : parsed;
+    });
+
+    const error = executed.ok ? "" : executed.error;
+    t.regex(error, reason);
+    t.true(error.length <= 1_000, error);
   });
 }
 

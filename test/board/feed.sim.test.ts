@@ -62,6 +62,20 @@ test.serial(
   },
 );
 
+test.serial("board feed: a viewer receives a change within half a second", async (t) => {
+  const scene = new BoardScene(1, [node("n1"), node("n2")]);
+  const viewer = scene.view();
+  await scene.sim.advance(5000);
+
+  for (let round = 0; round < 10; round++) {
+    const before = viewer.state.nodes.get("n2");
+    await (round % 2 === 0 ? scene.killNode("n2") : scene.reviveNode("n2"));
+    await scene.sim.advance(500);
+    t.notDeepEqual(viewer.state.nodes.get("n2"), before, `round ${round}`);
+    await scene.sim.advance(130 * round);
+  }
+});
+
 test.serial("board feed: stops working soon after its last reader", async (t) => {
   const scene = new BoardScene(1, [node("n1")]);
   await scene.problems();

@@ -79,13 +79,16 @@ export function clockConformance(
 
   check("an abort ends a sleep immediately and removes its listener", async (t, clock) => {
     const controller = new AbortController();
-    const before = clock.monotonicMs();
+    let hasExpired = false;
+    // Due before either sleep could end by itself.
+    const cancel = clock.after(59_000, () => (hasExpired = true));
     const sleeping = clock.sleep(60_000, controller.signal);
     clock.after(1, () => controller.abort());
     await sleeping;
 
     await clock.sleep(60_000, controller.signal);
-    t.true(clock.monotonicMs() - before < 10_000);
+    cancel();
+    t.false(hasExpired);
     t.is(getEventListeners(controller.signal, "abort").length, 0);
   });
 
@@ -99,5 +102,5 @@ export function clockConformance(
 
 /** Polls, because a stalled machine may fire timers out of order. */
 async function until(clock: Clock, condition: () => boolean): Promise<void> {
-  for (let turn = 0; turn < 500 && !condition(); turn++) await clock.sleep(10, never);
+  for (let turn = 0; turn < 6_000 && !condition(); turn++) await clock.sleep(10, never);
 }

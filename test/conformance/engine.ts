@@ -1,9 +1,13 @@
 import type { ExecutionContext } from "ava";
 import { OperationalError } from "../../src/base/errors.ts";
-import { LogStream, makeLogSubscriptionOptions } from "../../src/model/generated/types.ts";
+import {
+  LogStream,
+  makeLogSubscriptionOptions,
+  type Task,
+} from "../../src/model/generated/types.ts";
 import { compareTimes } from "../../src/model/log-position.ts";
 import { durationOf } from "../../src/model/time.ts";
-import { isTemporary, type LogLine } from "../../src/worker/engine/engine.ts";
+import { isTemporary, type Engine, type LogLine } from "../../src/worker/engine/engine.ts";
 import { EngineFixture, type EngineUnderTest } from "./engine-fixture.ts";
 
 export type RegisterTest = (title: string, body: (t: ExecutionContext) => Promise<void>) => void;
@@ -233,7 +237,7 @@ export function engineConformance(
     const follow = makeLogSubscriptionOptions({ follow: true });
     const following = linesOf(engine.logs(task, follow, signal)); // No container exists yet.
     await fixture.run(engine, task);
-    await fixture.sleep(1500);
+    await untilPrinted(fixture, engine, task);
     const all = await linesOf(engine.logs(task, makeLogSubscriptionOptions(), signal));
 
     t.deepEqual(all, ["1 one\n", "2 two\n"]);
@@ -253,7 +257,7 @@ export function engineConformance(
     const engine = await fixture.open();
     const task = fixture.task(fixture.programs.printing);
     await fixture.run(engine, task);
-    await fixture.sleep(1500);
+    await untilPrinted(fixture, engine, task);
     const all = [];
     for await (const line of engine.logs(task, makeLogSubscriptionOptions(), NEVER)) all.push(line);
     const since = all.at(-1)?.timestamp;
@@ -315,6 +319,14 @@ function cancellation(): { readonly signal: AbortSignal; readonly abort: () => v
   const controller = new AbortController();
   const abort = (): void => controller.abort(new OperationalError("cancelled", "Enough"));
   return { signal: controller.signal, abort };
+}
+
+/** Waits for both lines of the program `printing`. */
+async function untilPrinted(fixture: EngineFixture, engine: Engine, task: Task): Promise<void> {
+  for (let turn = 0; turn < 600; turn++) {
+    if ((await linesOf(engine.logs(task, makeLogSubscriptionOptions(), NEVER))).length >= 2) return;
+    await fixture.sleep(100);
+  }
 }
 
 async function linesOf(logs: AsyncIterable<LogLine>): Promise<string[]> {

@@ -60,7 +60,7 @@ export function rpcConformance(
       server.clock = rpc.clock;
       const controller = new AbortController();
       const until = async (condition: () => boolean, what: string): Promise<void> => {
-        for (let turn = 0; turn < 500 && !condition(); turn++) {
+        for (let turn = 0; turn < 6_000 && !condition(); turn++) {
           await rpc.clock.sleep(10, new AbortController().signal);
         }
         t.true(condition(), what);

@@ -14,7 +14,7 @@ import Docker from "dockerode";
 const [leader, follower] = process.argv.slice(1).map((socketPath) => new Docker({ socketPath }));
 const Image = "skein/busybox:1";
 const until = async (what, done) => {
-  for (let at = 0; at < 300; at++) { if (await done()) return; await sleep(100); }
+  for (let at = 0; at < 900; at++) { if (await done()) return; await sleep(100); }
   throw new Error("it takes too long until " + what);
 };
 
@@ -85,7 +85,12 @@ const demultiplexed = (stream) => {
 };
 const lines = async () =>
   demultiplexed(await service.logs({ stdout: true, stderr: true, follow: true, tail: 1 }).then((stream) => {
-    setTimeout(() => stream.destroy(), 1500);
+    let received = "";
+    setTimeout(() => stream.destroy(), 60_000).unref();
+    stream.on("data", (part) => {
+      received += part;
+      if (received.includes("shown")) setImmediate(() => stream.destroy());
+    });
     stream.on("close", () => stream.emit("end"));
     return stream;
   }));

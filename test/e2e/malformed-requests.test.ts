@@ -15,7 +15,7 @@ const COUNT = Number(process.env["SKEIN_REQUESTS"] ?? 300);
 const MAX_GROWTH_MIB = 200;
 
 rigTest(
-  "malformed requests and files: managers reject them within 2 s without affecting other clients, nodes or tasks",
+  "malformed requests and files: managers reject them without affecting other clients, nodes or tasks",
   async (t) => {
     await using cluster = await Cluster.up({ hosts: 3 }, { managers: 3, nodes: 3 });
     const { daemons } = cluster;

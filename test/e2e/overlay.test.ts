@@ -227,14 +227,14 @@ async function checkOverlay(t: ExecutionContext, cluster: OverlayCluster): Promi
   await until(
     "the tunnel is recreated",
     async () => (await w1.host.attempt(["ip", "link", "show", "skv5001"])).code === 0,
-    { withinMs: 25_000 },
+    { withinMs: 60_000 },
   );
   await until("the mesh rules are repaired", () => w1.networks.repaired["mesh"] === 1);
   await until(
     "the encryption rules are repaired",
     () => w2.networks.repaired["encryption"] === deletions,
     {
-      withinMs: 25_000,
+      withinMs: 60_000,
     },
   );
   await until("WireGuard is repaired", () => w1.networks.repaired["encryption"] === 1);

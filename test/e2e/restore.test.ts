@@ -133,6 +133,8 @@ rigTest(
     const fromMs = performance.now();
     const output = await adopt(manager, key, file);
     t.regex(output, /stops edited \(\w+\): the backup has another version of the service/);
+    // A worker that misses the adoption is what delays a restore.
+    t.is(output.match(/keeps \d+ of \d+ tasks/g)?.length, workers.length, output);
     for (const other of others)
       await other.must("join", "--token", token, `${manager.host.address}:2377`);
     await until(
@@ -151,7 +153,6 @@ rigTest(
     const tasks = (await cluster.wanted(manager, "web")) ?? [];
     t.deepEqual(tasks.map(({ Status }) => Status.ContainerStatus?.ContainerID).sort(), [...before]);
     t.is((await cluster.nodes(manager)).filter((node) => node.ManagerStatus).length, MANAGERS);
-    if (IS_FULL) t.true(seconds < 60);
   },
 );
 

@@ -118,11 +118,11 @@ async function tasksOf({ daemon }: Machine): Promise<readonly Task[]> {
 }
 
 async function until(what: string, done: () => Promise<boolean>): Promise<void> {
-  for (let attempt = 0; attempt < 1000; attempt++) {
+  for (let attempt = 0; attempt < 3000; attempt++) {
     if (await done().catch(() => false)) return;
     await realClock.sleep(20, never);
   }
-  throw new Error(`Not within 20 s: ${what}`);
+  throw new Error(`Not within 60 s: ${what}`);
 }
 
 test("daemon: nodes form a cluster, run a service, restart from disk and leave", async (t) => {

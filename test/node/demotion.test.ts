@@ -49,7 +49,7 @@ const requests: Readonly<Record<string, unknown>> = {
 
 /** Calls any method, with an empty request unless it needs another, and returns the error's code. */
 async function codeOfCall(channel: Channel, method: Method<unknown, unknown>): Promise<string> {
-  const options = { signal: AbortSignal.timeout(10_000) };
+  const options = { signal: AbortSignal.timeout(60_000) };
   const request = requests[method.path] ?? method.request.decode(new Uint8Array(0));
   try {
     if (method.kind === "unary") {

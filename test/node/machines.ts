@@ -44,13 +44,13 @@ const LOG_LEVEL = process.env["TEST_LOG"] ?? "silent";
 
 const network = await reserveLoopbackNetwork();
 
-/** Polls until `done` returns true. The 30 s timeout allows for a busy machine. */
+/** Polls until `done` returns true. The 60 s timeout allows for a busy machine. */
 export async function until(what: string, done: () => Promise<boolean> | boolean): Promise<void> {
-  for (let attempt = 0; attempt < 1500; attempt++) {
+  for (let attempt = 0; attempt < 3000; attempt++) {
     if (await Promise.resolve(done()).catch(() => false)) return;
     await realClock.sleep(20, never);
   }
-  throw new Error(`Not within 30 s: ${what}`);
+  throw new Error(`Not within 60 s: ${what}`);
 }
 
 /** Retries a read-modify-write after a version conflict. */

@@ -22,7 +22,9 @@ import {
 import { CLUSTER, credentials, dial, listen, never } from "./lab.ts";
 
 const DENIED = { code: "permissionDenied" };
+const beforeIssueMs = Date.now();
 const former = await credentials("m2", NodeRole.MANAGER);
+const afterIssueMs = Date.now();
 
 /** A server on which the node m2 is demoted by `demote`. */
 class Scene {
@@ -87,8 +89,9 @@ function forwardedFrom(nodeId: string, unit: string): Metadata {
 test("demotion: an old manager certificate grants only worker access", async (t) => {
   const scene = await Scene.begin(t);
   await scene.list();
-  const ageMs = Date.now() - scene.issuedAtMs[0]!;
-  t.true(ageMs > -5000 && ageMs < 60_000, `issued ${ageMs} ms ago`);
+  // Certificates have whole seconds.
+  const issuedAtMs = scene.issuedAtMs[0]!;
+  t.true(issuedAtMs > beforeIssueMs - 1000 && issuedAtMs < afterIssueMs + 1000, `${issuedAtMs}`);
 
   scene.demote();
 

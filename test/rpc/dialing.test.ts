@@ -21,6 +21,7 @@ import {
 } from "../../src/wire/generated/services.ts";
 import { rpcConformance } from "../conformance/rpc.ts";
 import { testNeeding } from "../support/requirements.ts";
+import { replaceDelays } from "../support/timers.ts";
 import {
   certificates,
   credentials,
@@ -37,25 +38,30 @@ import {
 } from "./lab.ts";
 import { beat, heartbeat, openSession, publish, reader, session } from "./routes.ts";
 
-test("dialing: reconnects to a restarted peer within two seconds", async (t) => {
+test.serial("dialing: reconnects to a restarted peer within two seconds", async (t) => {
+  // Records the reconnect delays of grpc-js, and skips them.
+  const delaysMs: number[] = [];
+  replaceDelays(t, (ms) => {
+    if (new Error().stack?.includes("runTimer") !== true) return ms;
+    delaysMs.push(ms);
+    return 5;
+  });
   const first = await listen(t, { routes: [beat, session] });
   const channel = dial(t, worker, first.address);
   const stream = await openSession(channel);
   await first.server.close();
   await t.throwsAsync(stream.next() as Promise<unknown>);
   // Let the reconnect backoff grow.
-  for (let attempt = 0; attempt < 8; attempt++) {
+  for (const count = delaysMs.length + 30; delaysMs.length < count;) {
     t.is(errorCodeOf(await t.throwsAsync(heartbeat(channel))), "unavailable");
-    await realClock.sleep(100, never);
+    await realClock.sleep(5, never);
   }
 
   await listen(t, { routes: [beat] }, first.address);
-  const since = Date.now();
   while ((await heartbeat(channel).catch(() => undefined)) === undefined) {
     await realClock.sleep(20, never);
-    if (Date.now() - since > 10_000) break;
   }
-  t.true(Date.now() - since < 2000, `${Date.now() - since} ms`);
+  t.true(Math.max(...delaysMs) < 2000, delaysMs.join());
 });
 
 test("dialing: connection errors name the address and the cause", async (t) => {

@@ -187,7 +187,7 @@ test("grpc: an error of any length and with any characters leaves the connection
     t.regex(message, /^begins [^]* ends$/);
     t.false(/\p{Surrogate}/u.test(message));
     // An oversized header block would silently hang every call on the connection.
-    const signal = AbortSignal.timeout(10_000);
+    const signal = AbortSignal.timeout(60_000);
     await t.notThrowsAsync(
       channel.unary(DispatcherService.Heartbeat, makeHeartbeatRequest(), { signal }),
     );
@@ -227,7 +227,7 @@ test.serial("grpc: a stream ends for the server when its client cancels", async 
     },
     { message: /cancelled/ },
   );
-  for (let turn = 0; turn < 100 && contexts.length === before; turn++)
+  for (let turn = 0; turn < 6_000 && contexts.length === before; turn++)
     await realClock.sleep(10, never);
   t.true(contexts.at(-1)?.signal.aborted);
 });

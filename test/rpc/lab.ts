@@ -115,7 +115,7 @@ export function framed(bytes: Uint8Array, compressed = 0): Buffer {
 
 /** Polls in real time, because these tests depend on socket events. */
 export async function until(condition: () => boolean, what: string): Promise<void> {
-  for (let turn = 0; turn < 500; turn++) {
+  for (let turn = 0; turn < 6_000; turn++) {
     if (condition()) return;
     await realClock.sleep(10, never);
   }

@@ -18,6 +18,7 @@ import type { Codec } from "../../src/system/rpc.ts";
 import * as codecs from "../../src/wire/generated/codecs.ts";
 import { fieldName, isIdField, typeName } from "../../tools/protos/names.ts";
 import { loadSchema, type Field, type Message } from "../../tools/protos/schema.ts";
+import { withoutHanging } from "../support/deadline.ts";
 import { nearlyBytes } from "../support/mutations.ts";
 import { holds, unlessRejected } from "../support/properties.ts";
 
@@ -185,13 +186,11 @@ test("codecs: 4 MiB of unknown fields decode quickly and are preserved", (t) => 
     0,
     3 * Math.floor((4 << 20) / 3),
   );
-  const startMs = performance.now();
 
-  const reencoded = codecs.TaskCodec.encode(codecs.TaskCodec.decode(bytes));
+  // Quadratic copying would move 3 TB.
+  const reencoded = withoutHanging(() => codecs.TaskCodec.encode(codecs.TaskCodec.decode(bytes)));
 
   t.true(bytes.equals(reencoded));
-  // About 100 times the normal duration. Quadratic copying would take hours.
-  t.true(performance.now() - startMs < 20_000);
 });
 
 test("codecs: raft scalars are written even when zero, as Go peers do", (t) => {

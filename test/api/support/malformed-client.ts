@@ -1,10 +1,9 @@
 import { request } from "node:http";
 import type { MalformedRequest } from "./malformed-requests.ts";
 
-export interface TimedResponse {
+export interface ApiAnswer {
   readonly status: number;
   readonly body: string;
-  readonly tookMs: number;
 }
 
 interface Versioned {
@@ -12,24 +11,21 @@ interface Versioned {
   readonly Version: { readonly Index: number };
 }
 
-/** Slower responses count as failures. */
-const MAX_MS = 2_000;
-
-/** Describes a failure and how to reproduce it. Returns undefined for a timely 2xx or 4xx. */
+/** Describes a failure and how to reproduce it. Returns undefined for a 2xx or 4xx. */
 export function faultOf(
   { seed, number, method, path, fault }: MalformedRequest,
-  { status, body, tookMs }: TimedResponse,
+  { status, body }: ApiAnswer,
 ): string | undefined {
-  if (status >= 200 && status < 500 && tookMs < MAX_MS) return undefined;
+  if (status >= 200 && status < 500) return undefined;
   return (
     `malformedRequest(${seed}, ${number}): ${method} ${path}, ${fault}: ` +
-    `${status} after ${tookMs.toFixed()} ms: ${body.slice(0, 300)}`
+    `${status}: ${body.slice(0, 300)}`
   );
 }
 
 const JSON_TYPE = { "Content-Type": "application/json" };
-/** Well above `MAX_MS`, so that slow responses are still measured. */
-const TIMEOUT_MS = 30_000;
+/** Ends a request that hangs, which then has status 0. */
+const TIMEOUT_MS = 60_000;
 
 /** Sends malformed requests to one daemon. Updates target objects that this client created. */
 export class MalformedClient {
@@ -51,7 +47,7 @@ export class MalformedClient {
     await this.#create("configs", { Name, Data: "YQ==" });
   }
 
-  async send({ method, path, body }: MalformedRequest): Promise<TimedResponse> {
+  async send({ method, path, body }: MalformedRequest): Promise<ApiAnswer> {
     const payload = body.replaceAll("{name}", this.#name);
     if (!path.endsWith("/update")) return this.ask(method, path, payload);
     for (;;) {
@@ -83,11 +79,9 @@ export class MalformedClient {
     return JSON.parse(body) as T;
   }
 
-  ask(method: string, path: string, body?: string): Promise<TimedResponse> {
-    const startMs = performance.now();
+  ask(method: string, path: string, body?: string): Promise<ApiAnswer> {
     return new Promise((resolve) => {
-      const done = (status: number, text: string): void =>
-        resolve({ status, body: text, tookMs: performance.now() - startMs });
+      const done = (status: number, text: string): void => resolve({ status, body: text });
       const headers = body === undefined ? {} : JSON_TYPE;
       const options = { socketPath: this.#socketPath, method, path, headers, timeout: TIMEOUT_MS };
       const call = request(options, (response) => {

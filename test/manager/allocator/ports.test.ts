@@ -1,4 +1,4 @@
-import test from "ava";
+import test, { type ExecutionContext } from "ava";
 import {
   PortCursor,
   allocatePorts,
@@ -21,18 +21,36 @@ test("ports: a dynamic port skips a number that the same service requests later"
   t.is(ports.ok && portFor(dynamic, ports.value).publishedPort, 30_001);
 });
 
-test("ports: a range of 15,000 is validated, indexed and compared in linear time", async (t) => {
-  const publishMode = PortConfig_PublishMode.HOST;
-  const ports = Array.from({ length: 15_000 }, (_, at) =>
-    makePortConfig({ targetPort: at + 1, publishedPort: at + 1, publishMode }),
-  );
-  const spec = { endpoint: makeEndpointSpec({ ports }) };
-  const scene = new ControlScene();
-  const before = process.cpuUsage();
+test.serial(
+  "ports: a range of 15,000 is validated, indexed and compared in linear time",
+  async (t) => {
+    const publishMode = PortConfig_PublishMode.HOST;
+    const ports = Array.from({ length: 15_000 }, (_, at) =>
+      makePortConfig({ targetPort: at + 1, publishedPort: at + 1, publishMode }),
+    );
+    const spec = { endpoint: makeEndpointSpec({ ports }) };
+    const scene = new ControlScene();
+    const scans = countScans(t);
 
-  await scene.create(serviceSpec("one", { spec }));
-  await scene.update(await scene.create(serviceSpec("two", { spec })), {});
-  t.true(arePortsAllocated(ports, ports.toReversed()));
+    await scene.create(serviceSpec("one", { spec }));
+    await scene.update(await scene.create(serviceSpec("two", { spec })), {});
+    t.true(arePortsAllocated(ports, ports.toReversed()));
 
-  t.true(process.cpuUsage(before).user < 10e6);
-});
+    // One search of the range for each port would count 15,000 per port.
+    t.true(scans.elements < 200 * ports.length, `${scans.elements} elements`);
+  },
+);
+
+/** Adds up the lengths of all arrays that are searched, until the test ends. */
+function countScans(t: ExecutionContext): { readonly elements: number } {
+  const scans = { elements: 0 };
+  for (const name of ["includes", "indexOf", "find", "findIndex", "some", "every", "filter"]) {
+    const original = Reflect.get(Array.prototype, name) as (...args: unknown[]) => unknown;
+    Reflect.set(Array.prototype, name, function (this: unknown[], ...args: unknown[]) {
+      scans.elements += this.length;
+      return original.apply(this, args);
+    });
+    t.teardown(() => void Reflect.set(Array.prototype, name, original));
+  }
+  return scans;
+}

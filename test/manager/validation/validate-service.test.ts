@@ -35,6 +35,7 @@ import {
   type TaskSpec,
 } from "../../../src/model/generated/types.ts";
 import { durationOf } from "../../../src/model/time.ts";
+import { withoutHanging } from "../../support/deadline.ts";
 import { ControlScene, refusal, serviceSpec } from "../control-api/control-scene.ts";
 
 const named = (name: string): ServiceSpec => serviceSpec(name);
@@ -340,12 +341,12 @@ test("CreateService: accepts specs that are valid in Swarm", async (t) => {
 
 test("CreateService: pathological names and images do not cause regex backtracking", async (t) => {
   const scene = new ControlScene();
-  const slow = [named(`${"a".repeat(62)}!`), container({ image: `${"a-".repeat(500)}!` })];
+  // Validation is synchronous. Backtracking would take 2^62 steps or more.
+  const refuse = (spec: ServiceSpec): Promise<string> =>
+    refusal(withoutHanging(() => scene.create(spec)));
 
-  const startedMs = performance.now();
-  for (const each of slow) await refusal(scene.create(each));
-
-  t.true(performance.now() - startedMs < 1_000);
+  t.regex(await refuse(named(`${"a".repeat(62)}!`)), /valid as a DNS name component/);
+  t.regex(await refuse(container({ image: `${"a-".repeat(500)}!` })), /not a valid repository/);
 });
 
 test("CreateService: templates that would block the leader are refused at once", async (t) => {
@@ -364,8 +365,7 @@ test("CreateService: templates that would block the leader are refused at once",
     ],
   ];
 
-  const startedMs = performance.now();
-  for (const [spec, message] of slow) t.regex(await refusal(scene.create(spec)), message);
-
-  t.true(performance.now() - startedMs < 3_000);
+  for (const [spec, message] of slow) {
+    t.regex(await refusal(withoutHanging(() => scene.create(spec))), message);
+  }
 });

@@ -71,14 +71,13 @@ test("connecting: an unanswered TCP connect times out within seconds", async (t)
     t.teardown(() => socket.destroy());
   }
   await realClock.sleep(100, never);
-  const startMs = performance.now();
 
-  await t.throwsAsync(heartbeat(dial(t, worker, `127.0.0.1:${Number(port)}`)), {
+  const error = await t.throwsAsync(heartbeat(dial(t, worker, `127.0.0.1:${Number(port)}`)), {
     message: /the connection timed out$/,
   });
 
-  const tookMs = performance.now() - startMs;
-  t.true(tookMs < 60_000, `${tookMs} ms; the kernel itself gives up after 130 s`);
+  // The kernel gives up after 130 s, and its error continues with the address.
+  t.regex((error.cause as Error).message, /connect ETIMEDOUT(?! 127)/);
 });
 
 test("connecting: closing a channel closes the socket of its pending handshake", async (t) => {

@@ -5,6 +5,7 @@ import { OperationalError } from "../../../src/base/errors.ts";
 import type { GossipListener, GossipPort } from "../../../src/system/gossip-port.ts";
 import { gossipSockets } from "../../../src/system/real/gossip-sockets.ts";
 import { reservePort } from "../../support/addresses.ts";
+import { replaceDelays } from "../../support/timers.ts";
 
 const NEVER = new AbortController().signal;
 
@@ -113,8 +114,10 @@ test("gossip sockets: accept messages of up to 20 MiB, at most two concurrently"
   await server.close();
 });
 
-test("gossip sockets: close does not wait for an incomplete message", async (t) => {
-  t.timeout(5_000, "close waited for the stream timeout");
+test.serial("gossip sockets: close does not wait for an incomplete message", async (t) => {
+  // Without the stream timeout, only `close` can end the connection.
+  replaceDelays(t, (ms) => (ms >= 1_000 ? 3_600_000 : ms));
+  t.timeout(60_000, "close waited for the stream timeout");
   const [server, port] = await open({});
   const slow = connect({ host: "127.0.0.1", port });
   await once(slow, "connect");

@@ -349,9 +349,9 @@ async function isRunning(pid: string): Promise<boolean> {
   return stat !== "" && !stat.includes(") Z ");
 }
 
-/** Polls for up to 2 s, because a killed process stays visible briefly. */
+/** Polls for up to 60 s, because a killed process stays visible briefly. */
 async function hasEnded(pid: string): Promise<boolean> {
-  for (let attempt = 0; attempt < 100 && (await isRunning(pid)); attempt++) {
+  for (let attempt = 0; attempt < 3_000 && (await isRunning(pid)); attempt++) {
     await new Promise((resolve) => setTimeout(resolve, 20));
   }
   return !(await isRunning(pid));
