@@ -1,4 +1,6 @@
-import { readFileSync } from "node:fs";
+import { execFile } from "node:child_process";
+import { existsSync, readFileSync } from "node:fs";
+import { promisify } from "node:util";
 import test from "ava";
 
 const page = readFileSync("docs/parity.md", "utf8");
@@ -23,26 +25,44 @@ const SPECS = [
   "ConfigReference",
 ];
 
-test("parity: every row names a test, and that test exists", (t) => {
+test("parity: every row cites whole titles of tests that exist", async (t) => {
   const rows = page.split("\n").filter((line) => /^\| (?!---)/.test(line));
   const bodies = rows.filter((row) => !/\| test +\|$/.test(row));
   t.true(bodies.length > 60);
-  for (const row of bodies) {
-    const references = row.split("|").at(-2)?.trim().split("<br>") ?? [];
-    for (const reference of references) {
-      const [, path, title] = /^`(test\/[^`]+)`: (.+)$/.exec(reference) ?? [];
-      if (path === undefined || title === undefined) t.fail(`no test: ${row}`);
-      else t.true(sourceOf(path).includes(title), `${path} has no test "${title}"`);
-    }
-  }
+  const citations = bodies.flatMap((row) => row.split("|").at(-2)?.trim().split("<br>") ?? []);
+
+  t.deepEqual(await unknownAmong(citations), []);
 });
 
-const sources = new Map<string, string>();
+test("parity: a part of a title, a template and a helper file are not tests", async (t) => {
+  const file = "`test/model/constraint.test.ts`";
+  const invalid = [
+    `${file}: true`,
+    `${file}: satisfiesAll: node.id==abc`,
+    `${file}: satisfiesAll: \${text} is \${expected}`,
+    "`test/support/build.ts`: node",
+    "`test/missing.test.ts`: a title",
+    "",
+  ];
 
-function sourceOf(path: string): string {
-  const source = sources.get(path) ?? readFileSync(path, "utf8").replaceAll('\\"', '"');
-  sources.set(path, source);
-  return source;
+  t.deepEqual(
+    await unknownAmong([`${file}: satisfiesAll: node.id==abc is true`, ...invalid]),
+    invalid,
+  );
+});
+
+/** Returns the citations that are not of the form "`FILE`: TITLE" for an existing test. */
+async function unknownAmong(citations: readonly string[]): Promise<readonly string[]> {
+  const cited = citations.flatMap((each) => /^`(test\/[^`]+\.test\.ts)`: /.exec(each)?.[1] ?? []);
+  const paths = [...new Set(cited)].filter((path) => existsSync(path));
+  const compiled = (path: string): string => `build/${path.replace(/\.ts$/, ".js")}`;
+  const lister = ["build/test/support/list-titles.js", ...paths.map(compiled)];
+  const { stdout } = await promisify(execFile)(process.execPath, lister);
+  const titles = JSON.parse(stdout) as Readonly<Record<string, readonly string[]>>;
+  const known = new Set(
+    paths.flatMap((path) => titles[compiled(path)]?.map((title) => `\`${path}\`: ${title}`)),
+  );
+  return citations.filter((each) => !known.has(each));
 }
 
 test("parity: no field of a service's spec is missing", (t) => {

@@ -137,6 +137,36 @@ test("allocation: a service gets a virtual IP and a task gets an address on each
   t.deepEqual(task.endpoint?.virtualIps, service.endpoint?.virtualIps);
 });
 
+test("allocation: the deprecated service networks apply only if the task spec has none", (t) => {
+  const scene = new Scene();
+  for (const id of ["old", "new"]) scene.addNetwork(unallocatedNetwork(id));
+  const networks = [makeNetworkAttachmentConfig({ target: "old" })];
+  const networksWith = (id: string, ofTask: readonly string[]): unknown => {
+    const { spec } = serviceOn(ofTask);
+    const service = addService(makeService({ id, spec: { ...spec!, networks } }), scene);
+    return [
+      service.endpoint?.virtualIps.map(({ networkId }) => networkId),
+      addTask(taskOf(service, id), service, scene).networks.map(({ network }) => network?.id),
+    ];
+  };
+
+  t.deepEqual(networksWith("a", []), [["old"], ["old"]]);
+  t.deepEqual(networksWith("b", ["new"]), [["new"], ["new"]]);
+});
+
+test("allocateTask: an attachment gets the requested address, aliases and driver options", (t) => {
+  const scene = new Scene();
+  scene.addNetwork(unallocatedNetwork("back"));
+  const fields = { aliases: ["db"], driverAttachmentOpts: { a: "1" } };
+  const networks = [
+    makeNetworkAttachmentConfig({ target: "back", addresses: ["10.0.0.77"], ...fields }),
+  ];
+
+  const task = addTask(makeTask({ id: "t", spec: makeTaskSpec({ networks }) }), undefined, scene);
+
+  t.like(task.networks[0], { addresses: ["10.0.0.77/24"], ...fields });
+});
+
 test("allocateService: a DNS round-robin service gets no virtual IP", (t) => {
   const scene = new Scene();
   scene.addNetwork(unallocatedNetwork("back"));

@@ -2,7 +2,10 @@ import test from "ava";
 import {
   NodeSpec_Availability,
   TaskState,
+  makeClusterSpec,
+  makeDriver,
   makeNodeSpec,
+  makeTaskDefaults,
   makeRestartPolicy,
   makeTaskSpec,
   makeContainerSpec,
@@ -87,6 +90,46 @@ test.serial("leader: scaling down stops and reaps the surplus replicas", async (
 
   t.is(cluster.placements("web"), "1@n1 2@n2 3@n3");
   t.is(cluster.tasks("web").length, 3);
+});
+
+test.serial("leader: a deleted task is recreated in its slot", async (t) => {
+  const cluster = new TestCluster(1, THREE_NODES);
+  await cluster.createService(webService(2));
+  await cluster.waitForRunning("web", 2);
+  const { id } = cluster.tasks("web").find(({ slot }) => slot === 1)!;
+
+  await cluster.sim.finish(cluster.store.update((tx) => tx.remove("task", id)));
+  await cluster.sim.advance(2000);
+
+  t.deepEqual(
+    cluster
+      .tasks("web")
+      .map(({ slot }) => slot)
+      .sort(),
+    [1, 2],
+  );
+  t.false(cluster.tasks("web").some((task) => task.id === id));
+});
+
+test.serial("leader: a task gets the cluster's log driver unless its spec names one", async (t) => {
+  const cluster = new TestCluster(1, THREE_NODES);
+  const taskDefaults = makeTaskDefaults({ logDriver: makeDriver({ name: "local" }) });
+  await cluster.sim.finish(
+    cluster.store.update((tx) =>
+      tx.update("cluster", {
+        ...tx.clusters.get("cluster")!,
+        spec: makeClusterSpec({ taskDefaults }),
+      }),
+    ),
+  );
+  const task = { ...spec({}), logDriver: makeDriver({ name: "syslog" }) };
+
+  await cluster.createService(webService(1));
+  await cluster.createService(webService(1, { id: "own", spec: { task } }));
+  await cluster.sim.advance(2000);
+
+  t.is(cluster.tasks("web")[0]?.logDriver?.name, "local");
+  t.is(cluster.tasks("own")[0]?.logDriver?.name, "syslog");
 });
 
 test.serial("leader: a removed service's tasks are stopped and reaped", async (t) => {

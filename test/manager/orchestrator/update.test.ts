@@ -182,6 +182,17 @@ test("planUpdate: failures up to the ratio are tolerated", (t) => {
   t.is(kind(0.24), "pause");
 });
 
+test("planUpdate: the failure ratio follows the slots that the update concerns now", (t) => {
+  const kind = (replicas: number, ...others: readonly Task[]): string => {
+    const tasks = [stopped(1), fresh(1, { state: FAILED }), stopped(2), fresh(2), ...others];
+    return plan(updated(replicas, { config: { maxFailureRatio: 0.25 } }), tasks).verdict.kind;
+  };
+
+  t.is(kind(4, old(3), old(4)), "goOn", "one of four, including the slot that is done");
+  t.is(kind(2), "pause", "one of two after scaling down");
+  t.is(kind(4, fresh(3), fresh(4)), "pause", "new slots that replaced nothing do not count");
+});
+
 test("planUpdate: continues, rolls back or pauses according to the failure action", (t) => {
   const tasks = [stopped(1), fresh(1, { state: FAILED }), old(2)];
   const { CONTINUE, ROLLBACK } = UpdateConfig_FailureAction;

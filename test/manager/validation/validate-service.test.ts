@@ -10,6 +10,7 @@ import {
   makeEndpointSpec,
   makeFileTarget,
   makeGenericResource,
+  makeGenericRuntimeSpec,
   makeGlobalJob,
   makeHealthConfig,
   makeMount,
@@ -149,6 +150,10 @@ const INVALID_SPECS: readonly (readonly [text: string, spec: ServiceSpec])[] = [
     "unimplemented: RuntimeSpec: unimplemented runtime in service spec",
     task({ container: undefined, attachment: makeNetworkAttachmentSpec() }),
   ],
+  [
+    "unimplemented: RuntimeSpec: unimplemented runtime in service spec",
+    task({ container: undefined, generic: makeGenericRuntimeSpec({ kind: "plugin" }) }),
+  ],
   ["invalidArgument: ContainerSpec: image reference must be provided", container({ image: "" })],
   [
     'invalidArgument: ContainerSpec: "UPPER CASE" is not a valid repository/tag',
@@ -282,7 +287,9 @@ const INVALID_SPECS: readonly (readonly [text: string, spec: ServiceSpec])[] = [
 ];
 
 for (const [index, [text, invalidSpec]] of INVALID_SPECS.entries()) {
-  test(`CreateService: refusal ${index + 1}: ${text}`, async (t) => {
+  // Only repeated texts are numbered, so that a new row leaves the titles in docs/parity.md valid.
+  const count = INVALID_SPECS.slice(0, index + 1).filter(([other]) => other === text).length;
+  test(`CreateService: refusal: ${text}${count > 1 ? ` (${count})` : ""}`, async (t) => {
     const scene = new ControlScene();
 
     t.is(await refusal(scene.create(invalidSpec)), text);

@@ -2,6 +2,7 @@ import test from "ava";
 import { containerConfig } from "../../../../src/worker/engine/docker/container-config.ts";
 import {
   Mount_BindOptions_Propagation,
+  Mount_Consistency,
   Mount_Type,
   Privileges_AppArmorOpts_AppArmorMode,
   Privileges_SeccompOpts_SeccompMode,
@@ -125,6 +126,7 @@ const SPECS: readonly [label: string, spec: Partial<ContainerSpec>, expected: ob
           source: "/a",
           target: "/b",
           readonly: true,
+          consistency: Mount_Consistency.CACHED,
           bindOptions: makeMount_BindOptions({
             propagation: Mount_BindOptions_Propagation.RSLAVE,
             nonrecursive: true,
@@ -139,6 +141,7 @@ const SPECS: readonly [label: string, spec: Partial<ContainerSpec>, expected: ob
           Source: "/a",
           Target: "/b",
           ReadOnly: true,
+          Consistency: "cached",
           BindOptions: { Propagation: "rslave", NonRecursive: true },
         },
       ],
