@@ -11,13 +11,17 @@ import { inspectCertificate, keyMatches } from "../../src/security/inspect.ts";
 import { identityOfSubject } from "../../src/security/roles.ts";
 import type { SigningRoot } from "../../src/system/certificates.ts";
 import { realClock } from "../../src/system/real/clock.ts";
+import { testNeeding } from "../support/requirements.ts";
 
 const HOUR = 3_600_000;
 const certificates = x509Certificates(realClock);
 const root = await certificates.createRoot();
 const { csr, key } = await certificates.createRequest();
 const subject = { nodeId: "n1".padEnd(25, "x"), role: NodeRole.MANAGER, organization: "cluster1" };
+const beforeSigningMs = Date.now();
 const node = await certificates.sign(root, csr, subject, 24 * HOUR);
+const afterSigningMs = Date.now();
+const opensslTest = testNeeding("openssl");
 
 test("certificates: a node certificate has the requested identity, key and validity", async (t) => {
   const facts = await certificates.inspect(node, root.certificate);
@@ -25,33 +29,38 @@ test("certificates: a node certificate has the requested identity, key and valid
   t.like(facts, subject);
   t.true(keyMatches(node, key));
   t.false(keyMatches(node, root.key));
-  t.true(Math.abs(facts.notAfterMs - Date.now() - 24 * HOUR) < 10_000);
-  t.true(Math.abs(facts.notBeforeMs - Date.now() + HOUR) < 10_000);
-});
-
-test("certificates: openssl accepts the chain for servers and clients, and reads the names", (t) => {
-  const folder = mkdtempSync(join(tmpdir(), "skein-certificates-"));
-  const [rootFile, nodeFile] = [join(folder, "root.pem"), join(folder, "node.pem")];
-  writeFileSync(rootFile, root.certificate);
-  writeFileSync(nodeFile, node);
-  for (const purpose of ["sslserver", "sslclient"]) {
-    t.regex(
-      openssl("verify", "-x509_strict", "-purpose", purpose, "-CAfile", rootFile, nodeFile),
-      /: OK/,
-    );
+  // Certificates have whole seconds.
+  for (const signedMs of [facts.notAfterMs - 24 * HOUR, facts.notBeforeMs + HOUR]) {
+    t.true(signedMs > beforeSigningMs - 1000 && signedMs < afterSigningMs + 1000, `${signedMs}`);
   }
-  const text = openssl("x509", "-in", nodeFile, "-noout", "-text");
-  t.regex(text, /Subject: O ?= ?cluster1, OU ?= ?swarm-manager, CN ?= ?n1x/);
-  t.regex(text, /DNS:swarm-manager, DNS:n1x+, DNS:swarm-ca/);
-  t.regex(text, /CA:FALSE/);
-  t.regex(
-    openssl("x509", "-in", rootFile, "-noout", "-text"),
-    /Subject: CN ?= ?swarm-ca[\s\S]*CA:TRUE/,
-  );
-  rmSync(folder, { recursive: true });
 });
 
-test("certificates: the issuer is reported as openssl encodes it", async (t) => {
+opensslTest(
+  "certificates: openssl accepts the chain for servers and clients, and reads the names",
+  (t) => {
+    const folder = mkdtempSync(join(tmpdir(), "skein-certificates-"));
+    const [rootFile, nodeFile] = [join(folder, "root.pem"), join(folder, "node.pem")];
+    writeFileSync(rootFile, root.certificate);
+    writeFileSync(nodeFile, node);
+    for (const purpose of ["sslserver", "sslclient"]) {
+      t.regex(
+        openssl("verify", "-x509_strict", "-purpose", purpose, "-CAfile", rootFile, nodeFile),
+        /: OK/,
+      );
+    }
+    const text = openssl("x509", "-in", nodeFile, "-noout", "-text");
+    t.regex(text, /Subject: O ?= ?cluster1, OU ?= ?swarm-manager, CN ?= ?n1x/);
+    t.regex(text, /DNS:swarm-manager, DNS:n1x+, DNS:swarm-ca/);
+    t.regex(text, /CA:FALSE/);
+    t.regex(
+      openssl("x509", "-in", rootFile, "-noout", "-text"),
+      /Subject: CN ?= ?swarm-ca[\s\S]*CA:TRUE/,
+    );
+    rmSync(folder, { recursive: true });
+  },
+);
+
+opensslTest("certificates: the issuer is reported as openssl encodes it", async (t) => {
   const facts = await certificates.inspect(node, root.certificate);
   const key = execFileSync("openssl", ["x509", "-noout", "-pubkey"], { input: root.certificate });
   const der = execFileSync("openssl", ["pkey", "-pubin", "-outform", "DER"], { input: key });
@@ -95,7 +104,7 @@ test("certificates: rejects a malformed CSR or an invalid CSR signature", async 
   });
 });
 
-test("certificates: uses the CSR's key and ignores its subject", async (t) => {
+opensslTest("certificates: uses the CSR's key and ignores its subject", async (t) => {
   const folder = folderOf(t);
   for (const curve of ["prime256v1", "secp384r1"]) {
     const keyFile = join(folder, `${curve}.key`);
@@ -124,7 +133,7 @@ const ROOTS: readonly (readonly [string, readonly string[]])[] = [
   ["Ed25519", ["genpkey", "-algorithm", "ED25519"]],
 ];
 for (const [kind, generate] of ROOTS) {
-  test(`certificates: signs with a custom root key: ${kind}`, async (t) => {
+  opensslTest(`certificates: signs with a custom root key: ${kind}`, async (t) => {
     const folder = folderOf(t);
     const [keyFile, rootFile, nodeFile] = ["key", "root", "node"].map((name) => join(folder, name));
     openssl(...generate, "-out", keyFile!);
@@ -177,7 +186,7 @@ test("certificates: a mismatched or unreadable root key fails without leaking th
   }
 });
 
-test("certificates: validity times are whole seconds before and after 2050", async (t) => {
+opensslTest("certificates: validity times are whole seconds before and after 2050", async (t) => {
   for (const year of [2026, 2031, 2049]) {
     const clock = { ...realClock, wallMs: () => Date.UTC(year, 5, 1, 12, 0, 0, 789) };
     const then = x509Certificates(clock);
@@ -194,7 +203,7 @@ test("certificates: validity times are whole seconds before and after 2050", asy
   }
 });
 
-test("certificates: a cross-signed chain verifies against either root", async (t) => {
+opensslTest("certificates: a cross-signed chain verifies against either root", async (t) => {
   const next = await certificates.createRoot();
   const crossed = crossSign(t, next, root, "CA:TRUE", "30");
   const pem = (await certificates.sign(next, csr, subject, HOUR)) + crossed;
@@ -212,7 +221,7 @@ test("certificates: a cross-signed chain verifies against either root", async (t
   });
 });
 
-test("certificates: an intermediate must be an unexpired CA certificate", async (t) => {
+opensslTest("certificates: an intermediate must be an unexpired CA certificate", async (t) => {
   const next = await certificates.createRoot();
   const leaf = await certificates.sign(next, csr, subject, 72 * HOUR);
   const inTwoDays = x509Certificates({ ...realClock, wallMs: () => Date.now() + 48 * HOUR });
