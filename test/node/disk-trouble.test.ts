@@ -23,6 +23,8 @@ interface Disk {
   readonly path: string;
   /** Shell commands to run before the daemon starts. */
   readonly shellPrefix: string;
+  /** The same for a daemon that starts when the disk is already full. */
+  readonly fullShellPrefix: string;
   readonly free: (skeind: Skeind) => void;
   readonly setWritable: (writable: boolean) => void;
 }
@@ -36,6 +38,8 @@ function smallDisk(t: ExecutionContext): Disk {
     return {
       path,
       shellPrefix: "ulimit -S -f 3000; ",
+      // The limit is per file, and a restarted daemon begins new files.
+      fullShellPrefix: "ulimit -S -f 100; ",
       free: ({ process: { pid } }) =>
         void execFileSync("prlimit", ["--pid", `${pid}`, "--fsize=unlimited:"]),
       setWritable: (writable) => chmodSync(join(path, "state"), writable ? 0o700 : 0o500),
@@ -46,6 +50,7 @@ function smallDisk(t: ExecutionContext): Disk {
   return {
     path,
     shellPrefix: "",
+    fullShellPrefix: "",
     free: () => void mount("remount", "size=200m"),
     setWritable: (writable) => void mount("remount", writable ? "rw" : "ro"),
   };
@@ -94,7 +99,7 @@ diskTest(
     // A daemon that starts on the full disk does the same.
     skeind.process.kill("SIGKILL");
     await skeind.exitCode;
-    const restarted = start(t, disk);
+    const restarted = startIn(t, join(disk.path, "state"), disk.fullShellPrefix);
     await untilSwarm(restarted, isFull);
     const refused = await call(restarted, "GET", "/services");
     t.is(refused?.status, 503);

@@ -9,11 +9,13 @@ import {
   symlink,
   writeFile,
 } from "node:fs/promises";
+import { userInfo } from "node:os";
 import { join } from "node:path";
 import test from "ava";
 import { MemoryFiles } from "../../../src/worker/engine/memory-files.ts";
 
-const FILE = { path: "0", uid: 0, gid: 0, mode: 0o440, data: new TextEncoder().encode("sesame") };
+const { uid, gid } = userInfo();
+const FILE = { path: "0", uid, gid, mode: 0o440, data: new TextEncoder().encode("sesame") };
 
 async function inMemory(body: (directory: string) => Promise<void>): Promise<void> {
   const directory = await mkdtemp("/dev/shm/skein-test-");
@@ -42,7 +44,8 @@ test("MemoryFiles: writes files with their mode to a private directory and remov
 });
 
 test("MemoryFiles: rejects a directory on disk and suggests --memory-dir", async (t) => {
-  const directory = await mkdtemp(join(process.cwd(), "build", "not-in-memory-"));
+  // Unlike /tmp and the clone, /var/tmp must outlast a reboot, and every user may write there.
+  const directory = await mkdtemp("/var/tmp/skein-not-in-memory-");
   const onDisk = join(directory, "n1");
   const error = await t.throwsAsync(new MemoryFiles(onDisk).provide("t1", [FILE]));
   await rm(directory, { recursive: true });

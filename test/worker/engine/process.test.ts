@@ -1,7 +1,7 @@
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { lstat, mkdtemp, readFile, rename, rm, writeFile } from "node:fs/promises";
-import { tmpdir } from "node:os";
+import { tmpdir, userInfo } from "node:os";
 import { basename, join } from "node:path";
 import test from "ava";
 import {
@@ -106,7 +106,8 @@ test("process engine: rejects secret and config targets outside the task's direc
 
 test("process engine: secrets are readable on tmpfs until they are removed", async (t) => {
   await withEngine(async (engine, directory) => {
-    const file = makeFileTarget({ name: "db/key", mode: 0o400 });
+    const { uid, gid } = userInfo();
+    const file = makeFileTarget({ name: "db/key", uid: `${uid}`, gid: `${gid}`, mode: 0o400 });
     const secrets = [makeSecretReference({ secretId: "x", secretName: "key", file })];
     const task = engineTask(shell('cat "$SKEIN_SECRETS/db/key"', { secrets }));
     const [mount] = fileMounts(task.spec!.container!);
