@@ -37,6 +37,7 @@ export class ManagerLife {
       directory: adaptFiles(released.directory),
       transport: adaptTransport(released.carrier),
       saveFormerManagers: () => undefined,
+      onInvited: () => undefined,
     };
     const handle = await openManager(deps, state, signal);
     return { life: new ManagerLife(handle), raftId: handle.manager.status().raftId };

@@ -31,13 +31,14 @@ const clock: Clock = {
   after: (ms, wake) => realClock.after(ms === DEMOTION_GRACE_MS ? 500 : ms, wake),
 };
 
-/** Managers serve neither Docker's Watch nor Adoption, which is a service of workers. */
-const NOT_SERVED: readonly object[] = [services.WatchService, services.AdoptionService];
+/** Managers serve neither Docker's Watch nor Survey, which is a method of workers. */
+const NOT_SERVED: readonly object[] = [services.WatchService, services.AdoptionService.Survey];
 
 /** All methods of a manager that require a manager certificate. */
 const managersMethods = Object.values(services)
   .filter((service) => !NOT_SERVED.includes(service))
   .flatMap((service) => Object.values(service) as readonly Method<unknown, unknown>[])
+  .filter((method) => !NOT_SERVED.includes(method))
   .filter(({ authorized }) => authorized !== "anyone" && !authorized.includes(NodeRole.WORKER));
 
 const message = makeRaftpbMessage({ type: RaftpbMessageType.MsgHeartbeat, term: 99 });

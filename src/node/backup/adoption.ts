@@ -3,7 +3,6 @@ import { isLive, isWanted } from "../../manager/orchestrator/task-order.ts";
 import {
   NodeStatus_State,
   makeInviteRequest,
-  makeInviteResponse,
   makeSurveyResponse,
   type Node,
 } from "../../model/generated/types.ts";
@@ -17,6 +16,7 @@ import { AdoptionService } from "../../wire/generated/services.ts";
 import { hostOf, isUnspecified, sourceAddressFor } from "../addresses/resolve.ts";
 import type { Member } from "../membership/member.ts";
 import { MAX_CALLS, callWorker, canCall, portOf } from "./call-worker.ts";
+import { inviteRoute } from "./invite-route.ts";
 
 /** Two polls without a session open a worker's port, so an election does not. */
 const POLL_MS = 2000;
@@ -48,6 +48,7 @@ export async function runAdoption(
   }
 }
 
+/** With a manager certificate, the manager holds the port and accepts invitations itself. */
 function isStranded(member: Member): boolean {
   return !member.hasManagerRole && !member.hasSession;
 }
@@ -97,11 +98,7 @@ function adoptionRoutes(member: Member): readonly Route[] {
           .map((task) => ({ ...task, spec: withoutPullOptions(task.spec) })),
       }),
     ),
-    // The agent checks the certificate and epoch at this address, as it does for every manager.
-    serve(AdoptionService.Invite, async ({ address }) => {
-      member.addManager?.(address);
-      return makeInviteResponse();
-    }),
+    inviteRoute((address) => member.addManager?.(address)),
   ];
 }
 

@@ -11,6 +11,7 @@ import { runConcurrently } from "../../system/async/run-concurrently.ts";
 import { gauge, type MetricFamily } from "../../system/metrics.ts";
 import type { Channel, Route } from "../../system/rpc.ts";
 import type { Storage } from "../../system/storage/storage.ts";
+import { inviteRoute } from "../backup/invite-route.ts";
 import { runEngineGossip } from "../engine/engine-gossip.ts";
 import { RaftMetrics } from "../monitor/raft-metrics.ts";
 import { StoreMetrics } from "../monitor/store-metrics.ts";
@@ -50,7 +51,8 @@ export async function openManager(
   const server = await deps.transport.listen(listenAddress, {
     credentials: deps.credentials(),
     organization: clusterId,
-    routes: healthRoutes(),
+    // A replaced manager waits here for admission until a session brings its worker certificate.
+    routes: [...healthRoutes(), inviteRoute(deps.onInvited)],
     isRemoved: (id) => manager?.isRemoved(id) === true,
     isDemoted: (id, issuedAtMs) => manager?.isDemoted(id, issuedAtMs) === true,
     log: log.child("rpc"),

@@ -172,6 +172,9 @@ export class Member implements ManagerHost {
       initialObjects: this.#initialObjects,
       forceNewCluster: this.#forceNewCluster,
       saveFormerManagers: (addresses) => void this.#state.addFormerManagers(addresses),
+      onInvited: (address) => {
+        if (!this.hasSession) this.addManager?.(address);
+      },
     };
   }
 

@@ -1,0 +1,14 @@
+import { makeInviteResponse } from "../../model/generated/types.ts";
+import { serve, type Route } from "../../system/rpc.ts";
+import { AdoptionService } from "../../wire/generated/services.ts";
+
+/**
+ * Accepts the address of a restored or forced cluster's leader. The agent checks the certificate
+ * and epoch at that address, as it does for every manager.
+ */
+export function inviteRoute(onInvited: (address: string) => void): Route {
+  return serve(AdoptionService.Invite, async ({ address }) => {
+    onInvited(address);
+    return makeInviteResponse();
+  });
+}
