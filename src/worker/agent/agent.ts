@@ -1,4 +1,4 @@
-import { messageOf } from "../../base/errors.ts";
+import { OperationalError, messageOf } from "../../base/errors.ts";
 import type { Prng } from "../../base/prng.ts";
 import { TaskState } from "../../model/generated/types.ts";
 import type { NodeDescription, SessionMessage, Task } from "../../model/generated/types.ts";
@@ -7,7 +7,6 @@ import { isTerminal } from "../../model/task/task-state.ts";
 import type { Log } from "../../system/log.ts";
 import { Wake } from "../../system/async/wake.ts";
 import { runConcurrently } from "../../system/async/run-concurrently.ts";
-import { isTemporary } from "../engine/engine.ts";
 import type { Engine } from "../engine/engine.ts";
 import { AGENT_DEFAULTS } from "./agent-deps.ts";
 import type { AgentDeps, AgentOptions } from "./agent-deps.ts";
@@ -107,7 +106,7 @@ async function removeLeftoverFiles(
   }
 }
 
-/** Returns undefined if the engine is unreachable. */
+/** Returns undefined if the engine is unreachable or fails. */
 async function runningTaskIds(
   engine: Engine,
   signal: AbortSignal,
@@ -116,7 +115,7 @@ async function runningTaskIds(
     const tasks = await engine.list(signal);
     return new Set(tasks.flatMap(({ taskId, running }) => (running ? taskId : [])));
   } catch (error) {
-    if (signal.aborted || !isTemporary(error)) throw error;
+    if (signal.aborted || !(error instanceof OperationalError)) throw error;
     return undefined;
   }
 }

@@ -1,4 +1,6 @@
 import test from "ava";
+import { OperationalError } from "../../../src/base/errors.ts";
+import type { EngineTask } from "../../../src/worker/engine/engine.ts";
 import {
   NodeStatus_State,
   TaskState,
@@ -6,6 +8,7 @@ import {
   makeTask,
 } from "../../../src/model/generated/types.ts";
 import { Scene } from "../../manager/dispatcher/scene.ts";
+import { SimEngine } from "../../sim/engine-client.ts";
 import { WorkerHost } from "./scene.ts";
 import { assign, setDesiredState, startCluster, stateOf, untilState } from "./fixtures.ts";
 
@@ -285,3 +288,34 @@ test.serial("agent: removes an unknown container although the first listing fail
 
   t.deepEqual(worker.containers, []);
 });
+
+/** Rejects the first listing, as Docker does with HTTP status 500. */
+class FailingListEngine extends SimEngine {
+  #hasFailed = false;
+
+  override async list(signal: AbortSignal): Promise<readonly EngineTask[]> {
+    if (this.#hasFailed) return super.list(signal);
+    this.#hasFailed = true;
+    throw new OperationalError("internal", "the engine failed");
+  }
+}
+
+for (const [when, hasFiles] of [
+  ["after the assignments", false],
+  ["at the start", true],
+] as const) {
+  test.serial(`agent: keeps running if the engine rejects a listing ${when}`, async (t) => {
+    const scene = await Scene.begin();
+    await scene.addNode("n1");
+    scene.lead();
+    const worker = new WorkerHost(scene, "n1");
+    worker.engine.create(makeTask({ id: "unknown" }));
+    if (hasFiles) worker.engine.files.set("unknown", []);
+    worker.extraDeps = { engine: new FailingListEngine(worker.engine, worker.process) };
+
+    await worker.start();
+    await scene.sim.advance(3_000);
+
+    t.deepEqual(worker.containers, []);
+  });
+}

@@ -1,4 +1,4 @@
-import { messageOf } from "../../../base/errors.ts";
+import { OperationalError, messageOf } from "../../../base/errors.ts";
 import { AssignmentsMessage_Type } from "../../../model/generated/types.ts";
 import type { AssignmentsMessage, Task } from "../../../model/generated/types.ts";
 import type { Clock } from "../../../system/clock.ts";
@@ -7,7 +7,6 @@ import type { Log } from "../../../system/log.ts";
 import { RepeatedWarning } from "../../../system/repeated-warning.ts";
 import { runConcurrently } from "../../../system/async/run-concurrently.ts";
 import { Wake } from "../../../system/async/wake.ts";
-import { isTemporary } from "../../engine/engine.ts";
 import type { Engine } from "../../engine/engine.ts";
 import { planAssignments } from "../../task/plan-assignments.ts";
 import { isIntermediate } from "../../task/task-status.ts";
@@ -193,7 +192,8 @@ export class TaskSet {
         warning.succeeded();
       } catch (error) {
         if (signal.aborted) return;
-        if (!isTemporary(error)) throw error;
+        // Any error of the engine is retried: throwing it would stop this node permanently.
+        if (!(error instanceof OperationalError)) throw error;
         warning.failed(messageOf(error), { retryInMs: SWEEP_RETRY_MS });
         await clock.sleep(SWEEP_RETRY_MS, signal);
         this.#sweepWake.set();
