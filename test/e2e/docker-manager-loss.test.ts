@@ -1,3 +1,4 @@
+import { setTimeout as sleep } from "node:timers/promises";
 import { IMAGE } from "./rig/engine-image.ts";
 import { rigTests } from "./rig/guard.ts";
 import type { Host } from "./rig/host.ts";
@@ -11,6 +12,13 @@ const rigTest = await rigTests();
 async function managerOf(cluster: Cluster, engine: Host): Promise<Daemon | undefined> {
   const connections = await engine.exec(["ss", "-Htn", "state", "established", "dport = :2377"]);
   return cluster.daemons.find(({ host }) => connections.includes(`${host.address}:2377`));
+}
+
+/** Stalls the managers, as a busy machine does, which raises Raft's election timeout to its limit. */
+async function stall({ daemons }: Cluster): Promise<void> {
+  for (const daemon of daemons) daemon.pause();
+  await sleep(700);
+  for (const daemon of daemons) daemon.resume();
 }
 
 rigTest(
@@ -30,6 +38,7 @@ rigTest(
     );
     const before = await engine.docker("ps", "-q", "--no-trunc");
 
+    await stall(cluster);
     const lost = await managerOf(cluster, engine);
     if (!lost) throw new Error("The engine has no connection to a manager");
     t.log(`its manager: ${lost.name}, the leader: ${(await cluster.leader()).name}`);
@@ -44,8 +53,8 @@ rigTest(
     await cluster.untilReady(3, survivor);
 
     t.is(await engine.docker("ps", "-q", "--no-trunc"), before);
-    const tasks = await survivor.get<readonly unknown[]>("/tasks");
+    const tasks = await survivor.must("service", "ps", "--quiet", "db");
     const logs = cluster.daemons.map((daemon) => `${daemon.name}:\n${daemon.log()}`);
-    t.is(tasks?.length, 1, ["no task was replaced", ...logs].join("\n"));
+    t.is(tasks.split("\n").length, 1, ["no task was replaced", ...logs].join("\n"));
   },
 );
