@@ -30,21 +30,29 @@ async function configsOf(daemon: Daemon): Promise<readonly string[]> {
   return (configs ?? []).map(({ Spec }) => Spec.Name).sort();
 }
 
-async function containers(cluster: Cluster, service: string): Promise<number> {
+async function containerIds(cluster: Cluster, service: string): Promise<readonly string[]> {
   const lists = await Promise.all(
     cluster.daemons.map((daemon) => cluster.containersOn(daemon, service)),
   );
-  return lists.flat().length;
+  return lists.flat();
+}
+
+async function containers(cluster: Cluster, service: string): Promise<number> {
+  return (await containerIds(cluster, service)).length;
+}
+
+/** True if the only container is the desired task's. A replaced cluster's last container is not. */
+async function runsOnce(cluster: Cluster, manager: Daemon, service: string): Promise<boolean> {
+  const [task, ...others] = (await cluster.wanted(manager, service)) ?? [];
+  const ids = await containerIds(cluster, service);
+  const wantedId = task?.Status.ContainerStatus?.ContainerID;
+  return others.length === 0 && ids.length === 1 && ids[0] === wantedId;
 }
 
 /** On failure, reports the service's tasks and each host's containers and log. */
 async function untilRunsOnce(cluster: Cluster, manager: Daemon, service: string): Promise<void> {
   try {
-    await until(
-      `${service} runs once`,
-      async () => (await containers(cluster, service)) === 1,
-      SLOW,
-    );
+    await until(`${service} runs once`, () => runsOnce(cluster, manager, service), SLOW);
   } catch (error) {
     const tasks = await manager.must("service", "ps", "--no-trunc", service);
     const hosts = cluster.daemons.map(async (daemon) => {
