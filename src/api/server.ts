@@ -24,6 +24,7 @@ import { addressesOf, listenOn } from "./http/listen.ts";
 import type { ApiRequest } from "./http/request.ts";
 import { readJson } from "./http/request-body.ts";
 import { rejectCrossSite, type BrowserGuard } from "./http/browser-guard.ts";
+import { clientErrorListener } from "./http/client-error.ts";
 import { largestField } from "./json/codec/largest-field.ts";
 import { Router, versionOf } from "./http/router.ts";
 import { upgradeFilter } from "./http/upgrade-filter.ts";
@@ -136,6 +137,7 @@ export class ApiServer {
     // Streams may stay open indefinitely.
     server.requestTimeout = 0;
     server.keepAliveTimeout = KEEP_ALIVE_MS;
+    server.on("clientError", clientErrorListener(this.#deps.clock));
     server.on("upgrade", (request: IncomingMessage, socket: Duplex, head: Buffer) => {
       socket.on("error", () => undefined); // Node.js has just removed its own listener. "close" follows.
       this.#upgrade(request, socket, head).catch((error: unknown) => {
