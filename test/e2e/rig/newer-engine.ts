@@ -48,7 +48,7 @@ export function newestInstallable(
 async function debianTree(release: string): Promise<string> {
   const tree = join(HOME, "cache", `${release}-docker`);
   if (await exists(tree)) return tree;
-  if (!(await onPath("debootstrap"))) await installPackages(["debootstrap"]);
+  if (!(await onPath("mmdebstrap"))) await installPackages(["mmdebstrap"]);
   const lock = `${tree}.lock`;
   await mkdir(join(HOME, "cache"), { recursive: true });
   await until(`another process has built ${tree}`, () => tryLock(lock), {
@@ -98,10 +98,12 @@ async function build(release: string, tree: string): Promise<void> {
   await rm(draft, { recursive: true, force: true });
   const packages = "docker.io,iptables,ca-certificates,iproute2,nftables";
   const mirror = await debianMirror();
-  await run(["debootstrap", "--variant=minbase", `--include=${packages}`, release, draft, mirror], {
-    timeoutMs: 600_000,
-  });
-  await run(["chroot", draft, "apt-get", "clean"]);
+  const options = [
+    ...["--quiet", "--variant=minbase", `--include=${packages}`, "--dpkgopt=force-unsafe-io"],
+    // `composeProgram` reads the package lists.
+    "--skip=cleanup/apt/lists",
+  ];
+  await run(["mmdebstrap", ...options, release, draft, mirror], { timeoutMs: 600_000 });
   await rename(draft, tree);
 }
 
