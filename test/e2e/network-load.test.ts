@@ -55,9 +55,9 @@ async function underLoad(
   const loads = await startLoads(cluster, cluster.daemons);
   using mesh = loads.mesh;
   using virtual = loads.virtual;
-  await pause(1_000);
+  await untilMore(loads, RATE);
   await work();
-  await pause(1_000);
+  await untilMore(loads, RATE);
   for (const [route, load] of [
     ["mesh", mesh],
     ["virtual address", virtual],
@@ -95,7 +95,9 @@ async function synSentTimeout(cluster: Cluster): Promise<string> {
   return caller.host.docker("exec", container, "cat", file);
 }
 
-const pause = (ms: number): Promise<void> => new Promise((done) => setTimeout(done, ms));
+async function untilMore({ mesh, virtual }: Loads, requests: number): Promise<void> {
+  await Promise.all([mesh.untilMore(requests), virtual.untilMore(requests)]);
+}
 
 function describe({ count, seconds, medianMs, slowestMs, failures, heard }: LoadReport): string {
   const [perSecond, median, slowest] = [count / seconds, medianMs, slowestMs].map(Math.round);
@@ -103,7 +105,7 @@ function describe({ count, seconds, medianMs, slowestMs, failures, heard }: Load
 }
 
 rigTest(
-  "networks: no request fails during updates, drains and scaling, or later than 1 s after a worker is marked down",
+  "networks: no request fails during updates, drains and scaling, or once the tasks of a dead worker are replaced",
   async (t) => {
     await using cluster = await Cluster.up({ hosts: 5 }, { managers: 3, nodes: 5 });
     const first = cluster.daemon(1);
@@ -156,7 +158,7 @@ async function untilEmpty(cluster: Cluster, name: string): Promise<void> {
   });
 }
 
-/** Checks that no connection is routed to a dead worker later than 1 s after it is marked down. */
+/** Checks that the tasks of a dead worker leave load balancing before their replacements run. */
 async function killWorker(t: ExecutionContext, cluster: Cluster): Promise<void> {
   const [first, worker] = [cluster.daemon(1), cluster.daemon(5)];
   const others = cluster.daemons.filter((each) => each !== worker);
@@ -166,16 +168,17 @@ async function killWorker(t: ExecutionContext, cluster: Cluster): Promise<void> 
   const loads = await startLoads(cluster, others);
   using mesh = loads.mesh;
   using virtual = loads.virtual;
-  await pause(500);
+  await untilMore(loads, RATE / 2);
   await worker.kill();
   await worker.host.crash();
   await cluster.untilDown(worker.name, first);
   const downAtMs = Date.now();
   await cluster.untilRunning(first, "web", 5);
-  await pause(2_000);
+  const replacedAtMs = Date.now();
+  await untilMore(loads, 2 * RATE);
   for (const load of [mesh, virtual]) {
     const report = await load.end();
-    const late = report.failures.filter(({ atMs }) => atMs > downAtMs + 1_000);
+    const late = report.failures.filter(({ atMs }) => atMs > replacedAtMs);
     const last = Math.max(0, ...report.failures.map(({ atMs }) => atMs - downAtMs));
     t.log(`a dead worker: ${describe(report)}, the last ${last} ms after it was down`);
     t.deepEqual(late, []);

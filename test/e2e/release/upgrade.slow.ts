@@ -61,12 +61,12 @@ for (const [name, order] of Object.entries(ORDERS)) {
         t.deepEqual(commitsIn(await daemon.must("version")), [COMMIT, COMMIT]);
         await runOnEveryNode(cluster, cluster.daemon(1 + (number % 3)), `after-${daemon.name}`);
         t.deepEqual(await placement(cluster), before, `after ${daemon.name}`);
+        await load.untilMore(RATE);
       }
 
       const { count, seconds, failures } = await load.end();
       t.log(`${count} requests, ${Math.round(count / seconds)}/s, ${failures.length} failed`);
       t.deepEqual(failures, []);
-      t.true(count / seconds > 0.9 * RATE);
     },
   );
 }

@@ -3,9 +3,10 @@ import { connect, isIP } from "node:net";
 
 // Usage: `load-client RATE NAMESERVER HOST:PORT…`
 //
-// Open-loop load generator: starts RATE requests per second, round-robin over the targets. Each
-// request has its own connection and DNS lookup. Source ports are reused after ten seconds, like
-// those of a busy client whose servers close first. When stdin ends, it waits for pending requests
+// Closed-loop load generator: starts up to RATE requests per second, round-robin over the targets,
+// and fewer if the answers are slow. Each request has its own connection and DNS lookup. Source
+// ports are reused after ten seconds or more, like those of a busy client whose servers close first.
+// It prints an empty line for each finished request. When stdin ends, it waits for pending requests
 // and prints a `LoadReport`.
 
 /** A failed request. `atMs` comes from `Date.now()`. */
@@ -29,6 +30,11 @@ export interface LoadReport {
 
 /** Long enough for an overloaded machine, so that only lost requests time out. */
 const TIMEOUT_MS = 15_000;
+/**
+ * Requests that may wait for a nameserver or a server. A connection attempt does not count: the
+ * kernel answers it however busy the servers are, and attempts to a dead host must not stop the load.
+ */
+const MAX_UNANSWERED = 8;
 const [rate = "1", nameserver = "-", ...targets] = process.argv.slice(2);
 const FIRST_PORT = 20_000;
 const PORTS = Math.ceil(Number(rate) / targets.length) * 10;
@@ -45,6 +51,7 @@ const times: number[] = [];
 const lastReachedMs: Record<string, number> = {};
 const inFlight = new Set<Promise<void>>();
 let count = 0;
+let connecting = 0;
 
 async function request(target: string): Promise<void> {
   const atMs = Date.now();
@@ -65,6 +72,7 @@ async function request(target: string): Promise<void> {
     failures.push({ atMs, tookMs, target, error: String(error) });
   }
   times.push(performance.now() - from);
+  process.stdout.write("\n");
 }
 
 async function fetchFromNextPort(host: string, port: number): Promise<string> {
@@ -85,18 +93,22 @@ function fetchOnce(host: string, port: number, localPort: number): Promise<strin
   return new Promise((resolve, reject) => {
     const socket = connect({ host, port, localPort });
     let text = "";
-    let connected = "before it connected";
+    let isConnected = false;
+    connecting++;
     socket.setTimeout(TIMEOUT_MS, () => {
       const from = `from port ${socket.localPort ?? 0}`;
+      const connected = isConnected ? "once connected" : "before it connected";
       socket.destroy(new Error(`timed out ${connected}, ${from}, after ${text.length} characters`));
     });
     socket.setEncoding("utf8").on("data", (part: string) => (text += part));
     socket.once("error", reject);
     socket.once("connect", () => {
-      connected = "once connected";
+      isConnected = true;
+      connecting--;
       socket.write("GET / HTTP/1.0\r\n\r\n");
     });
     socket.once("close", () => {
+      if (!isConnected) connecting--;
       const [head = "", body = ""] = text.split("\r\n\r\n");
       if (/^HTTP\/1\.\d 200 /.test(head) && body !== "") resolve(body.trim());
       else reject(new Error(`cut off after ${JSON.stringify(text)}`));
@@ -106,15 +118,13 @@ function fetchOnce(host: string, port: number, localPort: number): Promise<strin
 
 const startMs = performance.now();
 const everyMs = 1_000 / Number(rate);
-// Timers fire late, so each tick starts all requests that are due.
 const timer = setInterval(() => {
-  while (count * everyMs <= performance.now() - startMs) {
-    const work = request(targets[count % targets.length] ?? "");
-    count++;
-    inFlight.add(work);
-    void work.finally(() => inFlight.delete(work));
-  }
-}, 2);
+  if (inFlight.size - connecting >= MAX_UNANSWERED) return;
+  const work = request(targets[count % targets.length] ?? "");
+  count++;
+  inFlight.add(work);
+  void work.finally(() => inFlight.delete(work));
+}, everyMs);
 
 process.stdin.resume().once("end", () => {
   clearInterval(timer);

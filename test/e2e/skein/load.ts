@@ -1,10 +1,12 @@
 import { spawn, type ChildProcess, type StdioOptions } from "node:child_process";
 import { resolve } from "node:path";
+import { until } from "../rig/shell.ts";
 import type { LoadReport } from "./load-client.ts";
 
 const CLIENT = resolve("build/test/e2e/skein/load-client.js");
 
 export interface LoadOptions {
+  /** Highest number of requests per second. */
   readonly rate: number;
   /** `HOST:PORT` addresses, used round-robin. */
   readonly targets: readonly string[];
@@ -17,16 +19,16 @@ export interface LoadOptions {
 export class Load {
   readonly #child: ChildProcess;
   readonly #report: Promise<LoadReport>;
+  #output = "";
 
   private constructor(child: ChildProcess) {
     this.#child = child;
-    let text = "";
-    child.stdout?.setEncoding("utf8").on("data", (part: string) => (text += part));
+    child.stdout?.setEncoding("utf8").on("data", (part: string) => (this.#output += part));
     this.#report = new Promise((done, fail) => {
       child.once("error", fail);
       child.once("close", (code) => {
         // load-client prints a LoadReport.
-        if (code === 0) done(JSON.parse(text) as LoadReport);
+        if (code === 0) done(JSON.parse(this.#output) as LoadReport);
         else fail(new Error(`The load ended with ${code ?? "a signal"}`));
       });
     });
@@ -40,6 +42,14 @@ export class Load {
     const program = pid === undefined ? "env" : "nsenter";
     const args = pid === undefined ? client : [`--net=/proc/${pid}/ns/net`, ...client];
     return new Load(spawn(program, args, { stdio }));
+  }
+
+  /** Waits until `count` more requests have been answered or have failed. */
+  async untilMore(count: number): Promise<void> {
+    const goal = this.#output.length + count;
+    await until(`${count} more requests have finished`, () => this.#output.length >= goal, {
+      withinMs: 120_000,
+    });
   }
 
   /** Stops sending and returns the report once all pending requests have finished. */
