@@ -1,6 +1,47 @@
+// `npx ava` runs the unit tests and simulations. End-to-end tests, and the groups that `npm test`
+// generates, run only if a path on the command line names them.
+import { writeSync } from "node:fs";
+
+const names = (folder) => process.argv.some((argument) => argument.includes(folder));
+
+const UNIT = { files: ["build/test/**/*.test.js", "!build/test/e2e/**"], timeout: "5m" };
+const GROUPS = { ...UNIT, files: ["build/test-groups/*.js"], serial: true };
+const END_TO_END = {
+  files: ["build/test/e2e/**/*.test.js"],
+  workerThreads: false,
+  serial: true,
+  timeout: "10m",
+};
+const RELEASE = { ...END_TO_END, files: ["build/test/e2e/release/*.slow.js"], timeout: "30m" };
+
+function suite() {
+  if (names("test/e2e/release")) return RELEASE;
+  if (names("test/e2e")) return END_TO_END;
+  return names("test-groups") ? GROUPS : UNIT;
+}
+
+/** Sends events as JSON lines to tools/test/run-step.ts. */
+function eventForwarding() {
+  const descriptor = process.env.AVA_EVENTS_FD;
+  if (descriptor === undefined) return {};
+  // A test that runs ava itself must not inherit the variable.
+  delete process.env.AVA_EVENTS_FD;
+  return {
+    nonSemVerExperiments: { observeRunsFromConfig: true },
+    async observeRun({ events }) {
+      for await (const { type, testFile, title, skip, todo, duration } of events) {
+        if (testFile === undefined) continue;
+        const event = { type, testFile, title, skip, todo, duration };
+        writeSync(Number(descriptor), `${JSON.stringify(event)}\n`);
+      }
+    },
+  };
+}
+
 export default {
-  files: ["build/test/**/*.test.js", "!build/test/e2e/**"],
-  nodeArguments: ["--enable-source-maps"],
+  ...suite(),
+  ...eventForwarding(),
   require: ["./build/test/support/listeners.js"],
-  timeout: "2m",
+  // Otherwise ava runs only a share of the files on a CI service with parallel jobs.
+  utilizeParallelBuilds: false,
 };

@@ -1,14 +1,19 @@
 // Runs the end-to-end tests of containers, networks and the docker CLI on each engine of the rig:
 //   node build/tools/engines.js [local] [newer] [newest]
 import { spawnSync } from "node:child_process";
+import { basename } from "node:path";
 import { ENGINES, parseEngineName, type EngineName } from "../test/e2e/rig/newer-engine.ts";
 import { prerequisites } from "../test/e2e/rig/prerequisites.ts";
 import { Rig } from "../test/e2e/rig/rig.ts";
+import { testFiles } from "./test/suites.ts";
 
-const FILES = [
-  ...["agent", "container-fields", "docker-cli", "docker-engine*", "engine-*"],
-  ...["logs", "network*", "overlay", "secrets", "services", "stacks"],
-].map((name) => `build/test/e2e/${name}.test.js`);
+const PREFIXES = [
+  ...["agent", "container-fields", "docker-cli", "docker-engine", "engine-"],
+  ...["logs", "network", "overlay", "secrets", "services", "stacks"],
+];
+const FILES = testFiles("test/e2e").filter((file) =>
+  PREFIXES.some((prefix) => basename(file).startsWith(prefix)),
+);
 
 const reason = await prerequisites();
 if (reason !== undefined) throw new Error(`This machine ${reason}`);
@@ -18,7 +23,7 @@ const results: string[] = [];
 for (const engine of selected.length > 0 ? selected : ENGINES) {
   const title = `Docker Engine ${await versionOf(engine)} (${engine})`;
   console.log(title);
-  const { status } = spawnSync("npx", ["ava", "--config", "ava.parallel.config.js", ...FILES], {
+  const { status } = spawnSync(process.execPath, ["build/tools/test.js", "e2e", ...FILES], {
     stdio: "inherit",
     env: { ...process.env, RIG_ENGINE: engine },
   });

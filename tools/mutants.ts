@@ -12,6 +12,7 @@ import { createInterface } from "node:readline";
 import { parseArgs } from "node:util";
 import { MUTANTS } from "./mutants/list.ts";
 import type { Mutant } from "./mutants/mutant.ts";
+import { readTapLine } from "./test/tap.ts";
 
 /** Limit for one run. A run that reaches it has caught nothing: the machine may just be slow. */
 const RUN_MS = 20 * 60_000;
@@ -78,7 +79,8 @@ async function testMutant(mutant: Mutant): Promise<string | undefined> {
 async function failingTest(tests: readonly string[]): Promise<string | undefined> {
   let title: string | undefined;
   const code = await run(["node_modules/ava/entrypoints/cli.mjs", "--tap", ...tests], (line) => {
-    title ??= /^not ok \d+ - (.*)$/.exec(line)?.[1];
+    const { text, counts } = readTapLine(line);
+    if (counts.failed > 0) title ??= text?.replace("  ✘ ", "");
   });
   if (code === 0 || title !== undefined) return title;
   throw new Error(`ava exited with ${code} and named no failing test: ${tests.join(" ")}`);

@@ -12,7 +12,7 @@ import { footprintOf } from "./skein/footprint.ts";
 const rigTest = await rigTests();
 
 /**
- * `SKEIN_CYCLES=500 SKEIN_HOSTS=5 npx ava --config ava.e2e.config.js --timeout 150m
+ * `SKEIN_CYCLES=500 SKEIN_HOSTS=5 npx ava --timeout 150m
  * build/test/e2e/network-leaks.test.js`
  */
 const CYCLES = Number(process.env["SKEIN_CYCLES"] ?? "10");

@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { run } from "./run.ts";
 
 /** Keep the major version equal to that in deploy/Dockerfile. */
-const NODE_VERSION = "24.24.0";
+export const NODE_VERSION = "24.24.0";
 
 /** From `npm view node-linux-ARCH@VERSION dist.integrity`. */
 const INTEGRITY = {
@@ -15,14 +15,25 @@ const INTEGRITY = {
 
 export type Architecture = keyof typeof INTEGRITY;
 
-/** Writes Node's `bin/node` and `LICENSE` into `directory`. npm caches the download. */
-export function unpackNode(architecture: Architecture, directory: string): void {
-  const spec = `node-linux-${architecture}@${NODE_VERSION}`;
+export function nodePackage(architecture: Architecture): string {
+  return `node-linux-${architecture}`;
+}
+
+/**
+ * Writes Node's `bin/node` and `LICENSE` into `directory`. npm caches the download. Only the shipped
+ * version has a pinned checksum.
+ */
+export function unpackNode(
+  architecture: Architecture,
+  directory: string,
+  version = NODE_VERSION,
+): void {
+  const spec = `${nodePackage(architecture)}@${version}`;
   mkdirSync(directory, { recursive: true });
   const pack = ["npm", "pack", "--loglevel=error", "--prefer-offline", spec];
   const file = join(directory, run(pack, directory));
   const actual = `sha512-${createHash("sha512").update(readFileSync(file)).digest("base64")}`;
-  if (actual !== INTEGRITY[architecture]) {
+  if (version === NODE_VERSION && actual !== INTEGRITY[architecture]) {
     throw new Error(`${spec} has the checksum ${actual}, expected ${INTEGRITY[architecture]}`);
   }
   run(

@@ -1,6 +1,6 @@
 import { existsSync, readFileSync, realpathSync } from "node:fs";
 import { readFile, writeFile } from "node:fs/promises";
-import { basename, dirname, join } from "node:path";
+import { basename, join } from "node:path";
 import { Host } from "../rig/host.ts";
 import { Rig } from "../rig/rig.ts";
 import { run, until } from "../rig/shell.ts";
@@ -70,9 +70,9 @@ export class FreshRoot {
     await run(["cp", "-RT", source, this.#outside(target)]);
   }
 
-  /** Copies this machine's Node.js and npm to /usr/local. */
+  /** Copies the Node.js of this test and this machine's npm to /usr/local. */
   async installNode(): Promise<void> {
-    const npm = realpathSync(join(dirname(process.execPath), "npm"));
+    const npm = realpathSync(await run(["sh", "-c", "command -v npm"]));
     await this.sh(`cd /usr/local; mkdir -p lib/node_modules
       for name in npm npx; do ln -s ../lib/node_modules/npm/bin/$name-cli.js bin/$name; done`);
     await this.copyIn(process.execPath, "/usr/local/bin/node");

@@ -8,13 +8,13 @@ export async function prerequisites(): Promise<string | undefined> {
   if (process.getuid?.() !== 0) return "needs root";
   const missing = await missingPackages();
   const apt = await onPath("apt-get");
-  if (missing.length > 0 && !apt) return `needs ${missing.join(", ")}, and there is no apt-get`;
   const release = await readFile("/etc/os-release", "utf8").catch(() => "");
-  if (missing.length > 0 && !/^ID(_LIKE)?=.*debian/m.test(release)) {
-    return `needs ${missing.join(", ")}, and this is not Debian`;
+  if (missing.length > 0 && !(apt && /^ID(_LIKE)?=.*debian/m.test(release))) {
+    return `needs Debian, or the equivalents of its packages ${missing.join(", ")}`;
   }
   const unshared = await attempt(["unshare", "--mount", "--uts", "--net", "true"]);
-  if (unshared.code !== 0) return `needs namespaces: ${unshared.stderr.trim()}`;
+  if (unshared.code !== 0)
+    return "needs the right to create namespaces, as in a privileged container";
   return undefined;
 }
 

@@ -192,7 +192,7 @@ export class Cluster {
     const from = performance.now();
     let last = "";
     await until(
-      `${count} tasks of ${service} run; last seen: ${last}`,
+      `${count} tasks of ${service} run`,
       async () => {
         const tasks = await this.wanted(manager, service);
         const counts = await this.spread(manager, service);

@@ -1,0 +1,52 @@
+// A worker of ava takes longer to load Skein's modules than most files take to run their tests.
+// So files that only compute are imported into one worker per folder.
+import { mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { dirname, join, relative } from "node:path";
+
+const GROUPS = "build/test-groups";
+const MARKER = "build/tools/test/file-marker.js";
+
+/** Modules that wait for the real world. In a group, such waits would not overlap. */
+const REAL_MODULE =
+  /^(node:(child_process|dgram|http|net|timers|tls|worker)|@grpc)|\/system\/real\/(clock|files|log|storage|v8-tuning)\.js/;
+/** Hooks would apply to the whole group, and ava rejects tests declared after a top-level await. */
+const OWN_WORKER_SYNTAX = /\btest(\.serial)?\.(before|after)|^(?![ /}]).*\bawait /m;
+const IMPORT = /^(?:import|export) (?:[^"\n]* from )?"([^"]+)";/gm;
+
+/** True if neither the compiled test file nor its helpers need a worker of their own. */
+export function canShareWorker(file: string): boolean {
+  const modules = new Set([file]);
+  for (const module of modules) {
+    const text = readFileSync(module, "utf8");
+    if (OWN_WORKER_SYNTAX.test(text)) return false;
+    for (const [, specifier = ""] of text.matchAll(IMPORT)) {
+      if (REAL_MODULE.test(specifier)) return false;
+      const path = join(dirname(module), specifier);
+      if (specifier.startsWith(".") && !path.startsWith("build/src/")) modules.add(path);
+    }
+  }
+  return true;
+}
+
+/** Writes one file for each top-level folder of tests. Returns the paths, largest group first. */
+export function writeGroups(files: readonly string[], directory = GROUPS): readonly string[] {
+  rmSync(directory, { recursive: true, force: true });
+  mkdirSync(directory, { recursive: true });
+  const groups = new Map<string, string[]>();
+  for (const file of files) {
+    const [, folder = "root"] = /\btest\/([^/]+)\//.exec(file) ?? [];
+    const path = join(directory, `${folder}.js`);
+    groups.set(path, [...(groups.get(path) ?? []), file]);
+  }
+  for (const [path, members] of groups) {
+    const specifiers = members.flatMap((file) => [`${MARKER}?${file}`, file]);
+    const lines = specifiers.map((each) => `import ${JSON.stringify(from(directory, each))};\n`);
+    writeFileSync(path, lines.join(""));
+  }
+  return [...groups].sort(([, a], [, b]) => b.length - a.length).map(([path]) => path);
+}
+
+function from(directory: string, specifier: string): string {
+  const [path = "", ...query] = specifier.split("?");
+  return [`./${relative(directory, path)}`, ...query].join("?");
+}

@@ -1,0 +1,30 @@
+import { installMissing, prerequisites } from "../../test/e2e/rig/prerequisites.ts";
+import { NODE_VERSION } from "../release/node-binary.ts";
+import { cachedNode } from "./cached-node.ts";
+import type { Runtime } from "./run-step.ts";
+
+/**
+ * Installs what end-to-end tests need. They run on the Node.js that the packages ship, and so do
+ * the daemons that they start. TEST_NODE names another program. If an installation fails, the
+ * returned environment makes the rig tests skip.
+ */
+export async function prepareRigs(): Promise<Runtime> {
+  const skipping = (reason: string): Runtime => ({
+    node: process.execPath,
+    env: { RIG_UNAVAILABLE: reason },
+  });
+  const reason = await prerequisites();
+  if (reason !== undefined) return skipping(reason);
+  try {
+    await installMissing();
+  } catch (error) {
+    console.error(String(error));
+    return skipping("needs access to Debian's packages: check that apt-get update works");
+  }
+  try {
+    return { node: process.env["TEST_NODE"] ?? cachedNode(NODE_VERSION), env: {} };
+  } catch (error) {
+    console.error(String(error));
+    return skipping(`needs access to npm for Node.js ${NODE_VERSION}, or its path in TEST_NODE`);
+  }
+}

@@ -1,0 +1,52 @@
+import { spawn } from "node:child_process";
+import { once } from "node:events";
+import { createInterface } from "node:readline";
+import type { Readable } from "node:stream";
+import { FileResults, type AvaEvent } from "./file-results.ts";
+import type { Report } from "./report.ts";
+import type { Step } from "./step.ts";
+
+export interface Runtime {
+  /** Path of Node.js. */
+  readonly node: string;
+  readonly env: Readonly<Record<string, string>>;
+}
+
+const EVENTS_FD = 3;
+
+/** Runs a step and adds its results to the report. */
+export async function runStep(
+  step: Step,
+  report: Report,
+  { node, env }: Runtime = { node: process.execPath, env: {} },
+): Promise<void> {
+  const startMs = performance.now();
+  const [program = "", ...args] = step.command;
+  const child = spawn(node, [`node_modules/.bin/${program}`, ...args], {
+    stdio: ["ignore", "pipe", "pipe", "pipe"],
+    env: { ...process.env, ...env, AVA_EVENTS_FD: String(EVENTS_FD) },
+  });
+  const linesOf = (descriptor: number, onLine: (line: string) => void): void => {
+    createInterface(child.stdio[descriptor] as Readable).on("line", onLine);
+  };
+  const output: string[] = [];
+  for (const descriptor of [1, 2]) linesOf(descriptor, (line) => output.push(line));
+  const results = new FileResults({ isSerial: step.kind !== "unit" });
+  let failedFiles = 0;
+  const reportFiles = (testFile?: string): void => {
+    for (const result of results.take(testFile)) {
+      if (result.counts.failed > 0) failedFiles++;
+      report.addFile(result);
+    }
+  };
+  linesOf(EVENTS_FD, (line) => {
+    const event = JSON.parse(line) as AvaEvent;
+    results.read(event, performance.now());
+    if (event.type === "worker-finished") reportFiles(event.testFile);
+  });
+
+  const [code] = (await once(child, "close")) as [number | null];
+  reportFiles();
+  const ms = performance.now() - startMs;
+  report.addStep(step, { passed: code === 0, hasFailedTests: failedFiles > 0, output, ms });
+}

@@ -1,0 +1,98 @@
+import { readdirSync } from "node:fs";
+import { basename } from "node:path";
+import { canShareWorker, writeGroups } from "./groups.ts";
+import type { Step } from "./step.ts";
+
+/** The end-to-end tests of `npm test`. They use only this machine's engine. */
+const MAIN_JOB = ["main-job", "networks", "stacks", "secrets"];
+/** These inspect other rigs or need every core. */
+const ALONE = ["rig", "network-load", "task-maximum"];
+/** These wait for real outages to pass. They start first, so that the linter can use that time. */
+const IDLE = ["quorum-loss", "manager-outages"];
+/** These take longest, so they must not start last. */
+const LONG = ["docker-cli", "services", "docker-engine", "board", "bad-input", "ipv6-hosts"];
+const RELEASE = ["alert-rules", "tools", "restore"];
+
+const STATIC = [
+  check("format", "prettier --check --log-level warn ."),
+  check("layers", "depcruise --config .dependency-cruiser.mjs src bin"),
+  check("types of the pure layers", "tsc -p tsconfig.pure.json"),
+  check("types of the board", "tsc -p src/board"),
+];
+const LINT = check("lint", "eslint .");
+
+/** Returns the steps of a suite in the order of their priority. `files` are for the suite `e2e`. */
+export function stepsOf(suite: string, files: readonly string[], cores: number): readonly Step[] {
+  const all = testFiles("test/e2e");
+  const main = MAIN_JOB.map(endToEndFile);
+  if (suite === "e2e") return endToEnd(files.length > 0 ? files : all);
+  if (files.length > 0) throw new Error(`Only the suite e2e takes files: use npx ava ${files[0]}`);
+  switch (suite) {
+    case "default":
+      return [...endToEnd(main), ...unit(cores), ...STATIC];
+    case "unit":
+      return [...unit(cores), ...STATIC];
+    case "full":
+      return [LINT, ...endToEnd(all.filter((file) => !main.includes(file)))];
+    case "release":
+      return endToEnd([...testFiles("test/e2e", ".slow"), ...RELEASE.map(endToEndFile)]).map(
+        (step) => ({ ...step, cores: Infinity }),
+      );
+    default:
+      throw new Error(`Unknown suite "${suite}": use default, unit, full, e2e or release`);
+  }
+}
+
+function unit(cores: number): readonly Step[] {
+  const files = testFiles("test").filter((file) => !file.startsWith("build/test/e2e/"));
+  const shared = files.filter(canShareWorker);
+  const separate = files.filter((file) => !shared.includes(file));
+  return [
+    {
+      name: "unit tests",
+      kind: "unit",
+      // These files wait for about half of their time.
+      command: ["ava", `--concurrency=${cores}`, ...separate],
+      cores: cores / 2,
+    },
+    ...writeGroups(shared).map((path): Step => ({
+      name: path,
+      kind: "group",
+      command: ["ava", path],
+      cores: 1,
+    })),
+  ];
+}
+
+function endToEnd(files: readonly string[]): readonly Step[] {
+  const order = [...IDLE, ...LONG, ...MAIN_JOB];
+  const nameOf = (file: string): string => basename(file, ".test.js");
+  const rank = (file: string): number => {
+    if (ALONE.includes(nameOf(file))) return order.length + 1;
+    return order.includes(nameOf(file)) ? order.indexOf(nameOf(file)) : order.length;
+  };
+  return files
+    .toSorted((a, b) => rank(a) - rank(b))
+    .map((file) => ({
+      name: file,
+      kind: "end-to-end",
+      command: ["ava", file],
+      cores: ALONE.includes(nameOf(file)) ? Infinity : 0.5,
+    }));
+}
+
+function check(name: string, command: string): Step {
+  return { name, kind: "static", command: command.split(" "), cores: 1 };
+}
+
+function endToEndFile(name: string): string {
+  return `build/test/e2e/${name}.test.js`;
+}
+
+/** Lists compiled test files by their sources, because `build/` keeps the files of deleted tests. */
+export function testFiles(folder: string, suffix = ".test"): readonly string[] {
+  return readdirSync(folder, { recursive: true, encoding: "utf8" })
+    .filter((name) => name.endsWith(`${suffix}.ts`))
+    .map((name) => `build/${folder}/${name.replace(/\.ts$/, ".js")}`)
+    .sort();
+}
