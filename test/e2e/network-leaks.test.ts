@@ -92,7 +92,7 @@ const RESOLVE_SCRIPT = `
 const { Resolver } = require("node:dns").promises;
 require("node:readline").createInterface({ input: process.stdin }).on("line", (line) => {
   const [nameserver, ...names] = line.split(" ");
-  const resolver = new Resolver({ timeout: 3000, tries: 1 });
+  const resolver = new Resolver({ timeout: 15000, tries: 1 });
   resolver.setServers([nameserver]);
   Promise.all(names.map((name) => resolver.resolve4(name).catch(() => []))).then((all) =>
     console.log(JSON.stringify(all)));
@@ -181,7 +181,7 @@ async function checkDns(
           throw new Error(`${daemon.name} still resolves a removed task to ${stale.join()}`);
         return actual.join() === expected.join();
       },
-      { withinMs: 10_000 },
+      { withinMs: 60_000 },
     ).catch((error: unknown) => {
       const what = `${actual.join()} instead of ${expected.join()}`;
       const logs = cluster.daemons.map((each) => `${each.name}:\n${each.log()}`);
