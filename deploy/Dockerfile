@@ -9,7 +9,7 @@ ARG NODE_IMAGE=node:24-trixie-slim
 
 FROM $NODE_IMAGE AS build
 WORKDIR /skein
-COPY package.json package-lock.json .npmrc ./
+COPY package.json package-lock.json ./
 RUN npm ci --ignore-scripts
 COPY . .
 ARG SKEIN_COMMIT

@@ -5,6 +5,7 @@
 import { execFileSync } from "node:child_process";
 import { existsSync, lstatSync, mkdirSync, realpathSync, unlinkSync } from "node:fs";
 import { basename, join } from "node:path";
+import "./check-node.mjs";
 
 const { env } = process;
 

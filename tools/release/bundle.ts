@@ -15,6 +15,12 @@ import { LIBRARIES } from "./libraries.ts";
 /** Same depth as `build/bin`, which `moduleUrls` relies on. */
 const CHUNKS = "build/chunks";
 
+/** npm only warns if the host's Node.js is too old. This replaces the TypeError that would follow. */
+const NODE_CHECK =
+  "if (!process.getBuiltinModule) {" +
+  ' console.error("Skein needs Node.js ^20.19 || >=22.3, but this is " + process.version);' +
+  " process.exit(1); }\n";
+
 const COMMON = {
   outdir: "build",
   bundle: true,
@@ -28,7 +34,7 @@ const COMMON = {
   sourcemap: true,
   sourcesContent: false,
   banner: {
-    js: 'const require = process.getBuiltinModule("module").createRequire(import.meta.url);',
+    js: `${NODE_CHECK}const require = process.getBuiltinModule("module").createRequire(import.meta.url);`,
   },
   // grpc-js loads it only for the channelz and ORCA services, which Skein does not serve.
   external: ["@grpc/proto-loader"],
