@@ -16,8 +16,7 @@ const HTTP_SERVER = [
   ...["sh", "-c"],
   "mkdir -p /tmp/www && hostname > /tmp/www/index.html && exec httpd -f -p 8080 -h /tmp/www",
 ];
-const FETCH = "fetch(process.argv[1]).then(async (got) => console.log(await got.text()))";
-const get = (url: string): string[] => ["node", "-e", FETCH, url];
+const get = (url: string): string[] => ["busybox", "wget", "-q", "-Y", "off", "-O", "-", url];
 
 interface Container {
   readonly daemon: Daemon;

@@ -62,15 +62,24 @@ export async function run(argv: readonly string[], options: RunOptions = {}): Pr
   throw new Error(`${argv.join(" ")}: exit ${code}: ${stderr.trim() || stdout.trim()}`);
 }
 
-/** Polls `done` every `everyMs` until it is true. Throws after `withinMs`, quoting `what`. */
+/** Longest pause that a slow poll causes. */
+const MAX_BACKOFF_MS = 250;
+
+/**
+ * Polls `done` until it is true. Throws after `withinMs`, quoting `what`. It pauses for `everyMs`,
+ * or for as long as the poll took, so that polling does not starve the processes it waits for.
+ */
 export async function until(
   what: string,
   done: () => boolean | Promise<boolean>,
-  { withinMs = 30_000, everyMs = 25 }: { withinMs?: number; everyMs?: number } = {},
+  { withinMs = 60_000, everyMs = 25 }: { withinMs?: number; everyMs?: number } = {},
 ): Promise<void> {
   const deadline = performance.now() + withinMs;
-  while (!(await done())) {
+  for (;;) {
+    const startMs = performance.now();
+    if (await done()) return;
     if (performance.now() > deadline) throw new Error(`Not within ${withinMs} ms: ${what}`);
-    await new Promise((resolve) => setTimeout(resolve, everyMs));
+    const backoffMs = Math.min(performance.now() - startMs, MAX_BACKOFF_MS);
+    await new Promise((resolve) => setTimeout(resolve, Math.max(everyMs, backoffMs)));
   }
 }
