@@ -43,6 +43,7 @@ import {
   until,
   worker,
 } from "./lab.ts";
+import { testNeeding } from "../support/requirements.ts";
 import { beat, heartbeat, openSession, session } from "./routes.ts";
 
 test("connections: are closed once the peer's certificate expires", async (t) => {
@@ -60,62 +61,65 @@ test("connections: are closed once the peer's certificate expires", async (t) =>
   t.is(errorCodeOf(await t.throwsAsync(stream.next() as Promise<unknown>)), "unavailable");
 });
 
-test("connections: a root change disconnects only peers that it does not verify", async (t) => {
-  const next = await certificates.createRoot();
-  const both = `${root.certificate}${next.certificate}`;
-  const old = await credentials("old", NodeRole.WORKER, { trusts: both });
-  const renewed = await credentials("new", NodeRole.WORKER, { trusts: both, signer: next });
-  // Signed by the new root, which is cross-signed by the old one.
-  const between = await credentials("between", NodeRole.WORKER, { trusts: both, signer: next });
-  const crossed = { ...between, certificate: between.certificate + crossSign(t) };
-  const { server, address } = await listen(t, {
-    routes: [beat, session],
-    credentials: { ...manager, root: both },
-  });
-  const channels = [old, renewed, crossed].map((from) => dial(t, from, address));
-  const streams = await Promise.all(channels.map((channel) => openSession(channel)));
-  const anonymous = dialAnonymously(address, both);
-  t.teardown(() => anonymous.close());
+testNeeding("openssl")(
+  "connections: a root change disconnects only peers that it does not verify",
+  async (t) => {
+    const next = await certificates.createRoot();
+    const both = `${root.certificate}${next.certificate}`;
+    const old = await credentials("old", NodeRole.WORKER, { trusts: both });
+    const renewed = await credentials("new", NodeRole.WORKER, { trusts: both, signer: next });
+    // Signed by the new root, which is cross-signed by the old one.
+    const between = await credentials("between", NodeRole.WORKER, { trusts: both, signer: next });
+    const crossed = { ...between, certificate: between.certificate + crossSign(t) };
+    const { server, address } = await listen(t, {
+      routes: [beat, session],
+      credentials: { ...manager, root: both },
+    });
+    const channels = [old, renewed, crossed].map((from) => dial(t, from, address));
+    const streams = await Promise.all(channels.map((channel) => openSession(channel)));
+    const anonymous = dialAnonymously(address, both);
+    t.teardown(() => anonymous.close());
 
-  const asManager = await credentials("manager1", NodeRole.MANAGER, { signer: next });
-  server.setCredentials({ ...asManager, root: both });
-  for (const channel of channels) await heartbeat(channel);
-  server.setCredentials({ ...asManager, root: next.certificate });
+    const asManager = await credentials("manager1", NodeRole.MANAGER, { signer: next });
+    server.setCredentials({ ...asManager, root: both });
+    for (const channel of channels) await heartbeat(channel);
+    server.setCredentials({ ...asManager, root: next.certificate });
 
-  const [oldStream, newStream, crossedStream] = streams;
-  t.is(errorCodeOf(await t.throwsAsync(oldStream!.next() as Promise<unknown>)), "unavailable");
-  await heartbeat(channels[1]!);
-  await heartbeat(channels[2]!);
-  const reconnected = await t.throwsAsync(heartbeat(channels[0]!), {
-    instanceOf: OperationalError,
-  });
-  t.regex(reconnected.message, /not issued by this cluster's root/);
-  for (const stream of [newStream, crossedStream]) await stream?.return?.();
+    const [oldStream, newStream, crossedStream] = streams;
+    t.is(errorCodeOf(await t.throwsAsync(oldStream!.next() as Promise<unknown>)), "unavailable");
+    await heartbeat(channels[1]!);
+    await heartbeat(channels[2]!);
+    const reconnected = await t.throwsAsync(heartbeat(channels[0]!), {
+      instanceOf: OperationalError,
+    });
+    t.regex(reconnected.message, /not issued by this cluster's root/);
+    for (const stream of [newStream, crossedStream]) await stream?.return?.();
 
-  function crossSign(t: ExecutionContext): string {
-    const folder = mkdtempSync(join(tmpdir(), "skein-rpc-"));
-    t.teardown(() => rmSync(folder, { recursive: true, force: true }));
-    const write = (name: string, text: string): string => {
-      writeFileSync(join(folder, name), text);
-      return join(folder, name);
-    };
-    const openssl = (...args: string[]): string =>
-      execFileSync("openssl", args, { encoding: "utf8", stdio: ["ignore", "pipe", "pipe"] });
-    const request = openssl(
-      "req",
-      "-new",
-      "-key",
-      write("next.key", next.key),
-      "-subj",
-      "/CN=swarm-ca",
-    );
-    return openssl(
-      ...["x509", "-req", "-days", "1", "-in", write("request", request), "-set_serial", "9"],
-      ...["-extfile", write("extensions", "basicConstraints=critical,CA:TRUE\n")],
-      ...["-CA", write("root", root.certificate), "-CAkey", write("root.key", root.key)],
-    );
-  }
-});
+    function crossSign(t: ExecutionContext): string {
+      const folder = mkdtempSync(join(tmpdir(), "skein-rpc-"));
+      t.teardown(() => rmSync(folder, { recursive: true, force: true }));
+      const write = (name: string, text: string): string => {
+        writeFileSync(join(folder, name), text);
+        return join(folder, name);
+      };
+      const openssl = (...args: string[]): string =>
+        execFileSync("openssl", args, { encoding: "utf8", stdio: ["ignore", "pipe", "pipe"] });
+      const request = openssl(
+        "req",
+        "-new",
+        "-key",
+        write("next.key", next.key),
+        "-subj",
+        "/CN=swarm-ca",
+      );
+      return openssl(
+        ...["x509", "-req", "-days", "1", "-in", write("request", request), "-set_serial", "9"],
+        ...["-extfile", write("extensions", "basicConstraints=critical,CA:TRUE\n")],
+        ...["-CA", write("root", root.certificate), "-CAkey", write("root.key", root.key)],
+      );
+    }
+  },
+);
 
 test("connections: TLS sessions are never resumed", async (t) => {
   const { server, address } = await listen(t, { routes: [beat] });
