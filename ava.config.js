@@ -5,7 +5,7 @@ import { writeSync } from "node:fs";
 const names = (folder) => process.argv.some((argument) => argument.includes(folder));
 
 const UNIT = { files: ["build/test/**/*.test.js", "!build/test/e2e/**"], timeout: "5m" };
-const GROUPS = { ...UNIT, files: ["build/test-groups/*.js"], serial: true };
+const GROUPS = { ...UNIT, files: ["build/test-groups/**/*.js"], serial: true };
 const END_TO_END = {
   files: ["build/test/e2e/**/*.test.js"],
   workerThreads: false,

@@ -16,7 +16,7 @@ const { values, positionals } = parseArgs({
 });
 const [suite = "default", ...files] = positionals;
 const cores = Math.max(2, availableParallelism());
-const steps = stepsOf(suite, files, cores);
+const steps = stepsOf(suite, { cores, files, groupDirectory: "build/test-groups" });
 const report = new Report(console.log);
 
 const rigs = steps.some(({ kind }) => kind === "end-to-end") ? await prepareRigs() : undefined;

@@ -3,7 +3,6 @@
 import { mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { dirname, join, relative } from "node:path";
 
-const GROUPS = "build/test-groups";
 const MARKER = "build/tools/test/file-marker.js";
 
 /** Modules that wait for the real world. In a group, such waits would not overlap. */
@@ -29,7 +28,7 @@ export function canShareWorker(file: string): boolean {
 }
 
 /** Writes one file for each top-level folder of tests. Returns the paths, largest group first. */
-export function writeGroups(files: readonly string[], directory = GROUPS): readonly string[] {
+export function writeGroups(files: readonly string[], directory: string): readonly string[] {
   rmSync(directory, { recursive: true, force: true });
   mkdirSync(directory, { recursive: true });
   const groups = new Map<string, string[]>();

@@ -87,7 +87,7 @@ export class Report {
     }
     const parts = [...filesByNeed].map(([need, files]) => {
       const names = new Set(files.map((file) => file.replace(/^test\/|\.\w+\.ts$/g, "")));
-      return `${files.length} in ${[...names].join(", ")} (to run them you need ${need})`;
+      return `${files.length} in ${[...names].join(", ")} (needs ${need})`;
     });
     return `Skipped tests: ${parts.join("; ")}`;
   }

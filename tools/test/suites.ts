@@ -21,17 +21,26 @@ const STATIC = [
 ];
 const LINT = check("lint", "eslint .");
 
-/** Returns the steps of a suite in the order of their priority. `files` are for the suite `e2e`. */
-export function stepsOf(suite: string, files: readonly string[], cores: number): readonly Step[] {
+export interface SuiteOptions {
+  readonly cores: number;
+  /** Receives the generated groups. */
+  readonly groupDirectory: string;
+  /** Limits the suite `e2e` to these compiled files. */
+  readonly files?: readonly string[];
+}
+
+/** Returns the steps of a suite in the order of their priority. */
+export function stepsOf(suite: string, options: SuiteOptions): readonly Step[] {
+  const { files = [] } = options;
   const all = testFiles("test/e2e");
   const main = MAIN_JOB.map(endToEndFile);
   if (suite === "e2e") return endToEnd(files.length > 0 ? files : all);
   if (files.length > 0) throw new Error(`Only the suite e2e takes files: use npx ava ${files[0]}`);
   switch (suite) {
     case "default":
-      return [...endToEnd(main), ...unit(cores), ...STATIC];
+      return [...endToEnd(main), ...unit(options), ...STATIC];
     case "unit":
-      return [...unit(cores), ...STATIC];
+      return [...unit(options), ...STATIC];
     case "full":
       return [LINT, ...endToEnd(all.filter((file) => !main.includes(file)))];
     case "release":
@@ -43,7 +52,7 @@ export function stepsOf(suite: string, files: readonly string[], cores: number):
   }
 }
 
-function unit(cores: number): readonly Step[] {
+function unit({ cores, groupDirectory }: SuiteOptions): readonly Step[] {
   const files = testFiles("test").filter((file) => !file.startsWith("build/test/e2e/"));
   const shared = files.filter(canShareWorker);
   const separate = files.filter((file) => !shared.includes(file));
@@ -55,7 +64,7 @@ function unit(cores: number): readonly Step[] {
       command: ["ava", `--concurrency=${cores}`, ...separate],
       cores: cores / 2,
     },
-    ...writeGroups(shared).map((path): Step => ({
+    ...writeGroups(shared, groupDirectory).map((path): Step => ({
       name: path,
       kind: "group",
       command: ["ava", path],

@@ -1,0 +1,143 @@
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import test, { type ExecutionContext } from "ava";
+import { canShareWorker, writeGroups } from "../../tools/test/groups.ts";
+import { Report } from "../../tools/test/report.ts";
+import { runStep } from "../../tools/test/run-step.ts";
+import { runSteps } from "../../tools/test/schedule.ts";
+import type { Step } from "../../tools/test/step.ts";
+import { stepsOf, testFiles } from "../../tools/test/suites.ts";
+
+/** Writes compiled test files into a new folder where ava finds groups. Returns the folder. */
+function writeFiles(t: ExecutionContext, files: Readonly<Record<string, string>>): string {
+  mkdirSync("build/test-groups", { recursive: true });
+  const folder = mkdtempSync("build/test-groups/fixture-");
+  t.teardown(() => rmSync(folder, { recursive: true }));
+  for (const [name, text] of Object.entries(files)) {
+    writeFileSync(join(folder, name), `import test from "ava";\n${text}\n`);
+  }
+  return folder;
+}
+
+/** Runs the files as one group in ava. */
+async function runGroup(
+  t: ExecutionContext,
+  files: Readonly<Record<string, string>>,
+  { allowSkips = true } = {},
+): Promise<{ readonly passed: boolean; readonly output: string }> {
+  const folder = writeFiles(t, files);
+  const members = Object.keys(files).map((name) => join(folder, name));
+  const groups = writeGroups(members, join(folder, "groups"));
+  const lines: string[] = [];
+  const report = new Report((line) => lines.push(line));
+  await runStep({ name: "group", kind: "group", command: ["ava", ...groups], cores: 1 }, report);
+  const passed = report.finish({ allowSkips });
+  return { passed, output: lines.join("\n") };
+}
+
+const PASSING = `test("works", (t) => t.pass());`;
+const SKIPPING = `test["skip"]("mounts (skipped: needs root)", () => {});`;
+
+test("runner: a group's results are reported by file, with the details of a failure", async (t) => {
+  const { passed, output } = await runGroup(t, {
+    "a.test.js": PASSING,
+    "b.test.js": `test("adds", (t) => t.is(1 + 1, 3, "wrong sum")); test.serial("ok", (t) => t.pass());`,
+  });
+
+  t.false(passed);
+  t.regex(output, /^✔ .*\/a\.test\.ts: 1 passed \(/m);
+  t.regex(output, /^✘ .*\/b\.test\.ts: 1 passed, 1 failed \(/m);
+  t.regex(output, /\nslowest files[^]*\nfailures\n[^]*adds wrong sum/);
+  t.regex(output, /\n2 passed, 1 failed, 0 skipped$/);
+});
+
+test("runner: names the test that was running when its worker ended", async (t) => {
+  const { passed, output } = await runGroup(t, {
+    "a.test.js": `${PASSING} test("stuck", () => process.exit(1));`,
+    "b.test.js": `test("later", (t) => t.pass());`,
+  });
+
+  t.false(passed);
+  t.regex(output, /did not finish: .*\/a\.test\.ts: stuck$/m);
+  t.notRegex(output, /did not finish: .*later/);
+});
+
+test("runner: a file that throws while it loads fails the run", async (t) => {
+  const { passed, output } = await runGroup(t, { "a.test.js": `throw new Error("broken");` });
+
+  t.false(passed);
+  t.regex(output, /\nfailures\n[^]*broken[^]*\n0 passed, 1 failed, 0 skipped$/);
+});
+
+test("runner: one line explains skipped tests, and they fail the run only with --no-skips", async (t) => {
+  const files = { "a.test.js": PASSING + SKIPPING };
+  const allowed = await runGroup(t, files);
+
+  t.true(allowed.passed);
+  t.regex(
+    allowed.output,
+    /\nSkipped tests: 1 in .*\/a \(needs root\)\n1 passed, 0 failed, 1 skipped$/,
+  );
+  t.false((await runGroup(t, files, { allowSkips: false })).passed);
+});
+
+test("canShareWorker: hooks, top-level awaits and real I/O, also in a helper, need their own worker", (t) => {
+  const files = {
+    "plain.js": `test("waits", async () => {\n    await 1;\n});`,
+    "hook.js": `test.after(() => {});`,
+    "await.js": `const value = await 1;`,
+    "helper.js": `import { connect } from "node:net";`,
+    "indirect.js": `import "./helper.js";`,
+  };
+  const folder = writeFiles(t, files);
+
+  t.deepEqual(
+    Object.keys(files).filter((name) => canShareWorker(join(folder, name))),
+    ["plain.js"],
+  );
+});
+
+test("runSteps: fills the cores in order, with at most two rigs, and runs a lone step alone", async (t) => {
+  const step = (name: string, kind: Step["kind"], cores: number): Step => ({
+    name,
+    kind,
+    cores,
+    command: [],
+  });
+  const steps = [
+    ...["rig 1", "rig 2", "rig 3"].map((name) => step(name, "end-to-end", 0.5)),
+    step("alone", "end-to-end", Infinity),
+    ...["lint", "types"].map((name) => step(name, "static", 1)),
+  ];
+  const running = new Set<string>();
+  const seen: string[] = [];
+
+  await runSteps(steps, 2.5, async ({ name }) => {
+    seen.push([...running.add(name)].join());
+    await new Promise(setImmediate);
+    running.delete(name);
+  });
+
+  t.deepEqual(seen, [
+    "rig 1",
+    "rig 1,rig 2",
+    "rig 1,rig 2,lint",
+    "rig 2,lint,rig 3",
+    "lint,rig 3,types",
+    "alone",
+  ]);
+});
+
+test("stepsOf: the default and the full suite run every test file exactly once", (t) => {
+  const directory = writeFiles(t, {});
+  const files = ["default", "full"]
+    .flatMap((suite) => stepsOf(suite, { cores: 2, groupDirectory: directory }))
+    .flatMap(({ kind, command }) => (kind === "group" ? membersOf(command[1]!) : command))
+    .filter((each) => each.endsWith(".test.js"));
+
+  t.deepEqual(files.sort(), testFiles("test"));
+});
+
+function membersOf(group: string): readonly string[] {
+  return [...readFileSync(group, "utf8").matchAll(/\?(.*)"/g)].map(([, file]) => file!);
+}
