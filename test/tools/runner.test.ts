@@ -81,12 +81,13 @@ test("runner: one line explains skipped tests, and they fail the run only with -
   t.false((await runGroup(t, files, { allowSkips: false })).passed);
 });
 
-test("canShareWorker: hooks, top-level awaits and real I/O, also in a helper, need their own worker", (t) => {
+test("canShareWorker: hooks, snapshots, top-level awaits and real I/O, also in a helper, need their own worker", (t) => {
   const files = {
     "plain.js": `test("waits", async () => {\n    await 1;\n});`,
     "hook.js": `test.after(() => {});`,
+    "snapshot.js": `test("prints", (t) => t.snapshot(1));`,
     "await.js": `const value = await 1;`,
-    "helper.js": `import { connect } from "node:net";`,
+    "helper.js": `import { spawn } from "node:child_process";`,
     "indirect.js": `import "./helper.js";`,
   };
   const folder = writeFiles(t, files);

@@ -5,11 +5,11 @@ import { dirname, join, relative } from "node:path";
 
 const MARKER = "build/tools/test/file-marker.js";
 
-/** Modules that wait for the real world. In a group, such waits would not overlap. */
-const REAL_MODULE =
-  /^(node:(child_process|dgram|http|net|timers|tls|worker)|@grpc)|\/system\/real\/(clock|files|log|storage|v8-tuning)\.js/;
-/** Hooks would apply to the whole group, and ava rejects tests declared after a top-level await. */
-const OWN_WORKER_SYNTAX = /\btest(\.serial)?\.(before|after)|^(?![ /}]).*\bawait /m;
+/** Real timers and sockets can outlive their test, and would trip the simulation of a later one. */
+const OWN_WORKER_MODULE =
+  /^(node:(child_process|dgram|http|net|timers|tls|worker)|@grpc)|\/real\/(clock|files|log|storage|v8-\w+)\.js/;
+/** Hooks and snapshots would belong to the group, and ava rejects tests after a top-level await. */
+const OWN_WORKER_SYNTAX = /\btest(\.serial)?\.(before|after)|\bt\.snapshot\(|^(?![ /}]).*\bawait /m;
 const IMPORT = /^(?:import|export) (?:[^"\n]* from )?"([^"]+)";/gm;
 
 /** True if neither the compiled test file nor its helpers need a worker of their own. */
@@ -19,7 +19,7 @@ export function canShareWorker(file: string): boolean {
     const text = readFileSync(module, "utf8");
     if (OWN_WORKER_SYNTAX.test(text)) return false;
     for (const [, specifier = ""] of text.matchAll(IMPORT)) {
-      if (REAL_MODULE.test(specifier)) return false;
+      if (OWN_WORKER_MODULE.test(specifier)) return false;
       const path = join(dirname(module), specifier);
       if (specifier.startsWith(".") && !path.startsWith("build/src/")) modules.add(path);
     }

@@ -38,9 +38,9 @@ export function stepsOf(suite: string, options: SuiteOptions): readonly Step[] {
   if (files.length > 0) throw new Error(`Only the suite e2e takes files: use npx ava ${files[0]}`);
   switch (suite) {
     case "default":
-      return [...endToEnd(main), ...unit(options), ...STATIC];
+      return [...endToEnd(main), ...unit(options)];
     case "unit":
-      return [...unit(options), ...STATIC];
+      return unit(options);
     case "full":
       return [LINT, ...endToEnd(all.filter((file) => !main.includes(file)))];
     case "release":
@@ -64,6 +64,7 @@ function unit({ cores, groupDirectory }: SuiteOptions): readonly Step[] {
       command: ["ava", `--concurrency=${cores}`, ...separate],
       cores: cores / 2,
     },
+    ...STATIC,
     ...writeGroups(shared, groupDirectory).map((path): Step => ({
       name: path,
       kind: "group",
