@@ -4,7 +4,11 @@ import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import test from "ava";
 import { reserveLoopbackNetwork } from "../support/addresses.ts";
+import { testNeeding } from "../support/requirements.ts";
 import { attempt, until, type Outcome } from "./rig/shell.ts";
+
+/** The daemon gives secret files to their owner, root by default. */
+const rootTest = testNeeding("root");
 
 const COMPOSE = `
 services:
@@ -99,7 +103,7 @@ class StackFixture implements AsyncDisposable {
   }
 }
 
-test.serial("stacks: deploy, update, secret rotation, prune and removal succeed", async (t) => {
+rootTest.serial("stacks: deploy, update, secret rotation, prune and removal succeed", async (t) => {
   await using fixture = await StackFixture.up();
   const running = (): Promise<readonly string[]> =>
     fixture.lines("stack", "services", "--format", "{{.Name}} {{.Replicas}}", "shop");
@@ -139,7 +143,7 @@ test.serial("stacks: deploy, update, secret rotation, prune and removal succeed"
   t.deepEqual(await fixture.lines("config", "ls", "-q"), []);
 });
 
-test.serial("stacks: a failed deployment exits with 1 and prints the reason", async (t) => {
+rootTest.serial("stacks: a failed deployment exits with 1 and prints the reason", async (t) => {
   await using fixture = await StackFixture.up();
   await fixture.deploy();
 
