@@ -4,13 +4,22 @@ import { canShareWorker, writeGroups } from "./groups.ts";
 import type { Step } from "./step.ts";
 
 /** The end-to-end tests of `npm test`. They use only this machine's engine. */
-const MAIN_JOB = ["main-job", "networks", "stacks", "secrets"];
+const MAIN_JOB = ["stack-life", "secrets"];
 /** These inspect other rigs or need every core. */
 const ALONE = ["rig", "network-load", "task-maximum"];
 /** These wait for real outages to pass. They start first, so that the linter can use that time. */
 const IDLE = ["quorum-loss", "manager-outages"];
 /** These take longest, so they must not start last. */
-const LONG = ["docker-cli", "services", "docker-engine", "board", "bad-input", "ipv6-hosts"];
+const LONG = [
+  "docker-cli",
+  "services",
+  "main-job",
+  "networks",
+  "docker-engine",
+  "board",
+  "bad-input",
+  "ipv6-hosts",
+];
 const RELEASE = ["alert-rules", "tools", "restore"];
 
 const STATIC = [
@@ -75,7 +84,7 @@ function unit({ cores, groupDirectory }: SuiteOptions): readonly Step[] {
 }
 
 function endToEnd(files: readonly string[]): readonly Step[] {
-  const order = [...IDLE, ...LONG, ...MAIN_JOB];
+  const order = [...IDLE, ...LONG];
   const nameOf = (file: string): string => basename(file, ".test.js");
   const rank = (file: string): number => {
     if (ALONE.includes(nameOf(file))) return order.length + 1;
