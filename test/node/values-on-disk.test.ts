@@ -1,7 +1,7 @@
 import { spawnSync } from "node:child_process";
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
-import { join } from "node:path";
+import { basename, join } from "node:path";
 import test from "ava";
 import {
   call,
@@ -54,8 +54,10 @@ test.serial("node: service passwords never appear in files or logs", async (t) =
   const task = await runningTask(first);
   const values = [PASSWORD, AUTH, "battery-staple"];
   const journaled = (): number =>
-    // LevelDB's manifest keeps names of deleted records.
-    filesWith(join(state, "tasks"), [task.ID]).filter((file) => !file.includes("MANIFEST")).length;
+    // LevelDB's manifest and its log of compactions keep names of deleted records.
+    filesWith(join(state, "tasks"), [task.ID]).filter(
+      (file) => !/MANIFEST|LOG/.test(basename(file)),
+    ).length;
   await untilResponse(first, "/_ping", () => journaled() > 0);
   t.deepEqual(filesWith(state, values), []);
 
