@@ -11,10 +11,7 @@ import { footprintOf } from "./skein/footprint.ts";
 
 const rigTest = await rigTests();
 
-/**
- * `SKEIN_CYCLES=500 SKEIN_HOSTS=5 npx ava --timeout 150m
- * build/test/e2e/network-leaks.test.js`
- */
+/** docs/overlay.md shows how to run more cycles. */
 const CYCLES = Number(process.env["SKEIN_CYCLES"] ?? "10");
 const HOSTS = Number(process.env["SKEIN_HOSTS"] ?? "3");
 const MIN_REPLICAS = HOSTS;
