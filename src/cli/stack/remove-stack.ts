@@ -1,6 +1,7 @@
 import { errorCodeOf } from "../../base/errors.ts";
 import type { CommandContext } from "../command.ts";
 import type { NetworkSummary } from "../engine-api/network.ts";
+import type { Node } from "../engine-api/node.ts";
 import type { Service } from "../engine-api/service.ts";
 import type { Config, Secret } from "../engine-api/stored-data.ts";
 import type { Task } from "../engine-api/task.ts";
@@ -85,16 +86,19 @@ async function networksOf(
   }
 }
 
-/** Waits until all tasks in `before` have terminated or been deleted. */
+/** Waits until all tasks in `before` have terminated, have been deleted, or are on a down node. */
 async function waitForTasks(
-  { client, clock, interrupt, stdout, program }: CommandContext,
+  context: CommandContext,
   stack: string,
   before: readonly Task[],
   timeout: number | undefined,
 ): Promise<void> {
+  const { client, clock, interrupt, stdout, program } = context;
   const startMs = clock.monotonicMs();
   let lastResponseMs = startMs;
-  let waiting = before.filter(({ Status: status }) => !TERMINAL_STATES.has(status.State));
+  let waiting: readonly Task[] = before.filter(
+    ({ Status: status }) => !TERMINAL_STATES.has(status.State),
+  );
   let lastCount = 0;
   while (waiting.length > 0) {
     if (interrupt.aborted) {
@@ -111,10 +115,13 @@ async function waitForTasks(
       );
     }
     await clock.sleep(POLL_MS, interrupt);
-    const remaining = await remainingTasks(client, waiting).catch((error: unknown) => {
-      if (!isTransient(error) || clock.monotonicMs() - lastResponseMs > MAX_OUTAGE_MS) throw error;
-      return undefined; // Probably a leader election: retry.
-    });
+    const remaining = await remainingTasks(client, waiting)
+      .then((tasks) => withoutDownNodes(context, tasks))
+      .catch((error: unknown) => {
+        if (!isTransient(error) || clock.monotonicMs() - lastResponseMs > MAX_OUTAGE_MS)
+          throw error;
+        return undefined; // Probably a leader election: retry.
+      });
     if (remaining) [lastResponseMs, waiting] = [clock.monotonicMs(), remaining];
   }
 }
@@ -138,4 +145,24 @@ async function remainingTasks(
     }
   }
   return remaining;
+}
+
+/** A down node cannot report that its tasks have stopped. Warns about these tasks and omits them. */
+async function withoutDownNodes(
+  { client, stderr }: CommandContext,
+  tasks: readonly Task[],
+): Promise<readonly Task[]> {
+  if (tasks.every(({ NodeID: nodeId }) => nodeId === undefined)) return tasks;
+  const nodes = await client.get<readonly Node[]>("/nodes");
+  let rest = tasks;
+  for (const { ID: id, Description: description, Status: status } of nodes) {
+    const count = rest.filter(({ NodeID: nodeId }) => nodeId === id).length;
+    if (status.State !== "down" || count === 0) continue;
+    stderr.write(
+      `Not waiting for ${tasksText(count)} on node ${description.Hostname ?? id}, which is down. ` +
+        "Its containers may keep running until it reconnects.\n",
+    );
+    rest = rest.filter(({ NodeID: nodeId }) => nodeId !== id);
+  }
+  return rest;
 }

@@ -135,6 +135,7 @@ test("stack rm: waits for tasks to stop before removing secrets and networks", a
       "GET /secrets": { json: [{ ID: "s1", Spec: { Name: "shop_key" } }] },
       "GET /configs": { json: [] },
       "GET /networks": { json: [{ Id: "n1", Name: "shop_default" }] },
+      "GET /nodes": { json: [node(running.NodeID!)] },
       "GET /tasks": { json: [running] },
       [`GET /tasks/${running.ID}`]: () =>
         ++requests < 3 ? { json: running } : { status: 404, message: "task not found" },
@@ -169,6 +170,7 @@ test("stack rm --timeout: keeps the secrets and exits with 1 if tasks are still 
       "GET /secrets": { json: [{ ID: "s1", Spec: { Name: "shop_key" } }] },
       "GET /configs": { json: [] },
       "GET /networks": { json: [] },
+      "GET /nodes": { json: [node(running.NodeID!)] },
       "GET /tasks": { json: [running] },
       [`GET /tasks/${running.ID}`]: { json: running },
       "DELETE /services/shop_web": { json: undefined, status: 204 },
@@ -178,4 +180,26 @@ test("stack rm --timeout: keeps the secrets and exits with 1 if tasks are still 
   t.is(code, 1);
   t.regex(stderr, /1 task of stack shop still running after 5s/);
   t.false(daemon.calls.includes("DELETE /secrets/s1"));
+});
+
+test("stack rm: warns about the tasks of a down node instead of waiting for them", async (t) => {
+  const running = task(1, "running", { NodeID: "n1" });
+  const down = { ...node("n1"), Description: { Hostname: "lost" }, Status: { State: "down" } };
+  const { code, stderr, daemon } = await skein(["stack", "rm", "--timeout", "5s", "shop"], {
+    routes: {
+      "GET /services": { json: [service({ Name: "shop_web" })] },
+      "GET /secrets": { json: [{ ID: "s1", Spec: { Name: "shop_key" } }] },
+      "GET /configs": { json: [] },
+      "GET /networks": { json: [] },
+      "GET /nodes": { json: [down] },
+      "GET /tasks": { json: [running] },
+      [`GET /tasks/${running.ID}`]: { json: running },
+      "DELETE /services/shop_web": { json: undefined, status: 204 },
+      "DELETE /secrets/s1": { json: undefined, status: 204 },
+    },
+  });
+
+  t.is(code, 0);
+  t.regex(stderr, /^Not waiting for 1 task on node lost, which is down\./);
+  t.true(daemon.calls.includes("DELETE /secrets/s1"));
 });
