@@ -115,7 +115,8 @@ echo "credentials not found in native keychain"; exit 1
 `;
       await writeFile(join(folder, `docker-credential-${name}`), script, { mode: 0o755 });
     }
-    await body({ PATH: `${folder}:${process.env["PATH"] ?? ""}` });
+    // With an unreadable folder on the user's PATH, a missing helper would yield EACCES.
+    await body({ PATH: `${folder}:/usr/bin:/bin` });
   } finally {
     await rm(folder, { recursive: true });
   }
