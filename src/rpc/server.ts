@@ -214,7 +214,7 @@ export class RpcServer {
     await Promise.all([closed, ...drained]);
     force();
     // Node.js 24 reports the streams of a closed connection as cancelled only in a later turn.
-    for (const abort of [...this.#state.unaryAborts]) abort();
+    for (const abort of [...(this.#state.unaryAborts ?? [])]) abort();
   }
 }
 

@@ -27,7 +27,7 @@ export interface FailureDetectorDeps {
   readonly stallMs: () => number;
   readonly managers: () => readonly WeightedPeer[];
   readonly isLost: (nodeId: string) => boolean;
-  readonly wasInterrupted: (nodeId: string, sinceMs: number) => boolean;
+  readonly wasInterrupted?: (nodeId: string, sinceMs: number) => boolean;
   readonly leaderlessMs: () => number;
   readonly tookOver: () => boolean;
   readonly options: DispatcherOptions;
@@ -226,7 +226,8 @@ export class FailureDetector {
     }
     const forwarder = this.#forwarders.get(nodeId);
     this.#forwarders.delete(nodeId);
-    if (forwarder !== undefined && this.#deps.wasInterrupted(forwarder.id, forwarder.atMs)) {
+    const wasInterrupted = this.#deps.wasInterrupted ?? this.#deps.isLost;
+    if (forwarder !== undefined && wasInterrupted(forwarder.id, forwarder.atMs)) {
       // The forwarding manager may have caused the silence, even if it is back or Raft has not
       // given it up yet. Allow the node time to fail over.
       this.#switching.add(nodeId);

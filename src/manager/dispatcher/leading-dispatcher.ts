@@ -67,7 +67,7 @@ export class LeadingDispatcher {
       managers,
       stallMs,
       isLost: deps.isLost,
-      wasInterrupted: deps.wasInterrupted ?? deps.isLost,
+      ...(deps.wasInterrupted && { wasInterrupted: deps.wasInterrupted }),
       leaderlessMs: deps.leaderlessMs ?? (() => 0),
       tookOver: deps.tookOver ?? (() => false),
       options,

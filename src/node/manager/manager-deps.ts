@@ -41,7 +41,7 @@ export interface ManagerOptions {
   /** Persists the addresses of the managers that a forced cluster has abandoned. */
   readonly saveFormerManagers: (addresses: readonly string[]) => void;
   /** Receives the `host:port` of a leader that calls this node because it is missing. */
-  readonly onInvited: (address: string) => void;
+  readonly onInvited?: (address: string) => void;
 }
 
 /** Dependencies of a manager whose port and log are open. */

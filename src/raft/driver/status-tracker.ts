@@ -18,11 +18,11 @@ export class StatusTracker {
   readonly #steadySinceMs = new Map<RaftId, number>();
   readonly #gapMs: number;
 
-  constructor(driver: Driver, registry: MemberRegistry, clock: Clock, timing: RaftTiming) {
+  constructor(driver: Driver, registry: MemberRegistry, clock: Clock, timing?: RaftTiming) {
     this.#driver = driver;
     this.#registry = registry;
     this.#clock = clock;
-    this.#gapMs = timing.tickMs * timing.heartbeatTicks + LATE_RESPONSE_MS;
+    this.#gapMs = (timing ? timing.tickMs * timing.heartbeatTicks : 0) + LATE_RESPONSE_MS;
   }
 
   recordContact(peer: RaftId): void {

@@ -79,7 +79,7 @@ class MultiplexServer {
     this.#stream.on("cancelled", this.#disconnect);
     stopsOf(stopping).add(this.#stop);
     rechecks.add(this.#recheck);
-    unaryAborts.add(this.#disconnect);
+    unaryAborts?.add(this.#disconnect);
     if (this.#stream.cancelled) this.#end(DISCONNECTED);
     else if (stopping.aborted) this.#stop();
     else this.#recheck();
@@ -112,7 +112,7 @@ class MultiplexServer {
     const { stopping, rechecks, unaryAborts, log } = this.#state;
     stopsOf(stopping).delete(this.#stop);
     rechecks.delete(this.#recheck);
-    unaryAborts.delete(this.#disconnect);
+    unaryAborts?.delete(this.#disconnect);
     for (const callId of this.#calls.keys()) this.#cancel(callId);
     if (!this.#stream.cancelled)
       this.#stream.emit("error", grpcStatusOf(callStatusOf(error, this.#stream.getPath(), log)));

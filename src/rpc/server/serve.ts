@@ -37,7 +37,7 @@ export interface ServerState {
   /** One callback per open stream, which ends the stream if it is no longer authorized. */
   readonly rechecks: Set<() => void>;
   /** Callbacks that abort the unary calls in flight, for the end of the shutdown grace period. */
-  readonly unaryAborts: Set<() => void>;
+  readonly unaryAborts?: Set<() => void>;
   /** Paces the cleanup of server streams, because a lost rack cancels thousands at once. */
   readonly cancelLimit?: TurnLimit;
 }
@@ -162,7 +162,7 @@ async function inContext<T>(
   (call as EventEmitter).once("cancelled", onCancelled);
   if (call.cancelled) cancel();
   // Unary calls may finish during the shutdown grace period.
-  if (method.kind === "unary") unaryAborts.add(cancel);
+  if (method.kind === "unary") unaryAborts?.add(cancel);
   else {
     if (stopping.aborted) stop();
     stopsOf(stopping).add(stop);
@@ -173,7 +173,7 @@ async function inContext<T>(
   } catch (error) {
     throw failureOf(error, controller.reason);
   } finally {
-    if (method.kind === "unary") unaryAborts.delete(cancel);
+    if (method.kind === "unary") unaryAborts?.delete(cancel);
     else {
       stopsOf(stopping).delete(stop);
       rechecks.delete(recheck);
