@@ -1,5 +1,6 @@
 import { UpdateConfig_UpdateOrder, type Service, type ServiceSpec } from "../generated/types.ts";
 import { parseDurationMs } from "../duration-text.ts";
+import { findPatienceError } from "./patience.ts";
 
 // Options that have no field in Swarm's specs are service labels (not container labels), because
 // all managers and tools preserve labels.
@@ -47,7 +48,7 @@ export function findOptionError(labels: Readonly<Record<string, string>>): strin
       return `label ${label}=${value}: it must be a duration such as 90s or 10m`;
     }
   }
-  return undefined;
+  return findPatienceError(labels);
 }
 
 /** True if a task on a drained node keeps running until its replacement is running. */
