@@ -3,7 +3,8 @@ import type { ContainerSpec, Mount, Ulimit } from "../engine-api/container.ts";
 import type { PortConfig } from "../engine-api/network.ts";
 import type { GenericResource, Preference } from "../engine-api/task.ts";
 
-/** If a key is both added and removed, adding wins. */
+// Removals apply first, so `--x-rm KEY --x-add KEY` replaces the entry in any order of the flags.
+
 export function changedLabels(
   current: Labels | undefined,
   added: readonly (readonly [key: string, value: string])[] = [],
@@ -20,7 +21,7 @@ export function changedStrings(
   added: readonly string[] = [],
   removed: readonly string[] = [],
 ): readonly string[] {
-  return [...new Set([...current, ...added])].filter((text) => !removed.includes(text));
+  return [...new Set([...current.filter((text) => !removed.includes(text)), ...added])];
 }
 
 /** An added mount replaces an existing mount with the same target. */
@@ -29,9 +30,18 @@ export function changedMounts(
   added: readonly Mount[] = [],
   removed: readonly string[] = [],
 ): readonly Mount[] {
-  const byTarget = new Map([...current, ...added].map((mount) => [mount.Target, mount]));
-  for (const target of removed) byTarget.delete(target);
-  return [...byTarget.values()];
+  return changedByKey(current, added, removed, (mount) => mount.Target);
+}
+
+/** An added item replaces the item with the same key. */
+function changedByKey<T>(
+  current: readonly T[],
+  added: readonly T[],
+  removed: readonly string[],
+  keyOf: (item: T) => string,
+): readonly T[] {
+  const remaining = current.filter((item) => !removed.includes(keyOf(item)));
+  return [...new Map([...remaining, ...added].map((item) => [keyOf(item), item])).values()];
 }
 
 export function changedPreferences(
@@ -57,7 +67,7 @@ export function changedPorts(
   const remaining = current.filter(
     (port) => !removed.some((other) => targetKey(other) === targetKey(port)),
   );
-  const keys = new Set(current.map(fullKey));
+  const keys = new Set(remaining.map(fullKey));
   return [...remaining, ...added.filter((port) => !keys.has(fullKey(port)))];
 }
 
@@ -79,15 +89,11 @@ export function changedUlimits(
   added: readonly Ulimit[] = [],
   removed: readonly string[] = [],
 ): readonly Ulimit[] {
-  const byName = new Map([...current, ...added].map((limit) => [limit.Name, limit]));
-  for (const name of removed) byName.delete(name);
-  return [...byName.values()].sort((a, b) => (a.Name < b.Name ? -1 : 1));
+  const limits = changedByKey(current, added, removed, (limit) => limit.Name);
+  return limits.toSorted((a, b) => (a.Name < b.Name ? -1 : 1));
 }
 
-/**
- * Updates `ip host` entries. A removal is `host:ip`, or `host` for all its addresses, and does not
- * affect entries added in the same update.
- */
+/** Updates `ip host` entries. A removal is `host:ip`, or `host` for all its addresses. */
 export function changedHosts(
   current: readonly string[] = [],
   added: readonly string[] = [],
@@ -127,8 +133,8 @@ export function changedGenericResources(
   added: readonly GenericResource[] = [],
   removed: readonly string[] = [],
 ): readonly GenericResource[] {
-  const byKind = new Map([...groupedByKind(current), ...groupedByKind(added)]);
-  for (const kind of removed) byKind.delete(kind);
+  const remaining = current.filter((resource) => !removed.includes(kindOf(resource)));
+  const byKind = new Map([...groupedByKind(remaining), ...groupedByKind(added)]);
   return [...byKind.values()].flat();
 }
 

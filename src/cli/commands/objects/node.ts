@@ -24,6 +24,7 @@ import { escapeForTerminal } from "../../format/terminal-text.ts";
 import { nodePretty } from "../../format/objects/node-pretty.ts";
 import { nodeRow, NODE_STYLE, sortNodes } from "../../format/objects/node-rows.ts";
 import { waitUntilDrained } from "../../progress/wait-drained.ts";
+import { changedLabels } from "../../spec/changed-lists.ts";
 import { nameTasks } from "../../client/task-names.ts";
 import { LISTING_FLAGS, printTasks, TASK_LISTING_FLAGS } from "../listing-flags.ts";
 
@@ -128,7 +129,7 @@ const update = defineCommand({
       ...spec,
       ...(flags.role !== undefined && { Role: flags.role }),
       ...(flags.availability !== undefined && { Availability: flags.availability }),
-      Labels: changedLabels(spec.Labels ?? {}, flags.labelAdd ?? [], flags.labelRm ?? []),
+      Labels: changedNodeLabels(spec.Labels ?? {}, flags.labelAdd ?? [], flags.labelRm ?? []),
     }));
     stdout.write(`${name}\n`);
     if (flags.wait !== true) return;
@@ -265,16 +266,15 @@ async function updateNode(
   }
 }
 
-function changedLabels(
+function changedNodeLabels(
   labels: Labels,
   added: readonly (readonly [key: string, value: string])[],
   removed: readonly string[],
 ): Labels {
-  const changed = new Map([...Object.entries(labels), ...added]);
-  for (const key of removed) {
-    if (!changed.delete(key)) refuse(`key ${key} doesn't exist in node's labels`);
-  }
-  return Object.fromEntries(changed);
+  const known = new Set([...Object.keys(labels), ...added.map(([key]) => key)]);
+  const unknown = removed.find((key) => !known.has(key));
+  if (unknown !== undefined) refuse(`key ${unknown} doesn't exist in node's labels`);
+  return changedLabels(labels, added, removed) ?? {};
 }
 
 async function setRoles(

@@ -18,7 +18,7 @@ export const update = defineCommand({
   details:
     "Changes only the specified settings, replaces tasks according to the update policy, and " +
     "waits until the new tasks are running. Exits with 1 if the update is paused or rolled " +
-    "back.",
+    "back. All -rm flags apply before the -add flags.",
   examples: [
     ["skein service update --image nginx:1.27 web", "Roll out a new image"],
     ["skein service update --env-add DEBUG=1 --env-rm TRACE web", "Change variables"],

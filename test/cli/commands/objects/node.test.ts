@@ -34,6 +34,13 @@ test("node update: changes only the fields set by flags", async (t) => {
   });
 });
 
+test("node update: --label-rm applies before --label-add", async (t) => {
+  const line = "node update --label-add a=new --label-rm a --label-rm c --label-add c=d n1";
+  const { daemon } = await skein(line.split(" "), { routes: ROUTES });
+
+  t.like(daemon.requests.at(-1)?.body, { Labels: { a: "new", c: "d" } });
+});
+
 test("node update: rejects removing a nonexistent label", async (t) => {
   const { code, stderr, daemon } = await skein(["node", "update", "--label-rm", "x", "n1"], {
     routes: ROUTES,
