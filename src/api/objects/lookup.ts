@@ -1,4 +1,5 @@
 import {
+  NodeStatus_State,
   makeGetNodeRequest,
   makeGetServiceRequest,
   makeGetTaskRequest,
@@ -21,7 +22,11 @@ interface Finder<T> {
   readonly byId: (id: string) => Promise<T | undefined>;
   readonly byName: (name: string) => Promise<readonly T[]>;
   readonly byPrefix: (prefix: string) => Promise<readonly T[]>;
+  /** Describes a match in the error for an ambiguous input. */
+  readonly describe?: (object: T) => string;
 }
+
+const MAX_LISTED_MATCHES = 5;
 
 /**
  * Resolves `input` to one object: by id, then by name, then by id prefix. Source: moby
@@ -35,7 +40,10 @@ export async function lookUp<T>(finder: Finder<T>, input: string): Promise<T> {
   const [only] = found;
   if (only === undefined) throw new ApiError(404, `${finder.kind} ${input} not found`);
   if (found.length > 1) {
-    return badRequest(`${finder.kind} ${input} is ambiguous (${found.length} matches found)`);
+    // Docker's message, followed by the remedy.
+    const text = `${finder.kind} ${input} is ambiguous (${found.length} matches found)`;
+    const matches = finder.describe && found.slice(0, MAX_LISTED_MATCHES).map(finder.describe);
+    return badRequest(matches ? `${text}: use an ID, such as ${matches.join(" or ")}` : text);
   }
   return only;
 }
@@ -101,6 +109,8 @@ export function findNode(control: ControlCall, input: string, signal: AbortSigna
   return lookUp(
     {
       kind: "node",
+      describe: ({ id, status }) =>
+        `${id} (${status?.state === NodeStatus_State.DOWN ? "down" : "not down"})`,
       byId: (nodeId) =>
         ignoreNotFound(
           control(GetNode, makeGetNodeRequest({ nodeId }), signal).then(({ node }) => node),
