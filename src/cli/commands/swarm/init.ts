@@ -33,7 +33,7 @@ const FLAGS = {
   caCert: textFlag("ca-cert", "File of your own root certificate (PEM)", { takes: "file" }),
   caKey: textFlag("ca-key", "File of that root's private key (PEM)", { takes: "file" }),
   externalCa: EXTERNAL_CA_FLAG,
-  dispatcherHeartbeat: durationFlag("dispatcher-heartbeat", "Node heartbeat interval"),
+  dispatcherHeartbeat: durationFlag("dispatcher-heartbeat", "Node heartbeat interval (default 1s)"),
   autolock: switchFlag("autolock", "Require an unlock key to restart a manager, and print the key"),
   forceNewCluster: switchFlag(
     "force-new-cluster",

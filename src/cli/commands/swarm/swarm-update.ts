@@ -25,7 +25,7 @@ const FLAGS = {
   ),
   dispatcherHeartbeat: durationFlag(
     "dispatcher-heartbeat",
-    "Node heartbeat interval; a node is marked down after three missed heartbeats",
+    "Node heartbeat interval (initially 1s); a node is marked down after three missed heartbeats",
   ),
   externalCa: EXTERNAL_CA_FLAG,
   logDriver: textFlag(
@@ -59,7 +59,10 @@ export const update = defineCommand({
   details: "Changes only the specified swarm-wide settings.",
   examples: [
     ["skein swarm update --task-history-limit 2", "Keep fewer finished tasks"],
-    ["skein swarm update --dispatcher-heartbeat 2s", "Detect failed nodes sooner"],
+    [
+      "skein swarm update --dispatcher-heartbeat 2s",
+      "Mark a silent node down after 6s instead of 3s",
+    ],
     [
       "skein swarm update --log-driver json-file --log-opt max-size=10m",
       "Limit the size of container logs",
