@@ -5,6 +5,7 @@ import { rigTests } from "./rig/guard.ts";
 import { installPackages, onPath } from "./rig/prerequisites.ts";
 import { Rig } from "./rig/rig.ts";
 import { attempt, until, type Outcome } from "./rig/shell.ts";
+import { Cluster } from "./skein/cluster.ts";
 import { Daemon } from "./skein/daemon.ts";
 
 const rigTest = await rigTests();
@@ -65,6 +66,23 @@ rigTest("doctor: a good host passes, and each fault fails with its fix", async (
   await host.killEngine();
   fails(await doctor(joiner, otherPorts), /engine +failed .*systemctl start docker/);
 });
+
+rigTest(
+  "doctor: a worker without managers names them, and does not blame its own port",
+  async (t) => {
+    await using cluster = await Cluster.up({ hosts: 2 }, { managers: 1, nodes: 2 });
+    const [manager, worker] = cluster.daemons as [Daemon, Daemon];
+    await manager.kill();
+    await until("the worker listens for managers", async () =>
+      (await worker.host.exec(["ss", "-lnt"])).includes(":2377 "),
+    );
+    const { code, stdout } = await doctor(worker);
+
+    t.is(code, 1);
+    t.regex(stdout, /2377\/tcp +ok +in use by skeind/);
+    t.regex(stdout, new RegExp(`daemon +failed .*Start the managers \\(${manager.host.address}`));
+  },
+);
 
 rigTest("missing nft: every diagnostic names the install command, and the fix works", async (t) => {
   await using rig = await Rig.up({ hosts: 1 });

@@ -51,7 +51,7 @@ export function diagnose(facts: HostFacts): readonly Finding[] {
     ...(daemon?.usesProcessEngine === true ? [] : networkFindings(network)),
     ...ports.map((each) => ({
       check: `port ${each.port}/${each.protocol}`,
-      ...portVerdict(each, daemon?.role),
+      ...portVerdict(each, daemon),
     })),
     { check: "clock", ...clockVerdict(facts) },
     { check: "mtu", ...mtuVerdict(facts) },
@@ -64,8 +64,18 @@ export function diagnose(facts: HostFacts): readonly Finding[] {
 function daemonVerdict(daemon: DaemonFacts | undefined): Verdict {
   if (!daemon) return warning("skeind does not answer: run 'systemctl start skeind'");
   if (daemon.error !== "") return failed(daemon.error);
+  if (daemon.role && daemon.hasSession === false) return failed(noSessionText(daemon));
   if (daemon.warnings.length > 0) return warning(daemon.warnings.join("; "));
   return ok(daemon.role ? `running as a ${daemon.role}` : "running, not in a swarm");
+}
+
+function noSessionText({ role, managers = [] }: DaemonFacts): string {
+  const known = managers.length > 0 ? ` (${managers.join(", ")})` : "";
+  const otherwise =
+    role === "worker"
+      ? "If they have new addresses, run 'skein rejoin HOST:PORT'"
+      : "If most are lost, see docs/troubleshooting-managers.md";
+  return `running as a ${role ?? "node"}, but no leader answers; containers keep running. Start the managers${known}, or test the connection with 'skein doctor HOST:PORT'. ${otherwise}`;
 }
 
 function engineVerdict({ engine, daemon }: HostFacts): Verdict {
@@ -108,17 +118,27 @@ function networkFindings(network: NetworkFacts): readonly Finding[] {
   ];
 }
 
-function portVerdict({ purpose, isInUse, owner }: PortFacts, role: DaemonFacts["role"]): Verdict {
+function portVerdict(port: PortFacts, daemon: DaemonFacts | undefined): Verdict {
+  const { purpose, isInUse, owner } = port;
   if (!isInUse) return ok("free");
+  const role = daemon?.role;
   const isTunnel = purpose === "overlay" || purpose === "encryption";
   const isExpected = isTunnel
     ? role !== undefined && (owner === undefined || owner.name === "wireguard-go")
     : role === "manager";
   if (isExpected) return ok(`in use, as expected on a ${role ?? "node"}`);
+  if (daemon && isHeldByDaemon(port, daemon)) return ok("in use by skeind");
   const remedy = PORT_REMEDIES[purpose];
   if (owner) return failed(`in use by ${owner.name} (pid ${owner.pid}): stop it, ${remedy}`);
   const search = isTunnel ? "'ss -lnup' or 'ip -d link'" : "'ss -lntup'";
   return failed(`in use: find its owner with ${search} and stop it, ${remedy}`);
+}
+
+/** A worker without a session listens on its cluster port, so that a restored manager can call it. */
+function isHeldByDaemon({ purpose, owner }: PortFacts, daemon: DaemonFacts): boolean {
+  const { pids = [], role, hasSession } = daemon;
+  if (owner && pids.length > 0) return pids.includes(owner.pid);
+  return purpose === "cluster" && role === "worker" && hasSession !== true;
 }
 
 function clockVerdict({ manager, isClockSynchronized }: HostFacts): Verdict {

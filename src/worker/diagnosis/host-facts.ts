@@ -25,6 +25,12 @@ export interface DaemonFacts {
   readonly usesProcessEngine: boolean;
   readonly error: string;
   readonly warnings: readonly string[];
+  /** Processes that hold the daemon's socket. Empty without `ss` or root. */
+  readonly pids?: readonly number[];
+  /** False if the agent has no session with a leader. Undefined if the daemon does not report it. */
+  readonly hasSession?: boolean | undefined;
+  /** Manager addresses that the daemon knows. */
+  readonly managers?: readonly string[];
 }
 
 export type EngineFacts = { readonly socket: string } & (

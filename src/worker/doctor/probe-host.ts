@@ -15,7 +15,7 @@ import type {
 import { JsonView } from "../engine/json-view.ts";
 import { outputOf, realPrograms, type Run } from "../network/kernel/programs.ts";
 import { probeManager } from "./probe-manager.ts";
-import { probeNetwork, probePort, probeUplink } from "./probe-network.ts";
+import { probeNetwork, probePort, probeSocketOwners, probeUplink } from "./probe-network.ts";
 import { probe } from "./probe.ts";
 
 export interface ProbeOptions {
@@ -29,6 +29,8 @@ export interface ProbeOptions {
 }
 
 const GOSSIP_PORT = 7946;
+const SESSION_ATTEMPTS = 3;
+const SESSION_POLL_MS = 1_000;
 
 /** Probes the host of this process. Needs neither a daemon nor an engine. */
 export async function probeHost(options: ProbeOptions, signal: AbortSignal): Promise<HostFacts> {
@@ -36,7 +38,7 @@ export async function probeHost(options: ProbeOptions, signal: AbortSignal): Pro
   const { managerAddress: address } = options;
   const ports = await Promise.all(portsOf(options).map((port) => probePort(run, port, signal)));
   const [daemon, engine, network, isClockSynchronized, manager] = await Promise.all([
-    probeDaemon(options.daemonSocket, signal),
+    probeDaemon(run, options.daemonSocket, signal),
     probeEngine(options.dockerSocket, signal),
     probeNetwork(run, signal),
     probeClock(run, signal),
@@ -77,20 +79,46 @@ function fetchJson(
   return probe(signal, async (deadline) => {
     // An empty path would make Node.js connect to localhost over TCP.
     if (socketPath === "") return { error: "ENOENT" };
-    const request = get({ socketPath, path, agent: false, signal: deadline });
-    request.on("error", () => undefined); // Reported by the step that is waiting.
-    const [response] = (await once(request, "response")) as [IncomingMessage];
+    const response = await fetchResponse(socketPath, path, deadline);
     const info = JsonView.parse(await text(response));
     if (info.at(requiredField).exists) return info;
     return { error: `unexpected response with status ${response.statusCode ?? 0}` };
   });
 }
 
+async function fetchResponse(
+  socketPath: string,
+  path: string,
+  signal: AbortSignal,
+): Promise<IncomingMessage> {
+  const request = get({ socketPath, path, agent: false, signal });
+  request.on("error", () => undefined); // Reported by the step that is waiting.
+  const [response] = (await once(request, "response")) as [IncomingMessage];
+  return response;
+}
+
+/** Asks several times, because a session is briefly missing after a join, restart or election. */
+async function probeSession(socket: string, signal: AbortSignal): Promise<boolean | undefined> {
+  for (let attempt = 1; ; attempt++) {
+    const checks = await probe(signal, async (deadline) =>
+      text(await fetchResponse(socket, "/readyz?verbose", deadline)),
+    );
+    if (typeof checks !== "string" || !checks.includes("]session ")) return undefined;
+    if (checks.includes("[+]session ")) return true;
+    if (attempt === SESSION_ATTEMPTS) return false;
+    await realClock.sleep(SESSION_POLL_MS, signal);
+  }
+}
+
 function isInSwarm(info: JsonView): boolean {
   return !["", "inactive"].includes(info.at("Swarm", "LocalNodeState").text());
 }
 
-async function probeDaemon(socket: string, signal: AbortSignal): Promise<DaemonFacts | undefined> {
+async function probeDaemon(
+  run: Run,
+  socket: string,
+  signal: AbortSignal,
+): Promise<DaemonFacts | undefined> {
   const info = await fetchInfo(socket, signal);
   if ("error" in info) return undefined;
   const swarm = info.at("Swarm");
@@ -109,6 +137,12 @@ async function probeDaemon(socket: string, signal: AbortSignal): Promise<DaemonF
       .at("Warnings")
       .items()
       .map((each) => each.text().replace(/^WARNING: /, "")),
+    pids: await probeSocketOwners(run, socket, signal),
+    hasSession: await probeSession(socket, signal),
+    managers: swarm
+      .at("RemoteManagers")
+      .items()
+      .map((each) => each.at("Addr").text()),
   };
 }
 

@@ -1,4 +1,4 @@
-import { readFile } from "node:fs/promises";
+import { readFile, realpath } from "node:fs/promises";
 import { getuid } from "node:process";
 import { messageOf } from "../../base/errors.ts";
 import type { HostFacts, NetworkFacts, Port, PortFacts } from "../diagnosis/host-facts.ts";
@@ -44,6 +44,21 @@ export async function probePort(run: Run, target: Port, signal: AbortSignal): Pr
   const sockets = await outputOf(run, argv, "", signal).catch(() => "");
   const [, name, pid] = /\("([^"]+)",pid=(\d+)/.exec(sockets) ?? [];
   return { ...target, isInUse, owner: name === undefined ? undefined : { name, pid: Number(pid) } };
+}
+
+/** Returns the processes that listen on a Unix socket. */
+export async function probeSocketOwners(
+  run: Run,
+  path: string,
+  signal: AbortSignal,
+): Promise<readonly number[]> {
+  // The client may reach the socket through a link, such as /var/run.
+  const wanted = await realpath(path).catch(() => path);
+  const sockets = await outputOf(run, ["ss", "-lnp", "--unix"], "", signal).catch(() => "");
+  return sockets
+    .split("\n")
+    .filter((line) => line.includes(` ${path} `) || line.includes(` ${wanted} `))
+    .flatMap((line) => [...line.matchAll(/,pid=(\d+)/g)].map(([, pid]) => Number(pid)));
 }
 
 /** Finds the interface that has `address`, or else that of the default route. */

@@ -12,6 +12,8 @@ const engine = {
 };
 const manager = { address: "m:2377", isManager: true, isCertificateCurrent: true, skewMs: 0 };
 const tunnel = { purpose: "overlay", protocol: "udp", port: 4789, isInUse: true } as const;
+const stranded = { ...worker, pids: [5], hasSession: false, managers: ["m:2377"] };
+const cluster = { purpose: "cluster", protocol: "tcp", port: 2377, isInUse: true } as const;
 const GOOD: HostFacts = {
   daemon,
   engine,
@@ -63,6 +65,18 @@ const CASES: Record<string, readonly [Partial<HostFacts>, RegExp]> = {
   "a process on a member's tunnel port fails": [
     { daemon: worker, ports: [{ ...tunnel, owner: { name: "nc", pid: 7 } }] },
     /failed in use by nc \(pid 7\)/,
+  ],
+  "a worker without managers names them, and its own port passes": [
+    { daemon: stranded, ports: [{ ...cluster, owner: { name: "node", pid: 5 } }] },
+    /^daemon failed .*Start the managers \(m:2377\).*skein rejoin.*$/,
+  ],
+  "the cluster port of a worker without managers passes if its owner is unknown": [
+    { daemon: { ...stranded, pids: [] }, ports: [cluster] },
+    /^daemon failed .*$/,
+  ],
+  "another process on the cluster port of a worker without managers fails": [
+    { daemon: stranded, ports: [{ ...cluster, owner: { name: "node", pid: 7 } }] },
+    /^port 2377\/tcp failed in use by node \(pid 7\)/m,
   ],
   "an unsynchronized clock is a warning": [{ isClockSynchronized: false }, /^clock warning .*ntp/],
   "a minute of skew is a warning": [
