@@ -13,6 +13,7 @@ export async function nameTasks(
 ): Promise<readonly NamedTask[]> {
   const services = new Map<string, string>();
   const nodes = new Map<string, string>();
+  const downIds = new Set<string>();
   if (resolve) {
     for (const id of new Set(tasks.map((task) => task.ServiceID))) {
       const service = await findObject<Service>(client, `/services/${id}`);
@@ -21,6 +22,7 @@ export async function nameTasks(
     for (const id of new Set(tasks.map((task) => task.NodeID ?? "").filter((id) => id !== ""))) {
       const node = await findObject<Node>(client, `/nodes/${id}`);
       if (node) onNode?.(node);
+      if (node?.Status.State === "down") downIds.add(id);
       const name = node?.Spec.Name ?? node?.Description.Hostname;
       if (name) nodes.set(id, name);
     }
@@ -34,6 +36,7 @@ export async function nameTasks(
         ? `${services.get(serviceId) ?? serviceId}.${suffix}`
         : `${serviceId}.${suffix}`,
       node: nodes.get(nodeId) ?? nodeId,
+      isNodeDown: downIds.has(nodeId),
     };
   });
 }

@@ -2,6 +2,10 @@ import type { Node } from "../engine-api/node.ts";
 import type { Service } from "../engine-api/service.ts";
 import type { Task } from "../engine-api/task.ts";
 import { timeOrder } from "../format/ago.ts";
+import { isCurrent } from "./task-failure.ts";
+
+/** Longest list of node names in a message. */
+const MAX_NAMES = 3;
 
 /** Task states in lifecycle order. Tasks in other states are ignored. */
 const STATES = [
@@ -45,6 +49,15 @@ export interface Assessment {
   readonly isJob: boolean;
   /** True for an incomplete job whose tasks have all terminated. */
   readonly isStuck: boolean;
+  /** Tasks that should run on nodes that are down. Their states are stale. */
+  readonly lost?: readonly LostTask[];
+}
+
+export interface LostTask {
+  readonly id: string;
+  readonly node: string;
+  /** True if the service cannot converge until the node returns or the task is replaced. */
+  readonly isAwaited: boolean;
 }
 
 /**
@@ -64,12 +77,16 @@ export function assess(
   const eligibleNodeIds = new Set(
     nodes.filter((node) => isEligibleNode(node, isGlobal)).map((node) => node.ID),
   );
-  const eligible = tasks.filter(
-    ({ NodeID: nodeId = "", JobIteration: job }) =>
-      (nodeId === "" ? !isGlobal : eligibleNodeIds.has(nodeId)) &&
-      (!isJob || (job?.Index ?? 0) === iteration),
+  const latest = tasks.filter(({ JobIteration: job }) => !isJob || (job?.Index ?? 0) === iteration);
+  const eligible = latest.filter(({ NodeID: nodeId = "" }) =>
+    nodeId === "" ? !isGlobal : eligibleNodeIds.has(nodeId),
   );
   const bySlot = currentTasks(eligible, isGlobal);
+  const lost = lostTasks(latest, nodes, (task) => {
+    const successor = bySlot.get(slotKey(task, isGlobal));
+    return !isGlobal && !(successor && isCurrent(successor));
+  });
+  const isAwaiting = lost.some(({ isAwaited }) => isAwaited);
   const goal = isJob ? "complete" : "running";
   const done = [...bySlot.values()].filter((task) => isDone(task, goal)).length;
   const wanted = isGlobal
@@ -83,8 +100,40 @@ export function assess(
       .map(([key, task]) => viewOf(key, task, eligible, { goal, isGlobal })),
     converged: done === wanted,
     isJob,
-    isStuck: isJob && done !== wanted && eligible.length > 0 && eligible.every(isTerminated),
+    isStuck:
+      isJob &&
+      done !== wanted &&
+      !isAwaiting &&
+      eligible.length > 0 &&
+      eligible.every(isTerminated),
+    lost,
   };
+}
+
+function lostTasks(
+  tasks: readonly Task[],
+  nodes: readonly Node[],
+  isAwaited: (task: Task) => boolean,
+): readonly LostTask[] {
+  const downNames = new Map(
+    nodes
+      .filter(({ Status: status }) => status.State === "down")
+      .map(({ ID: id, Description: description }) => [id, description.Hostname ?? id]),
+  );
+  return tasks.flatMap((task) => {
+    const node = downNames.get(task.NodeID ?? "");
+    return node !== undefined && isCurrent(task)
+      ? { id: task.ID, node, isAwaited: isAwaited(task) }
+      : [];
+  });
+}
+
+/** Names the down nodes that the service waits for. Returns undefined if there are none. */
+export function describeDownNodes({ lost = [] }: Assessment): string | undefined {
+  const names = [...new Set(lost.flatMap(({ node, isAwaited }) => (isAwaited ? node : [])))];
+  if (names.length === 0) return undefined;
+  const more = names.length > MAX_NAMES ? ` and ${names.length - MAX_NAMES} more` : "";
+  return `${names.slice(0, MAX_NAMES).join(", ")}${more} ${names.length === 1 ? "is" : "are"} down`;
 }
 
 /** Picks one task per slot: lowest desired state first, then lowest actual state. */

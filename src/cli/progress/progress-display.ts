@@ -1,6 +1,6 @@
 import { escapeForTerminal } from "../format/terminal-text.ts";
 import type { TextOutput } from "../cli-environment.ts";
-import { slotProblem, type Assessment, type SlotView } from "./assess.ts";
+import { describeDownNodes, slotProblem, type Assessment, type SlotView } from "./assess.ts";
 
 /** With more slots, only the total is shown. Source: docker, progress.go maxProgressBars. */
 const MAX_BARS = 20;
@@ -32,7 +32,12 @@ export class ProgressDisplay {
   }
 
   show(assessment: Assessment, notes: ProgressNotes): void {
-    const lines = [headline(assessment, notes), ...this.#bars(assessment), ...verifyLines(notes)];
+    const lines = [
+      headline(assessment, notes),
+      ...this.#bars(assessment),
+      ...downNodeLines(assessment),
+      ...verifyLines(notes),
+    ];
     if (this.#output.isTerminal) this.#redraw(lines);
     else this.#append(lines);
   }
@@ -103,6 +108,11 @@ function headline({ done, wanted, isJob }: Assessment, { rollingBack }: Progress
   if (wanted === undefined) return { id: "overall progress", text: "waiting for new tasks" };
   const text = `${done} out of ${wanted} tasks`;
   return { id: "overall progress", text: rollingBack ? `rolling back update: ${text}` : text };
+}
+
+function downNodeLines(assessment: Assessment): readonly Line[] {
+  const text = describeDownNodes(assessment);
+  return text === undefined ? [] : [{ id: "waiting", text }];
 }
 
 function verifyLines({ verify }: ProgressNotes): readonly Line[] {

@@ -8,6 +8,8 @@ export const SERVICE_STALL_MS = 30_000;
 export const STACK_STALL_MS = 120_000;
 /** After this many failures in a slot, further attempts do not count as progress. */
 const CRASH_LOOP_FAILURES = 3;
+/** Extra time for a task on a down node, which is replaced only after the cluster's patience. */
+const DOWN_NODE_MS = 30_000;
 const NS_PER_MS = 1e6;
 
 export interface Observation {
@@ -44,23 +46,26 @@ export class StallDetector {
     const newFailures = recordFailures(history, service, tasks);
     const isLooping = (task: Task): boolean =>
       (history.failures.get(slotOf(service, task))?.size ?? 0) >= CRASH_LOOP_FAILURES;
+    const { lost = [] } = assessment;
+    const lostIds = new Set(lost.map(({ id }) => id));
+    const awaitsNode = lost.some(({ isAwaited }) => isAwaited);
     // Pulls, health checks and running jobs may take any time.
     const busy = tasks
-      .filter((task) => isCurrent(task) && !isBlocked(task))
+      .filter((task) => isCurrent(task) && !isBlocked(task) && !lostIds.has(task.ID))
       .filter((task) => assessment.isJob || task.Status.State !== "running")
       .concat(newFailures);
     if (assessment.done > history.mostDone || !busy.every(isLooping)) this.#lastProgressMs = nowMs;
     history.mostDone = Math.max(history.mostDone, assessment.done);
 
     const isUpdating = ["updating", "rollback_started"].includes(history.updateState);
-    const isBetweenBatches = isUpdating && !tasks.some(isBlocked);
+    const isBetweenBatches = isUpdating && !awaitsNode && !tasks.some(isBlocked);
     if (busy.length > 0 || assessment.converged || isBetweenBatches) history.lastBusyMs = nowMs;
 
     if (assessment.converged || nowMs - this.#lastProgressMs < this.limitMs) return false;
     // A new task may need the port or the memory of an old task that is still stopping.
     const grace = isUpdating ? service.Spec.TaskTemplate.ContainerSpec?.StopGracePeriod : 0;
     const idleMs = nowMs - history.lastBusyMs - Number(grace ?? 0) / NS_PER_MS;
-    return newFailures.length > 0 || idleMs >= this.limitMs;
+    return newFailures.length > 0 || idleMs >= this.limitMs + (awaitsNode ? DOWN_NODE_MS : 0);
   }
 
   /** Starts again when the update state changes, because a rollback has different tasks. */

@@ -1,11 +1,14 @@
 import { ExitError } from "../exit.ts";
+import { describeDownNodes } from "./assess.ts";
 import type { Observation } from "./stall-detector.ts";
 import { describeCauses, lastFailure } from "./task-failure.ts";
 
 export function stalledError(
-  { service, tasks, assessment: { done, wanted, isJob } }: Observation,
+  { service, tasks, assessment }: Observation,
   limitMs: number,
 ): ExitError {
+  const { done, wanted, isJob } = assessment;
+  const down = describeDownNodes(assessment);
   const name = service.Spec.Name ?? service.ID;
   const count =
     wanted === undefined
@@ -16,6 +19,7 @@ export function stalledError(
   return new ExitError(
     [
       `service ${name} has made no progress for ${limitMs / 1000}s: ${count}`,
+      ...(down === undefined ? [] : [`A task is waiting for its node: ${down}`]),
       ...describeCauses(tasks),
       "The change stays in effect. Use --timeout to wait longer.",
       "Find the cause, then correct the service:",

@@ -8,7 +8,7 @@ import { EXIT, ExitError } from "../exit.ts";
 import { filterQuery } from "../flags/filter-flag.ts";
 import { formatDuration } from "../format/quantity.ts";
 import type { TextOutput } from "../cli-environment.ts";
-import { assess, slotProblem, type Assessment } from "./assess.ts";
+import { assess, describeDownNodes, slotProblem, type Assessment } from "./assess.ts";
 import { ProgressDisplay } from "./progress-display.ts";
 import { SERVICE_STALL_MS, StallDetector, type Observation } from "./stall-detector.ts";
 import { pausedError, stalledError } from "./wait-errors.ts";
@@ -212,5 +212,5 @@ function describeShortfall(assessment: Assessment | undefined): string {
   if (wanted === undefined) return "no tasks were created: does a node meet the constraints?";
   const count = `${done} out of ${wanted} tasks ${isJob ? "complete" : "running"}`;
   const reasons = new Set(slots.flatMap((slot) => slotProblem(slot) ?? []));
-  return [count, ...reasons].join("; ");
+  return [count, ...reasons, describeDownNodes(assessment) ?? []].flat().join("; ");
 }

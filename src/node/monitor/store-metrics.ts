@@ -1,5 +1,6 @@
 import type { AddressAllocator } from "../../manager/allocator/address-allocator.ts";
 import { isRestart } from "../../manager/orchestrator/explain/cause.ts";
+import { isDown } from "../../manager/orchestrator/node-fitness.ts";
 import { stateOf } from "../../manager/orchestrator/task-order.ts";
 import type { ChangeOf, ReadTx, Store } from "../../manager/store/store.ts";
 import { NodeStatus_State, TaskState } from "../../model/generated/types.ts";
@@ -45,21 +46,35 @@ export class StoreMetrics {
   }
 
   collect(): readonly MetricFamily[] {
-    const { byState, pendingByReason } = this.#tasks;
-    const tasks = [...byState].map(([state, count]): Sample => [
-      { state: taskStateName(state) },
-      count,
-    ]);
+    const { pendingByReason } = this.#tasks;
     const pending = [...pendingByReason].map(([reason, count]): Sample => [{ reason }, count]);
     return this.#store.view((tx) => [
       gauge("swarm_manager_nodes", "Nodes by state.", nodesByState(tx)),
-      gauge("swarm_manager_tasks_total", "Tasks by state, including ended ones.", tasks),
+      gauge(
+        "swarm_manager_tasks_total",
+        "Tasks by state, including ended ones.",
+        this.#tasksByState(tx),
+      ),
       ...(["services", "networks", "secrets", "configs"] as const).map((table) =>
         gauge(`swarm_manager_${table}_total`, `Number of ${table}.`, tx[table].size),
       ),
       gauge("skein_pending_tasks", "Tasks that wait for a node or an address.", pending),
       ...(this.allocator ? this.#collectAsLeader(tx, this.allocator) : []),
     ]);
+  }
+
+  /** Tasks that were running when their node went down have the state `lost`. */
+  #tasksByState(tx: ReadTx): readonly Sample[] {
+    const { byState, runningByNode } = this.#tasks;
+    const lost = tx.nodes
+      .all()
+      .filter(isDown)
+      .reduce((sum, { id }) => sum + (runningByNode.get(id) ?? 0), 0);
+    const samples = [...byState].map(([state, count]): Sample => [
+      { state: taskStateName(state) },
+      state === TaskState.RUNNING ? count - lost : count,
+    ]);
+    return [...samples, [{ state: "lost" }, lost]];
   }
 
   #collectAsLeader(tx: ReadTx, allocator: AddressAllocator): readonly MetricFamily[] {

@@ -25,12 +25,19 @@ export class TaskCounts {
       0,
     ]),
   );
+  /** Number of tasks whose last reported state is running, by node id. */
+  readonly runningByNode = new Map<string, number>();
 
   add(task: Task, delta: 1 | -1): void {
     const state = stateOf(task);
     const count = this.byState.get(state);
     if (count === undefined) return;
     this.byState.set(state, count + delta);
+    if (state === TaskState.RUNNING) {
+      const running = (this.runningByNode.get(task.nodeId) ?? 0) + delta;
+      if (running === 0) this.runningByNode.delete(task.nodeId);
+      else this.runningByNode.set(task.nodeId, running);
+    }
     if (state > TaskState.PENDING || !isWanted(task)) return;
     const reason = pendingReason(task);
     this.pendingByReason.set(reason, (this.pendingByReason.get(reason) ?? 0) + delta);

@@ -1,4 +1,5 @@
 import test from "ava";
+import { task } from "../cluster.ts";
 import { recorded, type Routes } from "../recorded-daemon.ts";
 import { skein } from "../run-in-process.ts";
 
@@ -45,6 +46,24 @@ test("node ls: prints the table that docker prints", async (t) => {
       "",
     ].join("\n"),
   );
+});
+
+test("service ps: marks a task that should run on a down node", async (t) => {
+  const down = { ...nodes[0], Status: { State: "down" } };
+  const { stdout } = await skein(["service", "ps", "--format", "{{.Error}}", "min"], {
+    routes: {
+      ...ROUTES,
+      [`GET /nodes/${down.ID}`]: { json: down },
+      "GET /tasks": {
+        json: [
+          task(1, "running", { ServiceID: MIN.ID, NodeID: down.ID }),
+          task(2, "complete", { ServiceID: MIN.ID, NodeID: down.ID }),
+        ],
+      },
+    },
+  });
+
+  t.is(stdout, '"node is down"\n\n');
 });
 
 test("node ls: prints docker's JSON fields, sorted", async (t) => {

@@ -12,6 +12,8 @@ const WEB = service({ Mode: { Replicated: { Replicas: 2 } } });
 const UPDATING = { ...WEB, UpdateStatus: { State: "updating" } };
 const CAUSE = `no suitable node (${"a long reason, ".repeat(10)})`;
 const BLOCKED = task(2, "pending", { Status: { State: "pending", Err: CAUSE } });
+const NODES = [node("n1"), node("w9", { Status: { State: "down" } })];
+const LOST = { NodeID: "w9" };
 const CRASHED = { State: "failed", Err: "task: non-zero exit", ContainerStatus: { ExitCode: 3 } };
 
 /** One failure every five seconds. Only the last failed task is retained. */
@@ -22,7 +24,7 @@ function crashLoop(second: number, Status: Task["Status"] = CRASHED): Task[] {
 }
 
 function observation(current: Service, tasks: readonly Task[]): Observation {
-  return { service: current, tasks, assessment: assess(current, tasks, [node("n1")]) };
+  return { service: current, tasks, assessment: assess(current, tasks, NODES) };
 }
 
 const SECONDS = Array.from({ length: 600 }, (_, second) => second);
@@ -39,6 +41,9 @@ const CASES: readonly (readonly [string, Service, Timeline, number?])[] = [
   ["a crash loop", service(), crashLoop, 40],
   ["a command that exits with 0", WEB, (at) => crashLoop(at, { State: "complete" }), 40],
   ["an update behind a long grace period", SLOW_STOP, () => [BLOCKED], 130],
+  ["a running task on a down node", service(), () => [task(1, "running", LOST)], 60],
+  ["a starting task on a down node", service(), () => [task(1, "starting", LOST)], 60],
+  ["an update of a task on a down node", UPDATING, () => [task(1, "starting", LOST)], 60],
   ["a slow pull", WEB, () => [task(1, "preparing"), BLOCKED]],
   ["a slow pull after five failures", WEB, (at) => crashLoop(Math.min(at, 20))],
   ["a slow health check", WEB, () => [task(1, "starting")]],
@@ -78,7 +83,7 @@ function create(current: Service, timeline: Timeline, ...flags: string[]): Promi
       "POST /services/create": { json: { ID: current.ID } },
       [`GET /services/${current.ID}`]: { json: current },
       "GET /tasks": () => ({ json: timeline(Math.floor(clock.elapsedMs / 1000)) }),
-      "GET /nodes": { json: [node("n1")] },
+      "GET /nodes": { json: NODES },
     },
   });
 }
@@ -90,6 +95,28 @@ test("service create: a stall prints few lines, each full cause once, and the ne
   t.true(stdout.split("\n").length < 10, stdout);
   t.is((stdout + stderr).split(CAUSE).length, 2);
   t.regex(stderr, /no progress for 30s[^]*exited with code 3[^]*\n {2}skein service logs web\n/);
+});
+
+test("service create: a task on a down node does not count, and the output names the node", async (t) => {
+  const { code, stdout, stderr } = await create(WEB, () => [
+    task(1, "running"),
+    task(2, "running", LOST),
+  ]);
+
+  t.is(code, 1);
+  t.regex(stdout, /1 out of 2 tasks[^]*^waiting: w9 is down$/m);
+  t.regex(stderr, /A task is waiting for its node: w9 is down/);
+});
+
+test("service create: a job waits for the replacement of a task on a down node", async (t) => {
+  const goal = { DesiredState: "complete" };
+  const { code, stdout } = await create(JOB, (at) => [
+    task(1, "complete", goal),
+    at < 35 ? task(2, "running", { ...goal, ...LOST }) : task(2, "complete", goal),
+  ]);
+
+  t.is(code, 0);
+  t.regex(stdout, /job complete/);
 });
 
 test("service create: --timeout waits through a stall", async (t) => {

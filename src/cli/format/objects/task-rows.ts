@@ -1,5 +1,6 @@
 import type { PortConfig } from "../../engine-api/network.ts";
 import type { Task } from "../../engine-api/task.ts";
+import { isCurrent } from "../../progress/task-failure.ts";
 import { ago, timeOrder } from "../ago.ts";
 import { familiarImage } from "../image-name.ts";
 import type { ListingStyle, Row } from "../listing.ts";
@@ -32,6 +33,7 @@ export interface NamedTask {
   readonly task: Task;
   readonly name: string;
   readonly node: string;
+  readonly isNodeDown?: boolean;
 }
 
 export interface TaskRowOptions {
@@ -57,7 +59,10 @@ export function taskRows(tasks: readonly NamedTask[], options: TaskRowOptions): 
   });
 }
 
-function taskRow({ task, name, node }: NamedTask, { nowMs, truncate }: TaskRowOptions): Row {
+function taskRow(named: NamedTask, { nowMs, truncate }: TaskRowOptions): Row {
+  const { task, name, node, isNodeDown = false } = named;
+  // The state is the node's last report, which may say "running" for as long as the node is down.
+  const isStale = isNodeDown && isCurrent(task);
   const image = task.Spec.ContainerSpec?.Image ?? "";
   const { Status: status } = task;
   return {
@@ -69,7 +74,7 @@ function taskRow({ task, name, node }: NamedTask, { nowMs, truncate }: TaskRowOp
     CurrentState: `${capitalise(status.State)} ${ago(status.Timestamp, nowMs)}`,
     CreatedTime: task.CreatedAt,
     StateTime: status.Timestamp ?? "",
-    Error: errorText(status.Err ?? "", truncate),
+    Error: errorText(isStale ? "node is down" : (status.Err ?? ""), truncate),
     Ports: hostPortsText(status.PortStatus?.Ports ?? []),
   };
 }

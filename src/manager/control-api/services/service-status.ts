@@ -25,6 +25,9 @@ export function serviceStatus(
       ? tasks
       : tasks.filter((task) => (task.jobIteration?.index ?? 0) === iteration);
   const count = (predicate: (task: Task) => boolean): number => current.filter(predicate).length;
+  // A down node keeps its task of a global service, but is not one of the nodes that should run it.
+  const countOnLiveNodes = (predicate: (task: Task) => boolean): number =>
+    count((task) => predicate(task) && !downIds.has(task.nodeId));
   const { replicated, replicatedJob, global, globalJob } = service?.spec ?? {};
   return makeListServiceStatusesResponse_ServiceStatus({
     serviceId,
@@ -33,9 +36,9 @@ export function serviceStatus(
       (replicated && Number(replicated.replicas)) ??
       (replicatedJob && Number(replicatedJob.maxConcurrent)) ??
       (global
-        ? count(({ desiredState }) => desiredState === TaskState.RUNNING)
+        ? countOnLiveNodes(({ desiredState }) => desiredState === TaskState.RUNNING)
         : globalJob
-          ? count(
+          ? countOnLiveNodes(
               ({ status, desiredState }) =>
                 desiredState === TaskState.COMPLETE && (status?.state ?? 0) < TaskState.COMPLETE,
             )

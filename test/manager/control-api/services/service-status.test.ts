@@ -1,9 +1,12 @@
 import test from "ava";
 import {
+  NodeStatus_State,
   TaskState,
   makeGlobalService,
   makeJobStatus,
   makeListServiceStatusesRequest,
+  makeNode,
+  makeNodeStatus,
   makeReplicatedJob,
   makeService,
   makeTask,
@@ -46,7 +49,11 @@ test("ListServiceStatuses: counts running, desired and completed tasks", async (
   });
   await scene.store.update((tx) => {
     tx.create("service", job);
+    const status = makeNodeStatus({ state: NodeStatus_State.DOWN });
+    tx.create("node", makeNode({ id: "down", status }));
     for (const each of [
+      task(web.id, RUNNING, { nodeId: "down" }),
+      task(globalService.id, RUNNING, { nodeId: "down" }),
       task(web.id, RUNNING),
       task(web.id, RUNNING, { desiredState: SHUTDOWN }),
       task(web.id, FAILED, { desiredState: SHUTDOWN }),
