@@ -1,6 +1,7 @@
 import { messageOf } from "../../base/errors.ts";
 import { makeListNodesRequest, NodeStatus_State, type Node } from "../../model/generated/types.ts";
 import { dataPathAddressOf } from "../../model/labels/data-path.ts";
+import { clusterLabelWarnings } from "../../model/labels/label-checks.ts";
 import type { Clock } from "../../system/clock.ts";
 import { ControlService } from "../../wire/generated/services.ts";
 import { controlOf } from "../control-client.ts";
@@ -78,7 +79,13 @@ async function clusterSection(
       control(ControlService.ListNodes, makeListNodesRequest(), signal),
     ]);
     const managers = nodes.filter(({ managerStatus }) => managerStatus !== undefined).length;
-    const warnings = [...(managers === 2 ? [TWO_MANAGERS] : []), ...familyWarnings(nodes)];
+    const warnings = [
+      ...(managers === 2 ? [TWO_MANAGERS] : []),
+      ...familyWarnings(nodes),
+      ...clusterLabelWarnings(cluster.spec?.annotations?.labels ?? {}).map(
+        (text) => `WARNING: ${text}`,
+      ),
+    ];
     return {
       ...(nodes.length > 0 && { Nodes: nodes.length }),
       ...(managers > 0 && { Managers: managers }),

@@ -1,5 +1,6 @@
 import type { ClusterSpec, NodeSpec_Availability } from "../../model/generated/types.ts";
 import { parseIpSubnet, isReservedIpv6 } from "../../model/ip-address.ts";
+import { findClusterLabelError } from "../../model/labels/label-checks.ts";
 import { ApiError, badRequest } from "../api-error.ts";
 import { isOlder, type ApiVersion } from "../http/api-version.ts";
 import { omitEmpty, record, type JsonCodec } from "../json/codec/json-codec.ts";
@@ -88,6 +89,8 @@ export function readInit(body: unknown, version: ApiVersion, defaults: ClusterSp
   if (spec.name !== undefined && spec.name !== "" && spec.name !== "default") {
     badRequest('swarm spec must be named "default"');
   }
+  const labelError = findClusterLabelError(spec.labels ?? {});
+  if (labelError !== undefined) badRequest(labelError);
   const autoLock = fields.autoLockManagers || spec.encryption?.autoLockManagers === true;
   const merged = mergedSpec({ ...spec, encryption: { autoLockManagers: autoLock } }, defaults);
   const dataPathPort = isOlder(version, "1.40") ? 0 : fields.dataPathPort;
@@ -119,7 +122,7 @@ function forcedChanges(body: unknown, fields: InitShape, autoLock: boolean): For
   const { externalCas = [] } = spec.caConfig ?? {};
   const patchOf = (current: ClusterSpec): SwarmSpec => ({
     ...spec,
-    labels: Object.keys(spec.labels ?? {}).length > 0 ? spec.labels : undefined,
+    labels: { ...current.annotations?.labels, ...spec.labels },
     caConfig: {
       ...spec.caConfig,
       externalCas: externalCas.length > 0 ? externalCas : current.caConfig?.externalCas,

@@ -12,6 +12,7 @@ import {
   type KeyRotation,
   type RootCA,
 } from "../../model/generated/types.ts";
+import { findClusterLabelError, labelsSetBy } from "../../model/labels/label-checks.ts";
 import { durationMs } from "../../model/time.ts";
 import { MANAGER_SUBSYSTEM } from "../../model/unlock-key.ts";
 import type { Entropy } from "../../system/entropy.ts";
@@ -49,7 +50,8 @@ export function clusterRoutes(deps: ControlDeps): readonly Route[] {
     }),
     serve(ControlService.UpdateCluster, async (request, { signal }) => {
       const { clusterId, clusterVersion, spec, rotation } = request;
-      validateClusterSpec(spec);
+      const stored = store.view((tx) => tx.clusters.get(clusterId));
+      validateClusterSpec(spec, labelsOf(stored?.spec?.annotations));
       let isWritten = false;
       while (!isWritten) {
         const before = getCluster(clusterId);
@@ -79,13 +81,19 @@ export function clusterRoutes(deps: ControlDeps): readonly Route[] {
   ];
 }
 
-export function validateClusterSpec(spec: ClusterSpec | undefined): asserts spec is ClusterSpec {
+/** `storedLabels` are the cluster's labels before an update. */
+export function validateClusterSpec(
+  spec: ClusterSpec | undefined,
+  storedLabels: Readonly<Record<string, string>> = {},
+): asserts spec is ClusterSpec {
   if (!spec) invalid("spec: a cluster spec must be provided");
   const expiryMs = durationMs(spec.caConfig?.nodeCertExpiry, HOUR_MS);
   if (expiryMs < HOUR_MS) invalid("minimum certificate expiry time is: 1h0m0s");
   if (durationMs(spec.dispatcher?.heartbeatPeriod, 0) < 0) {
     invalid("heartbeat time period cannot be a negative duration");
   }
+  const labelError = findClusterLabelError(labelsSetBy(labelsOf(spec.annotations), storedLabels));
+  if (labelError !== undefined) invalid(labelError);
 }
 
 /**

@@ -12,10 +12,11 @@ import {
   type TaskSpec,
   type UpdateConfig,
 } from "../../model/generated/types.ts";
+import { labelsSetBy } from "../../model/labels/label-checks.ts";
 import { findOptionError } from "../../model/labels/service-options.ts";
 import { MAX_CONSTRAINTS, MAX_PREFERENCES } from "../../model/task/task-limits.ts";
 import type { ReadTx } from "../store/store.ts";
-import { nameOf } from "../store/filters.ts";
+import { labelsOf, nameOf } from "../store/filters.ts";
 import { invalid } from "./refuse.ts";
 import { refuseUnsupported } from "./unsupported.ts";
 import {
@@ -28,11 +29,17 @@ import { validateContainer } from "./validate-container.ts";
 import { validateReferences } from "./validate-references.ts";
 import { validateTemplates } from "./validate-templates.ts";
 
-/** Validates a spec without reading the store. The checks run in the same order as in Swarm. */
-export function validateServiceSpec(spec: ServiceSpec | undefined): asserts spec is ServiceSpec {
+/**
+ * Validates a spec without reading the store. The checks run in the same order as in Swarm.
+ * `storedLabels` are the service's labels before an update.
+ */
+export function validateServiceSpec(
+  spec: ServiceSpec | undefined,
+  storedLabels: Annotations["labels"] = {},
+): asserts spec is ServiceSpec {
   if (!spec) invalid("spec: a service spec must be provided");
   validateName(spec.annotations);
-  validateOptions(spec.annotations);
+  validateOptions(labelsSetBy(labelsOf(spec.annotations), storedLabels));
   validateTask(spec.task, spec.annotations);
   validateMode(spec);
   validateUpdate(spec.update);
@@ -42,8 +49,8 @@ export function validateServiceSpec(spec: ServiceSpec | undefined): asserts spec
 }
 
 /** Validates the `skein.*` labels, which hold options that specs have no field for. */
-function validateOptions(annotations: Annotations | undefined): void {
-  const fault = findOptionError(annotations?.labels ?? {});
+function validateOptions(labels: Annotations["labels"]): void {
+  const fault = findOptionError(labels);
   if (fault !== undefined) invalid(`Annotations: ${fault}`);
 }
 

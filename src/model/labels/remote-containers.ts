@@ -4,6 +4,9 @@
  */
 export const REMOTE_CONTAINERS_LABEL = "skein.remote-containers";
 
+/** Earlier releases stored any value. Those that do not clearly mean "on" forbid access. */
+const ALLOWING = /^(?:on|true|yes|1|enabled?|allow(?:ed)?)$/i;
+
 export function forbidsRemoteContainers(labels: Readonly<Record<string, string>>): boolean {
-  return labels[REMOTE_CONTAINERS_LABEL] === "off";
+  return !ALLOWING.test(labels[REMOTE_CONTAINERS_LABEL] ?? "on");
 }

@@ -48,7 +48,8 @@ export function serviceRoutes(deps: ControlDeps): readonly Route[] {
     }),
     serve(ControlService.UpdateService, async (request) => {
       const { serviceId, spec } = request;
-      validateServiceSpec(spec);
+      const stored = store.view((tx) => tx.services.get(serviceId));
+      validateServiceSpec(spec, labelsOf(stored?.spec?.annotations));
       await store.update((tx) => {
         updateService(tx, { ...request, spec }, deps.clock.wallMs());
       });

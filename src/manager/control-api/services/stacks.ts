@@ -43,7 +43,7 @@ export function stackRoutes({ store, clock }: ControlDeps): readonly Route[] {
       }
       const problems = [...problemsOf("networks", networks, validateNetworkSpec)];
       for (const spec of services) {
-        problems.push(...problemsOf("services", [spec], validateServiceSpec));
+        problems.push(...problemsOf("services", [spec], (each) => validateServiceSpec(each)));
         await clock.sleep(0, signal); // Templates can be slow to expand.
       }
       if (problems.length > 0) return makeCheckStackResponse({ problems });
