@@ -1,4 +1,5 @@
 import { ok } from "../../../base/result.ts";
+import { PATIENCE_LABEL } from "../../../model/labels/patience.ts";
 import type { EngineClient } from "../../client/client.ts";
 import { defineCommand, refuse } from "../../command.ts";
 import type { Node } from "../../engine-api/node.ts";
@@ -13,7 +14,7 @@ import {
   textFlag,
 } from "../../flags/flag.ts";
 import type { FlagValues } from "../../flags/parse-flags.ts";
-import { ADDRESS_FLAGS, DEFAULT_LISTEN_ADDRESS } from "../../flags/swarm-flags.ts";
+import { ADDRESS_FLAGS, DEFAULT_LISTEN_ADDRESS, PATIENCE_FLAG } from "../../flags/swarm-flags.ts";
 import { adviseAddress } from "./advise-address.ts";
 import { EXTERNAL_CA_FLAG, withCaFlags } from "./ca-config.ts";
 import { printUnlockKey } from "./unlock-key.ts";
@@ -34,6 +35,7 @@ const FLAGS = {
   caKey: textFlag("ca-key", "File of that root's private key (PEM)", { takes: "file" }),
   externalCa: EXTERNAL_CA_FLAG,
   dispatcherHeartbeat: durationFlag("dispatcher-heartbeat", "Node heartbeat interval (default 1s)"),
+  patience: PATIENCE_FLAG,
   autolock: switchFlag("autolock", "Require an unlock key to restart a manager, and print the key"),
   forceNewCluster: switchFlag(
     "force-new-cluster",
@@ -70,6 +72,7 @@ export const init = defineCommand({
     ["skein init", "Start a swarm on a machine with one address"],
     ["skein init --advertise-addr 192.168.1.10", "Choose the address that other nodes use"],
     ["skein init --advertise-addr eth1 --availability drain", "A manager that runs no services"],
+    ["skein init --patience 2m", "Leave databases on a silent node for two minutes"],
     [
       "skein init --force-new-cluster",
       "Recover from a permanent loss of quorum, using this manager's state",
@@ -153,6 +156,7 @@ function initialSpec(flags: FlagValues<typeof FLAGS>): SwarmSpec {
   const { taskHistoryLimit, maxSnapshots, snapshotInterval, dispatcherHeartbeat, certExpiry } =
     flags;
   return {
+    ...(flags.patience !== undefined && { Labels: { [PATIENCE_LABEL]: flags.patience } }),
     Orchestration:
       taskHistoryLimit === undefined ? {} : { TaskHistoryRetentionLimit: taskHistoryLimit },
     Raft: {

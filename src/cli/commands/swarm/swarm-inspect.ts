@@ -3,6 +3,7 @@ import { defineCommand, orRefuse, refuse } from "../../command.ts";
 import type { Cluster, Swarm } from "../../engine-api/swarm.ts";
 import { switchFlag, textFlag } from "../../flags/flag.ts";
 import { renderInspection } from "../../format/inspect.ts";
+import { patienceText } from "../../format/objects/info-pretty.ts";
 import { formatDuration } from "../../format/quantity.ts";
 
 export const inspect = defineCommand({
@@ -50,6 +51,7 @@ function prettySwarm({
     ["Cluster ID", ID],
     ["Task history limit", spec.Orchestration?.TaskHistoryRetentionLimit ?? 0],
     ["Dispatcher heartbeat", formatDuration(spec.Dispatcher?.HeartbeatPeriod ?? 0)],
+    ["Patience", patienceText(spec)],
     ["Certificate expiry", formatDuration(spec.CAConfig?.NodeCertExpiry ?? 0)],
     ["Snapshot interval", spec.Raft?.SnapshotInterval ?? 0],
     ["Old snapshots kept", spec.Raft?.KeepOldSnapshots ?? 0],

@@ -1,4 +1,5 @@
 import { defineCommand, refuse } from "../../command.ts";
+import { PATIENCE_LABEL } from "../../../model/labels/patience.ts";
 import { REMOTE_CONTAINERS_LABEL } from "../../../model/labels/remote-containers.ts";
 import type { Swarm, SwarmSpec } from "../../engine-api/swarm.ts";
 import {
@@ -12,6 +13,7 @@ import {
 } from "../../flags/flag.ts";
 import { parseLabel } from "../../notation/key-value.ts";
 import type { FlagValues } from "../../flags/parse-flags.ts";
+import { PATIENCE_FLAG } from "../../flags/swarm-flags.ts";
 import { omitUndefined } from "../../spec/policies.ts";
 import { EXTERNAL_CA_FLAG, withCaFlags } from "./ca-config.ts";
 import { printUnlockKey } from "./unlock-key.ts";
@@ -38,6 +40,7 @@ const FLAGS = {
   ),
   logOpt: listFlag("log-opt", "Option of --log-driver (key=value)", parseLabel),
   maxSnapshots: countFlag("max-snapshots", "Old Raft snapshots to keep"),
+  patience: PATIENCE_FLAG,
   remoteContainers: choiceFlag(
     "remote-containers",
     "Allow exec, logs, cp etc. from managers to task containers on other nodes",
@@ -63,6 +66,7 @@ export const update = defineCommand({
       "skein swarm update --dispatcher-heartbeat 2s",
       "Mark a silent node down after 6s instead of 3s",
     ],
+    ["skein swarm update --patience 5m", "Let a node reboot before its databases move"],
     [
       "skein swarm update --log-driver json-file --log-opt max-size=10m",
       "Limit the size of container logs",
@@ -103,10 +107,10 @@ export const update = defineCommand({
 });
 
 function changedSpec(spec: SwarmSpec, flags: SwarmFlags): SwarmSpec {
-  const { logDriver, logOpt = [], remoteContainers } = flags;
+  const { logDriver, logOpt = [] } = flags;
   return {
     ...spec,
-    ...labelsWith(spec, remoteContainers),
+    ...changedLabels(spec, flags),
     Orchestration: {
       ...spec.Orchestration,
       ...omitUndefined({ TaskHistoryRetentionLimit: flags.taskHistoryLimit }),
@@ -138,11 +142,14 @@ function changedSpec(spec: SwarmSpec, flags: SwarmFlags): SwarmSpec {
 }
 
 /** Remote container access is on by default, so "on" removes the label. */
-function labelsWith(
-  { Labels: labels = {} }: SwarmSpec,
-  setting: "on" | "off" | undefined,
+function changedLabels(
+  { Labels: current }: SwarmSpec,
+  { remoteContainers, patience }: SwarmFlags,
 ): Pick<SwarmSpec, "Labels"> {
-  const { [REMOTE_CONTAINERS_LABEL]: _before, ...others } = labels ?? {};
-  if (setting === undefined) return {};
-  return { Labels: setting === "on" ? others : { ...others, [REMOTE_CONTAINERS_LABEL]: setting } };
+  if (remoteContainers === undefined && patience === undefined) return {};
+  const labels = new Map(Object.entries(current ?? {}));
+  if (remoteContainers === "on") labels.delete(REMOTE_CONTAINERS_LABEL);
+  if (remoteContainers === "off") labels.set(REMOTE_CONTAINERS_LABEL, remoteContainers);
+  if (patience !== undefined) labels.set(PATIENCE_LABEL, patience);
+  return { Labels: Object.fromEntries(labels) };
 }
