@@ -41,6 +41,7 @@ import {
   type ApiRequest,
   type ApiRoute,
 } from "../http/request.ts";
+import { serviceWarnings } from "./service-warnings.ts";
 import { withoutNewerThan } from "./spec-versions.ts";
 
 interface Deps {
@@ -175,7 +176,7 @@ async function createService(
         makeCreateServiceRequest({ spec: prng ? withName(spec, randomName(prng)) : spec }),
         request.signal,
       );
-      return json({ ID: service?.id ?? "", Warnings: null }, 201);
+      return json({ ID: service?.id ?? "", Warnings: serviceWarnings(service?.spec) }, 201);
     } catch (error) {
       const isNameTaken = error instanceof ApiError && error.status === 409;
       if (!unnamed || !isNameTaken || attempt === MAX_NAME_ATTEMPTS) throw error;
@@ -195,7 +196,7 @@ async function updateService(
   const spec = await readSpec(control, local, request);
   const serviceVersion = makeVersion({ index: objectVersion(request, "service") });
   const current = await findService(control, param(request, "id"), request.signal);
-  await control(
+  const { service } = await control(
     ControlService.UpdateService,
     makeUpdateServiceRequest({
       serviceId: current.id,
@@ -205,7 +206,7 @@ async function updateService(
     }),
     request.signal,
   );
-  return json({ Warnings: null });
+  return json({ Warnings: serviceWarnings(service?.spec) });
 }
 
 /** Keeps the tasks running when another tool deploys the same stack. */

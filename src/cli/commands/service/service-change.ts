@@ -33,7 +33,7 @@ export const scale = defineCommand({
     ...WAIT_FLAGS,
   },
   run: async (context, flags, operands) => {
-    const { client, stdout } = context;
+    const { client, stdout, stderr } = context;
     const replicaCounts = parseReplicaCounts(operands);
     if (flags.yes !== true) await confirmGrowth(context, replicaCounts);
     const scaled = await gather([...replicaCounts.keys()], async (name) => {
@@ -41,7 +41,8 @@ export const scale = defineCommand({
       const replicas = replicaCounts.get(name) ?? 0;
       const mode = scaledMode(current.Spec.Mode ?? {}, replicas);
       if (!mode.ok) throw new ExitError(`${name}: ${mode.error}`);
-      await updateService(client, current, { ...current.Spec, Mode: mode.value });
+      const warnings = await updateService(client, current, { ...current.Spec, Mode: mode.value });
+      for (const warning of warnings) stderr.write(`${warning}\n`);
       stdout.write(`${name} scaled to ${replicas}\n`);
       return name;
     });

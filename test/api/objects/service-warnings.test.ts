@@ -1,0 +1,59 @@
+import test from "ava";
+import { skein } from "../../cli/run-in-process.ts";
+import { ApiScene } from "../support/api-scene.ts";
+
+const CREATE = "service create -d --no-resolve-image --name db";
+const VOLUME = "--mount src=data,dst=/data";
+const FIRST = "--update-order start-first";
+
+async function stderrOf(scene: ApiScene, line: string): Promise<string> {
+  const { code, stderr } = await skein(line.split(" "), { host: `unix://${scene.socket}` });
+  if (code !== 0) throw new Error(stderr);
+  return stderr;
+}
+
+for (const [flags, expected] of [
+  [`${FIRST} ${VOLUME}`, /^service db: with the update order start-first, .* volume data /],
+  [
+    `--rollback-order start-first --mount type=bind,src=/srv,dst=/d`,
+    /rollback order .* path \/srv/,
+  ],
+  [`${FIRST} ${VOLUME} --mode global`, /start-first/],
+  [`${FIRST} ${VOLUME} --replicas 2`, /^$/],
+  [`${FIRST} ${VOLUME},readonly`, /^$/],
+  [`${FIRST} --mount dst=/anonymous`, /^$/],
+  [VOLUME, /^$/],
+  ["--label skein.patiense=1m", /a service has no setting skein.patiense: .*skein.patience/],
+  ["--container-label skein.patience=1m", /container label skein.patience has no effect/],
+] as const) {
+  test(`service create: ${flags} warns ${String(expected)}`, async (t) => {
+    await using scene = await ApiScene.managing();
+
+    t.regex(await stderrOf(scene, `${CREATE} ${flags} app`), expected);
+  });
+}
+
+test("service scale, update and rollback: warn about the resulting spec", async (t) => {
+  await using scene = await ApiScene.managing();
+  await stderrOf(scene, `${CREATE} ${FIRST} ${VOLUME} --replicas 2 app`);
+
+  t.regex(await stderrOf(scene, "service scale -d db=1"), /start-first/);
+  t.regex(await stderrOf(scene, "service update -d --env-add A=1 db"), /start-first/);
+  t.is(await stderrOf(scene, "service update -d --update-order stop-first db"), "");
+  t.regex(await stderrOf(scene, "service rollback -d db"), /start-first/);
+});
+
+test("stack deploy: warns about start-first with a writable volume", async (t) => {
+  await using scene = await ApiScene.managing();
+  const db = {
+    image: "app",
+    volumes: ["/srv:/data"],
+    deploy: { update_config: { order: "start-first" } },
+  };
+  const { stderr } = await skein("stack deploy -d --resolve-image never -c - shop".split(" "), {
+    host: `unix://${scene.socket}`,
+    input: JSON.stringify({ services: { db } }),
+  });
+
+  t.regex(stderr, /^service shop_db: with the update order start-first/m);
+});
