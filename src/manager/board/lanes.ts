@@ -10,10 +10,11 @@ import { isTerminal, taskStateName } from "../../model/task/task-state.ts";
 import { isDirty } from "../orchestrator/dirty.ts";
 import { nodeName, slotName, tasksInSlotOf } from "../orchestrator/explain/cluster-view.ts";
 import { isPerNode } from "../orchestrator/mode.ts";
+import { isDown } from "../orchestrator/node-fitness.ts";
 import { stoppingPredecessor } from "../orchestrator/restart.ts";
 import { byAge, createdAtMs, isWanted, reachedAtMs, stateOf } from "../orchestrator/task-order.ts";
 import type { ReadTx } from "../store/store.ts";
-import { hasFailed, healthOf } from "./tiles.ts";
+import { currentOf, hasFailed, healthOf } from "./tiles.ts";
 
 /** In larger services, replicas that are not running take precedence. */
 const MAX_LANES = 60;
@@ -27,13 +28,15 @@ export function lanesOf(
   for (const task of tx.tasks.ofService(service.id)) {
     if (task.desiredState >= TaskState.REMOVE) continue;
     const key = isPerNode(service) ? task.nodeId : task.slot;
-    if (byAge(task, newest.get(key) ?? task) >= 0) newest.set(key, task);
+    newest.set(key, currentOf([task, newest.get(key) ?? task]) ?? task);
   }
   const bySlot = (left: Task, right: Task): number =>
     left.slot - right.slot || (left.nodeId < right.nodeId ? -1 : 1);
   const current = [...newest.values()].sort(bySlot);
-  const running = current.filter((task) => stateOf(task) === TaskState.RUNNING);
-  const others = current.filter((task) => stateOf(task) !== TaskState.RUNNING);
+  const isRunning = (task: Task): boolean =>
+    stateOf(task) === TaskState.RUNNING && !isOnDownNode(tx, task);
+  const running = current.filter(isRunning);
+  const others = current.filter((task) => !isRunning(task));
   const shown = [...others, ...running].slice(0, MAX_LANES).sort(bySlot);
   const lanes = shown.map((task) => laneOf(tx, service, task));
   const omittedLanes = current.length - shown.length;
@@ -46,7 +49,7 @@ export function lanesOf(
 function laneOf(tx: ReadTx, service: Service, newest: Task): Lane {
   const tasks = tasksInSlotOf(tx, newest).toSorted(byAge);
   const spans = tasks.map((task, index): Span => {
-    const next = tasks[index + 1];
+    const next = task === newest ? undefined : tasks[index + 1];
     const toMs = isTerminal(stateOf(task)) ? reachedAtMs(task) : next && createdAtMs(next);
     const past = hasFailed(task) ? "failed" : task.nodeId === "" ? "waiting" : "running";
     return {
@@ -67,6 +70,7 @@ function waitsFor(tx: ReadTx, service: Service, task: Task, slotTasks: readonly 
   if (error !== "") return error;
   if (isTerminal(state)) return taskStateName(state);
   if (!isWanted(task)) return "is not replaced";
+  if (isOnDownNode(tx, task)) return `waits for ${nodeName(tx, task.nodeId)}, which is down`;
   if (state < TaskState.ASSIGNED) return "waits for a node";
   if (state < TaskState.READY) return "waits for its image and container";
   if (task.desiredState === TaskState.READY) {
@@ -77,4 +81,9 @@ function waitsFor(tx: ReadTx, service: Service, task: Task, slotTasks: readonly 
   if (!isDirty(service, task, tx.nodes.get(task.nodeId))) return "";
   const isPaused = service.updateStatus?.state === UpdateStatus_UpdateState.PAUSED;
   return isPaused ? "old spec; the update is paused" : "old spec; waits for its turn";
+}
+
+function isOnDownNode(tx: ReadTx, { nodeId }: Task): boolean {
+  const node = tx.nodes.get(nodeId);
+  return node !== undefined && isDown(node);
 }

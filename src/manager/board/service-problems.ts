@@ -11,6 +11,8 @@ import {
 import { UpdateStatus_UpdateState, type Service, type Task } from "../../model/generated/types.ts";
 import { tasksInSlotOf } from "../orchestrator/explain/cluster-view.ts";
 import { isWanted, reachedAtMs } from "../orchestrator/task-order.ts";
+import { downNodeProblems } from "./down-node-problems.ts";
+import { mayBeInterrupted, withoutInterruptions } from "./interruptions.ts";
 import type { Remedy, Situation } from "./situation.ts";
 import { failuresOf, hasFailed } from "./tiles.ts";
 import { rollback, unmatchedProblems, waitingProblems } from "./waiting-problems.ts";
@@ -27,7 +29,10 @@ interface FailingSlot {
   readonly tile: BoardTask;
   readonly first: Task;
   readonly last: Task;
+  readonly count: number;
   readonly isRestarting: boolean;
+  /** True if repeated outages of the host would look the same. */
+  readonly mayBeOutages?: boolean;
 }
 
 export function serviceProblems(situation: Situation, row: BoardService): readonly Problem[] {
@@ -36,6 +41,7 @@ export function serviceProblems(situation: Situation, row: BoardService): readon
   const problems = [
     ...unmatchedProblems(situation, service, row),
     ...waitingProblems(situation, service, row),
+    ...downNodeProblems(situation, service, row),
     ...failureProblems(situation, service, row),
   ];
   return problems.length > 0
@@ -55,19 +61,15 @@ function failureProblems(
   const paused = pausedUpdate(service, row);
   const [slot] = slots.sort((left, right) => reachedAtMs(right.last) - reachedAtMs(left.last));
   if (!slot) return paused ? [paused] : [];
-  const { tile, first, last, isRestarting } = slot;
+  const { tile, first, last, count, isRestarting } = slot;
   const subject =
     slots.length === 1 ? taskLabel(tile) : `${counted(slots.length, "task")} of ${row.name}`;
   const age = (task: Task): string => ageText(situation.nowMs - reachedAtMs(task));
   const { cause, ...remedy } = diagnose(last, row, isRestarting);
   const detail = isRestarting
-    ? `At least ${counted(tile.failures ?? 0, "failure")} in ${age(first)}. The last task ${cause}.`
+    ? `At least ${counted(count, "failure")} in ${age(first)}. The last task ${cause}${slot.mayBeOutages === true ? ", as it would after a power cut or a restart of the engine" : ""}.`
     : `${age(last)} ago the last task ${cause}. The restart policy allows no further attempt.`;
-  const verb = !isRestarting
-    ? "failed"
-    : slots.length === 1
-      ? "keeps restarting"
-      : "keep restarting";
+  const verb = verbOf(slot, slots.length);
   return [
     {
       ...(paused ?? { key: `failing/${row.id}`, title: `${subject} ${verb}`, ...remedy }),
@@ -80,19 +82,28 @@ function failureProblems(
   ];
 }
 
+function verbOf({ isRestarting, mayBeOutages = false }: FailingSlot, slotCount: number): string {
+  if (!isRestarting) return "failed";
+  if (mayBeOutages) return "ended repeatedly";
+  return slotCount === 1 ? "keeps restarting" : "keep restarting";
+}
+
 function failingSlot({ tx, nowMs }: Situation, tile: BoardTask): FailingSlot | undefined {
   const task = tile.failures === undefined ? undefined : tx.tasks.get(tile.id);
   if (!task) return undefined;
-  const failures = failuresOf(task, tasksInSlotOf(tx, task));
+  const ended = failuresOf(task, tasksInSlotOf(tx, task));
+  const failures = isWanted(task) ? withoutInterruptions(ended) : ended;
   const [first, previous, last] = [failures[0], failures.at(-2), failures.at(-1)];
   if (!first || !last) return undefined;
-  if (!isWanted(task)) return { tile, first, last, isRestarting: false };
+  const count = failures.length;
+  if (!isWanted(task)) return { tile, first, last, count, isRestarting: false };
   if (!previous) return undefined;
   const quietMs = Math.max(MIN_QUIET_MS, 2 * (reachedAtMs(last) - reachedAtMs(previous)));
   // Clean exits with a long restart delay are a common way to run periodic work.
   const limitMs = hasFailed(last) ? MAX_QUIET_MS : MIN_QUIET_MS;
   const isLoop = quietMs <= limitMs && nowMs - reachedAtMs(last) < quietMs;
-  return isLoop ? { tile, first, last, isRestarting: true } : undefined;
+  const mayBeOutages = quietMs > MIN_QUIET_MS && mayBeInterrupted(last);
+  return isLoop ? { tile, first, last, count, isRestarting: true, mayBeOutages } : undefined;
 }
 
 function diagnose(

@@ -51,6 +51,11 @@ export function failuresOf(task: Task, slotTasks: readonly Task[]): readonly Tas
     .sort(byAge);
 }
 
+/** Returns the task that represents a slot. A dropped replacement is newer than the task that stayed. */
+export function currentOf(slotTasks: readonly Task[]): Task | undefined {
+  return newestOf(slotTasks.filter(isWanted)) ?? newestOf(slotTasks);
+}
+
 export function hasFailed(task: Task): boolean {
   return completedOrFailed(task) && stateOf(task) !== TaskState.COMPLETE;
 }
@@ -61,7 +66,7 @@ export function healthOf(
   slotTasks: readonly Task[],
 ): Health | undefined {
   if (isTerminal(stateOf(task))) {
-    const isCurrent = task.desiredState < TaskState.REMOVE && newestOf(slotTasks) === task;
+    const isCurrent = task.desiredState < TaskState.REMOVE && currentOf(slotTasks) === task;
     return isCurrent && hasFailed(task) ? "failed" : undefined;
   }
   if (isUnassigned(task)) return isWanted(task) ? "waiting" : undefined;

@@ -9,13 +9,18 @@ import {
 } from "../../model/board/text.ts";
 import { satisfiesAll } from "../../model/constraint.ts";
 import { TaskState, type Service, type Task, type TaskSpec } from "../../model/generated/types.ts";
+import { writesStorage } from "../../model/task/shared-storage.ts";
 import { supportsPlatform } from "../../scheduler/filters.ts";
 import { acceptsNewTasks } from "../orchestrator/global.ts";
 import { stateOf } from "../orchestrator/task-order.ts";
 import { closestText, missingShare } from "./closest-node.ts";
+import { recoverNode } from "./down-node-problems.ts";
 import { isAttached, networkRemedy } from "./network-remedy.ts";
 import { nodeArgument, serviceName } from "./rows.ts";
 import { isLow, type Remedy, type Situation } from "./situation.ts";
+
+/** A constraint that no new node could satisfy. */
+const NAMES_NODE = /^\s*node\.(?:id|hostname)\s*==/i;
 
 /** Reports the tasks of a service that the allocator or the scheduler has rejected. */
 export function waitingProblems(
@@ -46,7 +51,9 @@ export function waitingProblems(
           ? `${waited} for ${closest}`
           : `${waited}. ${capitalized(task.status?.err ?? "")}.`,
       serviceId: row.id,
-      ...(earlierSpec(situation, service) ?? waitingRemedy(situation, service, row, task)),
+      ...(awaitedNode(situation, task.spec) ??
+        earlierSpec(situation, service) ??
+        waitingRemedy(situation, service, row, task)),
     },
   ];
 }
@@ -72,7 +79,7 @@ export function unmatchedProblems(
           ? `No node satisfies ${constraints.join(" and ")}.`
           : "Every matching node is down, drained or paused.",
       serviceId: row.id,
-      ...moreNodes(situation, spec, row),
+      ...(awaitedNode(situation, spec) ?? moreNodes(situation, spec, row)),
     },
   ];
 }
@@ -93,6 +100,15 @@ function eligibleNodes(
     .filter((node) => satisfiesAll(node, spec?.placement?.constraints ?? []))
     .filter((node) => supportsPlatform(node, spec?.placement?.platforms ?? []))
     .flatMap(({ id }) => projection.nodes.get(id) ?? []);
+}
+
+/** If all matching nodes are down, any other remedy would start the task without its data. */
+function awaitedNode(situation: Situation, spec: TaskSpec | undefined): Remedy | undefined {
+  const nodes = eligibleNodes(situation, spec);
+  const [first] = nodes;
+  return first && nodes.every(({ state }) => state === "down")
+    ? recoverNode(first.name)
+    : undefined;
 }
 
 function earlierSpec({ facts }: Situation, service: Service): Remedy | undefined {
@@ -143,15 +159,29 @@ function unmetConstraint({ tx }: Situation, constraints: readonly string[]): str
 }
 
 function moreNodes(situation: Situation, spec: TaskSpec | undefined, row: BoardService): Remedy {
-  const unmet = unmetConstraint(situation, spec?.placement?.constraints ?? []);
+  const constraints = spec?.placement?.constraints ?? [];
+  const unmet = unmetConstraint(situation, constraints);
   if (unmet !== undefined) {
     const command = `skein service update --constraint-rm '${unmet.replaceAll("'", "'\\''")}' ${row.name}`;
-    return { advice: "Label a node to match, or remove the constraint:", command };
+    const data = writesStorage(spec) ? "Local volumes do not move to another node. " : "";
+    return { advice: `${data}Label a node to match, or remove the constraint:`, command };
   }
-  const idle = eligibleNodes(situation, spec).find(
+  const eligible = eligibleNodes(situation, spec);
+  const idle = eligible.find(
     (node) => ["drained", "paused"].includes(node.state) && missingShare(node, row) === 0,
   );
-  if (!idle) return { advice: "To add a node:", command: "skein join-token worker" };
-  const command = `skein node update --availability active ${nodeArgument(situation.tx, idle.id)}`;
-  return { advice: `${idle.name} is ${idle.state}. To use it again:`, command };
+  if (idle) {
+    const command = `skein node update --availability active ${nodeArgument(situation.tx, idle.id)}`;
+    return { advice: `${idle.name} is ${idle.state}. To use it again:`, command };
+  }
+  const [pinned] = constraints.some((each) => NAMES_NODE.test(each)) ? eligible : [];
+  if (pinned) {
+    const command = `skein node ps ${nodeArgument(situation.tx, pinned.id)}`;
+    return {
+      advice: `${row.name} can run only on ${pinned.name}. To see what else runs there:`,
+      command,
+    };
+  }
+  const matching = constraints.length > 0 ? ` that satisfies ${constraints.join(" and ")}` : "";
+  return { advice: `To add a node${matching}:`, command: "skein join-token worker" };
 }

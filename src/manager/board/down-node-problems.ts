@@ -1,0 +1,55 @@
+import type { BoardService, Problem } from "../../model/board/messages.ts";
+import { serviceHeadline, taskLabel } from "../../model/board/text.ts";
+import { satisfiesAll } from "../../model/constraint.ts";
+import { durationText } from "../../model/duration-text.ts";
+import type { Service } from "../../model/generated/types.ts";
+import { patienceMs } from "../../model/labels/patience.ts";
+import { writesStorage } from "../../model/task/shared-storage.ts";
+import { nodeName } from "../orchestrator/explain/cluster-view.ts";
+import { isPerNode } from "../orchestrator/mode.ts";
+import { isWanted } from "../orchestrator/task-order.ts";
+import type { Remedy, Situation } from "./situation.ts";
+
+/** Reports a task that stays on a down node without a replacement. */
+export function downNodeProblems(
+  { tx, projection }: Situation,
+  service: Service,
+  row: BoardService,
+): readonly Problem[] {
+  if (isPerNode(service)) return [];
+  const tile = projection.suspectsOf(row.id).find(({ id, health, movedTo }) => {
+    const task = health === "lost" && movedTo === undefined ? tx.tasks.get(id) : undefined;
+    return task !== undefined && isWanted(task);
+  });
+  if (!tile) return [];
+  const spec = service.spec?.task;
+  const isPinned = !tx.nodes
+    .all()
+    .some(
+      (node) => node.id !== tile.nodeId && satisfiesAll(node, spec?.placement?.constraints ?? []),
+    );
+  const waitMs = patienceMs(service, tx.clusters.all()[0]);
+  if (!isPinned && waitMs === 0) return [];
+  const name = nodeName(tx, tile.nodeId);
+  const outlook = isPinned
+    ? "It can run on no other node, and waits for this one."
+    : `Unless the node returns, the task is given up after a patience of ${durationText(waitMs)}.`;
+  const data = !isPinned && writesStorage(spec) ? ` Local volumes stay on ${name}.` : "";
+  return [
+    {
+      key: `node-down/${row.id}`,
+      tone: "waiting",
+      title: serviceHeadline(row),
+      detail: `${taskLabel(tile)} is on ${name}, which is down. ${outlook}${data}`,
+      serviceId: row.id,
+      ...recoverNode(name),
+    },
+  ];
+}
+
+export function recoverNode(name: string): Remedy {
+  return {
+    advice: `Start ${name}, or restore its network. To find the cause, on ${name}:`,
+    command: "skein doctor",
+  };
+}

@@ -1,0 +1,125 @@
+import test from "ava";
+import {
+  Mount_Type,
+  TaskState,
+  makeContainerSpec,
+  makeMount,
+  makePlacement,
+  makeTaskStatus,
+  type Task,
+} from "../../src/model/generated/types.ts";
+import { timestampOf } from "../../src/model/time.ts";
+import { webService } from "../manager/support/cluster.ts";
+import { node } from "../support/build.ts";
+import { BoardScene, GIB, reserving } from "./scene.ts";
+
+const VOLUME = makeMount({ type: Mount_Type.VOLUME, source: "data", target: "/data" });
+
+function createDatabase(
+  scene: BoardScene,
+  constraints: readonly string[],
+  memory = 0,
+): Promise<void> {
+  const container = makeContainerSpec({ image: "app:1", mounts: [VOLUME] });
+  const spec = reserving(memory, { container, placement: makePlacement({ constraints }) });
+  return scene.createService(webService(1, { id: "db", spec }));
+}
+
+/** Returns a cluster without a leader, so that the test decides what happens to the tasks. */
+async function withDatabase(constraints: readonly string[]): Promise<readonly [BoardScene, Task]> {
+  const scene = new BoardScene(1, [node("n1"), node("n2")]);
+  await createDatabase(scene, constraints);
+  await scene.waitForRunning("db", 1);
+  await scene.sim.advance(1000);
+  await scene.depose();
+  return [scene, scene.tasks("db")[0]!];
+}
+
+test.serial("board: a database pinned to a down node waits for that node", async (t) => {
+  const [scene] = await withDatabase(["node.id==n2"]);
+  await scene.killNode("n2");
+  const [problem] = await scene.problems();
+
+  t.like(problem, { title: "db runs 0 of 1 replica", command: "skein doctor" });
+  t.regex(problem!.detail, /^db.1 is on host-n2, which is down. It can run on no other node/);
+  t.like(scene.board.service("db").lanes, [{ waitsFor: "waits for host-n2, which is down" }]);
+});
+
+test.serial("board: a database that may move names its patience and its volumes", async (t) => {
+  const [scene, task] = await withDatabase([]);
+  await scene.killNode(task.nodeId);
+
+  t.regex((await scene.problems())[0]!.detail, /patience of 30 s. Local volumes stay on host-n/);
+});
+
+test.serial(
+  "board: a new task that is pinned to a down node does not need more nodes",
+  async (t) => {
+    const scene = new BoardScene(1, [node("n1"), node("n2")]);
+    await scene.sim.advance(100);
+    await scene.killNode("n2");
+    await createDatabase(scene, ["node.hostname==host-n2"]);
+    const [problem] = await scene.problems();
+
+    t.is(problem?.key, "waiting/db");
+    t.regex(problem!.advice!, /^Start host-n2/);
+  },
+);
+
+test.serial("board: a task that is pinned to a full node does not need more nodes", async (t) => {
+  const scene = new BoardScene(1, [node("n1"), node("n2", { memoryBytes: GIB })]);
+  await createDatabase(scene, ["node.hostname==host-n2"], 2 * GIB);
+
+  t.like(await scene.problems(), [{ command: "skein node ps host-n2" }]);
+});
+
+test.serial("board: a dropped replacement does not hide the task that stayed", async (t) => {
+  const [scene, task] = await withDatabase([]);
+  const status = makeTaskStatus({ state: TaskState.REJECTED, err: "No such image" });
+  const dropped = { ...task, id: "dropped", desiredState: TaskState.SHUTDOWN, status };
+  await scene.sim.finish(scene.store.update((tx) => tx.create("task", dropped)));
+
+  t.deepEqual(await scene.problems(), []);
+  t.like(scene.board.service("db").lanes, [{ waitsFor: "" }]);
+});
+
+const POWER_CUT = "task: non-zero exit (255)";
+const CRASH = "task: non-zero exit (1)";
+const SHUTDOWN = "task: interrupted by a shutdown of the engine or host";
+
+for (const [title, errors, gapMs, expected] of [
+  ["two power cuts are no restart loop", [POWER_CUT, POWER_CUT], 0, []],
+  ["a crash and a later power cut are no restart loop", [CRASH, POWER_CUT], 600_000, []],
+  ["shutdowns of the engine are no restart loop", [SHUTDOWN, SHUTDOWN, SHUTDOWN], 0, []],
+  [
+    "three quick exits with 255 are a restart loop",
+    [POWER_CUT, POWER_CUT, POWER_CUT],
+    0,
+    ["web.1 keeps restarting"],
+  ],
+  [
+    "three slow exits with 255 may be outages",
+    [POWER_CUT, POWER_CUT, POWER_CUT],
+    300_000,
+    ["web.1 ended repeatedly"],
+  ],
+] as const) {
+  test.serial(`board: ${title}`, async (t) => {
+    const scene = new BoardScene(1, [node("n1")]);
+    await scene.createService(webService(1));
+    for (const err of errors) {
+      await scene.sim.advance(gapMs);
+      await scene.waitForRunning("web", 1);
+      const task = scene.running("web")[0]!;
+      const appliedAt = timestampOf(scene.process.clock.wallMs());
+      const status = { ...task.status!, state: TaskState.FAILED, err, appliedAt };
+      await scene.sim.finish(scene.store.update((tx) => tx.update("task", { ...task, status })));
+    }
+    await scene.waitForRunning("web", 1);
+
+    t.deepEqual(
+      (await scene.problems()).map((problem) => problem.title),
+      [...expected],
+    );
+  });
+}
