@@ -1,6 +1,7 @@
 /** All allowed log fields. A closed list keeps the names consistent. */
 export interface LogFields {
   readonly nodeId?: string | undefined;
+  readonly hostname?: string | undefined;
   readonly raftId?: string | undefined;
   readonly term?: number | undefined;
   readonly index?: number | undefined;

@@ -17,6 +17,8 @@ export interface DispatcherDeps {
   readonly stallMs: () => number;
   /** True if the node is another manager and Raft cannot currently reach it. */
   readonly isLost: (nodeId: string) => boolean;
+  /** Monotonic time of the last Raft message from another manager. */
+  readonly lastContactMs?: (nodeId: string) => number | undefined;
   /** True if Raft's contact with another manager has had a gap since the monotonic time `sinceMs`. */
   readonly wasInterrupted?: (nodeId: string, sinceMs: number) => boolean;
   /** How long the cluster had no leader before this one was elected; Infinity if unknown. */

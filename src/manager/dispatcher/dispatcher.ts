@@ -9,8 +9,8 @@ import type { CallContext, Route } from "../../system/rpc.ts";
 import { AgentsService, DispatcherService } from "../../wire/generated/services.ts";
 import type { DispatcherDeps } from "./dispatcher-deps.ts";
 import { LeadingDispatcher, notLeading } from "./leading-dispatcher.ts";
-import { DISPATCHER_DEFAULTS } from "./options.ts";
-import type { DispatcherOptions } from "./options.ts";
+import { DISPATCHER_DEFAULTS } from "./core/options.ts";
+import type { DispatcherOptions } from "./core/options.ts";
 import { assignmentMessages, sessionMessages, taskLists } from "./streams.ts";
 
 /** Serves agent sessions, heartbeats and assignments on the leader. */

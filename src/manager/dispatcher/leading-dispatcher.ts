@@ -13,7 +13,7 @@ import type { DispatcherDeps } from "./dispatcher-deps.ts";
 import { FailureDetector } from "./failure-detector.ts";
 import { requireNode, refreshReady, writeReady } from "./node-writes.ts";
 import type { Registration } from "./node-writes.ts";
-import type { DispatcherOptions } from "./options.ts";
+import type { DispatcherOptions } from "./core/options.ts";
 import { RegistrationLimit } from "./registration-limit.ts";
 import { Session, invalidSession } from "./session.ts";
 import { StatusWriter } from "./status-writer.ts";
@@ -67,7 +67,8 @@ export class LeadingDispatcher {
       managers,
       stallMs,
       isLost: deps.isLost,
-      ...(deps.wasInterrupted && { wasInterrupted: deps.wasInterrupted }),
+      lastContactMs: deps.lastContactMs,
+      wasInterrupted: deps.wasInterrupted,
       leaderlessMs: deps.leaderlessMs ?? (() => 0),
       tookOver: deps.tookOver ?? (() => false),
       options,

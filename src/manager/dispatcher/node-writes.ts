@@ -1,7 +1,7 @@
 import { deepEqual } from "../../base/object/deep-equal.ts";
 import { OperationalError } from "../../base/errors.ts";
 import { NodeStatus_State, TaskState, makeNodeStatus } from "../../model/generated/types.ts";
-import type { Node, NodeDescription, NodeStatus } from "../../model/generated/types.ts";
+import type { Node, NodeDescription, NodeStatus, Task } from "../../model/generated/types.ts";
 import { ENGINE_MISSING_LABEL } from "../../model/labels/engine-kind.ts";
 import { timestampOf } from "../../model/time.ts";
 import { wireGuardKeyOf } from "../../model/labels/wireguard-keys.ts";
@@ -121,7 +121,10 @@ export async function writeState(
 /** Keeps log entries small. */
 const TASKS_PER_WRITE = 200;
 
-/** Marks the active tasks of a node ORPHANED and returns their number. */
+/**
+ * Marks the active tasks of a node ORPHANED and returns their number. A service's task that is
+ * still wanted has no replacement, and stays for the node's return.
+ */
 export async function orphanTasks(
   store: Store,
   nodeId: string,
@@ -129,8 +132,10 @@ export async function orphanTasks(
 ): Promise<number> {
   const isLost = (state: TaskState | undefined): boolean =>
     state !== undefined && state >= TaskState.ASSIGNED && state <= TaskState.RUNNING;
+  const isKept = ({ serviceId, desiredState }: Task): boolean =>
+    serviceId !== "" && desiredState < TaskState.SHUTDOWN;
   const lost = store.view((tx) =>
-    tx.tasks.onNode(nodeId).filter(({ status }) => isLost(status?.state)),
+    tx.tasks.onNode(nodeId).filter((task) => isLost(task.status?.state) && !isKept(task)),
   );
   const timestamp = timestampOf(author.wallMs);
   for (let from = 0; from < lost.length; from += TASKS_PER_WRITE) {

@@ -18,7 +18,7 @@ import type { Lookup } from "../assignment/node-assignments.ts";
 import type { TurnLimit } from "../../system/async/pacing.ts";
 import type { DispatcherDeps, StopGate } from "./dispatcher-deps.ts";
 import type { LeadingDispatcher } from "./leading-dispatcher.ts";
-import type { DispatcherOptions } from "./options.ts";
+import type { DispatcherOptions } from "./core/options.ts";
 import type { Session } from "./session.ts";
 
 // Streams from the dispatcher to an agent. Each ends when the caller cancels, and fails when its

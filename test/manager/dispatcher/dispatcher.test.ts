@@ -94,7 +94,7 @@ test.serial(
 );
 
 test.serial(
-  "dispatcher: a broken connection marks a node DOWN early unless the agent reconnects",
+  "dispatcher: a node whose connection breaks is DOWN after three heartbeats unless it reconnects",
   async (t) => {
     const scene = await Scene.begin();
     await scene.addNode("n1");
@@ -110,7 +110,9 @@ test.serial(
     t.is(scene.stateOf("n2"), "READY");
     const session = returningAgent.sessionId;
     await returningAgent.register();
-    await scene.sim.advance(600);
+    await scene.sim.advance(1_300);
+    t.is(scene.stateOf("n2"), "READY");
+    await scene.sim.advance(300);
 
     t.is(scene.stateOf("n2"), "DOWN");
     t.is(scene.stateOf("n1"), "READY");
@@ -218,14 +220,14 @@ test.serial(
 );
 
 test.serial(
-  "dispatcher: a new leader quickly marks an unreachable manager's node DOWN",
+  "dispatcher: a new leader marks an unreachable manager's node DOWN after three heartbeats",
   async (t) => {
     const scene = await Scene.begin();
     for (const id of ["old-leader", "worker"]) await scene.addNode(id, NodeStatus_State.READY);
     scene.lost.add("old-leader");
     scene.lead();
 
-    await scene.sim.advance(1_400);
+    await scene.sim.advance(2_900);
     t.not(scene.stateOf("old-leader"), "DOWN");
     await scene.sim.advance(200);
     t.is(scene.stateOf("old-leader"), "DOWN");
@@ -264,6 +266,38 @@ test.serial("dispatcher: tasks of a node that is down for a day are ORPHANED", a
   t.is(scene.task("t1").status?.state, TaskState.ORPHANED);
   t.is(scene.task("t2").status?.state, TaskState.FAILED);
   t.is(scene.task("t3").status?.state, TaskState.PENDING);
+});
+
+test.serial("dispatcher: a service's task is not orphaned while it is still wanted", async (t) => {
+  const scene = await Scene.begin();
+  await scene.addNode("n1", NodeStatus_State.DOWN);
+  for (const desiredState of [TaskState.RUNNING, TaskState.SHUTDOWN]) {
+    const task = await scene.addTask(`t${desiredState}`, "n1", TaskState.RUNNING);
+    await scene.store.write((tx) => tx.update("task", { ...task, serviceId: "db", desiredState }));
+  }
+  scene.lead();
+
+  await scene.sim.advance(25 * 3_600_000);
+
+  t.is(scene.task(`t${TaskState.RUNNING}`).status?.state, TaskState.RUNNING);
+  t.is(scene.task(`t${TaskState.SHUTDOWN}`).status?.state, TaskState.ORPHANED);
+});
+
+test.serial("dispatcher: the log names a down node's hostname and the cause", async (t) => {
+  const scene = await Scene.begin();
+  await scene.addNode("n1");
+  scene.lead();
+  const lines: unknown[] = [];
+  scene.sim.logBook.onLine(({ message, fields }) => message === "node down" && lines.push(fields));
+  const agent = scene.worker("n1");
+  await agent.register(makeNodeDescription({ hostname: "db-host" }));
+
+  agent.disconnect();
+  await scene.sim.advance(3_100);
+
+  t.like(lines, [
+    { hostname: "db-host", reason: "its connection closed and it did not reconnect" },
+  ]);
 });
 
 test.serial(

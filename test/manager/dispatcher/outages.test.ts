@@ -163,7 +163,7 @@ test.serial(
 );
 
 test.serial("dispatcher: the reconnect grace period grows with the number of nodes", async (t) => {
-  const scene = await Scene.begin({ reconnectGraceMs: 1000 });
+  const scene = await Scene.begin({ reconnectGraceMs: 1000, heartbeatPeriodMs: 100 });
   for (const id of MANY_IDS) await scene.addNode(id);
   scene.lead();
   const worker = scene.worker("n0");

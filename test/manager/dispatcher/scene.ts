@@ -1,6 +1,6 @@
 import { createDispatcher } from "../../../src/manager/dispatcher/dispatcher.ts";
 import type { Dispatcher } from "../../../src/manager/dispatcher/dispatcher.ts";
-import type { DispatcherOptions } from "../../../src/manager/dispatcher/options.ts";
+import type { DispatcherOptions } from "../../../src/manager/dispatcher/core/options.ts";
 import {
   NodeRole,
   NodeStatus_State,

@@ -7,8 +7,8 @@ export interface DispatcherOptions {
   /** A node is down after this many periods without a heartbeat. Source: swarmkit dispatcher. */
   readonly missedBeats: number;
   /**
-   * Time allowed for reconnecting after a connection breaks. It exceeds a daemon's startup time, so
-   * that a restart does not replace containers that are still running.
+   * Least time allowed for reconnecting after a connection breaks. It exceeds a daemon's startup
+   * time, even if the heartbeat timeout does not.
    */
   readonly reconnectGraceMs: number;
   /**
