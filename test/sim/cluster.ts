@@ -3,6 +3,7 @@ import { OperationalError } from "../../src/base/errors.ts";
 import {
   type NodeRole,
   NodeStatus_State,
+  type Task,
   type JoinTokens,
 } from "../../src/model/generated/types.ts";
 import type { ReadTx } from "../../src/manager/store/store.ts";
@@ -13,6 +14,7 @@ import type { Prng } from "../../src/base/prng.ts";
 import { epochOf } from "../../src/raft/core/epoch.ts";
 import type { RaftLimits } from "../../src/raft/options.ts";
 import type { Channel } from "../../src/system/rpc.ts";
+import { ContainerChecker } from "./checkers/containers.ts";
 import { DataChecker } from "./checkers/data.ts";
 import { HistoryChecker } from "./checkers/history.ts";
 import { JobChecker } from "./checkers/jobs.ts";
@@ -69,6 +71,7 @@ export class SimCluster implements FaultTarget {
   readonly jobs = new JobChecker((taskId) =>
     this.machines.some(({ engine }) => engine.completed.has(taskId)),
   );
+  readonly #containers = new ContainerChecker();
   readonly data = new DataChecker();
   readonly leaders = new LeaderChecker();
   readonly #bootstraps = new Map<SimMachine, Bootstrap>();
@@ -139,6 +142,7 @@ export class SimCluster implements FaultTarget {
       history.witness(this.tasks.onCommit);
       history.witness(this.jobs.onCommit);
       history.witness(this.data.onCommit);
+      history.witness(this.#containers.onCommit);
       this.#histories.set(epoch, history);
     }
     return history;
@@ -198,6 +202,8 @@ export class SimCluster implements FaultTarget {
         this.#blank.delete(machine);
       });
     const machine = new SimMachine(sim, network.links, name, daemon, this.#engine);
+    const running = (): readonly Task[] => machine.engine.running.map(({ task }) => task);
+    machine.engine.onStart = (task) => this.#containers.checkStart(name, task, running());
     this.machines.push(machine);
     this.#blank.add(machine);
     return machine;

@@ -74,7 +74,9 @@ function globalServiceProblems(
   present: ReadonlySet<string>,
 ): readonly string[] {
   const name = service.spec?.annotations?.name ?? service.id;
-  const active = tx.tasks.ofService(service.id).filter(isWanted);
+  // A lost node keeps its task, since the node could return.
+  const isKept = ({ nodeId }: Task): boolean => !present.has(nodeId) && isDown(tx, nodeId);
+  const active = tx.tasks.ofService(service.id).filter((task) => isWanted(task) && !isKept(task));
   const problems = active
     .filter((task) => stateOf(task) !== TaskState.RUNNING)
     .map((task) => `${name}: ${describe(task)}`);
@@ -120,7 +122,8 @@ function lostHostProblems(tx: ReadTx, { nodeId }: Host): readonly string[] {
 function taskProblems(tx: ReadTx, task: Task, present: ReadonlySet<string>): readonly string[] {
   const problems: string[] = [];
   const placed = task.nodeId !== "";
-  if (isWanted(task) && placed && !present.has(task.nodeId)) {
+  const isGlobal = tx.services.get(task.serviceId)?.spec?.global !== undefined;
+  if (isWanted(task) && placed && !isGlobal && !present.has(task.nodeId)) {
     problems.push(`${task.id} is wanted on lost node ${task.nodeId}`);
   }
   if (placed && !isTerminal(stateOf(task)) && tx.nodes.get(task.nodeId) === undefined) {
@@ -130,6 +133,10 @@ function taskProblems(tx: ReadTx, task: Task, present: ReadonlySet<string>): rea
   const orphaned = tx.services.get(task.serviceId) === undefined;
   if (orphaned && (!placed || present.has(task.nodeId))) problems.push(`${task.id} has no service`);
   return problems;
+}
+
+function isDown(tx: ReadTx, nodeId: string): boolean {
+  return tx.nodes.get(nodeId)?.status?.state === NodeStatus_State.DOWN;
 }
 
 function describe(task: Task): string {

@@ -68,6 +68,8 @@ export class SimEngineHost {
   readonly options: EngineOptions;
   /** Decides how a task's container behaves. Tests may replace it. */
   fateOf: (task: Task) => Fate = fateByCommand;
+  /** Called just before a container starts. */
+  onStart: (task: Task) => void = () => undefined;
   readonly #sim: Simulation;
   readonly #prng: Prng;
   readonly #containers = new Map<string, ContainerState>();
@@ -210,6 +212,7 @@ export class SimEngineHost {
       `Task ${task.id} is started without its files`,
     );
     if (startError !== undefined) throw new OperationalError("failedPrecondition", startError);
+    this.onStart(task);
     container.phase = "running";
     container.beganMs = this.#sim.nowMs;
     this.#note("start", task);

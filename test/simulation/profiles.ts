@@ -4,6 +4,7 @@ import { forcedClusters } from "../cluster/forced.ts";
 import { CoreSim } from "../raft/support/core-sim.ts";
 import { NodeSim } from "../raft/support/node-sim.ts";
 import type { SimRun } from "./run.ts";
+import { DATABASES } from "./databases-workload.ts";
 import { JOBS } from "./jobs-workload.ts";
 import { KeyRenewalSim } from "./key-renewal.ts";
 import { ROOTS, watchRoots } from "./roots-workload.ts";
@@ -50,6 +51,12 @@ export const PROFILES: readonly Profile[] = [
     name: "drains",
     about: "all faults, while nodes are drained, paused and reactivated",
     run: (run) => chaos(run, { workload: DRAINS }),
+  },
+  {
+    name: "databases",
+    about:
+      "all faults, with single replicas that hold a volume and stop slowly; all machines recover",
+    run: (run) => chaos(run, { workload: DATABASES, losesMachines: false }),
   },
   {
     name: "jobs",

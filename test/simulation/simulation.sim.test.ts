@@ -28,7 +28,7 @@ async function assertPasses(
 }
 
 for (const name of [
-  ...["default", "updates", "drains", "jobs", "secrets", "roots", "roles", "churn"],
+  ...["default", "updates", "drains", "databases", "jobs", "secrets", "roots", "roles", "churn"],
   ...["raft-only", "raft-core", "key-renewal", "forced", "forced-back"],
 ]) {
   test.serial(`simulation: profile ${name} passes with this commit's seeds`, async (t) => {

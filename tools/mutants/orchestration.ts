@@ -24,10 +24,52 @@ export const ORCHESTRATION_MUTANTS: readonly Mutant[] = [
     {
       name: "wait for a dead node",
       bug: "A replacement waits for a task on a node that is down.",
-      find: "node !== undefined && !isDown(node)",
-      replace: "node !== undefined",
+      find: "if (!isDown(node))",
+      replace: "if (true)",
+    },
+    {
+      name: "grace period cut short",
+      bug: "A successor starts after a minute, however long its predecessor may take to stop.",
+      find: "graceMs + STOP_MARGIN_MS",
+      replace: "0",
     },
   ]),
+  ...inModule(
+    "manager/orchestrator/moves/down-node",
+    [
+      {
+        name: "no patience",
+        bug: "A database is replaced as soon as its node is down.",
+        find: "if (downMs < patienceMs)",
+        replace: "if (false)",
+      },
+      {
+        name: "pinned task given up",
+        bug: "A task that can run nowhere else is stopped or gets a replacement.",
+        find: "if (isPinned(service, task, view.allNodes()))",
+        replace: "if (false)",
+      },
+      {
+        name: "given up before the replacement runs",
+        bug: "A task is stopped although its node returns in time.",
+        find: "newer.find(hasRun)",
+        replace: "newer.find(isWanted)",
+      },
+    ],
+    ["manager/leader/loops/down-nodes.sim"],
+  ),
+  ...inModule(
+    "manager/leader/loops/scheduling",
+    [
+      {
+        name: "replacement placed beside its original",
+        bug: "A returning node gets the replacement of a task that it still runs.",
+        find: "!placement.preassigned && replacesTaskOn(tx, task, node)",
+        replace: "false",
+      },
+    ],
+    ["manager/leader/loops/down-nodes.sim"],
+  ),
   ...inModule("manager/orchestrator/reap", [
     {
       name: "running task reaped",
@@ -57,7 +99,7 @@ export const ORCHESTRATION_MUTANTS: readonly Mutant[] = [
     },
   ]),
   ...inModule(
-    "manager/orchestrator/drain",
+    "manager/orchestrator/moves/drain",
     [
       {
         name: "drain stops first",

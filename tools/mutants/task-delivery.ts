@@ -84,6 +84,48 @@ export const TASK_DELIVERY_MUTANTS: readonly Mutant[] = [
     ],
     ["worker/agent/agent-recovery"],
   ),
+  ...inModule(
+    "worker/task/start-gate",
+    [
+      {
+        name: "agent starts beside a stopping task",
+        bug: "The agent relies on the leader to order a stop and a start.",
+        find: "this.#order.findBlocker(task) === undefined",
+        replace: "true",
+      },
+      {
+        name: "unknown container ignored",
+        bug: "After the loss of the journal, a task starts while its predecessor stops.",
+        find: "this.#hasListed && this.#unknownCount === 0",
+        replace: "true",
+      },
+    ],
+    ["worker/agent/start-order.sim"],
+  ),
+  ...inModule(
+    "model/task/withheld-starts",
+    [
+      {
+        name: "start not withheld",
+        bug: "A Docker Engine gets a stop and the successor's start together.",
+        find: "this.findBlocker(task) ?",
+        replace: "false ?",
+      },
+    ],
+    ["worker/agent/start-order.sim"],
+  ),
+  ...inModule(
+    "manager/dispatcher/core/node-states",
+    [
+      {
+        name: "disconnect shortens the timeout",
+        bug: "A crashed daemon's node is down before three heartbeats.",
+        find: "Math.max(state.deadlineMs, deadlineMs)",
+        replace: "deadlineMs",
+      },
+    ],
+    ["manager/dispatcher/node-states"],
+  ),
   ...inModule("worker/engine/docker/container-watch", [
     {
       name: "container lookup not repeated",

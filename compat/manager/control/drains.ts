@@ -1,4 +1,4 @@
-import { drains as createLoop } from "../../../src/manager/leader/loops/drains.ts";
+import { moves as createLoop } from "../../../src/manager/leader/loops/moves.ts";
 import {
   toLegacyReconciler,
   toLoopDeps,

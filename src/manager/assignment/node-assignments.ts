@@ -41,6 +41,11 @@ export class NodeAssignments {
     return this.#changes.size > 0;
   }
 
+  /** Returns the version of the task that was last put. */
+  get(taskId: string): Task | undefined {
+    return this.#tasks.get(taskId);
+  }
+
   /** Adds or updates a task of this node. */
   put(task: Task, lookup: Lookup): void {
     const state = task.status?.state ?? TaskState.NEW;

@@ -12,6 +12,7 @@ import type {
   Task,
   TasksMessage,
 } from "../../model/generated/types.ts";
+import { WithheldStarts } from "../../model/task/withheld-starts.ts";
 import type { ReadTx } from "../store/store.ts";
 import { NodeAssignments } from "../assignment/node-assignments.ts";
 import type { Lookup } from "../assignment/node-assignments.ts";
@@ -94,11 +95,12 @@ export async function* assignmentMessages(
   const feed = session.openTaskFeed();
   const release = feed.wake.endWith(signal);
   const assignments = new NodeAssignments();
+  const target = { nodeId, assignments, stops, starts: new WithheldStarts() };
   let sequence = 0;
   try {
     store.view((tx) => {
-      for (const task of tx.tasks.onNode(nodeId))
-        assignments.put(withHeldState(task, stops), lookupIn(tx));
+      const taskIds = tx.tasks.onNode(nodeId).map(({ id }) => id);
+      applyTaskChanges(tx, taskIds, target);
     });
     yield makeAssignmentsMessage({
       type: AssignmentsMessage_Type.COMPLETE,
@@ -111,7 +113,7 @@ export async function* assignmentMessages(
       await clock.sleep(options.assignmentBatchMs, signal);
       // Backpressure: status reports also use up the limit, so a flood of them slows assignments.
       await sendLimit?.wait(signal);
-      store.view((tx) => applyTaskChanges(tx, feed.takeDirty(), nodeId, assignments, stops));
+      store.view((tx) => applyTaskChanges(tx, feed.takeDirty(), target));
       while (assignments.changed && !feed.wake.hasEnded) {
         yield makeAssignmentsMessage({
           type: AssignmentsMessage_Type.INCREMENTAL,
@@ -128,18 +130,29 @@ export async function* assignmentMessages(
   }
 }
 
+interface AssignmentTarget {
+  readonly nodeId: string;
+  readonly assignments: NodeAssignments;
+  readonly starts: WithheldStarts;
+  readonly stops: StopGate | undefined;
+}
+
 function applyTaskChanges(
   tx: ReadTx,
-  taskIds: readonly string[],
-  nodeId: string,
-  assignments: NodeAssignments,
-  stops: StopGate | undefined,
+  changedIds: readonly string[],
+  { nodeId, assignments, starts, stops }: AssignmentTarget,
 ): void {
   const lookup = lookupIn(tx);
-  for (const taskId of taskIds) {
+  const find = (taskId: string): Task | undefined => {
     const task = tx.tasks.get(taskId);
-    if (task?.nodeId === nodeId) assignments.put(withHeldState(task, stops), lookup);
-    else assignments.remove(taskId);
+    return task?.nodeId === nodeId ? task : undefined;
+  };
+  // All stops must be known before the first start is decided.
+  const releasedIds = changedIds.flatMap((taskId) => starts.observe(taskId, find(taskId)));
+  for (const taskId of changedIds.concat(releasedIds)) {
+    const task = find(taskId);
+    if (task === undefined) assignments.remove(taskId);
+    else assignments.put(withHeldState(starts.apply(task, assignments.get(taskId)), stops), lookup);
   }
 }
 

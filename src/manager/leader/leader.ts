@@ -4,8 +4,8 @@ import type { Context } from "../../system/context.ts";
 import type { LeaderDeps, LoopDeps } from "./loop-deps.ts";
 import { allocation } from "./loops/allocation.ts";
 import { delayedStarts } from "./loops/delayed-starts.ts";
-import { drains } from "./loops/drains.ts";
 import { enforcement } from "./loops/enforcement.ts";
+import { moves } from "./loops/moves.ts";
 import { networkKeys } from "./loops/network-keys.ts";
 import { orphans } from "./loops/orphans.ts";
 import { reaping } from "./loops/reaping.ts";
@@ -81,7 +81,7 @@ export async function runLeader(leaderDeps: LeaderDeps, signal: AbortSignal): Pr
     replacements,
     delayedStarts,
     updates,
-    drains,
+    moves,
     enforcement,
     orphans,
     reaping,

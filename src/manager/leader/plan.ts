@@ -18,7 +18,7 @@ import type { Batch } from "../store/batch.ts";
 import type { ReadTx, WriteTx } from "../store/store.ts";
 import { Transaction } from "../store/transaction.ts";
 import type { LeaderDeps, LoopDeps } from "./loop-deps.ts";
-import { drains } from "./loops/drains.ts";
+import { moves as moveLoop } from "./loops/moves.ts";
 import { replacements } from "./loops/replacements.ts";
 import { replicaCounts } from "./loops/replicas.ts";
 import { createTask } from "./task-writes.ts";
@@ -91,7 +91,7 @@ function runLoops(tx: Transaction, deps: LoopDeps, serviceIds: readonly string[]
   const affected = tx.actions.flatMap(({ kind, object }) =>
     kind === "node" ? tx.tasks.onNode(object.id) : [],
   );
-  for (const loop of [replacements(deps), drains(deps)]) {
+  for (const loop of [replacements(deps), moveLoop(deps)]) {
     for (const { id } of affected) loop.reconcile(tx, id);
   }
   const replicas = replicaCounts(deps);

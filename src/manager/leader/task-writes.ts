@@ -10,10 +10,13 @@ import {
   STOPPED_BECAUSE,
   stoppedBecause,
   withCause,
+  withTaskLabel,
 } from "../../model/labels/task-cause.ts";
+import { START_FIRST_LABEL } from "../../model/task/start-order.ts";
 import { timestampOf } from "../../model/time.ts";
 import { newId } from "../../system/entropy.ts";
 import { tasksInSlotOf } from "../orchestrator/explain/cluster-view.ts";
+import { updatesStartFirst } from "../orchestrator/moves/replacement.ts";
 import { newTask, type TaskSlot } from "../orchestrator/new-task.ts";
 import { isUnassigned, newestOf } from "../orchestrator/task-order.ts";
 import type { WriteTx } from "../store/store.ts";
@@ -47,11 +50,10 @@ export function createTask(
   });
   // Tasks in a slot are ordered by creation time, so the new task must be the newest.
   const predecessor = newestOf(tasksInSlotOf(tx, task));
-  tx.create(
-    "task",
-    withCause(tryAllocateTask(tx, allocator, task, service, at), CREATED_BECAUSE, reason),
-    predecessor?.meta?.createdAt,
-  );
+  const allocated = tryAllocateTask(tx, allocator, task, service, at);
+  const mayOverlap = predecessor !== undefined && updatesStartFirst(service);
+  const labelled = withTaskLabel(allocated, START_FIRST_LABEL, mayOverlap ? "true" : undefined);
+  tx.create("task", withCause(labelled, CREATED_BECAUSE, reason), predecessor?.meta?.createdAt);
   return tx.tasks.get(task.id) ?? task;
 }
 

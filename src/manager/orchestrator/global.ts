@@ -6,14 +6,14 @@ import {
   type Task,
 } from "../../model/generated/types.ts";
 import { isCompletedJobTask } from "./mode.ts";
-import { availabilityOf, isDown, isInvalidNode } from "./node-fitness.ts";
+import { availabilityOf, isDown, isVacated } from "./node-fitness.ts";
 import { tasksFillingSlot, removalOf, type Decision } from "./replicated.ts";
 import { isWanted } from "./task-order.ts";
 
 /**
  * Returns the decisions that leave exactly one task of a global service on every eligible node. A
- * node is eligible if it is up, not drained and satisfies the constraints. A paused node keeps its
- * task but gets no new one. Idempotent.
+ * node is eligible if it is not drained and satisfies the constraints. A paused or down node keeps
+ * its task but gets no new one. Idempotent.
  * Source: swarmkit manager/orchestrator/global.
  */
 export function reconcileGlobal(
@@ -33,7 +33,7 @@ export function reconcileGlobal(
   for (const node of nodes) {
     const nodeTasks = tasksByNode.get(node.id) ?? [];
     tasksByNode.delete(node.id);
-    if (isInvalidNode(node) || !satisfiesAll(node, constraints))
+    if (isVacated(node) || !satisfiesAll(node, constraints))
       for (const decision of stopAll(nodeTasks)) decisions.push(decision);
     else if (
       acceptsNewTasks(node) &&

@@ -8,10 +8,15 @@ export function availabilityOf({ spec }: Node): NodeSpec_Availability {
   return spec?.availability ?? NodeSpec_Availability.ACTIVE;
 }
 
+/** True if the operator has removed or drained the node, so that its tasks must leave. */
+export function isVacated(node: Node | undefined): boolean {
+  return node === undefined || availabilityOf(node) === NodeSpec_Availability.DRAIN;
+}
+
 /**
- * True if tasks must leave the node because it is removed, down or drained. They stay on UNKNOWN
- * nodes, which are common after a leader change. Source: swarmkit orchestrator.InvalidNode.
+ * True if the node is removed, down or drained. UNKNOWN nodes, which are common after a leader
+ * change, are valid. Source: swarmkit orchestrator.InvalidNode.
  */
 export function isInvalidNode(node: Node | undefined): boolean {
-  return node === undefined || isDown(node) || availabilityOf(node) === NodeSpec_Availability.DRAIN;
+  return node === undefined || isDown(node) || isVacated(node);
 }

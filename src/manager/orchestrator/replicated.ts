@@ -26,13 +26,18 @@ export interface Slot {
  * restarted. Surplus tasks are only marked for removal: the reaper deletes them after they stop.
  * Source: swarmkit manager/orchestrator/replicated.
  */
-export function reconcileReplicas(service: Service, tasks: readonly Task[]): readonly Decision[] {
+export function reconcileReplicas(
+  service: Service,
+  tasks: readonly Task[],
+  isUnusable: (nodeId: string) => boolean = () => false,
+): readonly Decision[] {
   const replicas = Number(service.spec?.replicated?.replicas ?? 0);
   const slots = slotsOf(tasks);
   const filled = [...slots.values()]
     .map((slot) => ({ ...slot, tasks: tasksFillingSlot(slot, service) }))
     .filter((slot) => slot.tasks.length > 0);
-  const retained = filled.length > replicas ? sortByRetention(filled).slice(0, replicas) : filled;
+  const retained =
+    filled.length > replicas ? sortByRetention(filled, isUnusable).slice(0, replicas) : filled;
   const retainedNumbers = new Set(retained.map(({ number }) => number));
   const newNumbers = freeSlotNumbers(
     retainedNumbers,
@@ -91,13 +96,17 @@ export function freeSlotNumbers(
 
 /**
  * Sorts slots for scaling down, with those to keep first. Prefers an even spread across nodes, then
- * running tasks, then low numbers. Unassigned slots and slots being updated come last.
+ * running tasks, then low numbers. Slots that are unassigned, being updated or on an unusable node
+ * come last.
  */
-function sortByRetention(filled: readonly Slot[]): readonly Slot[] {
+function sortByRetention(
+  filled: readonly Slot[],
+  isUnusable: (nodeId: string) => boolean,
+): readonly Slot[] {
   const countsByNode = new Map<string, number>();
   return filled
     .toSorted((a, b) => Number(isRunning(b)) - Number(isRunning(a)) || a.number - b.number)
-    .map((slot) => ({ slot, copy: rankOnNode(slot, countsByNode) }))
+    .map((slot) => ({ slot, copy: rankOnNode(slot, countsByNode, isUnusable) }))
     .toSorted((a, b) => a.copy - b.copy)
     .map(({ slot }) => slot);
 }
@@ -106,10 +115,15 @@ function isRunning({ tasks }: Slot): boolean {
   return tasks.some((task) => stateOf(task) === TaskState.RUNNING);
 }
 
-/** The slot's 1-based rank on its node, or Infinity if it has no single node. */
-function rankOnNode({ tasks }: Slot, countsByNode: Map<string, number>): number {
+/** The slot's 1-based rank on its node, or Infinity if it has no single usable node. */
+function rankOnNode(
+  { tasks }: Slot,
+  countsByNode: Map<string, number>,
+  isUnusable: (nodeId: string) => boolean,
+): number {
   const [only] = tasks;
   if (only === undefined || tasks.length > 1 || only.nodeId === "") return Infinity;
+  if (isUnusable(only.nodeId)) return Infinity;
   const copy = (countsByNode.get(only.nodeId) ?? 0) + 1;
   countsByNode.set(only.nodeId, copy);
   return copy;

@@ -5,10 +5,12 @@ import {
   type Node,
   type Task,
 } from "../../model/generated/types.ts";
+import { writesStorage } from "../../model/task/shared-storage.ts";
+import { startsFirst } from "../../model/task/start-order.ts";
 import { isTerminal } from "../../model/task/task-state.ts";
 import { durationMs } from "../../model/time.ts";
 import { isCompletedJobTask } from "./mode.ts";
-import { availabilityOf, isDown, isInvalidNode } from "./node-fitness.ts";
+import { availabilityOf, isDown, isInvalidNode, isVacated } from "./node-fitness.ts";
 import {
   byAge,
   createdAtMs,
@@ -24,8 +26,10 @@ import {
 /** Source of the defaults: swarmkit api/defaults/service.go. */
 export const DEFAULT_RESTART_DELAY_MS = 5000;
 
-/** How long a replacement waits for the old task to stop. Source: swarmkit defaultOldTaskTimeout. */
+/** Shortest limit on the wait for the old task to stop. Source: swarmkit defaultOldTaskTimeout. */
 const OLD_TASK_TIMEOUT_MS = 60_000;
+/** Added to the old task's grace period, for delivering the stop and killing the container. */
+const STOP_MARGIN_MS = 30_000;
 
 /**
  * Status message of tasks evicted by the constraint enforcer. Evictions do not count as failures.
@@ -113,21 +117,27 @@ export function completedOrFailed(task: Task): boolean {
 
 /**
  * Returns the time until a task with desired state READY may start. It waits, up to a timeout, for
- * its predecessors to stop, unless their node is down. It also waits for the restart delay if a
- * predecessor with the same spec completed or failed. All inputs come from the store, so a leader
- * change does not extend the wait.
+ * its predecessors to stop. It also waits for the restart delay if a predecessor with the same spec
+ * completed or failed. All inputs come from the store, so a leader change does not extend the wait.
  */
 export function startInMs(
   task: Task,
   slotTasks: readonly Task[],
   findNode: (nodeId: string) => Node | undefined,
   nowMs: number,
+  patienceMs = 0,
 ): number {
   const older = slotTasks.filter((other) => byAge(other, task) < 0);
+  const previous = newestOf(older);
+  const waitsMs = older.map((other) => {
+    const node = findNode(other.nodeId);
+    if (!isStopping(other) || node === undefined) return 0;
+    if (!isDown(node)) return stopLimitMs(task, other);
+    // It may still be writing to a network volume. Earlier tasks were given up before it started.
+    return other === previous && !isVacated(node) && writesStorage(other.spec) ? patienceMs : 0;
+  });
   const ageMs = Math.max(0, nowMs - createdAtMs(task));
-  const delayMs = Math.max(0, delayOf(task, newestOf(older)) - ageMs);
-  if (stoppingPredecessor(task, slotTasks, findNode) === undefined) return delayMs;
-  return Math.max(delayMs, OLD_TASK_TIMEOUT_MS - ageMs, 0);
+  return Math.max(0, Math.max(delayOf(task, previous), ...waitsMs) - ageMs);
 }
 
 /** Returns an older task in the slot that is still stopping on a live node. */
@@ -137,10 +147,20 @@ export function stoppingPredecessor(
   findNode: (nodeId: string) => Node | undefined,
 ): Task | undefined {
   return slotTasks.find((other) => {
-    if (byAge(other, task) >= 0 || isWanted(other) || !isLive(other)) return false;
+    if (byAge(other, task) >= 0 || !isStopping(other)) return false;
     const node = findNode(other.nodeId);
     return node !== undefined && !isDown(node);
   });
+}
+
+function isStopping(task: Task): boolean {
+  return !isWanted(task) && isLive(task);
+}
+
+/** A start-first service tolerates overlap, and its grace period may be hours. */
+function stopLimitMs(task: Task, predecessor: Task): number {
+  const graceMs = durationMs(predecessor.spec?.container?.stopGracePeriod, 0);
+  return Math.max(OLD_TASK_TIMEOUT_MS, startsFirst(task) ? 0 : graceMs + STOP_MARGIN_MS);
 }
 
 function delayOf(task: Task, predecessor: Task | undefined): number {

@@ -20,9 +20,14 @@ export function withCause(
   label: typeof CREATED_BECAUSE | typeof STOPPED_BECAUSE,
   reason: string | undefined,
 ): Task {
-  if (reason === undefined) return task;
+  return withTaskLabel(task, label, reason);
+}
+
+/** Returns the task unchanged if `value` is undefined. */
+export function withTaskLabel(task: Task, label: string, value: string | undefined): Task {
+  if (value === undefined) return task;
   const annotations = task.annotations ?? makeAnnotations();
-  const labels = { ...annotations.labels, [label]: reason };
+  const labels = { ...annotations.labels, [label]: value };
   // A spread would create a hidden class for each task (docs/performance.md).
   return Object.assign({}, task, { annotations: { ...annotations, labels } });
 }

@@ -47,6 +47,7 @@ test.serial(
       () => cluster.running("web").filter(({ nodeId }) => nodeId !== "n1").length === 6,
       300,
     );
+    await cluster.sim.advance(20);
     const left = cluster.tasks("web").filter(({ nodeId }) => nodeId === "n1");
     t.deepEqual(states(left), ["512/640", "512/640"]);
 

@@ -54,17 +54,14 @@ test("reconcileGlobal: every node that is up and satisfies the constraints gets 
   t.is(reconcile([taskOn("n1")], nodes, ["node.labels.a==b"]), "create on n3");
 });
 
-test("reconcileGlobal: stops tasks on down, drained and non-matching nodes, but not on paused nodes", (t) => {
+test("reconcileGlobal: stops tasks on drained and non-matching nodes, but not on down or paused nodes", (t) => {
   const nodes = [
     node("n1", { state: NodeStatus_State.DOWN }),
     node("n2", { availability: NodeSpec_Availability.DRAIN }),
     node("n3", { availability: NodeSpec_Availability.PAUSE }),
     node("n4", { availability: NodeSpec_Availability.PAUSE }),
   ];
-  t.is(
-    reconcile([taskOn("n1"), taskOn("n2"), taskOn("n3")], nodes),
-    "stopTask on-n1, stopTask on-n2",
-  );
+  t.is(reconcile([taskOn("n1"), taskOn("n2"), taskOn("n3")], nodes), "stopTask on-n2");
   t.is(reconcile([taskOn("n3")], nodes.slice(2), ["node.labels.a==b"]), "stopTask on-n3");
 });
 

@@ -2,6 +2,7 @@ import { assert } from "../../../src/base/assert.ts";
 import type { Change, Commit, ReadTx } from "../../../src/manager/store/store.ts";
 import { TaskState, type Service, type Task } from "../../../src/model/generated/types.ts";
 import { isTerminal } from "../../../src/model/task/task-state.ts";
+import { MoveTracker } from "./moves.ts";
 import { growth, stateOf } from "./tasks.ts";
 
 type TaskChange = Extract<Change, { kind: "task" }>;
@@ -31,8 +32,8 @@ export function placeOf(service: Service, task: Task): string {
 
 /**
  * Checks the invariants of each job iteration:
- * - active tasks never exceed the concurrency limit, and never share a slot (containers may still
- *   overlap, since a partitioned node may keep running a replaced task);
+ * - active tasks never exceed the concurrency limit, and never share a slot, except for the
+ *   replacement of a task on a down node;
  * - a slot gets no new task once the managers know that it completed;
  * - a slot is not retried more often than the restart policy allows;
  * - a completed task is kept until the job is rerun or removed;
@@ -42,6 +43,7 @@ export class JobChecker {
   readonly #hasCompleted: (taskId: string) => boolean;
   /** Keyed by service, iteration and slot. */
   readonly #completedSlots = new Set<string>();
+  readonly #moves = new MoveTracker();
 
   /** `hasCompleted` supplies the ground truth from the simulated engines. */
   constructor(hasCompleted: (taskId: string) => boolean) {
@@ -65,7 +67,9 @@ export class JobChecker {
       this.#checkTask(change, service, isCurrent, describe);
       if (change.action === "create") checkAttempts(task, changes, tx, describe);
     }
-    for (const serviceId of serviceIds) checkConcurrency(version, changes, serviceId, tx);
+    this.#moves.observe(changes, tx);
+    for (const serviceId of serviceIds)
+      checkConcurrency(version, changes, serviceId, tx, this.#moves);
   };
 
   #checkTask(
@@ -154,11 +158,15 @@ function checkConcurrency(
   changes: readonly Change[],
   serviceId: string,
   tx: ReadTx,
+  moves: MoveTracker,
 ): void {
   const service = tx.services.get(serviceId);
   if (service?.jobStatus === undefined) return;
   const iteration = iterationOf(service.jobStatus);
-  const isActive = (task: Task): boolean => isPending(task) && iterationOf(task) === iteration;
+  const isExtra = (task: Task): boolean =>
+    service.spec?.replicatedJob !== undefined && moves.isExtra(task, tx);
+  const isActive = (task: Task): boolean =>
+    isPending(task) && iterationOf(task) === iteration && !isExtra(task);
   if (growth(changes, serviceId, isActive) <= 0) return;
   const pending = tx.tasks.ofService(serviceId).filter(isActive);
   const slots = new Set(pending.map((task) => placeOf(service, task)));

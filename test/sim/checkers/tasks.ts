@@ -9,6 +9,7 @@ import {
   type Task,
 } from "../../../src/model/generated/types.ts";
 import { taskStateName } from "../../../src/model/task/task-state.ts";
+import { MoveTracker } from "./moves.ts";
 
 /** True if the task's desired state is running and it has not terminated. */
 export function isWanted(task: Task): boolean {
@@ -25,6 +26,7 @@ export function stateOf(task: Task): TaskState {
  */
 export class TaskChecker {
   readonly #removed = new Set<string>();
+  readonly #moves = new MoveTracker();
   /** Node id of every task ever assigned. */
   readonly #nodes = new Map<string, string>();
 
@@ -42,7 +44,8 @@ export class TaskChecker {
       services.add(change.object.serviceId);
       this.#checkTask(version, change);
     }
-    for (const serviceId of services) checkService(version, changes, serviceId, tx);
+    this.#moves.observe(changes, tx);
+    for (const serviceId of services) checkService(version, changes, serviceId, tx, this.#moves);
   };
 
   #checkTask(version: number, change: Extract<Change, { kind: "task" }>): void {
@@ -98,12 +101,14 @@ function checkService(
   changes: readonly Change[],
   serviceId: string,
   tx: ReadTx,
+  moves: MoveTracker,
 ): void {
   const service = tx.services.get(serviceId);
   if (service?.spec?.replicated === undefined || startsFirst(service)) return;
   const replicas = maxReplicas(service, changes);
-  const active = tx.tasks.ofService(serviceId).filter(isWanted);
-  const activeBefore = active.length - growth(changes, serviceId, isWanted);
+  const isActive = (task: Task): boolean => isWanted(task) && !moves.isExtra(task, tx);
+  const active = tx.tasks.ofService(serviceId).filter(isActive);
+  const activeBefore = active.length - growth(changes, serviceId, isActive);
   // Replacements and delayed starts are exempt. After a scale-down they may exceed the new count
   // until the next reconciliation.
   const exemptCount = replacementsIn(changes, serviceId) + startsIn(changes, serviceId);

@@ -1,9 +1,9 @@
 import { TaskState, type Task } from "../../../model/generated/types.ts";
 import { isTerminal } from "../../../model/task/task-state.ts";
-import { isDown } from "../../orchestrator/node-fitness.ts";
-import { isWanted, stateOf } from "../../orchestrator/task-order.ts";
+import { isInvalidNode } from "../../orchestrator/node-fitness.ts";
+import { createdAtMs, isWanted, stateOf } from "../../orchestrator/task-order.ts";
 import type { ReadTx } from "../../store/store.ts";
-import { tasksInSlotOf } from "../../orchestrator/explain/cluster-view.ts";
+import { startWaitMs, tasksInSlotOf } from "../../orchestrator/explain/cluster-view.ts";
 import type { LoopDeps } from "../loop-deps.ts";
 import type { Reconciler } from "../reconciler.ts";
 import { endedEarly } from "../../orchestrator/restart.ts";
@@ -16,15 +16,15 @@ import { start, startIfDue } from "./replacements.ts";
  */
 export function delayedStarts(deps: LoopDeps): Reconciler {
   /**
-   * Start deadlines in monotonic time. They bound the wait if the task's creation time is in the
-   * future because an earlier leader's clock was ahead.
+   * Monotonic time at which each wait began. It bounds the wait if the task's creation time is in
+   * the future because an earlier leader's clock was ahead.
    */
-  const deadlinesMs = new Map<string, number>();
+  const firstSeenMs = new Map<string, number>();
   return {
     name: "starts",
 
-    // `reconcile` drops the deadlines of tasks that no longer wait.
-    allKeys: () => deadlinesMs.keys(),
+    // `reconcile` drops the tasks that no longer wait.
+    allKeys: () => firstSeenMs.keys(),
 
     resyncKeyOf: (task) => (awaitsStart(task) ? task.id : undefined),
 
@@ -37,7 +37,7 @@ export function delayedStarts(deps: LoopDeps): Reconciler {
       }
       if (change.kind !== "node") return [];
       const { action, object: node } = change;
-      if (action !== "remove" && !isDown(node)) return [];
+      if (action !== "remove" && !isInvalidNode(node)) return [];
       const leaving = tx.tasks.onNode(node.id).filter((task) => !isWanted(task));
       return leaving.flatMap((task) => waitingInSlotOf(tx, task));
     },
@@ -45,15 +45,17 @@ export function delayedStarts(deps: LoopDeps): Reconciler {
     reconcile(tx, taskId) {
       const task = tx.tasks.get(taskId);
       if (!task || !awaitsStart(task)) {
-        deadlinesMs.delete(taskId);
+        firstSeenMs.delete(taskId);
         return undefined;
       }
       const inMs = startIfDue(tx, deps, task);
       if (inMs <= 0) return undefined;
+      const totalMs = startWaitMs(tx, task, createdAtMs(task));
       const nowMs = deps.clock.monotonicMs();
-      const deadlineMs = deadlinesMs.get(taskId) ?? nowMs + inMs;
-      deadlinesMs.set(taskId, deadlineMs);
-      if (nowMs < deadlineMs) return Math.min(inMs, deadlineMs - nowMs);
+      const sinceMs = firstSeenMs.get(taskId) ?? nowMs;
+      firstSeenMs.set(taskId, sinceMs);
+      const leftMs = sinceMs + totalMs - nowMs;
+      if (leftMs > 0) return Math.min(inMs, leftMs);
       start(tx, task);
       return undefined;
     },

@@ -1,18 +1,19 @@
 import { TaskState, type Task } from "../../../model/generated/types.ts";
 import { isTerminal } from "../../../model/task/task-state.ts";
 import { departureCause, replacementCause } from "../../orchestrator/explain/cause.ts";
-import { leavesGracefully } from "../../orchestrator/drain.ts";
+import { awaitsNode } from "../../orchestrator/moves/down-node.ts";
+import { leavesGracefully } from "../../orchestrator/moves/drain.ts";
 import { finalState, isCompletedJobTask, isJob, isPerNode } from "../../orchestrator/mode.ts";
-import { isInvalidNode } from "../../orchestrator/node-fitness.ts";
-import { decideRestart, endedEarly, startInMs } from "../../orchestrator/restart.ts";
+import { isVacated } from "../../orchestrator/node-fitness.ts";
+import { decideRestart, endedEarly } from "../../orchestrator/restart.ts";
 import { isOfIteration, isWanted, stateOf } from "../../orchestrator/task-order.ts";
 import type { ReadTx, WriteTx } from "../../store/store.ts";
-import { tasksInSlotOf } from "../../orchestrator/explain/cluster-view.ts";
+import { startWaitMs, tasksInSlotOf } from "../../orchestrator/explain/cluster-view.ts";
 import type { LoopDeps } from "../loop-deps.ts";
 import type { Reconciler } from "../reconciler.ts";
 import { requestStop, createTask, tryAllocateService } from "../task-writes.ts";
 
-/** Applies the restart policy to tasks that ended or whose node is down, removed or drained. */
+/** Applies the restart policy to tasks that ended or whose node is removed or drained. */
 export function replacements(deps: LoopDeps): Reconciler {
   return {
     name: "restarts",
@@ -27,7 +28,7 @@ export function replacements(deps: LoopDeps): Reconciler {
       }
       if (change.kind !== "node") return [];
       const { action, object: node } = change;
-      if (action !== "remove" && !isInvalidNode(node)) return [];
+      if (action !== "remove" && !isVacated(node)) return [];
       return tx.tasks
         .onNode(node.id)
         .flatMap((task) => (mayNeedReplacement(task, tx) ? [task.id] : []));
@@ -44,7 +45,7 @@ export function replacements(deps: LoopDeps): Reconciler {
 function mayNeedReplacement(task: Task, tx: ReadTx): boolean {
   if (!isWanted(task) || task.serviceId === "" || isCompletedJobTask(task)) return false;
   if (isTerminal(stateOf(task))) return !endedEarly(task);
-  return task.nodeId !== "" && isInvalidNode(tx.nodes.get(task.nodeId));
+  return task.nodeId !== "" && isVacated(tx.nodes.get(task.nodeId));
 }
 
 function restart(tx: WriteTx, deps: LoopDeps, task: Task): void {
@@ -56,7 +57,7 @@ function restart(tx: WriteTx, deps: LoopDeps, task: Task): void {
   const slotTasks = tasksInSlotOf(tx, task);
   const node = tx.nodes.get(task.nodeId);
   if (endedEarly(task)) return; // Replaced after its restart delay.
-  if (leavesGracefully(service, task, node)) return; // Handled by the drain loop.
+  if (awaitsNode(task, node) || leavesGracefully(service, task, node)) return; // See `moves`.
   const decision = decideRestart({ task, slotTasks, node, isGlobal });
   if (decision === "nothing") return;
   const ended = isTerminal(stateOf(task));
@@ -70,8 +71,7 @@ function restart(tx: WriteTx, deps: LoopDeps, task: Task): void {
 
 /** Starts the task if it need not wait. Returns the remaining wait in milliseconds. */
 export function startIfDue(tx: WriteTx, deps: LoopDeps, task: Task): number {
-  const nodeOf = (nodeId: string): ReturnType<ReadTx["nodes"]["get"]> => tx.nodes.get(nodeId);
-  const inMs = startInMs(task, tasksInSlotOf(tx, task), nodeOf, deps.clock.wallMs());
+  const inMs = startWaitMs(tx, task, deps.clock.wallMs());
   if (inMs <= 0) start(tx, task);
   return inMs;
 }

@@ -93,7 +93,8 @@ function isStillValid(tx: ReadTx, serviceId: string, decision: Decision): boolea
 function decide(tx: ReadTx, serviceId: string, service: Service | undefined): readonly Decision[] {
   const tasks = tx.tasks.ofService(serviceId);
   if (service === undefined) return removalOf(tasks);
-  if (service.spec?.replicated) return reconcileReplicas(service, tasks);
+  if (service.spec?.replicated)
+    return reconcileReplicas(service, tasks, (nodeId) => isInvalidNode(tx.nodes.get(nodeId)));
   if (service.spec?.replicatedJob) return reconcileReplicatedJob(service, tasks);
   if (service.spec?.globalJob) return reconcileGlobalJob(service, tasks, tx.nodes.all());
   if (service.spec?.global) return reconcileGlobal(service, tasks, tx.nodes.all());

@@ -9,6 +9,7 @@ import {
 import { isTerminal } from "../../../model/task/task-state.ts";
 import { timestampOf } from "../../../model/time.ts";
 import { mayHaveOutcome, outcomeOf } from "../../orchestrator/explain/outcome.ts";
+import { acceptsNewTasks } from "../../orchestrator/global.ts";
 import { isJob } from "../../orchestrator/mode.ts";
 import { hasSpecVersion, isWanted, reachedAtMs, stateOf } from "../../orchestrator/task-order.ts";
 import {
@@ -19,7 +20,7 @@ import {
   type UpdateView,
 } from "../../orchestrator/update/update.ts";
 import { UpdateSlots } from "../../orchestrator/update/update-slots.ts";
-import type { ChangeOf, WriteTx } from "../../store/store.ts";
+import type { ChangeOf, ReadTx, WriteTx } from "../../store/store.ts";
 import type { LoopDeps } from "../loop-deps.ts";
 import { MAX_WRITES, type Reconciler } from "../reconciler.ts";
 import { startIfDue } from "./replacements.ts";
@@ -53,6 +54,7 @@ export function updates(deps: LoopDeps): Reconciler {
 
     keysFor(change, tx) {
       if (change.kind === "service") return [change.object.id];
+      if (change.kind === "node") return outdatedServicesOn(tx, change);
       if (change.kind !== "task") return [];
       const { object: task } = change;
       if (change.action === "remove") startTimesMs.delete(task.id);
@@ -133,6 +135,16 @@ function resumeBacklog(
   if (steps.length > MAX_STEPS)
     backlogs.set(serviceId, { service, tasks, steps: steps.slice(MAX_STEPS) });
   return true;
+}
+
+/** A global service's update skips unavailable nodes, and must catch up when they return. */
+function outdatedServicesOn(tx: ReadTx, change: ChangeOf<"node">): readonly string[] {
+  if (change.action !== "update") return [];
+  if (acceptsNewTasks(change.previous) || !acceptsNewTasks(change.object)) return [];
+  return tx.tasks.onNode(change.object.id).flatMap((task) => {
+    const version = tx.services.get(task.serviceId)?.specVersion;
+    return isWanted(task) && !hasSpecVersion(task, version) ? [task.serviceId] : [];
+  });
 }
 
 function affectsOutcome({ action, object: task }: ChangeOf<"task">): boolean {

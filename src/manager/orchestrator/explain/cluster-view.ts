@@ -1,4 +1,6 @@
-import type { Node, Service, Task } from "../../../model/generated/types.ts";
+import type { Cluster, Node, Service, Task } from "../../../model/generated/types.ts";
+import { patienceMs } from "../../../model/labels/patience.ts";
+import { startInMs } from "../restart.ts";
 
 /** The subset of `ReadTx` that the orchestrator reads. */
 export interface ClusterView {
@@ -9,7 +11,8 @@ export interface ClusterView {
     onNode(nodeId: string): readonly Task[];
   };
   readonly services: { get(id: string): Service | undefined };
-  readonly nodes: { get(id: string): Node | undefined };
+  readonly nodes: { get(id: string): Node | undefined; all?(): readonly Node[] };
+  readonly clusters?: { all(): readonly Cluster[] };
 }
 
 /** Returns the service's tasks in the same slot or, for global services, on the same node. */
@@ -22,6 +25,17 @@ export function tasksInSlotOf(
   const spec = view.services.get(serviceId)?.spec;
   if (spec?.replicatedJob) return view.tasks.inSlot(serviceId, slot);
   return view.tasks.onNode(nodeId).filter((task) => task.serviceId === serviceId);
+}
+
+export function patienceOf(view: ClusterView, { serviceId }: Task): number {
+  const service = view.services.get(serviceId);
+  return service ? patienceMs(service, view.clusters?.all()[0]) : 0;
+}
+
+/** Returns the time until a task with desired state READY may start. */
+export function startWaitMs(view: ClusterView, task: Task, nowMs: number): number {
+  const findNode = (id: string): Node | undefined => view.nodes.get(id);
+  return startInMs(task, tasksInSlotOf(view, task), findNode, nowMs, patienceOf(view, task));
 }
 
 /** The hostname, or the id if the hostname is unknown. */

@@ -9,8 +9,9 @@ import { durationText } from "../../../model/duration-text.ts";
 import { timestampMs } from "../../../model/time.ts";
 import { nodeName, type ClusterView } from "./cluster-view.ts";
 import { mayHaveOutcome } from "./outcome.ts";
+import { awaitsNode } from "../moves/down-node.ts";
 import { isDirty } from "../dirty.ts";
-import { isInvalidNode } from "../node-fitness.ts";
+import { isVacated } from "../node-fitness.ts";
 import { hasSpecVersion, isOfIteration, isUnassigned, isWanted, stateOf } from "../task-order.ts";
 import { explainRestarts } from "./explain-restarts.ts";
 
@@ -23,7 +24,7 @@ export function explainProgress(
 ): readonly string[] {
   const isJob = service.jobStatus !== undefined;
   return [
-    isJob ? jobText(service, tasks) : runningText(service, tasks),
+    isJob ? jobText(service, tasks) : runningText(view, service, tasks),
     ...explainRestarts(view, service, tasks, nowMs),
     ...updateText(view, service, tasks, nowMs),
     ...waitingText(tasks),
@@ -35,8 +36,10 @@ function nameOf(service: Service): string {
   return service.spec?.annotations?.name ?? service.id;
 }
 
-function runningText(service: Service, tasks: readonly Task[]): string {
-  const wanted = tasks.filter(isWanted);
+function runningText(view: ClusterView, service: Service, tasks: readonly Task[]): string {
+  const wanted = tasks.filter(
+    (task) => isWanted(task) && !awaitsNode(task, view.nodes.get(task.nodeId)),
+  );
   const running = wanted.filter((task) => stateOf(task) === TaskState.RUNNING).length;
   const replicas = service.spec?.replicated?.replicas;
   if (replicas === undefined) {
@@ -105,8 +108,7 @@ function waitingText(tasks: readonly Task[]): readonly string[] {
 function drainText(view: ClusterView, tasks: readonly Task[]): readonly string[] {
   const counts = new Map<string, number>();
   for (const task of tasks) {
-    if (!isWanted(task) || isUnassigned(task) || !isInvalidNode(view.nodes.get(task.nodeId)))
-      continue;
+    if (!isWanted(task) || isUnassigned(task) || !isVacated(view.nodes.get(task.nodeId))) continue;
     if (stateOf(task) !== TaskState.RUNNING) continue;
     counts.set(task.nodeId, (counts.get(task.nodeId) ?? 0) + 1);
   }

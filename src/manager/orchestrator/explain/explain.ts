@@ -10,8 +10,16 @@ import {
   type Service,
   type Task,
 } from "../../../model/generated/types.ts";
+import { explainBlockedStart, explainSilence } from "./explain-waits.ts";
+import { awaitsNode } from "../moves/down-node.ts";
 import { explainProgress } from "./explain-service.ts";
-import { nodeName, slotName, tasksInSlotOf, type ClusterView } from "./cluster-view.ts";
+import {
+  nodeName,
+  slotName,
+  startWaitMs,
+  tasksInSlotOf,
+  type ClusterView,
+} from "./cluster-view.ts";
 import {
   completedOrFailed,
   endedEarly,
@@ -81,8 +89,9 @@ export function explainNode(view: ClusterView, nodeId: string, nowMs: number): r
   ];
 }
 
-/** Describes the replacement that a task on a drained node is waiting for. */
+/** Describes the replacement that a task on a drained or down node is waiting for. */
 function replacementText(view: ClusterView, task: Task, nowMs: number): string {
+  if (awaitsNode(task, view.nodes.get(task.nodeId))) return explainSilence(view, task);
   const newer = tasksInSlotOf(view, task).filter((other) => byAge(other, task) > 0);
   const replacement = newer.find(isWanted);
   const name = slotName(view, task);
@@ -103,7 +112,7 @@ function countText(count: number, noun: string): string {
 /** Keeps explanations of large services short. */
 const MAX_LISTED_TASKS = 10;
 
-/** Returns the newest task of each slot, unless it is running or has completed its job. */
+/** Returns the tasks on down nodes, and each slot's newest task unless it runs or has completed its job. */
 function notableTasks(
   view: ClusterView,
   service: Service,
@@ -111,9 +120,12 @@ function notableTasks(
 ): readonly Task[] {
   const isJob = (service.spec?.replicatedJob ?? service.spec?.globalJob) !== undefined;
   const done = isJob ? TaskState.COMPLETE : TaskState.RUNNING;
+  const isUnsettled = (task: Task): boolean =>
+    stateOf(task) !== done &&
+    stateOf(task) !== TaskState.RUNNING &&
+    newestOf(tasksInSlotOf(view, task)) === task;
   return tasks
-    .filter((task) => stateOf(task) !== done && stateOf(task) !== TaskState.RUNNING)
-    .filter((task) => newestOf(tasksInSlotOf(view, task)) === task)
+    .filter((task) => isUnsettled(task) || awaitsNode(task, view.nodes.get(task.nodeId)))
     .filter(({ desiredState }) => desiredState < TaskState.REMOVE)
     .slice(0, MAX_LISTED_TASKS);
 }
@@ -159,6 +171,9 @@ function nextStep(
   nowMs: number,
 ): readonly string[] {
   if (task.desiredState === TaskState.READY) return [startText(view, task, slotTasks, nowMs)];
+  if (awaitsNode(task, view.nodes.get(task.nodeId))) return [explainSilence(view, task)];
+  const blocked = explainBlockedStart(view, task);
+  if (blocked !== undefined) return [blocked];
   if (isUnassigned(task) && isWanted(task)) {
     return [
       "It will be scheduled as soon as a change of a node or of another task makes room for it.",
@@ -177,10 +192,13 @@ function startText(
   nowMs: number,
 ): string {
   const findNode = (id: string): Node | undefined => view.nodes.get(id);
-  const inMs = startInMs(task, slotTasks, findNode, nowMs);
+  const inMs = startWaitMs(view, task, nowMs);
   if (endedEarly(task))
     return `It will be replaced in ${durationText(inMs)}, when the restart delay is over.`;
-  const stopping = stoppingPredecessor(task, slotTasks, findNode);
+  // A predecessor on a down node counts only if the wait is longer than without it.
+  const previous = newestOf(slotTasks.filter((other) => byAge(other, task) < 0));
+  const isPatient = inMs > startInMs(task, slotTasks, findNode, nowMs);
+  const stopping = isPatient ? previous : stoppingPredecessor(task, slotTasks, findNode);
   if (stopping === undefined) {
     return `It starts in ${durationText(inMs)}, when its restart delay is over.`;
   }

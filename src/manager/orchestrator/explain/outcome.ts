@@ -13,6 +13,7 @@ import { isDirty } from "../dirty.ts";
 import { reconcileGlobal } from "../global.ts";
 import { reconcileGlobalJob, reconcileReplicatedJob } from "../jobs.ts";
 import { isCompletedJobTask, isJob, isPerNode } from "../mode.ts";
+import { awaitsNode } from "../moves/down-node.ts";
 import { isInvalidNode } from "../node-fitness.ts";
 import { reconcileReplicas, tasksFillingSlot, type Decision } from "../replicated.ts";
 import { completedOrFailed } from "../restart.ts";
@@ -96,8 +97,14 @@ function currentTasks(
   );
   if (!isPerNode(service)) return current;
   return current.filter(
-    (task) => isWanted(task) || (completedOrFailed(task) && !isInvalidNode(nodes.get(task.nodeId))),
+    (task) =>
+      (isWanted(task) || completedOrFailed(task)) && isAwaited(task, nodes.get(task.nodeId)),
   );
+}
+
+/** A down node keeps its global task, but must not hold up the result. */
+function isAwaited(task: Task, node: Node | undefined): boolean {
+  return !isInvalidNode(node) || (isWanted(task) && !awaitsNode(task, node));
 }
 
 function causeOf(task: Task): string {

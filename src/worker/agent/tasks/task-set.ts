@@ -1,14 +1,16 @@
 import { OperationalError, messageOf } from "../../../base/errors.ts";
-import { AssignmentsMessage_Type } from "../../../model/generated/types.ts";
+import { AssignmentsMessage_Type, TaskState } from "../../../model/generated/types.ts";
 import type { AssignmentsMessage, Task } from "../../../model/generated/types.ts";
+import { isTerminal } from "../../../model/task/task-state.ts";
 import type { Clock } from "../../../system/clock.ts";
 import { childController } from "../../../system/async/deadline.ts";
 import type { Log } from "../../../system/log.ts";
 import { RepeatedWarning } from "../../../system/repeated-warning.ts";
 import { runConcurrently } from "../../../system/async/run-concurrently.ts";
 import { Wake } from "../../../system/async/wake.ts";
-import type { Engine } from "../../engine/engine.ts";
+import type { Engine, EngineTask } from "../../engine/engine.ts";
 import { planAssignments } from "../../task/plan-assignments.ts";
+import { StartGate } from "../../task/start-gate.ts";
 import { isIntermediate } from "../../task/task-status.ts";
 import type { EarlierTasks } from "./earlier-tasks.ts";
 import type { DependencyStore } from "./dependency-store.ts";
@@ -47,6 +49,7 @@ export class TaskSet {
   #hasFullAssignments = false;
   readonly #sweepWake = new Wake();
   readonly #listeners = new Set<(task: Task) => void>();
+  readonly #gate = new StartGate((taskId) => this.#runners.get(taskId)?.wake());
 
   constructor(deps: TaskSetDeps) {
     const { engine, clock, log, held } = deps;
@@ -58,8 +61,13 @@ export class TaskSet {
       permits: new Semaphore(ENGINE_CALL_LIMIT.count, { clock, holdMs: ENGINE_CALL_LIMIT.holdMs }),
       checkStart: (task) => deps.earlier?.check(task),
       isProvided: (task) =>
-        (this.#hasFullAssignments || held.has(task)) && !awaitsCredentials(task),
-      keep: (task) => deps.journal.put(task),
+        (this.#hasFullAssignments || held.has(task)) &&
+        !awaitsCredentials(task) &&
+        (task.status?.state !== TaskState.STARTING || this.#gate.mayStart(task)),
+      keep: (task) => {
+        deps.journal.put(task);
+        this.#gate.onChanged(task);
+      },
       report: ({ id, status, desiredState }) =>
         status &&
         deps.reporter.report(id, status, { mayWait: isIntermediate(status, desiredState) }),
@@ -96,7 +104,9 @@ export class TaskSet {
     for (const secret of plan.secrets) held.putSecret(secret);
     for (const config of plan.configs) held.putConfig(config);
     for (const task of plan.tasks) {
-      this.#runner(task.id).assign(task);
+      const runner = this.#runner(task.id);
+      runner.assign(task);
+      if (runner.task) this.#gate.setAbandoned(runner.task, hasEnded(task));
       for (const listener of this.#listeners) listener(task);
     }
     for (const taskId of plan.removedTasks) this.#drop(taskId);
@@ -116,8 +126,10 @@ export class TaskSet {
   /** Drives all tasks until `signal` aborts. Their containers keep running afterwards. */
   run(signal: AbortSignal): Promise<void> {
     const unsubscribe = this.#deps.engine.watchStarts?.((taskId) => {
-      if (taskId !== undefined) this.#runners.get(taskId)?.containerStarted();
-      else if (this.#hasFullAssignments) this.#sweepWake.set();
+      const runner = this.#runners.get(taskId ?? "");
+      runner?.containerStarted();
+      const mayBeStray = taskId === undefined || hasEnded(runner?.task);
+      if (mayBeStray && this.#hasFullAssignments) this.#sweepWake.set();
     });
     return runConcurrently(signal, [
       (inner) => this.#runAll(inner),
@@ -154,6 +166,7 @@ export class TaskSet {
       if (!runner.dropped || signal.aborted) continue;
       this.#runners.delete(runner.taskId);
       this.#deps.journal.remove(runner.taskId);
+      this.#gate.onRemoved(runner.taskId);
       return;
     }
   }
@@ -170,7 +183,11 @@ export class TaskSet {
 
   #drop(taskId: string): void {
     this.#deps.reporter.forget(taskId);
-    this.#runner(taskId).drop();
+    const runner = this.#runner(taskId);
+    runner.drop();
+    if (runner.task === undefined || hasEnded(runner.task)) return;
+    this.#gate.setAbandoned(runner.task, true);
+    this.#sweepWake.set();
   }
 
   /** After each complete assignment list, removes the containers and files of unlisted tasks. */
@@ -181,23 +198,39 @@ export class TaskSet {
       await this.#sweepWake.wait(signal);
       if (signal.aborted) return;
       try {
-        for (const { taskId, running } of await engine.list(signal)) {
-          const runner = this.#runners.get(taskId);
-          if (runner === undefined) this.#drop(taskId);
-          else if (running) runner.foundRunning();
-        }
+        this.#onListed(await engine.list(signal));
         for (const taskId of await engine.provided()) {
           if (!this.#runners.has(taskId)) await engine.withdraw(taskId);
         }
         warning.succeeded();
+        if (!this.#gate.needsList) continue;
       } catch (error) {
         if (signal.aborted) return;
         // Any error of the engine is retried: throwing it would stop this node permanently.
         if (!(error instanceof OperationalError)) throw error;
         warning.failed(messageOf(error), { retryInMs: SWEEP_RETRY_MS });
-        await clock.sleep(SWEEP_RETRY_MS, signal);
-        this.#sweepWake.set();
       }
+      await clock.sleep(SWEEP_RETRY_MS, signal);
+      this.#sweepWake.set();
     }
   }
+
+  #onListed(containers: readonly EngineTask[]): void {
+    const strays = new Map<string, Task | undefined>();
+    for (const { taskId, running } of containers) {
+      const runner = this.#runners.get(taskId);
+      if (runner === undefined) this.#drop(taskId);
+      else if (running) runner.foundRunning();
+      const task = runner?.task;
+      // The removal of a stopped container can fail for a long time.
+      if (!running && runner?.dropped && task?.status?.state === TaskState.RUNNING)
+        this.#gate.onRemoved(taskId);
+      if (running && (task === undefined || hasEnded(task))) strays.set(taskId, task);
+    }
+    this.#gate.onListed(strays);
+  }
+}
+
+function hasEnded(task: Task | undefined): boolean {
+  return isTerminal(task?.status?.state ?? TaskState.NEW);
 }

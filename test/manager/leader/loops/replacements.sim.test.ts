@@ -7,6 +7,7 @@ import {
   makeTaskSpec,
   type TaskSpec,
 } from "../../../../src/model/generated/types.ts";
+import { DEFAULT_PATIENCE_MS } from "../../../../src/model/labels/patience.ts";
 import { createdAtMs, newestOf } from "../../../../src/manager/orchestrator/task-order.ts";
 import { explainTask } from "../../../../src/manager/orchestrator/explain/explain.ts";
 import { durationOf } from "../../../../src/model/time.ts";
@@ -89,7 +90,7 @@ test.serial("restarts: a replacement sorts as newer even if the clock jumped bac
   const [first] = cluster.tasks("web");
   cluster.process.clock.stepWall(-60_000);
   await cluster.killNode(first!.nodeId);
-  await cluster.waitForRunning("web", 1);
+  await cluster.sim.advance(DEFAULT_PATIENCE_MS + 1_000);
   const newest = newestOf(cluster.tasks("web"));
   t.not(newest?.id, first!.id);
   t.is(newest?.desiredState, TaskState.RUNNING);

@@ -165,25 +165,29 @@ test.serial("updates: a global service is updated on every node", async (t) => {
   t.is(cluster.placements("web"), "0@n1 0@n2 0@n3");
 });
 
-test.serial("updates: a global task is recreated when its node returns", async (t) => {
-  const cluster = new TestCluster(1, NODES);
-  await cluster.createService(
-    webService(0, { spec: { replicated: undefined, global: makeGlobalService() } }),
-  );
-  await cluster.waitForRunning("web", 3);
-  await cluster.killNode("n2");
-  await cluster.sim.advance(500);
-  t.is(
-    cluster.running("web").filter(({ desiredState }) => desiredState <= TaskState.RUNNING).length,
-    2,
-  );
+test.serial(
+  "updates: a global task that missed an update is updated when its node returns",
+  async (t) => {
+    const cluster = new TestCluster(1, NODES);
+    await cluster.createService(
+      webService(0, { spec: { replicated: undefined, global: makeGlobalService() } }),
+    );
+    await cluster.waitForRunning("web", 3);
+    await cluster.killNode("n2");
+    await cluster.updateService("web", withImage("app:2"));
+    await cluster.sim.advance(10_000);
+    t.is(update(cluster), "COMPLETED: update completed");
+    t.deepEqual(images(cluster).toSorted(), ["app:1", "app:2"]);
 
-  await cluster.reviveNode("n2");
-  await cluster.waitForRunning("web", 3, 1000);
-  await cluster.sim.finish(cluster.store.update((tx) => tx.create("node", node("n4"))));
-  await cluster.waitForRunning("web", 4, 1000);
-  t.deepEqual(cluster.violations, []);
-});
+    await cluster.reviveNode("n2");
+    await cluster.sim.advance(500);
+    t.deepEqual(images(cluster), ["app:2"]);
+    await cluster.waitForRunning("web", 3, 1000);
+    await cluster.sim.finish(cluster.store.update((tx) => tx.create("node", node("n4"))));
+    await cluster.waitForRunning("web", 4, 1000);
+    t.deepEqual(cluster.violations, []);
+  },
+);
 
 test.serial(
   "updates: an unschedulable task counts as a failure after the update limit",

@@ -4,25 +4,16 @@ import {
   type Node,
   type Service,
   type Task,
-} from "../../model/generated/types.ts";
-import { drainLimitMs, drainsStartFirst } from "../../model/labels/service-options.ts";
-import { durationText } from "../../model/duration-text.ts";
-import { availabilityOf, isDown } from "./node-fitness.ts";
-import { byAge, createdAtMs, hasSpecVersion, isWanted, stateOf } from "./task-order.ts";
+} from "../../../model/generated/types.ts";
+import { drainLimitMs, drainsStartFirst } from "../../../model/labels/service-options.ts";
+import { durationText } from "../../../model/duration-text.ts";
+import { availabilityOf, isDown, isInvalidNode } from "../node-fitness.ts";
+import { byAge, createdAtMs, isWanted, stateOf } from "../task-order.ts";
+import { resolveCancelledMove, type MoveStep, type MoveView } from "./replacement.ts";
 
-/** Next step in moving a task off a drained node without losing a replica. */
-export type DrainStep =
-  | { readonly kind: "none" }
-  | { readonly kind: "createReplacement" }
-  | { readonly kind: "wait"; readonly inMs: number }
-  | { readonly kind: "stop"; readonly taskId: string; readonly because: string };
+export type DrainStep = MoveStep;
 
-export interface DrainView {
-  readonly service: Service;
-  readonly task: Task;
-  /** All tasks in the slot, including `task`. */
-  readonly slotTasks: readonly Task[];
-  readonly node: Node | undefined;
+export interface DrainView extends MoveView {
   readonly nowMs: number;
 }
 
@@ -50,9 +41,10 @@ export function leavesGracefully(service: Service, task: Task, node: Node | unde
 export function nextDrainStep(view: DrainView): DrainStep {
   const { service, task, slotTasks, node, nowMs } = view;
   if (!isWanted(task)) return { kind: "none" };
-  const newer = slotTasks.filter((other) => byAge(other, task) > 0);
-  if (!leavesGracefully(service, task, node)) return resolveCancelledDrain(task, newer);
+  if (!isInvalidNode(node)) return resolveCancelledMove(view);
+  if (!leavesGracefully(service, task, node)) return { kind: "none" };
 
+  const newer = slotTasks.filter((other) => byAge(other, task) > 0);
   const replacements = newer.filter(isWanted);
   const running = replacements.find((other) => stateOf(other) === TaskState.RUNNING);
   if (running) {
@@ -66,17 +58,4 @@ export function nextDrainStep(view: DrainView): DrainStep {
   if (remainingMs > 0) return { kind: "wait", inMs: remainingMs };
   const because = `its node is drained and no replacement ran within ${durationText(limitMs)}`;
   return { kind: "stop", taskId: task.id, because };
-}
-
-/**
- * Stops one of the slot's two tasks: the old one if the replacement is running, otherwise the
- * replacement.
- */
-function resolveCancelledDrain(task: Task, newer: readonly Task[]): DrainStep {
-  const replacement = newer.find(
-    (other) => isWanted(other) && hasSpecVersion(other, task.specVersion),
-  );
-  if (replacement === undefined || stateOf(task) > TaskState.RUNNING) return { kind: "none" };
-  const taskId = stateOf(replacement) === TaskState.RUNNING ? task.id : replacement.id;
-  return { kind: "stop", taskId, because: "the drain of its node ended before it was replaced" };
 }

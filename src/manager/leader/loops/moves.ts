@@ -1,0 +1,171 @@
+import { unreachable } from "../../../base/assert.ts";
+import { TaskState, type Service, type Task } from "../../../model/generated/types.ts";
+import { patienceMs } from "../../../model/labels/patience.ts";
+import { departureCause } from "../../orchestrator/explain/cause.ts";
+import { finalState } from "../../orchestrator/mode.ts";
+import { awaitsNode, nextDownNodeStep } from "../../orchestrator/moves/down-node.ts";
+import { nextDrainStep } from "../../orchestrator/moves/drain.ts";
+import type { MoveStep } from "../../orchestrator/moves/replacement.ts";
+import { availabilityOf, isDown, isInvalidNode } from "../../orchestrator/node-fitness.ts";
+import { byAge, isOfIteration, isWanted } from "../../orchestrator/task-order.ts";
+import type { ChangeOf, ReadTx, WriteTx } from "../../store/store.ts";
+import type { LoopDeps } from "../loop-deps.ts";
+import type { Reconciler } from "../reconciler.ts";
+import { createTask, requestStop, tryAllocateService } from "../task-writes.ts";
+
+/**
+ * Moves tasks off down nodes, and start-first tasks off drained nodes. Each is stopped only after
+ * its replacement is running, so the move can be cancelled until then.
+ */
+export function moves(deps: LoopDeps): Reconciler {
+  const downTimes = new DownTimes(deps);
+  /** Tasks on down nodes. Their next step also depends on labels and on the other nodes. */
+  const undecided = new Set<string>();
+  return {
+    name: "moves",
+
+    resyncKeyOf: (task, tx) =>
+      isOnInvalidNode(tx, task) || hasNewerTask(tx, task) ? task.id : undefined,
+
+    keysFor(change, tx) {
+      switch (change.kind) {
+        case "task":
+          return keysForTask(tx, change.object);
+        case "node":
+          downTimes.onChange(change);
+          return [...keysForNode(tx, change), ...(mayFitOthers(change) ? undecided : [])];
+        case "service":
+        case "cluster":
+          return undecided;
+        default:
+          return [];
+      }
+    },
+
+    reconcile(tx, taskId) {
+      undecided.delete(taskId);
+      const task = tx.tasks.get(taskId);
+      const service = task && isMovable(tx, task) ? tx.services.get(task.serviceId) : undefined;
+      if (!task || !service || !isOfIteration(task, service.jobStatus?.jobIteration))
+        return undefined;
+      const node = tx.nodes.get(task.nodeId);
+      const view = { service, task, node, slotTasks: tx.tasks.inSlot(task.serviceId, task.slot) };
+      if (!awaitsNode(task, node))
+        return apply(
+          tx,
+          deps,
+          service,
+          task,
+          nextDrainStep({ ...view, nowMs: deps.clock.wallMs() }),
+        );
+      undecided.add(taskId);
+      const step = nextDownNodeStep({
+        ...view,
+        downMs: downTimes.downMs(task.nodeId),
+        patienceMs: patienceMs(service, tx.clusters.all()[0]),
+        allNodes: () => tx.nodes.all(),
+      });
+      return apply(tx, deps, service, task, step);
+    },
+  };
+}
+
+/**
+ * Counts from when this leader first saw a node down. Time without a leader must not count: the
+ * node may have been back all along.
+ */
+class DownTimes {
+  readonly #clock: LoopDeps["clock"];
+  readonly #sinceMs = new Map<string, number>();
+
+  constructor({ clock }: LoopDeps) {
+    this.#clock = clock;
+  }
+
+  onChange({ action, object: node }: ChangeOf<"node">): void {
+    if (action === "remove" || !isDown(node)) this.#sinceMs.delete(node.id);
+  }
+
+  downMs(nodeId: string): number {
+    const nowMs = this.#clock.monotonicMs();
+    const sinceMs = this.#sinceMs.get(nodeId) ?? nowMs;
+    this.#sinceMs.set(nodeId, sinceMs);
+    return nowMs - sinceMs;
+  }
+}
+
+/** Slot 0 belongs to a global service, unless the service is a replicated job. */
+function hasSlot(tx: ReadTx, { slot, serviceId }: Task): boolean {
+  return slot > 0 || tx.services.get(serviceId)?.spec?.replicatedJob !== undefined;
+}
+
+function isMovable(tx: ReadTx, task: Task): boolean {
+  return isWanted(task) && task.nodeId !== "" && hasSlot(tx, task);
+}
+
+function isOnInvalidNode(tx: ReadTx, task: Task): boolean {
+  return isMovable(tx, task) && isInvalidNode(tx.nodes.get(task.nodeId));
+}
+
+function hasNewerTask(tx: ReadTx, task: Task): boolean {
+  if (!isMovable(tx, task)) return false;
+  const slotTasks = tx.tasks.inSlot(task.serviceId, task.slot);
+  return slotTasks.some((other) => other !== task && isWanted(other) && byAge(other, task) > 0);
+}
+
+function keysForTask(tx: ReadTx, task: Task): readonly string[] {
+  if (!hasSlot(tx, task)) return [];
+  const older = tx.tasks
+    .inSlot(task.serviceId, task.slot)
+    .filter((other) => isWanted(other) && byAge(other, task) < 0);
+  return [...older, ...(isOnInvalidNode(tx, task) ? [task] : [])].map(({ id }) => id);
+}
+
+function keysForNode(tx: ReadTx, change: ChangeOf<"node">): readonly string[] {
+  if (change.action !== "update") return [];
+  const { object: after, previous: before } = change;
+  if (availabilityOf(after) === availabilityOf(before) && isDown(after) === isDown(before))
+    return [];
+  return tx.tasks.onNode(after.id).flatMap((task) => (isMovable(tx, task) ? [task.id] : []));
+}
+
+/** True if the node may now satisfy the constraints of a pinned task. */
+function mayFitOthers(change: ChangeOf<"node">): boolean {
+  if (change.action !== "update") return change.action === "create";
+  const { object: after, previous: before } = change;
+  return (
+    after.spec !== before.spec ||
+    after.description !== before.description ||
+    after.role !== before.role
+  );
+}
+
+function apply(
+  tx: WriteTx,
+  deps: LoopDeps,
+  service: Service,
+  task: Task,
+  step: MoveStep,
+): number | undefined {
+  switch (step.kind) {
+    case "none":
+      return undefined;
+    case "wait":
+      return step.inMs;
+    case "createReplacement": {
+      const allocated = tryAllocateService(tx, deps.allocator, service.id) ?? service;
+      const reason = `task ${task.id} has to move: ${departureCause(tx, task)}`;
+      createTask(tx, deps, allocated, { slot: task.slot, nodeId: "" }, finalState(task), reason);
+      return undefined; // Creating the task requeues this key.
+    }
+    case "stop": {
+      const surplus = tx.tasks.get(step.taskId);
+      // A cancelled replacement leaves no history: the restart policy goes by a slot's newest task.
+      const desired = step.taskId === task.id ? TaskState.SHUTDOWN : TaskState.REMOVE;
+      if (surplus) requestStop(tx, deps, surplus, desired, step.because);
+      return undefined;
+    }
+    default:
+      return unreachable(step);
+  }
+}

@@ -1,0 +1,38 @@
+import { durationText } from "../../../model/duration-text.ts";
+import { TaskState, type Task } from "../../../model/generated/types.ts";
+import { PATIENCE_LABEL } from "../../../model/labels/patience.ts";
+import { WithheldStarts } from "../../../model/task/withheld-starts.ts";
+import { isPinned } from "../moves/down-node.ts";
+import { mayRestart } from "../restart.ts";
+import { byAge, isWanted, stateOf } from "../task-order.ts";
+import { nodeName, patienceOf, slotName, tasksInSlotOf, type ClusterView } from "./cluster-view.ts";
+
+/** Says what will happen to a task that is still wanted on a down node. */
+export function explainSilence(view: ClusterView, task: Task): string {
+  const start = `${slotName(view, task)} may still be running on ${nodeName(view, task.nodeId)}, which is down`;
+  const slotTasks = tasksInSlotOf(view, task);
+  const replacement = slotTasks.find((other) => isWanted(other) && byAge(other, task) > 0);
+  if (replacement)
+    return `${start}. It stays if the node returns before task ${replacement.id} runs.`;
+  const service = view.services.get(task.serviceId);
+  const nodes = view.nodes.all?.();
+  if (service && nodes && isPinned(service, task, nodes))
+    return `${start}. It can run on no other node, so it waits for this one.`;
+  const outcome = mayRestart(task, slotTasks) ? "replaced" : "given up";
+  const patience = durationText(patienceOf(view, task));
+  return `${start}. It is ${outcome} when the node has been down for ${patience} (${PATIENCE_LABEL}), or is drained.`;
+}
+
+/** Names the task that must end before this one starts on its node, if any. */
+export function explainBlockedStart(view: ClusterView, task: Task): string | undefined {
+  if (task.nodeId === "" || stateOf(task) > TaskState.READY) return undefined;
+  const starts = new WithheldStarts();
+  for (const other of view.tasks.onNode(task.nodeId)) starts.observe(other.id, other);
+  const blocker = starts.findBlocker(task);
+  if (blocker === undefined) return undefined;
+  const reason =
+    blocker.serviceId === task.serviceId && blocker.slot === task.slot
+      ? "its predecessor on this node"
+      : "which writes the same volume or path";
+  return `It starts when task ${blocker.id} (${slotName(view, blocker)}), ${reason}, has stopped.`;
+}

@@ -1,0 +1,55 @@
+import { satisfiesAll } from "../../../model/constraint.ts";
+import { TaskState, type Node, type Service, type Task } from "../../../model/generated/types.ts";
+import { isTerminal } from "../../../model/task/task-state.ts";
+import { isPerNode } from "../mode.ts";
+import { isDown, isVacated } from "../node-fitness.ts";
+import { mayRestart } from "../restart.ts";
+import { byAge, isWanted, newestOf, stateOf } from "../task-order.ts";
+import type { MoveStep, MoveView } from "./replacement.ts";
+
+export interface DownNodeView extends MoveView {
+  /** Time since this leader first saw the node down. */
+  readonly downMs: number;
+  readonly patienceMs: number;
+  readonly allNodes: () => readonly Node[];
+}
+
+/** True if the task may still be running on its down node, and has not been given up. */
+export function awaitsNode(task: Task, node: Node | undefined): boolean {
+  const isSilent = node !== undefined && isDown(node) && !isVacated(node);
+  return isSilent && isWanted(task) && !isTerminal(stateOf(task));
+}
+
+/** True if no other node could take the task, even if all nodes were available. */
+export function isPinned(service: Service, task: Task, nodes: readonly Node[]): boolean {
+  if (isPerNode(service)) return true;
+  const constraints = service.spec?.task?.placement?.constraints ?? [];
+  return !nodes.some((node) => node.id !== task.nodeId && satisfiesAll(node, constraints));
+}
+
+/**
+ * Creates a replacement when the patience ends, and gives the task up once the replacement runs.
+ * A pinned task is never given up. One that may not be restarted is given up without a replacement.
+ */
+export function nextDownNodeStep(view: DownNodeView): MoveStep {
+  const { service, task, slotTasks, downMs, patienceMs } = view;
+  const newer = slotTasks.filter((other) => byAge(other, task) > 0);
+  const successor = newer.find(hasRun);
+  if (successor) {
+    const because = `its node is down and task ${successor.id} runs in its place`;
+    return { kind: "stop", taskId: task.id, because };
+  }
+  // The restart policy takes care of replacements that fail.
+  const last = newestOf(newer);
+  if (newer.some(isWanted) || (last && !mayRestart(last, slotTasks))) return { kind: "none" };
+  if (downMs < patienceMs) return { kind: "wait", inMs: patienceMs - downMs };
+  if (isPinned(service, task, view.allNodes())) return { kind: "none" };
+  if (mayRestart(task, slotTasks)) return { kind: "createReplacement" };
+  return { kind: "stop", taskId: task.id, because: "its node is down" };
+}
+
+/** A short task may be reported as complete without having been reported as running. */
+function hasRun(task: Task): boolean {
+  const state = stateOf(task);
+  return state === TaskState.COMPLETE || (state === TaskState.RUNNING && isWanted(task));
+}

@@ -1,0 +1,62 @@
+import {
+  TaskState,
+  UpdateConfig_UpdateOrder,
+  UpdateStatus_UpdateState,
+  type Node,
+  type Service,
+  type Task,
+} from "../../../model/generated/types.ts";
+import { isDirty } from "../dirty.ts";
+import { byAge, hasSpecVersion, isWanted, stateOf } from "../task-order.ts";
+
+// A task on a drained or down node stays wanted while its replacement starts, because a desired
+// state cannot be taken back.
+
+/** Next step in moving a task off its node. */
+export type MoveStep =
+  | { readonly kind: "none" }
+  | { readonly kind: "createReplacement" }
+  | { readonly kind: "wait"; readonly inMs: number }
+  | { readonly kind: "stop"; readonly taskId: string; readonly because: string };
+
+export interface MoveView {
+  readonly service: Service;
+  readonly task: Task;
+  /** All tasks in the slot, including `task`. */
+  readonly slotTasks: readonly Task[];
+  readonly node: Node | undefined;
+}
+
+/** True if the service's current update or rollback lets old and new tasks overlap. */
+export function updatesStartFirst({ spec, updateStatus }: Service): boolean {
+  const isRollback = updateStatus?.state === UpdateStatus_UpdateState.ROLLBACK_STARTED;
+  return (
+    (isRollback ? spec?.rollback : spec?.update)?.order === UpdateConfig_UpdateOrder.START_FIRST
+  );
+}
+
+/** Returns the tasks that were created to move `task`, as opposed to those of an update. */
+export function replacementsOf({ service, task, slotTasks, node }: MoveView): readonly Task[] {
+  return slotTasks.filter((other) => {
+    if (!isWanted(other) || byAge(other, task) <= 0) return false;
+    if (hasSpecVersion(other, task.specVersion)) return true;
+    // Scaling also changes the spec version.
+    if (isDirty(service, other, undefined)) return false;
+    return !isDirty(service, task, node) || !updatesStartFirst(service);
+  });
+}
+
+/**
+ * For a task whose node is usable again: stops the task if its replacement is running, otherwise
+ * the replacement.
+ */
+export function resolveCancelledMove(view: MoveView): MoveStep {
+  const { task } = view;
+  const replacements = replacementsOf(view);
+  const [first] = replacements;
+  if (first === undefined || stateOf(task) > TaskState.RUNNING) return { kind: "none" };
+  const running = replacements.find((other) => stateOf(other) === TaskState.RUNNING);
+  return running
+    ? { kind: "stop", taskId: task.id, because: `task ${running.id} runs in its place` }
+    : { kind: "stop", taskId: first.id, because: `task ${task.id} can stay on its node` };
+}

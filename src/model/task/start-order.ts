@@ -1,0 +1,96 @@
+import type { Task } from "../generated/types.ts";
+import { timestampMs } from "../time.ts";
+import { sharedStorageOf } from "./shared-storage.ts";
+
+/** Task label, set by the leader: the service's order is `start-first`, so its tasks may overlap. */
+export const START_FIRST_LABEL = "skein.start-first";
+
+export function startsFirst({ annotations }: Task): boolean {
+  return annotations?.labels[START_FIRST_LABEL] !== undefined;
+}
+
+interface Occupant {
+  readonly task: Task;
+  readonly isStopping: boolean;
+  readonly keys: readonly string[];
+}
+
+/**
+ * Decides which tasks of one node must wait before they start, so that two containers never share
+ * a slot or take over a volume from each other while both run. A task waits for:
+ *
+ * - a stopping task in its slot, or on a volume or host path that both write;
+ * - the running task that it was created to replace, unless an update created it.
+ *
+ * A `start-first` task does not wait for tasks of its own service. A stopping task waits for
+ * nothing, so waits cannot form a cycle. The leader and the agent both apply these rules.
+ */
+export class StartOrder {
+  readonly #occupants = new Map<string, Occupant>();
+  /** Ids of the occupants of each slot, volume and path. */
+  readonly #idsByKey = new Map<string, Set<string>>();
+  /** Ids of the waiting tasks, by the id of the task that they wait for. */
+  readonly #waiting = new Map<string, Set<string>>();
+
+  /** Records a task whose container may be running. */
+  occupy(task: Task, isStopping: boolean): void {
+    if (task.serviceId === "" || this.#occupants.get(task.id)?.isStopping === isStopping) return;
+    this.#unindex(task.id);
+    const keys = isStopping ? keysOf(task) : [slotKeyOf(task)];
+    this.#occupants.set(task.id, { task, isStopping, keys });
+    for (const key of keys) addTo(this.#idsByKey, key, task.id);
+  }
+
+  /** Records that the task's container has ended. Returns the ids of the tasks to check again. */
+  vacate(taskId: string): readonly string[] {
+    this.#unindex(taskId);
+    const waiting = this.#waiting.get(taskId);
+    this.#waiting.delete(taskId);
+    return waiting ? [...waiting] : [];
+  }
+
+  /** Returns a task that must end first. `vacate` of that task then returns `task`'s id. */
+  findBlocker(task: Task): Task | undefined {
+    if (this.#occupants.size === 0) return undefined;
+    for (const key of keysOf(task)) {
+      for (const id of this.#idsByKey.get(key) ?? []) {
+        const occupant = this.#occupants.get(id);
+        if (occupant === undefined || !blocks(occupant, task)) continue;
+        addTo(this.#waiting, id, task.id);
+        return occupant.task;
+      }
+    }
+    return undefined;
+  }
+
+  #unindex(taskId: string): void {
+    for (const key of this.#occupants.get(taskId)?.keys ?? []) {
+      const ids = this.#idsByKey.get(key);
+      ids?.delete(taskId);
+      if (ids?.size === 0) this.#idsByKey.delete(key);
+    }
+    this.#occupants.delete(taskId);
+  }
+}
+
+function blocks({ task: other, isStopping }: Occupant, task: Task): boolean {
+  if (other.id === task.id || (other.serviceId === task.serviceId && startsFirst(task)))
+    return false;
+  if (isStopping) return true;
+  // Older leaders do not label start-first tasks, so a new spec version may mean such an update.
+  const isSameSpec = (other.specVersion?.index ?? 0) === (task.specVersion?.index ?? 0);
+  return isSameSpec && timestampMs(other.meta?.createdAt) < timestampMs(task.meta?.createdAt);
+}
+
+function keysOf(task: Task): readonly string[] {
+  return [slotKeyOf(task), ...sharedStorageOf(task.spec)];
+}
+
+/** A node's tasks of a global service all have slot 0. */
+function slotKeyOf({ serviceId, slot }: Task): string {
+  return `slot ${serviceId}.${slot}`;
+}
+
+function addTo(sets: Map<string, Set<string>>, key: string, value: string): void {
+  sets.set(key, (sets.get(key) ?? new Set<string>()).add(value));
+}

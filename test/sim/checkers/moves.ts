@@ -1,0 +1,43 @@
+import type { Change, ReadTx } from "../../../src/manager/store/store.ts";
+import {
+  NodeStatus_State,
+  TaskState,
+  type Node,
+  type Task,
+} from "../../../src/model/generated/types.ts";
+
+/** Tracks the only tasks that may share a slot in a stop-first service: replacements for tasks on down nodes. */
+export class MoveTracker {
+  /** Ids of the tasks that a task was created beside, by the id of that task. */
+  readonly #originals = new Map<string, readonly string[]>();
+
+  /** Call it with each commit. */
+  observe(changes: readonly Change[], tx: ReadTx): void {
+    for (const { kind, action, object: task } of changes) {
+      if (kind !== "task" || action !== "create") continue;
+      const slotTasks = tx.tasks.inSlot(task.serviceId, task.slot);
+      // A failed replacement is replaced in turn, even if the node has just returned.
+      const inherited = slotTasks.flatMap(({ id }) => this.#originals.get(id) ?? []);
+      const silent = slotTasks.filter((other) => wasDown(other.nodeId, changes, tx));
+      const ids = new Set([...inherited, ...silent.map(({ id }) => id)]);
+      if (ids.size > 0) this.#originals.set(task.id, [...ids]);
+    }
+  }
+
+  /** True if the task is a replacement and its original has not been given up. */
+  isExtra(task: Task, tx: ReadTx): boolean {
+    return (this.#originals.get(task.id) ?? []).some(
+      (id) => id !== task.id && (tx.tasks.get(id)?.desiredState ?? Infinity) < TaskState.SHUTDOWN,
+    );
+  }
+}
+
+/** A commit may contain both the loss and the return of a node. */
+function wasDown(nodeId: string, changes: readonly Change[], tx: ReadTx): boolean {
+  const versions: (Node | undefined)[] = [tx.nodes.get(nodeId)];
+  for (const change of changes) {
+    if (change.kind === "node" && change.object.id === nodeId)
+      versions.push(change.action === "update" ? change.previous : change.object);
+  }
+  return versions.some((node) => node?.status?.state === NodeStatus_State.DOWN);
+}
