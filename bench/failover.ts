@@ -2,12 +2,14 @@ import { spawn, type ChildProcess } from "node:child_process";
 import { IMAGE } from "../test/e2e/rig/engine-image.ts";
 import { createService, runningTasks, timeUntil, tryScale } from "./swarm/api.ts";
 import {
+  MANAGERS,
   listNodes,
   leaderOf,
   managersWithout,
   untilReady,
   upDocker,
   upSkein,
+  type ClusterMember,
   type Contender,
 } from "./swarm/contender.ts";
 import { SERVICE, asService } from "./swarm/deployments.ts";
@@ -16,6 +18,7 @@ import { compare, median } from "./swarm/statistics.ts";
 interface Times {
   readonly leaderKilled: number[];
   readonly workerKilled: number[];
+  readonly leaderLost: number[];
 }
 
 const REPLICAS = 20;
@@ -23,8 +26,8 @@ const REPLICAS = 20;
 const POLL_MS = 50;
 
 /**
- * Times recovery after kill -9: of the leader, until the next write succeeds, and of a worker,
- * until all replicas run again. Also checks Skein for flapping under CPU overload.
+ * Times recovery after kill -9: of the leader, until the next write succeeds, and of a worker
+ * or the leader, until all replicas run again. Also checks Skein for flapping under CPU overload.
  */
 export async function benchFailover(
   rounds: number,
@@ -38,6 +41,7 @@ export async function benchFailover(
     rounds,
     leaderKilledUntilNextWrite: compare(skein.leaderKilled, docker.leaderKilled),
     workerKilledUntilAllRun: compare(skein.workerKilled, docker.workerKilled),
+    leaderKilledUntilAllRun: compare(skein.leaderLost, docker.leaderLost),
     underFullCpuLoad: skein.extra,
   };
 }
@@ -49,7 +53,7 @@ async function measure(
   after?: (contender: Contender) => Promise<unknown>,
 ): Promise<Times & { readonly extra: unknown }> {
   const contender = await up();
-  const times: Times = { leaderKilled: [], workerKilled: [] };
+  const times: Times = { leaderKilled: [], workerKilled: [], leaderLost: [] };
   try {
     const { members } = contender;
     await createService(members[0]?.socket ?? "", SERVICE, IMAGE, REPLICAS);
@@ -63,9 +67,14 @@ async function measure(
       );
       await waitForReplicas(contender, replicas);
       await rebalance(contender, replicas);
-      times.workerKilled.push(await killWorker(contender, replicas));
+      times.workerKilled.push(await killNode(contender, members.at(-1), replicas));
       print(
         `${contender.name}: worker killed, all run after ${Math.round(times.workerKilled.at(-1) ?? 0)} ms`,
+      );
+      await rebalance(contender, replicas);
+      times.leaderLost.push(await killNode(contender, await leaderOf(members), replicas));
+      print(
+        `${contender.name}: leader killed, all run after ${Math.round(times.leaderLost.at(-1) ?? 0)} ms`,
       );
     }
     return { ...times, extra: await after?.(contender) };
@@ -92,25 +101,30 @@ async function killLeader({ members }: Contender, replicas: number): Promise<num
   return ms;
 }
 
-async function killWorker({ members }: Contender, replicas: number): Promise<number> {
-  const worker = members[4];
-  if (!worker) throw new Error("no worker");
-  const killed = worker.kill();
+async function killNode(
+  { members }: Contender,
+  victim: ClusterMember | undefined,
+  replicas: number,
+): Promise<number> {
+  const [manager] = victim ? managersWithout(members, victim) : [];
+  if (!victim || !manager) throw new Error("no such node");
+  const killed = victim.kill();
   const ms = await timeUntil(
     async () => {
-      const nodes = await listNodes(members);
-      const state = nodes?.find(({ Description }) => Description.Hostname === worker.host)?.Status
+      const nodes = await listNodes([manager]);
+      const state = nodes?.find(({ Description }) => Description.Hostname === victim.host)?.Status
         .State;
-      return (
-        state === "down" && (await runningTasks(members[0]?.socket ?? "", SERVICE)) === replicas
-      );
+      return state === "down" && (await runningTasks(manager.socket, SERVICE)) === replicas;
     },
     120_000,
     POLL_MS,
   );
   await killed;
-  await worker.restart();
+  await victim.restart();
   await untilReady(members);
+  // A restarted manager must have rejoined before the next one is killed.
+  if (members.indexOf(victim) < MANAGERS)
+    await timeUntil(() => tryScale(victim.socket, SERVICE, replicas), 120_000);
   return ms;
 }
 

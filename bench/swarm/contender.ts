@@ -21,7 +21,7 @@ export interface ClusterMember {
 }
 
 const HOSTS = 5;
-const MANAGERS = 3;
+export const MANAGERS = 3;
 
 export async function upDocker(): Promise<Contender> {
   const rig = await Rig.up({ hosts: HOSTS });
