@@ -17,6 +17,8 @@ import type {
   WireGuardState,
   WireGuardSpec,
 } from "../../src/worker/network/kernel/kernel.ts";
+import { untilAborted } from "../../src/system/async/deadline.ts";
+import type { ProbeTarget } from "../../src/worker/overlay/failures/probed-peers.ts";
 import { bareAddress } from "../../src/worker/overlay/addresses.ts";
 import {
   entryKey,
@@ -27,6 +29,9 @@ import { NftModel } from "./nft-model.ts";
 import type { SimProcess } from "./process.ts";
 
 const slotOf = (entry: TunnelEntry): string => `${entry.kind} ${entryKey(entry)}`;
+
+const logLine = (namespace: NetworkNamespace, addresses: readonly string[]): string =>
+  `${namespace === "host" ? namespace : `container ${namespace.pid}`}: ${addresses.join(" ")}`;
 
 /** In-memory network state of a machine's kernel and engine. It survives daemon restarts. */
 export class SimHostNetworks {
@@ -49,6 +54,11 @@ export class SimHostNetworks {
   readonly meshBridges = new Set<string>();
   /** Log of deleted UDP conntrack entries, as `namespace: addresses`. */
   readonly forgotten: string[] = [];
+  /** Log of reset TCP connections, in the same format. */
+  readonly resets: string[] = [];
+  /** Decides whether a probe of an overlay address is answered. */
+  answers: (address: string) => boolean = () => true;
+  probeCount = 0;
   asking: readonly StandaloneContainer[] = [];
   /** Number of mutating calls. */
   changeCount = 0;
@@ -219,8 +229,18 @@ export class SimKernel implements Kernel {
   }
 
   forgetFlows(namespace: NetworkNamespace, addresses: readonly string[]): Promise<void> {
-    const where = namespace === "host" ? namespace : `container ${namespace.pid}`;
-    return this.#call(() => void this.#host.forgotten.push(`${where}: ${addresses.join(" ")}`));
+    return this.#call(() => void this.#host.forgotten.push(logLine(namespace, addresses)));
+  }
+
+  resetConnections(namespace: NetworkNamespace, addresses: readonly string[]): Promise<void> {
+    return this.#call(() => void this.#host.resets.push(logLine(namespace, addresses)));
+  }
+
+  async isReachable({ address }: ProbeTarget, signal: AbortSignal): Promise<boolean> {
+    this.#host.probeCount++;
+    if (this.#host.answers(address)) return true;
+    await untilAborted(signal);
+    return false;
   }
 
   admitMesh(bridge: string): Promise<void> {

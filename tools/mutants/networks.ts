@@ -80,6 +80,50 @@ export const NETWORK_MUTANTS: readonly Mutant[] = [
     ],
     ["worker/overlay/dns"],
   ),
+  ...inModule("manager/assignment/describe-networks", [
+    {
+      name: "stopping task given up",
+      bug: "Connections to a task that stops on a live node are reset.",
+      find: "isStopping(task) && down",
+      replace: "isStopping(task)",
+    },
+    {
+      name: "silent task given up",
+      bug: "Connections to a task that may return are reset.",
+      find: "isStopping(task) && down",
+      replace: "down",
+    },
+  ]),
+  ...inModule(
+    "worker/overlay/failures/dead-endpoints",
+    [
+      {
+        name: "reused address reset",
+        bug: "Connections to the new owner of a dead task's address are reset.",
+        find: "names.isInUse(endpoint.networkId, each)",
+        replace: "false",
+      },
+    ],
+    ["worker/network/connection-resetter"],
+  ),
+  ...inModule(
+    "worker/overlay/failures/peer-health",
+    [
+      {
+        name: "all peers excluded",
+        bug: "A node whose probes all fail excludes every peer.",
+        find: "each.responder && !isSilent(each)",
+        replace: "true",
+      },
+      {
+        name: "peer behind a firewall excluded",
+        bug: "Only one address of a peer is probed.",
+        find: "misses > 0 ? targets : preferred",
+        replace: "preferred",
+      },
+    ],
+    ["worker/network/peer-monitor.sim"],
+  ),
   ...inModule("worker/overlay/subnet-conflict", [
     {
       name: "overlay hides the managers",

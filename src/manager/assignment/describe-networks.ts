@@ -51,7 +51,12 @@ export function isOnNetwork({ networks, nodeId, status }: Task): boolean {
 /** True if the task is running, which implies healthy, and is not being stopped. */
 export function isServing(task: Task | undefined): boolean {
   if (!task) return false;
-  return task.status?.state === TaskState.RUNNING && task.desiredState <= TaskState.COMPLETE;
+  return task.status?.state === TaskState.RUNNING && !isStopping(task);
+}
+
+/** The desired state of a job's running task is COMPLETE. */
+export function isStopping(task: Task | undefined): boolean {
+  return task !== undefined && task.desiredState > TaskState.COMPLETE;
 }
 
 export function describeNetwork(
@@ -124,6 +129,7 @@ export function describeEndpoint(
     // Only the task's node can expand a templated hostname.
     hostname: hostname.includes("{{") ? "" : hostname,
     serving: isServing(task) && !down,
+    givenUp: isStopping(task) && down,
   });
 }
 

@@ -3,7 +3,7 @@ import { dataPathAddressOf } from "../../model/labels/data-path.ts";
 import { wireGuardKeyOf } from "../../model/labels/wireguard-keys.ts";
 import { isIngress, needsIngress, networksOf } from "../allocator/attachments.ts";
 import type { Change, ReadTx } from "../store/store.ts";
-import { isOnNetwork, isServing } from "./describe-networks.ts";
+import { isOnNetwork, isServing, isStopping } from "./describe-networks.ts";
 import { hasMeshIpv6 } from "../../model/labels/network-support.ts";
 
 export type EntryKind = "network" | "peer" | "endpoint" | "service";
@@ -122,7 +122,8 @@ export class NetworkUsage {
       before?.networks === after?.networks &&
       left.length === joined.length &&
       before?.nodeId === after?.nodeId &&
-      isServing(before) === isServing(after);
+      isServing(before) === isServing(after) &&
+      isStopping(before) === isStopping(after);
     if (same) return [];
     const id = after?.id ?? before?.id ?? "";
     this.#updateMembership("tasks", id, left, joined);

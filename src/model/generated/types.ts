@@ -351,6 +351,7 @@ export interface OverlayEndpoint {
   readonly hostname: string;
   readonly serving: boolean;
   readonly derivedAddress: string;
+  readonly givenUp: boolean;
   /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
@@ -369,6 +370,7 @@ export function makeOverlayEndpoint(fields: Partial<OverlayEndpoint> = {}): Over
     hostname: "",
     serving: false,
     derivedAddress: "",
+    givenUp: false,
     ...fields,
   };
 }

@@ -1132,6 +1132,10 @@ export function writeOverlayEndpoint(w: Writer, m: model.OverlayEndpoint): Write
     w.uint32(90);
     w.string(m.derivedAddress);
   }
+  if (m.givenUp) {
+    w.uint32(96);
+    w.bool(m.givenUp);
+  }
   if (m.unknownFields !== undefined) w.raw(m.unknownFields);
   return w;
 }
@@ -1149,6 +1153,7 @@ export function readOverlayEndpoint(r: Reader, end: number, depth: number): mode
   let hostname: model.OverlayEndpoint["hostname"] = "";
   let serving: model.OverlayEndpoint["serving"] = false;
   let derivedAddress: model.OverlayEndpoint["derivedAddress"] = "";
+  let givenUp: model.OverlayEndpoint["givenUp"] = false;
   let unknownFields: Uint8Array | undefined;
   while (r.pos < end) {
     const start = r.pos;
@@ -1209,6 +1214,11 @@ export function readOverlayEndpoint(r: Reader, end: number, depth: number): mode
         derivedAddress = r.string();
         break;
       }
+      case 12: {
+        rt.checkWire(tag, 0);
+        givenUp = r.bool();
+        break;
+      }
       default:
         r.skipType(tag & 7);
         unknownFields = rt.keepUnknown(unknownFields, r, start);
@@ -1227,6 +1237,7 @@ export function readOverlayEndpoint(r: Reader, end: number, depth: number): mode
     hostname,
     serving,
     derivedAddress,
+    givenUp,
     ...(unknownFields === undefined ? undefined : { unknownFields }),
   };
 }

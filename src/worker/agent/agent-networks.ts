@@ -24,6 +24,8 @@ export interface AgentNetworks {
   /** Starts a new stream of changes and returns its number. */
   begin(): number;
   accept(change: OverlayChange, signal: AbortSignal): Promise<void>;
+  /** Records that the stream has ended, so that no manager reports dead nodes any more. */
+  end?(): void;
   /** Resolves with the applied version once it differs from `lastReported`. */
   news(lastReported: AppliedVersion | undefined, signal: AbortSignal): Promise<AppliedVersion>;
   /** Records that the manager has no Overlays service, so that `ready` stops waiting. */
@@ -90,6 +92,8 @@ export async function followOverlays(call: OverlayCall, signal: AbortSignal): Pr
         retryInMs = UNIMPLEMENTED_RETRY_MS;
         call.networks.unheard();
       } else log.info("overlay stream failed, retrying", { retryInMs, reason: messageOf(error) });
+    } finally {
+      call.networks.end?.();
     }
     await clock.sleep(retryInMs, signal);
   }

@@ -21,6 +21,8 @@ export interface CheckDeps {
   /** Returns the reason why the network is down, or undefined if it is up. */
   readonly failure: (networkId: string) => string | undefined;
   readonly guard?: Pick<SubnetGuard, "overlapOf">;
+  /** Nodes that this node has taken out of load balancing. */
+  readonly excluded?: ReadonlySet<string>;
 }
 
 /** Small enough for any MTU, so that it tests only reachability. */
@@ -71,6 +73,7 @@ export async function checkNetwork(
     up,
     ...overlapFindings(network, deps.guard?.overlapOf(networkId)),
     ...(await Promise.all(paths)).flat(),
+    ...exclusionFindings(deps, networkId),
     ...nameFindings(deps.plan, network),
     ...(await deps.rules.findings(networkId, signal)),
   ];
@@ -103,6 +106,17 @@ async function pathFindings(
   const full = await probe(address, mtu, signal);
   const size = full ? `packets of ${mtu} bytes pass` : `packets of ${mtu} bytes do not pass`;
   return [path, makeNetworkFinding({ kind: "mtu", subject: nodeId, ok: full, detail: size })];
+}
+
+function exclusionFindings(
+  { plan, excluded }: CheckDeps,
+  networkId: string,
+): readonly NetworkFinding[] {
+  const detail = "excluded from this node's load balancing until it answers probes";
+  return plan
+    .peersOf(networkId)
+    .filter(({ nodeId }) => excluded?.has(nodeId))
+    .map(({ nodeId }) => makeNetworkFinding({ kind: "path", subject: nodeId, detail }));
 }
 
 /** Docker Engine nodes have no key, because they use a different encryption scheme. */

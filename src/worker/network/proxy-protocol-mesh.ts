@@ -30,6 +30,8 @@ export class ProxyProtocolMesh {
   readonly #clock: Clock;
   readonly #listeners = new Map<number, PortListener>();
   readonly #sockets = new Set<Socket>();
+  /** Address of each socket that is connected to a backend. */
+  readonly #backends = new WeakMap<Socket, string>();
 
   constructor({ clock, log }: { readonly clock: Clock; readonly log: Log }) {
     this.#clock = clock;
@@ -64,6 +66,14 @@ export class ProxyProtocolMesh {
       if (wanted.has(published)) continue;
       this.#listeners.delete(published);
       for (const server of servers) server.close();
+    }
+  }
+
+  /** Resets the connections to these backends, and with them their clients. */
+  reset(backends: readonly string[]): void {
+    const dead = new Set(backends);
+    for (const socket of this.#sockets) {
+      if (dead.has(this.#backends.get(socket) ?? "")) socket.destroy(new Error("The task is dead"));
     }
   }
 
@@ -135,7 +145,10 @@ export class ProxyProtocolMesh {
       if (backend === undefined) return undefined;
       tried.add(backend);
       const socket = await tryConnect(backend, target, this.#clock, this.#sockets);
-      if (socket) return socket;
+      if (socket) {
+        this.#backends.set(socket, backend);
+        return socket;
+      }
       listener.picker.forget(client);
     }
     return undefined;

@@ -1,4 +1,5 @@
 import { deepEqual } from "../../base/object/deep-equal.ts";
+import { MultiMap } from "../../base/object/multi-map.ts";
 import type {
   OverlayChange,
   OverlayEndpoint,
@@ -6,7 +7,8 @@ import type {
   OverlayService,
 } from "../../model/generated/types.ts";
 import { balancerOf, meshServiceOf, type Balancer, type MeshService } from "./balancers.ts";
-import { MultiMap } from "./multi-map.ts";
+import { deadEndpoints } from "./failures/dead-endpoints.ts";
+import { withoutExcluded } from "./failures/excluded-nodes.ts";
 import { planNetwork, type NetworkPlan } from "./network-plan.ts";
 import { OverlayNames } from "./dns/overlay-names.ts";
 import { OverlayTables, serviceKey, type Difference, type Differences } from "./overlay-tables.ts";
@@ -27,6 +29,8 @@ export interface PlanChange {
   readonly mesh: readonly Difference<MeshService>[];
   /** True if the WireGuard plan has changed. */
   readonly wireGuard: boolean;
+  /** Endpoints whose connections must be reset, if any. */
+  readonly dead?: readonly OverlayEndpoint[];
 }
 
 /**
@@ -43,6 +47,7 @@ export class OverlayPlan {
   readonly #mesh = new Map<string, MeshService>();
   readonly #byNetwork = new MultiMap();
   readonly #byService = new MultiMap();
+  #excluded: ReadonlySet<string> = new Set();
 
   constructor(nodeId: string) {
     this.#nodeId = nodeId;
@@ -129,12 +134,36 @@ export class OverlayPlan {
     this.#claimEntries(differences, changedNetworks);
     const services = this.#touchedServices(differences, changedNetworks);
     this.names.apply(this.#tables, differences);
+    const dead = deadEndpoints(differences.endpoints);
     return {
       networks,
       entries: this.#entries.takeChange(),
       balancers: services.flatMap((key) => this.#updateBalancer(key)),
       mesh: services.flatMap((key) => this.#updateMeshService(key)),
       wireGuard: this.#changesWireGuard(networks, differences),
+      ...(dead.length > 0 && { dead }),
+    };
+  }
+
+  /**
+   * Sets the nodes whose tasks get no new connections. Their tunnel entries stay, for open
+   * connections and probes. Scans all endpoints, but only if the set has changed.
+   */
+  exclude(nodeIds: ReadonlySet<string>): PlanChange {
+    const before = this.#excluded;
+    const hasChanged = (nodeId: string): boolean => before.has(nodeId) !== nodeIds.has(nodeId);
+    const endpoints = [...before, ...nodeIds].some(hasChanged)
+      ? [...this.#tables.endpoints.values()].filter(({ nodeId }) => hasChanged(nodeId))
+      : [];
+    const services = [...new Set(endpoints.map(serviceKey))].toSorted();
+    this.#excluded = nodeIds;
+    this.names.exclude(nodeIds);
+    return {
+      networks: [],
+      entries: { put: [], removed: [] },
+      balancers: services.flatMap((key) => this.#updateBalancer(key)),
+      mesh: services.flatMap((key) => this.#updateMeshService(key)),
+      wireGuard: false,
     };
   }
 
@@ -236,7 +265,9 @@ export class OverlayPlan {
   }
 
   #endpointsOf(key: string): readonly OverlayEndpoint[] {
-    return [...this.#byService.get(key)].flatMap((each) => this.#tables.endpoints.get(each) ?? []);
+    const keys = [...this.#byService.get(key)];
+    const endpoints = keys.flatMap((each) => this.#tables.endpoints.get(each) ?? []);
+    return withoutExcluded(endpoints, this.#excluded);
   }
 }
 

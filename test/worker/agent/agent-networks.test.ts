@@ -46,6 +46,7 @@ class InstantNetworks implements AgentNetworks {
   readonly containers = { asking: async () => [], followAsking: async () => undefined };
   applied: AppliedVersion | undefined;
   isUnsupported = false;
+  endCount = 0;
   #stream = 0;
   #wake: () => void = () => undefined;
 
@@ -74,6 +75,10 @@ class InstantNetworks implements AgentNetworks {
       signal.throwIfAborted();
     }
     return this.applied;
+  }
+
+  end(): void {
+    this.endCount++;
   }
 
   unheard(): void {
@@ -118,6 +123,14 @@ test("followOverlays: does not acknowledge a version from an earlier stream", as
   const acks = await collectAcks(networks, []);
 
   t.deepEqual(acks, []);
+});
+
+test("followOverlays: reports the end of the stream when the session ends", async (t) => {
+  const networks = new InstantNetworks();
+
+  await collectAcks(networks, [makeOverlayChange({ complete: true })]);
+
+  t.is(networks.endCount, 1);
 });
 
 test("followOverlays: reports a manager without the Overlays service", async (t) => {

@@ -60,6 +60,7 @@ export class Machine {
           }
           return this.proxyFailures;
         },
+        reset: (backends) => void this.proxyLog.push(`reset ${backends.join(" ")}`),
         closeOthers: (ports) => {
           const expected = new Set(ports.map(({ published }) => published));
           for (const [published, port] of this.proxied) {

@@ -1,5 +1,5 @@
 import { once } from "node:events";
-import { connect, createServer, type AddressInfo, type Server } from "node:net";
+import { connect, createServer, type AddressInfo, type Server, type Socket } from "node:net";
 import { text } from "node:stream/consumers";
 import test from "ava";
 import { realClock } from "../../../src/system/real/clock.ts";
@@ -130,6 +130,28 @@ test.serial(
     task.server.close();
   },
 );
+
+test.serial("proxy protocol: resets only the clients of a dead backend", async (t) => {
+  const target = await reservePort();
+  const backends = ["127.0.0.1", "127.0.0.2"];
+  const tasks = await Promise.all(backends.map((host) => newTask(host, target)));
+  const published = await reservePort();
+  const mesh = new ProxyProtocolMesh({ clock: realClock, log: silent });
+  await mesh.open([portOf(published, target, { backends })]);
+  const callers = [];
+  for (const { server } of tasks) {
+    callers.push(connect({ host: "127.0.0.1", port: published, allowHalfOpen: true }));
+    const [accepted] = (await once(server, "connection")) as [Socket];
+    await once(accepted, "data"); // The header.
+  }
+
+  mesh.reset(["127.0.0.1"]);
+
+  await t.throwsAsync(text(callers[0]!), { code: "ECONNRESET" });
+  t.regex(await text(callers[1]!.end("still open")), /^127\.0\.0\.2 .*still open$/s);
+  mesh.close();
+  for (const { server } of tasks) server.close();
+});
 
 test.serial("proxy protocol: reports a port that is already in use", async (t) => {
   const task = await newTask("0.0.0.0");

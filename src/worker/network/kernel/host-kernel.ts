@@ -23,6 +23,8 @@ import { outputOf, type Run } from "./programs.ts";
 import { HostRules } from "./host-rules.ts";
 import type { FirewalledNetwork } from "../../overlay/firewall-rules.ts";
 import { keepAdvertisedRoutes } from "./router-advertisements.ts";
+import type { ProbeTarget } from "../../overlay/failures/probed-peers.ts";
+import { isReachable } from "./tcp-probe.ts";
 
 /**
  * With systemd-resolved, the first file lists only 127.0.0.53 and the second lists the real
@@ -253,6 +255,18 @@ export class HostKernel implements Kernel {
     signal: AbortSignal,
   ): Promise<void> {
     return this.#rules.forgetFlows(namespace, addresses, signal);
+  }
+
+  resetConnections(
+    namespace: NetworkNamespace,
+    addresses: readonly string[],
+    signal: AbortSignal,
+  ): Promise<void> {
+    return this.#rules.resetConnections(namespace, addresses, signal);
+  }
+
+  isReachable(target: ProbeTarget, signal: AbortSignal): Promise<boolean> {
+    return isReachable(target, signal);
   }
 
   admitMesh(bridge: string, signal: AbortSignal): Promise<void> {

@@ -3,6 +3,7 @@ import { isIpv6 } from "../../overlay/addresses.ts";
 import type { NetworkNamespace } from "./kernel.ts";
 import { nsenterPrefix } from "./namespaces.ts";
 import { outputOf, type Run } from "./programs.ts";
+import { resetConnections } from "./tcp-reset.ts";
 import { firewallCommands, type FirewalledNetwork } from "../../overlay/firewall-rules.ts";
 
 const PROBE_TABLE = "inet skein_probe";
@@ -100,6 +101,15 @@ export class HostRules {
       for (const address of stale.filter((each) => replySources.has(each)))
         await conntrack("-D", "-f", family, "--reply-src", address);
     }
+  }
+
+  async resetConnections(
+    namespace: NetworkNamespace,
+    addresses: readonly string[],
+    signal: AbortSignal,
+  ): Promise<void> {
+    if (await this.#probeConntrack(signal))
+      await resetConnections(this.#run, namespace, addresses, signal);
   }
 
   async admitMesh(bridge: string, signal: AbortSignal): Promise<void> {

@@ -1,5 +1,6 @@
 import type { WireGuardPeer } from "../../overlay/wireguard-plan.ts";
 import type { EntryChange, TunnelEntry } from "../../overlay/tunnel-entries.ts";
+import type { ProbeTarget } from "../../overlay/failures/probed-peers.ts";
 import type { FirewalledNetwork } from "../../overlay/firewall-rules.ts";
 
 /** The host's namespace, or that of the container whose init process has `pid`. */
@@ -159,6 +160,20 @@ export interface Kernel {
     addresses: readonly string[],
     signal: AbortSignal,
   ): Promise<void>;
+  /**
+   * Resets the TCP connections with these addresses, including translated ones. Does nothing if
+   * conntrack is not installed.
+   */
+  resetConnections?(
+    namespace: NetworkNamespace,
+    addresses: readonly string[],
+    signal: AbortSignal,
+  ): Promise<void>;
+  /**
+   * Returns true if the target accepts or refuses a TCP connection before `signal` aborts. Never
+   * throws.
+   */
+  isReachable?(target: ProbeTarget, signal: AbortSignal): Promise<boolean>;
   /** Lets mesh traffic to the bridge pass the engine's firewall rules. */
   admitMesh(bridge: string, signal: AbortSignal): Promise<void>;
   withdrawMesh(bridge: string, signal: AbortSignal): Promise<void>;

@@ -36,4 +36,6 @@ export interface ProxiedMesh {
   open(ports: readonly ProxiedPort[]): Promise<readonly string[]>;
   /** Stops listening on all other ports. */
   closeOthers(ports: readonly ProxiedPort[]): void;
+  /** Resets the connections to these backends. */
+  reset?(backends: readonly string[]): void;
 }

@@ -5,9 +5,8 @@ import type { Log } from "../../../system/log.ts";
 import { runConcurrently } from "../../../system/async/run-concurrently.ts";
 import { Wake } from "../../../system/async/wake.ts";
 import type { StandaloneContainers } from "../../engine/engine-networks.ts";
-import { proxiedPorts, relayedPorts } from "../../overlay/balancers.ts";
 import type { OverlayNames } from "../../overlay/dns/overlay-names.ts";
-import { OverlayPlan, type PlanChange } from "../../overlay/overlay-plan.ts";
+import { OverlayPlan } from "../../overlay/overlay-plan.ts";
 import { ConntrackCleaner } from "./conntrack-cleaner.ts";
 import { ContainerFinder } from "./container-finder.ts";
 import { MeshSync, type MeshPlan } from "./mesh-sync.ts";
@@ -23,6 +22,9 @@ import { Condition } from "../../../system/async/condition.ts";
 import { WireGuardSync, type Encryption } from "./wireguard-sync.ts";
 import { LinkSync } from "./link-sync.ts";
 import { ContainerWaits } from "./container-waits.ts";
+import { ConnectionResetter } from "../connection-resetter.ts";
+import { PeerMonitor } from "../peer-monitor.ts";
+import { PublishedPorts } from "../published-ports.ts";
 
 /** The latest network version applied on this node. */
 export interface AppliedState {
@@ -52,7 +54,10 @@ export class NodeNetworks {
   readonly #repairs: Repairs;
   readonly #rules: RulesSync;
   readonly #mesh: MeshSync;
+  readonly #ports: PublishedPorts;
   readonly #conntrack: ConntrackCleaner;
+  readonly #resetter: ConnectionResetter;
+  readonly #peers: PeerMonitor;
   readonly #wireGuard: WireGuardSync;
   readonly #guard: SubnetGuard;
   readonly #wake = new Wake();
@@ -70,8 +75,6 @@ export class NodeNetworks {
   #isUnsupported = false;
   #resyncAtMs = 0;
   #managers: () => readonly string[] = () => [];
-  /** Errors from the previous pass, so that each is logged only once. */
-  #proxyFailures: readonly string[] = [];
   readonly #pendingNames = new PendingNames();
   /** Undefined until the first version is applied. */
   #applied: AppliedState | undefined;
@@ -80,15 +83,15 @@ export class NodeNetworks {
     this.#deps = deps;
     this.#log = deps.log.child("networks");
     this.#repairs = new Repairs(this.#log);
-    const { kernel, engine, nodeId } = deps;
+    const { kernel, engine, clock, entropy, nodeId } = deps;
     const syncDeps = { kernel, engine, repairs: this.#repairs, alias: `skein ${nodeId}` };
-    const { entropy } = deps;
     this.#wireGuard = new WireGuardSync({ ...syncDeps, entropy, log: this.#log, nodeId });
     this.#plan = new OverlayPlan(nodeId);
     this.#rules = new RulesSync(kernel, this.#repairs);
     this.#conntrack = new ConntrackCleaner(kernel, this.#log);
     const managers = (): readonly string[] => this.#managers();
     this.#guard = new SubnetGuard({ kernel, engine, log: this.#log, managers });
+    const wake = (): void => this.#wake.set();
     this.#links = new LinkSync({
       ...syncDeps,
       log: this.#log,
@@ -98,14 +101,16 @@ export class NodeNetworks {
       plan: this.#plan,
       guard: this.#guard,
       wireGuard: this.#wireGuard,
-      onConflictsChanged: () => this.#wake.set(),
+      onConflictsChanged: wake,
     });
     this.#mesh = new MeshSync(kernel, this.#repairs, this.#log, nodeId);
-    const { clock } = deps;
-    const onFound = (): void => this.#wake.set();
-    this.#finder = new ContainerFinder({ engine, clock, log: this.#log, onFound });
+    this.#finder = new ContainerFinder({ engine, clock, log: this.#log, onFound: wake });
     const [condition, finder, rules] = [this.#condition, this.#finder, this.#rules];
     this.#waits = new ContainerWaits({ ...deps, condition, finder, rules, names: this.names });
+    const common = { ...deps, log: this.#log, plan: this.#plan };
+    this.#ports = new PublishedPorts({ ...common, mesh: this.#mesh });
+    this.#resetter = new ConnectionResetter({ ...common, rules });
+    this.#peers = new PeerMonitor({ ...common, up: this.#links.up, onChange: wake });
   }
 
   get names(): OverlayNames {
@@ -122,7 +127,8 @@ export class NodeNetworks {
     const failure = (id: string): string | undefined =>
       this.#applied?.failed[id] ?? (this.#links.up.has(id) ? undefined : "it is not up yet");
     const [plan, rules, guard] = [this.#plan, this.#rules, this.#guard];
-    return checkNetwork({ kernel, probe, plan, rules, guard, failure }, networkId, signal);
+    const deps = { kernel, probe, plan, rules, guard, failure, excluded: this.excludedNodes };
+    return checkNetwork(deps, networkId, signal);
   }
 
   /** Returns this node's public key, or the reason why it cannot encrypt. */
@@ -139,6 +145,11 @@ export class NodeNetworks {
     return this.#repairs.counts;
   }
 
+  /** Nodes whose tasks get no new connections from this node, because they do not answer. */
+  get excludedNodes(): ReadonlySet<string> {
+    return this.#peers.excluded;
+  }
+
   get applied(): AppliedState | undefined {
     return this.#applied;
   }
@@ -150,6 +161,10 @@ export class NodeNetworks {
     return ++this.#stream;
   }
 
+  end(): void {
+    this.#peers.setHasLeader(false);
+  }
+
   /** Queues a change from the manager. Waits while the queue is full. */
   async accept(change: OverlayChange, signal: AbortSignal): Promise<void> {
     while (this.#queue.length >= MAX_QUEUED && !signal.aborted) await this.#condition.wait(signal);
@@ -158,6 +173,7 @@ export class NodeNetworks {
     if (change.complete) this.#queue = [];
     this.#queue.push({ change, stream: this.#stream });
     this.#isUnsupported = false;
+    this.#peers.setHasLeader(true);
     this.#pendingNames.onReceived(change, this.#plan.names);
     this.#wake.set();
   }
@@ -246,6 +262,8 @@ export class NodeNetworks {
       (inner) => this.#finder.run(inner),
       (inner) => this.#syncLoop(inner),
       (inner) => this.#conntrack.run(inner),
+      (inner) => this.#resetter.run(inner),
+      (inner) => this.#peers.run(inner),
     ]);
   }
 
@@ -304,7 +322,8 @@ export class NodeNetworks {
       return true; // Keep existing networks until a manager sends the state.
     }
     await this.#links.sync(pending, false, signal);
-    await this.#applyMesh(pending.mesh, signal);
+    this.#peers.invalidate();
+    await this.#ports.apply(this.#meshPlan(), pending.mesh, signal);
     await this.#links.mtus.apply(this.#rules, signal);
     await this.#rules.apply(this.#plan, pending.balancers, signal);
     this.#pending = new PendingChanges();
@@ -317,28 +336,10 @@ export class NodeNetworks {
     this.#condition.changed();
     // The rules no longer route to removed tasks, so existing flows can be rebalanced.
     this.#conntrack.schedule(pending, (networkId) => this.#rules.containersOn(networkId));
+    if (this.#finder.foundAll) this.#resetter.flush();
     await this.#resync(signal);
     // Subnet conflicts need no fast retry. The next resync detects changed addresses.
     return Object.keys(this.#applied?.failed ?? {}).every((id) => this.#guard.isBlocked(id));
-  }
-
-  /**
-   * Opens proxies before changing the rules and closes them afterwards, so that a port stays served
-   * while it switches. Rules take precedence.
-   */
-  async #applyMesh(changes: PlanChange["mesh"], signal: AbortSignal): Promise<void> {
-    const { proxied, onMeshPorts } = this.#deps;
-    const plan = this.#meshPlan();
-    const ports = plan.meshNetwork ? proxiedPorts(plan.meshServices()) : [];
-    const relayed = relayedPorts(plan.meshServices());
-    if (ports.length > 0) await onMeshPorts?.(relayed); // Frees the IPv6 side of newly proxied ports.
-    const failures = (await proxied?.open(ports)) ?? [];
-    for (const reason of failures.filter((each) => !this.#proxyFailures.includes(each)))
-      this.#log.warn("cannot proxy a published port", { reason });
-    this.#proxyFailures = failures;
-    await this.#mesh.apply(plan, plan.meshNetwork ? changes : [], signal);
-    proxied?.closeOthers(ports);
-    await onMeshPorts?.(relayed);
   }
 
   /** Stops early when a change arrives, so that it does not delay the removal of dead backends. */
@@ -370,7 +371,9 @@ export class NodeNetworks {
       this.#pendingNames.onPlanned(planned);
       for (const { key } of planned.networks) this.#served.delete(key);
       pending.add(planned);
+      this.#resetter.add(planned.dead ?? []);
     }
+    pending.add(this.#plan.exclude(this.#peers.excluded));
     this.#pendingNames.allPlanned();
     this.#condition.changed();
   }
@@ -383,7 +386,7 @@ export class NodeNetworks {
       ),
     );
     const mesh = this.#plan.meshNetwork;
-    const meshFailure = this.#mesh.failure ?? this.#proxyFailures[0];
+    const meshFailure = this.#ports.failure;
     if (mesh && meshFailure !== undefined) failed.set(mesh.id, meshFailure);
     const applied = { stream: this.#plannedStream, version, failed: Object.fromEntries(failed) };
     if (!deepEqual(applied, this.#applied)) this.#applied = applied;

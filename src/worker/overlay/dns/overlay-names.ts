@@ -1,6 +1,7 @@
+import { MultiMap } from "../../../base/object/multi-map.ts";
 import type { OverlayEndpoint, OverlayService } from "../../../model/generated/types.ts";
 import { bareAddress } from "../addresses.ts";
-import { MultiMap } from "../multi-map.ts";
+import { withoutExcluded } from "../failures/excluded-nodes.ts";
 import {
   serviceKey,
   type Difference,
@@ -28,6 +29,7 @@ export class OverlayNames {
   readonly #members = new MultiMap();
   readonly #networkNames = new Map<string, string>();
   #tables: OverlayTables | undefined;
+  #excluded: ReadonlySet<string> = new Set();
 
   constructor(nodeId: string) {
     this.#nodeId = nodeId;
@@ -53,6 +55,11 @@ export class OverlayNames {
     }
   }
 
+  /** See `withoutExcluded`. */
+  exclude(nodeIds: ReadonlySet<string>): void {
+    this.#excluded = nodeIds;
+  }
+
   /** Total number of index entries. */
   get size(): number {
     return this.#names.size + this.#addresses.size + this.#tasks.size + this.#members.size;
@@ -73,6 +80,12 @@ export class OverlayNames {
 
   isServing(taskId: string): boolean {
     return [...this.#tasks.get(taskId)].some((key) => this.#tables?.endpoints.get(key)?.serving);
+  }
+
+  /** True if the address belongs to a service, or to an endpoint that is not given up. */
+  isInUse(networkId: string, address: string): boolean {
+    const owners = this.#addresses.get(`${networkId} ${address}`);
+    return [...owners].some((owner) => this.#endpointOf(owner)?.givenUp !== true);
   }
 
   /** Resolves a name on the first network that has it. Returns undefined for an unknown name. */
@@ -128,7 +141,7 @@ export class OverlayNames {
     }
     if (owners.length > 0) {
       const endpoints = owners.flatMap((owner) => this.#endpointOf(owner) ?? []);
-      const targets = targetsOf(endpoints);
+      const targets = targetsOf(withoutExcluded(endpoints, this.#excluded));
       return { addresses: addressesOf(targets), ports: [], targets };
     }
     return name.startsWith(TASKS) ? this.#tasksOf(networkId, name.slice(TASKS.length)) : undefined;
@@ -146,7 +159,8 @@ export class OverlayNames {
   #serving(services: readonly OverlayService[]): NameResolution["targets"] {
     return services.flatMap((service) => {
       const keys = this.#members.get(`${service.networkId} ${serviceKey(service)}`);
-      return targetsOf([...keys].flatMap((key) => this.#tables?.endpoints.get(key) ?? []));
+      const endpoints = [...keys].flatMap((key) => this.#tables?.endpoints.get(key) ?? []);
+      return targetsOf(withoutExcluded(endpoints, this.#excluded));
     });
   }
 

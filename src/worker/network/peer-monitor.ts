@@ -1,0 +1,106 @@
+import { setMaxListeners } from "node:events";
+import { STALL_TOLERANT, untilAborted, withDeadline } from "../../system/async/deadline.ts";
+import { Wake } from "../../system/async/wake.ts";
+import { PeerHealth, type PeerProbe } from "../overlay/failures/peer-health.ts";
+import { probedPeers, type ProbedPeer } from "../overlay/failures/probed-peers.ts";
+import type { NetworkPlan } from "../overlay/network-plan.ts";
+import type { OverlayPlan } from "../overlay/overlay-plan.ts";
+import type { NodeNetworksDeps } from "./sync/node-networks-deps.ts";
+
+interface Deps extends Pick<NodeNetworksDeps, "kernel" | "clock" | "log" | "nodeId"> {
+  readonly plan: OverlayPlan;
+  /** Live view of the networks that are up. */
+  readonly up: ReadonlyMap<string, NetworkPlan>;
+  /** Called when `excluded` changes. */
+  readonly onChange: () => void;
+}
+
+/** Length of a round, and timeout of its probes. */
+const ROUND_MS = 1_000;
+/** A new leader usually takes over sooner, so a failover causes no probes. */
+const START_DELAY_MS = 1_000;
+
+/**
+ * Probes the other nodes while no leader reports dead ones. A new leader needs time to mark them
+ * down, so probing continues until no node is excluded.
+ */
+export class PeerMonitor {
+  readonly #deps: Deps;
+  readonly #wake = new Wake();
+  readonly #health = new PeerHealth();
+  #hasLeader = true;
+  #isStale = true;
+  #excluded: ReadonlySet<string> = new Set();
+
+  constructor(deps: Deps) {
+    this.#deps = deps;
+  }
+
+  get excluded(): ReadonlySet<string> {
+    return this.#excluded;
+  }
+
+  setHasLeader(hasLeader: boolean): void {
+    this.#hasLeader = hasLeader;
+    if (!hasLeader) this.#wake.set();
+  }
+
+  /** Call when the plan or the networks that are up may have changed. */
+  invalidate(): void {
+    this.#isStale = true;
+  }
+
+  async run(signal: AbortSignal): Promise<void> {
+    while (!signal.aborted) {
+      if (!this.#hasLeader || this.#excluded.size > 0) {
+        await this.#round(signal);
+        continue;
+      }
+      this.#health.setPeers([]);
+      this.invalidate();
+      await this.#wake.wait(signal);
+      await this.#deps.clock.sleep(START_DELAY_MS, signal);
+    }
+  }
+
+  async #round(signal: AbortSignal): Promise<void> {
+    if (this.#isStale) this.#health.setPeers(this.#peers());
+    this.#isStale = false;
+    const probeAll = async (deadline: AbortSignal): Promise<void> => {
+      setMaxListeners(0, deadline); // Each probe adds one.
+      const probes = this.#health.nextRound().map((each) => this.#probe(each, deadline));
+      await Promise.all([untilAborted(deadline), ...probes]);
+    };
+    await withDeadline(this.#deps.clock, ROUND_MS, signal, probeAll, STALL_TOLERANT);
+    if (!signal.aborted) this.#publish(this.#health.excluded());
+  }
+
+  async #probe({ nodeId, targets }: PeerProbe, deadline: AbortSignal): Promise<void> {
+    const { kernel } = this.#deps;
+    const answers = await Promise.all(
+      targets.map(async (target) => (await kernel.isReachable?.(target, deadline)) === true),
+    );
+    this.#health.record(nodeId, targets[answers.indexOf(true)]);
+  }
+
+  #peers(): readonly ProbedPeer[] {
+    const { plan, up, nodeId } = this.#deps;
+    const networks = [...up.values()].map(({ id, encryption }) => ({
+      isEncrypted: encryption !== undefined,
+      peers: plan.peersOf(id),
+      endpoints: plan.endpointsOn(id),
+    }));
+    return probedPeers(networks, nodeId);
+  }
+
+  #publish(excluded: ReadonlySet<string>): void {
+    const { log, onChange } = this.#deps;
+    const added = [...excluded].filter((each) => !this.#excluded.has(each));
+    const removed = [...this.#excluded].filter((each) => !excluded.has(each));
+    if (added.length + removed.length === 0) return;
+    for (const peer of added) log.warn("peer does not answer, excluding its tasks", { peer });
+    for (const peer of removed) log.info("peer is no longer excluded", { peer });
+    this.#excluded = excluded;
+    onChange();
+  }
+}

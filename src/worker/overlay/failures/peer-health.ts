@@ -1,0 +1,61 @@
+import type { ProbeTarget, ProbedPeer } from "./probed-peers.ts";
+
+/** Bounds a node's probes in a cluster of any size. Further peers wait for a later round. */
+export const PEERS_PER_ROUND = 32;
+/** A peer is silent after this many unanswered probes in a row, as with heartbeats. */
+const MAX_MISSES = 3;
+
+export type PeerProbe = Pick<ProbedPeer, "nodeId" | "targets">;
+
+interface PeerState {
+  readonly peer: ProbedPeer;
+  misses: number;
+  /** The target that answered last. */
+  responder: ProbeTarget | undefined;
+}
+
+/** Chooses the peers to probe in each round, and those to exclude from load balancing. */
+export class PeerHealth {
+  /** Ordered from least to most recently probed. */
+  readonly #states = new Map<string, PeerState>();
+
+  /** Keeps the results and the order of peers that are already known. */
+  setPeers(peers: readonly ProbedPeer[]): void {
+    const nodeIds = new Set(peers.map(({ nodeId }) => nodeId));
+    for (const nodeId of this.#states.keys()) if (!nodeIds.has(nodeId)) this.#states.delete(nodeId);
+    for (const peer of peers) {
+      const { misses = 0, responder } = this.#states.get(peer.nodeId) ?? {};
+      this.#states.set(peer.nodeId, { peer, misses, responder });
+    }
+  }
+
+  /** Peers that have just missed a probe come first, and are tried on all their targets. */
+  nextRound(): readonly PeerProbe[] {
+    const states = [...this.#states.values()];
+    const isSuspect = ({ misses }: PeerState): boolean => misses > 0 && misses < MAX_MISSES;
+    const due = [...states.filter(isSuspect), ...states.filter((each) => !isSuspect(each))];
+    return due.slice(0, PEERS_PER_ROUND).map(({ peer: { nodeId, targets }, misses, responder }) => {
+      const preferred = responder ? [responder] : targets.slice(0, 1);
+      return { nodeId, targets: misses > 0 ? targets : preferred };
+    });
+  }
+
+  /** `responder` is undefined if no target of the probe has answered. */
+  record(nodeId: string, responder: ProbeTarget | undefined): void {
+    const state = this.#states.get(nodeId);
+    if (state === undefined) return;
+    state.misses = responder ? 0 : state.misses + 1;
+    state.responder = responder ?? state.responder;
+    this.#states.delete(nodeId);
+    this.#states.set(nodeId, state);
+  }
+
+  /** The silent peers with tasks. Empty if no peer answers, because the fault may be local. */
+  excluded(): ReadonlySet<string> {
+    const states = [...this.#states.values()];
+    const isSilent = ({ misses }: PeerState): boolean => misses >= MAX_MISSES;
+    if (!states.some((each) => each.responder && !isSilent(each))) return new Set();
+    const silent = states.filter((each) => isSilent(each) && each.peer.hasServingTasks);
+    return new Set(silent.map(({ peer }) => peer.nodeId));
+  }
+}

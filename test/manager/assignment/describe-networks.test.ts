@@ -1,0 +1,76 @@
+import test from "ava";
+import { describeEndpoint } from "../../../src/manager/assignment/describe-networks.ts";
+import { NetworkUsage } from "../../../src/manager/assignment/network-usage.ts";
+import {
+  NodeStatus_State,
+  TaskState,
+  makeNetwork,
+  makeNetworkAttachment,
+  makeNode,
+  makeNodeStatus,
+  makeTask,
+  makeTaskStatus,
+} from "../../../src/model/generated/types.ts";
+import { Simulation } from "../../sim/simulation.ts";
+import { LocalStore } from "../../support/local-store.ts";
+
+type Step = keyof typeof NodeStatus_State | `desired ${"COMPLETE" | "SHUTDOWN" | "REMOVE"}`;
+
+/** Returns the state of a task's endpoint, as nodes know it after each step. */
+async function statesAfter(
+  steps: readonly Step[],
+  state: TaskState = TaskState.RUNNING,
+): Promise<readonly string[]> {
+  const store = new LocalStore(new Simulation(1).process("m1"));
+  const network = makeNetwork({ id: "net" });
+  const task = makeTask({
+    id: "task",
+    nodeId: "node",
+    desiredState: TaskState.RUNNING,
+    status: makeTaskStatus({ state }),
+    networks: [makeNetworkAttachment({ network, addresses: ["10.0.1.5/24"] })],
+  });
+  await store.write((tx) => {
+    tx.create("node", makeNode({ id: "node" }));
+    tx.create("task", task);
+  });
+  const usage = store.view((tx) => new NetworkUsage(tx));
+  let sent = store.view((tx) => describeEndpoint(tx, "net", "task"));
+  store.onCommit(({ changes }) =>
+    store.view((tx) => {
+      const entries = changes.flatMap((change) => usage.applyChange(change, tx));
+      if (entries.some(({ id }) => id === "task")) sent = describeEndpoint(tx, "net", "task");
+    }),
+  );
+  const states = [];
+  for (const step of steps) {
+    const [nodeState, desired] = step.split(" ") as [keyof typeof NodeStatus_State, "SHUTDOWN"?];
+    await store.write((tx) => {
+      const status = makeNodeStatus({ state: NodeStatus_State[nodeState] });
+      if (desired)
+        tx.update("task", { ...tx.tasks.get("task")!, desiredState: TaskState[desired] });
+      else tx.update("node", { ...tx.nodes.get("node")!, status });
+    });
+    states.push(sent?.givenUp ? "given up" : sent?.serving ? "serving" : "withdrawn");
+  }
+  return states;
+}
+
+test.serial("endpoints: a task on a down node is withdrawn until the node returns", async (t) => {
+  for (const first of ["UNKNOWN", "desired COMPLETE"] as const)
+    t.deepEqual(await statesAfter([first, "DOWN", "READY"]), ["serving", "withdrawn", "serving"]);
+});
+
+test.serial("endpoints: a task that must stop while its node is down is given up", async (t) => {
+  for (const state of [TaskState.RUNNING, TaskState.STARTING])
+    for (const stop of ["desired SHUTDOWN", "desired REMOVE"] as const)
+      t.deepEqual(await statesAfter(["DOWN", stop], state), ["withdrawn", "given up"]);
+});
+
+test.serial("endpoints: a stopping task is given up only when its node goes down", async (t) => {
+  t.deepEqual(await statesAfter(["READY", "desired SHUTDOWN", "DOWN"]), [
+    "serving",
+    "withdrawn",
+    "given up",
+  ]);
+});
