@@ -21,6 +21,8 @@ export interface Tick {
 const MAX_FACTOR = 8;
 /** The multiplier is halved after this long without a stall. */
 const DECAY_MS = 10_000;
+/** A busy machine stalls all the time. Within this period, only a much longer stall is a warning. */
+const WARNING_INTERVAL_MS = 3_600_000;
 
 /**
  * Generates ticks. A late timer produces a single tick, after pending I/O. When the event loop or
@@ -33,6 +35,7 @@ export class Ticker {
   #factor = 1;
   #ticks = 0;
   #lastStallMs = 0;
+  #lastWarning = { atMs: -Infinity, durationMs: 0 };
   #cancel: () => void = () => undefined;
 
   constructor(options: TickerOptions, onTick: (tick: Tick) => void) {
@@ -68,7 +71,10 @@ export class Ticker {
     const factor = Math.min(MAX_FACTOR, 2 ** Math.ceil(Math.log2(durationMs / half + 1)));
     if (factor <= this.#factor) return;
     this.#factor = factor;
-    log.warn("event loop or disk stalled, raising the election timeout", {
+    const { atMs, durationMs: warnedMs } = this.#lastWarning;
+    const isNews = this.#lastStallMs - atMs >= WARNING_INTERVAL_MS || durationMs >= 2 * warnedMs;
+    if (isNews) this.#lastWarning = { atMs: this.#lastStallMs, durationMs };
+    log[isNews ? "warn" : "debug"]("event loop or disk stalled, raising the election timeout", {
       reason: source,
       durationMs: Math.round(durationMs),
       count: factor,
@@ -106,7 +112,7 @@ export class Ticker {
     if (nowMs - this.#lastStallMs < DECAY_MS) return;
     this.#lastStallMs = nowMs;
     this.#factor /= 2;
-    this.#options.log.info("no recent stalls, lowering the election timeout", {
+    this.#options.log.debug("no recent stalls, lowering the election timeout", {
       count: this.#factor,
     });
   }

@@ -93,3 +93,17 @@ test.serial("Ticker: a minimum slows only the election timer, in whole multiples
   t.is(ticker.electionMs, 5000);
   t.deepEqual([ticks.length, ticks.filter(({ election }) => election).length], [100, 5]);
 });
+
+test.serial(
+  "Ticker: recurring stalls log one warning an hour, and one for a longer stall",
+  async (t) => {
+    const { sim, ticker } = setup();
+    const logged: (number | undefined)[] = [];
+    sim.logBook.onLine(({ level, fields }) => level !== "debug" && logged.push(fields.durationMs));
+    for (let minute = 0; minute < 70; minute++) {
+      ticker.noteStall("disk", minute === 3 ? 900 : 200 + minute);
+      await sim.advance(60_001);
+    }
+    t.deepEqual(logged, [200, 900, 263]);
+  },
+);
