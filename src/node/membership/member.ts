@@ -214,13 +214,13 @@ export class Member implements ManagerHost {
 
   /**
    * Discards or archives the log after a demotion. Compares epochs first, because the worker
-   * certificate may arrive before the manager notices that its cluster was replaced.
+   * certificate may arrive before the manager notices that its cluster was replaced. Once `signal`
+   * has aborted, it uses the newest epoch seen so far.
    */
   async retireRaftLog(signal: AbortSignal): Promise<void> {
     const managers = (): readonly string[] => this.#managers.map(({ address }) => address);
     const deps = { ...this.#deps, dialer: this.dialer, managers };
     const found = this.state.raftId === undefined ? 0 : await epochOfCluster(deps, signal);
-    if (signal.aborted) return;
     const epoch = Math.max(found, this.state.seenEpoch ?? 0);
     if (this.state.raftId !== undefined && epoch > 0 && (await epochOfLog(this.#deps)) < epoch) {
       await this.archiveRaftLog({ epoch, address: "" });

@@ -37,14 +37,11 @@ export async function runManager(
   host: ManagerHost,
   signal: AbortSignal,
 ): Promise<void> {
-  const { clock, log, directory } = context;
+  const { clock, log } = context;
   while (!signal.aborted) {
     context.onRole?.(host.hasManagerRole ? "manager" : "worker");
     if (!host.hasManagerRole) {
-      // A worker certificate is issued only after the member has left the raft group.
-      await host.retireRaftLog(signal);
-      if (signal.aborted) return;
-      await directory.setUnlockKey(undefined); // Workers start without a key.
+      await becomeWorker(context, host, signal);
       await host.certificateChanged.wait(signal);
       continue;
     }
@@ -66,6 +63,19 @@ export async function runManager(
       await demotion;
     }
   }
+  // The worker certificate may have arrived just before the stop.
+  if (!host.hasManagerRole) await becomeWorker(context, host, signal);
+}
+
+/** Completes even if `signal` aborts, so that the next start needs no unlock key. */
+async function becomeWorker(
+  { directory }: RunManagerContext,
+  host: ManagerHost,
+  signal: AbortSignal,
+): Promise<void> {
+  // A worker certificate is issued only after the member has left the raft group.
+  await host.retireRaftLog(signal);
+  await directory.setUnlockKey(undefined);
 }
 
 async function abortWhenDemoted(host: ManagerHost, controller: AbortController): Promise<void> {

@@ -52,6 +52,8 @@ export class StateDirectory {
   /** Serializes key changes, so that a stale read cannot overwrite new credentials. */
   readonly #keyChanges = new SerialQueue();
   readonly #replaced: ReplacedLogs;
+  /** Worker credentials that are stored once the unlock key has been removed. */
+  #deferredCredentials: NodeCredentials | undefined;
 
   private constructor(path: string) {
     this.path = path;
@@ -89,6 +91,7 @@ export class StateDirectory {
    */
   async load(): Promise<NodeState | undefined> {
     await this.#takeLock();
+    this.#deferredCredentials = undefined; // The next member starts from the disk.
     await rm(join(this.path, RAFT_TRASH), { recursive: true, force: true });
     await this.#replaced.recover();
     const path = join(this.path, "state.json");
@@ -136,6 +139,10 @@ export class StateDirectory {
       await this.#tasks?.keys.rewrite();
     }
     await vault.lockWith(unlockKey);
+    if (!unlockKey && this.#deferredCredentials) {
+      await this.#writeCredentials(this.#deferredCredentials);
+      this.#deferredCredentials = undefined;
+    }
     return wasOpen;
   }
 
@@ -175,8 +182,17 @@ export class StateDirectory {
     return readCredentials(join(this.path, CERTIFICATES), await this.#keyVault());
   }
 
+  /**
+   * A worker must start without the unlock key, which protects the raft log until that is removed.
+   * So a demoted manager's worker certificate is stored only by `setUnlockKey(undefined)`.
+   */
   saveCredentials(credentials: NodeCredentials): Promise<void> {
-    return this.#keyChanges.run(() => this.#writeCredentials(credentials));
+    return this.#keyChanges.run(async () => {
+      const needsKey = !(await this.#keyVault()).isLockedBy(undefined);
+      const isDeferred = needsKey && roleOf(credentials.certificate) === NodeRole.WORKER;
+      this.#deferredCredentials = isDeferred ? credentials : undefined;
+      if (!isDeferred) await this.#writeCredentials(credentials);
+    });
   }
 
   async #writeCredentials(credentials: NodeCredentials): Promise<void> {

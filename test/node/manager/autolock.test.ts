@@ -1,15 +1,18 @@
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
+import { setImmediate } from "node:timers/promises";
 import test from "ava";
 import { errorCodeOf } from "../../../src/base/errors.ts";
 import {
+  NodeRole,
   makeEncryptionConfig,
   makeGetUnlockKeyRequest,
 } from "../../../src/model/generated/types.ts";
+import { roleOf } from "../../../src/security/inspect.ts";
 import { StateDirectory } from "../../../src/node/state/state-directory.ts";
-import { formatUnlockKey } from "../../../src/system/unlock-key.ts";
+import { formatUnlockKey, parseUnlockKey } from "../../../src/system/unlock-key.ts";
 import { CAService } from "../../../src/wire/generated/services.ts";
-import { Machine, never, until } from "../machines.ts";
+import { Machine, copyCredentials, never, until } from "../machines.ts";
 
 const contentOf = (machine: Machine, name: string): string =>
   readFileSync(join(machine.path, "certificates", name), "utf8");
@@ -145,6 +148,45 @@ test.serial("autolock: a manager that is demoted starts without a key", async (t
   await restart(two!);
   t.is(two!.daemon.status().localState, "active");
 });
+
+test.serial("autolock: a worker certificate is stored only once no key is required", async (t) => {
+  const [manager, worker] = (await Machine.boot(t, 2)) as [Machine, Machine];
+  await manager.init();
+  await worker.join(manager, "worker");
+  await setAutolock(manager, true);
+  await until("the keys are sealed", () => isSealed(manager));
+  const key = parseUnlockKey(await keyOf(manager));
+  await manager.stop();
+  const directory = await StateDirectory.open(manager.path);
+  t.teardown(() => directory.close());
+  await directory.unlock(key);
+  const onDisk = (): unknown => [roleOf(contentOf(manager, "node.pem")), isSealed(manager)];
+
+  await directory.saveCredentials(copyCredentials(worker));
+  t.deepEqual(onDisk(), [NodeRole.MANAGER, true]);
+  await directory.setUnlockKey(undefined);
+  t.deepEqual(onDisk(), [NodeRole.WORKER, false]);
+});
+
+test.serial(
+  "autolock: a manager that stops as its demotion arrives starts without a key",
+  async (t) => {
+    const [one, two] = (await Machine.boot(t, 2)) as [Machine, Machine];
+    await one.init();
+    await setAutolock(one, true);
+    await two.join(one, "manager");
+    await until("the second one is sealed", () => isSealed(two));
+    const member = two.daemon.member!;
+    await one.demote(two);
+    // Polling with a delay would miss the moment.
+    while (member.hasManagerRole) await setImmediate();
+
+    await restart(two);
+    t.is(two.daemon.status().localState, "active");
+    t.false(two.daemon.member?.hasManagerRole);
+    t.false(existsSync(join(two.path, "raft")));
+  },
+);
 
 async function restartWhileLeaving(machine: Machine): Promise<void> {
   await until("the keys are sealed", () => isSealed(machine));
