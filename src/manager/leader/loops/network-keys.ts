@@ -14,10 +14,16 @@ const KEY_BYTES = 16;
 /** The previous, current and next key. */
 const KEYS_PER_SUBSYSTEM = 3;
 const ROTATION_MS = 12 * 3_600_000;
+/** A lower Lamport clock is the plain counter of an earlier release. */
+const MIN_UNIX_S = 1e9;
 
-/** Creates the cluster's network keys and rotates them periodically. */
+/**
+ * Creates the cluster's network keys and rotates them periodically. Each rotation advances the keys'
+ * Lamport clock to the Unix time in seconds, for which Swarm's schema has no other field. So neither
+ * a failed commit nor a new leader postpones the next one.
+ */
 export function networkKeys({ clock, entropy }: LoopDeps): Reconciler {
-  let rotateAtMs = clock.monotonicMs() + ROTATION_MS;
+  let seen: { readonly stored: number; readonly atMs: number } | undefined;
   return {
     name: "network keys",
 
@@ -29,16 +35,20 @@ export function networkKeys({ clock, entropy }: LoopDeps): Reconciler {
     reconcile(tx, id) {
       const cluster = tx.clusters.get(id);
       if (!cluster) return undefined;
-      const isDue = clock.monotonicMs() >= rotateAtMs;
-      const count = cluster.networkBootstrapKeys.length === 0 ? KEYS_PER_SUBSYSTEM : isDue ? 1 : 0;
-      if (count > 0) {
-        rotateAtMs = clock.monotonicMs() + ROTATION_MS;
-        tx.update(
-          "cluster",
-          withNewKeys(cluster, count, () => entropy.bytes(KEY_BYTES)),
-        );
-      }
-      return rotateAtMs - clock.monotonicMs();
+      const { networkBootstrapKeys: keys, encryptionKeyLamportClock: stored } = cluster;
+      if (seen?.stored !== stored) seen = { stored, atMs: clock.monotonicMs() };
+      const nowS = Math.floor(clock.wallMs() / 1000);
+      const hasTime = stored >= MIN_UNIX_S;
+      // The leader's own measurement covers a stored time that is in the future.
+      const ageMs = Math.max(hasTime ? (nowS - stored) * 1000 : 0, clock.monotonicMs() - seen.atMs);
+      const count = keys.length === 0 ? KEYS_PER_SUBSYSTEM : ageMs >= ROTATION_MS ? 1 : 0;
+      if (count === 0 && (hasTime || nowS < MIN_UNIX_S)) return ROTATION_MS - ageMs;
+      const timed = { ...cluster, encryptionKeyLamportClock: Math.max(stored, nowS) };
+      tx.update(
+        "cluster",
+        withNewKeys(timed, count, () => entropy.bytes(KEY_BYTES)),
+      );
+      return ROTATION_MS;
     },
   };
 }
