@@ -204,12 +204,12 @@ export class Daemon implements NodeControl {
   rejoin(address: string): void {
     const manager = parseRemoteAddress(address);
     this.#supervisor.checkUnlocked();
-    const addManager = this.#supervisor.running?.member.addManager;
-    if (!addManager) {
+    const { member } = this;
+    if (!member?.addManager) {
       const text = 'This node is not active in a swarm. "skein info" shows its state';
       throw new OperationalError("unavailable", text);
     }
-    addManager(manager);
+    member.suggestManager(manager);
   }
 
   /** Keeps a node that cannot run tasks from entering a swarm. */

@@ -4,7 +4,7 @@ import { Wake } from "../system/async/wake.ts";
 import type { LogIndex, RaftId } from "./core/messages.ts";
 import { majorityOf } from "./core/quorum.ts";
 import type { RaftNode } from "./node.ts";
-import type { MemberStatus, RaftStatus } from "./status.ts";
+import { isReplicating, type MemberStatus, type RaftStatus } from "./status.ts";
 
 export interface LearnerPromotionDeps {
   readonly raft: Pick<RaftNode, "status" | "observe" | "promoteLearner">;
@@ -68,10 +68,11 @@ export async function runLearnerPromotion(
 
 function nextRound(
   rounds: CatchUpRounds | undefined,
-  { matchIndex = 0, reachable }: MemberStatus,
+  learner: MemberStatus,
   commitIndex: LogIndex,
 ): CatchUpRounds {
-  const passed = rounds !== undefined && reachable && matchIndex >= rounds.targetIndex;
+  const { matchIndex = 0 } = learner;
+  const passed = rounds !== undefined && isReplicating(learner) && matchIndex >= rounds.targetIndex;
   return { targetIndex: commitIndex, roundsPassed: passed ? rounds.roundsPassed + 1 : 0 };
 }
 
@@ -101,7 +102,7 @@ async function promote(
 /** A new voter can enlarge the quorum, which must still be reachable. */
 function explainUnsafePromotion({ members }: RaftStatus, raftId: RaftId): string | undefined {
   const voters = members.filter((member) => !member.learner || member.raftId === raftId);
-  const unreachable = voters.filter(({ reachable }) => !reachable);
+  const unreachable = voters.filter((voter) => !isReplicating(voter));
   const needed = majorityOf(voters.length);
   if (voters.length - unreachable.length >= needed) return undefined;
   const missing = unreachable.map(({ nodeId }) => nodeId).join(", ");

@@ -12,13 +12,14 @@ import type { LogIndex, Message, RaftId, StoredChunks, Term } from "./core/messa
 import type { CompactionLimits } from "./disk/compaction.ts";
 import { Driver, type RunOutcome } from "./driver/driver.ts";
 import { EarlyElection } from "./driver/early-election.ts";
+import { AddressExchange } from "./peers/address-exchange.ts";
 import type { NewerCluster } from "./peers/epoch-watch.ts";
 import { forceNewCluster } from "./disk/force-new-cluster.ts";
-import { LogStore, type InitialLog } from "./disk/log-store.ts";
+import { LogStore, neverInitialised, type InitialLog } from "./disk/log-store.ts";
 import { MemberRegistry } from "./driver/member-registry.ts";
 import { memberFromWire, memberToWire } from "./wire/member-wire.ts";
 import { DEFAULT_LIMITS, FAST_TIMING, type RaftNodeOptions } from "./options.ts";
-import { Proposals } from "./driver/proposals.ts";
+import { Proposals, entryTooLarge, notLeader } from "./driver/proposals.ts";
 import { StatusTracker } from "./driver/status-tracker.ts";
 import { MembershipChanges } from "./membership-changes.ts";
 import { raftRoutes } from "./peers/raft-service.ts";
@@ -39,6 +40,7 @@ export class RaftNode {
   readonly #tracker: StatusTracker;
   readonly #election: EarlyElection;
   readonly #changes: MembershipChanges;
+  readonly #addresses: AddressExchange;
 
   private constructor(
     options: RaftNodeOptions,
@@ -61,7 +63,10 @@ export class RaftNode {
       proposals: this.#proposals,
       timing,
       limits,
-      onTurn: () => this.#watchers.notify(this.#tracker.statusKey(), () => this.status()),
+      onTurn: () => {
+        this.#tracker.recordProgress();
+        this.#watchers.notify(this.#tracker.statusKey(), () => this.status());
+      },
     });
     this.#tracker = new StatusTracker(this.#driver, registry, options.clock, timing);
     this.#election = new EarlyElection({ ...options, driver: this.#driver, registry, timing });
@@ -71,6 +76,12 @@ export class RaftNode {
       status: () => this.status(),
       checkLeader: () => this.checkLeader(),
       wake: () => this.#driver.wake(),
+    });
+    this.#addresses = new AddressExchange({
+      ...options,
+      node: this,
+      peers: this.#driver.peers,
+      hasLeaderContact: (withinMs) => this.#tracker.hasLeaderContact(withinMs),
     });
   }
 
@@ -164,6 +175,7 @@ export class RaftNode {
         ),
         this.#driver.epochs.run(controller.signal),
         this.#election.run(controller.signal),
+        this.#addresses.run(controller.signal),
       ]);
       return outcome;
     } finally {
@@ -208,12 +220,7 @@ export class RaftNode {
   async propose(data: Uint8Array, local: unknown, signal: AbortSignal): Promise<LogIndex> {
     assert(data.length > 0, "RaftNode.propose: empty data is reserved for no-op entries");
     this.checkLeader();
-    if (data.length > this.#maxEntryBytes) {
-      throw new OperationalError(
-        "resourceExhausted",
-        `A change of ${data.length} bytes is too large for the raft log (the limit is ${this.#maxEntryBytes})`,
-      );
-    }
+    if (data.length > this.#maxEntryBytes) throw entryTooLarge(data.length, this.#maxEntryBytes);
     const outcome = this.#proposals.propose(data, local, signal);
     this.#driver.wake();
     return outcome;
@@ -308,7 +315,7 @@ export class RaftNode {
 
   /** Queues a message from a peer, or drops it if the inbox is full. */
   step(message: Message): void {
-    this.#tracker.recordContact(message.from);
+    this.#tracker.recordContact(message.from, message.type);
     this.#driver.enqueue(message);
   }
 
@@ -373,27 +380,14 @@ export class RaftNode {
   }
 
   routes(): readonly Route[] {
-    return [...raftRoutes(this, this.#election.onStreamEnd), this.#driver.epochs.route()];
+    const messageRoutes = raftRoutes(this, this.#election.onStreamEnd);
+    return [...messageRoutes, this.#driver.epochs.route(), this.#addresses.route()];
   }
 
   /** Throws `unavailable`, naming the leader if it is known, unless this member is the leader. */
   checkLeader(): void {
     const { role, leader } = this.#driver.raft.view();
     if (role === "leader" && this.#driver.running) return;
-    const member = leader === undefined ? undefined : this.#registry.members.get(leader);
-    throw new OperationalError(
-      "unavailable",
-      member
-        ? `This manager does not lead the swarm: ask the leader, node ${member.nodeId} at ${member.address}`
-        : "The swarm has no leader at the moment, as seen from this manager",
-      { reason: member ? "notLeader" : undefined },
-    );
+    throw notLeader(leader === undefined ? undefined : this.#registry.members.get(leader));
   }
-}
-
-function neverInitialised(): OperationalError {
-  return new OperationalError(
-    "failedPrecondition",
-    "The raft log was never initialised: create a new swarm or join one",
-  );
 }

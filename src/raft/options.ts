@@ -89,10 +89,12 @@ export interface RaftNodeOptions {
   readonly dialer: Dialer;
   readonly stateMachine: StateMachine;
   readonly timing?: RaftTiming;
+  /** This member's `host:port`. If set, members keep their addresses in the group up to date. */
+  readonly address?: string;
   /** Raises the election timeout to the largest multiple that does not exceed the result. */
   readonly minElectionMs?: () => number;
   readonly limits?: Partial<RaftLimits>;
-  /** Extra manager addresses (`host:port`) to query when checking for this member's removal. */
+  /** Extra manager addresses (`host:port`) to query while this member has no leader. */
   readonly managers?: () => readonly string[];
   readonly epochs?: Partial<EpochOptions>;
 }

@@ -1,12 +1,11 @@
 import type { RaftId } from "./core/messages.ts";
 import { majorityOf } from "./core/quorum.ts";
+import { isReplicating, type MemberStatus } from "./status.ts";
 
-interface MemberState {
-  readonly raftId: RaftId;
-  readonly nodeId: string;
-  readonly reachable: boolean;
-  readonly learner: boolean;
-}
+type MemberState = Pick<
+  MemberStatus,
+  "raftId" | "nodeId" | "reachable" | "replicating" | "learner"
+>;
 
 /**
  * Returns the reason why removing `raftId` would break the quorum, or undefined if it is safe.
@@ -20,7 +19,7 @@ export function explainUnsafeRemoval(
   const remaining = voters.filter((member) => member.raftId !== raftId);
   if (remaining.length === voters.length) return undefined; // Not a voter.
   if (remaining.length === 0) return "it is the only manager";
-  const unreachable = remaining.filter((member) => !member.reachable);
+  const unreachable = remaining.filter((member) => !isReplicating(member));
   const reachable = remaining.length - unreachable.length;
   const needed = majorityOf(remaining.length);
   if (reachable >= needed) return undefined;

@@ -4,8 +4,13 @@ import type { Member } from "./state-machine.ts";
 
 export interface MemberStatus extends Member {
   readonly leader: boolean;
-  /** On the leader: the member responded recently. On others: the last send to it succeeded. */
+  /**
+   * On the leader: any message from the member arrived recently. On others: the last send to it
+   * succeeded. Shows only that its process runs; for quorum decisions use `isReplicating`.
+   */
   readonly reachable: boolean;
+  /** On the leader: the member answers requests and acknowledges entries. Undefined on others. */
+  readonly replicating?: boolean | undefined;
   /**
    * On the leader: monotonic time since which the member has responded without a gap. Undefined
    * during a gap. Unlike `reachable`, it does not depend on the election timeout, which stalls raise.
@@ -25,7 +30,12 @@ export interface RaftStatus {
   readonly leading: boolean;
   readonly commitIndex: LogIndex;
   readonly appliedIndex: LogIndex;
-  /** Ascending by raft id. */
+  /** Ascending by raft id. A changed address appears here before it is committed. */
   readonly members: readonly MemberStatus[];
   readonly removed: boolean;
+}
+
+/** True if the member can help to commit an entry. Users see this as `Reachable`. */
+export function isReplicating(member: Pick<MemberStatus, "reachable" | "replicating">): boolean {
+  return member.replicating ?? member.reachable;
 }

@@ -172,6 +172,23 @@ test.serial("board: counts spare managers, and offers no command without a leade
   t.like(await scene.problems(), [{ key: "no-leader" }, { key: "down/n3", command: undefined }]);
 });
 
+test.serial(
+  "board: names both addresses of a manager that moved and does not replicate",
+  async (t) => {
+    const scene = new BoardScene(1, [node("n1"), node("n2"), node("n3")]);
+    await scene.setNode("n3", (old) => ({ ...old, status: { ...old.status!, addr: "10.0.0.33" } }));
+    const address = "10.0.0.3:2377";
+    scene.members = [member("n1", { leader: true }), member("n2"), member("n3", { address })];
+    t.deepEqual(await scene.problems(), [], "a NAT is not a problem");
+
+    scene.members[2] = member("n3", { address, replicating: false });
+    t.like(await scene.problems(), [
+      { detail: "The managers call it at 10.0.0.3:2377, but it connects from 10.0.0.33." },
+      { key: "quorum", command: undefined },
+    ]);
+  },
+);
+
 test.serial("board: reports a full disk, expiring certificates and a full subnet", async (t) => {
   const scene = new BoardScene(1, [node("n1")]);
   const issuedMs = scene.process.clock.wallMs() - (20 * 365 - 30) * 86_400_000;

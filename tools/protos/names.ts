@@ -42,6 +42,7 @@ const ID_FIELDS = new Set([
   "docker.swarmkit.v1.ResolveAddressRequest.raft_id",
   "docker.swarmkit.v1.InternalRaftRequest.id",
   "docker.swarmkit.v1.ClusterSnapshot.removed",
+  "skein.v1.RaftAddress.raft_id",
   "skein.v1.RaftProbe.from",
   "raftpb.Message.to",
   "raftpb.Message.from",

@@ -1,5 +1,7 @@
 import type { BoardManager, BoardNode, Problem } from "../../model/board/messages.ts";
 import { ageText, bytesText, counted, figure } from "../../model/board/text.ts";
+import { NodeStatus_State } from "../../model/generated/types.ts";
+import { canonicalIp } from "../../model/ip-address.ts";
 import { timestampMs } from "../../model/time.ts";
 import { nodeName } from "../orchestrator/explain/cluster-view.ts";
 import { largestUser, networkRemedy } from "./network-remedy.ts";
@@ -19,13 +21,52 @@ export function spareManagers(managers: readonly BoardManager[]): number {
 }
 
 export function quorumProblems(
-  { tx }: Situation,
+  situation: Situation,
   managers: readonly BoardManager[],
 ): readonly Problem[] {
   if (!managers.some(({ isLeader }) => isLeader)) {
     const detail = `An election needs ${Math.floor(managers.length / 2) + 1} of ${counted(managers.length, "manager")}. Start the others, or restore the network between them.`;
     return [{ key: NO_LEADER_KEY, tone: "failed", title: "This manager has no quorum", detail }];
   }
+  const moved = managers.flatMap((manager) => addressProblem(situation, manager) ?? []);
+  return [
+    ...moved,
+    ...spareProblems(
+      situation,
+      managers,
+      moved.flatMap(({ nodeIds = [] }) => nodeIds),
+    ),
+  ];
+}
+
+/** Reports an unreachable manager whose agent connects from another address. */
+function addressProblem(
+  { tx }: Situation,
+  { nodeId, address, isReachable }: BoardManager,
+): Problem | undefined {
+  const status = tx.nodes.get(nodeId)?.status;
+  if (isReachable || status?.state !== NodeStatus_State.READY) return undefined;
+  const source = canonicalIp(status.addr);
+  const advertised = canonicalIp(address.replace(/^\[|\]?:\d+$/g, ""));
+  if (source === undefined || source === advertised) return undefined;
+  const name = nodeName(tx, nodeId);
+  return {
+    key: `address/${nodeId}`,
+    tone: "waiting",
+    nodeIds: [nodeId],
+    title: `${name} does not replicate`,
+    detail: `The managers call it at ${address}, but it connects from ${source}.`,
+    advice: `Open its cluster port at the new address, or restore the old one. Otherwise demote ${name}, then let it leave and join again:`,
+    command: `skein node demote ${nodeArgument(tx, nodeId)}`,
+  };
+}
+
+/** A restart does not help the managers in `movedIds`. */
+function spareProblems(
+  { tx }: Situation,
+  managers: readonly BoardManager[],
+  movedIds: readonly string[],
+): readonly Problem[] {
   if (managers.length === 1 || spareManagers(managers) > 0) return [];
   const nodeIds = managers.flatMap(({ nodeId, isReachable }) => (isReachable ? [] : nodeId));
   const problem = {
@@ -46,6 +87,7 @@ export function quorumProblems(
   }
   const names = nodeIds.map((id) => nodeName(tx, id)).join(", ");
   const detail = `${names} cannot be reached. After one more failure, no task could be started or moved.`;
+  if (nodeIds.every((id) => movedIds.includes(id))) return [{ ...problem, detail, nodeIds }];
   return [
     { ...problem, detail, nodeIds, advice: `On ${names}:`, command: "systemctl restart skeind" },
   ];

@@ -783,6 +783,37 @@ export function makeRaftProbeAnswer(fields: Partial<RaftProbeAnswer> = {}): Raft
   };
 }
 
+export interface RaftAddresses {
+  readonly sender?: RaftAddress | undefined;
+  readonly peers: readonly RaftAddress[];
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a RaftAddresses. Omitted fields are absent or zero. */
+export function makeRaftAddresses(fields: Partial<RaftAddresses> = {}): RaftAddresses {
+  return {
+    peers: NOTHING,
+    ...fields,
+  };
+}
+
+export interface RaftAddress {
+  readonly raftId: bigint;
+  readonly address: string;
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a RaftAddress. Omitted fields are absent or zero. */
+export function makeRaftAddress(fields: Partial<RaftAddress> = {}): RaftAddress {
+  return {
+    raftId: 0n,
+    address: "",
+    ...fields,
+  };
+}
+
 export interface RaftEpoch {
   readonly epoch: number;
   readonly address: string;

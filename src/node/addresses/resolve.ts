@@ -126,6 +126,34 @@ function preferUniqueLocal(addresses: readonly MachineAddress[]): readonly Machi
   );
 }
 
+/**
+ * Returns the address that replaces `lost` on an interface: its only one of the same family and
+ * scope. A private address is never replaced by a public one, which would expose the cluster port.
+ */
+export function replacementAddress(
+  lost: string,
+  name: string,
+  machine: readonly MachineAddress[],
+): string | undefined {
+  const [first, second] = machine.filter(
+    ({ interface: each, address }) =>
+      each === name &&
+      isIPv6(address) === isIPv6(lost) &&
+      isPrivate(address) === isPrivate(lost) &&
+      !isLinkLocal(address) &&
+      !address.startsWith("169.254."),
+  );
+  return second ? undefined : first?.address;
+}
+
+/** Source: RFC 1918, RFC 6598. */
+const PRIVATE_IPV4 =
+  /^(10|192\.168|172\.(1[6-9]|2\d|3[01])|100\.(6[4-9]|[7-9]\d|1[01]\d|12[0-7]))\./;
+
+function isPrivate(address: string): boolean {
+  return PRIVATE_IPV4.test(address) || UNIQUE_LOCAL.test(address);
+}
+
 const INVALID_HOST = {
   listen: "listen address must be an IP address or network interface (with optional port number)",
   advertise:

@@ -13,6 +13,7 @@ import { Semaphore } from "../../system/async/semaphore.ts";
 import type { Context } from "../../system/context.ts";
 import { serve, type Route } from "../../system/rpc.ts";
 import { AdoptionService } from "../../wire/generated/services.ts";
+import { hasChangedAddress } from "../addresses/address-change.ts";
 import { hostOf, isUnspecified, sourceAddressFor } from "../addresses/resolve.ts";
 import type { Member } from "../membership/member.ts";
 import { MAX_CALLS, callWorker, canCall, portOf } from "./call-worker.ts";
@@ -26,7 +27,8 @@ const RETRY_MS = 30_000;
 
 /**
  * Reconnects workers to managers at new addresses. A worker without a session listens on its cluster
- * port, and the leader of a restored or forced cluster calls the nodes that are missing.
+ * port, and the leader calls the missing nodes if its address has changed, or if its cluster was
+ * restored or forced.
  */
 export async function runAdoption(
   context: Context,
@@ -109,7 +111,8 @@ async function inviteMissing(
 ): Promise<void> {
   const { manager, credentials, state } = member;
   const status = manager?.status();
-  if (!manager || status?.leading !== true || epochOf(status.term) === 0) return;
+  if (!manager || status?.leading !== true) return;
+  if (epochOf(status.term) === 0 && !hasChangedAddress(state)) return;
   const { advertiseAddress } = state;
   const call = [AdoptionService.Invite, makeInviteRequest({ address: advertiseAddress })] as const;
   const permits = new Semaphore(MAX_CALLS);

@@ -3,7 +3,7 @@ import { serve, type Route } from "../../system/rpc.ts";
 import { AdoptionService } from "../../wire/generated/services.ts";
 
 /**
- * Accepts the address of a restored or forced cluster's leader. The agent checks the certificate
+ * Accepts the address of a leader that this node may not know. The agent checks the certificate
  * and epoch at that address, as it does for every manager.
  */
 export function inviteRoute(onInvited: (address: string) => void): Route {

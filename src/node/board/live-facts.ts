@@ -4,8 +4,16 @@ import { NetworkPool } from "../../manager/allocator/network-pool.ts";
 import type { Capacity, Facts, Validity } from "../../manager/board/situation.ts";
 import { watchAddresses } from "../../manager/leader/watch-addresses.ts";
 import type { BoardManager } from "../../model/board/messages.ts";
-import { NodeStatus_State, type Network, type Service } from "../../model/generated/types.ts";
+import {
+  NodeStatus_State,
+  RaftMemberStatus_Reachability,
+  makeGetNodeRequest,
+  type Network,
+  type Service,
+} from "../../model/generated/types.ts";
+import { isReplicating } from "../../raft/status.ts";
 import { withDeadline } from "../../system/async/deadline.ts";
+import { ControlService } from "../../wire/generated/services.ts";
 import { planAction } from "./actions.ts";
 import type { BoardDeps } from "./board-deps.ts";
 
@@ -38,8 +46,10 @@ export function liveFacts(deps: BoardDeps, signal: AbortSignal): Facts {
   const sizes = new WeakMap<Network, number>();
   const outputs = backgroundCache<readonly string[]>(deps, OUTPUT_REFRESH_MS, signal);
   const fits = backgroundCache<boolean>(deps, PLAN_REFRESH_MS, signal);
+  const unreachable = backgroundCache<readonly string[]>(deps, 0, signal);
   return {
-    managers: () => managersOf(deps),
+    managers: () =>
+      managersOf(deps, () => unreachable("", (deadline) => askForUnreachable(deps, deadline))),
     disk: (nodeId) => manager.usage.disk(nodeId),
     validity: validityOf,
     addresses: (network): Capacity => {
@@ -68,19 +78,38 @@ export function liveFacts(deps: BoardDeps, signal: AbortSignal): Facts {
   };
 }
 
-function managersOf({ manager }: BoardDeps): readonly BoardManager[] {
+function managersOf(
+  { manager }: BoardDeps,
+  unreachableIds: () => readonly string[] | undefined,
+): readonly BoardManager[] {
   const { members, leading } = manager.status();
   const isUp = (id: string): boolean =>
     manager.store.view((tx) => tx.nodes.get(id)?.status?.state !== NodeStatus_State.DOWN);
   return members
     .filter(({ learner }) => !learner)
-    .map(({ nodeId, address, leader, reachable }) => ({
-      nodeId,
-      address,
-      isLeader: leader,
-      // Followers do not contact each other, so they rely on the node's state.
-      isReachable: leading ? reachable : leader || isUp(nodeId),
-    }));
+    .map((member) => {
+      const { nodeId, address, leader } = member;
+      // Followers do not contact each other, so they rely on the node's state and on the leader.
+      const isReachable = leading
+        ? isReplicating(member)
+        : leader || (isUp(nodeId) && unreachableIds()?.includes(nodeId) !== true);
+      return { nodeId, address, isLeader: leader, isReachable };
+    });
+}
+
+/** Returns the node ids of the managers that the leader lists as unreachable. */
+async function askForUnreachable(
+  { manager }: BoardDeps,
+  signal: AbortSignal,
+): Promise<readonly string[]> {
+  const ids: string[] = [];
+  for (const { nodeId } of manager.status().members) {
+    const request = makeGetNodeRequest({ nodeId });
+    const { node } = await manager.control().unary(ControlService.GetNode, request, { signal });
+    if (node?.managerStatus?.reachability === RaftMemberStatus_Reachability.UNREACHABLE)
+      ids.push(nodeId);
+  }
+  return ids;
 }
 
 /** Returns the cached value immediately, and refreshes one key at a time in the background. */

@@ -6,6 +6,7 @@ import { RetryTimer } from "../../system/async/retry-timer.ts";
 import { SerialQueue } from "../../system/async/serial-queue.ts";
 import { StorageFailure } from "../../system/storage/storage.ts";
 import { parseUnlockKey } from "../../system/unlock-key.ts";
+import { withCurrentAddress } from "../addresses/address-change.ts";
 import { ChangeFeed } from "../manager/change-feed.ts";
 import { announceStop } from "../membership/announce-stop.ts";
 import { LEAVING_LOCKED, LOCKED, NOT_JOINED_YET } from "../membership/docker-errors.ts";
@@ -39,6 +40,8 @@ const FIRST_LEADER_MS = 3_000;
 /** A worker's join succeeds after this time even without a session. */
 const FIRST_SESSION_MS = 10_000;
 
+const NEW_ADDRESS = "This node's address has changed, and it is reconnecting: try again";
+
 /**
  * Owns the daemon's `Phase`: starts and stops the member, and restarts it after a failure. Callers
  * run each membership change inside `transitions`.
@@ -56,6 +59,7 @@ export class Supervisor {
   #lastError = "";
   /** Requests wait for a restarting manager until this monotonic time at most. */
   #startDeadlineMs = -Infinity;
+  #restarting: Promise<void> | undefined;
 
   constructor(deps: DaemonDeps) {
     this.#deps = deps;
@@ -97,7 +101,7 @@ export class Supervisor {
         log.warn("this manager is locked: unlock it with the swarm's key", { nodeId });
         return;
       }
-      const options = await loadMember(this.#deps, state);
+      const options = await loadMember(this.#deps, await withCurrentAddress(state, this.#deps));
       log.info("member of a cluster", { nodeId });
       this.#startDeadlineMs = this.#deps.clock.monotonicMs() + READY_TIMEOUT_MS;
       this.start(options);
@@ -140,6 +144,7 @@ export class Supervisor {
     this.#stopping.abort(new OperationalError("cancelled", "The daemon is stopping"));
     if (this.#phase.kind === "leaving" || this.running?.member.state.phase === "leaving")
       await this.transitions.idle();
+    await this.#restarting;
     const running = this.#detachMember();
     if (!running) return;
     // Transferring leadership first saves the cluster an election timeout.
@@ -187,8 +192,10 @@ export class Supervisor {
   }
 
   start(options: MemberOptions): void {
-    const running = startMember(this.#deps, options, {
+    const running: RunningMember = startMember(this.#deps, options, {
       onStatusChange: () => this.#progress.changed(),
+      onAddressChange: () =>
+        void this.transitions.run(() => (this.#restarting = this.#restart(running))),
       onManager: (manager) => {
         this.#lastError = "";
         if (manager.status().members.length > 1) {
@@ -325,6 +332,14 @@ export class Supervisor {
     this.#lastError = this.#phase.error;
     await this.stopMember();
     await this.resume();
+  }
+
+  /** Restarts a member whose address has changed. Containers keep running. */
+  async #restart(running: RunningMember): Promise<void> {
+    if (this.running !== running) return;
+    this.#phase = { kind: "failed", error: NEW_ADDRESS, state: running.member.state };
+    await stopMember(running);
+    if (!this.#stopping.signal.aborted) await this.resume();
   }
 
   /** Hides the member from the API and returns it for the caller to stop. Keeps a failure visible. */

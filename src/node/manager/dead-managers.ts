@@ -2,7 +2,7 @@ import type { Store } from "../../manager/store/store.ts";
 import { NodeRole } from "../../model/generated/types.ts";
 import type { RaftId } from "../../raft/core/messages.ts";
 import { explainUnsafeRemoval } from "../../raft/removal.ts";
-import type { RaftStatus } from "../../raft/status.ts";
+import { isReplicating, type RaftStatus } from "../../raft/status.ts";
 import type { Clock } from "../../system/clock.ts";
 import type { Log } from "../../system/log.ts";
 
@@ -28,7 +28,7 @@ export async function runDeadManagers(deps: DeadManagersDeps, signal: AbortSigna
   while (!signal.aborted) {
     const status = raft.status();
     const nowMs = clock.monotonicMs();
-    const unreachable = status.members.filter(({ reachable }) => !reachable);
+    const unreachable = status.members.filter((member) => !isReplicating(member));
     unreachableSince = new Map(
       unreachable.map(({ raftId }) => [raftId, unreachableSince.get(raftId) ?? nowMs]),
     );

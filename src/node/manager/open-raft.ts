@@ -40,7 +40,8 @@ export async function openRaft(
     lostNodes: () => lostNodes(store, state.advertiseAddress),
   };
   const minElectionMs = (): number => ELECTION_MS_PER_NODE * store.nodeCount;
-  const options = { ...deps, epochs, storage, stateMachine: store, minElectionMs };
+  const { advertiseAddress: address } = state;
+  const options = { ...deps, address, epochs, storage, stateMachine: store, minElectionMs };
   return { raft: await openRaftNode(deps, state, options, signal), store };
 }
 

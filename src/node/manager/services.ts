@@ -21,7 +21,7 @@ import {
 import { runLearnerPromotion } from "../../raft/learner-promotion.ts";
 import { membershipRoutes } from "../../raft/membership-service.ts";
 import { explainUnsafeRemoval } from "../../raft/removal.ts";
-import type { RaftStatus } from "../../raft/status.ts";
+import { isReplicating, type RaftStatus } from "../../raft/status.ts";
 import { NO_LEADER, forwardToLeader, leadersOnly } from "../../rpc/forward.ts";
 import { StallMonitor } from "../../system/async/stall-monitor.ts";
 import type { Channel, Route } from "../../system/rpc.ts";
@@ -62,7 +62,8 @@ export class ManagerServices {
     this.#authority = createCertificateAuthority({ ...deps, log: log.child("ca") });
     this.#logs = createLogBroker({ store, clock, entropy });
     this.#passages = createPassages({ store, clock, entropy });
-    const members = (): RaftStatus["members"] => raft.status().members;
+    const members = (): RaftStatus["members"] =>
+      raft.status().members.map((member) => ({ ...member, reachable: isReplicating(member) }));
     const usage = usageRoutes(deps);
     const control = controlRoutes({ ...deps, members });
     const self = { nodeId, role: NodeRole.MANAGER, organization: clusterId };

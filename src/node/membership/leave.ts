@@ -1,6 +1,6 @@
 import { OperationalError } from "../../base/errors.ts";
 import { makeLeaveRequest, makeRaftMember } from "../../model/generated/types.ts";
-import type { RaftStatus } from "../../raft/status.ts";
+import { isReplicating, type RaftStatus } from "../../raft/status.ts";
 import { withDeadline } from "../../system/async/deadline.ts";
 import { retry } from "../../system/async/retry.ts";
 import type { Context } from "../../system/context.ts";
@@ -26,7 +26,7 @@ export function refuseLeaveWithoutForce({ members }: RaftStatus): never {
       `${intro}Removing the last manager erases all current state of the swarm. Use \`--force\` to ignore this message. `,
     );
   }
-  const reachable = members.filter((member) => member.reachable).length;
+  const reachable = members.filter(isReplicating).length;
   const unreachable = members.length - reachable;
   const quorumLost =
     reachable - 2 <= unreachable

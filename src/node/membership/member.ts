@@ -66,6 +66,8 @@ export class Member implements ManagerHost {
    */
   #newerCluster: NewerCluster | undefined;
   #managers: readonly { readonly nodeId: string; readonly address: string }[] = [];
+  /** Addresses from `skein rejoin` since the last session message. */
+  readonly #suggestedManagers = new Set<string>();
   #managerHandle: ManagerHandle | undefined;
   #fault = "";
   #address: string | undefined;
@@ -158,6 +160,16 @@ export class Member implements ManagerHost {
     await this.#state.change({ phase: "member" });
   }
 
+  async changeState(change: Partial<NodeState>): Promise<void> {
+    await this.#state.change(change);
+  }
+
+  /** Makes both the agent and the manager try another `host:port`. */
+  suggestManager(address: string): void {
+    this.#suggestedManagers.add(address);
+    this.addManager?.(address);
+  }
+
   /** Commits `leave`: from now on a restart finishes it. */
   async beginLeave(): Promise<void> {
     const mustLeaveRaft = (this.manager?.status().members.length ?? 0) > 1;
@@ -168,7 +180,7 @@ export class Member implements ManagerHost {
     return {
       dialer: this.dialer,
       credentials: () => this.credentials,
-      managers: () => this.#managerAddresses(),
+      managers: () => [...this.#managerAddresses(), ...this.#suggestedManagers],
       initialObjects: this.#initialObjects,
       forceNewCluster: this.#forceNewCluster,
       saveFormerManagers: (addresses) => void this.#state.addFormerManagers(addresses),
@@ -274,6 +286,7 @@ export class Member implements ManagerHost {
   onSessionMessage(message: SessionMessage): void {
     this.#isRemoved = false;
     this.#lastContactMs = Infinity;
+    this.#suggestedManagers.clear();
     this.#deps.onStatusChange?.();
     if (!this.#managerHandle) this.#newerCluster = undefined;
     const address = dataPathAddressOf(message.node);

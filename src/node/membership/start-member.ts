@@ -5,6 +5,7 @@ import type { Context } from "../../system/context.ts";
 import { gossipSockets } from "../../system/real/gossip-sockets.ts";
 import type { Engine } from "../../worker/engine/engine.ts";
 import { recoveryLoops } from "../backup/recovery-loops.ts";
+import { watchAddress } from "../addresses/address-change.ts";
 import { isBehindNat, withDataPath } from "../addresses/data-path.ts";
 import type { DaemonOptions } from "../daemon-options.ts";
 import { openContainers } from "../engine/container-access.ts";
@@ -43,11 +44,16 @@ export interface RunningMember {
   readonly ended: Promise<unknown>;
 }
 
+export interface MemberListeners extends Pick<MemberDeps, "onManager" | "onStatusChange"> {
+  /** See `AddressWatchDeps`. */
+  readonly onAddressChange?: () => void;
+}
+
 /** Starts a member on this machine's engine, networks and disk. */
 export function startMember(
   deps: DaemonDeps,
   memberOptions: MemberOptions,
-  listeners: Pick<MemberDeps, "onManager" | "onStatusChange">,
+  listeners: MemberListeners,
 ): RunningMember {
   const { options, engineKind, networkLack } = deps;
   const { nodeId, dataPath } = memberOptions.state;
@@ -93,7 +99,7 @@ export function startMember(
   const controller = new AbortController();
   const run = async (): Promise<unknown> => {
     try {
-      await runMember(memberDeps, member, controller.signal, recoveryLoops(deps, member));
+      await runMember(memberDeps, member, controller.signal, hostLoops(deps, member, listeners));
       return undefined;
     } catch (error) {
       return error;
@@ -108,6 +114,19 @@ export function startMember(
 /** Imports on demand, so that a worker does not keep the manager's code in memory. */
 const openManager: MemberDeps["openManager"] = async (...parameters) =>
   (await import("../manager/manager.ts")).openManager(...parameters);
+
+/** Returns the loops that need this machine's sockets and interfaces. */
+function hostLoops(
+  deps: DaemonDeps,
+  member: Member,
+  { onAddressChange }: MemberListeners,
+): readonly ((signal: AbortSignal) => Promise<void>)[] {
+  const loops = recoveryLoops(deps, member);
+  if (!onAddressChange) return loops;
+  const save = (change: Partial<NodeState>): Promise<void> => member.changeState(change);
+  const watch = { ...deps, state: () => member.state, save, onAddressChange };
+  return [...loops, (signal) => watchAddress(watch, signal)];
+}
 
 function usageDeps({ clock, log, options, engineKind }: DaemonDeps, member: Member): UsageDeps {
   return {

@@ -1,4 +1,4 @@
-import type { RaftStatus } from "../../raft/status.ts";
+import { isReplicating, type RaftStatus } from "../../raft/status.ts";
 import { counter, gauge, type MetricFamily, type Sample } from "../../system/metrics.ts";
 
 /** A learner never starts an election, so it keeps the id of a leader that has died. */
@@ -24,9 +24,9 @@ export class RaftMetrics {
       { node_id: nodeId },
       leader ? 0 : Math.max(0, commitIndex - matchIndex),
     ]);
-    const reached = members.map(({ nodeId, reachable }): Sample => [
-      { node_id: nodeId },
-      Number(reachable),
+    const reached = members.map((member): Sample => [
+      { node_id: member.nodeId },
+      Number(isReplicating(member)),
     ]);
     return [
       gauge("skein_raft_has_leader", "1 if this manager knows a leader.", knowsLeader(status)),

@@ -18,6 +18,8 @@ export interface NodeState {
   readonly listenAddress: string;
   /** Address for other nodes to dial, as `host:port`. */
   readonly advertiseAddress: string;
+  /** Absent if this machine never had the advertised address, as behind a NAT. */
+  readonly advertisedInterface?: AdvertisedInterface;
   /** Absent if the node joined with the first release. */
   readonly dataPath?: DataPath;
   /** This manager's raft id in decimal, once it has one. */
@@ -34,6 +36,15 @@ export interface NodeState {
   readonly wasRemoved?: boolean;
   /** Folder of the newest archived log. */
   readonly replacedLog?: string;
+}
+
+/** The network interface on which the advertised address was last seen. */
+export interface AdvertisedInterface {
+  readonly name: string;
+  /** The record is stale unless this is the advertised IP address. */
+  readonly address: string;
+  /** The IP address from `init` or `join`. Present once the node has changed its address. */
+  readonly originalAddress?: string;
 }
 
 /** The IP address of this node's tunnels. */
@@ -90,12 +101,20 @@ export function parseNodeState(text: string, path: string): NodeState {
     return refuse(`has a "formerManagers" that is not a list of strings`);
   }
   if (!isDataPath(fields["dataPath"])) return refuse(`has a "dataPath" without an IP address`);
+  if (!isAdvertisedInterface(fields["advertisedInterface"]))
+    return refuse(`has an "advertisedInterface" without a name and an address`);
   return value as NodeState; // Every field was checked above.
 }
 
 function isDataPath(value: unknown): boolean {
   if (typeof value !== "object" || value === null) return value === undefined;
   return "address" in value && typeof value.address === "string" && isIP(value.address) !== 0;
+}
+
+function isAdvertisedInterface(value: unknown): boolean {
+  if (typeof value !== "object" || value === null) return value === undefined;
+  const { name, address, originalAddress = "" } = value as Readonly<Record<string, unknown>>;
+  return [name, address, originalAddress].every((field) => typeof field === "string");
 }
 
 export function formatNodeState(state: NodeState): string {

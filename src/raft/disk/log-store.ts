@@ -326,3 +326,10 @@ function metaOf({ term, index, conf }: Snapshot): SnapshotMeta {
 function put(key: string, value: Uint8Array): StorageChange {
   return { type: "put", key, value };
 }
+
+export function neverInitialised(): OperationalError {
+  return new OperationalError(
+    "failedPrecondition",
+    "The raft log was never initialised: create a new swarm or join one",
+  );
+}

@@ -133,7 +133,7 @@ export class Driver {
     const { maxMessageBytes } = limits;
     const reports = this.#peerReports();
     const prng = entropy.prng();
-    this.peers = new Peers({ self: raftId, dialer, clock, log, prng, reports, maxMessageBytes });
+    this.peers = new Peers({ ...options, self: raftId, log, prng, reports, maxMessageBytes });
     this.#removal = new OwnRemoval({ ...options, raft: this.raft, peers: this.peers, log });
     this.#applier = this.#createApplier(options);
     this.epochs = new EpochWatch({

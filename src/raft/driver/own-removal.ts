@@ -45,7 +45,9 @@ export class OwnRemoval {
    */
   onReport(address: string, committed: EntryId | undefined): void {
     const { raft, book, log } = this.#deps;
-    const reporter = [...book.members.values()].find((member) => member.address === address);
+    const reporter = [...book.members.values()].find(
+      (member) => this.#addressOf(member) === address,
+    );
     const isStale = committed !== undefined && isOlder(committed, raft.log.last);
     if (reporter && !isStale) this.#reporters.add(reporter.raftId);
     const voters = this.#otherVoters();
@@ -76,7 +78,7 @@ export class OwnRemoval {
       await clock.sleep(lingerMs, signal);
       const [last] = this.#otherVoters();
       if (signal.aborted || !last || !this.mayBeNeeded) return;
-      const { address } = last;
+      const address = this.#addressOf(last);
       if (await peers.isRemovedAt(address, isMemberOrNodeRemovedError)) {
         this.#voteReleased = true;
         return;
@@ -91,6 +93,10 @@ export class OwnRemoval {
     return [...book.members.values()].filter(
       ({ raftId }) => raftId !== raft.id && this.#isVoter(raftId),
     );
+  }
+
+  #addressOf({ raftId, address }: Member): string {
+    return this.#deps.peers.changedAddressOf(raftId) ?? address;
   }
 
   #isVoter(raftId: RaftId): boolean {

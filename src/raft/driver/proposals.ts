@@ -3,6 +3,7 @@ import type { Accepted } from "../core/roles/leader.ts";
 import type { JointChange, MembershipChange } from "../core/reconfiguration.ts";
 import type { Entry, LogIndex, Term } from "../core/messages.ts";
 import type { Raft } from "../core/raft.ts";
+import type { Member } from "../state-machine.ts";
 import type { ProposalBatcher } from "./proposal-batcher.ts";
 import { Request } from "./request.ts";
 
@@ -171,5 +172,22 @@ function unknownOutcome(reason: string): OperationalError {
   return new OperationalError(
     "aborted",
     `${reason}: the outcome of this proposal is unknown, it may still be committed`,
+  );
+}
+
+export function notLeader(leader: Member | undefined): OperationalError {
+  return new OperationalError(
+    "unavailable",
+    leader
+      ? `This manager does not lead the swarm: ask the leader, node ${leader.nodeId} at ${leader.address}`
+      : "The swarm has no leader at the moment, as seen from this manager",
+    { reason: leader ? "notLeader" : undefined },
+  );
+}
+
+export function entryTooLarge(bytes: number, maxBytes: number): OperationalError {
+  return new OperationalError(
+    "resourceExhausted",
+    `A change of ${bytes} bytes is too large for the raft log (the limit is ${maxBytes})`,
   );
 }

@@ -1,6 +1,6 @@
 import type { Clock } from "../../system/clock.ts";
 import { isVoter } from "../core/membership.ts";
-import type { LogIndex, RaftId } from "../core/messages.ts";
+import type { LogIndex, Message, RaftId } from "../core/messages.ts";
 import type { Driver } from "./driver.ts";
 import type { MemberRegistry } from "./member-registry.ts";
 import type { RaftTiming } from "../options.ts";
@@ -9,6 +9,17 @@ import type { RaftStatus } from "../status.ts";
 /** A response to a heartbeat that is later than this counts as a gap in contact. */
 const LATE_RESPONSE_MS = 500;
 
+/** A follower that lacks entries and acknowledges none for this long no longer replicates. */
+const NO_PROGRESS_MS = 5000;
+
+/** Only these prove that both directions work: a member that receives nothing still campaigns. */
+const RESPONSES: ReadonlySet<Message["type"]> = new Set([
+  "appendResponse",
+  "heartbeatResponse",
+  "preVoteResponse",
+  "voteResponse",
+]);
+
 /** Derives a member's status from the driver and the time of each peer's last message. */
 export class StatusTracker {
   readonly #driver: Driver;
@@ -16,6 +27,9 @@ export class StatusTracker {
   readonly #clock: Clock;
   readonly #lastContactMs = new Map<RaftId, number>();
   readonly #steadySinceMs = new Map<RaftId, number>();
+  readonly #lastResponseMs = new Map<RaftId, number>();
+  /** Followers that lack entries, each with the time at which its match index was first seen. */
+  readonly #lagging = new Map<RaftId, { readonly match: LogIndex; readonly sinceMs: number }>();
   readonly #gapMs: number;
 
   constructor(driver: Driver, registry: MemberRegistry, clock: Clock, timing?: RaftTiming) {
@@ -25,10 +39,23 @@ export class StatusTracker {
     this.#gapMs = (timing ? timing.tickMs * timing.heartbeatTicks : 0) + LATE_RESPONSE_MS;
   }
 
-  recordContact(peer: RaftId): void {
+  recordContact(peer: RaftId, type?: Message["type"]): void {
     const nowMs = this.#clock.monotonicMs();
     if (this.#isInGap(peer, nowMs)) this.#steadySinceMs.set(peer, nowMs);
     this.#lastContactMs.set(peer, nowMs);
+    if (type !== undefined && RESPONSES.has(type)) this.#lastResponseMs.set(peer, nowMs);
+  }
+
+  /** Must be called after every turn. */
+  recordProgress(): void {
+    const { followers, log } = this.#driver.raft;
+    for (const [raftId, { match }] of this.#lagging) {
+      if (followers.get(raftId)?.match !== match) this.#lagging.delete(raftId);
+    }
+    for (const [raftId, { match }] of followers) {
+      if (match < log.lastIndex && !this.#lagging.has(raftId))
+        this.#lagging.set(raftId, { match, sinceMs: this.#clock.monotonicMs() });
+    }
   }
 
   status(): RaftStatus {
@@ -46,9 +73,10 @@ export class StatusTracker {
       members: this.#registry.membership().members.map(({ raftId, nodeId, address }) => ({
         raftId,
         nodeId,
-        address,
+        address: this.#driver.peers.changedAddressOf(raftId) ?? address,
         leader: raftId === leader,
         reachable: this.#isReachable(raftId),
+        replicating: role === "leader" ? this.#isReplicating(raftId) : undefined,
         steadySinceMs: this.#isInGap(raftId, nowMs) ? undefined : this.#steadySinceMs.get(raftId),
         learner: !isVoter(configuration, raftId),
         matchIndex: this.#matchIndexOf(raftId),
@@ -78,7 +106,7 @@ export class StatusTracker {
   bestFollower(): RaftId | undefined {
     const { voters } = this.#driver.raft.view().configuration;
     const candidates = [...this.#driver.raft.followers]
-      .filter(([raftId]) => voters.has(raftId) && this.#isReachable(raftId))
+      .filter(([raftId]) => voters.has(raftId) && this.#isReplicating(raftId))
       .sort(([, a], [, b]) => b.match - a.match);
     return candidates[0]?.[0];
   }
@@ -98,8 +126,17 @@ export class StatusTracker {
   #isReachable(raftId: RaftId): boolean {
     if (raftId === this.#driver.raft.id) return true;
     if (this.#driver.raft.view().role !== "leader") return this.#driver.peers.isReachable(raftId);
-    const lastContactMs = this.#lastContactMs.get(raftId);
-    const timeoutMs = 2 * this.#driver.ticker.electionMs;
-    return lastContactMs !== undefined && this.#clock.monotonicMs() - lastContactMs < timeoutMs;
+    return this.#isRecent(this.#lastContactMs.get(raftId));
+  }
+
+  #isReplicating(raftId: RaftId): boolean {
+    if (raftId === this.#driver.raft.id) return true;
+    const laggingSinceMs = this.#lagging.get(raftId)?.sinceMs ?? Infinity;
+    if (this.#clock.monotonicMs() - laggingSinceMs >= NO_PROGRESS_MS) return false;
+    return this.#isRecent(this.#lastResponseMs.get(raftId));
+  }
+
+  #isRecent(atMs = -Infinity): boolean {
+    return this.#clock.monotonicMs() - atMs < 2 * this.#driver.ticker.electionMs;
   }
 }

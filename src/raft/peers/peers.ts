@@ -12,6 +12,8 @@ import type { Member } from "../state-machine.ts";
 
 export interface PeersOptions {
   readonly self: RaftId;
+  /** See `RaftNodeOptions`. */
+  readonly address?: string | undefined;
   readonly dialer: Dialer;
   readonly clock: Clock;
   readonly log: Log;
@@ -32,6 +34,8 @@ const INQUIRY_TIMEOUT_MS = 2000;
 export class Peers {
   readonly #options: PeersOptions;
   readonly #peers = new Map<RaftId, Peer>();
+  /** Verified addresses that override the member list until it contains them. */
+  readonly #changedAddresses = new Map<RaftId, string>();
   readonly #closeTimers = new Map<RaftId, () => void>();
   readonly #resolving = new Set<RaftId>();
   readonly #background: WaitGroup;
@@ -49,12 +53,34 @@ export class Peers {
     return this.#peers.get(member)?.reachable ?? true;
   }
 
+  /** The address at which each peer is called. */
+  get addresses(): ReadonlyMap<RaftId, string> {
+    return new Map([...this.#peers].map(([raftId, { address }]) => [raftId, address]));
+  }
+
+  /** Returns the member's current address if the member list may have another. */
+  changedAddressOf(member: RaftId): string | undefined {
+    const { self, address } = this.#options;
+    return member === self ? address : this.#changedAddresses.get(member);
+  }
+
+  /** Calls a known peer at `address` from now on. */
+  changeAddress(member: RaftId, address: string): void {
+    const peer = this.#peers.get(member);
+    if (!peer || peer.address === address || this.#closeTimers.has(member)) return;
+    if (this.#controller.signal.aborted) return;
+    this.#options.log.info("peer has a new address", { peer: String(member), address });
+    this.#changedAddresses.set(member, address);
+    this.#setPeer(member, address);
+  }
+
   setMembers(members: Iterable<Member>): void {
     const current = new Set<RaftId>();
     for (const { raftId, address } of members) {
       if (raftId === this.#options.self) continue;
       current.add(raftId);
-      this.#setPeer(raftId, address);
+      if (this.#changedAddresses.get(raftId) === address) this.#changedAddresses.delete(raftId);
+      this.#setPeer(raftId, this.#changedAddresses.get(raftId) ?? address);
     }
     for (const raftId of this.#peers.keys()) if (!current.has(raftId)) this.#closeLater(raftId);
   }

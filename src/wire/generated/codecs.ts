@@ -2505,6 +2505,100 @@ export function readRaftProbeAnswer(r: Reader, end: number, depth: number): mode
 
 export const RaftProbeAnswerCodec: Codec<model.RaftProbeAnswer> = rt.codec("RaftProbeAnswer", writeRaftProbeAnswer, readRaftProbeAnswer);
 
+export function writeRaftAddresses(w: Writer, m: model.RaftAddresses): Writer {
+  if (m.sender !== undefined) {
+    w.uint32(10);
+    writeRaftAddress(w.fork(), m.sender).ldelim();
+  }
+  for (const item of m.peers) {
+    w.uint32(18);
+    writeRaftAddress(w.fork(), item).ldelim();
+  }
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readRaftAddresses(r: Reader, end: number, depth: number): model.RaftAddresses {
+  rt.checkDepth(depth);
+  let sender: model.RaftAddresses["sender"] = undefined;
+  let peers: model.RaftAddresses["peers"] = rt.NOTHING;
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        rt.checkWire(tag, 2);
+        sender = readRaftAddress(r, rt.readEnd(r), depth + 1);
+        break;
+      }
+      case 2: {
+        rt.checkWire(tag, 2);
+        (peers = rt.grown(peers)).push(readRaftAddress(r, rt.readEnd(r), depth + 1));
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+    sender,
+    peers,
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const RaftAddressesCodec: Codec<model.RaftAddresses> = rt.codec("RaftAddresses", writeRaftAddresses, readRaftAddresses);
+
+export function writeRaftAddress(w: Writer, m: model.RaftAddress): Writer {
+  if (m.raftId !== 0n) {
+    w.uint32(8);
+    rt.writeId(w, m.raftId);
+  }
+  if (m.address !== "") {
+    w.uint32(18);
+    w.string(m.address);
+  }
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readRaftAddress(r: Reader, end: number, depth: number): model.RaftAddress {
+  rt.checkDepth(depth);
+  let raftId: model.RaftAddress["raftId"] = 0n;
+  let address: model.RaftAddress["address"] = "";
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        rt.checkWire(tag, 0);
+        raftId = rt.readId(r);
+        break;
+      }
+      case 2: {
+        rt.checkWire(tag, 2);
+        address = r.string();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+    raftId,
+    address,
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const RaftAddressCodec: Codec<model.RaftAddress> = rt.codec("RaftAddress", writeRaftAddress, readRaftAddress);
+
 export function writeRaftEpoch(w: Writer, m: model.RaftEpoch): Writer {
   if (m.epoch !== 0) {
     w.uint32(8);

@@ -142,6 +142,13 @@ export const RaftTransportService = {
     response: codecs.RaftEpochCodec,
     authorized: "anyone",
   } satisfies UnaryMethod<model.RaftEpoch, model.RaftEpoch>,
+  ExchangeAddresses: {
+    path: "/skein.v1.RaftTransport/ExchangeAddresses",
+    kind: "unary",
+    request: codecs.RaftAddressesCodec,
+    response: codecs.RaftAddressesCodec,
+    authorized: [NodeRole.MANAGER],
+  } satisfies UnaryMethod<model.RaftAddresses, model.RaftAddresses>,
 } as const;
 
 export const UsageService = {

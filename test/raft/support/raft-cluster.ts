@@ -89,7 +89,7 @@ export class RaftCluster {
   readonly sim: Simulation;
   readonly network: SimNetwork;
   readonly hosts: RaftHost[] = [];
-  /** If set, newly started members do not serve CompareEpochs, like the first release. */
+  /** If set, newly started members do not serve CompareEpochs or ExchangeAddresses, like the first release. */
   isOfFirstRelease = false;
   /** Observes the messages that reach members started from now on. */
   onMessage: ((message: Message) => void) | undefined;
@@ -194,7 +194,7 @@ export class RaftCluster {
   #routesOf(node: RaftNode): readonly Route[] {
     const routes = node.routes();
     if (!this.isOfFirstRelease) return routes;
-    return routes.filter(({ method }) => !method.path.endsWith("CompareEpochs"));
+    return routes.filter(({ method }) => !/(CompareEpochs|ExchangeAddresses)$/.test(method.path));
   }
 
   #make(host: RaftHost, mode: string, options: RaftNodeOptions): Promise<RaftNode> {
