@@ -2,6 +2,7 @@ import { accessSync, constants, readFileSync } from "node:fs";
 import { networkInterfaces } from "node:os";
 import { delimiter, join } from "node:path";
 import test, { type ExecutionContext } from "ava";
+import { MIN_DOCKER_CLI, hasRecentDocker } from "./docker-version.ts";
 
 type Program = "bash" | "docker" | "openssl" | "prlimit";
 export type Requirement = "root" | "CAP_SYS_ADMIN" | "IPv6" | Program;
@@ -21,7 +22,8 @@ export function testNeeding(
 ): Register & { readonly serial: Register } {
   const missing = requirements.find((each) => !isMet(each));
   if (missing === undefined) return test;
-  const skip: Register = (title, body) => test.skip(`${title} (skipped: needs ${missing})`, body);
+  const what = missing === "docker" ? `docker ${MIN_DOCKER_CLI} or newer` : missing;
+  const skip: Register = (title, body) => test.skip(`${title} (skipped: needs ${what})`, body);
   return Object.assign(skip, { serial: skip });
 }
 
@@ -29,6 +31,7 @@ function isMet(requirement: Requirement): boolean {
   if (requirement === "root") return isRoot;
   if (requirement === "CAP_SYS_ADMIN") return mayMount();
   if (requirement === "IPv6") return hasIpv6Loopback();
+  if (requirement === "docker") return hasRecentDocker();
   return (process.env["PATH"] ?? "")
     .split(delimiter)
     .some((folder) => isExecutable(join(folder, requirement)));

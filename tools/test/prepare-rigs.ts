@@ -1,4 +1,8 @@
+import { delimiter, dirname } from "node:path";
+import { dockerCliProgram } from "../../test/e2e/rig/newer-engine.ts";
 import { installMissing, prerequisites } from "../../test/e2e/rig/prerequisites.ts";
+import { environment } from "../../test/e2e/rig/shell.ts";
+import { hasRecentDocker } from "../../test/support/docker-version.ts";
 import { NODE_VERSION } from "../release/node-binary.ts";
 import { cachedNode } from "./cached-node.ts";
 import type { Runtime } from "./run-step.ts";
@@ -17,6 +21,7 @@ export async function prepareRigs(): Promise<Runtime> {
   if (reason !== undefined) return skipping(reason);
   try {
     await installMissing();
+    await useRecentDocker();
   } catch (error) {
     console.error(String(error));
     return skipping("needs access to Debian's packages: check that apt-get update works");
@@ -27,4 +32,12 @@ export async function prepareRigs(): Promise<Runtime> {
     console.error(String(error));
     return skipping(`needs access to npm for Node.js ${NODE_VERSION}, or its path in TEST_NODE`);
   }
+}
+
+/** Gives all later steps, unit tests included, Debian 13's docker CLI if this machine's is too old. */
+async function useRecentDocker(): Promise<void> {
+  if (hasRecentDocker() && hasRecentDocker(environment())) return;
+  const directory = dirname(await dockerCliProgram());
+  process.env["RIG_PROGRAMS"] = directory;
+  process.env["PATH"] = directory + delimiter + (process.env["PATH"] ?? "");
 }

@@ -63,10 +63,18 @@ async function debianTree(release: string): Promise<string> {
   return tree;
 }
 
-/** Unpacks Debian 13's Compose into the cache, and returns the program. It also runs on Debian 12. */
-export async function composeProgram(): Promise<string> {
-  const directory = join(HOME, "cache", "trixie-compose");
-  const program = join(directory, "usr/libexec/docker/cli-plugins/docker-compose");
+export function composeProgram(): Promise<string> {
+  return trixieProgram("docker-compose", "usr/libexec/docker/cli-plugins/docker-compose");
+}
+
+export function dockerCliProgram(): Promise<string> {
+  return trixieProgram("docker-cli", "usr/bin/docker");
+}
+
+/** Unpacks a package of Debian 13 into the cache, and returns its program. Go programs also run on Debian 12. */
+async function trixieProgram(name: string, path: string): Promise<string> {
+  const directory = join(HOME, "cache", `trixie-${name}`);
+  const program = join(directory, path);
   if (await exists(program)) return program;
   const tree = await debianTree("trixie");
   const cwd = `${directory}-${process.pid}`;
@@ -78,16 +86,10 @@ export async function composeProgram(): Promise<string> {
     `Cache=${cwd}`,
   ];
   await run(
-    [
-      "apt-get",
-      "-qq",
-      ...options.flatMap((each) => ["-o", `Dir::${each}`]),
-      "download",
-      "docker-compose",
-    ],
+    ["apt-get", "-qq", ...options.flatMap((each) => ["-o", `Dir::${each}`]), "download", name],
     { cwd },
   );
-  await run(["sh", "-c", "dpkg -x docker-compose_*.deb . && rm -f *.deb *.bin"], { cwd });
+  await run(["sh", "-c", "dpkg -x *.deb . && rm -f *.deb *.bin"], { cwd });
   // If another process finished first, keep its copy.
   await rename(cwd, directory).catch(() => rm(cwd, { recursive: true, force: true }));
   return program;
@@ -100,7 +102,7 @@ async function build(release: string, tree: string): Promise<void> {
   const mirror = await debianMirror();
   const options = [
     ...["--quiet", "--variant=minbase", `--include=${packages}`, "--dpkgopt=force-unsafe-io"],
-    // `composeProgram` reads the package lists.
+    // `trixieProgram` reads the package lists.
     "--skip=cleanup/apt/lists",
   ];
   await run(["mmdebstrap", ...options, release, draft, mirror], { timeoutMs: 600_000 });

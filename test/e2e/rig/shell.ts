@@ -18,12 +18,13 @@ const SYSTEM_PATH = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bi
 
 /**
  * Returns the search path without npm's directories, where a package's `nft` could shadow the real
- * one.
+ * one. The test runner sets RIG_PROGRAMS to a directory whose programs replace the machine's.
  */
 export function programDirectories(): readonly string[] {
   const inheritedPath = (process.env["PATH"] ?? "").split(":");
   const withoutNpm = inheritedPath.filter((directory) => !directory.includes("node_modules"));
-  return [...new Set([...SYSTEM_PATH.split(":"), ...withoutNpm])];
+  const replacements = process.env["RIG_PROGRAMS"]?.split(":") ?? [];
+  return [...new Set([...replacements, ...SYSTEM_PATH.split(":"), ...withoutNpm])];
 }
 
 export function environment(extra: Readonly<Record<string, string>> = {}): NodeJS.ProcessEnv {
