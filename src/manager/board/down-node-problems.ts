@@ -1,12 +1,12 @@
 import type { BoardService, Problem } from "../../model/board/messages.ts";
 import { serviceHeadline, taskLabel } from "../../model/board/text.ts";
-import { satisfiesAll } from "../../model/constraint.ts";
 import { durationText } from "../../model/duration-text.ts";
 import type { Service } from "../../model/generated/types.ts";
 import { patienceMs } from "../../model/labels/patience.ts";
 import { writesStorage } from "../../model/task/shared-storage.ts";
 import { nodeName } from "../orchestrator/explain/cluster-view.ts";
 import { isPerNode } from "../orchestrator/mode.ts";
+import { isPinned } from "../orchestrator/moves/down-node.ts";
 import { isWanted } from "../orchestrator/task-order.ts";
 import type { Remedy, Situation } from "./situation.ts";
 
@@ -18,23 +18,20 @@ export function downNodeProblems(
 ): readonly Problem[] {
   if (isPerNode(service)) return [];
   const tile = projection.suspectsOf(row.id).find(({ id, health, movedTo }) => {
-    const task = health === "lost" && movedTo === undefined ? tx.tasks.get(id) : undefined;
-    return task !== undefined && isWanted(task);
+    const lost = health === "lost" && movedTo === undefined ? tx.tasks.get(id) : undefined;
+    return lost !== undefined && isWanted(lost);
   });
   if (!tile) return [];
   const spec = service.spec?.task;
-  const isPinned = !tx.nodes
-    .all()
-    .some(
-      (node) => node.id !== tile.nodeId && satisfiesAll(node, spec?.placement?.constraints ?? []),
-    );
+  const task = tx.tasks.get(tile.id);
+  const cannotMove = task !== undefined && isPinned(service, task, tx.nodes.all());
   const waitMs = patienceMs(service, tx.clusters.all()[0]);
-  if (!isPinned && waitMs === 0) return [];
+  if (!cannotMove && waitMs === 0) return [];
   const name = nodeName(tx, tile.nodeId);
-  const outlook = isPinned
+  const outlook = cannotMove
     ? "It can run on no other node, and waits for this one."
     : `Unless the node returns, the task is given up after a patience of ${durationText(waitMs)}.`;
-  const data = !isPinned && writesStorage(spec) ? ` Local volumes stay on ${name}.` : "";
+  const data = !cannotMove && writesStorage(spec) ? ` Local volumes stay on ${name}.` : "";
   return [
     {
       key: `node-down/${row.id}`,
