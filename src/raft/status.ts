@@ -16,6 +16,8 @@ export interface MemberStatus extends Member {
    * during a gap. Unlike `reachable`, it does not depend on the election timeout, which stalls raise.
    */
   readonly steadySinceMs?: number | undefined;
+  /** Monotonic time of the member's last message to this one. */
+  readonly lastContactMs?: number | undefined;
   readonly learner: boolean;
   /** On the leader: the last entry that this member is known to hold durably. */
   readonly matchIndex: LogIndex | undefined;

@@ -112,3 +112,23 @@ test.serial(
     });
   },
 );
+
+test.serial(
+  "outages: in a new cluster, a dead leader's node is down after three heartbeats",
+  async (t) => {
+    await forSeeds(t, 6, async (seed) => {
+      const cluster = await SimCluster.boot(seed);
+      await cluster.sim.advance(300); // The last manager's promotion must reach the followers.
+      const downAtMs = trackDownNodes(cluster);
+      const leader = cluster.leader!;
+      const [nodeId, diedAtMs] = [cluster.nodeIdOf(leader), cluster.sim.nowMs];
+      if (seed % 2 === 0) leader.kill();
+      else leader.losePower();
+
+      await cluster.sim.runUntil(() => downAtMs.has(nodeId), 20_000, "the node to be down");
+      const tookMs = downAtMs.get(nodeId)! - diedAtMs;
+      t.true(tookMs > 2_800 && tookMs < 3_500, `down after ${tookMs} ms`);
+      t.is(downAtMs.size, 1);
+    });
+  },
+);

@@ -27,12 +27,6 @@ export const ORCHESTRATION_MUTANTS: readonly Mutant[] = [
       find: "if (!isDown(node))",
       replace: "if (true)",
     },
-    {
-      name: "grace period cut short",
-      bug: "A successor starts after a minute, however long its predecessor may take to stop.",
-      find: "graceMs + STOP_MARGIN_MS",
-      replace: "0",
-    },
   ]),
   ...inModule(
     "manager/orchestrator/moves/down-node",
@@ -54,6 +48,18 @@ export const ORCHESTRATION_MUTANTS: readonly Mutant[] = [
         bug: "A task is stopped although its node returns in time.",
         find: "newer.find(hasRun)",
         replace: "newer.find(isWanted)",
+      },
+    ],
+    ["manager/leader/loops/down-nodes.sim"],
+  ),
+  ...inModule(
+    "manager/orchestrator/restart",
+    [
+      {
+        name: "grace period cut short",
+        bug: "A successor starts after a minute, however long its predecessor may take to stop.",
+        find: "graceMs + STOP_MARGIN_MS",
+        replace: "0",
       },
     ],
     ["manager/leader/loops/down-nodes.sim"],

@@ -147,6 +147,8 @@ export class ManagerServices {
       isLost: (id) =>
         store.view((tx) => tx.nodes.get(id)?.role !== NodeRole.WORKER) &&
         raft.status().members.some((peer) => peer.nodeId === id && !peer.reachable),
+      lastContactMs: (id) =>
+        raft.status().members.find((peer) => peer.nodeId === id)?.lastContactMs,
       wasInterrupted: (id, sinceMs) =>
         raft
           .status()

@@ -78,6 +78,7 @@ export class StatusTracker {
         reachable: this.#isReachable(raftId),
         replicating: role === "leader" ? this.#isReplicating(raftId) : undefined,
         steadySinceMs: this.#isInGap(raftId, nowMs) ? undefined : this.#steadySinceMs.get(raftId),
+        lastContactMs: this.#lastContactMs.get(raftId),
         learner: !isVoter(configuration, raftId),
         matchIndex: this.#matchIndexOf(raftId),
       })),
