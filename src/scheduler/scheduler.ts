@@ -220,9 +220,9 @@ export class Scheduler {
     this.#tasksOfUnknownNodes.set(task.nodeId, orphans);
   }
 
-  /** Ignores preassigned tasks, which cannot run on another node anyway. */
+  /** Ignores global services, whose tasks cannot move. The slots of a job start at 0. */
   #recordFailure(task: Task, nowMs: number): void {
-    if (task.slot === 0) return;
+    if (task.slot === 0 && task.jobIteration === undefined) return;
     const { appliedAt, timestamp } = task.status ?? {};
     const reportedMs = timestampMs(appliedAt ?? timestamp);
     const atMs = reportedMs === 0 ? nowMs : Math.min(nowMs, reportedMs);

@@ -1,4 +1,5 @@
 import test from "ava";
+import { TaskState, type Task } from "../../src/model/generated/types.ts";
 import { NodeInfo } from "../../src/scheduler/node-info.ts";
 import { Scheduler } from "../../src/scheduler/scheduler.ts";
 import { spreadTree } from "../../src/scheduler/spread.ts";
@@ -44,4 +45,23 @@ test("spreadTree: with few tasks, filters few nodes and chooses the same ones", 
 
   t.deepEqual(place(5).ids, place(Infinity).ids);
   t.true(place(5).filteredCount < 100);
+});
+
+test("Scheduler: slot 0 of a job avoids the node on which it keeps failing", (t) => {
+  const scheduler = new Scheduler();
+  for (const id of ["n1", "n2"]) scheduler.putNode(node(id));
+  scheduler.putTask(task("load", { serviceId: "x", nodeId: "n2", state: TaskState.RUNNING }), 0);
+  const jobTask = (id: string, fields = {}): Task => ({
+    ...task(id, { slot: 0, ...fields }),
+    jobIteration: { index: 0 },
+  });
+
+  const nodeIds = [1, 2, 3, 4, 5, 6].map((attempt) => {
+    scheduler.putTask(jobTask(`t${attempt}`), 0);
+    const nodeId = scheduler.schedule(0, 100).placements[0]?.nodeId;
+    scheduler.putTask(jobTask(`t${attempt}`, { nodeId, state: TaskState.FAILED }), 0);
+    return nodeId;
+  });
+
+  t.deepEqual(nodeIds, ["n1", "n1", "n1", "n1", "n1", "n2"]);
 });
