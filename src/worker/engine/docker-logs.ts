@@ -48,7 +48,11 @@ interface Frame {
 const HEADER_BYTES = 8;
 const NEWLINE = 0x0a;
 const SPACE = 0x20;
-/** Sanity limit. Engines split lines at 16 KiB and add only a short prefix. */
+/** Engines split longer lines. Source: moby daemon/logger/copier.go. */
+const CHUNK_BYTES = 16 * 1024;
+const TIME_AT_END = /\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d\.\d{9}(Z|[+-]\d\d:\d\d)$/;
+const MAX_TIME_BYTES = "2000-01-01T00:00:00.000000000+00:00".length;
+/** Limits the memory of one reader. Far above a chunk with its prefix. */
 const MAX_FRAME_BYTES = 1024 * 1024;
 const STREAMS: ReadonlyMap<number, LogStream> = new Map([
   [1, LogStream.LOG_STREAM_STDOUT],
@@ -77,19 +81,50 @@ async function* framesOf(bytes: AsyncIterable<Uint8Array>): AsyncGenerator<Frame
   }
 }
 
-/** A TTY has a single stream without framing. */
+/**
+ * A TTY has a single stream without framing. The engine stores a long line in chunks and sends each
+ * with its own prefix, but only the last with a newline.
+ */
 async function* linesOf(bytes: AsyncIterable<Uint8Array>): AsyncGenerator<Frame> {
   const stream = LogStream.LOG_STREAM_STDOUT;
   let rest: Uint8Array = new Uint8Array();
   for await (const chunk of bytes) {
     rest = rest.length === 0 ? chunk : concatBytes(rest, chunk);
-    for (let end = rest.indexOf(NEWLINE); end >= 0; end = rest.indexOf(NEWLINE)) {
-      yield { stream, payload: rest.slice(0, end + 1) };
-      rest = rest.subarray(end + 1);
+    for (let end = entryEnd(rest); end !== undefined; end = entryEnd(rest)) {
+      yield { stream, payload: rest.slice(0, end) };
+      rest = rest.subarray(end);
     }
-    if (rest.length > MAX_FRAME_BYTES) throw protocolError("an oversized log line");
+    if (rest.length <= MAX_FRAME_BYTES) continue;
+    // A log driver that joins the chunks: split the line here. The next prefix may have begun.
+    const end = rest.length - 2 * CHUNK_BYTES;
+    const prefix = rest.subarray(0, prefixLength(rest.subarray(0, CHUNK_BYTES)));
+    yield { stream, payload: rest.slice(0, end) };
+    rest = concatBytes(prefix, rest.subarray(end));
   }
   if (rest.length > 0) yield { stream, payload: rest };
+}
+
+/** Returns the length of the first line or chunk, or undefined if it is incomplete. */
+function entryEnd(bytes: Uint8Array): number | undefined {
+  const newline = bytes.indexOf(NEWLINE);
+  const lineEnd = newline < 0 ? undefined : newline + 1;
+  const line = bytes.subarray(0, lineEnd);
+  const textStart = line.length > CHUNK_BYTES ? prefixLength(line) : 0;
+  if (textStart === 0) return lineEnd;
+  const text = Buffer.from(line.buffer, line.byteOffset, line.length);
+  const attrs = text.subarray(line.indexOf(SPACE), textStart);
+  // A chunk can be longer than `CHUNK_BYTES`: JSON log files replace invalid UTF-8.
+  const from = textStart + CHUNK_BYTES;
+  for (let at = text.indexOf(attrs, from); at > 0; at = text.indexOf(attrs, at + 1)) {
+    const time = TIME_AT_END.exec(text.toString("latin1", Math.max(from, at - MAX_TIME_BYTES), at));
+    if (time) return at - time[0].length;
+  }
+  return lineEnd;
+}
+
+/** Returns the length of `TIME ATTRIBUTES `, or 0 if there is no such prefix. */
+function prefixLength(bytes: Uint8Array): number {
+  return bytes.indexOf(SPACE, bytes.indexOf(SPACE) + 1) + 1;
 }
 
 /**

@@ -69,6 +69,42 @@ test("docker logs: parses the unframed stream of a TTY", async (t) => {
   ]);
 });
 
+const CHUNK = "x".repeat(16 * 1024);
+
+for (const [kind, prefix, texts] of [
+  ["chunks", "Z  ", [CHUNK, CHUNK, "end\r\n", "next\r\n"]],
+  ["chunks and attributes", "+01:00 a=1 ", [" ".repeat(CHUNK.length), CHUNK, "\n", "next\r\n"]],
+  ["replaced UTF-8", "Z  ", [`${CHUNK}\uFFFD`, `\uFFFD${CHUNK}`, "unfinished"]],
+  ["a time in its text", "Z  ", [`2026-01-02T03:04:05.000000007Z  ${CHUNK}`, "\r\n"]],
+  ["1.5 MB", "Z  ", [...Array<string>(96).fill(CHUNK), "\r\n", "next\r\n"]],
+] as const) {
+  test(`docker logs: a TTY line with ${kind} is split like a framed one`, async (t) => {
+    const entries = texts.map((text) => `2026-01-02T03:04:05.000000007${prefix}${text}`);
+    const framed = Buffer.concat(entries.map((entry) => frame(OUT, entry)));
+    const expected = await read(inChunks(framed, []), false);
+    const bytes = Buffer.from(entries.join(""));
+    const nearPrefix = fc.integer({ min: CHUNK.length, max: CHUNK.length + 120 });
+    await holdsLater(
+      t,
+      fc.asyncProperty(fc.array(fc.oneof(nearPrefix, fc.nat(bytes.length))), async (cuts) => {
+        t.deepEqual(await read(inChunks(bytes, cuts), true), expected);
+      }),
+      10,
+    );
+  });
+}
+
+test("docker logs: a TTY line of 3 MB without chunks arrives complete", async (t) => {
+  const text = `${CHUNK.repeat(192)}\r\n`;
+  const bytes = Buffer.from(`2026-01-02T03:04:05Z  ${text}`);
+  const cuts = Array.from({ length: 48 }, (_, at) => at << 16);
+
+  const lines = await read(inChunks(bytes, cuts), true);
+
+  t.true(lines.length > 1);
+  t.true(lines.map((line) => (line as string[])[3]).join("") === text);
+});
+
 test("docker logs: times may be in the engine's time zone", async (t) => {
   const line = frame(OUT, "2026-01-02T04:04:05.000000007+01:00  hello\n");
 
