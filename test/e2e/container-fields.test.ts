@@ -285,7 +285,7 @@ rigTest(
       const anonymousTask = engineTask({ image, args: ["sleep", "1000"] });
       await t.throwsAsync(engine.prepare(anonymousTask, NEVER), {
         message:
-          /^No such image: .*team\/private:1 \(it could not be pulled: .*(credentials|authorized|denied)/,
+          /^Cannot pull \S+team\/private:1: .*(credentials|authorized).* --with-registry-auth$/,
       });
       const wrong = btoa(JSON.stringify({ ...auth, password: "wrong" }));
       await t.throwsAsync(

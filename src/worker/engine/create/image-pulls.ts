@@ -3,6 +3,7 @@ import type { Clock } from "../../../system/clock.ts";
 import { unlessAborted } from "../../../system/async/deadline.ts";
 import { retry } from "../../../system/async/retry.ts";
 import { pathOf, type DockerHttp } from "../docker/docker-http.ts";
+import { isTemporary } from "../engine.ts";
 
 /**
  * Delays between pull attempts. After the last attempt the task fails and its restart policy
@@ -11,8 +12,16 @@ import { pathOf, type DockerHttp } from "../docker/docker-http.ts";
 const RETRIES_MS = [250, 500, 1000];
 /** Longer delays after HTTP 429, because early retries prolong the rate limit. */
 const RATE_LIMIT_RETRIES_MS = [1000, 2000, 4000, 8000, 16_000, 32_000];
-/** Status codes must be separate words: messages also quote image names, such as `app:429`. */
-const RATE_LIMITED = /too ?many ?requests|(^|[ (])429\b/i;
+/**
+ * The containerd image store omits a registry's error code and reports only its message. No pattern
+ * may match an image name, such as `app:429` or `envoyproxy/ratelimit`.
+ */
+const RATE_LIMITED = /too ?many ?requests|rate limit|(rate|quota) exceeded|(^|[ (])429\b/i;
+/** Excludes "pull access denied", which Docker Hub also sends for an image that does not exist. */
+const NEEDS_LOGIN =
+  /(^|[ (])unauthorized\b|no basic auth credentials|authentication required|(incorrect|invalid) username/i;
+/** Marks a registry's error. The engine responds with the same HTTP status, such as 503. */
+const FROM_REGISTRY = "error from registry: ";
 /** Engine messages for registry failures that are worth retrying. */
 const TRANSIENT_FAILURE =
   /connection re(fused|set)|i\/o timeout|TLS handshake timeout|deadline exceeded|temporary failure|unexpected EOF|: EOF|(^|[ (])50[0234] |service unavailable|bad gateway/i;
@@ -95,7 +104,7 @@ export class ImagePulls {
     const controller = new AbortController();
     const { signal } = controller;
     const backoff = (error: unknown, failureCount: number): number | undefined =>
-      retriesAfter(messageOf(error))[failureCount - 1];
+      retriesAfter(error)[failureCount - 1];
     const done = retry({ clock: this.#clock, signal, backoff }, async () => {
       try {
         await this.#pullOnce(image, registryAuth, signal);
@@ -111,7 +120,13 @@ export class ImagePulls {
   async #pullOnce(image: string, registryAuth: string, signal: AbortSignal): Promise<void> {
     const path = pathOf("/images/create", referenceQuery(image));
     const headers = registryAuth === "" ? {} : { "x-registry-auth": padded(registryAuth) };
-    const progress = await this.#http.stream({ method: "POST", path, headers }, signal);
+    const progress = await this.#http
+      .stream({ method: "POST", path, headers }, signal)
+      .catch((error: unknown) => {
+        // A temporary error is retried without limit, which is right only for an engine that is down.
+        if (!isTemporary(error) || !messageOf(error).includes(FROM_REGISTRY)) throw error;
+        throw new OperationalError("notFound", messageOf(error), { cause: error });
+      });
     for await (const line of progress) {
       // The HTTP status is sent before the pull ends, so failures arrive in the body. Newer engines
       // send only `errorDetail`; older ones also send `error`.
@@ -121,8 +136,10 @@ export class ImagePulls {
   }
 }
 
-function retriesAfter(reason: string): readonly number[] {
-  if (RATE_LIMITED.test(reason)) return RATE_LIMIT_RETRIES_MS;
+function retriesAfter(error: unknown): readonly number[] {
+  const reason = messageOf(error);
+  if (errorCodeOf(error) === "resourceExhausted" || RATE_LIMITED.test(reason))
+    return RATE_LIMIT_RETRIES_MS;
   return TRANSIENT_FAILURE.test(reason) ? RETRIES_MS : [];
 }
 
@@ -157,7 +174,7 @@ export function referenceQuery(image: string): { fromImage: string; tag?: string
 
 /** Omits the engine's "No such image" if the registry refused access, because the image may exist. */
 export function describePullFailure(image: string, reason: string, createError: unknown): string {
-  return /\bunauthorized\b/i.test(reason)
+  return NEEDS_LOGIN.test(reason)
     ? `Cannot pull ${image}: ${reason}. Log in, then update the service with --with-registry-auth`
     : `${messageOf(createError)} (it could not be pulled: ${reason})`;
 }

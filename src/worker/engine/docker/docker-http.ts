@@ -41,6 +41,8 @@ export interface DockerRequest {
   readonly headers?: Readonly<Record<string, string>>;
   /** Added to the timeout of requests that wait for a container to stop. */
   readonly extraMs?: number;
+  /** Bypasses open connections, on which an engine that is shutting down still responds. */
+  readonly needsNewConnection?: boolean;
 }
 
 /** Client for the Docker Engine API on a Unix socket. */
@@ -74,7 +76,8 @@ export class DockerHttp {
    * message.
    */
   call(dockerRequest: DockerRequest, signal: AbortSignal): Promise<JsonView> {
-    const agent = dockerRequest.extraMs === undefined ? this.#quickAgent : this.#slowAgent;
+    const { extraMs, needsNewConnection = false } = dockerRequest;
+    const agent = extraMs === undefined && !needsNewConnection ? this.#quickAgent : this.#slowAgent;
     return this.#callWith(agent, dockerRequest, signal);
   }
 
@@ -329,6 +332,8 @@ function codeOf(status: number, message: string): ErrorCode {
       return "notFound";
     case 409:
       return "alreadyExists";
+    case 429:
+      return "resourceExhausted";
     case 502:
     case 503:
     case 504:

@@ -9,7 +9,10 @@ import type { Clock } from "../../../../src/system/clock.ts";
 import { realClock } from "../../../../src/system/real/clock.ts";
 import { DockerHttp, MAX_CHANGES } from "../../../../src/worker/engine/docker/docker-http.ts";
 import { isTemporary } from "../../../../src/worker/engine/engine.ts";
-import { ImagePulls } from "../../../../src/worker/engine/create/image-pulls.ts";
+import {
+  ImagePulls,
+  describePullFailure,
+} from "../../../../src/worker/engine/create/image-pulls.ts";
 
 const NEVER = new AbortController().signal;
 
@@ -217,10 +220,49 @@ test("ImagePulls: retries transient failures and rate limits, but not permanent 
   t.is(await attempts("dial tcp 10.0.0.1:5000: connect: connection refused"), 4);
   t.is(await attempts("toomanyrequests: You have reached your pull rate limit"), 7);
   t.is(await attempts("unexpected status code 429 Too Many Requests"), 7);
+  t.is(await attempts("error from registry: You have reached your pull rate limit."), 7);
+  t.is(await attempts("error from registry: Rate exceeded"), 7);
+  t.is(await attempts("manifest for envoyproxy/ratelimit:1 not found"), 1);
   for (const tag of ["429", "build-429", "1500"])
     t.is(await attempts(`manifest for app:${tag} not found`), 1);
   t.is(await attempts("manifest for web:1 not found: manifest unknown"), 1);
   t.is(await attempts("pull access denied for web"), 1);
+});
+
+for (const [status, message, expected] of [
+  [429, "error from registry: slow down", 7],
+  [503, "error from registry: service unavailable", 4],
+] as const) {
+  test(`ImagePulls: a registry's HTTP ${status} fails the pull after ${expected} attempts`, async (t) => {
+    let count = 0;
+    const answer: Answer = (_request, response) => {
+      count++;
+      response.writeHead(status).end(JSON.stringify({ message }));
+    };
+    await withServer({ answer }, async (http) => {
+      const error = await t.throwsAsync(
+        new ImagePulls(http, INSTANT_CLOCK).pull("web:1", "", NEVER),
+      );
+
+      t.deepEqual([count, isTemporary(error)], [expected, false]);
+    });
+  });
+}
+
+test("describePullFailure: advises a login only if the registry asks for one", (t) => {
+  const describe = (reason: string): string =>
+    describePullFailure("web:1", reason, new Error("No such image: web:1"));
+  const denied = "pull access denied, repository does not exist or may require authorization";
+
+  for (const reason of [
+    `${denied}: authorization failed: no basic auth credentials`,
+    "error from registry: authentication required",
+    "unexpected status from HEAD request to http://r/v2/web/manifests/1: 401 Unauthorized",
+    "unauthorized: incorrect username or password",
+  ])
+    t.regex(describe(reason), /^Cannot pull web:1: .* --with-registry-auth$/);
+  for (const reason of [`${denied}: insufficient_scope`, "team/unauthorized:1: not found"])
+    t.regex(describe(reason), /^No such image: web:1 /);
 });
 
 test("ImagePulls: concurrent callers share one pull", async (t) => {
