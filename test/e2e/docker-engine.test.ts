@@ -5,14 +5,17 @@ import {
   PortConfig_PublishMode,
   makeEndpoint,
   makeHealthConfig,
+  makeLogSubscriptionOptions,
   makeMount,
   makeNetworkAttachmentSpec,
   makePortConfig,
   makeResourceRequirements,
   makeResources,
+  makeSecretReference,
   makeTaskSpec,
 } from "../../src/model/generated/types.ts";
 import type { Task } from "../../src/model/generated/types.ts";
+import { fileMounts } from "../../src/model/task/task-file.ts";
 import { taskName } from "../../src/model/task/task-name.ts";
 import { durationOf } from "../../src/model/time.ts";
 import { realClock } from "../../src/system/real/clock.ts";
@@ -37,13 +40,17 @@ const hosts = (): Promise<Rig> => (rig ??= Rig.up({ hosts: [{}, { engine: "newer
 test.after.always(async () => (await rig)?.down());
 
 let owners = 0;
-const open = (host: Host, owner = `owner-${owners++}`): DockerEngine =>
+const open = (
+  host: Host,
+  owner = `owner-${owners++}`,
+  memoryDirectory = memoryDirectoryOf(owner),
+): DockerEngine =>
   new DockerEngine({
     socketPath: host.socketPath,
     owner,
     clock: realClock,
     log: silent,
-    memoryDirectory: memoryDirectoryOf(owner),
+    memoryDirectory,
   });
 const memoryDirectoryOf = (owner: string): string => `/dev/shm/skein-e2e-${process.pid}-${owner}`;
 
@@ -235,7 +242,7 @@ rigTest("docker engine: an unhealthy container is stopped and reported as unheal
     await engine.prepare(task, NEVER);
 
     await t.throwsAsync(engine.start(task, NEVER), {
-      message: "task: non-zero exit (137): unhealthy container",
+      message: "task: non-zero exit (137): dockerexec: unhealthy container",
     });
   });
 });
@@ -255,7 +262,7 @@ rigTest("docker engine: a container that turns unhealthy later fails its task", 
 
     t.deepEqual(await ended, {
       exitCode: 137,
-      error: "task: non-zero exit (137): unhealthy container",
+      error: "task: non-zero exit (137): dockerexec: unhealthy container",
     });
   });
 });
@@ -326,6 +333,69 @@ rigTest("docker engine: wait survives an engine crash and restart", async (t) =>
 
     // A restarted engine stops the containers that are still running.
     t.regex((await ended).error ?? "", /^task: non-zero exit \(\d+\)/);
+  });
+});
+
+for (const [index, name] of [DEFAULT_ENGINE_TITLE, "docker 26.1"].entries()) {
+  rigTest(`${name}: an orderly restart fails the tasks that it stops`, async (t) => {
+    const host = (await hosts()).host(index + 1);
+    const script = 'trap "exit 0" TERM; touch /tmp/ready; sleep 1000 & wait';
+    const polite = (): Task => engineTask({ image: IMAGE, command: ["sh", "-c", script] });
+    const [watched, unwatched, stopped] = [polite(), polite(), polite()];
+    const [engine, before] = [open(host), open(host, "rebooted")];
+    t.teardown(() => engine.close());
+    await Promise.all([run(engine, watched), run(engine, stopped), run(before, unwatched)]);
+    await before.close();
+    for (const task of [watched, unwatched, stopped])
+      await host.docker("exec", taskName(task), "sh", "-c", "until ls /tmp/ready; do :; done");
+    await host.docker("stop", taskName(stopped));
+    for (const each of [engine, open(host)]) {
+      t.deepEqual(await each.wait(stopped, NEVER), { exitCode: 0 });
+      if (each !== engine) await each.close();
+    }
+    const ended = engine.wait(watched, NEVER);
+
+    await host.stopEngine();
+    await host.startEngine();
+
+    const after = open(host, "rebooted");
+    t.teardown(() => after.close());
+    const exit = { exitCode: 0, error: "task: interrupted by a shutdown of the engine or host" };
+    t.deepEqual([await ended, await after.wait(unwatched, NEVER)], [exit, exit]);
+  });
+
+  rigTest(`${name}: a TTY log keeps a line of 1.5 MB intact`, async (t) => {
+    const engine = open((await hosts()).host(index + 1));
+    t.teardown(() => engine.close());
+    const script = "head -c 1500000 /dev/zero | tr '\\0' x; echo; echo after";
+    const task = engineTask({ image: IMAGE, tty: true, command: ["sh", "-c", script] });
+    await run(engine, task);
+    await engine.wait(task, NEVER);
+
+    let text = "";
+    for await (const { data } of engine.logs(task, makeLogSubscriptionOptions(), NEVER))
+      text += Buffer.from(data).toString();
+
+    t.is(text.replace(/^x+/, ({ length }) => String(length)).slice(0, 80), "1500000\r\nafter\r\n");
+  });
+}
+
+rigTest("docker engine: a prepared container whose files have moved is replaced", async (t) => {
+  await withEngine(async (before, host) => {
+    const file = { name: "key", uid: "0", gid: "0", mode: 0o444 };
+    const secrets = [makeSecretReference({ secretId: "s", secretName: "key", file })];
+    const task = engineTask({ image: IMAGE, args: ["cat", "/run/secrets/key"], secrets });
+    const files = fileMounts(task.spec!.container!).map((each) => ({ ...each, data: Buffer.of() }));
+    await before.provide(task, files);
+    await before.prepare(task, NEVER);
+    await before.withdraw(task.id); // As a reboot does.
+    const after = open(host, `owner-${owners - 1}`, memoryDirectoryOf("moved"));
+    t.teardown(() => after.withdraw(task.id).then(() => after.close()));
+
+    await after.provide(task, files);
+    await after.start(task, NEVER);
+
+    t.deepEqual(await after.wait(task, NEVER), { exitCode: 0 });
   });
 });
 

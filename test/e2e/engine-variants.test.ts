@@ -6,6 +6,7 @@ import {
 } from "../../src/model/generated/types.ts";
 import { fileMounts } from "../../src/model/task/task-file.ts";
 import { taskName } from "../../src/model/task/task-name.ts";
+import { isTemporary } from "../../src/worker/engine/engine.ts";
 import { engineTask } from "../conformance/engine-fixture.ts";
 import { OverlayCluster, type OverlayWorker, type TestNetwork } from "./overlay-cluster.ts";
 import { IMAGE } from "./rig/engine-image.ts";
@@ -67,6 +68,26 @@ rigTest("engines: a MAC address that other nodes cannot derive is replaced", asy
     );
   });
   await t.notThrowsAsync(host.docker("exec", id, "ping", "-c1", "-W10", "10.99.1.2"));
+});
+
+rigTest("engines: a prepared task starts on all its networks after a prune", async (t) => {
+  const [cluster, worker] = await setUp();
+  const { host, engine } = worker;
+  const first = await cluster.runTask(worker, "db", [BACK, MESH], ["sleep", "1000"]);
+  await engine.remove(first.id, NEVER);
+  const task = { ...first, id: "pruned" };
+  await engine.prepare(task, NEVER);
+
+  await host.docker("network", "prune", "--force");
+  await until("the task starts", () =>
+    engine.start(task, NEVER).then(
+      () => true,
+      (error: unknown) => !t.true(isTemporary(error), String(error)),
+    ),
+  );
+
+  const format = "{{.State.Status}} {{len .NetworkSettings.Networks}}";
+  t.is(await host.docker("inspect", "--format", format, taskName(task)), "running 2");
 });
 
 rigTest(

@@ -40,7 +40,8 @@ export interface Engine {
   prepare(task: Task, signal: AbortSignal): Promise<void>;
   /**
    * Starts a task unless it was already started. If it has a health check, waits until it is
-   * healthy, and throws if it fails first.
+   * healthy, and throws if it fails first. Repeats this engine's `prepare` if the container was
+   * removed before it could run.
    */
   start(task: Task, signal: AbortSignal): Promise<void>;
   /** Resolves when a started task exits. Has no timeout and survives engine restarts. */
@@ -108,6 +109,9 @@ export function isTemporary(error: unknown): boolean {
   const code = errorCodeOf(error);
   return code === "unavailable" || code === "deadlineExceeded";
 }
+
+/** Fails a task even if it exits with 0, because the program had not finished its work. */
+export const INTERRUPTED = "interrupted by a shutdown of the engine or host";
 
 /**
  * Describes an exit; the texts are Docker's. `cause` adds detail such as "out of memory". Source:

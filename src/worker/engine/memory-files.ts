@@ -28,84 +28,120 @@ export interface MemoryFile {
 /** Magic numbers of tmpfs and ramfs. Source: statfs(2). */
 const IN_MEMORY: readonly number[] = [0x01021994, 0x858458f6];
 
+/** Used for new tasks where possible. The default directory keeps the files that it already has. */
+export interface PreferredDirectory {
+  readonly path: string;
+  readonly accepts: (files: readonly MemoryFile[]) => Promise<boolean>;
+}
+
 /**
  * Stores task files that must never reach a disk. Each task has a private directory on tmpfs, which
  * is created atomically.
  */
 export class MemoryFiles {
   readonly #directory: string;
+  readonly #preferred: PreferredDirectory | undefined;
+  readonly #parents: readonly string[];
+  /** Parent directory by task id. */
+  readonly #parentOf = new Map<string, string>();
   /** Keeps `withdraw` from removing the empty directory that `provide` is about to use. */
   readonly #changes = new SerialQueue();
 
-  /** `directory` is private to this daemon and is created on first use. */
-  constructor(directory: string) {
+  /** Both directories are private to this daemon and are created on first use. */
+  constructor(directory: string, preferred?: PreferredDirectory) {
     this.#directory = directory;
+    this.#preferred = preferred;
+    this.#parents = preferred ? [preferred.path, directory] : [directory];
   }
 
+  /** Valid after `provide`. */
   pathOf(taskId: string, path: string): string {
-    return join(this.#directory, taskId, path);
+    return join(this.#parentOf.get(taskId) ?? this.#directory, taskId, path);
   }
 
-  /** Writes a task's files unless they exist. Only `owner` can read the directory. */
+  /** Writes a task's files unless all of them exist. Only `owner` can read the directory. */
   provide(taskId: string, files: readonly MemoryFile[], owner = 0): Promise<void> {
-    return this.#changes.run(() => this.#write(taskId, files, owner));
-  }
-
-  async #write(taskId: string, files: readonly MemoryFile[], owner: number): Promise<void> {
-    const taskDirectory = join(this.#directory, taskId);
-    if (await exists(taskDirectory)) return;
-    const temporary = `${taskDirectory}.new`;
-    try {
-      await this.#prepare();
-      await rm(temporary, { recursive: true, force: true });
-      await mkdir(temporary, { mode: 0o700 });
-      for (const { path, uid, gid, mode, data } of files) {
-        const target = join(temporary, path);
-        await mkdir(dirname(target), { recursive: true, mode: 0o755 });
-        await writeFile(target, data, { mode: 0o400 });
-        await chown(target, uid, gid);
-        await chmod(target, mode);
-      }
-      if (owner !== 0) await chown(temporary, owner, 0);
-      await rename(temporary, taskDirectory);
-    } catch (error) {
-      await rm(temporary, { recursive: true, force: true }).catch(() => undefined);
-      if (error instanceof OperationalError) throw error;
-      const text = `Cannot write secrets and configs in "${this.#directory}": ${messageOf(error)}`;
-      throw new OperationalError(failureCode(error), text, { cause: error });
-    }
+    return this.#changes.run(async () => {
+      const parent = await this.#chooseParent(taskId, files);
+      this.#parentOf.set(taskId, parent);
+      const paths = ["", ...files.map(({ path }) => path)];
+      const found = await Promise.all(paths.map((path) => exists(join(parent, taskId, path))));
+      if (found.includes(false)) await write(join(parent, taskId), files, owner);
+    });
   }
 
   async withdraw(taskId: string): Promise<void> {
-    await rm(join(this.#directory, taskId), { recursive: true, force: true });
-    // Fails while other tasks have files.
-    await this.#changes.run(() => rmdir(this.#directory).catch(() => undefined));
+    this.#parentOf.delete(taskId);
+    for (const parent of this.#parents) {
+      if (!(await exists(parent))) continue;
+      await rm(join(parent, taskId), { recursive: true, force: true });
+      // Fails while other tasks have files.
+      await this.#changes.run(() => rmdir(parent).catch(() => undefined));
+    }
   }
 
   /** Includes leftover temporary directories, so that they are swept like unknown tasks. */
   async taskIds(): Promise<readonly string[]> {
-    return readdir(this.#directory).catch(unlessExhausted<string[]>([]));
+    const lists = this.#parents.map((path) => readdir(path).catch(unlessExhausted<string[]>([])));
+    return (await Promise.all(lists)).flat();
   }
 
-  /** Creates the directory and verifies its owner, mode and file system. */
-  async #prepare(): Promise<void> {
-    await mkdir(dirname(this.#directory), { recursive: true, mode: 0o711 });
-    await mkdir(this.#directory, { mode: 0o711 }).catch(() => undefined); // Verified below.
-    const stats = await lstat(this.#directory);
-    const { uid: ownUid } = userInfo();
-    if (!stats.isDirectory() || stats.uid !== ownUid || (stats.mode & 0o022) !== 0) {
-      throw new OperationalError(
-        "failedPrecondition",
-        `Cannot write secrets and configs: "${this.#directory}" is not this daemon's own directory; remove it`,
-      );
+  /** Existing files stay where they are, because a container refers to their paths. */
+  async #chooseParent(taskId: string, files: readonly MemoryFile[]): Promise<string> {
+    for (const parent of this.#parents) if (await exists(join(parent, taskId))) return parent;
+    const preferred = this.#preferred;
+    return preferred && (await preferred.accepts(files)) ? preferred.path : this.#directory;
+  }
+}
+
+async function write(
+  taskDirectory: string,
+  files: readonly MemoryFile[],
+  owner: number,
+): Promise<void> {
+  const parent = dirname(taskDirectory);
+  const temporary = `${taskDirectory}.new`;
+  try {
+    await prepareParent(parent);
+    await rm(temporary, { recursive: true, force: true });
+    await mkdir(temporary, { mode: 0o700 });
+    for (const { path, uid, gid, mode, data } of files) {
+      const target = join(temporary, path);
+      await mkdir(dirname(target), { recursive: true, mode: 0o755 });
+      await writeFile(target, data, { mode: 0o400 });
+      await chown(target, uid, gid);
+      await chmod(target, mode);
     }
-    const { type } = await statfs(this.#directory);
-    if (!IN_MEMORY.includes(type)) {
-      throw new OperationalError(
-        "failedPrecondition",
-        `Cannot write secrets and configs: "${this.#directory}" is on a disk; start skeind with --memory-dir and a directory on a tmpfs`,
-      );
-    }
+    if (owner !== 0) await chown(temporary, owner, 0);
+    // An incomplete directory is replaced, not repaired: its owner may have put symlinks in it.
+    await rm(taskDirectory, { recursive: true, force: true });
+    await rename(temporary, taskDirectory);
+  } catch (error) {
+    await rm(temporary, { recursive: true, force: true }).catch(() => undefined);
+    if (error instanceof OperationalError) throw error;
+    const text = `Cannot write secrets and configs in "${parent}": ${messageOf(error)}`;
+    throw new OperationalError(failureCode(error), text, { cause: error });
+  }
+}
+
+/** Creates the directory and verifies its owner, mode and file system. */
+async function prepareParent(directory: string): Promise<void> {
+  await mkdir(dirname(directory), { recursive: true, mode: 0o711 });
+  await mkdir(directory, { mode: 0o711 }).catch(() => undefined); // Verified below.
+  const stats = await lstat(directory);
+  const { uid: ownUid } = userInfo();
+  if (!stats.isDirectory() || stats.uid !== ownUid || (stats.mode & 0o022) !== 0) {
+    throw new OperationalError(
+      "failedPrecondition",
+      `Cannot write secrets and configs: "${directory}" is not this daemon's own directory; remove it`,
+    );
+  }
+  const { type } = await statfs(directory);
+  if (!IN_MEMORY.includes(type)) {
+    throw new OperationalError(
+      "failedPrecondition",
+      `Cannot write secrets and configs: "${directory}" is on a disk; start skeind with --memory-dir and a directory on a tmpfs`,
+    );
   }
 }
 

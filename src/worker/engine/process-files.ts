@@ -20,7 +20,13 @@ export type ProcessState =
   | { readonly phase: "starting" }
   | { readonly phase: "running"; readonly programPid: number; readonly group: number }
   /** `group` is set if the process group may still have members and its id has not been reused. */
-  | { readonly phase: "ended"; readonly exitCode: number; readonly group: number | undefined };
+  | {
+      readonly phase: "ended";
+      readonly exitCode: number;
+      readonly group: number | undefined;
+      /** The task received SIGTERM, and the host has restarted since. */
+      readonly isInterrupted: boolean;
+    };
 
 /** Exit code for SIGKILL, the only exit that the wrapper cannot record. */
 const KILLED = 137;
@@ -35,6 +41,7 @@ const KILLED = 137;
  *            wrapper     boot id and /proc/PID/stat of the wrapper
  *            program     the same for the program
  *            exit        the program's exit code
+ *            terminated  exists if the wrapper received SIGTERM
  *     work/              default working directory of the program
  *     stdout.log stderr.log
  */
@@ -84,7 +91,9 @@ export class ProcessFiles {
     }
     // The kernel does not reuse a pid while a process group with that id has members.
     const group = holder === "other" ? undefined : wrapper.pid;
-    return { phase: "ended", exitCode: exit === "" ? KILLED : Number.parseInt(exit, 10), group };
+    const exitCode = exit === "" ? KILLED : Number.parseInt(exit, 10);
+    const isInterrupted = names.includes("terminated") && wrapper.bootId !== (await readBootId());
+    return { phase: "ended", exitCode, group, isInterrupted };
   }
 
   async remove(): Promise<void> {
@@ -117,14 +126,18 @@ async function holderOf(
   process: ProcessIdentity,
   uid: number | undefined,
 ): Promise<"same" | "other" | "none"> {
-  const bootId = await readText("/proc/sys/kernel/random/boot_id");
+  const bootId = await readBootId();
   const line = await readText(`/proc/${process.pid}/stat`);
-  const now = identityOf(`${bootId.trim()}\n${line}`);
-  if (process.bootId !== bootId.trim()) return "other";
+  const now = identityOf(`${bootId}\n${line}`);
+  if (process.bootId !== bootId) return "other";
   if (now === undefined) return "none";
   if (now.startTime !== process.startTime) return "other";
   if (uid !== undefined && uid !== (await ownerOf(process.pid))) return "other";
   return now.isDead ? "none" : "same";
+}
+
+async function readBootId(): Promise<string> {
+  return (await readText("/proc/sys/kernel/random/boot_id")).trim();
 }
 
 async function ownerOf(pid: number): Promise<number | undefined> {

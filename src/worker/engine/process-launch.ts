@@ -14,7 +14,8 @@ import { startProgram } from "./start-program.ts";
  * `mkdir claim` ensures that only one wrapper per task proceeds.
  *
  * The wrapper must survive the stop signal to record the exit code, so it traps every signal.
- * Unlike ignored signals, trapped signals are reset to their defaults in the program.
+ * Unlike ignored signals, trapped signals are reset to their defaults in the program. SIGTERM
+ * is recorded, because a host that shuts down sends it to every process.
  */
 const WRAPPER = `
 mkdir claim 2>/dev/null || exit 0
@@ -23,6 +24,7 @@ while [ $s -le 64 ]; do
   case $s in 9|1[7-9]|2[0-2]|3[23]) ;; *) trap : $s ;; esac
   s=$((s + 1))
 done
+trap 'true > terminated' TERM
 boot=/proc/sys/kernel/random/boot_id
 cat $boot /proc/$$/stat > wrapper.tmp && mv wrapper.tmp wrapper
 /bin/sh -c 'cat $0 /proc/$$/stat > program.tmp && mv program.tmp program && cd -P "$1" && shift && exec "$@"' $boot "$@"

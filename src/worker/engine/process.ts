@@ -24,6 +24,7 @@ import type { Clock } from "../../system/clock.ts";
 import { childController, withDeadline } from "../../system/async/deadline.ts";
 import { Wake } from "../../system/async/wake.ts";
 import {
+  INTERRUPTED,
   containerSpecOf,
   exitOf,
   type Engine,
@@ -33,7 +34,7 @@ import {
   type RunStatus,
 } from "./engine.ts";
 import { failureCode, unlessExhausted } from "./exhaustion.ts";
-import { MemoryFiles } from "./memory-files.ts";
+import { MemoryFiles, type PreferredDirectory } from "./memory-files.ts";
 import { ProcessFiles, type ProcessState, type StopPlan } from "./process-files.ts";
 import { ProcessLogs } from "./process-logs.ts";
 import { launch, planLaunch, signalOf } from "./process-launch.ts";
@@ -43,6 +44,7 @@ export interface ProcessOptions {
   readonly directory: string;
   /** Private tmpfs directory for secrets and configs. */
   readonly memoryDirectory: string;
+  readonly preferredMemoryDirectory?: PreferredDirectory | undefined;
   /** Variables that tasks inherit, such as PATH. */
   readonly environment: Readonly<Record<string, string>>;
   readonly clock: Clock;
@@ -73,8 +75,9 @@ export class ProcessEngine implements Engine {
   readonly #files: MemoryFiles;
   readonly #logs = new Map<string, ProcessLogs>();
 
-  constructor({ directory, memoryDirectory, environment, clock }: ProcessOptions) {
-    this.#files = new MemoryFiles(memoryDirectory);
+  constructor(options: ProcessOptions) {
+    const { directory, memoryDirectory, environment, clock } = options;
+    this.#files = new MemoryFiles(memoryDirectory, options.preferredMemoryDirectory);
     this.#directory = directory;
     this.#environment = environment;
     this.#clock = clock;
@@ -149,7 +152,7 @@ export class ProcessEngine implements Engine {
     );
     if (state.phase !== "ended") throw notPreparedError(task.id);
     killRest(state);
-    return exitOf(state.exitCode, undefined);
+    return exitOf(state.exitCode, state.isInterrupted ? INTERRUPTED : undefined);
   }
 
   async shutDown(task: Task, signal: AbortSignal): Promise<void> {

@@ -64,7 +64,7 @@ const STATES: readonly [label: string, state: object, expected: object][] = [
       ExitCode: 137,
       Health: { Status: "unhealthy", FailingStreak: 3 },
     },
-    { phase: "ended", cause: "unhealthy container" },
+    { phase: "ended", cause: "dockerexec: unhealthy container" },
   ],
   [
     "crashed between two health checks",

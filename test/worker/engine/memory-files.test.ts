@@ -83,3 +83,36 @@ test("MemoryFiles: withdrawing the last task does not fail a concurrent provide"
 
   t.deepEqual(await files.taskIds(), ["t200"]);
 });
+
+test("MemoryFiles: new tasks use the preferred directory, and existing tasks stay", async (t) => {
+  await inMemory(async (directory) => {
+    const [old, path] = [join(directory, "old"), join(directory, "new")];
+    await new MemoryFiles(old).provide("existing", [FILE]);
+    const files = new MemoryFiles(old, { path, accepts: async ([file]) => file === FILE });
+
+    await files.provide("existing", [FILE]);
+    await files.provide("accepted", [FILE]);
+    await files.provide("refused", [{ ...FILE }]);
+
+    const ids = await files.taskIds();
+    t.deepEqual(ids.map((id) => files.pathOf(id, "")).sort(), [
+      join(path, "accepted"),
+      join(old, "existing"),
+      join(old, "refused"),
+    ]);
+    for (const id of ids) await files.withdraw(id);
+    t.deepEqual(await files.taskIds(), []);
+  });
+});
+
+test("MemoryFiles: provide restores a deleted file", async (t) => {
+  await inMemory(async (directory) => {
+    const files = new MemoryFiles(join(directory, "n1"));
+    await files.provide("t1", [FILE]);
+    await rm(files.pathOf("t1", "0"));
+
+    await files.provide("t1", [FILE]);
+
+    t.is(await readFile(files.pathOf("t1", "0"), "utf8"), "sesame");
+  });
+});

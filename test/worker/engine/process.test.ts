@@ -296,6 +296,26 @@ test("process engine: a process with the same pid but another boot id is left al
   });
 });
 
+for (const [ending, isTerminated, isRebooted, error] of [
+  ["SIGTERM and a reboot", true, true, "task: interrupted by a shutdown of the engine or host"],
+  ["SIGTERM alone", true, false, undefined],
+  ["a reboot alone", false, true, undefined],
+] as const) {
+  test(`process engine: an exit with 0 and ${ending} ${error ? "fails" : "completes"}`, async (t) => {
+    await withEngine(async (engine, directory) => {
+      const task = engineTask(shell(isTerminated ? 'trap "exit 0" TERM; kill 0; sleep 9' : "true"));
+      await engine.prepare(task);
+      await engine.start(task, NEVER);
+      await engine.wait(task, NEVER);
+      const file = join(directory, task.id, "status/wrapper");
+      const ours = await readFile(file, "utf8");
+      if (isRebooted) await writeFile(file, ours.replace(/^[^\n]*/, "another-boot"));
+
+      t.like(await engine.wait(task, NEVER), { exitCode: 0, error });
+    });
+  });
+}
+
 test("process engine: two concurrent starts run the program once", async (t) => {
   await withEngine(async (engine, directory) => {
     const task = engineTask(shell("echo once; sleep 0.2"));

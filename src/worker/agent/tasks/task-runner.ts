@@ -49,6 +49,8 @@ export class TaskRunner {
   #dropped = false;
   /** The container may run even after the task has ended, and must then be stopped. */
   #hasLeftoverContainer = false;
+  /** The task was adopted in `ready`. Its container may have been pruned since, but has not run. */
+  #mustPrepareAgain = false;
   #currentWork:
     { readonly work: Work | "remove"; readonly controller: AbortController } | undefined;
   #failures = 0;
@@ -74,6 +76,7 @@ export class TaskRunner {
     this.#dropped = false;
     const managerStatus = task.status;
     const status = local?.status ?? managerStatus;
+    if (local === undefined) this.#mustPrepareAgain = status?.state === TaskState.READY;
     const desiredState = Math.max(local?.desiredState ?? 0, task.desiredState) as TaskState; // Both operands are task states.
     this.#task = { ...task, desiredState, status };
     if (managerStatus !== undefined && hasEnded(managerStatus) && !hasEnded(status))
@@ -207,6 +210,8 @@ export class TaskRunner {
         await permits.run(signal, () => engine.prepare(task, signal));
         return undefined;
       case "start":
+        if (this.#mustPrepareAgain) await permits.run(signal, () => engine.prepare(task, signal));
+        this.#mustPrepareAgain = false;
         await permits.run(signal, () => engine.start(task, signal));
         return undefined;
       case "shutDown":

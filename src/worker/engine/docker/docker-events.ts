@@ -11,7 +11,7 @@ import { pathOf, type DockerHttp } from "./docker-http.ts";
 export const TASK_ID_LABEL = "com.docker.swarm.task.id";
 
 /** Excludes exec events, which health checks may emit every second per container. */
-const WATCHED_EVENTS = ["start", "die", "destroy", "health_status"];
+const WATCHED_EVENTS = ["start", "kill", "die", "destroy", "health_status"];
 const RETRY_FIRST_MS = 100;
 const RETRY_MAX_MS = 2000;
 /** Wakes all watchers at this interval, in case an event was missed. */
@@ -52,6 +52,7 @@ export class DockerEvents {
   readonly #watchers = new Map<string, Set<Wake>>();
   readonly #startListeners = new Set<StartListener>();
   #isLost = false;
+  #streamNumber = 0;
 
   constructor({ http, owner, clock, log, onLost = () => undefined, onEvent }: EventsDeps) {
     this.#http = http;
@@ -65,6 +66,11 @@ export class DockerEvents {
   /** True from the end of an event stream until the next one opens. */
   get isLost(): boolean {
     return this.#isLost;
+  }
+
+  /** Increases when an event stream ends. An engine cannot restart while it is unchanged. */
+  get streamNumber(): number {
+    return this.#streamNumber;
   }
 
   /**
@@ -133,6 +139,7 @@ export class DockerEvents {
         for (const listener of this.#startListeners) listener(taskId);
       }
     } finally {
+      this.#streamNumber++;
       this.#isLost = !signal.aborted;
       if (this.#isLost) this.#wakeAll();
     }

@@ -54,6 +54,8 @@ export class DockerNetworks implements EngineNetworks {
   readonly localNames: LocalNames;
   readonly #http: DockerHttp;
   readonly #owner: string;
+  /** Overlays that the network sync maintains. It restores them after a prune. */
+  readonly #maintained = new Set<string>();
 
   constructor(http: DockerHttp, owner: string) {
     this.#http = http;
@@ -63,7 +65,9 @@ export class DockerNetworks implements EngineNetworks {
   }
 
   async list(signal: AbortSignal): Promise<readonly EngineNetwork[]> {
-    return (await this.#listOwn(signal)).map((json) => ({
+    const ownNetworks = await this.#listOwn(signal);
+    for (const json of ownNetworks) this.#maintained.add(json.at("Labels", NETWORK_LABEL).text());
+    return ownNetworks.map((json) => ({
       networkId: json.at("Labels", NETWORK_LABEL).text(),
       name: json.at("Name").text(),
       bridge: json.at("Options", BRIDGE_NAME).text(),
@@ -125,9 +129,11 @@ export class DockerNetworks implements EngineNetworks {
       Labels: { [NETWORK_LABEL]: networkId, [OWNER_LABEL]: this.#owner },
     };
     await this.#http.change({ method: "POST", path: "/networks/create", body }, signal);
+    this.#maintained.add(networkId);
   }
 
   async remove(networkId: string, signal: AbortSignal): Promise<void> {
+    this.#maintained.delete(networkId);
     const id = (await this.ids(signal)).get(networkId);
     if (id === undefined) return;
     try {
@@ -216,7 +222,7 @@ export class DockerNetworks implements EngineNetworks {
     for await (const event of events) if (event.at("Type").text() !== "") onChange();
   }
 
-  /** Returns the task's overlays that exist on this node. */
+  /** Returns the task's overlays that exist on this node. Throws a temporary error for a pruned one. */
   async joinedBy(task: Task, signal: AbortSignal): Promise<readonly JoinedNetwork[]> {
     const overlays = overlaysOf(task);
     if (overlays.length === 0) return [];
@@ -226,6 +232,11 @@ export class DockerNetworks implements EngineNetworks {
       const json = ownNetworks.find(
         (each) => each.at("Labels", NETWORK_LABEL).text() === networkId,
       );
+      if (!json && this.#maintained.has(networkId)) {
+        const name = network?.spec?.annotations?.name ?? networkId;
+        const text = `Network "${name}" was removed from this node's engine: waiting until it is restored`;
+        throw new OperationalError("unavailable", text);
+      }
       if (!json) return [];
       const gateways = gatewaysOf(json);
       const subnet = gateways.some(isIpv6) ? derivedSubnetOf(network?.driverState) : undefined;

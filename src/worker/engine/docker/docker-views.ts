@@ -1,3 +1,4 @@
+import { parseIsoTime } from "../../../base/iso-time.ts";
 import {
   PortConfig_Protocol,
   PortConfig_PublishMode,
@@ -32,6 +33,10 @@ export interface ContainerView {
   readonly cause: string | undefined;
   readonly health: "none" | "starting" | "healthy" | "unhealthy";
   readonly status: RunStatus;
+  /** Unix time of the last start. */
+  readonly startedAtMs?: number | undefined;
+  /** Host paths of the mounts. Absent if the container was not inspected. */
+  readonly mountSources?: readonly string[];
 }
 
 /** Parses the response to a container inspect. */
@@ -46,6 +51,11 @@ export function containerView(json: JsonView, taskIdLabel: string): ContainerVie
     exitCode,
     cause: causeOf(state, isFailing(json)),
     health,
+    startedAtMs: parseIsoTime(state.at("StartedAt").text()),
+    mountSources: json
+      .at("Mounts")
+      .items()
+      .map((mount) => mount.at("Source").text()),
     status: {
       container: makeContainerStatus({
         containerId: json.at("Id").text(),
@@ -66,7 +76,7 @@ export function createdView(id: string, taskId: string): ContainerView {
 /** A container that failed its health checks was stopped because of them. */
 function causeOf(state: JsonView, isUnhealthy: boolean): string | undefined {
   if (state.at("OOMKilled").isTrue()) return "out of memory";
-  if (isUnhealthy) return "unhealthy container";
+  if (isUnhealthy) return "dockerexec: unhealthy container"; // The text is Docker's.
   const error = state.at("Error").text();
   return error === "" ? undefined : error;
 }

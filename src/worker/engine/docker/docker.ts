@@ -1,4 +1,4 @@
-import { OperationalError, errorCodeOf, messageOf } from "../../../base/errors.ts";
+import { OperationalError, errorCodeOf } from "../../../base/errors.ts";
 import { TaskState } from "../../../model/generated/types.ts";
 import type {
   LogSubscriptionOptions,
@@ -17,6 +17,7 @@ import { DockerHttp, pathOf } from "./docker-http.ts";
 import { DockerNetworks } from "./docker-networks.ts";
 import { nodeDescription, type ContainerView } from "./docker-views.ts";
 import {
+  INTERRUPTED,
   containerSpecOf,
   exitOf,
   isTemporary,
@@ -30,7 +31,10 @@ import {
 import { ImagePulls } from "../create/image-pulls.ts";
 import { endpointsOf, nodeLocalEndpoints, nodeLocalOf, overlaysOf } from "./joined-networks.ts";
 import { NodeLocalNetworks, createdNetworksOf } from "./node-local-networks.ts";
-import { MemoryFiles } from "../memory-files.ts";
+import { needsPromptExit } from "../container-process.ts";
+import { ContainerStarts } from "../create/container-starts.ts";
+import { Interruptions } from "./interruptions.ts";
+import { MemoryFiles, type PreferredDirectory } from "../memory-files.ts";
 import { ContainerWatch } from "./container-watch.ts";
 import { createContainer, type CreateDeps } from "../create/create-container.ts";
 import { volumeWarnings } from "./volume-warnings.ts";
@@ -44,6 +48,7 @@ export interface DockerOptions {
   readonly owner: string;
   /** Private tmpfs directory for secrets and configs. The engine must see it at the same path. */
   readonly memoryDirectory: string;
+  readonly preferredMemoryDirectory?: PreferredDirectory | undefined;
   readonly clock: Clock;
   readonly log: Log;
   /** Awaited after the start of a container on an overlay, so that its networks are usable. */
@@ -75,6 +80,8 @@ export class DockerEngine implements Engine {
   readonly #nodeLocal: NodeLocalNetworks;
   readonly #attached: AttachedContainers;
   readonly #containers: ContainerWatch;
+  readonly #starts: ContainerStarts;
+  readonly #interruptions: Interruptions;
   readonly #lifetime = new AbortController();
   readonly #eventLoop: Promise<void>;
   /** Cached until the connection breaks: the engine may restart with other settings. */
@@ -91,7 +98,10 @@ export class DockerEngine implements Engine {
       owner,
       clock,
       log: this.#log,
-      onEvent: (event) => this.#containers.onEvent(event),
+      onEvent: (event) => {
+        this.#containers.onEvent(event);
+        if (event) this.#interruptions.onEvent(event);
+      },
       onLost: () => {
         this.#security = undefined;
         options.onDisconnected?.();
@@ -109,7 +119,15 @@ export class DockerEngine implements Engine {
     this.#attached = new AttachedContainers(this.#http, this.networks);
     const pulls = new ImagePulls(this.#http, clock);
     this.#createDeps = { http: this.#http, pulls, containers: this.#containers, log: this.#log };
-    this.#files = new MemoryFiles(memoryDirectory);
+    this.#files = new MemoryFiles(memoryDirectory, options.preferredMemoryDirectory);
+    this.#starts = new ContainerStarts({
+      ...this.#createDeps,
+      create: (task, signal) =>
+        this.#nodeLocal.use(task, signal, (labels) => this.#prepareContainer(task, labels, signal)),
+      discard: (taskId, signal) => this.#removeContainers(taskId, signal),
+      filesOf: (task) => this.#filePathsOf(task),
+    });
+    this.#interruptions = new Interruptions({ http: this.#http, events: this.#events, socketPath });
     this.#eventLoop = this.#events.run(this.#lifetime.signal);
   }
 
@@ -152,9 +170,7 @@ export class DockerEngine implements Engine {
   async prepare(task: Task, signal: AbortSignal): Promise<void> {
     const attachedId = AttachedContainers.idOf(task);
     if (attachedId !== undefined) return this.#attached.join(attachedId, task, signal);
-    await this.#nodeLocal.use(task, signal, (labels) =>
-      this.#prepareContainer(task, labels, signal),
-    );
+    await this.#starts.prepare(task, signal);
   }
 
   async #prepareContainer(
@@ -188,10 +204,9 @@ export class DockerEngine implements Engine {
       }
       return;
     }
-    const container =
-      this.#containers.cached(task.id) ?? (await this.#containers.get(task, signal));
-    this.#containers.forget(task.id);
-    if (container.phase === "created") await this.#startContainer(task, container, signal);
+    const startedId = await this.#starts.start(task, signal);
+    if (startedId !== undefined && overlaysOf(task).length > 0)
+      await this.#onStarted?.(startedId, signal);
     const now = await this.#containers.observe(task, ({ health }) => health !== "starting", signal);
     if (now.phase === "running" || now.health === "none") return; // `wait` reports an early exit.
     const { error } = exitOf(now.exitCode, now.cause);
@@ -206,7 +221,10 @@ export class DockerEngine implements Engine {
       const { exitCode, cause } = mayBeOutOfMemory(task, ended)
         ? await this.#containers.recheckExit(task, ended, signal)
         : ended;
-      return exitOf(exitCode, cause);
+      // The check can take until the engine is back, and such a task is replaced in any case.
+      const mayBeInterrupted = exitCode === 0 && cause === undefined && !needsPromptExit(task);
+      const isInterrupted = mayBeInterrupted && (await this.#interruptions.includes(ended, signal));
+      return exitOf(exitCode, isInterrupted ? INTERRUPTED : cause);
     }
     throw new OperationalError(
       "failedPrecondition",
@@ -226,6 +244,13 @@ export class DockerEngine implements Engine {
   }
 
   async remove(taskId: string, signal: AbortSignal): Promise<void> {
+    this.#starts.forget(taskId);
+    await this.#removeContainers(taskId, signal);
+    this.#interruptions.forget(taskId);
+    await this.#files.withdraw(taskId);
+  }
+
+  async #removeContainers(taskId: string, signal: AbortSignal): Promise<void> {
     this.#containers.forget(taskId);
     const { wake, release } = this.#events.watch(taskId);
     try {
@@ -237,10 +262,7 @@ export class DockerEngine implements Engine {
           allGone = (await this.#discard(id, signal)) && allGone;
           await this.#nodeLocal.release(createdNetworksOf(labels), signal);
         }
-        if (allGone) {
-          await this.#files.withdraw(taskId);
-          return;
-        }
+        if (allGone) return;
         await wake.wait(signal);
         signal.throwIfAborted();
       }
@@ -299,15 +321,9 @@ export class DockerEngine implements Engine {
     return (this.#security ??= engineSecurity(await this.#http.call({ path: "/info" }, signal)));
   }
 
-  async #startContainer(task: Task, { id }: ContainerView, signal: AbortSignal): Promise<void> {
-    try {
-      await this.#http.change({ method: "POST", path: `/containers/${id}/start` }, signal);
-      if (overlaysOf(task).length > 0) await this.#onStarted?.(id, signal);
-    } catch (error) {
-      if (signal.aborted) throw error;
-      const text = `starting container failed: ${messageOf(error)}`;
-      throw new OperationalError(errorCodeOf(error), text, { cause: error });
-    }
+  #filePathsOf(task: Task): readonly string[] {
+    const mounts = fileMounts(containerSpecOf(task));
+    return mounts.map((_, index) => this.#files.pathOf(task.id, String(index)));
   }
 
   /**

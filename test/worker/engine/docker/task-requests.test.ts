@@ -1,6 +1,6 @@
 import type { ServerResponse } from "node:http";
 import test, { type ExecutionContext } from "ava";
-import { TaskState, type Task } from "../../../../src/model/generated/types.ts";
+import { TaskState, makeTaskStatus, type Task } from "../../../../src/model/generated/types.ts";
 import { Condition } from "../../../../src/system/async/condition.ts";
 import { Semaphore } from "../../../../src/system/async/semaphore.ts";
 import { realClock } from "../../../../src/system/real/clock.ts";
@@ -24,6 +24,8 @@ class EngineScene {
   readonly task: Task;
   readonly engine: DockerEngine;
   hasImage = true;
+  /** Number of further containers that are removed just before their start. */
+  pruneCount = 0;
   state: object | undefined;
   events: ServerResponse | undefined;
   /** Delays an inspect response, whose content is already fixed. */
@@ -33,7 +35,8 @@ class EngineScene {
     this.task = { ...engineTask({ image }), desiredState: TaskState.RUNNING };
     server.handler = ({ url = "" }, response) => {
       const call = url.includes("/images/create") ? "pull" : /(\w+)(\?|$)/.exec(url)![1]!;
-      if (call === "events") (this.events = response).flushHeaders();
+      if (url.includes("/containers/json")) response.end("[]");
+      else if (call === "events") (this.events = response).flushHeaders();
       else void this.#respond(call === "json" ? "inspect" : call, response);
     };
     this.engine = new DockerEngine({
@@ -58,6 +61,11 @@ class EngineScene {
   async #respond(call: string, response: ServerResponse): Promise<void> {
     this.calls.push(call);
     if (call === "pull") this.hasImage = true;
+    if (call === "start" && this.pruneCount-- > 0) this.state = undefined;
+    if (call === "start" && !this.state) {
+      response.writeHead(404).end(JSON.stringify({ message: "No such container: c1" }));
+      return;
+    }
     if (call === "start") this.state = { Running: true, Pid: 7 };
     if (call === "create") {
       if (!this.hasImage) response.statusCode = 404;
@@ -81,6 +89,12 @@ async function setUp(t: ExecutionContext, image = DIGEST): Promise<EngineScene> 
   return scene;
 }
 
+function runnerOf({ engine, task }: EngineScene, report: (task: Task) => void): TaskRunner {
+  const permits = new Semaphore(1);
+  const deps = { ...context, engine, permits, isProvided: () => true, keep: () => undefined };
+  return new TaskRunner({ ...deps, report }, task.id);
+}
+
 for (const [kind, image, hasImage, before] of [
   ["a local digest", DIGEST, true, []],
   ["a missing digest", DIGEST, false, ["create", "inspect", "pull"]],
@@ -96,17 +110,7 @@ for (const [kind, image, hasImage, before] of [
       containerIds.set(status?.state, status?.container?.containerId);
       reported.changed();
     };
-    const runner = new TaskRunner(
-      {
-        ...context,
-        engine: scene.engine,
-        permits: new Semaphore(1),
-        isProvided: () => true,
-        keep: () => undefined,
-        report,
-      },
-      scene.task.id,
-    );
+    const runner = runnerOf(scene, report);
     runner.assign(scene.task);
     const stop = new AbortController();
     const running = runner.run(stop.signal);
@@ -133,6 +137,47 @@ test("DockerEngine: a container that ran between prepare and start does not run 
 
   t.false(scene.calls.includes("start"));
 });
+
+for (const moment of ["while it waits", "during the start request"] as const) {
+  test(`DockerEngine: a container that is pruned ${moment} is created again`, async (t) => {
+    const scene = await setUp(t);
+    await scene.engine.prepare(scene.task, NEVER);
+    if (moment === "while it waits") {
+      Object.assign(scene, { state: undefined, hasImage: false });
+      await scene.emit("destroy");
+    } else scene.pruneCount = 2;
+
+    await scene.engine.start(scene.task, NEVER);
+
+    t.like(scene.state, { Running: true });
+  });
+}
+
+test("DockerEngine: start fails if every new container is pruned", async (t) => {
+  const scene = Object.assign(await setUp(t), { pruneCount: Infinity });
+  await scene.engine.prepare(scene.task, NEVER);
+
+  await t.throwsAsync(scene.engine.start(scene.task, NEVER), { message: /No such container/ });
+});
+
+for (const [adopted, expected] of [
+  ["READY", "RUNNING"],
+  ["STARTING", "FAILED"],
+] as const) {
+  test(`TaskRunner: a task adopted in ${adopted} without its container becomes ${expected}`, async (t) => {
+    const scene = await setUp(t);
+    const task = { ...scene.task, status: makeTaskStatus({ state: TaskState[adopted] }) };
+    const stop = new AbortController();
+    const runner = runnerOf(scene, ({ status }) => {
+      if ((status?.state ?? 0) >= TaskState.RUNNING) stop.abort();
+    });
+
+    runner.assign(task);
+    await runner.run(stop.signal);
+
+    t.is(runner.task?.status?.state, TaskState[expected]);
+  });
+}
 
 for (const hasImage of [true, false]) {
   test(`DockerEngine: adopts an existing container whose image ${hasImage ? "exists" : "is gone"}`, async (t) => {
