@@ -2,8 +2,8 @@
 #   docker build -f deploy/Dockerfile --build-arg SKEIN_COMMIT=$(git rev-parse --short HEAD) -t skein .
 #   docker run -d --name skeind --network host --restart always \
 #     -v /var/run/docker.sock:/var/run/docker.sock -v skein:/var/lib/skein -v /run/skein:/run/skein \
-#     -v /dev/shm/skein:/dev/shm/skein skein
-# /dev/shm/skein holds the tasks' secrets. The host's engine must see it at the same path.
+#     -v /run/skein-tasks:/run/skein-tasks -v /dev/shm/skein:/dev/shm/skein skein
+# The last two hold the tasks' secrets (docs/skeind.md). The host's engine must see them at the same paths.
 # This node cannot create overlay networks. For those, install skeind on the host (docs/install.md).
 ARG NODE_IMAGE=node:24-trixie-slim
 

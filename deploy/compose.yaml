@@ -17,6 +17,7 @@ services:
       [
         "m1:/var/lib/skein",
         "/var/run/docker.sock:/var/run/docker.sock",
+        "/run/skein-tasks:/run/skein-tasks",
         "/dev/shm/skein:/dev/shm/skein",
       ]
     networks: { trial: { ipv4_address: 10.99.0.11 } }
@@ -28,6 +29,7 @@ services:
       [
         "m2:/var/lib/skein",
         "/var/run/docker.sock:/var/run/docker.sock",
+        "/run/skein-tasks:/run/skein-tasks",
         "/dev/shm/skein:/dev/shm/skein",
       ]
     networks: { trial: { ipv4_address: 10.99.0.12 } }
@@ -39,6 +41,7 @@ services:
       [
         "m3:/var/lib/skein",
         "/var/run/docker.sock:/var/run/docker.sock",
+        "/run/skein-tasks:/run/skein-tasks",
         "/dev/shm/skein:/dev/shm/skein",
       ]
     networks: { trial: { ipv4_address: 10.99.0.13 } }

@@ -29,6 +29,8 @@ export interface DaemonOptions extends BoardOptions {
    * Directory for task secrets and configs. Must be a tmpfs that the engine sees at the same path.
    */
   readonly memoryDirectory: string;
+  /** Replaces `memoryDirectory` for new tasks where it is usable. Absent with `--memory-dir`. */
+  readonly preferredMemoryDirectory?: string;
   /** Overrides the machine's hostname in the cluster. */
   readonly hostname: string | undefined;
   readonly labels: Readonly<Record<string, string>>;
@@ -47,6 +49,10 @@ export interface DaemonOptions extends BoardOptions {
     readonly electionTicks: number;
   };
 }
+
+/** Not inside /run/skein, which containers mount to reach the API. */
+const RUNTIME_DIRECTORY = "/run/skein-tasks";
+const SHARED_MEMORY_DIRECTORY = "/dev/shm/skein";
 
 const LOG_LEVEL = new Option("--log-level <level>", "minimum log level")
   .choices(["debug", "info", "warn", "error"])
@@ -81,8 +87,8 @@ export function daemonCommand(version: string, run: Run): Command {
     .option("--docker-socket <path>", "the Docker Engine's socket", "/var/run/docker.sock")
     .option(
       "--memory-dir <path>",
-      "directory for the secrets and configs of running tasks; must be a tmpfs that the Docker Engine sees at the same path",
-      "/dev/shm/skein",
+      "directory for the secrets and configs of running tasks; must be a tmpfs that the Docker Engine sees at the same path " +
+        `(default: ${RUNTIME_DIRECTORY} where possible, else ${SHARED_MEMORY_DIRECTORY})`,
     )
     .option(
       "--hostname <name>",
@@ -198,7 +204,7 @@ interface RawOptions {
   readonly tlskey?: string;
   readonly engine?: DaemonOptions["engine"];
   readonly dockerSocket: string;
-  readonly memoryDir: string;
+  readonly memoryDir?: string;
   readonly hostname?: string;
   readonly label: readonly string[];
   readonly logLevel: string;
@@ -231,7 +237,8 @@ function readOptions(command: Command): DaemonOptions {
     ...(raw.group !== undefined && { socketGroup: raw.group }),
     engine: raw.engine,
     dockerSocket: raw.dockerSocket,
-    memoryDirectory: raw.memoryDir,
+    memoryDirectory: raw.memoryDir ?? SHARED_MEMORY_DIRECTORY,
+    ...(raw.memoryDir === undefined && { preferredMemoryDirectory: RUNTIME_DIRECTORY }),
     hostname: raw.hostname,
     labels: Object.fromEntries(raw.label.map((text) => parseLabel(text, command))),
     logLevel: raw.logLevel,

@@ -17,10 +17,14 @@ async function filesWithMark(...paths: readonly string[]): Promise<string[]> {
   return code === 0 ? stdout.trimEnd().split("\n") : [];
 }
 
+function tmpfsOf({ host }: Daemon): string {
+  return `/proc/${host.record.anchorPid}/root/run/skein-tasks`;
+}
+
 /** Lists the task directories in a daemon's tmpfs. */
 async function tmpfsEntries(daemon: Daemon): Promise<readonly string[]> {
   const info = await daemon.get<{ readonly Swarm: { readonly NodeID: string } }>("/info");
-  return readdir(join("/dev/shm/skein", info?.Swarm.NodeID ?? "unknown")).catch(() => []);
+  return readdir(join(tmpfsOf(daemon), info?.Swarm.NodeID ?? "unknown")).catch(() => []);
 }
 
 async function readInContainer(daemon: Daemon, container: string): Promise<string> {
@@ -62,6 +66,7 @@ rigTest(
     for (const { host, stateDirectory, logFile } of cluster.daemons) {
       t.deepEqual(await filesWithMark(stateDirectory, logFile, host.directory), []);
     }
+    t.deepEqual(await filesWithMark("/dev/shm/skein"), []); // logind's RemoveIPC cleans /dev/shm.
     t.false((await worker.host.docker("inspect", container)).includes(MARK));
     t.false((await manager.must("secret", "inspect", "pass")).includes(MARK));
 
@@ -82,7 +87,7 @@ rigTest(
     await until("the secret files are removed", async () => {
       return (await tmpfsEntries(worker)).length === 0;
     });
-    t.deepEqual(await filesWithMark("/dev/shm/skein"), []);
+    t.deepEqual(await filesWithMark(tmpfsOf(worker), "/dev/shm/skein"), []);
     await manager.must("secret", "rm", "pass");
   },
 );

@@ -41,3 +41,13 @@ test("daemon options: remote container access is on unless --no-remote-container
   t.true((await optionsOf())?.remoteContainers);
   t.false((await optionsOf("--no-remote-containers"))?.remoteContainers);
 });
+
+test("daemon options: --memory-dir replaces both default directories", async (t) => {
+  const memoryDirectory = "/dev/shm/skein";
+
+  t.like(await optionsOf(), { memoryDirectory, preferredMemoryDirectory: "/run/skein-tasks" });
+  t.like(await optionsOf("--memory-dir", memoryDirectory), {
+    memoryDirectory,
+    preferredMemoryDirectory: undefined,
+  });
+});

@@ -13,6 +13,7 @@ import type { Engine } from "../../worker/engine/engine.ts";
 import { ProcessEngine } from "../../worker/engine/process.ts";
 import type { DaemonOptions } from "../daemon-options.ts";
 import type { EngineKind } from "./engine-kind.ts";
+import { runtimeDirectory } from "./runtime-directory.ts";
 import { ENGINE_MISSING_LABEL, SKEIN_LABEL } from "../../model/labels/engine-kind.ts";
 import {
   NO_NETWORKS_LABEL,
@@ -40,13 +41,17 @@ export function openEngine(
     readonly onDisconnected?: DockerOptions["onDisconnected"];
   },
 ): Engine {
-  const memoryDirectory = join(options.memoryDirectory, nodeId);
-  if (kind === "docker") {
-    const socketPath = options.dockerSocket;
-    return new DockerEngine({ ...deps, socketPath, owner: nodeId, memoryDirectory });
-  }
+  const { preferredMemoryDirectory: preferred } = options;
+  const socketPath = kind === "docker" ? options.dockerSocket : undefined;
+  const directories = {
+    memoryDirectory: join(options.memoryDirectory, nodeId),
+    preferredMemoryDirectory:
+      preferred === undefined ? undefined : runtimeDirectory(preferred, nodeId, socketPath),
+  };
+  if (socketPath !== undefined)
+    return new DockerEngine({ ...deps, ...directories, socketPath, owner: nodeId });
   const directory = join(options.stateDirectory, "processes");
-  return new ProcessEngine({ ...deps, directory, memoryDirectory });
+  return new ProcessEngine({ ...deps, ...directories, directory });
 }
 
 export { NO_NETWORKS_LABEL };
