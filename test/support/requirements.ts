@@ -1,11 +1,11 @@
 import { accessSync, constants, readFileSync } from "node:fs";
-import { networkInterfaces } from "node:os";
+import { getPriority, networkInterfaces } from "node:os";
 import { delimiter, join } from "node:path";
 import test, { type ExecutionContext } from "ava";
 import { MIN_DOCKER_CLI, hasRecentDocker } from "./docker-version.ts";
 
 type Program = "bash" | "docker" | "openssl" | "prlimit";
-export type Requirement = "root" | "CAP_SYS_ADMIN" | "IPv6" | Program;
+export type Requirement = "root" | "CAP_SYS_ADMIN" | "IPv6" | "a nice value below 19" | Program;
 
 type Register = (title: string, body: (t: ExecutionContext) => void | Promise<void>) => void;
 
@@ -32,6 +32,7 @@ function isMet(requirement: Requirement): boolean {
   if (requirement === "CAP_SYS_ADMIN") return mayMount();
   if (requirement === "IPv6") return hasIpv6Loopback();
   if (requirement === "docker") return hasRecentDocker();
+  if (requirement === "a nice value below 19") return getPriority() < 19;
   return (process.env["PATH"] ?? "")
     .split(delimiter)
     .some((folder) => isExecutable(join(folder, requirement)));

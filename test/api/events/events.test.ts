@@ -103,7 +103,8 @@ test("events: since replays filtered history, and until ends the stream", async 
   t.deepEqual(await past({ container: ["web"] }), []);
 });
 
-test("events: merges engine events without splitting lines", async (t) => {
+// Serial: the engine shares this event loop, and must answer the version ping within 2 s.
+test.serial("events: merges engine events without splitting lines", async (t) => {
   await using engine = await StandInEngine.open("1.41");
   await using scene = await ApiScene.open(engine.socket);
   await scene.post("/swarm/init", { ListenAddr: "0.0.0.0:2377" });

@@ -3,6 +3,7 @@ import { once } from "node:events";
 import { readdirSync } from "node:fs";
 import { getPriority } from "node:os";
 import test, { type ExecutionContext } from "ava";
+import { testNeeding } from "../../support/requirements.ts";
 
 const TUNING = new URL("../../../src/system/real/v8-tuning.js", import.meta.url).href;
 
@@ -36,15 +37,21 @@ async function startManager(t: ExecutionContext, ...options: string[]) {
   };
 }
 
-test("tuneV8: a manager lowers the priority of four threads once its heap is large", async (t) => {
-  const manager = await startManager(t);
-  t.deepEqual(manager.lowered(), []);
+/** No thread can get a lower priority than 19. */
+const withHeadroom = testNeeding("a nice value below 19");
 
-  await manager.grow();
+withHeadroom(
+  "tuneV8: a manager lowers the priority of four threads once its heap is large",
+  async (t) => {
+    const manager = await startManager(t);
+    t.deepEqual(manager.lowered(), []);
 
-  t.is(manager.lowered().length, 4);
-  t.is(getPriority(manager.pid), getPriority());
-});
+    await manager.grow();
+
+    t.is(manager.lowered().length, 4);
+    t.is(getPriority(manager.pid), getPriority());
+  },
+);
 
 test("tuneV8: with another size of V8's pool, all threads keep their priority", async (t) => {
   const manager = await startManager(t, "--v8-pool-size=1");
