@@ -52,6 +52,21 @@ rigTest("rig: containers survive an engine crash but not a host crash", async (t
   await host.docker("start", "sleeper");
 });
 
+rigTest(
+  "rig: hosts use neither the proxy nor the runtime directory of a login session",
+  async (t) => {
+    const saved = process.env;
+    t.teardown(() => void (process.env = saved));
+    process.env = { ...saved, http_proxy: "http://127.0.0.1:1", XDG_RUNTIME_DIR: "/run/user/0" };
+    await using rig = await Rig.up({ hosts: 1 });
+    const host = rig.host(1);
+    await host.docker("run", "--detach", "--name", "sleeper", IMAGE, "sleep", "1000");
+
+    t.is(await host.docker("exec", "sleeper", "echo", "hello"), "hello");
+    t.notRegex(await host.exec(["env"]), /^http_proxy=/m);
+  },
+);
+
 rigTest("rig: a newer engine runs alongside the installed version", async (t) => {
   await using rig = await Rig.up({ hosts: [{ engine: "local" }, { engine: "newer" }] });
   const [older, newer] = [rig.host(1), rig.host(2)];

@@ -1,4 +1,4 @@
-import { mkdtempSync, rmSync } from "node:fs";
+import { mkdtempSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import test, { type ExecutionContext } from "ava";
@@ -25,6 +25,7 @@ import { realEntropy } from "../../src/system/real/entropy.ts";
 import { realLog } from "../../src/system/real/log.ts";
 import { ControlService } from "../../src/wire/generated/services.ts";
 import { reserveLoopbackNetwork } from "../support/addresses.ts";
+import { removeWithProcesses } from "../support/leftovers.ts";
 
 // Runs in-process daemons with real disks, TLS and task processes, on loopback addresses unique to
 // this test run.
@@ -66,7 +67,7 @@ async function boot(number: number, path: string): Promise<Machine> {
 
 function newMachine(t: ExecutionContext, number: number): Promise<Machine> {
   const path = mkdtempSync(join(tmpdir(), "skein-daemon-"));
-  t.teardown(() => rmSync(path, { recursive: true, force: true }));
+  t.teardown(() => removeWithProcesses(path));
   return boot(number, path);
 }
 

@@ -1,5 +1,5 @@
 import { setMaxListeners } from "node:events";
-import { mkdtempSync, readFileSync, rmSync } from "node:fs";
+import { mkdtempSync, readFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { ExecutionContext } from "ava";
@@ -33,6 +33,7 @@ import { realLog } from "../../src/system/real/log.ts";
 import type { UnaryMethod } from "../../src/system/rpc.ts";
 import { ControlService } from "../../src/wire/generated/services.ts";
 import { reserveLoopbackNetwork } from "../support/addresses.ts";
+import { removeWithProcesses } from "../support/leftovers.ts";
 
 // As in skeind: many loops share one abort signal.
 setMaxListeners(0);
@@ -92,7 +93,7 @@ export class Machine {
     });
     t.teardown(async () => {
       await Promise.all(machines.map((machine) => machine.stop()));
-      for (const { path } of machines) rmSync(path, { recursive: true, force: true });
+      for (const { path } of machines) removeWithProcesses(path);
     });
     for (const machine of machines) await machine.start();
     return machines;

@@ -1,5 +1,7 @@
-import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { execFileSync } from "node:child_process";
+import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { setTimeout } from "node:timers/promises";
 import test, { type ExecutionContext } from "ava";
 import { canShareWorker, writeGroups } from "../../tools/test/groups.ts";
 import { Report } from "../../tools/test/report.ts";
@@ -7,6 +9,7 @@ import { runStep } from "../../tools/test/run-step.ts";
 import { runSteps } from "../../tools/test/schedule.ts";
 import type { Step } from "../../tools/test/step.ts";
 import { stepsOf, testFiles } from "../../tools/test/suites.ts";
+import { startTimeOf } from "../e2e/rig/processes.ts";
 
 /** Writes compiled test files into a new folder where ava finds groups. Returns the folder. */
 function writeFiles(t: ExecutionContext, files: Readonly<Record<string, string>>): string {
@@ -23,14 +26,15 @@ function writeFiles(t: ExecutionContext, files: Readonly<Record<string, string>>
 async function runGroup(
   t: ExecutionContext,
   files: Readonly<Record<string, string>>,
-  { allowSkips = true } = {},
+  { allowSkips = true, signal = new AbortController().signal } = {},
 ): Promise<{ readonly passed: boolean; readonly output: string }> {
   const folder = writeFiles(t, files);
   const members = Object.keys(files).map((name) => join(folder, name));
   const groups = writeGroups(members, join(folder, "groups"));
   const lines: string[] = [];
   const report = new Report((line) => lines.push(line));
-  await runStep({ name: "group", kind: "group", command: ["ava", ...groups], cores: 1 }, report);
+  const step: Step = { name: "group", kind: "group", command: ["ava", ...groups], cores: 1 };
+  await runStep(step, report, undefined, signal);
   const passed = report.finish({ allowSkips });
   return { passed, output: lines.join("\n") };
 }
@@ -79,6 +83,42 @@ test("runner: one line explains skipped tests, and they fail the run only with -
     /\nSkipped tests: 1 in .*\/a \(needs root\)\n1 passed, 0 failed, 1 skipped$/,
   );
   t.false((await runGroup(t, files, { allowSkips: false })).passed);
+});
+
+test("runner: an interrupted step leaves no process and no temporary file", async (t) => {
+  const record = join(writeFiles(t, {}), "record.json");
+  const hanging = `
+    import { spawn } from "node:child_process";
+    import { renameSync, writeFileSync } from "node:fs";
+    import { tmpdir } from "node:os";
+    test("hangs", () => new Promise(() => {
+      const task = spawn("sleep", ["1000"], { detached: true, cwd: tmpdir(), env: { PATH: process.env.PATH } });
+      const daemon = spawn("sleep", ["1000"], { detached: true });
+      writeFileSync("${record}.draft", JSON.stringify([tmpdir(), task.pid, daemon.pid]));
+      renameSync("${record}.draft", "${record}");
+    }));`;
+  const interrupt = new AbortController();
+  const run = runGroup(t, { "a.test.js": hanging }, { signal: interrupt.signal });
+  while (!existsSync(record)) await setTimeout(20);
+  interrupt.abort();
+
+  t.false((await run).passed);
+  const [directory, ...pids] = JSON.parse(readFileSync(record, "utf8")) as [string, ...number[]];
+  t.false(existsSync(directory));
+  while (pids.some((pid) => startTimeOf(pid) !== undefined)) await setTimeout(20);
+});
+
+test("environment: tests inherit neither client settings nor a TMPDIR too long for sockets", (t) => {
+  const kept = { SEED: "7", SKEIN_HOSTS: "5", https_proxy: "for apt and npm" };
+  const removed = { DOCKER_TLS_VERIFY: "1", SKEIN_HOST: "unix://none", FORCE_COLOR: "1" };
+  const print = ["--eval", "process.stdout.write(JSON.stringify(process.env))"];
+  const output = execFileSync(
+    process.execPath,
+    ["--import", "./build/test/support/environment.js", ...print],
+    { encoding: "utf8", env: { ...kept, ...removed, TMPDIR: `/tmp/${"long".repeat(20)}` } },
+  );
+
+  t.deepEqual(JSON.parse(output), { ...kept, TMPDIR: "/tmp" });
 });
 
 test("canShareWorker: hooks, snapshots, top-level awaits and real I/O, also in a helper, need their own worker", (t) => {

@@ -1,7 +1,11 @@
 import { spawn } from "node:child_process";
 import { once } from "node:events";
+import { chmodSync, mkdtempSync } from "node:fs";
+import { join } from "node:path";
 import { createInterface } from "node:readline";
 import type { Readable } from "node:stream";
+import { shortTmpdir } from "../../test/support/environment.ts";
+import { removeWithProcesses } from "../../test/support/leftovers.ts";
 import { FileResults, type AvaEvent } from "./file-results.ts";
 import type { Report } from "./report.ts";
 import type { Step } from "./step.ts";
@@ -14,17 +18,34 @@ export interface Runtime {
 
 const EVENTS_FD = 3;
 
-/** Runs a step and adds its results to the report. */
+/** Runs a step and adds its results to the report. Removes the files and processes that it leaves. */
 export async function runStep(
   step: Step,
   report: Report,
   { node, env }: Runtime = { node: process.execPath, env: {} },
+  signal?: AbortSignal,
 ): Promise<void> {
   const startMs = performance.now();
   const [program = "", ...args] = step.command;
+  const directory = mkdtempSync(join(shortTmpdir("skein-XXXXXX"), "skein-"));
+  // Like /tmp: some tests run programs as another user.
+  chmodSync(directory, 0o1777);
   const child = spawn(node, [`node_modules/.bin/${program}`, ...args], {
     stdio: ["ignore", "pipe", "pipe", "pipe"],
-    env: { ...process.env, ...env, AVA_EVENTS_FD: String(EVENTS_FD) },
+    env: { ...process.env, ...env, TMPDIR: directory, AVA_EVENTS_FD: String(EVENTS_FD) },
+  });
+  // On SIGINT, ava names the unfinished tests and ends its workers.
+  const interrupt = (): boolean => child.kill("SIGINT");
+  signal?.addEventListener("abort", interrupt);
+  // Before "close", which a leftover process delays while it keeps the output open.
+  child.once("exit", () => {
+    signal?.removeEventListener("abort", interrupt);
+    try {
+      removeWithProcesses(directory);
+    } catch (error) {
+      // An interrupted test may have left a mount.
+      console.error(`Cannot remove ${directory}: ${String(error)}`);
+    }
   });
   const linesOf = (descriptor: number, onLine: (line: string) => void): void => {
     createInterface(child.stdio[descriptor] as Readable).on("line", onLine);

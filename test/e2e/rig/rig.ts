@@ -1,3 +1,4 @@
+import "../../support/environment.ts";
 import { readFile, rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { Host, type HostRecord } from "./host.ts";
@@ -41,7 +42,7 @@ export class Rig {
   /** Sets up hosts and starts their engines; installs missing Debian packages. Needs root. */
   static async up({ hosts, tags = [], kept = false, protocols }: RigSpec): Promise<Rig> {
     await installMissing();
-    await sweepStale(clear);
+    await Rig.removeAbandoned();
     const specs: readonly HostSpec[] =
       typeof hosts === "number" ? Array.from({ length: hosts }, () => ({})) : hosts;
     const slot = await claimSlot({ kept });
@@ -84,6 +85,11 @@ export class Rig {
       await writeFile(join(directoryOf(slot), "rig.json"), JSON.stringify(saved));
       return new Rig(slot, network, newHosts);
     }
+  }
+
+  /** Takes down the rigs whose owner has died. */
+  static removeAbandoned(): Promise<void> {
+    return sweepStale(clear);
   }
 
   /** Finds a rig that another process has set up. */
