@@ -14,18 +14,27 @@ export async function importImage(
   extraTags: readonly string[] = [],
 ): Promise<void> {
   const archive = await imageArchive();
-  for (const reference of [IMAGE, ...extraTags]) {
-    const [repository = "", tag = "latest"] = reference.split(":");
-    const query = new URLSearchParams({ fromSrc: "-", repo: repository, tag });
-    query.append("changes", 'CMD ["sleep","3600"]');
-    query.append("changes", "ENV PATH=/bin");
-    await post(socketPath, `/images/create?${query.toString()}`, archive);
-  }
+  for (const reference of [IMAGE, ...extraTags])
+    await importArchive(socketPath, reference, archive);
+}
+
+/** Imports a root file system that has its programs in /bin. */
+export async function importArchive(
+  socketPath: string,
+  reference: string,
+  archive: Buffer,
+): Promise<void> {
+  const [repository = "", tag = "latest"] = reference.split(":");
+  const query = new URLSearchParams({ fromSrc: "-", repo: repository, tag });
+  query.append("changes", 'CMD ["sleep","3600"]');
+  query.append("changes", "ENV PATH=/bin");
+  await post(socketPath, `/images/create?${query.toString()}`, archive);
 }
 
 let cachedArchive: Promise<Buffer> | undefined;
 
-function imageArchive(): Promise<Buffer> {
+/** Returns the root file system of `IMAGE` as a tar archive. */
+export function imageArchive(): Promise<Buffer> {
   cachedArchive ??= buildArchive();
   return cachedArchive;
 }
@@ -41,7 +50,7 @@ async function buildArchive(): Promise<Buffer> {
     const tree = join(cache, `busybox-${process.pid}`);
     await mkdir(tree, { recursive: true });
     const script = [
-      "set -e",
+      "set -e; umask 022; chmod 755 .",
       'mkdir -p bin tmp etc root var/run; chmod 1777 tmp; cp "$1" bin/busybox',
       "for applet in $(bin/busybox --list); do [ -e bin/$applet ] || ln -s busybox bin/$applet; done",
       "echo root:x:0:0:root:/root:/bin/sh > etc/passwd; echo nobody:x:65534:65534::/:/bin/sh >> etc/passwd",
