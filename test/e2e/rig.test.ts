@@ -63,7 +63,7 @@ rigTest(
     await host.docker("run", "--detach", "--name", "sleeper", IMAGE, "sleep", "1000");
 
     t.is(await host.docker("exec", "sleeper", "echo", "hello"), "hello");
-    t.notRegex(await host.exec(["env"]), /^http_proxy=/m);
+    t.notRegex(await host.exec(["env"]), /^(http_proxy|TMPDIR)=/m);
   },
 );
 

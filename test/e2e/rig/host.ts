@@ -64,10 +64,10 @@ exec sleep infinity >&-`;
 
 /**
  * Enters a cgroup and a directory, then execs the remaining arguments. A host reaches no proxy, and
- * its private /run lacks the directory of a login session, where containerd would put its files.
+ * its private /run or root file system lacks the directories where containerd would put its files.
  */
 const ENTER_SCRIPT = `echo $$ > "$1/cgroup.procs"; cd "$2"; shift 2
-unset http_proxy https_proxy all_proxy HTTP_PROXY HTTPS_PROXY ALL_PROXY XDG_RUNTIME_DIR
+unset http_proxy https_proxy all_proxy HTTP_PROXY HTTPS_PROXY ALL_PROXY XDG_RUNTIME_DIR TMPDIR
 exec "$@"`;
 
 /** A rig host: a set of namespaces with an address on the rig's network and a Docker Engine. */
