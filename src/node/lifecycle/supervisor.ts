@@ -28,6 +28,7 @@ import {
   type RunningMember,
 } from "../membership/start-member.ts";
 import type { NodeState } from "../state/state-file.ts";
+import { FaultReporter } from "./fault-reporter.ts";
 import { undoJoin } from "./undo-join.ts";
 import { finishLeave, recordLeave } from "./finish-leave.ts";
 
@@ -52,6 +53,7 @@ export class Supervisor {
   readonly #deps: DaemonDeps;
   readonly #progress = new Condition();
   readonly #retryTimer: RetryTimer;
+  readonly #faults: FaultReporter;
   /** Aborts a leave on shutdown. A client that disconnects does not abort it. */
   readonly #stopping = new AbortController();
   #phase: Phase = { kind: "outside" };
@@ -63,6 +65,7 @@ export class Supervisor {
 
   constructor(deps: DaemonDeps) {
     this.#deps = deps;
+    this.#faults = new FaultReporter(deps, () => this.#phase);
     const onTimer = (): void => void this.transitions.run(() => this.#retry());
     this.#retryTimer = new RetryTimer(deps.clock, onTimer);
   }
@@ -318,6 +321,8 @@ export class Supervisor {
     this.#progress.changed();
     this.#deps.log.error("this node's membership failed", { error });
     if (!(error instanceof StorageFailure)) return;
+    const fault = `disk failure: ${error.message}`;
+    void this.#faults.report(running.member, fault, this.#stopping.signal);
     // An `init` or `join` in progress reports the failure and rolls back. No retry is needed then.
     await this.transitions.idle();
     if (this.running !== running) return;
