@@ -3,11 +3,13 @@ import {
   Mount_Type,
   TaskState,
   makeContainerSpec,
+  makeEngineDescription,
   makeMount,
   makePlacement,
   makeTaskStatus,
   type Task,
 } from "../../src/model/generated/types.ts";
+import { ENGINE_MISSING_LABEL } from "../../src/model/labels/engine-kind.ts";
 import { timestampOf } from "../../src/model/time.ts";
 import { webService } from "../manager/support/cluster.ts";
 import { node } from "../support/build.ts";
@@ -81,6 +83,19 @@ test.serial("board: a dropped replacement does not hide the task that stayed", a
 
   t.deepEqual(await scene.problems(), []);
   t.like(scene.board.service("db").lanes, [{ waitsFor: "" }]);
+});
+
+test.serial("board: a node that reported a disk failure is not called silent", async (t) => {
+  const scene = new BoardScene(1, [node("n1"), node("n2")]);
+  const engine = makeEngineDescription({
+    labels: { [ENGINE_MISSING_LABEL]: "disk failure: full" },
+  });
+  await scene.setNode("n2", (old) => ({ ...old, description: { ...old.description!, engine } }));
+  await scene.killNode("n2");
+
+  t.like(await scene.problems(), [
+    { detail: "Its last report: disk failure: full.", command: "skein doctor" },
+  ]);
 });
 
 const POWER_CUT = "task: non-zero exit (255)";

@@ -3,6 +3,7 @@ import { ageText, bytesText, counted, figure } from "../../model/board/text.ts";
 import { NodeStatus_State } from "../../model/generated/types.ts";
 import { canonicalIp } from "../../model/ip-address.ts";
 import { timestampMs } from "../../model/time.ts";
+import { ENGINE_MISSING_LABEL } from "../../model/labels/engine-kind.ts";
 import { nodeName } from "../orchestrator/explain/cluster-view.ts";
 import { largestUser, networkRemedy } from "./network-remedy.ts";
 import { nodeArgument } from "./rows.ts";
@@ -139,11 +140,19 @@ function downProblem(
   // The store has only the time of the node's latest change.
   const age = ageText(nowMs - timestampMs(tx.nodes.get(id)?.meta?.updatedAt));
   const argument = nodeArgument(tx, id);
-  return {
+  const problem = {
     key: `down/${id}`,
     tone: "lost",
     nodeIds: [id],
     title: `${name} is down`,
+  } as const;
+  const fault = tx.nodes.get(id)?.description?.engine?.labels[ENGINE_MISSING_LABEL];
+  if (fault !== undefined) {
+    const detail = `Its last report: ${fault}.${targets.length > 0 ? moved : ""}`;
+    return { ...problem, detail, advice: `On ${name}:`, command: "skein doctor" };
+  }
+  return {
+    ...problem,
     detail: `Silent for at least ${age}.${targets.length > 0 ? moved : ""}`,
     advice: "If the machine will not return:",
     command: `skein node ${isManager ? "demote" : "rm"} ${argument}`,
