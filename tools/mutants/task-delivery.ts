@@ -102,6 +102,16 @@ export const TASK_DELIVERY_MUTANTS: readonly Mutant[] = [
     ],
     ["worker/agent/start-order.sim"],
   ),
+  {
+    name: "starts never wait",
+    bug: "Neither the leader nor the agent orders a stop and a start.",
+    file: "src/model/task/start-order.js",
+    find: "if (this.#occupants.size === 0)",
+    replace: "if (true)",
+    // Left to the simulation, which checks the engines.
+    tests: ["build/test/sim/checkers/checkers.test.js"],
+    profile: "databases",
+  },
   ...inModule(
     "model/task/withheld-starts",
     [

@@ -129,7 +129,7 @@ export const ENTRIES: readonly Entry[] = [
   },
   {
     name: "rejoin",
-    summary: "Give this worker the new address of a manager",
+    summary: "Give this node the new address of a manager",
     heading: RECOVER,
     load: async () => (await import("./operations/restore.ts")).rejoin,
   },

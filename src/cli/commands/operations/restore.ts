@@ -82,9 +82,10 @@ function describeWorker(worker: WorkerReport, address: string, program: string):
 export const rejoin = defineCommand({
   name: "rejoin",
   usage: "HOST:PORT",
-  summary: "Give this worker the new address of a manager",
+  summary: "Give this node the new address of a manager",
   details:
-    "For a worker that a restored manager cannot reach. The worker keeps its identity and tries " +
+    "For a node that knows no current manager address, as after a restore or after all managers " +
+    "changed their addresses. The node keeps its identity and tries " +
     "the address until a manager of its swarm responds, so this can run before the restore.",
   examples: [["skein rejoin 192.168.1.20:2377", "Connect to a restored manager"]],
   seeAlso: ["skein restore   create a swarm from a backup"],
