@@ -18,8 +18,7 @@ import type { Task } from "../../src/model/generated/types.ts";
 import { fileMounts } from "../../src/model/task/task-file.ts";
 import { taskName } from "../../src/model/task/task-name.ts";
 import { durationOf } from "../../src/model/time.ts";
-import { realClock } from "../../src/system/real/clock.ts";
-import { DockerEngine } from "../../src/worker/engine/docker/docker.ts";
+import type { DockerEngine } from "../../src/worker/engine/docker/docker.ts";
 import { isTemporary } from "../../src/worker/engine/engine.ts";
 import { SHELL_PROGRAMS, engineTask } from "../conformance/engine-fixture.ts";
 import { engineConformance } from "../conformance/engine.ts";
@@ -29,35 +28,20 @@ import type { Host } from "./rig/host.ts";
 import { startRegistry } from "./rig/registry.ts";
 import { DEFAULT_ENGINE_TITLE } from "./rig/newer-engine.ts";
 import { Rig } from "./rig/rig.ts";
+import { memoryDirectoryOf, newOwner, open } from "./rig/task-engine.ts";
 
 const rigTest = await rigTests();
 const NEVER = new AbortController().signal;
-const silent = { debug() {}, info() {}, warn() {}, error() {}, child: () => silent };
 
 // Shared by all tests in this file and created on first use.
 let rig: Promise<Rig> | undefined;
 const hosts = (): Promise<Rig> => (rig ??= Rig.up({ hosts: [{}, { engine: "newer" }] }));
 test.after.always(async () => (await rig)?.down());
 
-let owners = 0;
-const open = (
-  host: Host,
-  owner = `owner-${owners++}`,
-  memoryDirectory = memoryDirectoryOf(owner),
-): DockerEngine =>
-  new DockerEngine({
-    socketPath: host.socketPath,
-    owner,
-    clock: realClock,
-    log: silent,
-    memoryDirectory,
-  });
-const memoryDirectoryOf = (owner: string): string => `/dev/shm/skein-e2e-${process.pid}-${owner}`;
-
 for (const [index, name] of [DEFAULT_ENGINE_TITLE, "docker 26.1"].entries()) {
   engineConformance(name, rigTest, async () => {
     const host = (await hosts()).host(index + 1);
-    const owner = `owner-${owners++}`;
+    const owner = newOwner();
     return {
       open: async () => open(host, owner),
       programs: SHELL_PROGRAMS,
@@ -68,12 +52,13 @@ for (const [index, name] of [DEFAULT_ENGINE_TITLE, "docker 26.1"].entries()) {
 
 /** Opens an engine on the first host, and removes its tasks after `body`. */
 async function withEngine(
-  body: (engine: DockerEngine, host: Host) => Promise<void>,
+  body: (engine: DockerEngine, host: Host, owner: string) => Promise<void>,
 ): Promise<void> {
   const host = (await hosts()).host(1);
-  const engine = open(host);
+  const owner = newOwner();
+  const engine = open(host, owner);
   try {
-    await body(engine, host);
+    await body(engine, host, owner);
   } finally {
     for (const { taskId } of await engine.list(NEVER)) await engine.remove(taskId, NEVER);
     await engine.close();
@@ -381,7 +366,7 @@ for (const [index, name] of [DEFAULT_ENGINE_TITLE, "docker 26.1"].entries()) {
 }
 
 rigTest("docker engine: a prepared container whose files have moved is replaced", async (t) => {
-  await withEngine(async (before, host) => {
+  await withEngine(async (before, host, owner) => {
     const file = { name: "key", uid: "0", gid: "0", mode: 0o444 };
     const secrets = [makeSecretReference({ secretId: "s", secretName: "key", file })];
     const task = engineTask({ image: IMAGE, args: ["cat", "/run/secrets/key"], secrets });
@@ -389,7 +374,7 @@ rigTest("docker engine: a prepared container whose files have moved is replaced"
     await before.provide(task, files);
     await before.prepare(task, NEVER);
     await before.withdraw(task.id); // As a reboot does.
-    const after = open(host, `owner-${owners - 1}`, memoryDirectoryOf("moved"));
+    const after = open(host, owner, memoryDirectoryOf("moved"));
     t.teardown(() => after.withdraw(task.id).then(() => after.close()));
 
     await after.provide(task, files);
