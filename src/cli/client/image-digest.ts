@@ -8,7 +8,7 @@ const CLIENT_DIGEST_API = "1.30";
 
 /** Retry delays after a registry's 429, so that the service does not start without a digest. */
 const RATE_LIMIT_RETRIES_MS = [1000, 2000, 4000, 8000];
-const RATE_LIMITED = /too ?many ?requests|\b429\b/i;
+const RATE_LIMITED = /too ?many ?requests|rate limit|\b429\b/i;
 
 interface RegistryContext extends Pick<CommandContext, "client" | "clock" | "interrupt"> {
   readonly stderr: Pick<CommandContext["stderr"], "write">;
