@@ -1,7 +1,5 @@
 import type { Task } from "../../model/generated/types.ts";
-
-/** The engine or host was shut down, or the container was removed. The program did not fail. */
-const INTERRUPTED = /interrupted by a shutdown of the engine or host|^No such container/;
+import { INTERRUPTED } from "../../model/task/task-status.ts";
 
 /** An engine reports 255 after a power cut, and stops containers with SIGTERM (143) or SIGKILL (137). */
 const HOST_EXIT = /^task: non-zero exit \((?:255|143|137)\)(?:$|;)/;
@@ -14,9 +12,15 @@ export function mayBeInterrupted({ status }: Task): boolean {
   return HOST_EXIT.test(status?.err ?? "");
 }
 
+/** The engine or host was shut down, or the container was removed. The program did not fail. */
+function wasInterrupted({ status }: Task): boolean {
+  const err = status?.err ?? "";
+  return err.includes(INTERRUPTED) || err.startsWith("No such container");
+}
+
 /** Leaves out the failures that an outage of the host explains. */
 export function withoutInterruptions(failures: readonly Task[]): readonly Task[] {
-  const rest = failures.filter(({ status }) => !INTERRUPTED.test(status?.err ?? ""));
+  const rest = failures.filter((task) => !wasInterrupted(task));
   if (rest.filter(mayBeInterrupted).length >= MIN_HOST_EXITS) return rest;
   return rest.filter((task) => !mayBeInterrupted(task));
 }

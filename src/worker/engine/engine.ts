@@ -110,9 +110,6 @@ export function isTemporary(error: unknown): boolean {
   return code === "unavailable" || code === "deadlineExceeded";
 }
 
-/** Fails a task even if it exits with 0, because the program had not finished its work. */
-export const INTERRUPTED = "interrupted by a shutdown of the engine or host";
-
 /**
  * Describes an exit; the texts are Docker's. `cause` adds detail such as "out of memory". Source:
  * moby daemon/cluster/executor/container/errors.go.

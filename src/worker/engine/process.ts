@@ -4,6 +4,7 @@ import os from "node:os";
 import { join } from "node:path";
 import { kill } from "node:process";
 import { OperationalError, errorCodeOf, messageOf } from "../../base/errors.ts";
+import { INTERRUPTED } from "../../model/task/task-status.ts";
 import {
   makeContainerStatus,
   makeEngineDescription,
@@ -24,7 +25,6 @@ import type { Clock } from "../../system/clock.ts";
 import { childController, withDeadline } from "../../system/async/deadline.ts";
 import { Wake } from "../../system/async/wake.ts";
 import {
-  INTERRUPTED,
   containerSpecOf,
   exitOf,
   type Engine,

@@ -1,4 +1,5 @@
 import { OperationalError, errorCodeOf } from "../../../base/errors.ts";
+import { INTERRUPTED } from "../../../model/task/task-status.ts";
 import { TaskState } from "../../../model/generated/types.ts";
 import type {
   LogSubscriptionOptions,
@@ -17,7 +18,6 @@ import { DockerHttp, pathOf } from "./docker-http.ts";
 import { DockerNetworks } from "./docker-networks.ts";
 import { nodeDescription, type ContainerView } from "./docker-views.ts";
 import {
-  INTERRUPTED,
   containerSpecOf,
   exitOf,
   isTemporary,

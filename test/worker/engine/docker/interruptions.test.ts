@@ -1,9 +1,10 @@
 import type { ServerResponse } from "node:http";
 import test, { type ExecutionContext } from "ava";
 import { realClock } from "../../../../src/system/real/clock.ts";
+import { INTERRUPTED } from "../../../../src/model/task/task-status.ts";
 import { TASK_ID_LABEL } from "../../../../src/worker/engine/docker/docker-events.ts";
 import { DockerEngine } from "../../../../src/worker/engine/docker/docker.ts";
-import { INTERRUPTED, isTemporary } from "../../../../src/worker/engine/engine.ts";
+import { isTemporary } from "../../../../src/worker/engine/engine.ts";
 import { StandInEngine } from "../../../api/support/stand-in-engine.ts";
 import { engineTask } from "../../../conformance/engine-fixture.ts";
 import { SILENT_LOG } from "../../../manager/support/test-store.ts";
