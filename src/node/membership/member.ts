@@ -146,6 +146,10 @@ export class Member implements ManagerHost {
     return [...members, ...this.#managers].map(({ address }) => address);
   }
 
+  get excludedPeerCount(): number {
+    return this.#deps.networks?.excludedNodes?.size ?? 0;
+  }
+
   get hasSession(): boolean {
     return this.#lastContactMs === Infinity;
   }

@@ -38,6 +38,11 @@ function memberMetrics(member: Member, nowMs: number): readonly MetricFamily[] {
       [{ swarm_id: state.clusterId, node_id: state.nodeId }, 1],
     ]),
     gauge("skein_agent_session_open", "1 if the agent has a session.", member.hasSession),
+    gauge(
+      "skein_network_excluded_peers",
+      "Silent nodes that get no traffic.",
+      member.excludedPeerCount,
+    ),
     gauge("skein_engine_up", "1 if the engine answers.", !member.isEngineMissing),
     gauge("skein_certificate_expiry_days", "Days until a certificate expires.", [
       [{ certificate: "node" }, (facts.notAfterMs - nowMs) / DAY_MS],

@@ -31,6 +31,8 @@ export interface AgentNetworks {
   /** Records that the manager has no Overlays service, so that `ready` stops waiting. */
   unheard(): void;
   readonly containers: StandaloneContainers;
+  /** Nodes whose tasks get no new connections from this node, because they do not answer. */
+  readonly excludedNodes?: ReadonlySet<string>;
   ready(networkIds: readonly string[], signal: AbortSignal): Promise<void>;
   /** Waits until the network is up and resolves the task's names. */
   serving?(networkId: string, taskId: string, signal: AbortSignal): Promise<void>;
