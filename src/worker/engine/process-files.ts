@@ -1,4 +1,14 @@
-import { chown, mkdir, readFile, readdir, rename, rm, stat, writeFile } from "node:fs/promises";
+import {
+  chmod,
+  chown,
+  mkdir,
+  readFile,
+  readdir,
+  rename,
+  rm,
+  stat,
+  writeFile,
+} from "node:fs/promises";
 import { dirname, join } from "node:path";
 import { unlessExhausted } from "./exhaustion.ts";
 
@@ -62,6 +72,8 @@ export class ProcessFiles {
       await mkdir(part, { recursive: true });
       if (user !== undefined) await chown(part, user.uid, user.gid);
     }
+    // Whatever the umask, the task's user must get from `status` to `work`.
+    await chmod(this.directory, 0o711);
     // Write the plan last and atomically: its existence marks the task as prepared.
     const temporary = join(this.directory, "plan.tmp");
     await writeFile(temporary, JSON.stringify({ ...plan, uid: user?.uid }));

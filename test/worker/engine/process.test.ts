@@ -1,6 +1,6 @@
 import { spawn } from "node:child_process";
 import { once } from "node:events";
-import { lstat, mkdtemp, readFile, rename, rm, writeFile } from "node:fs/promises";
+import { lstat, mkdir, mkdtemp, readFile, rename, rm, writeFile } from "node:fs/promises";
 import { tmpdir, userInfo } from "node:os";
 import { basename, join } from "node:path";
 import test from "ava";
@@ -211,6 +211,7 @@ asRoot(
 asRoot("process engine: a task runs as the user that its spec names", async (t) => {
   await withEngine(async (engine, directory) => {
     const task = engineTask(shell("id -un; id -gn; echo > file", { user: "nobody" }));
+    await mkdir(join(directory, task.id), { mode: 0o700 }); // As under umask 077.
     await engine.prepare(task);
     await engine.start(task, NEVER);
 
