@@ -1,3 +1,4 @@
+import { randomUUID } from "node:crypto";
 import { readdir, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { IMAGE } from "./rig/engine-image.ts";
@@ -8,8 +9,8 @@ import type { Daemon } from "./skein/daemon.ts";
 
 const rigTest = await rigTests();
 
-// A unique string, assembled at run time so that this file does not contain it.
-const MARK = ["open", "sesame", "8f3a1c"].join("-");
+// Unique to this run: /dev/shm is shared with the whole machine, and may hold an earlier run's files.
+const MARK = `open-sesame-${randomUUID()}`;
 
 /** Lists the files under `paths` that contain MARK. */
 async function filesWithMark(...paths: readonly string[]): Promise<string[]> {
