@@ -71,7 +71,7 @@ rigTest("managers: follow their new addresses, or are listed as unreachable", as
     );
   }
   await untilMeshWorks(h1, first);
-  t.is((await h1.get<NodeJson>("/nodes/h1"))?.Status.Addr, first);
+  t.is((await h1.read<NodeJson>("/nodes/h1")).Status.Addr, first);
 
   t.log("a follower restarts at an address whose cluster port is closed");
   await h1.must("node", "promote", "h2", "h3");

@@ -74,7 +74,7 @@ rigTest(
 
     t.is(await services(), before);
     t.is(
-      (await outside.get<{ Swarm: { LocalNodeState: string } }>("/info"))?.Swarm.LocalNodeState,
+      (await outside.read<{ Swarm: { LocalNodeState: string } }>("/info")).Swarm.LocalNodeState,
       "inactive",
     );
     await outside.must(...join, "--token", token, manager);

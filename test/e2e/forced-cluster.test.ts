@@ -26,8 +26,8 @@ const write = (daemon: Daemon, name: string): Promise<string> =>
 
 async function configsOf(daemon: Daemon): Promise<readonly string[]> {
   const configs =
-    await daemon.get<readonly { readonly Spec: { readonly Name: string } }[]>("/configs");
-  return (configs ?? []).map(({ Spec }) => Spec.Name).sort();
+    await daemon.read<readonly { readonly Spec: { readonly Name: string } }[]>("/configs");
+  return configs.map(({ Spec }) => Spec.Name).sort();
 }
 
 async function containerIds(cluster: Cluster, service: string): Promise<readonly string[]> {

@@ -1,7 +1,7 @@
 import { IMAGE } from "./rig/engine-image.ts";
 import { rigTests } from "./rig/guard.ts";
 import { until } from "./rig/shell.ts";
-import { Cluster } from "./skein/cluster.ts";
+import { Cluster, type NodeJson } from "./skein/cluster.ts";
 import type { Daemon } from "./skein/daemon.ts";
 
 const rigTest = await rigTests();
@@ -98,10 +98,10 @@ rigTest("main job: nodes, services and containers survive a restart of all daemo
   );
   await cluster.untilRunning(first, "web", 10);
   const before = {
-    nodes: (await cluster.nodes(first))
+    nodes: (await first.read<readonly NodeJson[]>("/nodes"))
       .map(({ ID, Description }) => [ID, Description.Hostname])
       .sort(),
-    services: (await first.get<readonly { ID: string }[]>("/services"))?.map(({ ID }) => ID),
+    services: (await first.read<readonly { ID: string }[]>("/services")).map(({ ID }) => ID),
     containers: (
       await Promise.all(cluster.daemons.map((each) => cluster.containersOn(each, "web")))
     )
@@ -116,10 +116,10 @@ rigTest("main job: nodes, services and containers survive a restart of all daemo
 
   t.deepEqual(
     {
-      nodes: (await cluster.nodes(first))
+      nodes: (await first.read<readonly NodeJson[]>("/nodes"))
         .map(({ ID, Description }) => [ID, Description.Hostname])
         .sort(),
-      services: (await first.get<readonly { ID: string }[]>("/services"))?.map(({ ID }) => ID),
+      services: (await first.read<readonly { ID: string }[]>("/services")).map(({ ID }) => ID),
       containers: (
         await Promise.all(cluster.daemons.map((each) => cluster.containersOn(each, "web")))
       )

@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { IMAGE } from "./rig/engine-image.ts";
 import { rigTests } from "./rig/guard.ts";
-import { Cluster } from "./skein/cluster.ts";
+import { Cluster, type NodeJson } from "./skein/cluster.ts";
 
 const rigTest = await rigTests();
 
@@ -30,11 +30,13 @@ rigTest(
     // The third manager stays dead. It is marked down only after the other nodes have had time to
     // reconnect.
     await cluster.untilDown("h3", first);
-    const ready = (await cluster.nodes(first)).filter(({ Status }) => Status.State === "ready");
+    const ready = (await first.read<readonly NodeJson[]>("/nodes")).filter(
+      ({ Status }) => Status.State === "ready",
+    );
     t.deepEqual(ready.map(({ Description }) => Description.Hostname).toSorted(), HEALTHY);
 
     t.deepEqual(await containers(), before);
-    const tasks = (await first.get<readonly unknown[]>("/tasks")) ?? [];
+    const tasks = await first.read<readonly unknown[]>("/tasks");
     t.is(tasks.length, 6, "no task was replaced");
   },
 );

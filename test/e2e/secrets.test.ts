@@ -24,8 +24,8 @@ function tmpfsOf({ host }: Daemon): string {
 
 /** Lists the task directories in a daemon's tmpfs. */
 async function tmpfsEntries(daemon: Daemon): Promise<readonly string[]> {
-  const info = await daemon.get<{ readonly Swarm: { readonly NodeID: string } }>("/info");
-  return readdir(join(tmpfsOf(daemon), info?.Swarm.NodeID ?? "unknown")).catch(() => []);
+  const info = await daemon.read<{ readonly Swarm: { readonly NodeID: string } }>("/info");
+  return readdir(join(tmpfsOf(daemon), info.Swarm.NodeID)).catch(() => []);
 }
 
 async function readInContainer(daemon: Daemon, container: string): Promise<string> {

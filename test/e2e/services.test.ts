@@ -122,9 +122,9 @@ rigTest(
     done = true;
     await watching;
     t.true(peak <= 10, `${peak} ran at once`);
-    const status = await first.get<readonly ServiceJson[]>(
+    const status = await first.read<readonly ServiceJson[]>(
       `/services?status=true&filters=${encodeURIComponent('{"name":["sums"]}')}`,
     );
-    t.is(status?.[0]?.ServiceStatus?.CompletedTasks, 100);
+    t.is(status[0]?.ServiceStatus?.CompletedTasks, 100);
   },
 );

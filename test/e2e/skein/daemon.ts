@@ -115,7 +115,15 @@ export class Daemon {
     );
   }
 
-  /** Sends a GET request to the API. Returns undefined unless status 200 arrives within 2 s. */
+  /** Like `get`, but repeats the request until it succeeds. Use it for values that a test asserts. */
+  async read<T>(path: string): Promise<T> {
+    let body: T | undefined;
+    const isAnswered = async (): Promise<boolean> => (body = await this.get<T>(path)) !== undefined;
+    await until(`${this.name} answers ${path}`, isAnswered, { withinMs: 60_000 });
+    return body!;
+  }
+
+  /** Polls the API once. Returns undefined unless status 200 arrives within 2 s. */
   get<T>(path: string): Promise<T | undefined> {
     return new Promise((done) => {
       const call = request({ socketPath: this.socket, path, timeout: 2000 }, (response) => {
