@@ -88,7 +88,9 @@ test("tidy: there are no skipped or exclusive tests, suppressed checks or to-do 
     "FIX" + "ME",
     "TO" + "DO",
     "test.on" + "ly",
+    ".on" + "ly(",
     "test.sk" + "ip",
+    "serial.sk" + "ip",
     "eslint-" + "disable",
     "@ts-" + "ignore",
   ];

@@ -36,6 +36,8 @@ function seedsOf(title: string, count: number): readonly number[] {
   const only = process.env["SEED"];
   if (only !== undefined) return [Number(only)];
   const seedCount = Number(process.env["SEEDS"] ?? count);
+  if (!Number.isInteger(seedCount) || seedCount < 1)
+    throw new Error(`SEEDS=${process.env["SEEDS"] ?? ""}: it must be a count of at least 1`);
   const from = process.env["SEEDS_FROM"];
   const base = from === undefined ? 0 : hash(`${from} ${title}`);
   return Array.from({ length: seedCount }, (_, index) => base + index + 1);
