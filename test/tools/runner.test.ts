@@ -80,7 +80,7 @@ test("runner: one line explains skipped tests, and they fail the run only with -
   t.true(allowed.passed);
   t.regex(
     allowed.output,
-    /\nSkipped tests: 1 in .*\/a \(needs root\)\n1 passed, 0 failed, 1 skipped$/,
+    /\nSkipped tests: 1 in .*\/a \(needs root\)\. Run the same command as root .*\n1 passed, 0 failed, 1 skipped$/,
   );
   t.false((await runGroup(t, files, { allowSkips: false })).passed);
 });

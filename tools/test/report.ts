@@ -89,7 +89,7 @@ export class Report {
       const names = new Set(files.map((file) => file.replace(/^test\/|\.\w+\.ts$/g, "")));
       return `${files.length} in ${[...names].join(", ")} (needs ${need})`;
     });
-    return `Skipped tests: ${parts.join("; ")}`;
+    return `Skipped tests: ${parts.join("; ")}. Run the same command as root on Debian, with apt and npm access, to get them`;
   }
 }
 
