@@ -17,6 +17,12 @@ export function sharedStorageOf(spec: TaskSpec | undefined): readonly string[] {
     );
 }
 
+/** Returns the directories above a path from `sharedStorageOf`, except the root. None for a volume. */
+export function parentPathsOf(storage: string): readonly string[] {
+  const names = storage.startsWith("path /") ? storage.split("/") : [];
+  return names.slice(2).map((_, index) => names.slice(0, index + 2).join("/"));
+}
+
 function isWritable({ type, readonly }: Mount): boolean {
   return !readonly && type !== Mount_Type.TMPFS && type !== Mount_Type.NPIPE;
 }

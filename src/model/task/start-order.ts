@@ -1,6 +1,6 @@
 import type { Task } from "../generated/types.ts";
 import { timestampMs } from "../time.ts";
-import { sharedStorageOf } from "./shared-storage.ts";
+import { parentPathsOf, sharedStorageOf } from "./shared-storage.ts";
 
 /** Task label, set by the leader: the service's order is `start-first`, so its tasks may overlap. */
 export const START_FIRST_LABEL = "skein.start-first";
@@ -19,7 +19,7 @@ interface Occupant {
  * Decides which tasks of one node must wait before they start, so that two containers never share
  * a slot or take over a volume from each other while both run. A task waits for:
  *
- * - a stopping task in its slot, or on a volume or host path that both write;
+ * - a stopping task in its slot, or on a volume or host directory tree that both write;
  * - the running task that it was created to replace, unless an update created it.
  *
  * A `start-first` task does not wait for tasks of its own service. A stopping task waits for
@@ -36,7 +36,7 @@ export class StartOrder {
   occupy(task: Task, isStopping: boolean): void {
     if (task.serviceId === "" || this.#occupants.get(task.id)?.isStopping === isStopping) return;
     this.#unindex(task.id);
-    const keys = isStopping ? keysOf(task) : [slotKeyOf(task)];
+    const keys = isStopping ? occupiedKeysOf(task) : [slotKeyOf(task)];
     this.#occupants.set(task.id, { task, isStopping, keys });
     for (const key of keys) addTo(this.#idsByKey, key, task.id);
   }
@@ -52,7 +52,7 @@ export class StartOrder {
   /** Returns a task that must end first. `vacate` of that task then returns `task`'s id. */
   findBlocker(task: Task): Task | undefined {
     if (this.#occupants.size === 0) return undefined;
-    for (const key of keysOf(task)) {
+    for (const key of neededKeysOf(task)) {
       for (const id of this.#idsByKey.get(key) ?? []) {
         const occupant = this.#occupants.get(id);
         if (occupant === undefined || !blocks(occupant, task)) continue;
@@ -82,8 +82,24 @@ function blocks({ task: other, isStopping }: Occupant, task: Task): boolean {
   return isSameSpec && timestampMs(other.meta?.createdAt) < timestampMs(task.meta?.createdAt);
 }
 
-function keysOf(task: Task): readonly string[] {
-  return [slotKeyOf(task), ...sharedStorageOf(task.spec)];
+/** A bind mount also occupies a part of each directory above it. */
+function occupiedKeysOf(task: Task): readonly string[] {
+  const storage = sharedStorageOf(task.spec);
+  return [slotKeyOf(task), ...storage, ...storage.flatMap(parentPathsOf).map(partKeyOf)];
+}
+
+function neededKeysOf(task: Task): readonly string[] {
+  const storage = sharedStorageOf(task.spec);
+  return [
+    slotKeyOf(task),
+    ...storage,
+    ...storage.map(partKeyOf),
+    ...storage.flatMap(parentPathsOf),
+  ];
+}
+
+function partKeyOf(storage: string): string {
+  return `part of ${storage}`;
 }
 
 /** A node's tasks of a global service all have slot 0. */

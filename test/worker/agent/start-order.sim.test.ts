@@ -22,7 +22,14 @@ const GRACE_MS = 600_000;
 /** A task of slot 1 on `n1` that ignores the stop signal. */
 function slowTask(id: string, fields: Partial<Task> = {}, volume?: string): Task {
   const mounts =
-    volume === undefined ? [] : [makeMount({ type: Mount_Type.VOLUME, source: volume })];
+    volume === undefined
+      ? []
+      : [
+          makeMount({
+            type: volume.startsWith("/") ? Mount_Type.BIND : Mount_Type.VOLUME,
+            source: volume,
+          }),
+        ];
   const container = makeContainerSpec({
     command: ["stubborn"],
     stopGracePeriod: durationOf(GRACE_MS),
@@ -157,3 +164,12 @@ test.serial(
     t.deepEqual(sent(), [TaskState.READY, TaskState.RUNNING]);
   },
 );
+
+test.serial("start order: bind mounts conflict if one contains the other", async (t) => {
+  const runningWith = (old: string, next: string): Promise<readonly string[]> =>
+    runningAtStart(stop, slowTask("next", { serviceId: "other" }, next), old);
+
+  t.deepEqual(await runningWith("/srv/pg/data", "/srv/pg"), []);
+  t.deepEqual(await runningWith("/srv/pg", "/srv/pg/data/"), []);
+  t.deepEqual(await runningWith("/srv/pg", "/srv/pg2"), ["old"]);
+});
