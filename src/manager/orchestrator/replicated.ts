@@ -4,6 +4,7 @@ import {
   type Service,
   type Task,
 } from "../../model/generated/types.ts";
+import { writesStorage } from "../../model/task/shared-storage.ts";
 import { creatableTasks } from "./creation-limit.ts";
 import { mayRestart } from "./restart.ts";
 import { isWanted, newestOf, stateOf } from "./task-order.ts";
@@ -36,8 +37,10 @@ export function reconcileReplicas(
   const filled = [...slots.values()]
     .map((slot) => ({ ...slot, tasks: tasksFillingSlot(slot, service) }))
     .filter((slot) => slot.tasks.length > 0);
+  // An outage must not decide which data is kept.
+  const isExpendable = writesStorage(service.spec?.task) ? () => false : isUnusable;
   const retained =
-    filled.length > replicas ? sortByRetention(filled, isUnusable).slice(0, replicas) : filled;
+    filled.length > replicas ? sortByRetention(filled, isExpendable).slice(0, replicas) : filled;
   const retainedNumbers = new Set(retained.map(({ number }) => number));
   const newNumbers = freeSlotNumbers(
     retainedNumbers,

@@ -8,7 +8,7 @@ import {
 import { writesStorage } from "../../model/task/shared-storage.ts";
 import { startsFirst } from "../../model/task/start-order.ts";
 import { isTerminal } from "../../model/task/task-state.ts";
-import { durationMs } from "../../model/time.ts";
+import { durationMs, timestampMs } from "../../model/time.ts";
 import { isCompletedJobTask } from "./mode.ts";
 import { availabilityOf, isDown, isInvalidNode, isVacated } from "./node-fitness.ts";
 import {
@@ -128,16 +128,14 @@ export function startInMs(
   patienceMs = 0,
 ): number {
   const older = slotTasks.filter((other) => byAge(other, task) < 0);
-  const previous = newestOf(older);
   const waitsMs = older.map((other) => {
     const node = findNode(other.nodeId);
     if (!isStopping(other) || node === undefined) return 0;
     if (!isDown(node)) return stopLimitMs(task, other);
-    // It may still be writing to a network volume. Earlier tasks were given up before it started.
-    return other === previous && !isVacated(node) && writesStorage(other.spec) ? patienceMs : 0;
+    return isVacated(node) ? 0 : silentWriterMs(task, other, patienceMs);
   });
   const ageMs = Math.max(0, nowMs - createdAtMs(task));
-  return Math.max(0, Math.max(delayOf(task, previous), ...waitsMs) - ageMs);
+  return Math.max(0, Math.max(delayOf(task, newestOf(older)), ...waitsMs) - ageMs);
 }
 
 /** Returns an older task in the slot that is still stopping on a live node. */
@@ -155,6 +153,21 @@ export function stoppingPredecessor(
 
 function isStopping(task: Task): boolean {
   return !isWanted(task) && isLive(task);
+}
+
+/**
+ * A task on a down node may still write to network storage. The patience counts from the request to
+ * stop it, which is its last change, so that it delays a slot only once.
+ */
+function silentWriterMs(task: Task, predecessor: Task, patienceMs: number): number {
+  if (!writesStorage(predecessor.spec)) return 0;
+  const passedMs = createdAtMs(task) - timestampMs(predecessor.meta?.updatedAt);
+  return patienceMs - Math.max(0, passedMs);
+}
+
+/** True if the task has data and its container may still be running. */
+export function isStoppingWriter(task: Task): boolean {
+  return isStopping(task) && writesStorage(task.spec);
 }
 
 /** A start-first service tolerates overlap, and its grace period may be hours. */

@@ -1,5 +1,5 @@
 import { parseDurationMs } from "../duration-text.ts";
-import { RestartPolicy_RestartCondition, type Cluster, type Service } from "../generated/types.ts";
+import type { Cluster, Service } from "../generated/types.ts";
 import { writesStorage } from "../task/shared-storage.ts";
 
 /** How long tasks stay on a down node before they are replaced. Set on the cluster or a service. */
@@ -25,15 +25,12 @@ export function clusterPatienceMs(cluster: Cluster | undefined): number {
 
 /**
  * Without its own label, a service with several replicas and no writable volume or bind mount has
- * no patience: it loses nothing by a replacement, provided that it may restart tasks.
+ * no patience: it loses nothing by a replacement.
  */
 export function patienceMs({ spec }: Service, cluster: Cluster | undefined): number {
   const ownMs = parsePatienceMs(spec?.annotations?.labels);
   if (ownMs !== undefined) return ownMs;
-  const isDisposable =
-    (spec?.replicated?.replicas ?? 0) > 1 &&
-    !writesStorage(spec?.task) &&
-    spec?.task?.restart?.condition !== RestartPolicy_RestartCondition.NONE;
+  const isDisposable = (spec?.replicated?.replicas ?? 0) > 1 && !writesStorage(spec?.task);
   return isDisposable ? 0 : clusterPatienceMs(cluster);
 }
 

@@ -1,10 +1,14 @@
 import { TaskState, type Node, type Service, type Task } from "../../../model/generated/types.ts";
 import { unreachable } from "../../../base/assert.ts";
 import { MAX_STORED_TASKS } from "../../../model/task/task-limits.ts";
+import { writesStorage } from "../../../model/task/shared-storage.ts";
 import { isThrottled } from "../../orchestrator/creation-limit.ts";
 import { reconcileGlobal } from "../../orchestrator/global.ts";
 import { reconcileGlobalJob, reconcileReplicatedJob } from "../../orchestrator/jobs.ts";
 import { isCompletedJobTask, isJob, isPerNode } from "../../orchestrator/mode.ts";
+import { updatesStartFirst } from "../../orchestrator/moves/replacement.ts";
+import type { TaskSlot } from "../../orchestrator/new-task.ts";
+import { isStoppingWriter } from "../../orchestrator/restart.ts";
 import { isInvalidNode } from "../../orchestrator/node-fitness.ts";
 import { reconcileReplicas, removalOf, type Decision } from "../../orchestrator/replicated.ts";
 import { isOfIteration, isWanted } from "../../orchestrator/task-order.ts";
@@ -109,10 +113,7 @@ function apply(
 ): void {
   switch (decision.kind) {
     case "createTask":
-      if (service) {
-        const desired = isJob(service) ? TaskState.COMPLETE : TaskState.RUNNING;
-        createTask(tx, deps, service, decision, desired);
-      }
+      if (service) fillSlot(tx, deps, service, decision);
       break;
     case "removeTask":
     case "stopTask": {
@@ -125,6 +126,16 @@ function apply(
     default:
       unreachable(decision);
   }
+}
+
+/** After a scale-down and up, the slot's last task may still be writing, also on another node. */
+function fillSlot(tx: WriteTx, deps: LoopDeps, service: Service, target: TaskSlot): void {
+  const mustWait =
+    writesStorage(service.spec?.task) &&
+    !updatesStartFirst(service) &&
+    tasksInSlotOf(tx, { ...target, serviceId: service.id }).some(isStoppingWriter);
+  const started = isJob(service) ? TaskState.COMPLETE : TaskState.RUNNING;
+  createTask(tx, deps, service, target, mustWait ? TaskState.READY : started);
 }
 
 function removalCause(

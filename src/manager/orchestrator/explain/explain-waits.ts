@@ -2,6 +2,7 @@ import { durationText } from "../../../model/duration-text.ts";
 import { TaskState, type Task } from "../../../model/generated/types.ts";
 import { PATIENCE_LABEL } from "../../../model/labels/patience.ts";
 import { WithheldStarts } from "../../../model/task/withheld-starts.ts";
+import { isJobTask } from "../mode.ts";
 import { isPinned } from "../moves/down-node.ts";
 import { mayRestart } from "../restart.ts";
 import { byAge, isWanted, stateOf } from "../task-order.ts";
@@ -18,7 +19,10 @@ export function explainSilence(view: ClusterView, task: Task): string {
   const nodes = view.nodes.all?.();
   if (service && nodes && isPinned(service, task, nodes))
     return `${start}. It can run on no other node, so it waits for this one.`;
-  const outcome = mayRestart(task, slotTasks) ? "replaced" : "given up";
+  const isReplaceable = mayRestart(task, slotTasks);
+  if (!isReplaceable && !isJobTask(task))
+    return `${start}. Its restart condition allows no replacement, so it waits for the node.`;
+  const outcome = isReplaceable ? "replaced" : "given up";
   const patience = durationText(patienceOf(view, task));
   return `${start}. It is ${outcome} when the node has been down for ${patience} (${PATIENCE_LABEL}), or is drained.`;
 }

@@ -23,6 +23,7 @@ import {
 import {
   completedOrFailed,
   endedEarly,
+  isStoppingWriter,
   mayRestart,
   countRestarts,
   startInMs,
@@ -196,7 +197,7 @@ function startText(
   if (endedEarly(task))
     return `It will be replaced in ${durationText(inMs)}, when the restart delay is over.`;
   // A predecessor on a down node counts only if the wait is longer than without it.
-  const previous = newestOf(slotTasks.filter((other) => byAge(other, task) < 0));
+  const previous = newestOf(slotTasks.filter(isStoppingWriter));
   const isPatient = inMs > startInMs(task, slotTasks, findNode, nowMs);
   const stopping = isPatient ? previous : stoppingPredecessor(task, slotTasks, findNode);
   if (stopping === undefined) {

@@ -1,7 +1,7 @@
 import { satisfiesAll } from "../../../model/constraint.ts";
 import { TaskState, type Node, type Service, type Task } from "../../../model/generated/types.ts";
 import { isTerminal } from "../../../model/task/task-state.ts";
-import { isPerNode } from "../mode.ts";
+import { isJob, isPerNode } from "../mode.ts";
 import { isDown, isVacated } from "../node-fitness.ts";
 import { mayRestart } from "../restart.ts";
 import { byAge, isWanted, newestOf, stateOf } from "../task-order.ts";
@@ -29,7 +29,7 @@ export function isPinned(service: Service, task: Task, nodes: readonly Node[]): 
 
 /**
  * Creates a replacement when the patience ends, and gives the task up once the replacement runs.
- * A pinned task is never given up. One that may not be restarted is given up without a replacement.
+ * A pinned task is never given up.
  */
 export function nextDownNodeStep(view: DownNodeView): MoveStep {
   const { service, task, slotTasks, downMs, patienceMs } = view;
@@ -45,6 +45,8 @@ export function nextDownNodeStep(view: DownNodeView): MoveStep {
   if (downMs < patienceMs) return { kind: "wait", inMs: patienceMs - downMs };
   if (isPinned(service, task, view.allNodes())) return { kind: "none" };
   if (mayRestart(task, slotTasks)) return { kind: "createReplacement" };
+  // Clients wait for a job's result. Stopping any other task would gain nothing.
+  if (!isJob(service)) return { kind: "none" };
   return { kind: "stop", taskId: task.id, because: "its node is down" };
 }
 

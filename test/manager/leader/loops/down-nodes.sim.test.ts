@@ -10,7 +10,10 @@ import {
   makeClusterSpec,
   makeContainerSpec,
   makeGlobalService,
+  makeJobStatus,
   makeMount,
+  makeReplicatedJob,
+  makeVersion,
   makePlacement,
   makeRestartPolicy,
   makeTaskSpec,
@@ -159,16 +162,31 @@ test.serial("down node: a global task stays", async (t) => {
 });
 
 test.serial(
-  "down node: replicas that may not restart are given up only after the patience",
+  "down node: a task that may not restart stays, unless it belongs to a job",
   async (t) => {
-    const [cluster] = await start(2, {
-      task: makeTaskSpec({ container: makeContainerSpec(), ...NO_RESTART }),
+    const task = makeTaskSpec({ container: makeContainerSpec(), ...NO_RESTART });
+    const [cluster] = await start(2, { task });
+    await cluster.createService({
+      ...webService(0, {
+        id: "job",
+        spec: {
+          task,
+          replicated: undefined,
+          replicatedJob: makeReplicatedJob({ maxConcurrent: 2, totalCompletions: 2 }),
+        },
+      }),
+      jobStatus: makeJobStatus({ jobIteration: makeVersion() }),
     });
+    await cluster.sim.advance(500);
     await cluster.killNode("n1");
+    const wantedJobTasks = (): number => cluster.tasks("job").filter(isWanted).length;
+
     await cluster.sim.advance(29_000);
+    t.is(wantedJobTasks(), 2);
+    await cluster.sim.advance(600_000);
+    t.is(wantedJobTasks(), 1);
     t.is(wantedOn(cluster), "n1 n2");
-    await cluster.sim.advance(2_000);
-    t.is(wantedOn(cluster), "n2");
+    t.regex(explanation(cluster), /allows no replacement/);
   },
 );
 
@@ -229,13 +247,48 @@ test.serial("down node: a task stays while its replacements fail", async (t) => 
   t.is(wantedOn(cluster), "n1");
 });
 
-test.serial("down node: scaling down removes its task first", async (t) => {
-  const [cluster] = await start(2, database());
-  await cluster.killNode("n1");
-  await cluster.updateService("web", withReplicas(1));
-  await cluster.sim.advance(300);
-  t.is(wantedOn(cluster), "n2");
+test.serial("down node: scaling down removes its task first, unless that has data", async (t) => {
+  const annotations = makeAnnotations({ name: "web", labels: { [PATIENCE_LABEL]: "1m" } });
+  for (const [spec, expected] of [
+    [{ annotations }, "n2"],
+    [database(), "n1"],
+  ] as const) {
+    const [cluster] = await start(2, spec);
+    await cluster.killNode("n1");
+    await cluster.updateService("web", withReplicas(1));
+    await cluster.sim.advance(300);
+    t.is(wantedOn(cluster), expected);
+  }
 });
+
+test.serial(
+  "down node: neither a second update nor scaling to 0 and back skips the patience",
+  async (t) => {
+    const forced =
+      (count: number) =>
+      (spec: ServiceSpec): ServiceSpec => ({
+        ...spec,
+        task: { ...spec.task!, forceUpdate: count },
+      });
+    for (const changes of [
+      [forced(1), forced(2)],
+      [withReplicas(0), withReplicas(1)],
+    ]) {
+      const [cluster] = await start(1, database());
+      await cluster.killNode("n1");
+      for (const change of changes) {
+        await cluster.updateService("web", change);
+        await cluster.sim.advance(1_000);
+      }
+      const runsOnN2 = (): boolean => cluster.running("web").some(({ nodeId }) => nodeId === "n2");
+
+      await cluster.sim.advance(27_000);
+      t.false(runsOnN2());
+      await cluster.sim.advance(3_000);
+      t.true(runsOnN2());
+    }
+  },
+);
 
 test.serial(
   "down node: an update waits the patience for a database that may still run",
