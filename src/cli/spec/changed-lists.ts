@@ -1,3 +1,6 @@
+import { posix } from "node:path";
+import { parseConstraint } from "../../model/constraint.ts";
+import { canonicalIp } from "../../model/ip-address.ts";
 import type { Labels } from "../engine-api/common.ts";
 import type { ContainerSpec, Mount, Ulimit } from "../engine-api/container.ts";
 import type { PortConfig } from "../engine-api/network.ts";
@@ -15,13 +18,34 @@ export function changedLabels(
   return Object.fromEntries([...remaining, ...added]);
 }
 
-/** New values are appended, and duplicates are dropped. */
+/** New values are appended, and duplicates are dropped. Removals match after `normalize`. */
 export function changedStrings(
   current: readonly string[] = [],
   added: readonly string[] = [],
   removed: readonly string[] = [],
+  normalize: (text: string) => string = (text) => text,
 ): readonly string[] {
-  return [...new Set([...current.filter((text) => !removed.includes(text)), ...added])];
+  const keys = new Set(removed.map(normalize));
+  return [...new Set([...current.filter((text) => !keys.has(normalize(text))), ...added])];
+}
+
+export function normalizeConstraint(text: string): string {
+  const parsed = parseConstraint(text);
+  return parsed.ok ? `${parsed.value.key}${parsed.value.operator}${parsed.value.value}` : text;
+}
+
+/** The engine treats `/data`, `/data/` and `//data/.` as one mount point. */
+function normalizePath(path: string): string {
+  return posix.normalize(path).replace(/(?<=.)\/$/, "");
+}
+
+function normalizeIp(text: string): string {
+  const ip = text.trim().replace(/^\[(.*)\]$/, "$1");
+  return canonicalIp(ip) ?? ip;
+}
+
+function normalizeDomain(name: string): string {
+  return name.toLowerCase().replace(/(?<=.)\.$/, "");
 }
 
 /** An added mount replaces an existing mount with the same target. */
@@ -30,7 +54,8 @@ export function changedMounts(
   added: readonly Mount[] = [],
   removed: readonly string[] = [],
 ): readonly Mount[] {
-  return changedByKey(current, added, removed, (mount) => mount.Target);
+  const targets = removed.map(normalizePath);
+  return changedByKey(current, added, targets, (mount) => normalizePath(mount.Target));
 }
 
 /** An added item replaces the item with the same key. */
@@ -93,17 +118,27 @@ export function changedUlimits(
   return limits.toSorted((a, b) => (a.Name < b.Name ? -1 : 1));
 }
 
-/** Updates `ip host` entries. A removal is `host:ip`, or `host` for all its addresses. */
+/** Updates `ip host` entries. A removal is `host:ip`, `host=ip`, or `host` for all its addresses. */
 export function changedHosts(
   current: readonly string[] = [],
   added: readonly string[] = [],
   removed: readonly string[] = [],
 ): readonly string[] {
+  const keys = new Set(
+    removed.map((text) => {
+      const [, name = text, ip] = /^([^:=]+)[:=](.*)$/.exec(text) ?? [];
+      return hostKey(name, ip);
+    }),
+  );
   const remaining = current.filter((entry) => {
     const [ip = "", ...names] = entry.split(/\s+/);
-    return !names.some((name) => removed.includes(name) || removed.includes(`${name}:${ip}`));
+    return !names.some((name) => keys.has(hostKey(name)) || keys.has(hostKey(name, ip)));
   });
   return [...new Set([...remaining, ...added])];
+}
+
+function hostKey(name: string, ip?: string): string {
+  return ip === undefined ? name.toLowerCase() : `${name.toLowerCase()} ${normalizeIp(ip)}`;
 }
 
 type Dns = NonNullable<ContainerSpec["DNSConfig"]>;
@@ -111,8 +146,13 @@ type Dns = NonNullable<ContainerSpec["DNSConfig"]>;
 /** Empty lists are omitted from the result. */
 export function changedDns(current: Dns, changes: DnsChanges): Dns {
   const lists = {
-    Nameservers: changedStrings(current.Nameservers, changes.dnsAdd, changes.dnsRm),
-    Search: changedStrings(current.Search, changes.dnsSearchAdd, changes.dnsSearchRm),
+    Nameservers: changedStrings(current.Nameservers, changes.dnsAdd, changes.dnsRm, normalizeIp),
+    Search: changedStrings(
+      current.Search,
+      changes.dnsSearchAdd,
+      changes.dnsSearchRm,
+      normalizeDomain,
+    ),
     Options: changedStrings(current.Options, changes.dnsOptionAdd, changes.dnsOptionRm),
   };
   return Object.fromEntries(Object.entries(lists).filter(([, list]) => list.length > 0));

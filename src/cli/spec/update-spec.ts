@@ -17,6 +17,7 @@ import {
   changedPreferences,
   changedStrings,
   changedUlimits,
+  normalizeConstraint,
 } from "./changed-lists.ts";
 import { labelsOf, nonEmpty } from "./create-spec.ts";
 import { changedEnvironment } from "./environment.ts";
@@ -143,7 +144,7 @@ function changedPlacement(
   const change = omitUndefined({
     Constraints:
       (constraintAdd ?? constraintRm)
-        ? changedStrings(current?.Constraints, constraintAdd, constraintRm)
+        ? changedStrings(current?.Constraints, constraintAdd, constraintRm, normalizeConstraint)
         : undefined,
     Preferences:
       (placementPrefAdd ?? placementPrefRm)
