@@ -1,25 +1,55 @@
 import { UpdateConfig_UpdateOrder, type ServiceSpec } from "../../model/generated/types.ts";
 import { serviceLabelWarnings } from "../../model/labels/label-checks.ts";
+import { DRAIN_LABEL } from "../../model/labels/service-options.ts";
 import { sharedStorageOf } from "../../model/task/shared-storage.ts";
+
+const PER_SLOT = /\{\{[^{}]*\.Task\.Slot\b/;
+const PER_TASK = /\{\{[^{}]*\.Task\.(?:ID|Name)\b/;
 
 /** Returns the `Warnings` of a create or update response. Docker sends null instead of an empty list. */
 export function serviceWarnings(spec: ServiceSpec | undefined): readonly string[] | null {
   if (!spec) return null;
-  const warnings = [...startFirstWarnings(spec), ...serviceLabelWarnings(spec)];
+  const warnings = [
+    ...startFirstWarnings(spec),
+    ...drainWarnings(spec),
+    ...serviceLabelWarnings(spec),
+  ];
   const name = spec.annotations?.name ?? "";
   return warnings.length === 0 ? null : warnings.map((text) => `service ${name}: ${text}`);
 }
 
-/** Tasks of a service with several replicas must be able to share their storage in any case. */
 function startFirstWarnings(spec: ServiceSpec): readonly string[] {
-  const isOnlyWriter = spec.global !== undefined || Number(spec.replicated?.replicas) === 1;
-  const storage = sharedStorageOf(spec.task);
+  const storage = singleWriterStorageOf(spec);
   const policies = (["update", "rollback"] as const).filter(
     (policy) => spec[policy]?.order === UpdateConfig_UpdateOrder.START_FIRST,
   );
-  if (!isOnlyWriter || storage.length === 0 || policies.length === 0) return [];
+  if (storage.length === 0 || policies.length === 0) return [];
   return [
     `with the ${policies.join(" and ")} order start-first, the old and the new task write ${storage.join(" and ")} ` +
       "at the same time, which can corrupt a database. Use the order stop-first, or a read-only mount",
   ];
+}
+
+/** A drain does not replace the tasks of a global service. */
+function drainWarnings(spec: ServiceSpec): readonly string[] {
+  if (!spec.replicated || spec.annotations?.labels[DRAIN_LABEL] !== "start-first") return [];
+  const storage = singleWriterStorageOf(spec);
+  if (storage.length === 0) return [];
+  return [
+    `with the label ${DRAIN_LABEL}=start-first, a drain starts the new task on another node while the old task ` +
+      `still writes ${storage.join(" and ")}, which can corrupt a database on network storage. ` +
+      `Use ${DRAIN_LABEL}=stop-first, or a read-only mount`,
+  ];
+}
+
+/**
+ * Names the storage that normally has one writer. Replicas share all other storage in any case,
+ * and a source with the task's ID or name is never used by a second task.
+ */
+function singleWriterStorageOf(spec: ServiceSpec): readonly string[] {
+  const replicas = spec.global ? 1 : Number(spec.replicated?.replicas ?? 0);
+  if (replicas === 0) return [];
+  return sharedStorageOf(spec.task).filter(
+    (name) => !PER_TASK.test(name) && (replicas === 1 || PER_SLOT.test(name)),
+  );
 }

@@ -5,6 +5,8 @@ import { ApiScene } from "../support/api-scene.ts";
 const CREATE = "service create -d --no-resolve-image --name db";
 const VOLUME = "--mount src=data,dst=/data";
 const FIRST = "--update-order start-first";
+const SLOT_VOLUME = "--mount src=s{{.Task.Slot}},dst=/slot";
+const DRAIN = "--label skein.drain=start-first";
 
 async function stderrOf(scene: ApiScene, line: string): Promise<string> {
   const { code, stderr } = await skein(line.split(" "), { host: `unix://${scene.socket}` });
@@ -23,6 +25,17 @@ for (const [flags, expected] of [
   [`${FIRST} ${VOLUME},readonly`, /^$/],
   [`${FIRST} --mount dst=/anonymous`, /^$/],
   [VOLUME, /^$/],
+  [`${FIRST} ${VOLUME} ${SLOT_VOLUME} --replicas 2`, /task write volume s\{\{.Task.Slot\}\} at/],
+  [`${FIRST} --mount type=bind,src=/srv/{{.Task.Slot}},dst=/d --replicas 2`, /path \/srv/],
+  [`${FIRST} ${SLOT_VOLUME} --replicas 0`, /^$/],
+  [`${FIRST} --mount src=s{{.Task.Slot}}{{.Task.ID}},dst=/d --replicas 2`, /^$/],
+  [`${DRAIN} ${VOLUME}`, /^service db: with the label skein.drain=start-first, .* volume data,/],
+  [`${DRAIN} --mount type=bind,src=/srv,dst=/d`, /path \/srv, .* network storage/],
+  [`${DRAIN} ${SLOT_VOLUME} --replicas 2`, /skein.drain=start-first/],
+  [`${DRAIN} ${VOLUME} --replicas 2`, /^$/],
+  [`${DRAIN} ${VOLUME} --mode global`, /^$/],
+  [`${DRAIN} ${VOLUME},readonly`, /^$/],
+  [`--label skein.drain=stop-first ${VOLUME}`, /^$/],
   ["--label skein.patiense=1m", /a service has no setting skein.patiense: .*skein.patience/],
   ["--container-label skein.patience=1m", /container label skein.patience has no effect/],
 ] as const) {
