@@ -4,7 +4,12 @@ import { withDeadline } from "../../system/async/deadline.ts";
 import { retry } from "../../system/async/retry.ts";
 import { openEngine } from "../engine/engine-choice.ts";
 import { openNetworks } from "../engine/host-networks.ts";
-import { clearTasks, leaveRaft } from "../membership/leave.ts";
+import {
+  TasksRunningError,
+  checkTasksStopped,
+  clearTasks,
+  leaveRaft,
+} from "../membership/leave.ts";
 import {
   loadMember,
   startMember,
@@ -19,15 +24,21 @@ const LEADER_MS = 15_000;
 const RETRIES_MS = [100, 200, 400, 800];
 const NETWORKS_MS = 60_000;
 
+export interface LeaveOptions {
+  readonly isBestEffort: boolean;
+  readonly isForced?: boolean;
+}
+
 /**
  * Removes the tasks, networks and files of a stopped member. Every step can be repeated, and the
  * state file goes last, so the next start continues after a crash. With `isBestEffort`, an engine
- * that does not answer cannot keep the node in its swarm.
+ * that does not answer cannot keep the node in its swarm. A task that is known to run can, unless
+ * `isForced` is set too.
  */
 export async function finishLeave(
   state: NodeState,
   deps: DaemonDeps,
-  { isBestEffort }: { readonly isBestEffort: boolean },
+  { isBestEffort, isForced }: LeaveOptions,
   signal: AbortSignal,
 ): Promise<void> {
   const { directory, log } = deps;
@@ -41,7 +52,7 @@ export async function finishLeave(
   try {
     await clearEngine(state.nodeId, deps, signal);
   } catch (error) {
-    if (!isBestEffort) throw error;
+    if (!isBestEffort || (error instanceof TasksRunningError && isForced !== true)) throw error;
     log.warn("containers or networks of the swarm remain on this host", { error });
   }
   signal.throwIfAborted();
@@ -86,12 +97,16 @@ async function clearEngine(nodeId: string, deps: DaemonDeps, signal: AbortSignal
     networkLack === undefined
       ? openNetworks(engine, { ...deps, nodeId, nodeAddress: () => undefined })
       : undefined;
-  const backoff = (error: unknown, failureCount: number): number | undefined =>
-    errorCodeOf(error) === "deadlineExceeded" ? undefined : RETRIES_MS[failureCount - 1];
+  const backoff = (error: unknown, failureCount: number): number | undefined => {
+    // Each attempt may wait for minutes on a task that does not stop.
+    if (error instanceof TasksRunningError && failureCount > 1) return undefined;
+    return errorCodeOf(error) === "deadlineExceeded" ? undefined : RETRIES_MS[failureCount - 1];
+  };
   try {
     await retry({ clock, signal, backoff }, async () => {
       await clearTasks(engine, deps, signal);
       for (const taskId of await engine.provided()) await engine.withdraw(taskId);
+      await checkTasksStopped(engine, deps, signal);
       if (host)
         await withDeadline(clock, NETWORKS_MS, signal, (deadline) => host.networks.clear(deadline));
     });

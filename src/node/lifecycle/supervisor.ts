@@ -30,7 +30,7 @@ import {
 import type { NodeState } from "../state/state-file.ts";
 import { FaultReporter } from "./fault-reporter.ts";
 import { undoJoin } from "./undo-join.ts";
-import { finishLeave, recordLeave } from "./finish-leave.ts";
+import { finishLeave, recordLeave, type LeaveOptions } from "./finish-leave.ts";
 
 /** How long `init`, `join` and `unlock` wait for this node's manager to become ready. */
 const READY_TIMEOUT_MS = 15_000;
@@ -163,7 +163,7 @@ export class Supervisor {
       throw new OperationalError("unavailable", LEAVING_LOCKED);
     if (this.running) await this.#leaveRunning(this.running, force);
     else if (phase.kind === "locked" || phase.kind === "failed") {
-      await this.#finishLeave(phase.state, { isBestEffort: true });
+      await this.#finishLeave(phase.state, { isBestEffort: true, isForced: force });
     } else throw new OperationalError("unavailable", "This node is not part of a swarm");
   }
 
@@ -292,7 +292,7 @@ export class Supervisor {
   /** Without a readable `state`, removes only the files. */
   async #finishLeave(
     state: NodeState | undefined,
-    options = { isBestEffort: false },
+    options: LeaveOptions = { isBestEffort: false },
   ): Promise<void> {
     const { signal } = this.#stopping;
     this.#phase = { kind: "leaving" };

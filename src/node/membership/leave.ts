@@ -5,7 +5,7 @@ import { withDeadline } from "../../system/async/deadline.ts";
 import { retry } from "../../system/async/retry.ts";
 import type { Context } from "../../system/context.ts";
 import { RaftMembershipService } from "../../wire/generated/services.ts";
-import type { Engine } from "../../worker/engine/engine.ts";
+import type { Engine, EngineTask } from "../../worker/engine/engine.ts";
 import type { Member } from "./member.ts";
 
 type Deps = Pick<Context, "clock" | "log">;
@@ -15,6 +15,8 @@ const LEAVE_MS = 15_000;
 const LEADERLESS_MS = 5_000;
 const LEAVE_RETRY_MS = 100;
 const CLEAR_MS = 60_000;
+/** Longest wait for a running task. After it the leave fails, and continues in the background. */
+const STOP_MS = 660_000;
 
 /** The texts are Docker's. Source: moby daemon/cluster/swarm.go. */
 export function refuseLeaveWithoutForce({ members }: RaftStatus): never {
@@ -79,18 +81,43 @@ export async function leaveRaft(
   }
 }
 
-/** Stops and removes all of this node's tasks. Logs failures. */
+/** Stops and removes all of this node's tasks, each with its grace period. Logs failures. */
 export async function clearTasks(
   engine: Engine,
   { clock, log }: Deps,
   signal: AbortSignal,
 ): Promise<void> {
-  try {
-    await withDeadline(clock, CLEAR_MS, signal, async (deadline) => {
-      const tasks = await engine.list(deadline);
-      await Promise.all(tasks.map(({ taskId }) => engine.remove(taskId, deadline)));
-    });
-  } catch (error) {
+  const warn = (error: unknown): void =>
     log.warn("some tasks of this node could not be removed from its engine", { error });
+  const remove = ({ taskId, running }: EngineTask): Promise<void> =>
+    withDeadline(clock, running ? STOP_MS : CLEAR_MS, signal, (deadline) =>
+      engine.remove(taskId, deadline),
+    );
+  try {
+    const tasks = await withDeadline(clock, CLEAR_MS, signal, (deadline) => engine.list(deadline));
+    // One failure must not end the wait for the other tasks.
+    const results = await Promise.allSettled(tasks.map(remove));
+    const failure = results.find((result) => result.status === "rejected");
+    if (failure) warn(failure.reason);
+  } catch (error) {
+    warn(error);
   }
+}
+
+export class TasksRunningError extends OperationalError {
+  constructor(taskId: string, count: number) {
+    const subject = count > 1 ? `task ${taskId} and ${count - 1} more are` : `task ${taskId} is`;
+    super("unavailable", `${subject} still running`);
+  }
+}
+
+/** Throws unless the engine confirms that none of this node's tasks runs. */
+export async function checkTasksStopped(
+  engine: Engine,
+  { clock }: Deps,
+  signal: AbortSignal,
+): Promise<void> {
+  const tasks = await withDeadline(clock, CLEAR_MS, signal, (deadline) => engine.list(deadline));
+  const running = tasks.filter((task) => task.running);
+  if (running[0]) throw new TasksRunningError(running[0].taskId, running.length);
 }
