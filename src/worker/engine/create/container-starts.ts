@@ -13,6 +13,8 @@ export interface ContainerStartsDeps {
   readonly create: (task: Task, signal: AbortSignal) => Promise<void>;
   /** Removes the task's container, but not its files. */
   readonly discard: (taskId: string, signal: AbortSignal) => Promise<void>;
+  /** Throws if a container that has not run yet must not start now. */
+  readonly checkStart?: (task: Task, signal: AbortSignal) => Promise<void>;
   /** Returns the current host paths of the task's secrets and configs. */
   readonly filesOf: (task: Task) => readonly string[];
 }
@@ -49,6 +51,7 @@ export class ContainerStarts {
         await this.#create(task, signal);
         container = await this.#read(task, signal);
       }
+      if (container.phase === "created") await this.#deps.checkStart?.(task, signal);
       this.forget(task.id);
       this.#deps.containers.forget(task.id);
       if (container.phase !== "created") return undefined;

@@ -33,6 +33,7 @@ import { endpointsOf, nodeLocalEndpoints, nodeLocalOf, overlaysOf } from "./join
 import { NodeLocalNetworks, createdNetworksOf } from "./node-local-networks.ts";
 import { needsPromptExit } from "../container-process.ts";
 import { ContainerStarts } from "../create/container-starts.ts";
+import { checkNoForeignWriter } from "../create/foreign-writers.ts";
 import { Interruptions } from "./interruptions.ts";
 import { MemoryFiles, type PreferredDirectory } from "../memory-files.ts";
 import { ContainerWatch } from "./container-watch.ts";
@@ -125,6 +126,7 @@ export class DockerEngine implements Engine {
       create: (task, signal) =>
         this.#nodeLocal.use(task, signal, (labels) => this.#prepareContainer(task, labels, signal)),
       discard: (taskId, signal) => this.#removeContainers(taskId, signal),
+      checkStart: (task, signal) => checkNoForeignWriter({ http: this.#http, owner }, task, signal),
       filesOf: (task) => this.#filePathsOf(task),
     });
     this.#interruptions = new Interruptions({ http: this.#http, events: this.#events, socketPath });
