@@ -56,7 +56,7 @@ export const ORCHESTRATION_MUTANTS: readonly Mutant[] = [
     "manager/orchestrator/restart",
     [
       {
-        name: "grace period cut short",
+        name: "grace period ignored",
         bug: "A successor starts after a minute, however long its predecessor may take to stop.",
         find: "graceMs + STOP_MARGIN_MS",
         replace: "0",
