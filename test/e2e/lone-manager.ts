@@ -63,6 +63,7 @@ export class LoneManager implements AsyncDisposable {
   readonly workerToken: string;
   readonly #setup: ManagerSetup;
   #port = 0;
+  #lastSlot = 0;
   #server: RpcServer | undefined;
   #readers: Channel | undefined;
   #controller = new AbortController();
@@ -174,13 +175,14 @@ export class LoneManager implements AsyncDisposable {
     return this.store.view((tx) => tx.nodes.all());
   }
 
+  /** Each task gets its own slot, because an agent runs one task per slot. */
   async assign(taskId: string, nodeId: string, container: Partial<ContainerSpec>): Promise<void> {
     const stopGracePeriod = durationOf(500);
     const spec = makeContainerSpec({ image: IMAGE, stopGracePeriod, ...container });
     const task = makeTask({
       id: taskId,
       nodeId,
-      slot: 1,
+      slot: ++this.#lastSlot,
       serviceId: "service",
       serviceAnnotations: makeAnnotations({ name: "web" }),
       desiredState: TaskState.RUNNING,
