@@ -21,7 +21,6 @@ import { readNameservers } from "../dns/nameservers.ts";
 import { redirectResolver, replaceMac, setMtu } from "./namespaces.ts";
 import { outputOf, type Run } from "./programs.ts";
 import { HostRules } from "./host-rules.ts";
-import type { FirewalledNetwork } from "../../overlay/firewall-rules.ts";
 import { keepAdvertisedRoutes } from "./router-advertisements.ts";
 import type { ProbeTarget } from "../../overlay/failures/probed-peers.ts";
 import { isReachable } from "./tcp-probe.ts";
@@ -45,14 +44,13 @@ for path in /proc/sys/net/ipv4/conf/${BRIDGE_PREFIX}*; do
 done`;
 
 /** Configures the host's kernel through iproute2, nftables and util-linux. */
-export class HostKernel implements Kernel {
+export class HostKernel extends HostRules implements Kernel {
   readonly wireGuard: WireGuard;
   readonly #run: Run;
-  readonly #rules: HostRules;
 
   constructor(run: Run) {
+    super(run);
     this.#run = run;
-    this.#rules = new HostRules(run);
     this.wireGuard = new HostWireGuard(run);
   }
 
@@ -229,60 +227,8 @@ export class HostKernel implements Kernel {
     return keepAdvertisedRoutes(this.#run, signal);
   }
 
-  forgetsSoon(signal: AbortSignal): Promise<boolean> {
-    return this.#rules.forgetsSoon(signal);
-  }
-
-  runRules(
-    namespace: NetworkNamespace,
-    lines: readonly string[],
-    signal: AbortSignal,
-  ): Promise<void> {
-    return this.#rules.runRules(namespace, lines, signal);
-  }
-
-  fingerprint(
-    namespace: NetworkNamespace,
-    table: string,
-    signal: AbortSignal,
-  ): Promise<string | undefined> {
-    return this.#rules.fingerprint(namespace, table, signal);
-  }
-
-  forgetFlows(
-    namespace: NetworkNamespace,
-    addresses: readonly string[],
-    signal: AbortSignal,
-  ): Promise<void> {
-    return this.#rules.forgetFlows(namespace, addresses, signal);
-  }
-
-  resetConnections(
-    namespace: NetworkNamespace,
-    addresses: readonly string[],
-    signal: AbortSignal,
-  ): Promise<void> {
-    return this.#rules.resetConnections(namespace, addresses, signal);
-  }
-
   isReachable(target: ProbeTarget, signal: AbortSignal): Promise<boolean> {
     return isReachable(target, signal);
-  }
-
-  admitMesh(bridge: string, signal: AbortSignal): Promise<void> {
-    return this.#rules.admitMesh(bridge, signal);
-  }
-
-  admitOverlays(
-    networks: readonly FirewalledNetwork[],
-    owner: string,
-    signal: AbortSignal,
-  ): Promise<void> {
-    return this.#rules.admitOverlays(networks, owner, signal);
-  }
-
-  withdrawMesh(bridge: string, signal: AbortSignal): Promise<void> {
-    return this.#rules.withdrawMesh(bridge, signal);
   }
 
   #output(argv: readonly string[], signal: AbortSignal): Promise<string> {

@@ -1,6 +1,6 @@
 import { createHash } from "node:crypto";
 import { isIpv6 } from "../../overlay/addresses.ts";
-import type { NetworkNamespace } from "./kernel.ts";
+import type { Netfilter, NetworkNamespace } from "./netfilter.ts";
 import { nsenterPrefix } from "./namespaces.ts";
 import { outputOf, type Run } from "./programs.ts";
 import { resetConnections } from "./tcp-reset.ts";
@@ -37,7 +37,7 @@ const CONTAINER_NFT =
   "{ echo 3 > /proc/sys/net/netfilter/nf_conntrack_tcp_timeout_syn_sent; } 2> /dev/null || true";
 
 /** The netfilter part of `HostKernel`: nftables, conntrack and Docker's iptables chain. */
-export class HostRules {
+export class HostRules implements Netfilter {
   readonly #run: Run;
   #hasConntrack: boolean | undefined;
   #hasCtTimeout = false;

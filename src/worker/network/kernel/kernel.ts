@@ -1,10 +1,9 @@
 import type { WireGuardPeer } from "../../overlay/wireguard-plan.ts";
 import type { EntryChange, TunnelEntry } from "../../overlay/tunnel-entries.ts";
 import type { ProbeTarget } from "../../overlay/failures/probed-peers.ts";
-import type { FirewalledNetwork } from "../../overlay/firewall-rules.ts";
+import type { Netfilter, NetworkNamespace } from "./netfilter.ts";
 
-/** The host's namespace, or that of the container whose init process has `pid`. */
-export type NetworkNamespace = "host" | { readonly pid: number };
+export type { NetworkNamespace };
 
 /** A network interface of the host. */
 export interface Link {
@@ -96,7 +95,7 @@ export interface WireGuard {
  * Kernel operations for overlay networks. All methods are idempotent. Errors are
  * `OperationalError`s with the message of the underlying tool.
  */
-export interface Kernel {
+export interface Kernel extends Netfilter {
   readonly wireGuard: WireGuard;
   /** Returns undefined if this host supports overlay networks. */
   unsupportedReason(signal: AbortSignal): Promise<string | undefined>;
@@ -134,49 +133,11 @@ export interface Kernel {
   entries(device: string, signal: AbortSignal): Promise<readonly TunnelEntry[]>;
   /** Removing a missing entry is not an error. */
   changeEntries(change: EntryChange, signal: AbortSignal): Promise<void>;
-  /** Returns true if rules can set conntrack timeouts (CONFIG_NF_CONNTRACK_TIMEOUT). */
-  forgetsSoon(signal: AbortSignal): Promise<boolean>;
-  /**
-   * Runs an nft script atomically. In a container, also shortens the SYN_SENT conntrack timeout if
-   * possible.
-   */
-  runRules(
-    namespace: NetworkNamespace,
-    lines: readonly string[],
-    signal: AbortSignal,
-  ): Promise<void>;
-  /** Returns a hash of the table's static contents, or undefined if the table does not exist. */
-  fingerprint(
-    namespace: NetworkNamespace,
-    table: string,
-    signal: AbortSignal,
-  ): Promise<string | undefined>;
-  /**
-   * Deletes UDP conntrack entries for these backends, so that each flow's next packet is
-   * rebalanced. Does nothing if conntrack is not installed.
-   */
-  forgetFlows(
-    namespace: NetworkNamespace,
-    addresses: readonly string[],
-    signal: AbortSignal,
-  ): Promise<void>;
-  /**
-   * Resets the TCP connections with these addresses, including translated ones. Does nothing if
-   * conntrack is not installed.
-   */
-  resetConnections?(
-    namespace: NetworkNamespace,
-    addresses: readonly string[],
-    signal: AbortSignal,
-  ): Promise<void>;
   /**
    * Returns true if the target accepts or refuses a TCP connection before `signal` aborts. Never
    * throws.
    */
   isReachable?(target: ProbeTarget, signal: AbortSignal): Promise<boolean>;
-  /** Lets mesh traffic to the bridge pass the engine's firewall rules. */
-  admitMesh(bridge: string, signal: AbortSignal): Promise<void>;
-  withdrawMesh(bridge: string, signal: AbortSignal): Promise<void>;
   /** Sends a container's queries for 127.0.0.11 to `gateway`. Undefined ends the redirect. */
   redirectResolver?(
     namespace: NetworkNamespace,
@@ -188,10 +149,4 @@ export interface Kernel {
    * upon which the kernel would delete the host's default route.
    */
   keepAdvertisedRoutes?(signal: AbortSignal): Promise<void>;
-  /** Exempts exactly these networks from DROP policies of the host's firewall. */
-  admitOverlays?(
-    networks: readonly FirewalledNetwork[],
-    owner: string,
-    signal: AbortSignal,
-  ): Promise<void>;
 }

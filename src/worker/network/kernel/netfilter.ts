@@ -1,0 +1,52 @@
+import type { FirewalledNetwork } from "../../overlay/firewall-rules.ts";
+
+/** The host's namespace, or that of the container whose init process has `pid`. */
+export type NetworkNamespace = "host" | { readonly pid: number };
+
+/** The part of `Kernel` that filters, translates and tracks packets. */
+export interface Netfilter {
+  /** Returns true if rules can set conntrack timeouts (CONFIG_NF_CONNTRACK_TIMEOUT). */
+  forgetsSoon(signal: AbortSignal): Promise<boolean>;
+  /**
+   * Runs an nft script atomically. In a container, also shortens the SYN_SENT conntrack timeout if
+   * possible.
+   */
+  runRules(
+    namespace: NetworkNamespace,
+    lines: readonly string[],
+    signal: AbortSignal,
+  ): Promise<void>;
+  /** Returns a hash of the table's static contents, or undefined if the table does not exist. */
+  fingerprint(
+    namespace: NetworkNamespace,
+    table: string,
+    signal: AbortSignal,
+  ): Promise<string | undefined>;
+  /**
+   * Deletes UDP conntrack entries for these backends, so that each flow's next packet is
+   * rebalanced. Does nothing if conntrack is not installed.
+   */
+  forgetFlows(
+    namespace: NetworkNamespace,
+    addresses: readonly string[],
+    signal: AbortSignal,
+  ): Promise<void>;
+  /**
+   * Resets the TCP connections with these addresses, including translated ones. Does nothing if
+   * conntrack is not installed.
+   */
+  resetConnections?(
+    namespace: NetworkNamespace,
+    addresses: readonly string[],
+    signal: AbortSignal,
+  ): Promise<void>;
+  /** Lets mesh traffic to the bridge pass the engine's firewall rules. */
+  admitMesh(bridge: string, signal: AbortSignal): Promise<void>;
+  withdrawMesh(bridge: string, signal: AbortSignal): Promise<void>;
+  /** Exempts exactly these networks from DROP policies of the host's firewall. */
+  admitOverlays?(
+    networks: readonly FirewalledNetwork[],
+    owner: string,
+    signal: AbortSignal,
+  ): Promise<void>;
+}
