@@ -409,6 +409,7 @@ export interface OverlayPort {
   readonly protocol: string;
   readonly published: number;
   readonly target: number;
+  readonly addresses: readonly string[];
   /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
@@ -419,6 +420,7 @@ export function makeOverlayPort(fields: Partial<OverlayPort> = {}): OverlayPort 
     protocol: "",
     published: 0,
     target: 0,
+    addresses: NOTHING,
     ...fields,
   };
 }

@@ -1381,6 +1381,10 @@ export function writeOverlayPort(w: Writer, m: model.OverlayPort): Writer {
     w.uint32(24);
     w.uint32(m.target);
   }
+  for (const item of m.addresses) {
+    w.uint32(34);
+    w.string(item);
+  }
   if (m.unknownFields !== undefined) w.raw(m.unknownFields);
   return w;
 }
@@ -1390,6 +1394,7 @@ export function readOverlayPort(r: Reader, end: number, depth: number): model.Ov
   let protocol: model.OverlayPort["protocol"] = "";
   let published: model.OverlayPort["published"] = 0;
   let target: model.OverlayPort["target"] = 0;
+  let addresses: model.OverlayPort["addresses"] = rt.NOTHING;
   let unknownFields: Uint8Array | undefined;
   while (r.pos < end) {
     const start = r.pos;
@@ -1410,6 +1415,11 @@ export function readOverlayPort(r: Reader, end: number, depth: number): model.Ov
         target = r.uint32();
         break;
       }
+      case 4: {
+        rt.checkWire(tag, 2);
+        (addresses = rt.grown(addresses)).push(r.string());
+        break;
+      }
       default:
         r.skipType(tag & 7);
         unknownFields = rt.keepUnknown(unknownFields, r, start);
@@ -1420,6 +1430,7 @@ export function readOverlayPort(r: Reader, end: number, depth: number): model.Ov
     protocol,
     published,
     target,
+    addresses,
     ...(unknownFields === undefined ? undefined : { unknownFields }),
   };
 }

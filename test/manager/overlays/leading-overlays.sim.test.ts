@@ -150,7 +150,9 @@ test.serial(
     await cluster.waitForRunning("b", 1);
     await cluster.sim.advance(100);
     t.true(networks.get("mesh")?.ingress);
-    t.deepEqual(services.get("mesh/b")?.ports, [{ protocol: "tcp", published: 8080, target: 80 }]);
+    t.deepEqual(services.get("mesh/b")?.ports, [
+      { protocol: "tcp", published: 8080, target: 80, addresses: [] },
+    ]);
     t.deepEqual(
       ["mesh/b", "back/a"].map((key) => services.get(key)?.proxyProtocol),
       [2, 0],
