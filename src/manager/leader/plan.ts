@@ -1,11 +1,5 @@
 import type { Move } from "../../model/board/details.ts";
-import {
-  TaskState,
-  UpdateConfig_UpdateOrder,
-  UpdateStatus_UpdateState,
-  type Service,
-  type Task,
-} from "../../model/generated/types.ts";
+import { TaskState, type Service, type Task } from "../../model/generated/types.ts";
 import { PLACEMENT_LABEL } from "../../model/labels/service-options.ts";
 import { timestampOf } from "../../model/time.ts";
 import { Scheduler } from "../../scheduler/scheduler.ts";
@@ -13,6 +7,7 @@ import { AddressAllocator } from "../allocator/address-allocator.ts";
 import { isDirty } from "../orchestrator/dirty.ts";
 import { slotName, tasksInSlotOf } from "../orchestrator/explain/cluster-view.ts";
 import { isPerNode } from "../orchestrator/mode.ts";
+import { currentUpdateConfig, updatesStartFirst } from "../orchestrator/moves/replacement.ts";
 import { isWanted, newestOf } from "../orchestrator/task-order.ts";
 import type { Batch } from "../store/batch.ts";
 import type { ReadTx, WriteTx } from "../store/store.ts";
@@ -112,9 +107,7 @@ function runLoops(tx: Transaction, deps: LoopDeps, serviceIds: readonly string[]
 
 /** The update loop waits for reports from agents, so its batches are derived here. */
 function rollOut(tx: WriteTx, deps: LoopDeps, service: Service): readonly Wave[] {
-  const isRollback = service.updateStatus?.state === UpdateStatus_UpdateState.ROLLBACK_STARTED;
-  const config = isRollback ? service.spec?.rollback : service.spec?.update;
-  const isStartFirst = config?.order === UpdateConfig_UpdateOrder.START_FIRST;
+  const isStartFirst = updatesStartFirst(service);
   const outdated = tx.tasks
     .ofService(service.id)
     .filter((task) => isWanted(task) || (task.slot > 0 && task.desiredState < TaskState.REMOVE))
@@ -128,7 +121,7 @@ function rollOut(tx: WriteTx, deps: LoopDeps, service: Service): readonly Wave[]
     const created = createTask(tx, deps, service, target, TaskState.RUNNING);
     return { name: slotName(tx, stopped), stopped, created, isStartFirst };
   });
-  const size = Number(config?.parallelism ?? 1) || MAX_PLANNED_WRITES;
+  const size = Number(currentUpdateConfig(service)?.parallelism ?? 1) || MAX_PLANNED_WRITES;
   return Array.from({ length: Math.ceil(changes.length / size) }, (_, at) =>
     changes.slice(at * size, (at + 1) * size),
   );

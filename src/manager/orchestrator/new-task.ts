@@ -8,6 +8,10 @@ import {
   type Task,
   type Timestamp,
 } from "../../model/generated/types.ts";
+import { writesStorage } from "../../model/task/shared-storage.ts";
+import { isJob } from "./mode.ts";
+import { updatesStartFirst } from "./moves/replacement.ts";
+import { isStoppingWriter } from "./restart.ts";
 
 /** A replica's slot number, or the node of a global task. */
 export interface TaskSlot {
@@ -45,4 +49,14 @@ export function newTask(service: Service, options: NewTask): Task {
     endpoint: makeEndpoint({ spec: spec?.endpoint }),
     logDriver: spec?.task?.logDriver ?? options.defaultLogDriver,
   });
+}
+
+/**
+ * Returns the desired state of a task that fills an empty slot. It waits in READY if the slot's last
+ * task may still be writing, also on another node, as after a scale-down and up.
+ */
+export function initialDesiredState(service: Service, slotTasks: () => readonly Task[]): TaskState {
+  const isExclusive = writesStorage(service.spec?.task) && !updatesStartFirst(service);
+  if (isExclusive && slotTasks().some(isStoppingWriter)) return TaskState.READY;
+  return isJob(service) ? TaskState.COMPLETE : TaskState.RUNNING;
 }

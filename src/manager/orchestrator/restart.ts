@@ -5,10 +5,12 @@ import {
   type Node,
   type Task,
 } from "../../model/generated/types.ts";
+import { patienceMs as servicePatienceMs } from "../../model/labels/patience.ts";
 import { writesStorage } from "../../model/task/shared-storage.ts";
 import { startsFirst } from "../../model/task/start-order.ts";
 import { isTerminal } from "../../model/task/task-state.ts";
 import { durationMs, timestampMs } from "../../model/time.ts";
+import { tasksInSlotOf, type ClusterView } from "./explain/cluster-view.ts";
 import { isCompletedJobTask } from "./mode.ts";
 import { availabilityOf, isDown, isInvalidNode, isVacated } from "./node-fitness.ts";
 import {
@@ -136,6 +138,17 @@ export function startInMs(
   });
   const ageMs = Math.max(0, nowMs - createdAtMs(task));
   return Math.max(0, Math.max(delayOf(task, newestOf(older)), ...waitsMs) - ageMs);
+}
+
+export function patienceOf(view: ClusterView, { serviceId }: Task): number {
+  const service = view.services.get(serviceId);
+  return service ? servicePatienceMs(service, view.clusters?.all()[0]) : 0;
+}
+
+/** Applies `startInMs` to the task's slot and its service's patience. */
+export function startWaitMs(view: ClusterView, task: Task, nowMs: number): number {
+  const findNode = (id: string): Node | undefined => view.nodes.get(id);
+  return startInMs(task, tasksInSlotOf(view, task), findNode, nowMs, patienceOf(view, task));
 }
 
 /** Returns an older task in the slot that is still stopping on a live node. */

@@ -9,12 +9,14 @@ import {
   makeTaskSpec,
   makeTaskStatus,
   makeVersion,
+  type Node,
   type RestartPolicy,
   type Service,
   type ServiceSpec,
   type Task,
   type TaskSpec,
 } from "../../../src/model/generated/types.ts";
+import type { ClusterView } from "../../../src/manager/orchestrator/explain/cluster-view.ts";
 import { timestampOf } from "../../../src/model/time.ts";
 
 /** Builds a task of service `s`, by default running in slot 1. Times are in seconds. */
@@ -65,4 +67,22 @@ export function service(
       ...options.spec,
     }),
   });
+}
+
+/** A cluster with one service. */
+export function viewOf(
+  only: Service,
+  tasks: readonly Task[],
+  nodes: readonly Node[] = [],
+): ClusterView {
+  return {
+    services: { get: () => only },
+    nodes: { get: (id) => nodes.find((node) => node.id === id), all: () => nodes },
+    tasks: {
+      get: (id) => tasks.find((each) => each.id === id),
+      ofService: () => tasks,
+      inSlot: (_serviceId, slot) => tasks.filter((each) => each.slot === slot),
+      onNode: (nodeId) => tasks.filter((each) => each.nodeId === nodeId),
+    },
+  };
 }

@@ -3,10 +3,10 @@ import { isTerminal } from "../../../model/task/task-state.ts";
 import { isInvalidNode } from "../../orchestrator/node-fitness.ts";
 import { createdAtMs, isWanted, stateOf } from "../../orchestrator/task-order.ts";
 import type { ReadTx } from "../../store/store.ts";
-import { startWaitMs, tasksInSlotOf } from "../../orchestrator/explain/cluster-view.ts";
+import { tasksInSlotOf } from "../../orchestrator/explain/cluster-view.ts";
 import type { LoopDeps } from "../loop-deps.ts";
 import type { Reconciler } from "../reconciler.ts";
-import { endedEarly } from "../../orchestrator/restart.ts";
+import { endedEarly, startWaitMs } from "../../orchestrator/restart.ts";
 import { start, startIfDue } from "./replacements.ts";
 
 /**

@@ -1,14 +1,11 @@
 import { TaskState, type Node, type Service, type Task } from "../../../model/generated/types.ts";
 import { unreachable } from "../../../base/assert.ts";
 import { MAX_STORED_TASKS } from "../../../model/task/task-limits.ts";
-import { writesStorage } from "../../../model/task/shared-storage.ts";
 import { isThrottled } from "../../orchestrator/creation-limit.ts";
 import { reconcileGlobal } from "../../orchestrator/global.ts";
 import { reconcileGlobalJob, reconcileReplicatedJob } from "../../orchestrator/jobs.ts";
 import { isCompletedJobTask, isJob, isPerNode } from "../../orchestrator/mode.ts";
-import { updatesStartFirst } from "../../orchestrator/moves/replacement.ts";
-import type { TaskSlot } from "../../orchestrator/new-task.ts";
-import { isStoppingWriter } from "../../orchestrator/restart.ts";
+import { initialDesiredState, type TaskSlot } from "../../orchestrator/new-task.ts";
 import { isInvalidNode } from "../../orchestrator/node-fitness.ts";
 import { reconcileReplicas, removalOf, type Decision } from "../../orchestrator/replicated.ts";
 import { isOfIteration, isWanted } from "../../orchestrator/task-order.ts";
@@ -128,14 +125,9 @@ function apply(
   }
 }
 
-/** After a scale-down and up, the slot's last task may still be writing, also on another node. */
 function fillSlot(tx: WriteTx, deps: LoopDeps, service: Service, target: TaskSlot): void {
-  const mustWait =
-    writesStorage(service.spec?.task) &&
-    !updatesStartFirst(service) &&
-    tasksInSlotOf(tx, { ...target, serviceId: service.id }).some(isStoppingWriter);
-  const started = isJob(service) ? TaskState.COMPLETE : TaskState.RUNNING;
-  createTask(tx, deps, service, target, mustWait ? TaskState.READY : started);
+  const slotTasks = (): readonly Task[] => tasksInSlotOf(tx, { ...target, serviceId: service.id });
+  createTask(tx, deps, service, target, initialDesiredState(service, slotTasks));
 }
 
 function removalCause(

@@ -1,12 +1,12 @@
 import { OperationalError } from "../../../base/errors.ts";
-import { TaskState, makeTaskStatus, type Node, type Task } from "../../../model/generated/types.ts";
+import { TaskState, makeTaskStatus, type Task } from "../../../model/generated/types.ts";
 import { PLACEMENT_LABEL } from "../../../model/labels/service-options.ts";
 import { timestampMs, timestampOf } from "../../../model/time.ts";
 import { isReady } from "../../../scheduler/filters.ts";
 import { Scheduler, type UnschedulableTask, type Placement } from "../../../scheduler/scheduler.ts";
 import { Wake } from "../../../system/async/wake.ts";
-import { replacementsOf } from "../../orchestrator/moves/replacement.ts";
-import { isLive, isWanted, stateOf } from "../../orchestrator/task-order.ts";
+import { replacesTaskOn } from "../../orchestrator/moves/replacement.ts";
+import { isWanted, stateOf } from "../../orchestrator/task-order.ts";
 import type { Change, ReadTx, WriteTx } from "../../store/store.ts";
 import type { LeaderDeps } from "../loop-deps.ts";
 import { MAX_WRITES } from "../reconciler.ts";
@@ -172,16 +172,6 @@ function assign(tx: WriteTx, placement: Placement, nowMs: number): boolean {
     }),
   });
   return true;
-}
-
-/** True if the task replaces one on this node, which has returned. `moves` is about to cancel it. */
-function replacesTaskOn(tx: ReadTx, task: Task, node: Node): boolean {
-  const service = tx.services.get(task.serviceId);
-  const slotTasks = tx.tasks.inSlot(task.serviceId, task.slot);
-  if (service === undefined || slotTasks.length < 2) return false;
-  return slotTasks
-    .filter((other) => other.nodeId === node.id && isWanted(other) && isLive(other))
-    .some((old) => replacementsOf({ service, task: old, slotTasks, node }).includes(task));
 }
 
 function isPending(task: Task): boolean {

@@ -1,6 +1,4 @@
 import type { Cluster, Node, Service, Task } from "../../../model/generated/types.ts";
-import { patienceMs } from "../../../model/labels/patience.ts";
-import { startInMs } from "../restart.ts";
 
 /** The subset of `ReadTx` that the orchestrator reads. */
 export interface ClusterView {
@@ -25,17 +23,6 @@ export function tasksInSlotOf(
   const spec = view.services.get(serviceId)?.spec;
   if (spec?.replicatedJob) return view.tasks.inSlot(serviceId, slot);
   return view.tasks.onNode(nodeId).filter((task) => task.serviceId === serviceId);
-}
-
-export function patienceOf(view: ClusterView, { serviceId }: Task): number {
-  const service = view.services.get(serviceId);
-  return service ? patienceMs(service, view.clusters?.all()[0]) : 0;
-}
-
-/** Returns the time until a task with desired state READY may start. */
-export function startWaitMs(view: ClusterView, task: Task, nowMs: number): number {
-  const findNode = (id: string): Node | undefined => view.nodes.get(id);
-  return startInMs(task, tasksInSlotOf(view, task), findNode, nowMs, patienceOf(view, task));
 }
 
 /** The hostname, or the id if the hostname is unknown. */

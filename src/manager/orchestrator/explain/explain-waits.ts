@@ -4,9 +4,9 @@ import { PATIENCE_LABEL } from "../../../model/labels/patience.ts";
 import { WithheldStarts } from "../../../model/task/withheld-starts.ts";
 import { isJobTask } from "../mode.ts";
 import { isPinned } from "../moves/down-node.ts";
-import { mayRestart } from "../restart.ts";
+import { mayRestart, patienceOf } from "../restart.ts";
 import { byAge, isWanted, stateOf } from "../task-order.ts";
-import { nodeName, patienceOf, slotName, tasksInSlotOf, type ClusterView } from "./cluster-view.ts";
+import { nodeName, slotName, tasksInSlotOf, type ClusterView } from "./cluster-view.ts";
 
 /** Says what will happen to a task that is still wanted on a down node. */
 export function explainSilence(view: ClusterView, task: Task): string {

@@ -13,13 +13,7 @@ import {
 import { explainBlockedStart, explainSilence } from "./explain-waits.ts";
 import { awaitsNode } from "../moves/down-node.ts";
 import { explainProgress } from "./explain-service.ts";
-import {
-  nodeName,
-  slotName,
-  startWaitMs,
-  tasksInSlotOf,
-  type ClusterView,
-} from "./cluster-view.ts";
+import { nodeName, slotName, tasksInSlotOf, type ClusterView } from "./cluster-view.ts";
 import {
   completedOrFailed,
   endedEarly,
@@ -27,6 +21,7 @@ import {
   mayRestart,
   countRestarts,
   startInMs,
+  startWaitMs,
   stoppingPredecessor,
 } from "../restart.ts";
 import { isDown, isInvalidNode } from "../node-fitness.ts";

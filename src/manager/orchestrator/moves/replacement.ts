@@ -5,9 +5,11 @@ import {
   type Node,
   type Service,
   type Task,
+  type UpdateConfig,
 } from "../../../model/generated/types.ts";
 import { isDirty } from "../dirty.ts";
-import { byAge, hasSpecVersion, isWanted, stateOf } from "../task-order.ts";
+import type { ClusterView } from "../explain/cluster-view.ts";
+import { byAge, hasSpecVersion, isLive, isWanted, stateOf } from "../task-order.ts";
 
 // A task on a drained or down node stays wanted while its replacement starts, because a desired
 // state cannot be taken back.
@@ -27,12 +29,15 @@ export interface MoveView {
   readonly node: Node | undefined;
 }
 
-/** True if the service's current update or rollback lets old and new tasks overlap. */
-export function updatesStartFirst({ spec, updateStatus }: Service): boolean {
+/** Returns the rollback settings during a rollback, otherwise the update settings. */
+export function currentUpdateConfig({ spec, updateStatus }: Service): UpdateConfig | undefined {
   const isRollback = updateStatus?.state === UpdateStatus_UpdateState.ROLLBACK_STARTED;
-  return (
-    (isRollback ? spec?.rollback : spec?.update)?.order === UpdateConfig_UpdateOrder.START_FIRST
-  );
+  return isRollback ? spec?.rollback : spec?.update;
+}
+
+/** True if the service's current update or rollback lets old and new tasks overlap. */
+export function updatesStartFirst(service: Service): boolean {
+  return currentUpdateConfig(service)?.order === UpdateConfig_UpdateOrder.START_FIRST;
 }
 
 /** Returns the tasks that were created to move `task`, as opposed to those of an update. */
@@ -44,6 +49,16 @@ export function replacementsOf({ service, task, slotTasks, node }: MoveView): re
     if (isDirty(service, other, undefined)) return false;
     return !isDirty(service, task, node) || !updatesStartFirst(service);
   });
+}
+
+/** True if the task replaces one on this node, which has returned. That move is about to be cancelled. */
+export function replacesTaskOn(view: ClusterView, task: Task, node: Node): boolean {
+  const service = view.services.get(task.serviceId);
+  const slotTasks = view.tasks.inSlot(task.serviceId, task.slot);
+  if (service === undefined || slotTasks.length < 2) return false;
+  return slotTasks
+    .filter((other) => other.nodeId === node.id && isWanted(other) && isLive(other))
+    .some((old) => replacementsOf({ service, task: old, slotTasks, node }).includes(task));
 }
 
 /**
