@@ -24,6 +24,8 @@ export interface TaskRunnerDeps {
   readonly checkStart?: (task: Task) => void;
   /** Returns false while the task must wait for secrets, configs or registry credentials. */
   readonly isProvided: (task: Task) => boolean;
+  /** Returns false while another container must end first. Call `wake` when that changes. */
+  readonly mayStart?: (task: Task) => boolean;
   /** Persists the task with its local status. */
   readonly keep: (task: Task) => void;
   /** Sends the task's status to the manager. */
@@ -93,7 +95,7 @@ export class TaskRunner {
     this.#replan();
   }
 
-  /** Rechecks the task's dependencies. */
+  /** Rechecks `isProvided` and `mayStart`. */
   wake(): void {
     this.#wake.set();
   }
@@ -154,7 +156,10 @@ export class TaskRunner {
       }
       case "prepare":
       case "start":
-        if (!this.#deps.isProvided(task)) {
+        if (
+          !this.#deps.isProvided(task) ||
+          (step.do === "start" && this.#deps.mayStart?.(task) === false)
+        ) {
           await this.#wake.wait(signal);
           return;
         }

@@ -9,6 +9,7 @@ import { RepeatedWarning } from "../../../system/repeated-warning.ts";
 import { runConcurrently } from "../../../system/async/run-concurrently.ts";
 import { Wake } from "../../../system/async/wake.ts";
 import type { Engine, EngineTask } from "../../engine/engine.ts";
+import { classifyContainer } from "../../task/classify-container.ts";
 import { planAssignments } from "../../task/plan-assignments.ts";
 import { StartGate } from "../../task/start-gate.ts";
 import { isIntermediate } from "../../task/task-status.ts";
@@ -61,9 +62,8 @@ export class TaskSet {
       permits: new Semaphore(ENGINE_CALL_LIMIT.count, { clock, holdMs: ENGINE_CALL_LIMIT.holdMs }),
       checkStart: (task) => deps.earlier?.check(task),
       isProvided: (task) =>
-        (this.#hasFullAssignments || held.has(task)) &&
-        !awaitsCredentials(task) &&
-        (task.status?.state !== TaskState.STARTING || this.#gate.mayStart(task)),
+        (this.#hasFullAssignments || held.has(task)) && !awaitsCredentials(task),
+      mayStart: (task) => this.#gate.mayStart(task),
       keep: (task) => {
         deps.journal.put(task);
         this.#gate.onChanged(task);
@@ -221,11 +221,9 @@ export class TaskSet {
       const runner = this.#runners.get(taskId);
       if (runner === undefined) this.#drop(taskId);
       else if (running) runner.foundRunning();
-      const task = runner?.task;
-      // The removal of a stopped container can fail for a long time.
-      if (!running && runner?.dropped && task?.status?.state === TaskState.RUNNING)
-        this.#gate.onRemoved(taskId);
-      if (running && (task === undefined || hasEnded(task))) strays.set(taskId, task);
+      const kind = classifyContainer(running, runner);
+      if (kind === "stray") strays.set(taskId, runner?.task);
+      else if (kind === "vacated") this.#gate.onRemoved(taskId);
     }
     this.#gate.onListed(strays);
   }

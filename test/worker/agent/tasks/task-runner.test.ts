@@ -15,6 +15,7 @@ class RunnerScene {
   readonly process = this.sim.process("agent");
   readonly engine = this.host.connect(this.process);
   isProvided = true;
+  mayStart = true;
   readonly journaled: unknown[] = [];
   readonly runner = new TaskRunner(
     {
@@ -23,6 +24,7 @@ class RunnerScene {
       log: this.process.log,
       permits: new Semaphore(1),
       isProvided: () => this.isProvided,
+      mayStart: () => this.mayStart,
       keep: ({ status }) => void this.journaled.push(status?.state),
       report: () => undefined,
     },
@@ -75,6 +77,19 @@ test.serial("TaskRunner: creates no container until the task's dependencies arri
   t.is(scene.host.containers.length, 0);
 
   scene.isProvided = true;
+  scene.runner.wake();
+  await scene.sim.advance(1_000);
+
+  t.is(scene.host.running.length, 1);
+});
+
+test.serial("TaskRunner: creates the container, but starts it only when it may", async (t) => {
+  const scene = new RunnerScene();
+  scene.mayStart = false;
+  await scene.start();
+  t.deepEqual([scene.host.containers.length, scene.host.running.length], [1, 0]);
+
+  scene.mayStart = true;
   scene.runner.wake();
   await scene.sim.advance(1_000);
 
