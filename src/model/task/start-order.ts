@@ -1,6 +1,12 @@
+import { MultiMap } from "../../base/object/multi-map.ts";
 import type { Task } from "../generated/types.ts";
 import { timestampMs } from "../time.ts";
-import { parentPathsOf, sharedStorageOf } from "./shared-storage.ts";
+import {
+  conflictingKeysOf,
+  findStorageConflict,
+  sharedStorageOf,
+  writtenKeysOf,
+} from "./shared-storage.ts";
 
 /** Task label, set by the leader: the service's order is `start-first`, so its tasks may overlap. */
 export const START_FIRST_LABEL = "skein.start-first";
@@ -28,9 +34,9 @@ interface Occupant {
 export class StartOrder {
   readonly #occupants = new Map<string, Occupant>();
   /** Ids of the occupants of each slot, volume and path. */
-  readonly #idsByKey = new Map<string, Set<string>>();
+  readonly #idsByKey = new MultiMap();
   /** Ids of the waiting tasks, by the id of the task that they wait for. */
-  readonly #waiting = new Map<string, Set<string>>();
+  readonly #waiting = new MultiMap();
 
   /** Records a task whose container may be running. */
   occupy(task: Task, isStopping: boolean): void {
@@ -38,25 +44,25 @@ export class StartOrder {
     this.#unindex(task.id);
     const keys = isStopping ? occupiedKeysOf(task) : [slotKeyOf(task)];
     this.#occupants.set(task.id, { task, isStopping, keys });
-    for (const key of keys) addTo(this.#idsByKey, key, task.id);
+    for (const key of keys) this.#idsByKey.add(key, task.id);
   }
 
   /** Records that the task's container has ended. Returns the ids of the tasks to check again. */
   vacate(taskId: string): readonly string[] {
     this.#unindex(taskId);
-    const waiting = this.#waiting.get(taskId);
-    this.#waiting.delete(taskId);
-    return waiting ? [...waiting] : [];
+    const waiting = [...this.#waiting.get(taskId)];
+    for (const waitingId of waiting) this.#waiting.delete(taskId, waitingId);
+    return waiting;
   }
 
   /** Returns a task that must end first. `vacate` of that task then returns `task`'s id. */
   findBlocker(task: Task): Task | undefined {
     if (this.#occupants.size === 0) return undefined;
     for (const key of neededKeysOf(task)) {
-      for (const id of this.#idsByKey.get(key) ?? []) {
+      for (const id of this.#idsByKey.get(key)) {
         const occupant = this.#occupants.get(id);
         if (occupant === undefined || !blocks(occupant, task)) continue;
-        addTo(this.#waiting, id, task.id);
+        this.#waiting.add(id, task.id);
         return occupant.task;
       }
     }
@@ -64,13 +70,26 @@ export class StartOrder {
   }
 
   #unindex(taskId: string): void {
-    for (const key of this.#occupants.get(taskId)?.keys ?? []) {
-      const ids = this.#idsByKey.get(key);
-      ids?.delete(taskId);
-      if (ids?.size === 0) this.#idsByKey.delete(key);
-    }
+    for (const key of this.#occupants.get(taskId)?.keys ?? []) this.#idsByKey.delete(key, taskId);
     this.#occupants.delete(taskId);
   }
+}
+
+/** True if the task must not start beside another node ID's writer: see `findForeignConflict`. */
+export function excludesForeignWriters(task: Task): boolean {
+  return task.serviceId !== "" && !startsFirst(task) && sharedStorageOf(task.spec).length > 0;
+}
+
+/**
+ * Returns the storage for which the task must wait, given a running container of its service that
+ * belongs to another node ID. That container may never stop, so it blocks only its own slot.
+ */
+export function findForeignConflict(
+  task: Task,
+  other: Pick<Task, "slot" | "spec">,
+): string | undefined {
+  if (!excludesForeignWriters(task) || other.slot !== task.slot) return undefined;
+  return findStorageConflict(task.spec, other.spec);
 }
 
 function blocks({ task: other, isStopping }: Occupant, task: Task): boolean {
@@ -82,31 +101,15 @@ function blocks({ task: other, isStopping }: Occupant, task: Task): boolean {
   return isSameSpec && timestampMs(other.meta?.createdAt) < timestampMs(task.meta?.createdAt);
 }
 
-/** A bind mount also occupies a part of each directory above it. */
 function occupiedKeysOf(task: Task): readonly string[] {
-  const storage = sharedStorageOf(task.spec);
-  return [slotKeyOf(task), ...storage, ...storage.flatMap(parentPathsOf).map(partKeyOf)];
+  return [slotKeyOf(task), ...sharedStorageOf(task.spec).flatMap(writtenKeysOf)];
 }
 
 function neededKeysOf(task: Task): readonly string[] {
-  const storage = sharedStorageOf(task.spec);
-  return [
-    slotKeyOf(task),
-    ...storage,
-    ...storage.map(partKeyOf),
-    ...storage.flatMap(parentPathsOf),
-  ];
-}
-
-function partKeyOf(storage: string): string {
-  return `part of ${storage}`;
+  return [slotKeyOf(task), ...sharedStorageOf(task.spec).flatMap(conflictingKeysOf)];
 }
 
 /** A node's tasks of a global service all have slot 0. */
 function slotKeyOf({ serviceId, slot }: Task): string {
   return `slot ${serviceId}.${slot}`;
-}
-
-function addTo(sets: Map<string, Set<string>>, key: string, value: string): void {
-  sets.set(key, (sets.get(key) ?? new Set<string>()).add(value));
 }

@@ -5,9 +5,9 @@ import {
   makeMount,
   makeTaskSpec,
   type Task,
+  type TaskSpec,
 } from "../../../model/generated/types.ts";
-import { sharedStorageOf } from "../../../model/task/shared-storage.ts";
-import { startsFirst } from "../../../model/task/start-order.ts";
+import { excludesForeignWriters, findForeignConflict } from "../../../model/task/start-order.ts";
 import { OWNER_LABEL } from "../docker/container-config.ts";
 import { pathOf, type DockerHttp } from "../docker/docker-http.ts";
 import type { JsonView } from "../json-view.ts";
@@ -26,15 +26,14 @@ export async function checkNoForeignWriter(
   task: Task,
   signal: AbortSignal,
 ): Promise<void> {
-  const storage = sharedStorageOf(task.spec);
-  if (storage.length === 0 || task.serviceId === "" || startsFirst(task)) return;
+  if (!excludesForeignWriters(task)) return;
   const filters = JSON.stringify({ label: [`${SERVICE_ID_LABEL}=${task.serviceId}`] });
   // Without `all`, the engine lists only running, paused and restarting containers.
   const containers = await http.call({ path: pathOf("/containers/json", { filters }) }, signal);
   for (const container of containers.items()) {
     const labels = container.at("Labels");
-    if (labels.at(OWNER_LABEL).text() === owner || slotOf(labels) !== task.slot) continue;
-    const shared = storageOf(container).find((key) => storage.includes(key));
+    if (labels.at(OWNER_LABEL).text() === owner) continue;
+    const shared = findForeignConflict(task, { slot: slotOf(labels), spec: specOf(container) });
     if (shared === undefined) continue;
     const name = container.at("Names").items()[0]?.text().slice(1) ?? container.at("Id").text();
     throw new OperationalError(
@@ -50,7 +49,8 @@ function slotOf(labels: JsonView): number {
   return slotOrNode === labels.at(NODE_ID_LABEL).text() ? 0 : Number(slotOrNode);
 }
 
-function storageOf(container: JsonView): readonly string[] {
+/** Returns a spec with only the container's mounts. */
+function specOf(container: JsonView): TaskSpec {
   const mounts = container
     .at("Mounts")
     .items()
@@ -62,5 +62,5 @@ function storageOf(container: JsonView): readonly string[] {
         readonly: !mount.at("RW").isTrue(),
       });
     });
-  return sharedStorageOf(makeTaskSpec({ container: makeContainerSpec({ mounts }) }));
+  return makeTaskSpec({ container: makeContainerSpec({ mounts }) });
 }

@@ -1,11 +1,10 @@
 import test, { type ExecutionContext } from "ava";
 import { makeResourceRequirements, makeResources } from "../../../../src/model/generated/types.ts";
-import { realClock } from "../../../../src/system/real/clock.ts";
 import { TASK_ID_LABEL } from "../../../../src/worker/engine/docker/docker-events.ts";
-import { DockerEngine } from "../../../../src/worker/engine/docker/docker.ts";
+import type { DockerEngine } from "../../../../src/worker/engine/docker/docker.ts";
 import { StandInEngine } from "../../../api/support/stand-in-engine.ts";
 import { engineTask } from "../../../conformance/engine-fixture.ts";
-import { SILENT_LOG } from "../../../manager/support/test-store.ts";
+import { connectedEngine } from "./connected-engine.ts";
 
 const NEVER = new AbortController().signal;
 
@@ -27,16 +26,7 @@ async function engineWith(
         }),
       );
   };
-  const engine = new DockerEngine({
-    socketPath: server.socket,
-    owner: "owner",
-    memoryDirectory: "/memory",
-    clock: realClock,
-    log: SILENT_LOG,
-  });
-  t.teardown(() => server[Symbol.asyncDispose]());
-  t.teardown(() => engine.close());
-  return engine;
+  return connectedEngine(t, server);
 }
 
 test("ContainerWatch: finds an out-of-memory flag that is set after the exit", async (t) => {

@@ -6,10 +6,8 @@ import {
   type Task,
 } from "../../../../src/model/generated/types.ts";
 import { START_FIRST_LABEL } from "../../../../src/model/task/start-order.ts";
-import { realClock } from "../../../../src/system/real/clock.ts";
-import { DockerEngine } from "../../../../src/worker/engine/docker/docker.ts";
 import { StandInEngine } from "../../../api/support/stand-in-engine.ts";
-import { SILENT_LOG } from "../../../manager/support/test-store.ts";
+import { connectedEngine } from "./connected-engine.ts";
 import { LABELS, task } from "./fixtures.ts";
 
 const NEVER = new AbortController().signal;
@@ -45,21 +43,18 @@ async function setUp(t: ExecutionContext, others: readonly object[]) {
     const State = { Running: scene.isRunning };
     return response.end(JSON.stringify({ Id: "c1", Config: { Labels: LABELS }, State }));
   };
-  const engine = new DockerEngine({
-    clock: realClock,
-    log: SILENT_LOG,
-    socketPath: server.socket,
-    owner: "daemon",
-    memoryDirectory: "/memory",
-  });
-  t.teardown(() => server[Symbol.asyncDispose]());
-  t.teardown(() => engine.close());
+  const engine = connectedEngine(t, server, "daemon");
   return Object.assign(scene, { start: (each: Task) => engine.start(each, NEVER) });
 }
 
 for (const [kind, successor, other] of [
   ["its volume", WRITER, container("web.2.t0")],
   ["its path", WRITER, container("web.2.t0", { Type: "bind", Source: "/srv/web", RW: true })],
+  [
+    "a directory above its path",
+    WRITER,
+    container("web.2.t0", { Type: "bind", Source: "/srv", RW: true }),
+  ],
   ["a global task's volume", { ...WRITER, slot: 0 }, container("web.n0.t0")],
 ] as const) {
   test(`DockerEngine: start is postponed while another owner writes ${kind}`, async (t) => {

@@ -1,13 +1,11 @@
 import type { ServerResponse } from "node:http";
 import test, { type ExecutionContext } from "ava";
-import { realClock } from "../../../../src/system/real/clock.ts";
 import { INTERRUPTED } from "../../../../src/model/task/task-status.ts";
 import { TASK_ID_LABEL } from "../../../../src/worker/engine/docker/docker-events.ts";
-import { DockerEngine } from "../../../../src/worker/engine/docker/docker.ts";
 import { isTemporary } from "../../../../src/worker/engine/engine.ts";
 import { StandInEngine } from "../../../api/support/stand-in-engine.ts";
 import { engineTask } from "../../../conformance/engine-fixture.ts";
-import { SILENT_LOG } from "../../../manager/support/test-store.ts";
+import { connectedEngine } from "./connected-engine.ts";
 
 const NEVER = new AbortController().signal;
 const TASK = engineTask({ image: "web" });
@@ -37,15 +35,7 @@ async function errorAfter(t: ExecutionContext, history: History): Promise<string
     else if (engineStart === undefined) response.writeHead(404).end();
     else send({ Created: engineStart });
   };
-  const engine = new DockerEngine({
-    socketPath: server.socket,
-    owner: "owner",
-    memoryDirectory: "/memory",
-    clock: realClock,
-    log: SILENT_LOG,
-  });
-  t.teardown(() => server[Symbol.asyncDispose]());
-  t.teardown(() => engine.close());
+  const engine = connectedEngine(t, server);
   const seen = (taskId?: string): Promise<unknown> =>
     new Promise((done) => engine.watchStarts((id) => id === taskId && done(id)));
   const emit = (Action: string, id: string): unknown =>
