@@ -95,7 +95,9 @@ export async function* assignmentMessages(
   const feed = session.openTaskFeed();
   const release = feed.wake.endWith(signal);
   const assignments = new NodeAssignments();
-  const target = { nodeId, assignments, stops, starts: new WithheldStarts() };
+  // A node opens a new session when its description changes.
+  const description = store.view((tx) => tx.nodes.get(nodeId))?.description;
+  const target = { nodeId, assignments, stops, starts: new WithheldStarts(description) };
   let sequence = 0;
   try {
     store.view((tx) => {

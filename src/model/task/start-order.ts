@@ -1,5 +1,5 @@
 import { MultiMap } from "../../base/object/multi-map.ts";
-import type { Task } from "../generated/types.ts";
+import type { NodeDescription, Task } from "../generated/types.ts";
 import { timestampMs } from "../time.ts";
 import {
   conflictingKeysOf,
@@ -7,6 +7,7 @@ import {
   sharedStorageOf,
   writtenKeysOf,
 } from "./shared-storage.ts";
+import { withExpandedSources } from "./task-templates.ts";
 
 /** Task label, set by the leader: the service's order is `start-first`, so its tasks may overlap. */
 export const START_FIRST_LABEL = "skein.start-first";
@@ -37,14 +38,24 @@ export class StartOrder {
   readonly #idsByKey = new MultiMap();
   /** Ids of the waiting tasks, by the id of the task that they wait for. */
   readonly #waiting = new MultiMap();
+  #node: NodeDescription | undefined;
+
+  /** Without `node`, templates in mount sources are compared as written. */
+  constructor(node?: NodeDescription) {
+    this.#node = node;
+  }
+
+  /** Expands the mount sources of the stopping tasks again, because they may name the node. */
+  setNode(node: NodeDescription): void {
+    this.#node = node;
+    const stopping = [...this.#occupants.values()].filter(({ isStopping }) => isStopping);
+    for (const { task } of stopping) this.#index(task, true);
+  }
 
   /** Records a task whose container may be running. */
   occupy(task: Task, isStopping: boolean): void {
     if (task.serviceId === "" || this.#occupants.get(task.id)?.isStopping === isStopping) return;
-    this.#unindex(task.id);
-    const keys = isStopping ? occupiedKeysOf(task) : [slotKeyOf(task)];
-    this.#occupants.set(task.id, { task, isStopping, keys });
-    for (const key of keys) this.#idsByKey.add(key, task.id);
+    this.#index(task, isStopping);
   }
 
   /** Records that the task's container has ended. Returns the ids of the tasks to check again. */
@@ -58,7 +69,7 @@ export class StartOrder {
   /** Returns a task that must end first. `vacate` of that task then returns `task`'s id. */
   findBlocker(task: Task): Task | undefined {
     if (this.#occupants.size === 0) return undefined;
-    for (const key of neededKeysOf(task)) {
+    for (const key of [slotKeyOf(task), ...this.#storageOf(task).flatMap(conflictingKeysOf)]) {
       for (const id of this.#idsByKey.get(key)) {
         const occupant = this.#occupants.get(id);
         if (occupant === undefined || !blocks(occupant, task)) continue;
@@ -67,6 +78,18 @@ export class StartOrder {
       }
     }
     return undefined;
+  }
+
+  #storageOf(task: Task): readonly string[] {
+    return sharedStorageOf(this.#node ? withExpandedSources(task, this.#node) : task.spec);
+  }
+
+  #index(task: Task, isStopping: boolean): void {
+    this.#unindex(task.id);
+    const storage = isStopping ? this.#storageOf(task) : [];
+    const keys = [slotKeyOf(task), ...storage.flatMap(writtenKeysOf)];
+    this.#occupants.set(task.id, { task, isStopping, keys });
+    for (const key of keys) this.#idsByKey.add(key, task.id);
   }
 
   #unindex(taskId: string): void {
@@ -83,6 +106,7 @@ export function excludesForeignWriters(task: Task): boolean {
 /**
  * Returns the storage for which the task must wait, given a running container of its service that
  * belongs to another node ID. That container may never stop, so it blocks only its own slot.
+ * The task's templates must be expanded.
  */
 export function findForeignConflict(
   task: Task,
@@ -99,14 +123,6 @@ function blocks({ task: other, isStopping }: Occupant, task: Task): boolean {
   // Older leaders do not label start-first tasks, so a new spec version may mean such an update.
   const isSameSpec = (other.specVersion?.index ?? 0) === (task.specVersion?.index ?? 0);
   return isSameSpec && timestampMs(other.meta?.createdAt) < timestampMs(task.meta?.createdAt);
-}
-
-function occupiedKeysOf(task: Task): readonly string[] {
-  return [slotKeyOf(task), ...sharedStorageOf(task.spec).flatMap(writtenKeysOf)];
-}
-
-function neededKeysOf(task: Task): readonly string[] {
-  return [slotKeyOf(task), ...sharedStorageOf(task.spec).flatMap(conflictingKeysOf)];
 }
 
 /** A node's tasks of a global service all have slot 0. */

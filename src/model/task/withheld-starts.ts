@@ -1,4 +1,4 @@
-import { TaskState, type Task } from "../generated/types.ts";
+import { TaskState, type NodeDescription, type Task } from "../generated/types.ts";
 import { StartOrder } from "./start-order.ts";
 import { isTerminal } from "./task-state.ts";
 
@@ -7,7 +7,11 @@ import { isTerminal } from "./task-state.ts";
  * Engines and older agents would stop the one and start the other at the same time.
  */
 export class WithheldStarts {
-  readonly #order = new StartOrder();
+  readonly #order: StartOrder;
+
+  constructor(node: NodeDescription | undefined) {
+    this.#order = new StartOrder(node);
+  }
 
   /** Records a change; `task` is undefined if it was deleted. Returns the ids of tasks to resend. */
   observe(taskId: string, task: Task | undefined): readonly string[] {

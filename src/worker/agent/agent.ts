@@ -252,7 +252,8 @@ class Sessions {
   }
 
   #onMessage(message: SessionMessage): void {
-    const { managers, journal } = this.#components;
+    const { managers, journal, tasks } = this.#components;
+    if (message.node?.description) tasks.setNode(message.node.description);
     this.#sessionId = message.sessionId;
     if (managers.replace(message.managers)) journal.putManagers(managers.addresses);
     this.#deps.onSession(message);

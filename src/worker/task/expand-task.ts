@@ -1,10 +1,7 @@
 import { err, ok, type Result } from "../../base/result.ts";
 import { stringifyJson } from "../../base/json.ts";
 import { TemplateBudget } from "../../base/template/budget.ts";
-import { executeTemplate } from "../../base/template/execute.ts";
-import { parseTemplate } from "../../base/template/parse.ts";
-import { TASK_FUNCTIONS } from "../../base/template/task-functions.ts";
-import { taskName } from "../../model/task/task-name.ts";
+import { expandText, templateContext } from "../../model/task/task-templates.ts";
 import type { ContainerSpec, Mount, NodeDescription, Task } from "../../model/generated/types.ts";
 
 /** Thrown for an invalid template and caught in `expandTask`. */
@@ -36,33 +33,6 @@ export function expandTask(
   }
 }
 
-/** Returns the values available to a task's templates. Source: swarmkit template/context.go. */
-export function templateContext(
-  task: Task,
-  node: NodeDescription,
-): Readonly<Record<string, unknown>> {
-  return {
-    Service: {
-      ID: task.serviceId,
-      Name: task.serviceAnnotations?.name ?? "",
-      Labels: task.serviceAnnotations?.labels ?? {},
-    },
-    Node: {
-      ID: task.nodeId,
-      Hostname: node.hostname,
-      Platform: {
-        Architecture: node.platform?.architecture ?? "",
-        OS: node.platform?.os ?? "",
-      },
-    },
-    Task: {
-      ID: task.id,
-      Name: taskName(task),
-      Slot: task.slot > 0 ? String(task.slot) : task.nodeId,
-    },
-  };
-}
-
 type Expand = (field: string, text: string) => string;
 
 function expandContainer(
@@ -70,11 +40,9 @@ function expandContainer(
   context: Readonly<Record<string, unknown>>,
   budget: TemplateBudget,
 ): ContainerSpec {
-  const options = { strict: true, functions: TASK_FUNCTIONS, budget };
   const expand: Expand = (field, text) => {
     if (!text.includes("{{")) return text;
-    const template = parseTemplate(text, budget);
-    const result = template.ok ? executeTemplate(template.value, context, options) : template;
+    const result = expandText(text, context, budget);
     if (result.ok) return result.value;
     // Omit the template, which may contain a password: this error is logged and shown by `service
     // ps`.

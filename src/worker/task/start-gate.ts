@@ -1,4 +1,4 @@
-import { TaskState, type Task } from "../../model/generated/types.ts";
+import { TaskState, type NodeDescription, type Task } from "../../model/generated/types.ts";
 import { StartOrder } from "../../model/task/start-order.ts";
 import { isTerminal } from "../../model/task/task-state.ts";
 
@@ -27,6 +27,10 @@ export class StartGate {
   /** True while only another list can show that a container has ended. */
   get needsList(): boolean {
     return this.#strays.size + this.#abandoned.size > 0;
+  }
+
+  setNode(node: NodeDescription): void {
+    this.#order.setNode(node);
   }
 
   mayStart(task: Task): boolean {

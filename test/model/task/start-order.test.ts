@@ -4,6 +4,7 @@ import {
   makeAnnotations,
   makeContainerSpec,
   makeMount,
+  makeNodeDescription,
   makeTask,
   makeTaskSpec,
   type Task,
@@ -14,6 +15,8 @@ import {
   findForeignConflict,
 } from "../../../src/model/task/start-order.ts";
 
+const NODE = makeNodeDescription({ hostname: "h1" });
+
 function writer(id: string, source: string, fields: Partial<Task> = {}): Task {
   const type = source.startsWith("/") ? Mount_Type.BIND : Mount_Type.VOLUME;
   const container = makeContainerSpec({ mounts: [makeMount({ type, source })] });
@@ -21,7 +24,7 @@ function writer(id: string, source: string, fields: Partial<Task> = {}): Task {
 }
 
 function waitsFor(stopping: Task, next: Task): boolean {
-  const order = new StartOrder();
+  const order = new StartOrder(NODE);
   order.occupy(stopping, true);
   return order.findBlocker(next) === stopping;
 }
@@ -58,4 +61,30 @@ test("StartOrder: vacate returns each waiting task once", (t) => {
   t.deepEqual(order.vacate("old"), ["a", "b"]);
   t.deepEqual(order.vacate("old"), []);
   t.is(order.findBlocker(writer("a", "data")), undefined);
+});
+
+for (const [old, next, conflicts] of [
+  ["data-{{.Task.Slot}}", "data-{{.Task.Slot}}", false],
+  ["data-{{.Task.ID}}", "data-{{.Task.ID}}", false],
+  ["data-{{.Task.Slot}}", "data-2", true],
+  ["{{.Service.ID}}", "{{ .Service.ID }}", true],
+  ["/srv/h1/pg", "/srv/{{.Node.Hostname}}", true],
+  ["{{.Unknown}}", "{{.Unknown}}", true],
+] as const) {
+  test(`StartOrder: ${old} in slot 2 ${conflicts ? "blocks" : "does not block"} ${next} in slot 1`, (t) => {
+    t.is(waitsFor(writer("old", old, { slot: 2 }), writer("next", next)), conflicts);
+  });
+}
+
+test("StartOrder: a source that is too expensive to expand is compared as written", (t) => {
+  const source = "{{.Task.Slot}}".repeat(10_000);
+  t.true(waitsFor(writer("old", source, { slot: 2 }), writer("next", source)));
+});
+
+test("StartOrder: setNode expands the sources of tasks that were recorded before", (t) => {
+  const order = new StartOrder();
+  order.occupy(writer("old", "{{.Node.Hostname}}", { slot: 2 }), true);
+  order.setNode(NODE);
+
+  t.is(order.findBlocker(writer("next", "h1"))?.id, "old");
 });

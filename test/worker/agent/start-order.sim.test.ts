@@ -173,3 +173,18 @@ test.serial("start order: bind mounts conflict if one contains the other", async
   t.deepEqual(await runningWith("/srv/pg", "/srv/pg/data/"), []);
   t.deepEqual(await runningWith("/srv/pg", "/srv/pg2"), ["old"]);
 });
+
+test.serial(
+  "start order: mount sources are compared after their templates are expanded",
+  async (t) => {
+    const perSlot = "data-{{.Task.Slot}}";
+    t.deepEqual(await runningAtStart(stop, slowTask("next", { slot: 2 }, perSlot), perSlot), [
+      "old",
+    ]);
+
+    // The leader has forgotten a deleted task, so only the agent can wait for it.
+    const next = slowTask("next", { serviceId: "other" }, "{{ .Node.Hostname }}-1");
+    for (const departure of [remove, DEPARTURES["is deleted and the agent restarts"]!])
+      t.deepEqual(await runningAtStart(departure, next, "{{.Node.Hostname}}-{{.Task.Slot}}"), []);
+  },
+);

@@ -30,7 +30,7 @@ export function explainSilence(view: ClusterView, task: Task): string {
 /** Names the task that must end before this one starts on its node, if any. */
 export function explainBlockedStart(view: ClusterView, task: Task): string | undefined {
   if (task.nodeId === "" || stateOf(task) > TaskState.READY) return undefined;
-  const starts = new WithheldStarts();
+  const starts = new WithheldStarts(view.nodes.get(task.nodeId)?.description);
   for (const other of view.tasks.onNode(task.nodeId)) starts.observe(other.id, other);
   const blocker = starts.findBlocker(task);
   if (blocker === undefined) return undefined;

@@ -13,7 +13,7 @@ import type {
   Task,
 } from "../../../model/generated/types.ts";
 import { fileMounts, type FileMount, type TaskFile } from "../../../model/task/task-file.ts";
-import { templateContext } from "../../task/expand-task.ts";
+import { templateContext } from "../../../model/task/task-templates.ts";
 
 /** Read access to the secrets and configs assigned to this node. */
 export interface DependencyReader {

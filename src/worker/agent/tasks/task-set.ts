@@ -1,6 +1,6 @@
 import { OperationalError, messageOf } from "../../../base/errors.ts";
 import { AssignmentsMessage_Type, TaskState } from "../../../model/generated/types.ts";
-import type { AssignmentsMessage, Task } from "../../../model/generated/types.ts";
+import type { AssignmentsMessage, NodeDescription, Task } from "../../../model/generated/types.ts";
 import { isTerminal } from "../../../model/task/task-state.ts";
 import type { Clock } from "../../../system/clock.ts";
 import { childController } from "../../../system/async/deadline.ts";
@@ -92,6 +92,11 @@ export class TaskSet {
   /** Resumes the tasks in the journal after a restart. */
   adopt(tasks: readonly Task[]): void {
     for (const task of tasks) this.#runner(task.id).assign(task);
+  }
+
+  /** Sets the values for templates in mount sources. Call it before a session's assignments. */
+  setNode(node: NodeDescription): void {
+    this.#gate.setNode(node);
   }
 
   apply(message: AssignmentsMessage): void {
