@@ -1,4 +1,4 @@
-/** FIFO queues of keys, one for each exhausted resource. */
+/** FIFO queues of keys, one for each resource that they wait for. */
 export class WaitingKeys {
   readonly #keys = new Map<string, Set<string>>();
   readonly #resources = new Map<string, readonly string[]>();

@@ -12,6 +12,10 @@ import type { ChangeOf, ReadTx, WriteTx } from "../../store/store.ts";
 import type { LoopDeps } from "../loop-deps.ts";
 import type { Reconciler } from "../reconciler.ts";
 import { createTask, requestStop, tryAllocateService } from "../task-writes.ts";
+import { WaitingKeys } from "../waiting-keys.ts";
+
+/** Stands for the cluster's labels and its nodes. No service has this id. */
+const CLUSTER = "";
 
 /**
  * Moves tasks off down nodes, and start-first tasks off drained nodes. Each is stopped only after
@@ -19,8 +23,9 @@ import { createTask, requestStop, tryAllocateService } from "../task-writes.ts";
  */
 export function moves(deps: LoopDeps): Reconciler {
   const downTimes = new DownTimes(deps);
-  /** Tasks on down nodes. Their next step also depends on labels and on the other nodes. */
-  const undecided = new Set<string>();
+  /** Tasks on down nodes. Their next step also depends on their service and on the cluster. */
+  const undecided = new WaitingKeys();
+  const allUndecided = (): Iterable<string> => undecided.next(CLUSTER, Infinity);
   return {
     name: "moves",
 
@@ -33,10 +38,11 @@ export function moves(deps: LoopDeps): Reconciler {
           return keysForTask(tx, change.object);
         case "node":
           downTimes.onChange(change);
-          return [...keysForNode(tx, change), ...(mayFitOthers(change) ? undecided : [])];
+          return [...keysForNode(tx, change), ...(mayFitOthers(change) ? allUndecided() : [])];
         case "service":
+          return undecided.next(change.object.id, Infinity);
         case "cluster":
-          return undecided;
+          return allUndecided();
         default:
           return [];
       }
@@ -58,7 +64,7 @@ export function moves(deps: LoopDeps): Reconciler {
           task,
           nextDrainStep({ ...view, nowMs: deps.clock.wallMs() }),
         );
-      undecided.add(taskId);
+      undecided.add(taskId, [service.id, CLUSTER]);
       const step = nextDownNodeStep({
         ...view,
         downMs: downTimes.downMs(task.nodeId),

@@ -3,7 +3,7 @@ import { TaskState, type Task } from "../../../model/generated/types.ts";
 import { PATIENCE_LABEL } from "../../../model/labels/patience.ts";
 import { WithheldStarts } from "../../../model/task/withheld-starts.ts";
 import { isJobTask } from "../mode.ts";
-import { isPinned } from "../moves/down-node.ts";
+import { exhaustedReplacementOf, isPinned } from "../moves/down-node.ts";
 import { mayRestart, patienceOf } from "../restart.ts";
 import { byAge, isWanted, stateOf } from "../task-order.ts";
 import { nodeName, slotName, tasksInSlotOf, type ClusterView } from "./cluster-view.ts";
@@ -12,6 +12,9 @@ import { nodeName, slotName, tasksInSlotOf, type ClusterView } from "./cluster-v
 export function explainSilence(view: ClusterView, task: Task): string {
   const start = `${slotName(view, task)} may still be running on ${nodeName(view, task.nodeId)}, which is down`;
   const slotTasks = tasksInSlotOf(view, task);
+  const exhausted = exhaustedReplacementOf(task, slotTasks);
+  if (exhausted)
+    return `${start}. Its replacement, task ${exhausted.id}, may not restart, so it waits for the node.`;
   const replacement = slotTasks.find((other) => isWanted(other) && byAge(other, task) > 0);
   if (replacement)
     return `${start}. It stays if the node returns before task ${replacement.id} runs.`;

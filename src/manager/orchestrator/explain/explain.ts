@@ -189,6 +189,7 @@ function startText(
 ): string {
   const findNode = (id: string): Node | undefined => view.nodes.get(id);
   const inMs = startWaitMs(view, task, nowMs);
+  if (endedEarly(task) && !mayRestart(task, slotTasks)) return noRestartText(task, slotTasks);
   if (endedEarly(task))
     return `It will be replaced in ${durationText(inMs)}, when the restart delay is over.`;
   // A predecessor on a down node counts only if the wait is longer than without it.

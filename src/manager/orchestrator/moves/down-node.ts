@@ -40,14 +40,20 @@ export function nextDownNodeStep(view: DownNodeView): MoveStep {
     return { kind: "stop", taskId: task.id, because };
   }
   // The restart policy takes care of replacements that fail.
-  const last = newestOf(newer);
-  if (newer.some(isWanted) || (last && !mayRestart(last, slotTasks))) return { kind: "none" };
+  if (newer.some(isWanted) || exhaustedReplacementOf(task, slotTasks)) return { kind: "none" };
   if (downMs < patienceMs) return { kind: "wait", inMs: patienceMs - downMs };
   if (isPinned(service, task, view.allNodes())) return { kind: "none" };
   if (mayRestart(task, slotTasks)) return { kind: "createReplacement" };
   // Clients wait for a job's result. Stopping any other task would gain nothing.
   if (!isJob(service)) return { kind: "none" };
   return { kind: "stop", taskId: task.id, because: "its node is down" };
+}
+
+/** Returns the task's last replacement if that has ended or is stopping, and may not restart. */
+export function exhaustedReplacementOf(task: Task, slotTasks: readonly Task[]): Task | undefined {
+  const last = newestOf(slotTasks.filter((other) => byAge(other, task) > 0));
+  if (last === undefined || (isWanted(last) && !isTerminal(stateOf(last)))) return undefined;
+  return mayRestart(last, slotTasks) ? undefined : last;
 }
 
 /** A short task may be reported as complete without having been reported as running. */

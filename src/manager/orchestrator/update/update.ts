@@ -12,6 +12,7 @@ import { updateLimitMs } from "../../../model/labels/service-options.ts";
 import { durationText } from "../../../model/duration-text.ts";
 import { taskStateName } from "../../../model/task/task-state.ts";
 import { durationMs, durationOf } from "../../../model/time.ts";
+import { currentUpdateConfig } from "../moves/replacement.ts";
 import { completedOrFailed } from "../restart.ts";
 import { createdAtMs, isWanted, reachedAtMs, stateOf } from "../task-order.ts";
 import { UpdateSlots, isUpdating, type SlotsView, type UpdateSlot } from "./update-slots.ts";
@@ -87,8 +88,7 @@ export function planUpdate(view: UpdateView, cache = new UpdateSlots(view.servic
     return { ...EMPTY_PLAN, lookAgainInMs: SCALE_DOWN_WAIT_MS };
   }
 
-  const config =
-    (isRollback(service) ? service.spec?.rollback : service.spec?.update) ?? DEFAULT_UPDATE;
+  const config = currentUpdateConfig(service) ?? DEFAULT_UPDATE;
   const mixed = slots.filter(({ clean, dirty }) => clean.length > 0 && dirty.length > 0);
   const pending = slots.filter(({ clean, dirty }) => clean.length === 0 && dirty.length > 0);
 

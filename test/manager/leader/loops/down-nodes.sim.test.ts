@@ -1,4 +1,6 @@
 import test from "ava";
+import { AddressAllocator } from "../../../../src/manager/allocator/address-allocator.ts";
+import { moves } from "../../../../src/manager/leader/loops/moves.ts";
 import { explainService } from "../../../../src/manager/orchestrator/explain/explain.ts";
 import { isWanted } from "../../../../src/manager/orchestrator/task-order.ts";
 import {
@@ -317,4 +319,21 @@ test.serial("delayed starts: the wait for a stopping task follows its grace peri
   t.is(desired(), TaskState.READY);
   await cluster.sim.advance(2_000);
   t.is(desired(), TaskState.RUNNING);
+});
+
+test.serial("moves: a service change requeues only that service's waiting tasks", async (t) => {
+  const [cluster, task] = await start(1, database());
+  await cluster.killNode("n1");
+  const { store } = cluster;
+  const { clock, entropy, log } = cluster.process;
+  const allocator = store.view((tx) => new AddressAllocator(tx));
+  const loop = moves({ store, clock, entropy, log, allocator });
+  await cluster.sim.finish(store.update((tx) => loop.reconcile(tx, task.id)));
+  const keysAfter = (id: string): readonly string[] => {
+    const object = { ...cluster.service("web"), id };
+    return store.view((tx) => [...loop.keysFor({ kind: "service", action: "create", object }, tx)]);
+  };
+
+  t.deepEqual(keysAfter("web"), [task.id]);
+  t.deepEqual(keysAfter("other"), []);
 });
