@@ -1,5 +1,6 @@
 import { NodeStatus_State } from "../../model/generated/types.ts";
 import type { Node, WeightedPeer } from "../../model/generated/types.ts";
+import { ENGINE_MISSING_LABEL } from "../../model/labels/engine-kind.ts";
 import { timestampMs } from "../../model/time.ts";
 import type { Clock } from "../../system/clock.ts";
 import type { Log } from "../../system/log.ts";
@@ -203,7 +204,11 @@ export class FailureDetector {
     const node = this.#findNode(nodeId);
     if (node?.status?.state !== DOWN.state) return; // It returned before the write.
     const hostname = node.description?.hostname ?? "";
-    this.#deps.log.warn("node down", { nodeId, hostname, reason: CAUSES[phase] });
+    // A node with a failed disk reports that and disconnects.
+    const fault = node.description?.engine?.labels[ENGINE_MISSING_LABEL];
+    const reason =
+      fault === undefined ? CAUSES[phase] : `it reported "${fault}", then ${CAUSES[phase]}`;
+    this.#deps.log.warn("node down", { nodeId, hostname, reason });
   }
 
   async #runOrphanChecks(signal: AbortSignal): Promise<void> {
