@@ -149,17 +149,26 @@ async function untilServedBy(cluster: Cluster, hosts: readonly string[]): Promis
   });
 }
 
+function untilExcluded(daemon: Daemon, count: number): Promise<void> {
+  return until(`${daemon.name} reports ${count} excluded peers`, async () =>
+    (await daemon.read<string>("/metrics")).includes(`\nskein_network_excluded_peers ${count}\n`),
+  );
+}
+
 async function loseQuorum(cluster: Cluster): Promise<void> {
   const { network } = cluster.rig;
   await untilServedBy(cluster, ["h1", "h2", "h3", "h4", "h5"]);
+  await untilExcluded(cluster.daemon(1), 0);
   await cluster.daemon(4).host.exec(["nft", FIREWALL]);
   for (const daemon of [cluster.daemon(2), cluster.daemon(3)]) await network.cut(daemon.name);
   for (const daemon of [cluster.daemon(2), cluster.daemon(3)]) await daemon.host.crash();
   await network.cut("h5");
   await untilServedBy(cluster, ["h1", "h4"]);
+  await untilExcluded(cluster.daemon(1), 3);
 
   await network.heal("h5");
   await untilServedBy(cluster, ["h1", "h4", "h5"]);
+  await untilExcluded(cluster.daemon(1), 2);
 }
 
 rigTest(

@@ -131,9 +131,9 @@ export class Daemon {
         response.setEncoding("utf8").on("data", (part: string) => (text += part));
         response.on("error", () => done(undefined));
         response.on("end", () => {
-          // The caller supplies the type. Only /_ping responds with plain text ("OK").
+          // The caller supplies the type. Only /_ping ("OK") and /metrics ("# HELP") are plain text.
           if (response.statusCode !== 200) done(undefined);
-          else done((text.startsWith("O") ? text : JSON.parse(text)) as T);
+          else done((/^[O#]/.test(text) ? text : JSON.parse(text)) as T);
         });
       });
       call.on("timeout", () => call.destroy());
