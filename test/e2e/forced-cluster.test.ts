@@ -1,7 +1,7 @@
 import { IMAGE } from "./rig/engine-image.ts";
 import { rigTests } from "./rig/guard.ts";
 import { until } from "./rig/shell.ts";
-import { Cluster } from "./skein/cluster.ts";
+import { Cluster, type NodeJson } from "./skein/cluster.ts";
 import type { Daemon } from "./skein/daemon.ts";
 
 const rigTest = await rigTests();
@@ -13,10 +13,8 @@ interface Info {
   readonly Warnings: readonly string[] | null;
 }
 
-const infoOf = (daemon: Daemon): Promise<Info | undefined> => daemon.get<Info>("/info");
-
 async function isWorker(daemon: Daemon): Promise<boolean> {
-  const swarm = (await infoOf(daemon))?.Swarm;
+  const swarm = (await daemon.get<Info>("/info"))?.Swarm;
   return swarm?.LocalNodeState === "active" && !swarm.ControlAvailable;
 }
 
@@ -118,7 +116,8 @@ rigTest(
     );
     t.log(`each service runs once after ${((performance.now() - fromMs) / 1000).toFixed(1)} s`);
 
-    const managers = (await cluster.nodes(h3)).filter(({ ManagerStatus }) => ManagerStatus);
+    const nodes = await h3.read<readonly NodeJson[]>("/nodes");
+    const managers = nodes.filter(({ ManagerStatus }) => ManagerStatus);
     t.deepEqual(
       managers.map(({ Description, ManagerStatus }) => [
         Description.Hostname,
@@ -128,7 +127,7 @@ rigTest(
     );
     t.deepEqual(await configsOf(h3), ["before", "new"]);
     t.regex(
-      (await infoOf(h1))?.Warnings?.join() ?? "",
+      (await h1.read<Info>("/info")).Warnings?.join() ?? "",
       /a new cluster was forced.* kept in .*replaced/,
     );
 

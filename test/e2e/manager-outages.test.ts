@@ -8,13 +8,6 @@ import type { Daemon } from "./skein/daemon.ts";
 
 const rigTest = await rigTests();
 
-/**
- * Limit from the end of a fault until all managers accept writes. Recovery takes 1 to 2 s, or 6 s
- * on a busy machine.
- */
-const RECOVERY_MS = 15_000;
-/** Limit for a write through the remaining managers while one is down. */
-const WRITE_MS = 30_000;
 const NAMES = ["h1", "h2", "h3"];
 
 let writeCount = 0;
@@ -41,13 +34,8 @@ function write(daemon: Daemon): Promise<boolean> {
 }
 
 /** Waits until this manager accepts a write; returns how long that took. */
-async function untilWritten(
-  daemon: Daemon,
-  limitMs = WRITE_MS,
-  sinceMs = performance.now(),
-): Promise<string> {
-  const withinMs = limitMs - (performance.now() - sinceMs);
-  await until(`a write through ${daemon.name} succeeds`, () => write(daemon), { withinMs });
+async function untilWritten(daemon: Daemon, sinceMs = performance.now()): Promise<string> {
+  await until(`a write through ${daemon.name} succeeds`, () => write(daemon));
   return `${daemon.name} ${((performance.now() - sinceMs) / 1000).toFixed(1)} s`;
 }
 
@@ -55,16 +43,12 @@ async function untilWritten(
 async function untilRecovered(t: ExecutionContext, cluster: Cluster, fault: string): Promise<void> {
   const endMs = performance.now();
   const recover = async (daemon: Daemon): Promise<string> => {
-    await until(
-      `${daemon.name} reports three reachable managers`,
-      async () => {
-        const managers = (await cluster.nodes(daemon)).map(({ ManagerStatus }) => ManagerStatus);
-        const reachable = managers.filter((status) => status?.Reachability === "reachable");
-        return reachable.length === 3 && managers.some((status) => status?.Leader);
-      },
-      { withinMs: RECOVERY_MS },
-    );
-    return untilWritten(daemon, RECOVERY_MS, endMs);
+    await until(`${daemon.name} reports three reachable managers`, async () => {
+      const managers = (await cluster.nodes(daemon)).map(({ ManagerStatus }) => ManagerStatus);
+      const reachable = managers.filter((status) => status?.Reachability === "reachable");
+      return reachable.length === 3 && managers.some((status) => status?.Leader);
+    });
+    return untilWritten(daemon, endMs);
   };
   try {
     const times = await Promise.all(cluster.daemons.map(recover));
