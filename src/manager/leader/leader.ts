@@ -11,6 +11,7 @@ import { orphans } from "./loops/orphans.ts";
 import { reaping } from "./loops/reaping.ts";
 import { replacements } from "./loops/replacements.ts";
 import { replicaCounts } from "./loops/replicas.ts";
+import { restrictedPortReports } from "./loops/restricted-port-reports.ts";
 import { runScheduling } from "./loops/scheduling.ts";
 import { updates } from "./loops/updates.ts";
 import { runReconciler, type Reconciler } from "./reconciler.ts";
@@ -87,6 +88,7 @@ export async function runLeader(leaderDeps: LeaderDeps, signal: AbortSignal): Pr
     reaping,
     allocation,
     networkKeys,
+    restrictedPortReports,
   ];
   // The leader's services have just scanned the store in this turn.
   await leaderDeps.clock.sleep(0, signal);
