@@ -102,6 +102,18 @@ export const TASK_DELIVERY_MUTANTS: readonly Mutant[] = [
     ],
     ["worker/agent/start-order.sim"],
   ),
+  ...inModule(
+    "worker/agent/agent",
+    [
+      {
+        name: "mount sources not expanded",
+        bug: "The agent misses a volume that two tasks name with different templates.",
+        find: "tasks.setNode(message.node.description)",
+        replace: "",
+      },
+    ],
+    ["worker/agent/start-order.sim"],
+  ),
   {
     name: "starts never wait",
     bug: "Neither the leader nor the agent orders a stop and a start.",
