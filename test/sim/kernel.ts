@@ -181,6 +181,13 @@ export class SimKernel implements Kernel {
     });
   }
 
+  disableLearning(name: string): Promise<void> {
+    return this.#change(() => {
+      const link = this.#host.links.get(name);
+      if (link) this.#host.links.set(name, { ...link, isLearning: false });
+    });
+  }
+
   removeLink(name: string): Promise<void> {
     return this.#change(() => this.#host.removeLink(name));
   }

@@ -33,9 +33,12 @@ export interface DumpDeps {
 /** Producers by file name. A result that is not a string is written as JSON. */
 type Files = Readonly<Record<string, () => unknown>>;
 
-/** Never add `ip xfrm state` or `wg showconf`: they print keys. */
+/**
+ * Never add `ip xfrm state` or `wg showconf`: they print keys. `ip -details` can crash on VXLAN
+ * interfaces.
+ */
 const KERNEL_TABLES = {
-  links: "ip -details -statistics link",
+  links: "ip -statistics link",
   addresses: "ip address",
   routes: "ip route show table all",
   rules: "ip rule",

@@ -1,7 +1,8 @@
+import { OperationalError } from "../../base/errors.ts";
 import { isRecord } from "../../base/object/is-record.ts";
 
 /**
- * Lenient JSON reader: missing or mistyped values read as empty, because the fields an engine sends
+ * Lenient JSON reader: missing or mistyped fields read as empty, because the fields an engine sends
  * depend on its version.
  */
 export class JsonView {
@@ -11,13 +12,26 @@ export class JsonView {
     this.#value = value;
   }
 
-  /** Invalid JSON yields an empty view. */
+  /** Invalid JSON yields an empty view. Never use this for state that the caller acts on. */
   static parse(text: string): JsonView {
     try {
       return new JsonView(JSON.parse(text));
     } catch {
       return new JsonView(undefined); // For example, a proxy's error page.
     }
+  }
+
+  /** Throws on invalid JSON. The error names `source`, but not the text, which may hold secrets. */
+  static parseStrict(text: string, source: string): JsonView {
+    const view = JsonView.parse(text);
+    if (view.#value !== undefined) return view;
+    throw new OperationalError("unavailable", `Cannot understand ${source}: it is not valid JSON`);
+  }
+
+  /** Like `items`, but throws unless the value is an array. */
+  requireList(source: string): JsonView[] {
+    if (Array.isArray(this.#value)) return this.items();
+    throw new OperationalError("unavailable", `Cannot understand ${source}: it is not a list`);
   }
 
   at(...path: readonly string[]): JsonView {

@@ -14,6 +14,8 @@ export type TunnelEntry =
       readonly device: string;
       readonly mac: string;
       readonly node: string;
+      /** Set in a listing if the bridge lacks its own entry, and so sends the frames to all ports. */
+      readonly isFlooded?: true;
     }
   | {
       readonly kind: "neighbour";
@@ -49,8 +51,10 @@ export function entriesOf(
 }
 
 /** False for the derived addresses of a network that runs without them: the kernel may lack IPv6. */
-export function isUsedBy({ tunnel, dualStack }: NetworkPlan, entry: TunnelEntry): boolean {
-  if (entry.device !== tunnel) return false;
+export function isUsedBy(network: NetworkPlan, entry: TunnelEntry): boolean {
+  const { tunnel, bridgeMac, dualStack } = network;
+  // A former owner of this node's address must not replace the bridge's entry for itself.
+  if (entry.device !== tunnel || entry.mac === bridgeMac) return false;
   return dualStack === undefined || entry.kind === "forwarding" || !isIpv6(entry.address);
 }
 

@@ -32,6 +32,9 @@ export const MAX_CHANGES = Math.max(2, availableParallelism());
 const CHANGE_HOLD_MS = 5_000;
 const PING_TIMEOUT_MS = 10_000;
 const MAX_LINE_CHARS = 4 * 1024 * 1024;
+/** Callers remove or recreate what these responses omit. */
+const LIST_ROUTES = ["/containers/json", "/networks"];
+const STREAM = "a line of the Docker Engine's response";
 
 export interface DockerRequest {
   readonly method?: "GET" | "POST" | "DELETE";
@@ -90,7 +93,15 @@ export class DockerHttp {
     const text = await this.#withTimeout(timeoutMs, signal, async (deadline) =>
       readAll(await this.#send(dockerRequest, agent, deadline)),
     );
-    return JsonView.parse(text);
+    const { method = "GET", path } = dockerRequest;
+    // Many mutations have no response body.
+    if (method !== "GET" && text.trim() === "") return new JsonView(undefined);
+    const [route = ""] = path.split("?", 1);
+    const source = `the Docker Engine's response to ${method} ${route}`;
+    const json = JsonView.parseStrict(text, source);
+    // Go encodes some empty lists as null.
+    if (LIST_ROUTES.includes(route) && json.exists) json.requireList(source);
+    return json;
   }
 
   /**
@@ -277,9 +288,9 @@ async function* readLines(
       const lines = rest.split("\n");
       rest = lines.pop() ?? "";
       if (rest.length > MAX_LINE_CHARS) throw protocolError("a response line is too long");
-      for (const line of lines) if (line.trim() !== "") yield JsonView.parse(line);
+      for (const line of lines) if (line.trim() !== "") yield JsonView.parseStrict(line, STREAM);
     }
-    if (rest.trim() !== "") yield JsonView.parse(rest);
+    if (rest.trim() !== "") yield JsonView.parseStrict(rest, STREAM);
   } catch (error) {
     throw signal.aborted ? abortError(signal) : asOperational(error);
   } finally {

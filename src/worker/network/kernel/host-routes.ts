@@ -1,9 +1,10 @@
-import { JsonView } from "../../engine/json-view.ts";
+import type { JsonView } from "../../engine/json-view.ts";
+import { parseListing } from "../links/listing.ts";
 import type { Route } from "./kernel.ts";
 
 /** Parses the unicast routes in the output of `ip -j route show table all`. */
 export function parseRoutes(text: string): readonly Route[] {
-  return JsonView.parse(text).items().flatMap(routesOf);
+  return parseListing(text, "ip route").flatMap(routesOf);
 }
 
 function routesOf(json: JsonView): readonly Route[] {

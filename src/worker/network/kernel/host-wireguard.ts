@@ -1,9 +1,9 @@
 import { pid } from "node:process";
 import { OperationalError, messageOf } from "../../../base/errors.ts";
 import { isWireGuardKey } from "../../../model/labels/wireguard-keys.ts";
-import { JsonView } from "../../engine/json-view.ts";
 import { isIpv6 } from "../../overlay/addresses.ts";
 import type { WireGuardPeer } from "../../overlay/wireguard-plan.ts";
+import { listingOf } from "../links/listing.ts";
 import { checkPrograms } from "./host-support.ts";
 import type { WireGuard, WireGuardState, WireGuardSpec } from "./kernel.ts";
 import { outputOf, type ProgramResult, type Run } from "./programs.ts";
@@ -31,6 +31,11 @@ const CONFIGURE = 'cat | wg syncconf "$0" /dev/stdin';
 
 /** The interface needs IPv6 even if the host disables it by default. */
 const ENABLE_IPV6 = 'echo 0 > "/proc/sys/net/ipv6/conf/$0/disable_ipv6"';
+
+/** Errors of `wg show` for a missing interface, or one of another type. */
+const NOT_WIREGUARD = /No such (device|file)|not supported/i;
+/** Source: wg(8), "show". */
+const PEER_FIELDS = 8;
 
 /**
  * Configures WireGuard through iproute2 and wireguard-tools. Private keys pass only through pipes,
@@ -62,19 +67,25 @@ export class HostWireGuard implements WireGuard {
 
   async look(device: string, signal: AbortSignal): Promise<WireGuardState | undefined> {
     const dump = await this.#run(["wg", "show", device, "dump"], "", signal);
-    const argv = ["ip", "-6", "-j", "address", "show", "dev", device, "scope", "global"];
-    const addresses = await this.#run(argv, "", signal);
-    if (dump.code !== 0 || addresses.code !== 0) return undefined;
+    if (dump.code !== 0) {
+      if (NOT_WIREGUARD.test(dump.stderr)) return undefined;
+      throw new OperationalError("unavailable", `wg show ${device}: ${firstErrorLine(dump)}`);
+    }
     const [own = [], ...peers] = dump.stdout
       .split("\n")
       .filter((line) => line !== "")
       .map((line) => line.split("\t"));
     const [privateKey = "", , port = ""] = own;
+    if (!/^\d+$/.test(port) || peers.some((fields) => fields.length < PEER_FIELDS))
+      throw new OperationalError(
+        "unavailable",
+        `Cannot understand the output of 'wg show ${device}'`,
+      );
+    const argv = ["ip", "-6", "-j", "address", "show", "dev", device, "scope", "global"];
     return {
       privateKey,
       port: Number(port),
-      addresses: JsonView.parse(addresses.stdout)
-        .items()
+      addresses: (await listingOf(this.#run, argv, signal))
         .flatMap((link) => link.at("addr_info").items())
         .map((each) => `${each.at("local").text()}/${each.at("prefixlen").number()}`),
       peers: new Map(peers.map(([key = "", , , allowed = ""]) => [key, allowed])),

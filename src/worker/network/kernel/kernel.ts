@@ -23,6 +23,9 @@ export interface Link {
    * read-only.
    */
   readonly admitsMesh?: boolean | undefined;
+  /** True if the interface's bridge learns MAC addresses from it. */
+  readonly isLearning?: boolean | undefined;
+  /** Undefined, like the fields below, for a tunnel that needs `adoptTunnel`. */
   readonly vxlanId?: number | undefined;
   /** UDP port of the tunnel. */
   readonly port?: number | undefined;
@@ -93,7 +96,8 @@ export interface WireGuard {
 
 /**
  * Kernel operations for overlay networks. All methods are idempotent. Errors are
- * `OperationalError`s with the message of the underlying tool.
+ * `OperationalError`s with the message of the underlying tool. A listing that fails or cannot be
+ * parsed is an error, never an empty result.
  */
 export interface Kernel extends Netfilter {
   readonly wireGuard: WireGuard;
@@ -109,6 +113,13 @@ export interface Kernel extends Netfilter {
   underlayMtu(address: string | undefined, signal: AbortSignal): Promise<number>;
   /** Creates a tunnel, replacing any interface with the same name. */
   putTunnel(spec: TunnelSpec, signal: AbortSignal): Promise<void>;
+  /**
+   * Applies the VXLAN settings of `spec` to an existing tunnel, without interrupting it. Returns
+   * false if the tunnel must be recreated.
+   */
+  adoptTunnel?(spec: TunnelSpec, signal: AbortSignal): Promise<boolean>;
+  /** Stops the bridge from learning MAC addresses from a tunnel, and deletes those it has learned. */
+  disableLearning?(tunnel: string, signal: AbortSignal): Promise<void>;
   /** Changes the MAC address of the interface that has `from`, if any, and announces the change. */
   replaceMac?(
     namespace: NetworkNamespace,

@@ -1,6 +1,7 @@
 import { readlink } from "node:fs/promises";
 import { OperationalError } from "../../../base/errors.ts";
-import { JsonView } from "../../engine/json-view.ts";
+import type { JsonView } from "../../engine/json-view.ts";
+import { listingOf } from "../links/listing.ts";
 import type { NetworkNamespace } from "./kernel.ts";
 import { outputOf, type Run } from "./programs.ts";
 import { resolverScript } from "../../overlay/container-rules.ts";
@@ -37,8 +38,8 @@ export async function replaceMac(
   signal: AbortSignal,
 ): Promise<void> {
   const prefix = await nsenterPrefix(namespace);
-  const links = JsonView.parse(await outputOf(run, [...prefix, "ip", "-j", "link"], "", signal));
-  const link = links.items().find((each) => each.at("address").text() === from);
+  const links = await listingOf(run, [...prefix, "ip", "-j", "link"], signal);
+  const link = links.find((each) => each.at("address").text() === from);
   if (link === undefined) return;
   const device = link.at("ifname").text();
   await outputOf(run, [...prefix, "sh", "-c", SET_MAC, "sh", device, to], "", signal);
@@ -63,18 +64,16 @@ export async function setMtu(
   const prefix = await nsenterPrefix(namespace);
   const output = (...argv: string[]): Promise<string> => outputOf(run, argv, "", signal);
   const bare = addresses.map(bareAddress);
-  const inner = JsonView.parse(await output(...prefix, "ip", "-j", "address"))
-    .items()
-    .find((link) =>
-      link
-        .at("addr_info")
-        .items()
-        .some((each) => bare.includes(each.at("local").text())),
-    );
+  const inner = (await listingOf(run, [...prefix, "ip", "-j", "address"], signal)).find((link) =>
+    link
+      .at("addr_info")
+      .items()
+      .some((each) => bare.includes(each.at("local").text())),
+  );
   if (inner === undefined) return;
-  const outer = JsonView.parse(await output("ip", "-j", "link", "show", "type", "veth"))
-    .items()
-    .find((link) => link.at("ifindex").number() === inner.at("link_index").number());
+  const outer = (await listingOf(run, ["ip", "-j", "link", "show", "type", "veth"], signal)).find(
+    (link) => link.at("ifindex").number() === inner.at("link_index").number(),
+  );
   if (outer === undefined) return;
   const command = (link: JsonView): string[] => [
     "ip",

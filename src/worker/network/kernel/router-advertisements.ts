@@ -1,5 +1,5 @@
-import { JsonView } from "../../engine/json-view.ts";
-import { outputOf, type Run } from "./programs.ts";
+import { listingOf } from "../links/listing.ts";
+import type { Run } from "./programs.ts";
 
 /** Arguments: devices. With 1, the kernel accepts advertisements only while it does not forward. */
 const ACCEPT_ALWAYS = `for device; do
@@ -9,8 +9,7 @@ done`;
 
 /** See `Kernel.keepAdvertisedRoutes`. Changes only interfaces that already have such routes. */
 export async function keepAdvertisedRoutes(run: Run, signal: AbortSignal): Promise<void> {
-  const devices = JsonView.parse(await outputOf(run, ["ip", "-6", "-j", "route"], "", signal))
-    .items()
+  const devices = (await listingOf(run, ["ip", "-6", "-j", "route"], signal))
     // After a reboot the engine enables forwarding first. Only the expiring prefix route remains.
     .filter((route) => route.at("protocol").text() === "ra" || route.at("expires").exists)
     .map((route) => route.at("dev").text());

@@ -1,3 +1,4 @@
+import { OperationalError } from "../../../base/errors.ts";
 import { isIpv6 } from "../../overlay/addresses.ts";
 
 export interface TcpEnd {
@@ -28,7 +29,8 @@ export function parseFlows(listing: string, dead: ReadonlySet<string>): readonly
       local: { address: from, port: Number(ports[0]) },
       remote: { address: to, port: Number(ports[1]) },
     }));
-    if (!original || !reply) return [];
+    if (!original || !reply)
+      throw new OperationalError("unavailable", `Cannot understand this conntrack entry: ${line}`);
     const isEstablished = state === "ESTABLISHED";
     const server = reply.local.address;
     const backend = server === original.remote.address ? undefined : server;

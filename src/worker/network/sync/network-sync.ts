@@ -61,12 +61,8 @@ export async function syncNetwork(
     if (wasUp && !created) repairs.add("bridges", 1, { network, reason: faults.join(", ") });
   }
   const desired = tunnelSpec(deps, plan, mtu, host);
-  const isNew =
-    created ||
-    !matchesTunnel(
-      desired,
-      host.links.find(({ name }) => name === plan.tunnel),
-    );
+  const tunnel = host.links.find(({ name }) => name === plan.tunnel);
+  const isNew = created || !(await keepTunnel(kernel, desired, tunnel, signal));
   if (isNew) {
     await kernel.putTunnel(desired, signal);
     if (wasUp && !created) repairs.add("tunnels", 1, { network });
@@ -76,6 +72,10 @@ export async function syncNetwork(
   const count = change.put.length + change.removed.length;
   if (count > 0) await kernel.changeEntries(change, signal);
   if (wasUp && !isNew) repairs.add("entries", count, { network });
+  if (isNew || tunnel?.isLearning !== true) return;
+  // A learned entry would outlive its task, and hide a local container that reuses the address.
+  await kernel.disableLearning?.(plan.tunnel, signal);
+  if (wasUp) repairs.add("tunnels", 1, { network });
 }
 
 /** The kernel rejects a peer of the other IP version, which must not take the whole network down. */
@@ -119,8 +119,8 @@ function slotOf(entry: TunnelEntry): string {
 }
 
 function identity(entry: TunnelEntry): string {
-  const value = entry.kind === "forwarding" ? entry.node : entry.mac;
-  return `${slotOf(entry)} ${value}`;
+  if (entry.kind === "neighbour") return `${slotOf(entry)} ${entry.mac}`;
+  return `${slotOf(entry)} ${entry.node}${entry.isFlooded ? " flooded" : ""}`;
 }
 
 function refuseUnencrypted({ encryption, name }: NetworkPlan, { unencrypted }: HostState): void {
@@ -193,19 +193,15 @@ function tunnelSpec(
   return { name, vxlanId, port, bridge, mtu, local, over: encryption?.device, alias };
 }
 
-function matchesTunnel(desired: TunnelSpec, link: Link | undefined): boolean {
-  if (link?.kind !== "vxlan" || !link.up) return false;
-  const { vxlanId, port, master, mtu, local, over, alias } = link;
-  return deepEqual(
-    { vxlanId, port, master, mtu, local: local ?? "", over, alias },
-    {
-      vxlanId: desired.vxlanId,
-      port: desired.port,
-      master: desired.bridge,
-      mtu: desired.mtu,
-      local: desired.local ?? "",
-      over: desired.over,
-      alias: desired.alias,
-    },
-  );
+/** Returns false if the tunnel must be recreated. Adopts one that an earlier process created. */
+async function keepTunnel(
+  kernel: Kernel,
+  desired: TunnelSpec,
+  link: Link | undefined,
+  signal: AbortSignal,
+): Promise<boolean> {
+  if (link?.kind !== "vxlan" || !link.up || link.master !== desired.bridge) return false;
+  if (link.mtu !== desired.mtu || link.alias !== desired.alias) return false;
+  if (link.vxlanId === undefined) return (await kernel.adoptTunnel?.(desired, signal)) ?? false;
+  return (["vxlanId", "port", "local", "over"] as const).every((key) => link[key] === desired[key]);
 }
