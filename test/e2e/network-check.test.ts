@@ -1,7 +1,11 @@
+import type { ExecutionContext } from "ava";
+import { manualCommands } from "./firewall/manual.ts";
 import { IMAGE } from "./rig/engine-image.ts";
 import { rigTests } from "./rig/guard.ts";
+import type { Host } from "./rig/host.ts";
 import { until } from "./rig/shell.ts";
 import { Cluster, type TaskJson } from "./skein/cluster.ts";
+import type { Daemon } from "./skein/daemon.ts";
 
 const rigTest = await rigTests();
 
@@ -34,7 +38,13 @@ rigTest("network check: reports passed and failed checks for every node", async 
     t.regex(output, new RegExp(`${host} +name +web +ok +10\\.`));
     t.regex(output, new RegExp(`${host} +virtual address +web +ok +leads to 2 tasks`));
     t.regex(output, new RegExp(`${host} +task +[0-9a-f]{12} +ok`));
+    t.regex(
+      output,
+      new RegExp(`${host} +lookup +[0-9a-f]{12} +ok +can resolve web over UDP and TCP`),
+    );
+    t.regex(output, new RegExp(`${host} +connection +${other} +ok +the task at 10\\.`));
   }
+  await checkBehindNftables(t, first, second.host);
 
   // Drop large packets between the hosts. DNS and small responses still pass.
   await second.host.exec([
@@ -60,6 +70,48 @@ rigTest("network check: reports passed and failed checks for every node", async 
   t.is(gone.code, 1);
   t.regex(gone.stdout, /h2 +network +backend +wrong/);
 });
+
+/** Skein adds no rules to an operator's own nftables table, so the check must name the cause. */
+async function checkBehindNftables(
+  t: ExecutionContext,
+  manager: Daemon,
+  host: Host,
+): Promise<void> {
+  const problemsWith = async (input: string, forward: string): Promise<string> => {
+    const script = `add table inet filter; delete table inet filter; table inet filter {
+      chain input {
+        type filter hook input priority 0; policy drop
+        ct state established,related accept; iifname { lo, eth0 } accept; ${input}
+      }
+      chain forward { type filter hook forward priority 0; policy drop; ${forward}
+      }
+    }`;
+    await host.exec(["nft", "-f", "-"], { input: script });
+    return (await manager.skein("network", "check", "--quiet", "backend")).stdout;
+  };
+  const manual = (chain: string): string =>
+    manualCommands("nftables")
+      .split("\n")
+      .flatMap((line) => line.split(`inet filter ${chain} `)[1]?.replaceAll("'", "") ?? [])
+      .join("\n");
+  // Recent engines leave bridged packets unfiltered unless another program enables this.
+  await host.exec(["sh", "-c", "echo 1 > /proc/sys/net/bridge/bridge-nf-call-iptables"]);
+
+  const noDns = await problemsWith("", manual("forward"));
+  t.regex(noDns, /h2 +lookup +\w+ +wrong +cannot resolve web over UDP or TCP: .* input chain/);
+  t.regex(noDns, /h1 +path +h2 +wrong +the tunnel works, but that host's firewall blocks DNS/);
+  t.notRegex(noDns, /connection/);
+  const dropped = await problemsWith(manual("input"), "");
+  t.regex(dropped, /h1 +connection +h2 +wrong +.* times out: .* forward chain/);
+  t.notRegex(dropped, /lookup/);
+  // The client sees the same error as for a closed port.
+  const rejected = await problemsWith(manual("input"), "reject");
+  t.regex(rejected, /h2 +connection +h1 +wrong +.* forward chain/);
+  await until("the manual's rules suffice", async () => {
+    return (await problemsWith(manual("input"), manual("forward"))) === "";
+  });
+  await host.exec(["nft", "delete table inet filter"]);
+}
 
 rigTest("network check: a bridge that is down is reported, repaired and logged", async (t) => {
   await using cluster = await Cluster.up({ hosts: 2 }, { managers: 1, nodes: 2 });

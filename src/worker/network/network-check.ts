@@ -12,6 +12,7 @@ import type { Kernel } from "./kernel/kernel.ts";
 import type { Probe } from "./network-probe.ts";
 import type { RulesSync } from "./sync/rules-sync.ts";
 import type { SubnetGuard } from "./sync/subnet-guard.ts";
+import { trafficFindings } from "./check/traffic-check.ts";
 
 export interface CheckDeps {
   readonly kernel: Kernel;
@@ -30,7 +31,7 @@ const SMALL_BYTES = 64;
 
 /**
  * Diagnoses one network on this node: interfaces, reachability and MTU of each peer, name
- * resolution, backends of virtual addresses, and container rules.
+ * resolution, backends of virtual addresses, container rules, and a container's real traffic.
  */
 export async function checkNetwork(
   deps: CheckDeps,
@@ -69,14 +70,37 @@ export async function checkNetwork(
         .peersOf(networkId)
         .map((peer) => pathFindings(deps.probe, network, peer, mtu, signal))
     : [];
+  const [pathsByPeer, traffic] = await Promise.all([
+    Promise.all(paths),
+    up.ok ? trafficFindings(deps, network, signal) : [],
+  ]);
   return [
     up,
     ...overlapFindings(network, deps.guard?.overlapOf(networkId)),
-    ...(await Promise.all(paths)).flat(),
+    ...withLikelyCauses(network, [...pathsByPeer.flat(), ...traffic]),
     ...exclusionFindings(deps, networkId),
     ...nameFindings(deps.plan, network),
     ...(await deps.rules.findings(networkId, signal)),
   ];
+}
+
+/**
+ * A path probe and a connection to the same node share only the tunnel. If both fail, the path
+ * reports the cause. If only the probe fails, the tunnel works.
+ */
+function withLikelyCauses(
+  { bridge }: NetworkPlan,
+  findings: readonly NetworkFinding[],
+): readonly NetworkFinding[] {
+  const nodesWith = (kind: string, ok: boolean): ReadonlySet<string> =>
+    new Set(findings.flatMap((each) => (each.kind === kind && each.ok === ok ? each.subject : [])));
+  const [unreachable, connected] = [nodesWith("path", false), nodesWith("connection", true)];
+  const detail = `the tunnel works, but that host's firewall blocks DNS queries from ${bridge}`;
+  return findings.flatMap((finding) => {
+    if (finding.ok || !unreachable.has(finding.subject)) return finding;
+    if (finding.kind === "connection") return [];
+    return connected.has(finding.subject) ? { ...finding, detail } : finding;
+  });
 }
 
 function overlapFindings(

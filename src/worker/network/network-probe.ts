@@ -8,7 +8,7 @@ const TRIES = 3;
 /** Combined size of the IP and UDP headers. */
 const HEADERS_BYTES = { ipv4: 28, ipv6: 48 };
 /** Opcode STATUS, which nameservers reject immediately. Source: RFC 1035, 4.1.1. */
-const STATUS_QUERY = [
+export const STATUS_QUERY = [
   ...[0, 1, 0x10, 0, 0, 1, 0, 0, 0, 0, 0, 0],
   ...[5, ...Buffer.from("check"), 0, 0, 1, 0, 1],
 ];

@@ -25,7 +25,8 @@ export const check = defineCommand({
   summary: "Check networks on every node that uses them",
   details:
     "Each node checks that the network is up, that other nodes are reachable with full-size " +
-    "packets, and that its containers' rules are intact. It also reports how service names " +
+    "packets, and that its containers' rules are intact. From inside one container's network, " +
+    "it looks up a name and connects to other tasks. It also reports how service names " +
     "resolve and how many tasks are behind each virtual IP. Checks all overlay networks by " +
     "default. Exits with 1 if it finds a problem.",
   examples: [

@@ -24,6 +24,8 @@ import { outputOf, type Run } from "./programs.ts";
 import { HostRules } from "./host-rules.ts";
 import { keepAdvertisedRoutes } from "./router-advertisements.ts";
 import type { ProbeTarget } from "../../overlay/failures/probed-peers.ts";
+import { probeFrom } from "../check/namespace-probe.ts";
+import type { ProbeResult, SocketProbe } from "../check/socket-probe.ts";
 import { isReachable } from "./tcp-probe.ts";
 
 /**
@@ -163,6 +165,14 @@ export class HostKernel extends HostRules implements Kernel {
 
   isReachable(target: ProbeTarget, signal: AbortSignal): Promise<boolean> {
     return isReachable(target, signal);
+  }
+
+  probeFrom(
+    namespace: NetworkNamespace,
+    probes: readonly SocketProbe[],
+    signal: AbortSignal,
+  ): Promise<readonly ProbeResult[]> {
+    return probeFrom(this.#run, namespace, probes, signal);
   }
 
   #output(argv: readonly string[], signal: AbortSignal): Promise<string> {

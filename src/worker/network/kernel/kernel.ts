@@ -1,6 +1,7 @@
 import type { WireGuardPeer } from "../../overlay/wireguard-plan.ts";
 import type { EntryChange, TunnelEntry } from "../../overlay/tunnel-entries.ts";
 import type { ProbeTarget } from "../../overlay/failures/probed-peers.ts";
+import type { ProbeResult, SocketProbe } from "../check/socket-probe.ts";
 import type { Netfilter, NetworkNamespace } from "./netfilter.ts";
 
 export type { NetworkNamespace };
@@ -149,6 +150,12 @@ export interface Kernel extends Netfilter {
    * throws.
    */
   isReachable?(target: ProbeTarget, signal: AbortSignal): Promise<boolean>;
+  /** Sends the probes from inside a network namespace. Returns their results in the same order. */
+  probeFrom?(
+    namespace: NetworkNamespace,
+    probes: readonly SocketProbe[],
+    signal: AbortSignal,
+  ): Promise<readonly ProbeResult[]>;
   /** Sends a container's queries for 127.0.0.11 to `gateway`. Undefined ends the redirect. */
   redirectResolver?(
     namespace: NetworkNamespace,

@@ -1,22 +1,8 @@
 import { readlink } from "node:fs/promises";
-import { nsenterPrefix } from "./kernel/namespaces.ts";
-import type { NetworkNamespace } from "./kernel/netfilter.ts";
-import { outputOf, type Run } from "./kernel/programs.ts";
-
-/** A TCP connection attempt, or a DNS query if `query` is set. UDP needs a query. */
-export interface SocketProbe {
-  readonly protocol: "tcp" | "udp";
-  readonly address: string;
-  readonly port: number;
-  readonly query?: readonly number[];
-}
-
-export interface ProbeResult {
-  /** "reset" is the target's own refusal. "rejected" is an ICMP error, as a firewall sends it. */
-  readonly outcome: "answered" | "reset" | "rejected" | "timeout";
-  /** Header of the DNS response. */
-  readonly header?: readonly number[];
-}
+import { nsenterPrefix } from "../kernel/namespaces.ts";
+import type { NetworkNamespace } from "../kernel/netfilter.ts";
+import { outputOf, type Run } from "../kernel/programs.ts";
+import type { ProbeResult, SocketProbe } from "./socket-probe.ts";
 
 /**
  * Reads probes from stdin and prints their results. Node.js cannot open a socket in another

@@ -1,6 +1,6 @@
 import { existsSync } from "node:fs";
-import { BRIDGE_PREFIX } from "../overlay/network-plan.ts";
-import { outputOf, type Run } from "./kernel/programs.ts";
+import { BRIDGE_PREFIX } from "../../overlay/network-plan.ts";
+import { outputOf, type Run } from "../kernel/programs.ts";
 
 /** An engine that finds firewalld creates this zone for its bridges. */
 const ZONE = "docker";
