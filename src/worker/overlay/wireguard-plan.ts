@@ -1,3 +1,4 @@
+import { fnv1a } from "../../base/fnv.ts";
 import type { OverlayPeer } from "../../model/generated/types.ts";
 import { parseIpAddress } from "../../model/ip-address.ts";
 import { isWireGuardKey } from "../../model/labels/wireguard-keys.ts";
@@ -31,10 +32,6 @@ export interface WireGuardPlan {
 const PREFIX = [0xfd, ...[0x73, 0x6b, 0x65, 0x69, 0x6e], 0, 0];
 export const INSIDE_PREFIX_LENGTH = 64;
 
-/** Source: 64-bit FNV-1a, draft-eastlake-fnv. */
-const FNV_OFFSET = 0xcbf29ce484222325n;
-const FNV_PRIME = 0x100000001b3n;
-
 export const WIREGUARD_PREFIX = "skw";
 
 /** Interface names are limited to 15 characters. */
@@ -44,11 +41,7 @@ export function wireGuardDevice(nodeId: string): string {
 
 /** Derives a node's WireGuard address from its id, so that every node can compute it. */
 export function insideAddress(nodeId: string): string {
-  let hash = FNV_OFFSET;
-  for (const letter of nodeId) {
-    hash ^= BigInt(letter.codePointAt(0) ?? 0);
-    hash = BigInt.asUintN(64, hash * FNV_PRIME);
-  }
+  const hash = fnv1a(nodeId);
   const bytes = Array.from({ length: 8 }, (_, at) => Number((hash >> BigInt(56 - 8 * at)) & 0xffn));
   return formatIpAddress([...PREFIX, ...bytes]);
 }
