@@ -15,18 +15,33 @@ const BASE: readonly string[] = [
   "add map inet skein virtual6 { type ipv6_addr : verdict; }",
   "add set inet skein all4 { type ipv4_addr; }",
   "add set inet skein all6 { type ipv6_addr; }",
-  "add chain inet skein early { type filter hook output priority -300; }",
-  "add rule inet skein early ip daddr @all4 ct original zone set 1",
-  "add rule inet skein early ip6 daddr @all6 ct original zone set 1",
-  "add chain inet skein output { type nat hook output priority -105; }",
-  "add rule inet skein output ip daddr vmap @virtual4",
-  "add rule inet skein output ip6 daddr vmap @virtual6",
-  "add chain inet skein late { type filter hook output priority 10; }",
-  "add rule inet skein late ip daddr @all4 meta l4proto tcp reject with tcp reset",
-  "add rule inet skein late ip6 daddr @all6 meta l4proto tcp reject with tcp reset",
-  "add rule inet skein late ip daddr @all4 reject",
-  "add rule inet skein late ip6 daddr @all6 reject",
+  ...pathRules("", "output", "output"),
+  ...pathRules("routed_", "prerouting", "forward"),
 ];
+
+/** Rules for the container's own packets, or for those that it routes, as a VPN gateway does. */
+function pathRules(prefix: string, first: string, last: string): readonly string[] {
+  const chain = (name: string, type: string, rules: readonly string[]): readonly string[] => [
+    `add chain inet skein ${prefix}${name} { type ${type}; }`,
+    ...rules.map((rule) => `add rule inet skein ${prefix}${name} ${rule}`),
+  ];
+  const virtual = ["ip daddr @all4", "ip6 daddr @all6"];
+  return [
+    ...chain(
+      "early",
+      `filter hook ${first} priority -300`,
+      virtual.map((match) => `${match} ct original zone set 1`),
+    ),
+    ...chain("output", `nat hook ${first} priority -105`, [
+      "ip daddr vmap @virtual4",
+      "ip6 daddr vmap @virtual6",
+    ]),
+    ...chain("late", `filter hook ${last} priority 10`, [
+      ...virtual.map((match) => `${match} meta l4proto tcp reject with tcp reset`),
+      ...virtual.map((match) => `${match} reject`),
+    ]),
+  ];
+}
 
 /** Returns a script that replaces the whole table. */
 export function containerScript(balancers: readonly Balancer[]): readonly string[] {
