@@ -37,6 +37,11 @@ export function baseOf({ address, prefixBits }: IpSubnet): IpAddress {
   return address.map((byte, at) => byte & maskAt(prefixBits, at));
 }
 
+/** Returns the subnet's highest address. */
+export function lastOf({ address, prefixBits }: IpSubnet): IpAddress {
+  return address.map((byte, at) => byte | (0xff & ~maskAt(prefixBits, at)));
+}
+
 /** Returns undefined on overflow. */
 export function plusIp(address: IpAddress, count: number): IpAddress | undefined {
   const sum = [...address];

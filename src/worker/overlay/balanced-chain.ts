@@ -18,6 +18,8 @@ export interface BalancedChain {
   readonly elements: readonly ChainElement[];
   /** Sorted IPv4 and IPv6 addresses. */
   readonly backends: readonly string[];
+  /** Rules that run before a backend is chosen. */
+  readonly firstRules?: readonly string[];
   /** Destination protocol and port. If absent, the port is not translated. */
   readonly target?: { readonly protocol: string; readonly port: number } | undefined;
   /** Time for which a client sticks to one backend. Zero means round robin. */
@@ -143,7 +145,7 @@ function selectionRules(chain: BalancedChain): readonly string[] {
     const chosen = roundRobin(backends, (each) => `goto ${sticky.get(each) ?? ""}`, "vmap");
     return [`meta nfproto ${ipv6 ? "ipv6" : "ipv4"} ${chosen}`];
   });
-  return [...affinityRules, ...choices];
+  return [...(chain.firstRules ?? []), ...affinityRules, ...choices];
 }
 
 function roundRobin(

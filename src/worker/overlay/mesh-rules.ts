@@ -1,20 +1,13 @@
+import { fnv1a } from "../../base/fnv.ts";
+import { makeOverlayPort, type OverlayPort } from "../../model/generated/types.ts";
 import { isIpv6 } from "./addresses.ts";
 import { chainsScript, type BalancedChain } from "./balanced-chain.ts";
 import type { MeshService } from "./balancers.ts";
+import { CLOSED_S, HALF_CLOSED_S, UNANSWERED_S } from "./firewall/conntrack-timeouts.ts";
 import type { NetworkPlan } from "./network-plan.ts";
 
 const PROTOCOLS = ["tcp", "udp", "sctp"];
-
-/**
- * Conntrack timeout for closed or unanswered connections to published ports. The kernel's default
- * is two minutes.
- *
- * When a container exits, Docker deletes its conntrack entries one by one, by client address and
- * port. A client may have reused the port of a closed connection by then, for a connection to
- * another task, and the deletion would break that connection. A short timeout leaves few such stale
- * entries.
- */
-const CONNTRACK_TIMEOUT_S = 3;
+const MAX_ZONE = 0xffffn;
 
 /**
  * Time for which a port's IPv6 connections are relayed after a task has refused one. The relay hides
@@ -32,8 +25,8 @@ export function meshTable(nodeId: string): string {
  * masqueraded, so that replies return through this node, unless the service preserves client
  * addresses and all backends are local.
  *
- * Published ports also work on 127.0.0.1. That requires route_localnet, so packets from the bridge
- * with a loopback source or destination are dropped explicitly.
+ * Published ports also work on 127.0.0.1, but only for the host itself. The kernel would reject
+ * such a packet from outside only after the translation.
  */
 function baseRules(table: string, network: NetworkPlan, brief: boolean): readonly string[] {
   const subnetList = (ipv6: boolean): string =>
@@ -51,20 +44,12 @@ function baseRules(table: string, network: NetworkPlan, brief: boolean): readonl
       `add set ${table} mesh_${each} { type inet_service; }`,
       `add set ${table} kept_${each} { type inet_service; }`,
     ]),
-    `add chain ${table} guard { type filter hook prerouting priority -300; }`,
-    `add rule ${table} guard iifname "${network.bridge}" ip daddr 127.0.0.0/8 drop`,
-    `add rule ${table} guard iifname "${network.bridge}" ip saddr 127.0.0.0/8 drop`,
-    // Newer engines do not filter this bridge. Only published ports may be reached from outside it.
-    `add chain ${table} inbound`,
-    `add rule ${table} inbound ct state established,related accept`,
-    `add rule ${table} inbound ct status dnat accept`,
-    `add rule ${table} inbound drop`,
-    `add chain ${table} forward { type filter hook forward priority -5; }`,
-    `add rule ${table} forward oifname "${network.bridge}" iifname != "${network.bridge}" goto inbound`,
+    ...zoneRules(table),
     ...(brief ? timeoutRules(table, hasIpv6) : []),
     ...(hasIpv6 ? relayFallbackRules(table, network.bridge) : []),
     ...["prerouting", "output"].flatMap((hook) => [
       `add chain ${table} ${hook} { type nat hook ${hook} priority -105; }`,
+      ...(hook === "prerouting" ? [`add rule ${table} ${hook} ip daddr 127.0.0.0/8 return`] : []),
       ...relayed.map((match) => `add rule ${table} ${hook} ${match} return`),
       ...(brief
         ? [`add rule ${table} ${hook} fib daddr type local tcp dport @mesh_tcp jump brief`]
@@ -90,6 +75,21 @@ function baseRules(table: string, network: NetworkPlan, brief: boolean): readonl
 }
 
 /**
+ * Tracks the flows to a served UDP port in a conntrack zone. A sender that never pauses keeps its
+ * entry alive, and an entry from before the port was served has no translation. In the zone, its
+ * next packet starts a new flow.
+ */
+function zoneRules(table: string): readonly string[] {
+  return [
+    `add map ${table} zones { type inet_service : verdict; }`,
+    ...["prerouting", "output"].flatMap((hook) => [
+      `add chain ${table} zone_${hook} { type filter hook ${hook} priority -300; }`,
+      `add rule ${table} zone_${hook} udp dport @mesh_udp fib daddr type local udp dport vmap @zones`,
+    ]),
+  ];
+}
+
+/**
  * Serves IPv6 clients of a task that listens only on IPv4. The reset that answers their SYN is
  * dropped and marks the port, so the retransmitted SYN reaches the daemon's relay instead.
  */
@@ -108,9 +108,12 @@ function relayFallbackRules(table: string, bridge: string): readonly string[] {
 
 /** Requires a kernel with CONFIG_NF_CONNTRACK_TIMEOUT. */
 function timeoutRules(table: string, ipv6: boolean): readonly string[] {
-  const policy = ["syn_sent", "close", "time_wait"].map(
-    (state) => `${state} : ${CONNTRACK_TIMEOUT_S}`,
-  );
+  const policy = [
+    `syn_sent : ${UNANSWERED_S}`,
+    `close : ${CLOSED_S}`,
+    `time_wait : ${CLOSED_S}`,
+    `close_wait : ${HALF_CLOSED_S}`,
+  ];
   return [
     `add chain ${table} brief`,
     ...["ip", ...(ipv6 ? ["ip6"] : [])].flatMap((family) => [
@@ -149,10 +152,13 @@ function chainsOf(service: MeshService): readonly BalancedChain[] {
   const { backends, affinitySeconds, keepsClient, proxyProtocol } = service;
   if (backends.length === 0) return [];
   // nftables cannot add a PROXY header, so the userspace proxy handles those ports.
-  const known = service.ports.filter(
-    ({ protocol }) => PROTOCOLS.includes(protocol) && !(protocol === "tcp" && proxyProtocol !== 0),
-  );
-  return known.map(({ protocol, published, target }) => {
+  const known = service.ports
+    .map((port) => makeOverlayPort(port))
+    .filter(
+      ({ protocol }) =>
+        PROTOCOLS.includes(protocol) && !(protocol === "tcp" && proxyProtocol !== 0),
+    );
+  const balanced = known.map(({ protocol, published, target, addresses }) => {
     const key = String(published);
     const sets = keepsClient ? ["mesh", "kept"] : ["mesh"];
     const elements = [
@@ -160,6 +166,31 @@ function chainsOf(service: MeshService): readonly BalancedChain[] {
       ...sets.map((set) => ({ set: `${set}_${protocol}`, key, leads: false })),
     ];
     const name = `port_${protocol}_${published}`;
-    return { name, elements, backends, affinitySeconds, target: { protocol, port: target } };
+    const chain = { name, elements, backends, affinitySeconds, target: { protocol, port: target } };
+    return { ...chain, firstRules: destinationRules(addresses) };
   });
+  return [...balanced, ...known.filter(({ protocol }) => protocol === "udp").map(zoneChainOf)];
+}
+
+/** Leaves packets alone unless they are addressed to one of the subnets, if there are any. */
+function destinationRules(subnets: readonly string[]): readonly string[] {
+  if (subnets.length === 0) return [];
+  return [false, true].map((ipv6) => {
+    // Not a set, because the elements of a set must not overlap.
+    const mismatches = subnets
+      .filter((each) => isIpv6(each) === ipv6)
+      .map((subnet) => `${ipv6 ? "ip6" : "ip"} daddr != ${subnet}`);
+    return [`meta nfproto ${ipv6 ? "ipv6" : "ipv4"}`, ...mismatches, "return"].join(" ");
+  });
+}
+
+/** The zone depends on the port's addresses, so that running flows also follow a change of those. */
+function zoneChainOf({ published, addresses }: OverlayPort): BalancedChain {
+  return {
+    name: `zone_${published}`,
+    elements: [{ set: "zones", key: String(published), leads: true }],
+    firstRules: [`ct original zone set ${1n + (fnv1a(addresses.join()) % MAX_ZONE)}`],
+    backends: [],
+    affinitySeconds: 0,
+  };
 }

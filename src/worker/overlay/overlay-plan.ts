@@ -29,6 +29,8 @@ export interface PlanChange {
   readonly mesh: readonly Difference<MeshService>[];
   /** True if the WireGuard plan has changed. */
   readonly wireGuard: boolean;
+  /** Set if a node has joined or left `ingress`, or changed its address there. */
+  readonly meshPeers?: true;
   /** Endpoints whose connections must be reset, if any. */
   readonly dead?: readonly OverlayEndpoint[];
 }
@@ -135,12 +137,16 @@ export class OverlayPlan {
     const services = this.#touchedServices(differences, changedNetworks);
     this.names.apply(this.#tables, differences);
     const dead = deadEndpoints(differences.endpoints);
+    const meshPeers = differences.peers.some(
+      ({ before, after }) => this.#networks.get((before ?? after)?.networkId ?? "")?.ingress,
+    );
     return {
       networks,
       entries: this.#entries.takeChange(),
       balancers: services.flatMap((key) => this.#updateBalancer(key)),
       mesh: services.flatMap((key) => this.#updateMeshService(key)),
       wireGuard: this.#changesWireGuard(networks, differences),
+      ...(meshPeers && { meshPeers }),
       ...(dead.length > 0 && { dead }),
     };
   }

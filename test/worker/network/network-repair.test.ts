@@ -33,7 +33,11 @@ test("NodeNetworks: a restart rewrites only the rules", async (t) => {
   await machine.sim.advance(500);
 
   t.deepEqual([...machine.host.links.values()], links);
-  t.is(machine.host.changeCount - before, 1, "the mesh's empty table alone");
+  t.is(
+    machine.host.changeCount - before,
+    4,
+    "the tables for the mesh, isolation, ingress and IPv6",
+  );
   t.deepEqual(machine.networks.repaired, {});
   await machine.stop();
 });

@@ -1,5 +1,5 @@
 import test from "ava";
-import { firewallCommands } from "../../../src/worker/overlay/firewall-rules.ts";
+import { firewallCommands } from "../../../src/worker/overlay/firewall/firewall-rules.ts";
 
 const BACK = [{ bridge: "skb1", ingress: false }];
 const RULE = "FORWARD -i skb1 -o skb1 -m comment --comment n1 -j ACCEPT";
@@ -39,4 +39,22 @@ test("firewallCommands: finds a commented catch-all behind a jump, unless the ch
   const [jump, drop] = ["-A FORWARD -j last", '-A last -m comment --comment "the rest" -j DROP'];
   t.deepEqual(commandsFor(jump, drop), [RULE.replace("FORWARD", "-I last 1")]);
   t.deepEqual(commandsFor(jump, "-A last -j RETURN", drop), []);
+});
+
+const DNS = "-i skb1 -p udp -m conntrack --ctorigdstport 53 -m comment --comment n1 -j ACCEPT";
+const dnsCommandsFor = (...lines: string[]): readonly string[] =>
+  commandsFor("-P INPUT DROP", "-A INPUT -j first", ...lines).filter((each) => each.endsWith(DNS));
+
+test("firewallCommands: ignores a catch-all that packets for the host never reach, as in ufw", (t) => {
+  t.deepEqual(
+    dnsCommandsFor("-A first -m addrtype --dst-type LOCAL -j RETURN", "-A first -j DROP"),
+    [`-A INPUT ${DNS}`],
+  );
+});
+
+test("firewallCommands: covers both ways around a conditional RETURN", (t) => {
+  t.deepEqual(dnsCommandsFor("-A first -s 10.0.0.0/16 -j RETURN", "-A first -j DROP"), [
+    `-I first 2 ${DNS}`,
+    `-A INPUT ${DNS}`,
+  ]);
 });

@@ -285,7 +285,7 @@ test("overlay plan: sets a 3 s conntrack timeout for each address family in use"
     );
     const { plan } = planWith({ networks: [{ ...NETWORK, ingress: true, subnets, gateways }] });
     const script = meshScript(MESH, plan.meshNetwork, []).join("\n");
-    t.regex(script, /policy = { syn_sent : 3, close : 3, time_wait : 3 }/);
+    t.regex(script, /policy = { syn_sent : 3, close : 3, time_wait : 3, close_wait : 3600 }/);
     return [...script.matchAll(/l3proto (\w+)/g)].map(([, family = ""]) => family);
   };
   t.deepEqual(families(["10.0.0.0/24"]), ["ip"]);

@@ -1,14 +1,15 @@
 import { createHash } from "node:crypto";
+import { messageOf } from "../../../base/errors.ts";
+import { HALF_CLOSED_S, UNANSWERED_S } from "../../overlay/firewall/conntrack-timeouts.ts";
+import { admitMeshCommands, withdrawMeshCommands } from "../../overlay/firewall/engine-rules.ts";
 import { isIpv6 } from "../../overlay/addresses.ts";
 import type { Netfilter, NetworkNamespace } from "./netfilter.ts";
 import { nsenterPrefix } from "./namespaces.ts";
 import { outputOf, type Run } from "./programs.ts";
 import { resetConnections } from "./tcp-reset.ts";
-import { firewallCommands, type FirewalledNetwork } from "../../overlay/firewall-rules.ts";
+import { firewallCommands, type FirewalledNetwork } from "../../overlay/firewall/firewall-rules.ts";
 
 const PROBE_TABLE = "inet skein_probe";
-/** Docker evaluates this chain before its own rules. */
-const USER_CHAIN = "DOCKER-USER";
 /** Tests the required nftables features in a temporary table. */
 export const PROBE = [
   `add table ${PROBE_TABLE}`,
@@ -27,16 +28,16 @@ const PROBE_CT_TIMEOUT = [
   `add ct timeout ${PROBE_TABLE} t { protocol tcp; l3proto ip; policy = { time_wait : 3 }; }`,
   `delete table ${PROBE_TABLE}`,
 ];
-/**
- * Runs nft, then lowers the container's SYN_SENT conntrack timeout from 120 s to 3 s. A connection
- * attempt to a removed task is then rebalanced on its next retry, as is a new connection from the
- * same port. The sysctl exists only after the rules have enabled conntrack.
- */
-const CONTAINER_NFT =
-  "nft -f - || exit $?; " +
-  "{ echo 3 > /proc/sys/net/netfilter/nf_conntrack_tcp_timeout_syn_sent; } 2> /dev/null || true";
+/** Runs nft, then sets the container's timeouts. They exist only after rules have enabled conntrack. */
+const CONTAINER_NFT = `nft -f - || exit $?
+timeout=/proc/sys/net/netfilter/nf_conntrack_tcp_timeout
+{ echo ${UNANSWERED_S} > \${timeout}_syn_sent; echo ${HALF_CLOSED_S} > \${timeout}_close_wait; } 2> /dev/null || true`;
 
-/** The netfilter part of `HostKernel`: nftables, conntrack and Docker's iptables chain. */
+const NO_TABLE = /No such file or directory/;
+/** The program and each IP family are optional. */
+const NO_IPTABLES = /ENOENT|No such file|not supported|can't initialize|does not exist/;
+
+/** The netfilter part of `HostKernel`: nftables, conntrack and iptables. */
 export class HostRules implements Netfilter {
   readonly #run: Run;
   #hasConntrack: boolean | undefined;
@@ -79,8 +80,8 @@ export class HostRules implements Netfilter {
       "table",
       ...table.split(" "),
     ];
-    const { code, stdout } = await this.#run(argv, "", signal);
-    if (code !== 0) return undefined;
+    const stdout = await this.#outputUnless(NO_TABLE, argv, signal);
+    if (stdout === undefined) return undefined;
     return createHash("sha256").update(canonicalRules(stdout)).digest("hex");
   }
 
@@ -91,15 +92,15 @@ export class HostRules implements Netfilter {
   ): Promise<void> {
     if (!(await this.#probeConntrack(signal))) return;
     const prefix = await nsenterPrefix(namespace);
-    const conntrack = (...args: string[]): ReturnType<Run> =>
-      this.#run([...prefix, "conntrack", ...args, "-p", "udp"], "", signal);
+    const remove = [...prefix, "conntrack", "-D", "-p", "udp"];
     for (const family of ["ipv4", "ipv6"]) {
       const stale = addresses.filter((each) => isIpv6(each) === (family === "ipv6"));
       if (stale.length === 0) continue;
       // List first: most namespaces have no matching flows, and each deletion spawns a process.
-      const replySources = parseReplySources((await conntrack("-L", "-f", family)).stdout);
+      const list = [...prefix, "conntrack", "-L", "-f", family, "-p", "udp"];
+      const replySources = parseReplySources(await outputOf(this.#run, list, "", signal));
       for (const address of stale.filter((each) => replySources.has(each)))
-        await conntrack("-D", "-f", family, "--reply-src", address);
+        await this.#run([...remove, "-f", family, "--reply-src", address], "", signal);
     }
   }
 
@@ -112,34 +113,55 @@ export class HostRules implements Netfilter {
       await resetConnections(this.#run, namespace, addresses, signal);
   }
 
-  async admitMesh(bridge: string, signal: AbortSignal): Promise<void> {
-    for (const program of ["iptables", "ip6tables"]) {
-      const rule = [USER_CHAIN, ...meshMatch(bridge)];
-      const check = await this.#run([program, "-w", "-C", ...rule], "", signal);
-      if (check.code === 0) continue;
-      // Ignore failure: if the chain does not exist, Docker does not filter.
-      await this.#run([program, "-w", "-I", ...rule], "", signal);
-    }
+  async enableHairpin(bridge: string, signal: AbortSignal): Promise<void> {
+    const list = ["ip", "-o", "link", "show", "master", bridge, "type", "veth"];
+    const ports = (await outputOf(this.#run, list, "", signal)).matchAll(/^\d+: ([^@:\s]+)/gm);
+    const commands = [...ports].map(([, port]) => `link set dev ${port} hairpin on\n`);
+    // A container may have exited since. -force continues past its port, so ignore the exit code.
+    await this.#run(["bridge", "-force", "-batch", "-"], commands.join(""), signal);
   }
 
-  async admitOverlays(
+  admitMesh(bridge: string, signal: AbortSignal): Promise<void> {
+    return this.#editFilter((listing) => admitMeshCommands(listing, bridge), signal);
+  }
+
+  withdrawMesh(bridge: string, signal: AbortSignal): Promise<void> {
+    return this.#editFilter((listing) => withdrawMeshCommands(listing, bridge), signal);
+  }
+
+  admitOverlays(
     networks: readonly FirewalledNetwork[],
     owner: string,
     signal: AbortSignal,
   ): Promise<void> {
+    return this.#editFilter((listing) => firewallCommands(listing, networks, owner), signal);
+  }
+
+  /** Changes the filter table of each IP family atomically, so that a rule can move without a gap. */
+  async #editFilter(
+    commandsFor: (listing: string) => readonly string[],
+    signal: AbortSignal,
+  ): Promise<void> {
     for (const program of ["iptables", "ip6tables"]) {
-      // The program is optional.
-      const { stdout } = await this.#run([program, "-w", "-S"], "", signal).catch(() => ({
-        stdout: "",
-      }));
-      for (const command of firewallCommands(stdout, networks, owner))
-        await outputOf(this.#run, [program, "-w", ...command.split(" ")], "", signal);
+      const listing = await this.#outputUnless(NO_IPTABLES, [program, "-w", "-S"], signal);
+      const commands = commandsFor(listing ?? "");
+      if (commands.length === 0) continue;
+      const script = ["*filter", ...commands, "COMMIT", ""].join("\n");
+      await outputOf(this.#run, [`${program}-restore`, "-w", "--noflush"], script, signal);
     }
   }
 
-  async withdrawMesh(bridge: string, signal: AbortSignal): Promise<void> {
-    for (const program of ["iptables", "ip6tables"]) {
-      await this.#run([program, "-w", "-D", USER_CHAIN, ...meshMatch(bridge)], "", signal);
+  /** Returns undefined if the program fails with a message that matches `absent`. */
+  async #outputUnless(
+    absent: RegExp,
+    argv: readonly string[],
+    signal: AbortSignal,
+  ): Promise<string | undefined> {
+    try {
+      return await outputOf(this.#run, argv, "", signal);
+    } catch (error) {
+      if (absent.test(messageOf(error))) return undefined;
+      throw error;
     }
   }
 
@@ -156,10 +178,6 @@ export class HostRules implements Netfilter {
     }
     return this.#hasConntrack;
   }
-}
-
-function meshMatch(bridge: string): readonly string[] {
-  return ["-o", bridge, "-m", "conntrack", "--ctstate", "DNAT", "-j", "ACCEPT"];
 }
 
 /** Strips the volatile parts of a listing: handles, metadata and the elements of dynamic sets. */

@@ -1,4 +1,4 @@
-import type { FirewalledNetwork } from "../../overlay/firewall-rules.ts";
+import type { FirewalledNetwork } from "../../overlay/firewall/firewall-rules.ts";
 
 /** The host's namespace, or that of the container whose init process has `pid`. */
 export type NetworkNamespace = "host" | { readonly pid: number };
@@ -8,8 +8,7 @@ export interface Netfilter {
   /** Returns true if rules can set conntrack timeouts (CONFIG_NF_CONNTRACK_TIMEOUT). */
   forgetsSoon(signal: AbortSignal): Promise<boolean>;
   /**
-   * Runs an nft script atomically. In a container, also shortens the SYN_SENT conntrack timeout if
-   * possible.
+   * Runs an nft script atomically. In a container, also adjusts the conntrack timeouts if possible.
    */
   runRules(
     namespace: NetworkNamespace,
@@ -40,7 +39,12 @@ export interface Netfilter {
     addresses: readonly string[],
     signal: AbortSignal,
   ): Promise<void>;
-  /** Lets mesh traffic to the bridge pass the engine's firewall rules. */
+  /**
+   * Lets the bridge send a frame back to the container that it came from. With br_netfilter, a
+   * container's connection to its own published port takes that way.
+   */
+  enableHairpin?(bridge: string, signal: AbortSignal): Promise<void>;
+  /** Lets mesh traffic pass the engine's firewall rules, after those in DOCKER-USER. */
   admitMesh(bridge: string, signal: AbortSignal): Promise<void>;
   withdrawMesh(bridge: string, signal: AbortSignal): Promise<void>;
   /** Exempts exactly these networks from DROP policies of the host's firewall. */

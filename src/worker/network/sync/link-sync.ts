@@ -1,4 +1,4 @@
-import { errorCodeOf, messageOf } from "../../../base/errors.ts";
+import { OperationalError, errorCodeOf, messageOf } from "../../../base/errors.ts";
 import type { Log } from "../../../system/log.ts";
 import { TUNNEL_PREFIX, type NetworkPlan } from "../../overlay/network-plan.ts";
 import { OverlayPlan } from "../../overlay/overlay-plan.ts";
@@ -14,7 +14,7 @@ import type { PendingChanges } from "./pending-changes.ts";
 import type { SubnetGuard } from "./subnet-guard.ts";
 import type { WireGuardSync } from "./wireguard-sync.ts";
 import { isIpv6 } from "../../overlay/addresses.ts";
-import { ipv6Script } from "../../overlay/firewall-rules.ts";
+import { FirewallSync } from "../firewall-sync.ts";
 import { isUsedBy } from "../../overlay/tunnel-entries.ts";
 import { MtuSync } from "./mtu-sync.ts";
 
@@ -40,10 +40,11 @@ export class LinkSync {
   readonly #wireGuard: WireGuardSync;
   readonly #up = new Map<string, NetworkPlan>();
   readonly #failed = new Map<string, string>();
-  #hasIpv6Rules = false;
+  readonly #firewall: FirewallSync;
 
   constructor(deps: LinkSyncDeps) {
     this.mtus = new MtuSync(deps.kernel, deps.log);
+    this.#firewall = new FirewallSync(deps);
     this.#deps = deps;
     this.#log = deps.log;
     this.#plan = deps.plan;
@@ -69,7 +70,11 @@ export class LinkSync {
 
   /** Error messages by network id. */
   get failed(): ReadonlyMap<string, string> {
-    return this.#failed;
+    const unisolated = [...this.#up.values()].flatMap((network) => {
+      const reason = this.#firewall.failureOf(network);
+      return reason === undefined ? [] : [[network.id, reason] as const];
+    });
+    return new Map([...unisolated, ...this.#failed]);
   }
 
   /**
@@ -85,20 +90,21 @@ export class LinkSync {
       this.#up.delete(id);
       this.mtus.forget(id);
     }
-    const hasChanges = due.length > 0 || gone.length > 0 || pending.wireGuard;
-    const isFailed = [...this.#failed.keys()].some((id) => !this.#guard.isBlocked(id));
+    const hasChanges = due.length > 0 || gone.length > 0 || pending.wireGuard || pending.meshPeers;
+    const isFailed = [...this.failed.keys()].some((id) => !this.#guard.isBlocked(id));
     if (isResync || hasChanges || isFailed) {
       const { host, isRecreated } = await this.#syncWireGuard(this.#plan, signal);
       // The mesh also depends on subnet conflicts, so request another pass.
       if (await this.#guard.check(this.#plan, host, signal)) this.#deps.onConflictsChanged();
-      this.#hasIpv6Rules ||= host.held.some(({ subnets }) => subnets.some(isIpv6));
-      await this.#dropStrays(host, signal);
+      const strays = await this.#dropStrays(host, signal);
+      const isUsed = this.#plan.networks.size + host.held.length + gone.length > 0;
+      if (isUsed) await this.#firewall.isolate(this.#plan, strays, isResync, signal);
       due = [...this.#plan.networks.values()].filter(
         (each) => (isRecreated && each.encryption !== undefined) || isDue(each),
       );
       for (const plan of due)
         await this.#syncNetwork(plan, host, pending.networks.has(plan.id), signal);
-      if (this.#up.size + host.held.length > 0) await this.#admit([...this.#up.values()], signal);
+      if (isUsed) await this.#firewall.admit([...this.#up.values()], signal);
     }
     const renewed = new Set(due.map(({ id }) => id));
     const rest = [...this.#up.values()].filter(({ id }) => !renewed.has(id));
@@ -137,9 +143,9 @@ export class LinkSync {
       const tunnel = bridge.replace(/^skb/, TUNNEL_PREFIX);
       await dropNetwork(this.#deps, networkId, tunnel, bridge, signal);
     }
-    this.#hasIpv6Rules = true; // An earlier process may have written them.
-    await this.#admit([], signal);
     const emptyPlan = new OverlayPlan(this.#deps.nodeId);
+    await this.#firewall.isolate(emptyPlan, [], false, signal);
+    await this.#firewall.admit([], signal);
     await this.#deps.kernel.removeLink(wireGuardDevice(this.#deps.nodeId), signal);
     await this.#syncWireGuard(emptyPlan, signal);
   }
@@ -167,6 +173,8 @@ export class LinkSync {
     const wasUp = this.#up.has(plan.id) && !changed;
     try {
       this.#guard.refuseBlocked([plan.id]);
+      const unisolated = this.#up.has(plan.id) ? undefined : this.#firewall.failureOf(plan);
+      if (unisolated !== undefined) throw new OperationalError("unavailable", unisolated);
       const actual = await this.#syncVariant(plan, host, wasUp, signal);
       if (!this.#up.has(plan.id)) this.#log.info("network is up", { network: plan.name });
       this.#up.set(plan.id, actual);
@@ -215,22 +223,6 @@ export class LinkSync {
     }
   }
 
-  async #admit(networks: readonly NetworkPlan[], signal: AbortSignal): Promise<void> {
-    const { kernel, nodeId } = this.#deps;
-    const hasIpv6 = networks.some(({ subnets }) => subnets.some(isIpv6));
-    try {
-      if (hasIpv6 || this.#hasIpv6Rules)
-        await kernel.runRules("host", ipv6Script(nodeId, networks), signal);
-      this.#hasIpv6Rules = hasIpv6;
-      await kernel.admitOverlays?.(networks, `skein_${nodeId}`, signal);
-    } catch (error) {
-      signal.throwIfAborted();
-      this.#log.warn("cannot update the firewall, which may drop overlay traffic", {
-        reason: messageOf(error),
-      });
-    }
-  }
-
   async #readHost(signal: AbortSignal): Promise<HostState> {
     const { kernel, engine, nodeAddress } = this.#deps;
     const local = nodeAddress();
@@ -243,8 +235,8 @@ export class LinkSync {
     };
   }
 
-  /** Removes the interfaces and bridges of networks that are no longer in the plan. */
-  async #dropStrays({ held, links }: HostState, signal: AbortSignal): Promise<void> {
+  /** Removes the networks that are no longer in the plan. Returns those that could not be removed. */
+  async #dropStrays({ held, links }: HostState, signal: AbortSignal): Promise<HostState["held"]> {
     const { networks } = this.#plan;
     for (const id of [...this.#failed.keys()]) if (!networks.has(id)) this.#failed.delete(id);
     const desired = new Set(
@@ -268,5 +260,6 @@ export class LinkSync {
           this.#log.warn("cannot remove network", { networkId, reason });
       }
     }
+    return held.filter(({ networkId }) => !networks.has(networkId) && this.#failed.has(networkId));
   }
 }

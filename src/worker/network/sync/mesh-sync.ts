@@ -61,7 +61,6 @@ export class MeshSync {
     const network = plan.meshNetwork;
     if (network !== this.#network) await this.apply(plan, [], signal);
     if (!this.#isApplied || network === undefined) return;
-    await this.#kernel.admitMesh(network.bridge, signal);
     const now = await this.#readFingerprint(signal);
     if (now === this.#fingerprint && now !== undefined) return;
     if (this.#fingerprint !== undefined) this.#repairs.add("mesh");
@@ -100,7 +99,6 @@ export class MeshSync {
     }
     const script = meshScript(this.#table, network, plan.meshServices(), { brief });
     await this.#kernel.runRules("host", script, signal);
-    if (network) await this.#kernel.admitMesh(network.bridge, signal);
   }
 
   #readFingerprint(signal: AbortSignal): Promise<string | undefined> {

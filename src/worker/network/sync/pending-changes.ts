@@ -9,8 +9,10 @@ export class PendingChanges {
   readonly #entries = new Map<string, { readonly entry: TunnelEntry; readonly wanted: boolean }>();
   readonly networks = new Set<string>();
   #wireGuard = false;
+  #meshPeers = false;
 
-  add({ networks, entries, balancers, mesh, wireGuard }: PlanChange): void {
+  add({ networks, entries, balancers, mesh, wireGuard, meshPeers }: PlanChange): void {
+    this.#meshPeers ||= meshPeers === true;
     this.#wireGuard ||= wireGuard;
     for (const { key } of networks) this.networks.add(key);
     for (const each of balancers) merge(this.#balancers, each);
@@ -31,6 +33,11 @@ export class PendingChanges {
   /** True if the WireGuard plan has changed. */
   get wireGuard(): boolean {
     return this.#wireGuard;
+  }
+
+  /** True if the nodes on `ingress` have changed. */
+  get meshPeers(): boolean {
+    return this.#meshPeers;
   }
 
   /** Returns the entry changes for these tunnels only. */

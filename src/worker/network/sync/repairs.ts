@@ -2,7 +2,15 @@ import type { Log, LogFields } from "../../../system/log.ts";
 
 /** These names appear in log messages. */
 export type RepairKind =
-  "networks" | "encryption" | "bridges" | "tunnels" | "entries" | "mesh" | "containers" | "strays";
+  | "networks"
+  | "encryption"
+  | "bridges"
+  | "tunnels"
+  | "entries"
+  | "mesh"
+  | "isolation"
+  | "containers"
+  | "strays";
 
 /** Counts and logs repairs of network state that another program changed or removed. */
 export class Repairs {

@@ -106,6 +106,12 @@ export class RulesSync {
         ? []
         : [{ ruled: rules, changes: relevantChanges }];
     });
+    const mesh = plan.meshNetwork;
+    const isNewOnMesh = ({ ruled }: (typeof due)[number]): boolean =>
+      !ruled.isApplied && networksOf(ruled.container).includes(mesh?.id ?? "");
+    // The bridge may be missing, which its own sync reports.
+    if (mesh && due.some(isNewOnMesh))
+      await this.#kernel.enableHairpin?.(mesh.bridge, signal).catch(() => signal.throwIfAborted());
     while (due.length > 0) {
       const batch = due.splice(0, MAX_CONCURRENT_UPDATES);
       await Promise.all(batch.map((each) => this.#update(each.ruled, plan, each.changes, signal)));

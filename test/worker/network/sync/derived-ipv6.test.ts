@@ -91,24 +91,23 @@ test("ingress: a leader that sends no derived subnet does not take the bridge do
   await machine.stop();
 });
 
-test("IPv6 rules: isolate an internal network, are repaired, and go with the network", async (t) => {
+test("IPv6 rules: masquerade all but internal networks, are repaired, and go with the network", async (t) => {
   const machine = new Machine();
-  const internal = {
-    ...network(2),
-    subnets: ["fd02::/64"],
-    gateways: ["fd02::2/64"],
-    internal: true,
-  };
-  await machine.send({ complete: true, networks: [internal] });
+  const ipv6 = (at: number): ReturnType<typeof network> => ({
+    ...network(at),
+    subnets: [`fd0${at}::/64`],
+    gateways: [`fd0${at}::2/64`],
+  });
+  await machine.send({ complete: true, networks: [ipv6(1), { ...ipv6(2), internal: true }] });
   await machine.sim.advance(500);
   machine.host.host.drop(IPV6_TABLE);
   await machine.sim.advance(20_000);
 
   const rules = JSON.stringify(machine.host.host.listing(IPV6_TABLE));
-  t.regex(rules, /iifname \S+skb4099\S+ oifname != \S+ drop/);
-  t.notRegex(rules, /masquerade/);
+  t.regex(rules, /fd01::\/64 oifname != \S+ masquerade/);
+  t.notRegex(rules, /fd02/);
 
-  await machine.send({ removedNetworks: [internal.id] });
+  await machine.send({ removedNetworks: ["net1"] });
   await machine.sim.advance(500);
   t.is(machine.host.host.listing(IPV6_TABLE), undefined);
   await machine.stop();

@@ -1,0 +1,84 @@
+import { messageOf } from "../../base/errors.ts";
+import type { Log } from "../../system/log.ts";
+import { RepeatedWarning } from "../../system/repeated-warning.ts";
+import { isIpv6 } from "../overlay/addresses.ts";
+import { ipv6Script } from "../overlay/firewall/firewall-rules.ts";
+import {
+  ingressRules,
+  ingressTable,
+  isolationRules,
+  isolationTable,
+  type IsolatedNetwork,
+} from "../overlay/firewall/isolation-rules.ts";
+import type { NetworkPlan } from "../overlay/network-plan.ts";
+import type { OverlayPlan } from "../overlay/overlay-plan.ts";
+import { HostTable } from "./kernel/host-table.ts";
+import type { Netfilter } from "./kernel/netfilter.ts";
+import type { Repairs } from "./sync/repairs.ts";
+
+interface Deps {
+  readonly kernel: Netfilter;
+  readonly repairs: Repairs;
+  readonly log: Log;
+  readonly nodeId: string;
+}
+
+/** Keeps overlays apart, and lets their traffic pass the engine's and the operator's firewall. */
+export class FirewallSync {
+  readonly #deps: Deps;
+  readonly #isolation: HostTable;
+  readonly #ingress: HostTable;
+  readonly #warning: RepeatedWarning;
+  /** True until the table is known to be absent, because an earlier process may have written it. */
+  #mayHaveIpv6Rules = true;
+
+  constructor(deps: Deps) {
+    const { kernel, repairs, log, nodeId } = deps;
+    const onRepaired = (): void => repairs.add("isolation");
+    this.#deps = deps;
+    this.#isolation = new HostTable(kernel, isolationTable(nodeId), onRepaired);
+    this.#ingress = new HostTable(kernel, ingressTable(nodeId), onRepaired);
+    this.#warning = new RepeatedWarning(
+      log,
+      "cannot update the firewall, which may drop overlay traffic",
+    );
+  }
+
+  /** Returns why the network is not isolated. It must then get no new containers. */
+  failureOf({ ingress }: NetworkPlan): string | undefined {
+    const reason = this.#isolation.failure ?? (ingress ? this.#ingress.failure : undefined);
+    return reason && `cannot isolate the network: ${reason}`;
+  }
+
+  /** Call it before bridges are created. `strays` have left the plan, but still have containers. */
+  async isolate(
+    plan: OverlayPlan,
+    strays: readonly IsolatedNetwork[],
+    isResync: boolean,
+    signal: AbortSignal,
+  ): Promise<void> {
+    const networks = [...plan.networks.values(), ...strays];
+    await this.#isolation.put(isolationRules(this.#isolation.name, networks), isResync, signal);
+    const mesh = plan.meshNetwork;
+    const rules = mesh ? ingressRules(this.#ingress.name, mesh, plan.peersOf(mesh.id)) : [];
+    await this.#ingress.put(rules, isResync, signal);
+  }
+
+  /** Call it after bridges were created, because the engine then reorders its rules. */
+  async admit(networks: readonly NetworkPlan[], signal: AbortSignal): Promise<void> {
+    const { kernel, nodeId } = this.#deps;
+    const hasIpv6 = networks.some(({ subnets }) => subnets.some(isIpv6));
+    const mesh = networks.find(({ ingress }) => ingress);
+    try {
+      if (mesh) await kernel.admitMesh(mesh.bridge, signal);
+      if (hasIpv6 || this.#mayHaveIpv6Rules)
+        await kernel.runRules("host", ipv6Script(nodeId, networks), signal);
+      this.#mayHaveIpv6Rules = hasIpv6;
+      await kernel.admitOverlays?.(networks, `skein_${nodeId}`, signal);
+      this.#warning.succeeded();
+    } catch (error) {
+      signal.throwIfAborted();
+      this.#warning.failed(messageOf(error));
+    }
+  }
+}
