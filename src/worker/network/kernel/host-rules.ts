@@ -3,6 +3,7 @@ import { messageOf } from "../../../base/errors.ts";
 import { HALF_CLOSED_S, UNANSWERED_S } from "../../overlay/firewall/conntrack-timeouts.ts";
 import { admitMeshCommands, withdrawMeshCommands } from "../../overlay/firewall/engine-rules.ts";
 import { isIpv6 } from "../../overlay/addresses.ts";
+import { syncFirewalld } from "../firewalld.ts";
 import type { Netfilter, NetworkNamespace } from "./netfilter.ts";
 import { nsenterPrefix } from "./namespaces.ts";
 import { outputOf, type Run } from "./programs.ts";
@@ -129,12 +130,14 @@ export class HostRules implements Netfilter {
     return this.#editFilter((listing) => withdrawMeshCommands(listing, bridge), signal);
   }
 
-  admitOverlays(
+  async admitOverlays(
     networks: readonly FirewalledNetwork[],
     owner: string,
     signal: AbortSignal,
   ): Promise<void> {
-    return this.#editFilter((listing) => firewallCommands(listing, networks, owner), signal);
+    await this.#editFilter((listing) => firewallCommands(listing, networks, owner), signal);
+    const bridges = networks.map(({ bridge }) => bridge);
+    await syncFirewalld(this.#run, bridges, signal);
   }
 
   /** Changes the filter table of each IP family atomically, so that a rule can move without a gap. */
