@@ -3,7 +3,7 @@ import { messageOf } from "../../../base/errors.ts";
 import { HALF_CLOSED_S, UNANSWERED_S } from "../../overlay/firewall/conntrack-timeouts.ts";
 import { admitMeshCommands, withdrawMeshCommands } from "../../overlay/firewall/engine-rules.ts";
 import { isIpv6 } from "../../overlay/addresses.ts";
-import { syncFirewalld } from "../firewalld.ts";
+import { syncFirewalld } from "../links/firewalld.ts";
 import type { Netfilter, NetworkNamespace } from "./netfilter.ts";
 import { nsenterPrefix } from "./namespaces.ts";
 import { outputOf, type Run } from "./programs.ts";
