@@ -6,13 +6,14 @@ import test from "ava";
 /** Maps each export, method and getter to its type, or to its parameter count if it is a function. */
 type Exports = Readonly<Record<string, string | number>>;
 
-/** Recorded from the build of commit 1659a7a. */
-const RELEASED = JSON.parse(
-  readFileSync("test/fixtures/generated/released-exports.json", "utf8"),
-) as Readonly<Record<string, Exports>>;
+/** Recorded from the builds of commits 1659a7a and 9667c15. */
+const RELEASED = ["released-exports", "second-release-exports"].flatMap((name) => {
+  const text = readFileSync(`test/fixtures/generated/${name}.json`, "utf8");
+  return Object.entries(JSON.parse(text) as Readonly<Record<string, Exports>>);
+});
 
 test("compat: every released module keeps its exports and methods", async (t) => {
-  for (const [module, exports] of Object.entries(RELEASED)) {
+  for (const [module, exports] of RELEASED) {
     const namespace = (await import(`../../${module}.js`)) as object;
     for (const [path, expected] of Object.entries(exports)) {
       const keys = path.split(".");
