@@ -49,7 +49,8 @@ export class HostLinks {
         "unavailable",
         "Cannot understand the output of 'ip -j address show'",
       );
-    const [bridges, tunnels, ports, settings] = await Promise.all([
+    const [named, bridges, tunnels, ports, settings] = await Promise.all([
+      ip("link", "show"), // The listing of addresses omits aliases.
       ip("link", "show", "type", "bridge"),
       ip("link", "show", "type", "vxlan"),
       // Prints only the attributes of bridge ports, and nothing of VXLAN.
@@ -60,6 +61,7 @@ export class HostLinks {
       ...bridges.map((json) => [nameOf(json), "bridge"] as const),
       ...tunnels.map((json) => [nameOf(json), "vxlan"] as const),
     ]);
+    const aliases = new Map(named.map((json) => [nameOf(json), json.at("ifalias").text()]));
     const learning = new Set(ports.filter((json) => json.at("learning").isTrue()).map(nameOf));
     const meshEnabled = new Map(
       settings.split("\n").map((line) => {
@@ -71,6 +73,7 @@ export class HostLinks {
       ...linkOf(json),
       ...this.#settingsOf(json),
       kind: kinds.get(nameOf(json)) ?? "other",
+      alias: aliases.get(nameOf(json)) ?? "",
       isLearning: learning.has(nameOf(json)),
       admitsMesh: meshEnabled.get(nameOf(json)),
     }));
@@ -141,7 +144,7 @@ function nameOf(json: JsonView): string {
   return json.at("ifname").text();
 }
 
-function linkOf(json: JsonView): Omit<Link, "kind"> {
+function linkOf(json: JsonView): Omit<Link, "kind" | "alias"> {
   return {
     name: nameOf(json),
     mtu: json.at("mtu").number(),
@@ -151,7 +154,6 @@ function linkOf(json: JsonView): Omit<Link, "kind"> {
       .at("flags")
       .items()
       .some((flag) => flag.text() === "UP"),
-    alias: json.at("ifalias").text(),
     addresses: json
       .at("addr_info")
       .items()

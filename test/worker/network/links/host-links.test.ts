@@ -31,6 +31,7 @@ function ubuntu(tunnelIndex = 3): Record<string, ProgramResult> {
     "ip -j address show": printing(`[{"ifname":"lo"},{"ifname":"skb7"},${tunnel}]`),
     "ip -j link show type bridge": printing('[{},{"ifname":"skb7"},{}]'),
     "ip -j link show type vxlan": printing(`[{},{},${tunnel}]`),
+    "ip -j link show": printing('[{"ifname":"skv7","ifalias":"skein n1"}]'),
     "bridge -j -d link show": printing('[{"ifname":"skv7","learning":true}]'),
   };
 }
@@ -39,7 +40,7 @@ test("HostKernel: lists bridges and tunnels although ip -d prints invalid JSON",
   t.like(await kernelWith(ubuntu()).links(NEVER), [
     { name: "lo", kind: "other" },
     { name: "skb7", kind: "bridge" },
-    { name: "skv7", kind: "vxlan", master: "skb7", isLearning: true, vxlanId: undefined },
+    { name: "skv7", kind: "vxlan", alias: "skein n1", isLearning: true, vxlanId: undefined },
   ]);
 });
 
