@@ -4,7 +4,7 @@ import { isIpv6 } from "./addresses.ts";
 import { chainsScript, type BalancedChain } from "./balanced-chain.ts";
 import type { MeshService } from "./balancers.ts";
 import { CLOSED_S, HALF_CLOSED_S, UNANSWERED_S } from "./firewall/conntrack-timeouts.ts";
-import type { NetworkPlan } from "./network-plan.ts";
+import { BRIDGE_PREFIX, type NetworkPlan } from "./network-plan.ts";
 
 const PROTOCOLS = ["tcp", "udp", "sctp"];
 const MAX_ZONE = 0xffffn;
@@ -64,6 +64,8 @@ function baseRules(table: string, network: NetworkPlan, brief: boolean): readonl
     ...(subnetList(true) === ""
       ? []
       : [`add rule ${table} source ip6 saddr { ${subnetList(true)} } masquerade`]),
+    // A client on one of the task's overlays would get its reply directly.
+    `add rule ${table} source iifname "${BRIDGE_PREFIX}*" masquerade`,
     ...ofSet("kept").map((match) => `add rule ${table} source ${match} return`),
     `add rule ${table} source masquerade`,
     `add chain ${table} postrouting { type nat hook postrouting priority 95; }`,

@@ -122,6 +122,16 @@ export class HostRules implements Netfilter {
     await this.#run(["bridge", "-force", "-batch", "-"], commands.join(""), signal);
   }
 
+  async addRoutes(
+    namespace: NetworkNamespace,
+    family: 4 | 6,
+    commands: readonly string[],
+    signal: AbortSignal,
+  ): Promise<void> {
+    const argv = [...(await nsenterPrefix(namespace)), "ip", `-${family}`, "-force", "-batch", "-"];
+    await this.#run(argv, `${commands.join("\n")}\n`, signal);
+  }
+
   admitMesh(bridge: string, signal: AbortSignal): Promise<void> {
     return this.#editFilter((listing) => admitMeshCommands(listing, bridge), signal);
   }
