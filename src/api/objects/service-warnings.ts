@@ -2,20 +2,45 @@ import { UpdateConfig_UpdateOrder, type ServiceSpec } from "../../model/generate
 import { serviceLabelWarnings } from "../../model/labels/label-checks.ts";
 import { DRAIN_LABEL } from "../../model/labels/service-options.ts";
 import { sharedStorageOf } from "../../model/task/shared-storage.ts";
+import { PUBLISH_LABEL } from "../../model/labels/port-addresses.ts";
+import {
+  publicationOf,
+  requestFinder,
+  requestedPort,
+  restrictedPorts,
+} from "../../model/labels/restricted-ports.ts";
 
 const PER_SLOT = /\{\{[^{}]*\.Task\.Slot\b/;
 const PER_TASK = /\{\{[^{}]*\.Task\.(?:ID|Name)\b/;
 
 /** Returns the `Warnings` of a create or update response. Docker sends null instead of an empty list. */
-export function serviceWarnings(spec: ServiceSpec | undefined): readonly string[] | null {
+export function serviceWarnings(
+  spec: ServiceSpec | undefined,
+  before?: ServiceSpec,
+): readonly string[] | null {
   if (!spec) return null;
   const warnings = [
     ...startFirstWarnings(spec),
     ...drainWarnings(spec),
     ...serviceLabelWarnings(spec),
+    ...openedPortWarnings(spec, before),
   ];
   const name = spec.annotations?.name ?? "";
   return warnings.length === 0 ? null : warnings.map((text) => `service ${name}: ${text}`);
+}
+
+/** Docker's CLI drops the host addresses of a Compose file, and with them the labels. */
+function openedPortWarnings(spec: ServiceSpec, before: ServiceSpec | undefined): readonly string[] {
+  const publication = publicationOf(spec);
+  const findBefore = requestFinder(restrictedPorts(publicationOf(before)));
+  const restricted = new Set(restrictedPorts(publication));
+  const opened = publication.ports.find((port) => findBefore(port) && !restricted.has(port));
+  if (!opened) return [];
+  const { published, target, protocol } = requestedPort(opened);
+  return [
+    `port ${published === 0 ? "" : `${published}:`}${target}/${protocol} is now open on all addresses, ` +
+      `because its label ${PUBLISH_LABEL} changed. To undo that, roll the service back`,
+  ];
 }
 
 function startFirstWarnings(spec: ServiceSpec): readonly string[] {

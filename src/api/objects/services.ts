@@ -43,6 +43,7 @@ import {
 } from "../http/request.ts";
 import { serviceWarnings } from "./service-warnings.ts";
 import { withoutNewerThan } from "./spec-versions.ts";
+import { checkManagersSupportAddresses } from "./address-support.ts";
 
 interface Deps {
   readonly control: ControlCall;
@@ -167,6 +168,7 @@ async function createService(
   const input = await readSpec(control, local, request);
   const auth = registryAuth(request);
   const spec = auth === "" ? input : withRegistryAuth(input, auth);
+  await checkManagersSupportAddresses(control, spec, undefined, request.signal);
   const unnamed = (spec.annotations?.name ?? "") === "";
   const prng = unnamed ? entropy.prng() : undefined;
   for (let attempt = 1; ; attempt++) {
@@ -196,6 +198,8 @@ async function updateService(
   const spec = await readSpec(control, local, request);
   const serviceVersion = makeVersion({ index: objectVersion(request, "service") });
   const current = await findService(control, param(request, "id"), request.signal);
+  const next = request.query.get("rollback") === "previous" ? current.previousSpec : spec;
+  await checkManagersSupportAddresses(control, next, current.spec, request.signal);
   const { service } = await control(
     ControlService.UpdateService,
     makeUpdateServiceRequest({
@@ -206,7 +210,7 @@ async function updateService(
     }),
     request.signal,
   );
-  return json({ Warnings: serviceWarnings(service?.spec) });
+  return json({ Warnings: serviceWarnings(service?.spec, current.spec) });
 }
 
 /** Keeps the tasks running when another tool deploys the same stack. */

@@ -1,16 +1,22 @@
 import { messageOf } from "../../base/errors.ts";
-import { makeListNodesRequest, NodeStatus_State, type Node } from "../../model/generated/types.ts";
+import {
+  makeListNodesRequest,
+  makeListServicesRequest,
+  NodeStatus_State,
+  type Node,
+} from "../../model/generated/types.ts";
 import { dataPathAddressOf } from "../../model/labels/data-path.ts";
 import { clusterLabelWarnings } from "../../model/labels/label-checks.ts";
 import type { Clock } from "../../system/clock.ts";
 import { ControlService } from "../../wire/generated/services.ts";
-import { controlOf } from "../control-client.ts";
+import { controlOf, type ControlCall } from "../control-client.ts";
 import { clusterInfo } from "../json/swarm-json.ts";
 import { time } from "../json/time-json.ts";
 import type { NodeControl } from "../node-control.ts";
 import { SKEIN_VERSION } from "../../base/version.ts";
 import { getCluster } from "./swarm.ts";
 import { timestampOf } from "../../model/time.ts";
+import { ignoresAddresses, restrictionWarning } from "../../model/labels/restricted-ports.ts";
 
 type JsonObject = Readonly<Record<string, unknown>>;
 
@@ -82,6 +88,7 @@ async function clusterSection(
     const warnings = [
       ...(managers === 2 ? [TWO_MANAGERS] : []),
       ...familyWarnings(nodes),
+      ...(await restrictedPortWarnings(control, nodes, signal)),
       ...clusterLabelWarnings(cluster.spec?.annotations?.labels ?? {}).map(
         (text) => `WARNING: ${text}`,
       ),
@@ -95,6 +102,21 @@ async function clusterSection(
   } catch (error) {
     return { Error: messageOf(error) };
   }
+}
+
+async function restrictedPortWarnings(
+  control: ControlCall,
+  nodes: readonly Node[],
+  signal: AbortSignal,
+): Promise<readonly string[]> {
+  if (!nodes.some(ignoresAddresses)) return [];
+  const { services } = await control(
+    ControlService.ListServices,
+    makeListServicesRequest(),
+    signal,
+  );
+  const warning = restrictionWarning(services, () => nodes);
+  return warning === undefined ? [] : [`WARNING: ${warning}`];
 }
 
 /** A tunnel has one IP version. Names the nodes that use the less common one. */

@@ -214,17 +214,26 @@ function mergePorts(earlier: Located, later: Located): Located {
     ...toList(node),
     items: toList(node).items.flatMap(splitRange),
   });
-  return mergeItems(split(earlier), split(later), portIdentity);
+  const [before, after] = [split(earlier), split(later)];
+  // A port has one entry for each of its addresses, and the later file replaces them all.
+  const replaced = new Set(after.items.map(portIdentity));
+  const lastItems = new Map(before.items.map((item) => [portIdentity(item), item]));
+  const items = before.items.filter(
+    (item) =>
+      portsOf(item)[0]?.address === undefined ||
+      !replaced.has(portIdentity(item)) ||
+      lastItems.get(portIdentity(item)) === item,
+  );
+  return mergeItems({ ...before, items }, after, portIdentity);
 }
 
 function splitRange(item: Located): readonly Located[] {
   const range = portsOf(item);
   if (range.length < 2 || item.kind !== "scalar") return [item];
-  // Keep the host address, so that the reader warns about it.
-  const address = item.text.split(":").slice(0, -2);
-  return range.map(({ published = "", target, protocol }) =>
-    scalarAt(item.at, [...address, published, `${target}/${protocol}`].join(":")),
-  );
+  return range.map(({ address, published = "", target, protocol }) => {
+    const host = address === undefined ? [] : [address.includes(":") ? `[${address}]` : address];
+    return scalarAt(item.at, [...host, published, `${target}/${protocol}`].join(":"));
+  });
 }
 
 function portIdentity(item: Located): string {

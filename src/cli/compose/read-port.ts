@@ -10,6 +10,8 @@ export interface PublishedPort {
   readonly published: number | undefined;
   readonly protocol: string;
   readonly mode: "ingress" | "host";
+  /** Host address or subnet, as written. The managers' validation checks it. */
+  readonly address?: string;
 }
 
 const PROTOCOLS = ["tcp", "udp", "sctp"];
@@ -50,7 +52,7 @@ function readLongPort(node: Located, context: FieldContext): readonly PublishedP
     context.report.error(at, `${context.path}.target`, "is missing: the port inside the container");
     return [];
   }
-  if (ip !== undefined) warnHostIpIgnored(ip, at, context);
+  const address = hostAddress(ip, at, context);
   const range = isFixed(published) ? portRange(published) : undefined;
   if (target > MAX_PORT || (isFixed(published) && range?.length !== 1)) {
     context.report.error(
@@ -62,7 +64,15 @@ function readLongPort(node: Located, context: FieldContext): readonly PublishedP
   }
   typed(range?.[0] ?? 0, childContext(context, "published"));
   return [
-    { at, target, published: range?.[0], protocol, mode, ...(name !== undefined && { name }) },
+    {
+      at,
+      target,
+      published: range?.[0],
+      protocol,
+      mode,
+      ...(name !== undefined && { name }),
+      ...address,
+    },
   ];
 }
 
@@ -83,13 +93,14 @@ function readShortPort(raw: string, at: Position, context: FieldContext): readon
     context.report.error(at, context.path, `${JSON.stringify(raw)} is not a valid port: ${REMEDY}`);
     return [];
   }
-  if (ip !== undefined) warnHostIpIgnored(ip, at, context);
+  const address = hostAddress(ip, at, context);
   const port = (target: number, publishedPort: number | undefined): PublishedPort => ({
     at,
     target,
     published: publishedPort,
     protocol,
     mode: "ingress",
+    ...address,
   });
   const [only = 0] = targets;
   if (published && targets.length === 1)
@@ -107,8 +118,19 @@ function isFixed(published: string | undefined): published is string {
   return published !== undefined && published !== "" && published !== "0";
 }
 
-function warnHostIpIgnored(ip: string, at: Position, { report, path }: FieldContext): void {
-  report.warn(at, path, `the address ${ip} is ignored: services listen on all addresses of a node`);
+/** Warns, because the same file opens the port to everyone when Docker's CLI deploys it. */
+function hostAddress(
+  ip: string | undefined,
+  at: Position,
+  { report, path }: FieldContext,
+): Pick<PublishedPort, "address"> {
+  if (ip === undefined || ip === "") return {};
+  const address = ip.replace(/^\[(.+)\]$/, "$1");
+  const message = /^[0.:]+$/.test(address)
+    ? `${address} alone means all IPv4 and IPv6 addresses: for one IP version, set host_ip to 0.0.0.0/0 or ::/0`
+    : `the port is published only on ${address}: docker stack deploy ignores this address and opens the port`;
+  report.warn(at, path, message);
+  return { address };
 }
 
 function portRange(raw: string): readonly number[] | undefined {

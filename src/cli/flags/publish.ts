@@ -2,27 +2,56 @@ import { err, ok, type Result } from "../../base/result.ts";
 import type { PortConfig } from "../engine-api/network.ts";
 import { parseCsvRecord } from "../notation/csv.ts";
 import { cut } from "../notation/key-value.ts";
+import { parseHostSubnet } from "../../model/labels/port-addresses.ts";
+import { isUnspecified, type AddressedPort } from "../spec/publish-labels.ts";
 
 const PROTOCOLS = ["tcp", "udp", "sctp"];
 const MAX_PORT = 65535;
-const REMEDY = 'use "PUBLISHED:TARGET[/PROTOCOL]" or "published=8080,target=80,mode=host"';
+const REMEDY =
+  'use "[ADDRESS:]PUBLISHED:TARGET[/PROTOCOL]" or "published=8080,target=80,mode=host"';
 
 /**
- * A published port, or a range of them: `8080:80/tcp`, `80`, `8000-8001:80-81`,
- * `published=8080,target=80,protocol=udp,mode=host`.
+ * A published port, or a range of them: `8080:80/tcp`, `80`, `8000-8001:80-81`, `[::1]:8080:80`,
+ * `published=8080,target=80,protocol=udp,mode=host,address=10.1.0.0/16`.
  * Source: docker, opts/swarmopts/port.go and go-connections, nat.ParsePortSpec.
  */
-export function parsePublish(text: string): Result<readonly PortConfig[], string> {
-  return /\w=\w/.test(text) ? parseLong(text) : parseShort(text);
+export function parsePublish(text: string): Result<readonly AddressedPort[], string> {
+  return /\w=\w/.test(text) ? parseLong(text) : parseWithAddress(text);
 }
 
-function parseLong(text: string): Result<readonly PortConfig[], string> {
+function parseWithAddress(text: string): Result<readonly AddressedPort[], string> {
+  const [, ipv6, ipv4, rest = text] = /^(?:\[([^\]]*)\]|([^:]*)):([^:]*:[^:]*)$/.exec(text) ?? [];
+  const address = ipv6 ?? ipv4;
+  if (rest.split(":").length > 2 || address?.includes("/") === true) {
+    return err(
+      "write an IPv6 address in brackets, as in [::1]:8080:80, and a subnet as in published=8080,target=80,address=10.1.0.0/16",
+    );
+  }
+  const ports = parseShort(rest);
+  return ports.ok && address !== undefined ? withAddresses(ports.value, [address]) : ports;
+}
+
+function withAddresses(
+  ports: readonly PortConfig[],
+  addresses: readonly string[],
+): Result<readonly AddressedPort[], string> {
+  for (const address of addresses.filter((each) => !isUnspecified(each))) {
+    const subnet = parseHostSubnet(address);
+    if (!subnet.ok) return err(`invalid host address: ${subnet.error}`);
+  }
+  return ok(
+    addresses.length === 0 ? ports : ports.map((port) => ({ ...port, Addresses: addresses })),
+  );
+}
+
+function parseLong(text: string): Result<readonly AddressedPort[], string> {
   const fields = parseCsvRecord(text);
   if (!fields.ok) return fields;
   let protocol = "tcp";
   let mode = "ingress";
   let target = 0;
   let published: number | undefined;
+  const addresses: string[] = [];
   for (const field of fields.value) {
     const [key, value] = cut(field.toLowerCase(), "=");
     if (value === undefined || key === "") return err(`invalid field: ${field}: ${REMEDY}`);
@@ -39,6 +68,9 @@ function parseLong(text: string): Result<readonly PortConfig[], string> {
         }
         mode = value;
         break;
+      case "address":
+        addresses.push(value);
+        break;
       case "target":
       case "published": {
         const port = parsePort(value);
@@ -50,22 +82,19 @@ function parseLong(text: string): Result<readonly PortConfig[], string> {
         break;
       }
       default:
-        return err(`invalid field key: ${key}: use target, published, protocol or mode`);
+        return err(`invalid field key: ${key}: use target, published, protocol, mode or address`);
     }
   }
   if (target === 0) return err("missing mandatory field 'target': the port inside the container");
-  return ok([portConfig(protocol, target, published ?? 0, mode)]);
+  return withAddresses([portConfig(protocol, target, published ?? 0, mode)], addresses);
 }
 
-function parseShort(text: string): Result<readonly PortConfig[], string> {
+function parseShort(text: string): Result<readonly AddressedPort[], string> {
   const [ports, protocolText] = cut(text, "/");
   const protocol = (protocolText ?? "tcp").toLowerCase();
   if (!PROTOCOLS.includes(protocol)) return err(`invalid proto: ${protocol}: use tcp, udp or sctp`);
 
   const parts = ports.split(":");
-  if (parts.length > 2) {
-    return err(`publishing on one address of a host is not supported for services: ${REMEDY}`);
-  }
   const targets = parseRange(parts.at(-1) ?? "");
   const published = parts.length === 2 ? parseRange(parts[0] ?? "") : undefined;
   if (targets === undefined) return err(`invalid containerPort: ${parts.at(-1) ?? ""}: ${REMEDY}`);

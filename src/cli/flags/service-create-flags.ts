@@ -312,7 +312,7 @@ export const CREATE_FLAGS = {
   ),
   publish: listFlag(
     "publish",
-    "Publish a port: 8080:80, or published=8080,target=80,mode=host",
+    "Publish a port: [127.0.0.1:]8080:80, or published=8080,target=80,mode=host,address=10.1.0.0/16",
     parsePublish,
     { short: "p", takes: "port", ...NETWORK },
   ),

@@ -17,6 +17,7 @@ import {
   rollbackPolicy,
   updatePolicy,
 } from "./policies.ts";
+import { labelPorts } from "./publish-labels.ts";
 
 export type CreateFlags = FlagValues<typeof CREATE_FLAGS>;
 
@@ -43,10 +44,13 @@ export function newServiceSpec(request: CreateRequest): Result<ServiceSpec, stri
       "--update-* and --rollback-* cannot be used with jobs: a job is never updated task by task",
     );
   }
-  const ports = (flags.publish ?? []).flat();
+  const requested = (flags.publish ?? []).flat();
+  const labelled = labelPorts(requested, labelsOf(flags.label ?? []), { kept: requested });
+  if (!labelled.ok) return labelled;
+  const { ports, labels } = labelled.value;
   return ok({
     ...(flags.name !== undefined && { Name: flags.name }),
-    Labels: labelsOf(flags.label ?? []),
+    Labels: labels,
     TaskTemplate: taskSpec(flags, container.value),
     Mode: mode.value,
     ...omitUndefined({ UpdateConfig: update, RollbackConfig: rollback }),

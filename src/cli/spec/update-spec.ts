@@ -30,6 +30,7 @@ import {
   rollbackPolicy,
   updatePolicy,
 } from "./policies.ts";
+import { labelPorts, type LabelledPorts } from "./publish-labels.ts";
 
 export type UpdateFlags = FlagValues<typeof UPDATE_FLAGS>;
 
@@ -43,13 +44,19 @@ export function changedServiceSpec(
   if (!task.ok) return task;
   const mode = changedMode(current.Mode ?? {}, flags);
   if (!mode.ok) return mode;
+  const published = changedPublication(current, flags);
+  if (published && !published.ok) return published;
   return ok({
     ...current,
     ...omitUndefined({
-      Labels: changedLabels(current.Labels, flags.labelAdd, flags.labelRm),
+      Labels: changedLabels(
+        published?.value.labels ?? current.Labels,
+        flags.labelAdd,
+        flags.labelRm,
+      ),
       UpdateConfig: updatePolicy(flags, current.UpdateConfig),
       RollbackConfig: rollbackPolicy(flags, current.RollbackConfig),
-      EndpointSpec: changedEndpoint(current.EndpointSpec, flags),
+      EndpointSpec: changedEndpoint(current.EndpointSpec, flags, published?.value.ports),
     }),
     TaskTemplate: task.value,
     Mode: mode.value,
@@ -171,18 +178,25 @@ function changedMode(current: ServiceMode, flags: UpdateFlags): Result<ServiceMo
   return ok({ Replicated: { ...current.Replicated, Replicas: replicas } });
 }
 
+/** Undefined if no port changes. A port that is added again without an address keeps its addresses. */
+function changedPublication(
+  { Labels: labels = {}, EndpointSpec: endpoint }: ServiceSpec,
+  { publishAdd, publishRm }: UpdateFlags,
+): Result<LabelledPorts, string> | undefined {
+  if (!(publishAdd ?? publishRm)) return undefined;
+  const kept = changedPorts(endpoint?.Ports, [], publishRm?.flat());
+  const keptSet = new Set(kept);
+  const removed = (endpoint?.Ports ?? []).filter((port) => !keptSet.has(port));
+  const added = labelPorts(publishAdd?.flat() ?? [], labels, { kept, removed });
+  return added.ok ? ok({ ...added.value, ports: changedPorts(kept, added.value.ports) }) : added;
+}
+
 function changedEndpoint(
   current: EndpointSpec | undefined,
   flags: UpdateFlags,
+  ports: EndpointSpec["Ports"],
 ): EndpointSpec | undefined {
-  const { endpointMode, publishAdd, publishRm } = flags;
-  const change = omitUndefined({
-    Mode: endpointMode,
-    Ports:
-      (publishAdd ?? publishRm)
-        ? changedPorts(current?.Ports, publishAdd?.flat(), publishRm?.flat())
-        : undefined,
-  });
+  const change = omitUndefined({ Mode: flags.endpointMode, Ports: ports });
   return Object.keys(change).length === 0 ? current : { ...current, ...change };
 }
 

@@ -12,13 +12,14 @@ import { servicePath, updateService } from "../client/services.ts";
 import { dryRun } from "./check/dry-run.ts";
 import { validateStack } from "./check/validate-stack.ts";
 import type { StackContext, StoredId } from "./container-spec.ts";
-import { stackServiceSpec } from "./service-spec.ts";
+import { stackPublication, stackServiceSpec } from "./service-spec.ts";
 import { readStackData } from "./stack-data.ts";
 import type { StackFiles } from "./stack-files.ts";
 import { IMAGE_LABEL, listStackObjects } from "./stack-labels.ts";
 import { createNetworks, missingExternalNetworks, networkNames } from "./stack-networks.ts";
 import { hasSameContainer, isSameSpec } from "./same-spec.ts";
 import { applyVersions, removeUnused, type AppliedVersions } from "./stored-versions.ts";
+import { checkAddressSupport } from "../spec/address-support.ts";
 
 export interface DeployOptions {
   /** Remove objects that are no longer in the Compose files. */
@@ -62,6 +63,7 @@ export async function deployStack(
     ...externals,
     missingNetworks: new Set(),
   };
+  await checkAddresses(client, planned, existing);
   const removedServiceIds = pruned.map(({ ID: id }) => id);
   throwErrors(await dryRun(context, { context: planned, merged, data, removedServiceIds }));
   // Credential helpers can fail, so they also run before the first write.
@@ -88,6 +90,19 @@ export async function deployStack(
     await deployService(context, spec, current, { ...options, headers, namesOfNetworks });
   }
   await removeOld(context, data, { secrets, configs, prune: options.prune });
+}
+
+async function checkAddresses(
+  client: CommandContext["client"],
+  { stack, model }: StackContext,
+  existing: readonly Service[],
+): Promise<void> {
+  for (const [name, service] of model.services) {
+    const stored = existing.find(({ Spec: spec }) => spec.Name === `${stack}_${name}`)?.Spec;
+    const { labels, ports } = stackPublication(stack, service);
+    const spec = { Labels: labels, EndpointSpec: { Ports: ports }, TaskTemplate: {} };
+    await checkAddressSupport(client, spec, stored);
+  }
 }
 
 function throwErrors(errors: readonly Finding[]): void {

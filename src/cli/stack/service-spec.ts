@@ -2,17 +2,14 @@ import { scopedName } from "../compose/names.ts";
 import type { Deploy } from "../compose/read-deploy.ts";
 import type { ComposeService } from "../compose/read-service.ts";
 import type { NetworkAttachment } from "../engine-api/network.ts";
-import type {
-  EndpointSpec,
-  ServiceMode,
-  ServiceSpec,
-  UpdateConfig,
-} from "../engine-api/service.ts";
+import type { ServiceMode, ServiceSpec, UpdateConfig } from "../engine-api/service.ts";
 import type { RestartPolicy, TaskSpec } from "../engine-api/task.ts";
 import { nonEmpty } from "../spec/create-spec.ts";
 import { omitUndefined } from "../spec/policies.ts";
 import { containerSpec, type StackContext } from "./container-spec.ts";
 import { IMAGE_LABEL, stackLabels } from "./stack-labels.ts";
+import { labelPorts, type LabelledPorts } from "../spec/publish-labels.ts";
+import { ExitError } from "../exit.ts";
 
 /** The engine's built-in networks, which do not support service aliases. */
 const PREDEFINED = new Set(["host", "bridge", "none", "default"]);
@@ -28,16 +25,20 @@ export function stackServiceSpec(
   context: StackContext,
 ): ServiceSpec {
   const { deploy, image = "" } = service;
+  const { labels, ports } = stackPublication(context.stack, service);
   return {
     Name: `${context.stack}_${name}`,
-    Labels: { ...stackLabels(context.stack, deploy?.labels), [IMAGE_LABEL]: image },
+    Labels: { ...labels, [IMAGE_LABEL]: image },
     TaskTemplate: taskSpec(name, service, context),
     Mode: modeOf(deploy),
     ...omitUndefined({
       UpdateConfig: updateConfig(deploy?.update_config),
       RollbackConfig: updateConfig(deploy?.rollback_config),
     }),
-    EndpointSpec: endpointSpec(service),
+    EndpointSpec: omitUndefined({
+      Mode: deploy?.endpoint_mode,
+      Ports: ports.length > 0 ? ports : undefined,
+    }),
   };
 }
 
@@ -163,18 +164,22 @@ function restartPolicy({ deploy, restart = "no" }: ComposeService): RestartPolic
   };
 }
 
-function endpointSpec({ deploy, ports = [] }: ComposeService): EndpointSpec {
+/** Returns the service's ports, and its labels with those for the ports' host addresses. */
+export function stackPublication(
+  stack: string,
+  { deploy, ports = [] }: ComposeService,
+): LabelledPorts {
   const configs = ports
-    .map(({ name, protocol, target, published, mode }) => ({
+    .map(({ name, protocol, target, published, mode, address }) => ({
       ...omitUndefined({ Name: name }),
       Protocol: protocol,
       TargetPort: target,
       ...omitUndefined({ PublishedPort: published }),
       PublishMode: mode,
+      ...(address !== undefined && { Addresses: [address] }),
     }))
     .sort((a, b) => (a.PublishedPort ?? 0) - (b.PublishedPort ?? 0));
-  return omitUndefined({
-    Mode: deploy?.endpoint_mode,
-    Ports: configs.length > 0 ? configs : undefined,
-  });
+  const labelled = labelPorts(configs, stackLabels(stack, deploy?.labels), { kept: configs });
+  if (!labelled.ok) throw new ExitError(labelled.error);
+  return labelled.value;
 }

@@ -1,6 +1,5 @@
 import {
   NodeStatus_State,
-  PortConfig_Protocol,
   PortConfig_PublishMode,
   TaskState,
   makeOverlayEndpoint,
@@ -31,15 +30,15 @@ import { isIngress, needsIngress, networksOf } from "../allocator/attachments.ts
 import type { ReadTx } from "../store/store.ts";
 import { deriveIpv6, derivedSubnetOf } from "../../model/labels/derived-ipv6.ts";
 import { hasMeshIpv6 } from "../../model/labels/network-support.ts";
+import { hostSubnetsOf } from "../../model/labels/port-addresses.ts";
+import {
+  publicationOf,
+  requestFinder,
+  requestedPort,
+} from "../../model/labels/restricted-ports.ts";
 
 // Converts store objects to the overlay entries sent to nodes. Each `describe…` function returns
 // undefined if its entry does not exist.
-
-const PROTOCOLS: Readonly<Record<PortConfig_Protocol, string>> = {
-  [PortConfig_Protocol.TCP]: "tcp",
-  [PortConfig_Protocol.UDP]: "udp",
-  [PortConfig_Protocol.SCTP]: "sctp",
-};
 
 /** True if the task has networks, is assigned to a node and has not ended. */
 export function isOnNetwork({ networks, nodeId, status }: Task): boolean {
@@ -146,32 +145,37 @@ export function describeService(
   const attachment = networksOf(spec).find(({ target }) => target === networkId);
   const mesh = isIngress(network) && needsIngress(spec?.endpoint);
   if (virtual.length === 0 && !attachment && !mesh) return undefined;
+  const ports = mesh ? meshPorts(service) : [];
   return makeOverlayService({
     networkId,
     serviceId,
     name: spec?.annotations?.name ?? "",
     virtualAddresses: virtual.map(({ addr }) => addr),
     aliases: attachment?.aliases ?? [],
-    ports: mesh ? meshPorts(service) : [],
+    ports: ports.filter(({ addresses }) => addresses.length === 0),
+    restrictedPorts: ports.filter(({ addresses }) => addresses.length > 0),
     affinitySeconds: affinitySeconds(service),
     localFirst: servesLocalFirst(service),
     proxyProtocol: mesh ? proxyProtocol(service) : 0,
   });
 }
 
-function meshPorts({ endpoint }: Service): readonly OverlayPort[] {
-  const ports = endpoint?.ports ?? [];
-  return ports
-    .filter(
-      (port) => port.publishMode === PortConfig_PublishMode.INGRESS && port.publishedPort !== 0,
-    )
-    .map(({ protocol, publishedPort, targetPort }) =>
-      makeOverlayPort({
-        protocol: PROTOCOLS[protocol],
-        published: publishedPort,
-        target: targetPort,
-      }),
-    );
+/**
+ * Takes only the numbers from the allocated ports. They lag behind the spec, and a port must not
+ * outlive the label that restricted it.
+ */
+function meshPorts({ spec, endpoint }: Service): readonly OverlayPort[] {
+  const { labels, ports } = publicationOf(spec);
+  const findRequest = requestFinder(ports);
+  return (endpoint?.ports ?? []).flatMap((allocated) => {
+    const { publishMode, publishedPort: published } = allocated;
+    const request = findRequest(allocated);
+    if (!request || publishMode !== PortConfig_PublishMode.INGRESS || published === 0) return [];
+    const port = requestedPort(request);
+    const addresses = hostSubnetsOf(labels, port);
+    if (addresses?.length === 0) return [];
+    return makeOverlayPort({ ...port, published, ...(addresses && { addresses }) });
+  });
 }
 
 function addressesOf(node: Node | undefined, networkId: string): readonly string[] {

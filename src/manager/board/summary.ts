@@ -4,6 +4,7 @@ import {
   networkProblems,
   nodeProblems,
   quorumProblems,
+  restrictedPortProblems,
   rootProblems,
   spareManagers,
 } from "./cluster-problems.ts";
@@ -23,6 +24,7 @@ export function summarize(situation: Situation): Omit<Summary, "isWritable"> {
     ...nodes
       .flatMap((node) => nodeProblems(situation, node))
       .sort((a, b) => Number(b.tone === "lost") - Number(a.tone === "lost")),
+    ...restrictedPortProblems(situation),
     ...networkProblems(situation),
     ...rootProblems(situation),
   ];

@@ -25,6 +25,7 @@ import type { ControlDeps, ManagerMember } from "./control-deps.ts";
 import { anyOf, hasLabels, labelsOf, matchesCommon } from "../store/filters.ts";
 import { invalid, notFound, precondition } from "../validation/refuse.ts";
 import { SpecVersions } from "./spec-versions.ts";
+import { checkPromotion } from "../validation/validate-port-addresses.ts";
 
 /** Keeps log entries small when a node with many tasks is removed. */
 const TASKS_PER_WRITE = 200;
@@ -51,6 +52,7 @@ export function nodeRoutes(deps: ControlDeps): readonly Route[] {
         const node = tx.nodes.get(nodeId) ?? notFound("node", nodeId);
         specVersions.check(nodeVersion, node);
         if (isDemotion(node, spec)) checkDemotion(tx, node, deps.members());
+        checkPromotion(tx, node, spec);
         tx.update("node", { ...node, spec });
       });
       return makeUpdateNodeResponse({ node: getNode(deps, nodeId) });

@@ -120,6 +120,7 @@ function describeAll(
     removedPeers: removed("peer"),
     removedEndpoints: removed("endpoint"),
     removedServices: removed("service"),
+    hasRestrictedPorts: true,
     ...head,
   });
 }

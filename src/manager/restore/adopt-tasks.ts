@@ -10,6 +10,7 @@ import {
   type HeldAddresses,
 } from "../allocator/attachments.ts";
 import { isLive, isOfIteration, isWanted } from "../orchestrator/task-order.ts";
+import { hasSameAddresses } from "../../model/labels/restricted-ports.ts";
 
 /** A task that a worker runs and that the restored cluster will stop. */
 export interface RejectedTask {
@@ -84,6 +85,7 @@ function mismatchOf(
   const hasSameSpec =
     deepEqual(withoutPullOptions(task.spec), withoutPullOptions(spec?.task)) &&
     deepEqual(task.endpoint?.spec?.ports ?? [], spec?.endpoint?.ports ?? []) &&
+    hasSameAddresses(task, spec) &&
     isOfIteration(task, jobStatus?.jobIteration);
   if (!hasSameSpec) return "the backup has another version of the service";
   if (!node || !satisfiesAll(node, spec?.task?.placement?.constraints ?? [])) {

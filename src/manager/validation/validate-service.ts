@@ -28,14 +28,16 @@ import {
 import { validateContainer } from "./validate-container.ts";
 import { validateReferences } from "./validate-references.ts";
 import { validateTemplates } from "./validate-templates.ts";
+import { validatePortAddresses } from "./validate-port-addresses.ts";
 
 /**
  * Validates a spec without reading the store. The checks run in the same order as in Swarm.
- * `storedLabels` are the service's labels before an update.
+ * `storedLabels` and `stored` are the service's labels and spec before an update.
  */
 export function validateServiceSpec(
   spec: ServiceSpec | undefined,
   storedLabels: Annotations["labels"] = {},
+  stored?: ServiceSpec,
 ): asserts spec is ServiceSpec {
   if (!spec) invalid("spec: a service spec must be provided");
   validateName(spec.annotations);
@@ -45,6 +47,7 @@ export function validateServiceSpec(
   validateUpdate(spec.update);
   validateUpdate(spec.rollback);
   validateEndpoint(spec.endpoint);
+  validatePortAddresses(spec, stored);
   refuseUnsupported(spec);
 }
 

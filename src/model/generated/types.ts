@@ -243,6 +243,7 @@ export interface OverlayChange {
   readonly removedEndpoints: readonly string[];
   readonly removedServices: readonly string[];
   readonly checks: readonly OverlayCheck[];
+  readonly hasRestrictedPorts: boolean;
   /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
@@ -261,6 +262,7 @@ export function makeOverlayChange(fields: Partial<OverlayChange> = {}): OverlayC
     removedEndpoints: NOTHING,
     removedServices: NOTHING,
     checks: NOTHING,
+    hasRestrictedPorts: false,
     ...fields,
   };
 }
@@ -385,6 +387,7 @@ export interface OverlayService {
   readonly affinitySeconds: number;
   readonly localFirst: boolean;
   readonly proxyProtocol: number;
+  readonly restrictedPorts: readonly OverlayPort[];
   /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
@@ -401,6 +404,7 @@ export function makeOverlayService(fields: Partial<OverlayService> = {}): Overla
     affinitySeconds: 0,
     localFirst: false,
     proxyProtocol: 0,
+    restrictedPorts: NOTHING,
     ...fields,
   };
 }

@@ -12,6 +12,7 @@ import {
   UPDATE_LIMIT_LABEL,
   findOptionError,
 } from "./service-options.ts";
+import { PUBLISH_LABEL, isPublishLabel } from "./port-addresses.ts";
 
 // A new invalid value is an error. An unknown or misplaced label is only a warning, because it may
 // belong to a newer release or to the user.
@@ -29,6 +30,7 @@ const SERVICE_LABELS = [
   PLACEMENT_LABEL,
   PROXY_PROTOCOL_LABEL,
   UPDATE_LIMIT_LABEL,
+  PUBLISH_LABEL,
 ];
 
 /** Returns the labels that an update sets. A stored invalid value must not block other changes. */
@@ -77,7 +79,7 @@ export function serviceLabelWarnings({ annotations, task }: ServiceSpec): readon
 
 function unknownLabels(labels: Labels, known: readonly string[], owner: string): readonly string[] {
   const unknown = Object.keys(labels).filter(
-    (key) => key.startsWith(PREFIX) && !known.includes(key),
+    (key) => key.startsWith(PREFIX) && !known.includes(isPublishLabel(key) ? PUBLISH_LABEL : key),
   );
   if (unknown.length === 0) return [];
   return [`${owner} has no setting ${unknown.join(" or ")}: its labels are ${known.join(", ")}`];

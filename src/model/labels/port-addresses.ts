@@ -128,7 +128,7 @@ function ruleOf(label: string, value: string): PublishRule | undefined {
 
 /** False for the plain label. */
 export function selects({ selector }: PublishRule, port: RequestedPort): boolean {
-  if (!selector || selector.byTarget !== (port.published === 0)) return false;
+  if (selector?.byTarget !== (port.published === 0)) return false;
   const number = selector.byTarget ? port.target : port.published;
   const isInRange = selector.first <= number && number <= selector.last;
   return isInRange && (selector.protocol ?? port.protocol) === port.protocol;

@@ -24,9 +24,15 @@ import { REMOTE_CONTAINERS_LABEL } from "../../model/labels/remote-containers.ts
 import { NO_ENCRYPTION_LABEL, WIREGUARD_KEY_LABEL } from "../../model/labels/wireguard-keys.ts";
 import type { Encryption } from "../../worker/network/sync/wireguard-sync.ts";
 import { SKEIN_VERSION } from "../../base/version.ts";
+import { RESTRICTED_PORTS_LABEL } from "../../model/labels/restricted-ports.ts";
+import { HostKernel } from "../../worker/network/kernel/host-kernel.ts";
+import { realPrograms } from "../../worker/network/kernel/programs.ts";
+import type { RunRules } from "../../worker/engine/create/host-ports.ts";
 
 /** First major version of Docker Engine with `EnableIPv4`. */
 const IPV6_ONLY_ENGINE = 28;
+
+const RELEASE_LABELS = { [SKEIN_LABEL]: SKEIN_VERSION, [RESTRICTED_PORTS_LABEL]: "true" };
 
 /** Opens the engine for one membership. The node id identifies its containers and files. */
 export function openEngine(
@@ -48,8 +54,11 @@ export function openEngine(
     preferredMemoryDirectory:
       preferred === undefined ? undefined : runtimeDirectory(preferred, nodeId, socketPath),
   };
-  if (socketPath !== undefined)
-    return new DockerEngine({ ...deps, ...directories, socketPath, owner: nodeId });
+  if (socketPath !== undefined) {
+    const kernel = new HostKernel(realPrograms(deps.clock));
+    const runRules: RunRules = (script, signal) => kernel.runRules("host", script, signal);
+    return new DockerEngine({ ...deps, ...directories, socketPath, owner: nodeId, runRules });
+  }
   const directory = join(options.stateDirectory, "processes");
   return new ProcessEngine({ ...deps, ...directories, directory });
 }
@@ -87,7 +96,7 @@ export async function describeNode(
       [IPV6_ONLY_LABEL]: "true",
     }),
     ...accessLabels,
-    [SKEIN_LABEL]: SKEIN_VERSION,
+    ...RELEASE_LABELS,
   };
   const isSupported = ({ type, name }: PluginDescription): boolean =>
     unsupportedReason === undefined || type !== "Network" || name !== "overlay";
@@ -106,7 +115,7 @@ export async function describeNode(
 export function describeWithoutEngine({ hostname, dockerSocket }: DaemonOptions): NodeDescription {
   const labels = {
     [ENGINE_MISSING_LABEL]: engineMissingMessage(dockerSocket),
-    [SKEIN_LABEL]: SKEIN_VERSION,
+    ...RELEASE_LABELS,
   };
   return makeNodeDescription({
     hostname: hostname ?? machineName(),

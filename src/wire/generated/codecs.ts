@@ -702,6 +702,10 @@ export function writeOverlayChange(w: Writer, m: model.OverlayChange): Writer {
     w.uint32(90);
     writeOverlayCheck(w.fork(), item).ldelim();
   }
+  if (m.hasRestrictedPorts) {
+    w.uint32(96);
+    w.bool(m.hasRestrictedPorts);
+  }
   if (m.unknownFields !== undefined) w.raw(m.unknownFields);
   return w;
 }
@@ -719,6 +723,7 @@ export function readOverlayChange(r: Reader, end: number, depth: number): model.
   let removedEndpoints: model.OverlayChange["removedEndpoints"] = rt.NOTHING;
   let removedServices: model.OverlayChange["removedServices"] = rt.NOTHING;
   let checks: model.OverlayChange["checks"] = rt.NOTHING;
+  let hasRestrictedPorts: model.OverlayChange["hasRestrictedPorts"] = false;
   let unknownFields: Uint8Array | undefined;
   while (r.pos < end) {
     const start = r.pos;
@@ -779,6 +784,11 @@ export function readOverlayChange(r: Reader, end: number, depth: number): model.
         (checks = rt.grown(checks)).push(readOverlayCheck(r, rt.readEnd(r), depth + 1));
         break;
       }
+      case 12: {
+        rt.checkWire(tag, 0);
+        hasRestrictedPorts = r.bool();
+        break;
+      }
       default:
         r.skipType(tag & 7);
         unknownFields = rt.keepUnknown(unknownFields, r, start);
@@ -797,6 +807,7 @@ export function readOverlayChange(r: Reader, end: number, depth: number): model.
     removedEndpoints,
     removedServices,
     checks,
+    hasRestrictedPorts,
     ...(unknownFields === undefined ? undefined : { unknownFields }),
   };
 }
@@ -1281,6 +1292,10 @@ export function writeOverlayService(w: Writer, m: model.OverlayService): Writer 
     w.uint32(72);
     w.uint32(m.proxyProtocol);
   }
+  for (const item of m.restrictedPorts) {
+    w.uint32(82);
+    writeOverlayPort(w.fork(), item).ldelim();
+  }
   if (m.unknownFields !== undefined) w.raw(m.unknownFields);
   return w;
 }
@@ -1296,6 +1311,7 @@ export function readOverlayService(r: Reader, end: number, depth: number): model
   let affinitySeconds: model.OverlayService["affinitySeconds"] = 0;
   let localFirst: model.OverlayService["localFirst"] = false;
   let proxyProtocol: model.OverlayService["proxyProtocol"] = 0;
+  let restrictedPorts: model.OverlayService["restrictedPorts"] = rt.NOTHING;
   let unknownFields: Uint8Array | undefined;
   while (r.pos < end) {
     const start = r.pos;
@@ -1346,6 +1362,11 @@ export function readOverlayService(r: Reader, end: number, depth: number): model
         proxyProtocol = r.uint32();
         break;
       }
+      case 10: {
+        rt.checkWire(tag, 2);
+        (restrictedPorts = rt.grown(restrictedPorts)).push(readOverlayPort(r, rt.readEnd(r), depth + 1));
+        break;
+      }
       default:
         r.skipType(tag & 7);
         unknownFields = rt.keepUnknown(unknownFields, r, start);
@@ -1362,6 +1383,7 @@ export function readOverlayService(r: Reader, end: number, depth: number): model
     affinitySeconds,
     localFirst,
     proxyProtocol,
+    restrictedPorts,
     ...(unknownFields === undefined ? undefined : { unknownFields }),
   };
 }

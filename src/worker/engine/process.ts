@@ -38,6 +38,7 @@ import { MemoryFiles, type PreferredDirectory } from "./memory-files.ts";
 import { ProcessFiles, type ProcessState, type StopPlan } from "./process-files.ts";
 import { ProcessLogs } from "./process-logs.ts";
 import { launch, planLaunch, signalOf } from "./process-launch.ts";
+import { restrictedHostPorts } from "../../model/labels/restricted-ports.ts";
 
 export interface ProcessOptions {
   /** Parent of the task directories. Private to this daemon and stable across restarts. */
@@ -321,6 +322,8 @@ function refuseUnsupported(task: Task, spec: ContainerSpec): void {
     );
   }
   if (spec.mounts.length > 0) refuse("mounts need skeind --engine docker");
+  if (restrictedHostPorts(task).length > 0)
+    refuse("host-mode ports on chosen addresses need skeind --engine docker");
   for (const { kind, objectName, name } of fileMounts(spec)) {
     if (!name.startsWith("/") && !name.split("/").includes("..")) continue;
     refuse(

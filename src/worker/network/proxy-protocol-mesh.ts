@@ -7,22 +7,27 @@ import type { ProxiedPort } from "../overlay/balancers.ts";
 import { proxyHeader } from "../overlay/proxy-header.ts";
 import { BackendPicker } from "./backend-picker.ts";
 import { relay } from "./relay.ts";
+import { listenAddresses } from "../../model/labels/port-addresses.ts";
+import { ownAddresses } from "../engine/create/host-ports.ts";
 
 /** Limit per port and address family. Further connections are dropped. */
 const MAX_CONNECTIONS = 4_096;
 const CONNECT_MS = 3_000;
 /** The client's connection is reset after this many backends have failed. */
 const MAX_TRIES = 3;
+const ALL_HOSTS = ["0.0.0.0", "::"];
 
 interface PortListener {
   port: ProxiedPort;
   readonly picker: BackendPicker;
-  readonly servers: Server[];
+  /** Keyed by host address. */
+  readonly servers: Map<string, Server>;
 }
 
 /**
  * TCP proxy for published ports that use the PROXY protocol. Forwards each connection to a task,
- * preceded by a header with the client's address. Connections survive service changes, but close
+ * preceded by a header with the client's address. Restricted ports use it without a header for the
+ * IPv6 connections that no rule translates. Connections survive service changes, but close
  * when the daemon exits.
  */
 export class ProxyProtocolMesh {
@@ -44,17 +49,12 @@ export class ProxyProtocolMesh {
    */
   async open(ports: readonly ProxiedPort[]): Promise<readonly string[]> {
     const failures: string[] = [];
+    const own = ports.some(({ addresses }) => addresses) ? ownAddresses() : [];
     for (const port of ports) {
-      const listener = this.#listeners.get(port.published);
-      if (listener) {
-        listener.port = port;
-        continue;
-      }
-      try {
-        await this.#listen(port);
-      } catch (error) {
-        failures.push(`published port ${port.published} is not served: ${messageOf(error)}`);
-      }
+      const hosts = port.addresses ? listenAddresses(port.addresses, own) : ALL_HOSTS;
+      const failure = await this.#listen(port, hosts);
+      if (failure !== undefined)
+        failures.push(`published port ${port.published} is not served: ${failure}`);
     }
     return failures;
   }
@@ -65,7 +65,7 @@ export class ProxyProtocolMesh {
     for (const [published, { servers }] of this.#listeners) {
       if (wanted.has(published)) continue;
       this.#listeners.delete(published);
-      for (const server of servers) server.close();
+      for (const server of servers.values()) server.close();
     }
   }
 
@@ -82,20 +82,39 @@ export class ProxyProtocolMesh {
     for (const socket of this.#sockets) socket.destroy();
   }
 
-  async #listen(port: ProxiedPort): Promise<void> {
-    const listener: PortListener = { port, picker: new BackendPicker(this.#clock), servers: [] };
+  /** Listens on exactly these addresses. Returns the first failure. */
+  async #listen(port: ProxiedPort, hosts: readonly string[]): Promise<string | undefined> {
     const { published } = port;
-    listener.servers.push(await this.#server(listener, { host: "0.0.0.0", port: published }));
+    const listener = this.#listeners.get(published) ?? {
+      port,
+      picker: new BackendPicker(this.#clock),
+      servers: new Map<string, Server>(),
+    };
+    listener.port = port;
     this.#listeners.set(published, listener);
-    try {
-      const ipv6 = { host: "::", port: published, ipv6Only: true };
-      listener.servers.push(await this.#server(listener, ipv6));
-    } catch (error) {
-      this.#log.debug("cannot listen on a published port over IPv6", {
-        count: published,
-        reason: messageOf(error),
-      });
+    for (const [host, server] of listener.servers) {
+      if (hosts.includes(host)) continue;
+      listener.servers.delete(host);
+      server.close();
     }
+    let failure: string | undefined;
+    for (const host of hosts.filter((each) => !listener.servers.has(each))) {
+      try {
+        const address = { host, port: published, ipv6Only: host === "::" };
+        listener.servers.set(host, await this.#server(listener, address));
+      } catch (error) {
+        const reason = messageOf(error);
+        if (host === "0.0.0.0") return reason;
+        // The host may have no IPv6.
+        if (host !== "::") failure ??= reason;
+        else
+          this.#log.debug("cannot listen on a published port over IPv6", {
+            count: published,
+            reason,
+          });
+      }
+    }
+    return failure;
   }
 
   async #server(
@@ -131,7 +150,8 @@ export class ProxyProtocolMesh {
     }
     const client = { address: withoutZone(remoteAddress), port: remotePort };
     const server = { address: withoutZone(localAddress), port: localPort };
-    task.write(proxyHeader({ version: listener.port.version, client, server }));
+    const { version } = listener.port;
+    if (version !== 0) task.write(proxyHeader({ version, client, server }));
     relay(caller, task, this.#sockets);
   }
 

@@ -14,6 +14,7 @@ export class PublishedPorts {
   readonly #deps: Deps;
   /** Errors from the previous `apply`, so that each is logged only once. */
   #proxyFailures: readonly string[] = [];
+  #relayed: ReadonlySet<number> = new Set();
 
   constructor(deps: Deps) {
     this.#deps = deps;
@@ -26,19 +27,26 @@ export class PublishedPorts {
 
   /**
    * Opens proxies before changing the rules and closes them afterwards, so that a port stays served
-   * while it switches. Rules take precedence.
+   * while it switches. Rules take precedence. The relay opens a port only once the rules are current:
+   * it connects to 127.0.0.1, where other rules could lead to a restricted port.
    */
   async apply(plan: MeshPlan, changes: PlanChange["mesh"], signal: AbortSignal): Promise<void> {
-    const { proxied, onMeshPorts, mesh, log } = this.#deps;
+    const { proxied, mesh, log } = this.#deps;
     const ports = plan.meshNetwork ? proxiedPorts(plan.meshServices()) : [];
     const relayed = relayedPorts(plan.meshServices());
-    if (ports.length > 0) await onMeshPorts?.(relayed); // Frees the IPv6 side of newly proxied ports.
+    const kept = relayed.filter((port) => this.#relayed.has(port));
+    if (kept.length < this.#relayed.size) await this.#relay(kept);
     const failures = (await proxied?.open(ports)) ?? [];
     for (const reason of failures.filter((each) => !this.#proxyFailures.includes(each)))
       log.warn("cannot proxy a published port", { reason });
     this.#proxyFailures = failures;
     await mesh.apply(plan, plan.meshNetwork ? changes : [], signal);
     proxied?.closeOthers(ports);
-    await onMeshPorts?.(relayed);
+    await this.#relay(mesh.failure === undefined ? relayed : kept);
+  }
+
+  async #relay(ports: readonly number[]): Promise<void> {
+    this.#relayed = new Set(ports);
+    await this.#deps.onMeshPorts?.(ports);
   }
 }

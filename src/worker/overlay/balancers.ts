@@ -33,29 +33,33 @@ export function backendsGone(
   return before?.backends.filter((each) => !left.has(each)) ?? [];
 }
 
-/** A TCP port that the daemon proxies itself, in order to add the PROXY header. */
+/** A TCP port that the daemon proxies to the tasks itself. */
 export interface ProxiedPort {
   readonly published: number;
   readonly target: number;
-  readonly version: 1 | 2;
+  /** Version of the PROXY header, or zero for none. */
+  readonly version: 0 | 1 | 2;
   readonly backends: readonly string[];
   readonly affinitySeconds: number;
+  /** Subnets of the host addresses to listen on. Absent for all addresses. */
+  readonly addresses?: readonly string[];
 }
 
-/** Omits services without backends, so that connections to them are refused. */
+/**
+ * Returns the ports with a PROXY header, and the IPv6 side of restricted ports, which the relay
+ * cannot serve through 127.0.0.1. Omits services without backends, so that connections to them are
+ * refused.
+ */
 export function proxiedPorts(services: readonly MeshService[]): readonly ProxiedPort[] {
   return services.flatMap(({ proxyProtocol, ports, backends, affinitySeconds }) => {
-    if (proxyProtocol === 0 || backends.length === 0) return [];
-    const version = proxyProtocol === 1 ? 1 : 2;
-    return ports
-      .filter(({ protocol }) => protocol === "tcp")
-      .map(({ published, target }) => ({
-        published,
-        target,
-        version,
-        backends: preferIpv4(backends),
-        affinitySeconds,
-      }));
+    if (backends.length === 0) return [];
+    const version = proxyProtocol === 0 || proxyProtocol === 1 ? proxyProtocol : 2;
+    return ports.flatMap(({ protocol, published, target, addresses: all }): ProxiedPort[] => {
+      const addresses = version === 0 ? all.filter((each) => each.includes(":")) : all;
+      if (protocol !== "tcp" || (version === 0 && addresses.length === 0)) return [];
+      const port = { published, target, backends: preferIpv4(backends), affinitySeconds };
+      return [{ ...port, version, ...(addresses.length > 0 && { addresses }) }];
+    });
   });
 }
 
@@ -63,7 +67,7 @@ export function proxiedPorts(services: readonly MeshService[]): readonly Proxied
 export function relayedPorts(services: readonly MeshService[]): readonly number[] {
   return services
     .flatMap(({ proxyProtocol, ports }) => (proxyProtocol === 0 ? ports : []))
-    .filter(({ protocol }) => protocol === "tcp")
+    .filter(({ protocol, addresses }) => protocol === "tcp" && addresses.length === 0)
     .map(({ published }) => published);
 }
 

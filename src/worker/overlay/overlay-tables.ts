@@ -4,6 +4,7 @@ import type {
   OverlayEndpoint,
   OverlayNetwork,
   OverlayPeer,
+  OverlayPort,
   OverlayService,
 } from "../../model/generated/types.ts";
 
@@ -41,6 +42,11 @@ export class OverlayTables {
   apply(change: OverlayChange): Differences {
     const { complete } = change;
     this.version = change.version;
+    const services = change.services.map((service) =>
+      change.hasRestrictedPorts
+        ? withRestrictedPorts(service)
+        : withKnownAddresses(service, this.services.get(serviceKey(service))),
+    );
     return {
       networks: update(
         this.networks,
@@ -57,13 +63,7 @@ export class OverlayTables {
         change.removedEndpoints,
         complete,
       ),
-      services: update(
-        this.services,
-        change.services,
-        serviceKey,
-        change.removedServices,
-        complete,
-      ),
+      services: update(this.services, services, serviceKey, change.removedServices, complete),
     };
   }
 }
@@ -91,4 +91,30 @@ function update<T>(
     differences.push({ key, before, after });
   }
   return differences;
+}
+
+/** Adds a received service's restricted ports to `ports`, where the rest of the node reads them. */
+function withRestrictedPorts(service: OverlayService): OverlayService {
+  const { ports, restrictedPorts } = service;
+  return restrictedPorts.length === 0
+    ? service
+    : { ...service, ports: [...ports, ...restrictedPorts] };
+}
+
+/**
+ * Restores the addresses that a leader of an earlier release does not send. A port that the service
+ * did not have before stays closed, because it may be restricted too.
+ */
+function withKnownAddresses(
+  service: OverlayService,
+  known: OverlayService | undefined,
+): OverlayService {
+  if (!known || known.restrictedPorts.length === 0) return service;
+  const keyOf = ({ protocol, published }: OverlayPort): string => `${protocol}/${published}`;
+  const sent = new Map(service.ports.map((port) => [keyOf(port), port]));
+  const ports = known.ports.flatMap((port) => {
+    const current = sent.get(keyOf(port));
+    return current ? { ...current, addresses: port.addresses } : [];
+  });
+  return { ...service, ports, restrictedPorts: known.restrictedPorts };
 }

@@ -15,7 +15,7 @@ test("--dns and --host: malformed and unreachable link-local addresses are refus
   );
 });
 
-test("ports: a single IPv6 address is ignored with a warning, as in the first release", (t) => {
+test("ports: a single IPv6 address is accepted, with a warning that names it", (t) => {
   for (const port of ['"[::1]:8080:80"', '{target: 80, host_ip: "fd00::1"}']) {
     const { errors, warnings } = load([`services: {web: {image: nginx, ports: [${port}]}}`]);
     t.deepEqual(errors, []);

@@ -46,7 +46,7 @@ const TABLES: readonly (readonly [string, (text: string) => Result<unknown, stri
       ["x", /^invalid containerPort: x: use/],
       ["99999:80", /^invalid hostPort: 99999: use/],
       ["80:80/foo", /^invalid proto: foo/],
-      ["1.2.3.4:80:80", /not supported for services/],
+      ["1.2.3.4:80:80", [{ ...port(80, 80), Addresses: ["1.2.3.4"] }]],
       ["8000-8002:80-81", /differ in length/],
       ["81-80:81-80", /^invalid containerPort/],
       ["0:0", /^invalid containerPort/],

@@ -14,6 +14,7 @@ import {
   type Task,
 } from "../../../src/model/generated/types.ts";
 import { node, task } from "../../support/build.ts";
+import { publishing } from "../../support/restricted.ts";
 
 const [network, other] = [makeNetwork({ id: "net" }), makeNetwork({ id: "other" })];
 const spec = makeTaskSpec({
@@ -91,4 +92,28 @@ test("copiedStore: keeps finished slots, and drops active slots with their histo
   const done = task("done", { slot: 2, state: TaskState.COMPLETE });
   const tasks = [kept, task("history", { slot: 1, state: TaskState.FAILED }), done];
   t.deepEqual(copiedStore({ ...backup, tasks }, node("m"), "new").store.tasks, [done]);
+});
+
+test("adoptingStore: a task that publishes a port on other addresses than the backup is stopped", (t) => {
+  const restricted = publishing({ "skein.publish": "127.0.0.1" }, { publishedPort: 80 });
+  const services = backup.services.map((each) => ({
+    ...each,
+    spec: { ...each.spec!, ...restricted },
+  }));
+  const endpoint = makeEndpoint({ spec: restricted.endpoint });
+  const tasks = [
+    running("open", 2, 20, { endpoint }),
+    running("closed", 3, 21, { endpoint, serviceAnnotations: restricted.annotations }),
+  ];
+
+  const { rejected } = adoptingStore(
+    { ...backup, services },
+    node("m"),
+    new Map([["w", { tasks }]]),
+  );
+
+  t.deepEqual(
+    rejected.map((each) => each.task.id),
+    ["open"],
+  );
 });

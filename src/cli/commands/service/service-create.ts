@@ -10,6 +10,7 @@ import { registryAuthHeader } from "../../spec/registry-auth.ts";
 import { newServiceSpec } from "../../spec/create-spec.ts";
 import { newEnvironment, parseEnvironmentFile } from "../../spec/environment.ts";
 import type { CliEnvironment } from "../../cli-environment.ts";
+import { checkAddressSupport } from "../../spec/address-support.ts";
 
 export const create = defineCommand({
   name: "create",
@@ -20,6 +21,14 @@ export const create = defineCommand({
     "Everything after IMAGE is the command to run in the containers.",
   examples: [
     ["skein service create --name web --replicas 3 --publish 8080:80 nginx", "Three web servers"],
+    [
+      "skein service create --name cache --publish 127.0.0.1:6379:6379 redis",
+      "Publish on each node's loopback address only",
+    ],
+    [
+      "skein service create --name admin --publish published=8443,target=443,address=10.1.0.0/16 nginx",
+      "Publish on each node's addresses in a subnet",
+    ],
     [
       "skein service create --name agent --mode global --mount type=bind,src=/var/log,dst=/logs,ro busybox tail -F /logs/syslog",
       "One task on every node",
@@ -47,6 +56,7 @@ export const create = defineCommand({
     const fromFiles = await readEnvironmentFiles(flags.envFile ?? [], context);
     const environment = newEnvironment(fromFiles, flags.env ?? [], env);
     const spec = orRefuse(newServiceSpec({ flags, image, args, environment }));
+    await checkAddressSupport(client, spec);
     const headers = flags.withRegistryAuth === true ? await registryAuthHeader(image, context) : {};
     const resolvedSpec = await withCredentialSpec(
       client,

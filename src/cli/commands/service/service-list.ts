@@ -9,6 +9,7 @@ import { filterFlag, filterQuery } from "../../flags/filter-flag.ts";
 import { printListing } from "../../format/listing.ts";
 import { serviceRow, SERVICE_STYLE, sortServices } from "../../format/objects/service-rows.ts";
 import { LISTING_FLAGS, listTasks, TASK_LISTING_FLAGS } from "../listing-flags.ts";
+import { addressSupportWarning } from "../../spec/address-support.ts";
 
 /** The first API version that counts a service's tasks for the client. */
 const TASK_COUNTS_API = "1.41";
@@ -30,7 +31,7 @@ export const list = defineCommand({
   ],
   arity: { least: 0, most: 0 },
   flags: { filter: filterFlag(["id", "label", "mode", "name", "runtime"]), ...LISTING_FLAGS },
-  run: async ({ client, stdout }, { filter, quiet = false, format }) => {
+  run: async ({ client, stdout, stderr }, { filter, quiet = false, format }) => {
     const canCount = !quiet && !isOlderApi(await client.version(), TASK_COUNTS_API);
     const query = { filters: filterQuery(filter), ...(canCount && { status: true }) };
     const services = sortServices(await client.get<Service[]>("/services", query));
@@ -40,6 +41,7 @@ export const list = defineCommand({
     }
     const rows = (await withTaskCounts(client, services)).map(serviceRow);
     printListing(stdout, rows, SERVICE_STYLE, format);
+    if (format === undefined) stderr.write(await addressSupportWarning(client, services));
   },
 });
 
@@ -66,7 +68,8 @@ export const ps = defineCommand({
   },
   run: async (context, flags, names) => {
     const { client } = context;
-    const { ids, missing } = await findServices(client, names);
+    const { services, missing } = await findServices(client, names);
+    const ids = services.map(({ ID: id }) => id);
     if (ids.length === 0) throw new OperationalError("notFound", missing.join("\n"));
     const filters = filterQuery([
       ...(flags.filter ?? []),
@@ -77,6 +80,8 @@ export const ps = defineCommand({
     // ps`.
     const noTrunc = flags.quiet === true || flags.noTrunc === true;
     await listTasks(context, tasks, { ...flags, noTrunc });
+    if (flags.quiet !== true && flags.format === undefined)
+      context.stderr.write(await addressSupportWarning(client, services));
     if (missing.length > 0) throw new OperationalError("notFound", missing.join("\n"));
   },
 });
@@ -85,19 +90,19 @@ export const ps = defineCommand({
 async function findServices(
   client: EngineClient,
   names: readonly string[],
-): Promise<{ readonly ids: readonly string[]; readonly missing: readonly string[] }> {
+): Promise<{ readonly services: readonly Service[]; readonly missing: readonly string[] }> {
   const pairs = (key: string): (readonly [string, string])[] => names.map((name) => [key, name]);
   const byId = await client.get<Service[]>("/services", { filters: filterQuery(pairs("id")) });
   const byName = await client.get<Service[]>("/services", { filters: filterQuery(pairs("name")) });
-  const ids = new Set<string>();
+  const services = new Map<string, Service>();
   const missing: string[] = [];
   for (const name of names) {
     const found =
       byId.find((service) => service.ID === name) ??
       byName.find((service) => service.Spec.Name === name) ??
       byId.find((service) => service.ID.startsWith(name));
-    if (found) ids.add(found.ID);
+    if (found) services.set(found.ID, found);
     else missing.push(`no such service: ${name}`);
   }
-  return { ids: [...ids], missing };
+  return { services: [...services.values()], missing };
 }

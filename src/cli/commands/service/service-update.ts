@@ -10,6 +10,7 @@ import { withCredentialSpec } from "../../spec/credential-spec.ts";
 import { registryAuthHeader } from "../../spec/registry-auth.ts";
 import { servicePath, updateService } from "../../client/services.ts";
 import { changedServiceSpec, type UpdateFlags } from "../../spec/update-spec.ts";
+import { checkAddressSupport } from "../../spec/address-support.ts";
 
 export const update = defineCommand({
   name: "update",
@@ -23,6 +24,10 @@ export const update = defineCommand({
     ["skein service update --image nginx:1.27 web", "Roll out a new image"],
     ["skein service update --env-add DEBUG=1 --env-rm TRACE web", "Change variables"],
     ["skein service update --publish-add 8443:443 --publish-rm 80 web", "Change published ports"],
+    [
+      "skein service update --publish-add 127.0.0.1:8443:443 web",
+      "Replace the addresses of a port",
+    ],
     ["skein service update --force web", "Replace the tasks although nothing changed"],
   ],
   seeAlso: [
@@ -93,6 +98,7 @@ async function apply(
 ): Promise<void> {
   const { client, stdout, stderr } = context;
   const { spec, flags, headers = {}, rollBack: rollbackAsked = false } = change;
+  await checkAddressSupport(client, rollbackAsked ? current.PreviousSpec : spec, current.Spec);
   // Without an auth header, the update keeps the service's current registry credentials.
   const query = { registryAuthFrom: "spec", ...(rollbackAsked && { rollback: "previous" }) };
   const warnings = await updateService(client, current, spec, { query, headers });

@@ -5,6 +5,8 @@ import type { TaskSpec } from "../../engine-api/task.ts";
 import { ago, humanDuration, parseTime } from "../ago.ts";
 import { formatBytes, formatCpus, formatDuration } from "../quantity.ts";
 import { textOf } from "../../../base/template/functions.ts";
+import { hostSubnetsOf, subnetText } from "../../../model/labels/port-addresses.ts";
+import { requestedPortOf } from "../../spec/publish-labels.ts";
 
 export interface PrettyContext {
   readonly nowMs: number;
@@ -185,16 +187,22 @@ function networkLines(
   return [`Networks: ${networkNames.join(" ")} `];
 }
 
-function endpointLines({ Spec: { EndpointSpec: endpoint } }: Service): string[] {
+function endpointLines({ Spec: { EndpointSpec: endpoint, Labels: labels } }: Service): string[] {
   const ports = endpoint?.Ports ?? [];
   const lines = ports.flatMap((port) => [
     ` PublishedPort = ${port.PublishedPort ?? 0}`,
     `  Protocol = ${port.Protocol ?? "tcp"}`,
     `  TargetPort = ${port.TargetPort ?? 0}`,
     `  PublishMode = ${port.PublishMode ?? "ingress"}`,
+    ...addressLines(hostSubnetsOf(labels, requestedPortOf(port))),
   ]);
   const heading = `Endpoint Mode:\t${endpoint?.Mode ?? ""}`;
   return ports.length === 0 ? [heading] : [heading, "Ports:", ...withTrailingSpace(lines)];
+}
+
+function addressLines(subnets: readonly string[] | undefined): string[] {
+  if (!subnets) return [];
+  return [`  Addresses = ${subnets.length === 0 ? "none" : subnets.map(subnetText).join(", ")}`];
 }
 
 function healthLines(health: Healthcheck | undefined): string[] {

@@ -1,8 +1,14 @@
 import type { PortConfig } from "../../engine-api/network.ts";
-import type { Service, ServiceMode } from "../../engine-api/service.ts";
+import type { Service, ServiceMode, ServiceSpec } from "../../engine-api/service.ts";
 import { familiarImage } from "../image-name.ts";
 import type { ListingStyle, Row } from "../listing.ts";
 import { naturalOrder } from "../natural-order.ts";
+import {
+  hostSubnetsOf,
+  subnetText,
+  type RequestedPort,
+} from "../../../model/labels/port-addresses.ts";
+import { requestedPortOf } from "../../spec/publish-labels.ts";
 
 const SHORT_ID = 12;
 
@@ -31,7 +37,7 @@ export function serviceRow(service: Service): Row {
     Mode: modeName(spec.Mode ?? {}),
     Replicas: replicasText(service),
     Image: familiarImage(spec.TaskTemplate.ContainerSpec?.Image ?? ""),
-    Ports: portsText(endpoint?.Ports ?? []),
+    Ports: portsText(endpoint?.Ports ?? [], spec),
   };
 }
 
@@ -57,33 +63,62 @@ export function replicasText({ Spec: spec, ServiceStatus: status }: Service): st
 }
 
 /**
- * Formats ingress ports as `*:8080->80/tcp`, merging consecutive ports into ranges.
+ * Formats ingress ports as `*:8080->80/tcp`, merging consecutive ports into ranges. A restricted
+ * port has its addresses instead of the star.
  * Source: docker, cli/command/service/formatter.go Ports.
  */
-export function portsText(ports: readonly PortConfig[]): string {
+export function portsText(ports: readonly PortConfig[], spec?: ServiceSpec): string {
   const ingress = ports.filter((port) => port.PublishMode === "ingress");
   const sorted = [...ingress].sort(
     (a, b) => protocolRank(a) - protocolRank(b) || (a.PublishedPort ?? 0) - (b.PublishedPort ?? 0),
   );
-  const ranges: { published: number; target: number; length: number; protocol: string }[] = [];
-  for (const { PublishedPort = 0, TargetPort = 0, Protocol = "tcp" } of sorted) {
+  const ranges: {
+    published: number;
+    target: number;
+    length: number;
+    protocol: string;
+    host: string;
+  }[] = [];
+  const hostOf = hostFormatter(spec);
+  for (const port of sorted) {
+    const { PublishedPort = 0, TargetPort = 0, Protocol = "tcp" } = port;
+    const host = hostOf(port);
     const last = ranges.at(-1);
     const follows =
       last?.protocol === Protocol &&
+      last.host === host &&
       last.published + last.length === PublishedPort &&
       last.target + last.length === TargetPort;
     if (last && follows) last.length++;
     else {
-      ranges.push({ published: PublishedPort, target: TargetPort, length: 1, protocol: Protocol });
+      ranges.push({
+        published: PublishedPort,
+        target: TargetPort,
+        length: 1,
+        protocol: Protocol,
+        host,
+      });
     }
   }
   return ranges
-    .map(({ published, target, length, protocol }) => {
+    .map(({ published, target, length, protocol, host }) => {
       const span = (from: number): string =>
         length > 1 ? `${from}-${from + length - 1}` : `${from}`;
-      return `*:${span(published)}->${span(target)}/${protocol}`;
+      return `${host}:${span(published)}->${span(target)}/${protocol}`;
     })
     .join(", ");
+}
+
+/** Returns a function that formats the addresses of an allocated port: `*`, `127.0.0.1` or `[::1,10.0.0.0/8]`. */
+function hostFormatter(spec: ServiceSpec | undefined): (port: PortConfig) => string {
+  const keyOf = ({ protocol, published }: RequestedPort): string => `${published}/${protocol}`;
+  const fixed = new Set((spec?.EndpointSpec?.Ports ?? []).map(requestedPortOf).map(keyOf));
+  return (allocated) => {
+    const port = requestedPortOf(allocated);
+    const request = fixed.has(keyOf(port)) ? port : { ...port, published: 0 };
+    const text = hostSubnetsOf(spec?.Labels, request)?.map(subnetText).join(",") ?? "*";
+    return /^[\d./*]+$/.test(text) ? text : `[${text}]`;
+  };
 }
 
 function protocolRank({ Protocol: protocol = "tcp" }: PortConfig): number {

@@ -28,6 +28,7 @@ const FIELDS: Readonly<Record<string, readonly [keys: readonly string[], remedy:
   name: [["name"], "rename it, or remove the existing one"],
   size: [[], "move large values into configs"],
   ports: [["ports"], "publish another port, or free this one first"],
+  addresses: [["ports"], "or publish the port on all addresses"],
   mode: [["deploy", "mode"], "remove the service first with skein service rm"],
   replicas: [["deploy", "replicas"], "use fewer replicas"],
   networks: [["networks"], "check the networks with skein network ls"],

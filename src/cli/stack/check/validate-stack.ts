@@ -18,6 +18,7 @@ import type { StackData } from "../stack-data.ts";
 import type { StackFiles } from "../stack-files.ts";
 import { driversOf } from "../stored-versions.ts";
 import { remedyFor } from "./remedies.ts";
+import { PUBLISH_LABEL } from "../../../model/labels/port-addresses.ts";
 
 type Path = readonly string[];
 
@@ -35,7 +36,8 @@ export function validateStack(
     findings.push({
       at: positionOf(merged, path),
       path: path.join("."),
-      message: `${error}: ${remedyFor(path)}`,
+      // An error about host addresses has its own remedy.
+      message: error.includes(PUBLISH_LABEL) ? error : `${error}: ${remedyFor(path)}`,
     });
   };
   const ids = (keys: Iterable<string>): ReadonlyMap<string, StoredId> =>

@@ -4,6 +4,8 @@ import { ExplanationsService } from "../../../wire/generated/services.ts";
 import { explainService, explainTask } from "../../orchestrator/explain/explain.ts";
 import type { ControlDeps } from "../control-deps.ts";
 import { invalid, notFound } from "../../validation/refuse.ts";
+import { restrictionWarning } from "../../../model/labels/restricted-ports.ts";
+import type { ReadTx } from "../../store/store.ts";
 
 /**
  * Explains the state of tasks and services. Reads only the store, so all managers return the same
@@ -17,10 +19,18 @@ export function explanationRoutes({ store, clock }: ControlDeps): readonly Route
       }
       const nowMs = clock.wallMs();
       const sentences = store.view((tx) =>
-        taskId === "" ? explainService(tx, serviceId, nowMs) : explainTask(tx, taskId, nowMs),
+        taskId === ""
+          ? [...explainService(tx, serviceId, nowMs), ...explainPorts(tx, serviceId)]
+          : explainTask(tx, taskId, nowMs),
       );
       if (sentences.length > 0) return makeExplainResponse({ sentences });
       return taskId === "" ? notFound("service", serviceId) : notFound("task", taskId);
     }),
   ];
+}
+
+function explainPorts(tx: ReadTx, serviceId: string): readonly string[] {
+  const service = tx.services.get(serviceId);
+  const warning = restrictionWarning(service ? [service] : [], () => tx.nodes.all());
+  return warning === undefined ? [] : [`${warning}.`];
 }

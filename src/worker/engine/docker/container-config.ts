@@ -29,6 +29,19 @@ import {
   type JoinedNetwork,
 } from "./joined-networks.ts";
 import { containerSpecOf } from "../engine.ts";
+import {
+  PUBLISH_LABEL,
+  hostSubnetsOf,
+  listenAddresses,
+  subnetText,
+} from "../../../model/labels/port-addresses.ts";
+import {
+  requestFinder,
+  requestedPort,
+  restrictedHostPorts,
+  taskPublication,
+} from "../../../model/labels/restricted-ports.ts";
+import { ownAddresses } from "../create/host-ports.ts";
 
 /** Identifies the daemon that owns a container, because several nodes may share one engine. */
 export const OWNER_LABEL = "io.skein.owner";
@@ -96,6 +109,9 @@ function refuseUnsupported(
   }
   if (spec.privileges?.credentialSpec !== undefined) {
     refuse("credential specs are for Windows; this node runs Linux containers");
+  }
+  if (networkMode(task) === "host" && restrictedHostPorts(task).length > 0) {
+    refuse("on the host network, the program chooses its addresses: use another network");
   }
   for (const { network } of overlaysOf(task)) {
     const { annotations, ingress = false } = network?.spec ?? {};
@@ -169,7 +185,7 @@ function hostConfig(
     DnsSearch: omitEmpty(spec.dnsConfig?.search ?? []),
     DnsOptions: omitEmpty(spec.dnsConfig?.options ?? []),
     LogConfig: logConfig(task),
-    PortBindings: portBindings(hostPorts(task)),
+    PortBindings: portBindings(task),
     NetworkMode: joined[0]?.engineId ?? networkMode(task),
     RestartPolicy: { Name: "no" }, // The orchestrator replaces tasks instead.
   });
@@ -243,14 +259,33 @@ function exposedPorts(ports: readonly PortConfig[]): Record<string, object> | un
   return omitZero(Object.fromEntries(ports.map((port) => [portKey(port), {}])));
 }
 
-function portBindings(ports: readonly PortConfig[]): Record<string, object> | undefined {
-  const bindings: Record<string, { HostPort?: string }[]> = {};
-  for (const port of ports) {
+function portBindings(task: Task): Record<string, object> | undefined {
+  const bindings: Record<string, { HostIp?: string; HostPort?: string }[]> = {};
+  const hostsOf = hostFinder(task);
+  for (const port of hostPorts(task)) {
     // Without a published port, the engine picks a free one.
     const binding = port.publishedPort === 0 ? {} : { HostPort: String(port.publishedPort) };
-    bindings[portKey(port)] = [...(bindings[portKey(port)] ?? []), binding];
+    const all = hostsOf(port)?.map((HostIp) => ({ HostIp, ...binding })) ?? [binding];
+    bindings[portKey(port)] = [...(bindings[portKey(port)] ?? []), ...all];
   }
   return omitZero(bindings);
+}
+
+/** Returns a function that lists this node's addresses for a port, or undefined for all addresses. */
+function hostFinder(task: Task): (port: PortConfig) => readonly string[] | undefined {
+  if (restrictedHostPorts(task).length === 0) return () => undefined;
+  const { labels, ports } = taskPublication(task);
+  const [findRequest, own] = [requestFinder(ports), ownAddresses()];
+  return (port) => {
+    const subnets = hostSubnetsOf(labels, requestedPort(findRequest(port) ?? port));
+    const hosts = subnets && listenAddresses(subnets, own);
+    if (hosts?.length !== 0) return hosts;
+    throw new OperationalError(
+      "failedPrecondition",
+      `Cannot publish port ${portKey(port)}: this node has no address in [${subnets?.map(subnetText).join(", ")}]. ` +
+        `Correct the label ${PUBLISH_LABEL}, or add a constraint that avoids this node`,
+    );
+  };
 }
 
 const PROTOCOL_NAMES: Readonly<Record<PortConfig_Protocol, string>> = {

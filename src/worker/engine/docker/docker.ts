@@ -39,6 +39,7 @@ import { MemoryFiles, type PreferredDirectory } from "../memory-files.ts";
 import { ContainerWatch } from "./container-watch.ts";
 import { createContainer, type CreateDeps } from "../create/create-container.ts";
 import { volumeWarnings } from "./volume-warnings.ts";
+import { LoopbackGuard, type RunRules } from "../create/host-ports.ts";
 
 export interface DockerOptions {
   readonly socketPath: string;
@@ -54,6 +55,8 @@ export interface DockerOptions {
   readonly log: Log;
   /** Awaited after the start of a container on an overlay, so that its networks are usable. */
   readonly onStarted?: ((containerId: string, signal: AbortSignal) => Promise<void>) | undefined;
+  /** Runs an nftables script on the host, to protect ports on 127.0.0.1. */
+  readonly runRules?: RunRules | undefined;
   /** Called when the connection to the engine breaks. */
   readonly onDisconnected?: (() => void) | undefined;
 }
@@ -83,13 +86,14 @@ export class DockerEngine implements Engine {
   readonly #containers: ContainerWatch;
   readonly #starts: ContainerStarts;
   readonly #interruptions: Interruptions;
+  readonly #loopback: LoopbackGuard | undefined;
   readonly #lifetime = new AbortController();
   readonly #eventLoop: Promise<void>;
   /** Cached until the connection breaks: the engine may restart with other settings. */
   #security: EngineSecurity | undefined;
 
   constructor(options: DockerOptions) {
-    const { socketPath, owner, memoryDirectory, clock, log } = options;
+    const { socketPath, owner, memoryDirectory, clock, log, runRules } = options;
     this.#owner = owner;
     this.#onStarted = options.onStarted;
     this.#log = log.child("engine");
@@ -129,6 +133,7 @@ export class DockerEngine implements Engine {
       checkStart: (task, signal) => checkNoForeignWriter({ http: this.#http, owner }, task, signal),
       filesOf: (task) => this.#filePathsOf(task),
     });
+    this.#loopback = runRules && new LoopbackGuard({ runRules, clock, log: this.#log });
     this.#interruptions = new Interruptions({ http: this.#http, events: this.#events, socketPath });
     this.#eventLoop = this.#events.run(this.#lifetime.signal);
   }
@@ -206,6 +211,7 @@ export class DockerEngine implements Engine {
       }
       return;
     }
+    await this.#loopback?.install(task, signal);
     const startedId = await this.#starts.start(task, signal);
     if (startedId !== undefined && overlaysOf(task).length > 0)
       await this.#onStarted?.(startedId, signal);
@@ -218,6 +224,7 @@ export class DockerEngine implements Engine {
   async wait(task: Task, signal: AbortSignal): Promise<Exit> {
     const attachedId = AttachedContainers.idOf(task);
     if (attachedId !== undefined) return this.#attached.wait(attachedId, signal);
+    this.#loopback?.keep(task, this.#lifetime.signal);
     const ended = await this.#containers.observe(task, () => false, signal);
     if (ended.phase === "ended") {
       const { exitCode, cause } = mayBeOutOfMemory(task, ended)
