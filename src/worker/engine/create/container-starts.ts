@@ -4,6 +4,7 @@ import type { Log } from "../../../system/log.ts";
 import type { ContainerWatch } from "../docker/container-watch.ts";
 import type { DockerHttp } from "../docker/docker-http.ts";
 import type { ContainerView } from "../docker/docker-views.ts";
+import { HostsFiles } from "./hosts-file.ts";
 
 export interface ContainerStartsDeps {
   readonly http: DockerHttp;
@@ -30,11 +31,13 @@ const REMOVED = /No such container|marked for removal|network \S+ not found/;
  */
 export class ContainerStarts {
   readonly #deps: ContainerStartsDeps;
+  readonly #hosts: HostsFiles;
   /** Tasks whose container has certainly not run. An outdated one must be created again. */
   readonly #unstarted = new Map<string, "prepared" | "outdated">();
 
   constructor(deps: ContainerStartsDeps) {
     this.#deps = deps;
+    this.#hosts = new HostsFiles(deps.http, deps.log);
   }
 
   async prepare(task: Task, signal: AbortSignal): Promise<void> {
@@ -97,6 +100,7 @@ export class ContainerStarts {
   }
 
   async #requestStart(task: Task, { id }: ContainerView, signal: AbortSignal): Promise<void> {
+    const stopWatching = await this.#hosts.watch(task, id, signal);
     try {
       await this.#deps.http.change({ method: "POST", path: `/containers/${id}/start` }, signal);
     } catch (error) {
@@ -104,6 +108,8 @@ export class ContainerStarts {
       if (REMOVED.test(messageOf(error))) this.#unstarted.set(task.id, "outdated");
       const text = `starting container failed: ${messageOf(error)}`;
       throw new OperationalError(errorCodeOf(error), text, { cause: error });
+    } finally {
+      stopWatching();
     }
   }
 }
