@@ -4,10 +4,9 @@ import type { Entropy } from "../../system/entropy.ts";
 import type { Log } from "../../system/log.ts";
 import { DockerEngine } from "../../worker/engine/docker/docker.ts";
 import type { Engine } from "../../worker/engine/engine.ts";
-import { DnsForwarder } from "../../worker/network/dns/dns-forwarder.ts";
+import { createNameServer } from "../../worker/network/dns/create-name-server.ts";
 import { HostKernel } from "../../worker/network/kernel/host-kernel.ts";
 import { MeshProxy } from "../../worker/network/mesh-proxy.ts";
-import { NameServer } from "../../worker/network/dns/name-server.ts";
 import { nameserverProbe } from "../../worker/network/network-probe.ts";
 import { NodeNetworks } from "../../worker/network/sync/node-networks.ts";
 import { ProxyProtocolMesh } from "../../worker/network/proxy-protocol-mesh.ts";
@@ -15,7 +14,6 @@ import { realPrograms } from "../../worker/network/kernel/programs.ts";
 import { machineAddresses } from "../addresses/machine.ts";
 import { hasOwnIpv6 } from "../addresses/resolve.ts";
 
-const RESOLV_CONF = "/etc/resolv.conf";
 const PROCESS_ENGINE_REASON =
   "tasks run as plain processes of this machine, which share its network";
 
@@ -58,18 +56,10 @@ export function openNetworks(
   },
 ): HostNetworks | undefined {
   if (!(engine instanceof DockerEngine)) return undefined;
-  const { clock, entropy, log } = deps;
+  const { clock, log } = deps;
   const proxy = new MeshProxy(log);
   const proxied = new ProxyProtocolMesh({ clock, log });
-  const names: NameServer = new NameServer({
-    clock,
-    log,
-    names: () => networks.names,
-    asker: (networkId, address, signal) => networks.identifyClient(networkId, address, signal),
-    mayTell: (addresses, signal) => networks.waitUntilAnswerable(addresses, signal),
-    fallback: (...query) => networks.resolveFor(...query),
-    forwarder: new DnsForwarder({ clock, entropy, resolvConf: RESOLV_CONF }),
-  });
+  const names = createNameServer(deps, () => networks);
   const networks: NodeNetworks = new NodeNetworks({
     ...deps,
     kernel: new HostKernel(realPrograms(clock)),
@@ -77,6 +67,7 @@ export function openNetworks(
     hasIpv6: () => hasOwnIpv6(machineAddresses()),
     probe: nameserverProbe(clock),
     onNetworks: (up) => names.serve(up),
+    dnsListeners: () => names.listeners,
     onMeshPorts: (ports) => proxy.serve(ports),
     proxied,
   });

@@ -19,8 +19,11 @@ export interface AttachedContainer {
   readonly containerId: string;
   /** Host pid of the container's init process. */
   readonly pid: number;
-  /** Upstream nameservers for external names. If empty, the host's are used. */
+  /** The container's own or the engine's nameservers for external names. If empty, the host's are used. */
   readonly nameservers: readonly string[];
+  readonly stack?: string;
+  /** True if the container is on a network that is neither an overlay nor internal. */
+  readonly hasLocalUplink?: boolean;
   /** The engine's ids of a standalone container's other networks. */
   readonly localNetworks?: readonly string[];
   /** This node's DNS server. Set for standalone containers, whose engine resolver does not forward to it. */

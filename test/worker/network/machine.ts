@@ -10,6 +10,7 @@ import type { OverlayChange } from "../../../src/model/generated/types.ts";
 import type { ProxiedPort } from "../../../src/worker/overlay/balancers.ts";
 import { NodeNetworks } from "../../../src/worker/network/sync/node-networks.ts";
 import { CONTAINER_TABLE, containerScript } from "../../../src/worker/overlay/container-rules.ts";
+import type { DnsListener } from "../../../src/worker/overlay/dns/dns-redirect.ts";
 import { meshScript, meshTable } from "../../../src/worker/overlay/mesh-rules.ts";
 import { wireGuardScript, wireGuardTable } from "../../../src/worker/overlay/wireguard-plan.ts";
 import { OverlayPlan } from "../../../src/worker/overlay/overlay-plan.ts";
@@ -29,6 +30,8 @@ export class Machine {
   readonly proxyLog: string[] = [];
   proxyFailures: readonly string[] = [];
   hasIpv6 = false;
+  /** Takes effect at the next start. */
+  dnsListeners: (() => readonly DnsListener[]) | undefined;
   managers: readonly string[] = ["192.0.2.9:2377"];
   #controller = new AbortController();
   #running: Promise<void>;
@@ -52,6 +55,7 @@ export class Machine {
       nodeAddress: () => "192.0.2.1",
       hasIpv6: () => this.hasIpv6,
       onNetworks: async () => new Map(),
+      dnsListeners: this.dnsListeners,
       proxied: {
         open: async (ports) => {
           for (const port of ports) {

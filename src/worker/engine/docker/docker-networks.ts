@@ -4,7 +4,9 @@ import {
   NETWORK_REQUEST_LABEL,
   parseRequestedNetworks,
 } from "../../../model/labels/requested-networks.ts";
-import { hardwareAddress, isIpv6 } from "../../overlay/addresses.ts";
+import { isIpv6 } from "../../overlay/addresses.ts";
+import { readEngineNameservers } from "../create/engine-nameservers.ts";
+import { attachedOf, withoutLoops } from "../standalone/attached-view.ts";
 import { OWNER_LABEL } from "./container-config.ts";
 import { pathOf, type DockerHttp } from "./docker-http.ts";
 import type {
@@ -14,7 +16,6 @@ import type {
   EngineNetworks,
 } from "../engine-networks.ts";
 import {
-  NAMESERVERS_LABEL,
   NETWORK_LABEL,
   endpointsOf,
   overlaysOf,
@@ -22,7 +23,7 @@ import {
   type JoinedNetwork,
 } from "./joined-networks.ts";
 import type { JsonView } from "../json-view.ts";
-import { DockerEndpoints } from "../standalone/docker-endpoints.ts";
+import { DockerEndpoints, findContainer } from "../standalone/docker-endpoints.ts";
 import { LocalNames } from "../standalone/local-names.ts";
 import { deriveIpv6, derivedSubnetOf } from "../../../model/labels/derived-ipv6.ts";
 
@@ -56,6 +57,8 @@ export class DockerNetworks implements EngineNetworks {
   readonly #owner: string;
   /** Overlays that the network sync maintains. It restores them after a prune. */
   readonly #maintained = new Set<string>();
+  /** Read once per connection to the engine, which cannot reload this setting. */
+  #engineNameservers: Promise<readonly string[]> | undefined;
 
   constructor(http: DockerHttp, owner: string) {
     this.#http = http;
@@ -185,6 +188,7 @@ export class DockerNetworks implements EngineNetworks {
       type: ["network", "container"],
       event: ["connect", "disconnect", "rename"],
     });
+    this.#engineNameservers = undefined;
     const events = await this.#http.stream({ path: pathOf("/events", { filters }) }, signal);
     this.localNames.invalidate();
     for await (const event of events) {
@@ -280,14 +284,45 @@ export class DockerNetworks implements EngineNetworks {
     ids: ReadonlyMap<string, string>,
     signal: AbortSignal,
   ): Promise<AttachedContainer | undefined> {
-    const path = `/containers/${encodeURIComponent(id)}/json`;
-    try {
-      return attachedOf(await this.#http.call({ path }, signal), ids);
-    } catch (error) {
-      if (error instanceof OperationalError && error.code === "notFound") return undefined;
-      throw error;
-    }
+    const json = await findContainer(this.#http, id, signal);
+    const container = json && attachedOf(json, ids);
+    if (json === undefined || container === undefined) return undefined;
+    const hasLocalUplink = await this.#hasLocalUplink(json, ids, signal);
+    const own = withoutLoops(container.nameservers, json, ids);
+    const nameservers =
+      own.length > 0 ? own : withoutLoops(await this.#defaultNameservers(signal), json, ids);
+    return { ...container, nameservers, ...(hasLocalUplink && { hasLocalUplink }) };
   }
+
+  async #hasLocalUplink(
+    container: JsonView,
+    ids: ReadonlyMap<string, string>,
+    signal: AbortSignal,
+  ): Promise<boolean> {
+    const overlayIds = new Set(ids.values());
+    for (const [, endpoint] of container.at("NetworkSettings", "Networks").entries()) {
+      const id = endpoint.at("NetworkID").text();
+      if (id === "" || overlayIds.has(id)) continue;
+      const network = await this.#http
+        .call({ path: `/networks/${id}` }, signal)
+        .catch(ignoreMissing);
+      if (network?.at("Internal").isTrue() === false) return true;
+    }
+    return false;
+  }
+
+  #defaultNameservers(signal: AbortSignal): Promise<readonly string[]> {
+    const dataRoot = async (): Promise<string> =>
+      (await this.#http.call({ path: "/info" }, signal)).at("DockerRootDir").text();
+    return (this.#engineNameservers ??= readEngineNameservers(dataRoot).catch((error: unknown) => {
+      this.#engineNameservers = undefined;
+      throw error;
+    }));
+  }
+}
+
+function ignoreMissing(error: unknown): undefined {
+  if (errorCodeOf(error) !== "notFound") throw error;
 }
 
 function gatewaysOf(json: JsonView): readonly string[] {
@@ -295,65 +330,4 @@ function gatewaysOf(json: JsonView): readonly string[] {
     .at("IPAM", "Config")
     .items()
     .map((each) => each.at("Gateway").text());
-}
-
-function attachedOf(
-  json: JsonView,
-  ids: ReadonlyMap<string, string>,
-): AttachedContainer | undefined {
-  const pid = json.at("State", "Pid").number();
-  const byEngineId = new Map(
-    json
-      .at("NetworkSettings", "Networks")
-      .entries()
-      .map(([, each]) => [each.at("NetworkID").text(), each]),
-  );
-  const places = [...ids].flatMap(([networkId, engineId]) => {
-    const endpoint = byEngineId.get(engineId);
-    if (!endpoint) return [];
-    const addresses = [endpoint.at("IPAddress").text(), endpoint.at("GlobalIPv6Address").text()];
-    const place = { networkId, addresses: addresses.filter((each) => each !== "") };
-    const mac = endpoint.at("MacAddress").text();
-    const isExpected = mac === "" || mac === hardwareAddress(place.addresses);
-    return [isExpected ? place : { ...place, randomMac: mac }];
-  });
-  if (pid === 0 || places.length === 0) return undefined;
-  const labelValues = json.at("Config", "Labels", NAMESERVERS_LABEL).text().split(",");
-  const nameservers = labelValues.filter((each) => each !== "");
-  const container = { containerId: json.at("Id").text(), pid, places, nameservers };
-  if (json.at("Config", "Labels", OWNER_LABEL).exists) return container;
-  return { ...container, ...standaloneDns(json, new Set(ids.values())) };
-}
-
-function standaloneDns(
-  json: JsonView,
-  overlayIds: ReadonlySet<string>,
-): Pick<AttachedContainer, "nameservers" | "localNetworks" | "links" | "resolver"> {
-  // The default bridge has no DNS names.
-  const endpoints = json
-    .at("NetworkSettings", "Networks")
-    .entries()
-    .flatMap(([name, each]) => (name === "bridge" ? [] : each));
-  const links = endpoints
-    .flatMap((each) => each.at("Links").items())
-    .map((link) => {
-      const [name = "", alias = name] = link.text().toLowerCase().split(":");
-      return { name, alias };
-    });
-  const gateways = endpoints
-    .filter((each) => overlayIds.has(each.at("NetworkID").text()))
-    .flatMap((each) => [each.at("Gateway").text(), each.at("IPv6Gateway").text()]);
-  return {
-    // Forwarding to this node's own server would loop.
-    nameservers: json
-      .at("HostConfig", "Dns")
-      .items()
-      .map((each) => each.text())
-      .filter((each) => !gateways.includes(each)),
-    localNetworks: endpoints
-      .map((each) => each.at("NetworkID").text())
-      .filter((id) => !overlayIds.has(id)),
-    links,
-    resolver: gateways.find((each) => each !== "" && !isIpv6(each)),
-  };
 }

@@ -1,8 +1,8 @@
 import { readFileSync, watch, writeFileSync, type FSWatcher } from "node:fs";
 import { basename, dirname } from "node:path";
+import { ENGINE_RESOLVER } from "../docker/joined-networks.ts";
 
 const HEADER = "# Nameservers set by skeind for swarm networks.";
-const ENGINE_RESOLVER = "127.0.0.11";
 /** Resolvers ignore further nameservers. Source: resolv.conf(5). */
 const MAX_NAMESERVERS = 3;
 

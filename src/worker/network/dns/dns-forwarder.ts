@@ -1,10 +1,14 @@
-import { connect } from "node:net";
+import type { Socket as UdpSocket } from "node:dgram";
+import { connect, type Socket } from "node:net";
+import { addAbortSignal } from "node:stream";
 import { OperationalError } from "../../../base/errors.ts";
 import type { Clock } from "../../../system/clock.ts";
 import { withDeadline } from "../../../system/async/deadline.ts";
 import type { Entropy } from "../../../system/entropy.ts";
+import { isServerFailure } from "../../overlay/dns/dns-message.ts";
+import { ContainerSockets, type ContainerProcess, type SocketPool } from "./container-sockets.ts";
 import { readNameservers } from "./nameservers.ts";
-import { exchangeByUdp } from "./udp-exchange.ts";
+import { exchangeOn, withHostUdp } from "./udp-exchange.ts";
 
 export interface ForwarderDeps {
   readonly clock: Clock;
@@ -20,49 +24,52 @@ const QUERY_TIMEOUT_MS = 2_500;
 const RESOLV_CONF_TTL_MS = 5_000;
 const MAX_TCP_BYTES = 65_535;
 
-/** Forwards queries to upstream nameservers, trying them in order. */
+/** Forwards queries to upstream nameservers, in order until one gives a usable answer. */
 export class DnsForwarder {
   readonly #deps: ForwarderDeps;
+  readonly #sockets: ContainerSockets;
   #cachedNameservers: readonly string[] = [];
   #readAtMs = -Infinity;
 
   constructor(deps: ForwarderDeps) {
     this.#deps = deps;
+    this.#sockets = new ContainerSockets(deps.clock);
   }
 
-  /** Returns the raw response with the query's id. Throws if no nameserver responds. */
+  /**
+   * Returns the raw response with the query's id. Throws if no nameserver responds. `nameservers` are
+   * queried from the network namespace of `container`. Without any, the host's are queried from the host.
+   */
   async ask(
     query: Uint8Array,
     nameservers: readonly string[],
     transport: "udp" | "tcp",
     signal: AbortSignal,
+    container?: ContainerProcess,
   ): Promise<Uint8Array> {
-    const servers = nameservers.length > 0 ? nameservers : await this.#hostNameservers();
-    return this.#queryInOrder(query, servers, transport, signal);
-  }
-
-  async #queryInOrder(
-    query: Uint8Array,
-    servers: readonly string[],
-    transport: "udp" | "tcp",
-    signal: AbortSignal,
-  ): Promise<Uint8Array> {
-    const { port = DNS_PORT } = this.#deps;
+    const hasOwn = nameservers.length > 0;
+    const pool = hasOwn && container ? this.#sockets.of(container) : undefined;
     let lastError: unknown = new OperationalError("unavailable", "No nameserver is known");
-    for (const server of servers) {
+    let lastAnswer: Uint8Array | undefined;
+    for (const server of hasOwn ? nameservers : await this.#hostNameservers()) {
       signal.throwIfAborted();
       try {
-        return await withDeadline(this.#deps.clock, QUERY_TIMEOUT_MS, signal, (deadline) =>
-          transport === "tcp"
-            ? queryOverTcp(query, server, port, deadline)
-            : this.#queryOverUdp(query, server, port, deadline),
-        );
+        lastAnswer = await (transport === "tcp"
+          ? this.#queryOverTcp(query, server, pool, signal)
+          : this.#queryOverUdp(query, server, pool, signal));
+        if (!isServerFailure(lastAnswer)) break;
       } catch (error) {
         signal.throwIfAborted();
         lastError = error;
       }
     }
-    throw lastError;
+    if (lastAnswer === undefined) throw lastError;
+    return lastAnswer;
+  }
+
+  /** Closes the sockets in containers. */
+  close(): void {
+    this.#sockets.close();
   }
 
   /**
@@ -71,17 +78,39 @@ export class DnsForwarder {
   async #queryOverUdp(
     query: Uint8Array,
     server: string,
-    port: number,
+    pool: SocketPool | undefined,
     signal: AbortSignal,
   ): Promise<Uint8Array> {
-    const [high = 0, low = 0] = this.#deps.entropy.bytes(2);
+    const { clock, entropy, port = DNS_PORT } = this.#deps;
+    const [high = 0, low = 0] = entropy.bytes(2);
     const request = Uint8Array.from(query);
     request.set([high, low]);
     const isAnswer = (message: Uint8Array): boolean =>
       message.length >= 12 && message[0] === high && message[1] === low;
-    const answer = Uint8Array.from(await exchangeByUdp(server, request, isAnswer, signal, port));
+    const exchange = (socket: UdpSocket): Promise<Uint8Array> =>
+      withDeadline(clock, QUERY_TIMEOUT_MS, signal, (deadline) =>
+        exchangeOn(socket, request, isAnswer, deadline),
+      );
+    const answer = Uint8Array.from(
+      await (pool?.withUdp(server, port, signal, exchange) ?? withHostUdp(server, port, exchange)),
+    );
     answer.set(query.subarray(0, 2));
     return answer;
+  }
+
+  #queryOverTcp(
+    query: Uint8Array,
+    host: string,
+    pool: SocketPool | undefined,
+    signal: AbortSignal,
+  ): Promise<Uint8Array> {
+    const { clock, port = DNS_PORT } = this.#deps;
+    const exchange = (open: () => Socket | Promise<Socket>): Promise<Uint8Array> =>
+      withDeadline(clock, QUERY_TIMEOUT_MS, signal, async (deadline) =>
+        exchangeOverTcp(addAbortSignal(deadline, await open()), query),
+      );
+    if (pool === undefined) return exchange(() => connect({ host, port }));
+    return pool.withTcp((open) => exchange(() => open(host, port, QUERY_TIMEOUT_MS)));
   }
 
   async #hostNameservers(): Promise<readonly string[]> {
@@ -93,16 +122,10 @@ export class DnsForwarder {
   }
 }
 
-function queryOverTcp(
-  query: Uint8Array,
-  server: string,
-  port: number,
-  signal: AbortSignal,
-): Promise<Uint8Array> {
+function exchangeOverTcp(socket: Socket, query: Uint8Array): Promise<Uint8Array> {
   return new Promise((resolve, reject) => {
-    const socket = connect({ host: server, port, signal });
     let buffer = Buffer.alloc(0);
-    socket.once("error", reject);
+    socket.on("error", reject);
     socket.once("close", () =>
       reject(new OperationalError("unavailable", "The nameserver closed the connection")),
     );

@@ -9,14 +9,19 @@ import { addressRecords, answerFrom } from "../../overlay/dns/dns-answers.ts";
 import {
   ResponseCode,
   answerLimit,
+  answerTo,
   parseQuery,
+  queryKey,
+  withoutCookie,
   writeAnswer,
   writeRefusal,
   type DnsRecord,
   type Query,
 } from "../../overlay/dns/dns-message.ts";
+import type { DnsListener } from "../../overlay/dns/dns-redirect.ts";
 import type { NetworkPlan } from "../../overlay/network-plan.ts";
 import type { OverlayNames } from "../../overlay/dns/overlay-names.ts";
+import type { ContainerProcess } from "./container-sockets.ts";
 import type { DnsForwarder } from "./dns-forwarder.ts";
 import { FairSlots } from "./fair-slots.ts";
 
@@ -25,6 +30,11 @@ export interface DnsClient {
   readonly networkIds: readonly string[];
   /** Upstream nameservers. If empty, the host's are used. */
   readonly nameservers: readonly string[];
+  /** Absent if no local container has the client's address. */
+  readonly container?: ContainerProcess | undefined;
+  readonly stack?: string | undefined;
+  /** True if all of the client's networks are internal. */
+  readonly isInternal?: boolean;
 }
 
 export interface NameServerDeps {
@@ -47,6 +57,8 @@ export interface NameServerDeps {
   readonly clock: Clock;
   readonly log: Log;
   readonly port?: number;
+  /** Alternatives to `port`. Each address uses the first that is free. */
+  readonly ports?: readonly number[];
 }
 
 const DNS_PORT = 53;
@@ -65,7 +77,7 @@ const MAX_OPEN = 4_096;
 /** Limit of forwarded queries, each of which uses a socket. Further queries get SERVFAIL. */
 const MAX_FORWARDED = 1_024;
 
-interface Listener {
+interface Listener extends DnsListener {
   readonly networkId: string;
   readonly udp: UdpSocket;
   readonly tcp: Server;
@@ -79,6 +91,7 @@ export class NameServer {
   readonly #lifetime = new AbortController();
   readonly #querySlots = new FairSlots(MAX_OPEN);
   readonly #forwardSlots = new FairSlots(MAX_FORWARDED);
+  readonly #forwarded = new Map<string, Promise<Uint8Array>>();
   #rotation = 0;
 
   constructor(deps: NameServerDeps) {
@@ -86,25 +99,33 @@ export class NameServer {
     this.#log = deps.log.child("names");
   }
 
+  get listeners(): readonly DnsListener[] {
+    return [...this.#listeners.values()].map(({ bridge, address, port }) => ({
+      bridge,
+      address,
+      port,
+    }));
+  }
+
   /** Listens on exactly these networks. Returns error messages by network id. */
   async serve(networks: readonly NetworkPlan[]): Promise<ReadonlyMap<string, string>> {
     const networkByAddress = new Map(
-      networks.flatMap(({ id, gateways }) => gateways.map((each) => [each, id])),
+      networks.flatMap((network) => network.gateways.map((each) => [each, network])),
     );
     for (const [address, each] of this.#listeners) {
-      if (networkByAddress.get(address) === each.networkId) continue;
+      if (networkByAddress.get(address)?.id === each.networkId) continue;
       this.#listeners.delete(address);
       each.udp.close();
       each.tcp.close();
     }
     const failed = new Map<string, string>();
-    for (const [address, networkId] of networkByAddress) {
+    for (const [address, network] of networkByAddress) {
       if (this.#listeners.has(address)) continue;
       try {
-        this.#listeners.set(address, await this.#listen(networkId, address));
+        this.#listeners.set(address, await this.#listenOnFreePort(network, address));
       } catch (error) {
         // A new IPv6 address cannot be bound immediately.
-        failed.set(networkId, `cannot start the DNS server: ${messageOf(error)}`);
+        failed.set(network.id, `cannot start the DNS server: ${messageOf(error)}`);
       }
     }
     return failed;
@@ -112,11 +133,29 @@ export class NameServer {
 
   async close(): Promise<void> {
     this.#lifetime.abort();
+    this.#deps.forwarder.close();
     await this.serve([]);
   }
 
-  async #listen(networkId: string, address: string): Promise<Listener> {
-    const port = this.#deps.port ?? DNS_PORT;
+  async #listenOnFreePort(network: NetworkPlan, address: string): Promise<Listener> {
+    const { port = DNS_PORT, ports = [port] } = this.#deps;
+    let lastError: unknown;
+    for (const each of ports) {
+      try {
+        return await this.#listen(network, address, each);
+      } catch (error) {
+        lastError = error;
+        if ((error as NodeJS.ErrnoException).code !== "EADDRINUSE") break;
+      }
+    }
+    throw lastError;
+  }
+
+  async #listen(
+    { id: networkId, bridge }: NetworkPlan,
+    address: string,
+    port: number,
+  ): Promise<Listener> {
     const udp = createSocket(isIpv6(address) ? "udp6" : "udp4");
     udp.bind({ address, port });
     try {
@@ -161,7 +200,7 @@ export class NameServer {
         )
         .finally(() => this.#querySlots.release(client));
     });
-    return { networkId, udp, tcp };
+    return { networkId, bridge, address, port: udp.address().port, udp, tcp };
   }
 
   #serveTcp(networkId: string, socket: Socket): void {
@@ -220,18 +259,37 @@ export class NameServer {
           : await this.#deps.fallback?.(networkId, from, query.name, this.#lifetime.signal);
       if (addresses) records = addressRecords(addresses, query, this.#rotation);
       if (records) return writeAnswer(query, ResponseCode.OK, records, limit);
-      return await this.#forward(clientKey(networkId, from), message, dnsClient, transport);
+      // The host's nameservers would be a way out of an internal network.
+      if (dnsClient.isInternal === true && dnsClient.nameservers.length === 0)
+        return writeAnswer(query, ResponseCode.FAILED, [], limit);
+      const client = dnsClient.container?.containerId ?? clientKey(networkId, from);
+      const request = withoutCookie(query, message);
+      const key = `${client} ${transport} ${queryKey(query, request)}`;
+      const forward = (): Promise<Uint8Array> =>
+        this.#forward(client, request, dnsClient, transport);
+      return answerTo(query, await this.#forwardOnce(key, forward));
     } catch (error) {
       this.#log.debug("no answer", { address: from, reason: messageOf(error) });
       return writeAnswer(query, ResponseCode.FAILED, [], limit);
     }
   }
 
+  /**
+   * Lets a client's equal queries share one upstream query. This also ends a loop through a nameserver
+   * that forwards to this server: the repeated query waits for the first one, which times out.
+   */
+  #forwardOnce(key: string, forward: () => Promise<Uint8Array>): Promise<Uint8Array> {
+    const response =
+      this.#forwarded.get(key) ?? forward().finally(() => this.#forwarded.delete(key));
+    this.#forwarded.set(key, response);
+    return response;
+  }
+
   /** Throws if the client has used up its share of forwarded queries. */
   async #forward(
     client: string,
     message: Uint8Array,
-    { nameservers }: DnsClient,
+    { nameservers, container }: DnsClient,
     transport: "udp" | "tcp",
   ): Promise<Uint8Array> {
     if (!this.#forwardSlots.take(client)) {
@@ -239,16 +297,17 @@ export class NameServer {
       throw new OperationalError("resourceExhausted", text);
     }
     try {
-      return await this.#deps.forwarder.ask(message, nameservers, transport, this.#lifetime.signal);
+      const { signal } = this.#lifetime;
+      return await this.#deps.forwarder.ask(message, nameservers, transport, signal, container);
     } finally {
       this.#forwardSlots.release(client);
     }
   }
 
-  #recordsFor(query: Query, { networkIds }: DnsClient): readonly DnsRecord[] | undefined {
+  #recordsFor(query: Query, { networkIds, stack }: DnsClient): readonly DnsRecord[] | undefined {
     if (query.recordClass !== 1) return undefined;
     this.#rotation = (this.#rotation + 1) % 0x10000;
-    return answerFrom(this.#deps.names(), networkIds, query, this.#rotation);
+    return answerFrom(this.#deps.names(), networkIds, query, this.#rotation, stack);
   }
 }
 

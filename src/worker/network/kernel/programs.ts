@@ -19,7 +19,7 @@ export type Run = (
 
 const TIMEOUT_MS = 10_000;
 /** Fixed, so that finding system tools does not depend on the daemon's environment. */
-const PATH = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
+export const PATH = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
 
 /** Runs host programs, killing any that exceeds `TIMEOUT_MS`. */
 export function realPrograms(clock: Clock): Run {

@@ -73,27 +73,29 @@ export class ContainerWaits {
     if (find() === undefined) finder.refreshAll();
     await this.briefly(() => find() !== undefined, signal);
     const container = find();
+    const networkIds =
+      container?.places.map((each) => each.networkId) ?? names.networksOf(networkId, address);
+    const isInternal = [networkId, ...networkIds].every((id) => names.isInternal(id));
     return {
-      networkIds:
-        container?.places.map((each) => each.networkId) ?? names.networksOf(networkId, address),
+      networkIds: names.inSearchOrder(networkIds),
       nameservers: container?.nameservers ?? [],
+      ...(container && { container, stack: container.stack }),
+      isInternal: isInternal && container?.hasLocalUplink !== true,
     };
   }
 
   /** Resolves links, names on local networks, and names of tasks that have only just started. */
   async resolveFor(
-    { places, links, localNetworks = [] }: AttachedContainer,
+    { places, links, stack, localNetworks = [] }: AttachedContainer,
     query: string,
     signal: AbortSignal,
   ): Promise<readonly string[] | undefined> {
     const { names, engine } = this.#deps;
     const alias = query.toLowerCase();
     const name = links?.find((each) => each.alias === alias)?.name ?? alias;
+    const networkIds = names.inSearchOrder(places.map(({ networkId }) => networkId));
     const find = (): readonly string[] | undefined =>
-      names.find(
-        places.map(({ networkId }) => networkId),
-        name,
-      )?.addresses;
+      names.find(networkIds, name, stack)?.addresses;
     // A task may look up its own service before the managers know that it runs.
     await this.briefly(() => find()?.length !== 0, signal, this.#lastStartMs);
     return find() ?? engine.localNames?.resolve(localNetworks, name, signal);

@@ -3,6 +3,7 @@ import type { Entropy } from "../../../system/entropy.ts";
 import type { Log } from "../../../system/log.ts";
 import type { EngineNetworks } from "../../engine/engine-networks.ts";
 import type { ProxiedPort } from "../../overlay/balancers.ts";
+import type { DnsListener } from "../../overlay/dns/dns-redirect.ts";
 import type { NetworkPlan } from "../../overlay/network-plan.ts";
 import type { Kernel } from "../kernel/kernel.ts";
 import type { Probe } from "../network-probe.ts";
@@ -21,6 +22,8 @@ export interface NodeNetworksDeps {
    * by network id.
    */
   readonly onNetworks: (networks: readonly NetworkPlan[]) => Promise<ReadonlyMap<string, string>>;
+  /** Returns the DNS server's sockets, to which port 53 of the gateways is translated. */
+  readonly dnsListeners?: (() => readonly DnsListener[]) | undefined;
   /** Returns true if the host has an IPv6 address of its own. If absent, it has none. */
   readonly hasIpv6?: () => boolean;
   /** If absent, network checks skip the reachability tests. */

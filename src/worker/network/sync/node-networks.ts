@@ -10,6 +10,7 @@ import { OverlayPlan } from "../../overlay/overlay-plan.ts";
 import { ConntrackCleaner } from "./conntrack-cleaner.ts";
 import { ContainerFinder } from "./container-finder.ts";
 import { MeshSync, type MeshPlan } from "./mesh-sync.ts";
+import { DnsSync } from "../dns/dns-sync.ts";
 import { PendingNames } from "../dns/pending-names.ts";
 import { checkNetwork } from "../network-check.ts";
 import type { DnsClient } from "../dns/name-server.ts";
@@ -54,6 +55,7 @@ export class NodeNetworks {
   readonly #repairs: Repairs;
   readonly #rules: RulesSync;
   readonly #mesh: MeshSync;
+  readonly #dns: DnsSync;
   readonly #ports: PublishedPorts;
   readonly #conntrack: ConntrackCleaner;
   readonly #resetter: ConnectionResetter;
@@ -104,6 +106,7 @@ export class NodeNetworks {
       onConflictsChanged: wake,
     });
     this.#mesh = new MeshSync(kernel, this.#repairs, this.#log, nodeId);
+    this.#dns = new DnsSync({ ...deps, log: this.#log }, this.#repairs);
     this.#finder = new ContainerFinder({ engine, clock, log: this.#log, onFound: wake });
     const [condition, finder, rules] = [this.#condition, this.#finder, this.#rules];
     this.#waits = new ContainerWaits({ ...deps, condition, finder, rules, names: this.names });
@@ -269,16 +272,7 @@ export class NodeNetworks {
 
   /** Removes all networks, interfaces and rules after this node has left the swarm. */
   async clear(signal: AbortSignal): Promise<void> {
-    const { engine } = this.#deps;
-    for (const { containerId, pid, resolver, localNetworks } of await engine.containers(signal)) {
-      if ((resolver ?? localNetworks) === undefined) continue; // A task's container.
-      await this.#rules.endRedirect(pid, signal);
-      await engine.endpoints
-        ?.restoreResolver(containerId, signal)
-        .catch((error: unknown) =>
-          this.#log.warn("cannot restore nameservers", { containerId, reason: messageOf(error) }),
-        );
-    }
+    await this.#dns.clear(this.#rules, signal);
     await this.#links.clear(signal);
     this.#mesh.invalidate();
     await this.#mesh.apply(new OverlayPlan(this.#deps.nodeId), [], signal);
@@ -327,7 +321,7 @@ export class NodeNetworks {
     await this.#links.mtus.apply(this.#rules, signal);
     await this.#rules.apply(this.#plan, pending.balancers, signal);
     this.#pending = new PendingChanges();
-    const unserved = await this.#deps.onNetworks([...this.#links.up.values()]);
+    const unserved = await this.#dns.serve([...this.#links.up.values()], signal);
     this.#served = new Set(this.#links.up.keys());
     this.#pendingNames.allApplied();
     // Acknowledge only once all containers are known: rules from before a restart may still route
@@ -351,6 +345,7 @@ export class NodeNetworks {
     if (clock.monotonicMs() < this.#resyncAtMs || !isIdle()) return;
     await this.#links.sync(new PendingChanges(), true, signal);
     await this.#links.mtus.apply(this.#rules, signal);
+    await this.#dns.check(signal);
     if (isIdle()) await this.#mesh.check(this.#meshPlan(), signal);
     if (!(await this.#rules.check(this.#plan, isIdle, signal))) return;
     this.#resyncAtMs = clock.monotonicMs() + RESYNC_INTERVAL_MS;

@@ -6,17 +6,19 @@ import type { NameResolution, OverlayNames } from "./overlay-names.ts";
 /**
  * Resolves a query on the client's networks. Returns undefined if the query must be forwarded, and
  * no records if the name exists but has none of this type. `rotation` selects the first record, for
- * round robin.
+ * round robin. `stack` is the client's.
  */
 export function answerFrom(
   names: OverlayNames,
   networkIds: readonly string[],
   { name, type }: Pick<Query, "name" | "type">,
   rotation: number,
+  stack?: string,
 ): readonly DnsRecord[] | undefined {
+  const find = (each: string): NameResolution | undefined => names.find(networkIds, each, stack);
   if (type === RecordType.PTR) return pointers(names, networkIds, name);
-  if (type === RecordType.SRV) return services(names, networkIds, name, rotation);
-  const resolution = names.find(networkIds, name);
+  if (type === RecordType.SRV) return services(find, name, rotation);
+  const resolution = find(name);
   if (resolution === undefined) return undefined;
   return addressRecords(resolution.addresses, { name, type }, rotation);
 }
@@ -48,13 +50,12 @@ function pointers(
 
 /** Resolves SRV names: `_80._tcp.web` for one port, or `web` for all known ports. */
 function services(
-  names: OverlayNames,
-  networkIds: readonly string[],
+  find: (name: string) => NameResolution | undefined,
   name: string,
   rotation: number,
 ): readonly DnsRecord[] | undefined {
   const [, port, rest] = /^_([^.]+)\._(?:tcp|udp|sctp)\.(.+)$/.exec(name) ?? [];
-  const resolution = names.find(networkIds, rest ?? name);
+  const resolution = find(rest ?? name);
   if (resolution === undefined) return undefined;
   const ports = portsOf(resolution, port);
   return rotated(resolution.targets, rotation).flatMap((target) =>

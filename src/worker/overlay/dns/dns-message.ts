@@ -33,7 +33,11 @@ export type DnsRecord =
       readonly port: number;
     };
 
+const REFUSED = 5;
 const HEADER_BYTES = 12;
+/** Size of an OPT record without options. */
+const OPT_BYTES = 11;
+const COOKIE_OPTION = 10;
 const MAX_NAME = 255;
 const MAX_LABEL = 63;
 const CLASS_INTERNET = 1;
@@ -121,6 +125,54 @@ export function writeRefusal(bytes: Uint8Array): Uint8Array | undefined {
   // Replying to a response could cause an endless loop.
   if (first === undefined || second === undefined || (third & 0x80) !== 0) return undefined;
   return Uint8Array.from([first, second, 0x80, ResponseCode.MALFORMED, 0, 0, 0, 0, 0, 0, 0, 0]);
+}
+
+/** True for SERVFAIL and REFUSED, after which a resolver tries its next nameserver. */
+export function isServerFailure(answer: Uint8Array): boolean {
+  const code = (answer[3] ?? 0) & 0xf;
+  return code === ResponseCode.FAILED || code === REFUSED;
+}
+
+/**
+ * Removes the EDNS cookie, which is meant for one hop and makes equal queries differ. Leaves a query
+ * with other records alone, because it may be signed. Source: RFC 7873, section 4.
+ */
+export function withoutCookie({ question, udpSize }: Query, message: Uint8Array): Uint8Array {
+  const view = new DataView(message.buffer, message.byteOffset, message.byteLength);
+  const records = view.getUint16(6) + view.getUint16(8) + view.getUint16(10);
+  const record = HEADER_BYTES + question.length;
+  if (udpSize === undefined || records !== 1 || message[record] !== 0) return message;
+  const options = record + OPT_BYTES;
+  if (options + view.getUint16(options - 2) !== message.length) return message;
+  for (let at = options; at + 4 <= message.length;) {
+    const end = at + 4 + view.getUint16(at + 2);
+    if (view.getUint16(at) === COOKIE_OPTION) {
+      const others = [...message.subarray(options, at), ...message.subarray(end)];
+      return Uint8Array.from([
+        ...message.subarray(0, options - 2),
+        ...u16(others.length),
+        ...others,
+      ]);
+    }
+    at = end;
+  }
+  return message;
+}
+
+/** Returns a key that is equal for queries that differ only in their id and the case of the name. */
+export function queryKey({ name, question }: Query, message: Uint8Array): string {
+  const afterName = HEADER_BYTES + question.length - 4;
+  return `${message.subarray(2, HEADER_BYTES).join()} ${message.subarray(afterName).join()} ${name}`;
+}
+
+/** Copies the response to a query with the same `queryKey`, and gives it this query's id and case. */
+export function answerTo(query: Query, response: Uint8Array): Uint8Array {
+  const answer = Uint8Array.from(response);
+  if (answer.length < HEADER_BYTES) return answer;
+  answer.set(u16(query.id));
+  if (readName(answer, HEADER_BYTES)?.name === query.name)
+    answer.set(query.question.subarray(0, -4), HEADER_BYTES);
+  return answer;
 }
 
 /** Returns the lowercased name and its end offset. Names in questions are never compressed. */

@@ -18,6 +18,16 @@ export interface NameResolution {
   readonly targets: readonly { readonly name: string; readonly addresses: readonly string[] }[];
 }
 
+/** The owners of a name on one network. */
+interface Match {
+  readonly networkId: string;
+  /** Without `tasks.` and the network's name. */
+  readonly name: string;
+  readonly isTaskList: boolean;
+  readonly services: readonly OverlayService[];
+  readonly endpoints: readonly OverlayEndpoint[];
+}
+
 const TASKS = "tasks.";
 
 /** Incrementally updated index of DNS names and addresses on all networks except ingress. */
@@ -78,6 +88,11 @@ export class OverlayNames {
     return [...networks].toSorted();
   }
 
+  /** True also for an unknown network. */
+  isInternal(networkId: string): boolean {
+    return this.#tables?.networks.get(networkId)?.internal ?? true;
+  }
+
   isServing(taskId: string): boolean {
     return [...this.#tasks.get(taskId)].some((key) => this.#tables?.endpoints.get(key)?.serving);
   }
@@ -88,16 +103,27 @@ export class OverlayNames {
     return [...owners].some((owner) => this.#endpointOf(owner)?.givenUp !== true);
   }
 
-  /** Resolves a name on the first network that has it. Returns undefined for an unknown name. */
-  find(networkIds: readonly string[], name: string): NameResolution | undefined {
+  /** Sorts networks by name, so that a name on several of them resolves alike on every node. */
+  inSearchOrder(networkIds: readonly string[]): readonly string[] {
+    const key = (id: string): string => `${this.#networkNames.get(id) ?? ""} ${id}`;
+    return networkIds.toSorted((left, right) => (key(left) < key(right) ? -1 : 1));
+  }
+
+  /**
+   * Resolves a name on the first network that has it, preferring services and then networks of `stack`.
+   * Returns undefined for an unknown name.
+   */
+  find(networkIds: readonly string[], name: string, stack?: string): NameResolution | undefined {
     const canonicalName = name.toLowerCase().replace(/\.$/, "");
-    for (const networkId of networkIds) {
-      const found =
-        this.#findOn(networkId, canonicalName) ??
-        this.#findOn(networkId, this.#withoutNetwork(networkId, canonicalName));
-      if (found) return found;
-    }
-    return undefined;
+    const matches = networkIds.flatMap(
+      (networkId) =>
+        this.#match(networkId, canonicalName) ??
+        this.#match(networkId, this.#withoutNetwork(networkId, canonicalName)) ??
+        [],
+    );
+    const rank = (match: Match): number => (stack ? this.#rank(match, stack) : 0);
+    const [best] = matches.toSorted((left, right) => rank(left) - rank(right));
+    return best && this.#resolve(best);
   }
 
   /** Returns the names of an address, each as `name.network`. */
@@ -124,44 +150,62 @@ export class OverlayNames {
     if (after) for (const name of scopedNames(after)) groups.add(name, owner);
   }
 
-  #findOn(networkId: string, name: string | undefined): NameResolution | undefined {
+  #match(networkId: string, name: string | undefined): Match | undefined {
     if (name === undefined || !this.#networkNames.has(networkId)) return undefined;
-    const owners = [...this.#names.get(`${networkId} ${name}`)].toSorted();
-    const services = owners.flatMap((owner) => this.#serviceOf(owner) ?? []);
-    const [service] = services;
-    if (service) {
-      const targets = this.#serving(services);
-      const { virtualAddresses } = service;
-      const own = virtualAddresses.map(bareAddress);
-      return {
-        addresses: own.length > 0 ? own : addressesOf(targets),
-        ports: service.ports,
-        targets,
-      };
-    }
-    if (owners.length > 0) {
-      const endpoints = owners.flatMap((owner) => this.#endpointOf(owner) ?? []);
-      const targets = targetsOf(withoutExcluded(endpoints, this.#excluded));
-      return { addresses: addressesOf(targets), ports: [], targets };
-    }
-    return name.startsWith(TASKS) ? this.#tasksOf(networkId, name.slice(TASKS.length)) : undefined;
+    const ownersOf = (each: string): readonly string[] =>
+      [...this.#names.get(`${networkId} ${each}`)].toSorted();
+    const owners = ownersOf(name);
+    const isTaskList = owners.length === 0 && name.startsWith(TASKS);
+    const shortName = isTaskList ? name.slice(TASKS.length) : name;
+    const services = (isTaskList ? ownersOf(shortName) : owners).flatMap(
+      (owner) => this.#serviceOf(owner) ?? [],
+    );
+    // Tasks carry their service's aliases, for which the service answers.
+    const endpoints = owners
+      .flatMap((owner) => this.#endpointOf(owner) ?? [])
+      .filter(({ serviceId }) => services.length === 0 || serviceId === "");
+    if (services.length + endpoints.length === 0) return undefined;
+    return { networkId, name: shortName, isTaskList, services, endpoints };
   }
 
-  #tasksOf(networkId: string, name: string): NameResolution | undefined {
-    const owners = this.#names.get(`${networkId} ${name}`);
-    const services = [...owners].flatMap((owner) => this.#serviceOf(owner) ?? []);
-    const [service] = services;
-    if (service === undefined) return undefined;
-    const targets = this.#serving(services);
-    return { addresses: addressesOf(targets), ports: service.ports, targets };
+  /**
+   * Lower is better. A stack's services and networks are named `STACK_NAME`. The exact name ranks first,
+   * because the prefix of the stack `shop` also fits the stack `shop_test`.
+   */
+  #rank({ networkId, name, services, endpoints }: Match, stack: string): number {
+    const prefix = `${stack.toLowerCase()}_`;
+    const owners = [
+      ...services.map((each) => each.name),
+      ...endpoints.map((each) => each.taskName),
+    ];
+    const names = owners.map((each) => each.toLowerCase());
+    if (names.includes(prefix + name)) return 0;
+    if (names.some((each) => each.startsWith(prefix))) return 1;
+    return this.#networkNames.get(networkId)?.startsWith(prefix) === true ? 2 : 3;
   }
 
-  #serving(services: readonly OverlayService[]): NameResolution["targets"] {
-    return services.flatMap((service) => {
-      const keys = this.#members.get(`${service.networkId} ${serviceKey(service)}`);
-      const endpoints = [...keys].flatMap((key) => this.#tables?.endpoints.get(key) ?? []);
-      return targetsOf(withoutExcluded(endpoints, this.#excluded));
-    });
+  /** Returns all owners that serve. If none does, the virtual addresses refuse connections. */
+  #resolve({ isTaskList, services, endpoints }: Match): NameResolution {
+    const containers = targetsOf(withoutExcluded(endpoints, this.#excluded));
+    const all = services.map((service) => ({ service, tasks: this.#serving(service) }));
+    const serving = all.filter(({ tasks }) => tasks.length > 0);
+    const chosen = serving.length + containers.length > 0 ? serving : all;
+    const addresses = chosen.flatMap(({ service, tasks }) =>
+      isTaskList || service.virtualAddresses.length === 0
+        ? addressesOf(tasks)
+        : serviceAddresses(service),
+    );
+    return {
+      addresses: [...addresses, ...addressesOf(containers)],
+      ports: chosen.flatMap(({ service }) => service.ports),
+      targets: [...serving.flatMap(({ tasks }) => tasks), ...containers],
+    };
+  }
+
+  #serving(service: OverlayService): NameResolution["targets"] {
+    const keys = this.#members.get(`${service.networkId} ${serviceKey(service)}`);
+    const endpoints = [...keys].flatMap((key) => this.#tables?.endpoints.get(key) ?? []);
+    return targetsOf(withoutExcluded(endpoints, this.#excluded));
   }
 
   #withoutNetwork(networkId: string, name: string): string | undefined {

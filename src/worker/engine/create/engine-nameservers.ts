@@ -1,0 +1,71 @@
+import { readdir, readFile, readlink } from "node:fs/promises";
+import { isAbsolute } from "node:path";
+import { parseIpAddress } from "../../../model/ip-address.ts";
+import { unlessExhausted } from "../exhaustion.ts";
+import { JsonView } from "../json-view.ts";
+
+const DEFAULT_CONFIG = "/etc/docker/daemon.json";
+const DEFAULT_DATA_ROOT = "/var/lib/docker";
+
+/**
+ * Returns the engine's default nameservers, from its `--dns` flags or its configuration file. The API
+ * does not report them, so this finds the `dockerd` process in this network namespace. If there are
+ * several, `dataRoot` selects one. Returns an empty list if none is found.
+ */
+export async function readEngineNameservers(
+  dataRoot: () => Promise<string>,
+  proc = "/proc",
+): Promise<readonly string[]> {
+  const namespaceOf = (pid: string): Promise<string> =>
+    readlink(`${proc}/${pid}/ns/net`).catch(unlessExhausted(""));
+  const own = await namespaceOf("self");
+  const engines: EngineSettings[] = [];
+  for (const pid of await readdir(proc)) {
+    if (!/^\d+$/.test(pid) || (await namespaceOf(pid)) !== own) continue;
+    if (!(await readText(`${proc}/${pid}/comm`)).startsWith("dockerd")) continue;
+    // Any user can name a process `dockerd`.
+    if (!/^Uid:\t0\t/m.test(await readText(`${proc}/${pid}/status`))) continue;
+    engines.push(await settingsOf(`${proc}/${pid}`));
+  }
+  if (engines.length <= 1) return engines[0]?.nameservers ?? [];
+  // With `userns-remap`, the engine reports a subdirectory.
+  const root = `${await dataRoot()}/`;
+  return engines.find((each) => root.startsWith(`${each.dataRoot}/`))?.nameservers ?? [];
+}
+
+interface EngineSettings {
+  readonly nameservers: readonly string[];
+  readonly dataRoot: string;
+}
+
+/** The engine refuses to start if a setting is both a flag and in the file. */
+async function settingsOf(process: string): Promise<EngineSettings> {
+  const args = (await readText(`${process}/cmdline`)).split("\0");
+  const flag = (name: string): readonly string[] =>
+    args.flatMap((arg, at) => {
+      if (arg.startsWith(`--${name}=`)) return arg.slice(name.length + 3);
+      return args[at - 1] === `--${name}` ? arg : [];
+    });
+  const path = flag("config-file").at(-1) ?? DEFAULT_CONFIG;
+  const config = await readConfig(`${process}/${isAbsolute(path) ? "root" : "cwd/"}${path}`);
+  const configured = config.at("dns").items();
+  const nameservers = [...flag("dns"), ...configured.map((each) => each.text())]
+    .flatMap((each) => each.split(","))
+    .filter((each) => parseIpAddress(each) !== undefined);
+  const dataRoot = flag("data-root").at(-1) ?? (config.at("data-root").text() || DEFAULT_DATA_ROOT);
+  return { nameservers, dataRoot: dataRoot.replace(/\/+$/, "") };
+}
+
+/** The file is optional, and may have been edited since the engine read it. */
+async function readConfig(path: string): Promise<JsonView> {
+  const text = await readText(path);
+  try {
+    return new JsonView(JSON.parse(text.trim()));
+  } catch {
+    return new JsonView(undefined);
+  }
+}
+
+function readText(path: string): Promise<string> {
+  return readFile(path, "utf8").catch(unlessExhausted(""));
+}

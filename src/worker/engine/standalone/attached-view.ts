@@ -1,0 +1,88 @@
+import { STACK_LABEL } from "../../../model/labels/stack-labels.ts";
+import { bareAddress, hardwareAddress, isIpv6 } from "../../overlay/addresses.ts";
+import { OWNER_LABEL } from "../docker/container-config.ts";
+import { ENGINE_RESOLVER, NAMESERVERS_LABEL } from "../docker/joined-networks.ts";
+import type { AttachedContainer } from "../engine-networks.ts";
+import type { JsonView } from "../json-view.ts";
+
+/** Reads a container's inspection. `ids` maps swarm network ids to the engine's. */
+export function attachedOf(
+  json: JsonView,
+  ids: ReadonlyMap<string, string>,
+): AttachedContainer | undefined {
+  const pid = json.at("State", "Pid").number();
+  const byEngineId = new Map(
+    json
+      .at("NetworkSettings", "Networks")
+      .entries()
+      .map(([, each]) => [each.at("NetworkID").text(), each]),
+  );
+  const places = [...ids].flatMap(([networkId, engineId]) => {
+    const endpoint = byEngineId.get(engineId);
+    if (!endpoint) return [];
+    const addresses = [endpoint.at("IPAddress").text(), endpoint.at("GlobalIPv6Address").text()];
+    const place = { networkId, addresses: addresses.filter((each) => each !== "") };
+    const mac = endpoint.at("MacAddress").text();
+    const isExpected = mac === "" || mac === hardwareAddress(place.addresses);
+    return [isExpected ? place : { ...place, randomMac: mac }];
+  });
+  if (pid === 0 || places.length === 0) return undefined;
+  const labelValues = json.at("Config", "Labels", NAMESERVERS_LABEL).text().split(",");
+  const nameservers = labelValues.filter((each) => each !== "");
+  const stack = json.at("Config", "Labels", STACK_LABEL).text();
+  const container = {
+    containerId: json.at("Id").text(),
+    pid,
+    places,
+    nameservers,
+    ...(stack !== "" && { stack }),
+  };
+  if (json.at("Config", "Labels", OWNER_LABEL).exists) return container;
+  return { ...container, ...standaloneDns(json, new Set(ids.values())) };
+}
+
+function standaloneDns(
+  json: JsonView,
+  overlayIds: ReadonlySet<string>,
+): Pick<AttachedContainer, "nameservers" | "localNetworks" | "links" | "resolver"> {
+  // The default bridge has no DNS names.
+  const endpoints = json
+    .at("NetworkSettings", "Networks")
+    .entries()
+    .flatMap(([name, each]) => (name === "bridge" ? [] : each));
+  const links = endpoints
+    .flatMap((each) => each.at("Links").items())
+    .map((link) => {
+      const [name = "", alias = name] = link.text().toLowerCase().split(":");
+      return { name, alias };
+    });
+  return {
+    nameservers: json
+      .at("HostConfig", "Dns")
+      .items()
+      .map((each) => each.text()),
+    localNetworks: endpoints
+      .map((each) => each.at("NetworkID").text())
+      .filter((id) => !overlayIds.has(id)),
+    links,
+    resolver: overlayGateways(json, overlayIds).find((each) => each !== "" && !isIpv6(each)),
+  };
+}
+
+/** Omits the nameservers that lead back to this node's DNS server. */
+export function withoutLoops(
+  nameservers: readonly string[],
+  json: JsonView,
+  ids: ReadonlyMap<string, string>,
+): readonly string[] {
+  const loops = [ENGINE_RESOLVER, ...overlayGateways(json, new Set(ids.values()))];
+  return nameservers.filter((each) => !loops.includes(bareAddress(each)));
+}
+
+function overlayGateways(json: JsonView, overlayIds: ReadonlySet<string>): readonly string[] {
+  return json
+    .at("NetworkSettings", "Networks")
+    .entries()
+    .filter(([, each]) => overlayIds.has(each.at("NetworkID").text()))
+    .flatMap(([, each]) => [each.at("Gateway").text(), each.at("IPv6Gateway").text()]);
+}

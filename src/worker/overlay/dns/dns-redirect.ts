@@ -1,0 +1,60 @@
+import { isIpv6 } from "../addresses.ts";
+
+/** The socket that serves port 53 of one gateway address. */
+export interface DnsListener {
+  readonly bridge: string;
+  readonly address: string;
+  readonly port: number;
+}
+
+/**
+ * Ports of the DNS server, in order of preference. Port 53 stays free for the host's own resolver and
+ * for services. These are unassigned by IANA, and only root can bind them while the daemon is down.
+ */
+export const LISTEN_PORTS: readonly number[] = [291, 292, 293, 294, 295, 296, 297, 298];
+
+const TRANSPORT = "meta l4proto { tcp, udp }";
+
+export function dnsTable(nodeId: string): string {
+  return `inet skein_dns_${nodeId.slice(0, 12)}`;
+}
+
+/**
+ * Returns the contents of a table that translates port 53 of each gateway to its listener, before the
+ * routing mesh (priority -105) or the engine can capture the query.
+ *
+ * A listener accepts queries only from its own bridge and from the host, because the receiving
+ * address decides which names and upstream servers an unknown client gets.
+ *
+ * Each port has its own conntrack zone. Otherwise a client that keeps one UDP socket, such as nginx,
+ * would keep an entry from before these rules alive and never reach the listener.
+ */
+export function dnsRedirectRules(
+  table: string,
+  listeners: readonly DnsListener[],
+): readonly string[] {
+  if (listeners.length === 0) return [];
+  const ports = [...new Set(listeners.map(({ port }) => port))].join(", ");
+  return [
+    ...["zones", "redirects", "guards"].map((chain) => `add chain ${table} ${chain}`),
+    ...["prerouting", "output"].flatMap((hook) => [
+      `add chain ${table} early_${hook} { type filter hook ${hook} priority -300; }`,
+      `add rule ${table} early_${hook} ${TRANSPORT} th dport 53 jump zones`,
+      `add chain ${table} ${hook} { type nat hook ${hook} priority -110; }`,
+      `add rule ${table} ${hook} ${TRANSPORT} th dport 53 jump redirects`,
+    ]),
+    `add chain ${table} input { type filter hook input priority -5; }`,
+    `add rule ${table} input iifname != "lo" ${TRANSPORT} th dport { ${ports} } jump guards`,
+    ...listeners.flatMap(rulesOf).map((rule) => `add rule ${table} ${rule}`),
+  ];
+}
+
+function rulesOf({ bridge, address, port }: DnsListener): readonly string[] {
+  const [ip, host] = isIpv6(address) ? ["ip6", `[${address}]`] : ["ip", address];
+  const toGateway = `${ip} daddr ${address} ${TRANSPORT}`;
+  return [
+    `zones ${toGateway} ct original zone set ${port}`,
+    `redirects ${toGateway} dnat ${ip} to ${host}:${port}`,
+    `guards ${toGateway} th dport ${port} iifname != "${bridge}" drop`,
+  ];
+}
