@@ -8,6 +8,7 @@ import {
   SKEIN_ONLY,
 } from "./attach/rows.ts";
 import { runRows, type Side } from "./attach/script.ts";
+import { provideFirewalls } from "./firewall/packages.ts";
 import { rigTests } from "./rig/guard.ts";
 import type { Host } from "./rig/host.ts";
 import { DEFAULT_ENGINE_TITLE, composeProgram } from "./rig/newer-engine.ts";
@@ -22,18 +23,19 @@ async function dockerSwarm(host: Host, worker: Host): Promise<Side> {
   return { host, manager: host.socketPath, worker: worker.socketPath };
 }
 
-/** Sets ufw's default policies and a catch-all rule, and restarts the engine without its own rules. */
+/** Enables ufw, and restarts the engine without its own rules. */
 async function restartBehindFirewall(host: Host): Promise<void> {
   await host.stopEngine();
-  const rules = [
-    "-F",
-    "-A INPUT -i eth0 -j ACCEPT",
-    "-A INPUT -i lo -j ACCEPT",
-    "-P INPUT DROP",
-    "-P FORWARD DROP",
-    "-A FORWARD -j REJECT",
+  await provideFirewalls(host);
+  const commands = [
+    "iptables -F",
+    "ufw allow in on eth0",
+    "ufw default reject routed",
+    "ufw --force enable",
+    // The rows use ping, which ufw would forward even without Skein's rules.
+    "iptables -D ufw-before-forward -p icmp --icmp-type echo-request -j ACCEPT",
   ];
-  for (const rule of rules) await host.exec(["iptables", ...rule.split(" ")]);
+  for (const command of commands) await host.exec(command.split(" "));
   await host.startEngine([], ["--iptables=false"]);
 }
 

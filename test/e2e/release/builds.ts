@@ -5,7 +5,13 @@ import { run } from "../rig/shell.ts";
 import { HOME } from "../rig/slots.ts";
 import { BUILD_TIMEOUT } from "./fresh-root.ts";
 
-const FIRST_RELEASE = "1659a7a";
+/** Build commands of the released commits. */
+const RELEASES = {
+  "1659a7a": "npm ci; npx tsc --noCheck",
+  "9667c15": "npm ci --ignore-scripts; npx tsc --noCheck; npm run bundle",
+};
+export type Release = keyof typeof RELEASES;
+export const RELEASED = Object.keys(RELEASES) as readonly Release[];
 
 /** Commit under test. Uncommitted changes are not packaged. */
 export const COMMIT = await run([
@@ -31,8 +37,8 @@ export async function releaseFile(suffix: string): Promise<string> {
   return join(dist, name);
 }
 
-export function firstReleaseClone(): Promise<string> {
-  return builtClone(FIRST_RELEASE, "npm ci; npx tsc --noCheck");
+export function releasedClone(release: Release): Promise<string> {
+  return builtClone(release, RELEASES[release]);
 }
 
 /** Runs `script` in a clone at `commit`, and caches the result. */

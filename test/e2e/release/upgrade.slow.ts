@@ -7,15 +7,19 @@ import { Cluster } from "../skein/cluster.ts";
 import { UNIT_NICENESS, builtIn, type Daemon } from "../skein/daemon.ts";
 import { Load } from "../skein/load.ts";
 import { programService } from "../skein/programs.ts";
-import { COMMIT, firstReleaseClone, releaseFile } from "./builds.ts";
+import { COMMIT, RELEASED, releaseFile, releasedClone } from "./builds.ts";
 import { commitsIn } from "./first-service.ts";
 
 const rigTest = await rigTests();
 
 const RATE = 100;
+/** Rate of each load that a task sends. */
+const TASK_RATE = 20;
 const NODES = 5;
 /** Engines that do not answer until their daemon has a session again, as on a very busy host. */
 const FROZEN_ENGINES = [3, 5];
+/** Hosts whose tasks call the service. Lookups pass through the engine, so those are never frozen. */
+const CALLERS = { "virtual IP": [1, 3, 5], name: [2, 4] };
 
 /**
  * Command prefix that applies the unit's `CPUWeight`. Each daemon of the rig has its own session, and
@@ -34,12 +38,16 @@ const UNIT_WEIGHT = [
  */
 const ORDERS = { "managers first": [2, 3, 1, 4, 5], "workers first": [5, 4, 3, 2, 1] };
 
-for (const [name, order] of Object.entries(ORDERS)) {
+const UPGRADES = RELEASED.flatMap((release) =>
+  Object.entries(ORDERS).map(([name, order]) => ({ release, name, order })),
+);
+
+for (const { release, name, order } of UPGRADES) {
   rigTest(
-    `rolling upgrade from the first release, ${name}: no request fails and no task moves`,
+    `rolling upgrade from ${release}, ${name}: no request fails and no task moves`,
     async (t) => {
       const archive = await releaseFile("x64.tar.gz");
-      const released = builtIn(await firstReleaseClone());
+      const released = builtIn(await releasedClone(release));
       const installation = { ...released, skeind: [...UNIT_WEIGHT, ...released.skeind] };
       await using cluster = await Cluster.up(
         { hosts: NODES },
@@ -50,7 +58,10 @@ for (const [name, order] of Object.entries(ORDERS)) {
       const targets = await startWebService(cluster);
       const before = await placement(cluster);
 
+      t.is((await meshAccepts(cluster)).length, NODES);
+
       using load = Load.begin({ rate: RATE, targets });
+      using taskLoads = await startTaskLoads(cluster);
       for (const number of order) {
         const daemon = cluster.daemon(number);
         daemon.installation = {
@@ -64,9 +75,23 @@ for (const [name, order] of Object.entries(ORDERS)) {
         await load.untilMore(RATE);
       }
 
-      const { count, seconds, failures } = await load.end();
-      t.log(`${count} requests, ${Math.round(count / seconds)}/s, ${failures.length} failed`);
-      t.deepEqual(failures, []);
+      await until(
+        "DOCKER-USER has no ACCEPT",
+        async () => (await meshAccepts(cluster)).length === 0,
+      );
+      await until("the network check passes", async () => {
+        return (await cluster.daemon(1).skein("network", "check")).code === 0;
+      });
+      await load.untilMore(RATE);
+
+      const failed = [];
+      for (const [path, each] of [["mesh", load] as const, ...taskLoads.byPath]) {
+        const { count, seconds, slowestMs, failures } = await each.end();
+        const pace = `${Math.round(count / seconds)}/s, slowest ${Math.round(slowestMs)} ms`;
+        t.log(`${path}: ${count} requests, ${pace}, ${failures.length} failed`);
+        failed.push(...failures.map((failure) => ({ path, ...failure })));
+      }
+      t.deepEqual(failed, []);
     },
   );
 }
@@ -91,10 +116,38 @@ async function restart(daemon: Daemon, isEngineFrozen: boolean): Promise<string>
   return `${daemon.name}: answered ${answerMs} ms after its start, had a session ${sessionTimes()[earlier]! - stopMs} ms after SIGTERM`;
 }
 
+/** Sends requests from inside the service's own containers, which keep running. */
+async function startTaskLoads(
+  cluster: Cluster,
+): Promise<Disposable & { readonly byPath: ReadonlyMap<string, Load> }> {
+  const byPath = new Map<string, Load>();
+  for (const [kind, numbers] of Object.entries(CALLERS)) {
+    for (const daemon of numbers.map((number) => cluster.daemon(number))) {
+      const [id = ""] = await cluster.containersOn(daemon, "web");
+      const pid = Number(await daemon.host.docker("inspect", "--format", "{{.State.Pid}}", id));
+      const lookup = await daemon.host.docker("exec", id, "nslookup", "-type=a", "web.");
+      const [, virtualIp = ""] = /Name:.*\s+Address: (\S+)/.exec(lookup) ?? [];
+      const targets = [`${kind === "name" ? "web" : virtualIp}:8080`];
+      const load = Load.begin({ rate: TASK_RATE, targets, nameserver: "127.0.0.11", pid });
+      byPath.set(`${kind} from ${daemon.name}`, load);
+    }
+  }
+  await Promise.all([...byPath.values()].map((load) => load.untilMore(TASK_RATE)));
+  return { byPath, [Symbol.dispose]: () => byPath.forEach((load) => load[Symbol.dispose]()) };
+}
+
+/** Lists the rules with which earlier releases bypassed the operator's rules in DOCKER-USER. */
+async function meshAccepts(cluster: Cluster): Promise<readonly string[]> {
+  const listings = cluster.daemons.map(({ host }) => host.exec(["iptables", "-S", "DOCKER-USER"]));
+  return (await Promise.all(listings)).flatMap((listing) => listing.match(/.*-j ACCEPT/g) ?? []);
+}
+
 /** Returns the service's address on each node. */
 async function startWebService(cluster: Cluster): Promise<string[]> {
   const manager = cluster.daemon(1);
-  const options = ["--name", "web", "--replicas", String(NODES), "--publish", "8000:8080"];
+  await manager.must("network", "create", "back");
+  const networks = ["--network", "back", "--publish", "8000:8080"];
+  const options = ["--name", "web", "--replicas", String(NODES), ...networks];
   await manager.must("service", "create", "--detach", ...programService("named-server", options));
   await cluster.untilRunning(manager, "web", NODES);
   const targets = cluster.daemons.map(({ host }) => `${host.address}:8000`);
