@@ -37,17 +37,22 @@ export interface TestNetwork {
   readonly encrypted?: boolean;
 }
 
+type Rewrite = (argv: readonly string[]) => readonly string[];
+
 /** A worker's engine and networks on one host. The test supplies the manager's updates. */
 export class OverlayWorker {
   readonly host: Host;
   readonly nodeId: string;
   readonly engine: DockerEngine;
-  readonly networks: NodeNetworks;
-  readonly #controller = new AbortController();
-  readonly #running: Promise<void>;
+  networks: NodeNetworks;
+  /** Local address of the tunnels. */
+  address: string;
+  #controller = new AbortController();
+  #running: Promise<void>;
 
   constructor(host: Host) {
     this.host = host;
+    this.address = host.address;
     this.nodeId = `node${host.name}`;
     this.engine = new DockerEngine({
       socketPath: host.socketPath,
@@ -57,18 +62,32 @@ export class OverlayWorker {
       log: silent,
       onStarted: (id, signal) => this.networks.started(id, signal),
     });
-    this.networks = new NodeNetworks({
+    [this.networks, this.#running] = this.#startSync((argv) => argv);
+  }
+
+  /** Restarts the sync like a new daemon. `rewrite` may replace the programs that it runs. */
+  async restartSync(rewrite: Rewrite = (argv) => argv): Promise<void> {
+    await this.stopSync();
+    this.#controller = new AbortController();
+    [this.networks, this.#running] = this.#startSync(rewrite);
+  }
+
+  #startSync(rewrite: Rewrite): [NodeNetworks, Promise<void>] {
+    const { host } = this;
+    const networks = new NodeNetworks({
       // Runs programs in the host's namespaces. The PID namespace is shared, so PIDs stay valid.
-      kernel: new HostKernel(async (argv, input) => attempt(await host.inside(argv), { input })),
+      kernel: new HostKernel(async (argv, input) =>
+        attempt(await host.inside(rewrite(argv)), { input }),
+      ),
       engine: this.engine.networks,
       clock: realClock,
       entropy: realEntropy,
       log: silent,
       nodeId: this.nodeId,
-      nodeAddress: () => host.address,
+      nodeAddress: () => this.address,
       onNetworks: async () => new Map(),
     });
-    this.#running = this.networks.run(this.#controller.signal);
+    return [networks, networks.run(this.#controller.signal)];
   }
 
   async run(task: Task): Promise<void> {
@@ -170,7 +189,7 @@ export class OverlayCluster {
           taskName: taskName(task),
           serviceId: service,
           nodeId: worker.nodeId,
-          nodeAddress: worker.host.address,
+          nodeAddress: worker.address,
           addresses: [addressOn(net)],
           serving: true,
         }),
@@ -217,7 +236,7 @@ export class OverlayCluster {
           makeOverlayPeer({
             networkId: net.id,
             nodeId: other.nodeId,
-            nodeAddress: other.host.address,
+            nodeAddress: other.address,
             gateways: [gatewayOf(net, other)],
             publicKey: net.encrypted === true ? (this.#keys.get(other) ?? "") : "",
           }),

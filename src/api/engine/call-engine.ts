@@ -15,13 +15,13 @@ export interface EngineRequest {
 
 export interface EngineResponse {
   readonly status: number;
-  /** Parsed body; undefined if it is empty or not JSON. */
+  /** Parsed body; undefined if it is empty. */
   readonly value: unknown;
 }
 
 /**
  * Sends a request and buffers the response. Throws the engine's errors as `ApiError`, or 503 if the
- * engine is unreachable.
+ * engine is unreachable, or 502 if its response is not JSON.
  */
 export async function callEngine(
   engine: EngineTransport,
@@ -47,6 +47,11 @@ export async function callEngine(
   const status = response.statusCode ?? 500;
   const value = valueOf(responseText);
   if (status >= 400) throw new ApiError(status, messageIn(value) ?? responseText.trim());
+  if (value === undefined && responseText.trim() !== "")
+    throw new ApiError(
+      502,
+      `Cannot understand the Docker Engine of ${engine.owner}: its response is not valid JSON`,
+    );
   return { status, value };
 }
 

@@ -9,6 +9,7 @@ import type {
 import { balancerOf, meshServiceOf, type Balancer, type MeshService } from "./balancers.ts";
 import { deadEndpoints } from "./failures/dead-endpoints.ts";
 import { withoutExcluded } from "./failures/excluded-nodes.ts";
+import { UsedAddresses } from "./firewall/used-addresses.ts";
 import { planNetwork, type NetworkPlan } from "./network-plan.ts";
 import { OverlayNames } from "./dns/overlay-names.ts";
 import { OverlayTables, serviceKey, type Difference, type Differences } from "./overlay-tables.ts";
@@ -41,6 +42,7 @@ export interface PlanChange {
  */
 export class OverlayPlan {
   readonly names: OverlayNames;
+  readonly addresses = new UsedAddresses();
   readonly #nodeId: string;
   readonly #tables = new OverlayTables();
   readonly #networks = new Map<string, NetworkPlan>();
@@ -136,6 +138,7 @@ export class OverlayPlan {
     this.#claimEntries(differences, changedNetworks);
     const services = this.#touchedServices(differences, changedNetworks);
     this.names.apply(this.#tables, differences);
+    this.addresses.apply(differences);
     const dead = deadEndpoints(differences.endpoints);
     const meshPeers = differences.peers.some(
       ({ before, after }) => this.#networks.get((before ?? after)?.networkId ?? "")?.ingress,

@@ -14,9 +14,17 @@ export interface VitalAddress {
 }
 
 export interface HostRoute {
-  /** In CIDR notation. */
+  /** In CIDR notation; a default route is 0.0.0.0/0 or ::/0. */
   readonly subnet: string;
   readonly device: string;
+  readonly gateway?: string | undefined;
+  /** Undefined for the main table. */
+  readonly table?: string | undefined;
+  readonly metric?: number | undefined;
+  /** Preferred source address. */
+  readonly source?: string | undefined;
+  /** True if the gateway is on the device's link, whatever its address. */
+  readonly isOnLink?: boolean | undefined;
 }
 
 /** Addresses and routes that an overlay subnet can conflict with. Invalid entries are ignored. */

@@ -18,6 +18,7 @@ const LIST_COMMANDS: readonly (readonly string[])[] = [
   ["sh", "-c", "ip -br link | cut -d' ' -f1"],
   ["ip", "-br", "-4", "address"],
   ["ip", "route", "show", "table", "all", "type", "unicast"],
+  ["ip", "rule"],
   ["ip", "neigh", "show", "nud", "permanent"],
   ["sh", "-c", "bridge fdb show | grep ' dst '"],
   ["nft", "list", "ruleset"],

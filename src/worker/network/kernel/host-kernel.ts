@@ -5,6 +5,7 @@ import { isIpv6 } from "../../overlay/addresses.ts";
 import type { EntryChange, TunnelEntry } from "../../overlay/tunnel-entries.ts";
 import { changeEntries, listEntries } from "../links/host-entries.ts";
 import { HostLinks } from "../links/host-links.ts";
+import { HostPolicy } from "../links/host-policy.ts";
 import { listingOf } from "../links/listing.ts";
 import { parseRoutes } from "./host-routes.ts";
 import { checkKernel, checkPrograms } from "./host-support.ts";
@@ -14,6 +15,7 @@ import type {
   Kernel,
   Link,
   NetworkNamespace,
+  PolicyRouting,
   Route,
   TunnelSpec,
   WireGuard,
@@ -38,6 +40,7 @@ const DEFAULT_MTU = 1500;
 /** Configures the host's kernel through iproute2, nftables and util-linux. */
 export class HostKernel extends HostRules implements Kernel {
   readonly wireGuard: WireGuard;
+  readonly policy: PolicyRouting;
   readonly #run: Run;
   readonly #links: HostLinks;
 
@@ -45,6 +48,7 @@ export class HostKernel extends HostRules implements Kernel {
     super(run);
     this.#run = run;
     this.#links = new HostLinks(run);
+    this.policy = new HostPolicy(run);
     this.wireGuard = new HostWireGuard(run);
   }
 

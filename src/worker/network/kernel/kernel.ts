@@ -2,6 +2,8 @@ import type { WireGuardPeer } from "../../overlay/wireguard-plan.ts";
 import type { EntryChange, TunnelEntry } from "../../overlay/tunnel-entries.ts";
 import type { ProbeTarget } from "../../overlay/failures/probed-peers.ts";
 import type { ProbeResult, SocketProbe } from "../check/socket-probe.ts";
+import type { PolicyChange, PolicyRule } from "../../overlay/firewall/policy-routes.ts";
+import type { HostRoute } from "../../overlay/subnet-conflict.ts";
 import type { Netfilter, NetworkNamespace } from "./netfilter.ts";
 
 export type { NetworkNamespace };
@@ -36,11 +38,14 @@ export interface Link {
   readonly over?: string | undefined;
 }
 
-export interface Route {
-  /** In CIDR notation; a default route is 0.0.0.0/0 or ::/0. */
-  readonly subnet: string;
-  readonly device: string;
-  readonly gateway: string | undefined;
+export type Route = HostRoute;
+
+/** Routing rules, and the routes of tables other than the main one. */
+export interface PolicyRouting {
+  /** Returns the rules of all programs. */
+  rules(signal: AbortSignal): Promise<readonly PolicyRule[]>;
+  /** Adds routes in the given order. Removing a missing rule or route is not an error. */
+  change(change: PolicyChange, signal: AbortSignal): Promise<void>;
 }
 
 export interface BridgeSpec {
@@ -102,6 +107,7 @@ export interface WireGuard {
  */
 export interface Kernel extends Netfilter {
   readonly wireGuard: WireGuard;
+  readonly policy?: PolicyRouting;
   /** Returns undefined if this host supports overlay networks. */
   unsupportedReason(signal: AbortSignal): Promise<string | undefined>;
   links(signal: AbortSignal): Promise<readonly Link[]>;

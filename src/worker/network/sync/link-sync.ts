@@ -15,6 +15,7 @@ import type { SubnetGuard } from "./subnet-guard.ts";
 import type { WireGuardSync } from "./wireguard-sync.ts";
 import { isIpv6 } from "../../overlay/addresses.ts";
 import { FirewallSync } from "../firewall-sync.ts";
+import { RouteSync } from "../links/route-sync.ts";
 import { isUsedBy } from "../../overlay/tunnel-entries.ts";
 import { MtuSync } from "./mtu-sync.ts";
 
@@ -41,10 +42,12 @@ export class LinkSync {
   readonly #up = new Map<string, NetworkPlan>();
   readonly #failed = new Map<string, string>();
   readonly #firewall: FirewallSync;
+  readonly #routes: RouteSync;
 
   constructor(deps: LinkSyncDeps) {
     this.mtus = new MtuSync(deps.kernel, deps.log);
     this.#firewall = new FirewallSync(deps);
+    this.#routes = new RouteSync(deps);
     this.#deps = deps;
     this.#log = deps.log;
     this.#plan = deps.plan;
@@ -104,8 +107,10 @@ export class LinkSync {
       );
       for (const plan of due)
         await this.#syncNetwork(plan, host, pending.networks.has(plan.id), signal);
+      if (isUsed) await this.#routes.sync([...this.#up.values()], isResync, signal);
       if (isUsed) await this.#firewall.admit([...this.#up.values()], signal);
     }
+    await this.#routes.update(signal);
     const renewed = new Set(due.map(({ id }) => id));
     const rest = [...this.#up.values()].filter(({ id }) => !renewed.has(id));
     const { put, removed } = pending.entries(new Set(rest.map(({ tunnel }) => tunnel)));
@@ -146,6 +151,7 @@ export class LinkSync {
     const emptyPlan = new OverlayPlan(this.#deps.nodeId);
     await this.#firewall.isolate(emptyPlan, [], false, signal);
     await this.#firewall.admit([], signal);
+    await this.#routes.sync([], false, signal);
     await this.#deps.kernel.removeLink(wireGuardDevice(this.#deps.nodeId), signal);
     await this.#syncWireGuard(emptyPlan, signal);
   }

@@ -7,6 +7,7 @@ export type RepairKind =
   | "bridges"
   | "tunnels"
   | "entries"
+  | "routes"
   | "mesh"
   | "isolation"
   | "containers"

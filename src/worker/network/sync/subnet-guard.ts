@@ -3,6 +3,7 @@ import { OperationalError } from "../../../base/errors.ts";
 import type { Log } from "../../../system/log.ts";
 import type { EngineNetwork, EngineNetworks } from "../../engine/engine-networks.ts";
 import { bareAddress } from "../../overlay/addresses.ts";
+import { isOwnTable } from "../../overlay/firewall/policy-routes.ts";
 import { BRIDGE_PREFIX, TUNNEL_PREFIX } from "../../overlay/network-plan.ts";
 import type { OverlayPlan } from "../../overlay/overlay-plan.ts";
 import { SubnetComparison, type VitalAddress } from "../../overlay/subnet-conflict.ts";
@@ -110,7 +111,7 @@ export class SubnetGuard {
    * Removes the addresses first, which works without the engine and while containers are connected.
    */
   async #removeBridge(
-    { networkId, name, bridge, gateways }: EngineNetwork,
+    { networkId, name, bridge, subnets, gateways }: EngineNetwork,
     { links }: HostState,
     reason: string,
     signal: AbortSignal,
@@ -118,6 +119,15 @@ export class SubnetGuard {
     const { kernel, engine, log } = this.#deps;
     const addresses = links.find((link) => link.name === bridge)?.addresses ?? [];
     if (gateways.some((gateway) => addresses.includes(bareAddress(gateway)))) {
+      // `RouteSync` runs only with a plan, and these routes may hide the managers too.
+      const routes = (await kernel.routes(signal)).filter(
+        ({ table, device, subnet }) =>
+          isOwnTable(table) && (device === bridge || subnets.includes(subnet)),
+      );
+      await kernel.policy?.change(
+        { put: { rules: [], routes: [] }, removed: { rules: [], routes } },
+        signal,
+      );
       await kernel.removeAddresses(bridge, signal);
       log.warn("removed the route to a network that cut this node off", { network: name, reason });
     }
@@ -137,7 +147,7 @@ export class SubnetGuard {
     signal: AbortSignal,
   ): Promise<SubnetComparison> {
     const { kernel } = this.#deps;
-    const routes = (await kernel.routes(signal)).filter(({ device }) => !isOverlay(device));
+    const routes = (await kernel.routes(signal)).filter(isForeignRoute);
     return new SubnetComparison({
       vital: [
         ...host.links.flatMap(ownAddresses),
@@ -150,6 +160,11 @@ export class SubnetGuard {
       routes,
     });
   }
+}
+
+/** False for the routes that exist only because of an overlay. */
+export function isForeignRoute({ device, table }: Route): boolean {
+  return !isOverlay(device) && !isOwnTable(table);
 }
 
 function isOverlay(device: string): boolean {
