@@ -1,4 +1,4 @@
-import { OperationalError } from "../../../base/errors.ts";
+import { OperationalError, messageOf } from "../../../base/errors.ts";
 import type { JsonView } from "../../engine/json-view.ts";
 import { bareAddress } from "../../overlay/addresses.ts";
 import { BRIDGE_PREFIX } from "../../overlay/network-plan.ts";
@@ -83,7 +83,15 @@ export class HostLinks {
     const { name, port, bridge, mtu, alias } = spec;
     await this.remove(name, signal);
     const fixed = ["dstport", String(port), "nolearning", "proxy"];
-    await this.#ipLink(["add", name, ...vxlanArgs(spec), ...fixed], signal);
+    await this.#ipLink(["add", name, ...vxlanArgs(spec), ...fixed], signal).catch(
+      (error: unknown) => {
+        if (!messageOf(error).includes("VNI already exists")) throw error;
+        const remedy =
+          "find it with 'ip link show type vxlan', and delete it if it is left from Docker's swarm mode";
+        const text = `Another interface uses VXLAN id ${spec.vxlanId} on port ${port}: ${remedy}`;
+        throw new OperationalError("unavailable", text, { cause: error });
+      },
+    );
     await this.#ipLink(["set", name, "mtu", String(mtu), "alias", alias, "master", bridge], signal);
     await this.disableLearning(name, signal);
     await this.#ipLink(["set", name, "up"], signal);

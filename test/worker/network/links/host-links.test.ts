@@ -62,6 +62,14 @@ test("HostKernel: only the kernel's refusal means that a tunnel cannot be adopte
   await t.throwsAsync(adopt(failing(128, "")), { code: "unavailable" });
 });
 
+test("HostKernel: the error for a VXLAN id in use names the id and the fix", async (t) => {
+  const refusal = failing(2, "Error: A VXLAN device with the specified VNI already exists.");
+
+  await t.throwsAsync(kernelWith({ "ip link add": refusal }).putTunnel(TUNNEL, NEVER), {
+    message: /^Another interface uses VXLAN id 7 on port 4789: find it with/,
+  });
+});
+
 const WIREGUARD = { "wg show": printing("private\tpublic\t4790\toff\n") };
 const READERS: Readonly<Record<string, (kernel: HostKernel) => Promise<unknown>>> = {
   "ip -j address show": (kernel) => kernel.links(NEVER),
