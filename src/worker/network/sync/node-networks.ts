@@ -24,6 +24,7 @@ import { WireGuardSync, type Encryption } from "./wireguard-sync.ts";
 import { LinkSync } from "./link-sync.ts";
 import { ContainerWaits } from "./container-waits.ts";
 import { ConnectionResetter } from "../connection-resetter.ts";
+import { ReplyRouteSync } from "../links/reply-route-sync.ts";
 import { PeerMonitor } from "../peer-monitor.ts";
 import { PublishedPorts } from "../published-ports.ts";
 
@@ -56,6 +57,7 @@ export class NodeNetworks {
   readonly #rules: RulesSync;
   readonly #mesh: MeshSync;
   readonly #dns: DnsSync;
+  readonly #replies: ReplyRouteSync;
   readonly #ports: PublishedPorts;
   readonly #conntrack: ConntrackCleaner;
   readonly #resetter: ConnectionResetter;
@@ -106,6 +108,7 @@ export class NodeNetworks {
       onConflictsChanged: wake,
     });
     this.#mesh = new MeshSync(kernel, this.#repairs, this.#log, nodeId);
+    this.#replies = new ReplyRouteSync(kernel);
     this.#dns = new DnsSync({ ...deps, log: this.#log }, this.#repairs);
     this.#finder = new ContainerFinder({ engine, clock, log: this.#log, onFound: wake });
     const [condition, finder, rules] = [this.#condition, this.#finder, this.#rules];
@@ -320,6 +323,7 @@ export class NodeNetworks {
     await this.#ports.apply(this.#meshPlan(), pending.mesh, signal);
     await this.#links.mtus.apply(this.#rules, signal);
     await this.#rules.apply(this.#plan, pending.balancers, signal);
+    await this.#replies.apply(this.#plan, (...at) => this.#rules.containerAt(...at), signal);
     this.#pending = new PendingChanges();
     const unserved = await this.#dns.serve([...this.#links.up.values()], signal);
     this.#served = new Set(this.#links.up.keys());
