@@ -12,6 +12,7 @@ import {
   answerTo,
   parseQuery,
   queryKey,
+  withinUdpLimit,
   withoutCookie,
   writeAnswer,
   writeRefusal,
@@ -267,7 +268,8 @@ export class NameServer {
       const key = `${client} ${transport} ${queryKey(query, request)}`;
       const forward = (): Promise<Uint8Array> =>
         this.#forward(client, request, dnsClient, transport);
-      return answerTo(query, await this.#forwardOnce(key, forward));
+      const answer = answerTo(query, await this.#forwardOnce(key, forward));
+      return transport === "udp" ? withinUdpLimit(query, answer) : answer;
     } catch (error) {
       this.#log.debug("no answer", { address: from, reason: messageOf(error) });
       return writeAnswer(query, ResponseCode.FAILED, [], limit);

@@ -38,6 +38,7 @@ const HEADER_BYTES = 12;
 /** Size of an OPT record without options. */
 const OPT_BYTES = 11;
 const COOKIE_OPTION = 10;
+const TRUNCATED = 0x0200;
 const MAX_NAME = 255;
 const MAX_LABEL = 63;
 const CLASS_INTERNET = 1;
@@ -102,7 +103,7 @@ export function writeAnswer(
     if (room < 0) break;
     fitting.push(bytes);
   }
-  const truncated = room < 0 ? 0x0200 : 0;
+  const truncated = room < 0 ? TRUNCATED : 0;
   const desired = query.recursionDesired ? 0x0100 : 0;
   // QR, AA and RA are always set.
   const flags = 0x8000 | (query.operation << 11) | 0x0400 | truncated | desired | 0x0080 | code;
@@ -173,6 +174,29 @@ export function answerTo(query: Query, response: Uint8Array): Uint8Array {
   if (readName(answer, HEADER_BYTES)?.name === query.name)
     answer.set(query.question.subarray(0, -4), HEADER_BYTES);
   return answer;
+}
+
+/**
+ * Shortens a UDP response from a nameserver that ignored the client's size limit. Keeps the answer
+ * records that fit, for clients that do not retry over TCP, and sets the TC flag if any do not.
+ */
+export function withinUdpLimit({ udpSize = 0 }: Query, response: Uint8Array): Uint8Array {
+  const limit = Math.max(udpSize, PLAIN_UDP_BYTES);
+  if (response.length <= limit) return response;
+  const answer = Uint8Array.from(response.subarray(0, limit));
+  const view = new DataView(answer.buffer, answer.byteOffset, answer.byteLength);
+  const question = readName(answer, HEADER_BYTES);
+  if (question === undefined || view.getUint16(4) !== 1) return response;
+  let [end, count] = [question.end + 4, 0];
+  for (; count < view.getUint16(6); count++) {
+    const nameEnd = skipName(answer, end) ?? limit;
+    const next = nameEnd + 10 > limit ? Infinity : nameEnd + 10 + view.getUint16(nameEnd + 8);
+    if (next > limit) break;
+    end = next;
+  }
+  if (count < view.getUint16(6)) view.setUint16(2, view.getUint16(2) | TRUNCATED);
+  answer.set([...u16(count), 0, 0, 0, 0], 6);
+  return answer.subarray(0, end);
 }
 
 /** Returns the lowercased name and its end offset. Names in questions are never compressed. */

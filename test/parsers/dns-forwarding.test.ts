@@ -1,0 +1,54 @@
+import test from "ava";
+import fc from "fast-check";
+import {
+  answerTo,
+  parseQuery,
+  withinUdpLimit,
+  withoutCookie,
+  writeAnswer,
+} from "../../src/worker/overlay/dns/dns-message.ts";
+import { parseAnswer, queryFor } from "../support/dns.ts";
+import { nearlyBytes } from "../support/mutations.ts";
+import { holds } from "../support/properties.ts";
+
+const plain = parseQuery(queryFor("a.test", 1))!;
+const COOKIE = [0, 10, 0, 8, 1, 2, 3, 4, 5, 6, 7, 8];
+const PADDING = [0, 12, 0, 2, 0, 0];
+
+function withOptions(options: readonly number[]): Uint8Array {
+  const query = queryFor("a.test", 1, { udpSize: 1232 });
+  return Uint8Array.from([...query.subarray(0, -1), options.length, ...options]);
+}
+
+function responseWith(count: number): Uint8Array {
+  const record = { type: "address", name: "a.test", address: "192.0.2.1" } as const;
+  return writeAnswer(plain, 0, Array<typeof record>(count).fill(record), 65_535);
+}
+
+test("withoutCookie: removes only the cookie", (t) => {
+  const query = withOptions([...PADDING, ...COOKIE, ...PADDING]);
+  t.deepEqual(withoutCookie(parseQuery(query)!, query), withOptions([...PADDING, ...PADDING]));
+});
+
+test("withinUdpLimit: keeps the records that fit the client's limit, and marks the truncation", (t) => {
+  const large = responseWith(100);
+  t.deepEqual(parseAnswer(withinUdpLimit(plain, large)), {
+    ...parseAnswer(responseWith(30)),
+    truncated: true,
+  });
+  t.is(withinUdpLimit({ ...plain, udpSize: 4_096 }, large), large);
+});
+
+test("DNS forwarding: no damaged query or response throws", (t) => {
+  const queries = nearlyBytes(fc.constant(withOptions([...PADDING, ...COOKIE])));
+  const responses = nearlyBytes(fc.integer({ min: 0, max: 100 }).map(responseWith));
+  holds(
+    t,
+    fc.property(queries, responses, (bytes, response) => {
+      const query = parseQuery(bytes) ?? plain;
+      if (query !== plain && withoutCookie(query, bytes).length > bytes.length) return false;
+      return withinUdpLimit(query, answerTo(query, response)).length <= response.length;
+    }),
+    2_000,
+  );
+});
