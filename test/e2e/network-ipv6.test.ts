@@ -262,8 +262,9 @@ rigTest("IPv6: an IPv4 ingress relays TCP, and its replacements add UDP", async 
   }
   await checkMtuChanges(t, cluster);
   await checkCalls(t, [[outside, "tcp", ipv6Of(h1), 8080, client]]);
-  t.not(
-    (await manager.skein("service", "update", "--publish-add", "[::1]:8080:80", "web")).code,
-    0,
-  );
+  await skein("service update -d --publish-add [::1]:8080:80 web");
+  await checkCalls(t, [
+    [outside, "tcp", ipv6Of(h1), 8080, /ECONNREFUSED/],
+    [h1, "tcp", "::1", 8080, NODE_IPV4],
+  ]);
 });
