@@ -23,14 +23,15 @@ const ANSWERS = {
   ingress: "192.0.2.5",
 };
 
-/** Arguments: the nameserver and names. Prints the sorted addresses or the error code of each name. */
+/** Arguments: the nameserver and names. Prints the sorted addresses or the error code of each name, and the names of each address. */
 const LOOKUP = `
 const [server, ...names] = process.argv.slice(1);
 (async () => {
   for (const name of names) {
     const resolver = new (require("node:dns").promises.Resolver)({ timeout: 5000, tries: 1 });
     resolver.setServers([server]);
-    console.log(await resolver.resolve4(name).then((all) => all.sort().join(), ({ code }) => code));
+    const answer = require("node:net").isIP(name) ? resolver.reverse(name) : resolver.resolve4(name);
+    console.log(await answer.then((all) => all.sort().join(), ({ code }) => code));
   }
 })();`;
 
@@ -67,6 +68,12 @@ class Service {
   endpoint(network: string, field = "IPAddress"): Promise<string> {
     const format = `{{(index .NetworkSettings.Networks "${network}").${field}}}`;
     return this.daemon.host.docker("inspect", "--format", format, this.container);
+  }
+
+  async taskName(): Promise<string> {
+    return (
+      await this.daemon.host.docker("inspect", "--format", "{{.Name}}", this.container)
+    ).slice(1);
   }
 
   lookup(names: string, server = "127.0.0.11"): Promise<string> {
@@ -121,7 +128,7 @@ rigTest(
 
     const [app, far, server] = await Promise.all([
       Service.start(cluster, 1, "app", "--network back"),
-      Service.start(cluster, 2, "far", "--network back"),
+      Service.start(cluster, 2, "far", "--network back --hostname far-{{.Task.Slot}}"),
       Service.start(
         cluster,
         2,
@@ -132,6 +139,10 @@ rigTest(
     ]);
     await app.untilResolved("outside.test", ANSWERS.resolver);
     await far.untilResolved("outside.test", ANSWERS.resolver);
+    for (const client of [app, far])
+      await client.untilResolved("oversized.test", Array(100).fill(ANSWERS.resolver).join());
+    await app.untilResolved("far-1", await far.endpoint("back"));
+    await far.untilResolved(app.container.slice(0, 12), await app.endpoint("back"));
     await checkOwnNameservers(t, cluster, server);
     await checkInternal(t, cluster, { app, server }, queries);
     await checkSharedNames(t, cluster);
@@ -192,6 +203,8 @@ async function checkInternal(
     ),
   ]);
   await inner.untilResolved("tasks.server", await server.endpoint("closed"));
+  await inner.untilResolved(await virtualIp(cluster, "server", "closed"), "server.closed");
+  await inner.untilResolved(await server.endpoint("closed"), `${await server.taskName()}.closed`);
   await guided.untilResolved("outside.test", ANSWERS.task);
   t.is(await inner.lookup("secret.test"), "ESERVFAIL");
   // The other node does not know this client.
@@ -261,6 +274,10 @@ async function checkPort53(
     for (const client of clients) await client.untilResolved("app", vip);
     if (mode === "host") await first.must("service", "rm", "dns-host");
   }
+
+  // A running container follows the host's resolv.conf, here to the published server.
+  await writeFile(join(first.host.directory, "resolv.conf"), `nameserver ${second.host.address}\n`);
+  await clients[0]?.untilResolved("outside.test", ANSWERS.ingress);
 
   // A restart restores the rules, and leaving removes them.
   const tables = (): Promise<string> => second.host.exec(["nft", "list", "tables"]);

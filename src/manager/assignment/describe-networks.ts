@@ -27,6 +27,7 @@ import {
 import { taskName } from "../../model/task/task-name.ts";
 import { wireGuardKeyOf } from "../../model/labels/wireguard-keys.ts";
 import { isIngress, needsIngress, networksOf } from "../allocator/attachments.ts";
+import { taskHostname } from "./task-hostname.ts";
 import type { ReadTx } from "../store/store.ts";
 import { deriveIpv6, derivedSubnetOf } from "../../model/labels/derived-ipv6.ts";
 import { hasMeshIpv6 } from "../../model/labels/network-support.ts";
@@ -113,7 +114,6 @@ export function describeEndpoint(
   const node = tx.nodes.get(task.nodeId);
   if (!attachment || attachment.addresses.length === 0) return undefined;
   const down = !node || node.status?.state === NodeStatus_State.DOWN;
-  const hostname = task.spec?.container?.hostname ?? "";
   const subnet = hasMeshIpv6(node) ? derivedSubnetOf(attachment.network?.driverState) : undefined;
   return makeOverlayEndpoint({
     networkId,
@@ -125,8 +125,7 @@ export function describeEndpoint(
     addresses: attachment.addresses,
     derivedAddress: deriveIpv6(subnet, attachment.addresses) ?? "",
     aliases: attachment.aliases,
-    // Only the task's node can expand a templated hostname.
-    hostname: hostname.includes("{{") ? "" : hostname,
+    hostname: taskHostname(task, node, isServing(task)),
     serving: isServing(task) && !down,
     givenUp: isStopping(task) && down,
   });

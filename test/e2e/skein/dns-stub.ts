@@ -6,20 +6,21 @@ import { createServer } from "node:net";
 // - `source`: the client's address.
 // - `port`: 0.0.X.Y, where X.Y is the client's port.
 // - `large`: over UDP a truncated response, so that the client retries over TCP.
+// - `oversized`: 100 records, whatever the client's limit.
 // - `loop`, if LOOP is set: forwards the query to the container's resolver.
 // - any other: the address in ANSWER, or the response code in ANSWER.
 
 const ANSWER = process.env["ANSWER"] ?? "";
 const SERVFAIL = "2";
 
-function respond(query: Buffer, answer: string, isTruncated = false): Buffer {
+function respond(query: Buffer, answer: string, isTruncated = false, copies = 1): Buffer {
   const question = query.subarray(12, query.indexOf(0, 12) + 5);
   const address = answer.split(".").map(Number);
   const hasRecord = address.length === 4 && question.at(-3) === 1 && !isTruncated;
   const flags = [isTruncated ? 0x83 : 0x81, 0x80 | (address.length === 4 ? 0 : Number(answer))];
-  const header = [...query.subarray(0, 2), ...flags, 0, 1, 0, Number(hasRecord), 0, 0, 0, 0];
+  const header = [...query.subarray(0, 2), ...flags, 0, 1, 0, hasRecord ? copies : 0, 0, 0, 0, 0];
   const record = hasRecord ? [0xc0, 12, 0, 1, 0, 1, 0, 0, 0, 0, 0, 4, ...address] : [];
-  return Buffer.from([...header, ...question, ...record]);
+  return Buffer.from([...header, ...question, ...Array<number[]>(copies).fill(record).flat()]);
 }
 
 async function resolve(query: Buffer, address = "", port?: number): Promise<Buffer> {
@@ -27,6 +28,7 @@ async function resolve(query: Buffer, address = "", port?: number): Promise<Buff
   console.log(label);
   if (!ANSWER.includes(".")) return respond(query, ANSWER);
   if (label === "source") return respond(query, address);
+  if (label === "oversized") return respond(query, ANSWER, false, 100);
   if (label === "port" && port) return respond(query, `0.0.${port >> 8}.${port & 0xff}`);
   if (label !== "loop" || !process.env["LOOP"])
     return respond(query, ANSWER, label === "large" && port !== undefined);
@@ -43,7 +45,7 @@ createServer((socket) => {
   socket.on("error", () => undefined);
   socket.once("data", (data) => {
     void resolve(data.subarray(2), socket.remoteAddress).then((answer) =>
-      socket.end(Buffer.concat([Buffer.from([0, answer.length]), answer])),
+      socket.end(Buffer.concat([Buffer.from([answer.length >> 8, answer.length & 0xff]), answer])),
     );
   });
 }).listen(53, "0.0.0.0");
