@@ -2,7 +2,7 @@ import { createSocket } from "node:dgram";
 import { Resolver } from "node:dns/promises";
 import { createServer } from "node:net";
 
-// A DNS server on UDP and TCP port 53 that answers A queries. The first label selects the answer:
+// A DNS server on UDP and TCP port 53 that answers A queries under `.test`. The first label selects the answer:
 // - `source`: the client's address.
 // - `port`: 0.0.X.Y, where X.Y is the client's port.
 // - `large`: over UDP a truncated response, so that the client retries over TCP.
@@ -11,7 +11,7 @@ import { createServer } from "node:net";
 // - any other: the address in ANSWER, or the response code in ANSWER.
 
 const ANSWER = process.env["ANSWER"] ?? "";
-const SERVFAIL = "2";
+const [SERVFAIL, NXDOMAIN] = ["2", "3"];
 
 function respond(query: Buffer, answer: string, isTruncated = false, copies = 1): Buffer {
   const question = query.subarray(12, query.indexOf(0, 12) + 5);
@@ -25,6 +25,8 @@ function respond(query: Buffer, answer: string, isTruncated = false, copies = 1)
 
 async function resolve(query: Buffer, address = "", port?: number): Promise<Buffer> {
   const label = query.toString("latin1", 13, 13 + (query[12] ?? 0));
+  // The engine would try to pull images from any address that it gets for its registry.
+  if (!query.includes("\x04test\0")) return respond(query, NXDOMAIN);
   console.log(label);
   if (!ANSWER.includes(".")) return respond(query, ANSWER);
   if (label === "source") return respond(query, address);
