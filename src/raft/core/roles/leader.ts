@@ -286,6 +286,8 @@ export class Leader implements RoleBehaviour {
   #onProgress(from: RaftId): void {
     this.#commit();
     if (from === this.#transferee) this.#finishTransfer();
+    // The follower may only now hold the removal, and would otherwise confirm it a heartbeat later.
+    if (this.#removal) this.sendHeartbeats();
   }
 
   #commit(): void {
