@@ -1,11 +1,12 @@
 import { OperationalError } from "../base/errors.ts";
+import type { Clock } from "../system/clock.ts";
 import { encodeMembershipChange } from "./wire/membership-codec.ts";
 import type { JointChange, MembershipChange } from "./core/reconfiguration.ts";
 import type { RaftId } from "./core/messages.ts";
 import type { MemberRegistry } from "./driver/member-registry.ts";
 import { memberToWire } from "./wire/member-wire.ts";
 import type { Proposals, ChangeCheck } from "./driver/proposals.ts";
-import { explainUnsafeRemoval } from "./removal.ts";
+import { explainUnsafeRemoval, isRemovalConfirmed } from "./removal.ts";
 import type { Member } from "./state-machine.ts";
 import type { RaftStatus } from "./status.ts";
 
@@ -17,7 +18,11 @@ export interface MembershipChangesDeps {
   readonly checkLeader: () => void;
   /** Schedules a driver turn. */
   readonly wake: () => void;
+  /** Without it, a removal does not wait for the remaining members to respond. */
+  readonly clock?: Clock;
 }
+
+const CONFIRM_POLL_MS = 10;
 
 /** Validates and proposes membership changes. Each call resolves once its change is applied. */
 export class MembershipChanges {
@@ -63,14 +68,23 @@ export class MembershipChanges {
   }
 
   async removeMember(raftId: RaftId, signal: AbortSignal): Promise<void> {
-    await this.#propose({ kind: "remove", raftId }, [], signal, () => {
+    const check: ChangeCheck = () => {
       const unsafe = explainUnsafeRemoval(this.#deps.status().members, raftId);
       if (unsafe === undefined) return undefined;
       return new OperationalError(
         "failedPrecondition",
         `Cannot remove member ${raftId}: ${unsafe}`,
       );
-    });
+    };
+    const { clock, status, checkLeader } = this.#deps;
+    const request = { index: status().commitIndex, sinceMs: clock?.monotonicMs() ?? 0 };
+    // A member that does not confirm soon stops counting as replicating, which fails the check.
+    while (clock && !check() && !isRemovalConfirmed(status().members, raftId, request)) {
+      checkLeader();
+      await clock.sleep(CONFIRM_POLL_MS, signal);
+      signal.throwIfAborted();
+    }
+    await this.#propose({ kind: "remove", raftId }, [], signal, check);
   }
 
   #checkNotRemoved(members: readonly Member[]): OperationalError | undefined {

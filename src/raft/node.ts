@@ -76,6 +76,7 @@ export class RaftNode {
       status: () => this.status(),
       checkLeader: () => this.checkLeader(),
       wake: () => this.#driver.wake(),
+      clock: options.clock,
     });
     this.#addresses = new AddressExchange({
       ...options,

@@ -1,4 +1,4 @@
-import type { RaftId } from "./core/messages.ts";
+import type { LogIndex, RaftId } from "./core/messages.ts";
 import { majorityOf } from "./core/quorum.ts";
 import { isReplicating, type MemberStatus } from "./status.ts";
 
@@ -25,4 +25,23 @@ export function explainUnsafeRemoval(
   if (reachable >= needed) return undefined;
   const missing = unreachable.map(({ nodeId }) => nodeId).join(", ");
   return `only ${reachable} of the remaining ${remaining.length} managers can be reached, but the quorum is ${needed}; not reachable: ${missing}`;
+}
+
+/**
+ * True if a majority of the remaining voters has been heard after `sinceMs` and holds `index`.
+ * `isReplicating` is not enough for that: it stays true for a moment after a member has failed.
+ */
+export function isRemovalConfirmed(
+  members: readonly MemberStatus[],
+  raftId: RaftId,
+  { index, sinceMs }: { readonly index: LogIndex; readonly sinceMs: number },
+): boolean {
+  const voters = members.filter(({ learner }) => !learner);
+  const remaining = voters.filter((member) => member.raftId !== raftId);
+  if (remaining.length === voters.length) return true; // Not a voter.
+  const confirming = remaining.filter(
+    ({ leader, matchIndex = 0, lastContactMs = -Infinity }) =>
+      leader || (matchIndex >= index && lastContactMs > sinceMs),
+  );
+  return confirming.length >= majorityOf(remaining.length);
 }

@@ -238,3 +238,18 @@ test.serial("Leave: is rejected if it would break the quorum", async (t) => {
   await sim.finish(caller.leave(leader, first!.raftId));
   t.is(membersOf(leader).length, 2);
 });
+
+test.serial("Leave: is rejected if a remaining member was cut off just before", async (t) => {
+  const sim = new Simulation(8);
+  const cluster = await formCluster(sim, 3);
+  const leader = cluster.leader();
+  const [first, second] = cluster.followers();
+  const caller = new JoiningManager(cluster, "caller");
+  cluster.isolate(first!);
+
+  const error = await t.throwsAsync(sim.finish(caller.leave(leader, second!.raftId)));
+
+  t.is(errorCodeOf(error), "failedPrecondition");
+  await sim.advance(5000);
+  t.is(membersOf(cluster.leader()).length, 3);
+});
