@@ -96,6 +96,21 @@ test.serial(
   },
 );
 
+test.serial(
+  "PeerMonitor: a peer whose tasks stop answering is excluded despite its gateway",
+  async (t) => {
+    const machine = await newMachine(stateOf([1, 2, 3]));
+    machine.networks.end();
+    await machine.sim.advance(DETECTION_MS);
+
+    machine.host.answers = (address) => nodeOf(address) !== 2 || isGateway(address);
+    await machine.sim.advance(DETECTION_MS);
+
+    t.deepEqual(usedNodes(machine), [1, 3]);
+    await machine.stop();
+  },
+);
+
 test.serial("PeerMonitor: a service whose tasks are all on dead peers keeps them", async (t) => {
   const machine = await newMachine(stateOf([1, 2, 3, 4], [2, 3]));
   machine.networks.end();

@@ -1,4 +1,4 @@
-import type { ProbeTarget, ProbedPeer } from "./probed-peers.ts";
+import { TASK_PORT, type ProbeTarget, type ProbedPeer } from "./probed-peers.ts";
 
 /** Bounds a node's probes in a cluster of any size. Further peers wait for a later round. */
 export const PEERS_PER_ROUND = 32;
@@ -29,14 +29,19 @@ export class PeerHealth {
     }
   }
 
-  /** Peers that have just missed a probe come first, and are tried on all their targets. */
+  /**
+   * Peers that have just missed a probe come first, and are tried on all their targets. Once a task
+   * has answered, no firewall hides the tasks, so the gateways no longer count: they outlive the engine.
+   */
   nextRound(): readonly PeerProbe[] {
     const states = [...this.#states.values()];
     const isSuspect = ({ misses }: PeerState): boolean => misses > 0 && misses < MAX_MISSES;
     const due = [...states.filter(isSuspect), ...states.filter((each) => !isSuspect(each))];
     return due.slice(0, PEERS_PER_ROUND).map(({ peer: { nodeId, targets }, misses, responder }) => {
       const preferred = responder ? [responder] : targets.slice(0, 1);
-      return { nodeId, targets: misses > 0 ? targets : preferred };
+      const tasks = targets.filter(({ port }) => port === TASK_PORT);
+      const all = responder?.port === TASK_PORT && tasks.length > 0 ? tasks : targets;
+      return { nodeId, targets: misses > 0 ? all : preferred };
     });
   }
 

@@ -19,7 +19,7 @@ export interface ProbedNetwork extends Pick<OverlayChange, "peers" | "endpoints"
 }
 
 /** The discard port is almost always closed, so the task's kernel answers and no program notices. */
-const TASK_PORT = 9;
+export const TASK_PORT = 9;
 /** Skein nodes open the DNS port of their overlay addresses in iptables. */
 const GATEWAY_PORT = 53;
 const TASKS_PER_NETWORK = 2;
