@@ -16,6 +16,9 @@ const rigTest = await rigTests();
 const ECHO = resolve("build/test/e2e/skein/peer-echo.js");
 const SENDER = resolve("build/test/e2e/skein/udp-sender.js");
 const ANSWER = /^\S+ hi$/;
+/** The engine chooses the default route by the networks' names, so it leads through `back`. */
+const KEEPS_CLIENT =
+  "--label skein.mesh=local-first --sysctl net.ipv4.conf.all.rp_filter=1 -p 8081:80 -p 8081:80/udp";
 
 class Scene {
   readonly t: ExecutionContext;
@@ -92,6 +95,15 @@ async function checkUserRules(scene: Scene, host: Host): Promise<void> {
   await scene.misses(`${host.name}: DOCKER-USER closes the port`, [], host.address, 8080);
   await scene.reaches("another port", [], host.address, 8081);
   await iptables(`-D ${drop}`);
+}
+
+async function checkClientAddress(host: Host): Promise<void> {
+  for (const protocol of ["tcp", "udp"]) {
+    await until(`${host.name}: a ${protocol} task sees this machine's address`, async () => {
+      const answer = await run([process.execPath, ECHO, protocol, host.address, "8081"]);
+      return answer.endsWith(".254 hi");
+    });
+  }
 }
 
 async function checkOwnNode(scene: Scene, host: Host): Promise<void> {
@@ -196,12 +208,13 @@ rigTest("networks: published ports obey DOCKER-USER and serve every kind of clie
   for (const name of ["back", "vpn"]) await scene.skein(`network create ${name}`);
   await Promise.all([
     scene.create("web", "--mode global --network back --publish 8080:80", 2),
-    scene.create("local", "--mode global --label skein.mesh=local-first --publish 8081:80", 2),
+    scene.create("local", `--mode global --network back ${KEEPS_CLIENT}`, 2),
     scene.create("client", "--mode global --network vpn", 2, false),
   ]);
 
   await Promise.all([
     ...scene.hosts.map(async (host) => {
+      await checkClientAddress(host);
       await checkOwnNode(scene, host);
       await checkUserRules(scene, host);
     }),
