@@ -20,6 +20,12 @@ const RATE_LIMITED = /too ?many ?requests|rate limit|(rate|quota) exceeded|(^|[ 
 /** Excludes "pull access denied", which Docker Hub also sends for an image that does not exist. */
 const NEEDS_LOGIN =
   /(^|[ (])unauthorized\b|no basic auth credentials|authentication required|(incorrect|invalid) username/i;
+/** HTTP 403, as for an expired token. Excludes Docker Hub's text for an image that does not exist. */
+const FORBIDDEN =
+  /(^|[ (])(403|forbidden)([ :)]|$)|(^|: )denied(: (?!requested access to the resource is denied)|$)/i;
+const SERVER_ERROR = /(^|[ (])5\d\d |service unavailable|bad gateway/i;
+const MAY_BE_MISSING =
+  /not found|unknown|does not exist|requested access to the resource is denied/i;
 /** Marks a registry's error. The engine responds with the same HTTP status, such as 503. */
 const FROM_REGISTRY = "error from registry: ";
 /** Engine messages for registry failures that are worth retrying. */
@@ -172,9 +178,17 @@ export function referenceQuery(image: string): { fromImage: string; tag?: string
   return { fromImage: image.slice(0, colon), tag: image.slice(colon + 1) };
 }
 
-/** Omits the engine's "No such image" if the registry refused access, because the image may exist. */
+/**
+ * Omits the engine's "No such image" if the registry refused or failed the request, because the
+ * image may exist. Otherwise the text begins like Docker's, which clients match.
+ */
 export function describePullFailure(image: string, reason: string, createError: unknown): string {
-  return NEEDS_LOGIN.test(reason)
-    ? `Cannot pull ${image}: ${reason}. Log in, then update the service with --with-registry-auth`
-    : `${messageOf(createError)} (it could not be pulled: ${reason})`;
+  const failure = `Cannot pull ${image}: ${reason.replace(/\.$/, "")}`;
+  const login = "then update the service with --with-registry-auth";
+  if (RATE_LIMITED.test(reason))
+    return `${failure}. Wait for the registry's limit to reset, or log in, ${login}`;
+  if (NEEDS_LOGIN.test(reason) || FORBIDDEN.test(reason)) return `${failure}. Log in, ${login}`;
+  if (SERVER_ERROR.test(reason)) return failure;
+  if (reason.includes(FROM_REGISTRY) && !MAY_BE_MISSING.test(reason)) return failure;
+  return `${messageOf(createError)} (it could not be pulled: ${reason})`;
 }

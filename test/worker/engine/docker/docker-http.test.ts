@@ -265,6 +265,32 @@ test("describePullFailure: advises a login only if the registry asks for one", (
     t.regex(describe(reason), /^No such image: web:1 /);
 });
 
+test("describePullFailure: a refusing or failing registry is not reported as a missing image", (t) => {
+  const describe = (reason: string): string =>
+    describePullFailure("web:1", reason, new Error("No such image: web:1"));
+  const head = "unexpected status from HEAD request to http://r/v2/web/manifests/1:";
+  const denied =
+    "pull access denied for web, repository does not exist or may require 'docker login'";
+
+  for (const reason of [`${head} 403 Forbidden`, `${denied}: denied: Your token has expired.`])
+    t.regex(describe(reason), /^Cannot pull web:1: .*[^.]\. Log in, /);
+  for (const reason of [`${head} 429 Too Many Requests`, "toomanyrequests: slow down"])
+    t.regex(describe(reason), /^Cannot pull web:1: .* Wait for the registry's limit/);
+  for (const reason of [
+    `${head} 503 Service Unavailable`,
+    "received unexpected HTTP status: 500 Internal Server Error",
+    "error from registry: Your token has expired",
+  ])
+    t.is(describe(reason), `Cannot pull web:1: ${reason}`);
+  for (const reason of [
+    `${denied}: denied: requested access to the resource is denied`,
+    "error from registry: manifest unknown",
+    "manifest for team/forbidden:403 not found",
+    "manifest for web:503 not found",
+  ])
+    t.regex(describe(reason), /^No such image: web:1 /);
+});
+
 test("ImagePulls: concurrent callers share one pull", async (t) => {
   const { answer, requests, finish } = registry();
   await withServer({ answer }, async (http) => {
