@@ -15,6 +15,7 @@ const STDERR = 2;
 const SYSTEM_ERROR = 3;
 const HEADER_BYTES = 8;
 const LENGTH_AT = 4;
+const NEWLINE = 0x0a;
 const CONTEXT = "com.docker.swarm";
 
 /** Encodes a log line in Docker's stream format. Source: moby httputils WriteLogStream. */
@@ -26,6 +27,21 @@ export function lineFrame(message: LogMessage, format: LogFormat): Uint8Array {
   const text = Buffer.concat([Buffer.from(prefix, "utf8"), message.data]);
   if (raw) return text;
   return frame(message.stream === LogStream.LOG_STREAM_STDERR ? STDERR : STDOUT, text);
+}
+
+/**
+ * Returns a `lineFrame` for one response. Engines split a long line into chunks. Without frames, a
+ * client cannot tell a prefix from text, so a chunk that continues a line gets none.
+ */
+export function lineEncoder(format: LogFormat): (message: LogMessage) => Uint8Array {
+  let unfinished: LogMessage | undefined;
+  return (message) => {
+    const isContinued =
+      unfinished?.stream === message.stream &&
+      unfinished.context?.taskId === message.context?.taskId;
+    unfinished = message.data.at(-1) === NEWLINE ? undefined : message;
+    return format.raw && isContinued ? message.data : lineFrame(message, format);
+  };
 }
 
 /** Encodes a daemon error. The Docker CLI prints it and exits. */

@@ -17,7 +17,7 @@ import { ControlService } from "../../wire/generated/services.ts";
 import { ApiError, fromControl } from "../api-error.ts";
 import { isOlder } from "../http/api-version.ts";
 import type { ControlCall } from "../control-client.ts";
-import { errorFrame, lineFrame, type LogFormat } from "./log-frames.ts";
+import { errorFrame, lineEncoder, type LogFormat } from "./log-frames.ts";
 import { readLogs } from "./log-reader.ts";
 import { findService, findTask } from "./lookup.ts";
 import type { NodeControl } from "../node-control.ts";
@@ -93,14 +93,15 @@ async function* frames(
 ): AsyncGenerator<Uint8Array> {
   // Notices use their own frame type on request, and are ordinary log lines otherwise.
   const separateNotices = lenientFlag(request, "notices");
+  const encode = lineEncoder(format);
   try {
     for await (const message of readLogs(deps, selector, options, request.signal)) {
-      if (!isNotice(message)) yield lineFrame(message, format);
+      if (!isNotice(message)) yield encode(message);
       else if (separateNotices)
         yield errorFrame(Buffer.from(message.data).toString("utf8"), format);
       else {
         const line = await asLine(deps.control, selector, message, request.signal);
-        if (line) yield lineFrame(line, format);
+        if (line) yield encode(line);
       }
     }
   } catch (error) {

@@ -2,6 +2,7 @@ import { OperationalError } from "../../base/errors.ts";
 import { parseIsoTime } from "../../base/iso-time.ts";
 import { LogStream, makeLogAttr } from "../../model/generated/types.ts";
 import type { LogAttr, LogSubscriptionOptions, Timestamp } from "../../model/generated/types.ts";
+import { compareTimes } from "../../model/log-position.ts";
 import type { LogLine } from "./engine.ts";
 
 /** Converts subscription options to query parameters of the Engine API. */
@@ -34,9 +35,18 @@ export async function* logLines(
   bytes: AsyncIterable<Uint8Array>,
   tty: boolean,
 ): AsyncGenerator<LogLine> {
+  // Engine 20.10's `local` driver omits the newline of a long line. A short chunk is a line's last,
+  // but the newline is certain only if more output follows.
+  const missingNewlines = new Map<LogStream, LogLine>();
   for await (const { stream, payload } of tty ? linesOf(bytes) : framesOf(bytes)) {
     const line = parseLine(payload);
-    if (line !== undefined) yield { ...line, stream };
+    if (line === undefined) continue;
+    const missing = missingNewlines.get(stream);
+    if (missing) yield missing;
+    if (line.data.length < CHUNK_BYTES && line.data.at(-1) !== NEWLINE)
+      missingNewlines.set(stream, { ...line, stream, data: Uint8Array.of(NEWLINE) });
+    else missingNewlines.delete(stream);
+    yield { ...line, stream };
   }
 }
 
@@ -47,10 +57,13 @@ interface Frame {
 
 const HEADER_BYTES = 8;
 const NEWLINE = 0x0a;
+const RETURN = 0x0d;
 const SPACE = 0x20;
 /** Engines split longer lines. Source: moby daemon/logger/copier.go. */
 const CHUNK_BYTES = 16 * 1024;
-const TIME_AT_END = /\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d\.\d{9}(Z|[+-]\d\d:\d\d)$/;
+const TIME = /\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d\.\d{9}(Z|[+-]\d\d:\d\d)/;
+const TIME_AT_END = new RegExp(`${TIME.source}$`);
+const TIME_AT_START = new RegExp(`^${TIME.source}`);
 const MAX_TIME_BYTES = "2000-01-01T00:00:00.000000000+00:00".length;
 /** Limits the memory of one reader. Far above a chunk with its prefix. */
 const MAX_FRAME_BYTES = 1024 * 1024;
@@ -88,10 +101,12 @@ async function* framesOf(bytes: AsyncIterable<Uint8Array>): AsyncGenerator<Frame
 async function* linesOf(bytes: AsyncIterable<Uint8Array>): AsyncGenerator<Frame> {
   const stream = LogStream.LOG_STREAM_STDOUT;
   let rest: Uint8Array = new Uint8Array();
+  let isContinued = false;
   for await (const chunk of bytes) {
     rest = rest.length === 0 ? chunk : concatBytes(rest, chunk);
-    for (let end = entryEnd(rest); end !== undefined; end = entryEnd(rest)) {
+    for (let end; (end = entryEnd(rest, isContinued)) !== undefined;) {
       yield { stream, payload: rest.slice(0, end) };
+      isContinued = rest[end - 1] !== NEWLINE;
       rest = rest.subarray(end);
     }
     if (rest.length <= MAX_FRAME_BYTES) continue;
@@ -105,14 +120,19 @@ async function* linesOf(bytes: AsyncIterable<Uint8Array>): AsyncGenerator<Frame>
 }
 
 /** Returns the length of the first line or chunk, or undefined if it is incomplete. */
-function entryEnd(bytes: Uint8Array): number | undefined {
+function entryEnd(bytes: Uint8Array, isContinued: boolean): number | undefined {
   const newline = bytes.indexOf(NEWLINE);
   const lineEnd = newline < 0 ? undefined : newline + 1;
   const line = bytes.subarray(0, lineEnd);
-  const textStart = line.length > CHUNK_BYTES ? prefixLength(line) : 0;
+  const textStart = prefixLength(line);
   if (textStart === 0) return lineEnd;
   const text = Buffer.from(line.buffer, line.byteOffset, line.length);
   const attrs = text.subarray(line.indexOf(SPACE), textStart);
+  // A last chunk without its newline is empty, or ends with the terminal's carriage return.
+  if (isContinued && isLaterEntry(text, textStart, attrs)) return textStart;
+  const head = text.subarray(0, textStart + CHUNK_BYTES);
+  for (let at = head.indexOf(RETURN); at > 0; at = head.indexOf(RETURN, at + 1))
+    if (isLaterEntry(text, at + 1, attrs)) return at + 1;
   // A chunk can be longer than `CHUNK_BYTES`: JSON log files replace invalid UTF-8.
   const from = textStart + CHUNK_BYTES;
   for (let at = text.indexOf(attrs, from); at > 0; at = text.indexOf(attrs, at + 1)) {
@@ -120,6 +140,14 @@ function entryEnd(bytes: Uint8Array): number | undefined {
     if (time) return at - time[0].length;
   }
   return lineEnd;
+}
+
+/** True if a prefix starts at `at`, with a later time than the one at the start of `text`. */
+function isLaterEntry(text: Buffer, at: number, attrs: Buffer): boolean {
+  const time = TIME_AT_START.exec(text.toString("latin1", at, at + MAX_TIME_BYTES))?.[0];
+  if (time === undefined || text.indexOf(attrs, at) !== at + time.length) return false;
+  const [first, next] = [timeOf(text.toString("latin1", 0, text.indexOf(SPACE))), timeOf(time)];
+  return first !== undefined && next !== undefined && compareTimes(next, first) > 0;
 }
 
 /** Returns the length of `TIME ATTRIBUTES `, or 0 if there is no such prefix. */

@@ -92,6 +92,32 @@ test("logs: TTY output is not framed", async (t) => {
   t.is(headers["content-type"], "application/vnd.docker.raw-stream");
 });
 
+for (const [tty, flags, prefix] of [
+  [true, ["--raw", "-t"], /^\S+Z /gm],
+  [false, ["--raw", "-t"], /^\S+Z /gm],
+  [false, ["-t"], /^\S+Z \S+ +\| /gm],
+  [false, [], /^\S+ +\| /gm],
+] as const) {
+  test(`logs: a line in chunks gets one prefix, with tty=${tty} and [${flags.join(" ")}]`, async (t) => {
+    await using scene = await sceneWithTask({ tty });
+    stubLogs(scene, [line(1, "a "), line(1, "b"), line(1, "\n"), line(2, "c\n")]);
+
+    const { stdout } = await run(scene, "service", "logs", ...flags, "web");
+
+    t.is(stdout.replace(prefix, "> "), "> a b\n> c\n");
+  });
+}
+
+test("logs: a TTY line that interrupts another task's line keeps its prefix", async (t) => {
+  await using scene = await sceneWithTask({ tty: true });
+  const context = makeLogContext({ taskId: "other" });
+  stubLogs(scene, [line(1, "a"), line(2, "b\n", { context })]);
+
+  const { text } = await scene.get(`/services/web/logs?${BOTH}&timestamps=1`);
+
+  t.regex(text, /^\S+Z a\S+Z b\n$/);
+});
+
 test("logs: query parameters map to subscription options", async (t) => {
   await using scene = await sceneWithTask();
   stubLogs(scene, []);

@@ -94,6 +94,26 @@ for (const [kind, prefix, texts] of [
   });
 }
 
+for (const tty of [true, false]) {
+  test(`docker logs: restores newlines that the local driver omits, with tty=${tty}`, async (t) => {
+    const earlier = "\r2026-01-02T03:04:00.000000007Z  text\r";
+    const lines = [["end\r"], [CHUNK, earlier], [`${CHUNK.slice(1)}\r`, ""], ["last\r\n"]];
+    const entries = lines.flatMap((texts, at) =>
+      texts.map((text) => `2026-01-02T03:04:0${at}.000000007Z  ${text}`),
+    );
+    const bytes = Buffer.concat(
+      entries.map((each) => (tty ? Buffer.from(each) : frame(OUT, each))),
+    );
+    const expected = lines.map((texts) => texts.join("").trimEnd() + "\r\n").join("");
+
+    for (const step of [7, 1000, bytes.length]) {
+      const cuts = Array.from({ length: bytes.length / step }, (_, at) => at * step);
+      const parsed = await read(inChunks(bytes, cuts), tty);
+      t.true(parsed.map((line) => (line as string[])[3]).join("") === expected, `step ${step}`);
+    }
+  });
+}
+
 test("docker logs: a TTY line of 3 MB without chunks arrives complete", async (t) => {
   const text = `${CHUNK.repeat(192)}\r\n`;
   const bytes = Buffer.from(`2026-01-02T03:04:05Z  ${text}`);

@@ -8,6 +8,7 @@ import type { Task } from "../../engine-api/task.ts";
 
 const CONTEXT = "com.docker.swarm";
 const SHORT_ID = 12;
+const NEWLINE = 0x0a;
 const SPACE = 0x20;
 const COLORS = [36, 33, 32, 35, 34, 31];
 
@@ -98,6 +99,26 @@ export class LogLines {
     this.#names.set(id, name);
     return name;
   }
+}
+
+/**
+ * Engines split a long line into chunks, and each arrives with the same `prefixWords` words. The
+ * returned function gives a frame's bare text if the frame continues the previous one.
+ */
+export function continuations(
+  prefixWords: number,
+): (stream: string, frame: Uint8Array) => Uint8Array | undefined {
+  let unfinishedKey: string | undefined;
+  return (stream, frame) => {
+    let [key, text] = [stream, frame];
+    for (let count = 0; count < prefixWords; count++) {
+      const [word, rest] = splitWord(text);
+      [key, text] = [`${key} ${word}`, rest];
+    }
+    const isContinued = key === unfinishedKey;
+    unfinishedKey = text.at(-1) === NEWLINE ? undefined : key;
+    return isContinued ? text : undefined;
+  };
 }
 
 /** Log lines can outlive their task, service or node. */

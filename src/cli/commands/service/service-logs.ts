@@ -7,8 +7,9 @@ import { EXIT, ExitError } from "../../exit.ts";
 import { switchFlag, textFlag } from "../../flags/flag.ts";
 import type { FlagValues } from "../../flags/parse-flags.ts";
 import { sinceQuery } from "../../flags/since.ts";
+import { escapeLogLine } from "../../format/terminal-text.ts";
 import { framesOf } from "./log-frames.ts";
-import { LogLines } from "./log-lines.ts";
+import { LogLines, continuations } from "./log-lines.ts";
 import { servicePath } from "../../client/services.ts";
 
 const FLAGS = {
@@ -125,6 +126,8 @@ async function printFrames(
     colors: stdout.isTerminal && (env["NO_COLOR"] ?? "") === "",
     slotDigits: String(lastSlot).length,
   });
+  const { raw = false, details = false, timestamps = false } = flags;
+  const continuationOf = continuations(Number(timestamps) + Number(details || !raw));
   const failures: string[] = [];
   for await (const { from, bytes } of framesOf(chunks)) {
     if (from === "daemon") {
@@ -134,9 +137,11 @@ async function printFrames(
       continue;
     }
     const output = from === "stdout" ? stdout : stderr;
-    await output.writeBytes(
-      flags.raw === true ? bytes : await lines.format(bytes, output.isTerminal),
-    );
+    const text = continuationOf(from, bytes);
+    if (text === undefined)
+      await output.writeBytes(raw ? bytes : await lines.format(bytes, output.isTerminal));
+    else if (raw || !output.isTerminal) await output.writeBytes(text);
+    else await output.writeBytes(Buffer.from(escapeLogLine(Buffer.from(text).toString("utf8"))));
   }
   if (failures.length > 0) throw new ExitError(failures.join("\n"));
 }
