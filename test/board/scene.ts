@@ -13,6 +13,7 @@ import {
 import { boardSource } from "../../src/node/board/source.ts";
 import { localChannel } from "../../src/node/manager/local-channel.ts";
 import type { MemberStatus } from "../../src/raft/status.ts";
+import type { Route } from "../../src/system/rpc.ts";
 import { TestCluster } from "../manager/support/cluster.ts";
 
 export const GIB = 2 ** 30;
@@ -44,9 +45,10 @@ export class BoardScene extends TestCluster {
   members = [member("n1", { leader: true })];
   readonly board = this.openBoard();
 
-  openBoard(): BoardSource {
+  /** With `leaderRoutes`, the board is on a follower. */
+  openBoard(leaderRoutes?: readonly Route[]): BoardSource {
     const { clock, entropy, log } = this.process;
-    const channel = localChannel([], {
+    const channel = localChannel(leaderRoutes ?? [], {
       nodeId: "n1",
       role: NodeRole.MANAGER,
       organization: "cluster",
@@ -54,7 +56,7 @@ export class BoardScene extends TestCluster {
     const manager = {
       store: this.store,
       usage: this.usage,
-      status: () => ({ leading: true, members: this.members }),
+      status: () => ({ leading: !leaderRoutes, members: this.members }),
       control: () => channel,
     };
     return boardSource({ clock, entropy, log, manager, isWritable: false, isCurrent: () => true });

@@ -103,6 +103,7 @@ export class Feed {
     const { clock, manager, isCurrent, isWritable } = this.#deps;
     const projection = this.#projection;
     const facts = liveFacts(this.#deps, signal);
+    await facts.load();
     let summaryDueMs = -Infinity;
     while (isCurrent() && clock.monotonicMs() - this.#readAtMs < LINGER_MS) {
       const delta = projection.isDirty

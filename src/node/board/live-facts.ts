@@ -21,6 +21,8 @@ const OUTPUT_LINES = 3;
 const OUTPUT_REFRESH_MS = 10_000;
 const PLAN_REFRESH_MS = 60_000;
 const LOOKUP_TIMEOUT_MS = 5000;
+/** Longest delay of the first summary: the board must also open without a leader. */
+const FIRST_LOOKUP_TIMEOUT_MS = 1500;
 
 const validities = new WeakMap<Uint8Array, Validity | undefined>();
 
@@ -38,8 +40,13 @@ export function validityOf(pem: Uint8Array | undefined): Validity | undefined {
   return validities.get(pem);
 }
 
+export interface LiveFacts extends Facts {
+  /** Waits briefly for facts that are wrong, not just missing, before their first lookup. */
+  load(): Promise<void>;
+}
+
 /** Gathers facts on a running manager until `signal` aborts. */
-export function liveFacts(deps: BoardDeps, signal: AbortSignal): Facts {
+export function liveFacts(deps: BoardDeps, signal: AbortSignal): LiveFacts {
   const { manager, clock } = deps;
   const { allocator, stop } = watchAddresses(manager.store);
   signal.addEventListener("abort", stop);
@@ -47,9 +54,19 @@ export function liveFacts(deps: BoardDeps, signal: AbortSignal): Facts {
   const outputs = backgroundCache<readonly string[]>(deps, OUTPUT_REFRESH_MS, signal);
   const fits = backgroundCache<boolean>(deps, PLAN_REFRESH_MS, signal);
   const unreachable = backgroundCache<readonly string[]>(deps, 0, signal);
+  const ask = (deadline: AbortSignal): Promise<readonly string[]> =>
+    askForUnreachable(deps, deadline);
+  let firstUnreachable: readonly string[] | undefined;
   return {
-    managers: () =>
-      managersOf(deps, () => unreachable("", (deadline) => askForUnreachable(deps, deadline))),
+    load: async () => {
+      if (manager.status().leading) return;
+      try {
+        firstUnreachable = await withDeadline(clock, FIRST_LOOKUP_TIMEOUT_MS, signal, ask);
+      } catch (error) {
+        deps.log.debug("a lookup for the board failed", { error });
+      }
+    },
+    managers: () => managersOf(deps, () => unreachable("", ask) ?? firstUnreachable),
     disk: (nodeId) => manager.usage.disk(nodeId),
     validity: validityOf,
     addresses: (network): Capacity => {
