@@ -6,7 +6,7 @@ import { run, until } from "../rig/shell.ts";
 import { Cluster } from "../skein/cluster.ts";
 import { UNIT_NICENESS, builtIn, type Daemon } from "../skein/daemon.ts";
 import { Load } from "../skein/load.ts";
-import { programService } from "../skein/programs.ts";
+import { programService, providePrograms } from "../skein/programs.ts";
 import { COMMIT, RELEASED, releaseFile, releasedClone } from "./builds.ts";
 import { commitsIn } from "./first-service.ts";
 
@@ -72,6 +72,9 @@ for (const { release, name, order } of UPGRADES) {
         t.deepEqual(commitsIn(await daemon.must("version")), [COMMIT, COMMIT]);
         await runOnEveryNode(cluster, cluster.daemon(1 + (number % 3)), `after-${daemon.name}`);
         t.deepEqual(await placement(cluster), before, `after ${daemon.name}`);
+        await until("the network check passes", async () => {
+          return (await cluster.daemon(1).skein("network", "check")).code === 0;
+        });
         await load.untilMore(RATE);
       }
 
@@ -79,10 +82,6 @@ for (const { release, name, order } of UPGRADES) {
         "DOCKER-USER has no ACCEPT",
         async () => (await meshAccepts(cluster)).length === 0,
       );
-      await until("the network check passes", async () => {
-        return (await cluster.daemon(1).skein("network", "check")).code === 0;
-      });
-      await load.untilMore(RATE);
 
       const failed = [];
       for (const [path, each] of [["mesh", load] as const, ...taskLoads.byPath]) {
@@ -145,6 +144,7 @@ async function meshAccepts(cluster: Cluster): Promise<readonly string[]> {
 /** Returns the service's address on each node. */
 async function startWebService(cluster: Cluster): Promise<string[]> {
   const manager = cluster.daemon(1);
+  await providePrograms(cluster.rig.hosts);
   await manager.must("network", "create", "back");
   const networks = ["--network", "back", "--publish", "8000:8080"];
   const options = ["--name", "web", "--replicas", String(NODES), ...networks];
