@@ -9,7 +9,7 @@ import { testFiles } from "./test/suites.ts";
 
 const PREFIXES = [
   ...["agent", "container-fields", "docker-cli", "docker-engine", "engine-"],
-  ...["logs", "network", "overlay", "secrets", "services", "stacks"],
+  ...["logs", "network", "overlay", "reachability", "secrets", "services", "stacks"],
 ];
 const FILES = testFiles("test/e2e").filter((file) =>
   PREFIXES.some((prefix) => basename(file).startsWith(prefix)),
