@@ -17,6 +17,7 @@ const LINGER_MS = { udp: 200, tcp: 10_000 };
 const HELPER_TIMEOUT_MS = 10_000;
 /** Open sockets keep the namespace of an exited container alive until the next sweep. */
 const SWEEP_INTERVAL_MS = 15_000;
+const NO_ROUTE = ["ENETUNREACH", "EADDRNOTAVAIL"];
 
 export interface ContainerProcess {
   readonly containerId: string;
@@ -128,6 +129,16 @@ export class SocketPool {
     work: (connect: (host: string, port: number, ms: number) => Promise<Socket>) => Promise<T>,
   ): Promise<T> {
     return this.#withHelper(LINGER_MS.tcp, (helper) => work(helper.connectTcp.bind(helper)));
+  }
+
+  /** Sends nothing: connecting a UDP socket only looks up the route. */
+  async hasRoute(server: string, port: number, signal: AbortSignal): Promise<boolean> {
+    try {
+      return await this.withUdp(server, port, signal, () => Promise.resolve(true));
+    } catch (error) {
+      if (NO_ROUTE.includes((error as NodeJS.ErrnoException).code ?? "")) return false;
+      throw error;
+    }
   }
 
   async isContainerRunning(): Promise<boolean> {

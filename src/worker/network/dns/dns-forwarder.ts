@@ -5,6 +5,7 @@ import { OperationalError } from "../../../base/errors.ts";
 import type { Clock } from "../../../system/clock.ts";
 import { withDeadline } from "../../../system/async/deadline.ts";
 import type { Entropy } from "../../../system/entropy.ts";
+import { bareAddress, isIpv6 } from "../../overlay/addresses.ts";
 import { isServerFailure } from "../../overlay/dns/dns-message.ts";
 import { ContainerSockets, type ContainerProcess, type SocketPool } from "./container-sockets.ts";
 import { readNameservers } from "./nameservers.ts";
@@ -45,15 +46,18 @@ export class DnsForwarder {
     nameservers: readonly string[],
     transport: "udp" | "tcp",
     signal: AbortSignal,
-    container?: ContainerProcess,
+    container?: ContainerProcess & { readonly isInternal?: boolean | undefined },
   ): Promise<Uint8Array> {
     const hasOwn = nameservers.length > 0;
-    const pool = hasOwn && container ? this.#sockets.of(container) : undefined;
+    const own = hasOwn && container ? this.#sockets.of(container) : undefined;
     let lastError: unknown = new OperationalError("unavailable", "No nameserver is known");
     let lastAnswer: Uint8Array | undefined;
     for (const server of hasOwn ? nameservers : await this.#hostNameservers()) {
       signal.throwIfAborted();
       try {
+        const staysInside = container?.isInternal === true;
+        const pool =
+          own && (staysInside || !(await this.#needsHost(server, own, signal))) ? own : undefined;
         lastAnswer = await (transport === "tcp"
           ? this.#queryOverTcp(query, server, pool, signal)
           : this.#queryOverUdp(query, server, pool, signal));
@@ -70,6 +74,12 @@ export class DnsForwarder {
   /** Closes the sockets in containers. */
   close(): void {
     this.#sockets.close();
+  }
+
+  /** True for an IPv6 nameserver whose zone names a host interface, or that the container has no route to. */
+  async #needsHost(server: string, pool: SocketPool, signal: AbortSignal): Promise<boolean> {
+    if (!isIpv6(server) || bareAddress(server) === "::1") return false;
+    return server.includes("%") || !(await pool.hasRoute(server, DNS_PORT, signal));
   }
 
   /**

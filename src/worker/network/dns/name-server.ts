@@ -291,7 +291,7 @@ export class NameServer {
   async #forward(
     client: string,
     message: Uint8Array,
-    { nameservers, container }: DnsClient,
+    { nameservers, container, isInternal }: DnsClient,
     transport: "udp" | "tcp",
   ): Promise<Uint8Array> {
     if (!this.#forwardSlots.take(client)) {
@@ -300,7 +300,8 @@ export class NameServer {
     }
     try {
       const { signal } = this.#lifetime;
-      return await this.#deps.forwarder.ask(message, nameservers, transport, signal, container);
+      const origin = container && { ...container, isInternal };
+      return await this.#deps.forwarder.ask(message, nameservers, transport, signal, origin);
     } finally {
       this.#forwardSlots.release(client);
     }

@@ -3,6 +3,7 @@ import type { Socket as UdpSocket } from "node:dgram";
 import { readlink } from "node:fs/promises";
 import type { Socket } from "node:net";
 import { OperationalError } from "../../../base/errors.ts";
+import { isRecord } from "../../../base/object/is-record.ts";
 import { startProgram } from "../../engine/start-program.ts";
 import { nsenterPrefix } from "../kernel/namespaces.ts";
 import { PATH } from "../kernel/programs.ts";
@@ -70,7 +71,9 @@ export class SocketHelper {
 
   /** Returns a socket that is bound to a random port. */
   async openUdp(type: "udp4" | "udp6"): Promise<UdpSocket> {
-    return (await this.#request({ udp: type })) as UdpSocket;
+    const socket = (await this.#request({ udp: type })) as UdpSocket;
+    if (type === "udp6") repairConnect(socket);
+    return socket;
   }
 
   async connectTcp(host: string, port: number, timeout: number): Promise<Socket> {
@@ -97,6 +100,16 @@ export class SocketHelper {
         else resolve(result);
       });
     });
+  }
+}
+
+/** Node.js leaves a received IPv6 socket with the IPv4 variant of `connect`, which fails with EINVAL. */
+function repairConnect(socket: UdpSocket): void {
+  for (const key of Object.getOwnPropertySymbols(socket)) {
+    const state: unknown = Reflect.get(socket, key);
+    const handle = isRecord(state) ? state["handle"] : undefined;
+    if (isRecord(handle) && "connect6" in handle)
+      Reflect.set(handle, "connect", handle["connect6"]);
   }
 }
 
