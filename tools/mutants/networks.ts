@@ -118,7 +118,7 @@ export const NETWORK_MUTANTS: readonly Mutant[] = [
       {
         name: "peer behind a firewall excluded",
         bug: "Only one address of a peer is probed.",
-        find: "misses > 0 ? targets : preferred",
+        find: "misses > 0 ? all : preferred",
         replace: "preferred",
       },
     ],
