@@ -115,6 +115,18 @@ rigTest(
 
     await until("the published port accepts connections", () => connects(host.address, "8000"));
     await client.host.exec(["ip", "route", "add", address, "via", host.address]);
+    // The client is a node too, and its own rules would lead through the overlay.
+    await client.host.exec([
+      "ip",
+      "rule",
+      "add",
+      "priority",
+      "100",
+      "to",
+      address,
+      "lookup",
+      "main",
+    ]);
     t.false(await connects(address, "8080"));
   },
 );
