@@ -7,6 +7,7 @@ import type { queryCredentialHelper } from "../../src/cli/client/credential-help
 import type { parseEnvironmentFile } from "../../src/cli/spec/environment.ts";
 import type { renderListing } from "../../src/cli/format/listing.ts";
 import type { containerSpec } from "../../src/cli/stack/container-spec.ts";
+import type { applyVersions } from "../../src/cli/stack/stored-versions.ts";
 
 /** Without `after`, requests never time out. */
 export function wrapRunSkein(current: typeof runSkein): typeof runSkein {
@@ -58,5 +59,14 @@ export function wrapContainerSpec(current: typeof containerSpec): typeof contain
     name,
     service,
     renamed(context, "world", "cli"),
+  ]);
+}
+
+export function wrapApplyVersions(current: typeof applyVersions): typeof applyVersions {
+  return mapArguments(current, (client, kind, stack, options) => [
+    client,
+    kind,
+    stack,
+    renamed(options, "wishes", "specs"),
   ]);
 }

@@ -4,6 +4,7 @@ import { mapArguments } from "../wrap.ts";
 import type { rootFor } from "../../src/manager/control-api/root-change.ts";
 import type { loadAddresses } from "../../src/manager/leader/watch-addresses.ts";
 import type { GenericPool } from "../../src/scheduler/generic-resources.ts";
+import type { allocateNetwork } from "../../src/manager/allocator/allocate-network.ts";
 
 export function wrapRunReconciler(current: typeof runReconciler): typeof runReconciler {
   return mapArguments(current, (reconciler, deps, signal, resyncOffsetMs = 0) => [
@@ -35,4 +36,13 @@ export function wrapGenericPoolFreeCount(
   current: GenericPool["freeCount"],
 ): GenericPool["freeCount"] {
   return mapArguments(current, (kind, requested = []) => [kind, requested]);
+}
+
+export function wrapAllocateNetwork(current: typeof allocateNetwork): typeof allocateNetwork {
+  return mapArguments(current, (network, others, cluster, nodes = []) => [
+    network,
+    others,
+    cluster,
+    nodes,
+  ]);
 }

@@ -5,6 +5,8 @@ import type { TaskRunner } from "../../src/worker/agent/tasks/task-runner.ts";
 import type { KnownManagers } from "../../src/worker/agent/known-managers.ts";
 import type { TaskSet } from "../../src/worker/agent/tasks/task-set.ts";
 import type { runAgent } from "../../src/worker/agent/agent.ts";
+import type { checkNetwork } from "../../src/worker/network/network-check.ts";
+import type { Repairs } from "../../src/worker/network/sync/repairs.ts";
 
 export function wrapDockerEvents(current: typeof DockerEvents): typeof DockerEvents {
   return mapArguments(current, (deps) => [
@@ -44,4 +46,15 @@ export function wrapAgentListeners(current: typeof runAgent): typeof runAgent {
     }),
     signal,
   ]);
+}
+
+export function wrapCheckNetwork(current: typeof checkNetwork): typeof checkNetwork {
+  return mapArguments(current, (deps, ...rest) => [
+    withDefaults(deps, { guard: { overlapOf: () => undefined }, excluded: new Set() }),
+    ...rest,
+  ]);
+}
+
+export function wrapRepairs(current: typeof Repairs): typeof Repairs {
+  return mapArguments(current, (log = { warn: () => undefined } as never) => [log]);
 }

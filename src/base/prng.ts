@@ -50,15 +50,6 @@ export class Prng {
     return Math.floor(this.unit() * limit);
   }
 
-  /** Returns an integer in [low, high]. */
-  between(low: number, high: number): number {
-    return low + this.below(high - low + 1);
-  }
-
-  chance(probability: number): boolean {
-    return this.unit() < probability;
-  }
-
   /** Picks an item with uniform probability. */
   pick<T>(items: readonly T[]): T {
     const item = items[this.below(items.length)];

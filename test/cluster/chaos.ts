@@ -8,6 +8,7 @@ import { guideStranded } from "../sim/stranded.ts";
 import { countCoverage } from "../simulation/coverage.ts";
 import type { SimRun } from "../simulation/run.ts";
 import { GLOBAL, MIXED, type Workload } from "../simulation/workloads.ts";
+import { between, chance } from "../support/random.ts";
 
 export interface ChaosOptions {
   readonly faults?: readonly FaultKind[];
@@ -47,7 +48,7 @@ export async function chaos(run: SimRun, options: ChaosOptions = {}): Promise<vo
 
   const faultPhase = new AbortController();
   const meanGapMs = sim.prng.pick([200, 1000]);
-  const clients = Array.from({ length: sim.prng.between(1, MAX_CLIENTS) }, (_, index) =>
+  const clients = Array.from({ length: between(sim.prng, 1, MAX_CLIENTS) }, (_, index) =>
     operator.work(workload, sim.fork(`client ${index}`), meanGapMs, faultPhase.signal),
   );
   const churn = options.churns ? new Churn(cluster) : undefined;
@@ -79,8 +80,8 @@ export async function chaos(run: SimRun, options: ChaosOptions = {}): Promise<vo
  * random subset of the workers.
  */
 function pickSurvivors({ machines }: SimCluster, prng: Prng): readonly SimMachine[] {
-  if (prng.chance(0.5)) return machines;
+  if (chance(prng, 0.5)) return machines;
   const managers = prng.shuffle(machines.filter(({ name }) => name.startsWith("m")));
   const workers = prng.shuffle(machines.filter(({ name }) => name.startsWith("w")));
-  return [...managers.slice(0, prng.between(2, 3)), ...workers.slice(0, prng.between(0, 3))];
+  return [...managers.slice(0, between(prng, 2, 3)), ...workers.slice(0, between(prng, 0, 3))];
 }

@@ -18,6 +18,7 @@ import type { SimMachine } from "../sim/machine.ts";
 import { guideStranded } from "../sim/stranded.ts";
 import { countCoverage } from "../simulation/coverage.ts";
 import type { SimRun } from "../simulation/run.ts";
+import { between, chance } from "../support/random.ts";
 
 const ELECTION_MS = 10_000;
 const ROLE_CHANGE_MS = 60_000;
@@ -33,10 +34,10 @@ export async function forcedClusters(run: SimRun): Promise<void> {
   const cluster = await SimCluster.boot(run.seed, { managers: 3, workers: 2 });
   const { sim, operator, network } = cluster;
   const prng = sim.fork("forced clusters");
-  await sim.finish(operator.create("web", prng.between(1, 4)));
+  await sim.finish(operator.create("web", between(prng, 1, 4)));
   await cluster.converge(20_000);
   const managers = cluster.machines.filter(({ name }) => name.startsWith("m"));
-  const forcing = prng.shuffle(managers).slice(0, prng.between(1, 2));
+  const forcing = prng.shuffle(managers).slice(0, between(prng, 1, 2));
   countCoverage(sim, run);
   run.kinds = forcing.map(({ name }) => `force ${name}`);
 
@@ -44,7 +45,7 @@ export async function forcedClusters(run: SimRun): Promise<void> {
   const pairs = pairsOf(cluster.machines);
   const workers = cluster.machines.filter((machine) => !managers.includes(machine));
   // If two managers force a cluster, they are also isolated from each other.
-  const isolatedWorkers = forcing.length === 1 ? workers.filter(() => prng.chance(0.5)) : [];
+  const isolatedWorkers = forcing.length === 1 ? workers.filter(() => chance(prng, 0.5)) : [];
   for (const [one, other] of pairs) {
     const isForced = [one, other].some((machine) => forcing.includes(machine));
     const isTogether = [one, other].every(

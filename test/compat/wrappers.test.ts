@@ -72,3 +72,9 @@ test("compat: a caller's own directory is opened with the option begun", async (
   await released(isLogRestorable)({ directory: { openRaft }, log: SILENT_LOG });
   t.is(begun, true);
 });
+
+test("compat: Prng.between and Prng.chance draw the released sequence", (t) => {
+  const [prng, twin] = [new Prng(1), new Prng(1)];
+  t.is(callMethod(prng, "between", 10, 19), 10 + twin.below(10));
+  t.is(callMethod(prng, "chance", 0.5), twin.unit() < 0.5);
+});

@@ -75,6 +75,7 @@ export class OverlayWorker {
   #startSync(rewrite: Rewrite): [NodeNetworks, Promise<void>] {
     const { host } = this;
     const networks = new NodeNetworks({
+      hasIpv6: () => false,
       // Runs programs in the host's namespaces. The PID namespace is shared, so PIDs stay valid.
       kernel: new HostKernel(async (argv, input) =>
         attempt(await host.inside(rewrite(argv)), { input }),

@@ -6,6 +6,7 @@ import type { UnaryHandler } from "../../src/system/rpc.ts";
 import { Simulation } from "../sim/simulation.ts";
 import { forSeeds } from "../support/seeds.ts";
 import { RaftCluster, type RaftHost } from "./support/raft-cluster.ts";
+import { between, chance } from "../support/random.ts";
 
 const outcomesOf = (hosts: readonly RaftHost[]): readonly unknown[] =>
   hosts.map(({ outcome }) => outcome);
@@ -124,11 +125,11 @@ async function reconnect(seed: number): Promise<void> {
   const cluster = new RaftCluster(sim);
   await cluster.form(3 + 2 * prng.below(2));
   const { links } = cluster.network;
-  const forcing = prng.shuffle([...cluster.hosts]).slice(0, prng.between(1, 2));
+  const forcing = prng.shuffle([...cluster.hosts]).slice(0, between(prng, 1, 2));
   for (const host of forcing) cluster.isolate(host);
   await sim.advance(1000);
   // If the others remove the isolated member, neither side sends raft messages to the other.
-  if (forcing.length === 1 && prng.chance(0.5)) {
+  if (forcing.length === 1 && chance(prng, 0.5)) {
     const [isolated] = forcing as [RaftHost];
     await sim.runUntil(
       () => others(cluster, isolated).some(leads),

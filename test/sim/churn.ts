@@ -4,6 +4,7 @@ import type { MemberStatus } from "../../src/raft/status.ts";
 import type { SimCluster } from "./cluster.ts";
 import type { SimMachine } from "./machine.ts";
 import type { SimProcess } from "./process.ts";
+import { chance } from "../support/random.ts";
 
 const MAX_MACHINES = 9;
 const MAX_MANAGERS = 5;
@@ -68,7 +69,7 @@ export class Churn {
   async settle(): Promise<void> {
     const { sim, machines } = this.#cluster;
     const absent = machines.filter((machine) => this.#cluster.isBlank(machine));
-    for (const machine of absent) if (this.#prng.chance(0.5)) this.#startJoin(machine);
+    for (const machine of absent) if (chance(this.#prng, 0.5)) this.#startJoin(machine);
     for (let round = 0; round < MAX_ROUNDS; round++) {
       await sim.finish(this.#cleanUp(), 60_000);
       await sim.advance(ROUND_MS);
@@ -86,7 +87,7 @@ export class Churn {
   }
 
   #startJoin(machine: SimMachine): void {
-    const isManager = this.#managers().length < MAX_MANAGERS && this.#prng.chance(0.4);
+    const isManager = this.#managers().length < MAX_MANAGERS && chance(this.#prng, 0.4);
     this.#recordStep(`${machine.name} joins as a ${isManager ? "manager" : "worker"}`);
     this.#cluster.join(machine, isManager ? "manager" : "worker", this.#prng);
   }

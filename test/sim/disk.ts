@@ -10,6 +10,7 @@ import { LevelFiles } from "./level-files.ts";
 import type { SimProcess } from "./process.ts";
 import type { Simulation } from "./simulation.ts";
 import { SimStorage, type Kind } from "./storage.ts";
+import { chance } from "../support/random.ts";
 
 export interface DiskOptions {
   /** Maximum duration of a read or an unsynced write. */
@@ -253,7 +254,7 @@ export class SimDisk {
 
   /** A failed write may still reach the disk, in full or in part. */
   #fail({ changes, kind }: Write): void {
-    const isWhole = this.#prng.chance(0.5);
+    const isWhole = chance(this.#prng, 0.5);
     if (kind === "database") this.#files.appendFailed(changes, isWhole);
     else if (isWhole) this.#files.append(changes, false);
   }
@@ -261,7 +262,7 @@ export class SimDisk {
   #applyWrite({ changes, sync, process }: Write): void {
     if (changes.length === 0) return; // The Node.js binding skips empty batches.
     const { logSwitchProbability = LOG_SWITCH_PROBABILITY } = this.options;
-    const switches = this.#prng.chance(logSwitchProbability);
+    const switches = chance(this.#prng, logSwitchProbability);
     if (switches && this.#files.canSwitchLog) this.#switchLog(process);
     this.#files.append(changes, sync);
     for (const { key } of changes) this.#damaged.delete(key);
@@ -295,7 +296,7 @@ export class SimDisk {
   }
 
   #durationMs(maxMs: number): number {
-    const stalls = this.#prng.chance(this.options.stallProbability);
+    const stalls = chance(this.#prng, this.options.stallProbability);
     return maxMs * this.#prng.unit() * (stalls ? 100 : 1);
   }
 

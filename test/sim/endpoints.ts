@@ -8,6 +8,7 @@ import type {
 
 /** An engine's standalone containers. Calls take effect between two delays. */
 export class SimEndpoints implements ContainerEndpoints {
+  readonly assignsRandomMacs = async (): Promise<boolean> => false;
   readonly containers = new Map<string, ContainerState>();
   readonly resolvers = new Set<string>();
   readonly #delay: () => Promise<unknown>;

@@ -6,6 +6,7 @@ import { CALM_LINKS } from "./links.ts";
 import type { SimMachine } from "./machine.ts";
 import type { SimNetwork } from "./network.ts";
 import type { Simulation } from "./simulation.ts";
+import { between } from "../support/random.ts";
 
 export const ALL_FAULTS = [
   "kill",
@@ -44,7 +45,7 @@ export interface FaultMix {
 }
 
 export function drawClimate(prng: Prng, all: readonly FaultKind[]): FaultMix {
-  const count = prng.between(1, all.length);
+  const count = between(prng, 1, all.length);
   return {
     kinds: prng.shuffle(all).slice(0, count),
     meanGapMs: prng.pick([300, 1000, 3000]),
@@ -178,7 +179,7 @@ function injectFault(context: FaultContext, kind: FaultKind, prng: Prng): () => 
       return () => machine.resume();
     case "split": {
       const names = prng.shuffle(machines.map(({ name }) => name));
-      const size = prng.between(1, names.length - 1);
+      const size = between(prng, 1, names.length - 1);
       links.partition(names.slice(0, size), names.slice(size));
       return () => links.heal();
     }

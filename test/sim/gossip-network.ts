@@ -9,6 +9,7 @@ import {
 } from "../../src/system/gossip-port.ts";
 import type { SimProcess } from "./process.ts";
 import type { Simulation } from "./simulation.ts";
+import { chance } from "../support/random.ts";
 
 const PACKET_MS = 1;
 
@@ -47,7 +48,7 @@ export class SimGossipNetwork {
   }
 
   #send(from: GossipAddress, to: GossipAddress, packet: Uint8Array): void {
-    if (this.#sim.prng.chance(this.loss)) return;
+    if (chance(this.#sim.prng, this.loss)) return;
     this.#sim.schedule(PACKET_MS, () => {
       const destination = this.#ports.get(keyOf(to));
       destination?.process.post(() => destination.listener.packet(packet, from));

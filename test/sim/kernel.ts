@@ -27,6 +27,7 @@ import {
 import { NftModel } from "./nft-model.ts";
 import type { SimProcess } from "./process.ts";
 import { SimWireGuard } from "./wireguard.ts";
+import { chance } from "../support/random.ts";
 
 const slotOf = (entry: TunnelEntry): string => `${entry.kind} ${entryKey(entry)}`;
 
@@ -106,7 +107,7 @@ export class SimHostNetworks {
   /** Simulates a kernel or engine call with random latency and failures. */
   async perform<T>(process: SimProcess, work: () => T): Promise<T> {
     await process.clock.sleep(this.#prng.unit() * 5, new AbortController().signal);
-    if (this.#prng.chance(this.failureRate)) throw new OperationalError("unavailable", "a fault");
+    if (chance(this.#prng, this.failureRate)) throw new OperationalError("unavailable", "a fault");
     return work();
   }
 }
@@ -301,6 +302,8 @@ export class SimKernel implements Kernel {
 }
 
 export class SimEngineNetworks implements EngineNetworks {
+  readonly localNames = { resolve: async () => undefined };
+  readonly disconnectAll = async (): Promise<void> => undefined;
   readonly #host: SimHostNetworks;
   readonly #process: SimProcess;
 

@@ -1,5 +1,6 @@
 import type { Prng } from "../../src/base/prng.ts";
 import type { Simulation } from "./simulation.ts";
+import { chance } from "../support/random.ts";
 
 export interface LinkOptions {
   readonly minLatencyMs: number;
@@ -53,7 +54,7 @@ export class Links {
     if (from === to) return LOOPBACK_MS;
     const { minLatencyMs, maxLatencyMs, lossProbability, retransmitMs } = this.options;
     const travelMs = minLatencyMs + this.#prng.unit() * (maxLatencyMs - minLatencyMs);
-    return this.#prng.chance(lossProbability) ? travelMs + retransmitMs : travelMs;
+    return chance(this.#prng, lossProbability) ? travelMs + retransmitMs : travelMs;
   }
 
   /** Drops packets in one direction. */

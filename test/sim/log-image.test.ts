@@ -10,6 +10,7 @@ import { readLog } from "../../src/system/real/leveldb/level-log.ts";
 import type { StorageChange } from "../../src/system/storage/storage.ts";
 import { forSeeds } from "../support/seeds.ts";
 import { LogImage, recoverTornLog } from "./log-image.ts";
+import { chance } from "../support/random.ts";
 
 function batchOf(bytes: number): StorageChange[] {
   return [
@@ -38,7 +39,7 @@ test("LogImage: equals the file that LevelDB writes for the same batches", async
 test("log recovery: with any sectors of the last batch missing, keeps the earlier ones", async (t) => {
   await forSeeds(t, 2000, (seed) => {
     const prng = new Prng(seed);
-    const torn = batchOf(prng.below(prng.chance(0.03) ? 100_000 : prng.pick([20, 2000])));
+    const torn = batchOf(prng.below(chance(prng, 0.03) ? 100_000 : prng.pick([20, 2000])));
     const { end, recovered } = recoverTornLog([batchOf(100)], torn, prng);
     assert(end.kind !== "damaged" && recovered >= 1, JSON.stringify(end));
   });

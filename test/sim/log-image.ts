@@ -1,6 +1,7 @@
 import type { Prng } from "../../src/base/prng.ts";
 import { maskedCrc, readLog, type LogEnd } from "../../src/system/real/leveldb/level-log.ts";
 import type { StorageChange } from "../../src/system/storage/storage.ts";
+import { chance } from "../support/random.ts";
 
 const BLOCK_BYTES = 32_768;
 const HEADER_BYTES = 7;
@@ -90,17 +91,17 @@ export function recoverTornLog(
   image.appendRecord(Buffer.alloc(unit - ((image.length + HEADER_BYTES + gap) % unit), 0xff));
   const start = image.length;
   image.appendBatch(torn);
-  const isPreallocated = prng.chance(0.7);
+  const isPreallocated = chance(prng, 0.7);
   const bytes = image.bytes(isPreallocated ? 2 * SECTOR_BYTES : 0);
 
   const sectors: number[] = [];
   for (let at = start - (start % SECTOR_BYTES); at < image.length; at += SECTOR_BYTES)
     sectors.push(at);
-  const lostCount = prng.chance(0.5) ? 1 : 1 + prng.below(sectors.length);
+  const lostCount = chance(prng, 0.5) ? 1 : 1 + prng.below(sectors.length);
   for (const at of prng.shuffle(sectors).slice(0, lostCount))
     bytes.fill(0, Math.max(at, start), Math.min(at + SECTOR_BYTES, image.length));
   // The size of a growing file can be durable before or after its data.
-  const isShort = !isPreallocated && prng.chance(0.5);
+  const isShort = !isPreallocated && chance(prng, 0.5);
   const size = isShort ? Math.max(start, prng.pick(sectors)) : bytes.length;
 
   const { records, end } = readLog(bytes.subarray(0, size));

@@ -20,12 +20,13 @@ import {
   setAvailability,
   type Workload,
 } from "./workloads.ts";
+import { between } from "../support/random.ts";
 
 /** One replica that ignores the stop signal. Few nodes qualify, so that successors meet their predecessors. */
 async function createDatabase(operator: Operator, prng: Prng): Promise<void> {
   const name = prng.pick(["db-1", "db-2", "db-3"]);
   const nodeIds = (await operator.nodeIds()).toSorted();
-  const excluded = nodeIds.slice(prng.between(1, 2));
+  const excluded = nodeIds.slice(between(prng, 1, 2));
   await operator.declare(
     makeServiceSpec({
       annotations: makeAnnotations({

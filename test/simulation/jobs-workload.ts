@@ -21,6 +21,7 @@ import {
   type Action,
   type Workload,
 } from "./workloads.ts";
+import { between } from "../support/random.ts";
 
 const REPLICATED = ["job-1", "job-2", "job-3"];
 const GLOBAL = ["sweep-1", "sweep-2"];
@@ -32,7 +33,7 @@ const MAX_ATTEMPTS = 2;
  */
 function randomTaskSpec(prng: Prng): TaskSpec {
   const kind = prng.pick(["good", "good", "flaky", "bad"] as const);
-  const ms = String(prng.between(0, 500));
+  const ms = String(between(prng, 0, 500));
   const command = { good: ["sleep", ms], flaky: ["flaky", ms], bad: ["sleep", ms, "1"] }[kind];
   const { ANY, ON_FAILURE } = RestartPolicy_RestartCondition;
   return makeTaskSpec({
@@ -40,15 +41,15 @@ function randomTaskSpec(prng: Prng): TaskSpec {
     restart: makeRestartPolicy({
       condition: prng.pick([ANY, ON_FAILURE]),
       delay: durationOf(prng.pick([0, 100, 500])),
-      maxAttempts: kind === "bad" ? prng.between(1, MAX_ATTEMPTS) : 0,
+      maxAttempts: kind === "bad" ? between(prng, 1, MAX_ATTEMPTS) : 0,
     }),
   });
 }
 
 function randomJobSize(prng: Prng): ReplicatedJob {
   return makeReplicatedJob({
-    totalCompletions: prng.between(0, 6),
-    maxConcurrent: prng.between(1, 4),
+    totalCompletions: between(prng, 0, 6),
+    maxConcurrent: between(prng, 1, 4),
   });
 }
 

@@ -3,6 +3,7 @@ import type { Prng } from "../../src/base/prng.ts";
 import type { Entry } from "../../src/raft/core/messages.ts";
 import type { LogStore } from "../../src/raft/disk/log-store.ts";
 import type { StorageChange } from "../../src/system/storage/storage.ts";
+import { between } from "../support/random.ts";
 
 // Test records that the key renewal simulation writes and verifies.
 
@@ -12,7 +13,7 @@ export const TASK_TEXT = "environment of ";
 /** Stages a snapshot chunk and discards it, which produces unsynced deletions. */
 export async function stageAndDiscard(store: LogStore, prng: Prng): Promise<void> {
   const writer = store.stage();
-  await writer.write(new Uint8Array(prng.between(1, 100)));
+  await writer.write(new Uint8Array(between(prng, 1, 100)));
   await store.discard(await writer.finish());
 }
 

@@ -22,6 +22,7 @@ import {
   taskAt,
   TERM,
 } from "./key-renewal-records.ts";
+import { between, chance } from "../support/random.ts";
 
 const STEPS = 150;
 const MAX_STEP_MS = 6;
@@ -85,7 +86,7 @@ export class KeyRenewalSim {
     await this.#writeOldJournal();
     for (let step = run.nextStep(); step !== undefined && step <= STEPS; step = run.nextStep()) {
       const prng = this.#sim.fork(`step ${step}`);
-      while (!this.#manager && prng.chance(0.4) && run.allows(step, OPENING_FAULT)) {
+      while (!this.#manager && chance(prng, 0.4) && run.allows(step, OPENING_FAULT)) {
         run.happened(step, this.#sim.nowMs, OPENING_FAULT);
         run.count(OPENING_FAULT);
         await this.#crashWhileOpening(prng);
@@ -94,11 +95,11 @@ export class KeyRenewalSim {
       if (this.#manager) this.#work(this.#manager, prng, run);
       await this.#sim.advance(prng.unit() * MAX_STEP_MS);
       const kind = prng.pick(FAULTS);
-      if (prng.chance(0.15) && run.allows(step, kind)) {
+      if (chance(prng, 0.15) && run.allows(step, kind)) {
         run.happened(step, this.#sim.nowMs, kind);
         run.count(kind);
         await this.#injectFault(kind);
-      } else if (prng.chance(0.3)) this.#repair();
+      } else if (chance(prng, 0.3)) this.#repair();
     }
     this.#repair();
     this.#stop();
@@ -131,7 +132,7 @@ export class KeyRenewalSim {
     run.count(action);
     switch (action) {
       case "append":
-        this.#supervise(manager, this.#append(manager, prng.between(1, 4)));
+        this.#supervise(manager, this.#append(manager, between(prng, 1, 4)));
         break;
       case "commit":
         this.#supervise(
@@ -176,7 +177,7 @@ export class KeyRenewalSim {
   /** Writes or deletes a task record, as an agent does. */
   #changeTask({ journal }: ManagerProcess, prng: Prng): Promise<void> {
     const key = `task/${prng.below(2 * OLD_TASKS)}`;
-    const isRemoved = prng.chance(0.5);
+    const isRemoved = chance(prng, 0.5);
     if (isRemoved) this.#remainingOldTasks.delete(key);
     return journal.storage.batch([isRemoved ? { type: "del", key } : taskAt(key)], { sync: false });
   }
@@ -215,7 +216,7 @@ export class KeyRenewalSim {
 
   /** Mirrors `StateDirectory.setUnlockKey`. */
   async #lock({ vault, keys, journal }: ManagerProcess, prng: Prng): Promise<void> {
-    const unlockKey = prng.chance(0.3) ? undefined : this.#randomBytes(32);
+    const unlockKey = chance(prng, 0.3) ? undefined : this.#randomBytes(32);
     if (vault.isLockedBy(undefined)) {
       await vault.create();
       await keys.rewrite();

@@ -40,6 +40,7 @@ import {
   type Action,
   type Workload,
 } from "./workloads.ts";
+import { between } from "../support/random.ts";
 
 /** Appears only in secret data, so that leaks can be found. */
 const MARK = "open-sesame";
@@ -49,7 +50,7 @@ const MAX_REFERENCES_PER_KIND = 2;
 
 const createSecret: Action["act"] = async (operator, prng) => {
   const data = new TextEncoder().encode(`${MARK} ${operator.data.next()}`);
-  const annotations = makeAnnotations({ name: `secret-${prng.between(1, NAMES_PER_KIND)}` });
+  const annotations = makeAnnotations({ name: `secret-${between(prng, 1, NAMES_PER_KIND)}` });
   const spec = makeSecretSpec({ annotations, data });
   const { secret } = await operator.call(
     ControlService.CreateSecret,
@@ -61,7 +62,7 @@ const createSecret: Action["act"] = async (operator, prng) => {
 
 const createConfig: Action["act"] = async (operator, prng) => {
   const data = new TextEncoder().encode(`config ${operator.data.next()}`);
-  const annotations = makeAnnotations({ name: `config-${prng.between(1, NAMES_PER_KIND)}` });
+  const annotations = makeAnnotations({ name: `config-${between(prng, 1, NAMES_PER_KIND)}` });
   const spec = makeConfigSpec({ annotations, data });
   const { config } = await operator.call(
     ControlService.CreateConfig,
@@ -84,7 +85,7 @@ async function list(operator: Operator): Promise<[readonly Secret[], readonly Co
 async function randomTaskSpec(operator: Operator, prng: Prng): Promise<TaskSpec> {
   const [secrets, configs] = await list(operator);
   const someOf = <T>(all: readonly T[]): readonly T[] =>
-    prng.shuffle(all).slice(0, prng.between(0, MAX_REFERENCES_PER_KIND));
+    prng.shuffle(all).slice(0, between(prng, 0, MAX_REFERENCES_PER_KIND));
   return makeTaskSpec({
     container: makeContainerSpec({
       image: "busybox",
@@ -116,9 +117,9 @@ const createService: Action["act"] = async (operator, prng) => {
     makeServiceSpec({
       annotations: makeAnnotations({ name: prng.pick(SERVICES) }),
       task,
-      replicated: makeReplicatedService({ replicas: prng.between(1, 5) }),
+      replicated: makeReplicatedService({ replicas: between(prng, 1, 5) }),
       // Tasks killed by faults must not pause the update.
-      update: makeUpdateConfig({ parallelism: prng.between(0, 2), maxFailureRatio: 1 }),
+      update: makeUpdateConfig({ parallelism: between(prng, 0, 2), maxFailureRatio: 1 }),
     }),
   );
 };

@@ -8,6 +8,7 @@ import {
   makeTaskSpec,
 } from "../../src/model/generated/types.ts";
 import type { Operator } from "../sim/operator.ts";
+import { between } from "../support/random.ts";
 
 export interface Action {
   readonly name: string;
@@ -34,10 +35,10 @@ export function onRandomService(
 
 const create: Action["act"] = async (operator, prng) => {
   const names = Array.from({ length: MAX_SERVICES }, (_, index) => `service-${index + 1}`);
-  await operator.create(prng.pick(names), prng.between(1, 6));
+  await operator.create(prng.pick(names), between(prng, 1, 6));
 };
 export const scale = onRandomService((operator, name, prng) =>
-  operator.scale(name, prng.between(0, 8)),
+  operator.scale(name, between(prng, 0, 8)),
 );
 export const remove = onRandomService((operator, name) => operator.remove(name));
 export const forceUpdate = onRandomService((operator, name) => operator.renew(name));

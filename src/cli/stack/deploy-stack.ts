@@ -76,8 +76,8 @@ export async function deployStack(
 
   await pruneServices(context, pruned);
   const missingNetworks = await createNetworks(client, stack, files.model, { say, warn });
-  const secrets = await applyVersions(client, "secrets", stack, { wishes: data.secrets, say });
-  const configs = await applyVersions(client, "configs", stack, { wishes: data.configs, say });
+  const secrets = await applyVersions(client, "secrets", stack, { specs: data.secrets, say });
+  const configs = await applyVersions(client, "configs", stack, { specs: data.configs, say });
   const stackContext: StackContext = {
     ...planned,
     secrets: new Map([...externals.secrets, ...secrets.byKey]),

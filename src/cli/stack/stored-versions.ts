@@ -38,11 +38,11 @@ export async function applyVersions(
   client: EngineClient,
   kind: Kind,
   stack: string,
-  options: { readonly wishes: readonly DataSpec[]; readonly say: (line: string) => void },
+  options: { readonly specs: readonly DataSpec[]; readonly say: (line: string) => void },
 ): Promise<AppliedVersions> {
   const existing = await listStackObjects<SecretOrConfig>(client, kind, stack);
   const byKey = new Map<string, StoredId>();
-  for (const desired of options.wishes) {
+  for (const desired of options.specs) {
     const versions = versionsOf(existing, desired);
     const same =
       versions.find((version) => hasSameContent(kind, version, desired)) ??

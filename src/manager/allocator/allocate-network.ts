@@ -52,7 +52,7 @@ export function allocateNetwork(
   network: Network,
   others: readonly Network[],
   cluster: PoolSettings | undefined,
-  nodes: readonly Node[] = [],
+  nodes: readonly Node[],
 ): Result<Network, string> {
   const refusal = disablesIpv4(network) ? ipv6OnlyRefusal(network, nodes) : undefined;
   // The text before the colon is Docker's.

@@ -62,7 +62,7 @@ export interface StandaloneContainers {
  */
 export interface EngineNetworks extends StandaloneContainers {
   /** Resolves container names on the engine's own networks. */
-  readonly localNames?: {
+  readonly localNames: {
     resolve(
       engineIds: readonly string[],
       name: string,
@@ -83,7 +83,7 @@ export interface EngineNetworks extends StandaloneContainers {
    */
   remove(networkId: string, signal: AbortSignal): Promise<void>;
   /** Disconnects all containers from the network. They keep running. */
-  disconnectAll?(networkId: string, signal: AbortSignal): Promise<void>;
+  disconnectAll(networkId: string, signal: AbortSignal): Promise<void>;
   containers(signal: AbortSignal): Promise<readonly AttachedContainer[]>;
   /** Returns undefined if the container is not running or not connected to an overlay. */
   container(containerId: string, signal: AbortSignal): Promise<AttachedContainer | undefined>;

@@ -81,7 +81,7 @@ export class ConnectionResetter {
         .filter(({ networkId }) => plan.networks.has(networkId))
         .flatMap((each) => deadAddresses(each, plan.names));
       if (addresses.length === 0) return;
-      if (namespace === "host") proxied?.reset?.(addresses);
+      if (namespace === "host") proxied?.reset(addresses);
       try {
         await kernel.resetConnections?.(namespace, addresses, signal);
         return;

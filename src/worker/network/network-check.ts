@@ -22,9 +22,9 @@ export interface CheckDeps {
   readonly probe: Probe | undefined;
   /** Returns the reason why the network is down, or undefined if it is up. */
   readonly failure: (networkId: string) => string | undefined;
-  readonly guard?: Pick<SubnetGuard, "overlapOf">;
+  readonly guard: Pick<SubnetGuard, "overlapOf">;
   /** Nodes that this node has taken out of load balancing. */
-  readonly excluded?: ReadonlySet<string>;
+  readonly excluded: ReadonlySet<string>;
 }
 
 /** Small enough for any MTU, so that it tests only reachability. */
@@ -77,7 +77,7 @@ export async function checkNetwork(
   ]);
   return [
     up,
-    ...overlapFindings(network, deps.guard?.overlapOf(networkId)),
+    ...overlapFindings(network, deps.guard.overlapOf(networkId)),
     ...withLikelyCauses(network, [...pathsByPeer.flat(), ...traffic]),
     ...exclusionFindings(deps, networkId),
     ...nameFindings(deps.plan, network),
@@ -121,7 +121,7 @@ function exclusionFindings(
   const detail = "excluded from this node's load balancing until it answers probes";
   return plan
     .peersOf(networkId)
-    .filter(({ nodeId }) => excluded?.has(nodeId))
+    .filter(({ nodeId }) => excluded.has(nodeId))
     .map(({ nodeId }) => makeNetworkFinding({ kind: "path", subject: nodeId, detail }));
 }
 

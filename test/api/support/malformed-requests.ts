@@ -2,6 +2,7 @@ import { apiDocument } from "../../../src/api/description/document.ts";
 import type { JsonSchema } from "../../../src/api/json/codec/schema.ts";
 import { must } from "../../../src/base/assert.ts";
 import { Prng } from "../../../src/base/prng.ts";
+import { chance } from "../../support/random.ts";
 
 /** A request with one malformed or extreme value. Seed and number are enough to generate it again. */
 export interface MalformedRequest {
@@ -170,7 +171,7 @@ export function malformedRequest(seed: number, number: number): MalformedRequest
 
 /** Prefers values of the field's type, because they get past the JSON decoder. */
 function valuesFor(type: JsonSchema["type"], prng: Prng): readonly Value[] {
-  if (prng.chance(0.25)) return [...STRINGS, ...NUMBERS, ...OTHERS];
+  if (chance(prng, 0.25)) return [...STRINGS, ...NUMBERS, ...OTHERS];
   if (type === "string") return STRINGS;
   return type === "integer" || type === "number" ? NUMBERS : OTHERS;
 }

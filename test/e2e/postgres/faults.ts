@@ -1,4 +1,5 @@
 import { Prng } from "../../../src/base/prng.ts";
+import { between, chance } from "../../support/random.ts";
 
 const KINDS = ["cut", "stall", "daemon kill", "power cut"] as const;
 const ROLES = ["worker", "follower", "leader"] as const;
@@ -22,9 +23,9 @@ export function randomFaults(seed: number, count: number): readonly Fault[] {
   const faults: Fault[] = [];
   while (faults.length < count) {
     for (const pair of prng.shuffle(pairs)) {
-      const seconds = prng.chance(0.5)
-        ? prng.between(MIN_SECONDS, SHORT_SECONDS)
-        : prng.between(SHORT_SECONDS + 1, MAX_SECONDS);
+      const seconds = chance(prng, 0.5)
+        ? between(prng, MIN_SECONDS, SHORT_SECONDS)
+        : between(prng, SHORT_SECONDS + 1, MAX_SECONDS);
       faults.push({ ...pair, seconds });
     }
   }

@@ -16,13 +16,13 @@ import { unallocatedNetwork } from "./scene.ts";
 const CLUSTER = makeCluster({ id: "c1", defaultAddressPool: ["10.20.0.0/22"], subnetSize: 24 });
 
 function allocate(network: Network, others: readonly Network[] = [], cluster = CLUSTER): Network {
-  const result = allocateNetwork(network, others, cluster);
+  const result = allocateNetwork(network, others, cluster, []);
   if (!result.ok) throw new Error(result.error);
   return result.value;
 }
 
 function refusal(network: Network, others: readonly Network[] = []): string {
-  const result = allocateNetwork(network, others, CLUSTER);
+  const result = allocateNetwork(network, others, CLUSTER, []);
   return result.ok ? "" : result.error;
 }
 

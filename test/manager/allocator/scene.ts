@@ -48,7 +48,7 @@ export class Scene implements AllocationView {
   }
 
   addNetwork(network: Network): Network {
-    const result = allocateNetwork(network, [...this.networks.values()], undefined);
+    const result = allocateNetwork(network, [...this.networks.values()], undefined, []);
     if (!result.ok) throw new Error(result.error);
     this.networks.set(network.id, result.value);
     this.allocator.onNetworkChange({ before: undefined, after: result.value });

@@ -19,6 +19,7 @@ import { durationOf } from "../../../src/model/time.ts";
 import { node } from "../../support/build.ts";
 import { forSeeds } from "../../support/seeds.ts";
 import { TestCluster, webService, withImage, withReplicas } from "../support/cluster.ts";
+import { between, chance } from "../../support/random.ts";
 
 const NODE_IDS = ["n1", "n2", "n3", "n4"];
 const HISTORY_LIMIT = 5;
@@ -38,7 +39,7 @@ function anyService(id: string, prng: Prng): Service {
   });
   const task = makeTaskSpec({ container: makeContainerSpec({ image: "app:0" }), restart });
   const spec = { task, update: policy, rollback: policy };
-  return prng.chance(0.3)
+  return chance(prng, 0.3)
     ? webService(0, { id, spec: { ...spec, replicated: undefined, global: makeGlobalService() } })
     : webService(prng.below(6), { id, spec });
 }
@@ -63,7 +64,7 @@ async function disturb(cluster: TestCluster, prng: Prng): Promise<void> {
       if (service) await cluster.updateService(service.id, withImage(`app:${prng.below(100)}`));
       return;
     case 4:
-      if (service && prng.chance(0.3)) {
+      if (service && chance(prng, 0.3)) {
         await cluster.sim.finish(cluster.store.update((tx) => tx.remove("service", service.id)));
       }
       return;
@@ -84,7 +85,7 @@ async function disturb(cluster: TestCluster, prng: Prng): Promise<void> {
       return;
     }
     case 8:
-      if (storedNode && prng.chance(0.3)) {
+      if (storedNode && chance(prng, 0.3)) {
         cluster.agents.unplug(nodeId);
         await cluster.sim.finish(cluster.store.update((tx) => tx.remove("node", nodeId)));
       }
@@ -99,7 +100,7 @@ async function disturb(cluster: TestCluster, prng: Prng): Promise<void> {
 /** Leaves some nodes down permanently, restores the others and returns the restored ids. */
 async function settle(cluster: TestCluster, prng: Prng): Promise<readonly string[]> {
   cluster.agents.exitState = () => undefined;
-  const alive = prng.shuffle(NODE_IDS).slice(0, prng.between(1, NODE_IDS.length));
+  const alive = prng.shuffle(NODE_IDS).slice(0, between(prng, 1, NODE_IDS.length));
   for (const id of NODE_IDS) {
     const storedNode = cluster.store.view((tx) => tx.nodes.get(id));
     if (!alive.includes(id)) {
@@ -123,7 +124,7 @@ test.serial("leader: all services converge to their specs after random faults", 
     cluster.agents.stepMs = 1 + prng.below(100);
     const faults = cluster.sim.fork("faults");
     cluster.agents.exitState = () =>
-      faults.chance(0.3) ? faults.pick([TaskState.FAILED, TaskState.COMPLETE]) : undefined;
+      chance(faults, 0.3) ? faults.pick([TaskState.FAILED, TaskState.COMPLETE]) : undefined;
 
     for (let step = 0; step < 40; step++) {
       await disturb(cluster, prng);

@@ -11,6 +11,7 @@ import type { RaftOptions } from "../../../src/raft/core/role-context.ts";
 import type { SimRun } from "../../simulation/run.ts";
 import { Checker } from "./checker.ts";
 import { encodeChange, LabDisk, LabMember, text } from "./lab-member.ts";
+import { chance } from "../../support/random.ts";
 
 /** Fault probabilities and maximum message delay, drawn from the seed. */
 export interface FaultRates {
@@ -46,7 +47,7 @@ const NO_FAULTS: FaultRates = {
 };
 
 function drawFaultRates(prng: Prng): FaultRates {
-  const maybe = (max: number): number => (prng.chance(0.3) ? 0 : prng.unit() * max);
+  const maybe = (max: number): number => (chance(prng, 0.3) ? 0 : prng.unit() * max);
   return {
     drop: maybe(0.3),
     duplicate: maybe(0.3),
@@ -61,12 +62,12 @@ function drawFaultRates(prng: Prng): FaultRates {
 }
 
 function drawOptions(prng: Prng): Partial<RaftOptions> {
-  const checkQuorum = prng.chance(0.8);
+  const checkQuorum = chance(prng, 0.8);
   return {
     electionTicks: 5 + prng.below(10),
-    preVote: prng.chance(0.5),
+    preVote: chance(prng, 0.5),
     checkQuorum,
-    leaseReads: checkQuorum && prng.chance(0.3),
+    leaseReads: checkQuorum && chance(prng, 0.3),
     maxMessageBytes: prng.pick([1, 64, 4096]),
     inflight: { maxMessages: prng.pick([1, 3, 64]), maxBytes: prng.pick([64, 1 << 20]) },
     maxUncommittedBytes: prng.pick([64, 1 << 20]),
@@ -152,8 +153,8 @@ export class CoreSim {
     this.#injectEvents();
     this.#deliver();
     for (const member of this.#members.values()) {
-      if (this.#prng.chance(0.1)) member.raft.tick();
-      if (this.#prng.chance(0.1)) member.raft.flushDeferred();
+      if (chance(this.#prng, 0.1)) member.raft.tick();
+      if (chance(this.#prng, 0.1)) member.raft.flushDeferred();
       this.#work(member);
       this.#checker.checkMember(member);
       this.#checkReads(member);
@@ -166,16 +167,16 @@ export class CoreSim {
     const prng = this.#prng;
     const ids = [...this.#members.keys()];
     const member = this.#member(prng.pick(ids));
-    if (prng.chance(crash)) {
+    if (chance(prng, crash)) {
       member.crash(prng.below(member.writes.length + 1));
       this.#checker.onRestart(member);
     }
-    if (prng.chance(partition)) this.#split();
-    if (prng.chance(compact)) member.compact(prng.below(10));
-    if (prng.chance(churn)) this.#change(member);
-    if (prng.chance(transfer)) member.raft.transferLeadership(prng.pick(ids));
-    if (prng.chance(0.3)) this.#propose(member, `p${this.#proposals++}`);
-    if (prng.chance(0.2)) this.#read(member);
+    if (chance(prng, partition)) this.#split();
+    if (chance(prng, compact)) member.compact(prng.below(10));
+    if (chance(prng, churn)) this.#change(member);
+    if (chance(prng, transfer)) member.raft.transferLeadership(prng.pick(ids));
+    if (chance(prng, 0.3)) this.#propose(member, `p${this.#proposals++}`);
+    if (chance(prng, 0.2)) this.#read(member);
   }
 
   /** A read must cover every entry already applied on any member. */
@@ -227,8 +228,8 @@ export class CoreSim {
       const kind = prng.pick(["addVoter", "addVoter", "addLearner", "remove"] as const);
       return { kind, raftId: BigInt(raftId) };
     };
-    if (prng.chance(0.5)) return drawSingle(1 + prng.below(7));
-    if (prng.chance(0.3)) return LEAVE_JOINT;
+    if (chance(prng, 0.5)) return drawSingle(1 + prng.below(7));
+    if (chance(prng, 0.3)) return LEAVE_JOINT;
     const ids = prng.shuffle([1, 2, 3, 4, 5, 6, 7]).slice(0, prng.below(4));
     const transition = prng.pick(["auto", "implicit", "explicit"] as const);
     return { transition, changes: ids.map(drawSingle) };
@@ -244,9 +245,9 @@ export class CoreSim {
   }
 
   #work(member: LabMember): void {
-    if (this.#prng.chance(0.2)) return; // Let several steps accumulate in one Ready.
+    if (chance(this.#prng, 0.2)) return; // Let several steps accumulate in one Ready.
     this.#send(member, member.turn());
-    if (this.#prng.chance(this.#rates.slowDisk)) return;
+    if (chance(this.#prng, this.#rates.slowDisk)) return;
     while (member.writes.length > 0) this.#send(member, member.completeWrite());
   }
 
@@ -254,14 +255,14 @@ export class CoreSim {
     const { drop, duplicate, delay } = this.#rates;
     for (const message of messages) {
       this.#checker.onSent(member, message);
-      const copies = this.#prng.chance(duplicate) ? 2 : 1;
+      const copies = chance(this.#prng, duplicate) ? 2 : 1;
       for (let copy = 0; copy < copies; copy++) {
-        if (this.#prng.chance(drop)) continue;
+        if (chance(this.#prng, drop)) continue;
         this.#inFlight.push({ message, dueAt: this.#now + this.#prng.below(delay) });
       }
       // The transport's report may be wrong or missing.
-      if (message.type === "snapshotRequest" && this.#prng.chance(0.8)) {
-        member.raft.reportSnapshot(message.to, this.#prng.chance(0.5) ? "sent" : "failed");
+      if (message.type === "snapshotRequest" && chance(this.#prng, 0.8)) {
+        member.raft.reportSnapshot(message.to, chance(this.#prng, 0.5) ? "sent" : "failed");
       }
     }
   }
@@ -285,8 +286,8 @@ export class CoreSim {
   }
 
   #split(): void {
-    this.#oneWay = this.#prng.chance(0.3);
-    const heal = this.#prng.chance(0.4);
+    this.#oneWay = chance(this.#prng, 0.3);
+    const heal = chance(this.#prng, 0.4);
     this.#side = new Map();
     for (const id of this.#members.keys()) this.#side.set(id, heal ? 0 : this.#prng.below(2));
   }

@@ -4,6 +4,7 @@ import type { RaftNode } from "../../../src/raft/node.ts";
 import { CALM_DISK } from "../../sim/disk.ts";
 import type { SimRun } from "../../simulation/run.ts";
 import type { RaftCluster, RaftHost } from "./raft-cluster.ts";
+import { chance } from "../../support/random.ts";
 
 /** Highest expected number of each fault in one run. */
 export const MAX_FAULTS = {
@@ -119,7 +120,7 @@ export class NodeFaults {
   #cutPower(host: RaftHost, victims: readonly RaftHost[], prng: Prng): void {
     const { process } = host;
     if (!process) return;
-    const waitsForWrite = prng.chance(0.6);
+    const waitsForWrite = chance(prng, 0.6);
     let skipped = prng.below(waitsForWrite ? 2 : 16);
     const cut = (): void => {
       process.beforeStep = undefined;
@@ -150,7 +151,7 @@ export class NodeFaults {
         else this.#cluster.sim.fail(error);
       },
     );
-    if (prng.chance(0.15) && this.#run.allows(0, "powerCut")) this.#cutPower(host, [host], prng);
+    if (chance(prng, 0.15) && this.#run.allows(0, "powerCut")) this.#cutPower(host, [host], prng);
   }
 
   /** Once per run: the `forced` profile covers competing forced clusters. */
@@ -158,7 +159,7 @@ export class NodeFaults {
     if (this.#hasForced || !host.node || host.outcome !== undefined) return;
     this.#hasForced = true;
     this.#cluster.kill(host);
-    if (prng.chance(0.5)) this.#cluster.isolate(host);
+    if (chance(prng, 0.5)) this.#cluster.isolate(host);
     this.#start(host, "force", prng);
   }
 
@@ -173,11 +174,11 @@ export class NodeFaults {
   #partition(prng: Prng): void {
     const { links } = this.#cluster.network;
     links.heal();
-    if (prng.chance(0.4)) return;
+    if (chance(prng, 0.4)) return;
     const names = prng.shuffle(this.#cluster.hosts.map(({ name }) => name));
     const cut = prng.below(names.length + 1);
     const [one, other] = [names.slice(0, cut), names.slice(cut)];
-    if (prng.chance(0.3)) {
+    if (chance(prng, 0.3)) {
       for (const a of one) for (const b of other) links.block(a, b);
     } else {
       links.partition(one, other);
@@ -192,7 +193,8 @@ export class NodeFaults {
     if (leaders.length === 0) return;
     // The first write is usually the entry or the term, and the second its commit index.
     const victim = prng.pick(this.#cluster.alive());
-    if (prng.chance(0.4) && this.#run.allows(0, "powerCut")) this.#cutPower(victim, [victim], prng);
+    if (chance(prng, 0.4) && this.#run.allows(0, "powerCut"))
+      this.#cutPower(victim, [victim], prng);
     action(prng.pick(leaders).running).catch((error: unknown) => {
       if (!(error instanceof OperationalError)) this.#cluster.sim.fail(error);
     });
@@ -206,7 +208,7 @@ export class NodeFaults {
     const host = cluster.add(cluster.hosts.length + 1);
     await cluster.start(host, "join");
     if (this.#healed) return;
-    if (prng.chance(0.5)) await leader.addLearner(host.member, cluster.signal);
+    if (chance(prng, 0.5)) await leader.addLearner(host.member, cluster.signal);
     else await leader.addMember(host.member, cluster.signal);
   }
 
@@ -222,7 +224,7 @@ export class NodeFaults {
   async #transfer(leader: RaftNode, prng: Prng): Promise<void> {
     const others = leader.status().members.filter((member) => !member.leader);
     if (others.length === 0) return;
-    const to = prng.chance(0.5) ? prng.pick(others).raftId : undefined;
+    const to = chance(prng, 0.5) ? prng.pick(others).raftId : undefined;
     try {
       await leader.transferLeadership(this.#cluster.signal, to);
       this.#count("transfers: stepped down");

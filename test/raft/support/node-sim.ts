@@ -10,6 +10,7 @@ import type { SimRun } from "../../simulation/run.ts";
 import { checkVoteIsDurable, History } from "./history.ts";
 import { MAX_FAULTS, NodeFaults, type FaultKind } from "./node-faults.ts";
 import { RaftCluster, type RaftHost } from "./raft-cluster.ts";
+import { chance } from "../../support/random.ts";
 
 /** Length of the fault phase. */
 const STEPS = 200;
@@ -52,8 +53,8 @@ export class NodeSim {
       maxMessageBytes: prng.pick([10, 1000, 1 << 20]),
       maxInflightMessages: prng.pick([1, 4, 256]),
     };
-    const preVote = prng.chance(0.5);
-    const timing = { ...(prng.chance(0.2) ? DOCKER_TIMING : FAST_TIMING), preVote };
+    const preVote = chance(prng, 0.5);
+    const timing = { ...(chance(prng, 0.2) ? DOCKER_TIMING : FAST_TIMING), preVote };
     this.#timing = timing;
     this.#electionMs = timing.tickMs * timing.electionTicks;
     // A daemon gets these addresses from its agent and its store.
@@ -90,13 +91,13 @@ export class NodeSim {
   }
 
   #drawRate(max: number): number {
-    return this.#prng.chance(0.4) ? 0 : this.#prng.unit() * max;
+    return chance(this.#prng, 0.4) ? 0 : this.#prng.unit() * max;
   }
 
   #degrade(): void {
     const { links } = this.cluster.network;
     links.options = { ...links.options, lossProbability: this.#drawRate(0.1) };
-    const [stallProbability, skews] = [this.#drawRate(0.05), this.#prng.chance(0.5)];
+    const [stallProbability, skews] = [this.#drawRate(0.05), chance(this.#prng, 0.5)];
     for (const { disk, process } of this.cluster.hosts) {
       // A sync that outlasts a round trip exposes messages that are sent too early.
       disk.options = { ...disk.options, stallProbability, syncMs: this.#prng.pick([2, 2, 20]) };
@@ -117,13 +118,13 @@ export class NodeSim {
       // Forked per step and fault, so that skipping one does not affect the others.
       const prng = this.sim.fork(`step ${step}`);
       for (const { kind, rate } of rates) {
-        if (!prng.chance(rate) || !run.allows(step, kind)) continue;
+        if (!chance(prng, rate) || !run.allows(step, kind)) continue;
         const own = this.sim.fork(`${kind} ${step}`);
         const inject = (host: RaftHost): void => {
           run.happened(step, this.sim.nowMs, `${kind} ${host.name}`);
           faults.inject(kind, host, own);
         };
-        if (own.chance(0.4)) this.#armed.push(inject);
+        if (chance(own, 0.4)) this.#armed.push(inject);
         else inject(own.pick(this.cluster.hosts));
       }
       this.#sendRequests(prng, requestRate);
@@ -135,7 +136,7 @@ export class NodeSim {
   #onLine({ source, message, fields }: LogLine): void {
     if (message === "membership changed" && fields.reason === "remove")
       this.#removed.add(String(fields.peer));
-    if (this.#armed.length === 0 || !TRANSITIONS.has(message) || this.#prng.chance(0.5)) return;
+    if (this.#armed.length === 0 || !TRANSITIONS.has(message) || chance(this.#prng, 0.5)) return;
     const host = this.cluster.hosts.find(({ name }) => source.startsWith(`${name}#`));
     const inject = this.#armed.shift();
     if (host && inject) this.sim.schedule(0, () => inject(host));
@@ -185,10 +186,10 @@ export class NodeSim {
     for (const host of this.cluster.alive()) {
       if (host.process?.isPaused === true) continue;
       const share = host.running.leading ? rate : rate / 8;
-      if (prng.chance(share / 2)) this.#read(host);
-      if (!prng.chance(share)) continue;
+      if (chance(prng, share / 2)) this.#read(host);
+      if (!chance(prng, share)) continue;
       for (let count = prng.pick([1, 1, 4]); count > 0; count--)
-        void this.#propose(host, prng.chance(0.002) ? LARGE_PAYLOAD_BYTES : 0);
+        void this.#propose(host, chance(prng, 0.002) ? LARGE_PAYLOAD_BYTES : 0);
     }
   }
 

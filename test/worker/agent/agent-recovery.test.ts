@@ -11,6 +11,7 @@ import { Scene } from "../../manager/dispatcher/scene.ts";
 import { SimEngine } from "../../sim/engine-client.ts";
 import { WorkerHost } from "./scene.ts";
 import { assign, setDesiredState, startCluster, stateOf, untilState } from "./fixtures.ts";
+import { chance } from "../../support/random.ts";
 
 test.serial("agent: removes the files of finished and unknown tasks after a restart", async (t) => {
   const { scene, worker } = await startCluster();
@@ -213,10 +214,10 @@ test.serial("agent: tasks converge despite packet loss and connection resets", a
     };
     for (let index = 0; index < 20; index++) {
       await assign(scene, `t${index}`, "n1");
-      if (scene.sim.prng.chance(0.3)) scene.network.reset("n1");
+      if (chance(scene.sim.prng, 0.3)) scene.network.reset("n1");
       await scene.sim.advance(scene.sim.prng.below(400));
       const victim = `t${scene.sim.prng.below(index + 1)}`;
-      if (scene.sim.prng.chance(0.5)) await setDesiredState(scene, victim, TaskState.SHUTDOWN);
+      if (chance(scene.sim.prng, 0.5)) await setDesiredState(scene, victim, TaskState.SHUTDOWN);
     }
     const settled = (): boolean =>
       scene.store

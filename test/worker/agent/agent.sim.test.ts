@@ -12,6 +12,7 @@ import type { Task } from "../../../src/model/generated/types.ts";
 import { Scene } from "../../manager/dispatcher/scene.ts";
 import { forSeeds } from "../../support/seeds.ts";
 import { WorkerHost } from "./scene.ts";
+import { chance } from "../../support/random.ts";
 
 const NODES = ["n1", "n2", "n3"];
 const MANAGERS = ["m1", "m2"];
@@ -65,7 +66,7 @@ class ChaosCluster {
       () => this.#scene.network.reset(worker.nodeId),
       () => this.#scene.network.links.partition([worker.nodeId], [this.#prng.pick(MANAGERS)]),
       () => this.#scene.network.links.heal(),
-      () => worker.engine.setDown(this.#prng.chance(0.5)),
+      () => worker.engine.setDown(chance(this.#prng, 0.5)),
       () => this.#changeLeader(),
       () => this.#endOne(worker),
     ];
@@ -113,7 +114,7 @@ class ChaosCluster {
   async #assign(): Promise<void> {
     const id = `t${String(this.#taskCount++).padStart(3, "0")}`;
     const container = makeContainerSpec({
-      command: this.#prng.chance(0.2) ? ["sleep", String(this.#prng.below(3000))] : [],
+      command: chance(this.#prng, 0.2) ? ["sleep", String(this.#prng.below(3000))] : [],
     });
     const task = makeTask({
       id,
@@ -145,7 +146,7 @@ class ChaosCluster {
 
   async #crash(worker: WorkerHost): Promise<void> {
     worker.process.kill();
-    if (this.#prng.chance(0.7)) await worker.start();
+    if (chance(this.#prng, 0.7)) await worker.start();
   }
 
   #togglePause({ process }: WorkerHost): void {

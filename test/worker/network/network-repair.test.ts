@@ -16,6 +16,7 @@ import {
   peer,
   service,
 } from "./machine.ts";
+import { chance } from "../../support/random.ts";
 
 test("NodeNetworks: a restart rewrites only the rules", async (t) => {
   const machine = new Machine();
@@ -109,6 +110,7 @@ test("NodeNetworks: changes nothing before the first message from a manager", as
   const process = machine.sim.process("w2");
   const controller = new AbortController();
   const networks = new NodeNetworks({
+    hasIpv6: () => false,
     kernel: new SimKernel(otherHost, process),
     engine: new SimEngineNetworks(otherHost, process),
     clock: process.clock,
@@ -149,7 +151,7 @@ test("NodeNetworks: converges on the latest plan under random changes and faults
         () => machine.send({ removedNetworks: [`net${at}`] }),
         () =>
           machine.send({
-            endpoints: [endpoint(at, task, `n${1 + prng.below(3)}`, prng.chance(0.7))],
+            endpoints: [endpoint(at, task, `n${1 + prng.below(3)}`, chance(prng, 0.7))],
           }),
         () => machine.send({ removedEndpoints: [`net${at}/task${task}`] }),
         () => machine.send({ services: [service(at)] }),

@@ -6,6 +6,7 @@ import { PEERS_PER_ROUND } from "../../../src/worker/overlay/failures/peer-healt
 import { meshTable } from "../../../src/worker/overlay/mesh-rules.ts";
 import { forSeeds } from "../../support/seeds.ts";
 import { LOCAL_NODE, Machine, container, endpoint, network, peer, service } from "./machine.ts";
+import { chance } from "../../support/random.ts";
 
 /** The start delay, three rounds and a pass. */
 const DETECTION_MS = 4_500;
@@ -136,7 +137,7 @@ test.serial(
       machine.networks.end();
       for (let phase = 0; phase < 8; phase++) {
         const deadShare = prng.unit();
-        const live = peers.filter(() => !prng.chance(deadShare));
+        const live = peers.filter(() => !chance(prng, deadShare));
         machine.host.answers = (address) => live.includes(nodeOf(address)) && !isHidden(address);
         await machine.sim.advance(DETECTION_MS + prng.below(1_000));
         const expected = [1, ...(live.length > 0 ? live : peers)];

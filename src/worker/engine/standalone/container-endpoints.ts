@@ -30,7 +30,7 @@ export interface ContainerEndpoints {
   inspect(reference: string, signal: AbortSignal): Promise<ContainerState | undefined>;
   connect(id: string, endpoint: Endpoint, signal: AbortSignal): Promise<void>;
   /** True if `connect` cannot choose the MAC address. */
-  assignsRandomMacs?(): Promise<boolean>;
+  assignsRandomMacs(): Promise<boolean>;
   disconnect(id: string, network: string, signal: AbortSignal): Promise<void>;
   remove(id: string, signal: AbortSignal): Promise<void>;
   /** Sends the container's DNS queries to this node for as long as it is on an overlay. */

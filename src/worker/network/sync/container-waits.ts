@@ -39,7 +39,7 @@ export class ContainerWaits {
     signal: AbortSignal,
   ): Promise<(() => Promise<void>) | undefined> {
     const { engine, kernel, log } = this.#deps;
-    if (!(await engine.endpoints?.assignsRandomMacs?.())) return undefined;
+    if (!(await engine.endpoints?.assignsRandomMacs())) return undefined;
     const scripts = endpoints.map(macTranslation);
     const run = (step: "add" | "remove"): Promise<void> =>
       kernel
@@ -98,7 +98,7 @@ export class ContainerWaits {
       names.find(networkIds, name, stack)?.addresses;
     // A task may look up its own service before the managers know that it runs.
     await this.briefly(() => find()?.length !== 0, signal, this.#lastStartMs);
-    return find() ?? engine.localNames?.resolve(localNetworks, name, signal);
+    return find() ?? engine.localNames.resolve(localNetworks, name, signal);
   }
 
   async briefly(

@@ -23,7 +23,7 @@ export interface LinkSyncDeps extends SyncDeps {
   readonly log: Log;
   readonly nodeId: string;
   readonly nodeAddress: () => string | undefined;
-  readonly hasIpv6?: (() => boolean) | undefined;
+  readonly hasIpv6: () => boolean;
   readonly plan: OverlayPlan;
   readonly guard: SubnetGuard;
   readonly wireGuard: WireGuardSync;
@@ -68,7 +68,7 @@ export class LinkSync {
   /** See `FEATURES.meshIpv6`. Until the ingress network is up, this is a prediction. */
   get hasMeshIpv6(): boolean {
     const actual = this.#plan.meshNetwork?.dualStack && this.ingress?.subnets.some(isIpv6);
-    return actual ?? this.#deps.hasIpv6?.() ?? false;
+    return actual ?? this.#deps.hasIpv6();
   }
 
   /** Error messages by network id. */
@@ -142,7 +142,7 @@ export class LinkSync {
   /** Removes all bridges and tunnels, and the WireGuard interface with its rules. */
   async clear(signal: AbortSignal): Promise<void> {
     for (const { networkId, bridge } of await this.#deps.engine.list(signal)) {
-      await this.#deps.engine.disconnectAll?.(networkId, signal);
+      await this.#deps.engine.disconnectAll(networkId, signal);
       // After a crash, the rules can be found only while the engine still lists the bridge.
       await this.#deps.kernel.withdrawMesh(bridge, signal);
       const tunnel = bridge.replace(/^skb/, TUNNEL_PREFIX);
@@ -210,7 +210,7 @@ export class LinkSync {
     const { dualStack, name: network } = plan;
     const isUsable =
       dualStack &&
-      prefersDualStack(plan, host, this.#deps.hasIpv6?.() ?? false) &&
+      prefersDualStack(plan, host, this.#deps.hasIpv6()) &&
       this.#guard.areFree(dualStack.subnets.filter(isIpv6));
     if (!isUsable) return sync(plan, host);
     try {

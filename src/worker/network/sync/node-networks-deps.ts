@@ -24,8 +24,8 @@ export interface NodeNetworksDeps {
   readonly onNetworks: (networks: readonly NetworkPlan[]) => Promise<ReadonlyMap<string, string>>;
   /** Returns the DNS server's sockets, to which port 53 of the gateways is translated. */
   readonly dnsListeners?: (() => readonly DnsListener[]) | undefined;
-  /** Returns true if the host has an IPv6 address of its own. If absent, it has none. */
-  readonly hasIpv6?: () => boolean;
+  /** Returns true if the host has an IPv6 address of its own. */
+  readonly hasIpv6: () => boolean;
   /** If absent, network checks skip the reachability tests. */
   readonly probe?: Probe;
   /** Called with the published TCP ports that need an IPv6-to-IPv4 proxy. */
@@ -40,5 +40,5 @@ export interface ProxiedMesh {
   /** Stops listening on all other ports. */
   closeOthers(ports: readonly ProxiedPort[]): void;
   /** Resets the connections to these backends. */
-  reset?(backends: readonly string[]): void;
+  reset(backends: readonly string[]): void;
 }

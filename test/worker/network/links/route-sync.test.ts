@@ -11,6 +11,7 @@ import { OverlayPlan } from "../../../../src/worker/overlay/overlay-plan.ts";
 import { SimEngineNetworks, SimHostNetworks, SimKernel } from "../../../sim/kernel.ts";
 import { Simulation } from "../../../sim/simulation.ts";
 import { endpoint, network } from "../machine.ts";
+import { SILENT_LOG } from "../../../manager/support/test-store.ts";
 
 const NEVER = new AbortController().signal;
 const LAN: Route = { subnet: "10.0.0.0/16", device: "eth0", gateway: "192.0.2.254" };
@@ -19,7 +20,7 @@ const LAN: Route = { subnet: "10.0.0.0/16", device: "eth0", gateway: "192.0.2.25
 class Scene implements PolicyRouting {
   readonly sim = new Simulation(1);
   readonly host = new SimHostNetworks(this.sim.fork("host"));
-  readonly repairs = new Repairs();
+  readonly repairs = new Repairs(SILENT_LOG);
   readonly warnings: string[] = [];
   ruleList: readonly PolicyRule[] = [{ isIpv6: false, priority: 5270, table: "52" }];
   listingCount = 0;
