@@ -108,7 +108,7 @@ async function serveApi(
   try {
     await daemon.resume();
     markStarted();
-    log.info("ready", { path: options.hosts.join(", ") });
+    log.info("ready", { address: options.hosts.join(", ") });
     await notifyReady(log);
     await untilAborted(signal);
     log.info("stopping");
@@ -142,7 +142,7 @@ async function reportMissingDocker(
   if (info !== undefined || signal.aborted) return;
   log.warn("Docker Engine does not answer: tasks wait for it", {
     path: dockerSocket,
-    reason: ENGINE_MISSING_HINT,
+    hint: ENGINE_MISSING_HINT,
   });
 }
 

@@ -97,7 +97,7 @@ export class RpcServer {
       const { identity, refusal } = this.#peers.add(socket);
       if (refusal !== undefined) {
         log.info("rejected a peer's certificate", {
-          peer: socket.remoteAddress,
+          address: socket.remoteAddress,
           reason: refusal,
         });
       }
@@ -109,13 +109,13 @@ export class RpcServer {
       (identity ? members : anonymous).inject(socket);
     });
     tls.on("tlsClientError", (error, socket) => {
-      log.debug("TLS handshake failed", { peer: socket.remoteAddress, error });
+      log.debug("TLS handshake failed", { address: socket.remoteAddress, error });
       socket.destroy(); // Node.js leaves it open.
     });
     tls.on("error", (error) => log.warn("cannot accept a connection", { error }));
     tls.on("connection", (socket: Socket) => {
       if (!this.#anonymousLimit.admit(socket)) {
-        log.debug("too many connections without a certificate", { peer: socket.remoteAddress });
+        log.debug("too many connections without a certificate", { address: socket.remoteAddress });
         socket.destroy();
         return;
       }

@@ -1,4 +1,7 @@
-/** All allowed log fields. A closed list keeps the names consistent. */
+/**
+ * All allowed log fields. The list is closed, so that no spec or key can be logged by accident. Add
+ * a field for a new kind of value instead of borrowing another's name.
+ */
 export interface LogFields {
   readonly nodeId?: string | undefined;
   readonly hostname?: string | undefined;
@@ -9,8 +12,11 @@ export interface LogFields {
   readonly taskId?: string | undefined;
   readonly slot?: number | undefined;
   readonly sessionId?: string | undefined;
+  /** Id of another node or Raft member. */
   readonly peer?: string | undefined;
   readonly address?: string | undefined;
+  readonly previousAddress?: string | undefined;
+  readonly port?: number | undefined;
   readonly method?: string | undefined;
   readonly role?: string | undefined;
   readonly state?: string | undefined;
@@ -19,6 +25,7 @@ export interface LogFields {
   readonly network?: string | undefined;
   readonly path?: string | undefined;
   readonly containerId?: string | undefined;
+  readonly containerName?: string | undefined;
   /** Client identity, taken from the connection. */
   readonly client?: string | undefined;
   /** A `Caller`, as `kind:name`. */
@@ -27,12 +34,29 @@ export interface LogFields {
   readonly access?: string | undefined;
   /** Action, kind and id of a written object. */
   readonly change?: string | undefined;
-  /** Command run in a container, without its environment. */
+  /** Command run in a container or from the board, without its environment. */
   readonly command?: string | undefined;
   /** Daemon option, by its long flag name. */
   readonly option?: string | undefined;
   readonly reason?: string | undefined;
+  readonly hint?: string | undefined;
+  /** Text from a library or from Node.js. */
+  readonly detail?: string | undefined;
+  readonly reconciler?: string | undefined;
+  /** Key in a reconciler's queue. The name `key` is redacted. */
+  readonly workKey?: string | undefined;
+  /** Kind of a Raft membership change. */
+  readonly change?: string | undefined;
+  /** The part that stalled: the event loop or the disk. */
+  readonly source?: string | undefined;
+  readonly engine?: string | undefined;
+  readonly previousEngine?: string | undefined;
+  /** Number of the things that the message names. */
   readonly count?: number | undefined;
+  readonly factor?: number | undefined;
+  readonly bytes?: number | undefined;
+  /** Position in a file, in bytes. */
+  readonly offset?: number | undefined;
   readonly retryInMs?: number | undefined;
   readonly durationMs?: number | undefined;
   readonly error?: unknown;

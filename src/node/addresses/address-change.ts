@@ -82,7 +82,7 @@ export async function withCurrentAddress(
   await directory.save(next);
   log.warn("this node's address has changed", {
     address: next.advertiseAddress,
-    reason: `it was ${state.advertiseAddress}`,
+    previousAddress: state.advertiseAddress,
   });
   return next;
 }

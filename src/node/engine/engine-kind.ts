@@ -46,7 +46,8 @@ export async function chooseEngine(
   const engine = resolveEngine(option, recorded, isMember);
   if (engine.isChanged) {
     log.warn("the engine was changed: tasks that were assigned before are rejected", {
-      reason: `${recorded?.kind ?? "docker"} is now ${engine.kind}`,
+      engine: engine.kind,
+      previousEngine: recorded?.kind ?? "docker",
     });
   }
   const { kind, isChanged } = recorded ?? DEFAULT;

@@ -244,8 +244,8 @@ export class StateDirectory {
       onTorn: ({ file, offset, bytes }) =>
         log.warn("truncated an incomplete record at the end of the raft log", {
           path: join(this.path, RAFT, file),
-          index: offset,
-          count: bytes,
+          offset,
+          bytes,
         }),
     });
     this.#raft = await openEncrypted(storage, options);

@@ -114,7 +114,7 @@ export class Applier {
     raft.compact({ term, index, conf }, compactTo.index);
     compaction.snapshotStored(stored?.bytes ?? 0);
     const durationMs = Math.round(clock.monotonicMs() - this.#snapshotStartMs);
-    log.info("log compacted", { index, count: stored?.bytes, durationMs });
+    log.info("log compacted", { index, bytes: stored?.bytes, durationMs });
   }
 
   #apply(entry: Entry): void {
@@ -141,7 +141,7 @@ export class Applier {
     log.info("membership changed", {
       index,
       peer: "kind" in change ? String(change.raftId) : undefined,
-      reason: "kind" in change ? change.kind : change.transition,
+      change: "kind" in change ? change.kind : change.transition,
       address: members[0]?.addr,
     });
   }

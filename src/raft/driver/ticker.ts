@@ -75,9 +75,9 @@ export class Ticker {
     const isNews = this.#lastStallMs - atMs >= WARNING_INTERVAL_MS || durationMs >= 2 * warnedMs;
     if (isNews) this.#lastWarning = { atMs: this.#lastStallMs, durationMs };
     log[isNews ? "warn" : "debug"]("event loop or disk stalled, raising the election timeout", {
-      reason: source,
+      source,
       durationMs: Math.round(durationMs),
-      count: factor,
+      factor,
     });
   }
 
@@ -113,7 +113,7 @@ export class Ticker {
     this.#lastStallMs = nowMs;
     this.#factor /= 2;
     this.#options.log.debug("no recent stalls, lowering the election timeout", {
-      count: this.#factor,
+      factor: this.#factor,
     });
   }
 }

@@ -105,14 +105,14 @@ async function requestAttachment(
     await withDeadline(clock, rpcTimeoutMs, signal, (deadline) =>
       channel.unary(ResourceAllocatorService.AttachNetwork, request, { signal: deadline }),
     );
-    log.info("network attachment granted", { path: name, network });
+    log.info("network attachment granted", { containerName: name, network });
     return true;
   } catch (error) {
     const code = errorCodeOf(error);
     const refusalCodes = ["notFound", "permissionDenied", "unimplemented", "invalidArgument"];
     if (!refusalCodes.includes(code)) throw error;
     log.warn("network attachment refused", {
-      path: name,
+      containerName: name,
       network,
       reason: messageOf(error),
     });

@@ -35,7 +35,7 @@ export class MeshProxy {
       } catch (error) {
         // The port is in use, or the host has no IPv6.
         this.#log.debug("cannot listen on a published port over IPv6", {
-          count: port,
+          port,
           reason: messageOf(error),
         });
       }

@@ -109,7 +109,7 @@ export class ProxyProtocolMesh {
         if (host !== "::") failure ??= reason;
         else
           this.#log.debug("cannot listen on a published port over IPv6", {
-            count: published,
+            port: published,
             reason,
           });
       }

@@ -162,7 +162,7 @@ function reconcileNetwork(tx: WriteTx, { log }: LoopDeps, id: string): void {
   if (!network || !isUnallocated(network)) return;
   const result = allocateNetwork(network, tx.networks.all(), tx.clusters.all()[0], tx.nodes.all());
   if (result.ok) tx.update("network", result.value);
-  else log.warn("subnet allocation failed", { reason: `${id}: ${result.error}` });
+  else log.warn("subnet allocation failed", { networkId: id, reason: result.error });
 }
 
 function reconcileService(

@@ -196,7 +196,7 @@ export class NameServer {
             udp.send(answer, from.port, from.address);
         })
         .catch((error: unknown) =>
-          this.#log.warn("cannot answer a DNS query", { client: from.address, error }),
+          this.#log.warn("cannot answer a DNS query", { address: from.address, error }),
         )
         .finally(() => this.#querySlots.release(client));
     });
