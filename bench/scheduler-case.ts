@@ -102,7 +102,7 @@ function decide(): {
   for (const each of tasks) scheduler.putTask(each, 0);
   const cpuBefore = process.cpuUsage();
   const startMs = performance.now();
-  const { placements } = scheduler.schedule(0, Infinity);
+  const { placements } = scheduler.scheduleRound(0, Infinity);
   const ms = performance.now() - startMs;
   const cpu = cpuMs(cpuBefore);
   if (placements.length !== benchCase.tasks) throw new Error("not every task was placed");
@@ -110,7 +110,7 @@ function decide(): {
   const moreMs = [1, 2, 3, 4, 5].map((more) => {
     const fromMs = performance.now();
     scheduler.putTask(task(benchCase.tasks + more), 0);
-    scheduler.schedule(0, Infinity);
+    scheduler.scheduleRound(0, Infinity);
     return performance.now() - fromMs;
   });
   return { ms, cpu, oneMoreMs: median(moreMs), bytes };

@@ -1,10 +1,15 @@
 /** Defaults for arguments that released callers omit. */
 import type { runReconciler } from "../../src/manager/leader/reconciler.ts";
-import { mapArguments } from "../wrap.ts";
+import { mapArguments, withDefaults, addMethods } from "../wrap.ts";
 import type { rootFor } from "../../src/manager/control-api/root-change.ts";
 import type { loadAddresses } from "../../src/manager/leader/watch-addresses.ts";
 import type { GenericPool } from "../../src/scheduler/generic-resources.ts";
 import type { allocateNetwork } from "../../src/manager/allocator/allocate-network.ts";
+import type { LeadingDispatcher } from "../../src/manager/dispatcher/leading-dispatcher.ts";
+import type { FailureDetector } from "../../src/manager/dispatcher/failure-detector.ts";
+import type { DispatcherDeps } from "../../src/manager/dispatcher/dispatcher-deps.ts";
+import type { Scheduler } from "../../src/scheduler/scheduler.ts";
+import type { GroupCommit } from "../../src/manager/replicated-store/group-commit.ts";
 
 export function wrapRunReconciler(current: typeof runReconciler): typeof runReconciler {
   return mapArguments(current, (reconciler, deps, signal, resyncOffsetMs = 0) => [
@@ -45,4 +50,42 @@ export function wrapAllocateNetwork(current: typeof allocateNetwork): typeof all
     cluster,
     nodes,
   ]);
+}
+
+export function wrapLeadingDispatcher(current: typeof LeadingDispatcher): typeof LeadingDispatcher {
+  return mapArguments(current, (deps, ...rest) => [
+    withDefaults(deps, { ...contactDefaults(deps), leaderlessMs: () => 0, tookOver: () => false }),
+    ...rest,
+  ]);
+}
+
+export function wrapFailureDetector(current: typeof FailureDetector): typeof FailureDetector {
+  return mapArguments(current, (deps) => [withDefaults(deps, contactDefaults(deps))]);
+}
+
+function contactDefaults({
+  isLost,
+}: Pick<DispatcherDeps, "isLost">): Pick<DispatcherDeps, "lastContactMs" | "wasInterrupted"> {
+  return { lastContactMs: () => undefined, wasInterrupted: isLost };
+}
+
+export function wrapScheduler(current: typeof Scheduler): typeof Scheduler {
+  return addMethods(current, {
+    schedule(nowMs: number, maxTasks: number, maxNodeVisits?: number) {
+      const { unschedulable, ...round } = this.scheduleRound(nowMs, maxTasks, maxNodeVisits);
+      return { ...round, misfits: unschedulable };
+    },
+  });
+}
+
+export function wrapGroupCommit(current: typeof GroupCommit): typeof GroupCommit {
+  return addMethods(current, {
+    runAll(transactions: Parameters<GroupCommit["runInSteps"]>[0]): number {
+      const steps = this.runInSteps(transactions, () => false);
+      for (;;) {
+        const { done, value } = steps.next();
+        if (done === true) return value;
+      }
+    },
+  });
 }

@@ -1,6 +1,6 @@
 /** Defaults for arguments that released callers omit. */
 import type { StateDirectory } from "../../src/node/state/state-directory.ts";
-import { mapArguments, renamed, withMembers } from "../wrap.ts";
+import { mapArguments, renamed, withMembers, withDefaults } from "../wrap.ts";
 import type { MemberFiles } from "../../src/node/state/member-files.ts";
 import type { openManager } from "../../src/node/manager/manager.ts";
 import type { epochOfLog, isLogRestorable } from "../../src/node/membership/epochs.ts";
@@ -32,4 +32,11 @@ export function wrapEpochOfLog(current: typeof epochOfLog): typeof epochOfLog {
 
 export function wrapIsLogRestorable(current: typeof isLogRestorable): typeof isLogRestorable {
   return mapArguments(current, (deps) => [withBegun(deps)]);
+}
+
+export function wrapOpenManager(current: typeof openManager): typeof openManager {
+  return mapArguments(current, (deps, ...rest) => [
+    withDefaults(deps, { onInvited: () => undefined }),
+    ...rest,
+  ]);
 }

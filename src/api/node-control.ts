@@ -104,7 +104,7 @@ export interface NodeControl {
   status(): NodeStatus;
   host(): HostInfo;
   /** Resolves once a restarted manager serves requests, has failed or takes too long. Never rejects. */
-  ready?(signal: AbortSignal): Promise<void>;
+  ready(signal: AbortSignal): Promise<void>;
   /** Defaults for settings that `init` omits. */
   readonly defaultClusterSpec: ClusterSpec;
   /** Creates a single-node cluster and returns the node id. */
@@ -127,21 +127,21 @@ export interface NodeControl {
    */
   watch(listener: (change: ClusterChange) => void): () => void;
   /** Returns an encrypted backup file with every write acknowledged before the call. */
-  backup?(request: BackupRequest, signal: AbortSignal): Promise<AsyncIterable<Uint8Array>>;
+  backup(request: BackupRequest, signal: AbortSignal): Promise<AsyncIterable<Uint8Array>>;
   /** Like `init`, with the contents of a backup. */
-  restore?(request: RestoreRequest, signal: AbortSignal): Promise<RestoreReport>;
+  restore(request: RestoreRequest, signal: AbortSignal): Promise<RestoreReport>;
   /** Adds `host:port` to the managers that this node's agent tries. */
-  rejoin?(address: string): void;
+  rejoin(address: string): void;
   /** Like `watch`, for created and updated tasks of services. */
-  watchTasks?(listener: (change: TaskChange) => void): () => void;
+  watchTasks(listener: (change: TaskChange) => void): () => void;
   /** Tasks of this node, from its journal. Available without a manager. */
-  assignedTasks?(): readonly Task[];
+  assignedTasks(): readonly Task[];
   /** Returns undefined outside a swarm, and on a node without overlay support. */
-  attachments?(): ContainerAttachments | undefined;
+  attachments(): ContainerAttachments | undefined;
   /** Waits while `attachments` is undefined only because the agent is starting. */
-  attachmentsReady?(signal: AbortSignal): Promise<void>;
+  attachmentsReady(signal: AbortSignal): Promise<void>;
   /** Returns undefined unless this node is on the overlay. Available without a manager. */
-  networkMembers?(networkId: string): NetworkMembers | undefined;
+  networkMembers(networkId: string): NetworkMembers | undefined;
   /** Socket path of the Docker Engine; undefined if the node has none. */
   engineSocket(): string | undefined;
   /** Fetches `path`, such as `/info`, from the engine. Returns undefined if no engine responds. */

@@ -216,7 +216,7 @@ export class ApiServer {
     const otherAccess = (): Access => (isBoardPath(path) ? "read board" : engineAccess(request));
     const caller = admit(request, match ? match.route.access : otherAccess(), entrance);
     await this.#deps.started;
-    if (dependsOnRole(path)) await this.#deps.node.ready?.(signal);
+    if (dependsOnRole(path)) await this.#deps.node.ready(signal);
     this.#countRequest(response, match ? `${match.route.method} ${match.route.path}` : "other");
     if (!match) {
       await this.#forwardToEngine(request, response, path, controller);
@@ -325,7 +325,7 @@ export class ApiServer {
     try {
       if (route) await this.#containers.upgrade(route, request, socket, head, signal);
       else if (this.#engine) {
-        const target = { way: this.#engine, url: request.url ?? "/" };
+        const target = { transport: this.#engine, url: request.url ?? "/" };
         await passUpgrade(target, request, socket, head, signal);
       } else refuseUpgrade(socket, noEngine());
     } finally {

@@ -23,7 +23,7 @@ export interface UnschedulableTask {
 
 export interface Round {
   readonly placements: readonly Placement[];
-  readonly misfits: readonly UnschedulableTask[];
+  readonly unschedulable: readonly UnschedulableTask[];
   /** True if the round reached its limit before trying all pending tasks. */
   readonly unfinished: boolean;
 }
@@ -107,25 +107,25 @@ export class Scheduler {
    * Places up to `limit` pending tasks. Unschedulable tasks are retried only after a relevant
    * change. Each group of tasks visits every node, and the round also ends at `maxNodeVisits`.
    */
-  schedule(nowMs: number, limit: number, maxNodeVisits = Infinity): Round {
+  scheduleRound(nowMs: number, limit: number, maxNodeVisits = Infinity): Round {
     const placements: Placement[] = [];
-    const misfits: UnschedulableTask[] = [];
+    const unschedulable: UnschedulableTask[] = [];
     let nodeVisits = 0;
     while (placements.length < limit && nodeVisits < maxNodeVisits) {
       const tasks = this.#waiting.takeGroup(limit - placements.length);
       const [first] = tasks ?? [];
       if (tasks === undefined || first === undefined) break;
       if (first.nodeId === "") {
-        this.#placeGroup(tasks, { nowMs, placements, misfits });
+        this.#placeGroup(tasks, { nowMs, placements, unschedulable });
         nodeVisits += this.#nodes.size;
       } else {
-        this.#placePreassigned(first, placements, misfits);
+        this.#placePreassigned(first, placements, unschedulable);
       }
     }
-    return { placements, misfits, unfinished: this.hasUntried };
+    return { placements, unschedulable, unfinished: this.hasUntried };
   }
 
-  #placePreassigned(task: Task, placements: Placement[], misfits: UnschedulableTask[]): void {
+  #placePreassigned(task: Task, placements: Placement[], unschedulable: UnschedulableTask[]): void {
     const node = this.#nodes.get(task.nodeId);
     const checks = checksOf(task);
     if (node && admitsAll(checks, node)) {
@@ -134,7 +134,7 @@ export class Scheduler {
     }
     const { text, detail } = explain(checks, node ? [node] : []);
     const explanation = detail === "" ? text : `${text}: ${detail}`;
-    misfits.push({ taskId: task.id, explanation });
+    unschedulable.push({ taskId: task.id, explanation });
   }
 
   /** Tasks of a group have the same requirements, so if one is unschedulable, the rest are too. */
@@ -143,7 +143,7 @@ export class Scheduler {
     round: {
       readonly nowMs: number;
       readonly placements: Placement[];
-      readonly misfits: UnschedulableTask[];
+      readonly unschedulable: UnschedulableTask[];
     },
   ): void {
     const [first] = tasks;
@@ -176,7 +176,7 @@ export class Scheduler {
     }
     const explanation = noSuitableNode(explain(checks, nodes));
     for (const { id } of this.#waiting.alike(next.id)) {
-      round.misfits.push({ taskId: id, explanation });
+      round.unschedulable.push({ taskId: id, explanation });
     }
   }
 

@@ -16,6 +16,10 @@ import { KnownManagers } from "../../src/worker/agent/known-managers.ts";
 import { expandTask } from "../../src/worker/task/expand-task.ts";
 import { SILENT_LOG } from "../manager/support/test-store.ts";
 import { callMethod, construct, released } from "./released.ts";
+import { ALL, createScheduler, NOW, replicas } from "../scheduler/support.ts";
+import { ApiScene } from "../api/support/api-scene.ts";
+import { syncNetwork } from "../../src/worker/network/sync/network-sync.ts";
+import { Repairs } from "../../src/worker/network/sync/repairs.ts";
 
 const { signal } = new AbortController();
 
@@ -77,4 +81,55 @@ test("compat: Prng.between and Prng.chance draw the released sequence", (t) => {
   const [prng, twin] = [new Prng(1), new Prng(1)];
   t.is(callMethod(prng, "between", 10, 19), 10 + twin.below(10));
   t.is(callMethod(prng, "chance", 0.5), twin.unit() < 0.5);
+});
+
+test("compat: Scheduler.schedule returns misfits", (t) => {
+  const scheduler = createScheduler([], replicas(1));
+  t.like(callMethod(scheduler, "schedule", NOW, ALL), {
+    placements: [],
+    misfits: [{ explanation: "no suitable node" }],
+  });
+});
+
+test("compat: a node without the later methods serves requests, and rejoin returns 501", async (t) => {
+  const later = ["ready", "rejoin", "watchTasks", "assignedTasks", "attachments", "networkMembers"];
+  await using scene = await ApiScene.open(undefined, undefined, (node) => {
+    for (const name of later) Reflect.set(node, name, undefined);
+  });
+  t.is((await scene.request({ method: "GET", path: "/info" })).status, 200);
+  t.is((await scene.request({ method: "POST", path: "/swarm/rejoin?addr=m1:2377" })).status, 501);
+});
+
+test("compat: a kernel without the later operations brings a network up", async (t) => {
+  const calls: string[] = [];
+  const record = (name: string) => async (): Promise<[]> => {
+    calls.push(name);
+    return [];
+  };
+  const kernel = Object.fromEntries(
+    ["putTunnel", "configureBridge", "entries", "changeEntries"].map((name) => [
+      name,
+      record(name),
+    ]),
+  );
+  const engine = { create: record("create") };
+  const plan = {
+    id: "n1",
+    name: "n",
+    bridge: "br",
+    tunnel: "vx",
+    vxlanId: 1,
+    subnets: ["fd00::/64"],
+    gateways: ["fd00::1"],
+  };
+  const host = { held: [], links: [], underlayMtu: 1500 };
+  await released(syncNetwork)(
+    { kernel, engine, nodeId: "w1", repairs: construct(Repairs) },
+    plan,
+    [],
+    host,
+    false,
+    signal,
+  );
+  t.true(calls.includes("putTunnel"));
 });

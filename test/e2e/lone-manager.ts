@@ -119,6 +119,8 @@ export class LoneManager implements AsyncDisposable {
       nodeId,
       stallMs: () => 0,
       isLost: () => false,
+      lastContactMs: () => undefined,
+      wasInterrupted: () => false,
       leaderlessMs: () => 0,
       tookOver: () => false,
       managers: () => [

@@ -32,7 +32,7 @@ function schedule(
   if (options.placement) scheduler.setDefaultPlacement(options.placement);
   for (const one of nodes) scheduler.putNode(one);
   for (const one of tasks) scheduler.putTask(one, 0);
-  return scheduler.schedule(0, Infinity);
+  return scheduler.scheduleRound(0, Infinity);
 }
 
 function assignments(round: Round): string {
@@ -117,12 +117,15 @@ test("plugins: a volume driver must be on the node, with or without its tag", (t
     assignments(schedule(nodes.slice(0, 1), [taskWithSpec({ container: volume("local") })])),
     "t1@n1",
   );
-  t.deepEqual(schedule(nodes.slice(0, 1), [taskWithSpec({ container: volume("nfs") })]).misfits, [
-    {
-      taskId: "t1",
-      explanation: "no suitable node (missing plugin on 1 node): volume nfs",
-    },
-  ]);
+  t.deepEqual(
+    schedule(nodes.slice(0, 1), [taskWithSpec({ container: volume("nfs") })]).unschedulable,
+    [
+      {
+        taskId: "t1",
+        explanation: "no suitable node (missing plugin on 1 node): volume nfs",
+      },
+    ],
+  );
 });
 
 test("plugins: requires the log driver unless the node lists no log plugins", (t) => {
@@ -159,7 +162,7 @@ test("plugins: an encrypted network requires a WireGuard key or a Docker Engine 
   t.is(assignments(schedule([without, withInvalidKey, withKey], [encrypted])), "t1@n3");
   t.is(assignments(schedule([labelled("n4", {})], [encrypted])), "t1@n4");
   t.is(assignments(schedule([without], [onNetwork({ encrypted: "false" })])), "t1@n1");
-  t.deepEqual(schedule([without, withInvalidKey], [encrypted]).misfits, [
+  t.deepEqual(schedule([without, withInvalidKey], [encrypted]).unschedulable, [
     {
       taskId: "t1",
       explanation: "no suitable node (missing plugin on 2 nodes): network encryption",
@@ -176,7 +179,7 @@ test("plugins: the explanation groups nodes by their reported reason and lists a
   const network = makeNetwork({ driverState: makeDriver({ name: "overlay" }) });
   const pending = { ...task("t1"), networks: [makeNetworkAttachment({ network })] };
   t.is(
-    schedule(nodes.toReversed(), [pending]).misfits[0]?.explanation,
+    schedule(nodes.toReversed(), [pending]).unschedulable[0]?.explanation,
     "no suitable node (missing plugin on 5 nodes): network overlay (h0 and 1 more: no nft; h1: no ip; h3: no vxlan)",
   );
 });
@@ -191,7 +194,7 @@ test("explanations: node counts are correct after a partial placement", (t) => {
   const round = schedule(nodes, tasks(2, { cpus: 1, placement }));
   t.is(assignments(round), "t1@n1");
   t.regex(
-    round.misfits[0]?.explanation ?? "",
+    round.unschedulable[0]?.explanation ?? "",
     /^no suitable node \(scheduling constraints not satisfied on 2 nodes; insufficient resources on 1 node\)/,
   );
 });

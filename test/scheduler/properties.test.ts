@@ -43,7 +43,7 @@ test("schedule: placements pass all filters, and pending tasks fit no node", (t)
       const one = createScheduler(hosts, waiting);
       const placements: Placement[] = [];
       for (let unfinished = true; unfinished;) {
-        const round = one.schedule(NOW, limit);
+        const round = one.scheduleRound(NOW, limit);
         placements.push(...round.placements);
         ({ unfinished } = round);
       }

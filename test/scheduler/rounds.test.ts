@@ -10,7 +10,10 @@ test("Scheduler: a round ends at its limit of node visits, and the next one cont
   for (let at = 0; at < 10; at++) scheduler.putNode(node(`n${at}`));
   for (const id of ["a", "b", "c"]) scheduler.putTask(task(id, { serviceId: id }), 0);
 
-  const [first, second] = [scheduler.schedule(0, 100, 20), scheduler.schedule(0, 100, 20)];
+  const [first, second] = [
+    scheduler.scheduleRound(0, 100, 20),
+    scheduler.scheduleRound(0, 100, 20),
+  ];
 
   t.deepEqual([first.placements.length, first.unfinished], [2, true]);
   t.deepEqual([second.placements.length, second.unfinished], [1, false]);
@@ -58,7 +61,7 @@ test("Scheduler: slot 0 of a job avoids the node on which it keeps failing", (t)
 
   const nodeIds = [1, 2, 3, 4, 5, 6].map((attempt) => {
     scheduler.putTask(jobTask(`t${attempt}`), 0);
-    const nodeId = scheduler.schedule(0, 100).placements[0]?.nodeId;
+    const nodeId = scheduler.scheduleRound(0, 100).placements[0]?.nodeId;
     scheduler.putTask(jobTask(`t${attempt}`, { nodeId, state: TaskState.FAILED }), 0);
     return nodeId;
   });

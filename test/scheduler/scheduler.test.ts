@@ -66,7 +66,7 @@ test("schedule: a task that exceeds the unreserved resources stays pending with 
   );
 
   t.is(counts(round), "n1:1 n2:2");
-  t.deepEqual(round.misfits, [
+  t.deepEqual(round.unschedulable, [
     {
       taskId: "s004",
       explanation:
@@ -78,7 +78,7 @@ test("schedule: a task that exceeds the unreserved resources stays pending with 
 test("schedule: reports the missing resources of the closest node", (t) => {
   const nodes = [node("n1", { cpus: 1 }), node("n2", { cpus: 2 }), node("n3", { cpus: 0.5 })];
 
-  const [unschedulable] = schedule(nodes, replicas(1, { cpus: 2.5 })).misfits;
+  const [unschedulable] = schedule(nodes, replicas(1, { cpus: 2.5 })).unschedulable;
 
   t.is(
     unschedulable?.explanation,
@@ -98,14 +98,14 @@ test("schedule: skips unavailable nodes and lists the most frequent reason first
 
   t.is(counts(round), "");
   t.is(
-    round.misfits[0]?.explanation,
+    round.unschedulable[0]?.explanation,
     "no suitable node (3 nodes not available for new tasks; insufficient resources on 1 node): " +
       "1 down, 1 drained, 1 paused; host-n4 lacks 1 CPU",
   );
 });
 
 test("schedule: reports only 'no suitable node' in an empty cluster", (t) => {
-  t.is(schedule([], replicas(1)).misfits[0]?.explanation, "no suitable node");
+  t.is(schedule([], replicas(1)).unschedulable[0]?.explanation, "no suitable node");
 });
 
 test("schedule: enforces constraints and lists the most frequently failed one first", (t) => {
@@ -115,7 +115,7 @@ test("schedule: enforces constraints and lists the most frequently failed one fi
 
   t.is(counts(withConstraints(["node.labels.zone==b"])), "n2:1");
   t.is(
-    withConstraints(["node.labels.zone!=a", "node.labels.disk==ssd"]).misfits[0]?.explanation,
+    withConstraints(["node.labels.zone!=a", "node.labels.disk==ssd"]).unschedulable[0]?.explanation,
     "no suitable node (scheduling constraints not satisfied on 2 nodes): " +
       "node.labels.disk==ssd on 2 nodes, node.labels.zone!=a on 1 node",
   );
@@ -135,7 +135,7 @@ test("schedule: matches image platforms, including architecture aliases", (t) =>
   t.is(counts(platforms("linux", "arm64")), "n1:1");
   t.is(counts(platforms("", "amd64")), "n2:1");
   t.regex(
-    platforms("linux", "amd64").misfits[0]?.explanation ?? "",
+    platforms("linux", "amd64").unschedulable[0]?.explanation ?? "",
     /unsupported platform on 2 nodes/,
   );
 });
@@ -145,7 +145,7 @@ test("schedule: places at most one task per host-mode port on a node", (t) => {
 
   t.is(counts(round), "n1:1 n2:1");
   t.is(
-    round.misfits[0]?.explanation,
+    round.unschedulable[0]?.explanation,
     "no suitable node (host-mode port already in use on 2 nodes): tcp/8080 on 2 nodes",
   );
 });
@@ -155,7 +155,7 @@ test("schedule: respects the maximum number of replicas per node", (t) => {
 
   t.is(counts(round), "n1:2 n2:2");
   t.regex(
-    round.misfits[0]?.explanation ?? "",
+    round.unschedulable[0]?.explanation ?? "",
     /^no suitable node \(max replicas per node limit exceed\)/,
   );
 });
@@ -168,14 +168,14 @@ test("schedule: a task that reserves a named unit gets that unit or stays pendin
   const [one, c] = [counted("gpu", 1), named("gpu", "c")];
   scheduler.putTask(task("t3", { serviceId: "s3", generic: [one, c] }), NOW);
 
-  const { placements, misfits } = scheduler.schedule(NOW, ALL);
+  const { placements, unschedulable } = scheduler.scheduleRound(NOW, ALL);
 
   t.deepEqual(
     placements.map(({ taskId, genericResources }) => [taskId, genericResources]),
     [["t1", [named("gpu", "a"), named("gpu", "b")]]],
   );
   t.deepEqual(
-    misfits.map(({ taskId, explanation }) => `${taskId} ${explanation}`),
+    unschedulable.map(({ taskId, explanation }) => `${taskId} ${explanation}`),
     [
       "t2 no suitable node (insufficient resources on 1 node): host-n1 lacks gpu a",
       "t3 no suitable node (insufficient resources on 1 node): host-n1 lacks 1 gpu",
@@ -198,7 +198,7 @@ test("schedule: assigns named generic resources in advertised order", (t) => {
     ],
   );
 
-  const { placements } = scheduler.schedule(NOW, ALL);
+  const { placements } = scheduler.scheduleRound(NOW, ALL);
 
   t.deepEqual(
     placements.map(({ genericResources }) => genericResources),
@@ -209,11 +209,13 @@ test("schedule: assigns named generic resources in advertised order", (t) => {
   );
   scheduler.putTask(task("s003", { slot: 3, generic: [counted("gpu", 1)] }), NOW);
   t.is(
-    scheduler.schedule(NOW, ALL).misfits[0]?.explanation,
+    scheduler.scheduleRound(NOW, ALL).unschedulable[0]?.explanation,
     "no suitable node (insufficient resources on 1 node): host-n1 lacks 1 gpu",
   );
   scheduler.removeTask("old");
-  t.deepEqual(scheduler.schedule(NOW, ALL).placements[0]?.genericResources, [named("gpu", "b")]);
+  t.deepEqual(scheduler.scheduleRound(NOW, ALL).placements[0]?.genericResources, [
+    named("gpu", "b"),
+  ]);
 });
 
 test("schedule: applies several spread preferences hierarchically", (t) => {
@@ -273,7 +275,7 @@ test("schedule: a node with repeated failures is ranked last for five minutes", 
   }
   const place = (id: string, nowMs: number, version = 1): string | undefined => {
     scheduler.putTask(task(id, { version }), nowMs);
-    const [placement] = scheduler.schedule(nowMs, ALL).placements;
+    const [placement] = scheduler.scheduleRound(nowMs, ALL).placements;
     scheduler.removeTask(id);
     return placement?.nodeId;
   };
@@ -292,27 +294,34 @@ test("schedule: a preassigned task is confirmed on its node or gets an explanati
     ],
   );
 
-  const round = scheduler.schedule(NOW, ALL);
+  const round = scheduler.scheduleRound(NOW, ALL);
 
   t.deepEqual(
     round.placements.map(({ taskId, nodeId, preassigned }) => [taskId, nodeId, preassigned]),
     [["t1", "n1", true]],
   );
-  t.is(round.misfits[0]?.explanation, "insufficient resources on 1 node: host-n2 lacks 1 CPU");
+  t.is(
+    round.unschedulable[0]?.explanation,
+    "insufficient resources on 1 node: host-n2 lacks 1 CPU",
+  );
   scheduler.putNode(node("n2", { cpus: 2 }));
-  t.is(scheduler.schedule(NOW, ALL).placements[0]?.nodeId, "n2");
+  t.is(scheduler.scheduleRound(NOW, ALL).placements[0]?.nodeId, "n2");
 });
 
 test("schedule: retries an unschedulable task only after a relevant change", (t) => {
   const scheduler = createScheduler([node("n1", { cpus: 1 })], replicas(2, { cpus: 1 }));
-  t.is(scheduler.schedule(NOW, ALL).misfits.length, 1);
+  t.is(scheduler.scheduleRound(NOW, ALL).unschedulable.length, 1);
 
-  t.deepEqual(scheduler.schedule(NOW, ALL), { placements: [], misfits: [], unfinished: false });
+  t.deepEqual(scheduler.scheduleRound(NOW, ALL), {
+    placements: [],
+    unschedulable: [],
+    unfinished: false,
+  });
   scheduler.putTask(task("s001", { nodeId: "n1", cpus: 1, state: TaskState.RUNNING }), NOW);
-  t.is(scheduler.schedule(NOW, ALL).misfits.length, 0);
+  t.is(scheduler.scheduleRound(NOW, ALL).unschedulable.length, 0);
   scheduler.putTask(task("s001", { nodeId: "n1", cpus: 1, state: TaskState.COMPLETE }), NOW);
   t.deepEqual(
-    scheduler.schedule(NOW, ALL).placements.map(({ taskId }) => taskId),
+    scheduler.scheduleRound(NOW, ALL).placements.map(({ taskId }) => taskId),
     ["s002"],
   );
 });
@@ -320,8 +329,8 @@ test("schedule: retries an unschedulable task only after a relevant change", (t)
 test("schedule: a round stops at its limit and is marked unfinished", (t) => {
   const scheduler = createScheduler([node("n1"), node("n2")], replicas(5));
 
-  const first = scheduler.schedule(NOW, 3);
-  const second = scheduler.schedule(NOW, 3);
+  const first = scheduler.scheduleRound(NOW, 3);
+  const second = scheduler.scheduleRound(NOW, 3);
 
   t.deepEqual([first.placements.length, first.unfinished], [3, true]);
   t.deepEqual([second.placements.length, second.unfinished], [2, false]);
@@ -331,11 +340,11 @@ test("schedule: a round stops at its limit and is marked unfinished", (t) => {
 test("schedule: putting a pending task again undoes its uncommitted placement", (t) => {
   const [waiting] = replicas(1, { cpus: 4 });
   const scheduler = createScheduler([node("n1")], [waiting!]);
-  t.is(scheduler.schedule(NOW, ALL).placements.length, 1);
+  t.is(scheduler.scheduleRound(NOW, ALL).placements.length, 1);
 
   scheduler.putTask(waiting!, NOW);
 
-  t.is(scheduler.schedule(NOW, ALL).placements[0]?.nodeId, "n1");
+  t.is(scheduler.scheduleRound(NOW, ALL).placements[0]?.nodeId, "n1");
 });
 
 test("schedule: tasks added before their node still reserve its resources", (t) => {
@@ -345,11 +354,11 @@ test("schedule: tasks added before their node still reserve its resources", (t) 
   );
   scheduler.putNode(node("n1"));
   scheduler.putTask(task("new", { slot: 2, cpus: 2 }), NOW);
-  t.is(scheduler.schedule(NOW, ALL).placements.length, 0);
+  t.is(scheduler.scheduleRound(NOW, ALL).placements.length, 0);
 
   scheduler.removeNode("n1");
   scheduler.putNode(node("n1"));
-  t.is(scheduler.schedule(NOW, ALL).placements.length, 0);
+  t.is(scheduler.scheduleRound(NOW, ALL).placements.length, 0);
 });
 
 test("schedule: the result does not depend on insertion order", (t) => {
@@ -367,14 +376,14 @@ test("schedule: places the lowest slots first regardless of arrival order", (t) 
   const scheduler = createScheduler([node("n1")], [three!, one!, four!, two!]);
   scheduler.putTask(three!, NOW);
   const rounds = [1, 2, 3].map(() =>
-    scheduler.schedule(NOW, 2).placements.map(({ taskId }) => taskId),
+    scheduler.scheduleRound(NOW, 2).placements.map(({ taskId }) => taskId),
   );
   t.deepEqual(rounds, [["s001", "s002"], ["s003", "s004"], []]);
 });
 
 test("schedule: a task keeps its reservation until it reaches a terminal state", (t) => {
   const scheduler = createScheduler([node("n1", { cpus: 2 })], [task("a", { cpus: 2 })]);
-  scheduler.schedule(NOW, ALL);
+  scheduler.scheduleRound(NOW, ALL);
   const at = (state: TaskState): Task => ({
     ...task("a", { cpus: 2, state, nodeId: "n1" }),
   });
@@ -382,9 +391,9 @@ test("schedule: a task keeps its reservation until it reaches a terminal state",
     scheduler.putTask(at(state), NOW);
   }
   scheduler.putTask(task("b", { cpus: 1, slot: 2 }), NOW);
-  t.is(scheduler.schedule(NOW, ALL).placements.length, 0);
+  t.is(scheduler.scheduleRound(NOW, ALL).placements.length, 0);
   scheduler.putTask({ ...at(TaskState.RUNNING), desiredState: TaskState.SHUTDOWN }, NOW);
-  t.is(scheduler.schedule(NOW, ALL).placements.length, 0);
+  t.is(scheduler.scheduleRound(NOW, ALL).placements.length, 0);
   scheduler.putTask(at(TaskState.SHUTDOWN), NOW);
-  t.deepEqual(counts(scheduler.schedule(NOW, ALL)), "n1:1");
+  t.deepEqual(counts(scheduler.scheduleRound(NOW, ALL)), "n1:1");
 });

@@ -13,7 +13,7 @@ export function createScheduler(nodes: readonly Node[], tasks: readonly Task[]):
 }
 
 export function schedule(nodes: readonly Node[], tasks: readonly Task[]): Round {
-  return createScheduler(nodes, tasks).schedule(NOW, ALL);
+  return createScheduler(nodes, tasks).scheduleRound(NOW, ALL);
 }
 
 /** Formats the number of placements per node, such as `n1:2 n2:1`. */

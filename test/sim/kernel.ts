@@ -28,6 +28,7 @@ import { NftModel } from "./nft-model.ts";
 import type { SimProcess } from "./process.ts";
 import { SimWireGuard } from "./wireguard.ts";
 import { chance } from "../support/random.ts";
+import { UnmodelledKernel } from "./unmodelled-kernel.ts";
 
 const slotOf = (entry: TunnelEntry): string => `${entry.kind} ${entryKey(entry)}`;
 
@@ -112,12 +113,13 @@ export class SimHostNetworks {
   }
 }
 
-export class SimKernel implements Kernel {
+export class SimKernel extends UnmodelledKernel implements Kernel {
   readonly wireGuard: WireGuard;
   readonly #host: SimHostNetworks;
   readonly #process: SimProcess;
 
   constructor(host: SimHostNetworks, process: SimProcess) {
+    super();
     this.#host = host;
     this.#process = process;
     this.wireGuard = new SimWireGuard(host, process);

@@ -190,7 +190,8 @@ async function init({ machine, process, certificates }: NodeSetup): Promise<Memb
       dataPathPort: 4789,
       forceNewCluster: false,
     },
-    { certificates, entropy: process.entropy },
+    { certificates, entropy: process.entropy, clock: process.clock },
+    new AbortController().signal,
   );
   const state = { ...initialState(machine), nodeId, clusterId, managers: [address] };
   return { state, credentials, initialObjects };

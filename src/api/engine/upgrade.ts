@@ -8,7 +8,7 @@ import type { EngineTransport } from "./engine-transport.ts";
 import { readUpgradeBody } from "./upgrade-body.ts";
 
 export interface UpgradeTarget {
-  readonly way: EngineTransport;
+  readonly transport: EngineTransport;
   readonly url: string;
 }
 
@@ -32,14 +32,14 @@ export async function passUpgrade(
     const body = await readUpgradeBody(incoming, client, head);
     const first = await sendUpgrade(target, incoming, client, body);
     if (fallback === undefined || "engine" in first || first.answer.statusCode !== 404) {
-      await relay(target.way, client, first);
+      await relay(target.transport, client, first);
       return;
     }
     const other = await fallback();
     if (other !== undefined) first.call.destroy();
     await (other === undefined
-      ? relay(target.way, client, first)
-      : relay(other.way, client, await sendUpgrade(other, incoming, client, body)));
+      ? relay(target.transport, client, first)
+      : relay(other.transport, client, await sendUpgrade(other, incoming, client, body)));
   } catch (error) {
     refuseUpgrade(client, error);
   } finally {
@@ -70,19 +70,19 @@ type UpgradeResult =
   | { readonly call: ClientRequest; readonly answer: IncomingMessage };
 
 async function sendUpgrade(
-  { way, url }: UpgradeTarget,
+  { transport, url }: UpgradeTarget,
   incoming: IncomingMessage,
   client: Duplex,
   body: Buffer,
 ): Promise<UpgradeResult> {
-  const path = await pathForEngine(way, url);
+  const path = await pathForEngine(transport, url);
   const headers = withoutHopByHop(incoming.rawHeaders, ["content-length", "transfer-encoding"]);
   headers.push("Connection", "Upgrade", "Upgrade", incoming.headers.upgrade ?? "tcp");
   headers.push("Content-Length", String(body.length));
-  const call = way.requestAlone({ method: incoming.method, path, headers });
+  const call = transport.requestAlone({ method: incoming.method, path, headers });
   client.on("close", () => call.destroy());
   return new Promise((resolve, reject) => {
-    call.on("error", (error) => reject(unreachable(way, error)));
+    call.on("error", (error) => reject(unreachable(transport, error)));
     call.on("upgrade", (answer, engine, early) => resolve({ call, answer, engine, early }));
     call.on("response", (answer) => resolve({ call, answer }));
     call.end(body);

@@ -20,13 +20,13 @@ export class EventRing {
   readonly #objects = new RingBuffer<Entry>(MAX_EVENTS);
   readonly #tasks = new RingBuffer<Entry>(MAX_TASK_EVENTS);
   readonly #listeners = new Set<(event: SwarmEvent) => void>();
-  readonly #subscriptions: readonly ((() => void) | undefined)[];
+  readonly #subscriptions: readonly (() => void)[];
   #sequence = 0;
 
   constructor(node: Pick<NodeControl, "watch" | "watchTasks">, clock: Clock) {
     this.#subscriptions = [
       node.watch((change) => this.#publish(eventOf(change, timestampOf(clock.wallMs())))),
-      node.watchTasks?.((change) => {
+      node.watchTasks((change) => {
         const event = taskEventOf(change, timestampOf(clock.wallMs()));
         if (event) this.#publish(event);
       }),
@@ -47,7 +47,7 @@ export class EventRing {
   }
 
   close(): void {
-    for (const unsubscribe of this.#subscriptions) unsubscribe?.();
+    for (const unsubscribe of this.#subscriptions) unsubscribe();
   }
 
   #publish(event: SwarmEvent): void {

@@ -10,7 +10,7 @@ import { readBody } from "../http/request-body.ts";
 import { writeVersionHeaders } from "../http/write-response.ts";
 import type { ContainerAttachments } from "../node-control.ts";
 import { findNetwork, type NetworkMatch } from "./find-network.ts";
-import { LocalNetworks } from "./local-networks.ts";
+import { LocalNetworks, type TaskSource } from "./local-networks.ts";
 import {
   membersOf,
   overlayWarnings,
@@ -18,12 +18,19 @@ import {
   textOf,
   withNetworkNames,
   type Json,
-} from "./networked-container.ts";
-import {
-  NetworkedContainers,
   jsonIn,
-  type NetworkedContainersDeps,
-} from "./networked-containers.ts";
+} from "./networked-container.ts";
+import { waitUntilAttached } from "./await-attachment.ts";
+import type { LocalEngine } from "../engine/local-engine.ts";
+import type { ControlCall } from "../control-client.ts";
+import type { Clock } from "../../system/clock.ts";
+
+interface AttachingProxyDeps {
+  readonly engine: LocalEngine;
+  readonly control: ControlCall;
+  readonly clock: Clock;
+  readonly node: TaskSource;
+}
 
 const CREATE = /^POST \/containers\/create$/;
 const START = /^POST \/containers\/(.+)\/(?:re)?start$/;
@@ -34,14 +41,12 @@ const SWARM_ID = /^[0-9a-z]{12,25}$/;
 
 /** Intercepts the engine requests that put a standalone container on an overlay or take it off. */
 export class AttachingProxy {
-  readonly #deps: NetworkedContainersDeps;
+  readonly #deps: AttachingProxyDeps;
   readonly #local: LocalNetworks;
-  readonly #labelled: NetworkedContainers;
 
-  constructor(deps: NetworkedContainersDeps) {
+  constructor(deps: AttachingProxyDeps) {
     this.#deps = deps;
     this.#local = new LocalNetworks(deps.engine, deps.node);
-    this.#labelled = new NetworkedContainers(deps);
   }
 
   /** Returns false for other requests, without reading the body. */
@@ -52,11 +57,10 @@ export class AttachingProxy {
     signal: AbortSignal,
   ): Promise<boolean> {
     const { engine, node } = this.#deps;
-    if (!node?.attachments) return this.#labelled.pass(path, incoming, response, signal);
     const { rest } = splitVersion(path);
     const line = `${incoming.method ?? ""} ${rest}`;
     if (![CREATE, START, STOP, REMOVE, CONNECT].some((route) => route.test(line))) return false;
-    await node.attachmentsReady?.(signal);
+    await node.attachmentsReady(signal);
     const attachments = node.attachments();
     if (attachments === undefined) return false;
     const [, started] = START.exec(line) ?? [];
@@ -74,7 +78,7 @@ export class AttachingProxy {
     } else if (started !== undefined) {
       upstream = await attachments.start(unescape(started), forward);
       if (upstream.statusCode === 204)
-        await this.#labelled.waitUntilAttached(`/containers/${started}`, signal);
+        await waitUntilAttached(this.#deps, `/containers/${started}`, signal);
     } else if (stopped !== undefined) upstream = await attachments.stop(unescape(stopped), forward);
     else if (network !== undefined)
       upstream = await this.#connect(attachments, unescape(network), action, incoming, signal);

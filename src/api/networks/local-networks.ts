@@ -14,11 +14,9 @@ import { membersJson, withLocalTasks } from "./network-members.ts";
 /** Keeps an unresponsive engine from blocking service requests. */
 const ID_LOOKUP_TIMEOUT_MS = 2_000;
 
-export type TaskSource = Partial<
-  Pick<
-    NodeControl,
-    "assignedTasks" | "attachments" | "attachmentsReady" | "networkMembers" | "status"
-  >
+export type TaskSource = Pick<
+  NodeControl,
+  "assignedTasks" | "attachments" | "attachmentsReady" | "networkMembers" | "status"
 >;
 
 export interface LocalNetwork {
@@ -32,15 +30,16 @@ export interface LocalNetwork {
 /** Networks of this node's engine. Hides those of any Docker swarm that the engine belongs to. */
 export class LocalNetworks {
   readonly #engine: EngineTransport;
-  readonly #node: TaskSource;
+  readonly #node: TaskSource | undefined;
 
-  constructor(engine: EngineTransport, node: TaskSource = {}) {
+  /** `node` is not needed to look up ids. */
+  constructor(engine: EngineTransport, node?: TaskSource) {
     this.#engine = engine;
     this.#node = node;
   }
 
   get isInSwarm(): boolean {
-    return (this.#node.status?.().localState ?? "inactive") !== "inactive";
+    return (this.#node?.status().localState ?? "inactive") !== "inactive";
   }
 
   /** Returns an empty list if the engine is unreachable. */
@@ -76,7 +75,7 @@ export class LocalNetworks {
   /** Lists the swarm networks that exist on this node, without contacting a manager. */
   async swarmNetworks(signal: AbortSignal): Promise<readonly Network[]> {
     const networks = await this.list("/networks", signal);
-    const attachments = (this.#node.assignedTasks?.() ?? []).flatMap((task) => task.networks);
+    const attachments = (this.#node?.assignedTasks() ?? []).flatMap((task) => task.networks);
     const assigned = new Map(attachments.map(({ network }) => [network.id, network]));
     return networks.flatMap(({ carries: id, json }) =>
       id === undefined ? [] : [assigned.get(id) ?? backedNetwork(id, json)],
@@ -85,10 +84,10 @@ export class LocalNetworks {
 
   /** Returns the fields of `network inspect` that only a node on the overlay has. */
   members(networkId: string, isVerbose: boolean): Readonly<Record<string, unknown>> {
-    const members = this.#node.networkMembers?.(networkId);
+    const members = this.#node?.networkMembers(networkId);
     if (!members) return {};
-    const current = withLocalTasks(members, this.#node.assignedTasks?.() ?? []);
-    return membersJson(current, this.#node.status?.(), isVerbose);
+    const current = withLocalTasks(members, this.#node?.assignedTasks() ?? []);
+    return membersJson(current, this.#node?.status(), isVerbose);
   }
 
   /** Returns the names of the removed networks. Spares the bridges of overlays. */
@@ -122,7 +121,7 @@ export class LocalNetworks {
   }
 
   async releaseUnused(networkId: string): Promise<void> {
-    await this.#node.attachments?.()?.releaseUnused(networkId);
+    await this.#node?.attachments()?.releaseUnused(networkId);
   }
 
   request(

@@ -7,6 +7,8 @@ import {
 } from "../../model/labels/requested-networks.ts";
 import { LABELS } from "../../model/labels/table.ts";
 import { ApiError, badRequest } from "../api-error.ts";
+import { parseJson } from "../../base/json.ts";
+import { CONTAINERS } from "../http/body-limits.ts";
 
 export type Json = Readonly<Record<string, unknown>>;
 
@@ -121,4 +123,13 @@ export function textOf(value: unknown): string {
 
 function textsOf(value: unknown): readonly string[] {
   return Array.isArray(value) ? value.filter((each) => typeof each === "string") : [];
+}
+
+/** Invalid JSON is left for the engine to reject. */
+export function jsonIn(bytes: Buffer): Json {
+  try {
+    return membersOf(parseJson(bytes.toString("utf8"), CONTAINERS));
+  } catch {
+    return {};
+  }
 }

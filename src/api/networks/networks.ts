@@ -49,7 +49,7 @@ import {
 
 interface Deps {
   readonly engine: LocalEngine | undefined;
-  readonly node?: TaskSource;
+  readonly node: TaskSource;
 }
 
 /**

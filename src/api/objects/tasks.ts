@@ -22,7 +22,7 @@ export const TASK_FILTERS = [
 const LOOKUP_BATCH = 32;
 
 /** Routes of `docker service ps`. Source: moby daemon/cluster/tasks.go. */
-export function taskRoutes(clock?: Clock): readonly ApiRoute[] {
+export function taskRoutes(clock: Clock): readonly ApiRoute[] {
   const texts = new TextCache(task);
   return [
     {
@@ -51,7 +51,7 @@ export function taskRoutes(clock?: Clock): readonly ApiRoute[] {
 
 async function readTaskFilters(
   request: ApiRequest,
-  clock: Clock | undefined,
+  clock: Clock,
 ): Promise<ListTasksRequest_Filters> {
   const { control } = request;
   const filters = readFilters(request, TASK_FILTERS);
@@ -63,7 +63,7 @@ async function readTaskFilters(
     const inputs = [...new Set(valuesOf(filters, key))];
     const ids: string[] = [];
     for (let at = 0; at < inputs.length; at += LOOKUP_BATCH) {
-      if (at > 0) await clock?.sleep(0, request.signal);
+      if (at > 0) await clock.sleep(0, request.signal);
       const found = await Promise.all(inputs.slice(at, at + LOOKUP_BATCH).map(find));
       ids.push(...found.map(({ id }) => id));
     }

@@ -107,7 +107,7 @@ export class ContainerServer {
     try {
       const { route, call } = this.#check(request);
       this.#auditRequest(route, call, await this.#commandOf(route, call, controller.signal));
-      const target = { way: this.#engine, url: request.url ?? "/" };
+      const target = { transport: this.#engine, url: request.url ?? "/" };
       await passUpgrade(target, request, socket, head, controller.signal);
     } catch (error) {
       if (controller.signal.aborted) return;

@@ -134,14 +134,16 @@ export class RemoteContainers {
     const exec = route.kind === "exec" ? parseRemoteExecId(route.reference) : undefined;
     const info: ClientRequestInfo = { route, client: clientName(incoming.socket) };
     let remote: RemoteTarget | undefined;
-    const openRemote = async (): Promise<{ way: EngineTransport; url: string } | undefined> => {
+    const openRemote = async (): Promise<
+      { transport: EngineTransport; url: string } | undefined
+    > => {
       remote = await this.#open(info, signal);
       const reference = exec?.execId ?? remote?.opened.containerId;
       if (remote === undefined || reference === undefined) return undefined;
-      return { way: remote.engine, url: urlFor(route, reference) };
+      return { transport: remote.engine, url: urlFor(route, reference) };
     };
     try {
-      const localTarget = engine && { way: engine, url: incoming.url ?? "/" };
+      const localTarget = engine && { transport: engine, url: incoming.url ?? "/" };
       const target =
         exec === undefined && localTarget !== undefined ? localTarget : await openRemote();
       if (target === undefined) throw noSuchContainer(route);

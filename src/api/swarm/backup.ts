@@ -1,4 +1,4 @@
-import { ApiError, badRequest } from "../api-error.ts";
+import { badRequest } from "../api-error.ts";
 import {
   OK,
   json,
@@ -39,7 +39,6 @@ export function backupRoutes(node: NodeControl): readonly ApiRoute[] {
       access: "update swarm",
       handle: async ({ query }) => {
         const address = query.get("addr") ?? badRequest("addr is required: a manager's host:port");
-        if (!node.rejoin) throw unsupported();
         node.rejoin(address);
         return OK;
       },
@@ -49,7 +48,6 @@ export function backupRoutes(node: NodeControl): readonly ApiRoute[] {
 
 async function backup(node: NodeControl, request: ApiRequest): Promise<ApiResponse> {
   const options = { passphrase: passphraseOf(request), allowStale: strictFlag(request, "stale") };
-  if (!node.backup) throw unsupported();
   const chunks = await node.backup(options, request.signal);
   return { kind: "bytes", contentType: "application/octet-stream", chunks };
 }
@@ -67,7 +65,7 @@ async function restore(node: NodeControl, request: ApiRequest): Promise<ApiRespo
       adopt: strictFlag(request, "adopt"),
       dryRun: strictFlag(request, "dryRun"),
     };
-    if (!node.restore || !bytes) throw unsupported();
+    if (!bytes) badRequest("the request body must contain the backup file");
     return json(await node.restore({ ...options, file: bytes() }, signal));
   } catch (error) {
     // A client that is still sending would get a broken pipe instead of the error.
@@ -81,8 +79,4 @@ function passphraseOf({ headers }: ApiRequest): Uint8Array {
   if (typeof value === "string" && /^[A-Za-z0-9+/]+={0,2}$/.test(value))
     return Buffer.from(value, "base64");
   return badRequest(`the header ${PASSPHRASE_HEADER} must contain the passphrase in base64`);
-}
-
-function unsupported(): ApiError {
-  return new ApiError(501, "This node does not support backups");
 }

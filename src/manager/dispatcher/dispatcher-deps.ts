@@ -18,15 +18,15 @@ export interface DispatcherDeps {
   /** True if the node is another manager and Raft cannot currently reach it. */
   readonly isLost: (nodeId: string) => boolean;
   /** Monotonic time of the last Raft message from another manager. */
-  readonly lastContactMs?: (nodeId: string) => number | undefined;
+  readonly lastContactMs: (nodeId: string) => number | undefined;
   /** True if Raft's contact with another manager has had a gap since the monotonic time `sinceMs`. */
-  readonly wasInterrupted?: (nodeId: string, sinceMs: number) => boolean;
+  readonly wasInterrupted: (nodeId: string, sinceMs: number) => boolean;
   /** How long the cluster had no leader before this one was elected; Infinity if unknown. */
-  readonly leaderlessMs?: () => number;
+  readonly leaderlessMs: () => number;
   /**
    * True if this leader was elected by a leadership transfer, as happens on a graceful shutdown.
    */
-  readonly tookOver?: () => boolean;
+  readonly tookOver: () => boolean;
   /** If absent, stop requests are sent to agents immediately. */
   readonly stops?: StopGate;
 }

@@ -19,7 +19,7 @@ import { assignmentMessages, sessionMessages, taskLists } from "./streams.ts";
 export interface Dispatcher {
   /** Calls fail with `unavailable` unless `run` is active. */
   readonly routes: readonly Route[];
-  sessionCount?(): number;
+  sessionCount(): number;
   /** Runs until `signal` aborts. Must not be called concurrently. */
   run(signal: AbortSignal): Promise<void>;
 }

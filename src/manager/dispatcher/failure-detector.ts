@@ -23,8 +23,8 @@ export interface FailureDetectorDeps {
   readonly stallMs: () => number;
   readonly managers: () => readonly WeightedPeer[];
   readonly isLost: (nodeId: string) => boolean;
-  readonly lastContactMs?: ClusterFacts["lastContactMs"] | undefined;
-  readonly wasInterrupted?: ClusterFacts["wasInterrupted"] | undefined;
+  readonly lastContactMs: ClusterFacts["lastContactMs"];
+  readonly wasInterrupted: ClusterFacts["wasInterrupted"];
   readonly leaderlessMs: () => number;
   readonly tookOver: () => boolean;
   readonly options: DispatcherOptions;
@@ -234,7 +234,5 @@ function factsOf(deps: FailureDetectorDeps): ClusterFacts {
     ...deps,
     nodeCount: () => store.view((tx) => tx.nodes.size),
     lostManagerCount: () => managers().filter(({ peer }) => isLost(peer?.nodeId ?? "")).length,
-    lastContactMs: deps.lastContactMs ?? (() => undefined),
-    wasInterrupted: deps.wasInterrupted ?? isLost,
   };
 }

@@ -146,8 +146,9 @@ function place(
   nowMs: number,
 ): void {
   const schedule = (): void => {
-    const { placements, misfits } = scheduler.schedule(nowMs, Number.MAX_SAFE_INTEGER);
-    for (const { taskId, explanation } of misfits) outcomes.set(taskId, { reason: explanation });
+    const { placements, unschedulable } = scheduler.scheduleRound(nowMs, Number.MAX_SAFE_INTEGER);
+    for (const { taskId, explanation } of unschedulable)
+      outcomes.set(taskId, { reason: explanation });
     for (const { taskId, nodeId } of placements) outcomes.set(taskId, { nodeId });
   };
   for (const { stopped, created, isStartFirst = false } of wave) {

@@ -60,19 +60,10 @@ export class GroupCommit {
     return this.#entries;
   }
 
-  /** Runs transactions until the group is full. Returns how many ran. */
-  runAll(transactions: readonly QueuedTransaction[]): number {
-    const steps = this.runInSteps(transactions, () => false);
-    for (;;) {
-      const { done, value } = steps.next();
-      if (done === true) return value;
-    }
-  }
-
   /**
-   * Like `runAll`, but also closes the group once `isOutOfTime`. Yields while it encodes a
-   * transaction that alone fills the group. No transaction runs after a yield, because the batch
-   * may be outdated by then.
+   * Runs transactions until the group is full or `isOutOfTime`, and returns how many ran. Yields
+   * while it encodes a transaction that alone fills the group. No transaction runs after a yield,
+   * because the batch may be outdated by then.
    */
   *runInSteps(
     transactions: readonly QueuedTransaction[],

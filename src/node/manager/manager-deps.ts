@@ -40,7 +40,7 @@ export interface ManagerOptions {
   readonly saveFormerManagers: (addresses: readonly string[]) => void;
   readonly saveStateVersion: (version: StateVersion) => Promise<void>;
   /** Receives the `host:port` of a leader that calls this node because it is missing. */
-  readonly onInvited?: (address: string) => void;
+  readonly onInvited: (address: string) => void;
 }
 
 /** Dependencies of a manager whose port and log are open. */

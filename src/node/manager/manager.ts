@@ -54,7 +54,7 @@ export async function openManager(
     credentials: deps.credentials(),
     organization: clusterId,
     // A replaced manager waits here for admission until a session brings its worker certificate.
-    routes: [...healthRoutes(), inviteRoute((address) => deps.onInvited?.(address))],
+    routes: [...healthRoutes(), inviteRoute(deps.onInvited)],
     isRemoved: (id) => manager?.isRemoved(id) === true,
     isDemoted: (id, issuedAtMs) => manager?.isDemoted(id, issuedAtMs) === true,
     log: log.child("rpc"),

@@ -114,7 +114,7 @@ export class ManagerServices {
   }
 
   get sessionCount(): number {
-    return this.#dispatcher.sessionCount?.() ?? 0;
+    return this.#dispatcher.sessionCount();
   }
 
   /** Returns the service loops that run only on the leader, in start order. */

@@ -12,10 +12,8 @@ import {
   type ExternalAuthority,
   externalCaUrls,
 } from "../../system/certificates.ts";
-import type { Clock } from "../../system/clock.ts";
 import type { Context } from "../../system/context.ts";
 import { newId } from "../../system/entropy.ts";
-import { realClock } from "../../system/real/clock.ts";
 import { newManagerUnlockKey } from "../../system/unlock-key.ts";
 import { initAddresses } from "../addresses/resolve.ts";
 import { resolveDataPath } from "../addresses/data-path.ts";
@@ -39,12 +37,8 @@ const DEFAULT_EXPIRY_MS = 2160 * 3_600_000;
 /** Generates the root CA (unless the request supplies one), the first certificate and the initial objects. Writes nothing to disk. */
 export async function createCluster(
   request: InitRequest,
-  {
-    certificates,
-    entropy,
-    clock = realClock,
-  }: Pick<Context, "certificates" | "entropy"> & { readonly clock?: Clock },
-  signal = new AbortController().signal,
+  { certificates, entropy, clock }: Pick<Context, "certificates" | "entropy" | "clock">,
+  signal: AbortSignal,
 ): Promise<CreatedCluster> {
   const [clusterId, nodeId] = [newId(entropy), newId(entropy)];
   const config = makeCAConfig(request.spec.caConfig);
@@ -95,7 +89,7 @@ function externalAuthority(config: CAConfig, root: string): ExternalAuthority {
 export async function prepareInit(
   request: InitRequest,
   context: Context,
-  signal?: AbortSignal,
+  signal: AbortSignal,
 ): Promise<MemberOptions> {
   const { listen, advertise } = initAddresses(request.listenAddress, request.advertiseAddress);
   const dataPath = resolveDataPath(request.dataPathAddress, advertise);

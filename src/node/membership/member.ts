@@ -147,7 +147,7 @@ export class Member implements ManagerHost {
   }
 
   get excludedPeerCount(): number {
-    return this.#deps.networks?.excludedNodes?.size ?? 0;
+    return this.#deps.networks?.excludedNodes.size ?? 0;
   }
 
   get hasSession(): boolean {

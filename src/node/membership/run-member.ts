@@ -61,7 +61,7 @@ function runMemberAgent(
   signal: AbortSignal,
 ): Promise<void> {
   const { describeWithoutEngine: withoutEngine } = deps;
-  member.networkMembers = (networkId) => deps.networks?.members?.(networkId);
+  member.networkMembers = (networkId) => deps.networks?.members(networkId);
   const agentDeps: AgentDeps = {
     ...deps,
     dialer: member.agentDialer,

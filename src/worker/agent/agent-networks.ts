@@ -25,26 +25,29 @@ export interface AgentNetworks {
   begin(): number;
   accept(change: OverlayChange, signal: AbortSignal): Promise<void>;
   /** Records that the stream has ended, so that no manager reports dead nodes any more. */
-  end?(): void;
+  end(): void;
   /** Resolves with the applied version once it differs from `lastReported`. */
-  news(lastReported: AppliedVersion | undefined, signal: AbortSignal): Promise<AppliedVersion>;
+  nextApplied(
+    lastReported: AppliedVersion | undefined,
+    signal: AbortSignal,
+  ): Promise<AppliedVersion>;
   /** Records that the manager has no Overlays service, so that `ready` stops waiting. */
-  unheard(): void;
+  markUnsupported(): void;
   readonly containers: StandaloneContainers;
   /** Nodes whose tasks get no new connections from this node, because they do not answer. */
-  readonly excludedNodes?: ReadonlySet<string>;
+  readonly excludedNodes: ReadonlySet<string>;
   ready(networkIds: readonly string[], signal: AbortSignal): Promise<void>;
   /** Waits until the network is up and resolves the task's names. */
-  serving?(networkId: string, taskId: string, signal: AbortSignal): Promise<void>;
+  serving(networkId: string, taskId: string, signal: AbortSignal): Promise<void>;
   /** Lets replies reach a starting container until the returned function is called. Takes each endpoint's addresses. */
-  starting?(
+  starting(
     endpoints: readonly (readonly string[])[],
     signal: AbortSignal,
   ): Promise<(() => Promise<void>) | undefined>;
   /** Waits briefly until the container's rules match its networks. */
-  started?(containerId: string, signal: AbortSignal): Promise<void>;
+  started(containerId: string, signal: AbortSignal): Promise<void>;
   /** Returns undefined unless this node is on the network. */
-  members?(networkId: string): Pick<OverlayChange, "peers" | "services" | "endpoints"> | undefined;
+  members(networkId: string): Pick<OverlayChange, "peers" | "services" | "endpoints"> | undefined;
   /** Runs this node's diagnostics for a network. */
   check(networkId: string, signal: AbortSignal): Promise<readonly NetworkFinding[]>;
   /** `managers` returns all manager addresses, which no overlay subnet may shadow. */
@@ -92,10 +95,10 @@ export async function followOverlays(call: OverlayCall, signal: AbortSignal): Pr
       if (signal.aborted) return;
       if (errorCodeOf(error) === "unimplemented") {
         retryInMs = UNIMPLEMENTED_RETRY_MS;
-        call.networks.unheard();
+        call.networks.markUnsupported();
       } else log.info("overlay stream failed, retrying", { retryInMs, reason: messageOf(error) });
     } finally {
-      call.networks.end?.();
+      call.networks.end();
     }
     await clock.sleep(retryInMs, signal);
   }
@@ -160,7 +163,7 @@ async function acknowledge(
 ): Promise<void> {
   let lastReported: AppliedVersion | undefined;
   for (;;) {
-    const current = await networks.news(lastReported, signal);
+    const current = await networks.nextApplied(lastReported, signal);
     lastReported = current;
     // Versions from an earlier stream are meaningless to this manager.
     if (current.stream !== stream) continue;

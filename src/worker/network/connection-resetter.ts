@@ -83,7 +83,7 @@ export class ConnectionResetter {
       if (addresses.length === 0) return;
       if (namespace === "host") proxied?.reset(addresses);
       try {
-        await kernel.resetConnections?.(namespace, addresses, signal);
+        await kernel.resetConnections(namespace, addresses, signal);
         return;
       } catch (error) {
         if (signal.aborted || errorCodeOf(error) === "notFound") return; // The container has exited.

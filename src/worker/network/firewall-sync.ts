@@ -97,7 +97,7 @@ export class FirewallSync {
       const hasTimeouts = networks.length > 0 && (await kernel.forgetsSoon(signal));
       const timeouts = hasTimeouts ? halfClosedRules(this.#timeouts.name, hasIpv6) : [];
       await this.#timeouts.put(timeouts, isResync, signal);
-      await kernel.admitOverlays?.(networks, `skein_${nodeId}`, signal);
+      await kernel.admitOverlays(networks, `skein_${nodeId}`, signal);
       const failure = this.#ipv6.failure ?? this.#timeouts.failure;
       if (failure === undefined) this.#warning.succeeded();
       else this.#warning.failed(failure);

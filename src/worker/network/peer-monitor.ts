@@ -78,7 +78,7 @@ export class PeerMonitor {
   async #probe({ nodeId, targets }: PeerProbe, deadline: AbortSignal): Promise<void> {
     const { kernel } = this.#deps;
     const answers = await Promise.all(
-      targets.map(async (target) => (await kernel.isReachable?.(target, deadline)) === true),
+      targets.map((target) => kernel.isReachable(target, deadline)),
     );
     this.#health.record(nodeId, targets[answers.indexOf(true)]);
   }

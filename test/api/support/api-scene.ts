@@ -42,7 +42,11 @@ export class ApiScene implements AsyncDisposable {
     this.#server = server;
   }
 
-  static async open(engineSocket?: string, log: Log = SILENT_LOG): Promise<ApiScene> {
+  static async open(
+    engineSocket?: string,
+    log: Log = SILENT_LOG,
+    prepare?: (node: SoloNode) => void,
+  ): Promise<ApiScene> {
     const folder = mkdtempSync(join(tmpdir(), "skein-api-"));
     const deps = {
       clock: realClock,
@@ -51,6 +55,7 @@ export class ApiScene implements AsyncDisposable {
     };
     const node = new SoloNode(deps);
     node.socket = engineSocket;
+    prepare?.(node);
     const hosts = [`unix://${folder}/daemon.sock`];
     const server = await ApiServer.open({ ...deps, node }, hosts, undefined, checkedRoutes);
     return new ApiScene(node, folder, server);

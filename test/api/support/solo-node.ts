@@ -243,6 +243,34 @@ export class SoloNode implements NodeControl {
     return this.#changes.listenToTasks(listener);
   }
 
+  async ready(): Promise<void> {}
+
+  backup(): never {
+    return this.rejoin();
+  }
+
+  restore(): never {
+    return this.rejoin();
+  }
+
+  rejoin(): never {
+    throw new OperationalError("unimplemented", "This node does not support backups");
+  }
+
+  assignedTasks(): [] {
+    return [];
+  }
+
+  attachments(): undefined {
+    return undefined;
+  }
+
+  async attachmentsReady(): Promise<void> {}
+
+  networkMembers(): undefined {
+    return undefined;
+  }
+
   engineSocket(): string | undefined {
     return this.socket;
   }

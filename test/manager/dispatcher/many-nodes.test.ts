@@ -45,7 +45,12 @@ class Leader implements Disposable {
     await this.store.update((tx) => NODE_IDS.forEach((id) => tx.create("node", makeNode({ id }))));
     const deps = { store: this.store, clock: realClock, entropy: realEntropy, log: SILENT_LOG };
     const peers = { nodeId: "m1", managers: () => [], stallMs: () => 0, isLost: () => false };
-    const dispatcher = createDispatcher({ ...deps, ...peers }, { heartbeatPeriodMs: 600_000 });
+    const contact = { lastContactMs: () => undefined, wasInterrupted: () => false };
+    const election = { leaderlessMs: () => 0, tookOver: () => false };
+    const dispatcher = createDispatcher(
+      { ...deps, ...peers, ...contact, ...election },
+      { heartbeatPeriodMs: 600_000 },
+    );
     const [logs, overlays, passages] = [
       createLogBroker(deps),
       createOverlays(deps),

@@ -62,6 +62,8 @@ export class ManagerHost {
         managers: () => scene.managers,
         stallMs: () => scene.stallMs,
         isLost: (nodeId) => scene.lost.has(nodeId),
+        lastContactMs: () => undefined,
+        wasInterrupted: (nodeId) => scene.lost.has(nodeId),
         leaderlessMs: () => scene.leaderlessMs,
         tookOver: () => scene.tookOver,
         stops: {

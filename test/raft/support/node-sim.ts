@@ -139,7 +139,7 @@ export class NodeSim {
     if (this.#armed.length === 0 || !TRANSITIONS.has(message) || chance(this.#prng, 0.5)) return;
     const host = this.cluster.hosts.find(({ name }) => source.startsWith(`${name}#`));
     const inject = this.#armed.shift();
-    if (host && inject) this.sim.scheduleRound(0, () => inject(host));
+    if (host && inject) this.sim.schedule(0, () => inject(host));
   }
 
   /** Checks the invariants and calls `step` at every step, until it returns true. */
@@ -154,9 +154,9 @@ export class NodeSim {
       }
       // The jitter keeps steps out of phase with the members' ticks.
       const stepMs = (this.#electionMs / STEPS_PER_ELECTION_TIMEOUT) * (0.5 + this.sim.prng.unit());
-      if (!done) this.sim.scheduleRound(stepMs, next);
+      if (!done) this.sim.schedule(stepMs, next);
     };
-    this.sim.scheduleRound(this.sim.prng.unit(), next);
+    this.sim.schedule(this.sim.prng.unit(), next);
     await this.sim.runUntil(() => done, RECOVERY_LIMIT * this.#electionMs, what);
   }
 

@@ -47,6 +47,11 @@ class InstantNetworks implements AgentNetworks {
   applied: AppliedVersion | undefined;
   isUnsupported = false;
   endCount = 0;
+  readonly excludedNodes = new Set<string>();
+  readonly serving = async (): Promise<void> => undefined;
+  readonly starting = async (): Promise<undefined> => undefined;
+  readonly started = async (): Promise<void> => undefined;
+  readonly members = (): undefined => undefined;
   #stream = 0;
   #wake: () => void = () => undefined;
 
@@ -63,7 +68,7 @@ class InstantNetworks implements AgentNetworks {
     this.#wake();
   }
 
-  async news(
+  async nextApplied(
     lastReported: AppliedVersion | undefined,
     signal: AbortSignal,
   ): Promise<AppliedVersion> {
@@ -81,7 +86,7 @@ class InstantNetworks implements AgentNetworks {
     this.endCount++;
   }
 
-  unheard(): void {
+  markUnsupported(): void {
     this.isUnsupported = true;
   }
 

@@ -48,19 +48,19 @@ export async function runScheduling(deps: LeaderDeps, signal: AbortSignal): Prom
         await clock.sleep(0, signal); // Yield to the event loop.
       }
       if (signal.aborted) return;
-      const { placements, misfits, unfinished } = scheduler.schedule(
+      const { placements, unschedulable, unfinished } = scheduler.scheduleRound(
         clock.wallMs(),
         ROUND_TASKS,
         ROUND_NODE_VISITS,
       );
       await writePlacements(placements, buffer, deps, signal);
-      await writeExplanations(misfits, deps, signal);
+      await writeExplanations(unschedulable, deps, signal);
       if (unfinished) {
         buffer.wake.set();
         await clock.sleep(0, signal); // Yield even if the round wrote nothing.
       }
       // An empty round does not delay the next one.
-      if (placements.length > 0 || misfits.length > 0) lastEndMs = clock.monotonicMs();
+      if (placements.length > 0 || unschedulable.length > 0) lastEndMs = clock.monotonicMs();
     }
   } finally {
     stopListening();

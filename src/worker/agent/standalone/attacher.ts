@@ -160,8 +160,8 @@ export class Attacher {
   }
 
   #untilServing(reservation: Reservation, signal: AbortSignal): Promise<void> {
-    return this.#withTimeout(reservation, signal, async (inner) =>
-      this.#deps.networks.serving?.(reservation.networkId, reservation.id, inner),
+    return this.#withTimeout(reservation, signal, (inner) =>
+      this.#deps.networks.serving(reservation.networkId, reservation.id, inner),
     );
   }
 

@@ -67,10 +67,10 @@ export class StandaloneNetworks {
     return this.#change(found, async (container) => {
       if (!container.isRunning) await this.#prepare(container);
       const addresses = this.#reservations.of(container.id).map((each) => each.addresses);
-      const finish = await networks.starting?.(addresses, this.#signal);
+      const finish = await networks.starting(addresses, this.#signal);
       try {
         const result = await start();
-        await networks.started?.(container.id, this.#signal);
+        await networks.started(container.id, this.#signal);
         return result;
       } finally {
         await finish?.();
@@ -105,7 +105,7 @@ export class StandaloneNetworks {
         );
       }
       await this.#attacher.attach(container, endpoint, this.#signal);
-      await this.#deps.networks.started?.(container.id, this.#signal);
+      await this.#deps.networks.started(container.id, this.#signal);
     });
   }
 
@@ -117,7 +117,7 @@ export class StandaloneNetworks {
     if (!found || !endpoint) return false;
     await this.#change(found, async ({ id }) => {
       await engine.disconnect(id, endpoint.network, this.#signal);
-      await networks.started?.(id, this.#signal);
+      await networks.started(id, this.#signal);
     });
     return true;
   }

@@ -35,7 +35,7 @@ export async function trafficFindings(
     trials: readonly Trial[],
   ): Promise<readonly NetworkFinding[]> => {
     const probes = trials.flatMap((trial) => trial.probes);
-    const results = [...((await deps.kernel.probeFrom?.(namespace, probes, signal)) ?? [])];
+    const results = [...(await deps.kernel.probeFrom(namespace, probes, signal))];
     if (results.length === 0) return [];
     return trials.flatMap((trial) => trial.judge(results.splice(0, trial.probes.length)));
   };

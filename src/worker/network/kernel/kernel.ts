@@ -83,18 +83,18 @@ export interface Kernel extends Netfilter {
    * Applies the VXLAN settings of `spec` to an existing tunnel, without interrupting it. Returns
    * false if the tunnel must be recreated.
    */
-  adoptTunnel?(spec: TunnelSpec, signal: AbortSignal): Promise<boolean>;
+  adoptTunnel(spec: TunnelSpec, signal: AbortSignal): Promise<boolean>;
   /** Stops the bridge from learning MAC addresses from a tunnel, and deletes those it has learned. */
-  disableLearning?(tunnel: string, signal: AbortSignal): Promise<void>;
+  disableLearning(tunnel: string, signal: AbortSignal): Promise<void>;
   /** Changes the MAC address of the interface that has `from`, if any, and announces the change. */
-  replaceMac?(
+  replaceMac(
     namespace: NetworkNamespace,
     from: string,
     to: string,
     signal: AbortSignal,
   ): Promise<void>;
   /** Sets the MTU on both ends of the veth pair that has one of `addresses`, if any. */
-  setMtu?(
+  setMtu(
     namespace: NetworkNamespace,
     addresses: readonly string[],
     mtu: number,
@@ -104,13 +104,13 @@ export interface Kernel extends Netfilter {
    * Lets the bridge send a frame back to the interface that has one of `addresses`, if any. With
    * br_netfilter, a container's connection to its own published port takes that way.
    */
-  enableHairpin?(
+  enableHairpin(
     namespace: NetworkNamespace,
     addresses: readonly string[],
     signal: AbortSignal,
   ): Promise<void>;
   /** Runs `ip` commands that add routes and routing rules. Returns how many of them were missing. */
-  addRoutes?(
+  addRoutes(
     namespace: NetworkNamespace,
     family: 4 | 6,
     commands: readonly string[],
@@ -130,15 +130,15 @@ export interface Kernel extends Netfilter {
    * Returns true if the target accepts or refuses a TCP connection before `signal` aborts. Never
    * throws.
    */
-  isReachable?(target: ProbeTarget, signal: AbortSignal): Promise<boolean>;
+  isReachable(target: ProbeTarget, signal: AbortSignal): Promise<boolean>;
   /** Sends the probes from inside a network namespace. Returns their results in the same order. */
-  probeFrom?(
+  probeFrom(
     namespace: NetworkNamespace,
     probes: readonly SocketProbe[],
     signal: AbortSignal,
   ): Promise<readonly ProbeResult[]>;
   /** Sends a container's queries for 127.0.0.11 to `gateway`. Undefined ends the redirect. */
-  redirectResolver?(
+  redirectResolver(
     namespace: NetworkNamespace,
     gateway: string | undefined,
     signal: AbortSignal,
@@ -147,5 +147,5 @@ export interface Kernel extends Netfilter {
    * Protects routes from router advertisements. The engine enables forwarding for an IPv6 network,
    * upon which the kernel would delete the host's default route.
    */
-  keepAdvertisedRoutes?(signal: AbortSignal): Promise<void>;
+  keepAdvertisedRoutes(signal: AbortSignal): Promise<void>;
 }

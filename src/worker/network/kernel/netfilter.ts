@@ -34,7 +34,7 @@ export interface Netfilter {
    * Resets the TCP connections with these addresses, including translated ones. Does nothing if
    * conntrack is not installed.
    */
-  resetConnections?(
+  resetConnections(
     namespace: NetworkNamespace,
     addresses: readonly string[],
     signal: AbortSignal,
@@ -43,7 +43,7 @@ export interface Netfilter {
   admitMesh(bridge: string, signal: AbortSignal): Promise<void>;
   withdrawMesh(bridge: string, signal: AbortSignal): Promise<void>;
   /** Exempts exactly these networks from DROP policies of the host's firewall. */
-  admitOverlays?(
+  admitOverlays(
     networks: readonly FirewalledNetwork[],
     owner: string,
     signal: AbortSignal,

@@ -46,8 +46,8 @@ export class ReplyRouteSync {
         const commands = replyRouteCommands(service, address, gateways);
         const family = isIpv6(address) ? 6 : 4;
         try {
-          const count = await kernel.addRoutes?.({ pid: container.pid }, family, commands, signal);
-          if (routed.has(address)) repairs.add("routes", count ?? 0);
+          const count = await kernel.addRoutes({ pid: container.pid }, family, commands, signal);
+          if (routed.has(address)) repairs.add("routes", count);
           this.#routed.set(container, routed.add(address));
         } catch (error) {
           signal.throwIfAborted();

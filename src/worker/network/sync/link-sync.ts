@@ -100,7 +100,7 @@ export class LinkSync {
       // The mesh also depends on subnet conflicts, so request another pass.
       if (await this.#guard.check(this.#plan, host, signal)) this.#deps.onConflictsChanged();
       const strays = await this.#dropStrays(host, signal);
-      const isUsed = this.#plan.networks.size + host.held.length + gone.length > 0;
+      const isUsed = this.#plan.networks.size + host.engineNetworks.length + gone.length > 0;
       if (isUsed) await this.#firewall.isolate(this.#plan, strays, host, isResync, signal);
       due = [...this.#plan.networks.values()].filter(
         (each) => (isRecreated && each.encryption !== undefined) || isDue(each),
@@ -232,7 +232,7 @@ export class LinkSync {
     const local = nodeAddress();
     return {
       links: await kernel.links(signal),
-      held: await engine.list(signal),
+      engineNetworks: await engine.list(signal),
       underlayMtu: await kernel.underlayMtu(local, signal),
       local,
       unencrypted: this.#wireGuard.failure,
@@ -240,7 +240,10 @@ export class LinkSync {
   }
 
   /** Removes the networks that are no longer in the plan. Returns those that could not be removed. */
-  async #dropStrays({ held, links }: HostState, signal: AbortSignal): Promise<HostState["held"]> {
+  async #dropStrays(
+    { engineNetworks, links }: HostState,
+    signal: AbortSignal,
+  ): Promise<HostState["engineNetworks"]> {
     const { networks } = this.#plan;
     for (const id of [...this.#failed.keys()]) if (!networks.has(id)) this.#failed.delete(id);
     const desired = new Set(
@@ -250,7 +253,7 @@ export class LinkSync {
       if (alias !== this.#deps.alias || desired.has(name)) continue;
       await this.#deps.kernel.removeLink(name, signal);
     }
-    for (const { networkId, bridge } of held) {
+    for (const { networkId, bridge } of engineNetworks) {
       if (networks.has(networkId)) continue;
       const tunnel = bridge.replace(/^skb/, TUNNEL_PREFIX);
       try {
@@ -264,6 +267,8 @@ export class LinkSync {
           this.#log.warn("cannot remove network", { networkId, reason });
       }
     }
-    return held.filter(({ networkId }) => !networks.has(networkId) && this.#failed.has(networkId));
+    return engineNetworks.filter(
+      ({ networkId }) => !networks.has(networkId) && this.#failed.has(networkId),
+    );
   }
 }

@@ -25,7 +25,8 @@ export class MtuSync {
   observe(plan: NetworkPlan, host: HostState): void {
     const mtu = overlayMtu(plan, host);
     const known =
-      this.#byNetwork.get(plan.id) ?? host.held.find((each) => each.networkId === plan.id);
+      this.#byNetwork.get(plan.id) ??
+      host.engineNetworks.find((each) => each.networkId === plan.id);
     // Ports also reveal a failed update, or a change while the daemon was stopped.
     const ports = host.links.filter(
       ({ master, kind }) => master === plan.bridge && kind !== "vxlan",
@@ -45,7 +46,7 @@ export class MtuSync {
         applied.add(container);
         const { containerId, pid, places } = container;
         const addresses = places.find((each) => each.networkId === networkId)?.addresses ?? [];
-        await this.#kernel.setMtu?.({ pid }, addresses, mtu, signal).catch((error: unknown) => {
+        await this.#kernel.setMtu({ pid }, addresses, mtu, signal).catch((error: unknown) => {
           signal.throwIfAborted();
           if (errorCodeOf(error) === "notFound") return; // The container has exited.
           this.#log.warn("cannot change a container's MTU", {

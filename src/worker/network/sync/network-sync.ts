@@ -20,7 +20,7 @@ export interface SyncDeps {
 /** Snapshot of the host at the start of a pass. */
 export interface HostState {
   readonly links: readonly Link[];
-  readonly held: readonly EngineNetwork[];
+  readonly engineNetworks: readonly EngineNetwork[];
   readonly underlayMtu: number;
   /** This node's address, used as the local tunnel endpoint. */
   readonly local: string | undefined;
@@ -50,7 +50,7 @@ export async function syncNetwork(
   const { kernel, repairs } = deps;
   const { name: network } = plan;
   const mtu = overlayMtu(plan, host);
-  if (!wasUp && plan.subnets.some(isIpv6)) await kernel.keepAdvertisedRoutes?.(signal);
+  if (!wasUp && plan.subnets.some(isIpv6)) await kernel.keepAdvertisedRoutes(signal);
   const created = await syncBridge(deps, plan, mtu, host, signal);
   if (wasUp) repairs.add("networks", created ? 1 : 0, { network });
   const spec = bridgeSpec(plan, mtu);
@@ -64,7 +64,7 @@ export async function syncNetwork(
   const tunnel = host.links.find(({ name }) => name === plan.tunnel);
   const action = created ? "create" : tunnelAction(desired, tunnel);
   const isNew =
-    action === "adopt" ? !(await kernel.adoptTunnel?.(desired, signal)) : action === "create";
+    action === "adopt" ? !(await kernel.adoptTunnel(desired, signal)) : action === "create";
   if (isNew) {
     await kernel.putTunnel(desired, signal);
     if (wasUp && !created) repairs.add("tunnels", 1, { network });
@@ -76,7 +76,7 @@ export async function syncNetwork(
   if (wasUp && !isNew) repairs.add("entries", count, { network });
   if (isNew || tunnel?.isLearning !== true) return;
   // A learned entry would outlive its task, and hide a local container that reuses the address.
-  await kernel.disableLearning?.(plan.tunnel, signal);
+  await kernel.disableLearning(plan.tunnel, signal);
   if (wasUp) repairs.add("tunnels", 1, { network });
 }
 
@@ -136,7 +136,7 @@ function refuseUnencrypted({ encryption, name }: NetworkPlan, { unencrypted }: H
 /** An existing bridge keeps its IP versions, because it cannot change while containers use it. */
 export function prefersDualStack(plan: NetworkPlan, host: HostState, hasIpv6: boolean): boolean {
   if (overlayMtu(plan, host) < MIN_IPV6_MTU) return false;
-  const existing = host.held.find(({ networkId }) => networkId === plan.id);
+  const existing = host.engineNetworks.find(({ networkId }) => networkId === plan.id);
   return existing?.subnets.some(isIpv6) ?? hasIpv6;
 }
 
@@ -159,12 +159,12 @@ async function syncBridge(
   { engine }: SyncDeps,
   plan: NetworkPlan,
   mtu: number,
-  { held, links }: HostState,
+  { engineNetworks, links }: HostState,
   signal: AbortSignal,
 ): Promise<boolean> {
   const { id: networkId, name, bridge, subnets, gateways, internal } = plan;
   const desired: EngineNetwork = { networkId, name, bridge, subnets, gateways, internal, mtu };
-  const existing = held.find((each) => each.networkId === networkId);
+  const existing = engineNetworks.find((each) => each.networkId === networkId);
   const hasBridge = links.some((link) => link.name === bridge && link.kind === "bridge");
   if (existing !== undefined && hasBridge && sameNetwork(existing, desired)) return false;
   if (existing !== undefined) await engine.remove(networkId, signal);

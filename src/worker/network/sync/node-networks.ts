@@ -185,7 +185,10 @@ export class NodeNetworks {
   }
 
   /** Resolves with the applied state once it differs from `lastReported`. */
-  async news(lastReported: AppliedState | undefined, signal: AbortSignal): Promise<AppliedState> {
+  async nextApplied(
+    lastReported: AppliedState | undefined,
+    signal: AbortSignal,
+  ): Promise<AppliedState> {
     for (;;) {
       signal.throwIfAborted();
       if (this.#applied !== undefined && this.#applied !== lastReported) return this.#applied;
@@ -194,7 +197,7 @@ export class NodeNetworks {
   }
 
   /** Records that the current manager has no Overlays service, as with Docker's managers. */
-  unheard(): void {
+  markUnsupported(): void {
     this.#isUnsupported = true;
     this.#condition.changed();
   }

@@ -139,7 +139,7 @@ export class RulesSync {
   /** Gives a container the engine's resolver back, unless the container has exited. */
   async endRedirect(pid: number, signal: AbortSignal): Promise<void> {
     await this.#kernel
-      .redirectResolver?.({ pid }, undefined, signal)
+      .redirectResolver({ pid }, undefined, signal)
       .catch(() => signal.throwIfAborted());
   }
 
@@ -201,11 +201,11 @@ export class RulesSync {
         await this.#restoreMacs(rules.container, signal);
         const { resolver, places } = rules.container;
         if (resolver !== undefined)
-          await this.#kernel.redirectResolver?.(namespace, resolver, signal);
+          await this.#kernel.redirectResolver(namespace, resolver, signal);
         const balancers = plan.balancers(networksOf(rules.container));
         await this.#kernel.runRules(namespace, containerScript(balancers), signal);
         const onMesh = places.find(({ networkId }) => networkId === plan.meshNetwork?.id);
-        if (onMesh) await this.#kernel.enableHairpin?.(namespace, onMesh.addresses, signal);
+        if (onMesh) await this.#kernel.enableHairpin(namespace, onMesh.addresses, signal);
       }
       rules.isApplied = true;
       rules.failure = undefined;
@@ -227,7 +227,7 @@ export class RulesSync {
     for (const { addresses, randomMac } of places) {
       const mac = hardwareAddress(addresses);
       if (randomMac === undefined || mac === undefined) continue;
-      await this.#kernel.replaceMac?.({ pid }, randomMac, mac, signal);
+      await this.#kernel.replaceMac({ pid }, randomMac, mac, signal);
     }
   }
 

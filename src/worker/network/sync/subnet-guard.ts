@@ -76,20 +76,24 @@ export class SubnetGuard {
    * the set of blocked networks changed.
    */
   async check(plan: OverlayPlan, host: HostState, signal: AbortSignal): Promise<boolean> {
-    if (plan.networks.size === 0 && host.held.length === 0) return false;
+    if (plan.networks.size === 0 && host.engineNetworks.length === 0) return false;
     const before = this.#blocked;
     const comparison = await this.#compareWith(plan, host, signal);
     this.#comparison = comparison;
     this.#comparePlan(plan, host, comparison);
-    for (const network of host.held) {
+    for (const network of host.engineNetworks) {
       const conflict = comparison.conflictOf(network.subnets);
       if (conflict?.cutsOff) await this.#removeBridge(network, host, conflict.reason, signal);
     }
     return !deepEqual([...before.keys()], [...this.#blocked.keys()]);
   }
 
-  #comparePlan({ networks }: OverlayPlan, { held }: HostState, comparison: SubnetComparison): void {
-    const existing = new Set(held.map(({ networkId }) => networkId));
+  #comparePlan(
+    { networks }: OverlayPlan,
+    { engineNetworks }: HostState,
+    comparison: SubnetComparison,
+  ): void {
+    const existing = new Set(engineNetworks.map(({ networkId }) => networkId));
     const blocked = new Map<string, string>();
     const overlaps = new Map<string, string>();
     for (const { id, name, subnets } of networks.values()) {

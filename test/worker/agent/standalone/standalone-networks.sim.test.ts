@@ -61,7 +61,11 @@ class Scene {
     const standalone = new StandaloneNetworks({
       journal,
       engine: this.engine,
-      networks: {},
+      networks: {
+        serving: async () => {},
+        starting: async () => undefined,
+        started: async () => {},
+      },
       tasks: this,
       clock,
       log,

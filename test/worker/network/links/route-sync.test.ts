@@ -156,9 +156,9 @@ test("SubnetGuard: a bridge that cuts the node off loses its policy routes witho
   } as const;
   const links = [{ ...bridge, addresses: ["10.0.1.2"] }];
   scene.host.links.set(bridge.name, links[0]!);
-  const held = [{ ...planNetwork(network(1), "n1"), networkId: "net1" }];
+  const engineNetworks = [{ ...planNetwork(network(1), "n1"), networkId: "net1" }];
 
-  const host = { links, held, underlayMtu: 1500, local: "10.0.1.77" };
+  const host = { links, engineNetworks, underlayMtu: 1500, local: "10.0.1.77" };
   const checking = scene.guard.check(new OverlayPlan("n1"), host, NEVER);
   await scene.sim.advance(100);
   await checking;

@@ -41,7 +41,7 @@ test("NodeNetworks: a version counts as applied only once every container has it
 
   await machine.send({ endpoints: [endpoint(1, 1)] });
   t.is(machine.networks.applied, before);
-  const news = machine.networks.news(before, controller.signal);
+  const news = machine.networks.nextApplied(before, controller.signal);
   await machine.sim.advance(500);
 
   t.is((await news).version, 2);

@@ -1,12 +1,17 @@
 import type { IncomingMessage } from "node:http";
 import test from "ava";
-import { ApiScene } from "../support/api-scene.ts";
-import { StandInEngine } from "../support/stand-in-engine.ts";
+import { ApiScene } from "../api/support/api-scene.ts";
+import { StandInEngine } from "../api/support/stand-in-engine.ts";
+
+/** The first release had no `NodeControl.attachments`. */
+function withoutAttachments(node: object): void {
+  Object.assign(node, { attachments: undefined });
+}
 
 /** Starts a manager with two overlay networks: `back` is attachable, `closed` is not. */
 async function sceneWith(engine: StandInEngine): Promise<ApiScene> {
   engine.handler = (_, response) => response.end("[]");
-  const scene = await ApiScene.open(engine.socket);
+  const scene = await ApiScene.open(engine.socket, undefined, withoutAttachments);
   await scene.post("/swarm/init", { ListenAddr: "0.0.0.0:2377" });
   const spec = { Name: "back", Driver: "overlay", Attachable: true };
   await scene.post("/networks/create", spec);

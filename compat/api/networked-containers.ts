@@ -1,26 +1,22 @@
 import type { IncomingMessage, ServerResponse } from "node:http";
-import { parseJson, stringifyJson } from "../../base/json.ts";
-import { parseRequestedNetworks } from "../../model/labels/requested-networks.ts";
-import { LABELS } from "../../model/labels/table.ts";
-import type { Network } from "../../model/generated/types.ts";
-import { splitVersion } from "../../rpc/engine-api/version.ts";
-import type { Clock } from "../../system/clock.ts";
-import { ApiError } from "../api-error.ts";
-import { CONTAINERS } from "../http/body-limits.ts";
-import type { ControlCall } from "../control-client.ts";
-import { findNetwork } from "./find-network.ts";
-import { readBody } from "../http/request-body.ts";
-import { callEngine } from "../engine/call-engine.ts";
-import type { LocalEngine } from "../engine/local-engine.ts";
-import { LocalNetworks, type TaskSource } from "./local-networks.ts";
+import { stringifyJson } from "../../src/base/json.ts";
+import type { Network } from "../../src/model/generated/types.ts";
+import { splitVersion } from "../../src/rpc/engine-api/version.ts";
+import type { Clock } from "../../src/system/clock.ts";
+import { ApiError } from "../../src/api/api-error.ts";
+import { CONTAINERS } from "../../src/api/http/body-limits.ts";
+import type { ControlCall } from "../../src/api/control-client.ts";
+import { findNetwork } from "../../src/api/networks/find-network.ts";
+import { readBody } from "../../src/api/http/request-body.ts";
+import type { LocalEngine } from "../../src/api/engine/local-engine.ts";
+import { LocalNetworks, type TaskSource } from "../../src/api/networks/local-networks.ts";
 import {
-  membersOf,
   referencedNetworks,
   withClusterNetworks,
-  textOf,
-  type Json,
-} from "./networked-container.ts";
-import { forwardResponse, forwardRequest } from "../engine/pass-through.ts";
+  jsonIn,
+} from "../../src/api/networks/networked-container.ts";
+import { forwardResponse, forwardRequest } from "../../src/api/engine/pass-through.ts";
+import { waitUntilAttached } from "../../src/api/networks/await-attachment.ts";
 
 export interface NetworkedContainersDeps {
   readonly engine: LocalEngine;
@@ -31,10 +27,6 @@ export interface NetworkedContainersDeps {
 
 const CREATE = /^\/containers\/create$/;
 const START = /^(\/containers\/[^/]+)\/start$/;
-/** After this, a start request returns even if the container is not attached yet. */
-const ATTACH_TIMEOUT_MS = 5_000;
-const POLL_MS = 100;
-
 /**
  * Attaches containers through the label `skein.network`, for a `NodeControl` without `attachments`.
  * Rewrites create requests, and delays start responses until the container is attached.
@@ -93,35 +85,7 @@ export class NetworkedContainers {
     }
   }
 
-  async waitUntilAttached(container: string, signal: AbortSignal): Promise<void> {
-    const { clock } = this.#deps;
-    const untilMs = clock.monotonicMs() + ATTACH_TIMEOUT_MS;
-    while (!(await this.#isAttached(container, signal)) && clock.monotonicMs() < untilMs) {
-      await clock.sleep(POLL_MS, signal);
-    }
-  }
-
-  /** Also true if the container has exited or was removed. */
-  async #isAttached(container: string, signal: AbortSignal): Promise<boolean> {
-    const { engine } = this.#deps;
-    const json = await callEngine(engine, { method: "GET", url: `${container}/json`, signal }).then(
-      ({ value }) => membersOf(value),
-      () => undefined,
-    );
-    if (json === undefined || membersOf(json["State"])["Running"] !== true) return true;
-    const attachments = parseRequestedNetworks(
-      textOf(membersOf(membersOf(json["Config"])["Labels"])[LABELS.network.key]),
-    );
-    const joined = membersOf(membersOf(json["NetworkSettings"])["Networks"]);
-    return attachments.every(({ network }) => Object.hasOwn(joined, network));
-  }
-}
-
-/** Invalid JSON is left for the engine to reject. */
-export function jsonIn(bytes: Buffer): Json {
-  try {
-    return membersOf(parseJson(bytes.toString("utf8"), CONTAINERS));
-  } catch {
-    return {};
+  waitUntilAttached(container: string, signal: AbortSignal): Promise<void> {
+    return waitUntilAttached(this.#deps, container, signal);
   }
 }

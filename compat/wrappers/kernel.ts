@@ -1,0 +1,56 @@
+/** Defaults for arguments that released callers omit. */
+import type { NodeNetworks } from "../../src/worker/network/sync/node-networks.ts";
+import { mapArguments, withDefaults, withMembers } from "../wrap.ts";
+import type { LinkSync } from "../../src/worker/network/sync/link-sync.ts";
+import type { syncNetwork } from "../../src/worker/network/sync/network-sync.ts";
+import type { RulesSync } from "../../src/worker/network/sync/rules-sync.ts";
+import type { MtuSync } from "../../src/worker/network/sync/mtu-sync.ts";
+import type { Kernel } from "../../src/worker/network/kernel/kernel.ts";
+import type { checkNetwork } from "../../src/worker/network/network-check.ts";
+
+export function wrapNodeNetworks(current: typeof NodeNetworks): typeof NodeNetworks {
+  return mapArguments(current, (deps, ...rest) => [withKernel(deps), ...rest]);
+}
+
+export function wrapLinkSync(current: typeof LinkSync): typeof LinkSync {
+  return mapArguments(current, (deps, ...rest) => [withKernel(deps), ...rest]);
+}
+
+export function wrapSyncNetwork(current: typeof syncNetwork): typeof syncNetwork {
+  return mapArguments(current, (deps, ...rest) => [withKernel(deps), ...rest]);
+}
+
+export function wrapRulesSync(current: typeof RulesSync): typeof RulesSync {
+  return mapArguments(current, (kernel, ...rest) => [completeKernel(kernel), ...rest]);
+}
+
+export function wrapMtuSync(current: typeof MtuSync): typeof MtuSync {
+  return mapArguments(current, (kernel, ...rest) => [completeKernel(kernel), ...rest]);
+}
+
+/** A released kernel does without the operations that were added since. */
+function completeKernel(kernel: Kernel): Kernel {
+  const skip = (): Promise<void> => Promise.resolve();
+  return withDefaults(kernel, {
+    adoptTunnel: () => Promise.resolve(false),
+    isReachable: () => Promise.resolve(true),
+    probeFrom: () => Promise.resolve([]),
+    disableLearning: skip,
+    replaceMac: skip,
+    setMtu: skip,
+    redirectResolver: skip,
+    keepAdvertisedRoutes: skip,
+    resetConnections: skip,
+    enableHairpin: skip,
+    addRoutes: () => Promise.resolve(0),
+    admitOverlays: skip,
+  });
+}
+
+function withKernel<T extends { readonly kernel: Kernel }>(deps: T): T {
+  return withMembers(deps, { kernel: completeKernel(deps.kernel) } as Partial<T>);
+}
+
+export function wrapCheckNetwork(current: typeof checkNetwork): typeof checkNetwork {
+  return mapArguments(current, (deps, ...rest) => [withKernel(deps), ...rest]);
+}
