@@ -48,7 +48,7 @@ function wrapper(wrapped: Reference, adapter: Reference): string {
     throw new Error(`compat/moved.tsv: ${module}.ts must export a function or class ${name}`);
   }
   const target = member ? `(${ownerOf(name, member)}).${member}` : name;
-  const local = `$${adapter.name}$${name}$${member ?? ""}`;
+  const local = ["", adapter.module, adapter.name, name, member].join("$").replace(/\W/g, "$$");
   const from = specifier(wrapped, adapter);
   return `import { ${adapter.name} as ${local} } from "${from}"; ${target} = ${local}(${target});`;
 }
