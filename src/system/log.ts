@@ -45,8 +45,7 @@ export interface LogFields {
   readonly reconciler?: string | undefined;
   /** Key in a reconciler's queue. The name `key` is redacted. */
   readonly workKey?: string | undefined;
-  /** Kind of a Raft membership change. */
-  readonly change?: string | undefined;
+  readonly membershipChange?: string | undefined;
   /** The part that stalled: the event loop or the disk. */
   readonly source?: string | undefined;
   readonly engine?: string | undefined;

@@ -71,7 +71,7 @@ export async function runReconciler(
       for (const key of reconciler.allKeys?.(tx) ?? []) queue.add(key);
     });
     queueTaskKeys(reconciler, queue, deps, signal).catch((error: unknown) =>
-      deps.log.error("resync failed", { reason: reconciler.name, error }),
+      deps.log.error("resync failed", { reconciler: reconciler.name, error }),
     );
     cancelResync = clock.after(RESYNC_INTERVAL_MS + resyncOffsetMs, resync);
   };
@@ -139,7 +139,7 @@ async function reconcileOne(
     if (signal.aborted) return;
     queue.addAfter(key, RETRY_MS);
     // Log instead of throwing, so that a bug with one key does not block the others.
-    const fields = { reason: `${reconciler.name} ${key}`, error };
+    const fields = { reconciler: reconciler.name, workKey: key, error };
     if (error instanceof OperationalError) log.warn("reconciliation failed", fields);
     else log.error("reconciliation failed", fields);
   }

@@ -141,7 +141,7 @@ export class Applier {
     log.info("membership changed", {
       index,
       peer: "kind" in change ? String(change.raftId) : undefined,
-      change: "kind" in change ? change.kind : change.transition,
+      membershipChange: "kind" in change ? change.kind : change.transition,
       address: members[0]?.addr,
     });
   }
