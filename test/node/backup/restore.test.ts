@@ -1,7 +1,9 @@
-import { readFileSync } from "node:fs";
+import { createReadStream, readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { Readable } from "node:stream";
+import { buffer } from "node:stream/consumers";
 import test from "ava";
+import { FEATURES_IN_USE } from "../../../src/manager/replicated-store/features-in-use.ts";
 import {
   NodeRole,
   NodeSpec_Availability,
@@ -13,8 +15,10 @@ import {
 } from "../../../src/model/generated/types.ts";
 import { isPortOfManager } from "../../../src/node/backup/adoption.ts";
 import { readBackup } from "../../../src/node/backup/read-backup.ts";
+import { SALT_BYTES, sealRecords } from "../../../src/security/backup/records.ts";
 import { formatUnlockKey } from "../../../src/system/unlock-key.ts";
 import { CAService, ControlService } from "../../../src/wire/generated/services.ts";
+import { testStore } from "../../manager/support/test-store.ts";
 import { reservePort } from "../../support/addresses.ts";
 import { Machine, never, until } from "../machines.ts";
 import { backUp, passphrase, restore } from "./support.ts";
@@ -169,4 +173,27 @@ test("adoption: a worker does not take the port of a manager on its own machine"
   t.true(await isPortOfManager(`0.0.0.0:${port}`, [`127.0.0.1:${port}`]));
   t.false(await isPortOfManager(`0.0.0.0:${port + 1}`, [`127.0.0.1:${port}`]));
   t.false(await isPortOfManager(`127.0.0.2:${port}`, [`127.0.0.1:${port}`]));
+});
+
+test.serial("restore: a backup that uses a feature of a newer release is refused", async (t) => {
+  const released = createReadStream("test/fixtures/state/second-release.backup");
+  const { manifest, cluster } = await readBackup(released, passphrase);
+  const { store } = testStore();
+  await store.update((tx) => {
+    tx.create("cluster", cluster);
+    FEATURES_IN_USE.put(tx, "cluster", { labels: ["io.skein.newer"] });
+  });
+  const snapshot = store.snapshot({ members: [], removed: [] });
+  const records = [Buffer.from(JSON.stringify(manifest)), ...snapshot];
+  const file = await buffer(sealRecords(records, passphrase, new Uint8Array(SALT_BYTES)));
+  const [machine] = (await Machine.boot(t, 1)) as Machines;
+  const files = (): readonly unknown[] => readdirSync(machine.path, { recursive: true });
+  const before = files();
+
+  await t.throwsAsync(restore(machine, file), {
+    message: /newer release \(io\.skein\.newer\): upgrade skeind/,
+  });
+
+  t.is(machine.daemon.status().localState, "inactive");
+  t.deepEqual(files(), before);
 });
