@@ -1,5 +1,4 @@
-import { portKey } from "../../model/task/port-key.ts";
-import { nameKey, referenceKey, slotKey } from "./schema.ts";
+import { nameKey, publishedPortKey, referenceKey, slotKey } from "./schema.ts";
 import type {
   NamedTable,
   NodeTable,
@@ -59,7 +58,7 @@ class ServiceView extends NamedView<ObjectTypes["service"]> implements ServiceTa
   readonly using: ServiceTable["using"] = (kind, id) =>
     this.reader.list("uses", referenceKey(kind, id));
   readonly publishing: ServiceTable["publishing"] = (protocol, publishedPort) =>
-    this.reader.list("port", portKey(protocol, publishedPort));
+    this.reader.list("port", publishedPortKey(protocol, publishedPort));
 }
 
 class TaskView extends View<ObjectTypes["task"]> implements TaskTable {
