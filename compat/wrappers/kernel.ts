@@ -31,7 +31,7 @@ export function wrapMtuSync(current: typeof MtuSync): typeof MtuSync {
 /** A released kernel does without the operations that were added since. */
 function completeKernel(kernel: Kernel): Kernel {
   const skip = (): Promise<void> => Promise.resolve();
-  return withDefaults(kernel, {
+  const complete = withDefaults(kernel, {
     adoptTunnel: () => Promise.resolve(false),
     isReachable: () => Promise.resolve(true),
     probeFrom: () => Promise.resolve([]),
@@ -45,6 +45,15 @@ function completeKernel(kernel: Kernel): Kernel {
     addRoutes: () => Promise.resolve(0),
     admitOverlays: skip,
   });
+  if (complete === kernel) return kernel;
+  return withMembers(complete, {
+    runRules: (namespace, lines, signal) => kernel.runRules(namespace, lines.map(spaced), signal),
+  });
+}
+
+/** In released rules, `@name` always meant a set. nft also reads `@ th` as the transport header. */
+function spaced(rule: string): string {
+  return rule.replaceAll("@th,", "@ th,");
 }
 
 function withKernel<T extends { readonly kernel: Kernel }>(deps: T): T {
