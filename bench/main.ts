@@ -1,4 +1,4 @@
-/** `npm run bench -- NAME [--rounds N]`: JSON on standard output, progress on standard error. */
+/** `npm run bench -- NAME [--rounds N] [OPTIONS]`: JSON on standard output, progress on standard error. */
 import { benchApi } from "./api.ts";
 import { benchConverge } from "./converge.ts";
 import { benchFailover } from "./failover.ts";
@@ -14,6 +14,7 @@ const BENCHES: Readonly<Record<string, Bench>> = {
   api: benchApi,
   board: async (...args) => (await import("./board.ts")).benchBoard(...args),
   converge: benchConverge,
+  everyday: async (...args) => (await import("./everyday.ts")).benchEveryday(...args),
   failover: benchFailover,
   idle: benchIdle,
   large: async (_rounds, print) => (await import("./large.ts")).benchLarge(print),

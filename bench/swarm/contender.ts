@@ -2,9 +2,10 @@ import { Rig } from "../../test/e2e/rig/rig.ts";
 import { Daemon } from "../../test/e2e/skein/daemon.ts";
 import { get, timeUntil, type NodeSummary } from "./api.ts";
 
-/** A system under test: five hosts, three of them managers. */
+/** A system under test: five hosts by default, three of them managers. */
 export interface Contender {
   readonly name: "skein" | "docker";
+  readonly rig: Rig;
   /** One member per host. The first three are managers. */
   readonly members: readonly ClusterMember[];
   down(): Promise<void>;
@@ -23,8 +24,8 @@ export interface ClusterMember {
 const HOSTS = 5;
 export const MANAGERS = 3;
 
-export async function upDocker(): Promise<Contender> {
-  const rig = await Rig.up({ hosts: HOSTS });
+export async function upDocker({ hosts = HOSTS } = {}): Promise<Contender> {
+  const rig = await Rig.up({ hosts });
   const [first, ...others] = rig.hosts;
   if (!first) throw new Error("no host");
   await first.docker("swarm", "init", "--advertise-addr", first.address);
@@ -50,17 +51,20 @@ export async function upDocker(): Promise<Contender> {
     kill: () => host.killEngine(),
     restart: () => host.startEngine(),
   }));
-  await untilReady(members);
-  return { name: "docker", members, down: () => rig.down() };
+  await untilReady(members, hosts);
+  return { name: "docker", rig, members, down: () => rig.down() };
 }
 
-/** `nodeOptions` are passed to Node.js. */
-export async function upSkein(nodeOptions: readonly string[] = []): Promise<Contender> {
-  const rig = await Rig.up({ hosts: HOSTS });
+/** The daemons run on the program `node`, with `nodeOptions`. */
+export async function upSkein(
+  nodeOptions: readonly string[] = [],
+  { hosts = HOSTS, node = process.execPath } = {},
+): Promise<Contender> {
+  const rig = await Rig.up({ hosts });
   const daemons = rig.hosts.map((host) => new Daemon(host));
   for (const daemon of daemons) {
     const { skein, skeind } = daemon.installation;
-    daemon.installation = { skein, skeind: skeind.toSpliced(1, 0, ...nodeOptions) };
+    daemon.installation = { skein, skeind: skeind.toSpliced(0, 1, node, ...nodeOptions) };
   }
   const [first, ...others] = daemons;
   if (!first) throw new Error("no host");
@@ -90,12 +94,12 @@ export async function upSkein(nodeOptions: readonly string[] = []): Promise<Cont
     kill: () => daemon.kill(),
     restart: () => daemon.start(),
   }));
-  await untilReady(members);
+  await untilReady(members, hosts);
   const down = async (): Promise<void> => {
     await Promise.all(daemons.map((daemon) => daemon.kill()));
     await rig.down();
   };
-  return { name: "skein", members, down };
+  return { name: "skein", rig, members, down };
 }
 
 export async function untilReady(members: readonly ClusterMember[], count = HOSTS): Promise<void> {

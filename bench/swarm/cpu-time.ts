@@ -1,4 +1,6 @@
 import { readFileSync } from "node:fs";
+import type { Host } from "../../test/e2e/rig/host.ts";
+import { groupOf, joinableDirectory } from "../../test/e2e/rig/processes.ts";
 
 /** Unit of the CPU times in /proc (USER_HZ). */
 const TICK_MS = 10;
@@ -8,6 +10,13 @@ export function cpuMsOf(pid: number): number {
   const stat = readFileSync(`/proc/${pid}/stat`, "utf8");
   const fields = stat.slice(stat.lastIndexOf(")") + 2).split(" ");
   return fields.slice(11, 15).reduce((ms, ticks) => ms + Number(ticks) * TICK_MS, 0);
+}
+
+/** CPU time of everything on a host except its containers. Needs a mounted cgroup2 hierarchy. */
+export async function hostCpuMs({ record }: Host): Promise<number> {
+  const directory = await joinableDirectory(groupOf(record.slot, record.name, "daemon"));
+  const stat = readFileSync(`${directory}/cpu.stat`, "utf8");
+  return Number(/usage_usec (\d+)/.exec(stat)?.[1]) / 1000;
 }
 
 /** CPU time of the whole machine. `niced` reveals background jobs that disturbed a run. */

@@ -89,7 +89,13 @@ export function asContainers(contender: Contender): Deployment {
   };
 }
 
-async function send(socket: string, method: string, path: string, body?: object): Promise<unknown> {
+/** Sends a request and returns the response body. Throws unless it succeeds. */
+export async function send(
+  socket: string,
+  method: string,
+  path: string,
+  body?: object,
+): Promise<unknown> {
   const response = await call(socket, method, path, body, TIMEOUT_MS);
   if (response && response.status < 300) return response.body;
   throw new Error(`${method} ${path}: ${JSON.stringify(response)}`);
