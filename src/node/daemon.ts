@@ -20,7 +20,7 @@ import type { Channel } from "../system/rpc.ts";
 import { parseRemoteAddress } from "./addresses/notation.ts";
 import { queryDocker } from "./engine/docker-socket.ts";
 import { engineWarning } from "./engine/engine-choice.ts";
-import { withNetworkWarning } from "./engine/host-networks.ts";
+import { withNetworkWarning, type HostNetworks } from "./engine/host-networks.ts";
 import { currentMembership, forceNewCluster } from "./lifecycle/force-cluster.ts";
 import { Supervisor } from "./lifecycle/supervisor.ts";
 import { DEFAULT_CLUSTER_SPEC } from "./manager/initial-objects.ts";
@@ -56,6 +56,10 @@ export class Daemon implements NodeControl {
 
   get member(): Member | undefined {
     return this.#supervisor.running?.member;
+  }
+
+  get hostNetworks(): HostNetworks | undefined {
+    return this.#supervisor.running?.hostNetworks;
   }
 
   ready(signal: AbortSignal): Promise<void> {

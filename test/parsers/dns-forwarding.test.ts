@@ -1,5 +1,6 @@
 import test from "ava";
 import fc from "fast-check";
+import { agedResponse, cacheableResponse } from "../../src/worker/overlay/dns/cached-response.ts";
 import {
   answerTo,
   parseQuery,
@@ -7,7 +8,7 @@ import {
   withoutCookie,
   writeAnswer,
 } from "../../src/worker/overlay/dns/dns-message.ts";
-import { parseAnswer, queryFor } from "../support/dns.ts";
+import { addressRecord, parseAnswer, queryFor, responseTo, soaRecord } from "../support/dns.ts";
 import { nearlyBytes } from "../support/mutations.ts";
 import { holds } from "../support/properties.ts";
 
@@ -48,6 +49,22 @@ test("DNS forwarding: no damaged query or response throws", (t) => {
       const query = parseQuery(bytes) ?? plain;
       if (query !== plain && withoutCookie(query, bytes).length > bytes.length) return false;
       return withinUdpLimit(query, answerTo(query, response)).length <= response.length;
+    }),
+    2_000,
+  );
+});
+
+test("DNS cache: no damaged response throws, or changes its size in the cache", (t) => {
+  const specs = [
+    { answers: [addressRecord(1), addressRecord(2)] },
+    { flags: 3, authority: [soaRecord(60, 60)] },
+  ];
+  const sound = specs.map((spec) => responseTo(queryFor("a.test", 1), spec));
+  holds(
+    t,
+    fc.property(nearlyBytes(fc.constantFrom(...sound)), (response) => {
+      const cached = cacheableResponse(plain, response);
+      return cached === undefined || agedResponse(cached, 1, 1).length === response.length;
     }),
     2_000,
   );

@@ -4,7 +4,6 @@ export function queryFor(
   type: number,
   { id = 1, udpSize }: { id?: number; udpSize?: number } = {},
 ): Uint8Array {
-  const u16 = (value: number): number[] => [value >> 8, value & 0xff];
   const labels = name.split(".").flatMap((label) => [label.length, ...Buffer.from(label)]);
   const opt = udpSize === undefined ? [] : [0, 0, 41, ...u16(udpSize), 0, 0, 0, 0, 0, 0];
   const counts = [1, 0, 0, opt.length > 0 ? 1 : 0].flatMap(u16);
@@ -53,4 +52,52 @@ export function parseAnswer(bytes: Uint8Array): ParsedAnswer {
     addresses,
     ttls,
   };
+}
+
+export interface RecordSpec {
+  readonly type: number;
+  readonly ttl: number;
+  readonly data: readonly number[];
+  /** Encoded name. Defaults to a pointer to the question. */
+  readonly owner?: readonly number[];
+}
+
+export interface ResponseSpec {
+  /** Added to QR, RD and RA. Includes the response code. */
+  readonly flags?: number;
+  readonly answers?: readonly RecordSpec[];
+  readonly authority?: readonly RecordSpec[];
+  readonly additional?: readonly RecordSpec[];
+}
+
+export function addressRecord(last: number, ttl = 300): RecordSpec {
+  return { type: 1, ttl, data: [192, 0, 2, last] };
+}
+
+export function soaRecord(ttl: number, minimum: number): RecordSpec {
+  return { type: 6, ttl, data: [0, 0, ...[1, 7200, 900, 86_400, minimum].flatMap(u32)] };
+}
+
+/** Encodes a nameserver's response to `query`. */
+export function responseTo(
+  query: Uint8Array,
+  { flags = 0, answers = [], authority = [], additional = [] }: ResponseSpec,
+): Uint8Array {
+  const sections = [answers, authority, additional];
+  const header = [0x8180 | flags, 1, ...sections.map(({ length }) => length)].flatMap(u16);
+  const records = sections
+    .flat()
+    .flatMap(({ owner = [0xc0, 12], type, ttl, data }) =>
+      [owner, u16(type), u16(1), u32(ttl), u16(data.length), data].flat(),
+    );
+  const question = query.subarray(12, query.indexOf(0, 12) + 5);
+  return Uint8Array.from([...query.subarray(0, 2), ...header, ...question, ...records]);
+}
+
+function u16(value: number): number[] {
+  return [(value >> 8) & 0xff, value & 0xff];
+}
+
+function u32(value: number): number[] {
+  return [...u16(value >>> 16), ...u16(value)];
 }

@@ -5,6 +5,7 @@ import type { Log } from "../../system/log.ts";
 import { DockerEngine } from "../../worker/engine/docker/docker.ts";
 import type { Engine } from "../../worker/engine/engine.ts";
 import { createNameServer } from "../../worker/network/dns/create-name-server.ts";
+import type { CacheStats } from "../../worker/network/dns/upstream-resolver.ts";
 import { HostKernel } from "../../worker/network/kernel/host-kernel.ts";
 import { MeshProxy } from "../../worker/network/mesh-proxy.ts";
 import { nameserverProbe } from "../../worker/network/network-probe.ts";
@@ -20,6 +21,7 @@ const PROCESS_ENGINE_REASON =
 /** The overlay networks of one membership, with their DNS server and proxies. */
 export interface HostNetworks {
   readonly networks: NodeNetworks;
+  dnsCacheStats(): CacheStats;
   /** Stops the DNS server and proxies. Leaves the networks in place. */
   close(): Promise<void>;
 }
@@ -73,6 +75,7 @@ export function openNetworks(
   });
   return {
     networks,
+    dnsCacheStats: () => names.cacheStats(),
     close: async () => {
       await names.close();
       await proxy.close();

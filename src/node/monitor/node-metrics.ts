@@ -1,6 +1,6 @@
 import { X509Certificate } from "node:crypto";
 import { SKEIN_COMMIT, SKEIN_VERSION } from "../../base/version.ts";
-import { gauge, type MetricFamily } from "../../system/metrics.ts";
+import { counter, gauge, type MetricFamily } from "../../system/metrics.ts";
 import type { Daemon } from "../daemon.ts";
 import type { Member } from "../membership/member.ts";
 
@@ -24,6 +24,7 @@ export function nodeMetrics(daemon: Daemon, nowMs: number): readonly MetricFamil
     gauge("swarm_node_manager", "1 if this node runs a manager.", manager !== undefined),
     gauge("swarm_manager_leader", "1 on the leader.", manager?.status().leading === true),
     ...(member ? memberMetrics(member, nowMs) : []),
+    ...(member ? dnsMetrics(daemon) : []),
     ...(member?.hasManagerRole === true ? backupMetrics(member) : []),
     ...(manager?.collectMetrics() ?? []),
   ];
@@ -48,6 +49,17 @@ function memberMetrics(member: Member, nowMs: number): readonly MetricFamily[] {
       [{ certificate: "node" }, (facts.notAfterMs - nowMs) / DAY_MS],
       [{ certificate: "root" }, (rootExpiryMs - nowMs) / DAY_MS],
     ]),
+  ];
+}
+
+function dnsMetrics({ hostNetworks }: Daemon): readonly MetricFamily[] {
+  const { hits = 0, misses = 0, bytes = 0 } = hostNetworks?.dnsCacheStats() ?? {};
+  return [
+    counter("skein_dns_cache_lookups_total", "Lookups of outside names in the DNS cache.", [
+      [{ result: "hit" }, hits],
+      [{ result: "miss" }, misses],
+    ]),
+    gauge("skein_dns_cache_bytes", "Approximate memory of the DNS cache.", bytes),
   ];
 }
 

@@ -18,6 +18,8 @@ export function createNameServer(
     log,
     ports: LISTEN_PORTS,
     names: () => networks().names,
+    knownClient: (networkId, address) => networks().knownClient(networkId, address),
+    canAnswer: (addresses) => networks().canAnswer(addresses),
     asker: (networkId, address, signal) => networks().identifyClient(networkId, address, signal),
     mayTell: (addresses, signal) => networks().waitUntilAnswerable(addresses, signal),
     fallback: (...query) => networks().resolveFor(...query),

@@ -58,7 +58,7 @@ export class DnsForwarder {
     const own = hasOwn && container ? this.#sockets.of(container) : undefined;
     let lastError: unknown = new OperationalError("unavailable", "No nameserver is known");
     let lastAnswer: Uint8Array | undefined;
-    const servers = hasOwn ? nameservers : await this.#hostNameservers();
+    const servers = await this.nameserversFor(nameservers);
     for (const [index, server] of servers.entries()) {
       signal.throwIfAborted();
       try {
@@ -78,6 +78,16 @@ export class DnsForwarder {
     }
     if (lastAnswer === undefined) throw lastError;
     return lastAnswer;
+  }
+
+  /** Returns a container's own nameservers, or the host's if it has none. */
+  async nameserversFor(own: readonly string[]): Promise<readonly string[]> {
+    if (own.length > 0) return own;
+    const { clock, resolvConf } = this.#deps;
+    if (clock.monotonicMs() - this.#readAtMs < RESOLV_CONF_TTL_MS) return this.#cachedNameservers;
+    this.#cachedNameservers = await readNameservers(resolvConf);
+    this.#readAtMs = clock.monotonicMs();
+    return this.#cachedNameservers;
   }
 
   /** Closes the sockets in containers. */
@@ -122,14 +132,6 @@ export class DnsForwarder {
       );
     if (pool === undefined) return exchange(() => connect({ host, port }));
     return pool.withTcp((open) => exchange(() => open(host, port, timeoutMs)));
-  }
-
-  async #hostNameservers(): Promise<readonly string[]> {
-    const { clock, resolvConf } = this.#deps;
-    if (clock.monotonicMs() - this.#readAtMs < RESOLV_CONF_TTL_MS) return this.#cachedNameservers;
-    this.#cachedNameservers = await readNameservers(resolvConf);
-    this.#readAtMs = clock.monotonicMs();
-    return this.#cachedNameservers;
   }
 }
 

@@ -1,45 +1,42 @@
-import { createSocket, type Socket as UdpSocket } from "node:dgram";
+import { createSocket, type RemoteInfo, type Socket as UdpSocket } from "node:dgram";
 import { once } from "node:events";
 import { createServer, type Server, type Socket } from "node:net";
 import { OperationalError, errnoOf, messageOf } from "../../../base/errors.ts";
+import { Prng } from "../../../base/prng.ts";
 import type { Clock } from "../../../system/clock.ts";
 import type { Log } from "../../../system/log.ts";
 import { isIpv6 } from "../../overlay/addresses.ts";
-import { addressRecords, answerFrom } from "../../overlay/dns/dns-answers.ts";
+import { addressRecords } from "../../overlay/dns/dns-answers.ts";
 import {
   ResponseCode,
   answerLimit,
-  answerTo,
   parseQuery,
-  queryKey,
-  withinUdpLimit,
-  withoutCookie,
   writeAnswer,
   writeRefusal,
-  type DnsRecord,
   type Query,
 } from "../../overlay/dns/dns-message.ts";
 import { DNS_PORT, type DnsListener } from "../../overlay/dns/dns-redirect.ts";
 import type { NetworkPlan } from "../../overlay/network-plan.ts";
 import type { OverlayNames } from "../../overlay/dns/overlay-names.ts";
-import type { ContainerProcess } from "./container-sockets.ts";
+import {
+  PreparedAnswers,
+  type NameScope,
+  type PreparedAnswer,
+} from "../../overlay/dns/prepared-answers.ts";
+import type { UpstreamView } from "../../overlay/dns/response-cache.ts";
 import type { DnsForwarder } from "./dns-forwarder.ts";
 import { FairSlots } from "./fair-slots.ts";
+import { UpstreamResolver, type CacheStats, type Transport } from "./upstream-resolver.ts";
 
 /** The container that sent a query. */
-export interface DnsClient {
-  readonly networkIds: readonly string[];
-  /** Upstream nameservers. If empty, the host's are used. */
-  readonly nameservers: readonly string[];
-  /** Absent if no local container has the client's address. */
-  readonly container?: ContainerProcess | undefined;
-  readonly stack?: string | undefined;
-  /** True if all of the client's networks are internal. */
-  readonly isInternal?: boolean;
-}
+export interface DnsClient extends NameScope, UpstreamView {}
 
 export interface NameServerDeps {
   readonly names: () => OverlayNames;
+  /** Returns the client if its rules are applied. */
+  readonly knownClient: (networkId: string, address: string) => DnsClient | undefined;
+  /** True if `mayTell` would not wait. */
+  readonly canAnswer: (addresses: readonly string[]) => boolean;
   /** Identifies the client by its address, waiting until its rules are applied. */
   readonly asker: (networkId: string, address: string, signal: AbortSignal) => Promise<DnsClient>;
   /** Waits until it is safe to answer with `addresses`. Undefined stands for an unknown name. */
@@ -65,7 +62,7 @@ export interface NameServerDeps {
 const TCP_LIMIT = 65_535;
 const TCP_IDLE_MS = 10_000;
 /**
- * Limit of TCP connections per listening address. Like the limits below, it is shared fairly among
+ * Limit of TCP connections per listening address. Like the limit below, it is shared fairly among
  * clients.
  */
 const MAX_TCP = 256;
@@ -74,13 +71,22 @@ const MAX_TCP = 256;
  * queries are dropped.
  */
 const MAX_OPEN = 4_096;
-/** Limit of forwarded queries, each of which uses a socket. Further queries get SERVFAIL. */
-const MAX_FORWARDED = 1_024;
 
 interface Listener extends DnsListener {
   readonly networkId: string;
   readonly udp: UdpSocket;
   readonly tcp: Server;
+}
+
+interface Request {
+  readonly networkId: string;
+  /** The client's address. */
+  readonly address: string;
+  readonly message: Uint8Array;
+  readonly transport: Transport;
+  readonly query: Query;
+  /** Maximum size of the response, in bytes. */
+  readonly limit: number;
 }
 
 /** DNS server for containers. Listens on this node's address in each overlay network. */
@@ -90,13 +96,18 @@ export class NameServer {
   readonly #listeners = new Map<string, Listener>();
   readonly #lifetime = new AbortController();
   readonly #querySlots = new FairSlots(MAX_OPEN);
-  readonly #forwardSlots = new FairSlots(MAX_FORWARDED);
-  readonly #forwarded = new Map<string, Promise<Uint8Array>>();
-  #rotation = 0;
+  readonly #prepared = new PreparedAnswers();
+  readonly #upstream: UpstreamResolver;
+  readonly #prng = new Prng(0);
 
   constructor(deps: NameServerDeps) {
     this.#deps = deps;
     this.#log = deps.log.child("names");
+    this.#upstream = new UpstreamResolver(deps.forwarder, deps.clock, this.#lifetime.signal);
+  }
+
+  cacheStats(): CacheStats {
+    return this.#upstream.cacheStats();
   }
 
   get listeners(): readonly DnsListener[] {
@@ -185,22 +196,32 @@ export class NameServer {
       throw error;
     }
     tcp.on("error", logError);
-    udp.on("message", (message, from) => {
-      const client = clientKey(networkId, from.address);
-      // Nothing can be sent to port 0, and send() throws.
-      if (from.port === 0 || !this.#querySlots.take(client)) return; // Resolvers retry.
-      this.#answer(networkId, message, from.address, "udp")
-        .then((answer) => {
+    const listener = { networkId, bridge, address, port: udp.address().port, udp, tcp };
+    udp.on("message", (message, from) => this.#serveUdp(listener, message, from));
+    return listener;
+  }
+
+  #serveUdp(listener: Listener, message: Uint8Array, { address, port }: RemoteInfo): void {
+    if (port === 0) return; // Nothing can be sent there, and send() throws.
+    const { networkId, udp } = listener;
+    const logError = (error: unknown): void =>
+      this.#log.warn("cannot answer a DNS query", { address, error });
+    try {
+      const answer = this.#answer(networkId, address, message, "udp");
+      if (answer === undefined) return;
+      if (typeof answer !== "function") return udp.send(answer, port, address);
+      const client = clientKey(networkId, address);
+      if (!this.#querySlots.take(client)) return; // Resolvers retry.
+      answer()
+        .then((response) => {
           // The network may have been removed since.
-          if (answer && this.#listeners.get(address)?.udp === udp)
-            udp.send(answer, from.port, from.address);
+          if (this.#listeners.get(listener.address) === listener) udp.send(response, port, address);
         })
-        .catch((error: unknown) =>
-          this.#log.warn("cannot answer a DNS query", { address: from.address, error }),
-        )
+        .catch(logError)
         .finally(() => this.#querySlots.release(client));
-    });
-    return { networkId, bridge, address, port: udp.address().port, udp, tcp };
+    } catch (error) {
+      logError(error);
+    }
   }
 
   #serveTcp(networkId: string, socket: Socket): void {
@@ -223,7 +244,8 @@ export class NameServer {
         if (buffer.length < length + 2) break;
         const message = buffer.subarray(2, length + 2);
         buffer = buffer.subarray(length + 2);
-        const answer = await this.#answer(networkId, message, socket.remoteAddress ?? "", "tcp");
+        const result = this.#answer(networkId, socket.remoteAddress ?? "", message, "tcp");
+        const answer = typeof result === "function" ? await result() : result;
         if (answer === undefined)
           throw new OperationalError("invalidArgument", "Invalid DNS query");
         const framed = Buffer.concat([
@@ -235,89 +257,56 @@ export class NameServer {
     }
   }
 
-  /** Returns undefined if the message should be ignored. */
-  async #answer(
+  /**
+   * Returns the response if it needs no wait, and otherwise a function that resolves with it.
+   * Returns undefined if the message should be ignored.
+   */
+  #answer(
     networkId: string,
+    address: string,
     message: Uint8Array,
-    from: string,
-    transport: "udp" | "tcp",
-  ): Promise<Uint8Array | undefined> {
+    transport: Transport,
+  ): Uint8Array | (() => Promise<Uint8Array>) | undefined {
     const query = parseQuery(message);
     if (query === undefined) return writeRefusal(message);
     const limit = transport === "tcp" ? TCP_LIMIT : answerLimit(query);
     if (query.operation !== 0) return writeAnswer(query, ResponseCode.UNSUPPORTED, [], limit);
-    try {
-      const dnsClient = await this.#deps.asker(networkId, from, this.#lifetime.signal);
-      await this.#deps.mayTell(
-        addressesIn(this.#recordsFor(query, dnsClient)),
-        this.#lifetime.signal,
+    const client = this.#deps.knownClient(networkId, address);
+    const prepared = client && this.#prepared.find(this.#deps.names(), client, query);
+    if (prepared && !prepared.isVacant && this.#deps.canAnswer(prepared.addresses))
+      return prepared.respond(query, limit);
+    return () =>
+      this.#resolve({ networkId, address, message, transport, query, limit }).catch(
+        (error: unknown) => {
+          this.#log.debug("no answer", { address, reason: messageOf(error) });
+          return writeAnswer(query, ResponseCode.FAILED, [], limit);
+        },
       );
-      let records = this.#recordsFor(query, dnsClient);
-      const addresses =
-        records?.length || query.recordClass !== 1
-          ? undefined
-          : await this.#deps.fallback?.(networkId, from, query.name, this.#lifetime.signal);
-      if (addresses) records = addressRecords(addresses, query, this.#rotation);
+  }
+
+  async #resolve(request: Request): Promise<Uint8Array> {
+    const { networkId, address, message, transport, query, limit } = request;
+    const { signal } = this.#lifetime;
+    const client = await this.#deps.asker(networkId, address, signal);
+    const find = (): PreparedAnswer | undefined =>
+      this.#prepared.find(this.#deps.names(), client, query);
+    await this.#deps.mayTell(find()?.addresses, signal);
+    const prepared = find();
+    if (query.recordClass === 1 && prepared?.isVacant !== false) {
+      const addresses = await this.#deps.fallback?.(networkId, address, query.name, signal);
+      const records = addresses && addressRecords(addresses, query, this.#prng.uint32());
       if (records) return writeAnswer(query, ResponseCode.OK, records, limit);
-      // The host's nameservers would be a way out of an internal network.
-      if (dnsClient.isInternal === true && dnsClient.nameservers.length === 0)
-        return writeAnswer(query, ResponseCode.FAILED, [], limit);
-      const client = dnsClient.container?.containerId ?? clientKey(networkId, from);
-      const request = withoutCookie(query, message);
-      const key = `${client} ${transport} ${queryKey(query, request)}`;
-      const forward = (): Promise<Uint8Array> =>
-        this.#forward(client, request, dnsClient, transport);
-      const answer = answerTo(query, await this.#forwardOnce(key, forward));
-      return transport === "udp" ? withinUdpLimit(query, answer) : answer;
-    } catch (error) {
-      this.#log.debug("no answer", { address: from, reason: messageOf(error) });
+    }
+    if (prepared) return prepared.respond(query, limit);
+    // The host's nameservers would be a way out of an internal network.
+    if (client.isInternal === true && client.nameservers.length === 0)
       return writeAnswer(query, ResponseCode.FAILED, [], limit);
-    }
-  }
-
-  /**
-   * Lets a client's equal queries share one upstream query. This also ends a loop through a nameserver
-   * that forwards to this server: the repeated query waits for the first one, which times out.
-   */
-  #forwardOnce(key: string, forward: () => Promise<Uint8Array>): Promise<Uint8Array> {
-    const response =
-      this.#forwarded.get(key) ?? forward().finally(() => this.#forwarded.delete(key));
-    this.#forwarded.set(key, response);
-    return response;
-  }
-
-  /** Throws if the client has used up its share of forwarded queries. */
-  async #forward(
-    client: string,
-    message: Uint8Array,
-    { nameservers, container, isInternal }: DnsClient,
-    transport: "udp" | "tcp",
-  ): Promise<Uint8Array> {
-    if (!this.#forwardSlots.take(client)) {
-      const text = "This container has too many forwarded DNS queries in flight";
-      throw new OperationalError("resourceExhausted", text);
-    }
-    try {
-      const { signal } = this.#lifetime;
-      const origin = container && { ...container, isInternal };
-      return await this.#deps.forwarder.ask(message, nameservers, transport, signal, origin);
-    } finally {
-      this.#forwardSlots.release(client);
-    }
-  }
-
-  #recordsFor(query: Query, { networkIds, stack }: DnsClient): readonly DnsRecord[] | undefined {
-    if (query.recordClass !== 1) return undefined;
-    this.#rotation = (this.#rotation + 1) % 0x10000;
-    return answerFrom(this.#deps.names(), networkIds, query, this.#rotation, stack);
+    const id = client.container?.containerId ?? clientKey(networkId, address);
+    return this.#upstream.resolve(id, client, query, message, transport);
   }
 }
 
 /** Includes the network id, because subnets may overlap. */
 function clientKey(networkId: string, address: string): string {
   return `${networkId} ${address}`;
-}
-
-function addressesIn(records: readonly DnsRecord[] | undefined): readonly string[] | undefined {
-  return records?.flatMap((record) => (record.type === "address" ? [record.address] : []));
 }

@@ -43,6 +43,7 @@ export class PendingNames {
    */
   canAnswer(addresses: readonly string[] | undefined): boolean {
     if (addresses === undefined) return this.#names.size === 0;
+    if (this.#addresses.size === 0) return true;
     return !addresses.some((address) => this.#addresses.has(bareAddress(address)));
   }
 }

@@ -68,11 +68,25 @@ export class ContainerWaits {
     address: string,
     signal: AbortSignal,
   ): Promise<DnsClient> {
-    const { finder, rules, names } = this.#deps;
+    const { finder, rules } = this.#deps;
     const find = (): AttachedContainer | undefined => rules.containerAt(networkId, address);
     if (find() === undefined) finder.refreshAll();
     await this.briefly(() => find() !== undefined, signal);
-    const container = find();
+    return this.#describe(networkId, address, find());
+  }
+
+  /** Like `identifyClient`, but returns undefined instead of waiting. */
+  known(networkId: string, address: string): DnsClient | undefined {
+    const container = this.#deps.rules.containerAt(networkId, address);
+    return container && this.#describe(networkId, address, container);
+  }
+
+  #describe(
+    networkId: string,
+    address: string,
+    container: AttachedContainer | undefined,
+  ): DnsClient {
+    const { names } = this.#deps;
     const networkIds =
       container?.places.map((each) => each.networkId) ?? names.networksOf(networkId, address);
     const isInternal = [networkId, ...networkIds].every((id) => names.isInternal(id));

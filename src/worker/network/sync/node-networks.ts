@@ -37,6 +37,9 @@ export interface AppliedState {
   readonly failed: Readonly<Record<string, string>>;
 }
 
+/** Undefined stands for an unknown name. */
+type Addresses = readonly string[] | undefined;
+
 /** Interval of the full check that repairs changes made by other programs. */
 const RESYNC_INTERVAL_MS = 15_000;
 const RETRY_MS = 1_000;
@@ -242,23 +245,23 @@ export class NodeNetworks {
     return this.#waits.identifyClient(networkId, address, signal);
   }
 
+  readonly knownClient: ContainerWaits["known"] = (...args) => this.#waits.known(...args);
+  readonly canAnswer: PendingNames["canAnswer"] = (all) => this.#pendingNames.canAnswer(all);
+
   /** See `NameServerDeps.fallback`. */
   async resolveFor(
     networkId: string,
     address: string,
     name: string,
     signal: AbortSignal,
-  ): Promise<readonly string[] | undefined> {
+  ): Promise<Addresses> {
     const container = this.#rules.containerAt(networkId, address);
     return container && this.#waits.resolveFor(container, name, signal);
   }
 
   /** Waits briefly for `PendingNames.canAnswer`. */
-  async waitUntilAnswerable(
-    addresses: readonly string[] | undefined,
-    signal: AbortSignal,
-  ): Promise<void> {
-    await this.#waits.briefly(() => this.#pendingNames.canAnswer(addresses), signal);
+  async waitUntilAnswerable(addresses: Addresses, signal: AbortSignal): Promise<void> {
+    await this.#waits.briefly(() => this.canAnswer(addresses), signal);
   }
 
   /**

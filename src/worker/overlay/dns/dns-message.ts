@@ -1,7 +1,7 @@
 import { parseIpAddress } from "../../../model/ip-address.ts";
 
 /** Source: the IANA registry of resource record types. */
-export const RecordType = { A: 1, PTR: 12, AAAA: 28, SRV: 33, OPT: 41, ANY: 255 } as const;
+export const RecordType = { A: 1, SOA: 6, PTR: 12, AAAA: 28, SRV: 33, OPT: 41, ANY: 255 } as const;
 
 /** Source: RFC 1035, section 4.1.1. */
 export const ResponseCode = { OK: 0, MALFORMED: 1, FAILED: 2, UNKNOWN: 3, UNSUPPORTED: 4 } as const;
@@ -34,11 +34,11 @@ export type DnsRecord =
     };
 
 const REFUSED = 5;
-const HEADER_BYTES = 12;
+export const HEADER_BYTES = 12;
 /** Size of an OPT record without options. */
 const OPT_BYTES = 11;
 const COOKIE_OPTION = 10;
-const TRUNCATED = 0x0200;
+export const TRUNCATED = 0x0200;
 const MAX_NAME = 255;
 const MAX_LABEL = 63;
 const CLASS_INTERNET = 1;
@@ -48,6 +48,7 @@ const TTL_S = 1;
 const PLAIN_UDP_BYTES = 512;
 /** Largest UDP payload that this server advertises or sends. It avoids IP fragmentation. */
 const OUR_UDP_BYTES = 1232;
+const OUR_OPT = Uint8Array.of(0, ...u16(RecordType.OPT), ...u16(OUR_UDP_BYTES), 0, 0, 0, 0, 0, 0);
 
 /** Encodes as Latin-1, so that the bytes of a parsed name round-trip. */
 const bytesOf = (text: string): readonly number[] =>
@@ -90,32 +91,53 @@ export function writeAnswer(
   records: readonly DnsRecord[],
   limit: number,
 ): Uint8Array {
-  const opt =
-    query.udpSize === undefined
-      ? []
-      : [0, ...u16(RecordType.OPT), ...u16(OUR_UDP_BYTES), 0, 0, 0, 0, 0, 0];
-  let room = limit - HEADER_BYTES - query.question.length - opt.length;
-  const fitting: (readonly number[])[] = [];
-  for (const record of records) {
-    const bytes = recordBytes(record, query.name);
-    if (bytes === undefined) continue;
-    room -= bytes.length;
-    if (room < 0) break;
-    fitting.push(bytes);
+  return writeEncoded(query, code, encodeRecords(records, query.name), limit, 0);
+}
+
+/** Encodes the records for responses to queries for `queryName`. Omits invalid ones. */
+export function encodeRecords(
+  records: readonly DnsRecord[],
+  queryName: string,
+): readonly Uint8Array[] {
+  return records.flatMap((record) => {
+    const bytes = recordBytes(record, queryName);
+    return bytes ? Uint8Array.from(bytes) : [];
+  });
+}
+
+/** Like `writeAnswer`, for encoded records. `rotation` selects the first one. */
+export function writeEncoded(
+  { id, operation, recursionDesired, question, udpSize }: Query,
+  code: ResponseCode,
+  records: readonly Uint8Array[],
+  limit: number,
+  rotation: number,
+): Uint8Array {
+  const opt = udpSize === undefined ? [] : [OUR_OPT];
+  const parts = [question];
+  let size = HEADER_BYTES + question.length + opt.length * OPT_BYTES;
+  let count = 0;
+  for (; count < records.length; count++) {
+    const record = records[(rotation + count) % records.length];
+    if (record === undefined || size + record.length > limit) break;
+    size += record.length;
+    parts.push(record);
   }
-  const truncated = room < 0 ? TRUNCATED : 0;
-  const desired = query.recursionDesired ? 0x0100 : 0;
+  const truncated = count < records.length ? TRUNCATED : 0;
+  const desired = recursionDesired ? 0x0100 : 0;
   // QR, AA and RA are always set.
-  const flags = 0x8000 | (query.operation << 11) | 0x0400 | truncated | desired | 0x0080 | code;
-  const counts = [1, fitting.length, 0, opt.length === 0 ? 0 : 1];
-  return Uint8Array.from([
-    ...u16(query.id),
-    ...u16(flags),
-    ...counts.flatMap(u16),
-    ...query.question,
-    ...fitting.flat(),
-    ...opt,
-  ]);
+  const flags = 0x8000 | (operation << 11) | 0x0400 | truncated | desired | 0x0080 | code;
+  const answer = new Uint8Array(size);
+  let at = 0;
+  for (const word of [id, flags, 1, count, 0, opt.length]) {
+    answer[at++] = word >> 8;
+    answer[at++] = word & 0xff;
+  }
+  for (const part of parts.concat(opt)) {
+    answer.set(part, at);
+    at += part.length;
+  }
+  return answer;
 }
 
 /**
@@ -161,9 +183,16 @@ export function withoutCookie({ question, udpSize }: Query, message: Uint8Array)
 }
 
 /** Returns a key that is equal for queries that differ only in their id and the case of the name. */
-export function queryKey({ name, question }: Query, message: Uint8Array): string {
-  const afterName = HEADER_BYTES + question.length - 4;
-  return `${message.subarray(2, HEADER_BYTES).join()} ${message.subarray(afterName).join()} ${name}`;
+export function queryKey({ question }: Query, message: Uint8Array): string {
+  const nameEnd = HEADER_BYTES + question.length - 4;
+  let key = "";
+  for (let at = 2; at < message.length; at++) {
+    const byte = message[at] ?? 0;
+    // DNS ignores the case of ASCII letters only. Source: RFC 4343, section 3.
+    const isCapital = at >= HEADER_BYTES && at < nameEnd && byte >= 0x41 && byte <= 0x5a;
+    key += String.fromCharCode(isCapital ? byte + 0x20 : byte);
+  }
+  return key;
 }
 
 /** Copies the response to a query with the same `queryKey`, and gives it this query's id and case. */
@@ -200,7 +229,10 @@ export function withinUdpLimit({ udpSize = 0 }: Query, response: Uint8Array): Ui
 }
 
 /** Returns the lowercased name and its end offset. Names in questions are never compressed. */
-function readName(bytes: Uint8Array, from: number): { name: string; end: number } | undefined {
+export function readName(
+  bytes: Uint8Array,
+  from: number,
+): { name: string; end: number } | undefined {
   const labels: string[] = [];
   let at = from;
   for (;;) {
@@ -229,7 +261,8 @@ function ednsSize(bytes: Uint8Array, view: DataView, from: number): number | und
   return undefined;
 }
 
-function skipName(bytes: Uint8Array, from: number): number | undefined {
+/** Returns the end offset of a name that may be compressed. */
+export function skipName(bytes: Uint8Array, from: number): number | undefined {
   let at = from;
   for (;;) {
     const length = bytes[at];

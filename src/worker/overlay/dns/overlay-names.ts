@@ -40,6 +40,7 @@ export class OverlayNames {
   readonly #networkNames = new Map<string, string>();
   #tables: OverlayTables | undefined;
   #excluded: ReadonlySet<string> = new Set();
+  #version = 0;
 
   constructor(nodeId: string) {
     this.#nodeId = nodeId;
@@ -47,6 +48,7 @@ export class OverlayNames {
 
   apply(tables: OverlayTables, { networks, endpoints, services }: Differences): void {
     this.#tables = tables;
+    this.#version++;
     for (const { key, after } of networks) {
       // Services that share only the ingress network must not resolve each other.
       if (after && !after.ingress) this.#networkNames.set(key, after.name.toLowerCase());
@@ -68,6 +70,12 @@ export class OverlayNames {
   /** See `withoutExcluded`. */
   exclude(nodeIds: ReadonlySet<string>): void {
     this.#excluded = nodeIds;
+    this.#version++;
+  }
+
+  /** Changes whenever a name may resolve differently. */
+  get version(): number {
+    return this.#version;
   }
 
   /** Total number of index entries. */

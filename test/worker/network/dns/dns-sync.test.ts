@@ -63,5 +63,10 @@ test("DNS clients: a client is internal only if all of its networks are", async 
   t.false(await isInternal(1, 13));
   t.true(await isInternal(1, 99), "an unknown client");
   t.false(await isInternal(2, 99));
+  t.like(machine.networks.knownClient("net1", "10.0.1.11"), {
+    networkIds: ["net1"],
+    isInternal: true,
+  });
+  t.is(machine.networks.knownClient("net1", "10.0.1.99"), undefined);
   await machine.stop();
 });

@@ -74,6 +74,8 @@ async function serve(
 ): Promise<NameServer> {
   const server = new NameServer({
     names: () => new OverlayNames("n1"),
+    knownClient: () => undefined,
+    canAnswer: () => false,
     asker: () => (onQuery(), Promise.resolve(client)),
     mayTell: () => Promise.resolve(),
     forwarder,

@@ -56,6 +56,8 @@ async function startServer(): Promise<{
   const port = await reservePort();
   const server = new NameServer({
     names: () => plan.names,
+    knownClient: () => undefined,
+    canAnswer: () => false,
     asker: () => Promise.resolve({ networkIds: ["back"], nameservers: [] }),
     mayTell: () => new Promise((resolve) => void resolvers.push(resolve)),
     forwarder: new DnsForwarder({
@@ -141,6 +143,8 @@ test("NameServer: a flood of external queries from one container does not block 
   const port = await reservePort();
   const server = new NameServer({
     names: () => plan.names,
+    knownClient: () => undefined,
+    canAnswer: () => false,
     asker: () => Promise.resolve({ networkIds: ["back"], nameservers: ["127.0.0.1"] }),
     mayTell: () => Promise.resolve(),
     forwarder: new DnsForwarder({
