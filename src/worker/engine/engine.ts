@@ -36,6 +36,11 @@ export interface Engine {
   withdraw(taskId: string): Promise<void>;
   /** Returns the ids of all tasks that have files, including tasks without a container. */
   provided(): Promise<readonly string[]>;
+  /**
+   * Pulls an image as `prepare` would, and throws if there is no usable one. Absent if this engine
+   * has no images.
+   */
+  pull?(image: string, registryAuth: string, signal: AbortSignal): Promise<void>;
   /** Makes a task ready to start: finds or pulls the image, creates the container. */
   prepare(task: Task, signal: AbortSignal): Promise<void>;
   /**

@@ -1,5 +1,5 @@
 import { OperationalError, errorCodeOf, messageOf } from "../../../base/errors.ts";
-import type { Task } from "../../../model/generated/types.ts";
+import { TaskState, type Task } from "../../../model/generated/types.ts";
 import { taskName } from "../../../model/task/task-name.ts";
 import type { Log } from "../../../system/log.ts";
 import type { ContainerWatch } from "../docker/container-watch.ts";
@@ -23,7 +23,7 @@ interface Created {
 
 /**
  * Creates the task's container unless it exists. A tag is pulled first, because it may have moved.
- * A digest or id is pulled only if the engine does not have it.
+ * A digest, an id or a tag that this task has pulled before is pulled only if it is missing.
  * Source of the behaviour: moby daemon/cluster/executor/container/adapter.go.
  */
 export async function createContainer(
@@ -32,7 +32,9 @@ export async function createContainer(
   config: object,
   signal: AbortSignal,
 ): Promise<Created> {
-  if (await deps.pulls.isPinned(containerSpecOf(task).image, signal)) {
+  // After a restart of the daemon, only the task's state shows that it has pulled.
+  const hasPulled = deps.pulls.pulledTaskIds.has(task.id) || task.status.state >= TaskState.READY;
+  if (hasPulled || (await deps.pulls.isPinned(containerSpecOf(task).image, signal))) {
     try {
       return await createOrFind(deps, task, config, signal);
     } catch (error) {
@@ -40,11 +42,30 @@ export async function createContainer(
     }
   }
   const pullFailure = await pullImage(deps, task, signal);
+  if (pullFailure === undefined) deps.pulls.pulledTaskIds.add(task.id);
   try {
     return await createOrFind(deps, task, config, signal);
   } catch (error) {
     if (pullFailure === undefined || errorCodeOf(error) !== "notFound") throw error;
     const text = describePullFailure(containerSpecOf(task).image, pullFailure, error);
+    throw new OperationalError("notFound", text, { cause: error });
+  }
+}
+
+/** Pulls an image by the rules of `createContainer`, before any task needs it. */
+export async function pullEarly(
+  pulls: ImagePulls,
+  image: string,
+  registryAuth: string,
+  signal: AbortSignal,
+): Promise<void> {
+  if ((await pulls.isPinned(image, signal)) && (await pulls.localId(image, signal)) !== undefined)
+    return;
+  try {
+    await pulls.refresh(image, registryAuth, signal);
+  } catch (error) {
+    if (signal.aborted || isTemporary(error)) throw error;
+    const text = describePullFailure(image, messageOf(error), new Error(`No such image: ${image}`));
     throw new OperationalError("notFound", text, { cause: error });
   }
 }

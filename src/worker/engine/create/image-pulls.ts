@@ -1,6 +1,6 @@
 import { OperationalError, errorCodeOf, messageOf } from "../../../base/errors.ts";
 import type { Clock } from "../../../system/clock.ts";
-import { unlessAborted } from "../../../system/async/deadline.ts";
+import { childController, unlessAborted } from "../../../system/async/deadline.ts";
 import { retry } from "../../../system/async/retry.ts";
 import { pathOf, type DockerHttp } from "../docker/docker-http.ts";
 import { isTemporary } from "../engine.ts";
@@ -30,7 +30,12 @@ const MAY_BE_MISSING =
 const FROM_REGISTRY = "error from registry: ";
 /** Engine messages for registry failures that are worth retrying. */
 const TRANSIENT_FAILURE =
-  /connection re(fused|set)|i\/o timeout|TLS handshake timeout|deadline exceeded|temporary failure|unexpected EOF|: EOF|(^|[ (])50[0234] |service unavailable|bad gateway/i;
+  /connection re(fused|set)|i\/o timeout|TLS handshake timeout|Client\.Timeout|deadline exceeded|temporary failure|unexpected EOF|: EOF|(^|[ (])50[0234] |service unavailable|bad gateway/i;
+/**
+ * A pull is restarted after this long without progress. The time doubles with each restart, because
+ * some engines report nothing while they unpack a layer.
+ */
+const STALL_MS = 60_000;
 const SHORT_ID = /^(?:sha256:)?([0-9a-f]{12,})$/;
 
 /**
@@ -38,9 +43,13 @@ const SHORT_ID = /^(?:sha256:)?([0-9a-f]{12,})$/;
  * caller aborts.
  */
 export class ImagePulls {
+  /** Tasks that have pulled their image, so that a retry does not ask the registry again. */
+  readonly pulledTaskIds = new Set<string>();
   readonly #http: DockerHttp;
   readonly #clock: Clock;
   readonly #inFlight = new Map<string, Pull>();
+  /** Counts the progress of all pulls, because a layer may be queued behind another image's. */
+  #progressCount = 0;
 
   constructor(http: DockerHttp, clock: Clock) {
     this.#http = http;
@@ -113,7 +122,7 @@ export class ImagePulls {
       retriesAfter(error)[failureCount - 1];
     const done = retry({ clock: this.#clock, signal, backoff }, async () => {
       try {
-        await this.#pullOnce(image, registryAuth, signal);
+        await this.#pullPastStalls(image, registryAuth, signal);
         return undefined;
       } catch (error) {
         if (fallback === "none" || (await this.localId(image, signal)) === undefined) throw error;
@@ -121,6 +130,28 @@ export class ImagePulls {
       }
     });
     return { controller, waiting: 0, done };
+  }
+
+  /** The engine never gives up on a silent connection, which also blocks one of its few downloads. */
+  async #pullPastStalls(image: string, registryAuth: string, signal: AbortSignal): Promise<void> {
+    for (let stallMs = STALL_MS; ; stallMs *= 2) {
+      const { controller, release } = childController(signal);
+      let lastCount = this.#progressCount;
+      const check = (): void => {
+        if (lastCount === this.#progressCount) controller.abort();
+        else cancelCheck = this.#clock.after(stallMs, check);
+        lastCount = this.#progressCount;
+      };
+      let cancelCheck = this.#clock.after(stallMs, check);
+      try {
+        return await this.#pullOnce(image, registryAuth, controller.signal);
+      } catch (error) {
+        if (signal.aborted || !controller.signal.aborted) throw error;
+      } finally {
+        cancelCheck();
+        release();
+      }
+    }
   }
 
   async #pullOnce(image: string, registryAuth: string, signal: AbortSignal): Promise<void> {
@@ -133,7 +164,13 @@ export class ImagePulls {
         if (!isTemporary(error) || !messageOf(error).includes(FROM_REGISTRY)) throw error;
         throw new OperationalError("notFound", messageOf(error), { cause: error });
       });
+    // The containerd image store repeats a layer's line, also without progress.
+    const layers = new Map<string, string>();
     for await (const line of progress) {
+      const layer = line.at("id").text();
+      const state = `${line.at("status").text()} ${line.at("progressDetail").at("current").number()}`;
+      if (layers.get(layer) !== state) this.#progressCount++;
+      layers.set(layer, state);
       // The HTTP status is sent before the pull ends, so failures arrive in the body. Newer engines
       // send only `errorDetail`; older ones also send `error`.
       const error = line.at("errorDetail").at("message").text() || line.at("error").text();

@@ -37,7 +37,7 @@ import { checkNoForeignWriter } from "../create/foreign-writers.ts";
 import { Interruptions } from "./interruptions.ts";
 import { MemoryFiles, type PreferredDirectory } from "../memory-files.ts";
 import { ContainerWatch } from "./container-watch.ts";
-import { createContainer, type CreateDeps } from "../create/create-container.ts";
+import { createContainer, pullEarly, type CreateDeps } from "../create/create-container.ts";
 import { volumeWarnings } from "./volume-warnings.ts";
 import { LoopbackGuard, type RunRules } from "../create/host-ports.ts";
 
@@ -175,6 +175,10 @@ export class DockerEngine implements Engine {
     return this.#files.taskIds();
   }
 
+  pull(image: string, registryAuth: string, signal: AbortSignal): Promise<void> {
+    return pullEarly(this.#createDeps.pulls, image, registryAuth, signal);
+  }
+
   async prepare(task: Task, signal: AbortSignal): Promise<void> {
     const attachedId = AttachedContainers.idOf(task);
     if (attachedId !== undefined) return this.#attached.join(attachedId, task, signal);
@@ -255,6 +259,7 @@ export class DockerEngine implements Engine {
 
   async remove(taskId: string, signal: AbortSignal): Promise<void> {
     this.#starts.forget(taskId);
+    this.#createDeps.pulls.pulledTaskIds.delete(taskId);
     await this.#removeContainers(taskId, signal);
     this.#interruptions.forget(taskId);
     await this.#files.withdraw(taskId);

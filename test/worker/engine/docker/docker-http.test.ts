@@ -218,6 +218,10 @@ test("ImagePulls: retries transient failures and rate limits, but not permanent 
 
   t.is(await attempts("received unexpected HTTP status: 503 Service Unavailable"), 4);
   t.is(await attempts("dial tcp 10.0.0.1:5000: connect: connection refused"), 4);
+  t.is(
+    await attempts("net/http: request canceled (Client.Timeout exceeded while awaiting headers)"),
+    4,
+  );
   t.is(await attempts("toomanyrequests: You have reached your pull rate limit"), 7);
   t.is(await attempts("unexpected status code 429 Too Many Requests"), 7);
   t.is(await attempts("error from registry: You have reached your pull rate limit."), 7);
@@ -248,6 +252,26 @@ for (const [status, message, expected] of [
     });
   });
 }
+
+test("ImagePulls: restarts a pull that only repeats its progress, and then waits longer", async (t) => {
+  const delaysMs: number[] = [];
+  const after: Clock["after"] = (ms, callback) => {
+    delaysMs.push(ms);
+    return realClock.after(ms / 1000, callback);
+  };
+  const line = { id: "layer", status: "Downloading", progressDetail: { current: 1 } };
+  let count = 0;
+  const answer: Answer = (_request, response) => {
+    if (++count > 1) return void response.end();
+    const timer = setInterval(() => response.write(`${JSON.stringify(line)}\n`), 5);
+    response.on("close", () => clearInterval(timer));
+  };
+  await withServer({ answer }, async (http) => {
+    await new ImagePulls(http, { ...realClock, after }).pull("web:1", "", NEVER);
+
+    t.deepEqual([...new Set(delaysMs)].slice(0, 2), [60_000, 120_000]);
+  });
+});
 
 test("describePullFailure: advises a login only if the registry asks for one", (t) => {
   const describe = (reason: string): string =>

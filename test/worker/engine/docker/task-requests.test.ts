@@ -26,6 +26,8 @@ class EngineScene {
   hasImage = true;
   /** Number of further containers that are removed just before their start. */
   pruneCount = 0;
+  /** Number of further create requests that find the engine unavailable. */
+  outageCount = 0;
   state: object | undefined;
   events: ServerResponse | undefined;
   /** Delays an inspect response, whose content is already fixed. */
@@ -61,6 +63,10 @@ class EngineScene {
   async #respond(call: string, response: ServerResponse): Promise<void> {
     this.calls.push(call);
     if (call === "pull") this.hasImage = true;
+    if (call === "create" && this.outageCount-- > 0) {
+      response.writeHead(503).end("{}");
+      return;
+    }
     if (call === "start" && this.pruneCount-- > 0) this.state = undefined;
     if (call === "start" && !this.state) {
       response.writeHead(404).end(JSON.stringify({ message: "No such container: c1" }));
@@ -129,6 +135,27 @@ for (const [kind, image, hasImage, before] of [
     t.is(runner.task?.status?.container?.pid, 7);
   });
 }
+
+test("DockerEngine: a retried prepare pulls again only if the image was pruned", async (t) => {
+  const scene = Object.assign(await setUp(t, "web:1"), { outageCount: 2 });
+  const prepare = (): Promise<void> => scene.engine.prepare(scene.task, NEVER);
+
+  await t.throwsAsync(prepare);
+  await t.throwsAsync(prepare);
+  t.deepEqual(scene.calls.splice(0), ["pull", "create", "create"]);
+
+  scene.hasImage = false;
+  await prepare();
+  t.deepEqual(scene.calls, ["create", "inspect", "pull", "create"]);
+});
+
+test("DockerEngine: a task that was ready before a restart does not pull again", async (t) => {
+  const { engine, task, calls } = await setUp(t, "web:1");
+
+  await engine.prepare({ ...task, status: makeTaskStatus({ state: TaskState.READY }) }, NEVER);
+
+  t.deepEqual(calls, ["create"]);
+});
 
 test("DockerEngine: a container that ran between prepare and start does not run again", async (t) => {
   const scene = await setUp(t);
