@@ -4,10 +4,9 @@ import {
   NodeSpec_Availability,
   NodeStatus_State,
   type Node,
-  type Platform,
   type Resources,
 } from "../model/generated/types.ts";
-import { constraintsOf } from "../model/task/requirements.ts";
+import { constraintsOf, supportsPlatform } from "../model/task/requirements.ts";
 import { countOf } from "./figures.ts";
 import type { Filter } from "./filter.ts";
 import { hostPorts, type NodeInfo } from "./node-info.ts";
@@ -111,30 +110,6 @@ const platforms: Filter = ({ spec }) => {
       `image runs on ${required.map(({ os, architecture }) => `${os}/${architecture}`).join(", ")}`,
   };
 };
-
-/** An empty list allows every platform. */
-export function supportsPlatform(node: Node, required: readonly Platform[]): boolean {
-  if (required.length === 0) return true;
-  const actual = node.description?.platform;
-  return actual !== undefined && required.some((one) => isPlatform(one, actual));
-}
-
-function isPlatform(required: Platform, actual: Platform): boolean {
-  return (
-    (required.os === "" || required.os === actual.os) &&
-    (required.architecture === "" ||
-      architecture(required.architecture) === architecture(actual.architecture))
-  );
-}
-
-/**
- * Converts the kernel names that engines report to the Go names in images. Source: swarmkit
- * manager/scheduler/filter.go.
- */
-function architecture(name: string): string {
-  if (name === "x86_64") return "amd64";
-  return name === "aarch64" ? "arm64" : name;
-}
 
 const ports: Filter = (task) => {
   const required = hostPorts(task);

@@ -8,6 +8,7 @@ import {
   type PortConfig,
   type Task,
 } from "../model/generated/types.ts";
+import { earlyPullOf } from "../model/labels/early-pull.ts";
 import { reservedBy, capacityOf } from "../model/task/requirements.ts";
 import { portKey } from "../model/task/port-key.ts";
 import { GenericPool } from "./generic-resources.ts";
@@ -68,6 +69,8 @@ export class NodeInfo {
   readonly #ports = new Counter();
   /** Created on the first failure, because every round reads it for every node. */
   #failures: Map<string, Failure[]> | undefined;
+  /** Service ids of the stopping tasks whose update has pulled its image here, by task id. */
+  #pulled: Map<string, string> | undefined;
 
   constructor(node: Node) {
     this.id = node.id;
@@ -114,6 +117,11 @@ export class NodeInfo {
     return this.#activeByService.get(serviceId);
   }
 
+  /** True if an update is replacing a task of the service here, and the node has the new image. */
+  hasPulledFor(serviceId: string): boolean {
+    return this.#pulled !== undefined && [...this.#pulled.values()].includes(serviceId);
+  }
+
   usesPort(port: string): boolean {
     return this.#ports.get(port) > 0;
   }
@@ -147,6 +155,8 @@ export class NodeInfo {
     this.#reserve(reservation);
     for (const port of hostPorts(task)) this.#ports.add(port);
     if (isActive(task)) this.#count(task.serviceId, 1);
+    else if (earlyPullOf(task)?.state === "done")
+      (this.#pulled ??= new Map()).set(task.id, task.serviceId);
   }
 
   /** Updates the stored task if its reservation is unchanged. Otherwise returns false. */
@@ -171,6 +181,7 @@ export class NodeInfo {
     this.#generic.release(generic);
     for (const port of hostPorts(task)) this.#ports.add(port, -1);
     if (isActive(task)) this.#count(task.serviceId, -1);
+    if (this.#pulled?.delete(taskId) === true && this.#pulled.size === 0) this.#pulled = undefined;
   }
 
   /** Records a task failure. Repeated reports for the same task count once. */

@@ -9,6 +9,7 @@ interface Candidate {
   readonly node: NodeInfo;
   /** Result of `NodeInfo.faults` for the group. */
   readonly faults: number;
+  readonly hasImage: boolean;
   /** Number of the service's tasks on the node. Cached, like `totalCount`, for fast comparisons. */
   ownCount: number;
   totalCount: number;
@@ -117,6 +118,7 @@ class Leaf implements Branch {
       const candidate = {
         node,
         faults: faultsOf(node),
+        hasImage: node.hasPulledFor(serviceId),
         ownCount: node.activeOf(serviceId),
         totalCount: node.activeCount,
         fullness: packs ? node.fullness : 0,
@@ -155,12 +157,14 @@ class Leaf implements Branch {
 }
 
 /**
- * Prefers fewer failures, then fewer tasks of the service, then fewer tasks in total. The node id
- * breaks ties deterministically. Source: swarmkit manager/scheduler nodeLess.
+ * Prefers fewer failures, then fewer tasks of the service, then a node that has pulled an update's
+ * image, then fewer tasks in total. The node id breaks ties deterministically.
+ * Source, except for the image: swarmkit manager/scheduler nodeLess.
  */
 function isBetter(left: Candidate, right: Candidate): boolean {
   if (left.faults !== right.faults) return left.faults < right.faults;
   if (left.ownCount !== right.ownCount) return left.ownCount < right.ownCount;
+  if (left.hasImage !== right.hasImage) return left.hasImage;
   if (left.totalCount !== right.totalCount) return left.totalCount < right.totalCount;
   return left.node.id < right.node.id;
 }

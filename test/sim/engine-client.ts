@@ -64,8 +64,21 @@ export class SimEngine implements Engine {
     return [...this.#host.files.keys()];
   }
 
+  async pull(image: string, registryAuth: string, signal: AbortSignal): Promise<void> {
+    const { registry, images, pulling } = this.#host;
+    if (registry === undefined || images.has(image)) return;
+    const outcome = registry(image, registryAuth);
+    if (typeof outcome === "string") throw new OperationalError("notFound", outcome);
+    pulling.push(image);
+    await this.#process.clock.sleep(outcome, signal);
+    pulling.splice(pulling.indexOf(image), 1);
+    await this.#request(0, signal, () => images.add(image));
+  }
+
   async prepare(task: Task, signal: AbortSignal): Promise<void> {
     const { prepareMs } = this.#host.options;
+    const { image = "", pullOptions } = task.spec.container ?? {};
+    if (this.#host.registry) await this.pull(image, pullOptions?.registryAuth ?? "", signal);
     await this.#exclusively(task.id, () =>
       this.#request(prepareMs, signal, () => this.#host.create(task)),
     );

@@ -70,6 +70,11 @@ export class SimEngineHost {
   fateOf: (task: Task) => Fate = fateByCommand;
   /** Called just before a container starts. */
   onStart: (task: Task) => void = () => undefined;
+  /** Returns the time that a pull takes, or its error. Without it, every image exists locally. */
+  registry: ((image: string, registryAuth: string) => number | string) | undefined;
+  readonly images = new Set<string>();
+  /** The images of the pulls in flight. */
+  readonly pulling: string[] = [];
   readonly #sim: Simulation;
   readonly #prng: Prng;
   readonly #containers = new Map<string, ContainerState>();

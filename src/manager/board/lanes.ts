@@ -9,6 +9,7 @@ import {
 import { isTerminal, taskStateName } from "../../model/task/task-state.ts";
 import { isDirty } from "../orchestrator/dirty.ts";
 import { nodeName, slotName, tasksInSlotOf } from "../orchestrator/explain/cluster-view.ts";
+import { explainPulls } from "../orchestrator/explain/explain-pulls.ts";
 import { isPerNode } from "../orchestrator/mode.ts";
 import { isDown } from "../orchestrator/node-fitness.ts";
 import { stoppingPredecessor } from "../orchestrator/restart.ts";
@@ -23,6 +24,7 @@ const MAX_LANES = 60;
 export function lanesOf(
   tx: ReadTx,
   service: Service,
+  nowMs: number,
 ): Pick<ServiceDetails, "rollout" | "lanes" | "omittedLanes"> {
   const newest = new Map<string | number, Task>();
   for (const task of tx.tasks.ofService(service.id)) {
@@ -42,8 +44,9 @@ export function lanesOf(
   const omittedLanes = current.length - shown.length;
   if (!service.updateStatus?.startedAt) return { rollout: "", lanes, omittedLanes };
   const done = running.filter((task) => !isDirty(service, task, tx.nodes.get(task.nodeId))).length;
-  const rollout = `${capitalized(service.updateStatus.message)}. The current spec runs in ${figure(done)} of ${counted(current.length, "task")}.`;
-  return { rollout, lanes, omittedLanes };
+  const progress = `${capitalized(service.updateStatus.message)}. The current spec runs in ${figure(done)} of ${counted(current.length, "task")}.`;
+  const pulls = explainPulls(tx, service, tx.tasks.ofService(service.id), nowMs);
+  return { rollout: [progress, ...pulls].join(" "), lanes, omittedLanes };
 }
 
 function laneOf(tx: ReadTx, service: Service, newest: Task): Lane {

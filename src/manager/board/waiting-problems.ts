@@ -9,9 +9,8 @@ import {
 } from "../../model/board/text.ts";
 import { satisfiesAll } from "../../model/constraint.ts";
 import { TaskState, type Service, type Task, type TaskSpec } from "../../model/generated/types.ts";
-import { reservedBy, constraintsOf } from "../../model/task/requirements.ts";
+import { reservedBy, constraintsOf, supportsPlatform } from "../../model/task/requirements.ts";
 import { writesStorage } from "../../model/task/shared-storage.ts";
-import { supportsPlatform } from "../../scheduler/filters.ts";
 import { acceptsNewTasks } from "../orchestrator/global.ts";
 import { stateOf } from "../orchestrator/task-order.ts";
 import { closestText, missingShare } from "./closest-node.ts";

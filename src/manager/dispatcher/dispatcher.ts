@@ -3,12 +3,14 @@ import { hostOf } from "../../base/notation/host-port.ts";
 import {
   makeAnnounceStopResponse,
   makeHeartbeatResponse,
+  makeSyncPullsResponse,
   makeUpdateTaskStatusResponse,
   makeUpdateVolumeStatusResponse,
 } from "../../model/generated/types.ts";
 import { callerIdOf, serve } from "../../system/rpc.ts";
 import type { CallContext, Route } from "../../system/rpc.ts";
 import { AgentsService, DispatcherService } from "../../wire/generated/services.ts";
+import { syncPulls } from "../assignment/pulls.ts";
 import type { DispatcherDeps } from "./dispatcher-deps.ts";
 import { LeadingDispatcher } from "./leading-dispatcher.ts";
 import { DISPATCHER_DEFAULTS } from "./core/options.ts";
@@ -74,6 +76,10 @@ function sessionRoutes(
     serve(AgentsService.AnnounceStop, async (_request, context) => {
       leading().onStopping(callerIdOf(context));
       return makeAnnounceStopResponse();
+    }),
+    serve(AgentsService.SyncPulls, async ({ results }, context) => {
+      const pulls = await deps.store.update((tx) => syncPulls(tx, callerIdOf(context), results));
+      return makeSyncPullsResponse({ pulls });
     }),
     serve(DispatcherService.UpdateTaskStatus, async ({ sessionId, updates }, context) => {
       const dispatcher = leading();

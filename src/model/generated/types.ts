@@ -31,6 +31,68 @@ export function makeAnnounceStopResponse(fields: Partial<AnnounceStopResponse> =
   };
 }
 
+export interface SyncPullsRequest {
+  readonly results: readonly PullResult[];
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a SyncPullsRequest. Omitted fields are absent or zero. */
+export function makeSyncPullsRequest(fields: Partial<SyncPullsRequest> = {}): SyncPullsRequest {
+  return {
+    results: NOTHING,
+    ...fields,
+  };
+}
+
+export interface PullResult {
+  readonly id: string;
+  readonly error: string;
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a PullResult. Omitted fields are absent or zero. */
+export function makePullResult(fields: Partial<PullResult> = {}): PullResult {
+  return {
+    id: "",
+    error: "",
+    ...fields,
+  };
+}
+
+export interface SyncPullsResponse {
+  readonly pulls: readonly ImagePull[];
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a SyncPullsResponse. Omitted fields are absent or zero. */
+export function makeSyncPullsResponse(fields: Partial<SyncPullsResponse> = {}): SyncPullsResponse {
+  return {
+    pulls: NOTHING,
+    ...fields,
+  };
+}
+
+export interface ImagePull {
+  readonly id: string;
+  readonly image: string;
+  readonly registryAuth: string;
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a ImagePull. Omitted fields are absent or zero. */
+export function makeImagePull(fields: Partial<ImagePull> = {}): ImagePull {
+  return {
+    id: "",
+    image: "",
+    registryAuth: "",
+    ...fields,
+  };
+}
+
 export interface SurveyRequest {
   /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;

@@ -14,6 +14,11 @@ export const INTERNAL_LABELS = {
     "task",
     "Present if the task may run beside its predecessor",
   ),
+  pull: internalLabel(
+    "skein.pull",
+    "task",
+    "State, spec version and error of the node's pull of the image that will replace this task's",
+  ),
   stackBase: label({
     key: "skein.stack.base",
     scopes: ["secret", "config"],
@@ -67,6 +72,11 @@ export const INTERNAL_LABELS = {
     "io.skein.ports.addresses",
     "engine",
     "`true` if the node can publish ports on chosen addresses",
+  ),
+  earlyPulls: internalLabel(
+    "io.skein.pulls.early",
+    "engine",
+    "`true` if the node pulls an update's image before its tasks are replaced",
   ),
   owner: label({
     key: "io.skein.owner",

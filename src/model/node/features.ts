@@ -49,6 +49,12 @@ export const FEATURES = {
     dependsOnHost: false,
     inDockerEngine: false,
   },
+  earlyPulls: {
+    title: "pulls ahead of an update",
+    label: LABELS.earlyPulls.key,
+    dependsOnHost: false,
+    inDockerEngine: false,
+  },
 } as const satisfies Readonly<Record<string, Feature>>;
 
 /** The features that every node of this release announces. */

@@ -39,7 +39,8 @@ export function boardSource(deps: BoardDeps): BoardSource {
       store.view((tx) => {
         const service = tx.services.get(id);
         if (!service) throw missing("service", id);
-        return { ...lanesOf(tx, service), spec: specRows(tx, service), usage: usage.samples(id) };
+        const lanes = lanesOf(tx, service, deps.clock.wallMs());
+        return { ...lanes, spec: specRows(tx, service), usage: usage.samples(id) };
       }),
     linkKey: () => {
       const root = store.view((tx) => tx.clusters.all()[0]?.rootCa);

@@ -47,8 +47,9 @@ export class StoreMetrics {
   }
 
   collect(): readonly MetricFamily[] {
-    const { pendingByReason } = this.#tasks;
+    const { pendingByReason, pullsByState } = this.#tasks;
     const pending = [...pendingByReason].map(([reason, count]): Sample => [{ reason }, count]);
+    const pulls = [...pullsByState].map(([state, count]): Sample => [{ state }, count]);
     return this.#store.view((tx) => [
       gauge("swarm_manager_nodes", "Nodes by state.", nodesByState(tx)),
       gauge(
@@ -60,6 +61,7 @@ export class StoreMetrics {
         gauge(`swarm_manager_${table}_total`, `Number of ${table}.`, tx[table].size),
       ),
       gauge("skein_pending_tasks", "Tasks that wait for a node or an address.", pending),
+      gauge("skein_update_pulls", "Pulls ahead of updates, one per service and node.", pulls),
       ...(this.allocator ? this.#collectAsLeader(tx, this.allocator) : []),
     ]);
   }

@@ -1,5 +1,6 @@
 import { isWanted, stateOf } from "../../manager/orchestrator/task-order.ts";
 import { TaskState, type Task } from "../../model/generated/types.ts";
+import { earlyPullOf } from "../../model/labels/early-pull.ts";
 
 /**
  * The store has only the status text. If nodes were rejected for different reasons, the first match
@@ -25,6 +26,7 @@ export class TaskCounts {
       0,
     ]),
   );
+  readonly pullsByState = new Map(["pulling", "done", "failed"].map((state) => [state, 0]));
   /** Number of tasks whose last reported state is running, by node id. */
   readonly runningByNode = new Map<string, number>();
 
@@ -38,6 +40,8 @@ export class TaskCounts {
       if (running === 0) this.runningByNode.delete(task.nodeId);
       else this.runningByNode.set(task.nodeId, running);
     }
+    const pull = isWanted(task) ? earlyPullOf(task)?.state : undefined;
+    if (pull) this.pullsByState.set(pull, (this.pullsByState.get(pull) ?? 0) + delta);
     if (state > TaskState.PENDING || !isWanted(task)) return;
     const reason = pendingReason(task);
     this.pendingByReason.set(reason, (this.pendingByReason.get(reason) ?? 0) + delta);

@@ -62,6 +62,183 @@ export function readAnnounceStopResponse(r: Reader, end: number, depth: number):
 
 export const AnnounceStopResponseCodec: Codec<model.AnnounceStopResponse> = rt.codec("AnnounceStopResponse", writeAnnounceStopResponse, readAnnounceStopResponse);
 
+export function writeSyncPullsRequest(w: Writer, m: model.SyncPullsRequest): Writer {
+  for (const item of m.results) {
+    w.uint32(10);
+    writePullResult(w.fork(), item).ldelim();
+  }
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readSyncPullsRequest(r: Reader, end: number, depth: number): model.SyncPullsRequest {
+  rt.checkDepth(depth);
+  let results: model.SyncPullsRequest["results"] = rt.NOTHING;
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        rt.checkWire(tag, 2);
+        (results = rt.grown(results)).push(readPullResult(r, rt.readEnd(r), depth + 1));
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+    results,
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const SyncPullsRequestCodec: Codec<model.SyncPullsRequest> = rt.codec("SyncPullsRequest", writeSyncPullsRequest, readSyncPullsRequest);
+
+export function writePullResult(w: Writer, m: model.PullResult): Writer {
+  if (m.id !== "") {
+    w.uint32(10);
+    w.string(m.id);
+  }
+  if (m.error !== "") {
+    w.uint32(18);
+    w.string(m.error);
+  }
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readPullResult(r: Reader, end: number, depth: number): model.PullResult {
+  rt.checkDepth(depth);
+  let id: model.PullResult["id"] = "";
+  let error: model.PullResult["error"] = "";
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        rt.checkWire(tag, 2);
+        id = r.string();
+        break;
+      }
+      case 2: {
+        rt.checkWire(tag, 2);
+        error = r.string();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+    id,
+    error,
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const PullResultCodec: Codec<model.PullResult> = rt.codec("PullResult", writePullResult, readPullResult);
+
+export function writeSyncPullsResponse(w: Writer, m: model.SyncPullsResponse): Writer {
+  for (const item of m.pulls) {
+    w.uint32(10);
+    writeImagePull(w.fork(), item).ldelim();
+  }
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readSyncPullsResponse(r: Reader, end: number, depth: number): model.SyncPullsResponse {
+  rt.checkDepth(depth);
+  let pulls: model.SyncPullsResponse["pulls"] = rt.NOTHING;
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        rt.checkWire(tag, 2);
+        (pulls = rt.grown(pulls)).push(readImagePull(r, rt.readEnd(r), depth + 1));
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+    pulls,
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const SyncPullsResponseCodec: Codec<model.SyncPullsResponse> = rt.codec("SyncPullsResponse", writeSyncPullsResponse, readSyncPullsResponse);
+
+export function writeImagePull(w: Writer, m: model.ImagePull): Writer {
+  if (m.id !== "") {
+    w.uint32(10);
+    w.string(m.id);
+  }
+  if (m.image !== "") {
+    w.uint32(18);
+    w.string(m.image);
+  }
+  if (m.registryAuth !== "") {
+    w.uint32(26);
+    w.string(m.registryAuth);
+  }
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readImagePull(r: Reader, end: number, depth: number): model.ImagePull {
+  rt.checkDepth(depth);
+  let id: model.ImagePull["id"] = "";
+  let image: model.ImagePull["image"] = "";
+  let registryAuth: model.ImagePull["registryAuth"] = "";
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        rt.checkWire(tag, 2);
+        id = r.string();
+        break;
+      }
+      case 2: {
+        rt.checkWire(tag, 2);
+        image = r.string();
+        break;
+      }
+      case 3: {
+        rt.checkWire(tag, 2);
+        registryAuth = r.string();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+    id,
+    image,
+    registryAuth,
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const ImagePullCodec: Codec<model.ImagePull> = rt.codec("ImagePull", writeImagePull, readImagePull);
+
 export function writeSurveyRequest(w: Writer, m: model.SurveyRequest): Writer {
 
   if (m.unknownFields !== undefined) w.raw(m.unknownFields);

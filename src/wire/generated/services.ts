@@ -12,6 +12,13 @@ export const AgentsService = {
     response: codecs.AnnounceStopResponseCodec,
     authorized: [NodeRole.WORKER, NodeRole.MANAGER],
   } satisfies UnaryMethod<model.AnnounceStopRequest, model.AnnounceStopResponse>,
+  SyncPulls: {
+    path: "/skein.v1.Agents/SyncPulls",
+    kind: "unary",
+    request: codecs.SyncPullsRequestCodec,
+    response: codecs.SyncPullsResponseCodec,
+    authorized: [NodeRole.WORKER, NodeRole.MANAGER],
+  } satisfies UnaryMethod<model.SyncPullsRequest, model.SyncPullsResponse>,
 } as const;
 
 export const AdoptionService = {

@@ -5,6 +5,7 @@ import type { NodeDescription, SessionMessage, Task } from "../../model/generate
 import { attemptTimeoutMs } from "../../model/reconnect.ts";
 import { isTerminal } from "../../model/task/task-state.ts";
 import type { Log } from "../../system/log.ts";
+import type { Channel } from "../../system/rpc.ts";
 import { Wake } from "../../system/async/wake.ts";
 import { runConcurrently } from "../../system/async/run-concurrently.ts";
 import type { Engine } from "../engine/engine.ts";
@@ -13,6 +14,7 @@ import type { AgentDeps, AgentOptions } from "./agent-deps.ts";
 import { SessionBackoff, retry } from "../../system/async/retry.ts";
 import { requestAttachments } from "./attachments.ts";
 import { followOverlays } from "./agent-networks.ts";
+import { EarlyPulls } from "./early-pulls.ts";
 import { EarlierTasks } from "./tasks/earlier-tasks.ts";
 import { ExpandingEngine } from "./tasks/expanding-engine.ts";
 import { KnownManagers } from "./known-managers.ts";
@@ -42,6 +44,7 @@ export async function runAgent(deps: AgentDeps, signal: AbortSignal): Promise<vo
   const reporter = new Reporter({ clock, log, rpcTimeoutMs: options.rpcTimeoutMs });
   const tasks = new TaskSet({ engine, clock, log, journal, reporter, dependencies, earlier });
   const logs = new LogPublisher({ engine, clock, log, tasks });
+  const pulls = new EarlyPulls({ ...options, engine: deps.engine, clock, log });
   const { passages: server } = deps;
   const passages = server && new PassageAcceptor({ server, clock, log, tasks });
   const managers = new KnownManagers([...(await journal.readManagers()), ...deps.managers]);
@@ -70,11 +73,12 @@ export async function runAgent(deps: AgentDeps, signal: AbortSignal): Promise<vo
   if (standalone) deps.onStandalone(standalone);
   const sessions = new Sessions(
     { ...deps, log, options },
-    { journal, reporter, tasks, logs, passages, managers, standalone },
+    { journal, reporter, tasks, pulls, logs, passages, managers, standalone },
   );
   await runConcurrently(signal, [
     (inner) => journal.run(inner),
     (inner) => tasks.run(inner),
+    (inner) => pulls.run(inner),
     (inner) => sessions.run(inner),
     async (inner) => standalone?.run(inner),
     (inner) => deps.networks?.run(inner, () => managers.addresses) ?? Promise.resolve(),
@@ -122,6 +126,7 @@ interface AgentComponents {
   readonly journal: TaskJournal;
   readonly reporter: Reporter;
   readonly tasks: TaskSet;
+  readonly pulls: EarlyPulls;
   readonly logs: LogPublisher;
   readonly passages: PassageAcceptor | undefined;
   readonly managers: KnownManagers;
@@ -194,7 +199,7 @@ class Sessions {
   /** Opens and runs one session. Throws when the session is lost. */
   async #runSession(description: NodeDescription | undefined, signal: AbortSignal): Promise<void> {
     const { clock, log, options } = this.#deps;
-    const { managers, reporter, tasks, logs, passages } = this.#components;
+    const { managers, reporter, tasks, pulls, logs, passages } = this.#components;
     this.#openedAtMs = undefined;
     const [lostAtMs, justTried] = [this.#lostAtMs, this.#lastAddress];
     const search = { ...this.#deps, managers, prng: this.#prng };
@@ -223,29 +228,38 @@ class Sessions {
           sessionId: this.#sessionId,
           openTimeoutMs: this.#openTimeoutMs(),
           onMessage,
-          onAssignments: (message) => tasks.apply(message),
+          onAssignments: (message) => {
+            tasks.apply(message);
+            pulls.onAssignments(message);
+          },
           answerLogs: (inner) => logs.run(channel, inner),
           reportUsage: this.#deps.reportUsage,
           answerPassages: async (inner) => passages?.run(channel, inner),
-          followNetworks: async (sessionId, inner) => {
-            const { networks, clock, log } = this.#deps;
-            const { rpcTimeoutMs } = options;
-            if (networks === undefined) return;
-            const { containers } = networks;
-            const call = { channel, networks, containers, sessionId, clock, log, rpcTimeoutMs };
-            await runConcurrently(inner, [
-              (each) => followOverlays(call, each),
-              (each) => requestAttachments(call, each),
-              async (each) => this.#components.standalone?.serve(channel, each),
-            ]);
-          },
-          report: (sessionId, inner) => reporter.run(channel, sessionId, inner),
+          followNetworks: (sessionId, inner) => this.#followNetworks(channel, sessionId, inner),
+          report: (sessionId, inner) =>
+            runConcurrently(inner, [
+              (each) => reporter.run(channel, sessionId, each),
+              (each) => pulls.sync(channel, each),
+            ]),
         },
         signal,
       );
     } finally {
       channel.close();
     }
+  }
+
+  async #followNetworks(channel: Channel, sessionId: string, signal: AbortSignal): Promise<void> {
+    const { networks, clock, log, options } = this.#deps;
+    if (networks === undefined) return;
+    const { containers } = networks;
+    const { rpcTimeoutMs } = options;
+    const call = { channel, networks, containers, sessionId, clock, log, rpcTimeoutMs };
+    await runConcurrently(signal, [
+      (inner) => followOverlays(call, inner),
+      (inner) => requestAttachments(call, inner),
+      async (inner) => this.#components.standalone?.serve(channel, inner),
+    ]);
   }
 
   /** The manager may be overloaded, so each attempt gets more time. */

@@ -65,6 +65,7 @@ function plan(
       service: subject,
       tasks,
       findNode: (id) => node(id),
+      allNodes: () => [],
       runningSinceMs: (id) => {
         const sinceS = runningSinceS[id];
         return sinceS === undefined ? undefined : sinceS * 1000;
@@ -77,8 +78,8 @@ function plan(
 
 function show({ verdict, steps, lookAgainInMs }: UpdatePlan): string {
   const parts = steps.map((step) =>
-    step.kind === "stopTask"
-      ? `stop ${step.taskId}`
+    step.kind !== "replace"
+      ? `${step.kind.replace("Task", "")} ${step.taskId}`
       : `replace ${step.slot === 0 ? step.nodeId : step.slot} [${step.stopTaskIds.join()}] ${step.desiredState}`,
   );
   const later = lookAgainInMs === undefined ? [] : [`in ${lookAgainInMs}`];
@@ -233,6 +234,7 @@ test("planUpdate: updates a global service one active node at a time", (t) => {
       service: subject,
       tasks: [taskOn("n2"), taskOn("n3"), taskOn("n1")],
       findNode: (id) => (nodes as Record<string, ReturnType<typeof node>>)[id] ?? node(id),
+      allNodes: () => [],
       runningSinceMs: () => undefined,
       nowMs: 0,
     },

@@ -6,6 +6,7 @@ import {
   type Service,
   type Task,
 } from "../../../model/generated/types.ts";
+import { specVersionOf, withEarlyPull } from "../../../model/labels/early-pull.ts";
 import { isTerminal } from "../../../model/task/task-state.ts";
 import { timestampOf } from "../../../model/time.ts";
 import { mayHaveOutcome, outcomeOf } from "../../orchestrator/explain/outcome.ts";
@@ -21,6 +22,7 @@ import {
 } from "../../orchestrator/update/update.ts";
 import { UpdateSlots } from "../../orchestrator/update/update-slots.ts";
 import type { ChangeOf, ReadTx, WriteTx } from "../../store/store.ts";
+import { updateTask } from "../../store/update-task.ts";
 import type { LoopDeps } from "../loop-deps.ts";
 import { MAX_WRITES, type Reconciler } from "../reconciler.ts";
 import { startIfDue } from "./replacements.ts";
@@ -90,6 +92,7 @@ export function updates(deps: LoopDeps): Reconciler {
         service,
         tasks,
         findNode: (nodeId) => tx.nodes.get(nodeId),
+        allNodes: () => tx.nodes.all(),
         runningSinceMs: (taskId) => startTimesMs.get(taskId),
         nowMs: deps.clock.wallMs(),
       };
@@ -182,6 +185,13 @@ function applyStep(tx: WriteTx, deps: LoopDeps, service: Service, step: UpdateSt
     case "stopTask":
       stop(tx, deps, step.taskId, updateCause(service));
       break;
+    case "startPull":
+    case "forgetPull": {
+      const task = must(tx.tasks.get(step.taskId), "a plan names stored tasks");
+      const pull = { state: "pulling", specVersion: specVersionOf(service), error: "" } as const;
+      updateTask(tx, withEarlyPull(task, step.kind === "startPull" ? pull : undefined));
+      break;
+    }
     default:
       unreachable(step);
   }
@@ -196,7 +206,7 @@ function updateCause(service: Service): string {
   const { updateStatus } = service;
   const isRollback = updateStatus?.state === UpdateStatus_UpdateState.ROLLBACK_STARTED;
   if (isRollback) return `the service is rolled back (${updateStatus.message})`;
-  return `the service was updated to version ${service.specVersion?.index ?? 0} of its spec`;
+  return `the service was updated to version ${specVersionOf(service)} of its spec`;
 }
 
 /** The status messages are Swarm's: clients match on them. */

@@ -14,6 +14,7 @@ import { awaitsNode } from "../moves/down-node.ts";
 import { isDirty } from "../dirty.ts";
 import { isVacated } from "../node-fitness.ts";
 import { hasSpecVersion, isOfIteration, isUnassigned, isWanted, stateOf } from "../task-order.ts";
+import { explainPulls } from "./explain-pulls.ts";
 import { explainRestarts } from "./explain-restarts.ts";
 
 /** Summarizes a service's task counts, update progress and blocked tasks. */
@@ -28,6 +29,7 @@ export function explainProgress(
     isJob ? jobText(service, tasks) : runningText(view, service, tasks),
     ...explainRestarts(view, service, tasks, nowMs),
     ...updateText(view, service, tasks, nowMs),
+    ...explainPulls(view, service, tasks, nowMs),
     ...waitingText(tasks),
     ...drainText(view, tasks),
   ];

@@ -6,6 +6,7 @@ import {
   type Service,
   type Task,
 } from "../../../model/generated/types.ts";
+import { earlyPullOf, hasOtherImage } from "../../../model/labels/early-pull.ts";
 import { timestampMs } from "../../../model/time.ts";
 import { dependsOnNode, isDirty } from "../dirty.ts";
 import { availabilityOf, isInvalidNode } from "../node-fitness.ts";
@@ -25,6 +26,8 @@ export interface UpdateSlot {
   readonly fresh: Task | undefined;
   /** The task that the update waits for: `fresh`, or its successor if it was moved. */
   readonly awaited: Task | undefined;
+  /** The tasks with another image, or with the label of an early pull. */
+  readonly pullTasks: readonly Task[];
 }
 
 export interface SlotsView {
@@ -153,7 +156,11 @@ function slotOf(
   const fresh = firstUpdatedTask(group, service);
   const moved = fresh && !isWanted(fresh) && stateOf(fresh) < TaskState.RUNNING;
   const awaited = moved ? newestOf(clean) : fresh;
-  return { slot: first.slot, nodeId: isGlobal ? first.nodeId : "", clean, dirty, fresh, awaited };
+  const pullTasks = currentTasks.filter(
+    (task) => hasOtherImage(task, service) || earlyPullOf(task),
+  );
+  const nodeId = isGlobal ? first.nodeId : "";
+  return { slot: first.slot, nodeId, clean, dirty, fresh, awaited, pullTasks };
 }
 
 function mayUpdateOn(node: Node | undefined): boolean {

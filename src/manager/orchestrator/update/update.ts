@@ -15,7 +15,8 @@ import { durationMs, durationOf } from "../../../model/time.ts";
 import { currentUpdateConfig } from "../moves/replacement.ts";
 import { completedOrFailed } from "../restart.ts";
 import { createdAtMs, isWanted, reachedAtMs, stateOf } from "../task-order.ts";
-import { isUpdating, type SlotsView, type UpdateSlot, type UpdateSlots } from "./update-slots.ts";
+import { cancelPulls, planPulls, type PullStep, type PullsView } from "./early-pulls.ts";
+import { isUpdating, type UpdateSlot, type UpdateSlots } from "./update-slots.ts";
 
 export { isUpdating };
 
@@ -30,6 +31,8 @@ const DEFAULT_UPDATE: UpdateConfig = makeUpdateConfig({
  * Recheck interval while a scale-down is pending. Scaling first avoids updating surplus replicas.
  */
 const SCALE_DOWN_WAIT_MS = 100;
+/** Recheck interval during a pull, which may time out or lose its node. */
+const PULL_POLL_MS = 1000;
 
 export type UpdateStep =
   | {
@@ -40,7 +43,8 @@ export type UpdateStep =
       /** READY for stop-first updates, RUNNING for start-first updates. */
       readonly desiredState: TaskState;
     }
-  | { readonly kind: "stopTask"; readonly taskId: string };
+  | { readonly kind: "stopTask"; readonly taskId: string }
+  | PullStep;
 
 /** The state transition of the overall update. */
 export type UpdateVerdict =
@@ -54,10 +58,9 @@ export interface UpdatePlan {
   readonly lookAgainInMs?: number | undefined;
 }
 
-export interface UpdateView extends SlotsView {
+export interface UpdateView extends PullsView {
   /** The task's start time, if known. The store loses it when the task ends. */
   readonly runningSinceMs: (taskId: string) => number | undefined;
-  readonly nowMs: number;
 }
 
 const EMPTY_PLAN: UpdatePlan = { verdict: { kind: "goOn" }, steps: [] };
@@ -75,14 +78,14 @@ function isPaused({ updateStatus }: Service): boolean {
 
 /**
  * Plans the next steps of a rolling update. Replaces `parallelism` slots at a time, with `delay`
- * after each. Pauses or rolls back if too many new tasks end within the monitoring period. All
- * inputs except task start times come from the store, so a new leader can resume the update.
+ * after each. Pauses or rolls back if too many pulls fail or new tasks end within the monitoring
+ * period. All inputs except task start times come from the store, so a new leader can resume.
  * Source: swarmkit manager/orchestrator/update.
  */
 export function planUpdate(view: UpdateView, cache: UpdateSlots): UpdatePlan {
   const { service } = view;
-  if (isPaused(service)) return EMPTY_PLAN;
   const slots = cache.list(view);
+  if (isPaused(service)) return { ...EMPTY_PLAN, steps: cancelPulls(slots) };
   const replicas = service.spec.replicated?.replicas;
   if (replicas !== undefined && slots.length > replicas) {
     return { ...EMPTY_PLAN, lookAgainInMs: SCALE_DOWN_WAIT_MS };
@@ -92,31 +95,39 @@ export function planUpdate(view: UpdateView, cache: UpdateSlots): UpdatePlan {
   const mixed = slots.filter(({ clean, dirty }) => clean.length > 0 && dirty.length > 0);
   const pending = slots.filter(({ clean, dirty }) => clean.length === 0 && dirty.length > 0);
 
-  const failure = failureOf(slots, config, view);
+  const parallelism = Number(config.parallelism) || Infinity;
+  const pulls = planPulls(view, slots, pending, parallelism);
+
+  const failure = failureOf(slots, pulls.failures, config, view);
   if (isUpdating(service) && failure !== undefined) return { verdict: failure, steps: [] };
 
   const delayMs = durationMs(config.delay, 0);
   const awaited = slots.map((slot) => slot.awaited).filter((task) => task !== undefined);
   const delaysLeftMs = awaited.map((task) => busyForMs(task, delayMs, view)).filter((ms) => ms > 0);
-  const parallelism = Number(config.parallelism);
-  const freeCount = parallelism === 0 ? Infinity : Math.max(0, parallelism - delaysLeftMs.length);
-  const next = pending.slice(0, freeCount);
+  const next = pulls.ready.slice(0, Math.max(0, parallelism - delaysLeftMs.length));
   const steps = [
     ...mixed.flatMap((slot) => stopOldTasks(slot, config)),
     ...next.map((slot) => replacement(slot, config)),
+    ...pulls.steps,
   ];
+  // Even if failures are tolerated, the update cannot complete while old tasks remain.
+  const [cause] = pulls.failures;
+  const isStuck = pulls.failures.length === pending.length && delaysLeftMs.length === 0;
+  if (cause !== undefined && isStuck && isUpdating(service))
+    return { verdict: pause(service, cause), steps };
   if (pending.length > 0 || mixed.length > 0) {
     const kind = isUpdating(service) ? "goOn" : "start";
-    return { verdict: { kind }, steps, lookAgainInMs: minOf(delaysLeftMs) };
+    const waitsMs = pulls.isPulling ? [...delaysLeftMs, PULL_POLL_MS] : delaysLeftMs;
+    return { verdict: { kind }, steps, lookAgainInMs: minOf(waitsMs) };
   }
-  if (!isUpdating(service)) return EMPTY_PLAN;
+  if (!isUpdating(service)) return { ...EMPTY_PLAN, steps };
 
   const monitorMs = durationMs(config.monitor, DEFAULT_MONITOR_MS);
   const monitorLeftMs = awaited
     .map((task) => busyForMs(task, monitorMs, view))
     .filter((ms) => ms > 0);
-  if (monitorLeftMs.length === 0) return { verdict: { kind: "complete" }, steps: [] };
-  return { ...EMPTY_PLAN, lookAgainInMs: minOf(monitorLeftMs) };
+  if (monitorLeftMs.length === 0) return { verdict: { kind: "complete" }, steps };
+  return { ...EMPTY_PLAN, steps, lookAgainInMs: minOf(monitorLeftMs) };
 }
 
 /**
@@ -138,6 +149,7 @@ function minOf(values: readonly number[]): number | undefined {
 /** Returns the pause or rollback verdict if failures exceed `maxFailureRatio`. */
 function failureOf(
   slots: readonly UpdateSlot[],
+  pullFailures: readonly string[],
   config: UpdateConfig,
   view: UpdateView,
 ): UpdateVerdict | undefined {
@@ -147,28 +159,24 @@ function failureOf(
   ).length;
   const failures = slots
     .map((slot) => failureAt(slot, monitorMs, view))
-    .filter((id) => id !== undefined);
-  const [first] = failures;
-  if (first === undefined || failures.length / total <= config.maxFailureRatio) return undefined;
-  const cause = `due to failure or early termination of task ${first}`;
+    .filter((id) => id !== undefined)
+    .map((id) => `failure or early termination of task ${id}`)
+    .concat(pullFailures);
+  const [cause] = failures;
+  if (cause === undefined || failures.length / total <= config.maxFailureRatio) return undefined;
+  const { CONTINUE, ROLLBACK } = UpdateConfig_FailureAction;
+  if (config.failureAction === CONTINUE) return undefined;
   const { service } = view;
-  if (isRollback(service)) {
-    // A failed rollback is never rolled back again.
-    if (config.failureAction === UpdateConfig_FailureAction.CONTINUE) return undefined;
-    return { kind: "pause", message: `rollback paused ${cause}` };
-  }
-  switch (config.failureAction) {
-    case UpdateConfig_FailureAction.CONTINUE:
-      return undefined;
-    case UpdateConfig_FailureAction.ROLLBACK:
-      if (service.previousSpec !== undefined) {
-        return { kind: "rollBack", message: `update rolled back ${cause}` };
-      }
-      break;
-    default:
-      break;
-  }
-  return { kind: "pause", message: `update paused ${cause}` };
+  // A failed rollback is never rolled back again.
+  const mayRollBack = service.previousSpec !== undefined && !isRollback(service);
+  return config.failureAction === ROLLBACK && mayRollBack
+    ? { kind: "rollBack", message: `update rolled back due to ${cause}` }
+    : pause(service, cause);
+}
+
+function pause(service: Service, cause: string): UpdateVerdict {
+  const subject = isRollback(service) ? "rollback" : "update";
+  return { kind: "pause", message: `${subject} paused due to ${cause}` };
 }
 
 /** Returns the id of the slot's failed task, with the cause appended if it timed out. */

@@ -1,0 +1,174 @@
+import { satisfiesAll } from "../../../model/constraint.ts";
+import { durationText } from "../../../model/duration-text.ts";
+import {
+  NodeRole,
+  TaskState,
+  type Node,
+  type Service,
+  type Task,
+} from "../../../model/generated/types.ts";
+import { earlyPullOf, hasOtherImage, specVersionOf } from "../../../model/labels/early-pull.ts";
+import { updateLimitMs } from "../../../model/labels/service-options.ts";
+import { FEATURES, hasFeature } from "../../../model/node/features.ts";
+import { displayName } from "../../../model/node/node-name.ts";
+import { constraintsOf, supportsPlatform } from "../../../model/task/requirements.ts";
+import { timestampMs } from "../../../model/time.ts";
+import { acceptsNewTasks } from "../global.ts";
+import { updatesStartFirst } from "../moves/replacement.ts";
+import { isWanted, stateOf } from "../task-order.ts";
+import type { SlotsView, UpdateSlot } from "./update-slots.ts";
+
+/** Nodes that pull at a time, unless the update's parallelism is higher. Protects the registry. */
+const MAX_PULLS = 5;
+/** An older pull does not count towards the limit, so that a hanging one cannot block the rest. */
+const SLOW_PULL_MS = 60_000;
+
+export interface PullsView extends SlotsView {
+  readonly allNodes: () => readonly Node[];
+  readonly nowMs: number;
+}
+
+export interface NodePull {
+  readonly node: Node;
+  /** The task that has the label, or will get it. */
+  readonly task: Task;
+  readonly state: "queued" | "pulling" | "slow" | "done" | "failed";
+  readonly error: string;
+}
+
+/** Writes or removes a task's label. */
+export interface PullStep {
+  readonly kind: "startPull" | "forgetPull";
+  readonly taskId: string;
+}
+
+export interface PullPlan {
+  readonly steps: readonly PullStep[];
+  /** The outdated slots that may be replaced now. */
+  readonly ready: readonly UpdateSlot[];
+  /** One text for each slot that keeps its old task because of a failed pull. */
+  readonly failures: readonly string[];
+  /** True while a pull is queued or in progress. */
+  readonly isPulling: boolean;
+}
+
+/**
+ * Starts the next pulls of a changed image, and selects the slots that need not wait for one. A
+ * stop-first update replaces a running task only once its node has the image. A node that cannot
+ * pull early waits until the image is known to exist.
+ */
+export function planPulls(
+  view: PullsView,
+  slots: readonly UpdateSlot[],
+  outdated: readonly UpdateSlot[],
+  parallelism: number,
+): PullPlan {
+  const { service } = view;
+  const tasks = pullTasksOf(slots);
+  const pulls = nodePulls({ ...view, tasks });
+  const all = [...pulls.values()];
+  const inState = (...states: readonly NodePull["state"][]): readonly NodePull[] =>
+    all.filter(({ state }) => states.includes(state));
+  const freeCount = Math.max(0, Math.max(MAX_PULLS, parallelism) - inState("pulling").length);
+  // A pull continues across a change of the spec that keeps the image, such as scaling.
+  const resumed = inState("pulling", "slow").filter(
+    ({ task }) => earlyPullOf(task)?.specVersion !== specVersionOf(service),
+  );
+  const steps = [
+    ...forgetPulls(tasks.filter((task) => pulls.get(task.nodeId)?.task !== task)),
+    ...[...resumed, ...inState("queued").slice(0, freeCount)].map(({ task }): PullStep => ({
+      kind: "startPull",
+      taskId: task.id,
+    })),
+  ];
+  const isPulling = inState("queued", "pulling", "slow").length > 0;
+  if (all.length === 0 || updatesStartFirst(service))
+    return { steps, ready: outdated, failures: [], isPulling };
+
+  const imageExists =
+    inState("done").length > 0 || slots.some(({ clean }) => clean.some(isServing));
+  const [probe] = imageExists ? [] : inState("failed", "pulling", "queued");
+  const ready: UpdateSlot[] = [];
+  const failures: string[] = [];
+  for (const slot of outdated) {
+    const task = slot.pullTasks.find((each) => needsImage(each, service));
+    const pull = task && (pulls.get(task.nodeId) ?? probe);
+    if (pull === undefined || pull.state === "done") ready.push(slot);
+    else if (pull.state === "failed") failures.push(failureText(pull));
+  }
+  return { steps, ready, failures, isPulling };
+}
+
+/** Cancels the pulls of a paused update. */
+export function cancelPulls(slots: readonly UpdateSlot[]): readonly PullStep[] {
+  return forgetPulls(pullTasksOf(slots));
+}
+
+/**
+ * Returns the pull of each node that runs the service with another image, by node id. Its label goes
+ * on the node's last task in `tasks`, because that task is replaced last.
+ */
+export function nodePulls(view: PullsView): ReadonlyMap<string, NodePull> {
+  const { service, tasks, findNode } = view;
+  const carriers = new Map<string, Task>();
+  for (const task of tasks) {
+    if (!needsImage(task, service)) continue;
+    const carrier = carriers.get(task.nodeId);
+    if (!carrier || !earlyPullOf(carrier)) carriers.set(task.nodeId, task);
+  }
+  const pulls = new Map<string, NodePull>();
+  for (const [nodeId, task] of carriers) {
+    const node = findNode(nodeId);
+    if (node && mayPull(node, service)) pulls.set(nodeId, pullOf(node, task, view));
+  }
+  // An older manager would neither serve nor forward an agent's calls.
+  const isOldManager = (node: Node): boolean =>
+    node.role === NodeRole.MANAGER && !hasFeature(node, FEATURES.earlyPulls);
+  return pulls.size > 0 && view.allNodes().some(isOldManager) ? new Map() : pulls;
+}
+
+function pullOf(node: Node, task: Task, { service, nowMs }: PullsView): NodePull {
+  const label = earlyPullOf(task);
+  const pull = { node, task, error: "" };
+  if (label?.state !== "pulling") {
+    const isCurrent = label?.specVersion === specVersionOf(service);
+    return isCurrent ? { ...pull, ...label } : { ...pull, state: "queued" };
+  }
+  // A node is written when it registers again, so an outage does not count.
+  const ageMs = nowMs - Math.max(...[task, node].map(({ meta }) => timestampMs(meta.updatedAt)));
+  const limitMs = updateLimitMs(service);
+  if (ageMs < limitMs) return { ...pull, state: ageMs < SLOW_PULL_MS ? "pulling" : "slow" };
+  return { ...pull, state: "failed", error: `it did not finish within ${durationText(limitMs)}` };
+}
+
+/** False for a node that cannot get a new task, which may also be unable to pull the image. */
+function mayPull(node: Node, { spec }: Service): boolean {
+  return (
+    hasFeature(node, FEATURES.earlyPulls) &&
+    acceptsNewTasks(node) &&
+    satisfiesAll(node, constraintsOf(spec.task)) &&
+    supportsPlatform(node, spec.task.placement?.platforms ?? [])
+  );
+}
+
+function failureText({ node, error }: NodePull): string {
+  return `failure to pull the image on ${displayName(node)}: ${error}`;
+}
+
+function forgetPulls(tasks: readonly Task[]): readonly PullStep[] {
+  return tasks
+    .filter((task) => isWanted(task) && earlyPullOf(task))
+    .map(({ id }) => ({ kind: "forgetPull", taskId: id }));
+}
+
+function pullTasksOf(slots: readonly UpdateSlot[]): readonly Task[] {
+  return slots.filter(({ pullTasks }) => pullTasks.length > 0).flatMap((slot) => slot.pullTasks);
+}
+
+function needsImage(task: Task, service: Service): boolean {
+  return isServing(task) && hasOtherImage(task, service);
+}
+
+function isServing(task: Task): boolean {
+  return isWanted(task) && stateOf(task) === TaskState.RUNNING;
+}
