@@ -1,6 +1,7 @@
 /** Build step: writes the forwarding modules that compat/README.md describes. */
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { posix } from "node:path";
+import { findStoredParameters, type StoredParameters } from "./compat/stored-parameters.ts";
 
 const MARKER = "\n// Generated from compat/moved.tsv.\n";
 
@@ -12,6 +13,13 @@ interface Reference {
 }
 
 const codeByModule = new Map<string, string>();
+// First, so that these wrappers receive the arguments in their current positions.
+const found = findStoredParameters();
+for (const module of new Set(found.map((each) => each.module))) {
+  const from = specifier(parseReference(module), parseReference("compat/model/stored-objects"));
+  append(module, `import { completeArguments as $complete } from "${from}";`);
+}
+for (const each of found) append(each.module, completion(each));
 const rows = readFileSync("compat/moved.tsv", "utf8").trim().split(/\r?\n/).slice(1);
 for (const row of rows) {
   const cells = row.split("\t");
@@ -47,10 +55,19 @@ function wrapper(wrapped: Reference, adapter: Reference): string {
   if (!new RegExp(`^export (async )?(function\\*?|class) ${name}\\b`, "m").test(source)) {
     throw new Error(`compat/moved.tsv: ${module}.ts must export a function or class ${name}`);
   }
-  const target = member ? `(${ownerOf(name, member)}).${member}` : name;
+  const target = targetOf(name, member);
   const local = ["", adapter.module, adapter.name, name, member].join("$").replace(/\W/g, "$$");
   const from = specifier(wrapped, adapter);
   return `import { ${adapter.name} as ${local} } from "${from}"; ${target} = ${local}(${target});`;
+}
+
+function completion({ name, member, types }: StoredParameters): string {
+  const target = targetOf(name, member);
+  return `${target} = $complete(${target}, ${JSON.stringify(types)});`;
+}
+
+function targetOf(name: string, member: string | undefined): string {
+  return member ? `(${ownerOf(name, member)}).${member}` : name;
 }
 
 function specifier(from: Reference, to: Reference): string {

@@ -100,7 +100,7 @@ export function isWideField(message: string, field: Field): boolean {
  * Message fields that every stored object has. If a peer omits one, it is read as an empty message,
  * as SwarmKit does, so no other code has to check for it.
  */
-const REQUIRED_FIELDS: Readonly<Record<string, readonly string[]>> = {
+export const REQUIRED_FIELDS: Readonly<Record<string, readonly string[]>> = {
   Meta: ["version"],
   Node: ["meta", "spec", "status"],
   NodeSpec: ["annotations"],

@@ -1,0 +1,21 @@
+/** The store's writes are generic, so their stored objects are completed by kind. */
+import type { Batch } from "../../src/manager/store/batch.ts";
+import type { ObjectKind } from "../../src/manager/store/store.ts";
+import type { Transaction } from "../../src/manager/store/transaction.ts";
+import { complete } from "../model/stored-objects.ts";
+import { mapArguments } from "../wrap.ts";
+
+export function wrapWrite(current: Transaction["create"]): Transaction["create"] {
+  return mapArguments(current, (kind, object, ...rest) => [kind, ofKind(kind, object), ...rest]);
+}
+
+export function wrapPerform(current: Batch["perform"]): Batch["perform"] {
+  return mapArguments(current, (action) => {
+    const object = ofKind(action.kind, action.object);
+    return [object === action.object ? action : ({ ...action, object } as typeof action)];
+  });
+}
+
+function ofKind<T>(kind: ObjectKind, object: T): T {
+  return complete(kind.charAt(0).toUpperCase() + kind.slice(1), object);
+}
