@@ -153,7 +153,8 @@ async function withoutDownNodes(
   tasks: readonly Task[],
 ): Promise<readonly Task[]> {
   if (tasks.every(({ NodeID: nodeId }) => nodeId === undefined)) return tasks;
-  const nodes = await client.get<readonly Node[]>("/nodes");
+  // The list only shortens the wait, so a failure must not leave the stack half removed.
+  const nodes = await client.get<readonly Node[]>("/nodes").catch(() => []);
   let rest = tasks;
   for (const { ID: id, Description: description, Status: status } of nodes) {
     const count = rest.filter(({ NodeID: nodeId }) => nodeId === id).length;

@@ -203,3 +203,26 @@ test("stack rm: warns about the tasks of a down node instead of waiting for them
   t.regex(stderr, /^Not waiting for 1 task on node lost, which is down\./);
   t.true(daemon.calls.includes("DELETE /secrets/s1"));
 });
+
+test("stack rm: waits for the tasks if the nodes cannot be listed", async (t) => {
+  const running = task(1, "running", { NodeID: "n1" });
+  let requests = 0;
+  const { code, daemon } = await skein(["stack", "rm", "shop"], {
+    routes: {
+      "GET /services": { json: [service({ Name: "shop_web" })] },
+      "GET /secrets": { json: [{ ID: "s1", Spec: { Name: "shop_key" } }] },
+      "GET /configs": { json: [] },
+      "GET /networks": { json: [] },
+      "GET /nodes": { status: 403, message: "forbidden" },
+      "GET /tasks": { json: [running] },
+      [`GET /tasks/${running.ID}`]: () =>
+        ++requests < 3 ? { json: running } : { status: 404, message: "task not found" },
+      "DELETE /services/shop_web": { json: undefined, status: 204 },
+      "DELETE /secrets/s1": { json: undefined, status: 204 },
+    },
+  });
+
+  t.is(code, 0);
+  t.is(requests, 3);
+  t.true(daemon.calls.includes("DELETE /secrets/s1"));
+});
