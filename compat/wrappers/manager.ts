@@ -10,6 +10,8 @@ import type { FailureDetector } from "../../src/manager/dispatcher/failure-detec
 import type { DispatcherDeps } from "../../src/manager/dispatcher/dispatcher-deps.ts";
 import type { Scheduler } from "../../src/scheduler/scheduler.ts";
 import type { GroupCommit } from "../../src/manager/replicated-store/group-commit.ts";
+import type { assignmentMessages } from "../../src/manager/dispatcher/streams.ts";
+import { TurnLimit } from "../../src/system/async/pacing.ts";
 
 export function wrapRunReconciler(current: typeof runReconciler): typeof runReconciler {
   return mapArguments(current, (reconciler, deps, signal, resyncOffsetMs = 0) => [
@@ -88,4 +90,19 @@ export function wrapGroupCommit(current: typeof GroupCommit): typeof GroupCommit
       }
     },
   });
+}
+
+export function wrapAssignmentMessages(
+  current: typeof assignmentMessages,
+): typeof assignmentMessages {
+  return mapArguments(
+    current,
+    (deps, options, session, signal, sendLimit = new TurnLimit(deps.clock, Infinity)) => [
+      deps,
+      options,
+      session,
+      signal,
+      sendLimit,
+    ],
+  );
 }

@@ -29,8 +29,13 @@ export function wrapKnownManagersObserve(
   };
 }
 
+/** A released task set starts the tasks that were assigned before the engine was changed. */
+const ACCEPT_EARLIER = { check: () => undefined, onAssignments: () => undefined } as never;
+
 export function wrapTaskSet(current: typeof TaskSet): typeof TaskSet {
-  return mapArguments(current, (deps) => [renamed(deps, "held", "dependencies")]);
+  return mapArguments(current, (deps) => [
+    withDefaults(renamed(deps, "held", "dependencies"), { earlier: ACCEPT_EARLIER }),
+  ]);
 }
 
 export function wrapRunAgent(current: typeof runAgent): typeof runAgent {

@@ -1,5 +1,6 @@
 import test from "ava";
 import type { StreamWake } from "../../compat/system/stream-wake.ts";
+import { wrapSyncNetwork } from "../../compat/wrappers/kernel.ts";
 import { invalidSession, Session } from "../../src/manager/dispatcher/session.ts";
 import { Listener } from "../../src/manager/logbroker/listener.ts";
 import * as schema from "../../src/manager/store/schema.ts";
@@ -7,9 +8,12 @@ import {
   makeEndpoint,
   makePortConfig,
   makeService,
+  makeTask,
   PortConfig_Protocol,
 } from "../../src/model/generated/types.ts";
-import { callMethod } from "./released.ts";
+import { explainSilence } from "../../src/manager/orchestrator/explain/explain-waits.ts";
+import { viewOf } from "../manager/orchestrator/tasks.ts";
+import { callMethod, released } from "./released.ts";
 
 const NEVER = new AbortController().signal;
 
@@ -38,4 +42,21 @@ test("compat: wake.end ends the messages of a log listener", async (t) => {
   const next = listener.messages(NEVER).next();
   (listener.wake as StreamWake).end();
   t.like(await next, { done: true });
+});
+
+test("compat: a view without clusters and a list of nodes explains a silent task", (t) => {
+  const task = makeTask({ id: "t1", nodeId: "n1", slot: 1 });
+  const { tasks, services } = viewOf(makeService(), [task]);
+  const view = { tasks, services, nodes: { get: () => undefined } };
+  t.regex(released(explainSilence)(view, task), /It is replaced when the node has been down/);
+});
+
+test("compat: a released kernel receives rules in which @name is always a set", async (t) => {
+  const received: string[] = [];
+  const kernel = { runRules: async (_: unknown, lines: string[]) => void received.push(...lines) };
+  const runRule = wrapSyncNetwork((deps) =>
+    deps.kernel.runRules("host", ["@th,64,32 8 ip saddr @peers"], NEVER),
+  );
+  await released(runRule)({ kernel });
+  t.deepEqual(received, ["@ th,64,32 8 ip saddr @peers"]);
 });

@@ -91,7 +91,7 @@ export async function* assignmentMessages(
   options: DispatcherOptions,
   session: Session,
   caller: AbortSignal,
-  sendLimit?: TurnLimit,
+  sendLimit: TurnLimit,
 ): AsyncGenerator<AssignmentsMessage> {
   const { nodeId } = session;
   const feed = session.openTaskFeed();
@@ -117,7 +117,7 @@ export async function* assignmentMessages(
       if (signal.aborted) break;
       await clock.sleep(options.assignmentBatchMs, signal);
       // Backpressure: status reports also use up the limit, so a flood of them slows assignments.
-      await sendLimit?.wait(signal);
+      await sendLimit.wait(signal);
       store.view((tx) => applyTaskChanges(tx, feed.takeDirty(), target));
       while (assignments.changed && !signal.aborted) {
         yield makeAssignmentsMessage({

@@ -142,7 +142,7 @@ export function startInMs(
 
 export function patienceOf(view: ClusterView, { serviceId }: Task): number {
   const service = view.services.get(serviceId);
-  return service ? servicePatienceMs(service, view.clusters?.all()[0]) : 0;
+  return service ? servicePatienceMs(service, view.clusters.all()[0]) : 0;
 }
 
 /** Applies `startInMs` to the task's slot and its service's patience. */

@@ -69,7 +69,7 @@ export class LeaderLink {
    * Like `channel`, but a follower serves reads itself. Returns the same object until the leader
    * changes, because log streams resubscribe whenever it differs.
    */
-  controlChannel(local: Channel, isLarge?: () => boolean): Channel {
+  controlChannel(local: Channel, isLarge: () => boolean): Channel {
     const leader = this.channel(local);
     if (leader === local) return local;
     if (this.#follower?.leader !== leader) {

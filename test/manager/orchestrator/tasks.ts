@@ -76,6 +76,7 @@ export function viewOf(
   nodes: readonly Node[] = [],
 ): ClusterView {
   return {
+    clusters: { all: () => [] },
     services: { get: () => only },
     nodes: { get: (id) => nodes.find((node) => node.id === id), all: () => nodes },
     tasks: {

@@ -10,8 +10,8 @@ export interface ClusterView {
     onNode(nodeId: string): readonly Task[];
   };
   readonly services: { get(id: string): Service | undefined };
-  readonly nodes: { get(id: string): Node | undefined; all?(): readonly Node[] };
-  readonly clusters?: { all(): readonly Cluster[] };
+  readonly nodes: { get(id: string): Node | undefined; all(): readonly Node[] };
+  readonly clusters: { all(): readonly Cluster[] };
 }
 
 /** Returns the service's tasks in the same slot or, for global services, on the same node. */

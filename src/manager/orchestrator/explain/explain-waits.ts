@@ -19,8 +19,7 @@ export function explainSilence(view: ClusterView, task: Task): string {
   if (replacement)
     return `${start}. It stays if the node returns before task ${replacement.id} runs.`;
   const service = view.services.get(task.serviceId);
-  const nodes = view.nodes.all?.();
-  if (service && nodes && isPinned(service, task, nodes))
+  if (service && isPinned(service, task, view.nodes.all()))
     return `${start}. It can run on no other node, so it waits for this one.`;
   const isReplaceable = mayRestart(task, slotTasks);
   if (!isReplaceable && !isJobTask(task))

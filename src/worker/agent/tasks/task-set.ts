@@ -28,7 +28,7 @@ export interface TaskSetDeps {
   readonly journal: TaskJournal;
   readonly reporter: Reporter;
   readonly dependencies: DependencyStore;
-  readonly earlier?: EarlierTasks;
+  readonly earlier: EarlierTasks;
 }
 
 /**
@@ -60,7 +60,7 @@ export class TaskSet {
       clock,
       log,
       permits: new Semaphore(ENGINE_CALL_LIMIT.count, { clock, holdMs: ENGINE_CALL_LIMIT.holdMs }),
-      checkStart: (task) => deps.earlier?.check(task),
+      checkStart: (task) => deps.earlier.check(task),
       isProvided: (task) =>
         (this.#hasFullAssignments || dependencies.has(task)) && !awaitsCredentials(task),
       mayStart: (task) => this.#gate.mayStart(task),
@@ -119,7 +119,7 @@ export class TaskSet {
     const complete = message.type === AssignmentsMessage_Type.COMPLETE;
     if (complete) {
       this.#hasFullAssignments = true;
-      this.#deps.earlier?.onAssignments(this.#runners.keys());
+      this.#deps.earlier.onAssignments(this.#runners.keys());
       this.#sweepWake.set();
     }
     if (complete || plan.secrets.length > 0 || plan.configs.length > 0) {
