@@ -88,14 +88,7 @@ export function updates(deps: LoopDeps): Reconciler {
       const tasks = tx.tasks.ofService(serviceId);
       const isCurrent = (task: Task): boolean => hasSpecVersion(task, service.specVersion);
       if (!isUpdating(service) && tasks.every(isCurrent)) return undefined;
-      const view: UpdateView = {
-        service,
-        tasks,
-        findNode: (nodeId) => tx.nodes.get(nodeId),
-        allNodes: () => tx.nodes.all(),
-        runningSinceMs: (taskId) => startTimesMs.get(taskId),
-        nowMs: deps.clock.wallMs(),
-      };
+      const view = viewOf(tx, deps, service, tasks, startTimesMs);
       const slots = cached?.service === service ? cached : new UpdateSlots(service);
       const isPrepared = slots.prepare(view, SLOTS_PER_PASS);
       if (!isPrepared || isUpdating(service)) slotCaches.set(serviceId, slots);
@@ -108,6 +101,23 @@ export function updates(deps: LoopDeps): Reconciler {
       backlogs.set(serviceId, { service, tasks: new Set(tasks), steps });
       return 0;
     },
+  };
+}
+
+function viewOf(
+  tx: ReadTx,
+  { clock }: LoopDeps,
+  service: Service,
+  tasks: readonly Task[],
+  startTimesMs: ReadonlyMap<string, number>,
+): UpdateView {
+  return {
+    service,
+    tasks,
+    findNode: (nodeId) => tx.nodes.get(nodeId),
+    allNodes: () => tx.nodes.all(),
+    runningSinceMs: (taskId) => startTimesMs.get(taskId),
+    nowMs: clock.wallMs(),
   };
 }
 

@@ -144,7 +144,8 @@ export class ImagePulls {
       };
       let cancelCheck = this.#clock.after(stallMs, check);
       try {
-        return await this.#pullOnce(image, registryAuth, controller.signal);
+        await this.#pullOnce(image, registryAuth, controller.signal);
+        return;
       } catch (error) {
         if (signal.aborted || !controller.signal.aborted) throw error;
       } finally {
