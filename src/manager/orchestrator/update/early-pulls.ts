@@ -96,7 +96,9 @@ export function planPulls(
     if (pull === undefined || pull.state === "done") ready.push(slot);
     else if (pull.state === "failed") failures.push(failureText(pull));
   }
-  return { steps, ready, failures, isPulling };
+  // Services update all tasks at once if their versions must not run side by side.
+  const waitsForAll = parallelism === Infinity && isPulling;
+  return { steps, ready: waitsForAll ? [] : ready, failures, isPulling };
 }
 
 /** Cancels the pulls of a paused update. */
