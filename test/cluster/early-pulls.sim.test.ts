@@ -323,17 +323,20 @@ test.serial(
   },
 );
 
-test.serial("early pulls: parallelism 0 stops no task until the slowest node has pulled", async (t) => {
-  const scene = await Scene.boot({}, { update: makeUpdateConfig({ parallelism: 0 }) });
-  const before = scene.runningIds;
-  scene.registry = (node) => (node === "w1" ? 2 * PULL_MS : 0);
+test.serial(
+  "early pulls: parallelism 0 stops no task until the slowest node has pulled",
+  async (t) => {
+    const scene = await Scene.boot({}, { update: makeUpdateConfig({ parallelism: 0 }) });
+    const before = scene.runningIds;
+    scene.registry = (node) => (node === "w1" ? 2 * PULL_MS : 0);
 
-  await scene.update("app:2");
-  await scene.cluster.sim.advance(PULL_MS);
+    await scene.update("app:2");
+    await scene.cluster.sim.advance(PULL_MS);
 
-  t.deepEqual(scene.runningIds, before);
-  await scene.until(() => scene.nodesRunning("app:2").length === 3);
-});
+    t.deepEqual(scene.runningIds, before);
+    await scene.until(() => scene.nodesRunning("app:2").length === 3);
+  },
+);
 
 for (const [old, pulling] of [
   ["w1", ["m1 app:2", "w2 app:2"]],
