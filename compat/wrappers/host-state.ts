@@ -1,7 +1,7 @@
 /** Defaults for arguments that released callers omit. */
 import type { syncNetwork, prefersDualStack } from "../../src/worker/network/sync/network-sync.ts";
 import { mapArguments, renamed } from "../wrap.ts";
-import type { MtuSync } from "../../src/worker/network/sync/mtu-sync.ts";
+import type { MtuSync } from "../../src/worker/network/links/mtu-sync.ts";
 import type { SubnetGuard } from "../../src/worker/network/sync/subnet-guard.ts";
 
 export function wrapSyncNetworkHost(current: typeof syncNetwork): typeof syncNetwork {

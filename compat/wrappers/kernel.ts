@@ -4,7 +4,7 @@ import { mapArguments, withDefaults, withMembers } from "../wrap.ts";
 import type { LinkSync } from "../../src/worker/network/sync/link-sync.ts";
 import type { syncNetwork } from "../../src/worker/network/sync/network-sync.ts";
 import type { RulesSync } from "../../src/worker/network/sync/rules-sync.ts";
-import type { MtuSync } from "../../src/worker/network/sync/mtu-sync.ts";
+import type { MtuSync } from "../../src/worker/network/links/mtu-sync.ts";
 import type { Kernel } from "../../src/worker/network/kernel/kernel.ts";
 import type { checkNetwork } from "../../src/worker/network/network-check.ts";
 

@@ -8,7 +8,7 @@ import { bareAddress, preferIpv4 } from "../overlay/addresses.ts";
 import { withLikelyCauses } from "../overlay/failures/traffic-trials.ts";
 import type { NetworkPlan } from "../overlay/network-plan.ts";
 import type { OverlayPlan } from "../overlay/overlay-plan.ts";
-import { bridgeFaults, bridgeSpec } from "./sync/bridge-spec.ts";
+import { bridgeFaults, bridgeSpec } from "./links/bridge-spec.ts";
 import type { Kernel } from "./kernel/kernel.ts";
 import type { Probe } from "./network-probe.ts";
 import type { RulesSync } from "./sync/rules-sync.ts";

@@ -17,7 +17,7 @@ import { isIpv6 } from "../../overlay/addresses.ts";
 import { FirewallSync } from "../firewall-sync.ts";
 import { RouteSync } from "../links/route-sync.ts";
 import { isUsedBy } from "../../overlay/tunnel-entries.ts";
-import { MtuSync } from "./mtu-sync.ts";
+import { MtuSync } from "../links/mtu-sync.ts";
 
 export interface LinkSyncDeps extends SyncDeps {
   readonly log: Log;

@@ -4,7 +4,7 @@ import type { EngineNetwork, EngineNetworks } from "../../engine/engine-networks
 import { bareAddress, isIpv6 } from "../../overlay/addresses.ts";
 import { tunnelAction, type NetworkPlan } from "../../overlay/network-plan.ts";
 import { entryKey, type EntryChange, type TunnelEntry } from "../../overlay/tunnel-entries.ts";
-import { bridgeFaults, bridgeSpec } from "./bridge-spec.ts";
+import { bridgeFaults, bridgeSpec } from "../links/bridge-spec.ts";
 import type { Kernel, Link, TunnelSpec } from "../kernel/kernel.ts";
 import type { Repairs } from "./repairs.ts";
 import { wireGuardMtu } from "./wireguard-sync.ts";

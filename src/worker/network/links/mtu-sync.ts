@@ -3,8 +3,8 @@ import type { Log } from "../../../system/log.ts";
 import type { AttachedContainer } from "../../engine/engine-networks.ts";
 import type { NetworkPlan } from "../../overlay/network-plan.ts";
 import type { Kernel } from "../kernel/kernel.ts";
-import { overlayMtu, type HostState } from "./network-sync.ts";
-import type { RulesSync } from "./rules-sync.ts";
+import { overlayMtu, type HostState } from "../sync/network-sync.ts";
+import type { RulesSync } from "../sync/rules-sync.ts";
 
 interface ChangedMtu {
   readonly mtu: number;
