@@ -134,14 +134,11 @@ function selectionRules(chain: BalancedChain): readonly string[] {
   const choices = families.flatMap((backends, at) => {
     if (backends.length === 0) return [];
     const ipv6 = at === 1;
-    if (sticky.size === 0)
-      return [
-        dnatRule(
-          ipv6,
-          roundRobin(backends, (each) => each),
-          chain.target,
-        ),
-      ];
+    if (sticky.size === 0) {
+      // The kernel needs quadratic time to create many maps, and most services have one task.
+      const to = backends.length === 1 ? backends.join() : roundRobin(backends, (each) => each);
+      return [dnatRule(ipv6, to, chain.target)];
+    }
     const chosen = roundRobin(backends, (each) => `goto ${sticky.get(each) ?? ""}`, "vmap");
     return [`meta nfproto ${ipv6 ? "ipv6" : "ipv4"} ${chosen}`];
   });
