@@ -9,7 +9,7 @@ import {
 import { isIpv6 } from "../../overlay/addresses.ts";
 import { syncFirewalld } from "../links/firewalld.ts";
 import type { Netfilter, NetworkNamespace } from "./netfilter.ts";
-import { nsenterPrefix } from "./namespaces.ts";
+import { countFlows, nsenterPrefix } from "./namespaces.ts";
 import { outputOf, type Run } from "./programs.ts";
 import { resetConnections } from "./tcp-reset.ts";
 import { firewallCommands, type FirewalledNetwork } from "../../overlay/firewall/firewall-rules.ts";
@@ -95,7 +95,7 @@ export class HostRules implements Netfilter {
     addresses: readonly string[],
     signal: AbortSignal,
   ): Promise<void> {
-    if (!(await this.#probeConntrack(signal))) return;
+    if (!(await this.#mayHaveFlows(namespace, signal))) return;
     const prefix = await nsenterPrefix(namespace);
     const remove = [...prefix, "conntrack", "-D", "-p", "udp"];
     for (const family of ["ipv4", "ipv6"]) {
@@ -114,7 +114,7 @@ export class HostRules implements Netfilter {
     addresses: readonly string[],
     signal: AbortSignal,
   ): Promise<void> {
-    if (await this.#probeConntrack(signal))
+    if (await this.#mayHaveFlows(namespace, signal))
       await resetConnections(this.#run, namespace, addresses, signal);
   }
 
@@ -169,6 +169,11 @@ export class HostRules implements Netfilter {
       if (absent.test(messageOf(error))) return undefined;
       throw error;
     }
+  }
+
+  /** A listing is slow even if it is empty, because it scans the hash table of all namespaces. */
+  async #mayHaveFlows(namespace: NetworkNamespace, signal: AbortSignal): Promise<boolean> {
+    return (await countFlows(namespace)) !== 0 && this.#probeConntrack(signal);
   }
 
   /** The conntrack program is optional. */

@@ -1,4 +1,4 @@
-import { readlink } from "node:fs/promises";
+import { readFile, readlink } from "node:fs/promises";
 import { OperationalError } from "../../../base/errors.ts";
 import { listingOf } from "../links/listing.ts";
 import type { NetworkNamespace } from "./kernel.ts";
@@ -28,6 +28,14 @@ export async function nsenterPrefix(namespace: NetworkNamespace): Promise<readon
     throw new OperationalError("notFound", `Process ${namespace.pid} has no network of its own`);
   }
   return ["nsenter", `--net=${path}`];
+}
+
+/** Counts conntrack entries. Undefined on a kernel without CONFIG_NF_CONNTRACK_PROCFS. */
+export async function countFlows(namespace: NetworkNamespace): Promise<number | undefined> {
+  const path = `/proc/${namespace === "host" ? "self" : namespace.pid}/net/stat/nf_conntrack`;
+  const [, count] =
+    /^entries .*\n([0-9a-f]+) /.exec(await readFile(path, "utf8").catch(() => "")) ?? [];
+  return count === undefined ? undefined : parseInt(count, 16);
 }
 
 export async function replaceMac(
