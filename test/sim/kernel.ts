@@ -68,6 +68,10 @@ export class SimHostNetworks {
   asking: readonly StandaloneContainer[] = [];
   /** Number of mutating calls. */
   changeCount = 0;
+  /** Number of kernel calls. Each stands for at least one program. */
+  callCount = 0;
+  /** Number of those that write or list a container's rules. */
+  containerCallCount = 0;
   /** Latency of inspecting a container. */
   inspectMs = 0;
   /** Probability that a call fails. */
@@ -284,6 +288,7 @@ export class SimKernel extends UnmodelledKernel implements Kernel {
 
   #rules(namespace: NetworkNamespace): NftModel {
     if (namespace === "host") return this.#host.host;
+    this.#host.containerCallCount++;
     const found = [...this.#host.containers.values()].find(
       ({ container }) => container.pid === namespace.pid,
     );
@@ -292,11 +297,12 @@ export class SimKernel extends UnmodelledKernel implements Kernel {
   }
 
   #call<T>(work: () => T): Promise<T> {
+    this.#host.callCount++;
     return this.#host.perform(this.#process, work);
   }
 
   #change(work: () => void): Promise<void> {
-    return this.#host.perform(this.#process, () => {
+    return this.#call(() => {
       this.#host.changeCount++;
       work();
     });

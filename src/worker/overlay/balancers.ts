@@ -1,5 +1,6 @@
+import { deepEqual } from "../../base/object/deep-equal.ts";
 import type { OverlayEndpoint, OverlayPort, OverlayService } from "../../model/generated/types.ts";
-import { bareAddress, endpointAddresses, preferIpv4 } from "./addresses.ts";
+import { bareAddress, endpointAddresses, isIpv6, preferIpv4 } from "./addresses.ts";
 import type { NetworkPlan } from "./network-plan.ts";
 
 /** A service's virtual addresses and backends on one network. */
@@ -31,6 +32,16 @@ export function backendsGone(
 ): readonly string[] {
   const left = new Set(after?.backends);
   return before?.backends.filter((each) => !left.has(each)) ?? [];
+}
+
+/** True if the rules for `before` still lead every client of `after` to a serving task. */
+export function onlyAddsBackends(before: Balancer, after: Balancer): boolean {
+  const families = new Set(before.backends.map(isIpv6));
+  return (
+    backendsGone(before, after).length === 0 &&
+    after.backends.every((each) => families.has(isIpv6(each))) &&
+    deepEqual({ ...before, backends: [] }, { ...after, backends: [] })
+  );
 }
 
 /** A TCP port that the daemon proxies to the tasks itself. */

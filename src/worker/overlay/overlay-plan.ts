@@ -126,6 +126,11 @@ export class OverlayPlan {
     return [...this.#balancers.values()].filter(({ networkId }) => selection.has(networkId));
   }
 
+  /** True if the service has a task on this network that is starting or stopping. */
+  isConverging(service: Pick<Balancer, "networkId" | "serviceId">): boolean {
+    return this.#endpointsOf(serviceKey(service)).some(({ serving }) => !serving);
+  }
+
   meshServices(): readonly MeshService[] {
     return [...this.#mesh.values()];
   }

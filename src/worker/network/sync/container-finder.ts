@@ -46,6 +46,10 @@ export class ContainerFinder {
     return this.#foundAll;
   }
 
+  get hasResults(): boolean {
+    return this.#results.length > 0;
+  }
+
   refreshAll(): void {
     this.#needsList = true;
     this.#condition.changed();

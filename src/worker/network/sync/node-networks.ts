@@ -17,6 +17,8 @@ import type { DnsClient } from "../dns/name-server.ts";
 import type { NodeNetworksDeps } from "./node-networks-deps.ts";
 import { PendingChanges } from "./pending-changes.ts";
 import { Repairs } from "./repairs.ts";
+import { BalancerBatch } from "./balancer-batch.ts";
+import { RESYNC_INTERVAL_MS, Resync } from "./resync.ts";
 import { RulesSync } from "./rules-sync.ts";
 import { SubnetGuard } from "./subnet-guard.ts";
 import { Condition } from "../../../system/async/condition.ts";
@@ -40,8 +42,6 @@ export interface AppliedState {
 /** Undefined stands for an unknown name. */
 type Addresses = readonly string[] | undefined;
 
-/** Interval of the full check that repairs changes made by other programs. */
-const RESYNC_INTERVAL_MS = 15_000;
 const RETRY_MS = 1_000;
 /** `accept` applies backpressure once this many changes are queued. */
 const MAX_QUEUED = 256;
@@ -58,6 +58,8 @@ export class NodeNetworks {
   readonly #plan: OverlayPlan;
   readonly #repairs: Repairs;
   readonly #rules: RulesSync;
+  readonly #balancers: BalancerBatch;
+  readonly #resync: Resync;
   readonly #mesh: MeshSync;
   readonly #dns: DnsSync;
   readonly #replies: ReplyRouteSync;
@@ -80,7 +82,6 @@ export class NodeNetworks {
   #served = new Set<string>();
   #hasPlan = false;
   #isUnsupported = false;
-  #resyncAtMs = 0;
   #managers: () => readonly string[] = () => [];
   readonly #pendingNames = new PendingNames();
   /** Undefined until the first version is applied. */
@@ -95,6 +96,7 @@ export class NodeNetworks {
     this.#wireGuard = new WireGuardSync({ ...syncDeps, entropy, log: this.#log, nodeId });
     this.#plan = new OverlayPlan(nodeId);
     this.#rules = new RulesSync(kernel, this.#repairs);
+    this.#balancers = new BalancerBatch(this.#plan, this.#rules, clock);
     this.#conntrack = new ConntrackCleaner(kernel, this.#log);
     const managers = (): readonly string[] => this.#managers();
     this.#guard = new SubnetGuard({ kernel, engine, log: this.#log, managers });
@@ -120,6 +122,14 @@ export class NodeNetworks {
     this.#resetter = new ConnectionResetter({ ...common, rules });
     this.#replies = new ReplyRouteSync({ ...common, rules, repairs: this.#repairs });
     this.#peers = new PeerMonitor({ ...common, up: this.#links.up, onChange: wake });
+    this.#resync = new Resync(clock, this.#isIdle, [
+      (signal) => this.#links.sync(new PendingChanges(), true, signal),
+      (signal) => this.#links.mtus.apply(rules, signal),
+      (signal) => this.#dns.check(signal),
+      (signal) => this.#mesh.check(this.#meshPlan(), signal),
+      (signal) => this.#replies.apply(true, signal),
+      (signal) => rules.check(this.#balancers.applied, this.#isIdle, signal),
+    ]);
   }
 
   get names(): OverlayNames {
@@ -293,10 +303,11 @@ export class NodeNetworks {
       let delayMs = RETRY_MS;
       try {
         const complete = await this.#pass(signal);
-        if (complete) delayMs = this.#untilResyncMs();
+        const resyncInMs = this.#hasPlan ? this.#resync.dueInMs : RESYNC_INTERVAL_MS;
+        delayMs = Math.min(complete ? resyncInMs : RETRY_MS, this.#balancers.pauseMs ?? Infinity);
       } catch (error) {
         if (signal.aborted) return;
-        this.#resyncAtMs = 0;
+        this.#resync.restart();
         this.#log.warn("network sync failed, retrying", {
           retryInMs: delayMs,
           reason: messageOf(error),
@@ -305,12 +316,6 @@ export class NodeNetworks {
       this.#condition.changed();
       await this.#wake.wait(signal, { clock, ms: delayMs });
     }
-  }
-
-  /** Incremental passes do not postpone the next resync. */
-  #untilResyncMs(): number {
-    if (!this.#hasPlan) return RESYNC_INTERVAL_MS;
-    return Math.max(1, this.#resyncAtMs - this.#deps.clock.monotonicMs());
   }
 
   /** Applies received changes, then resyncs if due. Returns false if a retry is needed. */
@@ -326,7 +331,7 @@ export class NodeNetworks {
     this.#peers.invalidate();
     await this.#ports.apply(this.#meshPlan(), pending.mesh, signal);
     await this.#links.mtus.apply(this.#rules, signal);
-    await this.#rules.apply(this.#plan, pending.balancers, signal);
+    await this.#balancers.apply(pending.balancers, signal);
     await this.#replies.apply(false, signal);
     this.#pending = new PendingChanges();
     const unserved = await this.#dns.serve([...this.#links.up.values()], signal);
@@ -339,26 +344,16 @@ export class NodeNetworks {
     // The rules no longer route to removed tasks, so existing flows can be rebalanced.
     this.#conntrack.schedule(pending, (networkId) => this.#rules.containersOn(networkId));
     if (this.#finder.foundAll) this.#resetter.flush();
-    await this.#resync(signal);
+    if (this.#isIdle()) await this.#mesh.recordFingerprint(signal);
+    // During a deployment, the next batch would make the fingerprints obsolete.
+    if (this.#balancers.pauseMs === undefined)
+      await this.#rules.recordFingerprints(this.#isIdle, signal);
+    await this.#resync.runIfDue(signal);
     // Subnet conflicts need no fast retry. The next resync detects changed addresses.
     return Object.keys(this.#applied?.failed ?? {}).every((id) => this.#guard.isBlocked(id));
   }
 
-  /** Stops early when a change arrives, so that it does not delay the removal of dead backends. */
-  async #resync(signal: AbortSignal): Promise<void> {
-    const { clock } = this.#deps;
-    const isIdle = (): boolean => this.#queue.length === 0;
-    if (isIdle()) await this.#mesh.recordFingerprint(signal);
-    await this.#rules.recordFingerprints(isIdle, signal);
-    if (clock.monotonicMs() < this.#resyncAtMs || !isIdle()) return;
-    await this.#links.sync(new PendingChanges(), true, signal);
-    await this.#links.mtus.apply(this.#rules, signal);
-    await this.#dns.check(signal);
-    if (isIdle()) await this.#mesh.check(this.#meshPlan(), signal);
-    if (isIdle()) await this.#replies.apply(true, signal);
-    if (!(await this.#rules.check(this.#plan, isIdle, signal))) return;
-    this.#resyncAtMs = clock.monotonicMs() + RESYNC_INTERVAL_MS;
-  }
+  readonly #isIdle = (): boolean => this.#queue.length === 0 && !this.#finder.hasResults;
 
   #meshPlan(): MeshPlan {
     const plan = this.#guard.meshOf(this.#plan);

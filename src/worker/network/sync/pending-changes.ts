@@ -15,8 +15,8 @@ export class PendingChanges {
     this.#meshPeers ||= meshPeers === true;
     this.#wireGuard ||= wireGuard;
     for (const { key } of networks) this.networks.add(key);
-    for (const each of balancers) merge(this.#balancers, each);
-    for (const each of mesh) merge(this.#mesh, each);
+    for (const each of balancers) mergeDifference(this.#balancers, each);
+    for (const each of mesh) mergeDifference(this.#mesh, each);
     for (const entry of entries.removed)
       this.#entries.set(entryKey(entry), { entry, wanted: false });
     for (const entry of entries.put) this.#entries.set(entryKey(entry), { entry, wanted: true });
@@ -50,7 +50,7 @@ export class PendingChanges {
   }
 }
 
-function merge<T>(
+export function mergeDifference<T>(
   changes: Map<string, Difference<T>>,
   { key, before, after }: Difference<T>,
 ): void {

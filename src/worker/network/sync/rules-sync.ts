@@ -12,6 +12,8 @@ import type { OverlayPlan, PlanChange } from "../../overlay/overlay-plan.ts";
 import type { Kernel } from "../kernel/kernel.ts";
 import type { Repairs } from "./repairs.ts";
 
+export type RulesPlan = Pick<OverlayPlan, "balancers" | "meshNetwork">;
+
 interface ContainerRules {
   container: AttachedContainer;
   /** True if the container's rules match the latest plan. */
@@ -92,7 +94,7 @@ export class RulesSync {
    * rules.
    */
   async apply(
-    plan: OverlayPlan,
+    plan: RulesPlan,
     changes: PlanChange["balancers"],
     signal: AbortSignal,
   ): Promise<void> {
@@ -117,7 +119,7 @@ export class RulesSync {
    * it; the next call resumes the round.
    */
   async check(
-    plan: OverlayPlan,
+    plan: RulesPlan,
     shouldContinue: () => boolean,
     signal: AbortSignal,
   ): Promise<boolean> {
@@ -126,10 +128,12 @@ export class RulesSync {
       if (!shouldContinue()) return false;
       rules.checkedRound = this.#round;
       const now = await this.#fingerprint(rules, signal);
+      rules.fingerprint ??= now;
       if (now === rules.fingerprint && now !== undefined) continue;
-      if (rules.fingerprint !== undefined) this.#repairs.add("containers");
       rules.isApplied = false;
       await this.#update(rules, plan, [], signal);
+      if (!this.isApplied(rules.container.containerId)) continue;
+      this.#repairs.add("containers");
       rules.fingerprint = await this.#fingerprint(rules, signal);
     }
     this.#round++;
@@ -185,7 +189,7 @@ export class RulesSync {
 
   async #update(
     rules: ContainerRules,
-    plan: OverlayPlan,
+    plan: RulesPlan,
     changes: PlanChange["balancers"],
     signal: AbortSignal,
   ): Promise<void> {
