@@ -40,12 +40,9 @@ export interface LogFields {
   readonly option?: string | undefined;
   readonly reason?: string | undefined;
   readonly hint?: string | undefined;
-  /** Text from a library or from Node.js. */
-  readonly detail?: string | undefined;
   readonly reconciler?: string | undefined;
   /** Key in a reconciler's queue. The name `key` is redacted. */
   readonly workKey?: string | undefined;
-  readonly membershipChange?: string | undefined;
   /** The part that stalled: the event loop or the disk. */
   readonly source?: string | undefined;
   readonly engine?: string | undefined;

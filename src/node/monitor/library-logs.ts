@@ -9,7 +9,7 @@ import type { Log } from "../../system/log.ts";
  */
 export function captureLibraryLogs(log: Log): void {
   const report = (...parts: readonly unknown[]): void =>
-    log.warn("gRPC library", { detail: format(...parts) });
+    log.warn("gRPC library", { reason: format(...parts) });
   grpc.setLogger({ error: report, info: report, debug: report });
   logProcessWarnings(log);
 }

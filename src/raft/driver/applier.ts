@@ -141,7 +141,7 @@ export class Applier {
     log.info("membership changed", {
       index,
       peer: "kind" in change ? String(change.raftId) : undefined,
-      membershipChange: "kind" in change ? change.kind : change.transition,
+      reason: "kind" in change ? change.kind : change.transition,
       address: members[0]?.addr,
     });
   }

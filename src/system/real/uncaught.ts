@@ -13,5 +13,5 @@ export function exitOnUncaught(log: Log): void {
 /** Redirects Node.js warnings from the console to the log. */
 export function logProcessWarnings(log: Log): void {
   process.removeAllListeners("warning");
-  process.on("warning", ({ message }) => log.warn("Node.js warning", { detail: message }));
+  process.on("warning", ({ message }) => log.warn("Node.js warning", { reason: message }));
 }

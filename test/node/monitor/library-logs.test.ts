@@ -8,7 +8,7 @@ test.serial("captureLibraryLogs: warnings of Node.js and grpc-js go to the log",
   const written: (string | undefined)[] = [];
   const log: Log = {
     ...SILENT_LOG,
-    warn: (message: string, fields?: LogFields) => written.push(`${message}: ${fields?.detail}`),
+    warn: (message: string, fields?: LogFields) => written.push(`${message}: ${fields?.reason}`),
   };
   captureLibraryLogs(log);
 

@@ -134,7 +134,7 @@ export class NodeSim {
   }
 
   #onLine({ source, message, fields }: LogLine): void {
-    if (message === "membership changed" && fields.membershipChange === "remove")
+    if (message === "membership changed" && fields.reason === "remove")
       this.#removed.add(String(fields.peer));
     if (this.#armed.length === 0 || !TRANSITIONS.has(message) || chance(this.#prng, 0.5)) return;
     const host = this.cluster.hosts.find(({ name }) => source.startsWith(`${name}#`));
