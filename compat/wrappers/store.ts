@@ -1,9 +1,10 @@
-/** The store's writes are generic, so their stored objects are completed by kind. */
+/** Completes the stored objects that the build cannot recognize by the type of a parameter. */
 import type { Batch } from "../../src/manager/store/batch.ts";
 import type { ObjectKind } from "../../src/manager/store/store.ts";
 import type { Transaction } from "../../src/manager/store/transaction.ts";
+import type { PassageAcceptor } from "../../src/worker/agent/passages.ts";
 import { complete } from "../model/stored-objects.ts";
-import { mapArguments } from "../wrap.ts";
+import { mapArguments, withMembers } from "../wrap.ts";
 
 export function wrapWrite(current: Transaction["create"]): Transaction["create"] {
   return mapArguments(current, (kind, object, ...rest) => [kind, ofKind(kind, object), ...rest]);
@@ -13,6 +14,17 @@ export function wrapPerform(current: Batch["perform"]): Batch["perform"] {
   return mapArguments(current, (action) => {
     const object = ofKind(action.kind, action.object);
     return [object === action.object ? action : ({ ...action, object } as typeof action)];
+  });
+}
+
+export function wrapPassageAcceptor(current: typeof PassageAcceptor): typeof PassageAcceptor {
+  return mapArguments(current, (deps) => {
+    const tasks = {
+      get tasks() {
+        return complete("Task", deps.tasks.tasks);
+      },
+    };
+    return [withMembers(deps, { tasks })];
   });
 }
 

@@ -2,6 +2,7 @@ import test from "ava";
 import { complete } from "../../compat/model/stored-objects.ts";
 import * as model from "../../src/model/generated/types.ts";
 import { displayName } from "../../src/model/node/node-name.ts";
+import { ECHO, PassageScene } from "../manager/passages/scene.ts";
 import { testStore } from "../manager/support/test-store.ts";
 import { ALL, createScheduler, NOW } from "../scheduler/support.ts";
 import { REQUIRED_FIELDS } from "../../tools/protos/names.ts";
@@ -51,4 +52,13 @@ test("compat: the store accepts a task without spec, meta and status", async (t)
     store.view((tx) => tx.tasks.get("t1")),
     { slot: 2, status: { state: model.TaskState.NEW } },
   );
+});
+
+test.serial("compat: a node refuses a passage to a task without a status", async (t) => {
+  const scene = new PassageScene();
+  await scene.putNode("n1");
+  const task = await scene.putTask("t1", "n1", 1);
+  callMethod(scene, "agent", "n1", [{ ...task, status: undefined }], ECHO);
+  await scene.sim.advance(100);
+  await t.throwsAsync(scene.open({ taskId: "t1" }), { message: /does not belong to a task/ });
 });
