@@ -1,5 +1,4 @@
 import test from "ava";
-import type { StreamWake } from "../../compat/system/stream-wake.ts";
 import { wrapSyncNetwork } from "../../compat/wrappers/kernel.ts";
 import { invalidSession, Session } from "../../src/manager/dispatcher/session.ts";
 import { Listener } from "../../src/manager/logbroker/listener.ts";
@@ -26,21 +25,21 @@ test("compat: the store's portKey has the protocol's number and matches the inde
 
 test("compat: the end of a session ends the wake of its feeds", async (t) => {
   const session = new Session("s1", "n1");
-  const wake = session.openTaskFeed().wake as StreamWake;
+  const { wake } = session.openTaskFeed();
   const waiting = wake.wait();
-  t.false(wake.hasEnded);
+  t.false(Reflect.get(wake, "hasEnded"));
 
   session.end(invalidSession());
 
   await waiting;
-  t.true(wake.hasEnded);
-  t.throws(() => wake.throwIfEnded(), { message: "session invalid" });
+  t.true(Reflect.get(wake, "hasEnded"));
+  t.throws(() => callMethod(wake, "throwIfEnded"), { message: "session invalid" });
 });
 
 test("compat: wake.end ends the messages of a log listener", async (t) => {
   const listener = new Listener();
   const next = listener.messages(NEVER).next();
-  (listener.wake as StreamWake).end();
+  callMethod(listener.wake, "end");
   t.like(await next, { done: true });
 });
 

@@ -310,7 +310,7 @@ export class SimKernel extends UnmodelledKernel implements Kernel {
 }
 
 export class SimEngineNetworks implements EngineNetworks {
-  readonly localNames = { resolve: async () => undefined };
+  readonly localNames = { resolve: async (): Promise<undefined> => undefined };
   readonly disconnectAll = async (): Promise<void> => undefined;
   readonly #host: SimHostNetworks;
   readonly #process: SimProcess;
