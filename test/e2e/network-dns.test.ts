@@ -76,9 +76,12 @@ class Service {
     ).slice(1);
   }
 
+  inNetwork(...command: readonly string[]): Promise<string> {
+    return run(["nsenter", "--target", this.pid, "--net", ...command]);
+  }
+
   lookup(names: string, server = "127.0.0.11"): Promise<string> {
-    const inside = ["nsenter", "--target", this.pid, "--net"];
-    return run([...inside, process.execPath, "-e", LOOKUP, server, ...names.split(" ")]);
+    return this.inNetwork(process.execPath, "-e", LOOKUP, server, ...names.split(" "));
   }
 
   async untilResolved(name: string, expected: string): Promise<void> {
@@ -143,12 +146,39 @@ rigTest(
       await client.untilResolved("oversized.test", Array(100).fill(ANSWERS.resolver).join());
     await app.untilResolved("far-1", await far.endpoint("back"));
     await far.untilResolved(app.container.slice(0, 12), await app.endpoint("back"));
+    await checkBypass(t, { app, far, server });
     await checkOwnNameservers(t, cluster, server);
     await checkInternal(t, cluster, { app, server }, queries);
     await checkSharedNames(t, cluster);
     await checkPort53(t, cluster, [app, far]);
   },
 );
+
+async function checkBypass(
+  t: ExecutionContext,
+  { app, far, server }: Readonly<Record<"app" | "far" | "server", Service>>,
+): Promise<void> {
+  const address = await far.endpoint("back");
+  // Only the engine has this name, because the container has another hostname.
+  await server.untilResolved(far.container.slice(0, 12), address);
+  for (const client of [app, server]) {
+    await client.daemon.host.pauseEngine();
+    const answer = await client.lookup("tasks.far");
+    await client.daemon.host.resumeEngine();
+    t.is(answer, address);
+  }
+  t.is(await app.inNetwork("cat", "/proc/sys/net/ipv4/conf/all/route_localnet"), "0");
+
+  // Without the rule, the engine forwards the queries.
+  await far.inNetwork("nft", "flush", "chain", "inet", "skein", "output");
+  t.is(await far.lookup("tasks.far"), address);
+
+  const { host } = app.daemon;
+  await host.docker("network", "create", "local");
+  await host.docker("network", "connect", "--alias", "nearby", "local", app.container);
+  await app.untilResolved("nearby", await app.endpoint("local"));
+  await host.docker("network", "disconnect", "local", app.container);
+}
 
 async function checkOwnNameservers(
   t: ExecutionContext,
@@ -180,6 +210,9 @@ async function checkOwnNameservers(
   });
   const ports = await client.lookup(Array(20).fill("port.test").join(" "));
   t.true(new Set(ports.split("\n")).size > 15, `source ports vary: ${ports}`);
+  const cached = await client.lookup("cached.test cached.test");
+  t.regex(cached, /^(0\.0\.\d+\.\d+)\n\1$/);
+  t.regex(await client.daemon.read<string>("/metrics"), /_cache_lookups_total{result="hit"} [1-9]/);
 
   // The first nameserver forwards this name back to the container's resolver.
   await self.untilResolved("loop.test", ANSWERS.task);

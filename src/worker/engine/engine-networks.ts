@@ -1,4 +1,5 @@
 import type { RequestedNetwork } from "../../model/labels/requested-networks.ts";
+import type { ResolverBypass } from "../overlay/dns/resolver-bypass.ts";
 import type { ContainerEndpoints } from "./standalone/container-endpoints.ts";
 
 /** The engine's bridge network for one overlay. */
@@ -28,11 +29,15 @@ export interface AttachedContainer {
   readonly localNetworks?: readonly string[];
   /** This node's DNS server. Set for standalone containers, whose engine resolver does not forward to it. */
   readonly resolver?: string | undefined;
+  /** Set for tasks that are only on overlays. The engine resolves the names on other networks. */
+  readonly bypass?: ResolverBypass | undefined;
   /** Names from `--link`. */
   readonly links?: readonly { readonly name: string; readonly alias: string }[];
   readonly places: readonly {
     readonly networkId: string;
     readonly addresses: readonly string[];
+    /** Names that the engine's resolver has for the container on this network. */
+    readonly names?: readonly string[];
     /** MAC address that the engine assigned instead of the requested one. */
     readonly randomMac?: string;
   }[];

@@ -5,6 +5,7 @@ import { createServer } from "node:net";
 // A DNS server on UDP and TCP port 53 that answers A queries under `.test`. The first label selects the answer:
 // - `source`: the client's address.
 // - `port`: 0.0.X.Y, where X.Y is the client's port.
+// - `cached`: the same with a TTL of 255 s. All other records have a TTL of 0.
 // - `large`: over UDP a truncated response, so that the client retries over TCP.
 // - `oversized`: 100 records, whatever the client's limit.
 // - `loop`, if LOOP is set: forwards the query to the container's resolver.
@@ -19,7 +20,8 @@ function respond(query: Buffer, answer: string, isTruncated = false, copies = 1)
   const hasRecord = address.length === 4 && question.at(-3) === 1 && !isTruncated;
   const flags = [isTruncated ? 0x83 : 0x81, 0x80 | (address.length === 4 ? 0 : Number(answer))];
   const header = [...query.subarray(0, 2), ...flags, 0, 1, 0, hasRecord ? copies : 0, 0, 0, 0, 0];
-  const record = hasRecord ? [0xc0, 12, 0, 1, 0, 1, 0, 0, 0, 0, 0, 4, ...address] : [];
+  const ttl = question.includes("cached") ? 255 : 0;
+  const record = hasRecord ? [0xc0, 12, 0, 1, 0, 1, 0, 0, 0, ttl, 0, 4, ...address] : [];
   return Buffer.from([...header, ...question, ...Array<number[]>(copies).fill(record).flat()]);
 }
 
@@ -31,7 +33,8 @@ async function resolve(query: Buffer, address = "", port?: number): Promise<Buff
   if (!ANSWER.includes(".")) return respond(query, ANSWER);
   if (label === "source") return respond(query, address);
   if (label === "oversized") return respond(query, ANSWER, false, 100);
-  if (label === "port" && port) return respond(query, `0.0.${port >> 8}.${port & 0xff}`);
+  if (["port", "cached"].includes(label) && port)
+    return respond(query, `0.0.${port >> 8}.${port & 0xff}`);
   if (label !== "loop" || !process.env["LOOP"])
     return respond(query, ANSWER, label === "large" && port !== undefined);
   const resolver = new Resolver({ timeout: 30_000, tries: 1 });

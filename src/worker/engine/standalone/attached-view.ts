@@ -2,6 +2,7 @@ import { STACK_LABEL } from "../../../model/labels/stack-labels.ts";
 import { LABELS } from "../../../model/labels/table.ts";
 import { bareAddress, hardwareAddress, isIpv6 } from "../../overlay/addresses.ts";
 import { ENGINE_RESOLVER } from "../../overlay/dns/dns-redirect.ts";
+import { planBypass, type ResolverBypass } from "../../overlay/dns/resolver-bypass.ts";
 import type { AttachedContainer } from "../engine-networks.ts";
 import type { JsonView } from "../json-view.ts";
 
@@ -15,13 +16,15 @@ export function attachedOf(
     json
       .at("NetworkSettings", "Networks")
       .entries()
-      .map(([, each]) => [each.at("NetworkID").text(), each]),
+      .map(([network, endpoint]) => [endpoint.at("NetworkID").text(), { network, endpoint }]),
   );
   const places = [...ids].flatMap(([networkId, engineId]) => {
-    const endpoint = byEngineId.get(engineId);
-    if (!endpoint) return [];
+    const found = byEngineId.get(engineId);
+    if (!found) return [];
+    const { network, endpoint } = found;
     const addresses = [endpoint.at("IPAddress").text(), endpoint.at("GlobalIPv6Address").text()];
-    const place = { networkId, addresses: addresses.filter((each) => each !== "") };
+    const names = engineNames(json, network);
+    const place = { networkId, addresses: addresses.filter((each) => each !== ""), names };
     const mac = endpoint.at("MacAddress").text();
     const isExpected = mac === "" || mac === hardwareAddress(place.addresses);
     return [isExpected ? place : { ...place, randomMac: mac }];
@@ -37,8 +40,28 @@ export function attachedOf(
     nameservers,
     ...(stack !== "" && { stack }),
   };
-  if (json.at("Config", "Labels", LABELS.owner.key).exists) return container;
+  if (json.at("Config", "Labels", LABELS.owner.key).exists)
+    return { ...container, bypass: places.length === byEngineId.size ? bypassOf(json) : undefined };
   return { ...container, ...standaloneDns(json, new Set(ids.values())) };
+}
+
+/** Returns the names that the engine's resolver has for a container on one network. */
+export function engineNames(json: JsonView, network: string): readonly string[] {
+  const endpoint = json.at("NetworkSettings", "Networks", network);
+  const aliases = ["Aliases", "DNSNames"].flatMap((field) => endpoint.at(field).items());
+  const names = [json.at("Name").text().slice(1), ...aliases.map((each) => each.text())]
+    .flatMap((name) => [name, `${name}.${network}`])
+    .map((name) => name.toLowerCase());
+  return [...new Set(names)];
+}
+
+function bypassOf(json: JsonView): ResolverBypass | undefined {
+  const [nameserver] = json.at("HostConfig", "Dns").items();
+  const addresses = json
+    .at("NetworkSettings", "Networks")
+    .entries()
+    .map(([, each]) => `${each.at("IPAddress").text()}/${each.at("IPPrefixLen").number()}`);
+  return nameserver && planBypass(nameserver.text(), addresses);
 }
 
 function standaloneDns(

@@ -1,4 +1,5 @@
 import type { DockerHttp } from "../docker/docker-http.ts";
+import { engineNames } from "./attached-view.ts";
 import { findContainer } from "./docker-endpoints.ts";
 
 type AddressesByName = ReadonlyMap<string, readonly string[]>;
@@ -44,11 +45,7 @@ export class LocalNames {
       const addresses = ["IPAddress", "GlobalIPv6Address"].flatMap(
         (field) => endpoint.at(field).text() || [],
       );
-      const aliases = ["Aliases", "DNSNames"].flatMap((field) => endpoint.at(field).items());
-      const names = [container.at("Name").text().slice(1), ...aliases.map((each) => each.text())]
-        .flatMap((name) => [name, `${name}.${network}`])
-        .map((name) => name.toLowerCase());
-      for (const name of new Set(names))
+      for (const name of engineNames(container, network))
         found.set(name, [...(found.get(name) ?? []), ...addresses]);
     }
     return found;

@@ -98,17 +98,18 @@ export class ContainerWaits {
     };
   }
 
-  /** Resolves links, names on local networks, and names of tasks that have only just started. */
+  /** Resolves links, names that the bypassed engine has, and names of tasks that have only just started. */
   async resolveFor(
-    { places, links, stack, localNetworks = [] }: AttachedContainer,
+    { places, links, stack, bypass, localNetworks = [] }: AttachedContainer,
     query: string,
     signal: AbortSignal,
   ): Promise<readonly string[] | undefined> {
-    const { names, engine } = this.#deps;
+    const { names, engine, rules } = this.#deps;
     const alias = query.toLowerCase();
     const name = links?.find((each) => each.alias === alias)?.name ?? alias;
     const networkIds = names.inSearchOrder(places.map(({ networkId }) => networkId));
     const find = (): readonly string[] | undefined =>
+      (bypass && rules.localAddresses(networkIds, name)) ??
       names.find(networkIds, name, stack)?.addresses;
     // A task may look up its own service before the managers know that it runs.
     await this.briefly(() => find()?.length !== 0, signal, this.#lastStartMs);

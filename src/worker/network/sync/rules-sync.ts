@@ -1,4 +1,5 @@
 import { errorCodeOf, messageOf } from "../../../base/errors.ts";
+import { MultiMap } from "../../../base/object/multi-map.ts";
 import { makeNetworkFinding, type NetworkFinding } from "../../../model/generated/types.ts";
 import type { AttachedContainer } from "../../engine/engine-networks.ts";
 import { hardwareAddress } from "../../overlay/addresses.ts";
@@ -8,6 +9,7 @@ import {
   balancersScript,
   containerScript,
 } from "../../overlay/container-rules.ts";
+import { bypassRoute, bypassRule } from "../../overlay/dns/resolver-bypass.ts";
 import type { OverlayPlan, PlanChange } from "../../overlay/overlay-plan.ts";
 import type { Kernel } from "../kernel/kernel.ts";
 import type { Repairs } from "./repairs.ts";
@@ -33,6 +35,8 @@ export class RulesSync {
   readonly #repairs: Repairs;
   readonly #byContainer = new Map<string, ContainerRules>();
   readonly #byAddress = new Map<string, ContainerRules>();
+  /** Addresses by network id and the engine's name for a container. */
+  readonly #byName = new MultiMap();
   /** Pids of standalone containers that have left their last overlay, or exited. */
   readonly #detached: number[] = [];
   #round = 0;
@@ -68,6 +72,12 @@ export class RulesSync {
   containerAt(networkId: string, address: string): AttachedContainer | undefined {
     const rules = this.#byAddress.get(`${networkId} ${address}`);
     return rules?.isApplied === true ? rules.container : undefined;
+  }
+
+  /** Resolves a name as the engine would: to local containers, whether they serve or not. */
+  localAddresses(networkIds: readonly string[], name: string): readonly string[] | undefined {
+    const key = networkIds.map((id) => `${id} ${name}`).find((each) => this.#byName.has(each));
+    return key === undefined ? undefined : [...this.#byName.get(key)];
   }
 
   /** False also for a container that has exited or is on no overlay. */
@@ -203,11 +213,18 @@ export class RulesSync {
         await this.#kernel.runRules(namespace, balancersScript(before, after), signal);
       } else {
         await this.#restoreMacs(rules.container, signal);
-        const { resolver, places } = rules.container;
+        const { resolver, bypass, places } = rules.container;
         if (resolver !== undefined)
           await this.#kernel.redirectResolver(namespace, resolver, signal);
         const balancers = plan.balancers(networksOf(rules.container));
-        await this.#kernel.runRules(namespace, containerScript(balancers), signal);
+        const script = containerScript(balancers).concat(bypass ? bypassRule(bypass) : []);
+        await this.#kernel.runRules(namespace, script, signal);
+        if (bypass) {
+          // After a failure, the engine's resolver forwards the queries.
+          await this.#kernel
+            .addRoutes(namespace, 4, [bypassRoute(bypass)], signal)
+            .catch(() => signal.throwIfAborted());
+        }
         const onMesh = places.find(({ networkId }) => networkId === plan.meshNetwork?.id);
         if (onMesh) await this.#kernel.enableHairpin(namespace, onMesh.addresses, signal);
       }
@@ -250,6 +267,7 @@ export class RulesSync {
   #add(rules: ContainerRules): void {
     this.#byContainer.set(rules.container.containerId, rules);
     for (const key of addressKeys(rules.container)) this.#byAddress.set(key, rules);
+    for (const [key, address] of nameEntries(rules.container)) this.#byName.add(key, address);
   }
 
   #remove(rules: ContainerRules): void {
@@ -257,6 +275,7 @@ export class RulesSync {
     for (const key of addressKeys(rules.container)) {
       if (this.#byAddress.get(key) === rules) this.#byAddress.delete(key);
     }
+    for (const [key, address] of nameEntries(rules.container)) this.#byName.delete(key, address);
   }
 }
 
@@ -270,9 +289,16 @@ function addressKeys({ places }: AttachedContainer): readonly string[] {
   );
 }
 
+function nameEntries({ places }: AttachedContainer): readonly (readonly [string, string])[] {
+  return places.flatMap(({ networkId, addresses, names = [] }) =>
+    names.flatMap((name) => addresses.map((each) => [`${networkId} ${name}`, each] as const)),
+  );
+}
+
 function sameContainer(left: AttachedContainer, right: AttachedContainer): boolean {
   const keys = (container: AttachedContainer): string =>
     [...addressKeys(container), ...container.places.map(({ randomMac = "" }) => randomMac)]
+      .concat(nameEntries(container).flat(), container.bypass?.gateway ?? [])
       .toSorted()
       .join();
   return left.pid === right.pid && keys(left) === keys(right);

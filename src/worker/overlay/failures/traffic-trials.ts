@@ -60,7 +60,7 @@ export function lookupTrial(plan: OverlayPlan, network: NetworkPlan, source: Sou
   // Without a name, as on the ingress network, any response of the DNS server counts.
   const name = names.find((each) => addressOf(each) !== undefined);
   const query = name === undefined ? STATUS_QUERY : addressQuery(name, addressOf(name) ?? "");
-  // A task's queries pass through the engine's resolver; a standalone container's do not.
+  // A task's resolv.conf names the engine's resolver; a standalone container's does not.
   const isDirect = name === undefined || source.endpoint.serviceId === "";
   const address = isDirect ? firstAddress(network.gateways) : ENGINE_RESOLVER;
   const protocols = ["udp", "tcp"] as const;
