@@ -6,7 +6,7 @@ import { Prng } from "../../../base/prng.ts";
 import type { Clock } from "../../../system/clock.ts";
 import type { Log } from "../../../system/log.ts";
 import { isIpv6 } from "../../overlay/addresses.ts";
-import { addressRecords } from "../../overlay/dns/dns-answers.ts";
+import { addressRecords, isOverlayPointer } from "../../overlay/dns/dns-answers.ts";
 import {
   ResponseCode,
   answerLimit,
@@ -298,6 +298,8 @@ export class NameServer {
       if (records) return writeAnswer(query, ResponseCode.OK, records, limit);
     }
     if (prepared) return prepared.respond(query, limit);
+    if (isOverlayPointer(this.#deps.names(), client.networkIds, query))
+      return writeAnswer(query, ResponseCode.UNKNOWN, [], limit);
     // The host's nameservers would be a way out of an internal network.
     if (client.isInternal === true && client.nameservers.length === 0)
       return writeAnswer(query, ResponseCode.FAILED, [], limit);

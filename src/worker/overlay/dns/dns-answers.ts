@@ -1,4 +1,4 @@
-import { formatIp, parseIpAddress } from "../../../model/ip-address.ts";
+import { containsIp, formatIp, parseIpAddress, parseIpSubnet } from "../../../model/ip-address.ts";
 import { bareAddress, isIpv6 } from "../addresses.ts";
 import { RecordType, type DnsRecord, type Query } from "./dns-message.ts";
 import type { NameResolution, OverlayNames } from "./overlay-names.ts";
@@ -34,6 +34,20 @@ export function addressRecords(
     return isIpv6(address) ? type === RecordType.AAAA : type === RecordType.A;
   });
   return rotated(addresses, rotation).map((address) => ({ type: "address", name, address }));
+}
+
+/** True for a PTR query of an address on the client's networks, which no other nameserver knows. */
+export function isOverlayPointer(
+  names: OverlayNames,
+  networkIds: readonly string[],
+  { name, type }: Pick<Query, "name" | "type">,
+): boolean {
+  const address = type === RecordType.PTR ? parseIpAddress(reversedAddress(name) ?? "") : undefined;
+  if (address === undefined) return false;
+  return networkIds
+    .flatMap((id) => names.subnetsOf(id))
+    .flatMap((each) => parseIpSubnet(each) ?? [])
+    .some((subnet) => containsIp(subnet, address));
 }
 
 function pointers(

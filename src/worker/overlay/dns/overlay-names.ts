@@ -101,6 +101,10 @@ export class OverlayNames {
     return this.#tables?.networks.get(networkId)?.internal ?? true;
   }
 
+  subnetsOf(networkId: string): readonly string[] {
+    return this.#tables?.networks.get(networkId)?.subnets ?? [];
+  }
+
   isServing(taskId: string): boolean {
     return [...this.#tasks.get(taskId)].some((key) => this.#tables?.endpoints.get(key)?.serving);
   }

@@ -64,8 +64,8 @@ async function start(t: ExecutionContext) {
   t.teardown(() => server.close());
   await server.serve([...plan.networks.values()]);
   const socket = await bind(t, 0, "127.0.0.1");
-  const ask = async (name: string, id = 1) => {
-    socket.send(queryFor(name, 1, { id }), port);
+  const ask = async (name: string, id = 1, type = 1) => {
+    socket.send(queryFor(name, type, { id }), port);
     const [answer] = (await once(socket, "message")) as [Buffer];
     return { ...parseAnswer(answer), label: answer.toString("latin1", 13, 16) };
   };
@@ -121,4 +121,12 @@ test("NameServer: new nameservers of the host and new services override cached a
   t.like(await ask("web"), { addresses: ["192.0.2.2"] });
   addService("web");
   t.like(await ask("web"), { addresses: ["10.0.1.1"] });
+});
+
+test("NameServer: forwards no reverse lookup of an address on the client's overlays", async (t) => {
+  const { state, ask } = await start(t);
+  t.like(await ask("9.0.0.127.in-addr.arpa", 1, 12), { code: 3 });
+  t.is(state.forwarded, 0);
+  await ask("9.0.0.10.in-addr.arpa", 1, 12);
+  t.is(state.forwarded, 1);
 });
