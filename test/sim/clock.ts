@@ -6,6 +6,8 @@ const RESOLUTION_MS = 0.001;
 
 /** A process's virtual clock, with adjustable skew and wall-clock offset. */
 export class SimClock implements Clock {
+  /** Number of timers that have fired. Each would wake a real process. */
+  wakeUps = 0;
   readonly #process: SimProcess;
   #rate = 1;
   /** True time and clock reading at the last rate change. */
@@ -60,6 +62,7 @@ export class SimClock implements Clock {
     const once = (): void => {
       if (done) return;
       done = true;
+      if (ms > 0) this.wakeUps++;
       wake();
     };
     // A skewed clock could round a shorter delay to zero, and a waiting loop would never end.

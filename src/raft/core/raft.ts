@@ -143,6 +143,11 @@ export class Raft {
     this.#role.tickHeartbeat?.();
   }
 
+  /** Number of upcoming ticks that only advance counters, unless there is other input. */
+  get idleTicks(): number {
+    return this.#role.idleTicks ?? 0;
+  }
+
   /** Called after a long stall. A leader then rechecks its quorum. */
   ticksMissed(): void {
     if (this.#role instanceof Leader) this.#role.recheckQuorum();
@@ -387,12 +392,8 @@ export class Raft {
 
   #enter(role: RoleBehaviour): RoleBehaviour {
     this.#role = role;
-    this.#options.trace?.({
-      kind: "role",
-      role: role.role,
-      term: this.#ctx.term,
-      leader: role.leader,
-    });
+    const { term } = this.#ctx;
+    this.#options.trace?.({ kind: "role", role: role.role, term, leader: role.leader });
     return role;
   }
 }

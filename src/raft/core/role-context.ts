@@ -96,6 +96,8 @@ export interface RoleBehaviour {
   /** True on the leader, and on a follower with leader contact within the election timeout. */
   readonly holdsLease: boolean;
   tick(): void;
+  /** See `Raft.idleTicks`. */
+  readonly idleTicks?: number;
   /** Replaces `tick` for the ticks that a raised election timeout skips. */
   tickHeartbeat?(): void;
   /** Handles a message of the current term, other than a vote request. */

@@ -104,6 +104,7 @@ export class Driver {
       { hardState: store.hardState, log: store.takeLog() },
     );
     this.ticker = new Ticker({ clock, log, ...timing, minElectionMs }, (tick) => {
+      if (tick.deferred) return this.#tick(tick);
       this.#pendingTick = tick;
       this.wake();
     });
@@ -266,12 +267,14 @@ export class Driver {
 
   /** First half of a turn: steps the core and sends its requests. */
   #turn(): Ready {
+    this.ticker.catchUp();
     for (const report of this.#reports.splice(0)) report();
     const inbox = this.#inbox.splice(0);
     for (const message of inbox) this.raft.step(message);
     for (const write of this.#completedWrites.splice(0)) this.#finishWrite(write);
     // Tick after stepping, so that queued heartbeats reset the election timer first.
-    this.#tick();
+    if (this.#pendingTick) this.#tick(this.#pendingTick);
+    this.#pendingTick = undefined;
     // While the disk is busy, proposals accumulate to share one message and one sync.
     if (!this.#disk.busy) this.#proposals.appendTo(this.raft, this.#batcher);
     this.reads.flush(this.raft.view().term);
@@ -302,12 +305,11 @@ export class Driver {
     this.reads.confirm(reads);
     this.reads.applied(this.raft.view().appliedIndex);
     this.#afterApply();
+    // Pending proposals need ticks to notice that they were cancelled.
+    this.ticker.defer(this.#proposals.count > 0 || this.#pendingTick ? 0 : this.raft.idleTicks);
   }
 
-  #tick(): void {
-    const tick = this.#pendingTick;
-    this.#pendingTick = undefined;
-    if (!tick) return;
+  #tick(tick: Tick): void {
     this.#proposals.tick();
     if (tick.overslept) this.raft.ticksMissed();
     if (tick.election) this.raft.tick();

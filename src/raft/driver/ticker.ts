@@ -15,12 +15,16 @@ export interface Tick {
   readonly election: boolean;
   /** The timer was late by an election timeout or more. */
   readonly overslept: boolean;
+  /** This tick was due earlier, so it precedes all queued messages. See `Ticker.defer`. */
+  readonly deferred: boolean;
 }
 
 /** Upper bound of the multiplier that stalls cause. */
 const MAX_FACTOR = 8;
 /** The multiplier is halved after this long without a stall. */
 const DECAY_MS = 10_000;
+/** Bounds the work of catching up on deferred ticks. */
+const MAX_DEFERRED_TICKS = 100;
 /** A busy machine stalls all the time. Within this period, only a much longer stall is a warning. */
 const WARNING_INTERVAL_MS = 3_600_000;
 
@@ -34,6 +38,9 @@ export class Ticker {
   readonly #onTick: (tick: Tick) => void;
   #factor = 1;
   #ticks = 0;
+  #nextTickMs = 0;
+  /** Number of ticks, starting with the next one, that have no timer of their own. */
+  #deferredTicks = 0;
   #lastStallMs = 0;
   #lastWarning = { atMs: -Infinity, durationMs: 0 };
   #cancel: () => void = () => undefined;
@@ -55,11 +62,34 @@ export class Ticker {
   }
 
   start(): void {
-    this.#schedule();
+    this.#nextTickMs = this.#options.clock.monotonicMs() + this.#options.tickMs;
+    this.#schedule(0);
   }
 
   stop(): void {
     this.#cancel();
+  }
+
+  /**
+   * Lets the process sleep through the next `count` ticks, which must have no effect but to advance
+   * counters. They are delivered before the following tick, or by `catchUp`.
+   */
+  defer(count: number): void {
+    const ticks = Math.min(count, MAX_DEFERRED_TICKS);
+    // An overdue timer must fire, because it measures the stall.
+    if (ticks === this.#deferredTicks || this.#options.clock.monotonicMs() >= this.#dueMs) return;
+    this.#cancel();
+    this.#schedule(ticks);
+  }
+
+  /** Delivers the deferred ticks whose time has passed. */
+  catchUp(): void {
+    const { clock, tickMs } = this.#options;
+    while (this.#deferredTicks > 0 && this.#nextTickMs <= clock.monotonicMs()) {
+      this.#deferredTicks--;
+      this.#nextTickMs += tickMs;
+      this.#deliver({ overslept: false, deferred: true });
+    }
   }
 
   /** Raises the election timeout if the stall lasted at least half the configured timeout. */
@@ -81,13 +111,19 @@ export class Ticker {
     });
   }
 
-  #schedule(): void {
-    const { clock, tickMs } = this.#options;
-    const dueMs = clock.monotonicMs() + tickMs;
-    this.#cancel = clock.after(tickMs, () => this.#fire(clock.monotonicMs() - dueMs));
+  get #dueMs(): number {
+    return this.#nextTickMs + this.#deferredTicks * this.#options.tickMs;
+  }
+
+  #schedule(deferredTicks: number): void {
+    const { clock } = this.#options;
+    this.#deferredTicks = deferredTicks;
+    const inMs = Math.round(this.#dueMs - clock.monotonicMs());
+    this.#cancel = clock.after(inMs, () => this.#fire(clock.monotonicMs() - this.#dueMs));
   }
 
   #fire(lateMs: number): void {
+    this.catchUp();
     if (lateMs < this.#options.tickMs) {
       this.#tick(false);
       return;
@@ -100,10 +136,14 @@ export class Ticker {
   }
 
   #tick(late: boolean): void {
-    this.#schedule();
+    this.start();
     this.#decayFactor();
+    this.#deliver({ overslept: late, deferred: false });
+  }
+
+  #deliver({ overslept, deferred }: Omit<Tick, "election">): void {
     this.#ticks++;
-    this.#onTick({ election: this.#ticks % this.factor === 0, overslept: late });
+    this.#onTick({ election: this.#ticks % this.factor === 0, overslept, deferred });
   }
 
   #decayFactor(): void {

@@ -107,3 +107,34 @@ test.serial(
     t.deepEqual(logged, [200, 900, 263]);
   },
 );
+
+test.serial("Ticker: deferred ticks share one timer, and none is lost or early", async (t) => {
+  const { sim, process, ticks, ticker } = setup();
+  ticker.defer(3);
+  await sim.advance(120);
+  t.is(ticks.length, 0);
+  ticker.catchUp();
+  t.is(ticks.length, 2);
+  await sim.advance(80);
+  t.deepEqual(
+    ticks.map(({ deferred }) => deferred),
+    [true, true, true, false],
+  );
+  t.is(process.clock.wakeUps, 1);
+});
+
+test.serial("Ticker: deferring after a stall neither hides it nor adds ticks", async (t) => {
+  const { sim, process, ticks, ticker } = setup();
+  ticker.defer(2);
+  process.pause();
+  await sim.advance(3000);
+  ticker.catchUp();
+  ticker.defer(2);
+  process.resume();
+  await sim.advance(10);
+  t.deepEqual(
+    ticks.map(({ overslept }) => overslept),
+    [false, false, true],
+  );
+  t.is(ticker.factor, 8);
+});

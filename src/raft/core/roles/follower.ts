@@ -40,6 +40,12 @@ export class Follower implements RoleBehaviour {
     return this.#leader !== undefined || this.#mayHaveGrantedLease;
   }
 
+  /** Only until the next heartbeat is due: from then on, ticks also measure this member's stalls. */
+  get idleTicks(): number {
+    if (this.#leader === undefined) return 0;
+    return Math.max(0, this.#ctx.options.heartbeatTicks - this.#leaseElapsed);
+  }
+
   /** Drops the lease, so that this member can vote for the next candidate. */
   forgetLeader(): void {
     this.#leader = undefined;

@@ -76,6 +76,14 @@ export class Leader implements RoleBehaviour {
     return this.#transferee;
   }
 
+  get idleTicks(): number {
+    if (this.replicator.followers.size === 0) return Infinity;
+    const { heartbeatTicks, electionTicks } = this.#ctx.options;
+    return (
+      Math.min(heartbeatTicks - this.#heartbeatElapsed, electionTicks - this.#electionElapsed) - 1
+    );
+  }
+
   /** No vote is ever granted in a term that has a leader, so there is nothing to postpone. */
   postponeCampaign(): void {
     assert(false, "A leader granted a vote in its own term");
