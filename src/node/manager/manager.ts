@@ -219,7 +219,6 @@ export class Manager {
     try {
       const [result] = await Promise.all([
         outcome,
-        this.#services.stalls.run(signal),
         followAutolock({ ...this.#deps, files: this.#deps.directory, barrier }, signal),
         guardDowngrades({ ...this.#deps, barrier }, signal),
         this.#runGossip(signal),
@@ -249,6 +248,7 @@ export class Manager {
     this.#deps.onStatusChange?.();
     await runConcurrently(leaderSignal, [
       ...this.#services.leaderLoops(),
+      (signal) => this.#services.stalls.run(signal),
       (signal) =>
         runLeader(
           { ...this.#deps, onAllocator: (each) => (this.#storeMetrics.allocator = each) },
