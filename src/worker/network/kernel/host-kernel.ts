@@ -24,7 +24,7 @@ import { readNameservers } from "../dns/nameservers.ts";
 import { addRoutes, enableHairpin, redirectResolver, replaceMac, setMtu } from "./namespaces.ts";
 import { outputOf, type Run } from "./programs.ts";
 import { HostRules } from "./host-rules.ts";
-import { keepAdvertisedRoutes } from "./router-advertisements.ts";
+import { keepAdvertisedRoutes } from "../links/router-advertisements.ts";
 import type { ProbeTarget } from "../../overlay/failures/probed-peers.ts";
 import { probeFrom } from "../check/namespace-probe.ts";
 import type { ProbeResult, SocketProbe } from "../../overlay/failures/socket-probe.ts";

@@ -3,12 +3,9 @@ import { OperationalError, messageOf } from "../../../base/errors.ts";
 import type { Clock } from "../../../system/clock.ts";
 import { withDeadline } from "../../../system/async/deadline.ts";
 import { startProgram } from "../../engine/start-program.ts";
+import { ShellPool, type ProgramResult } from "./shell-pool.ts";
 
-export interface ProgramResult {
-  readonly code: number;
-  readonly stdout: string;
-  readonly stderr: string;
-}
+export type { ProgramResult };
 
 /** Runs a program to completion, with `input` on stdin. */
 export type Run = (
@@ -20,11 +17,22 @@ export type Run = (
 const TIMEOUT_MS = 10_000;
 /** Fixed, so that finding system tools does not depend on the daemon's environment. */
 export const PATH = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
+const ENVIRONMENT = { PATH, LC_ALL: "C" };
+const SHELLS = new ShellPool(ENVIRONMENT);
 
-/** Runs host programs, killing any that exceeds `TIMEOUT_MS`. */
+/**
+ * Runs host programs, killing any that exceeds `TIMEOUT_MS`. If no shell can run a program, it is
+ * started directly, which reports the exact error.
+ */
 export function realPrograms(clock: Clock): Run {
   return (argv, input, signal) =>
-    withDeadline(clock, TIMEOUT_MS, signal, (deadline) => runProgram(argv, input, deadline));
+    withDeadline(clock, TIMEOUT_MS, signal, async (deadline) => {
+      // A script may start a daemon, such as wireguard-go, which must not be killed with a shell.
+      const isSimple = input === "" && argv[0] !== "sh";
+      const result = isSimple ? await SHELLS.run(argv, deadline) : undefined;
+      deadline.throwIfAborted();
+      return result ?? runProgram(argv, input, deadline);
+    });
 }
 
 /** Returns stdout. Throws if the exit code is not zero. */
@@ -47,7 +55,7 @@ async function runProgram(
 ): Promise<ProgramResult> {
   try {
     const child = await startProgram(program, args, {
-      env: { PATH, LC_ALL: "C" },
+      env: ENVIRONMENT,
       stdio: ["pipe", "pipe", "pipe"],
       signal,
       killSignal: "SIGKILL",

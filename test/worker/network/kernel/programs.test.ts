@@ -1,9 +1,12 @@
 import { execFile } from "node:child_process";
+import { existsSync } from "node:fs";
 import { promisify } from "node:util";
 import test from "ava";
 import { OperationalError } from "../../../../src/base/errors.ts";
 import { realClock } from "../../../../src/system/real/clock.ts";
 import { realPrograms } from "../../../../src/worker/network/kernel/programs.ts";
+import { ShellPool } from "../../../../src/worker/network/kernel/shell-pool.ts";
+import { until } from "../../../e2e/rig/shell.ts";
 
 const NEVER = new AbortController().signal;
 
@@ -22,6 +25,49 @@ test("programs: an aborted signal kills the program", async (t) => {
   const ended = realPrograms(realClock)(["sleep", "1000"], "", controller.signal);
   controller.abort(new OperationalError("cancelled", "enough"));
   await t.throwsAsync(ended, { message: "enough" });
+});
+
+/** `env` hides the script, which would otherwise be started directly. */
+const PRINT_PARENT = ["env", "sh", "-c", "echo $PPID"];
+
+test("programs: a listing does not fork this process", async (t) => {
+  const { stdout } = await realPrograms(realClock)(PRINT_PARENT, "", NEVER);
+  t.not(Number(stdout), process.pid);
+});
+
+test("ShellPool: passes arguments, both outputs and the exit code unchanged", async (t) => {
+  const pool = new ShellPool(process.env);
+  for (const word of ["", "it's", "$HOME `id` \\n *", "two\nlines\n", "ü; exit"]) {
+    const argv = ["sh", "-c", 'cat; printf %s "$0"; printf %s "$0" >&2; exit 3', word];
+    t.deepEqual(await pool.run(argv, NEVER), { code: 3, stdout: word, stderr: word });
+  }
+  t.is((await pool.run(["seq", "100000", "199999"], NEVER))?.stdout.length, 700_000);
+});
+
+test("ShellPool: reuses a shell, and replaces one that was killed", async (t) => {
+  const pool = new ShellPool(process.env);
+  const shellPid = async (): Promise<number> =>
+    Number((await pool.run(PRINT_PARENT, NEVER))?.stdout);
+  const first = await shellPid();
+  t.is(await shellPid(), first);
+
+  t.is(await pool.run(["sh", "-c", "kill -9 $PPID"], NEVER), undefined);
+
+  const second = await shellPid();
+  t.true(second > 0 && second !== first);
+});
+
+test("ShellPool: an abort kills the running program, and the next result is clean", async (t) => {
+  const pool = new ShellPool(process.env);
+  const shellPid = (await pool.run(PRINT_PARENT, NEVER))?.stdout.trim();
+  const controller = new AbortController();
+  const ended = pool.run(["sh", "-c", "echo stale; exec sleep 1000"], controller.signal);
+
+  controller.abort();
+
+  t.is(await ended, undefined);
+  await until("the shell has ended", () => !existsSync(`/proc/${shellPid}`));
+  t.like(await pool.run(["echo", "next"], NEVER), { stdout: "next\n" });
 });
 
 /** Uses up the file descriptors, runs a program, and runs it again with descriptors to spare. */

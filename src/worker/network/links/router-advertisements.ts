@@ -1,5 +1,5 @@
-import { listingOf } from "../links/listing.ts";
-import type { Run } from "./programs.ts";
+import { listingOf } from "./listing.ts";
+import type { Run } from "../kernel/programs.ts";
 
 /** Arguments: devices. With 1, the kernel accepts advertisements only while it does not forward. */
 const ACCEPT_ALWAYS = `for device; do

@@ -1,0 +1,104 @@
+import type { ChildProcess } from "node:child_process";
+import type { Socket } from "node:net";
+import { startProgram } from "../../engine/start-program.ts";
+
+export interface ProgramResult {
+  readonly code: number;
+  readonly stdout: string;
+  readonly stderr: string;
+}
+
+/** Enough for the listings that a resync reads concurrently. Further shells end after one program. */
+const MAX_IDLE_SHELLS = 5;
+/** Marks the end of both outputs with a NUL byte, which text does not contain. */
+const TRAILER = String.raw`printf '\000%s\n' $? >&2; printf '\000'`;
+
+/**
+ * Starts programs from idle shells. Node.js starts a program by forking the whole daemon, which
+ * blocks the event loop and costs more CPU time than `ip` or `nft` itself. An idle shell does not
+ * keep this process alive, and ends with it.
+ */
+export class ShellPool {
+  readonly #env: NodeJS.ProcessEnv;
+  #idle: ChildProcess[] = [];
+
+  constructor(env: NodeJS.ProcessEnv) {
+    this.#env = env;
+  }
+
+  /**
+   * Runs a program that reads no input, prints text and leaves no process behind. Returns undefined if the shell could not
+   * run it, or was killed. `signal` kills the shell with the program.
+   */
+  async run(argv: readonly string[], signal: AbortSignal): Promise<ProgramResult | undefined> {
+    const shell = this.#idle.pop() ?? (await this.#start());
+    if (!shell) return undefined;
+    const result = await runIn(shell, argv, signal);
+    if (result && !signal.aborted && this.#idle.length < MAX_IDLE_SHELLS) this.#idle.push(shell);
+    else shell.stdin?.end();
+    // POSIX reserves these codes for a program that is not executable or not found.
+    return result?.code === 126 || result?.code === 127 ? undefined : result;
+  }
+
+  async #start(): Promise<ChildProcess | undefined> {
+    // Its own process group lets one signal reach the shell and its program.
+    const options = { env: this.#env, cwd: "/", detached: true };
+    const shell = await startProgram("sh", [], options).catch(() => undefined);
+    shell?.once("exit", () => (this.#idle = this.#idle.filter((each) => each !== shell)));
+    shell?.stdin?.on("error", () => undefined); // EPIPE is followed by "exit".
+    for (const pipe of [shell?.stdout, shell?.stderr]) pipe?.setEncoding("utf8");
+    for (const handle of [shell, ...(shell?.stdio ?? [])]) (handle as Socket | undefined)?.unref();
+    return shell;
+  }
+}
+
+function runIn(
+  shell: ChildProcess,
+  argv: readonly string[],
+  signal: AbortSignal,
+): Promise<ProgramResult | undefined> {
+  if (signal.aborted) return Promise.resolve(undefined);
+  return new Promise((resolve) => {
+    let [stdout, stderr, hasStdoutEnded] = ["", "", false];
+    const finish = (result?: ProgramResult): void => {
+      signal.removeEventListener("abort", kill);
+      for (const pipe of [shell.stdout, shell.stderr]) pipe?.removeAllListeners("data");
+      shell.off("exit", kill);
+      resolve(result);
+    };
+    const kill = (): void => {
+      killGroup(shell);
+      finish();
+    };
+    const finishIfEnded = (): void => {
+      const end = hasStdoutEnded ? /\0(\d+)\n$/.exec(stderr) : null;
+      if (end)
+        finish({
+          code: Number(end[1]),
+          stdout: stdout.slice(0, -1),
+          stderr: stderr.slice(0, end.index),
+        });
+    };
+    shell.stdout?.on("data", (text: string) => {
+      stdout += text;
+      hasStdoutEnded = text.endsWith("\0");
+      finishIfEnded();
+    });
+    shell.stderr?.on("data", (text: string) => {
+      stderr += text;
+      finishIfEnded();
+    });
+    shell.once("exit", kill);
+    signal.addEventListener("abort", kill, { once: true });
+    const words = argv.map((word) => `'${word.replaceAll("'", String.raw`'\''`)}'`);
+    shell.stdin?.write(`(exec ${words.join(" ")}) < /dev/null; ${TRAILER}\n`);
+  });
+}
+
+function killGroup({ pid }: ChildProcess): void {
+  try {
+    if (pid !== undefined) process.kill(-pid, "SIGKILL");
+  } catch {
+    // All of its processes have exited.
+  }
+}
