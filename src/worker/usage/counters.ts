@@ -1,4 +1,5 @@
 import { readFile } from "node:fs/promises";
+import type { ContainerStatus } from "../../model/generated/types.ts";
 import type { DockerHttp } from "../engine/docker/docker-http.ts";
 
 export interface Counters {
@@ -9,6 +10,18 @@ export interface Counters {
 
 /** USER_HZ is 100 on every architecture that Node.js supports. */
 const MS_PER_TICK = 10;
+
+/** Controller, file and pattern of the used memory, its inactive cache, and the CPU time. */
+const CGROUP_V1 = [
+  ["memory", "memory.usage_in_bytes", /^(\d+)/],
+  ["memory", "memory.stat", /^total_inactive_file (\d+)/m],
+  ["cpuacct", "cpuacct.usage", /^(\d+)/],
+] as const;
+const CGROUP_V2 = [
+  ["", "memory.current", /^(\d+)/],
+  ["", "memory.stat", /^inactive_file (\d+)/m],
+  ["", "cpu.stat", /^usage_usec (\d+)/m],
+] as const;
 
 /** Counts memory as `docker stats` does. Returns undefined if the engine has no figures. */
 export async function containerCounters(
@@ -30,6 +43,38 @@ export async function containerCounters(
     memory: Math.max(0, memory.at("usage").number() - cache),
     cpuMs: stats.at("cpu_stats", "cpu_usage", "total_usage").number() / 1e6,
   };
+}
+
+/**
+ * Like `containerCounters`, for a fraction of the CPU time. Returns undefined if the container's
+ * control groups are not visible, as when this daemon runs in a container itself.
+ */
+export async function cgroupCounters(
+  { containerId, pid }: Pick<ContainerStatus, "containerId" | "pid">,
+  root = "",
+): Promise<Counters | undefined> {
+  const read = (path: string): Promise<string> =>
+    readFile(`${root}${path}`, "utf8").catch(() => "");
+  const groups = (await read(`/proc/${pid}/cgroup`)).split("\n").map((line) => line.split(":"));
+  const readGroup = async (controller: string, file: string): Promise<string> => {
+    const [, , path = ""] =
+      groups.find(([, names]) => names?.split(",").includes(controller)) ?? [];
+    // The id guards against a reused pid. The process may have moved to a child of that group.
+    const parts = path.split("/");
+    const depth = parts.findIndex((part) => part.includes(containerId)) + 1;
+    return depth === 0
+      ? ""
+      : read(`/sys/fs/cgroup/${controller}${parts.slice(0, depth).join("/")}/${file}`);
+  };
+  const isV1 = groups.some(([, names]) => names?.includes("memory"));
+  const files = isV1 ? CGROUP_V1 : CGROUP_V2;
+  const [usage = NaN, cache = NaN, cpu = NaN] = await Promise.all(
+    files.map(async ([controller, file, pattern]) =>
+      Number(pattern.exec(await readGroup(controller, file))?.[1]),
+    ),
+  );
+  if (Number.isNaN(usage + cache + cpu)) return undefined;
+  return { memory: Math.max(0, usage - cache), cpuMs: cpu / (isV1 ? 1e6 : 1e3) };
 }
 
 /** Sums a process and its descendants. Returns undefined if it has exited. Source: proc(5). */

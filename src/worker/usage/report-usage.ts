@@ -5,6 +5,7 @@ import {
   makeDiskUsage,
   makeTaskUsage,
   makeUsageReport,
+  type ContainerStatus,
   type Task,
   type UsageTotal,
 } from "../../model/generated/types.ts";
@@ -14,7 +15,7 @@ import type { Context } from "../../system/context.ts";
 import type { Channel } from "../../system/rpc.ts";
 import { UsageService } from "../../wire/generated/services.ts";
 import { DockerHttp } from "../engine/docker/docker-http.ts";
-import { containerCounters, processCounters, type Counters } from "./counters.ts";
+import { cgroupCounters, containerCounters, processCounters, type Counters } from "./counters.ts";
 
 /** Keeps sampling out of the busy seconds after a leader change. */
 const FIRST_DELAY_MS = 5000;
@@ -108,13 +109,17 @@ async function readAll(
   const http =
     dockerSocket === undefined ? undefined : new DockerHttp({ socketPath: dockerSocket, clock });
   const close = (): void => http?.close();
+  const read = async (container: ContainerStatus): Promise<Counters | undefined> => {
+    if (!http) return processCounters(container.pid);
+    return (
+      (await cgroupCounters(container)) ?? containerCounters(http, container.containerId, signal)
+    );
+  };
   const queue = tasks.values();
   const readQueued = async (): Promise<void> => {
     for (const { id, status } of queue) {
       if (!status.container || signal.aborted) continue;
-      const { containerId, pid } = status.container;
-      const reading = http ? containerCounters(http, containerId, signal) : processCounters(pid);
-      const counters = await reading.catch(() => undefined); // The task may have just ended.
+      const counters = await read(status.container).catch(() => undefined); // The task may have just ended.
       if (counters) readings.set(id, { ...counters, atMs: clock.wallMs() });
     }
   };
