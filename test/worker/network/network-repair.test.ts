@@ -175,3 +175,21 @@ test("NodeNetworks: converges on the latest plan under random changes and faults
     t.deepEqual(actual, expected);
     await machine.stop();
   }));
+
+test("NodeNetworks: resyncs only while the node has a network", async (t) => {
+  const machine = new Machine();
+  const idleCalls = async (): Promise<number> => {
+    await machine.sim.advance(20_000);
+    const before = machine.host.callCount;
+    await machine.sim.advance(60_000);
+    return machine.host.callCount - before;
+  };
+
+  await machine.send({ complete: true });
+  t.is(await idleCalls(), 0);
+  await machine.send({ networks: [network(1)] });
+  t.not(await idleCalls(), 0);
+  await machine.send({ removedNetworks: ["net1"] });
+  t.is(await idleCalls(), 0);
+  await machine.stop();
+});

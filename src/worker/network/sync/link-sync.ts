@@ -43,6 +43,8 @@ export class LinkSync {
   readonly #failed = new Map<string, string>();
   readonly #firewall: FirewallSync;
   readonly #routes: RouteSync;
+  /** True if the last sync found no network on this node, which leaves a resync nothing to repair. */
+  #isEmpty = false;
 
   constructor(deps: LinkSyncDeps) {
     this.mtus = new MtuSync(deps.kernel, deps.log);
@@ -95,7 +97,8 @@ export class LinkSync {
     }
     const hasChanges = due.length > 0 || gone.length > 0 || pending.wireGuard || pending.meshPeers;
     const isFailed = [...this.failed.keys()].some((id) => !this.#guard.isBlocked(id));
-    if (isResync || hasChanges || isFailed) {
+    if ((isResync && !this.#isEmpty) || hasChanges || isFailed) {
+      this.#isEmpty = false;
       const { host, isRecreated } = await this.#syncWireGuard(this.#plan, signal);
       // The mesh also depends on subnet conflicts, so request another pass.
       if (await this.#guard.check(this.#plan, host, signal)) this.#deps.onConflictsChanged();
@@ -109,6 +112,7 @@ export class LinkSync {
         await this.#syncNetwork(plan, host, pending.networks.has(plan.id), signal);
       if (isUsed) await this.#routes.sync([...this.#up.values()], isResync, signal);
       if (isUsed) await this.#firewall.admit([...this.#up.values()], isResync, signal);
+      this.#isEmpty = !isUsed && this.#wireGuard.failure === undefined;
     }
     await this.#routes.update(signal);
     const renewed = new Set(due.map(({ id }) => id));
@@ -230,10 +234,12 @@ export class LinkSync {
   async #readHost(signal: AbortSignal): Promise<HostState> {
     const { kernel, engine, nodeAddress } = this.#deps;
     const local = nodeAddress();
+    const links = await kernel.links(signal);
+    const underlay = links.find(({ addresses }) => addresses?.some((each) => each === local));
     return {
-      links: await kernel.links(signal),
+      links,
       engineNetworks: await engine.list(signal),
-      underlayMtu: await kernel.underlayMtu(local, signal),
+      underlayMtu: underlay?.mtu ?? (await kernel.underlayMtu(local, signal)),
       local,
       unencrypted: this.#wireGuard.failure,
     };
