@@ -41,7 +41,7 @@ export const SHELL = {
   "security/backup": ["base", "system/real"],
   rpc: ["base", "model", "system", "wire", "security"],
   "rpc/engine-api": ["base"],
-  "manager/replicated-store": ["base", "model", "system", "wire", "manager/store"],
+  "manager/replicated-store": ["base", "model", "system", "wire", "scheduler", "manager/store"],
   "manager/leader": [
     "base",
     "model",
@@ -74,6 +74,8 @@ export const SHELL = {
     "manager/orchestrator",
     "manager/allocator",
     "manager/validation",
+    "manager/replicated-store",
+    "scheduler",
   ],
   "worker/engine": ["base", "model", "system", "rpc/engine-api", "worker/overlay"],
   "worker/network": [

@@ -22,6 +22,7 @@ import { serviceRoutes } from "./objects/services.ts";
 import { monitoringRoutes, type NodeMonitor } from "./swarm/monitoring.ts";
 import { swarmRoutes } from "./swarm/swarm.ts";
 import { systemRoutes } from "./swarm/system.ts";
+import { volumeRoutes } from "./swarm/volumes.ts";
 import { taskRoutes } from "./objects/tasks.ts";
 
 export type BoardHandler = (
@@ -67,6 +68,7 @@ export function apiRoutes(
     ...configRoutes(),
     checkStackRoute(),
     ...explainRoutes(),
+    ...volumeRoutes(),
     ...logRoutes({ node, clock }),
     {
       method: "GET",

@@ -14,3 +14,10 @@ export interface Check {
 
 /** Creates the check for a task. Returns undefined if the filter does not apply. */
 export type Filter = (task: Task) => Check | undefined;
+
+/** Limits one task to some nodes, for a reason that its spec alone does not give. */
+export interface Restriction {
+  readonly admits: (nodeId: string) => boolean;
+  /** Returns the task's error. `unfit` says why the admitted nodes fail the filters. */
+  readonly explain: (unfit: string) => string;
+}

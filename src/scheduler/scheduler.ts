@@ -3,6 +3,8 @@ import { TaskState, type GenericResource, type Node, type Task } from "../model/
 import { isTerminal } from "../model/task/task-state.ts";
 import { timestampMs } from "../model/time.ts";
 import { LABELS } from "../model/labels/table.ts";
+import { mountsNamedVolume } from "../model/task/named-volumes.ts";
+import type { Restriction } from "./filter.ts";
 import { admitsAll, checksOf, explain, noSuitableNode } from "./fit.ts";
 import { groupKey, isActive, NodeInfo } from "./node-info.ts";
 import { spreadTree } from "./spread.ts";
@@ -41,6 +43,7 @@ export class Scheduler {
   readonly #tasksOfUnknownNodes = new Map<string, Map<string, Task>>();
 
   #defaultPlacement: "spread" | "binpack" = "spread";
+  #restrictionOf: (task: Task) => Restriction | undefined = () => undefined;
 
   /** True if another round has pending tasks to try. */
   get hasUntried(): boolean {
@@ -54,6 +57,19 @@ export class Scheduler {
   /** Sets the strategy for services without a placement label. */
   setDefaultPlacement(placement: "spread" | "binpack"): void {
     this.#defaultPlacement = placement;
+  }
+
+  /**
+   * Sets the source of restrictions for tasks with a named volume. A task that had none when it was
+   * put is placed without one, so the caller checks each placement.
+   */
+  setRestrictions(restrictionOf: (task: Task) => Restriction | undefined): void {
+    this.#restrictionOf = restrictionOf;
+  }
+
+  /** Call it when a restriction may have changed. */
+  retryAll(): void {
+    this.#waiting.retryAll();
   }
 
   putNode(node: Node): void {
@@ -86,7 +102,8 @@ export class Scheduler {
       this.#recordFailure(task, nowMs);
     if (state >= TaskState.PENDING && state < TaskState.ASSIGNED && isActive(task)) {
       if (this.#release(task.id)) this.#waiting.retryAll();
-      this.#waiting.put(task);
+      if (mountsNamedVolume(task.spec) && this.#restrictionOf(task)) this.#waiting.putAlone(task);
+      else this.#waiting.put(task);
       return;
     }
     this.#waiting.delete(task.id);
@@ -151,7 +168,9 @@ export class Scheduler {
     const group = groupKey(first);
     const checks = checksOf(first);
     const dynamicChecks = checks.filter(({ changesWithTasks }) => changesWithTasks);
-    const nodes = [...this.#nodes.values()];
+    const restriction = this.#waiting.isAlone(first) ? this.#restrictionOf(first) : undefined;
+    const all = [...this.#nodes.values()];
+    const nodes = restriction ? all.filter(({ id }) => restriction.admits(id)) : all;
     const tree = spreadTree(nodes, {
       serviceId: first.serviceId,
       preferences: first.spec.placement?.preferences ?? [],
@@ -174,7 +193,8 @@ export class Scheduler {
       this.#waiting.retryGroup(first); // The round's limit may have left tasks in the group.
       return;
     }
-    const explanation = noSuitableNode(explain(checks, nodes));
+    const unfit = noSuitableNode(explain(checks, nodes));
+    const explanation = restriction?.explain(unfit) ?? unfit;
     for (const { id } of this.#waiting.alike(next.id)) {
       round.unschedulable.push({ taskId: id, explanation });
     }

@@ -38,7 +38,19 @@ export class WaitingTasks {
 
   /** Adds or updates a task. A new task marks its group as untried. */
   put(task: Task): void {
-    const key = task.nodeId === "" ? groupKey(task) : `task/${task.id}`;
+    this.#put(task, task.nodeId === "" ? groupKey(task) : soleKey(task));
+  }
+
+  /** Like `put`, for a task that may not fit where the others of its spec do. */
+  putAlone(task: Task): void {
+    this.#put(task, soleKey(task));
+  }
+
+  isAlone(task: Task): boolean {
+    return this.#waiting.get(task.id)?.group.key === soleKey(task);
+  }
+
+  #put(task: Task, key: string): void {
     const existing = this.#waiting.get(task.id);
     if (existing?.group.key === key) {
       existing.task = task;
@@ -105,6 +117,10 @@ export class WaitingTasks {
     this.#groups.set(key, group);
     return group;
   }
+}
+
+function soleKey({ id }: Task): string {
+  return `task/${id}`;
 }
 
 /** Returns up to `limit` pending tasks in slot order. */

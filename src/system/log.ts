@@ -23,6 +23,7 @@ export interface LogFields {
   readonly image?: string | undefined;
   readonly networkId?: string | undefined;
   readonly network?: string | undefined;
+  readonly volume?: string | undefined;
   readonly path?: string | undefined;
   readonly containerId?: string | undefined;
   readonly containerName?: string | undefined;

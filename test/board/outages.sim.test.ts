@@ -2,6 +2,7 @@ import test from "ava";
 import {
   Mount_Type,
   TaskState,
+  makeAnnotations,
   makeContainerSpec,
   makeEngineDescription,
   makeMount,
@@ -24,7 +25,8 @@ function createDatabase(
 ): Promise<void> {
   const container = makeContainerSpec({ image: "app:1", mounts: [VOLUME] });
   const spec = reserving(memory, { container, placement: makePlacement({ constraints }) });
-  return scene.createService(webService(1, { id: "db", spec }));
+  const annotations = makeAnnotations({ name: "db", labels: { [LABELS.volumes.key]: "any" } });
+  return scene.createService(webService(1, { id: "db", spec: { ...spec, annotations } }));
 }
 
 /** Returns a cluster without a leader, so that the test decides what happens to the tasks. */

@@ -134,7 +134,7 @@ test.serial(
       );
     };
     t.is(
-      cluster.view((tx) => tx.resources.size),
+      cluster.view((tx) => FEATURES_IN_USE.keys(tx).length),
       0,
     );
 

@@ -13,6 +13,9 @@ const WRITER = [
     "--no-resolve-image",
     "--stop-grace-period",
     "60s",
+    // Each host has its own service and its own copy of the volume.
+    "--volumes",
+    "any",
     "--mount",
     "src=data,dst=/data",
   ],

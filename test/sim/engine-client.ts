@@ -19,6 +19,7 @@ import {
   type Engine,
   type Exit,
   type EngineTask,
+  type EngineVolumes,
   type LogLine,
   type RunStatus,
 } from "../../src/worker/engine/engine.ts";
@@ -31,6 +32,7 @@ const POLL_MS = 100;
 
 /** One agent's client for a `SimEngineHost`. */
 export class SimEngine implements Engine {
+  readonly volumes: EngineVolumes;
   readonly #host: SimEngineHost;
   readonly #process: SimProcess;
   readonly #busy = new Set<string>();
@@ -38,6 +40,7 @@ export class SimEngine implements Engine {
   constructor(host: SimEngineHost, process: SimProcess) {
     this.#host = host;
     this.#process = process;
+    this.volumes = host.volumes.connect(process, (signal, work) => this.#request(0, signal, work));
   }
 
   async describe(signal: AbortSignal): Promise<NodeDescription> {

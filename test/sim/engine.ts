@@ -9,6 +9,7 @@ import { fateByCommand, type Fate } from "./fate.ts";
 import type { SimProcess } from "./process.ts";
 import type { Simulation } from "./simulation.ts";
 import { SimEngine } from "./engine-client.ts";
+import { SimVolumes } from "./volumes.ts";
 
 /** Maximum latencies of the engine, and the resources and labels that it reports. */
 export interface EngineOptions {
@@ -80,6 +81,7 @@ export class SimEngineHost {
   readonly #containers = new Map<string, ContainerState>();
   /** Secret and config files by task id. They are kept in memory, so a power loss clears them. */
   readonly files = new Map<string, readonly TaskFile[]>();
+  readonly volumes = new SimVolumes();
   /** Ids of the tasks whose container exited with 0 without being stopped. */
   readonly completed = new Set<string>();
   #down = false;
@@ -139,10 +141,11 @@ export class SimEngineHost {
     this.files.clear();
   }
 
-  /** Removes all containers and files, as after a reinstall. */
+  /** Removes all containers, volumes and files, as after a reinstall. */
   wipe(): void {
     for (const container of this.#containers.values()) container.cancelEnd();
     this.#containers.clear();
+    this.volumes.clear();
     this.files.clear();
   }
 
@@ -190,6 +193,7 @@ export class SimEngineHost {
     if (this.#containers.has(task.id)) return;
     const { prepareError } = this.fateOf(task);
     if (prepareError !== undefined) throw new OperationalError("notFound", prepareError);
+    this.volumes.createFor(task);
     const id = `${this.name}-container-${++this.#containerCount}`;
     const cancelEnd = (): void => undefined;
     const watchers = new Set<() => void>();

@@ -31,7 +31,11 @@ async function createDatabase(operator: Operator, prng: Prng): Promise<void> {
     makeServiceSpec({
       annotations: makeAnnotations({
         name,
-        labels: { [LABELS.patience.key]: prng.pick(["0s", "1s", "30s"]) },
+        // Without a home, successors also start on other nodes.
+        labels: {
+          [LABELS.patience.key]: prng.pick(["0s", "1s", "30s"]),
+          [LABELS.volumes.key]: "any",
+        },
       }),
       task: makeTaskSpec({
         container: makeContainerSpec({

@@ -5,6 +5,7 @@ import { CoreSim } from "../raft/support/core-sim.ts";
 import { NodeSim } from "../raft/support/node-sim.ts";
 import type { SimRun } from "./run.ts";
 import { DATABASES } from "./databases-workload.ts";
+import { HOMES, watchHomes } from "./homes-workload.ts";
 import { JOBS } from "./jobs-workload.ts";
 import { KeyRenewalSim } from "./key-renewal.ts";
 import { ROOTS, watchRoots } from "./roots-workload.ts";
@@ -57,6 +58,12 @@ export const PROFILES: readonly Profile[] = [
     about:
       "all faults, with single replicas that hold a volume and stop slowly; all machines recover",
     run: (run) => chaos(run, { workload: DATABASES, losesMachines: false }),
+  },
+  {
+    name: "homes",
+    about:
+      "all faults, with services whose volumes must keep them on one node; all machines recover",
+    run: (run) => chaos(run, { workload: HOMES, watch: watchHomes, losesMachines: false }),
   },
   {
     name: "jobs",

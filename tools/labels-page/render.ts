@@ -59,7 +59,7 @@ function usageOf(row: SettingLabel): readonly string[] {
 }
 
 function supportText(support: Support): string {
-  if (support === "managers") return "managers";
+  if (support === "managers" || (support !== "skein" && support.onlyManagers)) return "managers";
   return support === "skein" ? "Skein nodes" : "nodes with the [feature](upgrade.md)";
 }
 

@@ -4,6 +4,7 @@ import { NETWORK_MUTANTS } from "./networks.ts";
 import { ORCHESTRATION_MUTANTS } from "./orchestration.ts";
 import { RECOVERY_MUTANTS } from "./recovery.ts";
 import { TASK_DELIVERY_MUTANTS } from "./task-delivery.ts";
+import { VOLUME_MUTANTS } from "./volumes.ts";
 
 const CORE = "src/raft/core";
 const CORE_TESTS = ["build/test/raft/core/*.test.js", "!build/test/raft/core/*.sim.test.js"];
@@ -27,6 +28,7 @@ export const MUTANTS: readonly Mutant[] = [
   ...NETWORK_MUTANTS,
   ...ACCESS_MUTANTS,
   ...RECOVERY_MUTANTS,
+  ...VOLUME_MUTANTS,
   ...inCore("raft.js", [
     {
       name: "vote twice",

@@ -5,6 +5,7 @@ import { BOARD_OPERATIONS } from "./board-operations.ts";
 import { CLUSTER_OPERATIONS } from "./cluster-operations.ts";
 import { MONITORING_OPERATIONS } from "./monitoring-operations.ts";
 import { OBJECT_OPERATIONS } from "./object-operations.ts";
+import { VOLUME_OPERATIONS } from "./volume-operations.ts";
 import {
   TEXT,
   objectOf,
@@ -17,6 +18,7 @@ import {
 export const OPERATIONS: Operations = {
   ...CLUSTER_OPERATIONS,
   ...OBJECT_OPERATIONS,
+  ...VOLUME_OPERATIONS,
   ...BACKUP_OPERATIONS,
   ...MONITORING_OPERATIONS,
 };

@@ -6,7 +6,7 @@ import { splitVersion } from "../../rpc/engine-api/version.ts";
 export const VERBS = ["read", "create", "update", "delete", "exec"] as const;
 
 export const KINDS = [
-  ...(["service", "task", "node", "network", "secret", "config", "swarm"] as const),
+  ...(["service", "task", "node", "network", "secret", "config", "volume", "swarm"] as const),
   ...(["log", "event", "system", "metrics", "diagnostics", "backup"] as const),
   // Join tokens and the unlock key.
   "credential",

@@ -4,7 +4,7 @@ import {
   makeListNodesRequest_Filters,
   type ServiceSpec,
 } from "../../model/generated/types.ts";
-import { gateRefusal, gatedNode, gatesFor } from "../../model/node/feature-gate.ts";
+import { gateRefusal, gatedNode, gatesFor, type Gate } from "../../model/node/feature-gate.ts";
 import { ControlService } from "../../wire/generated/services.ts";
 import { badRequest } from "../api-error.ts";
 import type { ControlCall } from "../control-client.ts";
@@ -16,7 +16,15 @@ export async function checkManagerFeatures(
   stored: ServiceSpec | undefined,
   signal: AbortSignal,
 ): Promise<void> {
-  for (const gate of gatesFor(spec, stored)) {
+  await checkManagerGates(control, gatesFor(spec, stored), signal);
+}
+
+export async function checkManagerGates(
+  control: ControlCall,
+  gates: readonly Gate[],
+  signal: AbortSignal,
+): Promise<void> {
+  for (const gate of gates) {
     const filters = makeListNodesRequest_Filters({ roles: [NodeRole.MANAGER] });
     const request = makeListNodesRequest({ filters });
     const { nodes } = await control(ControlService.ListNodes, request, signal);

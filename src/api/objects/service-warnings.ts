@@ -5,6 +5,7 @@ import {
   makeListNodesRequest,
 } from "../../model/generated/types.ts";
 import { serviceLabelWarnings } from "../../model/labels/schema/checks.ts";
+import { PER_SLOT, PER_TASK } from "../../model/task/named-volumes.ts";
 import { sharedStorageOf } from "../../model/task/shared-storage.ts";
 import {
   publicationOf,
@@ -19,9 +20,6 @@ import { ControlService } from "../../wire/generated/services.ts";
 import type { ControlCall } from "../control-client.ts";
 import { allNetworks } from "../networks/find-network.ts";
 import { targetsOf } from "../networks/predefined-ids.ts";
-
-const PER_SLOT = /\{\{[^{}]*\.Task\.Slot\b/;
-const PER_TASK = /\{\{[^{}]*\.Task\.(?:ID|Name)\b/;
 
 /** Returns the `Warnings` of a create or update response. Docker sends null instead of an empty list. */
 export function serviceWarnings(

@@ -3,6 +3,7 @@ import {
   makeListNodesRequest,
   makeListServicesRequest,
   NodeStatus_State,
+  type Cluster,
   type Node,
 } from "../../model/generated/types.ts";
 import { dataPathAddressOf } from "../../model/labels/data-path.ts";
@@ -90,7 +91,7 @@ async function clusterSection(
     const warnings = [
       ...(managers === 2 ? [TWO_MANAGERS] : []),
       ...familyWarnings(nodes),
-      ...(await featureWarnings(control, nodes, signal)),
+      ...(await featureWarnings(control, cluster, nodes, signal)),
       ...[
         ...labelWarnings("cluster", cluster.spec.annotations.labels),
         ...nodeLabelWarnings(nodes),
@@ -109,6 +110,7 @@ async function clusterSection(
 
 async function featureWarnings(
   control: ControlCall,
+  cluster: Cluster,
   nodes: readonly Node[],
   signal: AbortSignal,
 ): Promise<readonly string[]> {
@@ -118,7 +120,9 @@ async function featureWarnings(
     makeListServicesRequest(),
     signal,
   );
-  return featureConflicts(services, () => nodes).map(({ warning }) => `WARNING: ${warning}`);
+  return featureConflicts(services, () => nodes, cluster).map(
+    ({ warning }) => `WARNING: ${warning}`,
+  );
 }
 
 /** A tunnel has one IP version. Names the nodes that use the less common one. */

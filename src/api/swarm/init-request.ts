@@ -92,7 +92,12 @@ export function readInit(body: unknown, version: ApiVersion, defaults: ClusterSp
   const labelError = findLabelError("cluster", spec.labels ?? {});
   if (labelError !== undefined) badRequest(labelError);
   const autoLock = fields.autoLockManagers || spec.encryption?.autoLockManagers === true;
-  const merged = mergedSpec({ ...spec, encryption: { autoLockManagers: autoLock } }, defaults);
+  // Clients send an empty map, which must not remove the default settings.
+  const labels = { ...defaults.annotations.labels, ...spec.labels };
+  const merged = mergedSpec(
+    { ...spec, labels, encryption: { autoLockManagers: autoLock } },
+    defaults,
+  );
   const dataPathPort = isOlder(version, "1.40") ? 0 : fields.dataPathPort;
   const supportsPools = !isOlder(version, "1.39");
   return {

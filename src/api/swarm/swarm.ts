@@ -6,6 +6,8 @@ import {
   makeVersion,
   type Cluster,
 } from "../../model/generated/types.ts";
+import { clusterGatesFor } from "../../model/node/feature-gate.ts";
+import { checkManagerGates } from "../objects/manager-features.ts";
 import { errorCodeOf, messageOf, reasonOf } from "../../base/errors.ts";
 import { formatUnlockKey } from "../../system/unlock-key.ts";
 import { CAService, ControlService } from "../../wire/generated/services.ts";
@@ -140,6 +142,8 @@ async function update(request: ApiRequest): Promise<ApiResponse> {
   }
   const cluster = await getCluster(control, request.signal);
   const spec = mergedSpec(body, cluster.spec);
+  const gates = clusterGatesFor(spec.annotations.labels, cluster.spec.annotations.labels);
+  await checkManagerGates(control, gates, request.signal);
   await control(
     ControlService.UpdateCluster,
     makeUpdateClusterRequest({ clusterId: cluster.id, clusterVersion, spec, rotation }),

@@ -104,6 +104,12 @@ export const ENTRIES: readonly Entry[] = [
     load: async () => (await import("./objects/network.ts")).network,
   },
   {
+    name: "volume",
+    summary: "See and choose the nodes that hold the services' data",
+    heading: RUN,
+    load: async () => (await import("./objects/volume.ts")).volume,
+  },
+  {
     name: "node",
     summary: "List, change, promote and remove nodes",
     heading: NODES,

@@ -5,6 +5,7 @@ import type { NamedTask } from "../format/objects/task-rows.ts";
 import { sortTasks, taskRows, TASK_STYLE } from "../format/objects/task-rows.ts";
 import { mixedFamiliesWarning } from "../client/mixed-families.ts";
 import { nameTasks } from "../client/task-names.ts";
+import { isVolumeWait } from "../../model/task/named-volumes.ts";
 import type { Node } from "../engine-api/node.ts";
 import type { Task } from "../engine-api/task.ts";
 
@@ -60,13 +61,13 @@ export function printTasks(
   });
   printListing(stdout, rows, TASK_STYLE, quiet ? "{{.ID}}" : format);
   if (!isTable || quiet || noTrunc) return;
-  for (const error of missingPluginErrors(sorted)) stderr.write(`Pending: ${error}\n`);
+  for (const error of errorsWithFix(sorted)) stderr.write(`Pending: ${error}\n`);
 }
 
 /** The ERROR column truncates these before the fix. "missing plugin" is SwarmKit's text. */
-function missingPluginErrors(tasks: readonly NamedTask[]): ReadonlySet<string> {
+function errorsWithFix(tasks: readonly NamedTask[]): ReadonlySet<string> {
   const errors = tasks
     .filter(({ task }) => task.Status.State === "pending" && task.DesiredState !== "shutdown")
     .map(({ task }) => task.Status.Err ?? "");
-  return new Set(errors.filter((error) => error.includes("missing plugin")));
+  return new Set(errors.filter((error) => error.includes("missing plugin") || isVolumeWait(error)));
 }

@@ -6,7 +6,7 @@ import { canonicalIp } from "../../model/ip-address.ts";
 import { timestampMs } from "../../model/time.ts";
 import { nodeName } from "../orchestrator/explain/cluster-view.ts";
 import { largestUser, networkRemedy } from "./network-remedy.ts";
-import { nodeArgument } from "./rows.ts";
+import { nodeArgument } from "../../model/node/node-name.ts";
 import { isLow, type Situation } from "./situation.ts";
 import { featureConflicts } from "../../model/node/feature-gate.ts";
 import { LABELS } from "../../model/labels/table.ts";
@@ -170,7 +170,7 @@ export function rootProblems({ tx, facts, nowMs }: Situation): readonly Problem[
 }
 
 export function featureProblems({ tx }: Situation): readonly Problem[] {
-  const conflicts = featureConflicts(tx.services.all(), () => tx.nodes.all());
+  const conflicts = featureConflicts(tx.services.all(), () => tx.nodes.all(), tx.clusters.all()[0]);
   return conflicts.map(({ feature, nodeIds, warning }) => ({
     key: `feature/${feature.label}`,
     tone: "waiting",

@@ -4,6 +4,7 @@ import { durationText } from "../../model/duration-text.ts";
 import type { Service } from "../../model/generated/types.ts";
 import { writesStorage } from "../../model/task/shared-storage.ts";
 import { patienceMs } from "../../model/labels/service-options.ts";
+import { isBound } from "../../scheduler/volumes/volume-rule.ts";
 import { nodeName } from "../orchestrator/explain/cluster-view.ts";
 import { isPerNode } from "../orchestrator/mode.ts";
 import { isPinned } from "../orchestrator/moves/down-node.ts";
@@ -12,7 +13,7 @@ import type { Remedy, Situation } from "./situation.ts";
 
 /** Reports a task that stays on a down node without a replacement. */
 export function downNodeProblems(
-  { tx, projection }: Situation,
+  { tx, projection, facts }: Situation,
   service: Service,
   row: BoardService,
 ): readonly Problem[] {
@@ -24,7 +25,9 @@ export function downNodeProblems(
   if (!tile) return [];
   const spec = service.spec.task;
   const task = tx.tasks.get(tile.id);
-  const cannotMove = task !== undefined && isPinned(service, task, tx.nodes.all());
+  const cannotMove =
+    task !== undefined &&
+    (isPinned(service, task, tx.nodes.all()) || isBound(facts.volumes(tx), task));
   const waitMs = patienceMs(service, tx.clusters.all()[0]);
   if (!cannotMove && waitMs === 0) return [];
   const name = nodeName(tx, tile.nodeId);

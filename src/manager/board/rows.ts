@@ -84,12 +84,6 @@ export function imageOf(spec: TaskSpec | undefined): string {
   return spec?.container?.image.split("@")[0] ?? "";
 }
 
-/** Names a node in a command. Nodes choose their hostnames, which need not be unique or safe to paste. */
-export function nodeArgument(tx: ReadTx, id: string): string {
-  const name = nodeName(tx, id);
-  return /^\w[\w.-]*$/.test(name) && tx.nodes.byHostname(name).length === 1 ? name : id;
-}
-
 function nodeState(node: Node): BoardNode["state"] {
   if (isDown(node)) return "down";
   if (availabilityOf(node) === NodeSpec_Availability.DRAIN) return "drained";

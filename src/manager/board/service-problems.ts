@@ -15,6 +15,7 @@ import { downNodeProblems } from "./down-node-problems.ts";
 import { mayBeInterrupted, withoutInterruptions } from "./interruptions.ts";
 import type { Remedy, Situation } from "./situation.ts";
 import { failuresOf, hasFailed } from "./tiles.ts";
+import { volumeCopyProblems } from "./volume-problems.ts";
 import { rollback, unmatchedProblems, waitingProblems } from "./waiting-problems.ts";
 
 /** A restart loop is over after twice its period without a failure, within these limits. */
@@ -43,6 +44,7 @@ export function serviceProblems(situation: Situation, row: BoardService): readon
     ...waitingProblems(situation, service, row),
     ...downNodeProblems(situation, service, row),
     ...failureProblems(situation, service, row),
+    ...volumeCopyProblems(situation, service, row),
   ];
   return problems.length > 0
     ? problems

@@ -1,5 +1,6 @@
 import type { BoardManager, Problem } from "../../model/board/messages.ts";
 import type { Network, Service } from "../../model/generated/types.ts";
+import type { VolumeView } from "../../scheduler/volumes/volume-view.ts";
 import type { ReadTx } from "../store/store.ts";
 import type { Projection } from "./projection.ts";
 
@@ -24,6 +25,8 @@ export interface Validity {
 
 /** Facts from outside the store. Undefined means not known yet. */
 export interface Facts {
+  /** In the store, but encoded. */
+  volumes(tx: ReadTx): VolumeView;
   managers(): readonly BoardManager[];
   disk(nodeId: string): Capacity | undefined;
   addresses(network: Network): Capacity;

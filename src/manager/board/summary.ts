@@ -11,6 +11,7 @@ import {
 } from "./cluster-problems.ts";
 import { serviceProblems } from "./service-problems.ts";
 import type { Situation } from "./situation.ts";
+import { volumeRiskProblems } from "./volume-problems.ts";
 
 /** Describes the cluster and its problems, those that affect users most first. */
 export function summarize(situation: Situation): Omit<Summary, "isWritable"> {
@@ -26,6 +27,7 @@ export function summarize(situation: Situation): Omit<Summary, "isWritable"> {
       .flatMap((node) => nodeProblems(situation, node))
       .sort((a, b) => Number(b.tone === "lost") - Number(a.tone === "lost")),
     ...featureProblems(situation),
+    ...volumeRiskProblems(situation),
     ...networkProblems(situation),
     ...rootProblems(situation),
   ];

@@ -9,6 +9,8 @@ import {
 } from "../../model/board/text.ts";
 import { satisfiesAll } from "../../model/constraint.ts";
 import { TaskState, type Service, type Task, type TaskSpec } from "../../model/generated/types.ts";
+import { nodeArgument } from "../../model/node/node-name.ts";
+import { isVolumeWait } from "../../model/task/named-volumes.ts";
 import { reservedBy, constraintsOf, supportsPlatform } from "../../model/task/requirements.ts";
 import { writesStorage } from "../../model/task/shared-storage.ts";
 import { acceptsNewTasks } from "../orchestrator/global.ts";
@@ -16,7 +18,7 @@ import { stateOf } from "../orchestrator/task-order.ts";
 import { closestText, missingShare } from "./closest-node.ts";
 import { recoverNode } from "./down-node-problems.ts";
 import { isAttached, networkRemedy } from "./network-remedy.ts";
-import { nodeArgument, serviceName } from "./rows.ts";
+import { serviceName } from "./rows.ts";
 import { isLow, type Remedy, type Situation } from "./situation.ts";
 
 /** A constraint that no new node could satisfy. */
@@ -38,9 +40,11 @@ export function waitingProblems(
   if (!task) return [];
   const waited = `${capitalized(spelled(waiting.length, "task has", "tasks have"))} waited ${ageText(nowMs - oldest.sinceMs)}`;
   const isUnallocated = stateOf(task) === TaskState.NEW;
-  const closest = isUnallocated
-    ? undefined
-    : closestText(eligibleNodes(situation, task.spec, task.nodeId), oldest);
+  const awaitsVolume = isVolumeWait(task.status.err);
+  const closest =
+    isUnallocated || awaitsVolume
+      ? undefined
+      : closestText(eligibleNodes(situation, task.spec, task.nodeId), oldest);
   return [
     {
       key: `waiting/${row.id}`,
@@ -51,7 +55,9 @@ export function waitingProblems(
           ? `${waited} for ${closest}`
           : `${waited}. ${capitalized(task.status.err)}.`,
       serviceId: row.id,
-      ...(awaitedNode(situation, task.spec) ??
+      // The error has the ways out. Any other remedy would not bring the task to its data.
+      ...((awaitsVolume ? { command: "skein volume ls" } : undefined) ??
+        awaitedNode(situation, task.spec) ??
         earlierSpec(situation, service) ??
         waitingRemedy(situation, service, row, task)),
     },

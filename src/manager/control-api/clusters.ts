@@ -13,6 +13,7 @@ import {
   type RootCA,
 } from "../../model/generated/types.ts";
 import { labelsSetBy, findLabelError } from "../../model/labels/schema/checks.ts";
+import { clusterGatesFor } from "../../model/node/feature-gate.ts";
 import { durationMs } from "../../model/time.ts";
 import { MANAGER_SUBSYSTEM } from "../../model/unlock-key.ts";
 import type { Entropy } from "../../system/entropy.ts";
@@ -24,6 +25,7 @@ import { onBehalfOf, type ControlDeps } from "./control-deps.ts";
 import { rootFor } from "./root-change.ts";
 import { labelsOf, matchesCommon, nameOf } from "../store/filters.ts";
 import { invalid, notFound } from "../validation/refuse.ts";
+import { checkGates } from "../validation/validate-features.ts";
 import { SpecVersions } from "./spec-versions.ts";
 
 const HOUR_MS = 3_600_000;
@@ -69,6 +71,7 @@ export function clusterRoutes(deps: ControlDeps): readonly Route[] {
         isWritten = await store.update((tx) => {
           const cluster = tx.clusters.get(clusterId) ?? notFound("cluster", clusterId);
           specVersions.check(clusterVersion, cluster);
+          checkGates(tx, clusterGatesFor(spec.annotations.labels, cluster.spec.annotations.labels));
           // Retry if the root changed while the new keys were being generated.
           if (!deepEqual(cluster.rootCa, before.rootCa)) return false;
           const unlockKeys = unlockKeysOf(cluster, spec, rotation, entropy);

@@ -10,6 +10,7 @@ import { secretRoutes } from "./secrets.ts";
 import { serviceRoutes } from "./services/services.ts";
 import { stackRoutes } from "./services/stacks.ts";
 import { taskRoutes } from "./services/tasks.ts";
+import { volumeRoutes } from "./volumes.ts";
 
 /**
  * All routes of the Control service. Writes succeed only on the leader. Source of the behaviour:
@@ -25,6 +26,7 @@ export function controlRoutes(deps: ControlDeps): readonly Route[] {
     ...secretRoutes(deps),
     ...configRoutes(deps),
     ...stackRoutes(deps),
+    ...volumeRoutes(deps),
     ...explanationRoutes(deps),
     ...readOnlyObjectRoutes(deps),
   ];

@@ -15,6 +15,7 @@ import { replacements } from "./loops/replacements.ts";
 import { replicaCounts } from "./loops/replicas.ts";
 import { runScheduling } from "./loops/scheduling.ts";
 import { updates } from "./loops/updates.ts";
+import { volumeHomes } from "./loops/volume-homes.ts";
 import { runReconciler, type Reconciler } from "./reconciler.ts";
 import { loadAddresses } from "./watch-addresses.ts";
 
@@ -89,6 +90,7 @@ export async function runLeader(leaderDeps: LeaderDeps, signal: AbortSignal): Pr
     allocation,
     networkKeys,
     featureUse,
+    volumeHomes,
   ];
   // The leader's services have just scanned the store in this turn.
   await leaderDeps.clock.sleep(0, signal);

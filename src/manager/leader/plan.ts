@@ -18,6 +18,7 @@ import { moves as moveLoop } from "./loops/moves.ts";
 import { replacements } from "./loops/replacements.ts";
 import { replicaCounts } from "./loops/replicas.ts";
 import { createTask } from "./task-writes.ts";
+import { followVolumes } from "./volume-placement.ts";
 
 /** The loops run without yielding, so a plan ends after about this many writes. */
 const MAX_PLANNED_WRITES = 2000;
@@ -63,6 +64,7 @@ export async function planChange(
   }
   const isPartial = tx.actions.length >= MAX_PLANNED_WRITES;
   const scheduler = schedulerFor(tx);
+  followVolumes(scheduler, deps.store);
   // The batch is outdated after the first yield. Only the captured objects are used from here on.
   await forEachInTurns(
     clock,

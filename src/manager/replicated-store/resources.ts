@@ -14,6 +14,7 @@ export interface ResourceReader {
 export class ResourceKind<T> {
   readonly #kind: string;
   readonly #codec: Codec<T>;
+  readonly #decoded = new WeakMap<object, T>();
 
   /** `kind` is the full name of the payload's protobuf message. */
   constructor(kind: string, codec: Codec<T>) {
@@ -23,7 +24,23 @@ export class ResourceKind<T> {
 
   get(tx: ResourceReader, key: string): T | undefined {
     const payload = tx.resources.get(this.#idOf(key))?.payload;
-    return payload && this.#codec.decode(payload.value);
+    if (!payload) return undefined;
+    const value = this.#decoded.get(payload) ?? this.#codec.decode(payload.value);
+    this.#decoded.set(payload, value);
+    return value;
+  }
+
+  /** Reads the resources of all kinds. */
+  keys(tx: ReadTx): readonly string[] {
+    const start = this.#idOf("").length;
+    return tx.resources
+      .all()
+      .flatMap(({ id, kind }) => (kind === this.#kind ? id.slice(start) : []));
+  }
+
+  remove(tx: WriteTx, key: string): void {
+    const id = this.#idOf(key);
+    if (tx.resources.get(id)) tx.remove("resource", id);
   }
 
   /** Creates the kind's `Extension` first. Source: swarmkit manager/state/store, confirmExtension. */
@@ -37,7 +54,8 @@ export class ResourceKind<T> {
     const stored = tx.resources.get(id);
     if (stored) tx.update("resource", { ...stored, payload });
     else {
-      const annotations = makeAnnotations({ name: id });
+      // Names ignore case, but keys do not.
+      const annotations = makeAnnotations({ name: id.replace(/[A-Z]/g, "^$&") });
       tx.create("resource", makeResource({ id, annotations, kind, payload }));
     }
   }
@@ -46,7 +64,7 @@ export class ResourceKind<T> {
     return change.kind === "resource" && change.object.kind === this.#kind;
   }
 
-  /** Also the name, which must be unique among the resources of all kinds. */
+  /** Unique among the resources of all kinds. */
   #idOf(key: string): string {
     return `${this.#kind}.${key}`;
   }

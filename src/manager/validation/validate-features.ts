@@ -11,6 +11,7 @@ import {
   gateRefusal,
   gatedNode,
   gatesFor,
+  type Gate,
 } from "../../model/node/feature-gate.ts";
 import { hasFeature } from "../../model/node/features.ts";
 import type { ReadTx } from "../store/store.ts";
@@ -22,7 +23,11 @@ export function checkFeatures(
   spec: ServiceSpec | undefined,
   stored?: ServiceSpec,
 ): void {
-  for (const gate of gatesFor(spec, stored)) {
+  checkGates(tx, gatesFor(spec, stored));
+}
+
+export function checkGates(tx: ReadTx, gates: readonly Gate[]): void {
+  for (const gate of gates) {
     const refusal = gateRefusal(gate, tx.nodes.all().map(gatedNode));
     if (refusal !== undefined) precondition(refusal);
   }
@@ -41,7 +46,9 @@ export function checkPromotion(tx: ReadTx, node: Node, spec: NodeSpec): void {
  * the node ask again, until its agent has announced its features.
  */
 export function managerRefusal(tx: ReadTx, node: Node): string | undefined {
-  const use = featureUses(tx.services.all()).find(({ gate }) => !hasFeature(node, gate.feature));
+  const use = featureUses(tx.services.all(), tx.clusters.all()[0]).find(
+    ({ gate }) => !hasFeature(node, gate.feature),
+  );
   if (!use) return undefined;
   if (!node.description?.engine) {
     throw new OperationalError("unavailable", `Node ${node.id} has not announced its features yet`);

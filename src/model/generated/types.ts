@@ -754,6 +754,52 @@ export function makeFeaturesInUse(fields: Partial<FeaturesInUse> = {}): Features
   };
 }
 
+export interface VolumeInventory {
+  readonly names: readonly string[];
+  readonly otherNames: readonly string[];
+  readonly isPartial: boolean;
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a VolumeInventory. Omitted fields are absent or zero. */
+export function makeVolumeInventory(fields: Partial<VolumeInventory> = {}): VolumeInventory {
+  return {
+    names: NOTHING,
+    otherNames: NOTHING,
+    isPartial: false,
+    ...fields,
+  };
+}
+
+export interface VolumeHome {
+  readonly name: string;
+  readonly nodeId: string;
+  readonly hostname: string;
+  readonly serviceName: string;
+  readonly slot: number;
+  readonly isCreated: boolean;
+  readonly supersededNodeIds: readonly string[];
+  readonly rivalNodeIds: readonly string[];
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a VolumeHome. Omitted fields are absent or zero. */
+export function makeVolumeHome(fields: Partial<VolumeHome> = {}): VolumeHome {
+  return {
+    name: "",
+    nodeId: "",
+    hostname: "",
+    serviceName: "",
+    slot: 0,
+    isCreated: false,
+    supersededNodeIds: NOTHING,
+    rivalNodeIds: NOTHING,
+    ...fields,
+  };
+}
+
 export interface CheckStackRequest {
   readonly removedServiceIds: readonly string[];
   readonly networks: readonly NetworkSpec[];
@@ -1027,6 +1073,100 @@ export interface GetUsageReportRequest {
 export function makeGetUsageReportRequest(fields: Partial<GetUsageReportRequest> = {}): GetUsageReportRequest {
   return {
     nodeId: "",
+    ...fields,
+  };
+}
+
+export interface ReportVolumesResponse {
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a ReportVolumesResponse. Omitted fields are absent or zero. */
+export function makeReportVolumesResponse(fields: Partial<ReportVolumesResponse> = {}): ReportVolumesResponse {
+  return {
+
+    ...fields,
+  };
+}
+
+export interface ListVolumeSummariesRequest {
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a ListVolumeSummariesRequest. Omitted fields are absent or zero. */
+export function makeListVolumeSummariesRequest(fields: Partial<ListVolumeSummariesRequest> = {}): ListVolumeSummariesRequest {
+  return {
+
+    ...fields,
+  };
+}
+
+export interface ListVolumeSummariesResponse {
+  readonly volumes: readonly VolumeSummary[];
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a ListVolumeSummariesResponse. Omitted fields are absent or zero. */
+export function makeListVolumeSummariesResponse(fields: Partial<ListVolumeSummariesResponse> = {}): ListVolumeSummariesResponse {
+  return {
+    volumes: NOTHING,
+    ...fields,
+  };
+}
+
+export interface SetVolumeHomeRequest {
+  readonly name: string;
+  readonly nodeId: string;
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a SetVolumeHomeRequest. Omitted fields are absent or zero. */
+export function makeSetVolumeHomeRequest(fields: Partial<SetVolumeHomeRequest> = {}): SetVolumeHomeRequest {
+  return {
+    name: "",
+    nodeId: "",
+    ...fields,
+  };
+}
+
+export interface VolumeSummary {
+  readonly name: string;
+  readonly copies: readonly VolumeCopy[];
+  readonly services: readonly string[];
+  readonly problem: string;
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a VolumeSummary. Omitted fields are absent or zero. */
+export function makeVolumeSummary(fields: Partial<VolumeSummary> = {}): VolumeSummary {
+  return {
+    name: "",
+    copies: NOTHING,
+    services: NOTHING,
+    problem: "",
+    ...fields,
+  };
+}
+
+export interface VolumeCopy {
+  readonly nodeId: string;
+  readonly hostname: string;
+  readonly role: string;
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a VolumeCopy. Omitted fields are absent or zero. */
+export function makeVolumeCopy(fields: Partial<VolumeCopy> = {}): VolumeCopy {
+  return {
+    nodeId: "",
+    hostname: "",
+    role: "",
     ...fields,
   };
 }

@@ -19,6 +19,11 @@ export const INTERNAL_LABELS = {
     "task",
     "State, spec version and error of the node's pull of the image that will replace this task's",
   ),
+  requiredVolumes: internalLabel(
+    "skein.required-volumes",
+    "task",
+    "Volumes that must exist on the task's node, separated by commas",
+  ),
   stackBase: label({
     key: "skein.stack.base",
     scopes: ["secret", "config"],
@@ -77,6 +82,11 @@ export const INTERNAL_LABELS = {
     "io.skein.pulls.early",
     "engine",
     "`true` if the node pulls an update's image before its tasks are replaced",
+  ),
+  volumeHomes: internalLabel(
+    "io.skein.volumes.homes",
+    "engine",
+    "`true` if the node lists its volumes and, as a manager, keeps tasks with them",
   ),
   owner: label({
     key: "io.skein.owner",

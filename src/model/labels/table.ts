@@ -99,6 +99,25 @@ const SETTINGS = {
       },
     },
   }),
+  volumes: label({
+    key: "skein.volumes",
+    scopes: ["service", "cluster"],
+    type: choice("home", "any"),
+    description:
+      "Nodes for tasks with a named local volume: only the volume's home, as in new swarms, " +
+      "or any node, where the volume may be empty",
+    setting: {
+      title: "Volumes",
+      onInvalid: "warn",
+      replacesTasks: false,
+      support: { feature: "volumeHomes", onlyManagers: true },
+      option: {
+        flag: "volumes",
+        composeKey: "volumes",
+        example: ["home", "Keep tasks on the node that has their data"],
+      },
+    },
+  }),
   affinity: label({
     key: "skein.affinity",
     scopes: ["service"],

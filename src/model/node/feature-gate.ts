@@ -1,11 +1,15 @@
 import {
   NodeRole,
   NodeStatus_State,
+  type Cluster,
   type Node,
   type Service,
   type ServiceSpec,
 } from "../generated/types.ts";
 import { newlyRestrictedPort } from "../labels/restricted-ports.ts";
+import type { Labels } from "../labels/schema/label.ts";
+import { LABELS } from "../labels/table.ts";
+import { recordsHomes } from "../task/named-volumes.ts";
 import { FEATURES, announces, type Feature } from "./features.ts";
 
 /** Refuses a feature while a node would ignore or misread it. Released features are never gated. */
@@ -15,6 +19,11 @@ export interface Gate {
   readonly includesWorkers: boolean;
   /** True if `spec` has a use of the feature that `before` does not have. */
   readonly isAddedBy: (spec: ServiceSpec | undefined, before?: ServiceSpec) => boolean;
+  /** For a feature that a label of the cluster turns on for all services. */
+  readonly cluster?: {
+    readonly isOn: (labels: Labels | undefined) => boolean;
+    readonly isUsedBy: (spec: ServiceSpec, labels: Labels | undefined) => boolean;
+  };
 }
 
 export const GATES = {
@@ -24,7 +33,18 @@ export const GATES = {
     includesWorkers: true,
     isAddedBy: (spec, before) => newlyRestrictedPort(spec, before) !== undefined,
   },
+  volumeHomes: {
+    feature: FEATURES.volumeHomes,
+    includesWorkers: false,
+    isAddedBy: (spec, before) =>
+      asksForHomes(spec?.annotations.labels) && !asksForHomes(before?.annotations.labels),
+    cluster: { isOn: asksForHomes, isUsedBy: recordsHomes },
+  },
 } as const satisfies Readonly<Record<string, Gate>>;
+
+function asksForHomes(labels: Labels | undefined): boolean {
+  return LABELS.volumes.find(labels) === "home";
+}
 
 /** Keeps messages short. */
 const MAX_NAMES = 5;
@@ -55,6 +75,13 @@ export function gatesFor(spec: ServiceSpec | undefined, before?: ServiceSpec): r
   return Object.values<Gate>(GATES).filter((gate) => gate.isAddedBy(spec, before));
 }
 
+/** Returns the gates that a change of the cluster's labels must pass. */
+export function clusterGatesFor(labels: Labels, before: Labels): readonly Gate[] {
+  return Object.values<Gate>(GATES).filter(
+    ({ cluster }) => cluster?.isOn(labels) === true && !cluster.isOn(before),
+  );
+}
+
 /** False for a node that has not described itself yet. */
 export function isUnsupported(gate: Gate, { isManager, labels }: GatedNode): boolean {
   if (labels === undefined) return false;
@@ -80,9 +107,15 @@ export interface FeatureUse {
   readonly serviceNames: readonly string[];
 }
 
-export function featureUses(services: readonly Service[]): readonly FeatureUse[] {
+export function featureUses(
+  services: readonly Service[],
+  cluster?: Cluster,
+): readonly FeatureUse[] {
   return Object.values<Gate>(GATES).flatMap((gate) => {
-    const users = services.filter(({ spec }) => gate.isAddedBy(spec));
+    const users = services.filter(
+      ({ spec }) =>
+        gate.isAddedBy(spec) || gate.cluster?.isUsedBy(spec, cluster?.spec.annotations.labels),
+    );
     const serviceNames = users.map(({ spec }) => spec.annotations.name);
     return users.length === 0 ? [] : { gate, serviceNames };
   });
@@ -119,8 +152,11 @@ export function conflictOf(
 export function featureConflicts(
   services: readonly Service[],
   readNodes: () => readonly Node[],
+  cluster: Cluster | undefined,
 ): readonly FeatureConflict[] {
-  return featureUses(services).flatMap((use) => conflictOf(use, readNodes().map(gatedNode)) ?? []);
+  return featureUses(services, cluster).flatMap(
+    (use) => conflictOf(use, readNodes().map(gatedNode)) ?? [],
+  );
 }
 
 /** Managers come first, so that many old workers do not hide them. */

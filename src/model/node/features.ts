@@ -55,6 +55,13 @@ export const FEATURES = {
     dependsOnHost: false,
     inDockerEngine: false,
   },
+  volumeHomes: {
+    title: "homes for volumes",
+    label: LABELS.volumeHomes.key,
+    requirement: "skeind 0.2.0 or newer",
+    dependsOnHost: false,
+    inDockerEngine: false,
+  },
 } as const satisfies Readonly<Record<string, Feature>>;
 
 /** The features that every node of this release announces. */

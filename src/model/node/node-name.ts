@@ -4,3 +4,20 @@ import type { Node } from "../generated/types.ts";
 export function displayName({ id, description }: Node): string {
   return description === undefined || description.hostname === "" ? id : description.hostname;
 }
+
+/** Names a node in a suggested command: by hostname if that is unique and needs no quotes. */
+export function nodeArgument(
+  {
+    nodes,
+  }: {
+    readonly nodes: {
+      get(id: string): Node | undefined;
+      byHostname(name: string): readonly Node[];
+    };
+  },
+  id: string,
+): string {
+  const node = nodes.get(id);
+  const name = node ? displayName(node) : id;
+  return /^\w[\w.-]*$/.test(name) && nodes.byHostname(name).length === 1 ? name : id;
+}

@@ -1,6 +1,7 @@
 import type { ControlCall } from "../../api/control-client.ts";
 import { OperationalError } from "../../base/errors.ts";
-import { nodeArgument, serviceName } from "../../manager/board/rows.ts";
+import { serviceName } from "../../manager/board/rows.ts";
+import { nodeArgument } from "../../model/node/node-name.ts";
 import { updateService } from "../../manager/control-api/services/services.ts";
 import { planChange, type Plan } from "../../manager/leader/plan.ts";
 import { missing } from "../../manager/store/batch.ts";

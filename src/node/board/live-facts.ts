@@ -3,6 +3,7 @@ import { logLines } from "../../api/board/log-lines.ts";
 import { NetworkPool } from "../../manager/allocator/network-pool.ts";
 import type { Capacity, Facts, Validity } from "../../manager/board/situation.ts";
 import { watchAddresses } from "../../manager/leader/watch-addresses.ts";
+import { volumeView } from "../../manager/replicated-store/volume-records.ts";
 import type { BoardManager } from "../../model/board/messages.ts";
 import {
   NodeStatus_State,
@@ -69,6 +70,7 @@ export function liveFacts(deps: BoardDeps, signal: AbortSignal): LiveFacts {
     managers: () => managersOf(deps, () => unreachable("", ask) ?? firstUnreachable),
     disk: (nodeId) => manager.usage.disk(nodeId),
     validity: validityOf,
+    volumes: volumeView,
     addresses: (network): Capacity => {
       const total = sizes.get(network) ?? new NetworkPool(network).freeCount;
       sizes.set(network, total);

@@ -28,6 +28,7 @@ import {
   type NodeSpec_Availability,
   type RootCA,
 } from "../../model/generated/types.ts";
+import { LABELS } from "../../model/labels/table.ts";
 import { durationOf } from "../../model/time.ts";
 
 /** Objects of a new cluster, created by `init` and written by the first leader. */
@@ -41,11 +42,11 @@ const HOUR_MS = 3_600_000;
 
 /**
  * Swarm's defaults, except for a heartbeat period of 1 s instead of 5 s. A node is down after three
- * missed heartbeats, so its tasks are replaced sooner.
+ * missed heartbeats, so its tasks are replaced sooner. Volumes get homes, unlike in older clusters.
  * Source: swarmkit manager/state/raft DefaultRaftConfig, ca/certificates.go.
  */
 export const DEFAULT_CLUSTER_SPEC: ClusterSpec = makeClusterSpec({
-  annotations: makeAnnotations({ name: "default" }),
+  annotations: makeAnnotations({ name: "default", labels: { [LABELS.volumes.key]: "home" } }),
   orchestration: makeOrchestrationConfig({ taskHistoryRetentionLimit: 5 }),
   raft: makeRaftConfig({
     snapshotInterval: 10_000,

@@ -8,6 +8,7 @@ import { runRoleReconciliation, type Membership } from "../../manager/ca/role-re
 import { runRootRotation } from "../../manager/ca/root-rotation.ts";
 import { attachmentRoutes } from "../../manager/control-api/attachments.ts";
 import { controlRoutes } from "../../manager/control-api/control.ts";
+import { inventoryRoutes } from "../../manager/control-api/volumes.ts";
 import { createDispatcher, type Dispatcher } from "../../manager/dispatcher/dispatcher.ts";
 import { LeaderOutage } from "../../manager/dispatcher/leader-outage.ts";
 import { createLogBroker, type LogBroker } from "../../manager/logbroker/log-broker.ts";
@@ -89,6 +90,7 @@ export class ManagerServices {
       ...this.#passages.openerRoutes,
       ...this.#passages.agentRoutes,
       ...this.#authority.routes,
+      ...inventoryRoutes(deps),
       ...attachmentRoutes({ store, clock, entropy }),
       ...membershipRoutes({
         node: raft,

@@ -98,7 +98,11 @@ export class StoreMetrics {
       ])
       .sort((a, b) => a[1] - b[1])
       .slice(0, MAX_SERIES);
-    const conflicts = featureConflicts(tx.services.all(), () => tx.nodes.all());
+    const conflicts = featureConflicts(
+      tx.services.all(),
+      () => tx.nodes.all(),
+      tx.clusters.all()[0],
+    );
     return [
       counter("skein_service_restarts_total", "Ended tasks that this manager replaced.", restarts),
       gauge("skein_network_free_addresses", "Free addresses in the fuller IP family.", free),

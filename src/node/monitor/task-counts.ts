@@ -1,6 +1,7 @@
 import { isWanted, stateOf } from "../../manager/orchestrator/task-order.ts";
 import { TaskState, type Task } from "../../model/generated/types.ts";
 import { earlyPullOf } from "../../model/labels/early-pull.ts";
+import { isVolumeWait } from "../../model/task/named-volumes.ts";
 
 /**
  * The store has only the status text. If nodes were rejected for different reasons, the first match
@@ -21,10 +22,9 @@ export class TaskCounts {
     Object.values(TaskState).map((state) => [state, 0]),
   );
   readonly pendingByReason = new Map(
-    ["queued", "network", "no_node", ...PENDING_REASONS.map(([name]) => name)].map((name) => [
-      name,
-      0,
-    ]),
+    ["queued", "network", "volume", "no_node", ...PENDING_REASONS.map(([name]) => name)].map(
+      (name) => [name, 0],
+    ),
   );
   readonly pullsByState = new Map(["pulling", "done", "failed"].map((state) => [state, 0]));
   /** Number of tasks whose last reported state is running, by node id. */
@@ -51,5 +51,6 @@ export class TaskCounts {
 function pendingReason({ status }: Task): string {
   if (status.err === "") return "queued";
   if (status.state === TaskState.NEW) return "network";
+  if (isVolumeWait(status.err)) return "volume";
   return PENDING_REASONS.find(([, text]) => status.err.includes(text))?.[0] ?? "no_node";
 }

@@ -5,6 +5,7 @@ import {
   OverlaysService,
   PassagesService,
   UsageService,
+  VolumesService,
 } from "../../wire/generated/services.ts";
 import { viewCodec } from "../../wire/runtime.ts";
 
@@ -41,5 +42,6 @@ export const AGENT_PATHS: ReadonlySet<string | undefined> = new Set(
     OverlaysService.Applied,
     PassagesService.Listen,
     UsageService.Report,
+    VolumesService.Report,
   ].map(({ path }) => path),
 );

@@ -2429,6 +2429,177 @@ export function readFeaturesInUse(r: Reader, end: number, depth: number): model.
 
 export const FeaturesInUseCodec: Codec<model.FeaturesInUse> = rt.codec("FeaturesInUse", writeFeaturesInUse, readFeaturesInUse);
 
+export function writeVolumeInventory(w: Writer, m: model.VolumeInventory): Writer {
+  for (const item of m.names) {
+    w.uint32(10);
+    w.string(item);
+  }
+  for (const item of m.otherNames) {
+    w.uint32(18);
+    w.string(item);
+  }
+  if (m.isPartial) {
+    w.uint32(24);
+    w.bool(m.isPartial);
+  }
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readVolumeInventory(r: Reader, end: number, depth: number): model.VolumeInventory {
+  rt.checkDepth(depth);
+  let names: model.VolumeInventory["names"] = rt.NOTHING;
+  let otherNames: model.VolumeInventory["otherNames"] = rt.NOTHING;
+  let isPartial: model.VolumeInventory["isPartial"] = false;
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        rt.checkWire(tag, 2);
+        (names = rt.grown(names)).push(r.string());
+        break;
+      }
+      case 2: {
+        rt.checkWire(tag, 2);
+        (otherNames = rt.grown(otherNames)).push(r.string());
+        break;
+      }
+      case 3: {
+        rt.checkWire(tag, 0);
+        isPartial = r.bool();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+    names,
+    otherNames,
+    isPartial,
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const VolumeInventoryCodec: Codec<model.VolumeInventory> = rt.codec("VolumeInventory", writeVolumeInventory, readVolumeInventory);
+
+export function writeVolumeHome(w: Writer, m: model.VolumeHome): Writer {
+  if (m.name !== "") {
+    w.uint32(10);
+    w.string(m.name);
+  }
+  if (m.nodeId !== "") {
+    w.uint32(18);
+    w.string(m.nodeId);
+  }
+  if (m.hostname !== "") {
+    w.uint32(26);
+    w.string(m.hostname);
+  }
+  if (m.serviceName !== "") {
+    w.uint32(34);
+    w.string(m.serviceName);
+  }
+  if (m.slot !== 0) {
+    w.uint32(40);
+    rt.writeInt64(w, m.slot);
+  }
+  if (m.isCreated) {
+    w.uint32(48);
+    w.bool(m.isCreated);
+  }
+  for (const item of m.supersededNodeIds) {
+    w.uint32(58);
+    w.string(item);
+  }
+  for (const item of m.rivalNodeIds) {
+    w.uint32(66);
+    w.string(item);
+  }
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readVolumeHome(r: Reader, end: number, depth: number): model.VolumeHome {
+  rt.checkDepth(depth);
+  let name: model.VolumeHome["name"] = "";
+  let nodeId: model.VolumeHome["nodeId"] = "";
+  let hostname: model.VolumeHome["hostname"] = "";
+  let serviceName: model.VolumeHome["serviceName"] = "";
+  let slot: model.VolumeHome["slot"] = 0;
+  let isCreated: model.VolumeHome["isCreated"] = false;
+  let supersededNodeIds: model.VolumeHome["supersededNodeIds"] = rt.NOTHING;
+  let rivalNodeIds: model.VolumeHome["rivalNodeIds"] = rt.NOTHING;
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        rt.checkWire(tag, 2);
+        name = r.string();
+        break;
+      }
+      case 2: {
+        rt.checkWire(tag, 2);
+        nodeId = r.string();
+        break;
+      }
+      case 3: {
+        rt.checkWire(tag, 2);
+        hostname = r.string();
+        break;
+      }
+      case 4: {
+        rt.checkWire(tag, 2);
+        serviceName = r.string();
+        break;
+      }
+      case 5: {
+        rt.checkWire(tag, 0);
+        slot = rt.readUint64(r);
+        break;
+      }
+      case 6: {
+        rt.checkWire(tag, 0);
+        isCreated = r.bool();
+        break;
+      }
+      case 7: {
+        rt.checkWire(tag, 2);
+        (supersededNodeIds = rt.grown(supersededNodeIds)).push(r.string());
+        break;
+      }
+      case 8: {
+        rt.checkWire(tag, 2);
+        (rivalNodeIds = rt.grown(rivalNodeIds)).push(r.string());
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+    name,
+    nodeId,
+    hostname,
+    serviceName,
+    slot,
+    isCreated,
+    supersededNodeIds,
+    rivalNodeIds,
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const VolumeHomeCodec: Codec<model.VolumeHome> = rt.codec("VolumeHome", writeVolumeHome, readVolumeHome);
+
 export function writeCheckStackRequest(w: Writer, m: model.CheckStackRequest): Writer {
   for (const item of m.removedServiceIds) {
     w.uint32(10);
@@ -3275,6 +3446,274 @@ export function readGetUsageReportRequest(r: Reader, end: number, depth: number)
 }
 
 export const GetUsageReportRequestCodec: Codec<model.GetUsageReportRequest> = rt.codec("GetUsageReportRequest", writeGetUsageReportRequest, readGetUsageReportRequest);
+
+export function writeReportVolumesResponse(w: Writer, m: model.ReportVolumesResponse): Writer {
+
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readReportVolumesResponse(r: Reader, end: number, depth: number): model.ReportVolumesResponse {
+  rt.checkDepth(depth);
+
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const ReportVolumesResponseCodec: Codec<model.ReportVolumesResponse> = rt.codec("ReportVolumesResponse", writeReportVolumesResponse, readReportVolumesResponse);
+
+export function writeListVolumeSummariesRequest(w: Writer, m: model.ListVolumeSummariesRequest): Writer {
+
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readListVolumeSummariesRequest(r: Reader, end: number, depth: number): model.ListVolumeSummariesRequest {
+  rt.checkDepth(depth);
+
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const ListVolumeSummariesRequestCodec: Codec<model.ListVolumeSummariesRequest> = rt.codec("ListVolumeSummariesRequest", writeListVolumeSummariesRequest, readListVolumeSummariesRequest);
+
+export function writeListVolumeSummariesResponse(w: Writer, m: model.ListVolumeSummariesResponse): Writer {
+  for (const item of m.volumes) {
+    w.uint32(10);
+    writeVolumeSummary(w.fork(), item).ldelim();
+  }
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readListVolumeSummariesResponse(r: Reader, end: number, depth: number): model.ListVolumeSummariesResponse {
+  rt.checkDepth(depth);
+  let volumes: model.ListVolumeSummariesResponse["volumes"] = rt.NOTHING;
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        rt.checkWire(tag, 2);
+        (volumes = rt.grown(volumes)).push(readVolumeSummary(r, rt.readEnd(r), depth + 1));
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+    volumes,
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const ListVolumeSummariesResponseCodec: Codec<model.ListVolumeSummariesResponse> = rt.codec("ListVolumeSummariesResponse", writeListVolumeSummariesResponse, readListVolumeSummariesResponse);
+
+export function writeSetVolumeHomeRequest(w: Writer, m: model.SetVolumeHomeRequest): Writer {
+  if (m.name !== "") {
+    w.uint32(10);
+    w.string(m.name);
+  }
+  if (m.nodeId !== "") {
+    w.uint32(18);
+    w.string(m.nodeId);
+  }
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readSetVolumeHomeRequest(r: Reader, end: number, depth: number): model.SetVolumeHomeRequest {
+  rt.checkDepth(depth);
+  let name: model.SetVolumeHomeRequest["name"] = "";
+  let nodeId: model.SetVolumeHomeRequest["nodeId"] = "";
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        rt.checkWire(tag, 2);
+        name = r.string();
+        break;
+      }
+      case 2: {
+        rt.checkWire(tag, 2);
+        nodeId = r.string();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+    name,
+    nodeId,
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const SetVolumeHomeRequestCodec: Codec<model.SetVolumeHomeRequest> = rt.codec("SetVolumeHomeRequest", writeSetVolumeHomeRequest, readSetVolumeHomeRequest);
+
+export function writeVolumeSummary(w: Writer, m: model.VolumeSummary): Writer {
+  if (m.name !== "") {
+    w.uint32(10);
+    w.string(m.name);
+  }
+  for (const item of m.copies) {
+    w.uint32(18);
+    writeVolumeCopy(w.fork(), item).ldelim();
+  }
+  for (const item of m.services) {
+    w.uint32(26);
+    w.string(item);
+  }
+  if (m.problem !== "") {
+    w.uint32(34);
+    w.string(m.problem);
+  }
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readVolumeSummary(r: Reader, end: number, depth: number): model.VolumeSummary {
+  rt.checkDepth(depth);
+  let name: model.VolumeSummary["name"] = "";
+  let copies: model.VolumeSummary["copies"] = rt.NOTHING;
+  let services: model.VolumeSummary["services"] = rt.NOTHING;
+  let problem: model.VolumeSummary["problem"] = "";
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        rt.checkWire(tag, 2);
+        name = r.string();
+        break;
+      }
+      case 2: {
+        rt.checkWire(tag, 2);
+        (copies = rt.grown(copies)).push(readVolumeCopy(r, rt.readEnd(r), depth + 1));
+        break;
+      }
+      case 3: {
+        rt.checkWire(tag, 2);
+        (services = rt.grown(services)).push(r.string());
+        break;
+      }
+      case 4: {
+        rt.checkWire(tag, 2);
+        problem = r.string();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+    name,
+    copies,
+    services,
+    problem,
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const VolumeSummaryCodec: Codec<model.VolumeSummary> = rt.codec("VolumeSummary", writeVolumeSummary, readVolumeSummary);
+
+export function writeVolumeCopy(w: Writer, m: model.VolumeCopy): Writer {
+  if (m.nodeId !== "") {
+    w.uint32(10);
+    w.string(m.nodeId);
+  }
+  if (m.hostname !== "") {
+    w.uint32(18);
+    w.string(m.hostname);
+  }
+  if (m.role !== "") {
+    w.uint32(26);
+    w.string(m.role);
+  }
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readVolumeCopy(r: Reader, end: number, depth: number): model.VolumeCopy {
+  rt.checkDepth(depth);
+  let nodeId: model.VolumeCopy["nodeId"] = "";
+  let hostname: model.VolumeCopy["hostname"] = "";
+  let role: model.VolumeCopy["role"] = "";
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        rt.checkWire(tag, 2);
+        nodeId = r.string();
+        break;
+      }
+      case 2: {
+        rt.checkWire(tag, 2);
+        hostname = r.string();
+        break;
+      }
+      case 3: {
+        rt.checkWire(tag, 2);
+        role = r.string();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+    nodeId,
+    hostname,
+    role,
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const VolumeCopyCodec: Codec<model.VolumeCopy> = rt.codec("VolumeCopy", writeVolumeCopy, readVolumeCopy);
 
 export function writeMeta(w: Writer, m: model.Meta): Writer {
   if (rt.isSet(m.version, model.EMPTY_VERSION)) {

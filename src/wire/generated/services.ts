@@ -175,6 +175,30 @@ export const UsageService = {
   } satisfies UnaryMethod<model.GetUsageReportRequest, model.UsageReport>,
 } as const;
 
+export const VolumesService = {
+  Report: {
+    path: "/skein.v1.Volumes/Report",
+    kind: "unary",
+    request: codecs.VolumeInventoryCodec,
+    response: codecs.ReportVolumesResponseCodec,
+    authorized: [NodeRole.WORKER, NodeRole.MANAGER],
+  } satisfies UnaryMethod<model.VolumeInventory, model.ReportVolumesResponse>,
+  List: {
+    path: "/skein.v1.Volumes/List",
+    kind: "unary",
+    request: codecs.ListVolumeSummariesRequestCodec,
+    response: codecs.ListVolumeSummariesResponseCodec,
+    authorized: [NodeRole.MANAGER],
+  } satisfies UnaryMethod<model.ListVolumeSummariesRequest, model.ListVolumeSummariesResponse>,
+  SetHome: {
+    path: "/skein.v1.Volumes/SetHome",
+    kind: "unary",
+    request: codecs.SetVolumeHomeRequestCodec,
+    response: codecs.VolumeSummaryCodec,
+    authorized: [NodeRole.MANAGER],
+  } satisfies UnaryMethod<model.SetVolumeHomeRequest, model.VolumeSummary>,
+} as const;
+
 export const CAService = {
   GetRootCACertificate: {
     path: "/docker.swarmkit.v1.CA/GetRootCACertificate",

@@ -24,6 +24,7 @@ import { LogPublisher } from "./log-publisher.ts";
 import { PassageAcceptor } from "./passages.ts";
 import { Reporter } from "./tasks/reporter.ts";
 import { DescriptionChanged, runSession } from "./session.ts";
+import { reportVolumes } from "./volume-reports.ts";
 import { TaskJournal } from "./tasks/task-journal.ts";
 import { TaskSet } from "./tasks/task-set.ts";
 import { EndpointJournal } from "./standalone/endpoint-journal.ts";
@@ -240,6 +241,7 @@ class Sessions {
             runConcurrently(inner, [
               (each) => reporter.run(channel, sessionId, each),
               (each) => pulls.sync(channel, each),
+              (each) => reportVolumes({ ...this.#deps, channel }, each),
             ]),
         },
         signal,

@@ -78,6 +78,20 @@ export interface Engine {
   watchStarts?(listener: StartListener): () => void;
   /** Describes settings of the task that have no effect on this node. */
   warnings?(task: Task, signal: AbortSignal): Promise<readonly string[]>;
+  /** Absent if the engine has no volumes. */
+  readonly volumes?: EngineVolumes | undefined;
+}
+
+export interface EngineVolumes {
+  exists(name: string, signal: AbortSignal): Promise<boolean>;
+  /** Yields all named volumes, at once and after every change. Ends if the engine is lost. */
+  watch(signal: AbortSignal): AsyncIterable<readonly EngineVolume[]>;
+}
+
+export interface EngineVolume {
+  readonly name: string;
+  /** True for the local driver without options. */
+  readonly isPlain: boolean;
 }
 
 /** One line of output, including its newline. Long lines are split into several. */

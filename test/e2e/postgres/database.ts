@@ -56,11 +56,11 @@ export class Database implements AsyncDisposable {
   }
 
   /** Keeps the default stop signal: Postgres then waits for its clients, so it stops slowly. */
-  async create(): Promise<void> {
+  async create(...flags: readonly string[]): Promise<void> {
     await this.#service(
       ...["create", "--name", this.name, "--constraint", this.#constraint, "--user", "postgres"],
       ...["--mount", `src=${this.name},dst=/data`, "--publish", `${this.#port}:5432`],
-      ...["--env", "NODE={{.Node.Hostname}}", "--env", "TZ=GMT"],
+      ...["--env", "NODE={{.Node.Hostname}}", "--env", "TZ=GMT", ...flags],
       ...[POSTGRES_IMAGE, "sh", "-ec", SERVER_SCRIPT],
     );
     await this.#settleAtHome();

@@ -40,7 +40,8 @@ export class PostgresScene implements AsyncDisposable {
     try {
       await scene.#savingLogs(async () => {
         await importPostgres(cluster.rig.hosts);
-        await Promise.all(scene.#databases.map((database) => database.create()));
+        // Without homes, only the patience keeps the unconstrained databases in place.
+        await Promise.all(scene.#databases.map((database) => database.create("--volumes", "any")));
       });
       return scene;
     } catch (error) {

@@ -128,7 +128,8 @@ for (const scope of ["service", "container"] as const) {
         typeof support === "object" && support.feature === name ? feature : [],
       );
 
-      t.deepEqual(featuresNeededBy(taskOf(spec)), features);
+      const onlyManagers = typeof support === "object" && support.onlyManagers;
+      t.deepEqual(featuresNeededBy(taskOf(spec)), onlyManagers ? [] : features);
       t.deepEqual(
         gatesFor(spec).map(({ feature }): Feature => feature),
         features,

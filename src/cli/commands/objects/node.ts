@@ -26,6 +26,7 @@ import { nodePretty } from "../../format/objects/node-pretty.ts";
 import { nodeRow, NODE_STYLE, sortNodes } from "../../format/objects/node-rows.ts";
 import { waitUntilDrained } from "../../progress/wait-drained.ts";
 import { changedLabels } from "../../spec/changed-lists.ts";
+import { volumesAt } from "../../client/volumes.ts";
 import { nameTasks } from "../../client/task-names.ts";
 import { LISTING_FLAGS, printTasks, TASK_LISTING_FLAGS } from "../listing-flags.ts";
 
@@ -121,11 +122,12 @@ const update = defineCommand({
     timeout: durationFlag("timeout", "With --wait: stop waiting after this time and exit with 1"),
   },
   run: async (context, flags, [name = ""]) => {
-    const { client, stdout } = context;
+    const { client, stdout, stderr } = context;
     const isDrain = flags.availability === "drain";
     if (flags.wait === true && !isDrain)
       refuse("--wait can only be used with --availability drain");
     if (flags.timeout !== undefined && flags.wait !== true) refuse("--timeout needs --wait");
+    const volumes = isDrain ? await volumesAt(client, name) : [];
     await updateNode(client, name, ({ Spec: spec }) => ({
       ...spec,
       ...(flags.role !== undefined && { Role: flags.role }),
@@ -134,6 +136,10 @@ const update = defineCommand({
     }));
     warnAboutLabels(context, "node", Object.fromEntries(flags.labelAdd ?? []));
     stdout.write(`${name}\n`);
+    for (const { Name: volume, Services: users } of escapeForTerminal(stderr, volumes)) {
+      for (const user of users)
+        stderr.write(`WARNING: ${user} will wait for ${name}, the home of volume ${volume}\n`);
+    }
     if (flags.wait !== true) return;
     await waitUntilDrained(context, await client.get<Node>(nodePath(name)), flags.timeout);
   },
@@ -215,10 +221,16 @@ const remove = defineCommand({
   ],
   arity: { least: 1, most: ANY_NUMBER },
   flags: { force: switchFlag("force", "Remove a node that is not down", { short: "f" }) },
-  run: async ({ client, stdout }, { force = false }, names) => {
+  run: async ({ client, stdout, stderr, program }, { force = false }, names) => {
     await forEachItem(names, async (name) => {
       await client.delete(nodePath(name), force ? { force: 1 } : {});
       stdout.write(`${name}\n`);
+      for (const { Name: volume } of escapeForTerminal(stderr, await volumesAt(client, name))) {
+        stderr.write(
+          `WARNING: volume ${volume} was on ${name}. Its tasks wait until you run ` +
+            `"${program} volume choose" or "${program} volume forget"\n`,
+        );
+      }
     });
   },
 });

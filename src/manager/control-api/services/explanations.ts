@@ -5,7 +5,12 @@ import { explainService, explainTask } from "../../orchestrator/explain/explain.
 import type { ControlDeps } from "../control-deps.ts";
 import { invalid, notFound } from "../../validation/refuse.ts";
 import { featureConflicts } from "../../../model/node/feature-gate.ts";
+import { TURN_ON_HOMES, volumeNotes, volumesAtRisk } from "../../../scheduler/volumes/notes.ts";
+import { volumeView } from "../../replicated-store/volume-records.ts";
 import type { ReadTx } from "../../store/store.ts";
+
+/** Keeps the explanation short for a service with a volume per slot. */
+const MAX_VOLUME_NOTES = 10;
 
 /**
  * Explains the state of tasks and services. Reads only the store, so all managers return the same
@@ -20,7 +25,11 @@ export function explanationRoutes({ store, clock }: ControlDeps): readonly Route
       const nowMs = clock.wallMs();
       const sentences = store.view((tx) =>
         taskId === ""
-          ? [...explainService(tx, serviceId, nowMs), ...explainFeatures(tx, serviceId)]
+          ? [
+              ...explainService(tx, serviceId, nowMs),
+              ...explainVolumes(tx, serviceId),
+              ...explainFeatures(tx, serviceId),
+            ]
           : explainTask(tx, taskId, nowMs),
       );
       if (sentences.length > 0) return makeExplainResponse({ sentences });
@@ -29,8 +38,26 @@ export function explanationRoutes({ store, clock }: ControlDeps): readonly Route
   ];
 }
 
+function explainVolumes(tx: ReadTx, serviceId: string): readonly string[] {
+  const service = tx.services.get(serviceId);
+  if (!service) return [];
+  const view = volumeView(tx);
+  const risks = volumesAtRisk(view, service).map(
+    (name) =>
+      `On another node, a task would get an empty volume ${name}. To keep tasks with their volumes, run "${TURN_ON_HOMES}".`,
+  );
+  const notes = volumeNotes(view, service).toSorted(
+    (a, b) => Number(b.isWarning) - Number(a.isWarning),
+  );
+  return [...risks, ...notes.slice(0, MAX_VOLUME_NOTES).map(({ text }) => text)];
+}
+
 function explainFeatures(tx: ReadTx, serviceId: string): readonly string[] {
   const service = tx.services.get(serviceId);
-  const conflicts = featureConflicts(service ? [service] : [], () => tx.nodes.all());
+  const conflicts = featureConflicts(
+    service ? [service] : [],
+    () => tx.nodes.all(),
+    tx.clusters.all()[0],
+  );
   return conflicts.map(({ warning }) => `There is ${warning}.`);
 }

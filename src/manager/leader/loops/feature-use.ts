@@ -1,6 +1,6 @@
-import { featureConflicts, featureUses, gatesFor } from "../../../model/node/feature-gate.ts";
+import { featureConflicts, featureUses } from "../../../model/node/feature-gate.ts";
 import { recordFeaturesInUse } from "../../replicated-store/features-in-use.ts";
-import type { Change } from "../../store/store.ts";
+import type { Change, ReadTx } from "../../store/store.ts";
 import type { LoopDeps } from "../loop-deps.ts";
 import type { Reconciler } from "../reconciler.ts";
 
@@ -17,13 +17,13 @@ export function featureUse({ log }: LoopDeps): Reconciler {
 
     allKeys: () => [KEY],
 
-    keysFor: (change) => (isRelevant(change) ? [KEY] : []),
+    keysFor: (change, tx) => (isRelevant(change, tx) ? [KEY] : []),
 
     reconcile(tx) {
       const services = tx.services.all();
-      const features = featureUses(services).map(({ gate }) => gate.feature);
+      const features = featureUses(services, tx.clusters.all()[0]).map(({ gate }) => gate.feature);
       recordFeaturesInUse(tx, features);
-      const conflicts = featureConflicts(services, () => tx.nodes.all());
+      const conflicts = featureConflicts(services, () => tx.nodes.all(), tx.clusters.all()[0]);
       const warnings = conflicts.map(({ warning }) => warning);
       for (const reason of warnings.filter((each) => !reported.includes(each))) {
         log.warn("a node does not support a feature in use", { reason });
@@ -34,13 +34,13 @@ export function featureUse({ log }: LoopDeps): Reconciler {
   };
 }
 
-function isRelevant(change: Change): boolean {
+function isRelevant(change: Change, tx: ReadTx): boolean {
   if (change.kind === "node") {
     return change.action !== "update" || change.previous.description !== change.object.description;
   }
-  if (change.kind !== "service") return false;
-  const { spec } = change.object;
-  if (change.action !== "update") return gatesFor(spec).length > 0;
-  const { spec: before } = change.previous;
-  return spec !== before && gatesFor(spec).length + gatesFor(before).length > 0;
+  if (change.kind !== "service") return change.kind === "cluster";
+  const isUpdate = change.action === "update";
+  if (isUpdate && change.previous.spec === change.object.spec) return false;
+  const versions = isUpdate ? [change.object, change.previous] : [change.object];
+  return featureUses(versions, tx.clusters.all()[0]).length > 0;
 }

@@ -12,6 +12,7 @@ import type { Change, ReadTx, WriteTx } from "../../store/store.ts";
 import { updateTask } from "../../store/update-task.ts";
 import type { LeaderDeps } from "../loop-deps.ts";
 import { MAX_WRITES } from "../reconciler.ts";
+import { affectsVolumes, claimVolumes, followVolumes } from "../volume-placement.ts";
 
 /** Minimum gap between rounds, so that a burst of tasks is scheduled together. */
 const COALESCE_MS = 25;
@@ -37,6 +38,7 @@ export async function runScheduling(deps: LeaderDeps, signal: AbortSignal): Prom
   );
   store.view((tx) => buffer.addAll(tx));
   const scheduler = new Scheduler();
+  followVolumes(scheduler, store);
   try {
     let lastEndMs = -Infinity;
     while (!signal.aborted) {
@@ -77,6 +79,7 @@ class ChangeBuffer {
   /** Tasks that the scheduler placed but whose assignment was not committed. */
   readonly #refused = new Set<string>();
   readonly #nodes = new Set<string>();
+  #hasVolumeChange = false;
 
   addAll(tx: ReadTx): void {
     for (const { id } of tx.nodes.all()) this.#nodes.add(id);
@@ -84,9 +87,11 @@ class ChangeBuffer {
     this.wake.set();
   }
 
-  add({ kind, object, action }: Change): void {
+  add(change: Change): void {
+    const { kind, object, action } = change;
     if (kind === "task") this.#tasks.push({ task: object, isGone: action === "remove" });
     else if (kind === "node") this.#nodes.add(object.id);
+    else if (affectsVolumes(change)) this.#hasVolumeChange = true;
     else return;
     this.wake.set();
   }
@@ -100,6 +105,8 @@ class ChangeBuffer {
   feed(scheduler: Scheduler, tx: ReadTx, nowMs: number): boolean {
     const labels = tx.clusters.all()[0]?.spec.annotations.labels;
     scheduler.setDefaultPlacement(LABELS.placement.read(labels));
+    if (this.#hasVolumeChange) scheduler.retryAll();
+    this.#hasVolumeChange = false;
     let nodeCount = 0;
     for (const id of this.#nodes) {
       if (nodeCount++ === CHANGES_PER_STEP) return false;
@@ -154,15 +161,17 @@ async function writePlacements(
   if (written.includes(false)) await clock.sleep(RETRY_MS, signal);
 }
 
-/** Assigns the task, unless it or its node changed since the round. */
+/** Assigns the task, unless it, its node or its volumes changed since the round. */
 function assign(tx: WriteTx, placement: Placement, nowMs: number): boolean {
   const task = tx.tasks.get(placement.taskId);
   const node = tx.nodes.get(placement.nodeId);
   if (!task || !node || !isPending(task) || !isReady(node)) return false;
   if (placement.preassigned ? task.nodeId !== node.id : task.nodeId !== "") return false;
   if (!placement.preassigned && replacesTaskOn(tx, task, node)) return false;
+  const claimant = claimVolumes(tx, task, node);
+  if (!claimant) return false;
   updateTask(tx, {
-    ...task,
+    ...claimant,
     nodeId: node.id,
     assignedGenericResources: placement.genericResources,
     status: makeTaskStatus({

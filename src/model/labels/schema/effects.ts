@@ -30,7 +30,7 @@ function meaningOf(row: Label, { labels, ports }: Publication): unknown {
 
 const NEEDS = settingsOf().flatMap((row) => {
   const { support } = row.setting;
-  if (typeof support === "string") return [];
+  if (typeof support === "string" || support.onlyManagers) return [];
   const feature = ownValue<Feature>(FEATURES, support.feature);
   return { row, feature: must(feature, `${row.key} names an unknown feature`) };
 });

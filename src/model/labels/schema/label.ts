@@ -24,7 +24,8 @@ export type Scope = keyof typeof SCOPES;
  * The nodes that act on a setting: only the managers, every node that runs Skein, or the nodes with
  * one of the `FEATURES`.
  */
-export type Support = "managers" | "skein" | { readonly feature: string };
+export type Support =
+  "managers" | "skein" | { readonly feature: string; readonly onlyManagers?: true };
 
 /** A shorthand for a label of services or of the cluster. */
 export interface LabelOption {

@@ -6,6 +6,7 @@ import type {
   NodeDescription,
   Task,
 } from "../../../model/generated/types.ts";
+import { requiredVolumesOf } from "../../../model/task/named-volumes.ts";
 import type { TaskFile } from "../../../model/task/task-file.ts";
 import { isTemporary } from "../../engine/engine.ts";
 import type {
@@ -146,10 +147,22 @@ export class ExpandingEngine implements Engine {
       const expanded = valueOrThrow(expandTask(task, this.#node, budget));
       const files = valueOrThrow(taskFiles(expanded, this.#node, this.#dependencies, budget));
       if (files.length > 0) await this.#engine.provide(expanded, files, signal);
+      await this.#checkVolumes(task, signal);
       await step(expanded);
     } catch (error) {
       if (!signal.aborted && !isTemporary(error)) await this.#engine.withdraw(task.id);
       throw error;
+    }
+  }
+
+  /** The leader may not know yet that a volume is gone, and the engine would create an empty one. */
+  async #checkVolumes(task: Task, signal: AbortSignal): Promise<void> {
+    for (const name of requiredVolumesOf(task)) {
+      if ((await this.#engine.volumes?.exists(name, signal)) !== false) continue;
+      throw new OperationalError(
+        "failedPrecondition",
+        `volume ${name} has vanished from this node: see "skein volume ls"`,
+      );
     }
   }
 }

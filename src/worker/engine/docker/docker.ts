@@ -33,6 +33,7 @@ import { endpointsOf, nodeLocalEndpoints, nodeLocalOf, overlaysOf } from "./join
 import { NodeLocalNetworks, createdNetworksOf } from "./node-local-networks.ts";
 import { needsPromptExit } from "../container-process.ts";
 import { ContainerStarts } from "../create/container-starts.ts";
+import { DockerVolumes } from "../create/docker-volumes.ts";
 import { checkNoForeignWriter } from "../create/foreign-writers.ts";
 import { Interruptions } from "./interruptions.ts";
 import { MemoryFiles, type PreferredDirectory } from "../memory-files.ts";
@@ -81,6 +82,7 @@ export class DockerEngine implements Engine {
   readonly #files: MemoryFiles;
   readonly #onStarted: DockerOptions["onStarted"];
   readonly networks: DockerNetworks;
+  readonly volumes: DockerVolumes;
   readonly #nodeLocal: NodeLocalNetworks;
   readonly #attached: AttachedContainers;
   readonly #containers: ContainerWatch;
@@ -120,6 +122,7 @@ export class DockerEngine implements Engine {
       shutDown: (task, signal) => this.shutDown(task, signal),
     });
     this.networks = new DockerNetworks(this.#http, owner);
+    this.volumes = new DockerVolumes(this.#http);
     this.#nodeLocal = new NodeLocalNetworks(this.#http);
     this.#attached = new AttachedContainers(this.#http, this.networks);
     const pulls = new ImagePulls(this.#http, clock);

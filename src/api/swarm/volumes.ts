@@ -1,0 +1,73 @@
+import { errorCodeOf } from "../../base/errors.ts";
+import { makeSetVolumeHomeRequest, type VolumeSummary } from "../../model/generated/types.ts";
+import { VolumesService } from "../../wire/generated/services.ts";
+import { ApiError, badRequest } from "../api-error.ts";
+import {
+  json,
+  list,
+  param,
+  type ApiRequest,
+  type ApiResponse,
+  type ApiRoute,
+} from "../http/request.ts";
+import { findNode } from "../objects/lookup.ts";
+import { volumeSummary } from "./volume-json.ts";
+
+/** The volumes of all nodes. Not part of Docker's API, whose `/volumes` reaches one engine. */
+export function volumeRoutes(): readonly ApiRoute[] {
+  return [
+    {
+      method: "GET",
+      path: "/skein/volumes",
+      access: "read volume",
+      handle: async (request) => list(volumeSummary, await listVolumes(request)),
+    },
+    {
+      method: "GET",
+      path: "/skein/volumes/{name}",
+      access: "read volume",
+      handle: async (request) => {
+        const name = param(request, "name");
+        const volume = (await listVolumes(request)).find((each) => each.name === name);
+        if (!volume) throw new ApiError(404, `volume ${name} not found`);
+        return json(volumeSummary.write(volume));
+      },
+    },
+    {
+      method: "POST",
+      path: "/skein/volumes/{name}/home",
+      access: "update volume",
+      handle: async (request) => {
+        const node = request.query.get("node") ?? "";
+        if (node === "") badRequest("node: give the name or ID of the node that has the volume");
+        return setHome(request, (await findNode(request.control, node, request.signal)).id);
+      },
+    },
+    {
+      method: "DELETE",
+      path: "/skein/volumes/{name}/home",
+      access: "delete volume",
+      handle: (request) => setHome(request, ""),
+    },
+  ];
+}
+
+async function listVolumes({ control, signal }: ApiRequest): Promise<readonly VolumeSummary[]> {
+  const { volumes } = await control(VolumesService.List, {}, signal).catch(adviseUpgrade);
+  return volumes.toSorted((left, right) => (left.name < right.name ? -1 : 1));
+}
+
+async function setHome(request: ApiRequest, nodeId: string): Promise<ApiResponse> {
+  const { control, signal } = request;
+  const change = makeSetVolumeHomeRequest({ name: param(request, "name"), nodeId });
+  const volume = await control(VolumesService.SetHome, change, signal).catch(adviseUpgrade);
+  return json(volumeSummary.write(volume));
+}
+
+function adviseUpgrade(cause: unknown): never {
+  if (!(cause instanceof ApiError) || errorCodeOf(cause.cause) !== "unimplemented") throw cause;
+  throw new ApiError(404, "the leader does not know the nodes' volumes: upgrade it", {
+    reason: "unknownRoute",
+    cause,
+  });
+}

@@ -1,0 +1,89 @@
+import {
+  Mount_Type,
+  makeNodeDescription,
+  type Mount,
+  type ServiceSpec,
+  type Task,
+  type TaskSpec,
+} from "../generated/types.ts";
+import type { Labels } from "../labels/schema/label.ts";
+import { LABELS } from "../labels/table.ts";
+import { withExpandedSources } from "./task-templates.ts";
+
+export const PER_SLOT = /\{\{[^{}]*\.Task\.Slot\b/;
+export const PER_TASK = /\{\{[^{}]*\.Task\.(?:ID|Name)\b/;
+const PER_NODE = /\{\{[^{}]*\.Node\b/;
+
+/** Limit of each list in a node's inventory. Every change rewrites the inventory in the Raft log. */
+export const MAX_INVENTORY_NAMES = 2000;
+
+const ANY_NODE = makeNodeDescription();
+
+/** A mount of a volume that lives on one node's disk, and that the next task of the slot mounts too. */
+export interface NamedVolume {
+  readonly name: string;
+  /** The mount before its source was expanded. */
+  readonly mount: Mount;
+}
+
+export function namedVolumesOf(task: Task): readonly NamedVolume[] {
+  if (!mountsNamedVolume(task.spec)) return [];
+  const expanded = withExpandedSources(task, ANY_NODE)?.container?.mounts;
+  return mountsOf(task.spec).flatMap((mount, index) =>
+    isNamedVolume(mount) ? { name: expanded?.[index]?.source ?? mount.source, mount } : [],
+  );
+}
+
+export function mountsNamedVolume(spec: TaskSpec): boolean {
+  return mountsOf(spec).some(isNamedVolume);
+}
+
+/** True if one replica of the service writes the mount's volume, which therefore needs a home. */
+export function isSoleWriter({ replicated }: ServiceSpec, mount: Mount): boolean {
+  if (!replicated || mount.readonly || !isNamedVolume(mount)) return false;
+  return replicated.replicas <= 1 || PER_SLOT.test(mount.source);
+}
+
+export function soleWriterMounts(spec: ServiceSpec): readonly Mount[] {
+  return mountsOf(spec.task).filter((mount) => isSoleWriter(spec, mount));
+}
+
+/** Undefined in a cluster that predates homes: its tasks follow existing homes, but record none. */
+export function volumeSetting(
+  { annotations }: ServiceSpec,
+  clusterLabels: Labels | undefined,
+): "home" | "any" | undefined {
+  return LABELS.volumes.find(annotations.labels) ?? LABELS.volumes.find(clusterLabels);
+}
+
+export function recordsHomes(spec: ServiceSpec, clusterLabels: Labels | undefined): boolean {
+  return volumeSetting(spec, clusterLabels) === "home" && soleWriterMounts(spec).length > 0;
+}
+
+/** Returns the volumes that must exist before the task starts. Volume names contain no commas. */
+export function requiredVolumesOf({ annotations }: Task): readonly string[] {
+  return LABELS.requiredVolumes.read(annotations.labels)?.split(",") ?? [];
+}
+
+/** True for the names that an engine generates. */
+export function isAnonymousVolume(name: string): boolean {
+  return /^[0-9a-f]{64}$/.test(name);
+}
+
+export function mountsOf({ container }: TaskSpec): readonly Mount[] {
+  return container?.mounts ?? [];
+}
+
+function isNamedVolume({ type, source, volumeOptions }: Mount): boolean {
+  if (type !== Mount_Type.VOLUME || source === "") return false;
+  if (PER_TASK.test(source) || PER_NODE.test(source)) return false;
+  const driver = volumeOptions?.driverConfig;
+  return (
+    !driver || (["", "local"].includes(driver.name) && Object.keys(driver.options).length === 0)
+  );
+}
+
+/** True if a pending task's error says that it waits because of a volume. */
+export function isVolumeWait(error: string): boolean {
+  return error.startsWith("volume ");
+}

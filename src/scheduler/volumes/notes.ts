@@ -1,0 +1,67 @@
+import { satisfiesAll } from "../../model/constraint.ts";
+import { NodeStatus_State, type Service } from "../../model/generated/types.ts";
+import { LABELS } from "../../model/labels/table.ts";
+import { displayName } from "../../model/node/node-name.ts";
+import { mountsNamedVolume, soleWriterMounts } from "../../model/task/named-volumes.ts";
+import { constraintsOf } from "../../model/task/requirements.ts";
+import { isInUse, usesBy, type VolumeUse } from "./copies.ts";
+import { homeProblem } from "./problems.ts";
+import { claims, follows, volumeRuleOf } from "./volume-rule.ts";
+import { currentHome, isExternal, settingOf, type VolumeView } from "./volume-view.ts";
+
+export const TURN_ON_HOMES = "skein swarm update --volumes home";
+
+/** A sentence about the volume of a task that has a node. Pending tasks have theirs in their status. */
+export interface VolumeNote {
+  readonly volume: string;
+  readonly text: string;
+  /** True if the user should act although the task runs. */
+  readonly isWarning: boolean;
+}
+
+/** Returns the volumes that the service would find empty on another node, because homes are off. */
+export function volumesAtRisk(view: VolumeView, service: Service): readonly string[] {
+  if (settingOf(view, service) !== undefined) return [];
+  const names = soleWriterMounts(service.spec)
+    .map(({ source }) => source)
+    .filter((name) => !currentHome(view, name) && !isExternal(view, name));
+  if (names.length === 0) return [];
+  const constraints = constraintsOf(service.spec.task);
+  return view.nodes.all().filter((node) => satisfiesAll(node, constraints)).length > 1 ? names : [];
+}
+
+export function volumeNotes(view: VolumeView, service: Service): readonly VolumeNote[] {
+  if (!mountsNamedVolume(service.spec.task)) return [];
+  const notes = usesBy(service, view.tasks.ofService(service.id))
+    .filter(isInUse)
+    .flatMap((use) => noteOf(view, use) ?? []);
+  return [...new Map(notes.map((note) => [note.text, note])).values()];
+}
+
+function noteOf(view: VolumeView, use: VolumeUse): VolumeNote | undefined {
+  const { name: volume, task, service } = use;
+  const home = currentHome(view, volume);
+  const node = view.nodes.get(task.nodeId);
+  if (!node || !(home ? follows(view, use, home) : claims(view, use))) return undefined;
+  const rule = home ? undefined : volumeRuleOf(view, task);
+  const problem = home
+    ? homeProblem(view, home)
+    : rule?.admits(node.id)
+      ? undefined
+      : rule?.explain("");
+  if (problem !== undefined) {
+    // A node that is down or paused is reported on its own.
+    const isWarning =
+      node.status.state === NodeStatus_State.READY && home?.rivalNodeIds.length !== 0;
+    return { volume, isWarning, text: `The next task will wait, because ${problem}.` };
+  }
+  if (!home) return undefined;
+  if (home.nodeId === node.id) {
+    const text = `Volume ${volume} is on ${displayName(node)}, so its tasks run only there (${LABELS.volumes.key}).`;
+    return { volume, text, isWarning: false };
+  }
+  const text =
+    `The task on ${displayName(node)} uses another copy of volume ${volume} than its home on ${home.hostname}: ` +
+    `"skein service update --force ${service.spec.annotations.name}" moves it there.`;
+  return { volume, text, isWarning: true };
+}

@@ -1,0 +1,124 @@
+import { must } from "../../base/assert.ts";
+import type { Task, VolumeHome } from "../../model/generated/types.ts";
+import { LABELS } from "../../model/labels/table.ts";
+import { displayName } from "../../model/node/node-name.ts";
+import { PER_SLOT, isSoleWriter } from "../../model/task/named-volumes.ts";
+import type { Restriction } from "../filter.ts";
+import { nodesWithCopy, usesBy, usesLike, type VolumeUse } from "./copies.ts";
+import { choiceProblem, homeProblem, inventoryProblem, nodeProblem } from "./problems.ts";
+import { currentHome, hasCopy, isExternal, settingOf, type VolumeView } from "./volume-view.ts";
+
+/** Where a task's volumes let it run. */
+export interface VolumeRule extends Restriction {
+  /** Volumes whose home becomes the node that gets the task. */
+  readonly homeless: readonly VolumeUse[];
+  /** Volumes that the node must have, so that its engine does not create an empty one. */
+  readonly required: readonly string[];
+}
+
+/** What one volume demands. Without a node or a problem, it can be created on any other node. */
+interface Demand {
+  readonly use: VolumeUse;
+  readonly hasHome: boolean;
+  readonly nodeId?: string;
+  readonly isCreated?: boolean;
+  readonly problem?: string | undefined;
+  readonly supersededIds?: readonly string[];
+}
+
+/** Returns undefined if the task may run on any node and records no home. */
+export function volumeRuleOf(view: VolumeView, task: Task): VolumeRule | undefined {
+  const service = view.services.get(task.serviceId);
+  const demands = service
+    ? usesBy(service, [task]).flatMap((use) => demandOf(view, use) ?? [])
+    : [];
+  if (demands.length === 0) return undefined;
+  const bound = demands.find(({ nodeId }) => nodeId !== undefined);
+  const problem =
+    demands.find((each) => each.problem !== undefined)?.problem ??
+    (bound && conflictOf(view, bound, demands));
+  return {
+    homeless: demands.filter(({ hasHome }) => !hasHome).map(({ use }) => use),
+    required: demands.filter(({ isCreated }) => isCreated).map(({ use }) => use.name),
+    admits: (nodeId) => problem === undefined && demands.every((each) => admits(each, nodeId)),
+    explain: (unfit) => problem ?? explainUnfit(view, demands, unfit),
+  };
+}
+
+/** True if the task's volumes rule out every other node. */
+export function isBound(view: VolumeView, task: Task): boolean {
+  const rule = volumeRuleOf(view, task);
+  return (
+    rule !== undefined && !view.nodes.all().some(({ id }) => id !== task.nodeId && rule.admits(id))
+  );
+}
+
+/** True if the task must run on the volume's home. */
+export function follows(view: VolumeView, use: VolumeUse, home: VolumeHome): boolean {
+  const { service, task, mount } = use;
+  const { replicated, replicatedJob, annotations } = service.spec;
+  if ((!replicated && !replicatedJob) || settingOf(view, service) === "any") return false;
+  // A database that was scaled up by mistake must not get a second writer on its files.
+  const isOwnHome = home.serviceName === annotations.name && !PER_SLOT.test(mount.source);
+  return !(isOwnHome && (replicated?.replicas ?? 0) > 1 && task.slot !== home.slot);
+}
+
+/** True if the task's node becomes the home of a volume that has none. */
+export function claims(view: VolumeView, { service, mount, name }: VolumeUse): boolean {
+  const isClaimant = settingOf(view, service) === "home" && isSoleWriter(service.spec, mount);
+  return isClaimant && !isExternal(view, name);
+}
+
+function demandOf(view: VolumeView, use: VolumeUse): Demand | undefined {
+  const home = currentHome(view, use.name);
+  if (!home) return claims(view, use) ? firstDemandOf(view, use) : undefined;
+  if (!follows(view, use, home)) return undefined;
+  const { nodeId, isCreated } = home;
+  return { use, hasHome: true, nodeId, isCreated, problem: homeProblem(view, home) };
+}
+
+function firstDemandOf(view: VolumeView, use: VolumeUse): Demand {
+  const { name } = use;
+  const supersededIds = (view.homes.get(name)?.supersededNodeIds ?? []).filter(
+    (id) => hasCopy(view, id, name) !== false,
+  );
+  const copies = nodesWithCopy(view, name, usesLike(view, use)).filter(
+    (id) => !supersededIds.includes(id),
+  );
+  const problem =
+    copies.length > 1 ? choiceProblem(view, name, copies) : inventoryProblem(view, name);
+  const [nodeId] = copies;
+  if (problem !== undefined || nodeId === undefined)
+    return { use, hasHome: false, problem, supersededIds };
+  const node = must(view.nodes.get(nodeId), "a copy is on a member");
+  const isCreated = hasCopy(view, nodeId, name) === true;
+  return { use, hasHome: false, nodeId, isCreated, problem: nodeProblem(view, name, node) };
+}
+
+function admits({ nodeId, supersededIds }: Demand, candidate: string): boolean {
+  return nodeId === undefined ? supersededIds?.includes(candidate) !== true : nodeId === candidate;
+}
+
+function conflictOf(view: VolumeView, bound: Demand, all: readonly Demand[]): string | undefined {
+  const other = all.find((each) => !admits(each, bound.nodeId ?? ""));
+  if (!other) return undefined;
+  const { name } = other.use;
+  return (
+    `${location(view, bound)}, but volume ${name} is not: ` +
+    `copy one to the other's node and run "skein volume choose", or remove one of the mounts`
+  );
+}
+
+function explainUnfit(view: VolumeView, demands: readonly Demand[], unfit: string): string {
+  const bound = demands.find(({ nodeId }) => nodeId !== undefined);
+  if (bound)
+    return `${location(view, bound)}, which cannot take the task: ${unfit}. If an empty volume will do, set ${LABELS.volumes.key}=any on the service`;
+  const name = demands.find(({ supersededIds = [] }) => supersededIds.length > 0)?.use.name;
+  if (name === undefined) return unfit;
+  return `volume ${name} needs a node without a superseded copy: ${unfit}. To use such a node, run "docker volume rm ${name}" there`;
+}
+
+function location(view: VolumeView, { use, nodeId = "" }: Demand): string {
+  const node = view.nodes.get(nodeId);
+  return `volume ${use.name} is on ${node ? displayName(node) : nodeId}`;
+}
