@@ -21,6 +21,7 @@ const BENCHES: Readonly<Record<string, Bench>> = {
   metrics: benchMetrics,
   network: benchNetwork,
   orchestrate: benchOrchestrate,
+  pull: async (...args) => (await import("./pull.ts")).benchPull(...args),
   raft: benchRaft,
   "raft-soak": benchRaftSoak,
   scheduler: benchScheduler,
