@@ -55,7 +55,7 @@ async function start(t: ExecutionContext) {
     knownClient: () => state.client,
     canAnswer: () => state.hasRules,
     asker: () => Promise.resolve(state.client),
-    mayTell: () => Promise.resolve(void state.waits++),
+    mayTell: () => (state.waits++, Promise.resolve()),
     forwarder: new DnsForwarder({ clock, entropy, resolvConf, port: upstreamPort }),
     clock,
     log: silent,
