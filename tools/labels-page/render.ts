@@ -47,13 +47,13 @@ export async function labelsPage(): Promise<string> {
 }
 
 function usageOf(row: SettingLabel): readonly string[] {
-  const { option, setBy, replacesTasks, support, onInvalid } = row.setting;
+  const { option, setBy, replacesTasks, support, since, onInvalid } = row.setting;
   return [
     nameOf(row),
     code(option ? `--${option.flag}` : setBy?.flag),
     code(option?.composeKey ? `x-skein.${option.composeKey}` : setBy?.composeKey),
     replacesTasks ? "yes" : "no",
-    supportText(support),
+    supportText(support) + (since ? ` of ${since} or newer` : ""),
     row.type.name === "text" ? "" : onInvalid === "reject" ? "error" : "warning",
   ];
 }

@@ -4,8 +4,9 @@ import {
   type ServiceSpec,
   makeListNodesRequest,
 } from "../../model/generated/types.ts";
-import { serviceLabelWarnings } from "../../model/labels/schema/checks.ts";
 import { PER_SLOT, PER_TASK } from "../../model/task/named-volumes.ts";
+import { labelsSetBy, serviceLabelWarnings } from "../../model/labels/schema/checks.ts";
+import { supportChecks, supportWarnings } from "../../model/labels/schema/support-warnings.ts";
 import { sharedStorageOf } from "../../model/task/shared-storage.ts";
 import {
   publicationOf,
@@ -13,9 +14,8 @@ import {
   requestedPort,
   restrictedPorts,
 } from "../../model/labels/restricted-ports.ts";
-import { LABELS, settingsOf } from "../../model/labels/table.ts";
-import { isDockerEngine } from "../../model/labels/engine-kind.ts";
-import { gatedNode, listOf } from "../../model/node/feature-gate.ts";
+import { LABELS } from "../../model/labels/table.ts";
+import { gatedNode } from "../../model/node/feature-gate.ts";
 import { ControlService } from "../../wire/generated/services.ts";
 import type { ControlCall } from "../control-client.ts";
 import { allNetworks } from "../networks/find-network.ts";
@@ -116,28 +116,20 @@ export async function clusterWarnings(
 ): Promise<readonly string[]> {
   return [
     ...(await isolationWarnings(control, spec, signal)),
-    ...(await dockerEngineWarnings(control, spec, before, signal)),
+    ...(await nodeWarnings(control, spec, before, signal)),
   ];
 }
 
-/** Warns if the change sets a label that only Skein nodes apply, and the swarm has Docker Engines. */
-async function dockerEngineWarnings(
+/** Warns if the change sets a label that some nodes would ignore or misread. */
+async function nodeWarnings(
   control: ControlCall,
   spec: ServiceSpec | undefined,
   before: ServiceSpec | undefined,
   signal: AbortSignal,
 ): Promise<readonly string[]> {
-  const changed = settingsOf("service").filter((row) => {
-    const value = row.read(spec?.annotations.labels);
-    const isSet = value !== row.read({}) && value !== row.read(before?.annotations.labels);
-    return isSet && row.setting.support === "skein";
-  });
-  if (changed.length === 0) return [];
+  const changed = labelsSetBy(spec?.annotations.labels ?? {}, before?.annotations.labels ?? {});
+  const checks = supportChecks("service", changed);
+  if (checks.length === 0) return [];
   const { nodes } = await control(ControlService.ListNodes, makeListNodesRequest(), signal);
-  const hostnames = nodes.filter(isDockerEngine).map((node) => gatedNode(node).hostname);
-  if (hostnames.length === 0) return [];
-  const keys = changed.map(({ key }) => key).join(", ");
-  return [
-    `Docker Engine on ${listOf(hostnames.sort())} ignores ${keys} on the connections that it balances`,
-  ];
+  return supportWarnings(checks, nodes.map(gatedNode));
 }

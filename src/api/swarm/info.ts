@@ -16,9 +16,10 @@ import type { NodeControl } from "../node-control.ts";
 import { SKEIN_VERSION } from "../../base/version.ts";
 import { getCluster } from "./swarm.ts";
 import { timestampOf } from "../../model/time.ts";
-import { featureConflicts } from "../../model/node/feature-gate.ts";
+import { featureConflicts, gatedNode } from "../../model/node/feature-gate.ts";
 import { RELEASE_FEATURES, hasFeature } from "../../model/node/features.ts";
 import { labelWarnings, nodeLabelWarnings } from "../../model/labels/schema/checks.ts";
+import { supportChecks, supportWarnings } from "../../model/labels/schema/support-warnings.ts";
 import { displayName } from "../../model/node/node-name.ts";
 
 type JsonObject = Readonly<Record<string, unknown>>;
@@ -88,12 +89,14 @@ async function clusterSection(
       control(ControlService.ListNodes, makeListNodesRequest(), signal),
     ]);
     const managers = nodes.filter(({ managerStatus }) => managerStatus !== undefined).length;
+    const { labels } = cluster.spec.annotations;
     const warnings = [
       ...(managers === 2 ? [TWO_MANAGERS] : []),
       ...familyWarnings(nodes),
       ...(await featureWarnings(control, cluster, nodes, signal)),
       ...[
-        ...labelWarnings("cluster", cluster.spec.annotations.labels),
+        ...labelWarnings("cluster", labels),
+        ...supportWarnings(supportChecks("cluster", labels), nodes.map(gatedNode)),
         ...nodeLabelWarnings(nodes),
       ].map((text) => `WARNING: ${text}`),
     ];

@@ -1,6 +1,6 @@
-import { ok } from "../../base/result.ts";
 import { findLabelError, labelWarnings } from "../../model/labels/schema/checks.ts";
 import type { Labels, Scope } from "../../model/labels/schema/label.ts";
+import { labelValue } from "../../model/labels/schema/value-types.ts";
 import { settingsOf } from "../../model/labels/table.ts";
 import { positionOf } from "./located.ts";
 import { notation, pairs, record, type Read } from "./read.ts";
@@ -24,10 +24,7 @@ export function labels(scope: Scope, read: Read<Pairs> = pairs("")): Read<Pairs>
 
 const SETTINGS = settingsOf("service").flatMap(({ key, type, setting }) => {
   const composeKey = setting.option?.composeKey;
-  const read = notation((text) => {
-    const parsed = type.parse(text);
-    return parsed.ok ? ok(text) : parsed;
-  });
+  const read = notation((text) => labelValue(type, text));
   return composeKey === undefined ? [] : { key, composeKey, read };
 });
 

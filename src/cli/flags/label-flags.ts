@@ -1,6 +1,7 @@
 import { ok, type Result } from "../../base/result.ts";
 import type { Labels, Scope } from "../../model/labels/schema/label.ts";
 import { labelWarnings } from "../../model/labels/schema/checks.ts";
+import { labelValue } from "../../model/labels/schema/value-types.ts";
 import { settingsOf, type SettingLabel } from "../../model/labels/table.ts";
 import type { CliEnvironment } from "../cli-environment.ts";
 import type { Flag } from "./flag.ts";
@@ -32,12 +33,9 @@ function labelFlag(
   const fallback = isInherited ? "as the swarm" : row.default;
   const notes = [type.choices?.join("|"), fallback && `default: ${fallback}`, `label ${key}`];
   const accept = (input: string): Result<string | null, string> => {
-    // Earlier releases reject a zero without a unit.
-    const text = input === "0" ? "0s" : choices ? input.toLowerCase() : input;
-    const isClusterDefault = scope === "cluster" && text === row.default;
-    if (command === "update" && (text === DEFAULT || isClusterDefault)) return ok(null);
-    const parsed = type.parse(text);
-    return parsed.ok ? ok(text) : parsed;
+    const word = input.toLowerCase();
+    const isDefault = word === DEFAULT || (scope === "cluster" && word === row.default);
+    return command === "update" && isDefault ? ok(null) : labelValue(type, input);
   };
   return {
     name,

@@ -6,6 +6,8 @@ import {
   gatesFor,
 } from "../../model/node/feature-gate.ts";
 import { makeService, type ServiceSpec as ModelSpec } from "../../model/generated/types.ts";
+import type { Labels } from "../../model/labels/schema/label.ts";
+import { supportChecks, supportWarnings } from "../../model/labels/schema/support-warnings.ts";
 import { serviceSpec } from "../../api/json/service-spec/service-spec-json.ts";
 import type { EngineClient } from "../client/client.ts";
 import type { Node } from "../engine-api/node.ts";
@@ -42,6 +44,16 @@ export async function featureSupportWarning(
   const nodes = (await client.get<Node[]>("/nodes")).map(gatedNode);
   const conflicts = uses.flatMap((use) => conflictOf(use, nodes) ?? []);
   return conflicts.map(({ warning }) => `WARNING: ${warning}\n`).join("");
+}
+
+/** Names the nodes that would ignore the swarm's labels. The route for updates has no warnings. */
+export async function swarmSupportWarnings(
+  client: EngineClient,
+  labels: Labels,
+): Promise<readonly string[]> {
+  const checks = supportChecks("cluster", labels);
+  if (checks.length === 0) return [];
+  return supportWarnings(checks, (await client.get<Node[]>("/nodes")).map(gatedNode));
 }
 
 /** Converts only the fields that gates read, because a newer daemon may use unknown values in others. */

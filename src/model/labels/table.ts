@@ -92,6 +92,7 @@ const SETTINGS = {
       onInvalid: "reject",
       replacesTasks: false,
       support: "managers",
+      since: "0.2.0",
       option: {
         flag: "patience",
         composeKey: "patience",

@@ -11,13 +11,18 @@ import { ApiScene } from "../support/api-scene.ts";
 
 const CREATE = "service create -d --no-resolve-image --name web";
 const DEPLOY = "stack deploy -d --resolve-image never -c - shop";
+const OLD_RELEASE = { [LABELS.version.key]: "0.1.0" };
+const CURRENT_RELEASE = { ...OLD_RELEASE, [LABELS.release.key]: "0.2.0" };
 
 /** Starts a swarm whose manager describes itself as a Skein node. */
-async function managing(): Promise<ApiScene> {
+async function managing(labels: Record<string, string> = CURRENT_RELEASE): Promise<ApiScene> {
   const scene = await ApiScene.managing();
-  const engine = makeEngineDescription({ labels: { [LABELS.version.key]: "0.1.0" } });
+  const description = makeNodeDescription({
+    hostname: "m1",
+    engine: makeEngineDescription({ labels }),
+  });
   await scene.node.write((tx) => {
-    tx.update("node", { ...tx.nodes.all()[0]!, description: makeNodeDescription({ engine }) });
+    tx.update("node", { ...tx.nodes.all()[0]!, description });
   });
   return scene;
 }
@@ -167,4 +172,37 @@ test("node update and info: warn about a setting among the labels of a node", as
 
   t.regex(stderr, /^node label skein.patience has no effect/);
   t.regex((await run(scene, "info")).stderr, /node old: node label skein.patience has no effect/);
+});
+
+test("settings: the patience warns about a manager of 0.1.0, for a service and for the swarm", async (t) => {
+  await using scene = await managing(OLD_RELEASE);
+
+  for (const line of [`${CREATE} --patience 5m app`, "swarm update --patience 5m", "info"]) {
+    const { code, stderr } = await run(scene, line);
+    t.is(code, 0);
+    t.regex(stderr, /skeind 0.1.0 on m1 ignores skein.patience while it leads/, line);
+  }
+  t.is((await run(scene, "service scale -d web=2")).stderr, "");
+});
+
+test("settings: flags and x-skein store values that 0.1.0 reads, and a plain label warns", async (t) => {
+  await using scene = await managing(OLD_RELEASE);
+  const settings = { drain: "Stop-First", affinity: 0, drain_limit: ".5h", update_limit: "500us" };
+  const flags = Object.entries(settings).map(
+    ([key, value]) => `--${key.replace("_", "-")} ${value}`,
+  );
+  const file = JSON.stringify({ services: { web: { image: "app", "x-skein": settings } } });
+
+  t.like(await run(scene, `${CREATE} ${flags.join(" ")} app`), { code: 0, stderr: "" });
+  t.like(await run(scene, DEPLOY, file), { code: 0, stderr: "" });
+  for (const name of ["web", "shop_web"]) {
+    t.like(await labelsAt(scene, `/services/${name}`), {
+      "skein.drain": "stop-first",
+      "skein.affinity": "0s",
+      "skein.drain.limit": "1800s",
+      "skein.update.limit": "0.5ms",
+    });
+  }
+  const { stderr } = await run(scene, "service update -d --label-add skein.affinity=0 web");
+  t.is(stderr, "service web: skeind 0.1.0 on m1 cannot read skein.affinity=0: write 0s\n");
 });

@@ -18,6 +18,7 @@ import {
   withLabelFlags,
 } from "../../flags/label-flags.ts";
 import { changedLabels } from "../../spec/changed-lists.ts";
+import { swarmSupportWarnings } from "../../spec/feature-support.ts";
 import { EXTERNAL_CA_FLAG, withCaFlags } from "./ca-config.ts";
 import { printUnlockKey } from "./unlock-key.ts";
 import { updateSwarm } from "./update-request.ts";
@@ -92,10 +93,12 @@ export const update = defineCommand({
     if (flags.logOpt !== undefined && flags.logDriver === undefined) {
       refuse("--log-opt needs --log-driver: the new options replace all previous options");
     }
-    const { client, stdout } = context;
+    const { client, stdout, stderr } = context;
     const { Spec: spec, Version: version } = await client.get<Swarm>("/swarm");
     const changed = changedSpec(spec, flags);
+    const warnings = await swarmSupportWarnings(client, changed.Labels ?? {});
     await updateSwarm(context, version, await withCaFlags(context, changed, flags));
+    for (const warning of warnings) stderr.write(`${warning}\n`);
     warnAboutLabels(context, "cluster", changed.Labels);
     stdout.write("Swarm updated.\n");
     const wasLocked = spec.EncryptionConfig?.AutoLockManagers === true;

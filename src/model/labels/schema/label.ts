@@ -59,6 +59,8 @@ export interface Setting {
   /** True if a change starts a rolling update. */
   readonly replacesTasks: boolean;
   readonly support: Support;
+  /** Set if managers of 0.1.0 accept the label and ignore it, which causes a warning. */
+  readonly since?: "0.2.0";
   readonly option?: LabelOption;
   /** For the docs: other flags and Compose keys that write the label. */
   readonly setBy?: { readonly flag?: string; readonly composeKey?: string };

@@ -15,6 +15,15 @@ export interface ValueType<T> {
   readonly choices?: readonly string[];
   parse(text: string): Result<T, string>;
   format(value: T): string;
+  /** Returns the spelling that every release reads. Invalid text stays invalid. */
+  normalize?(text: string): string;
+}
+
+/** Converts the value of a flag or Compose key to the text of its label. */
+export function labelValue(type: ValueType<unknown>, input: string): Result<string, string> {
+  const text = type.normalize?.(input) ?? input;
+  const parsed = type.parse(text);
+  return parsed.ok ? ok(text) : parsed;
 }
 
 export const TEXT: ValueType<string> = { name: "text", parse: ok, format: (text) => text };
@@ -28,8 +37,12 @@ export function choice<const T extends string>(...choices: readonly T[]): ValueT
       return found === undefined ? err(`it must be ${choices.join(" or ")}`) : ok(found);
     },
     format: (value) => value,
+    normalize: (text) => text.toLowerCase(),
   };
 }
+
+/** A leader of 0.1.0 refuses every update of a service with another form, such as `0` or `.5h`. */
+const RELEASED_DURATION = /^(?:\d+(?:\.\d+)?(?:ms|s|m|h))+$/;
 
 /** A Go duration, read as milliseconds. */
 export function durationMs(maxHours = Infinity): ValueType<number> {
@@ -43,6 +56,11 @@ export function durationMs(maxHours = Infinity): ValueType<number> {
       return isValid ? ok(ms) : err(`it must be a duration${expected}`);
     },
     format: (ms) => formatDuration(Math.round(ms * 1e6)),
+    normalize: (text) => {
+      const ms = parseDurationMs(text);
+      if (ms === undefined || RELEASED_DURATION.test(text)) return text;
+      return ms % 1000 === 0 ? `${ms / 1000}s` : `${ms}ms`;
+    },
   };
 }
 
