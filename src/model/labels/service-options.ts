@@ -28,9 +28,13 @@ export function patienceMs({ spec }: Service, cluster: Cluster | undefined): num
   return isDisposable ? 0 : LABELS.patience.read(cluster?.spec.annotations.labels);
 }
 
+/** About three years. nft rejects a longer timeout, and with it the rules of all other services. */
+const MAX_AFFINITY_SECONDS = 99_999_999;
+
 /** Returns 0 if session affinity is disabled. */
 export function affinitySeconds({ spec }: Service): number {
-  return Math.ceil(LABELS.affinity.read(spec.annotations.labels) / 1000);
+  const seconds = Math.ceil(LABELS.affinity.read(spec.annotations.labels) / 1000);
+  return Math.min(seconds, MAX_AFFINITY_SECONDS);
 }
 
 export function servesLocalFirst({ spec }: Service): boolean {
