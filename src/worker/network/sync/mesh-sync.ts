@@ -52,7 +52,9 @@ export class MeshSync {
       this.#failure = undefined;
     } catch (error) {
       signal.throwIfAborted();
-      this.#failure = `the routing mesh: ${messageOf(error)}`;
+      const reason = messageOf(error);
+      if (this.#failure === undefined) this.#log.warn("cannot update the routing mesh", { reason });
+      this.#failure = `the routing mesh: ${reason}`;
     }
   }
 
