@@ -35,6 +35,11 @@ for (const [scope, key, value, expected] of [
     "a service has no setting skein.drian: did you mean skein.drain?",
   ],
   ["service", "skein.drain-limit", "1m", "did you mean skein.drain.limit?"],
+  ["service", "skien.publish", "::1", "no setting skien.publish: did you mean skein.publish?"],
+  ["service", "skein.publsh.80/tcp", "::1", "did you mean skein.publish?"],
+  ["service", "SKEIN.DRAIN", "x", "did you mean skein.drain?"],
+  ["service", "io.skein.drain", "x", "did you mean skein.drain?"],
+  ["cluster", "skein_patience", "1m", "did you mean skein.patience?"],
   ["service", "skein.colour", "red", "its settings are skein.drain, skein.drain.limit, "],
   ["container", "skein.afinity", "1m", "did you mean skein.affinity? If so, set it on the service"],
   ["secret", "skein.colour", "red", "a secret has no setting skein.colour: Skein ignores it"],
@@ -62,6 +67,8 @@ test("labelWarnings: is silent about valid settings, Skein's own labels and thos
   const labels = { "skein.publish.80/tcp": "::1", "skein.mesh": "spread", name: "a", skein: "b" };
 
   t.deepEqual(labelWarnings("service", labels), []);
+  t.deepEqual(labelWarnings("service", { "skin.colour": "a", "swarm.drain": "b" }), []);
+  t.deepEqual(labelWarnings("network", { "io.skein.network": "id" }), []);
   t.deepEqual(labelWarnings("secret", { "skein.stack.base": "key" }), []);
   t.deepEqual(labelWarnings("engine", { "io.skein.from-a-newer-release": "true" }), []);
 });

@@ -9,6 +9,9 @@ import { SCOPES, type Label, type Labels, type Scope } from "./label.ts";
 // the user.
 
 const PREFIX = "skein.";
+const SETTINGS = settingsOf().filter(({ key }) => key.startsWith(PREFIX));
+/** The first word of a key, and the rest without a port. */
+const KEY_PARTS = /^(?:io\.)?([a-z]+)[._/-](.+?)(?:\.(?:target-)?\d.*)?$/;
 /** Both limits bound the size of a response, and the time spent on suggestions. */
 const MAX_QUOTED = 200;
 const MAX_WARNINGS = 10;
@@ -74,9 +77,12 @@ function valueError({ type }: Label, key: string, value: string): string | undef
 }
 
 function labelWarning(scope: Scope, key: string, value: string): string | undefined {
-  if (!key.startsWith(PREFIX)) return undefined;
   const row = rowOf(key);
-  if (!row) return `${SCOPES[scope]} has no setting ${quoted(key)}: ${suggestion(scope, key)}`;
+  if (!row) {
+    const advice =
+      suggestion(scope, key) ?? (key.startsWith(PREFIX) ? settingList(scope) : undefined);
+    return advice && `${SCOPES[scope]} has no setting ${quoted(key)}: ${advice}`;
+  }
   if (!row.scopes.includes(scope)) {
     const kind = scope.endsWith("Option") ? "driver option" : `${scope} label`;
     return `${kind} ${quoted(key)} has no effect: ${whereToSet(row)}`;
@@ -89,18 +95,25 @@ function labelWarning(scope: Scope, key: string, value: string): string | undefi
   return `${SCOPES[scope]} has the ${error}. ${effect}`;
 }
 
-function suggestion(scope: Scope, key: string): string {
-  const rows = settingsOf().filter((row) => row.key.startsWith(PREFIX));
+/** True for "skein" in any case, and for a typo of it such as "skien". */
+export function resemblesSkein(word: string): boolean {
+  return /^s[a-z]{3,5}$/i.test(word) && nearest(word.toLowerCase(), ["skein"]) !== undefined;
+}
+
+/** Names the setting that the key resembles, also if its prefix is mistyped. */
+function suggestion(scope: Scope, key: string): string | undefined {
+  const [, prefix = "", name = ""] = KEY_PARTS.exec(key.slice(0, MAX_QUOTED).toLowerCase()) ?? [];
+  if (!resemblesSkein(prefix) || ALL_LABELS.some((row) => row.matches(key))) return undefined;
   // The common prefix would make all names look similar.
-  const nameOf = (text: string): string => text.slice(PREFIX.length, MAX_QUOTED);
-  const closest = nearest(
-    nameOf(key),
-    rows.map((row) => nameOf(row.key)),
-  );
-  const row = rows.find((each) => nameOf(each.key) === closest);
-  if (row?.scopes.includes(scope)) return `did you mean ${row.key}?`;
-  if (row) return `did you mean ${row.key}? If so, ${whereToSet(row)}`;
-  const keys = rows.filter(({ scopes }) => scopes.includes(scope)).map((each) => each.key);
+  const names = SETTINGS.map((row) => row.key.slice(PREFIX.length));
+  const closest = nearest(name, names);
+  const row = SETTINGS.find((_, index) => names[index] === closest);
+  if (!row) return undefined;
+  return `did you mean ${row.key}?${row.scopes.includes(scope) ? "" : ` If so, ${whereToSet(row)}`}`;
+}
+
+function settingList(scope: Scope): string {
+  const keys = SETTINGS.filter(({ scopes }) => scopes.includes(scope)).map(({ key }) => key);
   return keys.length === 0 ? "Skein ignores it" : `its settings are ${keys.join(", ")}`;
 }
 
