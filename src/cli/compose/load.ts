@@ -1,7 +1,7 @@
 import { interpolateAll, type Lookup } from "./interpolate.ts";
 import { valueOf, type Located, type LocatedEntry, type LocatedMap } from "./located.ts";
 import { mergeFiles, withoutResets } from "./merge.ts";
-import { mapOf, record, text, type ReadResult } from "./read.ts";
+import { MISPLACED_SETTINGS, mapOf, record, text, type ReadResult } from "./read.ts";
 import type { ComposeModel } from "./model.ts";
 import { configs, networks, secrets, volumes } from "./read-resources.ts";
 import { readService } from "./read-service.ts";
@@ -68,6 +68,7 @@ export function loadCompose(files: readonly Located[], options: LoadOptions): Lo
   merged ??= { kind: "map", at, entries: new Map() };
   merged = withoutTemplates(withoutResets(merged), report);
   const document = file(merged, { path: "", report });
+  checkTopLevelSettings(merged, document, report);
   const model = activeModel(document, options.profiles, report);
   if (report.errors.length === 0) {
     if (model.services.size === 0)
@@ -90,6 +91,17 @@ function withoutTemplates(document: LocatedMap, report: Report): LocatedMap {
   }
   const services = { ...section, value: { ...section.value, entries } };
   return { ...document, entries: new Map(document.entries).set("services", services) };
+}
+
+/** A top-level `x-skein` sets no defaults: it can only hold an anchor for the services. */
+function checkTopLevelSettings(
+  merged: LocatedMap,
+  document: ReadResult<typeof file> | undefined,
+  report: Report,
+): void {
+  const entry = merged.entries.get("x-skein");
+  const isUsed = [...(document?.services?.values() ?? [])].some((service) => "x-skein" in service);
+  if (entry && !isUsed) report.warn(entry.keyAt, "x-skein", MISPLACED_SETTINGS);
 }
 
 function interpolateSections(node: LocatedMap, lookup: Lookup, report: Report): LocatedMap {

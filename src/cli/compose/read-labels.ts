@@ -28,7 +28,18 @@ const SETTINGS = settingsOf("service").flatMap(({ key, type, setting }) => {
   return composeKey === undefined ? [] : { key, composeKey, read };
 });
 
-const settings = record(Object.fromEntries(SETTINGS.map((each) => [each.composeKey, each.read])));
+/** The names of labels, which are easily mistaken for keys. */
+const refused = Object.fromEntries(
+  settingsOf("service").flatMap(({ key, setting: { option, setBy } }) => {
+    if (option?.composeKey) return [[key, `write ${option.composeKey}`]];
+    const hint = `use ${setBy?.composeKey ?? "deploy.labels"}`;
+    return [key, key.slice(key.indexOf(".") + 1)].map((name) => [name, hint] as const);
+  }),
+);
+
+const settings = record(Object.fromEntries(SETTINGS.map((each) => [each.composeKey, each.read])), {
+  refused,
+});
 
 /** Reads the key `x-skein` of a service as service labels. */
 export const settingLabels: Read<Labels> = (node, context) => {

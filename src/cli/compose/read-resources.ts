@@ -60,6 +60,8 @@ const volume = record({ ...COMMON_FIELDS, driver: text, driver_opts: mapOf(text)
 
 const secretOrConfig = record({
   ...COMMON_FIELDS,
+  labels: (node, context) =>
+    labels(context.path.startsWith("secrets.") ? "secret" : "config")(node, context),
   file: text,
   environment: text,
   content: text,

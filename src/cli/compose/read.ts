@@ -1,4 +1,5 @@
 import { nearest } from "../../base/notation/nearest.ts";
+import { resemblesSkein } from "../../model/labels/schema/checks.ts";
 import { parseDecimal } from "../notation/numbers.ts";
 import type { Result } from "../../base/result.ts";
 import { isNull, type Located, type Position } from "./located.ts";
@@ -240,6 +241,8 @@ export function keysOf({ keys }: RecordReader<unknown>): readonly string[] {
   return keys;
 }
 
+export const MISPLACED_SETTINGS = "is ignored: put Skein's settings in services.NAME.x-skein";
+
 /** Reads a map with fixed keys. Unknown keys are errors unless they start with `x-`. */
 export function record<const F extends Fields>(
   fields: F,
@@ -267,6 +270,9 @@ export function record<const F extends Fields>(
         const closest = nearest(key, known);
         const remedy = closest === undefined ? "remove it" : `did you mean ${closest}?`;
         context.report.error(keyAt, fieldContext.path, `is not a valid key: ${remedy}`);
+      } else if (context.path !== "" && resemblesSkein(key.slice("x-".length))) {
+        // At the top level, such a key can hold an anchor.
+        context.report.warn(keyAt, fieldContext.path, MISPLACED_SETTINGS);
       }
     }
     // The cast below is safe: each value came from the reader for its key.
