@@ -120,6 +120,8 @@ const HELPERS: readonly (readonly [helper: string, copy: RegExp, allowed: readon
     /`\[\$\{\w+\}\](:|` : \w+\}:)/,
     ["base/notation/host-port.ts", "rpc/server/peers.ts"],
   ],
+  ["isUnspecified", /=== "0\.0\.0\.0" \|\||"::"\]\.includes/, ["base/notation/host-port.ts"]],
+  ["MAX_PORT", /MAX_PORT = /, ["base/notation/host-port.ts"]],
   ["concatBytes", /new Uint8Array\(\w+\.reduce\(/, ["base/bytes/bytes.ts"]],
   ["equalBytes", /\.length &&\s+\w+\.every\(\(byte, /, []],
   ["errnoOf", /"code" in \w+(?!\w| && "details")|as NodeJS\.ErrnoException/, ["base/errors.ts"]],

@@ -122,3 +122,9 @@ export function messageOf(error: unknown): string {
 export function errnoOf(error: unknown): string {
   return error instanceof Error && "code" in error ? String(error.code) : "";
 }
+
+/** Rethrows any error whose code is not `notFound`. Pass it to `catch`. */
+export function ignoreNotFound(error: unknown): undefined {
+  if (errorCodeOf(error) !== "notFound") throw error;
+  return undefined;
+}

@@ -1,5 +1,10 @@
 import { OperationalError } from "../base/errors.ts";
-import { joinHostPort, parseHostPort, type HostPort } from "../base/notation/host-port.ts";
+import {
+  isUnspecified,
+  joinHostPort,
+  parseHostPort,
+  type HostPort,
+} from "../base/notation/host-port.ts";
 
 /** Parses `host:port` or `[host]:port`. Throws `invalidArgument` for anything else. */
 export function splitAddress(address: string): HostPort {
@@ -16,10 +21,6 @@ export function splitAddress(address: string): HostPort {
  */
 export function reachableAddress(advertised: string, remoteAddress: string): string {
   const { host, port } = splitAddress(advertised);
-  if (!isUnspecified(host)) return advertised;
+  if (host !== "" && !isUnspecified(host)) return advertised;
   return joinHostPort(splitAddress(remoteAddress).host, port);
-}
-
-function isUnspecified(host: string): boolean {
-  return host === "" || host === "0.0.0.0" || /^[0:]*:[0:]*$/.test(host);
 }

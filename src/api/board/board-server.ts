@@ -2,6 +2,7 @@ import type { IncomingMessage, ServerResponse } from "node:http";
 import { createServer, type ServerOptions } from "node:https";
 import type { AddressInfo, Socket } from "node:net";
 import { ErrorWithReason, reasonOf } from "../../base/errors.ts";
+import { isUnspecified } from "../../base/notation/host-port.ts";
 import type { BoardLink } from "../../model/board/details.ts";
 import type { Caller } from "../../model/node/caller.ts";
 import { controlOf, bindCaller } from "../control-client.ts";
@@ -168,10 +169,7 @@ export class BoardServer {
       badRequest(
         "The board has no address for other devices: start skeind with --board-listen HOST:PORT",
       );
-    const host = linkHost(
-      certificate,
-      ["0.0.0.0", "::"].includes(address) ? nodeAddress() : address,
-    );
+    const host = linkHost(certificate, isUnspecified(address) ? nodeAddress() : address);
     return { url: `https://${host}:${port}/board?token=${token}`, expiresMs };
   }
 }

@@ -1,4 +1,5 @@
 import type { IncomingHttpHeaders } from "node:http";
+import { splitHostPort } from "../../base/notation/host-port.ts";
 import { ApiError } from "../api-error.ts";
 
 export interface BrowserGuard {
@@ -27,7 +28,7 @@ export function rejectCrossSite(
     forbid(`The web page at ${origin} may not use this API`);
   }
   if (secured || host === undefined) return;
-  const name = host.replace(/:\d+$/, "").toLowerCase();
+  const name = (splitHostPort(host)?.writtenHost ?? host).toLowerCase();
   if (LOOPBACK.test(name) || allowedHosts.includes(name)) return;
   forbid(
     `The API does not accept the host name "${name}": use 127.0.0.1, or start skeind with --allow-host ${name}`,

@@ -45,3 +45,8 @@ export function hostOf(address: string): string {
 export function portOf(address: string): string {
   return address.slice(address.lastIndexOf(":") + 1);
 }
+
+/** True for `0.0.0.0` and `::`, with which a server listens on all addresses. */
+export function isUnspecified(host: string): boolean {
+  return host === "0.0.0.0" || /^[0:]*:[0:]*$/.test(host);
+}

@@ -1,3 +1,4 @@
+import { MAX_PORT } from "../../base/notation/host-port.ts";
 import type { Located, Position } from "./located.ts";
 import { childContext, choice, integer, record, text, typed, type FieldContext } from "./read.ts";
 
@@ -15,7 +16,6 @@ export interface PublishedPort {
 }
 
 const PROTOCOLS = ["tcp", "udp", "sctp"];
-const MAX_PORT = 65535;
 const REMEDY = 'use "PUBLISHED:TARGET[/PROTOCOL]", such as "8080:80", or the long form';
 
 const longPort = record(

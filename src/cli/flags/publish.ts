@@ -1,3 +1,4 @@
+import { MAX_PORT } from "../../base/notation/host-port.ts";
 import { err, ok, type Result } from "../../base/result.ts";
 import { parseHostSubnet } from "../../model/labels/schema/host-subnets.ts";
 import type { PortConfig } from "../engine-api/network.ts";
@@ -6,7 +7,6 @@ import { cut } from "../notation/key-value.ts";
 import { isUnspecified, type AddressedPort } from "../spec/publish-labels.ts";
 
 const PROTOCOLS = ["tcp", "udp", "sctp"];
-const MAX_PORT = 65535;
 const REMEDY =
   'use "[ADDRESS:]PUBLISHED:TARGET[/PROTOCOL]" or "published=8080,target=80,mode=host"';
 

@@ -1,3 +1,4 @@
+import { MAX_PORT } from "../../base/notation/host-port.ts";
 import { isAllAddresses } from "./schema/host-subnets.ts";
 import type { Labels } from "./schema/label.ts";
 import { LABELS } from "./table.ts";
@@ -34,7 +35,6 @@ export interface PublishRule {
   readonly subnets: readonly string[] | undefined;
 }
 
-const MAX_PORT = 65_535;
 /** Thousands of tasks share one labels object. */
 const cachedRules = new WeakMap<Labels, readonly PublishRule[]>();
 

@@ -1,7 +1,7 @@
 import { createSocket } from "node:dgram";
 import { once } from "node:events";
 import { BlockList, isIP, isIPv6 } from "node:net";
-import { hostOf } from "../../base/notation/host-port.ts";
+import { hostOf, isUnspecified } from "../../base/notation/host-port.ts";
 import { machineAddresses, type MachineAddress } from "./machine.ts";
 import {
   CLUSTER_PORT,
@@ -184,10 +184,6 @@ export function resolveHost(
     );
   }
   return first.address;
-}
-
-export function isUnspecified(host: string): boolean {
-  return host === "0.0.0.0" || host === "::";
 }
 
 /** Resolves the listen and advertise addresses against this machine's interfaces. */

@@ -1,4 +1,4 @@
-import { hostOf, portOf } from "../../base/notation/host-port.ts";
+import { hostOf, portOf, isUnspecified } from "../../base/notation/host-port.ts";
 import { withoutPullOptions } from "../../manager/restore/adopt-tasks.ts";
 import { isLive, isWanted } from "../../manager/orchestrator/task-order.ts";
 import {
@@ -15,7 +15,7 @@ import type { Context } from "../../system/context.ts";
 import { serve, type Route } from "../../system/rpc.ts";
 import { AdoptionService } from "../../wire/generated/services.ts";
 import { hasChangedAddress } from "../addresses/address-change.ts";
-import { isUnspecified, sourceAddressFor } from "../addresses/resolve.ts";
+import { sourceAddressFor } from "../addresses/resolve.ts";
 import type { Member } from "../membership/member.ts";
 import { MAX_CALLS, callWorker, canCall } from "./call-worker.ts";
 import { inviteRoute } from "./invite-route.ts";

@@ -1,5 +1,4 @@
-import { hostOf } from "../../base/notation/host-port.ts";
-import { isUnspecified } from "../addresses/resolve.ts";
+import { hostOf, isUnspecified } from "../../base/notation/host-port.ts";
 import { messageOf } from "../../base/errors.ts";
 import { Envelope } from "../../gossip/envelope.ts";
 import { Gossip } from "../../gossip/gossip.ts";

@@ -9,6 +9,8 @@ export const OLDEST = "1.24";
 export const NEWEST = "1.57";
 /** Older engines are missing features that tasks may use. */
 export const OLDEST_FOR_TASKS = "1.41";
+/** Oldest version that counts a service's tasks for the client. */
+export const OLDEST_WITH_TASK_COUNTS = "1.41";
 /** Newest version whose responses the `skein` command reads. */
 export const NEWEST_FOR_CLI = "1.51";
 

@@ -1,3 +1,4 @@
+import { portOf } from "../../../base/notation/host-port.ts";
 import { diagnose } from "../../../worker/diagnosis/diagnose.ts";
 import { probeHost } from "../../../worker/doctor/probe-host.ts";
 import { defineCommand, orRefuse, refuse } from "../../command.ts";
@@ -62,7 +63,7 @@ export const doctor = defineCommand({
       daemonSocket: client.host.slice(UNIX.length),
       dockerSocket: flags.dockerSocket ?? DOCKER_SOCKET,
       stateDirectory: flags.stateDir ?? STATE_DIRECTORY,
-      clusterPort: Number(listenAddr.split(":").at(-1)),
+      clusterPort: Number(portOf(listenAddr)),
       dataPathPort,
       managerAddress: manager === undefined ? undefined : orRefuse(parseManagerAddress(manager)),
     };

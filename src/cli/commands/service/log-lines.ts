@@ -1,6 +1,6 @@
 import { itemAt } from "../../../base/assert.ts";
 import { splitLineTracker } from "../../../base/bytes/split-lines.ts";
-import { errorCodeOf } from "../../../base/errors.ts";
+import { ignoreNotFound } from "../../../base/errors.ts";
 import { escapeLogLine } from "../../format/terminal-text.ts";
 import type { EngineClient } from "../../client/client.ts";
 import { refuse } from "../../command.ts";
@@ -85,7 +85,8 @@ export class LogLines {
       const { Spec } = await this.#client.get<Service>(`/services/${serviceId}`);
       return Spec.Name;
     });
-    const task = await ignoreNotFound(this.#client.get<Task>(`/tasks/${taskId}`));
+    // Log lines can outlive their task, service or node.
+    const task = await this.#client.get<Task>(`/tasks/${taskId}`).catch(ignoreNotFound);
     const slot = String(task?.Slot ?? 0);
     const id = truncate ? taskId.slice(0, SHORT_ID) : taskId;
     const name = `${service}.${slot}${taskIds ? `.${id}` : ""}`;
@@ -96,7 +97,7 @@ export class LogLines {
     if (!this.#options.resolve) return id;
     const cached = this.#names.get(id);
     if (cached !== undefined) return cached;
-    const name = (await ignoreNotFound(fetchName())) ?? id;
+    const name = (await fetchName().catch(ignoreNotFound)) ?? id;
     this.#names.set(id, name);
     return name;
   }
@@ -118,16 +119,6 @@ export function continuations(
     }
     return continues(key, text) ? text : undefined;
   };
-}
-
-/** Log lines can outlive their task, service or node. */
-async function ignoreNotFound<T>(request: Promise<T>): Promise<T | undefined> {
-  try {
-    return await request;
-  } catch (error) {
-    if (errorCodeOf(error) === "notFound") return undefined;
-    throw error;
-  }
 }
 
 function splitWord(line: Uint8Array): readonly [word: string, rest: Uint8Array] {

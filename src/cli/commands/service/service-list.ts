@@ -1,4 +1,4 @@
-import { isOlder } from "../../../rpc/engine-api/version.ts";
+import { isOlder, OLDEST_WITH_TASK_COUNTS } from "../../../rpc/engine-api/version.ts";
 import type { EngineClient } from "../../client/client.ts";
 import { defineCommand } from "../../command.ts";
 import { withTaskCounts } from "../../client/services.ts";
@@ -11,8 +11,6 @@ import { serviceRow, SERVICE_STYLE, sortServices } from "../../format/objects/se
 import { LISTING_FLAGS, listTasks, TASK_LISTING_FLAGS } from "../listing-flags.ts";
 import { featureSupportWarning } from "../../spec/feature-support.ts";
 
-/** The first API version that counts a service's tasks for the client. */
-const TASK_COUNTS_API = "1.41";
 const SHORT_ID = 12;
 
 export const list = defineCommand({
@@ -32,7 +30,7 @@ export const list = defineCommand({
   arity: { least: 0, most: 0 },
   flags: { filter: filterFlag(["id", "label", "mode", "name", "runtime"]), ...LISTING_FLAGS },
   run: async ({ client, stdout, stderr }, { filter, quiet = false, format }) => {
-    const canCount = !quiet && !isOlder(await client.version(), TASK_COUNTS_API);
+    const canCount = !quiet && !isOlder(await client.version(), OLDEST_WITH_TASK_COUNTS);
     const query = { filters: filterQuery(filter), ...(canCount && { status: true }) };
     const services = sortServices(await client.get<Service[]>("/services", query));
     if (quiet) {

@@ -1,4 +1,4 @@
-import { isOlder } from "../../../rpc/engine-api/version.ts";
+import { isOlder, OLDEST_WITH_TASK_COUNTS } from "../../../rpc/engine-api/version.ts";
 import { defineCommand, refuse } from "../../command.ts";
 import { withTaskCounts } from "../../client/services.ts";
 import type { Service } from "../../engine-api/service.ts";
@@ -12,8 +12,6 @@ import { listStackObjects } from "../../stack/stack-labels.ts";
 import { LISTING_FLAGS, listTasks, TASK_LISTING_FLAGS } from "../listing-flags.ts";
 import { checkStackName } from "./stack-flags.ts";
 
-/** The first API version that counts a service's tasks for the client. */
-const TASK_COUNTS_API = "1.41";
 const SHORT_ID = 12;
 
 const STACK_STYLE: ListingStyle = {
@@ -61,7 +59,7 @@ export const services = defineCommand({
   flags: { filter: filterFlag(["id", "label", "mode", "name"]), ...LISTING_FLAGS },
   run: async ({ client, stdout, stderr }, { filter, quiet = false, format }, [stack = ""]) => {
     checkStackName(stack);
-    const canCount = !quiet && !isOlder(await client.version(), TASK_COUNTS_API);
+    const canCount = !quiet && !isOlder(await client.version(), OLDEST_WITH_TASK_COUNTS);
     const found = await listStackObjects<Service>(client, "services", stack, {
       filters: filter ?? [],
       ...(canCount && { query: { status: true } }),

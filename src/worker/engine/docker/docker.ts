@@ -1,4 +1,4 @@
-import { OperationalError, errorCodeOf } from "../../../base/errors.ts";
+import { OperationalError, errorCodeOf, ignoreNotFound } from "../../../base/errors.ts";
 import { INTERRUPTED } from "../../../model/task/task-status.ts";
 import { TaskState } from "../../../model/generated/types.ts";
 import type {
@@ -350,14 +350,14 @@ export class DockerEngine implements Engine {
   async #stop(id: string, seconds: number | undefined, signal: AbortSignal): Promise<void> {
     const path = pathOf(`/containers/${id}/stop`, { t: seconds?.toString() });
     const extraMs = seconds === undefined ? UNKNOWN_GRACE_MS : seconds * 1000 + STOP_SLACK_MS;
-    await ignoreNotFound(this.#http.call({ method: "POST", path, extraMs }, signal));
+    await this.#http.call({ method: "POST", path, extraMs }, signal).catch(ignoreNotFound);
   }
 
   /** Removes the container. Returns false if another removal is in progress. */
   async #discard(id: string, signal: AbortSignal): Promise<boolean> {
     const path = pathOf(`/containers/${id}`, { v: "true", force: "true" });
     try {
-      await ignoreNotFound(this.#http.change({ method: "DELETE", path }, signal));
+      await this.#http.change({ method: "DELETE", path }, signal).catch(ignoreNotFound);
       return true;
     } catch (error) {
       if (errorCodeOf(error) === "alreadyExists") return false;
@@ -370,12 +370,4 @@ export class DockerEngine implements Engine {
 function mayBeOutOfMemory({ spec }: Task, { exitCode, cause }: ContainerView): boolean {
   const limited = (spec.resources?.limits?.memoryBytes ?? 0) > 0;
   return limited && exitCode === 137 && cause === undefined;
-}
-
-async function ignoreNotFound(change: Promise<unknown>): Promise<void> {
-  try {
-    await change;
-  } catch (error) {
-    if (errorCodeOf(error) !== "notFound") throw error;
-  }
 }
