@@ -6,13 +6,18 @@ import {
   makeNodeDescription,
   makeNodeSpec,
 } from "../../../src/model/generated/types.ts";
+import { RELEASE_FEATURES, featureLabels } from "../../../src/model/node/features.ts";
 import { skein, type Outcome } from "../../cli/run-in-process.ts";
 import { ApiScene } from "../support/api-scene.ts";
 
 const CREATE = "service create -d --no-resolve-image --name web";
 const DEPLOY = "stack deploy -d --resolve-image never -c - shop";
 const OLD_RELEASE = { [LABELS.version.key]: "0.1.0" };
-const CURRENT_RELEASE = { ...OLD_RELEASE, [LABELS.release.key]: "0.2.0" };
+const CURRENT_RELEASE = {
+  ...OLD_RELEASE,
+  [LABELS.release.key]: "0.2.0",
+  ...featureLabels(RELEASE_FEATURES),
+};
 
 /** Starts a swarm whose manager describes itself as a Skein node. */
 async function managing(labels: Record<string, string> = CURRENT_RELEASE): Promise<ApiScene> {
