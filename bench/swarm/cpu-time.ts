@@ -5,9 +5,23 @@ import { groupOf, joinableDirectory } from "../../test/e2e/rig/processes.ts";
 /** Unit of the CPU times in /proc (USER_HZ). */
 const TICK_MS = 10;
 
-/** CPU time of a process and its exited children, such as `nft` and `iptables`. */
+/** CPU time of a process and its exited children, such as `nft`, also those of its idle shells. */
 export function cpuMsOf(pid: number): number {
-  const stat = readFileSync(`/proc/${pid}/stat`, "utf8");
+  const children = readFileSync(`/proc/${pid}/task/${pid}/children`, "utf8").match(/\d+/g) ?? [];
+  const shells = children.map(statIfRunning).filter((stat) => stat.includes(" (sh) "));
+  const own = readFileSync(`/proc/${pid}/stat`, "utf8");
+  return [own, ...shells].reduce((ms, stat) => ms + cpuMsIn(stat), 0);
+}
+
+function statIfRunning(pid: string): string {
+  try {
+    return readFileSync(`/proc/${pid}/stat`, "utf8");
+  } catch {
+    return "";
+  }
+}
+
+function cpuMsIn(stat: string): number {
   const fields = stat.slice(stat.lastIndexOf(")") + 2).split(" ");
   return fields.slice(11, 15).reduce((ms, ticks) => ms + Number(ticks) * TICK_MS, 0);
 }
