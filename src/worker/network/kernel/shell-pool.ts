@@ -1,5 +1,6 @@
 import type { ChildProcess } from "node:child_process";
 import type { Socket } from "node:net";
+import { kill } from "node:process";
 import { startProgram } from "../../engine/start-program.ts";
 
 export interface ProgramResult {
@@ -15,8 +16,8 @@ const TRAILER = String.raw`printf '\000%s\n' $? >&2; printf '\000'`;
 
 /**
  * Starts programs from idle shells. Node.js starts a program by forking the whole daemon, which
- * blocks the event loop and costs more CPU time than `ip` or `nft` itself. An idle shell does not
- * keep this process alive, and ends with it.
+ * blocks the event loop and costs more CPU time than `ip` or `nft` itself. A shell ends with this
+ * process and does not keep it alive, so callers need a timer of their own.
  */
 export class ShellPool {
   readonly #env: NodeJS.ProcessEnv;
@@ -61,12 +62,12 @@ function runIn(
   return new Promise((resolve) => {
     let [stdout, stderr, hasStdoutEnded] = ["", "", false];
     const finish = (result?: ProgramResult): void => {
-      signal.removeEventListener("abort", kill);
+      signal.removeEventListener("abort", stop);
       for (const pipe of [shell.stdout, shell.stderr]) pipe?.removeAllListeners("data");
-      shell.off("exit", kill);
+      shell.off("exit", stop);
       resolve(result);
     };
-    const kill = (): void => {
+    const stop = (): void => {
       killGroup(shell);
       finish();
     };
@@ -88,8 +89,8 @@ function runIn(
       stderr += text;
       finishIfEnded();
     });
-    shell.once("exit", kill);
-    signal.addEventListener("abort", kill, { once: true });
+    shell.once("exit", stop);
+    signal.addEventListener("abort", stop, { once: true });
     const words = argv.map((word) => `'${word.replaceAll("'", String.raw`'\''`)}'`);
     shell.stdin?.write(`(exec ${words.join(" ")}) < /dev/null; ${TRAILER}\n`);
   });
@@ -97,7 +98,7 @@ function runIn(
 
 function killGroup({ pid }: ChildProcess): void {
   try {
-    if (pid !== undefined) process.kill(-pid, "SIGKILL");
+    if (pid !== undefined) kill(-pid, "SIGKILL");
   } catch {
     // All of its processes have exited.
   }
