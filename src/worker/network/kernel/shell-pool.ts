@@ -28,13 +28,15 @@ export class ShellPool {
   }
 
   /**
-   * Runs a program that reads no input, prints text and leaves no process behind. Returns undefined if the shell could not
-   * run it, or was killed. `signal` kills the shell with the program.
+   * Runs a program that reads no input, prints text and leaves no process behind. Returns undefined
+   * if the shell could not run it, or was killed. `signal` kills the shell with the program.
    */
   async run(argv: readonly string[], signal: AbortSignal): Promise<ProgramResult | undefined> {
     const shell = this.#idle.pop() ?? (await this.#start());
     if (!shell) return undefined;
+    shell.ref();
     const result = await runIn(shell, argv, signal);
+    shell.unref();
     if (result && !signal.aborted && this.#idle.length < MAX_IDLE_SHELLS) this.#idle.push(shell);
     else shell.stdin?.end();
     // POSIX reserves these codes for a program that is not executable or not found.
