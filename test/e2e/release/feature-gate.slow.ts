@@ -87,9 +87,10 @@ rigTest(
     await untilStateVersion(second, 1);
     await install(second, released);
     await until("h2 is a manager again", async () => (await second.skein("node", "ls")).code === 0);
-    t.deepEqual(await resourceKindsInBackup(second), [
-      "skein.v1.FeaturesInUse",
-      "skein.v1.FeaturesInUse",
+    // Each kind's extension, one record of features, and the inventories of two nodes.
+    t.deepEqual((await resourceKindsInBackup(second)).toSorted(), [
+      ...Array.from({ length: 2 }, () => "skein.v1.FeaturesInUse"),
+      ...Array.from({ length: 3 }, () => "skein.v1.VolumeInventory"),
     ]);
   },
 );
