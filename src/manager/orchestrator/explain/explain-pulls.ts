@@ -24,7 +24,7 @@ export function explainPulls(
 ): readonly string[] {
   if (!isUpdating(service)) return [];
   const findNode = (id: string) => view.nodes.get(id);
-  const allNodes = () => view.nodes.all?.() ?? [];
+  const allNodes = () => view.nodes.all();
   const pulls = [...nodePulls({ service, tasks, findNode, allNodes, nowMs }).values()];
   const parts = Object.entries(PHRASES).flatMap(([state, phrase]) => {
     const matching = pulls.filter((pull) => pull.state === state);

@@ -1,4 +1,4 @@
-import { errorCodeOf } from "../../../base/errors.ts";
+import { ignoreNotFound } from "../../../base/errors.ts";
 import { isAnonymousVolume } from "../../../model/task/named-volumes.ts";
 import { childController } from "../../../system/async/deadline.ts";
 import { pathOf, type DockerHttp } from "../docker/docker-http.ts";
@@ -14,13 +14,8 @@ export class DockerVolumes implements EngineVolumes {
   }
 
   async exists(name: string, signal: AbortSignal): Promise<boolean> {
-    try {
-      await this.#http.call({ path: `/volumes/${encodeURIComponent(name)}` }, signal);
-      return true;
-    } catch (error) {
-      if (errorCodeOf(error) === "notFound") return false;
-      throw error;
-    }
+    const path = `/volumes/${encodeURIComponent(name)}`;
+    return (await this.#http.call({ path }, signal).catch(ignoreNotFound)) !== undefined;
   }
 
   async *watch(signal: AbortSignal): AsyncGenerator<readonly EngineVolume[]> {
