@@ -8,11 +8,12 @@ import {
   type CommandGroup,
 } from "../../command.ts";
 import type { Volume } from "../../engine-api/volume.ts";
-import { EXIT, ExitError, gather } from "../../exit.ts";
+import { gather } from "../../exit.ts";
 import { switchFlag, textFlag } from "../../flags/flag.ts";
 import { renderInspection } from "../../format/inspect.ts";
 import { printListing, type ListingStyle, type Row } from "../../format/listing.ts";
 import { escapeForTerminal } from "../../format/terminal-text.ts";
+import { confirm } from "../advice/confirm.ts";
 import { LISTING_FLAGS } from "../listing-flags.ts";
 
 const STYLE: ListingStyle = {
@@ -82,7 +83,7 @@ const choose = defineCommand({
     const { client, stdout } = context;
     const home = homeOf(await client.get<Volume>(volumePath(name)));
     if (!yes && home && home.Hostname !== node && home.NodeID !== node)
-      await confirm(
+      await requireConsent(
         context,
         `Use the data of ${name} on ${node} instead of that on ${home.Hostname}?`,
       );
@@ -108,7 +109,7 @@ const forget = defineCommand({
     const where =
       copies.length === 0 ? "" : ` on ${copies.map((each) => each.Hostname).join(", ")}`;
     if (!yes)
-      await confirm(
+      await requireConsent(
         context,
         `Give up the data of ${name}${where}, and start with an empty volume?`,
       );
@@ -144,10 +145,9 @@ function volumeRow(each: Volume): Row {
 }
 
 /** Without a terminal, only `--yes` counts as consent. */
-async function confirm(context: CommandContext, question: string): Promise<void> {
+async function requireConsent(context: CommandContext, question: string): Promise<void> {
   const text = escapeForTerminal(context.stdout, question);
-  if (!context.ask) refuse(`${text} To confirm, add --yes`);
-  const answer = await context.ask(`${text} [y/N] `);
-  if (context.interrupt.aborted) throw new ExitError("", EXIT.interrupted);
-  if (!/^y(es)?$/i.test(answer.trim())) refuse("Nothing was changed");
+  const isConfirmed = await confirm(context, text);
+  if (isConfirmed === undefined) refuse(`${text} To confirm, add --yes`);
+  if (!isConfirmed) refuse("Nothing was changed");
 }

@@ -1,6 +1,6 @@
 import { defineCommand, orRefuse, refuse, type CommandContext } from "../../command.ts";
 import type { Service } from "../../engine-api/service.ts";
-import { EXIT, ExitError, forEachItem, gather, throwFailures } from "../../exit.ts";
+import { ExitError, forEachItem, gather, throwFailures } from "../../exit.ts";
 import { parseScale } from "../../notation/key-value.ts";
 import { parseCount } from "../../notation/numbers.ts";
 import { WAIT_FLAGS } from "../../flags/service-create-flags.ts";
@@ -8,6 +8,7 @@ import { waitForService } from "../../progress/wait.ts";
 import { servicePath, updateService } from "../../client/services.ts";
 import { scaledMode } from "../../spec/mode.ts";
 import { switchFlag } from "../../flags/flag.ts";
+import { confirm } from "../advice/confirm.ts";
 
 /** Adding this many tasks is often a typing mistake, and can overload the nodes. */
 const CONFIRMED_GROWTH = 1000;
@@ -69,11 +70,7 @@ async function confirmGrowth(
     const { Spec: spec } = await context.client.get<Service>(servicePath(name));
     const current = spec.Mode?.Replicated?.Replicas;
     if (current === undefined || replicas - Number(current) < CONFIRMED_GROWTH) continue;
-    const answer = await context.ask(
-      `Scale ${name} from ${current} to ${replicas} replicas? [y/N] `,
-    );
-    if (context.interrupt.aborted) throw new ExitError("", EXIT.interrupted);
-    if (!/^y(es)?$/i.test(answer.trim())) {
+    if (!(await confirm(context, `Scale ${name} from ${current} to ${replicas} replicas?`))) {
       refuse(
         `Nothing was scaled. To skip the question:\n  skein service scale --yes ${name}=${replicas}`,
       );
