@@ -1,4 +1,3 @@
-import { errorCodeOf } from "../../base/errors.ts";
 import type { ServiceSpec, StackProblem } from "../../model/generated/types.ts";
 import { StacksService } from "../../wire/generated/services.ts";
 import { ApiError } from "../api-error.ts";
@@ -10,6 +9,7 @@ import { serviceSpec } from "../json/service-spec/service-spec-json.ts";
 import { stackChanges, stackProblem } from "../json/stack-check-json.ts";
 import { checkAddresses } from "../networks/ipam-check.ts";
 import { isSwarmScoped } from "../networks/networks.ts";
+import { adviseUpgrade } from "./old-leader.ts";
 
 /** Dry run of a stack deployment. Not part of Docker's API. */
 export function checkStackRoute(): ApiRoute {
@@ -22,21 +22,14 @@ export function checkStackRoute(): ApiRoute {
       const changes = stackChanges.read(await request.json(), "");
       const early = changes.networks.flatMap(networkProblems);
       if (early.length > 0) return list(stackProblem, early);
-      try {
-        const check = { ...changes, networks: changes.networks.map(specOf) };
-        const { problems } = await request.control(StacksService.Check, check, request.signal);
-        return list(
-          stackProblem,
-          problems.map((each) => withLargestField(each, changes.services)),
-        );
-      } catch (cause) {
-        if (!(cause instanceof ApiError) || errorCodeOf(cause.cause) !== "unimplemented")
-          throw cause;
-        throw new ApiError(404, "the leader cannot check stacks: upgrade it", {
-          reason: "unknownRoute",
-          cause,
-        });
-      }
+      const check = { ...changes, networks: changes.networks.map(specOf) };
+      const { problems } = await request
+        .control(StacksService.Check, check, request.signal)
+        .catch(adviseUpgrade("check stacks"));
+      return list(
+        stackProblem,
+        problems.map((each) => withLargestField(each, changes.services)),
+      );
     },
   };
 }

@@ -1,4 +1,3 @@
-import { errorCodeOf } from "../../base/errors.ts";
 import { makeSetVolumeHomeRequest, type VolumeSummary } from "../../model/generated/types.ts";
 import { VolumesService } from "../../wire/generated/services.ts";
 import { ApiError, badRequest } from "../api-error.ts";
@@ -11,6 +10,7 @@ import {
   type ApiRoute,
 } from "../http/request.ts";
 import { findNode } from "../objects/lookup.ts";
+import { adviseUpgrade } from "./old-leader.ts";
 import { volumeSummary } from "./volume-json.ts";
 
 /** The volumes of all nodes. Not part of Docker's API, whose `/volumes` reaches one engine. */
@@ -53,21 +53,17 @@ export function volumeRoutes(): readonly ApiRoute[] {
 }
 
 async function listVolumes({ control, signal }: ApiRequest): Promise<readonly VolumeSummary[]> {
-  const { volumes } = await control(VolumesService.List, {}, signal).catch(adviseUpgrade);
+  const { volumes } = await control(VolumesService.List, {}, signal).catch(
+    adviseUpgrade("list volumes"),
+  );
   return volumes.toSorted((left, right) => (left.name < right.name ? -1 : 1));
 }
 
 async function setHome(request: ApiRequest, nodeId: string): Promise<ApiResponse> {
   const { control, signal } = request;
   const change = makeSetVolumeHomeRequest({ name: param(request, "name"), nodeId });
-  const volume = await control(VolumesService.SetHome, change, signal).catch(adviseUpgrade);
+  const volume = await control(VolumesService.SetHome, change, signal).catch(
+    adviseUpgrade("set a home"),
+  );
   return json(volumeSummary.write(volume));
-}
-
-function adviseUpgrade(cause: unknown): never {
-  if (!(cause instanceof ApiError) || errorCodeOf(cause.cause) !== "unimplemented") throw cause;
-  throw new ApiError(404, "the leader does not know the nodes' volumes: upgrade it", {
-    reason: "unknownRoute",
-    cause,
-  });
 }
