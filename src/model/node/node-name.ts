@@ -5,7 +5,7 @@ export function displayName({ id, description }: Node): string {
   return description === undefined || description.hostname === "" ? id : description.hostname;
 }
 
-/** Names a node in a suggested command: by hostname if that is unique and needs no quotes. */
+/** Names a node in a command. Nodes choose their hostnames, which need not be unique or safe to paste. */
 export function nodeArgument(
   {
     nodes,

@@ -112,7 +112,7 @@ test("PreparedAnswers: a name is vacant without tasks, but not for a missing rec
   t.false(new Scene(1).find(queryFor("db", 28))?.isVacant);
 });
 
-test("PreparedAnswers: queries for ever new ports do not grow the memory", (t) => {
+test("PreparedAnswers: queries for many different ports use bounded memory", (t) => {
   const scene = new Scene(40);
   for (let port = 1; port <= 450; port++) scene.find(queryFor(`_${port}._tcp.db`, 33));
   t.true(scene.answers.size < 17_000);

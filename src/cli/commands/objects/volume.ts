@@ -97,7 +97,7 @@ const forget = defineCommand({
   usage: "[OPTIONS] VOLUME",
   summary: "Give up a volume's data, so that its next task starts empty",
   details:
-    "Use this when the volume or its node is gone for good. No data is deleted: all copies " +
+    "Use this when the volume or its node is permanently lost. No data is deleted: all copies " +
     "become superseded, and 'volume choose' can return to one. The command asks first.",
   examples: [["skein volume forget db", "Let a database start empty, to restore a dump into it"]],
   seeAlso: ["skein volume choose   use another node's copy instead"],

@@ -17,7 +17,7 @@ const TRAILER = String.raw`printf '\000%s\n' $? >&2; printf '\000'`;
 /**
  * Starts programs from idle shells. Node.js starts a program by forking the whole daemon, which
  * blocks the event loop and costs more CPU time than `ip` or `nft` itself. A shell ends with this
- * process and does not keep it alive, so callers need a timer of their own.
+ * process, and keeps it alive only while a program runs.
  */
 export class ShellPool {
   readonly #env: NodeJS.ProcessEnv;
