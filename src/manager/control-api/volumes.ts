@@ -8,7 +8,7 @@ import {
 import { LABELS } from "../../model/labels/table.ts";
 import { withTaskLabel } from "../../model/labels/task-cause.ts";
 import { GATES } from "../../model/node/feature-gate.ts";
-import { MAX_INVENTORY_NAMES } from "../../model/task/named-volumes.ts";
+import { MAX_INVENTORY_NAMES, MAX_VOLUME_NAME_CHARS } from "../../model/task/named-volumes.ts";
 import { planHomeChange } from "../../scheduler/volumes/home-change.ts";
 import { summaryOf, usesByName } from "../../scheduler/volumes/summaries.ts";
 import { callerIdOf, serve, type Route } from "../../system/rpc.ts";
@@ -23,9 +23,6 @@ import { updateTask } from "../store/update-task.ts";
 import { invalid, notFound, precondition } from "../validation/refuse.ts";
 import { checkGates } from "../validation/validate-features.ts";
 import { onBehalfOf, type ControlDeps } from "./control-deps.ts";
-
-/** A volume is a directory, so its name is a file name. */
-const MAX_NAME_CHARS = 255;
 
 export function volumeRoutes({ store }: ControlDeps): readonly Route[] {
   return [
@@ -53,9 +50,11 @@ export function inventoryRoutes({ store }: { readonly store: Store }): readonly 
       for (const names of [inventory.names, inventory.otherNames]) {
         if (
           names.length > MAX_INVENTORY_NAMES ||
-          names.some((each) => each.length > MAX_NAME_CHARS)
+          names.some((each) => each.length > MAX_VOLUME_NAME_CHARS)
         )
-          invalid(`names: at most ${MAX_INVENTORY_NAMES} names of ${MAX_NAME_CHARS} characters`);
+          invalid(
+            `names: at most ${MAX_INVENTORY_NAMES} names of ${MAX_VOLUME_NAME_CHARS} characters`,
+          );
       }
       await store.update((tx) => putInventory(tx, callerIdOf(context), inventory), {
         divisible: true,

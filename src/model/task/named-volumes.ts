@@ -16,6 +16,8 @@ const PER_NODE = /\{\{[^{}]*\.Node\b/;
 
 /** Limit of each list in a node's inventory. Every change rewrites the inventory in the Raft log. */
 export const MAX_INVENTORY_NAMES = 2000;
+/** A local volume is a directory, so only a plugin's volume can have a longer name. */
+export const MAX_VOLUME_NAME_CHARS = 255;
 
 const ANY_NODE = makeNodeDescription();
 

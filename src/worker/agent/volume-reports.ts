@@ -1,7 +1,7 @@
 import { errorCodeOf, messageOf } from "../../base/errors.ts";
 import { deepEqual } from "../../base/object/deep-equal.ts";
 import { makeVolumeInventory, type VolumeInventory } from "../../model/generated/types.ts";
-import { MAX_INVENTORY_NAMES } from "../../model/task/named-volumes.ts";
+import { MAX_INVENTORY_NAMES, MAX_VOLUME_NAME_CHARS } from "../../model/task/named-volumes.ts";
 import { withDeadline } from "../../system/async/deadline.ts";
 import type { Context } from "../../system/context.ts";
 import type { Channel } from "../../system/rpc.ts";
@@ -48,8 +48,9 @@ export async function reportVolumes(deps: VolumeReportDeps, signal: AbortSignal)
 }
 
 function inventoryOf(volumes: readonly EngineVolume[]): VolumeInventory {
+  const listed = volumes.filter(({ name }) => name.length <= MAX_VOLUME_NAME_CHARS);
   const namesOf = (isPlain: boolean): readonly string[] =>
-    volumes.flatMap((each) => (each.isPlain === isPlain ? each.name : [])).sort();
+    listed.flatMap((each) => (each.isPlain === isPlain ? each.name : [])).sort();
   const [names, otherNames] = [namesOf(true), namesOf(false)];
   return makeVolumeInventory({
     names: names.slice(0, MAX_INVENTORY_NAMES),

@@ -336,3 +336,14 @@ test.serial(
     });
   },
 );
+
+test.serial("volume home: a plugin's very long volume name hides no other volume", async (t) => {
+  const scene = await VolumeScene.up();
+  await scene.addCopy("x".repeat(300), "w2", false);
+  await scene.addCopy("data", "w2");
+  await scene.create("filler", [], { replicas: 3, constraints: ["node.hostname==w2"] });
+
+  await scene.create("db", ["data"]);
+
+  t.is(scene.hostOf("db"), "w2");
+});
