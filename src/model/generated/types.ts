@@ -776,11 +776,10 @@ export interface VolumeHome {
   readonly name: string;
   readonly nodeId: string;
   readonly hostname: string;
-  readonly serviceName: string;
-  readonly slot: number;
   readonly isCreated: boolean;
   readonly supersededNodeIds: readonly string[];
   readonly rivalNodeIds: readonly string[];
+  readonly writers: readonly VolumeWriter[];
   /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
@@ -791,11 +790,26 @@ export function makeVolumeHome(fields: Partial<VolumeHome> = {}): VolumeHome {
     name: "",
     nodeId: "",
     hostname: "",
-    serviceName: "",
-    slot: 0,
     isCreated: false,
     supersededNodeIds: NOTHING,
     rivalNodeIds: NOTHING,
+    writers: NOTHING,
+    ...fields,
+  };
+}
+
+export interface VolumeWriter {
+  readonly serviceName: string;
+  readonly slot: number;
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a VolumeWriter. Omitted fields are absent or zero. */
+export function makeVolumeWriter(fields: Partial<VolumeWriter> = {}): VolumeWriter {
+  return {
+    serviceName: "",
+    slot: 0,
     ...fields,
   };
 }

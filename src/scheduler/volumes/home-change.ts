@@ -33,7 +33,10 @@ export function planHomeChange(
     );
   }
   const former = view.homes.get(name) ?? makeVolumeHome({ name });
-  const writer = uses.find(({ service, mount }) => isSoleWriter(service.spec, mount));
+  const writer = uses.find(
+    (use) =>
+      isInUse(use) && use.task.nodeId === node?.id && isSoleWriter(use.service.spec, use.mount),
+  );
   const home = node
     ? homeOn(view, name, node, writer)
     : { ...former, nodeId: "", hostname: "", isCreated: false, rivalNodeIds: [] };

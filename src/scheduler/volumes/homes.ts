@@ -5,17 +5,16 @@ import {
   type VolumeHome,
 } from "../../model/generated/types.ts";
 import { displayName } from "../../model/node/node-name.ts";
-import { isSoleWriter } from "../../model/task/named-volumes.ts";
+import { PER_SLOT, isSoleWriter } from "../../model/task/named-volumes.ts";
 import { isInUse, usesBy, usesLike, type VolumeUse } from "./copies.ts";
-import { claims } from "./volume-rule.ts";
+import { claims, follows, writerOf } from "./volume-rule.ts";
 import { currentHome, hasCopy, type VolumeView } from "./volume-view.ts";
 
 /** Returns the record that makes `node` the volume's home. It keeps the marks of other copies. */
 export function homeOn(view: VolumeView, name: string, node: Node, owner?: VolumeUse): VolumeHome {
   const former = view.homes.get(name) ?? makeVolumeHome({ name });
   return {
-    ...former,
-    ...(owner && { serviceName: owner.service.spec.annotations.name, slot: owner.task.slot }),
+    ...(owner ? withWriter(view, former, owner) : former),
     nodeId: node.id,
     hostname: displayName(node),
     isCreated: hasCopy(view, node.id, name) === true,
@@ -29,12 +28,31 @@ export function homeOn(view: VolumeView, name: string, node: Node, owner?: Volum
  * placed without a home: before homes were turned on, by an older leader, or as one of many replicas.
  */
 export function observedHomes(view: VolumeView, service: Service): readonly VolumeHome[] {
-  return usesBy(service, view.tasks.ofService(service.id))
-    .filter((use) => isInUse(use) && isSoleWriter(service.spec, use.mount))
-    .flatMap((use) => {
-      const home = currentHome(view, use.name);
-      return (home ? withRival(home, use) : adoptedHome(view, use)) ?? [];
-    });
+  const uses = usesBy(service, view.tasks.ofService(service.id)).filter(
+    (use) => isInUse(use) && isSoleWriter(service.spec, use.mount),
+  );
+  // Just after scaling down, it is still open which replica stays.
+  const hasOneSlot = new Set(uses.map(({ task }) => task.slot)).size === 1;
+  return uses
+    .filter(({ mount }) => hasOneSlot || PER_SLOT.test(mount.source))
+    .flatMap((use) => observedHome(view, use) ?? []);
+}
+
+function observedHome(view: VolumeView, use: VolumeUse): VolumeHome | undefined {
+  const home = currentHome(view, use.name);
+  if (!home) return adoptedHome(view, use);
+  if (use.task.nodeId !== home.nodeId) return withRival(home, use);
+  const isKnown = writerOf(home, use.service)?.slot === use.task.slot;
+  return isKnown || !follows(view, use, home) ? undefined : withWriter(view, home, use);
+}
+
+/** Also drops the writers of removed services, which bounds the list. */
+function withWriter(view: VolumeView, home: VolumeHome, { service, task }: VolumeUse): VolumeHome {
+  const others = view.services
+    .all()
+    .flatMap((each) => (each.id === service.id ? [] : (writerOf(home, each) ?? [])));
+  const writer = { serviceName: service.spec.annotations.name, slot: task.slot };
+  return { ...home, writers: [...others, writer] };
 }
 
 /** If writers are on several nodes, the next task waits for the user's choice. */
@@ -47,9 +65,8 @@ function adoptedHome(view: VolumeView, use: VolumeUse): VolumeHome | undefined {
   return isContested ? undefined : homeOn(view, use.name, node, use);
 }
 
-/** The home's own service writes another copy, so the home's data may be stale. */
+/** One of the home's writers uses another copy, so the home's data may be stale. */
 function withRival(home: VolumeHome, { service, task }: VolumeUse): VolumeHome | undefined {
-  const isKnown = task.nodeId === home.nodeId || home.rivalNodeIds.includes(task.nodeId);
-  if (isKnown || home.serviceName !== service.spec.annotations.name) return undefined;
+  if (home.rivalNodeIds.includes(task.nodeId) || !writerOf(home, service)) return undefined;
   return { ...home, rivalNodeIds: [...home.rivalNodeIds, task.nodeId] };
 }

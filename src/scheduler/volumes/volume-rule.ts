@@ -1,5 +1,5 @@
 import { must } from "../../base/assert.ts";
-import type { Task, VolumeHome } from "../../model/generated/types.ts";
+import type { Service, Task, VolumeHome, VolumeWriter } from "../../model/generated/types.ts";
 import { LABELS } from "../../model/labels/table.ts";
 import { displayName } from "../../model/node/node-name.ts";
 import { PER_SLOT, isSoleWriter } from "../../model/task/named-volumes.ts";
@@ -56,11 +56,16 @@ export function isBound(view: VolumeView, task: Task): boolean {
 /** True if the task must run on the volume's home. */
 export function follows(view: VolumeView, use: VolumeUse, home: VolumeHome): boolean {
   const { service, task, mount } = use;
-  const { replicated, replicatedJob, annotations } = service.spec;
+  const { replicated, replicatedJob } = service.spec;
   if ((!replicated && !replicatedJob) || settingOf(view, service) === "any") return false;
+  if ((replicated?.replicas ?? 0) <= 1 || PER_SLOT.test(mount.source)) return true;
   // A database that was scaled up by mistake must not get a second writer on its files.
-  const isOwnHome = home.serviceName === annotations.name && !PER_SLOT.test(mount.source);
-  return !(isOwnHome && (replicated?.replicas ?? 0) > 1 && task.slot !== home.slot);
+  const writer = writerOf(home, service);
+  return writer === undefined || writer.slot === task.slot;
+}
+
+export function writerOf({ writers }: VolumeHome, { spec }: Service): VolumeWriter | undefined {
+  return writers.find(({ serviceName }) => serviceName === spec.annotations.name);
 }
 
 /** True if the task's node becomes the home of a volume that has none. */

@@ -2500,14 +2500,6 @@ export function writeVolumeHome(w: Writer, m: model.VolumeHome): Writer {
     w.uint32(26);
     w.string(m.hostname);
   }
-  if (m.serviceName !== "") {
-    w.uint32(34);
-    w.string(m.serviceName);
-  }
-  if (m.slot !== 0) {
-    w.uint32(40);
-    rt.writeInt64(w, m.slot);
-  }
   if (m.isCreated) {
     w.uint32(48);
     w.bool(m.isCreated);
@@ -2520,6 +2512,10 @@ export function writeVolumeHome(w: Writer, m: model.VolumeHome): Writer {
     w.uint32(66);
     w.string(item);
   }
+  for (const item of m.writers) {
+    w.uint32(74);
+    writeVolumeWriter(w.fork(), item).ldelim();
+  }
   if (m.unknownFields !== undefined) w.raw(m.unknownFields);
   return w;
 }
@@ -2529,11 +2525,10 @@ export function readVolumeHome(r: Reader, end: number, depth: number): model.Vol
   let name: model.VolumeHome["name"] = "";
   let nodeId: model.VolumeHome["nodeId"] = "";
   let hostname: model.VolumeHome["hostname"] = "";
-  let serviceName: model.VolumeHome["serviceName"] = "";
-  let slot: model.VolumeHome["slot"] = 0;
   let isCreated: model.VolumeHome["isCreated"] = false;
   let supersededNodeIds: model.VolumeHome["supersededNodeIds"] = rt.NOTHING;
   let rivalNodeIds: model.VolumeHome["rivalNodeIds"] = rt.NOTHING;
+  let writers: model.VolumeHome["writers"] = rt.NOTHING;
   let unknownFields: Uint8Array | undefined;
   while (r.pos < end) {
     const start = r.pos;
@@ -2554,16 +2549,6 @@ export function readVolumeHome(r: Reader, end: number, depth: number): model.Vol
         hostname = r.string();
         break;
       }
-      case 4: {
-        rt.checkWire(tag, 2);
-        serviceName = r.string();
-        break;
-      }
-      case 5: {
-        rt.checkWire(tag, 0);
-        slot = rt.readUint64(r);
-        break;
-      }
       case 6: {
         rt.checkWire(tag, 0);
         isCreated = r.bool();
@@ -2579,6 +2564,11 @@ export function readVolumeHome(r: Reader, end: number, depth: number): model.Vol
         (rivalNodeIds = rt.grown(rivalNodeIds)).push(r.string());
         break;
       }
+      case 9: {
+        rt.checkWire(tag, 2);
+        (writers = rt.grown(writers)).push(readVolumeWriter(r, rt.readEnd(r), depth + 1));
+        break;
+      }
       default:
         r.skipType(tag & 7);
         unknownFields = rt.keepUnknown(unknownFields, r, start);
@@ -2589,16 +2579,62 @@ export function readVolumeHome(r: Reader, end: number, depth: number): model.Vol
     name,
     nodeId,
     hostname,
-    serviceName,
-    slot,
     isCreated,
     supersededNodeIds,
     rivalNodeIds,
+    writers,
     ...(unknownFields === undefined ? undefined : { unknownFields }),
   };
 }
 
 export const VolumeHomeCodec: Codec<model.VolumeHome> = rt.codec("VolumeHome", writeVolumeHome, readVolumeHome);
+
+export function writeVolumeWriter(w: Writer, m: model.VolumeWriter): Writer {
+  if (m.serviceName !== "") {
+    w.uint32(10);
+    w.string(m.serviceName);
+  }
+  if (m.slot !== 0) {
+    w.uint32(16);
+    rt.writeInt64(w, m.slot);
+  }
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readVolumeWriter(r: Reader, end: number, depth: number): model.VolumeWriter {
+  rt.checkDepth(depth);
+  let serviceName: model.VolumeWriter["serviceName"] = "";
+  let slot: model.VolumeWriter["slot"] = 0;
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        rt.checkWire(tag, 2);
+        serviceName = r.string();
+        break;
+      }
+      case 2: {
+        rt.checkWire(tag, 0);
+        slot = rt.readUint64(r);
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+    serviceName,
+    slot,
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const VolumeWriterCodec: Codec<model.VolumeWriter> = rt.codec("VolumeWriter", writeVolumeWriter, readVolumeWriter);
 
 export function writeCheckStackRequest(w: Writer, m: model.CheckStackRequest): Writer {
   for (const item of m.removedServiceIds) {

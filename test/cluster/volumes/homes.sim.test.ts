@@ -347,3 +347,15 @@ test.serial("volume home: a plugin's very long volume name hides no other volume
 
   t.is(scene.hostOf("db"), "w2");
 });
+
+test.serial("volume home: a service that took over a home gets no second writer", async (t) => {
+  const scene = await VolumeScene.up();
+  await scene.create("setup", ["data"]);
+  await scene.create("db", ["data"]);
+  const home = scene.hostOf("db");
+
+  await scene.do(() => scene.cluster.operator.scale("db", 2));
+
+  t.is(scene.hostsOf("db").length, 2);
+  t.is(scene.hostsOf("db").filter((host) => host === home).length, 1);
+});

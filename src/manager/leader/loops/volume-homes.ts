@@ -29,9 +29,11 @@ export function volumeHomes({ log }: LoopDeps): Reconciler {
         case "service":
           return mountsNamedVolume(change.object.spec.task) ? [change.object.id] : [];
         case "task": {
-          const { object: task } = change;
-          const isPlaced = change.action === "update" && change.previous.nodeId !== task.nodeId;
-          return isPlaced && mountsNamedVolume(task.spec) ? [task.serviceId] : [];
+          if (change.action !== "update") return [];
+          const { object: task, previous } = change;
+          const isChanged =
+            previous.nodeId !== task.nodeId || previous.desiredState !== task.desiredState;
+          return isChanged && mountsNamedVolume(task.spec) ? [task.serviceId] : [];
         }
         case "node":
           return change.action === "remove" ? [change.object.id] : [];
