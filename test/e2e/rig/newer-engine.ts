@@ -72,7 +72,7 @@ export function dockerCliProgram(): Promise<string> {
 }
 
 /** Unpacks a package of Debian 13 into the cache, and returns its program. Go programs also run on Debian 12. */
-async function trixieProgram(name: string, path: string): Promise<string> {
+export async function trixieProgram(name: string, path: string): Promise<string> {
   const directory = join(HOME, "cache", `trixie-${name}`);
   const program = join(directory, path);
   if (await exists(program)) return program;

@@ -1,0 +1,44 @@
+import { existsSync } from "node:fs";
+import { mkdir, mkdtemp, rename, rm } from "node:fs/promises";
+import { join } from "node:path";
+import { trixieProgram } from "./newer-engine.ts";
+import { onPath } from "./prerequisites.ts";
+import { run } from "./shell.ts";
+import { HOME } from "./slots.ts";
+
+/** Pinned, because tests compare Skein with these programs. */
+const VERSIONS = { "docker-compose": "5.5.1", "docker-buildx": "0.34.1" } as const;
+
+export type DockerPlugin = keyof typeof VERSIONS;
+
+/**
+ * Returns the path of a plugin of the Docker CLI, which also runs as a program. It comes from
+ * conda-forge and is cached. A machine without micromamba gets the older build of Debian 13.
+ */
+export async function dockerPlugin(name: DockerPlugin): Promise<string> {
+  const directory = join(HOME, "cache", `conda-${name}-${VERSIONS[name]}`);
+  const program = join(directory, "bin", name);
+  if (existsSync(program)) return program;
+  if (!(await onPath("micromamba"))) {
+    return trixieProgram(name, `usr/libexec/docker/cli-plugins/${name}`);
+  }
+  await mkdir(join(HOME, "cache"), { recursive: true });
+  const draft = await mkdtemp(`${directory}-`);
+  try {
+    const prefix = join(draft, "prefix");
+    const options = ["--yes", "--quiet", "--override-channels", "--channel", "conda-forge"];
+    await run(
+      ["micromamba", "create", ...options, "--prefix", prefix, `${name}=${VERSIONS[name]}`],
+      {
+        timeoutMs: 600_000,
+      },
+    );
+    await rename(prefix, directory).catch((error: unknown) => {
+      // If another process finished first, keep its copy.
+      if (!existsSync(program)) throw error;
+    });
+  } finally {
+    await rm(draft, { recursive: true, force: true });
+  }
+  return program;
+}
