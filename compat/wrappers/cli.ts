@@ -7,6 +7,8 @@ import type { queryCredentialHelper } from "../../src/cli/client/credential-help
 import type { parseEnvironmentFile } from "../../src/cli/spec/environment.ts";
 import type { renderListing } from "../../src/cli/format/listing.ts";
 import type { containerSpec } from "../../src/cli/stack/container-spec.ts";
+import type { validateStack } from "../../src/cli/stack/check/validate-stack.ts";
+import { readStackService } from "../../src/cli/stack/files/stack-files.ts";
 import type { applyVersions } from "../../src/cli/stack/stored-versions.ts";
 
 /** Without `after`, requests never time out. */
@@ -68,5 +70,13 @@ export function wrapApplyVersions(current: typeof applyVersions): typeof applyVe
     kind,
     stack,
     renamed(options, "wishes", "specs"),
+  ]);
+}
+
+export function wrapValidateStack(current: typeof validateStack): typeof validateStack {
+  return mapArguments(current, (stack, files, data) => [
+    stack,
+    withDefaults(files, { readService: readStackService }),
+    data,
   ]);
 }

@@ -56,6 +56,12 @@ export const ENTRIES: readonly Entry[] = [
     load: async () => (await import("./service/service.ts")).service,
   },
   {
+    name: "compose",
+    summary: "Run a Compose project as it is",
+    heading: RUN,
+    load: async () => (await import("./compose/compose.ts")).compose,
+  },
+  {
     name: "stack",
     summary: "Deploy services together from Compose files",
     heading: RUN,
@@ -143,13 +149,13 @@ export const ENTRIES: readonly Entry[] = [
     name: "info",
     summary: "Display information about this node and its swarm",
     heading: OTHER,
-    load: async () => (await import("./info.ts")).info,
+    load: async () => (await import("./operations/info.ts")).info,
   },
   {
     name: "version",
     summary: "Print the client and daemon versions",
     heading: OTHER,
-    load: async () => (await import("./version.ts")).version,
+    load: async () => (await import("./operations/version.ts")).version,
   },
   {
     name: "support",

@@ -1,10 +1,10 @@
 import { interpolateAll, type Lookup } from "./interpolate.ts";
 import { valueOf, type Located, type LocatedEntry, type LocatedMap } from "./located.ts";
 import { mergeFiles, withoutResets } from "./merge.ts";
-import { MISPLACED_SETTINGS, mapOf, record, text, type ReadResult } from "./read.ts";
+import { MISPLACED_SETTINGS, mapOf, record, text, type ReadResult } from "./fields/read.ts";
 import type { ComposeModel } from "./model.ts";
-import { configs, networks, secrets, volumes } from "./read-resources.ts";
-import { readService } from "./read-service.ts";
+import { configs, networks, secrets, volumes } from "./fields/read-resources.ts";
+import { readService, type ComposeService } from "./fields/read-service.ts";
 import { checkReferences } from "./references.ts";
 import { Report, type Finding, type TypedValues } from "./report.ts";
 
@@ -29,7 +29,7 @@ export interface LoadResult {
 export const SECTIONS = new Set(["services", "networks", "volumes", "secrets", "configs", "name"]);
 
 /** Service names become part of hostnames. */
-function serviceNameProblem(name: string): string | undefined {
+export function serviceNameProblem(name: string): string | undefined {
   if (/^[a-zA-Z0-9][a-zA-Z0-9_.-]*$/.test(name)) return undefined;
   return "is not a valid service name: use letters, digits, dots, dashes and underscores";
 }
@@ -119,15 +119,12 @@ function activeModel(
   profiles: readonly string[],
   report: Report,
 ): ComposeModel {
-  const active = [...(document?.services ?? [])].filter(
-    ([name, { at, profiles: serviceProfiles = [] }]) => {
-      if (serviceProfiles.length === 0 || profiles.includes("*")) return true;
-      if (serviceProfiles.some((profile) => profiles.includes(profile))) return true;
-      const message = `is skipped: none of its profiles (${serviceProfiles.join(", ")}) is enabled with --profile`;
-      report.warn(at, `services.${name}`, message);
-      return false;
-    },
-  );
+  const active = [...(document?.services ?? [])].filter(([name, service]) => {
+    if (isEnabled(service, profiles)) return true;
+    const message = `is skipped: none of its profiles (${service.profiles?.join(", ") ?? ""}) is enabled with --profile`;
+    report.warn(service.at, `services.${name}`, message);
+    return false;
+  });
   return {
     services: new Map(active),
     networks: document?.networks ?? new Map(),
@@ -135,4 +132,13 @@ function activeModel(
     secrets: document?.secrets ?? new Map(),
     configs: document?.configs ?? new Map(),
   };
+}
+
+/** A service without profiles is always enabled. */
+export function isEnabled(
+  { profiles = [] }: Pick<ComposeService, "profiles">,
+  active: readonly string[],
+): boolean {
+  if (profiles.length === 0 || active.includes("*")) return true;
+  return profiles.some((profile) => active.includes(profile));
 }

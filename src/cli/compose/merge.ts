@@ -8,8 +8,8 @@ import {
   type LocatedList,
   type LocatedMap,
 } from "./located.ts";
-import { ports, type PublishedPort } from "./read-port.ts";
-import { splitPaths } from "./read-volume.ts";
+import { ports, type PublishedPort } from "./fields/read-port.ts";
+import { splitPaths } from "./fields/read-volume.ts";
 import { Report } from "./report.ts";
 
 /** Merge strategy for a field that two files both set. */

@@ -3,8 +3,8 @@ import {
   type ComposeNetwork,
   type ComposeSecretOrConfig,
   type ComposeVolume,
-} from "./read-resources.ts";
-import type { ComposeService } from "./read-service.ts";
+} from "./fields/read-resources.ts";
+import type { ComposeService } from "./fields/read-service.ts";
 
 /** Validated contents of a stack's Compose files. */
 export interface ComposeModel {

@@ -1,8 +1,8 @@
 import type { ComposeModel } from "./model.ts";
-import { keyAt } from "./read.ts";
+import { keyAt } from "./fields/read.ts";
 import type { Position } from "./located.ts";
 import { nearest } from "../../base/notation/nearest.ts";
-import type { ComposeService, FileUse } from "./read-service.ts";
+import type { ComposeService, FileUse } from "./fields/read-service.ts";
 import type { Report } from "./report.ts";
 
 /** Checks that referenced resources are defined, and checks rules that span several fields. */

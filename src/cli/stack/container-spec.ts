@@ -2,9 +2,9 @@ import { resolve } from "node:path";
 import { omitUndefined } from "../../base/object/omit-undefined.ts";
 import { familiarImage } from "../../model/task/equivalent-container.ts";
 import type { ComposeModel } from "../compose/model.ts";
-import { isExternal } from "../compose/read-resources.ts";
-import type { ComposeService, FileUse } from "../compose/read-service.ts";
-import type { VolumeUse } from "../compose/read-volume.ts";
+import { isExternal } from "../compose/fields/read-resources.ts";
+import type { ComposeService, FileUse } from "../compose/fields/read-service.ts";
+import type { VolumeUse } from "../compose/fields/read-volume.ts";
 import { scopedName } from "../compose/model.ts";
 import type {
   ConfigReference,
@@ -19,7 +19,7 @@ import { newCapabilities } from "../spec/capabilities.ts";
 import { nonEmpty } from "../spec/create-spec.ts";
 import { withDefaultTag } from "../spec/image.ts";
 import type { CliEnvironment } from "../cli-environment.ts";
-import { expandHome } from "./stack-data.ts";
+import { expandHome } from "./files/stack-data.ts";
 import { stackLabels } from "./stack-labels.ts";
 
 /** Identifies an existing secret or config. */

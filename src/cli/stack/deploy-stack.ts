@@ -2,7 +2,7 @@ import type { CommandContext } from "../command.ts";
 import { checkStack } from "./deploy/check-stack.ts";
 import { applyChange, planService, type ResolveImage } from "./deploy/service-change.ts";
 import { prepareStack, removeOldVersions } from "./deploy/stack-objects.ts";
-import type { StackFiles } from "./stack-files.ts";
+import type { StackFiles } from "./files/stack-files.ts";
 
 export interface DeployOptions {
   /** Remove objects that are no longer in the Compose files. */

@@ -1,6 +1,6 @@
 import { omitUndefined } from "../../base/object/omit-undefined.ts";
-import type { Deploy } from "../compose/read-deploy.ts";
-import type { ComposeService } from "../compose/read-service.ts";
+import type { Deploy } from "../compose/fields/read-deploy.ts";
+import type { ComposeService } from "../compose/fields/read-service.ts";
 import { scopedName } from "../compose/model.ts";
 import type { NetworkAttachment } from "../engine-api/network.ts";
 import type { ServiceMode, ServiceSpec, UpdateConfig } from "../engine-api/service.ts";

@@ -2,7 +2,7 @@ import { errorCodeOf, reasonOf } from "../../base/errors.ts";
 import { omitUndefined } from "../../base/object/omit-undefined.ts";
 import type { EngineClient } from "../client/client.ts";
 import type { ComposeModel } from "../compose/model.ts";
-import { isExternal, type ComposeNetwork } from "../compose/read-resources.ts";
+import { isExternal, type ComposeNetwork } from "../compose/fields/read-resources.ts";
 import { scopedName } from "../compose/model.ts";
 import type { NetworkSummary } from "../engine-api/network.ts";
 import { nonEmpty } from "../spec/create-spec.ts";

@@ -11,7 +11,7 @@ import {
 } from "../../model/labels/stack-labels.ts";
 import { LABELS } from "../../model/labels/table.ts";
 import type { StoredId } from "./container-spec.ts";
-import type { DataSpec } from "./stack-data.ts";
+import type { DataSpec } from "./files/stack-data.ts";
 import { listStackObjects } from "./stack-labels.ts";
 
 type SecretOrConfig = Secret | Config;

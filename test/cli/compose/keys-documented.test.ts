@@ -1,8 +1,8 @@
 import { readFileSync } from "node:fs";
 import test from "ava";
-import { deploy } from "../../../src/cli/compose/read-deploy.ts";
-import { keysOf } from "../../../src/cli/compose/read.ts";
-import { service } from "../../../src/cli/compose/read-service.ts";
+import { deploy } from "../../../src/cli/compose/fields/read-deploy.ts";
+import { keysOf } from "../../../src/cli/compose/fields/read.ts";
+import { service } from "../../../src/cli/compose/fields/read-service.ts";
 
 const tables = readFileSync("docs/stacks.md", "utf8");
 

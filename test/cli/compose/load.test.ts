@@ -1,5 +1,5 @@
 import test from "ava";
-import type { ComposeService } from "../../../src/cli/compose/read-service.ts";
+import type { ComposeService } from "../../../src/cli/compose/fields/read-service.ts";
 import { load, findingsOf } from "./support.ts";
 
 /** Builds a Compose file with one service. `body` is on line 3. */

@@ -1,5 +1,5 @@
 import test from "ava";
-import { readYaml } from "../../../src/cli/stack/read-yaml.ts";
+import { readYaml } from "../../../src/cli/stack/files/read-yaml.ts";
 import { load } from "./support.ts";
 
 test("readYaml: with merge keys, explicit keys win, then the first alias", (t) => {

@@ -1,7 +1,7 @@
 import { loadCompose, type LoadResult } from "../../../src/cli/compose/load.ts";
 import type { Located } from "../../../src/cli/compose/located.ts";
 import { findingText } from "../../../src/cli/compose/report.ts";
-import { readYaml } from "../../../src/cli/stack/read-yaml.ts";
+import { readYaml } from "../../../src/cli/stack/files/read-yaml.ts";
 
 interface Options {
   readonly env?: Readonly<Record<string, string>>;

@@ -1,7 +1,7 @@
 import { resolve } from "node:path";
 import { SECTIONS } from "../../compose/load.ts";
 import type { Located, LocatedScalar } from "../../compose/located.ts";
-import type { StackFiles } from "../../stack/stack-files.ts";
+import type { StackFiles } from "../../stack/files/stack-files.ts";
 
 interface PrintOptions {
   readonly isInterpolated: boolean;

@@ -3,7 +3,7 @@ import { defineCommand } from "../../command.ts";
 import { choiceFlag, switchFlag } from "../../flags/flag.ts";
 import { findingText } from "../../compose/report.ts";
 import { validateStack } from "../../stack/check/validate-stack.ts";
-import { readStackFiles } from "../../stack/stack-files.ts";
+import { readStackFiles } from "../../stack/files/stack-files.ts";
 import { printedConfig } from "./printed-config.ts";
 import { STACK_FILE_FLAGS } from "./stack-flags.ts";
 

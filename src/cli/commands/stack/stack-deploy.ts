@@ -2,7 +2,7 @@ import { defineCommand } from "../../command.ts";
 import { choiceFlag, switchFlag } from "../../flags/flag.ts";
 import { WAIT_FLAGS } from "../../flags/service-create-flags.ts";
 import { deployStack } from "../../stack/deploy-stack.ts";
-import { readStackFiles } from "../../stack/stack-files.ts";
+import { readStackFiles } from "../../stack/files/stack-files.ts";
 import { waitForStack } from "../../stack/wait-stack.ts";
 import { checkStackName, STACK_FILE_FLAGS } from "./stack-flags.ts";
 

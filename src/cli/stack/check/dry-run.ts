@@ -10,7 +10,7 @@ import { scopedName } from "../../compose/model.ts";
 import type { Config, Secret } from "../../engine-api/stored-data.ts";
 import type { StackContext } from "../container-spec.ts";
 import { stackServiceSpec } from "../service-spec.ts";
-import type { StackData } from "../stack-data.ts";
+import type { StackData } from "../files/stack-data.ts";
 import { listStackObjects } from "../stack-labels.ts";
 import { networksToCreate } from "../stack-networks.ts";
 import { driversOf, planVersion } from "../stored-versions.ts";

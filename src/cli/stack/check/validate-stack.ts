@@ -9,14 +9,14 @@ import {
 } from "../../../manager/validation/validate-data.ts";
 import { validateServiceSpec } from "../../../manager/validation/validate-service.ts";
 import { positionOf, valueOf, type Located } from "../../compose/located.ts";
-import { service as readService } from "../../compose/read-service.ts";
-import { Report, type Finding } from "../../compose/report.ts";
+import type { ComposeService } from "../../compose/fields/read-service.ts";
+import type { Finding } from "../../compose/report.ts";
 import { ExitError } from "../../exit.ts";
 import { cut } from "../../notation/key-value.ts";
 import type { StackContext, StoredId } from "../container-spec.ts";
 import { stackServiceSpec } from "../service-spec.ts";
-import type { StackData } from "../stack-data.ts";
-import type { StackFiles } from "../stack-files.ts";
+import type { StackData } from "../files/stack-data.ts";
+import type { StackFiles } from "../files/stack-files.ts";
 import { driversOf } from "../stored-versions.ts";
 import { remedyFor } from "./remedies.ts";
 
@@ -28,7 +28,7 @@ const MAX_ERRORS_PER_SERVICE = 10;
 /** Runs the managers' checks that do not depend on the cluster's state. Needs no daemon. */
 export function validateStack(
   stack: string,
-  { model, merged, folder }: StackFiles,
+  { model, merged, folder, readService }: StackFiles,
   data: StackData,
 ): readonly Finding[] {
   const findings: Finding[] = [];
@@ -54,7 +54,9 @@ export function validateStack(
   };
   for (const name of model.services.keys()) {
     const node = valueOf(valueOf(merged, "services"), name);
-    const errors = node ? locateErrors(node, (part) => serviceError(name, part, context)) : [];
+    const check = (part: Located): string | undefined =>
+      serviceError(name, readService(name, part), context);
+    const errors = node ? locateErrors(node, check) : [];
     for (const [path, error] of errors) report(["services", name, ...path], error);
   }
   for (const kind of ["secrets", "configs"] as const) {
@@ -69,8 +71,11 @@ export function validateStack(
 }
 
 /** Validates a service from which fields may have been removed. */
-function serviceError(name: string, node: Located, context: StackContext): string | undefined {
-  const service = readService(node, { path: "", report: new Report() });
+function serviceError(
+  name: string,
+  service: ComposeService | undefined,
+  context: StackContext,
+): string | undefined {
   if (!service) return undefined;
   const declared = context.model.services.get(name)?.environment;
   const variables = (context.environments.get(name) ?? []).filter((variable) => {

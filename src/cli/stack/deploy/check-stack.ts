@@ -1,7 +1,7 @@
 import { itemAt } from "../../../base/assert.ts";
 import type { CommandContext } from "../../command.ts";
 import { scopedName } from "../../compose/model.ts";
-import { isExternal, type ComposeSecretOrConfig } from "../../compose/read-resources.ts";
+import { isExternal, type ComposeSecretOrConfig } from "../../compose/fields/read-resources.ts";
 import { findingText, Report, type Finding } from "../../compose/report.ts";
 import type { Service } from "../../engine-api/service.ts";
 import type { Config, Secret } from "../../engine-api/stored-data.ts";
@@ -13,8 +13,8 @@ import { dryRun } from "../check/dry-run.ts";
 import { validateStack } from "../check/validate-stack.ts";
 import type { StackContext, StoredId } from "../container-spec.ts";
 import { stackPublication } from "../service-spec.ts";
-import { readStackData, type StackData } from "../stack-data.ts";
-import type { StackFiles } from "../stack-files.ts";
+import { readStackData, type StackData } from "../files/stack-data.ts";
+import type { StackFiles } from "../files/stack-files.ts";
 import { listStackObjects } from "../stack-labels.ts";
 import { missingExternalNetworks } from "../stack-networks.ts";
 

@@ -1,9 +1,9 @@
-import { nearest } from "../../base/notation/nearest.ts";
-import { resemblesSkein } from "../../model/labels/schema/checks.ts";
-import { parseDecimal } from "../notation/numbers.ts";
-import type { Result } from "../../base/result.ts";
-import { isNull, type Located, type Position } from "./located.ts";
-import type { Report } from "./report.ts";
+import { nearest } from "../../../base/notation/nearest.ts";
+import { resemblesSkein } from "../../../model/labels/schema/checks.ts";
+import { parseDecimal } from "../../notation/numbers.ts";
+import type { Result } from "../../../base/result.ts";
+import { isNull, type Located, type Position } from "../located.ts";
+import type { Report } from "../report.ts";
 
 /** Path of the field being read, and the report that collects errors. */
 export interface FieldContext {

@@ -1,4 +1,4 @@
-import { isNull, type Located, type Position } from "./located.ts";
+import { isNull, type Located, type Position } from "../located.ts";
 import {
   flag,
   keyAt,

@@ -1,9 +1,9 @@
-import { escapeForTerminal } from "../format/terminal-text.ts";
-import { defineCommand, orRefuse } from "../command.ts";
-import type { Info } from "../engine-api/system.ts";
-import { textFlag } from "../flags/flag.ts";
-import { infoPretty } from "../format/objects/info-pretty.ts";
-import { renderValue } from "../format/inspect.ts";
+import { escapeForTerminal } from "../../format/terminal-text.ts";
+import { defineCommand, orRefuse } from "../../command.ts";
+import type { Info } from "../../engine-api/system.ts";
+import { textFlag } from "../../flags/flag.ts";
+import { infoPretty } from "../../format/objects/info-pretty.ts";
+import { renderValue } from "../../format/inspect.ts";
 
 export const info = defineCommand({
   name: "info",

@@ -1,5 +1,5 @@
-import { parseNonNegativeDuration } from "../../base/notation/duration.ts";
-import { parseBytes, parseCpus } from "../notation/numbers.ts";
+import { parseNonNegativeDuration } from "../../../base/notation/duration.ts";
+import { parseBytes, parseCpus } from "../../notation/numbers.ts";
 import { choice, decimal, integer, list, notation, record, text, type ReadResult } from "./read.ts";
 import { labels } from "./read-labels.ts";
 
@@ -18,8 +18,20 @@ const genericResource = record({
   discrete_resource_spec: record({ kind: text, value: integer() }),
 });
 
+export const limits = record({
+  cpus: notation(parseCpus),
+  memory: notation(parseBytes),
+  pids: integer(-1),
+});
+
+export const RESERVATION_FIELDS = {
+  cpus: notation(parseCpus),
+  memory: notation(parseBytes),
+  generic_resources: list(genericResource),
+};
+
 /** Source: Compose Specification, deploy. */
-export const deploy = record({
+export const DEPLOY_FIELDS = {
   mode: choice("replicated", "global", "replicated-job", "global-job"),
   replicas: integer(),
   endpoint_mode: choice("vip", "dnsrr"),
@@ -38,16 +50,13 @@ export const deploy = record({
     max_replicas_per_node: integer(),
   }),
   resources: record({
-    limits: record({ cpus: notation(parseCpus), memory: notation(parseBytes), pids: integer(-1) }),
-    reservations: record(
-      {
-        cpus: notation(parseCpus),
-        memory: notation(parseBytes),
-        generic_resources: list(genericResource),
-      },
-      { ignored: { devices: "declare the device as a generic resource of its nodes" } },
-    ),
+    limits,
+    reservations: record(RESERVATION_FIELDS, {
+      ignored: { devices: "declare the device as a generic resource of its nodes" },
+    }),
   }),
-});
+};
+
+export const deploy = record(DEPLOY_FIELDS);
 
 export type Deploy = NonNullable<ReadResult<typeof deploy>>;

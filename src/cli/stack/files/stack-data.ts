@@ -1,15 +1,15 @@
 import { resolve } from "node:path";
-import type { Position } from "../compose/located.ts";
-import { keyAt } from "../compose/read.ts";
-import { isExternal, type ComposeSecretOrConfig } from "../compose/read-resources.ts";
-import type { ComposeService } from "../compose/read-service.ts";
-import { findingText, Report } from "../compose/report.ts";
-import { scopedName } from "../compose/model.ts";
-import { InvalidTextError } from "../decode-text.ts";
-import { ExitError } from "../exit.ts";
-import { cut } from "../notation/key-value.ts";
-import { parseEnvironmentFile } from "../spec/environment.ts";
-import type { CliEnvironment } from "../cli-environment.ts";
+import type { Position } from "../../compose/located.ts";
+import { keyAt } from "../../compose/fields/read.ts";
+import { isExternal, type ComposeSecretOrConfig } from "../../compose/fields/read-resources.ts";
+import type { ComposeService } from "../../compose/fields/read-service.ts";
+import { findingText, Report } from "../../compose/report.ts";
+import { scopedName } from "../../compose/model.ts";
+import { InvalidTextError } from "../../decode-text.ts";
+import { ExitError } from "../../exit.ts";
+import { cut } from "../../notation/key-value.ts";
+import { parseEnvironmentFile } from "../../spec/environment.ts";
+import type { CliEnvironment } from "../../cli-environment.ts";
 import type { StackFiles } from "./stack-files.ts";
 
 /** Desired state of a stack's secret or config. */

@@ -1,9 +1,9 @@
-import { defineCommand } from "../command.ts";
-import { orRefuse } from "../command.ts";
-import type { Version } from "../engine-api/system.ts";
-import { textFlag } from "../flags/flag.ts";
-import { renderValue } from "../format/inspect.ts";
-import { SKEIN_COMMIT, SKEIN_VERSION } from "../../base/version.ts";
+import { defineCommand } from "../../command.ts";
+import { orRefuse } from "../../command.ts";
+import type { Version } from "../../engine-api/system.ts";
+import { textFlag } from "../../flags/flag.ts";
+import { renderValue } from "../../format/inspect.ts";
+import { SKEIN_COMMIT, SKEIN_VERSION } from "../../../base/version.ts";
 
 export const version = defineCommand({
   name: "version",

@@ -1,19 +1,25 @@
 import { dirname, join, resolve } from "node:path";
-import { itemAt } from "../../base/assert.ts";
-import { errnoOf, errorCodeOf } from "../../base/errors.ts";
-import { ownValue } from "../../base/object/own-value.ts";
-import { parseDotEnv } from "../compose/dotenv.ts";
-import { loadCompose } from "../compose/load.ts";
-import type { Located, LocatedMap } from "../compose/located.ts";
-import type { ComposeModel } from "../compose/model.ts";
-import { findingText, type TypedValues } from "../compose/report.ts";
-import { decodeText, InvalidTextError } from "../decode-text.ts";
-import { ExitError } from "../exit.ts";
+import { itemAt } from "../../../base/assert.ts";
+import { errnoOf, errorCodeOf } from "../../../base/errors.ts";
+import { ownValue } from "../../../base/object/own-value.ts";
+import { parseDotEnv } from "../../compose/dotenv.ts";
+import { loadCompose } from "../../compose/load.ts";
+import type { Located, LocatedMap } from "../../compose/located.ts";
+import type { ComposeModel } from "../../compose/model.ts";
+import { service, type ComposeService } from "../../compose/fields/read-service.ts";
+import { findingText, Report, type TypedValues } from "../../compose/report.ts";
+import { decodeText, InvalidTextError } from "../../decode-text.ts";
+import { ExitError } from "../../exit.ts";
 import { readYaml } from "./read-yaml.ts";
-import type { CliEnvironment } from "../cli-environment.ts";
+import type { CliEnvironment } from "../../cli-environment.ts";
 
 /** Tried in order without --compose-file. Source: Compose Specification, Compose file. */
-const DEFAULT_FILES = ["compose.yaml", "compose.yml", "docker-compose.yaml", "docker-compose.yml"];
+export const DEFAULT_FILES = [
+  "compose.yaml",
+  "compose.yml",
+  "docker-compose.yaml",
+  "docker-compose.yml",
+];
 
 export interface StackFileOptions {
   readonly composeFile?: readonly string[];
@@ -31,6 +37,8 @@ export interface StackFiles {
   readonly folder: string;
   /** Looks up a variable in the environment, then in `.env`. */
   readonly lookup: (name: string) => string | undefined;
+  /** Reads a variant of one service of `merged`, without reporting errors. */
+  readonly readService: (name: string, node: Located) => ComposeService | undefined;
 }
 
 /** Reads Compose files. Prints warnings to stderr and rejects with all errors, one per line. */
@@ -57,17 +65,21 @@ export async function readStackFiles(
   });
   for (const warning of warnings) stderr.write(`${findingText(warning)}\n`);
   if (errors.length > 0) throw new ExitError(errors.map(findingText).join("\n"));
-  return { model, merged, typedValues, folder, lookup };
+  return { model, merged, typedValues, folder, lookup, readService: readStackService };
 }
 
-interface SourceFile {
+export function readStackService(_name: string, node: Located): ComposeService | undefined {
+  return service(node, { path: "", report: new Report() });
+}
+
+export interface SourceFile {
   /** Name for use in messages. */
   readonly name: string;
   readonly path: string;
   readonly text: string;
 }
 
-async function readSources(
+export async function readSources(
   cli: CliEnvironment,
   paths: readonly string[],
 ): Promise<readonly SourceFile[]> {
@@ -103,7 +115,7 @@ async function readDefault(cli: CliEnvironment): Promise<SourceFile> {
 }
 
 /** The environment overrides `files`, which defaults to `.env` next to the first Compose file. */
-async function variables(
+export async function variables(
   cli: CliEnvironment,
   folder: string,
   files: readonly string[] | undefined,

@@ -1,5 +1,5 @@
-import { parseBytes } from "../notation/numbers.ts";
-import type { Position } from "./located.ts";
+import { parseBytes } from "../../notation/numbers.ts";
+import type { Position } from "../located.ts";
 import {
   choice,
   flag,

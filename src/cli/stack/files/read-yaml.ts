@@ -13,8 +13,8 @@ import {
   type YAMLError,
   type YAMLMap,
 } from "yaml";
-import { err, ok, type Result } from "../../base/result.ts";
-import type { Located, LocatedEntry, MergeMark, Position } from "../compose/located.ts";
+import { err, ok, type Result } from "../../../base/result.ts";
+import type { Located, LocatedEntry, MergeMark, Position } from "../../compose/located.ts";
 import { explainYamlError, scalarProblem } from "./yaml-hints.ts";
 
 /** Limits alias expansion ("billion laughs"). Real files stay far below this. */

@@ -1,5 +1,5 @@
-import { MAX_PORT } from "../../base/notation/host-port.ts";
-import type { Located, Position } from "./located.ts";
+import { MAX_PORT } from "../../../base/notation/host-port.ts";
+import type { Located, Position } from "../located.ts";
 import { childContext, choice, integer, record, text, typed, type FieldContext } from "./read.ts";
 
 /** A port published on every node ("ingress") or only on nodes that run a task ("host"). */

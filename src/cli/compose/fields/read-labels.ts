@@ -1,8 +1,8 @@
-import { findLabelError, labelWarnings } from "../../model/labels/schema/checks.ts";
-import type { Labels, Scope } from "../../model/labels/schema/label.ts";
-import { labelValue } from "../../model/labels/schema/value-types.ts";
-import { settingsOf } from "../../model/labels/table.ts";
-import { positionOf } from "./located.ts";
+import { findLabelError, labelWarnings } from "../../../model/labels/schema/checks.ts";
+import type { Labels, Scope } from "../../../model/labels/schema/label.ts";
+import { labelValue } from "../../../model/labels/schema/value-types.ts";
+import { settingsOf } from "../../../model/labels/table.ts";
+import { positionOf } from "../located.ts";
 import { notation, pairs, record, type Read } from "./read.ts";
 
 type Pairs = ReadonlyMap<string, string>;

@@ -1,7 +1,7 @@
-import { parseNonNegativeDuration } from "../../base/notation/duration.ts";
-import { parseShellWords } from "../notation/shell-words.ts";
-import { isNull, valueOf, type Located } from "./located.ts";
-import { hostEntries } from "./merge.ts";
+import { parseNonNegativeDuration } from "../../../base/notation/duration.ts";
+import { parseShellWords } from "../../notation/shell-words.ts";
+import { isNull, valueOf, type Located } from "../located.ts";
+import { hostEntries } from "../merge.ts";
 import { deploy } from "./read-deploy.ts";
 import { ports } from "./read-port.ts";
 import { tmpfs, volumeUse } from "./read-volume.ts";
@@ -31,7 +31,7 @@ const duration = notation(parseNonNegativeDuration);
 const shellWords = notation(parseShellWords);
 
 /** Reads a list of arguments, or a string that is split by shell rules. */
-const command: Read<readonly string[]> = (node, context) =>
+export const command: Read<readonly string[]> = (node, context) =>
   node.kind === "list" ? list(text)(node, context) : shellWords(node, context);
 
 const ENV_FILE_FIELDS = { path: text, required: flag, format: choice("raw") };
@@ -44,7 +44,7 @@ const envFile = shortOrLong<RecordOf<typeof ENV_FILE_FIELDS>>(
 const FILE_FIELDS = { source: text, target: text, uid: text, gid: text, mode: fileMode };
 
 /** Reads a reference to a secret or config that is mounted as a file. */
-const fileUse = shortOrLong<RecordOf<typeof FILE_FIELDS>>(
+export const fileUse = shortOrLong<RecordOf<typeof FILE_FIELDS>>(
   (source, at) => ({ at, source }),
   record(FILE_FIELDS),
 );
@@ -91,7 +91,10 @@ const networks: Read<ReadonlyMap<string, NetworkUse>> = (node, context) => {
 export type NetworkUse = NonNullable<ReadResult<typeof networkUse>>;
 
 /** Reads a list of `host:ip` or `host=ip` strings, or a map. */
-const extraHosts: Read<readonly (readonly [host: string, address: string])[]> = (node, context) => {
+export const extraHosts: Read<readonly (readonly [host: string, address: string])[]> = (
+  node,
+  context,
+) => {
   if (node.kind === "map") {
     return hostEntries(node).flatMap(([host, { value }]) =>
       (oneOrMany(text)(value, childContext(context, host)) ?? []).map(
@@ -115,7 +118,7 @@ function stripBrackets(address: string): string {
 
 const LIMIT_FIELDS = { soft: integer(-1), hard: integer(-1) };
 
-const ulimit = shortOrLong<RecordOf<typeof LIMIT_FIELDS>>((raw, at, context) => {
+export const ulimit = shortOrLong<RecordOf<typeof LIMIT_FIELDS>>((raw, at, context) => {
   const value = integer(-1)({ kind: "scalar", at, value: raw, text: raw }, context);
   return value === undefined ? undefined : { at, soft: value, hard: value };
 }, record(LIMIT_FIELDS));
@@ -166,110 +169,109 @@ const NETWORK_HINT = "services reach each other by name on a network they share"
 const ISOLATION_HINT = "swarm containers are isolated from their node";
 
 /** Source: Compose Specification, services; docker, cli/compose/types. */
-export const service = record(
-  {
-    image: text,
-    command,
-    entrypoint: command,
-    environment: pairs<null>(null),
-    env_file: oneOrMany(envFile),
-    labels: labels("container"),
-    deploy,
-    "x-skein": settingLabels,
-    networks,
-    ports,
-    volumes: list(volumeUse),
-    tmpfs,
-    secrets: list(fileUse),
-    configs: list(fileUse),
-    healthcheck,
-    logging: record({ driver: text, options: pairs("") }),
-    hostname: text,
-    working_dir: text,
-    user: text,
-    group_add: list(text),
-    init: flag,
-    tty: flag,
-    stdin_open: flag,
-    read_only: flag,
-    stop_signal: text,
-    stop_grace_period: duration,
-    dns: oneOrMany(text),
-    dns_search: oneOrMany(text),
-    dns_opt: list(text),
-    extra_hosts: extraHosts,
-    cap_add: list(text),
-    cap_drop: list(text),
-    sysctls: pairs(""),
-    ulimits: mapOf(ulimit),
-    oom_score_adj: integer(-1000),
-    isolation: text,
-    credential_spec: record({ config: text, file: text, registry: text }),
-    restart,
-    profiles: list(text),
+export const SERVICE_FIELDS = {
+  image: text,
+  command,
+  entrypoint: command,
+  environment: pairs<null>(null),
+  env_file: oneOrMany(envFile),
+  labels: labels("container"),
+  deploy,
+  "x-skein": settingLabels,
+  networks,
+  ports,
+  volumes: list(volumeUse),
+  tmpfs,
+  secrets: list(fileUse),
+  configs: list(fileUse),
+  healthcheck,
+  logging: record({ driver: text, options: pairs("") }),
+  hostname: text,
+  working_dir: text,
+  user: text,
+  group_add: list(text),
+  init: flag,
+  tty: flag,
+  stdin_open: flag,
+  read_only: flag,
+  stop_signal: text,
+  stop_grace_period: duration,
+  dns: oneOrMany(text),
+  dns_search: oneOrMany(text),
+  dns_opt: list(text),
+  extra_hosts: extraHosts,
+  cap_add: list(text),
+  cap_drop: list(text),
+  sysctls: pairs(""),
+  ulimits: mapOf(ulimit),
+  oom_score_adj: integer(-1000),
+  isolation: text,
+  credential_spec: record({ config: text, file: text, registry: text }),
+  restart,
+  profiles: list(text),
+};
+
+export const service = record(SERVICE_FIELDS, {
+  ignored: {
+    annotations: "use labels",
+    attach: "only docker compose supports it",
+    build: "build and push the image first: nodes pull it",
+    cgroup: ISOLATION_HINT,
+    cgroup_parent: ISOLATION_HINT,
+    cgroupns_mode: ISOLATION_HINT,
+    container_name: "tasks are named by the swarm, such as web.1.x",
+    cpu_count: RESOURCES_HINT,
+    cpu_percent: RESOURCES_HINT,
+    cpus: RESOURCES_HINT,
+    depends_on: "services start together: make each wait for its dependencies",
+    develop: "only docker compose supports it",
+    device_cgroup_rules: ISOLATION_HINT,
+    devices: "declare the device as a generic resource of its nodes",
+    domainname: "use hostname",
+    expose: "all ports are open between services of one network",
+    external_links: NETWORK_HINT,
+    gpus: "declare them as generic resources of their nodes",
+    ipc: ISOLATION_HINT,
+    label_file: "use labels",
+    links: NETWORK_HINT,
+    mac_address: "addresses are assigned by the swarm",
+    mem_reservation: RESOURCES_HINT,
+    mem_swappiness: RESOURCES_HINT,
+    network_mode: "use networks; declare host or none as an external network",
+    oom_kill_disable: RESOURCES_HINT,
+    pid: ISOLATION_HINT,
+    pids_limit: RESOURCES_HINT,
+    platform: "use deploy.placement.constraints with node.platform.arch",
+    post_start: "services of a swarm have no such hook",
+    pre_stop: "services of a swarm have no such hook",
+    privileged: "use cap_add for specific capabilities",
+    pull_policy: "use --resolve-image",
+    runtime: "containers run in their engine's default runtime",
+    scale: "use deploy.replicas",
+    security_opt: ISOLATION_HINT,
+    shm_size: "use a tmpfs volume at /dev/shm",
+    storage_opt: ISOLATION_HINT,
+    use_api_socket: ISOLATION_HINT,
+    userns_mode: ISOLATION_HINT,
+    uts: ISOLATION_HINT,
   },
-  {
-    ignored: {
-      annotations: "use labels",
-      attach: "only docker compose supports it",
-      build: "build and push the image first: nodes pull it",
-      cgroup: ISOLATION_HINT,
-      cgroup_parent: ISOLATION_HINT,
-      cgroupns_mode: ISOLATION_HINT,
-      container_name: "tasks are named by the swarm, such as web.1.x",
-      cpu_count: RESOURCES_HINT,
-      cpu_percent: RESOURCES_HINT,
-      cpus: RESOURCES_HINT,
-      depends_on: "services start together: make each wait for its dependencies",
-      develop: "only docker compose supports it",
-      device_cgroup_rules: ISOLATION_HINT,
-      devices: "declare the device as a generic resource of its nodes",
-      domainname: "use hostname",
-      expose: "all ports are open between services of one network",
-      external_links: NETWORK_HINT,
-      gpus: "declare them as generic resources of their nodes",
-      ipc: ISOLATION_HINT,
-      label_file: "use labels",
-      links: NETWORK_HINT,
-      mac_address: "addresses are assigned by the swarm",
-      mem_reservation: RESOURCES_HINT,
-      mem_swappiness: RESOURCES_HINT,
-      network_mode: "use networks; declare host or none as an external network",
-      oom_kill_disable: RESOURCES_HINT,
-      pid: ISOLATION_HINT,
-      pids_limit: RESOURCES_HINT,
-      platform: "use deploy.placement.constraints with node.platform.arch",
-      post_start: "services of a swarm have no such hook",
-      pre_stop: "services of a swarm have no such hook",
-      privileged: "use cap_add for specific capabilities",
-      pull_policy: "use --resolve-image",
-      runtime: "containers run in their engine's default runtime",
-      scale: "use deploy.replicas",
-      security_opt: ISOLATION_HINT,
-      shm_size: "use a tmpfs volume at /dev/shm",
-      storage_opt: ISOLATION_HINT,
-      use_api_socket: ISOLATION_HINT,
-      userns_mode: ISOLATION_HINT,
-      uts: ISOLATION_HINT,
-    },
-    refused: {
-      blkio_config: RESOURCES_HINT,
-      cpu_period: RESOURCES_HINT,
-      cpu_quota: RESOURCES_HINT,
-      cpu_rt_period: RESOURCES_HINT,
-      cpu_rt_runtime: RESOURCES_HINT,
-      cpu_shares: RESOURCES_HINT,
-      cpuset: RESOURCES_HINT,
-      extends: "use YAML anchors, or several files",
-      mem_limit: RESOURCES_HINT,
-      memswap_limit: RESOURCES_HINT,
-      models: "run the model as a separate service",
-      provider: "run it as a separate service",
-      volume_driver: "name the driver in the top-level volumes",
-      volumes_from: "name the volume in the top-level volumes, and use it from each service",
-    },
+  refused: {
+    blkio_config: RESOURCES_HINT,
+    cpu_period: RESOURCES_HINT,
+    cpu_quota: RESOURCES_HINT,
+    cpu_rt_period: RESOURCES_HINT,
+    cpu_rt_runtime: RESOURCES_HINT,
+    cpu_shares: RESOURCES_HINT,
+    cpuset: RESOURCES_HINT,
+    extends: "use YAML anchors, or several files",
+    mem_limit: RESOURCES_HINT,
+    memswap_limit: RESOURCES_HINT,
+    models: "run the model as a separate service",
+    provider: "run it as a separate service",
+    volume_driver: "name the driver in the top-level volumes",
+    volumes_from: "name the volume in the top-level volumes, and use it from each service",
   },
-);
+});
 
 /** Field names match the Compose keys. */
 export type ComposeService = NonNullable<ReadResult<typeof service>>;
