@@ -6,6 +6,7 @@ import {
   type Node,
   type Resources,
 } from "../model/generated/types.ts";
+import { missingForOptions } from "../model/node/container-support.ts";
 import { constraintsOf, supportsPlatform } from "../model/task/requirements.ts";
 import { countOf } from "./figures.ts";
 import type { Filter } from "./filter.ts";
@@ -68,6 +69,21 @@ const plugins: Filter = (task) => {
           nodes.map(({ node }) => node),
           missing,
         ),
+    }
+  );
+};
+
+const containerOptions: Filter = ({ serviceAnnotations }) => {
+  const missing = missingForOptions(serviceAnnotations.labels);
+  return (
+    missing && {
+      changesWithTasks: false,
+      admits: ({ node }) => missing(node) === undefined,
+      explain: (count) => `unsupported container option on ${countOf(count, "node")}`,
+      detail: (nodes) =>
+        [...Counter.of(nodes.map(({ node }) => missing(node) ?? ""))]
+          .map(([name, count]) => `needs ${name} on ${countOf(count, "node")}`)
+          .join(", "),
     }
   );
 };
@@ -146,6 +162,7 @@ export const FILTERS: readonly Filter[] = [
   plugins,
   constraints,
   platforms,
+  containerOptions,
   ports,
   maxReplicas,
 ];

@@ -31,15 +31,21 @@ function labelFlag(
   const choices = type.choices && [...type.choices, ...removal];
   const isInherited = scope === "service" && row.scopes.includes("cluster");
   const fallback = isInherited ? "as the swarm" : row.default;
-  const notes = [type.choices?.join("|"), fallback && `default: ${fallback}`, `label ${key}`];
-  const accept = (input: string): Result<string | null, string> => {
+  const notes = [
+    type.choices?.join("|"),
+    type.separator && "repeatable",
+    fallback && `default: ${fallback}`,
+    `label ${key}`,
+  ];
+  const accept = (input: string, before?: string | null): Result<string | null, string> => {
     const word = input.toLowerCase();
     const isDefault = word === DEFAULT || (scope === "cluster" && word === row.default);
-    return command === "update" && isDefault ? ok(null) : labelValue(type, input);
+    if (command === "update" && isDefault) return ok(null);
+    return labelValue(type, type.separator && before ? before + type.separator + input : input);
   };
   return {
     name,
-    takes: type.name,
+    ...(!type.isSwitch && { takes: type.name }),
     describe: `${description} (${notes.filter(Boolean).join("; ")})`,
     heading: command === "update" ? `Skein settings ("${DEFAULT}" removes one)` : "Skein settings",
     ...(choices && { choices }),
@@ -68,9 +74,11 @@ export function labelExamples(
   scope: Scope,
   line: (flag: string) => string,
 ): readonly (readonly [line: string, effect: string])[] {
-  const options = settingsOf(scope).flatMap(({ setting }) => setting.option ?? []);
+  const options = settingsOf(scope).flatMap(({ type, setting: { option } }) =>
+    option ? { ...option, value: type.isSwitch ? "" : ` ${option.example[0]}` } : [],
+  );
   return [
-    ...options.map(({ flag, example }) => [line(`--${flag} ${example[0]}`), example[1]] as const),
+    ...options.map(({ flag, value, example }) => [line(`--${flag}${value}`), example[1]] as const),
     ...options
       .slice(0, 1)
       .map(({ flag }) => [line(`--${flag} ${DEFAULT}`), "Remove a setting"] as const),

@@ -88,6 +88,21 @@ export const INTERNAL_LABELS = {
     "engine",
     "`true` if the node lists its volumes and, as a manager, keeps tasks with them",
   ),
+  containerOptions: internalLabel(
+    "io.skein.containers.options",
+    "engine",
+    "`true` if the node applies container options and, as a manager, places their tasks",
+  ),
+  nodeRuntimes: internalLabel(
+    "io.skein.containers.runtimes",
+    "engine",
+    "Runtimes of the engine, separated by commas",
+  ),
+  nodeDevices: internalLabel(
+    "io.skein.containers.devices",
+    "engine",
+    "Entries of the host's /dev, separated by commas",
+  ),
   owner: label({
     key: "io.skein.owner",
     scopes: ["container", "network"],

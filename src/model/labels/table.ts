@@ -3,7 +3,22 @@
 // Settings are labels because all managers and tools preserve labels.
 
 import { INTERNAL_LABELS } from "./internal-labels.ts";
-import { label, type Label, type Scope, type Setting } from "./schema/label.ts";
+import {
+  DEVICES,
+  DEVICE_REQUESTS,
+  NAME,
+  SECURITY_OPTION_LIST,
+  SIZE,
+  SWITCH,
+} from "./schema/container-types.ts";
+import {
+  label,
+  type Label,
+  type LabelOption,
+  type Labels,
+  type Scope,
+  type Setting,
+} from "./schema/label.ts";
 import { HOST_SUBNETS, NETWORKS, TEXT, choice, durationMs } from "./schema/value-types.ts";
 
 const SETTINGS = {
@@ -216,6 +231,21 @@ const SETTINGS = {
     description: "Attachable networks that a standalone container joins",
     setting: { title: "Networks", onInvalid: "warn", replacesTasks: true, support: "skein" },
   }),
+  archives: label({
+    key: "skein.archives",
+    scopes: ["container"],
+    type: SWITCH,
+    default: "false",
+    description:
+      "Unpack the secrets and configs with targets `PATH#1`, `PATH#2` etc., and mount the result at PATH",
+    setting: {
+      title: "Archives",
+      onInvalid: "reject",
+      replacesTasks: true,
+      support: { feature: "containerOptions" },
+      setBy: { composeKey: "volumes" },
+    },
+  }),
   ipv6: label({
     key: "skein.ipv6",
     scopes: ["networkOption"],
@@ -238,7 +268,78 @@ const SETTINGS = {
   }),
 };
 
-export const LABELS = { ...SETTINGS, ...INTERNAL_LABELS };
+/** The common properties of an option that has the same flag in `docker run`. */
+function containerOption(flag: string, title: string, ...example: LabelOption["example"]) {
+  const setting: Setting = {
+    title,
+    onInvalid: "reject",
+    replacesTasks: true,
+    support: { feature: "containerOptions" },
+    option: { flag, composeKey: flag.replaceAll("-", "_"), example },
+  };
+  return { key: `skein.${flag}`, scopes: ["service"], setting } as const;
+}
+
+const CONTAINER_OPTIONS = {
+  devices: label({
+    ...containerOption("device", "Devices", "/dev/fuse", "Give the containers a device"),
+    type: DEVICES,
+    description: "Devices of the host, each as PATH[:TARGET][:rwm] or a CDI name",
+  }),
+  gpus: label({
+    ...containerOption("gpus", "GPUs", "all", "Give the containers the GPUs of their node"),
+    type: DEVICE_REQUESTS,
+    description: "GPUs of the host: all, a number, or device=0,1",
+  }),
+  privileged: label({
+    ...containerOption("privileged", "Privileged", "true", "Run the containers without isolation"),
+    type: SWITCH,
+    default: "false",
+    description: "Give the containers all capabilities and all devices of the host",
+  }),
+  shmSize: label({
+    ...containerOption("shm-size", "Size of /dev/shm", "256m", "Enlarge the shared memory"),
+    type: SIZE,
+    description: "Size of /dev/shm",
+  }),
+  securityOpt: label({
+    ...containerOption("security-opt", "Security options", "no-new-privileges", "Disable setuid"),
+    type: SECURITY_OPTION_LIST,
+    description: "Security options: no-new-privileges, apparmor, label, seccomp or systempaths",
+  }),
+  pid: label({
+    ...containerOption("pid", "PID namespace", "host", "Let the containers see all processes"),
+    type: choice("host"),
+    description: "PID namespace of the containers",
+  }),
+  ipc: label({
+    ...containerOption("ipc", "IPC namespace", "host", "Share memory with the host's processes"),
+    type: choice("host", "private", "shareable", "none"),
+    description: "IPC namespace of the containers",
+  }),
+  runtime: label({
+    ...containerOption("runtime", "Runtime", "runsc", "Run the containers in gVisor"),
+    type: NAME,
+    description: "Runtime of the containers, by its name in the engine",
+  }),
+  userns: label({
+    ...containerOption("userns", "User namespace", "host", "Opt out of the engine's userns-remap"),
+    type: choice("host"),
+    description: "User namespace of the containers",
+  }),
+  cgroupParent: label({
+    ...containerOption("cgroup-parent", "Parent cgroup", "batch.slice", "Share a slice's limits"),
+    type: NAME,
+    description: "Parent cgroup of the containers",
+  }),
+};
+
+/** True if a service's labels change its containers. */
+export function usesContainerOptions(labels: Labels | undefined): boolean {
+  return Object.values<Label>(CONTAINER_OPTIONS).some((row) => row.isSet(labels));
+}
+
+export const LABELS = { ...SETTINGS, ...CONTAINER_OPTIONS, ...INTERNAL_LABELS };
 
 export const ALL_LABELS: readonly Label[] = Object.values(LABELS);
 

@@ -8,7 +8,7 @@ import {
 } from "../generated/types.ts";
 import { newlyRestrictedPort } from "../labels/restricted-ports.ts";
 import type { Labels } from "../labels/schema/label.ts";
-import { LABELS } from "../labels/table.ts";
+import { LABELS, usesContainerOptions } from "../labels/table.ts";
 import { recordsHomes } from "../task/named-volumes.ts";
 import { FEATURES, announces, type Feature } from "./features.ts";
 
@@ -40,7 +40,19 @@ export const GATES = {
       asksForHomes(spec?.annotations.labels) && !asksForHomes(before?.annotations.labels),
     cluster: { isOn: asksForHomes, isUsedBy: recordsHomes },
   },
+  containerOptions: {
+    feature: FEATURES.containerOptions,
+    includesWorkers: false,
+    isAddedBy: (spec, before) => needsContainerOptions(spec) && !needsContainerOptions(before),
+  },
 } as const satisfies Readonly<Record<string, Gate>>;
+
+function needsContainerOptions(spec: ServiceSpec | undefined): boolean {
+  return (
+    usesContainerOptions(spec?.annotations.labels) ||
+    LABELS.archives.read(spec?.task.container?.labels)
+  );
+}
 
 function asksForHomes(labels: Labels | undefined): boolean {
   return LABELS.volumes.find(labels) === "home";

@@ -62,6 +62,13 @@ export const FEATURES = {
     dependsOnHost: false,
     inDockerEngine: false,
   },
+  containerOptions: {
+    title: "container options",
+    label: LABELS.containerOptions.key,
+    requirement: "skeind 0.2.0 or newer",
+    dependsOnHost: false,
+    inDockerEngine: false,
+  },
 } as const satisfies Readonly<Record<string, Feature>>;
 
 /** The features that every node of this release announces. */

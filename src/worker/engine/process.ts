@@ -38,6 +38,8 @@ import { MemoryFiles, type PreferredDirectory } from "./memory-files.ts";
 import { ProcessFiles, type ProcessState, type StopPlan } from "./process-files.ts";
 import { ProcessLogs } from "./process-logs.ts";
 import { launch, planLaunch, signalOf } from "./process-launch.ts";
+import { usesContainerOptions } from "../../model/labels/table.ts";
+import { PROCESS_ENGINE_VERSION } from "../../model/node/container-support.ts";
 import { restrictedHostPorts } from "../../model/labels/restricted-ports.ts";
 
 export interface ProcessOptions {
@@ -93,7 +95,7 @@ export class ProcessEngine implements Engine {
         memoryBytes: os.totalmem(),
       }),
       engine: makeEngineDescription({
-        engineVersion: "process",
+        engineVersion: PROCESS_ENGINE_VERSION,
         // Processes can use only the host network.
         plugins: [makePluginDescription({ type: "Network", name: "host" })],
       }),
@@ -320,6 +322,8 @@ function refuseUnsupported(task: Task, spec: ContainerSpec): void {
     );
   }
   if (spec.mounts.length > 0) refuse("mounts need skeind --engine docker");
+  if (usesContainerOptions(task.serviceAnnotations.labels))
+    refuse("container options need skeind --engine docker");
   if (restrictedHostPorts(task).length > 0)
     refuse("host-mode ports on chosen addresses need skeind --engine docker");
   for (const { kind, objectName, name } of fileMounts(spec)) {

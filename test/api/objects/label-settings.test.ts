@@ -48,8 +48,8 @@ function optionsOf(scope: "service" | "cluster") {
   return {
     options,
     labels: Object.fromEntries(options.map(({ key, example }) => [key, example[0]])),
-    set: options.map(({ flag, example }) => `--${flag} ${example[0]}`).join(" "),
-    remove: options.map(({ flag }) => `--${flag} default`).join(" "),
+    set: options.map(({ flag, example }) => `--${flag}=${example[0]}`).join(" "),
+    remove: options.map(({ flag }) => `--${flag}=default`).join(" "),
   };
 }
 
@@ -73,6 +73,29 @@ test("service settings: each flag sets and removes its label, and inspect --pret
     (await run(scene, "service update --mesh near web")).stderr,
     /--mesh.*must be local-first/,
   );
+});
+
+test("service settings: a repeated flag builds a list, and a switch needs no value", async (t) => {
+  await using scene = await managing();
+
+  await run(scene, `${CREATE} --device /dev/fuse --device /dev/kvm:r --privileged app`);
+  t.deepEqual(await labelsAt(scene, "/services/web"), {
+    "skein.device": "/dev/fuse,/dev/kvm:r",
+    "skein.privileged": "true",
+  });
+  await run(scene, "service update -d --device /dev/dri --privileged=false web");
+  t.like(await labelsAt(scene, "/services/web"), {
+    "skein.device": "/dev/dri",
+    "skein.privileged": "false",
+  });
+});
+
+test("service settings: a container option is refused while a manager would ignore it", async (t) => {
+  await using scene = await managing(OLD_RELEASE);
+  const { code, stderr } = await run(scene, `${CREATE} --shm-size 1g app`);
+
+  t.is(code, 1);
+  t.regex(stderr, /cannot use container options: not supported by manager m1/);
 });
 
 test("swarm settings: each flag sets and removes its label, and inspect --pretty shows it", async (t) => {

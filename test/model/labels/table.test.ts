@@ -88,6 +88,7 @@ test("labels: read returns a typed value, and the default for a missing or inval
 const VALUES: Readonly<Record<string, string>> = {
   "skein.publish": "127.0.0.1",
   "skein.network": "back",
+  "skein.archives": "true",
 };
 
 const endpoint = makeEndpointSpec({

@@ -12,9 +12,10 @@ const PREFIX = "skein.";
 const SETTINGS = settingsOf().filter(({ key }) => key.startsWith(PREFIX));
 /** The first word of a key, and the rest without a port. */
 const KEY_PARTS = /^(?:io\.)?([a-z]+)[._/-](.+?)(?:\.(?:target-)?\d.*)?$/;
-/** Both limits bound the size of a response, and the time spent on suggestions. */
+/** These limits bound the size of a response, and the time spent on suggestions. */
 const MAX_QUOTED = 200;
 const MAX_WARNINGS = 10;
+const MAX_LISTED = 10;
 
 /** Returns the labels that an update sets. A stored invalid value must not block other changes. */
 export function labelsSetBy(labels: Labels, stored: Labels): Labels {
@@ -114,7 +115,9 @@ function suggestion(scope: Scope, key: string): string | undefined {
 
 function settingList(scope: Scope): string {
   const keys = SETTINGS.filter(({ scopes }) => scopes.includes(scope)).map(({ key }) => key);
-  return keys.length === 0 ? "Skein ignores it" : `its settings are ${keys.join(", ")}`;
+  if (keys.length === 0) return "Skein ignores it";
+  const rest = keys.length > MAX_LISTED ? " and the others in docs/labels.md" : "";
+  return `its settings are ${keys.slice(0, MAX_LISTED).join(", ")}${rest}`;
 }
 
 const HOW_TO_SET: Partial<Record<Scope, string>> = {

@@ -37,14 +37,15 @@ const NEEDS = settingsOf().flatMap((row) => {
 
 /** Returns the features that the labels of the task's service and container require of its node. */
 export function labelFeatures(task: Task): readonly Feature[] {
-  return NEEDS.filter(({ row }) => isInEffect(row, task)).map(({ feature }) => feature);
+  const needs = NEEDS.filter(({ row }) => isInEffect(row, task));
+  return [...new Set(needs.map(({ feature }) => feature))];
 }
 
 function isInEffect(row: Label, task: Task): boolean {
   // This includes mesh ports: a Docker Engine opens them once it runs a task of the service.
   if (row === LABELS.publish) return restrictedPorts(taskPublication(task)).length > 0;
   return (
-    (row.scopes.includes("service") && row.find(task.serviceAnnotations.labels) !== undefined) ||
-    (row.scopes.includes("container") && row.find(task.spec.container?.labels) !== undefined)
+    (row.scopes.includes("service") && row.isSet(task.serviceAnnotations.labels)) ||
+    (row.scopes.includes("container") && row.isSet(task.spec.container?.labels))
   );
 }

@@ -73,6 +73,8 @@ export interface Label<T = unknown, Absent = undefined> extends Declaration<T> {
   /** Returns the value without applying the default. */
   find(labels: Labels | undefined): T | undefined;
   read(labels: Labels | undefined): T | Absent;
+  /** True if the label has a valid value other than its default. */
+  isSet(labels: Labels | undefined): boolean;
 }
 
 export function label<T>(row: Declaration<T> & { readonly default: string }): Label<T, never>;
@@ -94,6 +96,7 @@ export function label<T>(row: Declaration<T>): Label<T> {
       (other.startsWith(key) && suffix?.pattern.test(other.slice(key.length)) === true),
     find,
     read: (labels) => find(labels) ?? fallback?.value,
+    isSet: (labels) => (find(labels) ?? fallback?.value) !== fallback?.value,
   };
 }
 

@@ -13,6 +13,10 @@ export interface ValueType<T> {
   /** Placeholder in the help and the docs. */
   readonly name: string;
   readonly choices?: readonly string[];
+  /** True if the flag needs no value. */
+  readonly isSwitch?: true;
+  /** Joins the values of a repeated flag. */
+  readonly separator?: string;
   parse(text: string): Result<T, string>;
   format(value: T): string;
   /** Returns the spelling that every release reads. Invalid text stays invalid. */

@@ -36,6 +36,7 @@ import {
 } from "../../../model/labels/restricted-ports.ts";
 import { LABELS } from "../../../model/labels/table.ts";
 import { listenAddresses, subnetText } from "../../../model/labels/schema/host-subnets.ts";
+import { optionsConfig } from "../create/container-options.ts";
 import { ownAddresses } from "../create/host-ports.ts";
 
 const SYSTEM_LABELS = "com.docker.swarm";
@@ -159,7 +160,7 @@ function hostConfig(
     GroupAdd: omitEmpty(spec.groups),
     CapAdd: omitEmpty(spec.capabilityAdd),
     CapDrop: omitEmpty(spec.capabilityDrop),
-    SecurityOpt: omitEmpty(securityOptions(spec.privileges)),
+    ...optionsConfig(task.serviceAnnotations.labels, securityOptions(spec.privileges)),
     Sysctls: omitZero(spec.sysctls),
     ReadonlyRootfs: omitZero(spec.readOnly),
     Init: spec.init,
