@@ -11,9 +11,11 @@ import {
   UpdateConfig_UpdateOrder,
   makeUpdateConfig,
 } from "../../src/model/generated/types.ts";
+import { nextDrainStep } from "../../src/manager/orchestrator/moves/drain.ts";
 import { task } from "../manager/orchestrator/tasks.ts";
 import { TestCluster, webService, withReplicas } from "../manager/support/cluster.ts";
 import { node } from "../support/build.ts";
+import { released } from "./released.ts";
 
 test.serial("compat: leader loops and createTask accept the released interfaces", async (t) => {
   const cluster = new TestCluster(1, []);
@@ -53,4 +55,17 @@ test("compat: decideDrain returns the released step name", (t) => {
     nowMs: 0,
   });
   t.deepEqual(step, { kind: "relieve" });
+});
+
+test("compat: nextDrainStep measures the drain limit against a view's nowMs", (t) => {
+  const update = makeUpdateConfig({ order: UpdateConfig_UpdateOrder.START_FIRST });
+  const old = task("a", { createdS: 1 });
+  const view = {
+    service: webService(1, { spec: { update } }),
+    task: old,
+    slotTasks: [old, task("b", { createdS: 2, state: TaskState.PENDING })],
+    node: node("n1", { availability: NodeSpec_Availability.DRAIN }),
+  };
+  t.like(released(nextDrainStep)({ ...view, nowMs: 3000 }), { kind: "wait" });
+  t.like(released(nextDrainStep)({ ...view, nowMs: 1e9 }), { kind: "stop" });
 });

@@ -21,6 +21,9 @@ export function isLive(task: Task): boolean {
   return !isUnassigned(task) && !isTerminal(stateOf(task));
 }
 
+/** Returns the time that has passed since `atMs`, a stored timestamp that concerns the task. */
+export type AgeOf = (task: Task, atMs: number) => number;
+
 export function createdAtMs({ meta }: Task): number {
   return timestampMs(meta.createdAt);
 }

@@ -70,7 +70,7 @@ function plan(
         const sinceS = runningSinceS[id];
         return sinceS === undefined ? undefined : sinceS * 1000;
       },
-      nowMs: nowS * 1000,
+      ageMs: (_, atMs) => nowS * 1000 - atMs,
     },
     new UpdateSlots(subject),
   );
@@ -236,7 +236,7 @@ test("planUpdate: updates a global service one active node at a time", (t) => {
       findNode: (id) => (nodes as Record<string, ReturnType<typeof node>>)[id] ?? node(id),
       allNodes: () => [],
       runningSinceMs: () => undefined,
-      nowMs: 0,
+      ageMs: () => 0,
     },
     new UpdateSlots(subject),
   );

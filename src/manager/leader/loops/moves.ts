@@ -12,6 +12,7 @@ import type { ChangeOf, ReadTx, WriteTx } from "../../store/store.ts";
 import type { LoopDeps } from "../loop-deps.ts";
 import type { Reconciler } from "../reconciler.ts";
 import { createTask, requestStop, tryAllocateService } from "../task-writes.ts";
+import { storedAges } from "../stored-ages.ts";
 import { WaitingKeys } from "../waiting-keys.ts";
 
 /** Stands for the cluster's labels and its nodes. No service has this id. */
@@ -23,6 +24,7 @@ const CLUSTER = "";
  */
 export function moves(deps: LoopDeps): Reconciler {
   const downTimes = new DownTimes(deps);
+  const ageMs = storedAges(deps.clock);
   /** Tasks on down nodes. Their next step also depends on their service and on the cluster. */
   const undecided = new WaitingKeys();
   const allUndecided = (): Iterable<string> => undecided.next(CLUSTER, Infinity);
@@ -57,13 +59,7 @@ export function moves(deps: LoopDeps): Reconciler {
       const node = tx.nodes.get(task.nodeId);
       const view = { service, task, node, slotTasks: tx.tasks.inSlot(task.serviceId, task.slot) };
       if (!awaitsNode(task, node))
-        return apply(
-          tx,
-          deps,
-          service,
-          task,
-          nextDrainStep({ ...view, nowMs: deps.clock.wallMs() }),
-        );
+        return apply(tx, deps, service, task, nextDrainStep({ ...view, ageMs }));
       undecided.add(taskId, [service.id, CLUSTER]);
       const step = nextDownNodeStep({
         ...view,

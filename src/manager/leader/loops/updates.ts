@@ -8,7 +8,7 @@ import {
 } from "../../../model/generated/types.ts";
 import { specVersionOf, withEarlyPull } from "../../../model/labels/early-pull.ts";
 import { isTerminal } from "../../../model/task/task-state.ts";
-import { timestampOf } from "../../../model/time.ts";
+import { timestampMs, timestampOf } from "../../../model/time.ts";
 import { mayHaveOutcome, outcomeOf } from "../../orchestrator/explain/outcome.ts";
 import { acceptsNewTasks } from "../../orchestrator/global.ts";
 import { isJob } from "../../orchestrator/mode.ts";
@@ -20,11 +20,12 @@ import {
   type UpdateVerdict,
   type UpdateView,
 } from "../../orchestrator/update/update.ts";
-import { UpdateSlots } from "../../orchestrator/update/update-slots.ts";
+import { START_TOLERANCE_MS, UpdateSlots } from "../../orchestrator/update/update-slots.ts";
 import type { ChangeOf, ReadTx, WriteTx } from "../../store/store.ts";
 import { updateTask } from "../../store/update-task.ts";
 import type { LoopDeps } from "../loop-deps.ts";
 import { MAX_WRITES, type Reconciler } from "../reconciler.ts";
+import { storedAges } from "../stored-ages.ts";
 import { startIfDue } from "./replacements.ts";
 import { requestStop, createTask, tryAllocateService } from "../task-writes.ts";
 import { completedOrFailed } from "../../orchestrator/restart.ts";
@@ -45,6 +46,7 @@ interface Backlog {
 export function updates(deps: LoopDeps): Reconciler {
   // Start times of ended tasks. The store records only their end time.
   const startTimesMs = new Map<string, number>();
+  const ageMs = storedAges(deps.clock);
   const backlogs = new Map<string, Backlog>();
   const slotCaches = new Map<string, UpdateSlots>();
   return {
@@ -75,6 +77,7 @@ export function updates(deps: LoopDeps): Reconciler {
 
     reconcile(tx, serviceId) {
       const service = tryAllocateService(tx, deps.allocator, serviceId);
+      if (service && correctStart(tx, deps, service)) return 0;
       if (resumeBacklog(tx, deps, backlogs, serviceId)) return 0;
       const cached = slotCaches.get(serviceId);
       slotCaches.delete(serviceId);
@@ -88,7 +91,7 @@ export function updates(deps: LoopDeps): Reconciler {
       const tasks = tx.tasks.ofService(serviceId);
       const isCurrent = (task: Task): boolean => hasSpecVersion(task, service.specVersion);
       if (!isUpdating(service) && tasks.every(isCurrent)) return undefined;
-      const view = viewOf(tx, deps, service, tasks, startTimesMs);
+      const view = viewOf(tx, ageMs, service, tasks, startTimesMs);
       const slots = cached?.service === service ? cached : new UpdateSlots(service);
       const isPrepared = slots.prepare(view, SLOTS_PER_PASS);
       if (!isPrepared || isUpdating(service)) slotCaches.set(serviceId, slots);
@@ -106,7 +109,7 @@ export function updates(deps: LoopDeps): Reconciler {
 
 function viewOf(
   tx: ReadTx,
-  { clock }: LoopDeps,
+  ageMs: UpdateView["ageMs"],
   service: Service,
   tasks: readonly Task[],
   startTimesMs: ReadonlyMap<string, number>,
@@ -117,7 +120,7 @@ function viewOf(
     findNode: (nodeId) => tx.nodes.get(nodeId),
     allNodes: () => tx.nodes.all(),
     runningSinceMs: (taskId) => startTimesMs.get(taskId),
-    nowMs: clock.wallMs(),
+    ageMs,
   };
 }
 
@@ -162,6 +165,18 @@ function outdatedServicesOn(tx: ReadTx, change: ChangeOf<"node">): readonly stri
 
 function affectsOutcome({ action, object: task }: ChangeOf<"task">): boolean {
   return action !== "update" || !isWanted(task) || isTerminal(stateOf(task));
+}
+
+/**
+ * Moves an update's start out of the future. Its new tasks would otherwise seem to predate it, and
+ * it would replace all slots without waiting for them. Returns true if the service changed.
+ */
+function correctStart(tx: WriteTx, { clock }: LoopDeps, service: Service): boolean {
+  const nowMs = clock.wallMs();
+  const isAhead = timestampMs(service.updateStatus?.startedAt) > nowMs + START_TOLERANCE_MS;
+  if (!isAhead || !isUpdating(service)) return false;
+  write(tx, service, { ...service.updateStatus, startedAt: timestampOf(nowMs) });
+  return true;
 }
 
 /** Sets or clears the service's outcome. Returns true if it changed. */

@@ -25,7 +25,8 @@ export function explainPulls(
   if (!isUpdating(service)) return [];
   const findNode = (id: string) => view.nodes.get(id);
   const allNodes = () => view.nodes.all();
-  const pulls = [...nodePulls({ service, tasks, findNode, allNodes, nowMs }).values()];
+  const ageMs = (_: Task, atMs: number): number => nowMs - atMs;
+  const pulls = [...nodePulls({ service, tasks, findNode, allNodes, ageMs }).values()];
   const parts = Object.entries(PHRASES).flatMap(([state, phrase]) => {
     const matching = pulls.filter((pull) => pull.state === state);
     const [first] = matching;

@@ -8,13 +8,13 @@ import {
 import { drainLimitMs, drainsStartFirst } from "../../../model/labels/service-options.ts";
 import { durationText } from "../../../model/duration-text.ts";
 import { availabilityOf, isDown, isInvalidNode } from "../node-fitness.ts";
-import { byAge, createdAtMs, isWanted, stateOf } from "../task-order.ts";
+import { byAge, createdAtMs, isWanted, stateOf, type AgeOf } from "../task-order.ts";
 import { resolveCancelledMove, type MoveStep, type MoveView } from "./replacement.ts";
 
 export type DrainStep = MoveStep;
 
 export interface DrainView extends MoveView {
-  readonly nowMs: number;
+  readonly ageMs: AgeOf;
 }
 
 /**
@@ -39,7 +39,7 @@ export function leavesGracefully(service: Service, task: Task, node: Node | unde
  * replacement instead.
  */
 export function nextDrainStep(view: DrainView): DrainStep {
-  const { service, task, slotTasks, node, nowMs } = view;
+  const { service, task, slotTasks, node } = view;
   if (!isWanted(task)) return { kind: "none" };
   if (!isInvalidNode(node)) return resolveCancelledMove(view);
   if (!leavesGracefully(service, task, node)) return { kind: "none" };
@@ -54,7 +54,7 @@ export function nextDrainStep(view: DrainView): DrainStep {
   const [first] = newer.toSorted(byAge);
   if (first === undefined) return { kind: "createReplacement" };
   const limitMs = drainLimitMs(service);
-  const remainingMs = createdAtMs(first) + limitMs - nowMs;
+  const remainingMs = limitMs - view.ageMs(first, createdAtMs(first));
   if (remainingMs > 0) return { kind: "wait", inMs: remainingMs };
   const because = `its node is drained and no replacement ran within ${durationText(limitMs)}`;
   return { kind: "stop", taskId: task.id, because };

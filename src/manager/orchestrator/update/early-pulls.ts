@@ -15,7 +15,7 @@ import { constraintsOf, supportsPlatform } from "../../../model/task/requirement
 import { timestampMs } from "../../../model/time.ts";
 import { acceptsNewTasks } from "../global.ts";
 import { updatesStartFirst } from "../moves/replacement.ts";
-import { isWanted, stateOf } from "../task-order.ts";
+import { isWanted, stateOf, type AgeOf } from "../task-order.ts";
 import type { SlotsView, UpdateSlot } from "./update-slots.ts";
 
 /** Nodes that pull at a time, unless the update's parallelism is higher. Protects the registry. */
@@ -25,7 +25,7 @@ const SLOW_PULL_MS = 60_000;
 
 export interface PullsView extends SlotsView {
   readonly allNodes: () => readonly Node[];
-  readonly nowMs: number;
+  readonly ageMs: AgeOf;
 }
 
 export interface NodePull {
@@ -129,7 +129,8 @@ export function nodePulls(view: PullsView): ReadonlyMap<string, NodePull> {
   return pulls.size > 0 && view.allNodes().some(isOldManager) ? new Map() : pulls;
 }
 
-function pullOf(node: Node, task: Task, { service, nowMs }: PullsView): NodePull {
+function pullOf(node: Node, task: Task, view: PullsView): NodePull {
+  const { service } = view;
   const label = earlyPullOf(task);
   const pull = { node, task, error: "" };
   if (label?.state !== "pulling") {
@@ -137,7 +138,8 @@ function pullOf(node: Node, task: Task, { service, nowMs }: PullsView): NodePull
     return isCurrent ? { ...pull, ...label } : { ...pull, state: "queued" };
   }
   // A node is written when it registers again, so an outage does not count.
-  const ageMs = nowMs - Math.max(...[task, node].map(({ meta }) => timestampMs(meta.updatedAt)));
+  const sinceMs = Math.max(...[task, node].map(({ meta }) => timestampMs(meta.updatedAt)));
+  const ageMs = view.ageMs(task, sinceMs);
   const limitMs = updateLimitMs(service);
   if (ageMs < limitMs) return { ...pull, state: ageMs < SLOW_PULL_MS ? "pulling" : "slow" };
   return { ...pull, state: "failed", error: `it did not finish within ${durationText(limitMs)}` };

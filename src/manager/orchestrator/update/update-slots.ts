@@ -14,7 +14,7 @@ import { tasksFillingSlot } from "../replicated.ts";
 import { byAge, createdAtMs, hasSpecVersion, isWanted, newestOf, stateOf } from "../task-order.ts";
 
 /** An update's first task may be timestamped up to this long before the update's start. */
-const START_TOLERANCE_MS = 1000;
+export const START_TOLERANCE_MS = 1000;
 
 /** Update state of one replica slot, or of one node for a global service. */
 export interface UpdateSlot {

@@ -136,10 +136,10 @@ export function planUpdate(view: UpdateView, cache: UpdateSlots): UpdatePlan {
  */
 function busyForMs(task: Task, afterMs: number, view: UpdateView): number {
   if (stateOf(task) < TaskState.RUNNING) {
-    return Math.max(0, createdAtMs(task) + updateLimitMs(view.service) - view.nowMs);
+    return Math.max(0, updateLimitMs(view.service) - view.ageMs(task, createdAtMs(task)));
   }
   const sinceMs = view.runningSinceMs(task.id) ?? reachedAtMs(task);
-  return Math.max(0, sinceMs + afterMs - view.nowMs);
+  return Math.max(0, afterMs - view.ageMs(task, sinceMs));
 }
 
 function minOf(values: readonly number[]): number | undefined {

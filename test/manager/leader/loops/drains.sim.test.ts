@@ -120,6 +120,16 @@ test.serial(
   },
 );
 
+test.serial("drain: the limit expires even if the clock was set back", async (t) => {
+  const labels = { "skein.drain": "start-first", "skein.drain.limit": "30s" };
+  const cluster = await startCluster(1, labelled(labels), [node("n1")]);
+  await setAvailability(cluster, "n1", DRAIN);
+  await cluster.sim.advance(1000);
+  cluster.process.clock.stepWall(-3_600_000);
+  await cluster.sim.advance(65_000);
+  t.deepEqual(wantedOn(cluster, "n1"), []);
+});
+
 test.serial("drain: a failed replacement is retried while the old task runs", async (t) => {
   const cluster = await startCluster(3);
   let failures = 0;

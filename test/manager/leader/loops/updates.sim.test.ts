@@ -265,3 +265,16 @@ test.serial(
     t.regex(update(cluster), /^ROLLBACK_PAUSED: rollback paused due to failure/);
   },
 );
+
+test.serial("updates: a clock that is set back neither stalls nor hurries an update", async (t) => {
+  const cluster = await startCluster(4, { monitor: durationOf(2000), delay: durationOf(3000) });
+  await cluster.updateService("web", withImage("app:2"));
+  await cluster.sim.advance(1500);
+  cluster.process.clock.stepWall(-3_600_000);
+
+  await cluster.sim.advance(6000);
+  t.deepEqual(images(cluster), ["app:1", "app:2"]);
+  await cluster.sim.advance(15_000);
+  t.is(update(cluster), "COMPLETED: update completed");
+  t.is(Math.min(...cluster.agents.history.map((sample) => sample.running)), 3);
+});
