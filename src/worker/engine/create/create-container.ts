@@ -33,7 +33,7 @@ export async function createContainer(
   signal: AbortSignal,
 ): Promise<Created> {
   // After a restart of the daemon, only the task's state shows that it has pulled.
-  const hasPulled = deps.pulls.pulledTaskIds.has(task.id) || task.status.state >= TaskState.READY;
+  const hasPulled = deps.pulls.hasPulled(task.id) || task.status.state >= TaskState.READY;
   if (hasPulled || (await deps.pulls.isPinned(containerSpecOf(task).image, signal))) {
     try {
       return await createOrFind(deps, task, config, signal);
@@ -42,7 +42,7 @@ export async function createContainer(
     }
   }
   const pullFailure = await pullImage(deps, task, signal);
-  if (pullFailure === undefined) deps.pulls.pulledTaskIds.add(task.id);
+  if (pullFailure === undefined) deps.pulls.markPulled(task.id);
   try {
     return await createOrFind(deps, task, config, signal);
   } catch (error) {

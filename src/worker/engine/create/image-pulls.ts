@@ -43,8 +43,7 @@ const SHORT_ID = /^(?:sha256:)?([0-9a-f]{12,})$/;
  * caller aborts.
  */
 export class ImagePulls {
-  /** Tasks that have pulled their image, so that a retry does not ask the registry again. */
-  readonly pulledTaskIds = new Set<string>();
+  readonly #pulledTaskIds = new Set<string>();
   readonly #http: DockerHttp;
   readonly #clock: Clock;
   readonly #inFlight = new Map<string, Pull>();
@@ -54,6 +53,19 @@ export class ImagePulls {
   constructor(http: DockerHttp, clock: Clock) {
     this.#http = http;
     this.#clock = clock;
+  }
+
+  /** Records that the task has pulled its image, so that a retry does not ask the registry again. */
+  markPulled(taskId: string): void {
+    this.#pulledTaskIds.add(taskId);
+  }
+
+  hasPulled(taskId: string): boolean {
+    return this.#pulledTaskIds.has(taskId);
+  }
+
+  forget(taskId: string): void {
+    this.#pulledTaskIds.delete(taskId);
   }
 
   /** Returns undefined if the engine does not have the image. */

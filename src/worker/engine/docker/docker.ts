@@ -262,7 +262,7 @@ export class DockerEngine implements Engine {
 
   async remove(taskId: string, signal: AbortSignal): Promise<void> {
     this.#starts.forget(taskId);
-    this.#createDeps.pulls.pulledTaskIds.delete(taskId);
+    this.#createDeps.pulls.forget(taskId);
     await this.#removeContainers(taskId, signal);
     this.#interruptions.forget(taskId);
     await this.#files.withdraw(taskId);
