@@ -9,45 +9,45 @@ type Message = Readonly<Record<string, unknown>>;
 
 interface Shape {
   readonly make: (fields: never) => object;
-  /** Fields that only the current type requires. */
+  /** Message fields that `make` fills in. The released types made them optional. */
   readonly required: readonly string[];
   /** Types of the fields that have required fields themselves. */
   readonly nested: readonly (readonly [field: string, type: string])[];
 }
 
 const SHAPES: Readonly<Record<string, Shape>> = {
-  Meta: shape(model.makeMeta, ["version"]),
-  Node: shape(model.makeNode, ["meta", "spec", "status"], {
+  Meta: shape(model.makeMeta),
+  Node: shape(model.makeNode, {
     meta: "Meta",
     spec: "NodeSpec",
     attachment: "NetworkAttachment",
     attachments: "NetworkAttachment",
   }),
-  NodeSpec: shape(model.makeNodeSpec, ["annotations"]),
-  Service: shape(model.makeService, ["meta", "spec"], {
+  NodeSpec: shape(model.makeNodeSpec),
+  Service: shape(model.makeService, {
     meta: "Meta",
     spec: "ServiceSpec",
     previousSpec: "ServiceSpec",
   }),
-  ServiceSpec: shape(model.makeServiceSpec, ["annotations", "task"]),
-  Task: shape(model.makeTask, ["meta", "spec", "status", "annotations", "serviceAnnotations"], {
+  ServiceSpec: shape(model.makeServiceSpec),
+  Task: shape(model.makeTask, {
     meta: "Meta",
     networks: "NetworkAttachment",
   }),
   Network: withSpec(model.makeNetwork, "NetworkSpec"),
-  NetworkSpec: shape(model.makeNetworkSpec, ["annotations"]),
-  NetworkAttachment: shape(model.makeNetworkAttachment, ["network"], { network: "Network" }),
+  NetworkSpec: shape(model.makeNetworkSpec),
+  NetworkAttachment: shape(model.makeNetworkAttachment, { network: "Network" }),
   Cluster: withSpec(model.makeCluster, "ClusterSpec"),
-  ClusterSpec: shape(model.makeClusterSpec, ["annotations"]),
+  ClusterSpec: shape(model.makeClusterSpec),
   Secret: withSpec(model.makeSecret, "SecretSpec"),
-  SecretSpec: shape(model.makeSecretSpec, ["annotations"]),
+  SecretSpec: shape(model.makeSecretSpec),
   Config: withSpec(model.makeConfig, "ConfigSpec"),
-  ConfigSpec: shape(model.makeConfigSpec, ["annotations"]),
+  ConfigSpec: shape(model.makeConfigSpec),
   Volume: withSpec(model.makeVolume, "VolumeSpec"),
-  VolumeSpec: shape(model.makeVolumeSpec, ["annotations"]),
-  Resource: shape(model.makeResource, ["meta", "annotations"], { meta: "Meta" }),
-  Extension: shape(model.makeExtension, ["meta", "annotations"], { meta: "Meta" }),
-  StoreSnapshot: shape(model.makeStoreSnapshot, [], {
+  VolumeSpec: shape(model.makeVolumeSpec),
+  Resource: shape(model.makeResource, { meta: "Meta" }),
+  Extension: shape(model.makeExtension, { meta: "Meta" }),
+  StoreSnapshot: shape(model.makeStoreSnapshot, {
     nodes: "Node",
     services: "Service",
     tasks: "Task",
@@ -63,12 +63,15 @@ const SHAPES: Readonly<Record<string, Shape>> = {
 
 export const STORED_TYPES: readonly string[] = Object.keys(SHAPES);
 
-function shape(make: Shape["make"], required: string[], nested = {}): Shape {
+function shape(make: Shape["make"], nested = {}): Shape {
+  const required = Object.entries(make({} as never))
+    .filter(([, value]) => value instanceof Object && value.constructor === Object)
+    .map(([field]) => field);
   return { make, required, nested: Object.entries<string>(nested) };
 }
 
 function withSpec(make: Shape["make"], spec: string): Shape {
-  return shape(make, ["meta", "spec"], { meta: "Meta", spec });
+  return shape(make, { meta: "Meta", spec });
 }
 
 /** Completes a message of the named type, or an array of them. */
