@@ -15,6 +15,8 @@ export type Run = (
 ) => Promise<ProgramResult>;
 
 const TIMEOUT_MS = 10_000;
+/** Some shells read their commands one byte at a time, which is slower than a fork from here on. */
+const MAX_SHELL_INPUT = 16_384;
 /** Fixed, so that finding system tools does not depend on the daemon's environment. */
 export const PATH = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
 const ENVIRONMENT = { PATH, LC_ALL: "C" };
@@ -27,12 +29,18 @@ const SHELLS = new ShellPool(ENVIRONMENT);
 export function realPrograms(clock: Clock): Run {
   return (argv, input, signal) =>
     withDeadline(clock, TIMEOUT_MS, signal, async (deadline) => {
-      // A script may start a daemon, such as wireguard-go, which must not be killed with a shell.
-      const isSimple = input === "" && argv[0] !== "sh";
-      const result = isSimple ? await SHELLS.run(argv, deadline) : undefined;
+      const result = fitsShell(argv, input) ? await SHELLS.run(argv, input, deadline) : undefined;
       deadline.throwIfAborted();
       return result ?? runProgram(argv, input, deadline);
     });
+}
+
+/**
+ * A script may start a daemon, such as wireguard-go, which must not be killed with a shell. It may
+ * also read a key, and bash prints the command line of a program that was killed.
+ */
+function fitsShell(argv: readonly string[], input: string): boolean {
+  return argv[0] !== "sh" && input.length <= MAX_SHELL_INPUT && !input.includes("\0");
 }
 
 /** Returns stdout. Throws if the exit code is not zero. */

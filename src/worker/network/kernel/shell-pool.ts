@@ -14,6 +14,13 @@ const MAX_IDLE_SHELLS = 5;
 /** Marks the end of both outputs with a NUL byte, which text does not contain. */
 const TRAILER = String.raw`printf '\000%s\n' $? >&2; printf '\000'`;
 
+/** Name of the shells in process lists and in their own messages. Ends in `/sh` for POSIX mode. */
+const SHELL_NAME = "skeind/sh";
+/** POSIX reserves these codes for a program that is not executable or not found. */
+const NOT_STARTED = [126, 127];
+/** The program may have run, in part or completely. */
+const SHELL_KILLED: ProgramResult = { code: 128, stdout: "", stderr: "its shell was killed" };
+
 /**
  * Starts programs from idle shells. Node.js starts a program by forking the whole daemon, which
  * blocks the event loop and costs more CPU time than `ip` or `nft` itself. A shell ends with this
@@ -28,24 +35,28 @@ export class ShellPool {
   }
 
   /**
-   * Runs a program that reads no input, prints text and leaves no process behind. Returns undefined
-   * if the shell could not run it, or was killed. `signal` kills the shell with the program.
+   * Runs a program that reads and prints text, and leaves no process behind. Returns undefined if
+   * the program was not started, or after `signal` has killed it with its shell.
    */
-  async run(argv: readonly string[], signal: AbortSignal): Promise<ProgramResult | undefined> {
+  async run(
+    argv: readonly string[],
+    input: string,
+    signal: AbortSignal,
+  ): Promise<ProgramResult | undefined> {
     const shell = this.#idle.pop() ?? (await this.#start());
     if (!shell) return undefined;
     shell.ref();
-    const result = await runIn(shell, argv, signal);
+    const result = await runIn(shell, commandLine(argv, input), signal);
     shell.unref();
-    if (result && !signal.aborted && this.#idle.length < MAX_IDLE_SHELLS) this.#idle.push(shell);
+    const isIntact = result !== undefined && result !== SHELL_KILLED && !signal.aborted;
+    if (isIntact && this.#idle.length < MAX_IDLE_SHELLS) this.#idle.push(shell);
     else shell.stdin?.end();
-    // POSIX reserves these codes for a program that is not executable or not found.
-    return result?.code === 126 || result?.code === 127 ? undefined : result;
+    return result && isStartFailure(result) ? undefined : result;
   }
 
   async #start(): Promise<ChildProcess | undefined> {
     // Its own process group lets one signal reach the shell and its program.
-    const options = { env: this.#env, cwd: "/", detached: true };
+    const options = { env: this.#env, cwd: "/", detached: true, argv0: SHELL_NAME };
     const shell = await startProgram("sh", [], options).catch(() => undefined);
     shell?.once("exit", () => (this.#idle = this.#idle.filter((each) => each !== shell)));
     shell?.stdin?.on("error", () => undefined); // EPIPE is followed by "exit".
@@ -55,9 +66,21 @@ export class ShellPool {
   }
 }
 
+function commandLine(argv: readonly string[], input: string): string {
+  const quote = (word: string): string => `'${word.replaceAll("'", String.raw`'\''`)}'`;
+  const program = `(exec ${argv.map(quote).join(" ")})`;
+  if (input === "") return `${program} < /dev/null`;
+  return `printf %s ${quote(input)} 2> /dev/null | ${program}`;
+}
+
+/** A program can exit with the same codes, but only the shell's own message starts with its name. */
+function isStartFailure({ code, stderr }: ProgramResult): boolean {
+  return NOT_STARTED.includes(code) && stderr.startsWith(`${SHELL_NAME}: `);
+}
+
 function runIn(
   shell: ChildProcess,
-  argv: readonly string[],
+  command: string,
   signal: AbortSignal,
 ): Promise<ProgramResult | undefined> {
   if (signal.aborted) return Promise.resolve(undefined);
@@ -71,7 +94,7 @@ function runIn(
     };
     const stop = (): void => {
       killGroup(shell);
-      finish();
+      finish(signal.aborted ? undefined : SHELL_KILLED);
     };
     const finishIfEnded = (): void => {
       const end = hasStdoutEnded ? /\0(\d+)\n$/.exec(stderr) : null;
@@ -93,8 +116,7 @@ function runIn(
     });
     shell.once("exit", stop);
     signal.addEventListener("abort", stop, { once: true });
-    const words = argv.map((word) => `'${word.replaceAll("'", String.raw`'\''`)}'`);
-    shell.stdin?.write(`(exec ${words.join(" ")}) < /dev/null; ${TRAILER}\n`);
+    shell.stdin?.write(`${command}; ${TRAILER}\n`);
   });
 }
 

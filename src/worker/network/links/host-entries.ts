@@ -11,18 +11,11 @@ export async function listEntries(
   signal: AbortSignal,
 ): Promise<readonly TunnelEntry[]> {
   const forwarding = await listingOf(run, ["bridge", "-j", "fdb", "show", "dev", device], signal);
-  const neighbours = await Promise.all(
-    ["-4", "-6"].map((family) =>
-      listingOf(
-        run,
-        ["ip", family, "-j", "neigh", "show", "dev", device, "nud", "permanent"],
-        signal,
-      ),
-    ),
-  );
+  const argv = ["ip", "-j", "neigh", "show", "dev", device, "nud", "permanent"];
+  const neighbours = await listingOf(run, argv, signal);
   return [
     ...forwardingEntries(device, forwarding),
-    ...neighbours.flat().map((each): TunnelEntry => {
+    ...neighbours.map((each): TunnelEntry => {
       const address = bareAddress(each.at("dst").text());
       return { kind: "neighbour", device, address, mac: each.at("lladdr").text() };
     }),

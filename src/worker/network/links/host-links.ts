@@ -55,7 +55,8 @@ export class HostLinks {
       ip("link", "show", "type", "vxlan"),
       // Prints only the attributes of bridge ports, and nothing of VXLAN.
       listingOf(this.#run, ["bridge", "-j", "-d", "link", "show"], signal),
-      outputOf(this.#run, ["sh", "-c", MESH_SETTINGS], "", signal),
+      // With `env`, an idle shell starts the script. See `fitsShell`.
+      outputOf(this.#run, ["env", "sh", "-c", MESH_SETTINGS], "", signal),
     ]);
     const kinds = new Map<string, Link["kind"]>([
       ...bridges.map((json) => [nameOf(json), "bridge"] as const),

@@ -1,5 +1,7 @@
 import { execFile } from "node:child_process";
-import { existsSync } from "node:fs";
+import { existsSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
 import { promisify } from "node:util";
 import test from "ava";
 import { OperationalError } from "../../../../src/base/errors.ts";
@@ -35,23 +37,42 @@ test("programs: a listing does not fork this process", async (t) => {
   t.not(Number(stdout), process.pid);
 });
 
+test("programs: short input does not fork this process, and any input arrives unchanged", async (t) => {
+  const run = realPrograms(realClock);
+  t.not(Number((await run(PRINT_PARENT, "unread", NEVER)).stdout), process.pid);
+  for (const input of ["it's\n", "$HOME `id` \\n %s ü\n\n", "a\0b", "long ".repeat(50_000)])
+    t.deepEqual(await run(["cat"], input, NEVER), { code: 0, stdout: input, stderr: "" });
+});
+
+test("programs: a program runs once, even if its shell is killed or it exits with 127", async (t) => {
+  const directory = mkdtempSync(join(tmpdir(), "programs-"));
+  t.teardown(() => rmSync(directory, { recursive: true }));
+  const killShell = `[ $PPID = ${process.pid} ] || kill -9 $PPID`;
+  for (const [at, end] of [killShell, "no-such-program"].entries()) {
+    const file = join(directory, String(at));
+    const argv = ["env", "sh", "-c", `echo ran >> "$1"; ${end}`, "sh", file];
+    t.not((await realPrograms(realClock)(argv, "", NEVER)).code, 0);
+    t.is(readFileSync(file, "utf8"), "ran\n");
+  }
+});
+
 test("ShellPool: passes arguments, both outputs and the exit code unchanged", async (t) => {
   const pool = new ShellPool(process.env);
   for (const word of ["", "it's", "$HOME `id` \\n *", "two\nlines\n", "ü; exit"]) {
     const argv = ["sh", "-c", 'cat; printf %s "$0"; printf %s "$0" >&2; exit 3', word];
-    t.deepEqual(await pool.run(argv, NEVER), { code: 3, stdout: word, stderr: word });
+    t.deepEqual(await pool.run(argv, "", NEVER), { code: 3, stdout: word, stderr: word });
   }
-  t.is((await pool.run(["seq", "100000", "199999"], NEVER))?.stdout.length, 700_000);
+  t.is((await pool.run(["seq", "100000", "199999"], "", NEVER))?.stdout.length, 700_000);
 });
 
 test("ShellPool: reuses a shell, and replaces one that was killed", async (t) => {
   const pool = new ShellPool(process.env);
   const shellPid = async (): Promise<number> =>
-    Number((await pool.run(PRINT_PARENT, NEVER))?.stdout);
+    Number((await pool.run(PRINT_PARENT, "", NEVER))?.stdout);
   const first = await shellPid();
   t.is(await shellPid(), first);
 
-  t.is(await pool.run(["sh", "-c", "kill -9 $PPID"], NEVER), undefined);
+  t.like(await pool.run(["sh", "-c", "kill -9 $PPID"], "", NEVER), { code: 128 });
 
   const second = await shellPid();
   t.true(second > 0 && second !== first);
@@ -59,15 +80,15 @@ test("ShellPool: reuses a shell, and replaces one that was killed", async (t) =>
 
 test("ShellPool: an abort kills the running program, and the next result is clean", async (t) => {
   const pool = new ShellPool(process.env);
-  const shellPid = (await pool.run(PRINT_PARENT, NEVER))?.stdout.trim();
+  const shellPid = (await pool.run(PRINT_PARENT, "", NEVER))?.stdout.trim();
   const controller = new AbortController();
-  const ended = pool.run(["sh", "-c", "echo stale; exec sleep 1000"], controller.signal);
+  const ended = pool.run(["sh", "-c", "echo stale; exec sleep 1000"], "", controller.signal);
 
   controller.abort();
 
   t.is(await ended, undefined);
   await until("the shell has ended", () => !existsSync(`/proc/${shellPid}`));
-  t.like(await pool.run(["echo", "next"], NEVER), { stdout: "next\n" });
+  t.like(await pool.run(["echo", "next"], "", NEVER), { stdout: "next\n" });
 });
 
 /** Uses up the file descriptors, runs a program, and runs it again with descriptors to spare. */
