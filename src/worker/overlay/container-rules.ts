@@ -1,5 +1,5 @@
 import { hardwareAddress, isIpv6 } from "./addresses.ts";
-import { chainsScript, type BalancedChain } from "./balanced-chain.ts";
+import { chainsScript, type BalancedChain } from "./balancing/balanced-chain.ts";
 import type { Balancer } from "./balancers.ts";
 import { ENGINE_RESOLVER } from "./dns/dns-redirect.ts";
 import { loopbackGuard } from "./firewall/loopback-guard.ts";

@@ -1,7 +1,7 @@
 import { fnv1a } from "../../base/bytes/fnv.ts";
 import { makeOverlayPort, type OverlayPort } from "../../model/generated/types.ts";
 import { isIpv6 } from "./addresses.ts";
-import { chainsScript, type BalancedChain } from "./balanced-chain.ts";
+import { chainsScript, type BalancedChain } from "./balancing/balanced-chain.ts";
 import type { MeshService } from "./balancers.ts";
 import { DNS_PORT } from "./dns/dns-redirect.ts";
 import {

@@ -15,6 +15,15 @@ export interface Difference<T> {
   readonly after: T | undefined;
 }
 
+/** Adds a difference, keeping the `before` of an earlier one for the same key. */
+export function mergeDifference<T>(
+  changes: Map<string, Difference<T>>,
+  { key, before, after }: Difference<T>,
+): void {
+  const earlier = changes.get(key);
+  changes.set(key, { key, before: earlier ? earlier.before : before, after });
+}
+
 /** Objects changed by one message. Unchanged objects are omitted. */
 export interface Differences {
   readonly networks: readonly Difference<OverlayNetwork>[];

@@ -17,7 +17,7 @@ import type { DnsClient } from "../dns/name-server.ts";
 import type { NodeNetworksDeps } from "./node-networks-deps.ts";
 import { PendingChanges } from "./pending-changes.ts";
 import { Repairs } from "./repairs.ts";
-import { BalancerBatch } from "./balancer-batch.ts";
+import { BalancerBatch } from "../../overlay/balancing/balancer-batch.ts";
 import { RESYNC_INTERVAL_MS, Resync } from "./resync.ts";
 import { RulesSync } from "./rules-sync.ts";
 import { SubnetGuard } from "./subnet-guard.ts";
@@ -96,7 +96,7 @@ export class NodeNetworks {
     this.#wireGuard = new WireGuardSync({ ...syncDeps, entropy, log: this.#log, nodeId });
     this.#plan = new OverlayPlan(nodeId);
     this.#rules = new RulesSync(kernel, this.#repairs);
-    this.#balancers = new BalancerBatch(this.#plan, this.#rules, clock);
+    this.#balancers = new BalancerBatch(this.#plan);
     this.#conntrack = new ConntrackCleaner(kernel, this.#log);
     const managers = (): readonly string[] => this.#managers();
     this.#guard = new SubnetGuard({ kernel, engine, log: this.#log, managers });
@@ -304,7 +304,8 @@ export class NodeNetworks {
       try {
         const complete = await this.#pass(signal);
         const resyncInMs = this.#hasPlan ? this.#resync.dueInMs : RESYNC_INTERVAL_MS;
-        delayMs = Math.min(complete ? resyncInMs : RETRY_MS, this.#balancers.pauseMs ?? Infinity);
+        const pauseMs = this.#balancers.pauseMs(clock.monotonicMs()) ?? Infinity;
+        delayMs = Math.min(complete ? resyncInMs : RETRY_MS, pauseMs);
       } catch (error) {
         if (signal.aborted) return;
         this.#resync.restart();
@@ -320,6 +321,7 @@ export class NodeNetworks {
 
   /** Applies received changes, then resyncs if due. Returns false if a retry is needed. */
   async #pass(signal: AbortSignal): Promise<boolean> {
+    const { clock } = this.#deps;
     this.#drainQueue();
     const pending = this.#pending;
     this.#finder.drainInto(this.#rules);
@@ -331,7 +333,9 @@ export class NodeNetworks {
     this.#peers.invalidate();
     await this.#ports.apply(this.#meshPlan(), pending.mesh, signal);
     await this.#links.mtus.apply(this.#rules, signal);
-    await this.#balancers.apply(pending.balancers, signal);
+    const due = this.#balancers.take(pending.balancers, clock.monotonicMs());
+    await this.#rules.apply(this.#balancers.applied, due, signal);
+    if (due.length > 0) this.#balancers.startPause(clock.monotonicMs());
     await this.#replies.apply(false, signal);
     this.#pending = new PendingChanges();
     const unserved = await this.#dns.serve([...this.#links.up.values()], signal);
@@ -346,7 +350,7 @@ export class NodeNetworks {
     if (this.#finder.foundAll) this.#resetter.flush();
     if (this.#isIdle()) await this.#mesh.recordFingerprint(signal);
     // During a deployment, the next batch would make the fingerprints obsolete.
-    if (this.#balancers.pauseMs === undefined)
+    if (this.#balancers.pauseMs(clock.monotonicMs()) === undefined)
       await this.#rules.recordFingerprints(this.#isIdle, signal);
     await this.#resync.runIfDue(signal);
     // Subnet conflicts need no fast retry. The next resync detects changed addresses.

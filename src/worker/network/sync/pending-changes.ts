@@ -1,5 +1,5 @@
 import type { PlanChange } from "../../overlay/overlay-plan.ts";
-import type { Difference } from "../../overlay/overlay-tables.ts";
+import { mergeDifference } from "../../overlay/overlay-tables.ts";
 import { entryKey, type EntryChange, type TunnelEntry } from "../../overlay/tunnel-entries.ts";
 
 /** Merges plan changes, so that intermediate states are never applied. */
@@ -48,12 +48,4 @@ export class PendingChanges {
       removed: all.filter(({ wanted }) => !wanted).map(({ entry }) => entry),
     };
   }
-}
-
-export function mergeDifference<T>(
-  changes: Map<string, Difference<T>>,
-  { key, before, after }: Difference<T>,
-): void {
-  const earlier = changes.get(key);
-  changes.set(key, { key, before: earlier ? earlier.before : before, after });
 }

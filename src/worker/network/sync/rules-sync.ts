@@ -4,17 +4,16 @@ import { makeNetworkFinding, type NetworkFinding } from "../../../model/generate
 import type { AttachedContainer } from "../../engine/engine-networks.ts";
 import { hardwareAddress } from "../../overlay/addresses.ts";
 import type { Balancer } from "../../overlay/balancers.ts";
+import type { RulesPlan } from "../../overlay/balancing/balancer-batch.ts";
 import {
   CONTAINER_TABLE,
   balancersScript,
   containerScript,
 } from "../../overlay/container-rules.ts";
 import { bypassRoute, bypassRule } from "../../overlay/dns/resolver-bypass.ts";
-import type { OverlayPlan, PlanChange } from "../../overlay/overlay-plan.ts";
+import type { PlanChange } from "../../overlay/overlay-plan.ts";
 import type { Kernel } from "../kernel/kernel.ts";
 import type { Repairs } from "./repairs.ts";
-
-export type RulesPlan = Pick<OverlayPlan, "balancers" | "meshNetwork">;
 
 interface ContainerRules {
   container: AttachedContainer;

@@ -1,5 +1,5 @@
 import test from "ava";
-import { BATCH_INTERVAL_MS } from "../../../../src/worker/network/sync/balancer-batch.ts";
+import { BATCH_INTERVAL_MS } from "../../../../src/worker/overlay/balancing/balancer-batch.ts";
 import { RESYNC_INTERVAL_MS } from "../../../../src/worker/network/sync/resync.ts";
 import { CONTAINER_TABLE } from "../../../../src/worker/overlay/container-rules.ts";
 import { forSeeds } from "../../../support/seeds.ts";

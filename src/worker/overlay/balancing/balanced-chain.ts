@@ -1,4 +1,4 @@
-import { isIpv6 } from "./addresses.ts";
+import { isIpv6 } from "../addresses.ts";
 
 /**
  * An element of an nftables set or, if `leads` is true, of a verdict map that jumps to the chain.

@@ -1,10 +1,10 @@
 import { deepEqual } from "../../../base/object/deep-equal.ts";
-import type { Clock } from "../../../system/clock.ts";
-import { onlyAddsBackends, type Balancer } from "../../overlay/balancers.ts";
-import type { OverlayPlan, PlanChange } from "../../overlay/overlay-plan.ts";
-import { serviceKey, type Difference } from "../../overlay/overlay-tables.ts";
-import { mergeDifference } from "./pending-changes.ts";
-import type { RulesPlan, RulesSync } from "./rules-sync.ts";
+import { onlyAddsBackends, type Balancer } from "../balancers.ts";
+import type { OverlayPlan, PlanChange } from "../overlay-plan.ts";
+import { mergeDifference, serviceKey, type Difference } from "../overlay-tables.ts";
+
+/** The part of the plan that containers' rules are built from. */
+export type RulesPlan = Pick<OverlayPlan, "balancers" | "meshNetwork">;
 
 /** Pause after a batch, and so the longest time that a new backend waits for the next one. */
 export const BATCH_INTERVAL_MS = 2_000;
@@ -16,21 +16,16 @@ export const BATCH_INTERVAL_MS = 2_000;
  */
 export class BalancerBatch {
   readonly #plan: OverlayPlan;
-  readonly #rules: RulesSync;
-  readonly #clock: Clock;
   readonly #waiting = new Map<string, Difference<Balancer>>();
-  #pauseUntilMs = 0;
+  #pauseUntilMs: number | undefined;
 
-  constructor(plan: OverlayPlan, rules: RulesSync, clock: Clock) {
+  constructor(plan: OverlayPlan) {
     this.#plan = plan;
-    this.#rules = rules;
-    this.#clock = clock;
   }
 
-  /** Time until `apply` must be called again, or undefined if the pause was over at the last call. */
-  get pauseMs(): number | undefined {
-    if (this.#pauseUntilMs === 0) return undefined;
-    return Math.max(1, this.#pauseUntilMs - this.#clock.monotonicMs());
+  /** Time until `take` must be called again, or undefined if the pause was over at the last call. */
+  pauseMs(nowMs: number): number | undefined {
+    return this.#pauseUntilMs === undefined ? undefined : Math.max(1, this.#pauseUntilMs - nowMs);
   }
 
   /** The plan without the waiting backends. New containers get it too, so that all share one state. */
@@ -42,17 +37,21 @@ export class BalancerBatch {
     return { meshNetwork: this.#plan.meshNetwork, balancers };
   }
 
-  async apply(changes: PlanChange["balancers"], signal: AbortSignal): Promise<void> {
+  /** Adds `changes`, and returns all changes that are due. They are then part of `applied`. */
+  take(changes: PlanChange["balancers"], nowMs: number): PlanChange["balancers"] {
     for (const each of changes) mergeDifference(this.#waiting, each);
-    if (this.#clock.monotonicMs() >= this.#pauseUntilMs) this.#pauseUntilMs = 0;
+    if (nowMs >= (this.#pauseUntilMs ?? Infinity)) this.#pauseUntilMs = undefined;
     const all = [...this.#waiting.values()].filter(
       ({ before, after }) => !deepEqual(before, after),
     );
-    if (this.#pauseUntilMs > 0 && all.every((each) => this.#canWait(each)))
-      return this.#rules.apply(this.applied, [], signal);
+    if (this.#pauseUntilMs !== undefined && all.every((each) => this.#canWait(each))) return [];
     this.#waiting.clear();
-    await this.#rules.apply(this.#plan, all, signal);
-    if (all.length > 0) this.#pauseUntilMs = this.#clock.monotonicMs() + BATCH_INTERVAL_MS;
+    return all;
+  }
+
+  /** Call it once a batch is applied, so that a slow batch does not use up its own pause. */
+  startPause(nowMs: number): void {
+    this.#pauseUntilMs = nowMs + BATCH_INTERVAL_MS;
   }
 
   #canWait({ before, after }: Difference<Balancer>): boolean {
