@@ -1,3 +1,4 @@
+import "./without-wrappers.ts";
 import { performance } from "node:perf_hooks";
 import type { Task } from "../src/model/generated/types.ts";
 import { durationOf } from "../src/model/time.ts";

@@ -1,4 +1,5 @@
 /** `npm run bench -- NAME [--rounds N] [OPTIONS]`: JSON on standard output, progress on standard error. */
+import "./without-wrappers.ts";
 import { benchApi } from "./api.ts";
 import { benchConverge } from "./converge.ts";
 import { benchFailover } from "./failover.ts";

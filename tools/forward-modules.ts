@@ -4,6 +4,8 @@ import { posix } from "node:path";
 import { findStoredParameters, type StoredParameters } from "./compat/stored-parameters.ts";
 
 const MARKER = "\n// Generated from compat/moved.tsv.\n";
+/** Wrappers cost time in every call, so benchmarks turn them off. */
+const UNLESS_SKIPPED = "if (!globalThis.process?.env.SKEIN_SKIP_WRAPPERS)";
 
 /** A table cell: `module`, `module:export` or `module:Class.member`. */
 interface Reference {
@@ -58,12 +60,12 @@ function wrapper(wrapped: Reference, adapter: Reference): string {
   const target = targetOf(name, member);
   const local = ["", adapter.module, adapter.name, name, member].join("$").replace(/\W/g, "$$");
   const from = specifier(wrapped, adapter);
-  return `import { ${adapter.name} as ${local} } from "${from}"; ${target} = ${local}(${target});`;
+  return `import { ${adapter.name} as ${local} } from "${from}"; ${UNLESS_SKIPPED} ${target} = ${local}(${target});`;
 }
 
 function completion({ name, member, types }: StoredParameters): string {
   const target = targetOf(name, member);
-  return `${target} = $complete(${target}, ${JSON.stringify(types)});`;
+  return `${UNLESS_SKIPPED} ${target} = $complete(${target}, ${JSON.stringify(types)});`;
 }
 
 function targetOf(name: string, member: string | undefined): string {
