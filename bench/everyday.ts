@@ -1,14 +1,14 @@
-/** `npm run bench -- everyday [--parts idle,dns,create,update,crowded] [--variants skein,skein-vip,docker]` */
+/** `npm run bench -- everyday [--parts lone,idle,dns,create,update,crowded] [--variants skein,skein-vip,docker]` */
 import { parseArgs } from "node:util";
 import { NODE_VERSION } from "../tools/release/node-binary.ts";
 import { cachedNode } from "../tools/test/cached-node.ts";
-import { measureIdle } from "./everyday/idle.ts";
+import { measureLoneManagers, measureRoles } from "./everyday/idle.ts";
 import { measureLookups } from "./everyday/lookups.ts";
 import { Results } from "./everyday/results.ts";
 import { VARIANTS, Workload, type Variant } from "./everyday/workload.ts";
 import { upDocker, upSkein, type Contender } from "./swarm/contender.ts";
 
-const PARTS = ["idle", "dns", "create", "update", "crowded"] as const;
+const PARTS = ["lone", "idle", "dns", "create", "update", "crowded"] as const;
 type Part = (typeof PARTS)[number];
 
 const REPLICAS = 40;
@@ -33,25 +33,25 @@ export async function benchEveryday(
   const node = process.env["TEST_NODE"] ?? cachedNode(NODE_VERSION);
   const results = new Results(print);
   const names = [...new Set(variants.map(contenderOf))];
-  const up = (hosts: number): Promise<Contender[]> =>
-    Promise.all(
-      names.map((name) => (name === "skein" ? upSkein([], { hosts, node }) : upDocker({ hosts }))),
-    );
+  const up = (hosts: number): Promise<Contender>[] =>
+    names.map((name) => (name === "skein" ? upSkein([], { hosts, node }) : upDocker({ hosts })));
 
-  const clusters = await up(5);
-  try {
-    if (parts.includes("idle")) await measureIdle(await up(1), clusters, rounds, results);
-    const turns = clusters.flatMap((cluster) =>
-      variants
-        .filter((variant) => contenderOf(variant) === cluster.name)
-        .map((variant) => ({ cluster, variant })),
-    );
-    for (let round = 0; round < rounds && parts.some((part) => part !== "idle"); round++) {
-      for (const { cluster, variant } of round % 2 === 0 ? turns : turns.toReversed())
-        await takeTurn(await Workload.on(cluster, variant), parts, node, results);
-    }
-  } finally {
-    await Promise.all(clusters.map((cluster) => cluster.down()));
+  if (parts.includes("lone"))
+    await withClusters(up(1), (clusters) => measureLoneManagers(clusters, rounds, results));
+  if (parts.some((part) => part !== "lone")) {
+    await withClusters(up(5), async (clusters) => {
+      if (parts.includes("idle")) await measureRoles(clusters, rounds, results);
+      if (parts.every((part) => part === "lone" || part === "idle")) return;
+      const turns = clusters.flatMap((cluster) =>
+        variants
+          .filter((variant) => contenderOf(variant) === cluster.name)
+          .map((variant) => ({ cluster, variant })),
+      );
+      for (let round = 0; round < rounds; round++) {
+        for (const { cluster, variant } of round % 2 === 0 ? turns : turns.toReversed())
+          await takeTurn(await Workload.on(cluster, variant), parts, node, results);
+      }
+    });
   }
   print(results.table());
   return {
@@ -60,6 +60,18 @@ export async function benchEveryday(
     node: process.env["TEST_NODE"] ?? NODE_VERSION,
     rows: results.rows(),
   };
+}
+
+/** Takes the clusters down afterwards, also if one of them fails to start. */
+async function withClusters(
+  starting: readonly Promise<Contender>[],
+  work: (clusters: readonly Contender[]) => Promise<void>,
+): Promise<void> {
+  try {
+    await work(await Promise.all(starting));
+  } finally {
+    await Promise.allSettled(starting.map(async (cluster) => (await cluster).down()));
+  }
 }
 
 async function takeTurn(

@@ -19,27 +19,33 @@ interface Subject {
   readonly member: ClusterMember | undefined;
 }
 
-/**
- * Measures all idle hosts at the same time: lone managers with 11 tasks on an overlay, and clusters
- * without tasks. Takes the lone managers down afterwards.
- */
-export async function measureIdle(
-  loneManagers: readonly Contender[],
+/** Measures lone managers with 11 tasks on an overlay. */
+export async function measureLoneManagers(
   clusters: readonly Contender[],
   rounds: number,
   results: Results,
 ): Promise<void> {
-  try {
-    const subjects = await Promise.all([
-      ...loneManagers.map(loadLoneManager),
-      ...clusters.map(rolesOf),
-    ]);
-    await sleep(SETTLE_MS);
-    for (let round = 0; round < rounds; round++)
-      await Promise.all(subjects.flat().map((subject) => measure(subject, results)));
-  } finally {
-    await Promise.all(loneManagers.map((cluster) => cluster.down()));
-  }
+  await measureTogether((await Promise.all(clusters.map(loadLoneManager))).flat(), rounds, results);
+}
+
+/** Measures a leader, a follower and a worker of clusters without tasks. */
+export async function measureRoles(
+  clusters: readonly Contender[],
+  rounds: number,
+  results: Results,
+): Promise<void> {
+  await measureTogether((await Promise.all(clusters.map(rolesOf))).flat(), rounds, results);
+}
+
+/** All subjects are measured at the same time, so that other load affects them alike. */
+async function measureTogether(
+  subjects: readonly Subject[],
+  rounds: number,
+  results: Results,
+): Promise<void> {
+  await sleep(SETTLE_MS);
+  for (let round = 0; round < rounds; round++)
+    await Promise.all(subjects.map((subject) => measure(subject, results)));
 }
 
 async function loadLoneManager(cluster: Contender): Promise<readonly Subject[]> {
