@@ -3,7 +3,7 @@ import { connect } from "node:net";
 import { timeUntil } from "./swarm/api.ts";
 import { upDocker, upSkein, type Contender } from "./swarm/contender.ts";
 import { LoadConnection } from "./swarm/load-connection.ts";
-import { median } from "./swarm/statistics.ts";
+import { exactMedian, median } from "./swarm/statistics.ts";
 
 const IMAGE = "skein/busybox:1";
 const CLIENTS = [1, 16, 64];
@@ -147,10 +147,6 @@ async function createRate(
   };
   await Promise.all(Array.from({ length: clients }, (_, number) => client(number)));
   return Math.round((done * 1000) / (performance.now() - from));
-}
-
-function exactMedian(times: readonly number[]): number {
-  return times.toSorted((a, b) => a - b)[Math.floor(times.length / 2)] ?? NaN;
 }
 
 /** Removes all services, so that each measurement starts from the same state. */

@@ -4,8 +4,9 @@ import type { commands as clientCommands } from "./raft/client.ts";
 import { RaftProcesses } from "./raft/cluster.ts";
 import { EtcdProcesses, hasEtcd } from "./raft/etcd.ts";
 import { measureFailover } from "./raft/failover.ts";
-import { CONCURRENCY, median, sleep, type LoadResult } from "./raft/load.ts";
+import { CONCURRENCY, sleep, type LoadResult } from "./raft/load.ts";
 import { RawProcesses } from "./raft/raw.ts";
+import { exactMedian } from "./swarm/statistics.ts";
 
 type Print = (text: string) => void;
 
@@ -38,7 +39,7 @@ async function measureCatchingUp(rounds: number, print: Print): Promise<object> 
     snapshot.push(await measureCatchUp("snapshot", print));
   }
   const summarize = (runs: readonly CatchUp[]): object => ({
-    kept: median(runs.map(({ kept }) => kept)),
+    kept: exactMedian(runs.map(({ kept }) => kept)),
     runs,
   });
   return { log: summarize(log), snapshot: summarize(snapshot) };
@@ -98,9 +99,9 @@ function summary(all: ReadonlyMap<string, Series>): object {
   for (const [metric, series] of all) {
     figures[metric] = [...series].map(([inFlight, rounds]) => ({
       inFlight,
-      perSecond: median(rounds.map(({ perSecond }) => perSecond)),
-      p50Ms: median(rounds.map(({ p50Ms }) => p50Ms)),
-      p99Ms: median(rounds.map(({ p99Ms }) => p99Ms)),
+      perSecond: exactMedian(rounds.map(({ perSecond }) => perSecond)),
+      p50Ms: exactMedian(rounds.map(({ p50Ms }) => p50Ms)),
+      p99Ms: exactMedian(rounds.map(({ p99Ms }) => p99Ms)),
     }));
   }
   return {
@@ -116,7 +117,7 @@ function ratios(ours: Series | undefined, theirs: Series | undefined): object {
       const other = theirs?.get(inFlight)?.[round]?.perSecond ?? 0;
       return other === 0 ? 0 : perSecond / other;
     });
-    return [`${inFlight}`, Math.round(median(rounds) * 100) / 100] as const;
+    return [`${inFlight}`, Math.round(exactMedian(rounds) * 100) / 100] as const;
   });
   return Object.fromEntries(pairs);
 }

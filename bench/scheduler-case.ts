@@ -27,6 +27,7 @@ import { realClock } from "../src/system/real/clock.ts";
 import { realEntropy } from "../src/system/real/entropy.ts";
 import { SILENT_LOG, testStore } from "../test/manager/support/test-store.ts";
 import type { SchedulerCase } from "./scheduler.ts";
+import { exactMedian } from "./swarm/statistics.ts";
 
 stopFreezing(); // The daemon does not freeze objects either.
 
@@ -113,7 +114,7 @@ function decide(): {
     scheduler.scheduleRound(0, Infinity);
     return performance.now() - fromMs;
   });
-  return { ms, cpu, oneMoreMs: median(moreMs), bytes };
+  return { ms, cpu, oneMoreMs: exactMedian(moreMs), bytes };
 }
 
 /** Times the scheduling loop from its start until all pending tasks in the store are assigned. */
@@ -169,27 +170,25 @@ async function createInBatches(
   }
 }
 
-function median(values: readonly number[]): number {
-  return [...values].sort((left, right) => left - right)[values.length >> 1] ?? 0;
-}
-
 const round = (value: number): number => Math.round(value * 100) / 100;
 const decided = Array.from({ length: rounds }, decide);
 const stored: Awaited<ReturnType<typeof withStore>>[] = [];
 for (let at = 0; at < rounds; at++) stored.push(await withStore());
-const decideMs = median(decided.map(({ ms }) => ms));
-const storeMs = median(stored.map(({ ms }) => ms));
+const decideMs = exactMedian(decided.map(({ ms }) => ms));
+const storeMs = exactMedian(stored.map(({ ms }) => ms));
 console.log(
   JSON.stringify({
     ...benchCase,
     decideMs: round(decideMs),
-    decideCpuMs: round(median(decided.map(({ cpu }) => cpu))),
+    decideCpuMs: round(exactMedian(decided.map(({ cpu }) => cpu))),
     decidedPerSecond: Math.round((benchCase.tasks / decideMs) * 1000),
-    oneMoreTaskMs: round(median(decided.map((each) => each.oneMoreMs))),
+    oneMoreTaskMs: round(exactMedian(decided.map((each) => each.oneMoreMs))),
     storeMs: round(storeMs),
-    storeCpuMs: round(median(stored.map(({ cpu }) => cpu))),
+    storeCpuMs: round(exactMedian(stored.map(({ cpu }) => cpu))),
     storedPerSecond: Math.round((benchCase.tasks / storeMs) * 1000),
-    schedulerBytesATask: Math.round(median(decided.map(({ bytes }) => bytes)) / benchCase.tasks),
-    storeBytesATask: Math.round(median(stored.map(({ bytes }) => bytes)) / benchCase.tasks),
+    schedulerBytesATask: Math.round(
+      exactMedian(decided.map(({ bytes }) => bytes)) / benchCase.tasks,
+    ),
+    storeBytesATask: Math.round(exactMedian(stored.map(({ bytes }) => bytes)) / benchCase.tasks),
   }),
 );

@@ -1,3 +1,4 @@
+import { exactMedian } from "../swarm/statistics.ts";
 import { VARIANTS, type Variant } from "./workload.ts";
 
 type Row = Partial<
@@ -18,7 +19,7 @@ export class Results {
   add(name: string, variant: Variant, value: number): void {
     const row = this.#rows.get(name) ?? {};
     const runs = [...(row[variant]?.runs ?? []), rounded(value)];
-    row[variant] = { median: medianOf(runs), runs };
+    row[variant] = { median: rounded(exactMedian(runs)), runs };
     if (row.skein && row.docker)
       row.skeinOverDocker = rounded(row.skein.median / row.docker.median);
     this.#rows.set(name, row);
@@ -41,13 +42,6 @@ export class Results {
       .map((cells) => `| ${cells.join(" | ")} |`)
       .join("\n");
   }
-}
-
-/** Unlike `median` in statistics.ts, this keeps fractions. */
-function medianOf(values: readonly number[]): number {
-  const sorted = values.toSorted((a, b) => a - b);
-  const middle = (sorted.length - 1) / 2;
-  return rounded(((sorted[Math.floor(middle)] ?? NaN) + (sorted[Math.ceil(middle)] ?? NaN)) / 2);
 }
 
 function rounded(value: number): number {

@@ -55,10 +55,6 @@ export function percentiles(times: readonly number[]): {
   return { p50Ms: at(0.5), p99Ms: at(0.99) };
 }
 
-export function median(values: readonly number[]): number {
-  return [...values].sort((a, b) => a - b)[Math.floor(values.length / 2)] ?? 0;
-}
-
 export function sleep(ms: number): Promise<void> {
   return new Promise((resolve) => setTimeout(resolve, ms));
 }

@@ -1,8 +1,14 @@
-export function median(values: readonly number[]): number {
+/** Returns 0 for an empty list. */
+export function exactMedian(values: readonly number[]): number {
   const sorted = [...values].sort((a, b) => a - b);
   const middle = Math.floor(sorted.length / 2);
   const [low, high] = [sorted[Math.ceil(sorted.length / 2) - 1] ?? 0, sorted[middle] ?? 0];
-  return Math.round((low + high) / 2);
+  return (low + high) / 2;
+}
+
+/** Rounded to an integer. */
+export function median(values: readonly number[]): number {
+  return Math.round(exactMedian(values));
 }
 
 /** Summarizes both sets of timings, with the ratio of Docker's median to Skein's. */
