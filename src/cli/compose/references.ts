@@ -3,6 +3,7 @@ import { keyAt } from "./fields/read.ts";
 import type { Position } from "./located.ts";
 import { nearest } from "../../base/notation/nearest.ts";
 import type { ComposeService, FileUse } from "./fields/read-service.ts";
+import { mountsOf } from "./fields/read-volume.ts";
 import type { Report } from "./report.ts";
 
 /** Checks that referenced resources are defined, and checks rules that span several fields. */
@@ -99,6 +100,5 @@ function checkTargets(service: ComposeService, path: string, report: Report): vo
   ];
   checkDuplicates("secrets", service.secrets ?? [], fileTarget);
   checkDuplicates("configs", service.configs ?? [], fileTarget);
-  const mounts = [...(service.volumes ?? []), ...(service.tmpfs ?? [])];
-  checkDuplicates("volumes", mounts, ({ target, at }) => [target, at]);
+  checkDuplicates("volumes", mountsOf(service), ({ target, at }) => [target, at]);
 }

@@ -1,7 +1,7 @@
 import { err, ok, type Result } from "../../base/result.ts";
 
 /**
- * Splits at whitespace, with shell-style quotes, backslash escapes and # comments. Backslashes are
+ * Splits at ASCII whitespace, with shell-style quotes, backslash escapes and # comments. Backslashes are
  * literal inside single quotes.
  * Source: google/shlex, which docker uses for --args and --entrypoint.
  */
@@ -24,7 +24,7 @@ export function parseShellWords(text: string): Result<readonly string[], string>
     } else if (character === "'" || character === '"') {
       quote = character;
       word ??= "";
-    } else if (/\s/.test(character)) {
+    } else if (/[ \t\r\n]/.test(character)) {
       if (word !== undefined) words.push(word);
       word = undefined;
     } else if (character === "#" && word === undefined) {

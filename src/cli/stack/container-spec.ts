@@ -4,7 +4,7 @@ import { familiarImage } from "../../model/task/equivalent-container.ts";
 import type { ComposeModel } from "../compose/model.ts";
 import { isExternal } from "../compose/fields/read-resources.ts";
 import type { ComposeService, FileUse } from "../compose/fields/read-service.ts";
-import type { VolumeUse } from "../compose/fields/read-volume.ts";
+import { mountsOf, type VolumeUse } from "../compose/fields/read-volume.ts";
 import { scopedName } from "../compose/model.ts";
 import type {
   ConfigReference,
@@ -52,7 +52,6 @@ export function containerSpec(
     Search: service.dns_search ?? [],
     Options: service.dns_opt ?? [],
   });
-  const mounts = [...(service.volumes ?? []), ...(service.tmpfs ?? [])];
   return {
     Image: withDefaultTag(familiarImage(service.image ?? "")),
     Labels: stackLabels(context.stack, service.labels),
@@ -63,7 +62,7 @@ export function containerSpec(
       Groups: service.group_add ?? [],
       Hosts: (service.extra_hosts ?? []).map(([host, ip]) => `${ip} ${host}`),
       DNSConfig: dns,
-      Mounts: mounts.map((use) => mountOf(use, context)),
+      Mounts: mountsOf(service).map((use) => mountOf(use, context)),
       Secrets: secretsOf(service, context),
       Configs: configsOf(service, context),
       Sysctls: Object.fromEntries(service.sysctls ?? []),

@@ -104,9 +104,7 @@ function serviceMode({ mode = "replicated", replicas }: Partial<Deploy> = {}): S
   }
 }
 
-function updateConfig(
-  policy: Deploy["update_config"] | Deploy["rollback_config"],
-): UpdateConfig | undefined {
+function updateConfig(policy: Deploy["update_config"]): UpdateConfig | undefined {
   if (policy === undefined) return undefined;
   return {
     Parallelism: policy.parallelism ?? 1,

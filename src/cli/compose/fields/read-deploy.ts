@@ -6,13 +6,14 @@ import { labels } from "./read-labels.ts";
 const duration = notation(parseNonNegativeDuration);
 const ORDER = choice("start-first", "stop-first");
 
-const UPDATE = {
+const updateConfig = record({
+  failure_action: choice("pause", "continue", "rollback"),
   parallelism: integer(),
   delay: duration,
   monitor: duration,
   max_failure_ratio: decimal(0, 1),
   order: ORDER,
-};
+});
 
 const genericResource = record({
   discrete_resource_spec: record({ kind: text, value: integer() }),
@@ -36,8 +37,8 @@ export const DEPLOY_FIELDS = {
   replicas: integer(),
   endpoint_mode: choice("vip", "dnsrr"),
   labels: labels("service"),
-  update_config: record({ ...UPDATE, failure_action: choice("pause", "continue", "rollback") }),
-  rollback_config: record({ ...UPDATE, failure_action: choice("pause", "continue") }),
+  update_config: updateConfig,
+  rollback_config: updateConfig,
   restart_policy: record({
     condition: choice("none", "on-failure", "any"),
     delay: duration,

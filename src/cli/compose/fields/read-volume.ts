@@ -167,3 +167,17 @@ export const tmpfs = oneOrMany<VolumeUse>((node, context) => {
   }
   return use;
 });
+
+/** Returns a service's mounts without exact repetitions, which Docker accepts. */
+export function mountsOf(service: {
+  readonly volumes?: readonly VolumeUse[];
+  readonly tmpfs?: readonly VolumeUse[];
+}): readonly VolumeUse[] {
+  const byOptions = new Map<string, VolumeUse>();
+  for (const use of [...(service.volumes ?? []), ...(service.tmpfs ?? [])]) {
+    const options = { read_only: false, ...withoutPositions(use), labels: [...(use.labels ?? [])] };
+    const key = JSON.stringify(options, Object.keys(options).sort());
+    if (!byOptions.has(key)) byOptions.set(key, use);
+  }
+  return [...byOptions.values()];
+}
