@@ -69,6 +69,8 @@ export interface CommandGroup {
   readonly name: string;
   readonly summary: string;
   readonly commands: readonly CommandEntry[];
+  /** Text flags that all commands have, and that may also precede the command's name. */
+  readonly sharedFlags?: FlagTable;
 }
 
 /** Wraps a command that is already loaded. */

@@ -1,4 +1,4 @@
-import { OperationalError } from "../../base/errors.ts";
+import { ignoreNotFound, OperationalError } from "../../base/errors.ts";
 import type { Volume, VolumeCopy } from "../engine-api/volume.ts";
 import type { EngineClient } from "./client.ts";
 
@@ -10,6 +10,11 @@ export function volumePath(name: string): string {
 
 export function homeOf({ Copies: copies }: Volume): VolumeCopy | undefined {
   return copies.find(({ Role: role }) => role === "home" || role === "missing");
+}
+
+/** Returns no volumes if the daemon lacks the route, as Docker and earlier releases do. */
+export async function listVolumes(client: EngineClient): Promise<readonly Volume[]> {
+  return (await client.get<Volume[]>(VOLUMES_PATH).catch(ignoreNotFound)) ?? [];
 }
 
 /**

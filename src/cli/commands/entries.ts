@@ -1,4 +1,5 @@
 import type { CommandDefinition, CommandGroup } from "../command.ts";
+import { parseFlags } from "../flags/parse-flags.ts";
 
 /** A top-level command or command group. */
 export interface Entry {
@@ -48,6 +49,18 @@ export const ENTRIES: readonly Entry[] = [
     summary: "Check that this host is ready to join a swarm",
     heading: START,
     load: async () => (await import("./operations/doctor.ts")).doctor,
+  },
+  {
+    name: "up",
+    summary: "Build and deploy the Compose project in this directory",
+    heading: RUN,
+    load: async () => (await import("./compose/compose-up.ts")).up,
+  },
+  {
+    name: "down",
+    summary: "Remove the Compose project in this directory",
+    heading: RUN,
+    load: async () => (await import("./compose/compose-down.ts")).down,
   },
   {
     name: "service",
@@ -184,14 +197,29 @@ export interface FoundCommand {
 
 /** Loads the command that `args` begins with. */
 export async function findCommand(args: readonly string[]): Promise<FoundCommand | undefined> {
-  const [first = "", second = ""] = args;
+  const [first = ""] = args;
   if (SERVICE_SHORTCUTS.includes(first)) return findCommand(["service", ...args]);
   const loaded = await ENTRIES.find(({ name }) => name === first)?.load();
   if (loaded === undefined) return undefined;
   if (!("commands" in loaded)) return { path: first, definition: loaded, line: args.slice(1) };
+  const [second = "", ...line] = withNameFirst(loaded, args.slice(1));
   const entry = loaded.commands.find(({ name, aliases = [] }) =>
     [name, ...aliases].includes(second),
   );
   if (entry === undefined) return undefined;
-  return { path: `${first} ${entry.name}`, definition: await entry.load(), line: args.slice(2) };
+  return { path: `${first} ${entry.name}`, definition: await entry.load(), line };
+}
+
+/** Moves the group's shared flags behind the command's name: `-f a up` becomes `up --file=a`. */
+export function withNameFirst(
+  { sharedFlags = {} }: CommandGroup,
+  line: readonly string[],
+): readonly string[] {
+  const parsed = parseFlags(sharedFlags, line, { interspersed: false });
+  const [name, ...rest] = parsed.ok ? parsed.value.operands : [];
+  if (!parsed.ok || name === undefined) return line;
+  const moved = Object.entries(sharedFlags).flatMap(([key, flag]) =>
+    [parsed.value.flags[key] ?? []].flat().map((value) => `--${flag.name}=${String(value)}`),
+  );
+  return [name, ...moved, ...rest];
 }

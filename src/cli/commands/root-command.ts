@@ -5,7 +5,7 @@ import { DEFAULT_HOST } from "../client/host.ts";
 import type { CommandGroup } from "../command.ts";
 import { PROGRAM, runCommand } from "./run-command.ts";
 import { runSubcommand, type GlobalOptions, type ParentCommand } from "./command-tree.ts";
-import { ENTRIES, SERVICE_SHORTCUTS, type Entry } from "./entries.ts";
+import { ENTRIES, SERVICE_SHORTCUTS, withNameFirst, type Entry } from "./entries.ts";
 import { service } from "./service/service.ts";
 
 const HOST_HELP =
@@ -17,7 +17,8 @@ const TLS_FOLDER = "(default: in DOCKER_CERT_PATH, then ~/.docker)";
 const FOOTER = `Start here:
   skein init                             first machine
   skein join --token TOKEN HOST:PORT     other machines
-  skein service create --name web nginx  run something
+  skein up                               run a Compose project
+  skein service create --name web nginx  run one image
   skein service ps web                   see where it runs
 
 Run 'skein COMMAND --help' for examples and all options
@@ -83,7 +84,11 @@ async function runEntry(
   const loaded = await entry.load();
   const path = `${PROGRAM} ${entry.name}`;
   if ("commands" in loaded)
-    await runSubcommand(groupCommand(path, loaded, cli, options), line, cli.stdout);
+    await runSubcommand(
+      groupCommand(path, loaded, cli, options),
+      withNameFirst(loaded, line),
+      cli.stdout,
+    );
   else await runCommand(path, loaded, line, { cli, options });
 }
 

@@ -1,5 +1,6 @@
 import { errorCodeOf, OperationalError, reasonOf } from "../../base/errors.ts";
 import { formatDuration } from "../../base/notation/duration.ts";
+import { deepEqual } from "../../base/object/deep-equal.ts";
 import type { EngineClient } from "../client/client.ts";
 import type { CommandContext } from "../command.ts";
 import type { Node } from "../engine-api/node.ts";
@@ -30,6 +31,12 @@ export interface WaitOptions {
   readonly rollbackAsked?: boolean;
   /** Shared by services that are deployed together. */
   readonly stalls?: StallDetector;
+  /** Monotonic time from which `timeout` counts. Defaults to the start of the wait. */
+  readonly startMs?: number;
+  /** The service, if the command did not change it. It then needs no monitor period. */
+  readonly unchanged?: Service | undefined;
+  /** Receives every observation first. Returns true to end the wait. */
+  readonly isDone?: (observation: Observation) => boolean;
 }
 
 /**
@@ -78,8 +85,8 @@ class ServiceWatcher {
     this.#options = options;
     this.#display = new ProgressDisplay(options.quiet ? NULL_OUTPUT : context.stdout);
     this.#stalls = options.stalls ?? new StallDetector(SERVICE_STALL_MS);
-    this.#startMs = context.clock.monotonicMs();
-    this.#lastResponseMs = this.#startMs;
+    this.#lastResponseMs = context.clock.monotonicMs();
+    this.#startMs = options.startMs ?? this.#lastResponseMs;
   }
 
   /** Service name for use in messages. */
@@ -96,7 +103,8 @@ class ServiceWatcher {
     const { service, assessment } = observation;
     this.#last = assessment;
     this.#name = service.Spec.Name ?? this.#reference;
-    const { State: state = "", Message: message = "" } = service.UpdateStatus ?? {};
+    if (this.#options.isDone?.(observation) === true) return true;
+    const { State: state = "", Message: message = "" } = this.#updateStatus(service) ?? {};
     if (state.startsWith("rollback")) this.#rollbackReason ||= message;
     if (state === "paused" || state === "rollback_paused") throw pausedError(observation);
     if (state === "completed" && this.#convergedMs === undefined && !assessment.converged) {
@@ -104,6 +112,12 @@ class ServiceWatcher {
     }
     this.#checkStalled(observation);
     return this.#checkConverged(observation, state);
+  }
+
+  /** Ignores the outcome of an earlier command's update. */
+  #updateStatus({ UpdateStatus: status }: Service): Service["UpdateStatus"] {
+    const isOver = !["updating", "rollback_started"].includes(status?.State ?? "");
+    return isOver && deepEqual(status, this.#options.unchanged?.UpdateStatus) ? undefined : status;
   }
 
   #checkStalled(observation: Observation): void {
@@ -131,7 +145,7 @@ class ServiceWatcher {
     }
     this.#hasConverged = true;
     this.#convergedMs ??= nowMs;
-    const leftMs = this.#convergedMs + monitorMs(service) - nowMs;
+    const leftMs = this.#options.unchanged ? 0 : this.#convergedMs + monitorMs(service) - nowMs;
     if (leftMs > 0) {
       const seconds = Math.ceil(Math.round(leftMs) / 1000);
       const verify = `Waiting ${seconds} seconds to verify that tasks are stable...`;
@@ -184,7 +198,7 @@ const NULL_OUTPUT: TextOutput = {
   columns: 80,
 };
 
-async function observe(client: EngineClient, reference: string): Promise<Observation> {
+export async function observe(client: EngineClient, reference: string): Promise<Observation> {
   const service = await client.get<Service>(`/services/${encodeURIComponent(reference)}`);
   const filters = filterQuery([
     ["service", service.ID],

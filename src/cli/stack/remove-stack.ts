@@ -74,6 +74,23 @@ export async function removeStack(
   return true;
 }
 
+/** Removes some of a stack's services, and waits for their tasks. */
+export async function removeServices(
+  context: CommandContext,
+  stack: string,
+  services: readonly Service[],
+): Promise<void> {
+  if (services.length === 0) return;
+  const { client, stdout } = context;
+  const filters = services.map(({ ID: id }) => ["service", id] as const);
+  const tasks = await listStackObjects<Task>(client, "tasks", stack, { filters });
+  for (const { ID: id, Spec: spec } of services) {
+    stdout.write(`Removing service ${spec.Name ?? id}\n`);
+    await client.delete(servicePath(id));
+  }
+  await waitForTasks(context, stack, tasks, undefined);
+}
+
 async function networksOf(
   { client }: CommandContext,
   stack: string,

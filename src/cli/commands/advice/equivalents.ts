@@ -20,7 +20,7 @@ const EQUIVALENTS: readonly (readonly [words: string, purpose: string, ...comman
   ["rollback", "To undo an update", "skein service rollback SERVICE"],
   ["inspect describe", "To examine a service", "skein service inspect --pretty SERVICE"],
   ["ls list get status", "To see the state of the swarm", "skein service ls", "skein node ls"],
-  ["up deploy apply compose", "To deploy a Compose file", "skein stack deploy -c FILE STACK"],
+  ["up deploy apply", "To deploy a Compose file", "skein up", "skein stack deploy -c FILE STACK"],
   ["down", "To remove a stack", "skein stack rm STACK"],
   ["drain", "To move all tasks off a node", "skein node update --availability drain NODE"],
   ["context", "Skein uses Docker's contexts", "docker context ls", "skein --context NAME info"],

@@ -24,6 +24,7 @@ export async function lastOutput(
   { client, clock, interrupt }: CommandContext,
   kind: "service" | "task",
   id: string,
+  lines = LINES,
 ): Promise<LastOutput | undefined> {
   const filters = filterQuery(
     kind === "task"
@@ -38,17 +39,24 @@ export async function lastOutput(
     const task = lastFailure(tasks.filter(({ Status: status }) => status.State !== "rejected"));
     if (task === undefined) return undefined;
     const text = (
-      await withDeadline(clock, TIMEOUT_MS, interrupt, (signal) => readTail(client, task, signal))
+      await withDeadline(clock, TIMEOUT_MS, interrupt, (signal) =>
+        readTail(client, task, lines, signal),
+      )
     ).trimEnd();
-    return text === "" ? undefined : { TaskID: task.ID, Lines: text.split(/\r?\n/).slice(-LINES) };
+    return text === "" ? undefined : { TaskID: task.ID, Lines: text.split(/\r?\n/).slice(-lines) };
   } catch (error) {
     if (error instanceof OperationalError && error.code !== "cancelled") return undefined;
     throw error;
   }
 }
 
-async function readTail(client: EngineClient, task: Task, signal: AbortSignal): Promise<string> {
-  const query = { stdout: 1, stderr: 1, tail: LINES };
+async function readTail(
+  client: EngineClient,
+  task: Task,
+  lines: number,
+  signal: AbortSignal,
+): Promise<string> {
+  const query = { stdout: 1, stderr: 1, tail: lines };
   const stream = client.stream(`/tasks/${task.ID}/logs`, query, signal);
   const chunks: Uint8Array[] = [];
   if (task.Spec.ContainerSpec?.TTY === true) {

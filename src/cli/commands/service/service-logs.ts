@@ -12,7 +12,7 @@ import { framesOf } from "./log-frames.ts";
 import { LogLines, continuations } from "./log-lines.ts";
 import { servicePath } from "../../client/services.ts";
 
-const FLAGS = {
+export const LOG_FLAGS = {
   details: switchFlag("details", "Show extra attributes from the logging driver"),
   follow: switchFlag("follow", "Follow log output", { short: "f" }),
   noResolve: switchFlag("no-resolve", "Show IDs instead of names"),
@@ -26,7 +26,7 @@ const FLAGS = {
   timestamps: switchFlag("timestamps", "Show timestamps", { short: "t" }),
 } as const;
 
-type LogFlags = FlagValues<typeof FLAGS>;
+type LogFlags = FlagValues<typeof LOG_FLAGS>;
 
 export const logs = defineCommand({
   name: "logs",
@@ -50,23 +50,30 @@ export const logs = defineCommand({
     "skein explain      find out why a task has no output",
   ],
   arity: { least: 1, most: 1 },
-  flags: FLAGS,
-  run: async (context, flags, [name = ""]) => {
-    const { client } = context;
-    const target = await findTarget(client, name);
-    if (target.tty && flags.raw !== true) {
-      refuse("tty service logs only supported with --raw");
-    }
-    const chunks = client.stream(`${target.path}/logs`, queryOf(flags, context));
-    try {
-      if (target.tty) for await (const chunk of chunks) await context.stdout.writeBytes(chunk);
-      else await printFrames(context, flags, target, chunks);
-    } catch (error) {
-      if (errorCodeOf(error) !== "cancelled") throw error;
-      throw new ExitError("", EXIT.interrupted, { cause: error }); // Ctrl-C needs no message.
-    }
-  },
+  flags: LOG_FLAGS,
+  run: (context, flags, [name = ""]) => printLogs(context, flags, name),
 });
+
+/** `name` is a service or a task. */
+export async function printLogs(
+  context: CommandContext,
+  flags: LogFlags,
+  name: string,
+): Promise<void> {
+  const { client } = context;
+  const target = await findTarget(client, name);
+  if (target.tty && flags.raw !== true) {
+    refuse("tty service logs only supported with --raw");
+  }
+  const chunks = client.stream(`${target.path}/logs`, queryOf(flags, context), context.interrupt);
+  try {
+    if (target.tty) for await (const chunk of chunks) await context.stdout.writeBytes(chunk);
+    else await printFrames(context, flags, target, chunks);
+  } catch (error) {
+    if (errorCodeOf(error) !== "cancelled") throw error;
+    throw new ExitError("", EXIT.interrupted, { cause: error }); // Ctrl-C needs no message.
+  }
+}
 
 interface Target {
   readonly path: string;

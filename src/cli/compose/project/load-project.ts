@@ -4,6 +4,8 @@ import { isEnabled, serviceNameProblem } from "../load.ts";
 import type { Located, LocatedMap } from "../located.ts";
 import { checkReferences } from "../references.ts";
 import { Report } from "../report.ts";
+import { checkOrder } from "../rollout/order.ts";
+import { checkPreStart } from "../rollout/pre-start-jobs.ts";
 import { projectService, type ProjectModel, type ProjectService } from "./project-service.ts";
 import { translateService } from "./translate.ts";
 
@@ -60,6 +62,8 @@ export function loadProject(
   );
   const model = { ...written, services };
   if (report.errors.length === 0) checkReferences(model, report);
+  checkOrder(model, report);
+  checkPreStart(model, report);
   return {
     model,
     readService: (name, node) => {

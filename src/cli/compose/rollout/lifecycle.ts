@@ -1,0 +1,86 @@
+import type { ProjectService } from "../project/project-service.ts";
+import { dependenciesOn, type Services } from "./order.ts";
+import { ownerOf } from "./pre-start-jobs.ts";
+
+/** Chooses each service's mode, restart policy and update order where the files leave them open. */
+export function withLifecycles(services: Services): Services {
+  return new Map(
+    [...services].map(([name, service]) => {
+      const dependents = dependenciesOn(services, name);
+      const isAwaited = dependents.some(
+        (each) => each.condition === "service_completed_successfully",
+      );
+      const next =
+        isAwaited || isJob(service)
+          ? asJob(name, service)
+          : asServer(service, { hasDependents: dependents.length > 0 });
+      return [name, next];
+    }),
+  );
+}
+
+export function isJob({ deploy }: ProjectService): boolean {
+  return deploy?.mode === "replicated-job" || deploy?.mode === "global-job";
+}
+
+function asJob(name: string, service: ProjectService): ProjectService {
+  const { at, restart = "no", depends_on: dependencies = [] } = service;
+  const {
+    update_config: _update,
+    rollback_config: _rollback,
+    ...deploy
+  } = service.deploy ?? { at };
+  const isStep = ownerOf(name) !== name;
+  return {
+    ...service,
+    // The image's health check is meant for its server, and would end the job as unhealthy.
+    healthcheck: { at, disable: true },
+    // A changed database may be empty, so its migration runs again.
+    depends_on: new Map(
+      [...dependencies].map(([key, each]) => [key, isStep ? each : { ...each, restart: true }]),
+    ),
+    deploy: {
+      ...(!restart.startsWith("on-failure") && { restart_policy: { at, condition: "none" } }),
+      ...deploy,
+      mode: deploy.mode?.startsWith("global") === true ? "global-job" : "replicated-job",
+    },
+  };
+}
+
+function asServer(
+  service: ProjectService,
+  { hasDependents }: { readonly hasDependents: boolean },
+): ProjectService {
+  const { at, deploy, ports = [], expose = [], healthcheck } = service;
+  const takesRequests =
+    hasDependents || ports.length + expose.length > 0 || healthcheck !== undefined;
+  const startsFirst = takesRequests && canOverlap(service);
+  return {
+    ...service,
+    // Without `restart`, a crash or a lost node is healed, but a program that has finished stays so.
+    restart: service.restart ?? "on-failure",
+    deploy: {
+      at,
+      ...(service.restart === "no" && { restart_policy: { at, condition: "none" } }),
+      ...deploy,
+      ...(startsFirst && {
+        update_config: { at, order: "start-first", ...deploy?.update_config },
+        rollback_config: { at, order: "start-first", ...deploy?.rollback_config },
+      }),
+    },
+  };
+}
+
+/** True if an old and a new task compete for nothing: no files, host ports, devices or last slots. */
+function canOverlap(service: ProjectService): boolean {
+  const { volumes = [], ports = [], devices = [], gpus = [], networks, deploy } = service;
+  const { placement, resources } = deploy ?? {};
+  return (
+    volumes.every(({ type, read_only: isReadOnly }) => isReadOnly === true || type === "tmpfs") &&
+    ports.every(({ mode }) => mode !== "host") &&
+    networks?.has("host") !== true &&
+    devices.length + gpus.length === 0 &&
+    placement?.max_replicas_per_node === undefined &&
+    resources?.reservations === undefined
+  );
+}

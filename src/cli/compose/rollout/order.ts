@@ -1,0 +1,85 @@
+import { assert } from "../../../base/assert.ts";
+import { nearest } from "../../../base/notation/nearest.ts";
+import type { Dependency } from "../project/depends-on.ts";
+import type { ProjectModel } from "../project/project-service.ts";
+import type { Report } from "../report.ts";
+
+export type Services = ProjectModel["services"];
+
+/** Returns a service's dependencies, without those that are not in `services`. */
+export function dependenciesOf(services: Services, name: string): ReadonlyMap<string, Dependency> {
+  const all = services.get(name)?.depends_on ?? [];
+  return new Map([...all].filter(([other]) => services.has(other)));
+}
+
+/** Returns the entries of `depends_on` that refer to this service. */
+export function dependenciesOn(services: Services, name: string): readonly Dependency[] {
+  return [...services.values()].flatMap((service) => service.depends_on?.get(name) ?? []);
+}
+
+/** Reports missing dependencies and cycles. */
+export function checkOrder({ services, disabledServices }: ProjectModel, report: Report): void {
+  for (const [name, service] of services) {
+    for (const [other, { at, required }] of service.depends_on ?? []) {
+      if (services.has(other)) continue;
+      const path = `services.${name}.depends_on`;
+      if (!disabledServices.has(other)) {
+        const closest = nearest(other, [...services.keys()]);
+        const remedy = closest === undefined ? "define it" : `did you mean ${closest}?`;
+        report.error(at, path, `service ${other} is not defined: ${remedy}`);
+      } else if (required) {
+        const remedy = "enable one of its profiles, or set required: false";
+        report.error(at, path, `service ${other} is disabled: ${remedy}`);
+      }
+    }
+  }
+  reportCycles(services, report);
+}
+
+function reportCycles(services: Services, report: Report): void {
+  const visited = new Set<string>();
+  /** The edges from the root of the search to the current service. */
+  const trail: (Dependency & { readonly from: string; readonly to: string })[] = [];
+  const visit = (name: string): void => {
+    if (visited.has(name)) return;
+    visited.add(name);
+    for (const [other, dependency] of dependenciesOf(services, name)) {
+      trail.push({ ...dependency, from: name, to: other });
+      const start = trail.findIndex(({ from }) => from === other);
+      if (start === -1) visit(other);
+      else {
+        const edges = trail.slice(start).map(({ to, at }) => `${to} (${at.file}:${at.line})`);
+        const message = `dependency cycle ${[other, ...edges].join(" -> ")}: remove one of them`;
+        report.error(dependency.at, `services.${name}.depends_on`, message);
+      }
+      trail.pop();
+    }
+  };
+  for (const name of services.keys()) visit(name);
+}
+
+/** Returns the named services and all that they depend on. */
+export function withDependencies(services: Services, names: readonly string[]): Set<string> {
+  const selected = new Set(names);
+  // The iteration also visits the names that it adds.
+  for (const name of selected) {
+    for (const other of dependenciesOf(services, name).keys()) selected.add(other);
+  }
+  return selected;
+}
+
+/** Groups the services so that each is in an earlier group than its dependencies. */
+export function stopOrder(services: Services): readonly (readonly string[])[] {
+  const groups: (readonly string[])[] = [];
+  const rest = new Map(services);
+  while (rest.size > 0) {
+    const needed = new Set(
+      [...rest.keys()].flatMap((name) => [...dependenciesOf(rest, name).keys()]),
+    );
+    const group = [...rest.keys()].filter((name) => !needed.has(name));
+    assert(group.length > 0, "checkOrder has rejected cycles");
+    for (const name of group) rest.delete(name);
+    groups.push(group);
+  }
+  return groups;
+}

@@ -1,0 +1,156 @@
+import { must } from "../../../base/assert.ts";
+import { messageOf } from "../../../base/errors.ts";
+import { Condition } from "../../../system/async/condition.ts";
+import { runConcurrently } from "../../../system/async/run-concurrently.ts";
+import type { CommandContext } from "../../command.ts";
+import type { Dependency } from "../../compose/project/depends-on.ts";
+import { dependenciesOf, dependenciesOn, type Services } from "../../compose/rollout/order.ts";
+import { EXIT, ExitError } from "../../exit.ts";
+import { STACK_STALL_MS, StallDetector } from "../../progress/stall-detector.ts";
+import type { PreparedStack } from "../deploy/stack-objects.ts";
+import { describeProgress, hasStarted } from "./service-state.ts";
+import { deployService, waitUntilReady } from "./start-service.ts";
+
+export interface RolloutOptions {
+  readonly forceRecreate: boolean;
+  /** Resolve the digests of all images, not only of new ones. */
+  readonly pull: boolean;
+  readonly withRegistryAuth: boolean;
+  /** For the whole rollout, in nanoseconds. If undefined, the wait ends when a service stalls. */
+  readonly timeout: number | undefined;
+}
+
+interface Progress {
+  stage: "waiting" | "deployed" | "started" | "ready" | "failed";
+  isChanged: boolean;
+  /** Each line is printed once, so that a crash loop does not flood the output. */
+  readonly printed: Set<string>;
+}
+
+/**
+ * Deploys each service as soon as its dependencies allow it, and waits until all are ready. The
+ * first failure stops the rollout, unless the service is only an optional dependency.
+ */
+export function rollOut(
+  context: CommandContext,
+  prepared: PreparedStack,
+  services: Services,
+  options: RolloutOptions,
+): Promise<void> {
+  return new Rollout(context, prepared, services, options).run();
+}
+
+class Rollout {
+  readonly #context: CommandContext;
+  readonly #prepared: PreparedStack;
+  readonly #services: Services;
+  readonly #options: RolloutOptions;
+  readonly #progress = new Map<string, Progress>();
+  readonly #condition = new Condition();
+  readonly #stalls = new StallDetector(STACK_STALL_MS);
+  readonly #failures: unknown[] = [];
+  readonly #startMs: number;
+  readonly #width: number;
+
+  constructor(
+    context: CommandContext,
+    prepared: PreparedStack,
+    services: Services,
+    options: RolloutOptions,
+  ) {
+    this.#context = context;
+    this.#prepared = prepared;
+    this.#services = services;
+    this.#options = options;
+    this.#startMs = context.clock.monotonicMs();
+    this.#width = Math.max(...[...services.keys()].map((key) => key.length));
+    for (const key of services.keys()) {
+      this.#progress.set(key, { stage: "waiting", isChanged: false, printed: new Set() });
+    }
+  }
+
+  async run(): Promise<void> {
+    const { interrupt, program } = this.#context;
+    const work = [...this.#services.keys()].map(
+      (key) => (signal: AbortSignal) => this.#runService(key, signal),
+    );
+    await runConcurrently(interrupt, work).catch((error: unknown) => this.#failures.push(error));
+    const [cause] = this.#failures;
+    if (cause === undefined) return;
+    const waiting = [...this.#progress].flatMap(([key, { stage }]) =>
+      stage === "waiting" ? key : [],
+    );
+    const skipped = waiting.length > 0 ? [`Not deployed: ${waiting.join(", ")}`] : [];
+    if (!interrupt.aborted) {
+      throw new ExitError([...this.#failures.map(messageOf), ...skipped].join("\n"), EXIT.failed, {
+        cause,
+      });
+    }
+    const advice = `Started updates continue in the background. Run '${program} up' again to finish.`;
+    throw new ExitError([...skipped, advice].join("\n"), EXIT.interrupted, { cause });
+  }
+
+  async #runService(key: string, signal: AbortSignal): Promise<void> {
+    const dependencies = [...dependenciesOf(this.#services, key)];
+    const unmet = (): string[] =>
+      dependencies.flatMap(([other, each]) => (this.#isMet(other, each) ? [] : other));
+    if (unmet().length > 0) this.#say(key, `waiting for ${unmet().join(", ")}`);
+    await this.#condition.until(() => unmet().length === 0, signal);
+    const restarts = dependencies.some(
+      ([other, { restart }]) => restart && this.#of(other).isChanged,
+    );
+    try {
+      await this.#deploy(key, restarts, { ...this.#context, interrupt: signal });
+    } catch (error) {
+      if (signal.aborted) throw error;
+      this.#say(key, "failed");
+      const dependents = dependenciesOn(this.#services, key);
+      if (dependents.length === 0 || dependents.some(({ required }) => required)) {
+        this.#of(key).stage = "deployed";
+        throw error;
+      }
+      this.#failures.push(error);
+      this.#advance(key, "failed");
+    }
+  }
+
+  async #deploy(key: string, restarts: boolean, context: CommandContext): Promise<void> {
+    const { forceRecreate, timeout, ...options } = this.#options;
+    const say = (text: string): void => this.#say(key, text);
+    const force = forceRecreate || restarts;
+    const unchanged = await deployService(context, this.#prepared, { ...options, key, force, say });
+    this.#of(key).isChanged = unchanged === undefined;
+    this.#advance(key, "deployed");
+    const name = `${this.#prepared.stackContext.stack}_${key}`;
+    const wait = { timeout, unchanged, startMs: this.#startMs, stalls: this.#stalls };
+    const state = await waitUntilReady(context, name, wait, (observation) => {
+      const { converged } = observation.assessment;
+      if (!unchanged || !converged) say(describeProgress(observation));
+      if (converged) this.#advance(key, "ready");
+      else this.#advance(key, hasStarted(observation) ? "started" : "deployed");
+    });
+    say(unchanged ? `${state}, unchanged` : state);
+    this.#advance(key, "ready");
+  }
+
+  #isMet(key: string, { condition }: Dependency): boolean {
+    const { stage } = this.#of(key);
+    if (stage === "started") return condition === "service_started";
+    return stage === "ready" || stage === "failed";
+  }
+
+  #advance(key: string, stage: Progress["stage"]): void {
+    this.#of(key).stage = stage;
+    this.#condition.changed();
+  }
+
+  #say(key: string, text: string): void {
+    const { printed } = this.#of(key);
+    if (!printed.has(text)) this.#context.stdout.write(`${key.padEnd(this.#width)}  ${text}\n`);
+    printed.add(text);
+  }
+
+  #of(key: string): Progress {
+    return must(this.#progress.get(key), "every service has a progress");
+  }
+}

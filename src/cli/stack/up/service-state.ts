@@ -1,0 +1,49 @@
+import type { Service } from "../../engine-api/service.ts";
+import { describeDownNodes, slotProblem } from "../../progress/assess.ts";
+import type { Observation } from "../../progress/stall-detector.ts";
+import { isCurrent } from "../../progress/task-failure.ts";
+
+/**
+ * True if the condition `service_started` is met. A name resolves only once its task is healthy, so
+ * dependents wait for that too. But a failed task ends the wait: its health may need a dependent.
+ */
+export function hasStarted({ tasks, assessment }: Observation): boolean {
+  const states = assessment.isJob ? ["running", "complete", "failed"] : ["complete", "failed"];
+  return assessment.converged || tasks.some(({ Status: status }) => states.includes(status.State));
+}
+
+/** True if a service that is not a job has finished its work with exit code 0, and is not restarted. */
+export function hasExited({ service, tasks, assessment }: Observation): boolean {
+  if (assessment.isJob || alwaysRestarts(service) || tasks.some(isCurrent)) return false;
+  const complete = tasks.filter(({ Status: status }) => status.State === "complete");
+  const slots = new Set(complete.map(({ Slot: slot, NodeID: node }) => slot ?? node));
+  return !assessment.converged && slots.size >= (assessment.wanted ?? 1);
+}
+
+/** True if a service with an unchanged spec will not become ready without new tasks. */
+export function needsRetry({ service, tasks, assessment }: Observation): boolean {
+  const { converged, isJob, done, wanted = 0 } = assessment;
+  const state = service.UpdateStatus?.State ?? "";
+  if (converged || state === "updating" || state === "rollback_started") return false;
+  const live = tasks.filter(isCurrent).length;
+  if (isJob) return state === "paused" || (live === 0 && tasks.length > done);
+  return (
+    state.endsWith("paused") || (!alwaysRestarts(service) && tasks.length > live && live < wanted)
+  );
+}
+
+function alwaysRestarts({ Spec: spec }: Service): boolean {
+  return (spec.TaskTemplate.RestartPolicy?.Condition ?? "any") === "any";
+}
+
+export function describeProgress({ assessment }: Observation): string {
+  const { done, wanted, slots, isJob } = assessment;
+  const goal = isJob ? "complete" : "running";
+  const waiting = slots.filter(({ state }) => state !== goal);
+  const detail =
+    describeDownNodes(assessment) ??
+    waiting.flatMap((slot) => slotProblem(slot) ?? [])[0] ??
+    waiting[0]?.state;
+  const count = `${done} of ${wanted ?? "?"} ${goal}`;
+  return detail === undefined ? count : `${count} (${detail.replace(/\s+/g, " ")})`;
+}
