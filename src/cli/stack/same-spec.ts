@@ -48,6 +48,8 @@ function withDefaults(spec: ServiceSpec, namesOfNetworks: ReadonlyMap<string, st
     Target: namesOfNetworks.get(network.Target) ?? network.Target,
   }));
   const replicated = mode?.Replicated && { Replicas: mode.Replicated.Replicas ?? 1 };
+  const { MaxConcurrent = 1, TotalCompletions = MaxConcurrent } = mode?.ReplicatedJob ?? {};
+  const job = mode?.ReplicatedJob && { MaxConcurrent, TotalCompletions };
   return {
     ...rest,
     UpdateConfig: policyWithDefaults(spec.UpdateConfig),
@@ -63,7 +65,7 @@ function withDefaults(spec: ServiceSpec, namesOfNetworks: ReadonlyMap<string, st
       },
     },
     // Compare as a string, because empty objects such as `Global: {}` are significant.
-    Mode: stringifyJson(replicated ?? mode),
+    Mode: stringifyJson(replicated ?? job ?? mode),
     EndpointSpec: {
       Mode: endpoint?.Mode ?? "vip",
       Ports: (endpoint?.Ports ?? []).map(portWithDefaults),

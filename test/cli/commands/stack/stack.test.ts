@@ -299,6 +299,14 @@ for (const [title, text, message] of REFUSED) {
   });
 }
 
+test("stack deploy: an unchanged job without replicas does not run again", async (t) => {
+  await using stack = await StackFixture.open();
+  stack.files["compose.yaml"] = "services: {job: {image: a:1, deploy: {mode: replicated-job}}}";
+  await stack.deploy(t);
+
+  t.deepEqual(await stack.deploy(t), ["Service shop_job is up to date"]);
+});
+
 test("stack rm: removes the stack's objects and keeps other services", async (t) => {
   await using fixture = await StackFixture.open();
   await fixture.deploy(t);
