@@ -37,7 +37,7 @@ export const up = defineCommand({
       "Replace the tasks of unchanged services, and run jobs again",
     ),
     noDeps: switchFlag("no-deps", "Do not deploy the dependencies of the named services"),
-    pull: choiceFlag("pull", "When to look up an image's tag again, default missing", [
+    pull: choiceFlag("pull", "When to look up an image's tag again; overrides pull_policy", [
       "always",
       "missing",
     ]),
@@ -69,7 +69,7 @@ export const up = defineCommand({
       noDeps,
       removeOrphans,
       withRegistryAuth,
-      pull: flags.pull === "always",
+      pull: flags.pull,
       timeout: seconds === 0 ? undefined : seconds * NS_PER_S,
     });
   },

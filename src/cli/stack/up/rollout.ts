@@ -7,14 +7,15 @@ import type { Dependency } from "../../compose/project/depends-on.ts";
 import { dependenciesOf, dependenciesOn, type Services } from "../../compose/rollout/order.ts";
 import { EXIT, ExitError } from "../../exit.ts";
 import { STACK_STALL_MS, StallDetector } from "../../progress/stall-detector.ts";
+import type { ResolveImage } from "../deploy/service-change.ts";
 import type { PreparedStack } from "../deploy/stack-objects.ts";
 import { describeProgress, hasStarted } from "./service-state.ts";
 import { deployService, waitUntilReady } from "./start-service.ts";
 
 export interface RolloutOptions {
   readonly forceRecreate: boolean;
-  /** Resolve the digests of all images, not only of new ones. */
-  readonly pull: boolean;
+  /** Overrides each service's `pull_policy`. */
+  readonly pull: string | undefined;
   readonly withRegistryAuth: boolean;
   /** For the whole rollout, in nanoseconds. If undefined, the wait ends when a service stalls. */
   readonly timeout: number | undefined;
@@ -38,6 +39,11 @@ export function rollOut(
   options: RolloutOptions,
 ): Promise<void> {
   return new Rollout(context, prepared, services, options).run();
+}
+
+/** Only a tag that is looked up again can change the image. Every `up` counts as due for a periodic policy. */
+function resolutionOf(pullPolicy = "missing"): ResolveImage {
+  return /^(always|daily|weekly|every_)/.test(pullPolicy) ? "always" : "changed";
 }
 
 class Rollout {
@@ -115,17 +121,25 @@ class Rollout {
   }
 
   async #deploy(key: string, restarts: boolean, context: CommandContext): Promise<void> {
-    const { forceRecreate, timeout, ...options } = this.#options;
+    const { forceRecreate, timeout, pull, withRegistryAuth } = this.#options;
+    const resolveImage = resolutionOf(pull ?? this.#services.get(key)?.pull_policy);
     const say = (text: string): void => this.#say(key, text);
     const force = forceRecreate || restarts;
-    const unchanged = await deployService(context, this.#prepared, { ...options, key, force, say });
+    const unchanged = await deployService(context, this.#prepared, {
+      key,
+      force,
+      resolveImage,
+      withRegistryAuth,
+      say,
+    });
     this.#of(key).isChanged = unchanged === undefined;
     this.#advance(key, "deployed");
     const name = `${this.#prepared.stackContext.stack}_${key}`;
     const wait = { timeout, unchanged, startMs: this.#startMs, stalls: this.#stalls };
     const state = await waitUntilReady(context, name, wait, (observation) => {
       const { converged } = observation.assessment;
-      if (!unchanged || !converged) say(describeProgress(observation));
+      const text = unchanged && converged ? undefined : describeProgress(observation);
+      if (text !== undefined) say(text);
       if (converged) this.#advance(key, "ready");
       else this.#advance(key, hasStarted(observation) ? "started" : "deployed");
     });

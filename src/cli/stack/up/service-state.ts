@@ -36,14 +36,16 @@ function alwaysRestarts({ Spec: spec }: Service): boolean {
   return (spec.TaskTemplate.RestartPolicy?.Condition ?? "any") === "any";
 }
 
-export function describeProgress({ assessment }: Observation): string {
-  const { done, wanted, slots, isJob } = assessment;
+/** States that can last: an image is pulled, a health check has not passed, a program works. */
+const SLOW_STATES = ["preparing", "starting", "running"];
+
+/** Returns undefined while there is nothing worth a line. */
+export function describeProgress({ assessment }: Observation): string | undefined {
+  const { done, wanted = 0, slots, isJob, converged } = assessment;
   const goal = isJob ? "complete" : "running";
-  const waiting = slots.filter(({ state }) => state !== goal);
-  const detail =
-    describeDownNodes(assessment) ??
-    waiting.flatMap((slot) => slotProblem(slot) ?? [])[0] ??
-    waiting[0]?.state;
-  const count = `${done} of ${wanted ?? "?"} ${goal}`;
-  return detail === undefined ? count : `${count} (${detail.replace(/\s+/g, " ")})`;
+  const [problem] = slots.flatMap((slot) => slotProblem(slot)?.replace(/\s+/g, " ") ?? []);
+  const count = `${done} of ${wanted} ${goal}`;
+  if (converged) return isJob ? undefined : count;
+  const state = slots.find((slot) => SLOW_STATES.includes(slot.state))?.state;
+  return describeDownNodes(assessment) ?? problem ?? (done > 0 ? count : state);
 }

@@ -7,11 +7,16 @@ import { EXIT, ExitError, exitCodeOf } from "../../exit.ts";
 import type { Observation } from "../../progress/stall-detector.ts";
 import { describeCauses, isCurrent } from "../../progress/task-failure.ts";
 import { observe, waitForService, type WaitOptions } from "../../progress/wait.ts";
-import { applyChange, planService, type ServiceChange } from "../deploy/service-change.ts";
+import {
+  applyChange,
+  planService,
+  type ResolveImage,
+  type ServiceChange,
+} from "../deploy/service-change.ts";
 import type { PreparedStack } from "../deploy/stack-objects.ts";
 import { removeServices } from "../remove-stack.ts";
 import { isJobService } from "./project-services.ts";
-import { describeProgress, hasExited, needsRetry } from "./service-state.ts";
+import { hasExited, needsRetry } from "./service-state.ts";
 
 /** Enough for a stack trace and the message above it. */
 const OUTPUT_LINES = 50;
@@ -20,7 +25,7 @@ export interface DeployRequest {
   readonly key: string;
   /** Replace the tasks even if the spec is unchanged. */
   readonly force: boolean;
-  readonly pull: boolean;
+  readonly resolveImage: ResolveImage;
   readonly withRegistryAuth: boolean;
   readonly say: (text: string) => void;
 }
@@ -29,7 +34,7 @@ export interface DeployRequest {
 export async function deployService(
   context: CommandContext,
   prepared: PreparedStack,
-  { key, force, pull, withRegistryAuth, say }: DeployRequest,
+  { key, force, resolveImage, withRegistryAuth, say }: DeployRequest,
 ): Promise<Service | undefined> {
   const { client } = context;
   const { stack } = prepared.stackContext;
@@ -38,7 +43,6 @@ export async function deployService(
   const before = isKnown
     ? await observe(client, `${stack}_${key}`).catch(ignoreNotFound)
     : undefined;
-  const resolveImage = pull ? "always" : "changed";
   const change = await planService(context, prepared, key, {
     current: before?.service,
     resolveImage,
@@ -105,7 +109,10 @@ function finalState(name: string, observation: Observation): string {
   if (hasExited(observation)) return "exited with code 0";
   const { converged, isJob } = observation.assessment;
   // An update with `failure_action: continue` completes although its tasks fail.
-  if (!converged)
-    throw new ExitError(`service ${name} is not ready: ${describeProgress(observation)}`);
+  if (!converged) {
+    throw new ExitError(
+      [`service ${name} is not ready`, ...describeCauses(observation.tasks)].join("\n"),
+    );
+  }
   return isJob ? "completed" : "ready";
 }

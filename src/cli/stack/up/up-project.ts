@@ -1,15 +1,13 @@
-import { STACK_LABEL } from "../../../model/labels/stack-labels.ts";
 import { nearest } from "../../../base/notation/nearest.ts";
 import { refuse, type CommandContext } from "../../command.ts";
 import { isJob, withLifecycles } from "../../compose/rollout/lifecycle.ts";
 import { withDependencies, type Services } from "../../compose/rollout/order.ts";
 import { ownerOf, withPreStartJobs } from "../../compose/rollout/pre-start-jobs.ts";
-import type { Labels } from "../../engine-api/common.ts";
 import type { Service } from "../../engine-api/service.ts";
-import { filterQuery } from "../../flags/filter-flag.ts";
 import { checkStack } from "../deploy/check-stack.ts";
 import { prepareStack, removeOldVersions } from "../deploy/stack-objects.ts";
 import type { Project } from "../project/read-project.ts";
+import { refuseBesideCompose, removeComposeNetworks } from "./docker-compose.ts";
 import { isJobService, isOrphan, keyOf, warnOfOrphans } from "./project-services.ts";
 import { rollOut, type RolloutOptions } from "./rollout.ts";
 import { colocateVolumeUsers } from "./shared-volumes.ts";
@@ -49,6 +47,7 @@ export async function upProject(
     withRegistryAuth: options.withRegistryAuth,
   });
   if (!options.removeOrphans) warnOfOrphans(context, written, checked.existing);
+  await removeComposeNetworks(context, checked.planned);
   const prepared = await prepareStack(context, checked);
   await rollOut(context, prepared, deployed, options);
   await removeOldVersions(context, prepared, options.removeOrphans);
@@ -73,24 +72,4 @@ function selectServices({ model }: Project, options: UpOptions): ReadonlySet<str
   return options.noDeps
     ? new Set(options.services)
     : withDependencies(model.services, options.services);
-}
-
-interface ContainerSummary {
-  readonly Names: readonly string[];
-  readonly Labels: Labels;
-}
-
-/** Both would write to the same volumes. Only the engine of the connected node can be asked. */
-async function refuseBesideCompose({ client }: CommandContext, project: string): Promise<void> {
-  const filters = filterQuery([["label", `com.docker.compose.project=${project}`]]);
-  const running = await client.get<ContainerSummary[]>("/containers/json", { filters });
-  const names = running
-    // A task inherits the project's label from an image that docker compose has built.
-    .filter(({ Labels: labels }) => labels[STACK_LABEL] === undefined)
-    .map(({ Names: [name = ""] }) => name.replace(/^\//, ""));
-  if (names.length === 0) return;
-  refuse(
-    `project ${project} is running under docker compose (${names.sort().join(", ")}): ` +
-      "stop it with 'docker compose down', without -v, and its volumes will be used",
-  );
 }

@@ -1,0 +1,205 @@
+import { join } from "node:path";
+import test from "ava";
+import { ProjectFolder } from "./projects/project-folder.ts";
+import { IMAGE } from "./rig/engine-image.ts";
+import { rigTests } from "./rig/guard.ts";
+import { until } from "./rig/shell.ts";
+import { Cluster } from "./skein/cluster.ts";
+
+const rigTest = await rigTests();
+
+let started: Promise<Cluster> | undefined;
+
+/** The tests share one cluster, each with its own project. */
+function sharedCluster(): Promise<Cluster> {
+  return (started ??= Cluster.up({ hosts: 2 }, { managers: 1, nodes: 2 }));
+}
+
+test.after.always(async () => (await started)?.[Symbol.asyncDispose]());
+
+/** `*logged` services append to the file `events` in the project's folder. */
+async function project(name: string, services: string): Promise<ProjectFolder> {
+  const folder = await ProjectFolder.create((await sharedCluster()).daemon(1), name);
+  await folder.write("log/events", "");
+  await folder.write(
+    "compose.yaml",
+    `x-quick: &quick
+  image: ${IMAGE}
+  init: true
+  deploy: { update_config: { monitor: 200ms } }
+x-logged: &logged
+  <<: *quick
+  entrypoint: [sh, -c]
+  volumes: ["${join(folder.path, "log")}:/log"]
+services:${services}`,
+  );
+  return folder;
+}
+
+/** Returns the events since the last call. */
+async function takeEvents(folder: ProjectFolder): Promise<readonly string[]> {
+  const text = await folder.read("log/events");
+  await folder.write("log/events", "");
+  return text.split("\n").filter((line) => line !== "");
+}
+
+function server(name: string): string {
+  return `["trap 'echo ${name} stops >> /log/events; exit' TERM; echo ${name} >> /log/events; sleep 999 & wait"]`;
+}
+
+rigTest("up: each service starts after its conditions, and jobs run once per change", async (t) => {
+  const folder = await project(
+    "order",
+    `
+  web:
+    <<: *logged
+    command: ${server("web")}
+    environment: { RELEASE: one }
+    depends_on: { migrate: { condition: service_completed_successfully } }
+    pre_start:
+      - command: [sh, -c, "sleep 0.5; echo first $$RELEASE >> /log/events"]
+      - command: [sh, -c, "echo second $$RELEASE >> /log/events"]
+        environment: { RELEASE: own }
+  migrate:
+    <<: *logged
+    restart: always
+    command: ["ping -c1 db && echo migrate >> /log/events"]
+    depends_on: { db: { condition: service_healthy } }
+  db:
+    <<: *logged
+    command: ["trap 'echo db stops >> /log/events; exit' TERM; sleep 1; echo db >> /log/events; touch /ok; sleep 999 & wait"]
+    healthcheck: { test: "test -e /ok", interval: 300ms, start_period: 1m }
+`,
+  );
+  const output = await folder.run("skein up -d --build");
+  t.deepEqual(await takeEvents(folder), ["db", "migrate", "first one", "second own", "web"]);
+  t.regex(output, /^migrate +waiting for db$[^]*^migrate +completed$[^]*^web +ready$/m);
+
+  t.regex(await folder.run("skein up"), /^web +ready, unchanged$/m);
+  t.deepEqual(await takeEvents(folder), []);
+
+  await folder.replace("compose.yaml", "RELEASE: one", "RELEASE: two");
+  await folder.run("skein up");
+  t.deepEqual(await takeEvents(folder), ["first two", "second own", "web stops", "web"]);
+
+  await folder.replace("compose.yaml", "start_period: 1m", "start_period: 2m");
+  await folder.run("skein up");
+  t.deepEqual(await takeEvents(folder), ["db stops", "db", "migrate"]);
+
+  t.is(await folder.run("skein compose ps --format {{.Name}}"), "order_db.1\norder_web.1\n");
+  t.regex(await folder.run("skein compose -p order logs migrate"), /order_migrate.* \| PING db/);
+  await folder.run("skein down");
+  t.deepEqual(await takeEvents(folder), ["web stops", "db stops"]);
+  t.notRegex(await folder.run("skein network ls"), /order_/);
+});
+
+rigTest("up: a failed step prints its output, keeps the old tasks, and runs again", async (t) => {
+  const folder = await project(
+    "failing",
+    `
+  web:
+    <<: *logged
+    command: ${server("web")}
+    environment: { RELEASE: one }
+    pre_start:
+      - command: [sh, -c, "[ ! -e /log/locked ] || { echo table is locked >&2; exit 3; }"]
+`,
+  );
+  await folder.run("skein up");
+  await takeEvents(folder);
+
+  await folder.write("log/locked", "");
+  await folder.replace("compose.yaml", "RELEASE: one", "RELEASE: two");
+  const failed = await folder.attempt("skein up");
+  t.is(failed.code, 1);
+  t.regex(failed.stderr, /exited with code 3[^]*\n {2}table is locked\nNot deployed: web\n/);
+  t.deepEqual(await takeEvents(folder), []);
+
+  await folder.run("rm log/locked");
+  await folder.run("skein up");
+  t.deepEqual(await takeEvents(folder), ["web stops", "web"]);
+
+  await folder.write(
+    "compose.yaml",
+    (await folder.read("compose.yaml")).split("    pre_start")[0]!,
+  );
+  t.regex(await folder.run("skein up"), /Removing service failing_web-pre-start-1/);
+  await folder.run("skein down");
+});
+
+rigTest(
+  "up: an optional dependency, or one that needs its dependent, blocks nothing",
+  async (t) => {
+    const folder = await project(
+      "loose",
+      `
+  seed: { <<: *quick, command: "false" }
+  api:
+    <<: *quick
+    healthcheck: { test: "ping -c1 -W1 helper", interval: 300ms, retries: 5 }
+    deploy: { update_config: { monitor: 200ms }, restart_policy: { delay: 100ms } }
+  helper:
+    <<: *quick
+    depends_on:
+      api: { condition: service_started }
+      seed: { condition: service_completed_successfully, required: false }
+`,
+    );
+    const { code, stdout, stderr } = await folder.attempt("skein up");
+    t.regex(stdout, /^helper +ready$/m);
+    t.regex(stdout, /^api +ready$/m);
+    t.regex(stderr, /job loose_seed failed/);
+    t.is(code, 1);
+    await folder.run("skein down");
+  },
+);
+
+rigTest("up: a program that exits with 0 stays stopped until the next up", async (t) => {
+  const folder = await project(
+    "exits",
+    `
+  setup: { <<: *logged, deploy: {}, command: ["echo one >> /log/events"] }
+`,
+  );
+  t.regex(await folder.run("skein up"), /^setup +exited with code 0$/m);
+  t.deepEqual(await takeEvents(folder), ["one"]);
+  await folder.run("skein up");
+  t.deepEqual(await takeEvents(folder), ["one"]);
+  await folder.replace("compose.yaml", "echo one", "echo two");
+  await folder.run("skein up");
+  t.deepEqual(await takeEvents(folder), ["two"]);
+
+  // The service becomes a job.
+  const waiter =
+    "  web: { <<: *quick, depends_on: { setup: { condition: service_completed_successfully } } }";
+  await folder.replace("compose.yaml", "services:", `services:\n${waiter}`);
+  t.regex(await folder.run("skein up"), /^setup +completed$/m);
+  await folder.run("skein down");
+});
+
+rigTest("up: refuses beside docker compose, then uses its volume", async (t) => {
+  const cluster = await sharedCluster();
+  const folder = await project(
+    "moving",
+    `
+  db:
+    <<: *quick
+    command: sh -c "hostname >> /data/starts; wc -l /data/starts; sleep 999"
+    volumes: ["data:/data"]
+volumes: { data: {} }
+`,
+  );
+  await folder.run("docker compose up -d");
+  const refused = await folder.attempt("skein up");
+  t.regex(refused.stderr, /running under docker compose \(moving-db-1\)/);
+  t.is(refused.code, 1);
+
+  // Unlike `down`, this leaves the container and the bridge network moving_default.
+  await folder.run("docker compose stop");
+  await until("the node has reported its volume", async () =>
+    (await cluster.daemon(1).must("volume", "ls")).includes("moving_data"),
+  );
+  await folder.run("skein up --wait-timeout 100");
+  t.regex(await folder.run("skein compose logs"), /@h1 +\| 2 \/data\/starts/);
+  await folder.run("skein down");
+});

@@ -1,0 +1,71 @@
+import { cp, mkdir, readFile, rm, symlink, writeFile } from "node:fs/promises";
+import { dirname, join } from "node:path";
+import { dockerPlugin } from "../rig/conda.ts";
+import type { Outcome } from "../rig/shell.ts";
+import type { Daemon } from "../skein/daemon.ts";
+
+/** A first build and a database's first start take long on a busy machine. */
+const COMMAND_TIMEOUT_MS = 480_000;
+
+/** A Compose project on a host, in which commands run as a user would type them. */
+export class ProjectFolder {
+  readonly path: string;
+  readonly #daemon: Daemon;
+  readonly #dockerConfig: string;
+
+  private constructor(daemon: Daemon, name: string) {
+    this.#daemon = daemon;
+    this.path = join(daemon.host.directory, "projects", name);
+    this.#dockerConfig = `${this.path}.docker`;
+  }
+
+  /** Creates the folder `name` afresh, as a copy of `source` if that is given. */
+  static async create(daemon: Daemon, name: string, source?: string): Promise<ProjectFolder> {
+    const folder = new ProjectFolder(daemon, name);
+    for (const path of [folder.path, folder.#dockerConfig])
+      await rm(path, { recursive: true, force: true });
+    await mkdir(folder.path, { recursive: true });
+    if (source !== undefined) await cp(source, folder.path, { recursive: true });
+    const plugins = join(folder.#dockerConfig, "cli-plugins");
+    await mkdir(plugins, { recursive: true });
+    for (const plugin of ["docker-compose", "docker-buildx"] as const) {
+      await symlink(await dockerPlugin(plugin), join(plugins, plugin));
+    }
+    return folder;
+  }
+
+  async write(file: string, text: string): Promise<void> {
+    await mkdir(dirname(join(this.path, file)), { recursive: true });
+    await writeFile(join(this.path, file), text);
+  }
+
+  read(file: string): Promise<string> {
+    return readFile(join(this.path, file), "utf8");
+  }
+
+  async replace(file: string, text: string, replacement: string): Promise<void> {
+    const before = await this.read(file);
+    if (!before.includes(text)) throw new Error(`${file} does not contain ${text}`);
+    await this.write(file, before.replace(text, replacement));
+  }
+
+  attempt(line: string): Promise<Outcome> {
+    const [program = "", ...args] = line.split(" ");
+    const { host, installation, socket } = this.#daemon;
+    const env = {
+      DOCKER_CONFIG: this.#dockerConfig,
+      ...(program === "skein"
+        ? { SKEIN_HOST: `unix://${socket}` }
+        : { DOCKER_HOST: `unix://${host.socketPath}` }),
+    };
+    const command = [...(program === "skein" ? installation.skein : [program]), ...args];
+    return host.attempt(command, { env, cwd: this.path, timeoutMs: COMMAND_TIMEOUT_MS });
+  }
+
+  /** Like `attempt`, but returns stdout and throws on failure. */
+  async run(line: string): Promise<string> {
+    const { code, stdout, stderr } = await this.attempt(line);
+    if (code !== 0) throw new Error(`${line} in ${this.path}: exit ${code}\n${stdout}${stderr}`);
+    return stdout;
+  }
+}
