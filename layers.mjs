@@ -95,6 +95,7 @@ export const SHELL = {
     "worker/engine",
     "worker/network",
   ],
+  "worker/watchdog": ["base", "model", "system", "system/real", "worker/engine"],
   "worker/usage": ["base", "model", "system", "wire", "worker/engine"],
   "worker/agent": [
     "base",
@@ -136,6 +137,7 @@ export const EDGE = [
   "worker/network",
   "worker/doctor",
   "worker/usage",
+  "worker/watchdog",
   "node",
   "api",
   "cli",

@@ -12,6 +12,7 @@ import {
 } from "../../src/model/generated/types.ts";
 import { timestampOf } from "../../src/model/time.ts";
 import { LABELS } from "../../src/model/labels/table.ts";
+import { LEASE_WAIT } from "../../src/model/node/leases.ts";
 import { webService } from "../manager/support/cluster.ts";
 import { node } from "../support/build.ts";
 import { BoardScene, GIB, reserving } from "./scene.ts";
@@ -140,3 +141,14 @@ for (const [title, errors, gapMs, expected] of [
     );
   });
 }
+
+test.serial("board: a task that waits for its lease names the holder and the time", async (t) => {
+  const [scene, task] = await withDatabase([]);
+  scene.agents.unplug(task.nodeId);
+  const err = `${LEASE_WAIT}: waiting until task a on n3 has stopped, or its lease runs out at 12:00`;
+  const status = makeTaskStatus({ ...task.status, state: TaskState.STARTING, err });
+  await scene.sim.finish(scene.store.update((tx) => tx.update("task", { ...task, status })));
+  const [problem] = await scene.problems();
+
+  t.like(problem, { detail: `db.1 has not started, because ${err}.`, command: "skein explain db" });
+});

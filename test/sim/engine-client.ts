@@ -12,9 +12,11 @@ import {
   type Task,
 } from "../../src/model/generated/types.ts";
 import { compareTimes } from "../../src/model/log-position.ts";
+import { needsLease } from "../../src/model/node/leases.ts";
 import type { TaskFile } from "../../src/model/task/task-file.ts";
 import { Wake } from "../../src/system/async/wake.ts";
 import {
+  checkLease,
   exitOf,
   type Engine,
   type Exit,
@@ -22,6 +24,7 @@ import {
   type EngineVolumes,
   type LogLine,
   type RunStatus,
+  type Watchdog,
 } from "../../src/worker/engine/engine.ts";
 import { linesOfTail } from "../../src/worker/engine/docker-logs.ts";
 import type { SimProcess } from "./process.ts";
@@ -33,6 +36,7 @@ const POLL_MS = 100;
 /** One agent's client for a `SimEngineHost`. */
 export class SimEngine implements Engine {
   readonly volumes: EngineVolumes;
+  readonly watchdog: Watchdog;
   readonly #host: SimEngineHost;
   readonly #process: SimProcess;
   readonly #busy = new Set<string>();
@@ -40,6 +44,7 @@ export class SimEngine implements Engine {
   constructor(host: SimEngineHost, process: SimProcess) {
     this.#host = host;
     this.#process = process;
+    this.watchdog = host.watchdog;
     this.volumes = host.volumes.connect(process, (signal, work) => this.#request(0, signal, work));
   }
 
@@ -98,6 +103,8 @@ export class SimEngine implements Engine {
     };
     const { startMs } = this.#host.options;
     await this.#exclusively(task.id, async () => {
+      if (needsLease(task) && this.#host.find(task.id)?.phase === "created")
+        await checkLease(this.watchdog, task);
       await this.#request(startMs, signal, begin, task.id);
       const healthInMs = this.#host.untilHealthyMs(task);
       if (healthInMs === 0) return;

@@ -10,6 +10,7 @@ import type { SimProcess } from "./process.ts";
 import type { Simulation } from "./simulation.ts";
 import { SimEngine } from "./engine-client.ts";
 import { SimVolumes } from "./volumes.ts";
+import { SimWatchdog } from "./watchdog.ts";
 
 /** Maximum latencies of the engine, and the resources and labels that it reports. */
 export interface EngineOptions {
@@ -82,6 +83,7 @@ export class SimEngineHost {
   /** Secret and config files by task id. They are kept in memory, so a power loss clears them. */
   readonly files = new Map<string, readonly TaskFile[]>();
   readonly volumes = new SimVolumes();
+  readonly watchdog: SimWatchdog;
   /** Ids of the tasks whose container exited with 0 without being stopped. */
   readonly completed = new Set<string>();
   #down = false;
@@ -97,6 +99,7 @@ export class SimEngineHost {
     this.name = name;
     this.options = { ...DEFAULTS, ...options };
     this.#prng = sim.fork(`engine ${name}`);
+    this.watchdog = new SimWatchdog(sim, this);
   }
 
   get containers(): readonly SimContainer[] {
@@ -133,6 +136,7 @@ export class SimEngineHost {
   /** Kills all running containers and drops pending requests. */
   losePower(): void {
     this.#boots++;
+    this.watchdog.losePower();
     this.#busyUntilMs.clear();
     if (this.#blockedRequests !== undefined) this.#blockedRequests = [];
     for (const container of this.#containers.values()) {

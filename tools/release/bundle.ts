@@ -45,6 +45,7 @@ export async function bundlePrograms(): Promise<void> {
   const results = await Promise.all([
     // One file, because an upgrade replaces the files while the old daemon still runs.
     build({ ...COMMON, entryPoints: { "bin/skeind": "bin/skeind.ts" }, plugins }),
+    build({ ...COMMON, entryPoints: { "bin/watchdog": "bin/watchdog.ts" }, plugins }),
     // Chunks, because parsing all commands takes longer than running one.
     build({
       ...COMMON,

@@ -16,7 +16,7 @@ import { mayBeInterrupted, withoutInterruptions } from "./interruptions.ts";
 import type { Remedy, Situation } from "./situation.ts";
 import { failuresOf, hasFailed } from "./tiles.ts";
 import { volumeCopyProblems } from "./volume-problems.ts";
-import { rollback, unmatchedProblems, waitingProblems } from "./waiting-problems.ts";
+import { leaseProblems, rollback, unmatchedProblems, waitingProblems } from "./waiting-problems.ts";
 
 /** A restart loop is over after twice its period without a failure, within these limits. */
 const MIN_QUIET_MS = 60_000;
@@ -42,6 +42,7 @@ export function serviceProblems(situation: Situation, row: BoardService): readon
   const problems = [
     ...unmatchedProblems(situation, service, row),
     ...waitingProblems(situation, service, row),
+    ...leaseProblems(situation, row),
     ...downNodeProblems(situation, service, row),
     ...failureProblems(situation, service, row),
     ...volumeCopyProblems(situation, service, row),

@@ -6,9 +6,11 @@ import {
   capitalized,
   serviceHeadline,
   spelled,
+  taskLabel,
 } from "../../model/board/text.ts";
 import { satisfiesAll } from "../../model/constraint.ts";
 import { TaskState, type Service, type Task, type TaskSpec } from "../../model/generated/types.ts";
+import { LEASE_WAIT } from "../../model/node/leases.ts";
 import { nodeArgument } from "../../model/node/node-name.ts";
 import { isVolumeWait } from "../../model/task/named-volumes.ts";
 import { reservedBy, constraintsOf, supportsPlatform } from "../../model/task/requirements.ts";
@@ -62,6 +64,22 @@ export function waitingProblems(
         waitingRemedy(situation, service, row, task)),
     },
   ];
+}
+
+/** Reports a task that waits for its lease. Its node's report has the holder and the time. */
+export function leaseProblems(
+  { tx, projection }: Situation,
+  row: BoardService,
+): readonly Problem[] {
+  for (const tile of projection.suspectsOf(row.id)) {
+    const reason = tx.tasks.get(tile.id)?.status.err ?? "";
+    if (tile.health === "lost" || !reason.startsWith(LEASE_WAIT)) continue;
+    const detail = `${taskLabel(tile)} has not started, because ${reason}.`;
+    const title = serviceHeadline(row);
+    const command = `skein explain ${row.name}`;
+    return [{ key: `lease/${row.id}`, tone: "waiting", title, detail, command, serviceId: row.id }];
+  }
+  return [];
 }
 
 /** A global service without an eligible node has no task that could wait. */

@@ -64,6 +64,11 @@ export class ResourceKind<T> {
     return change.kind === "resource" && change.object.kind === this.#kind;
   }
 
+  /** Returns undefined for a change of another kind. */
+  keyChangedBy(change: Change): string | undefined {
+    return this.isChangedBy(change) ? change.object.id.slice(this.#idOf("").length) : undefined;
+  }
+
   /** Unique among the resources of all kinds. */
   #idOf(key: string): string {
     return `${this.#kind}.${key}`;

@@ -3,6 +3,7 @@ import { parseConstraints } from "../../model/constraint.ts";
 import {
   EndpointSpec_ResolutionMode,
   PortConfig_PublishMode,
+  UpdateConfig_UpdateOrder,
   type Annotations,
   type EndpointSpec,
   type PortConfig,
@@ -13,6 +14,7 @@ import {
   type UpdateConfig,
 } from "../../model/generated/types.ts";
 import { labelsSetBy, findLabelError } from "../../model/labels/schema/checks.ts";
+import { LABELS } from "../../model/labels/table.ts";
 import { portKey } from "../../model/task/port-key.ts";
 import { isJobSpec, modeOf } from "../../model/task/service-mode.ts";
 import { MAX_CONSTRAINTS, MAX_PREFERENCES } from "../../model/task/task-limits.ts";
@@ -53,6 +55,7 @@ export function validateServiceSpec(
   validateMode(spec);
   validateUpdate(spec.update);
   validateUpdate(spec.rollback);
+  validateAtMostOne(spec);
   validateEndpoint(spec.endpoint);
   validatePortAddresses(spec, stored);
   refuseUnsupported(spec);
@@ -112,6 +115,22 @@ function validateUpdate(update: UpdateConfig | undefined): void {
   if (!(update.maxFailureRatio >= 0 && update.maxFailureRatio <= 1)) {
     invalid("TaskSpec: update-maxfailureratio cannot be less than 0 or bigger than 1");
   }
+}
+
+function validateAtMostOne(spec: ServiceSpec): void {
+  const { labels } = spec.annotations;
+  if (!LABELS.atMostOne.read(labels)) return;
+  const refuse = (reason: string): never =>
+    invalid(`Annotations: ${LABELS.atMostOne.key} ${reason}`);
+  if (spec.global ?? spec.globalJob)
+    refuse("needs a replicated mode: a global service runs a task on every node");
+  const startsFirst = {
+    "--update-order": spec.update?.order === UpdateConfig_UpdateOrder.START_FIRST,
+    "--rollback-order": spec.rollback?.order === UpdateConfig_UpdateOrder.START_FIRST,
+    "--drain": LABELS.drain.read(labels) === "start-first",
+  };
+  for (const [flag, isSet] of Object.entries(startsFirst))
+    if (isSet) refuse(`excludes start-first, which runs two tasks at once: set ${flag} stop-first`);
 }
 
 function validateEndpoint(endpoint: EndpointSpec | undefined): void {

@@ -5,6 +5,70 @@ const NOTHING: readonly never[] = Object.freeze([]);
 const NO_ENTRIES: Readonly<Record<string, never>> = Object.freeze({});
 const NO_BYTES: Uint8Array = new Uint8Array(0);
 
+export interface RenewLeasesRequest {
+  readonly claims: readonly LeaseClaim[];
+  readonly releasedTaskIds: readonly string[];
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a RenewLeasesRequest. Omitted fields are absent or zero. */
+export function makeRenewLeasesRequest(fields: Partial<RenewLeasesRequest> = {}): RenewLeasesRequest {
+  return {
+    claims: NOTHING,
+    releasedTaskIds: NOTHING,
+    ...fields,
+  };
+}
+
+export interface LeaseClaim {
+  readonly taskId: string;
+  readonly isHeld: boolean;
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a LeaseClaim. Omitted fields are absent or zero. */
+export function makeLeaseClaim(fields: Partial<LeaseClaim> = {}): LeaseClaim {
+  return {
+    taskId: "",
+    isHeld: false,
+    ...fields,
+  };
+}
+
+export interface RenewLeasesResponse {
+  readonly results: readonly LeaseResult[];
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a RenewLeasesResponse. Omitted fields are absent or zero. */
+export function makeRenewLeasesResponse(fields: Partial<RenewLeasesResponse> = {}): RenewLeasesResponse {
+  return {
+    results: NOTHING,
+    ...fields,
+  };
+}
+
+export interface LeaseResult {
+  readonly taskId: string;
+  readonly leaseMs: number;
+  readonly refusal: string;
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a LeaseResult. Omitted fields are absent or zero. */
+export function makeLeaseResult(fields: Partial<LeaseResult> = {}): LeaseResult {
+  return {
+    taskId: "",
+    leaseMs: 0,
+    refusal: "",
+    ...fields,
+  };
+}
+
 export interface AnnounceStopRequest {
   /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
@@ -810,6 +874,46 @@ export function makeVolumeWriter(fields: Partial<VolumeWriter> = {}): VolumeWrit
   return {
     serviceName: "",
     slot: 0,
+    ...fields,
+  };
+}
+
+export interface TaskLease {
+  readonly taskId: string;
+  readonly nodeId: string;
+  readonly serviceName: string;
+  readonly slot: number;
+  readonly leaseMs: number;
+  readonly holdMs: number;
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a TaskLease. Omitted fields are absent or zero. */
+export function makeTaskLease(fields: Partial<TaskLease> = {}): TaskLease {
+  return {
+    taskId: "",
+    nodeId: "",
+    serviceName: "",
+    slot: 0,
+    leaseMs: 0,
+    holdMs: 0,
+    ...fields,
+  };
+}
+
+export interface RecoveryAge {
+  readonly epoch: number;
+  readonly ageMs: number;
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a RecoveryAge. Omitted fields are absent or zero. */
+export function makeRecoveryAge(fields: Partial<RecoveryAge> = {}): RecoveryAge {
+  return {
+    epoch: 0,
+    ageMs: 0,
     ...fields,
   };
 }

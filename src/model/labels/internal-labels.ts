@@ -88,6 +88,11 @@ export const INTERNAL_LABELS = {
     "engine",
     "`true` if the node lists its volumes and, as a manager, keeps tasks with them",
   ),
+  leases: internalLabel(
+    "io.skein.tasks.leases",
+    "engine",
+    "`true` if the node runs at-most-one tasks only with a lease and, as a manager, grants leases",
+  ),
   containerOptions: internalLabel(
     "io.skein.containers.options",
     "engine",

@@ -24,7 +24,10 @@ export function updateLimitMs({ spec }: Service): number {
 export function patienceMs({ spec }: Service, cluster: Cluster | undefined): number {
   const ownMs = LABELS.patience.find(spec.annotations.labels);
   if (ownMs !== undefined) return ownMs;
-  const isDisposable = (spec.replicated?.replicas ?? 0) > 1 && !writesStorage(spec.task);
+  const isDisposable =
+    (spec.replicated?.replicas ?? 0) > 1 &&
+    !writesStorage(spec.task) &&
+    !LABELS.atMostOne.read(spec.annotations.labels);
   return isDisposable ? 0 : LABELS.patience.read(cluster?.spec.annotations.labels);
 }
 

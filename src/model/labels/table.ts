@@ -115,6 +115,26 @@ const SETTINGS = {
       },
     },
   }),
+  atMostOne: label({
+    key: "skein.at-most-one",
+    scopes: ["service"],
+    type: SWITCH,
+    default: "false",
+    description:
+      "Never run two containers of one replica: a node that is cut off from the managers for the " +
+      "patience stops its task, and the successor waits for that",
+    setting: {
+      title: "At most one",
+      onInvalid: "reject",
+      replacesTasks: true,
+      support: { feature: "atMostOne" },
+      option: {
+        flag: "at-most-one",
+        composeKey: "at_most_one",
+        example: ["true", "Keep a second writer off shared storage, such as NFS"],
+      },
+    },
+  }),
   volumes: label({
     key: "skein.volumes",
     scopes: ["service", "cluster"],

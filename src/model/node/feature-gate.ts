@@ -40,6 +40,13 @@ export const GATES = {
       asksForHomes(spec?.annotations.labels) && !asksForHomes(before?.annotations.labels),
     cluster: { isOn: asksForHomes, isUsedBy: recordsHomes },
   },
+  atMostOne: {
+    feature: FEATURES.atMostOne,
+    includesWorkers: false,
+    isAddedBy: (spec, before) =>
+      LABELS.atMostOne.read(spec?.annotations.labels) &&
+      !LABELS.atMostOne.read(before?.annotations.labels),
+  },
   containerOptions: {
     feature: FEATURES.containerOptions,
     includesWorkers: false,

@@ -62,6 +62,13 @@ export const FEATURES = {
     dependsOnHost: false,
     inDockerEngine: false,
   },
+  atMostOne: {
+    title: "at-most-one tasks",
+    label: LABELS.leases.key,
+    requirement: "skeind 0.2.0 or newer",
+    dependsOnHost: false,
+    inDockerEngine: false,
+  },
   containerOptions: {
     title: "container options",
     label: LABELS.containerOptions.key,

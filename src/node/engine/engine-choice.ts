@@ -11,6 +11,7 @@ import type { Log } from "../../system/log.ts";
 import { DockerEngine, type DockerOptions } from "../../worker/engine/docker/docker.ts";
 import type { Engine } from "../../worker/engine/engine.ts";
 import { ProcessEngine } from "../../worker/engine/process.ts";
+import { HostWatchdog } from "../../worker/watchdog/host-watchdog.ts";
 import type { DaemonOptions } from "../daemon-options.ts";
 import type { EngineKind } from "./engine-kind.ts";
 import { runtimeDirectory } from "./runtime-directory.ts";
@@ -55,7 +56,18 @@ export function openEngine(
   if (socketPath !== undefined) {
     const kernel = new HostKernel(realPrograms(deps.clock));
     const runRules: RunRules = (script, signal) => kernel.runRules("host", script, signal);
-    return new DockerEngine({ ...deps, ...directories, socketPath, owner: nodeId, runRules });
+    const directory = join(options.memoryDirectory, `${nodeId}.leases`);
+    // A container's first process takes all others with it when it ends.
+    const watchdog =
+      process.pid === 1 ? undefined : new HostWatchdog({ ...deps, directory, socketPath });
+    return new DockerEngine({
+      ...deps,
+      ...directories,
+      socketPath,
+      owner: nodeId,
+      runRules,
+      watchdog,
+    });
   }
   const directory = join(options.stateDirectory, "processes");
   return new ProcessEngine({ ...deps, ...directories, directory });

@@ -8,6 +8,7 @@ import { runRoleReconciliation, type Membership } from "../../manager/ca/role-re
 import { runRootRotation } from "../../manager/ca/root-rotation.ts";
 import { attachmentRoutes } from "../../manager/control-api/attachments.ts";
 import { controlRoutes } from "../../manager/control-api/control.ts";
+import { leaseRoutes } from "../../manager/control-api/services/leases.ts";
 import { inventoryRoutes } from "../../manager/control-api/volumes.ts";
 import { createDispatcher, type Dispatcher } from "../../manager/dispatcher/dispatcher.ts";
 import { LeaderOutage } from "../../manager/dispatcher/leader-outage.ts";
@@ -21,6 +22,7 @@ import {
   makeWeightedPeer,
   type WeightedPeer,
 } from "../../model/generated/types.ts";
+import { epochOf } from "../../raft/core/epoch.ts";
 import { runLearnerPromotion } from "../../raft/learner-promotion.ts";
 import { membershipRoutes } from "../../raft/membership-service.ts";
 import { explainUnsafeRemoval } from "../../raft/removal.ts";
@@ -91,6 +93,7 @@ export class ManagerServices {
       ...this.#passages.agentRoutes,
       ...this.#authority.routes,
       ...inventoryRoutes(deps),
+      ...leaseRoutes({ store, clock, epoch: () => epochOf(raft.status().term) }),
       ...attachmentRoutes({ store, clock, entropy }),
       ...membershipRoutes({
         node: raft,

@@ -1,4 +1,5 @@
 import type { AddressAllocator } from "../../manager/allocator/address-allocator.ts";
+import { TASK_LEASES } from "../../manager/control-api/services/leases.ts";
 import { isRestart } from "../../manager/orchestrator/explain/cause.ts";
 import { isDown } from "../../manager/orchestrator/node-fitness.ts";
 import { stateOf } from "../../manager/orchestrator/task-order.ts";
@@ -62,6 +63,7 @@ export class StoreMetrics {
       ),
       gauge("skein_pending_tasks", "Tasks that wait for a node or an address.", pending),
       gauge("skein_update_pulls", "Pulls ahead of updates, one per service and node.", pulls),
+      gauge("skein_task_leases", "Leases of at-most-one tasks.", TASK_LEASES.keys(tx).length),
       ...(this.allocator ? this.#collectAsLeader(tx, this.allocator) : []),
     ]);
   }

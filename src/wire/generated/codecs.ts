@@ -4,6 +4,194 @@ import * as model from "../../model/generated/types.ts";
 import type { Codec } from "../../system/rpc.ts";
 import * as rt from "../runtime.ts";
 
+export function writeRenewLeasesRequest(w: Writer, m: model.RenewLeasesRequest): Writer {
+  for (const item of m.claims) {
+    w.uint32(10);
+    writeLeaseClaim(w.fork(), item).ldelim();
+  }
+  for (const item of m.releasedTaskIds) {
+    w.uint32(18);
+    w.string(item);
+  }
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readRenewLeasesRequest(r: Reader, end: number, depth: number): model.RenewLeasesRequest {
+  rt.checkDepth(depth);
+  let claims: model.RenewLeasesRequest["claims"] = rt.NOTHING;
+  let releasedTaskIds: model.RenewLeasesRequest["releasedTaskIds"] = rt.NOTHING;
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        rt.checkWire(tag, 2);
+        (claims = rt.grown(claims)).push(readLeaseClaim(r, rt.readEnd(r), depth + 1));
+        break;
+      }
+      case 2: {
+        rt.checkWire(tag, 2);
+        (releasedTaskIds = rt.grown(releasedTaskIds)).push(r.string());
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+    claims,
+    releasedTaskIds,
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const RenewLeasesRequestCodec: Codec<model.RenewLeasesRequest> = rt.codec("RenewLeasesRequest", writeRenewLeasesRequest, readRenewLeasesRequest);
+
+export function writeLeaseClaim(w: Writer, m: model.LeaseClaim): Writer {
+  if (m.taskId !== "") {
+    w.uint32(10);
+    w.string(m.taskId);
+  }
+  if (m.isHeld) {
+    w.uint32(16);
+    w.bool(m.isHeld);
+  }
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readLeaseClaim(r: Reader, end: number, depth: number): model.LeaseClaim {
+  rt.checkDepth(depth);
+  let taskId: model.LeaseClaim["taskId"] = "";
+  let isHeld: model.LeaseClaim["isHeld"] = false;
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        rt.checkWire(tag, 2);
+        taskId = r.string();
+        break;
+      }
+      case 2: {
+        rt.checkWire(tag, 0);
+        isHeld = r.bool();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+    taskId,
+    isHeld,
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const LeaseClaimCodec: Codec<model.LeaseClaim> = rt.codec("LeaseClaim", writeLeaseClaim, readLeaseClaim);
+
+export function writeRenewLeasesResponse(w: Writer, m: model.RenewLeasesResponse): Writer {
+  for (const item of m.results) {
+    w.uint32(10);
+    writeLeaseResult(w.fork(), item).ldelim();
+  }
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readRenewLeasesResponse(r: Reader, end: number, depth: number): model.RenewLeasesResponse {
+  rt.checkDepth(depth);
+  let results: model.RenewLeasesResponse["results"] = rt.NOTHING;
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        rt.checkWire(tag, 2);
+        (results = rt.grown(results)).push(readLeaseResult(r, rt.readEnd(r), depth + 1));
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+    results,
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const RenewLeasesResponseCodec: Codec<model.RenewLeasesResponse> = rt.codec("RenewLeasesResponse", writeRenewLeasesResponse, readRenewLeasesResponse);
+
+export function writeLeaseResult(w: Writer, m: model.LeaseResult): Writer {
+  if (m.taskId !== "") {
+    w.uint32(10);
+    w.string(m.taskId);
+  }
+  if (m.leaseMs !== 0) {
+    w.uint32(16);
+    rt.writeInt64(w, m.leaseMs);
+  }
+  if (m.refusal !== "") {
+    w.uint32(26);
+    w.string(m.refusal);
+  }
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readLeaseResult(r: Reader, end: number, depth: number): model.LeaseResult {
+  rt.checkDepth(depth);
+  let taskId: model.LeaseResult["taskId"] = "";
+  let leaseMs: model.LeaseResult["leaseMs"] = 0;
+  let refusal: model.LeaseResult["refusal"] = "";
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        rt.checkWire(tag, 2);
+        taskId = r.string();
+        break;
+      }
+      case 2: {
+        rt.checkWire(tag, 0);
+        leaseMs = rt.readUint64(r);
+        break;
+      }
+      case 3: {
+        rt.checkWire(tag, 2);
+        refusal = r.string();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+    taskId,
+    leaseMs,
+    refusal,
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const LeaseResultCodec: Codec<model.LeaseResult> = rt.codec("LeaseResult", writeLeaseResult, readLeaseResult);
+
 export function writeAnnounceStopRequest(w: Writer, m: model.AnnounceStopRequest): Writer {
 
   if (m.unknownFields !== undefined) w.raw(m.unknownFields);
@@ -2635,6 +2823,144 @@ export function readVolumeWriter(r: Reader, end: number, depth: number): model.V
 }
 
 export const VolumeWriterCodec: Codec<model.VolumeWriter> = rt.codec("VolumeWriter", writeVolumeWriter, readVolumeWriter);
+
+export function writeTaskLease(w: Writer, m: model.TaskLease): Writer {
+  if (m.taskId !== "") {
+    w.uint32(10);
+    w.string(m.taskId);
+  }
+  if (m.nodeId !== "") {
+    w.uint32(18);
+    w.string(m.nodeId);
+  }
+  if (m.serviceName !== "") {
+    w.uint32(26);
+    w.string(m.serviceName);
+  }
+  if (m.slot !== 0) {
+    w.uint32(32);
+    rt.writeInt64(w, m.slot);
+  }
+  if (m.leaseMs !== 0) {
+    w.uint32(40);
+    rt.writeInt64(w, m.leaseMs);
+  }
+  if (m.holdMs !== 0) {
+    w.uint32(48);
+    rt.writeInt64(w, m.holdMs);
+  }
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readTaskLease(r: Reader, end: number, depth: number): model.TaskLease {
+  rt.checkDepth(depth);
+  let taskId: model.TaskLease["taskId"] = "";
+  let nodeId: model.TaskLease["nodeId"] = "";
+  let serviceName: model.TaskLease["serviceName"] = "";
+  let slot: model.TaskLease["slot"] = 0;
+  let leaseMs: model.TaskLease["leaseMs"] = 0;
+  let holdMs: model.TaskLease["holdMs"] = 0;
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        rt.checkWire(tag, 2);
+        taskId = r.string();
+        break;
+      }
+      case 2: {
+        rt.checkWire(tag, 2);
+        nodeId = r.string();
+        break;
+      }
+      case 3: {
+        rt.checkWire(tag, 2);
+        serviceName = r.string();
+        break;
+      }
+      case 4: {
+        rt.checkWire(tag, 0);
+        slot = rt.readUint64(r);
+        break;
+      }
+      case 5: {
+        rt.checkWire(tag, 0);
+        leaseMs = rt.readUint64(r);
+        break;
+      }
+      case 6: {
+        rt.checkWire(tag, 0);
+        holdMs = rt.readUint64(r);
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+    taskId,
+    nodeId,
+    serviceName,
+    slot,
+    leaseMs,
+    holdMs,
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const TaskLeaseCodec: Codec<model.TaskLease> = rt.codec("TaskLease", writeTaskLease, readTaskLease);
+
+export function writeRecoveryAge(w: Writer, m: model.RecoveryAge): Writer {
+  if (m.epoch !== 0) {
+    w.uint32(8);
+    rt.writeInt64(w, m.epoch);
+  }
+  if (m.ageMs !== 0) {
+    w.uint32(16);
+    rt.writeInt64(w, m.ageMs);
+  }
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readRecoveryAge(r: Reader, end: number, depth: number): model.RecoveryAge {
+  rt.checkDepth(depth);
+  let epoch: model.RecoveryAge["epoch"] = 0;
+  let ageMs: model.RecoveryAge["ageMs"] = 0;
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        rt.checkWire(tag, 0);
+        epoch = rt.readUint64(r);
+        break;
+      }
+      case 2: {
+        rt.checkWire(tag, 0);
+        ageMs = rt.readUint64(r);
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+    epoch,
+    ageMs,
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const RecoveryAgeCodec: Codec<model.RecoveryAge> = rt.codec("RecoveryAge", writeRecoveryAge, readRecoveryAge);
 
 export function writeCheckStackRequest(w: Writer, m: model.CheckStackRequest): Writer {
   for (const item of m.removedServiceIds) {

@@ -19,6 +19,13 @@ export const AgentsService = {
     response: codecs.SyncPullsResponseCodec,
     authorized: [NodeRole.WORKER, NodeRole.MANAGER],
   } satisfies UnaryMethod<model.SyncPullsRequest, model.SyncPullsResponse>,
+  RenewLeases: {
+    path: "/skein.v1.Agents/RenewLeases",
+    kind: "unary",
+    request: codecs.RenewLeasesRequestCodec,
+    response: codecs.RenewLeasesResponseCodec,
+    authorized: [NodeRole.WORKER, NodeRole.MANAGER],
+  } satisfies UnaryMethod<model.RenewLeasesRequest, model.RenewLeasesResponse>,
 } as const;
 
 export const AdoptionService = {

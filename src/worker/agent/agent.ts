@@ -241,6 +241,7 @@ class Sessions {
             runConcurrently(inner, [
               (each) => reporter.run(channel, sessionId, each),
               (each) => pulls.sync(channel, each),
+              (each) => tasks.leases.renew(channel, each),
               (each) => reportVolumes({ ...this.#deps, channel }, each),
             ]),
         },

@@ -11,6 +11,7 @@ import type {
   Timestamp,
 } from "../../model/generated/types.ts";
 
+import { needsLease, type Deadline } from "../../model/node/leases.ts";
 import type { TaskFile } from "../../model/task/task-file.ts";
 
 /**
@@ -80,6 +81,41 @@ export interface Engine {
   warnings?(task: Task, signal: AbortSignal): Promise<readonly string[]>;
   /** Absent if the engine has no volumes. */
   readonly volumes?: EngineVolumes | undefined;
+  /** Absent if nothing could stop a task while this daemon is dead. */
+  readonly watchdog?: Watchdog | undefined;
+}
+
+/**
+ * Stops tasks at their deadlines, also while this daemon is dead or frozen. It removes a container
+ * that has not started by then. `Engine.start` calls `checkLease` once the container exists, so a
+ * start that is delayed after that check fails.
+ */
+export interface Watchdog {
+  /** Time on the host's clock, which continues across restarts of this daemon. */
+  nowMs(): number;
+  /** Deadlines last until they are cleared, or the host reboots. */
+  get(taskId: string): Deadline | undefined;
+  set(taskId: string, deadline: Deadline): void;
+  /** Call it only after the task's container has ended. */
+  clear(taskId: string): void;
+  /** Resolves once the deadlines are enforced. */
+  ready(): Promise<void>;
+  /** Ends background work in this daemon. The deadlines stay in force. */
+  close(): void;
+}
+
+export const LEASE_EXPIRED = "its node could not renew the lease, and at most one may run";
+
+export function holdsLease(watchdog: Watchdog | undefined, taskId: string): boolean {
+  return watchdog !== undefined && (watchdog.get(taskId)?.stopAtMs ?? 0) > watchdog.nowMs();
+}
+
+/** Throws if the task needs a lease and has none. */
+export async function checkLease(watchdog: Watchdog | undefined, task: Task): Promise<void> {
+  if (!needsLease(task)) return;
+  if (holdsLease(watchdog, task.id)) await watchdog?.ready();
+  if (!holdsLease(watchdog, task.id))
+    throw new OperationalError("failedPrecondition", `not started: ${LEASE_EXPIRED}`);
 }
 
 export interface EngineVolumes {

@@ -26,7 +26,7 @@ export interface MemoryFile {
 }
 
 /** Magic numbers of tmpfs and ramfs. Source: statfs(2). */
-const IN_MEMORY: readonly number[] = [0x01021994, 0x858458f6];
+export const IN_MEMORY: readonly number[] = [0x01021994, 0x858458f6];
 
 /** Used for new tasks where possible. The default directory keeps the files that it already has. */
 export interface PreferredDirectory {

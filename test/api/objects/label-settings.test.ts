@@ -41,9 +41,12 @@ async function labelsAt(scene: ApiScene, path: string): Promise<Record<string, s
   return Spec.Labels;
 }
 
+/** At-most-one excludes the example of `--drain`. */
+const STOP_FIRST = { example: ["stop-first", ""] as const };
+
 function optionsOf(scope: "service" | "cluster") {
   const options = settingsOf(scope).flatMap(({ key, setting: { option, title } }) =>
-    option ? { key, title, ...option } : [],
+    option ? { key, title, ...option, ...(key === LABELS.drain.key && STOP_FIRST) } : [],
   );
   return {
     options,

@@ -4,6 +4,7 @@ import {
   EndpointSpec_ResolutionMode,
   PortConfig_Protocol,
   PortConfig_PublishMode,
+  UpdateConfig_UpdateOrder,
   makeAnnotations,
   makeConfigReference,
   makeDiscreteGenericResource,
@@ -375,4 +376,20 @@ test("CreateService: templates that would block the leader are refused at once",
   for (const [spec, message] of slow) {
     t.regex(await refusal(withoutHanging(() => scene.create(spec))), message);
   }
+});
+
+test("CreateService: at-most-one excludes global modes and every start-first order", async (t) => {
+  const scene = new ControlScene();
+  const refuse = (fields: Partial<ServiceSpec>, more = {}): Promise<string> => {
+    const labels = { "skein.at-most-one": "true", ...more };
+    const annotations = makeAnnotations({ name: "db", labels });
+    return refusal(scene.create(spec({ ...fields, annotations })));
+  };
+  const startFirst = makeUpdateConfig({ order: UpdateConfig_UpdateOrder.START_FIRST });
+
+  t.regex(await refuse({ replicated: undefined, global: {} }), /needs a replicated mode/);
+  t.regex(await refuse({ update: startFirst }), /set --update-order stop-first/);
+  t.regex(await refuse({ rollback: startFirst }), /set --rollback-order stop-first/);
+  t.regex(await refuse({}, { "skein.drain": "start-first" }), /set --drain stop-first/);
+  t.regex(await refuse({}, { "skein.at-most-one": "yes" }), /must be true or false/);
 });

@@ -2,6 +2,7 @@ import { durationText } from "../../../model/duration-text.ts";
 import { TaskState, type Task } from "../../../model/generated/types.ts";
 import { WithheldStarts } from "../../../model/task/withheld-starts.ts";
 import { LABELS } from "../../../model/labels/table.ts";
+import { needsLease } from "../../../model/node/leases.ts";
 import { isJobTask } from "../mode.ts";
 import { exhaustedReplacementOf, isPinned } from "../moves/down-node.ts";
 import { mayRestart, patienceOf } from "../restart.ts";
@@ -10,7 +11,8 @@ import { nodeName, slotName, tasksInSlotOf, type ClusterView } from "./cluster-v
 
 /** Says what will happen to a task that is still wanted on a down node. */
 export function explainSilence(view: ClusterView, task: Task): string {
-  const start = `${slotName(view, task)} may still be running on ${nodeName(view, task.nodeId)}, which is down`;
+  const limit = needsLease(task) ? " and stops it when its lease runs out" : "";
+  const start = `${slotName(view, task)} may still be running on ${nodeName(view, task.nodeId)}, which is down${limit}`;
   const slotTasks = tasksInSlotOf(view, task);
   const exhausted = exhaustedReplacementOf(task, slotTasks);
   if (exhausted)

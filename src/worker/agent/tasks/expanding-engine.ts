@@ -6,9 +6,10 @@ import type {
   NodeDescription,
   Task,
 } from "../../../model/generated/types.ts";
+import { needsLease } from "../../../model/node/leases.ts";
 import { requiredVolumesOf } from "../../../model/task/named-volumes.ts";
 import type { TaskFile } from "../../../model/task/task-file.ts";
-import { isTemporary } from "../../engine/engine.ts";
+import { LEASE_EXPIRED, holdsLease, isTemporary } from "../../engine/engine.ts";
 import type {
   Engine,
   Exit,
@@ -16,6 +17,7 @@ import type {
   LogLine,
   RunStatus,
   StartListener,
+  Watchdog,
 } from "../../engine/engine.ts";
 import { expandTask } from "../../task/expand-task.ts";
 import { networkIdsOf, type AgentNetworks } from "../agent-networks.ts";
@@ -54,6 +56,10 @@ export class ExpandingEngine implements Engine {
     this.#networks = networks;
   }
 
+  get watchdog(): Watchdog | undefined {
+    return this.#engine.watchdog;
+  }
+
   async prepare(task: Task, signal: AbortSignal): Promise<void> {
     await this.#withFiles(task, signal, (expanded) => this.#engine.prepare(expanded, signal));
   }
@@ -72,8 +78,10 @@ export class ExpandingEngine implements Engine {
       throw signal.reason;
     }
     const exit = await this.#engine.wait(task, signal);
+    // A program may exit with 0 on the watchdog's signal, but it has not finished its work.
+    const hasExpired = needsLease(task) && !holdsLease(this.watchdog, task.id);
     await this.#engine.withdraw(task.id);
-    return exit;
+    return hasExpired ? { ...exit, error: `stopped: ${LEASE_EXPIRED}` } : exit;
   }
 
   async shutDown(task: Task, signal: AbortSignal): Promise<void> {

@@ -100,6 +100,13 @@ export class TaskRunner {
     this.#wake.set();
   }
 
+  /** Reports why the task cannot start yet, or "" if that is over. Then rechecks like `wake`. */
+  explainWait(reason: string): void {
+    if (this.#task?.status.state === TaskState.STARTING && !this.#dropped)
+      this.#recordOutcome({ do: "start" }, { kind: "postponed", error: reason });
+    this.#wake.set();
+  }
+
   /**
    * Called when a sweep finds the container running. Stops it if the task is in a terminal state.
    */

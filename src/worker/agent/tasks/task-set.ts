@@ -18,6 +18,7 @@ import type { DependencyStore } from "./dependency-store.ts";
 import { Semaphore } from "../../../system/async/semaphore.ts";
 import type { Reporter } from "./reporter.ts";
 import { awaitsCredentials, type TaskJournal } from "./task-journal.ts";
+import { TaskLeases } from "./task-leases.ts";
 import { TaskRunner } from "./task-runner.ts";
 import type { TaskRunnerDeps } from "./task-runner.ts";
 
@@ -41,6 +42,7 @@ const SWEEP_RETRY_MS = 1_000;
 
 /** Runs all tasks assigned to this node, and removes the containers of unassigned tasks. */
 export class TaskSet {
+  readonly leases: TaskLeases;
   readonly #deps: TaskSetDeps;
   readonly #runnerDeps: TaskRunnerDeps;
   readonly #runners = new Map<string, TaskRunner>();
@@ -55,18 +57,25 @@ export class TaskSet {
   constructor(deps: TaskSetDeps) {
     const { engine, clock, log, dependencies } = deps;
     this.#deps = deps;
+    const onResponse = (taskId: string, refusal: string): void =>
+      this.#runners.get(taskId)?.explainWait(refusal);
+    this.leases = new TaskLeases({ engine, clock, log, onResponse });
     this.#runnerDeps = {
       engine,
       clock,
       log,
       permits: new Semaphore(ENGINE_CALL_LIMIT.count, { clock, holdMs: ENGINE_CALL_LIMIT.holdMs }),
-      checkStart: (task) => deps.earlier.check(task),
+      checkStart: (task) => {
+        deps.earlier.check(task);
+        this.leases.checkSupport(task);
+      },
       isProvided: (task) =>
         (this.#hasFullAssignments || dependencies.has(task)) && !awaitsCredentials(task),
-      mayStart: (task) => this.#gate.mayStart(task),
+      mayStart: (task) => this.#gate.mayStart(task) && this.leases.mayStart(task),
       keep: (task) => {
         deps.journal.put(task);
         this.#gate.onChanged(task);
+        this.leases.onChanged(task);
       },
       report: ({ id, status, desiredState }) =>
         deps.reporter.report(id, status, { mayWait: isIntermediate(status, desiredState) }),
@@ -138,6 +147,7 @@ export class TaskSet {
     return runConcurrently(signal, [
       (inner) => this.#runAll(inner),
       (inner) => this.#sweepAll(inner),
+      (inner) => this.leases.run(inner),
     ]).finally(unsubscribe);
   }
 
@@ -171,6 +181,7 @@ export class TaskSet {
       this.#runners.delete(runner.taskId);
       this.#deps.journal.remove(runner.taskId);
       this.#gate.onRemoved(runner.taskId);
+      this.leases.onRemoved(runner.taskId);
       return;
     }
   }

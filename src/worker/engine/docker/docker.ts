@@ -18,6 +18,7 @@ import { DockerHttp, pathOf } from "./docker-http.ts";
 import { DockerNetworks } from "./docker-networks.ts";
 import { nodeDescription, type ContainerView } from "./docker-views.ts";
 import {
+  checkLease,
   containerSpecOf,
   exitOf,
   isTemporary,
@@ -27,6 +28,7 @@ import {
   type LogLine,
   type RunStatus,
   type StartListener,
+  type Watchdog,
 } from "../engine.ts";
 import { ImagePulls } from "../create/image-pulls.ts";
 import { endpointsOf, nodeLocalEndpoints, nodeLocalOf, overlaysOf } from "./joined-networks.ts";
@@ -58,6 +60,7 @@ export interface DockerOptions {
   readonly onStarted?: ((containerId: string, signal: AbortSignal) => Promise<void>) | undefined;
   /** Runs an nftables script on the host, to protect ports on 127.0.0.1. */
   readonly runRules?: RunRules | undefined;
+  readonly watchdog?: Watchdog | undefined;
   /** Called when the connection to the engine breaks. */
   readonly onDisconnected?: (() => void) | undefined;
 }
@@ -83,6 +86,7 @@ export class DockerEngine implements Engine {
   readonly #onStarted: DockerOptions["onStarted"];
   readonly networks: DockerNetworks;
   readonly volumes: DockerVolumes;
+  readonly watchdog: Watchdog | undefined;
   readonly #nodeLocal: NodeLocalNetworks;
   readonly #attached: AttachedContainers;
   readonly #containers: ContainerWatch;
@@ -97,6 +101,7 @@ export class DockerEngine implements Engine {
   constructor(options: DockerOptions) {
     const { socketPath, owner, memoryDirectory, clock, log, runRules } = options;
     this.#owner = owner;
+    this.watchdog = options.watchdog;
     this.#onStarted = options.onStarted;
     this.#log = log.child("engine");
     this.#http = new DockerHttp({ socketPath, clock });
@@ -133,7 +138,10 @@ export class DockerEngine implements Engine {
       create: (task, signal) =>
         this.#nodeLocal.use(task, signal, (labels) => this.#prepareContainer(task, labels, signal)),
       discard: (taskId, signal) => this.#removeContainers(taskId, signal),
-      checkStart: (task, signal) => checkNoForeignWriter({ http: this.#http, owner }, task, signal),
+      checkStart: async (task, signal) => {
+        await checkNoForeignWriter({ http: this.#http, owner }, task, signal);
+        await checkLease(this.watchdog, task);
+      },
       filesOf: (task) => this.#filePathsOf(task),
     });
     this.#loopback =
@@ -332,6 +340,7 @@ export class DockerEngine implements Engine {
   async close(): Promise<void> {
     this.#lifetime.abort(new OperationalError("cancelled", "The engine is closed"));
     this.#http.close();
+    this.watchdog?.close();
     await this.#eventLoop;
   }
 

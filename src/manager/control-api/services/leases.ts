@@ -1,0 +1,142 @@
+import {
+  makeLeaseResult,
+  type LeaseClaim,
+  type LeaseResult,
+  type RenewLeasesRequest,
+  type TaskLease,
+} from "../../../model/generated/types.ts";
+import { LEASE_WAIT, MAX_LEASES_PER_CALL } from "../../../model/node/leases.ts";
+import type { Clock } from "../../../system/clock.ts";
+import { callerIdOf, serve, type Route } from "../../../system/rpc.ts";
+import { RecoveryAgeCodec, TaskLeaseCodec } from "../../../wire/generated/codecs.ts";
+import { AgentsService } from "../../../wire/generated/services.ts";
+import {
+  findLeaseWait,
+  mayHaveLease,
+  newLease,
+  obsoleteLeases,
+  renewedLease,
+  type TimedLease,
+} from "../../orchestrator/moves/leases.ts";
+import { ResourceKind } from "../../replicated-store/resources.ts";
+import type { ReadTx, Store, WriteTx } from "../../store/store.ts";
+import { invalid, notFound } from "../../validation/refuse.ts";
+
+/** By task id. */
+export const TASK_LEASES = new ResourceKind("skein.v1.TaskLease", TaskLeaseCodec);
+const RECOVERY_AGE = new ResourceKind("skein.v1.RecoveryAge", RecoveryAgeCodec);
+const RECOVERY_KEY = "cluster";
+
+export interface LeaseDeps {
+  readonly store: Store;
+  readonly clock: Clock;
+  /** Greater than 0 in a cluster that was forced or restored. */
+  readonly epoch: () => number;
+}
+
+/** The route that agents call. Create it when the manager starts, also on a follower. */
+export function leaseRoutes(deps: LeaseDeps): readonly Route[] {
+  const leases = new Leases(deps);
+  return [
+    serve(AgentsService.RenewLeases, async (request, context) => {
+      if (Math.max(request.claims.length, request.releasedTaskIds.length) > MAX_LEASES_PER_CALL)
+        invalid(`claims, released_task_ids: at most ${MAX_LEASES_PER_CALL} each`);
+      const renew = (tx: WriteTx): readonly LeaseResult[] =>
+        leases.renew(tx, callerIdOf(context), request);
+      return { results: await deps.store.update(renew, { divisible: true }) };
+    }),
+  ];
+}
+
+/**
+ * Grants, renews and releases leases. Every grant and renewal is a write, so a deposed leader cannot
+ * make one, and each later leader knows of it.
+ */
+class Leases {
+  readonly #deps: LeaseDeps;
+  readonly #startedAtMs: number;
+  /** Monotonic time at which this manager applied each lease. A renewal is a new object. */
+  readonly #appliedAtMs = new WeakMap<TaskLease, number>();
+
+  constructor(deps: LeaseDeps) {
+    const { store, clock } = deps;
+    this.#deps = deps;
+    this.#startedAtMs = clock.monotonicMs();
+    store.view((tx) => this.#all(tx));
+    store.onCommit(({ changes }) => {
+      for (const change of changes) {
+        const taskId = TASK_LEASES.keyChangedBy(change);
+        if (taskId !== undefined) store.view((tx) => this.#find(tx, taskId));
+      }
+    });
+  }
+
+  renew(tx: WriteTx, nodeId: string, request: RenewLeasesRequest): readonly LeaseResult[] {
+    if (!tx.nodes.get(nodeId)) notFound("node", nodeId);
+    for (const taskId of request.releasedTaskIds) {
+      if (TASK_LEASES.get(tx, taskId)?.nodeId === nodeId) TASK_LEASES.remove(tx, taskId);
+    }
+    const recoveredMs = this.#recordRecoveryAge(tx);
+    return request.claims.map((claim) => {
+      const { taskId } = claim;
+      const own = this.#find(tx, taskId);
+      const outcome =
+        own?.lease.nodeId === nodeId && (claim.isHeld || recoveredMs >= own.lease.holdMs)
+          ? renewedLease(tx, own)
+          : this.#acquire(tx, nodeId, claim, recoveredMs);
+      if (typeof outcome === "string") return makeLeaseResult({ taskId, refusal: outcome });
+      TASK_LEASES.put(tx, taskId, outcome);
+      return makeLeaseResult({ taskId, leaseMs: outcome.leaseMs });
+    });
+  }
+
+  /** Returns the lease to store, or the reason for a refusal. */
+  #acquire(
+    tx: WriteTx,
+    nodeId: string,
+    { taskId, isHeld }: LeaseClaim,
+    recoveredMs: number,
+  ): TaskLease | string {
+    const task = tx.tasks.get(taskId);
+    const service = task && tx.services.get(task.serviceId);
+    if (task?.nodeId !== nodeId || !service || !mayHaveLease(task))
+      return `${LEASE_WAIT}: this task is no longer meant to run`;
+    const lease = newLease(tx, task, service);
+    // A recovery has lost the record. The node's own lease still excludes all others.
+    if (isHeld && recoveredMs < lease.holdMs) return lease;
+    const leases = this.#all(tx).filter((other) => other.lease.taskId !== taskId);
+    const wallMs = this.#deps.clock.wallMs();
+    const wait = findLeaseWait(tx, { task, service, leases, recoveredMs, wallMs });
+    if (wait !== undefined) return wait;
+    for (const old of obsoleteLeases(tx, lease, leases)) TASK_LEASES.remove(tx, old.taskId);
+    return lease;
+  }
+
+  #all(tx: ReadTx): readonly TimedLease[] {
+    return TASK_LEASES.keys(tx).flatMap((taskId) => this.#find(tx, taskId) ?? []);
+  }
+
+  /** A lease that this manager sees for the first time counts as renewed just now. */
+  #find(tx: ReadTx, taskId: string): TimedLease | undefined {
+    const lease = TASK_LEASES.get(tx, taskId);
+    if (!lease) return undefined;
+    const nowMs = this.#deps.clock.monotonicMs();
+    const appliedAtMs = this.#appliedAtMs.get(lease) ?? nowMs;
+    this.#appliedAtMs.set(lease, appliedAtMs);
+    return { lease, remainingMs: appliedAtMs + lease.holdMs - nowMs };
+  }
+
+  /**
+   * Returns a lower bound of the time since a recovery, which starts a manager. It is stored whenever
+   * it has doubled, so that a later restart does not repeat the wait.
+   */
+  #recordRecoveryAge(tx: WriteTx): number {
+    const epoch = this.#deps.epoch();
+    if (epoch === 0) return Infinity;
+    const stored = RECOVERY_AGE.get(tx, RECOVERY_KEY);
+    const storedMs = stored?.epoch === epoch ? stored.ageMs : 0;
+    const ageMs = Math.floor(this.#deps.clock.monotonicMs() - this.#startedAtMs);
+    if (ageMs > 2 * storedMs) RECOVERY_AGE.put(tx, RECOVERY_KEY, { epoch, ageMs });
+    return Math.max(storedMs, ageMs);
+  }
+}

@@ -1,0 +1,102 @@
+import type { Service, Task, TaskLease } from "../../../model/generated/types.ts";
+import { patienceMs } from "../../../model/labels/service-options.ts";
+import { LEASE_WAIT, MIN_LEASE_MS, holdMsOf, needsLease } from "../../../model/node/leases.ts";
+import { nodeName, type ClusterView } from "../explain/cluster-view.ts";
+import { isLive, isWanted } from "../task-order.ts";
+
+export interface TimedLease {
+  readonly lease: TaskLease;
+  /** Time until the lease's task has certainly stopped. Not positive once it has. */
+  readonly remainingMs: number;
+}
+
+export interface Claim {
+  readonly task: Task;
+  readonly service: Service;
+  /** All stored leases. */
+  readonly leases: readonly TimedLease[];
+  /** Time since the cluster was forced or restored, at least. Infinity if it never was. */
+  readonly recoveredMs: number;
+  /** Only for messages. */
+  readonly wallMs: number;
+}
+
+/** Returns a first lease for the task. Its length is the service's patience. */
+export function newLease(view: ClusterView, task: Task, service: Service): TaskLease {
+  const leaseMs = Math.ceil(Math.max(MIN_LEASE_MS, patienceMs(service, view.clusters.all()[0])));
+  return {
+    taskId: task.id,
+    nodeId: task.nodeId,
+    serviceName: service.spec.annotations.name.toLowerCase(),
+    slot: task.slot,
+    leaseMs,
+    holdMs: holdMsOf(task, leaseMs),
+  };
+}
+
+/** Applies a new patience. The node may miss the response, so the earlier promise stays in force. */
+export function renewedLease(view: ClusterView, { lease, remainingMs }: TimedLease): TaskLease {
+  const task = view.tasks.get(lease.taskId);
+  const service = task && view.services.get(task.serviceId);
+  if (!task || !service) return lease;
+  const renewed = newLease(view, task, service);
+  return { ...renewed, holdMs: Math.max(renewed.holdMs, Math.ceil(remainingMs)) };
+}
+
+/**
+ * Returns the leases to delete when `granted` is stored. A holder that returns must not renew a lease
+ * on which another task has counted. Those of deleted tasks would otherwise stay permanently.
+ */
+export function obsoleteLeases(
+  view: ClusterView,
+  granted: TaskLease,
+  leases: readonly TimedLease[],
+): readonly TaskLease[] {
+  return leases
+    .filter(({ remainingMs }) => remainingMs <= 0)
+    .map(({ lease }) => lease)
+    .filter((old) => old.serviceName === granted.serviceName || !view.tasks.get(old.taskId));
+}
+
+/** Returns why the task cannot have its first lease yet, if anything prevents it. */
+export function findLeaseWait(view: ClusterView, claim: Claim): string | undefined {
+  const { task, service, recoveredMs, wallMs } = claim;
+  const wanted = newLease(view, task, service);
+  const timeIn = (ms: number): string =>
+    new Date(Math.ceil((wallMs + ms) / 1000) * 1000).toISOString().replace(".000", "");
+  const rival = findRival(wanted, claim);
+  if (rival) {
+    const { taskId, nodeId } = rival.lease;
+    return `${LEASE_WAIT}: waiting until task ${taskId} on ${nodeName(view, nodeId)} has stopped, or its lease runs out at ${timeIn(rival.remainingMs)}`;
+  }
+  const unleased = view.tasks
+    .inSlot(task.serviceId, task.slot)
+    .find((other) => !needsLease(other) && isLive(other) && other.nodeId !== task.nodeId);
+  if (unleased) {
+    const node = nodeName(view, unleased.nodeId);
+    return `${LEASE_WAIT}: waiting until task ${unleased.id} on ${node}, which started without a lease, has stopped. If that node is switched off, remove it`;
+  }
+  // The log or backup may lack the latest leases.
+  if (recoveredMs < wanted.holdMs)
+    return `${LEASE_WAIT}: waiting until the leases from before the swarm's recovery run out at ${timeIn(wanted.holdMs - recoveredMs)}`;
+  return undefined;
+}
+
+/**
+ * Leases count by service name, so that they outlast `service rm`. They are also limited to the number
+ * of replicas, because scaling down and up can give the only replica another slot.
+ */
+function findRival(wanted: TaskLease, { service, leases }: Claim): TimedLease | undefined {
+  const held = leases.filter(
+    ({ lease, remainingMs }) => lease.serviceName === wanted.serviceName && remainingMs > 0,
+  );
+  const inSlot = held.find(({ lease }) => lease.slot === wanted.slot);
+  const { replicated, replicatedJob } = service.spec;
+  const limit = replicated?.replicas ?? replicatedJob?.maxConcurrent ?? Infinity;
+  if (inSlot || held.length < limit) return inSlot;
+  return held.toSorted((left, right) => left.remainingMs - right.remainingMs)[0];
+}
+
+export function mayHaveLease(task: Task): boolean {
+  return needsLease(task) && isWanted(task) && isLive(task);
+}

@@ -1,0 +1,180 @@
+import { OperationalError, messageOf } from "../../../base/errors.ts";
+import { TaskState, type LeaseResult, type Task } from "../../../model/generated/types.ts";
+import { MAX_LEASES_PER_CALL, deadlineOf, needsLease } from "../../../model/node/leases.ts";
+import { isTerminal } from "../../../model/task/task-state.ts";
+import { withDeadline } from "../../../system/async/deadline.ts";
+import { Wake } from "../../../system/async/wake.ts";
+import type { Context } from "../../../system/context.ts";
+import { RepeatedWarning } from "../../../system/repeated-warning.ts";
+import type { Channel } from "../../../system/rpc.ts";
+import { AgentsService } from "../../../wire/generated/services.ts";
+import { holdsLease, type Engine, type Watchdog } from "../../engine/engine.ts";
+
+/** Each renewal is a write to the Raft log. */
+const RENEWALS_PER_LEASE = 10;
+/** A longer patience takes effect with the next renewal. */
+const MAX_RENEWAL_MS = 10_000;
+const RETRY_MS = 500;
+const TIMEOUT_MS = 5_000;
+
+export interface TaskLeasesDeps extends Pick<Context, "clock" | "log"> {
+  readonly engine: Pick<Engine, "list" | "watchdog">;
+  /** Called with the reason why a task must wait, and with "" once it may start. */
+  readonly onResponse: (taskId: string, refusal: string) => void;
+}
+
+/**
+ * Holds a lease for each task with `skein.at-most-one`, from before its start until the engine
+ * confirms its end. The watchdog stops a task whose lease runs out.
+ */
+export class TaskLeases {
+  readonly #deps: TaskLeasesDeps;
+  readonly #watchdog: Watchdog | undefined;
+  readonly #claimed = new Map<string, Task>();
+  /** Tasks that have ended or are removed, but whose container may still run. */
+  readonly #ending = new Set<string>();
+  readonly #released = new Set<string>();
+  readonly #renewWake = new Wake();
+  readonly #endingWake = new Wake();
+
+  constructor(deps: TaskLeasesDeps) {
+    this.#deps = deps;
+    this.#watchdog = deps.engine.watchdog;
+  }
+
+  /** Throws if the task needs a lease that this node could not enforce. */
+  checkSupport(task: Task): void {
+    if (this.#watchdog || !needsLease(task)) return;
+    throw new OperationalError(
+      "unimplemented",
+      "at most one: this node has no watchdog. Run skeind on the host, with --engine docker",
+    );
+  }
+
+  /** Claims the task's lease. Returns false until it is granted. */
+  mayStart(task: Task): boolean {
+    if (!needsLease(task) || !this.#watchdog) return true;
+    this.#claim(task);
+    return this.#watchdog.get(task.id) !== undefined;
+  }
+
+  /** Call it with the local version of a task whenever that changes. */
+  onChanged(task: Task): void {
+    const watchdog = this.#watchdog;
+    if (!needsLease(task) || !watchdog) return;
+    const { state } = task.status;
+    if (state === TaskState.RUNNING && !watchdog.get(task.id)) this.#expire(watchdog, task);
+    if (watchdog.get(task.id)) this.#claim(task);
+    if (isTerminal(state)) this.#end(task.id);
+  }
+
+  onRemoved(taskId: string): void {
+    if (this.#claimed.has(taskId) || this.#watchdog?.get(taskId)) this.#end(taskId);
+  }
+
+  /** Releases the leases of containers that have stopped, until `signal` aborts. */
+  async run(signal: AbortSignal): Promise<void> {
+    const { engine, clock } = this.#deps;
+    for (;;) {
+      const retry = this.#ending.size > 0 ? { clock, ms: RETRY_MS } : undefined;
+      await this.#endingWake.wait(signal, retry);
+      if (signal.aborted) return;
+      const stopped = new Set(this.#ending);
+      try {
+        for (const { taskId, running } of await engine.list(signal))
+          if (running) stopped.delete(taskId);
+        for (const taskId of stopped) this.#release(taskId);
+      } catch (error) {
+        // The leases stay while the engine cannot confirm the end.
+        if (!signal.aborted && !(error instanceof OperationalError)) throw error;
+      }
+    }
+  }
+
+  /** Renews and releases leases for the duration of a session. */
+  async renew(channel: Channel, signal: AbortSignal): Promise<void> {
+    const { clock, log } = this.#deps;
+    const watchdog = this.#watchdog;
+    const warning = new RepeatedWarning(log, "cannot renew the leases of at-most-one tasks");
+    while (watchdog && !signal.aborted) {
+      if (this.#claimed.size + this.#released.size === 0) {
+        await this.#renewWake.wait(signal);
+        continue;
+      }
+      let ms = RETRY_MS;
+      try {
+        ms = await this.#renewOnce(channel, watchdog, signal);
+        warning.succeeded();
+      } catch (error) {
+        if (signal.aborted) return;
+        if (!(error instanceof OperationalError)) throw error;
+        warning.failed(messageOf(error));
+      }
+      await this.#renewWake.wait(signal, { clock, ms });
+    }
+  }
+
+  /** Returns the time until the next renewal. */
+  async #renewOnce(channel: Channel, watchdog: Watchdog, signal: AbortSignal): Promise<number> {
+    const claims = [...this.#claimed.keys()]
+      .slice(0, MAX_LEASES_PER_CALL)
+      .map((taskId) => ({ taskId, isHeld: holdsLease(watchdog, taskId) }));
+    const releasedTaskIds = [...this.#released].slice(0, MAX_LEASES_PER_CALL);
+    const sentAtMs = watchdog.nowMs();
+    const { results } = await withDeadline(this.#deps.clock, TIMEOUT_MS, signal, (deadline) =>
+      channel.unary(AgentsService.RenewLeases, { claims, releasedTaskIds }, { signal: deadline }),
+    );
+    for (const taskId of releasedTaskIds) this.#released.delete(taskId);
+    for (const result of results) this.#apply(watchdog, result, sentAtMs);
+    const delaysMs = results.map(({ leaseMs }) => leaseMs / RENEWALS_PER_LEASE);
+    return Math.max(RETRY_MS, Math.min(MAX_RENEWAL_MS, ...delaysMs));
+  }
+
+  #apply(watchdog: Watchdog, { taskId, leaseMs, refusal }: LeaseResult, sentAtMs: number): void {
+    const task = this.#claimed.get(taskId);
+    if (!task) return;
+    const current = watchdog.get(taskId);
+    // The watchdog may have begun to stop the task.
+    if (current && !holdsLease(watchdog, taskId)) return;
+    const stopAtMs = sentAtMs + leaseMs;
+    if (stopAtMs > (current?.stopAtMs ?? watchdog.nowMs()))
+      watchdog.set(taskId, deadlineOf(task, stopAtMs));
+    if (!current) this.#deps.onResponse(taskId, refusal);
+  }
+
+  /** A reboot erases the deadlines and ends the containers. After any other loss, the task must stop. */
+  #expire(watchdog: Watchdog, task: Task): void {
+    this.#claim(task);
+    try {
+      watchdog.set(task.id, deadlineOf(task, watchdog.nowMs()));
+    } catch (error) {
+      if (!(error instanceof OperationalError)) throw error;
+      this.#deps.log.warn("cannot stop a task that has no lease", { taskId: task.id, error });
+    }
+  }
+
+  #claim(task: Task): void {
+    if (!isTerminal(task.status.state)) {
+      this.#ending.delete(task.id);
+      this.#released.delete(task.id);
+    }
+    if (this.#claimed.has(task.id)) return;
+    this.#claimed.set(task.id, task);
+    this.#renewWake.set();
+  }
+
+  #end(taskId: string): void {
+    this.#ending.add(taskId);
+    this.#endingWake.set();
+  }
+
+  #release(taskId: string): void {
+    // The task may have been assigned again during the engine's call.
+    if (!this.#ending.has(taskId)) return;
+    this.#watchdog?.clear(taskId);
+    this.#ending.delete(taskId);
+    this.#claimed.delete(taskId);
+    this.#released.add(taskId);
+    this.#renewWake.set();
+  }
+}

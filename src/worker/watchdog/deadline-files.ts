@@ -1,0 +1,91 @@
+import { existsSync, readFileSync, readdirSync, renameSync, rmSync, writeFileSync } from "node:fs";
+import { uptime } from "node:os";
+import { join } from "node:path";
+import { errnoOf } from "../../base/errors.ts";
+import type { Deadline } from "../../model/node/leases.ts";
+
+const DEADLINE = ".deadline";
+const EXPIRED = ".expired";
+const PID_FILE = "watchdog.pid";
+
+/** Time since the host's boot. All processes share it, and it includes time spent in suspend. */
+export function bootTimeMs(): number {
+  return uptime() * 1000;
+}
+
+/**
+ * The directory through which a daemon and its watchdog communicate. It is on a tmpfs, so calls do not
+ * block, and a reboot erases it. A watchdog outlives an upgrade: keep the format.
+ */
+export class DeadlineFiles {
+  readonly directory: string;
+
+  constructor(directory: string) {
+    this.directory = directory;
+  }
+
+  /** By task id. A deadline that has expired stays so, even if the daemon extended it just then. */
+  readAll(): Map<string, Deadline> {
+    const deadlines = new Map<string, Deadline>();
+    for (const name of unlessMissing(() => readdirSync(this.directory)) ?? []) {
+      if (!name.endsWith(DEADLINE)) continue;
+      const taskId = name.slice(0, -DEADLINE.length);
+      const text = this.#read(taskId + EXPIRED) ?? this.#read(name);
+      const [stopAtMs = 0, killAtMs = 0] = text?.split(" ").map((each) => Number(each) || 0) ?? [];
+      if (text !== undefined) deadlines.set(taskId, { stopAtMs, killAtMs });
+    }
+    return deadlines;
+  }
+
+  hasExpired(taskId: string): boolean {
+    return existsSync(join(this.directory, taskId + EXPIRED));
+  }
+
+  write(taskId: string, { stopAtMs, killAtMs }: Deadline): void {
+    this.#write(taskId + DEADLINE, `${stopAtMs} ${killAtMs}`);
+  }
+
+  markExpired(taskId: string, { stopAtMs, killAtMs }: Deadline): void {
+    if (existsSync(join(this.directory, taskId + DEADLINE)))
+      this.#write(taskId + EXPIRED, `${stopAtMs} ${killAtMs}`);
+  }
+
+  remove(taskId: string): void {
+    for (const suffix of [DEADLINE, EXPIRED]) this.#remove(taskId + suffix);
+  }
+
+  readPid(): number | undefined {
+    return Number(this.#read(PID_FILE)) || undefined;
+  }
+
+  writePid(pid: number): void {
+    this.#write(PID_FILE, String(pid));
+  }
+
+  removePid(): void {
+    this.#remove(PID_FILE);
+  }
+
+  #read(name: string): string | undefined {
+    return unlessMissing(() => readFileSync(join(this.directory, name), "utf8"));
+  }
+
+  #write(name: string, text: string): void {
+    const temporary = join(this.directory, `${process.pid}.new`);
+    writeFileSync(temporary, text, { mode: 0o600 });
+    renameSync(temporary, join(this.directory, name));
+  }
+
+  #remove(name: string): void {
+    rmSync(join(this.directory, name), { force: true });
+  }
+}
+
+export function unlessMissing<T>(read: () => T): T | undefined {
+  try {
+    return read();
+  } catch (error) {
+    if (errnoOf(error) === "ENOENT" || errnoOf(error) === "ESRCH") return undefined;
+    throw error;
+  }
+}

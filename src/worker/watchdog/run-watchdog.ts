@@ -1,0 +1,43 @@
+import { realClock as clock } from "../../system/real/clock.ts";
+import { DockerHttp } from "../engine/docker/docker-http.ts";
+import { DeadlineFiles } from "./deadline-files.ts";
+import { Guard } from "./guard.ts";
+
+/** Timers do not count time in suspend, so the deadlines are polled. */
+const POLL_MS = 200;
+
+/**
+ * Stops each task whose deadline has passed or whose file is gone. Returns when no task is left to
+ * guard, or another watchdog has taken over. After `stop` aborts, it stops all tasks first.
+ */
+export async function runWatchdog(
+  directory: string,
+  socketPath: string,
+  stop: AbortSignal,
+): Promise<void> {
+  const files = new DeadlineFiles(directory);
+  const deps = { files, clock, http: new DockerHttp({ socketPath, clock }) };
+  const guards = new Map<string, Guard>();
+  /** Returns false if all guards are done. */
+  const poll = (): boolean => {
+    const deadlines = files.readAll();
+    for (const [taskId, deadline] of deadlines) {
+      if (!guards.has(taskId)) guards.set(taskId, new Guard(deps, taskId, deadline));
+    }
+    for (const [taskId, guard] of guards) {
+      guard.poll(stop.aborted ? undefined : deadlines.get(taskId));
+      if (guard.isDone && !deadlines.has(taskId)) guards.delete(taskId);
+    }
+    return [...guards.values()].some(({ isDone }) => !isDone);
+  };
+  files.writePid(process.pid);
+  while ((files.readPid() ?? process.pid) === process.pid) {
+    if (!poll()) {
+      // The daemon writes a deadline and then reads the pid, so one of the two sees the other.
+      files.removePid();
+      if (!poll()) return;
+      files.writePid(process.pid);
+    }
+    await clock.sleep(POLL_MS, new AbortController().signal);
+  }
+}
