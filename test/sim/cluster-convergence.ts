@@ -1,9 +1,13 @@
+import { TASK_LEASES } from "../../src/manager/control-api/services/leases.ts";
 import { NodeRole } from "../../src/model/generated/types.ts";
 import type { Manager } from "../../src/node/manager/manager.ts";
 import type { RaftStatus } from "../../src/raft/status.ts";
 import { complaints } from "./convergence.ts";
 import type { SimMachine } from "./machine.ts";
 import type { SimCluster } from "./cluster.ts";
+
+/** The log never rests while leases are renewed. */
+const RENEWALS_IN_FLIGHT = 8;
 
 /** Lists the differences from the desired state. Only the machines in `core` must be up. */
 export function clusterProblems(
@@ -14,9 +18,11 @@ export function clusterProblems(
   const manager = leader && cluster.managerOf(leader);
   if (manager === undefined) return ["no leader"];
   const present = core.filter((machine) => !cluster.isBlank(machine));
+  const hasLeases = manager.store.view((tx) => TASK_LEASES.keys(tx).length > 0);
+  const allowedLag = hasLeases ? RENEWALS_IN_FLIGHT : 0;
   const behind = present.flatMap((machine) => {
     const version = cluster.managerOf(machine)?.store.appliedIndex;
-    const late = version !== undefined && version < manager.store.appliedIndex;
+    const late = version !== undefined && version < manager.store.appliedIndex - allowedLag;
     return late ? [`${machine.name} is at ${version}`] : [];
   });
   const hosts = cluster.members.map((machine) => ({

@@ -1,3 +1,4 @@
+import { atMostOneChaos } from "../cluster/at-most-one/chaos.ts";
 import { chaos } from "../cluster/chaos.ts";
 import { forcedBack } from "../cluster/forced-back.ts";
 import { forcedClusters } from "../cluster/forced.ts";
@@ -64,6 +65,11 @@ export const PROFILES: readonly Profile[] = [
     about:
       "all faults, with services whose volumes must keep them on one node; all machines recover",
     run: (run) => chaos(run, { workload: HOMES, watch: watchHomes, losesMachines: false }),
+  },
+  {
+    name: "at-most-one",
+    about: "long partitions, pauses and drifting clocks, with services that must never run twice",
+    run: atMostOneChaos,
   },
   {
     name: "jobs",

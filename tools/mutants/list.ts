@@ -1,5 +1,6 @@
 import { ACCESS_MUTANTS } from "./access.ts";
 import type { Mutant } from "./mutant.ts";
+import { LEASE_MUTANTS } from "./leases.ts";
 import { NETWORK_MUTANTS } from "./networks.ts";
 import { ORCHESTRATION_MUTANTS } from "./orchestration.ts";
 import { RECOVERY_MUTANTS } from "./recovery.ts";
@@ -29,6 +30,7 @@ export const MUTANTS: readonly Mutant[] = [
   ...ACCESS_MUTANTS,
   ...RECOVERY_MUTANTS,
   ...VOLUME_MUTANTS,
+  ...LEASE_MUTANTS,
   ...inCore("raft.js", [
     {
       name: "vote twice",
