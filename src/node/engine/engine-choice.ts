@@ -1,5 +1,6 @@
 import { hostname as machineName } from "node:os";
 import { join } from "node:path";
+import { pid } from "node:process";
 import {
   makeEngineDescription,
   makeNodeDescription,
@@ -58,8 +59,7 @@ export function openEngine(
     const runRules: RunRules = (script, signal) => kernel.runRules("host", script, signal);
     const directory = join(options.memoryDirectory, `${nodeId}.leases`);
     // A container's first process takes all others with it when it ends.
-    const watchdog =
-      process.pid === 1 ? undefined : new HostWatchdog({ ...deps, directory, socketPath });
+    const watchdog = pid === 1 ? undefined : new HostWatchdog({ ...deps, directory, socketPath });
     return new DockerEngine({
       ...deps,
       ...directories,

@@ -1,6 +1,7 @@
 import { existsSync, readFileSync, readdirSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { uptime } from "node:os";
 import { join } from "node:path";
+import { pid as ownPid } from "node:process";
 import { errnoOf } from "../../base/errors.ts";
 import type { Deadline } from "../../model/node/leases.ts";
 
@@ -71,7 +72,7 @@ export class DeadlineFiles {
   }
 
   #write(name: string, text: string): void {
-    const temporary = join(this.directory, `${process.pid}.new`);
+    const temporary = join(this.directory, `${ownPid}.new`);
     writeFileSync(temporary, text, { mode: 0o600 });
     renameSync(temporary, join(this.directory, name));
   }

@@ -1,3 +1,4 @@
+import { kill } from "node:process";
 import { ignoreNotFound } from "../../base/errors.ts";
 import type { Deadline } from "../../model/node/leases.ts";
 import { withDeadline } from "../../system/async/deadline.ts";
@@ -105,7 +106,7 @@ export class Guard {
   #killProcess(): void {
     if (!this.#running || hasProcess(this.#running) !== true) return;
     try {
-      process.kill(this.#running.status.container.pid, "SIGKILL");
+      kill(this.#running.status.container.pid, "SIGKILL");
     } catch {
       // It has just ended, or only the engine may signal it.
     }

@@ -1,5 +1,6 @@
 import { lstatSync, mkdirSync, readFileSync, statfsSync } from "node:fs";
 import { dirname } from "node:path";
+import { execPath, getuid } from "node:process";
 import { fileURLToPath } from "node:url";
 import { OperationalError, messageOf } from "../../base/errors.ts";
 import type { Deadline } from "../../model/node/leases.ts";
@@ -69,7 +70,7 @@ export class HostWatchdog implements Watchdog {
       if (this.#isRunning()) return;
       const { clock, log, directory, socketPath } = this.#options;
       // In a session of its own, so that signals to the daemon's process group miss it.
-      const child = await startProgram(process.execPath, [PROGRAM, directory, socketPath], {
+      const child = await startProgram(execPath, [PROGRAM, directory, socketPath], {
         detached: true,
         stdio: "ignore",
         cwd: "/",
@@ -144,7 +145,7 @@ function prepareDirectory(directory: string): void {
   mkdirSync(dirname(directory), { recursive: true, mode: 0o711 });
   mkdirSync(directory, { recursive: true, mode: 0o700 });
   const stats = lstatSync(directory);
-  if (!stats.isDirectory() || stats.uid !== process.getuid?.() || (stats.mode & 0o022) !== 0)
+  if (!stats.isDirectory() || stats.uid !== getuid?.() || (stats.mode & 0o022) !== 0)
     throw new Error("it is not this daemon's own directory; remove it");
   if (!IN_MEMORY.includes(statfsSync(directory).type))
     throw new Error("it is on a disk; start skeind with --memory-dir and a directory on a tmpfs");

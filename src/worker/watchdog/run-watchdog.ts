@@ -1,3 +1,4 @@
+import { pid } from "node:process";
 import { realClock as clock } from "../../system/real/clock.ts";
 import { DockerHttp } from "../engine/docker/docker-http.ts";
 import { DeadlineFiles } from "./deadline-files.ts";
@@ -30,13 +31,13 @@ export async function runWatchdog(
     }
     return [...guards.values()].some(({ isDone }) => !isDone);
   };
-  files.writePid(process.pid);
-  while ((files.readPid() ?? process.pid) === process.pid) {
+  files.writePid(pid);
+  while ((files.readPid() ?? pid) === pid) {
     if (!poll()) {
       // The daemon writes a deadline and then reads the pid, so one of the two sees the other.
       files.removePid();
       if (!poll()) return;
-      files.writePid(process.pid);
+      files.writePid(pid);
     }
     await clock.sleep(POLL_MS, new AbortController().signal);
   }

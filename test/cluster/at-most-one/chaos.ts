@@ -81,7 +81,7 @@ export async function atMostOneChaos(run: SimRun): Promise<void> {
   watchWriters(cluster);
   driftClocks(cluster, prng);
   sim.logBook.onLine(({ fields }) => {
-    if (String(fields["reason"]).includes("could not renew")) run.count("leases that ran out");
+    if (String(fields.reason).includes("could not renew")) run.count("leases that ran out");
   });
   for (const name of NAMES)
     await sim.finish(operator.declare(writerSpec(name, drawOptions(name, prng))));
