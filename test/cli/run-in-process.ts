@@ -81,6 +81,14 @@ export class ManualTimerClock extends InstantClock {
 /** Runs a command line in-process against a `RecordedDaemon`. */
 export async function skein(args: readonly string[], options: RunOptions = {}): Promise<Outcome> {
   await using daemon = await new RecordedDaemon(options.routes ?? {}, options.apiVersion).listen();
+  const cli = inProcessCli({ ...options, host: options.host ?? daemon.host });
+  const code = await runSkein(args, cli);
+  return { code, stdout: cli.stdout.text, stderr: cli.stderr.text, daemon };
+}
+
+export type InProcessCli = CliEnvironment & Readonly<Record<"stdout" | "stderr", CapturedOutput>>;
+
+export function inProcessCli(options: RunOptions): InProcessCli {
   const stderr = new CapturedOutput(options.columns !== undefined, options.columns);
   const stdout = new CapturedOutput(options.isTerminal ?? stderr.isTerminal, options.columns);
   const clock = options.clock ?? new InstantClock();
@@ -89,12 +97,12 @@ export async function skein(args: readonly string[], options: RunOptions = {}): 
   clock.onTick = (elapsedMs) => {
     if (elapsedMs >= (options.interruptAfterMs ?? Infinity)) interrupt.abort();
   };
-  const cli: CliEnvironment = {
+  const cli: InProcessCli = {
     stdout,
     stderr,
     clock,
     folder: options.folder ?? "/",
-    env: { SKEIN_HOST: options.host ?? daemon.host, ...options.env },
+    env: { SKEIN_HOST: options.host, ...options.env },
     interrupt: interrupt.signal,
     readTextFile: async (path) => {
       const text = options.files?.[path];
@@ -114,8 +122,7 @@ export async function skein(args: readonly string[], options: RunOptions = {}): 
     runProgram: (program, args, input) =>
       runProgram(program, args, input, { env: { ...cli.env }, signal: interrupt.signal }),
   };
-  const code = await runSkein(args, cli);
-  return { code, stdout: stdout.text, stderr: stderr.text, daemon };
+  return cli;
 }
 
 class CapturedOutput implements TextOutput {

@@ -35,7 +35,8 @@ interface RawValue {
 /**
  * Parses `[export] NAME=value` lines. Double-quoted values support escapes such as \n,
  * single-quoted values are literal, and both may span lines. In unquoted values, ` #` starts a
- * comment. Variables are expanded only with `options`. Messages never quote a value.
+ * comment. Only with `options` are variables expanded, and does a bare name inherit its value.
+ * Messages never quote a value.
  * Source: Compose Specification, .env file syntax.
  */
 export function parseDotEnv(
@@ -57,7 +58,10 @@ export function parseDotEnv(
       if (content.includes("=")) {
         return err(`line ${line}: invalid variable name: use letters, digits and underscores`);
       }
-      if (!/^(?:export\s+)?\w*$/.test(content)) warn("is ignored: write NAME=value");
+      const [, bareName] = /^(?:export\s+)?(\w*)$/.exec(content) ?? [];
+      const inherited = bareName ? options?.environment(bareName) : undefined;
+      if (bareName === undefined) warn("is ignored: write NAME=value");
+      else if (inherited !== undefined) variables.set(bareName, inherited);
       at += rest.length;
       continue;
     }

@@ -29,31 +29,41 @@ export function isPasswordHash(text: string): boolean {
  * Source: Compose Specification, interpolation.
  */
 export function interpolate(text: string, lookup: Lookup): Result<InterpolationResult, string> {
-  const reader = new Interpolator(text, lookup);
-  const replaced = reader.read(false);
-  return replaced.ok ? ok({ text: replaced.value, unset: [...reader.unset] }) : replaced;
+  return new Interpolator(text, lookup, "stack").readAll();
 }
+
+/** In a project, a dollar that begins no variable is literal, and braces in a default can nest. */
+type Dialect = "stack" | "project";
 
 class Interpolator {
   readonly unset = new Set<string>();
   readonly #text: string;
   readonly #lookup: Lookup;
+  readonly #dialect: Dialect;
   #at = 0;
   #depth = 0;
   /** Positive inside an unused default, where unset variables are not reported. */
   #skipDepth = 0;
 
-  constructor(text: string, lookup: Lookup) {
+  constructor(text: string, lookup: Lookup, dialect: Dialect) {
     this.#text = text;
     this.#lookup = lookup;
+    this.#dialect = dialect;
+  }
+
+  readAll(): Result<InterpolationResult, string> {
+    const replaced = this.#read(false);
+    return replaced.ok ? ok({ text: replaced.value, unset: [...this.unset] }) : replaced;
   }
 
   /** Reads to the end of the text or, with `isInside`, to the closing brace. */
-  read(isInside: boolean): Result<string, string> {
+  #read(isInside: boolean): Result<string, string> {
     let replaced = "";
+    let openBraces = 0;
     while (this.#at < this.#text.length) {
       const character = this.#text.charAt(this.#at);
-      if (isInside && character === "}") return ok(replaced);
+      if (isInside && character === "}" && openBraces-- === 0) return ok(replaced);
+      if (character === "{" && this.#dialect === "project") openBraces++;
       if (character !== "$") {
         replaced += character;
         this.#at++;
@@ -80,6 +90,7 @@ class Interpolator {
     }
     const name = this.#name();
     if (name === undefined) {
+      if (this.#dialect === "project") return ok("$");
       return err(`"$${next}" is not a variable: write "$$" for a dollar, or "\${NAME}"`);
     }
     return ok(this.#value(name));
@@ -131,8 +142,9 @@ class Interpolator {
   #readWord(): Result<string, string> {
     UNNESTED_WORD.lastIndex = this.#at;
     const [word = ""] = UNNESTED_WORD.exec(this.#text) ?? [];
-    const hasLoneDollar = /\$(?![A-Za-z_])/.test(word.replaceAll("$$", ""));
-    if (!hasLoneDollar && !isPasswordHash(word)) return this.read(true);
+    const hasLoneDollar =
+      this.#dialect === "stack" && /\$(?![A-Za-z_])/.test(word.replaceAll("$$", ""));
+    if (!hasLoneDollar && !isPasswordHash(word)) return this.#read(true);
     this.#at += word.length;
     return ok(word);
   }
@@ -158,10 +170,23 @@ export function interpolateAll(
   lookup: Lookup,
   report: Report,
 ): Located {
+  return interpolateNode(node, path, { lookup, report, dialect: "stack" });
+}
+
+export function interpolateProject(node: Located, lookup: Lookup, report: Report): Located {
+  return interpolateNode(node, "", { lookup, report, dialect: "project" });
+}
+
+function interpolateNode(
+  node: Located,
+  path: string,
+  options: { readonly lookup: Lookup; readonly report: Report; readonly dialect: Dialect },
+): Located {
+  const { lookup, report, dialect } = options;
   switch (node.kind) {
     case "scalar": {
       if (typeof node.value !== "string" || !node.value.includes("$")) return node;
-      const replaced = interpolate(node.value, lookup);
+      const replaced = new Interpolator(node.value, lookup, dialect).readAll();
       if (!replaced.ok) {
         report.error(node.at, path, replaced.error);
         return node;
@@ -173,7 +198,7 @@ export function interpolateAll(
     }
     case "list": {
       const items = node.items.map((item, index) =>
-        interpolateAll(item, `${path}.${index}`, lookup, report),
+        interpolateNode(item, `${path}.${index}`, options),
       );
       return { ...node, items };
     }
@@ -182,7 +207,7 @@ export function interpolateAll(
         key,
         {
           keyAt,
-          value: interpolateAll(value, path === "" ? key : `${path}.${key}`, lookup, report),
+          value: interpolateNode(value, path === "" ? key : `${path}.${key}`, options),
         },
       ]);
       return { ...node, entries: new Map(entries) };

@@ -16,6 +16,8 @@ import { Report } from "./report.ts";
 type Rule =
   /** The later value wins. */
   | { readonly by: "replacing" }
+  /** The later value wins, even if it is empty. */
+  | { readonly by: "overwriting" }
   /** `KEY=value` lists and maps are merged into one map. */
   | { readonly by: "key"; readonly separator: string }
   | { readonly by: "function"; readonly merge: (earlier: Located, later: Located) => Located }
@@ -24,9 +26,12 @@ type Rule =
 
 const REPLACING: Rule = { by: "replacing" };
 const KEYED: Rule = { by: "key", separator: "=" };
+const OVERWRITING: Rule = { by: "overwriting" };
 
 /** `*` matches one path segment. Source: Compose Specification, merge. */
-const RULES: readonly (readonly [path: string, rule: Rule])[] = [
+type Rules = readonly (readonly [path: string, rule: Rule])[];
+
+const RULES: Rules = [
   ["services.*.command", REPLACING],
   ["services.*.entrypoint", REPLACING],
   ["services.*.healthcheck.test", REPLACING],
@@ -51,31 +56,61 @@ const RULES: readonly (readonly [path: string, rule: Rule])[] = [
   ["configs.*.labels", KEYED],
 ];
 
+/** A project's files are in the long syntax, and its lists are deduplicated after the last merge. */
+const PROJECT_RULES: Rules = [
+  ["services.*.command", OVERWRITING],
+  ["services.*.entrypoint", OVERWRITING],
+  ["services.*.environment.*", OVERWRITING],
+  ["services.*.build.args.*", OVERWRITING],
+  ["services.*.healthcheck.test", REPLACING],
+  ["services.*.ulimits.*", REPLACING],
+  ["services.*.logging", { by: "function", merge: mergeLogging }],
+  ["networks.*.ipam.config", REPLACING],
+];
+
 /**
  * Merges maps, concatenates lists and replaces scalars, unless `RULES`, `!reset` or `!override`
  * applies to the field.
  */
 export function mergeFiles(earlier: LocatedMap, later: LocatedMap): LocatedMap {
-  return mergeMaps(earlier, later, []);
+  return mergeMaps(earlier, later, [], RULES);
 }
 
-function mergeMaps(earlier: LocatedMap, later: LocatedMap, path: readonly string[]): LocatedMap {
+/** Like `mergeFiles`, by the rules of `docker compose`. `path` is the position of both maps. */
+export function mergeProjectMaps(
+  earlier: LocatedMap,
+  later: LocatedMap,
+  path: readonly string[],
+): LocatedMap {
+  return mergeMaps(earlier, later, path, PROJECT_RULES);
+}
+
+function mergeMaps(
+  earlier: LocatedMap,
+  later: LocatedMap,
+  path: readonly string[],
+  rules: Rules,
+): LocatedMap {
   const entries = new Map<string, LocatedEntry>(earlier.entries);
   for (const [key, entry] of later.entries) {
     const before = entries.get(key);
     const { mark } = entry.value;
     if (mark === "reset") entries.delete(key);
     else if (before === undefined || mark === "override") entries.set(key, entry);
-    else entries.set(key, { ...entry, value: merge(before.value, entry.value, [...path, key]) });
+    else
+      entries.set(key, {
+        ...entry,
+        value: merge(before.value, entry.value, [...path, key], rules),
+      });
   }
   return { ...earlier, entries };
 }
 
-function merge(earlier: Located, later: Located, path: readonly string[]): Located {
-  // An empty value does not override.
-  if (isNull(later)) return earlier;
-  const rule = ruleOf(path);
+function merge(earlier: Located, later: Located, path: readonly string[], rules: Rules): Located {
+  const rule = ruleOf(path, rules);
+  if (isNull(later) && rule !== OVERWRITING) return earlier;
   switch (rule?.by) {
+    case "overwriting":
     case "replacing":
       return later;
     case "function":
@@ -84,13 +119,13 @@ function merge(earlier: Located, later: Located, path: readonly string[]): Locat
       // Keep an invalid value, so that its reader reports it.
       if (!isKeyed(earlier)) return earlier;
       if (!isKeyed(later)) return later;
-      return mergeMaps(toMap(earlier, rule.separator), toMap(later, rule.separator), path);
+      return mergeMaps(toMap(earlier, rule.separator), toMap(later, rule.separator), path, rules);
     case "identity":
       return mergeItems(toList(earlier), toList(later), rule.identity);
     case undefined:
       break;
   }
-  if (earlier.kind === "map" && later.kind === "map") return mergeMaps(earlier, later, path);
+  if (earlier.kind === "map" && later.kind === "map") return mergeMaps(earlier, later, path, rules);
   if (earlier.kind === "list" || later.kind === "list") {
     const [first, second] = [toList(earlier), toList(later)];
     return { ...second, items: [...first.items, ...second.items] };
@@ -98,8 +133,8 @@ function merge(earlier: Located, later: Located, path: readonly string[]): Locat
   return later;
 }
 
-function ruleOf(path: readonly string[]): Rule | undefined {
-  const found = RULES.find(([pattern]) => {
+function ruleOf(path: readonly string[], rules: Rules): Rule | undefined {
+  const found = rules.find(([pattern]) => {
     const parts = pattern.split(".");
     return (
       parts.length === path.length &&
@@ -129,12 +164,12 @@ function mergeLogging(earlier: Located, later: Located): Located {
   if (earlier.kind !== "map" || later.kind !== "map") return later;
   const [before, after] = [field(earlier, "driver"), field(later, "driver")];
   if (before !== "" && after !== "" && before !== after) return later;
-  return mergeMaps(earlier, later, ["services", "*", "logging"]);
+  return mergeMaps(earlier, later, ["services", "*", "logging"], RULES);
 }
 
 function mergeHosts(earlier: Located, later: Located): Located {
   if (earlier.kind === "map" && later.kind === "map") {
-    return mergeMaps(earlier, later, ["services", "*", "extra_hosts"]);
+    return mergeMaps(earlier, later, ["services", "*", "extra_hosts"], RULES);
   }
   const items = [earlier, later].flatMap((node) =>
     node.kind !== "map"

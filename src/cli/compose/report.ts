@@ -28,6 +28,18 @@ export class Report {
     if (!this.#warned.has(key)) this.warnings.push({ at, path, message });
     this.#warned.add(key);
   }
+
+  /** Reports a setting that has no effect on a cluster. */
+  unsupported(at: Position, path: string, remedy: string): void {
+    this.warn(at, path, `is ignored: ${remedy}`);
+  }
+}
+
+/** A project runs as it is written or not at all, so an unsupported setting is an error. */
+export class ProjectReport extends Report {
+  override unsupported(at: Position, path: string, remedy: string): void {
+    this.error(at, path, `is not supported: ${remedy}`);
+  }
 }
 
 /** Formats a finding as `compose.yaml:7:5: services.web.ports.0: …`. */

@@ -40,7 +40,12 @@ export interface Placement {
 
 export interface TaskSpec {
   readonly ContainerSpec?: ContainerSpec;
-  readonly Resources?: { readonly Limits?: Limits; readonly Reservations?: Reservations };
+  readonly Resources?: {
+    readonly Limits?: Limits;
+    readonly Reservations?: Reservations;
+    readonly SwapBytes?: Integer;
+    readonly MemorySwappiness?: Integer;
+  };
   readonly RestartPolicy?: RestartPolicy;
   readonly Placement?: Placement;
   readonly Networks?: readonly NetworkAttachment[];

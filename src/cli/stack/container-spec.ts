@@ -186,7 +186,12 @@ function mountOf(use: VolumeUse, context: StackContext): Mount {
     return {
       ...base,
       Source: bindSource(source ?? "", context),
-      ...nonEmpty({ BindOptions: omitUndefined({ Propagation: use.propagation }) }),
+      ...nonEmpty({
+        BindOptions: omitUndefined({
+          Propagation: use.propagation,
+          CreateMountpoint: use.create_host_path,
+        }),
+      }),
     };
   }
   if (type !== "volume" || source === undefined)

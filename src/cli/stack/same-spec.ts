@@ -57,6 +57,8 @@ function withDefaults(spec: ServiceSpec, namesOfNetworks: ReadonlyMap<string, st
     TaskTemplate: {
       ...template,
       Networks: networks,
+      // Compared as text, so that zero is not treated as unset.
+      Swap: [task.Resources?.SwapBytes, task.Resources?.MemorySwappiness].join(),
       RestartPolicy: restart && {
         ...restart,
         Condition: restart.Condition ?? "any",

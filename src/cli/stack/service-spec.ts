@@ -50,7 +50,7 @@ function taskSpec(name: string, service: ComposeService, context: StackContext):
   }));
   return {
     ContainerSpec: containerSpec(name, service, context),
-    Resources: resourcesOf(deploy),
+    Resources: { ...resourcesOf(deploy), ...swapOf(service) },
     ...omitUndefined({ RestartPolicy: restartPolicy(service) }),
     Placement: {
       ...nonEmpty({ Constraints: placement?.constraints ?? [], Preferences: preferences }),
@@ -140,6 +140,22 @@ function resourcesOf(deploy: Deploy | undefined): NonNullable<TaskSpec["Resource
       },
     }),
   };
+}
+
+/** Keys that only the service of a project has. */
+interface SwapKeys {
+  readonly memswap_limit?: number;
+  readonly mem_swappiness?: number;
+}
+
+/** `memswap_limit` is memory plus swap, or -1 for unlimited swap. */
+function swapOf(service: ComposeService & SwapKeys): NonNullable<TaskSpec["Resources"]> {
+  const { deploy, memswap_limit: total, mem_swappiness: swappiness } = service;
+  const memory = deploy?.resources?.limits?.memory ?? 0;
+  return omitUndefined({
+    SwapBytes: total === undefined || total === -1 ? total : total - memory,
+    MemorySwappiness: swappiness,
+  });
 }
 
 /** Uses `deploy.restart_policy`, falling back to `restart` like Docker. */

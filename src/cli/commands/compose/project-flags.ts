@@ -14,6 +14,11 @@ export const PROJECT_FLAGS = {
     "Name of the project and its stack (default: name in the file, then the directory's name)",
     { short: "p", takes: "name" },
   ),
+  projectDirectory: textFlag(
+    "project-directory",
+    "Base of relative paths (default: the directory of the first file)",
+    { takes: "directory" },
+  ),
   envFile: listFlag(
     "env-file",
     "Variables for ${…} in Compose files (default .env in the project's directory)",

@@ -49,6 +49,9 @@ export type VolumeUse = RecordOf<{
   readonly type: "volume" | "bind" | "tmpfs" | "npipe" | "cluster";
   readonly target: string;
   readonly propagation?: string;
+  /** Only the mounts of a project have these two. */
+  readonly selinux?: string;
+  readonly create_host_path?: boolean;
   readonly nocopy?: boolean;
   readonly subpath?: string;
   readonly labels?: ReadonlyMap<string, string>;

@@ -263,7 +263,7 @@ export function record<const F extends Fields>(
         const field = isNull(value) ? undefined : readField(value, fieldContext);
         if (field !== undefined) values[key] = field;
       } else if (Object.hasOwn(ignored, key)) {
-        context.report.warn(keyAt, fieldContext.path, `is ignored: ${ignored[key] ?? ""}`);
+        context.report.unsupported(keyAt, fieldContext.path, ignored[key] ?? "");
       } else if (Object.hasOwn(refused, key)) {
         context.report.error(keyAt, fieldContext.path, `is not supported: ${refused[key] ?? ""}`);
       } else if (!key.startsWith("x-")) {

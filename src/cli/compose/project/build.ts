@@ -11,7 +11,6 @@ import {
   text,
   type RecordOf,
 } from "../fields/read.ts";
-import type { Translation } from "./translation.ts";
 
 /** Source: Compose Specification, build. */
 const BUILD_FIELDS = {
@@ -45,9 +44,3 @@ const BUILD_FIELDS = {
 export type Build = RecordOf<typeof BUILD_FIELDS>;
 
 export const build = shortOrLong<Build>((context, at) => ({ at, context }), record(BUILD_FIELDS));
-
-/** Names the image of a service that has only `build`, as Compose does. */
-export const translateBuild: Translation = (service, { project, name }) =>
-  service.build && service.image === undefined
-    ? { ...service, image: `${project}-${name}`.toLowerCase() }
-    : service;

@@ -78,6 +78,7 @@ function canOverlap(service: ProjectService): boolean {
   return (
     volumes.every(({ type, read_only: isReadOnly }) => isReadOnly === true || type === "tmpfs") &&
     ports.every(({ mode }) => mode !== "host") &&
+    service.network_mode !== "host" &&
     networks?.has("host") !== true &&
     devices.length + gpus.length === 0 &&
     placement?.max_replicas_per_node === undefined &&

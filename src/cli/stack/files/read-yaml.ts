@@ -30,33 +30,57 @@ const MARKS = ["!reset", "!override"].flatMap((tag) => [
 
 /** Parses YAML with source positions. On failure, returns the first error with its position. */
 export function readYaml(text: string, file: string): Result<Located, string> {
-  const lines = new LineCounter();
-  const at = (offset: number): Position => {
-    const { line, col } = lines.linePos(offset);
-    return { file, line: Math.max(line, 1), column: Math.max(col, 1) };
-  };
-  try {
-    const [document, second] = documentsIn(text, lines, at);
-    const start = at(0);
+  return withYamlErrors(text, file, ([document, second], at) => {
     if (!document) {
-      throw new YamlError(start, 'the file is empty: a Compose file begins with "services:"');
+      throw new YamlError(at(0), 'the file is empty: a Compose file begins with "services:"');
     }
-    const [parseError] = document.errors;
-    if (parseError) {
-      const position = at(errorOffset(document, parseError));
-      throw new YamlError(position, explainYamlError(parseError, text, position.line));
-    }
+    checkSyntax(document, text, at);
     if (second?.contents) {
       throw new YamlError(
         at(second.range[0]),
         "found a second document: move it to its own file, and pass each file with -c",
       );
     }
-    return ok(new Converter(at).convert(document.contents, 0).value);
+    return new Converter(at).convert(document.contents, 0).value;
+  });
+}
+
+/** Like `readYaml`, for a file with any number of documents. */
+export function readYamlDocuments(text: string, file: string): Result<readonly Located[], string> {
+  return withYamlErrors(text, file, (documents, at) => {
+    const converter = new Converter(at);
+    return documents.map((document) => {
+      checkSyntax(document, text, at);
+      return converter.convert(document.contents, 0).value;
+    });
+  });
+}
+
+type PositionAt = (offset: number) => Position;
+
+function withYamlErrors<T>(
+  text: string,
+  file: string,
+  convert: (documents: readonly Document.Parsed[], at: PositionAt) => T,
+): Result<T, string> {
+  const lines = new LineCounter();
+  const at: PositionAt = (offset) => {
+    const { line, col } = lines.linePos(offset);
+    return { file, line: Math.max(line, 1), column: Math.max(col, 1) };
+  };
+  try {
+    return ok(convert(documentsIn(text, lines, at), at));
   } catch (error) {
     if (error instanceof YamlError) return err(error.message);
     throw error;
   }
+}
+
+function checkSyntax(document: Document.Parsed, text: string, at: PositionAt): void {
+  const [error] = document.errors;
+  if (!error) return;
+  const position = at(errorOffset(document, error));
+  throw new YamlError(position, explainYamlError(error, text, position.line));
 }
 
 /** The parser reports an unclosed quote where its text ends, which can be many lines later. */
@@ -71,11 +95,7 @@ function errorOffset(document: Document.Parsed, { message, pos: [end] }: YAMLErr
   return offset;
 }
 
-function documentsIn(
-  text: string,
-  lines: LineCounter,
-  at: (offset: number) => Position,
-): readonly Document.Parsed[] {
+function documentsIn(text: string, lines: LineCounter, at: PositionAt): readonly Document.Parsed[] {
   const parser = new DepthLimitedParser(lines.addNewLine, at);
   const composer = new Composer({
     merge: true,
@@ -88,9 +108,9 @@ function documentsIn(
 
 /** Rejects deep nesting early, before the recursive composer can overflow the stack. */
 class DepthLimitedParser extends Parser {
-  readonly #at: (offset: number) => Position;
+  readonly #at: PositionAt;
 
-  constructor(onNewLine: (offset: number) => void, at: (offset: number) => Position) {
+  constructor(onNewLine: (offset: number) => void, at: PositionAt) {
     super(onNewLine);
     this.#at = at;
   }
@@ -123,12 +143,12 @@ interface ConvertedNode {
 }
 
 class Converter {
-  readonly #at: (offset: number) => Position;
+  readonly #at: PositionAt;
   /** Latest value of each anchor. Undefined while that value is being converted. */
   readonly #anchors = new Map<string, ConvertedNode | undefined>();
   #aliasedNodes = 0;
 
-  constructor(at: (offset: number) => Position) {
+  constructor(at: PositionAt) {
     this.#at = at;
   }
 

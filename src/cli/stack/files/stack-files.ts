@@ -3,6 +3,7 @@ import { itemAt } from "../../../base/assert.ts";
 import { errnoOf, errorCodeOf } from "../../../base/errors.ts";
 import { ownValue } from "../../../base/object/own-value.ts";
 import { parseDotEnv } from "../../compose/dotenv.ts";
+import type { Lookup } from "../../compose/interpolate.ts";
 import { loadCompose } from "../../compose/load.ts";
 import type { Located, LocatedMap } from "../../compose/located.ts";
 import type { ComposeModel } from "../../compose/model.ts";
@@ -14,12 +15,7 @@ import { readYaml } from "./read-yaml.ts";
 import type { CliEnvironment } from "../../cli-environment.ts";
 
 /** Tried in order without --compose-file. Source: Compose Specification, Compose file. */
-export const DEFAULT_FILES = [
-  "compose.yaml",
-  "compose.yml",
-  "docker-compose.yaml",
-  "docker-compose.yml",
-];
+const DEFAULT_FILES = ["compose.yaml", "compose.yml", "docker-compose.yaml", "docker-compose.yml"];
 
 export interface StackFileOptions {
   readonly composeFile?: readonly string[];
@@ -51,7 +47,12 @@ export async function readStackFiles(
   const [first] = sources;
   const isPiped = first === undefined || first.name === "stdin";
   const folder = isPiped ? cli.folder : resolve(cli.folder, dirname(first.path));
-  const lookup = await variables(cli, folder, options.envFile);
+  const lookup = await readVariables(
+    cli,
+    (name) => ownValue(cli.env, name),
+    folder,
+    options.envFile,
+  );
   const documents: Located[] = [];
   for (const { name, text } of sources) {
     const read = readYaml(text, name);
@@ -114,18 +115,19 @@ async function readDefault(cli: CliEnvironment): Promise<SourceFile> {
   );
 }
 
-/** The environment overrides `files`, which defaults to `.env` next to the first Compose file. */
-export async function variables(
+/** `environment` overrides `files`, which defaults to `.env` in `folder`. */
+export async function readVariables(
   cli: CliEnvironment,
+  environment: Lookup,
   folder: string,
   files: readonly string[] | undefined,
-): Promise<StackFiles["lookup"]> {
+): Promise<Lookup> {
   const fromFiles = new Map<string, string>();
   for (const path of files ?? [join(folder, ".env")]) {
     try {
       const text = await cli.readTextFile(path);
       const parsed = parseDotEnv(text, {
-        environment: (name) => ownValue(cli.env, name),
+        environment,
         earlier: fromFiles,
         warn: (message) => cli.stderr.write(`${path}: ${message}\n`),
       });
@@ -142,5 +144,5 @@ export async function variables(
       });
     }
   }
-  return (name) => ownValue(cli.env, name) ?? fromFiles.get(name);
+  return (name) => environment(name) ?? fromFiles.get(name);
 }

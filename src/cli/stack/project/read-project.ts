@@ -1,19 +1,24 @@
-import { basename, dirname, resolve } from "node:path";
+import { basename } from "node:path";
 import type { CliEnvironment } from "../../cli-environment.ts";
-import { loadCompose } from "../../compose/load.ts";
+import { refuse } from "../../command.ts";
+import { fieldOf, textOf } from "../../compose/document/edit.ts";
+import { normalize } from "../../compose/document/normalize.ts";
+import { normalizeProjectName, parseProjectName } from "../../compose/document/project-name.ts";
+import { interpolateProject, type Lookup } from "../../compose/interpolate.ts";
 import { loadProject } from "../../compose/project/load-project.ts";
 import type { ProjectModel } from "../../compose/project/project-service.ts";
-import { findingText, Report } from "../../compose/report.ts";
-import { ExitError } from "../../exit.ts";
-import { readYaml } from "../files/read-yaml.ts";
-import { readSources, variables, type StackFiles } from "../files/stack-files.ts";
+import { findingText, ProjectReport, Report } from "../../compose/report.ts";
+import type { StackFiles } from "../files/stack-files.ts";
+import { withEnvFiles } from "./env-files.ts";
+import {
+  listOf,
+  locateProject,
+  type ProjectFlags,
+  type ProjectLocation,
+} from "./locate-project.ts";
+import { ProjectLoader } from "./project-loader.ts";
 
-export interface ProjectFlags {
-  readonly file?: readonly string[];
-  readonly projectName?: string;
-  readonly envFile?: readonly string[];
-  readonly profile?: readonly string[];
-}
+export type { ProjectFlags };
 
 /** A Compose project, translated so that it deploys as the stack `name`. */
 export interface Project extends StackFiles {
@@ -23,24 +28,65 @@ export interface Project extends StackFiles {
 
 /** Reads a project by Compose's rules. Prints warnings to stderr and rejects with all errors. */
 export async function readProject(cli: CliEnvironment, flags: ProjectFlags): Promise<Project> {
-  const sources = await readSources(cli, flags.file ?? []);
-  const folder = resolve(cli.folder, dirname(sources[0]?.path ?? "."));
-  const lookup = await variables(cli, folder, flags.envFile);
-  const documents = sources.map(({ name, text }) => {
-    const read = readYaml(text, name);
-    if (!read.ok) throw new ExitError(read.error);
-    return read.value;
-  });
-  const { merged } = loadCompose(documents, { lookup, profiles: [] });
-  const name = flags.projectName ?? basename(folder);
-  const report = new Report();
-  const loaded = loadProject(merged, { name, profiles: flags.profile ?? [], report });
+  const location = await locateProject(cli, flags);
+  const { folder } = location;
+  const report = new ProjectReport();
+  const loader = new ProjectLoader(cli, folder, report);
+  const name = await nameOf(flags, location, loader);
+  const lookup: Lookup = (key) => (key === "COMPOSE_PROJECT_NAME" ? name : location.lookup(key));
+  const scope = { folder, lookup };
+  const profiles = flags.profile ?? listOf(lookup("COMPOSE_PROFILES"), ",") ?? [];
+  const loaded = await loader.load(requirePaths(location), scope);
+  const { document, disabledServices } = normalize(loaded, { name, profiles });
+  const merged = await withEnvFiles(cli, document, scope, report);
+  const project = loadProject(merged, { name, disabledServices, report });
   for (const warning of report.warnings) cli.stderr.write(`${findingText(warning)}\n`);
-  if (report.errors.length > 0) throw new ExitError(report.errors.map(findingText).join("\n"));
-  return { ...loaded, name, merged, folder, lookup, typedValues: report.typedValues };
+  // A file that several services extend is read for each of them.
+  if (report.errors.length > 0) refuse([...new Set(report.errors.map(findingText))].join("\n"));
+  return { ...project, name, merged, ...scope, typedValues: report.typedValues };
 }
 
-/** Returns the project's name, for commands that need nothing else from its files. */
+/** Returns the project's name. Works with files that are invalid, and without any if it is given. */
 export async function readProjectName(cli: CliEnvironment, flags: ProjectFlags): Promise<string> {
-  return flags.projectName ?? (await readProject(cli, flags)).name;
+  const location = await locateProject(cli, flags);
+  return nameOf(flags, location, new ProjectLoader(cli, location.folder, new Report()));
+}
+
+function requirePaths({ paths }: ProjectLocation): readonly string[] {
+  if (paths.length > 0) return paths;
+  return refuse(
+    "no Compose file found in this directory or its parents: create compose.yaml, or name a file with --file",
+  );
+}
+
+/** Uses the flag, then COMPOSE_PROJECT_NAME, then the last `name:` in the files, then the directory. */
+async function nameOf(
+  flags: ProjectFlags,
+  location: ProjectLocation,
+  loader: ProjectLoader,
+): Promise<string> {
+  const { folder, lookup } = location;
+  const given = flags.projectName ?? lookup("COMPOSE_PROJECT_NAME") ?? "";
+  if (given !== "") {
+    const parsed = parseProjectName(given);
+    return parsed.ok
+      ? parsed.value
+      : refuse(`invalid project name ${JSON.stringify(given)}: ${parsed.error}`);
+  }
+  let written = "";
+  for (const path of requirePaths(location)) {
+    for (const document of await loader.parse(path)) {
+      const node = fieldOf(document, "name");
+      if (!node) continue;
+      // A wrong name would select another project's stack.
+      const report = new Report();
+      written = textOf(interpolateProject(node, lookup, report)) ?? "";
+      if (report.errors.length > 0) refuse(report.errors.map(findingText).join("\n"));
+    }
+  }
+  return (
+    normalizeProjectName(written) ||
+    normalizeProjectName(basename(folder)) ||
+    refuse(`cannot name the project after the directory ${folder}: set --project-name`)
+  );
 }
