@@ -3,6 +3,7 @@ import type { InitialObjects } from "../../src/node/manager/initial-objects.ts";
 import type { ManagerOptions } from "../../src/node/manager/manager-deps.ts";
 import type { MemberFiles } from "../../src/node/state/member-files.ts";
 import type { RpcTransport } from "../../src/rpc/rpc-transport.ts";
+import { NO_BLOBS } from "./no-blobs.ts";
 
 /** `MemberFiles` as released: two methods had other names, and logs were never archived. */
 export interface ReleasedFiles extends Omit<
@@ -48,6 +49,7 @@ export function adaptFiles(files: ReleasedFiles | MemberFiles): MemberFiles {
     save: (state) => files.save(state),
     saveCredentials: (credentials) => files.saveCredentials(credentials),
     openRaft: (options) => files.openRaft(options),
+    openBlobs: () => NO_BLOBS,
     openTasks: () => files.openTasks(),
     setUnlockKey: (key) => files.setUnlockKey(key),
     rotateDataKeys: () => files.rotateRaftKey(),

@@ -4,6 +4,7 @@ import { mapArguments, renamed, withMembers, withDefaults } from "../wrap.ts";
 import type { MemberFiles } from "../../src/node/state/member-files.ts";
 import type { openManager } from "../../src/node/manager/manager.ts";
 import type { epochOfLog, isLogRestorable } from "../../src/node/membership/epochs.ts";
+import { NO_BLOBS } from "../node/no-blobs.ts";
 
 export function wrapStateDirectoryOpenRaft(
   current: StateDirectory["openRaft"],
@@ -11,13 +12,13 @@ export function wrapStateDirectoryOpenRaft(
   return mapArguments(current, (options) => [renamed(options, "begun", "mustExist")]);
 }
 
-/** A caller's own directory reads the option `mustExist` under its released name. */
+/** A caller's own directory has no blobs, and reads the option `mustExist` under its released name. */
 function withBegun<T extends { readonly directory: MemberFiles }>(deps: T): T {
   const { directory } = deps;
   const openRaft: MemberFiles["openRaft"] = (options) =>
     directory.openRaft(Object.assign({ begun: options.mustExist }, options));
   return withMembers<{ readonly directory: MemberFiles }>(deps, {
-    directory: withMembers(directory, { openRaft }),
+    directory: withMembers(withDefaults(directory, { openBlobs: () => NO_BLOBS }), { openRaft }),
   }) as T;
 }
 

@@ -7,9 +7,10 @@ import type {
   OverlayChange,
   Secret,
   Service,
+  StoredImage,
   Task,
 } from "../model/generated/types.ts";
-import type { Channel } from "../system/rpc.ts";
+import type { Channel, UnaryMethod } from "../system/rpc.ts";
 import type { RestoreReport } from "./json/backup-json.ts";
 import type { EndpointSettings } from "../model/labels/reservation.ts";
 
@@ -88,6 +89,34 @@ export interface RestoreRequest extends Pick<
   readonly dryRun: boolean;
 }
 
+export interface ImagePushRequest {
+  /** The image in this node's engine. */
+  readonly source: string;
+  readonly name: string;
+  readonly tag: string;
+  /** Calls the leader on behalf of the client. */
+  readonly control: <Request, Response>(
+    method: UnaryMethod<Request, Response>,
+    request: Request,
+    signal: AbortSignal,
+  ) => Promise<Response>;
+  /** Receives a function that returns the current progress. */
+  readonly onProgress: (read: () => PushProgress) => void;
+}
+
+export interface PushProgress {
+  /** From the engine to this manager, then to a majority of the managers. */
+  readonly step: "upload" | "replicate";
+  readonly bytes: number;
+  readonly totalBytes?: number;
+}
+
+export interface PushedImage {
+  readonly image: StoredImage;
+  /** Size of the blobs that this manager did not have. */
+  readonly sentBytes: number;
+}
+
 /** Host details for `/info` and `/version`. */
 export interface HostInfo {
   readonly hostname: string;
@@ -130,6 +159,8 @@ export interface NodeControl {
   backup(request: BackupRequest, signal: AbortSignal): Promise<AsyncIterable<Uint8Array>>;
   /** Like `init`, with the contents of a backup. */
   restore(request: RestoreRequest, signal: AbortSignal): Promise<RestoreReport>;
+  /** Resolves once a majority of the managers has the image. */
+  pushImage(request: ImagePushRequest, signal: AbortSignal): Promise<PushedImage>;
   /** Adds `host:port` to the managers that this node's agent tries. */
   rejoin(address: string): void;
   /** Like `watch`, for created and updated tasks of services. */

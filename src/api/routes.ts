@@ -24,6 +24,7 @@ import { swarmRoutes } from "./swarm/swarm.ts";
 import { systemRoutes } from "./swarm/system.ts";
 import { volumeRoutes } from "./swarm/volumes.ts";
 import { taskRoutes } from "./objects/tasks.ts";
+import { imageRoutes } from "./swarm/images.ts";
 
 export type BoardHandler = (
   request: IncomingMessage,
@@ -69,6 +70,7 @@ export function apiRoutes(
     checkStackRoute(),
     ...explainRoutes(),
     ...volumeRoutes(),
+    ...imageRoutes({ node, clock }),
     ...logRoutes({ node, clock }),
     {
       method: "GET",

@@ -6,10 +6,12 @@ import type {
   NetworkMembers,
   ClusterChange,
   HostInfo,
+  ImagePushRequest,
   InitRequest,
   JoinRequest,
   NodeControl,
   NodeStatus,
+  PushedImage,
   RestoreRequest,
   TaskChange,
 } from "../api/node-control.ts";
@@ -203,6 +205,14 @@ export class Daemon implements NodeControl {
     await this.#checkEngine(signal);
     const { restoreCluster } = await import("./lifecycle/restore-cluster.ts");
     return restoreCluster(this.#supervisor, this.#deps, request, signal);
+  }
+
+  async pushImage(request: ImagePushRequest, signal: AbortSignal): Promise<PushedImage> {
+    const manager = this.#requireManager();
+    const images = this.#supervisor.running?.images;
+    if (images) return images.push(manager, request, signal);
+    const text = "This manager has no Docker Engine: push the image through one that has";
+    throw new OperationalError("failedPrecondition", text);
   }
 
   rejoin(address: string): void {

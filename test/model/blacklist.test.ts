@@ -1,5 +1,5 @@
 import test from "ava";
-import { isBlacklisted, withBlacklisted } from "../../src/model/blacklist.ts";
+import { isBlacklisted, withBlacklisted } from "../../src/model/node/blacklist.ts";
 import { makeCluster } from "../../src/model/generated/types.ts";
 
 const DAY_MS = 24 * 3_600_000;

@@ -14,6 +14,8 @@ import type { Storage } from "../../src/system/storage/storage.ts";
 import { keyFiles } from "./key-files.ts";
 import type { SimMachine } from "./machine.ts";
 import type { SimProcess } from "./process.ts";
+import type { BlobFiles } from "../../src/system/storage/blob-files.ts";
+import { blobsOf } from "./blobs.ts";
 
 const STATE = "state.json";
 const CREDENTIALS = "credentials";
@@ -66,6 +68,10 @@ export class SimFiles implements MemberFiles {
     return (this.#raft = (await openEncrypted(raw, options)).storage);
   }
 
+  openBlobs(): BlobFiles {
+    return blobsOf(this.#machine).open(this.#process);
+  }
+
   async rotateDataKeys(): Promise<void> {
     await this.#raft?.rotate();
   }
@@ -80,6 +86,7 @@ export class SimFiles implements MemberFiles {
     this.#managerCredentials = undefined;
     this.#machine.disk("raft").erase();
     this.#machine.disk("files").erase(LOG_KEYS);
+    blobsOf(this.#machine).contents.clear();
   }
 
   async archiveRaftLog(_kept: NodeState, next: NodeState): Promise<string> {

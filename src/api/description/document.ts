@@ -4,6 +4,7 @@ import { BACKUP_OPERATIONS } from "./backup-operations.ts";
 import { BOARD_OPERATIONS } from "./board-operations.ts";
 import { CLUSTER_OPERATIONS } from "./cluster-operations.ts";
 import { MONITORING_OPERATIONS } from "./monitoring-operations.ts";
+import { IMAGE_OPERATIONS } from "./image-operations.ts";
 import { OBJECT_OPERATIONS } from "./object-operations.ts";
 import { VOLUME_OPERATIONS } from "./volume-operations.ts";
 import {
@@ -19,6 +20,7 @@ export const OPERATIONS: Operations = {
   ...CLUSTER_OPERATIONS,
   ...OBJECT_OPERATIONS,
   ...VOLUME_OPERATIONS,
+  ...IMAGE_OPERATIONS,
   ...BACKUP_OPERATIONS,
   ...MONITORING_OPERATIONS,
 };

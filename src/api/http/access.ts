@@ -7,7 +7,7 @@ export const VERBS = ["read", "create", "update", "delete", "exec"] as const;
 
 export const KINDS = [
   ...(["service", "task", "node", "network", "secret", "config", "volume", "swarm"] as const),
-  ...(["log", "event", "system", "metrics", "diagnostics", "backup"] as const),
+  ...(["log", "event", "system", "metrics", "diagnostics", "backup", "image"] as const),
   // Join tokens and the unlock key.
   "credential",
   // The board's data and actions, its HTML page, its scripts and styles, and links to it.

@@ -12,7 +12,7 @@ const MAX_NAME_CHARS = 200;
 
 /** A way for HTTP requests to reach the daemon. */
 export interface Entrance {
-  readonly name: "api" | "board" | "metrics" | "passage";
+  readonly name: "api" | "board" | "metrics" | "passage" | "registry";
   readonly identify: (request: IncomingMessage) => Caller;
   /** Absent where a web page cannot connect, or can gain nothing. */
   readonly guard?: BrowserGuard | undefined;

@@ -1,7 +1,7 @@
 import { Agent, type IncomingMessage } from "node:http";
 import type * as Https from "node:https";
 import { createRequire } from "node:module";
-import { Readable } from "node:stream";
+import { Readable, type Duplex } from "node:stream";
 import {
   OperationalError,
   errnoOf,
@@ -114,7 +114,7 @@ export class EngineClient {
   /** Sends a POST and streams the response body. */
   download(
     path: string,
-    options: Pick<ApiRequest, "query" | "headers">,
+    options: Pick<ApiRequest, "query" | "headers" | "upload">,
   ): AsyncGenerator<Uint8Array> {
     return this.#stream({ method: "POST", path, ...options });
   }
@@ -137,6 +137,18 @@ export class EngineClient {
   forward(call: ApiRequest): Promise<IncomingMessage> {
     this.#tunnelAgent ??= Object.assign(this.#newAgent(true), { maxSockets: Infinity });
     return this.#openOn(this.#tunnelAgent, call);
+  }
+
+  /** Opens a raw connection to the daemon, for a program that has its own client. */
+  connect(): Duplex {
+    const address = this.#address;
+    const target =
+      address.kind === "unix"
+        ? { path: address.path }
+        : { host: address.hostname, port: address.port, ...(this.#tls && tlsOptions(this.#tls)) };
+    // Node.js 20 has this method on every agent, but its types omit it.
+    const agent = this.#agent as Agent & { createConnection(options: object): Duplex };
+    return agent.createConnection({ ...target, allowHalfOpen: true });
   }
 
   /** Closes idle connections so that the process can exit. */

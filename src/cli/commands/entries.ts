@@ -123,6 +123,12 @@ export const ENTRIES: readonly Entry[] = [
     load: async () => (await import("./objects/network.ts")).network,
   },
   {
+    name: "image",
+    summary: "Store images in the cluster, without a registry",
+    heading: RUN,
+    load: async () => (await import("./objects/image.ts")).image,
+  },
+  {
     name: "volume",
     summary: "See and choose the nodes that hold the services' data",
     heading: RUN,

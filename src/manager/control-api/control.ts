@@ -11,6 +11,7 @@ import { serviceRoutes } from "./services/services.ts";
 import { stackRoutes } from "./services/stacks.ts";
 import { taskRoutes } from "./services/tasks.ts";
 import { volumeRoutes } from "./volumes.ts";
+import { imageRoutes } from "./images/catalog.ts";
 
 /**
  * All routes of the Control service. Writes succeed only on the leader. Source of the behaviour:
@@ -27,6 +28,7 @@ export function controlRoutes(deps: ControlDeps): readonly Route[] {
     ...configRoutes(deps),
     ...stackRoutes(deps),
     ...volumeRoutes(deps),
+    ...imageRoutes(deps),
     ...explanationRoutes(deps),
     ...readOnlyObjectRoutes(deps),
   ];

@@ -1,5 +1,5 @@
 import { deepEqual } from "../../base/object/deep-equal.ts";
-import { withBlacklisted } from "../../model/blacklist.ts";
+import { withBlacklisted } from "../../model/node/blacklist.ts";
 import {
   NodeRole,
   NodeSpec_Availability,

@@ -7,6 +7,7 @@ import { allocation } from "./loops/allocation.ts";
 import { delayedStarts } from "./loops/delayed-starts.ts";
 import { enforcement } from "./loops/enforcement.ts";
 import { featureUse } from "./loops/feature-use.ts";
+import { imageRetention } from "./loops/image-retention.ts";
 import { moves } from "./loops/moves.ts";
 import { networkKeys } from "./loops/network-keys.ts";
 import { orphans } from "./loops/orphans.ts";
@@ -91,6 +92,7 @@ export async function runLeader(leaderDeps: LeaderDeps, signal: AbortSignal): Pr
     networkKeys,
     featureUse,
     volumeHomes,
+    imageRetention,
   ];
   // The leader's services have just scanned the store in this turn.
   await leaderDeps.clock.sleep(0, signal);

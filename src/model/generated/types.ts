@@ -243,6 +243,240 @@ export function makeExplainResponse(fields: Partial<ExplainResponse> = {}): Expl
   };
 }
 
+export interface StoredImage {
+  readonly name: string;
+  readonly digest: string;
+  readonly tags: readonly string[];
+  readonly blobs: readonly ImageBlob[];
+  readonly platforms: readonly Platform[];
+  readonly holderIds: readonly string[];
+  readonly pushedAt?: Timestamp | undefined;
+  readonly unusedSince?: Timestamp | undefined;
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a StoredImage. Omitted fields are absent or zero. */
+export function makeStoredImage(fields: Partial<StoredImage> = {}): StoredImage {
+  return {
+    name: "",
+    digest: "",
+    tags: NOTHING,
+    blobs: NOTHING,
+    platforms: NOTHING,
+    holderIds: NOTHING,
+    ...fields,
+  };
+}
+
+export interface ImageBlob {
+  readonly digest: string;
+  readonly size: number;
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a ImageBlob. Omitted fields are absent or zero. */
+export function makeImageBlob(fields: Partial<ImageBlob> = {}): ImageBlob {
+  return {
+    digest: "",
+    size: 0,
+    ...fields,
+  };
+}
+
+export interface ImagePush {
+  readonly id: string;
+  readonly image?: StoredImage | undefined;
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a ImagePush. Omitted fields are absent or zero. */
+export function makeImagePush(fields: Partial<ImagePush> = {}): ImagePush {
+  return {
+    id: "",
+    ...fields,
+  };
+}
+
+export interface PushId {
+  readonly id: string;
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a PushId. Omitted fields are absent or zero. */
+export function makePushId(fields: Partial<PushId> = {}): PushId {
+  return {
+    id: "",
+    ...fields,
+  };
+}
+
+export interface CommitPushRequest {
+  readonly id: string;
+  readonly holderIds: readonly string[];
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a CommitPushRequest. Omitted fields are absent or zero. */
+export function makeCommitPushRequest(fields: Partial<CommitPushRequest> = {}): CommitPushRequest {
+  return {
+    id: "",
+    holderIds: NOTHING,
+    ...fields,
+  };
+}
+
+export interface ImageResponse {
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a ImageResponse. Omitted fields are absent or zero. */
+export function makeImageResponse(fields: Partial<ImageResponse> = {}): ImageResponse {
+  return {
+
+    ...fields,
+  };
+}
+
+export interface ListImagesRequest {
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a ListImagesRequest. Omitted fields are absent or zero. */
+export function makeListImagesRequest(fields: Partial<ListImagesRequest> = {}): ListImagesRequest {
+  return {
+
+    ...fields,
+  };
+}
+
+export interface ListImagesResponse {
+  readonly images: readonly ImageSummary[];
+  readonly managerCount: number;
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a ListImagesResponse. Omitted fields are absent or zero. */
+export function makeListImagesResponse(fields: Partial<ListImagesResponse> = {}): ListImagesResponse {
+  return {
+    images: NOTHING,
+    managerCount: 0,
+    ...fields,
+  };
+}
+
+export interface ImageSummary {
+  readonly image?: StoredImage | undefined;
+  readonly services: readonly string[];
+  readonly holders: readonly string[];
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a ImageSummary. Omitted fields are absent or zero. */
+export function makeImageSummary(fields: Partial<ImageSummary> = {}): ImageSummary {
+  return {
+    services: NOTHING,
+    holders: NOTHING,
+    ...fields,
+  };
+}
+
+export interface RemoveImageRequest {
+  readonly key: string;
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a RemoveImageRequest. Omitted fields are absent or zero. */
+export function makeRemoveImageRequest(fields: Partial<RemoveImageRequest> = {}): RemoveImageRequest {
+  return {
+    key: "",
+    ...fields,
+  };
+}
+
+export interface ImageHoldings {
+  readonly heldKeys: readonly string[];
+  readonly lostKeys: readonly string[];
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a ImageHoldings. Omitted fields are absent or zero. */
+export function makeImageHoldings(fields: Partial<ImageHoldings> = {}): ImageHoldings {
+  return {
+    heldKeys: NOTHING,
+    lostKeys: NOTHING,
+    ...fields,
+  };
+}
+
+export interface ImageKeys {
+  readonly keys: readonly string[];
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a ImageKeys. Omitted fields are absent or zero. */
+export function makeImageKeys(fields: Partial<ImageKeys> = {}): ImageKeys {
+  return {
+    keys: NOTHING,
+    ...fields,
+  };
+}
+
+export interface BlobRequest {
+  readonly digest: string;
+  readonly offset: number;
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a BlobRequest. Omitted fields are absent or zero. */
+export function makeBlobRequest(fields: Partial<BlobRequest> = {}): BlobRequest {
+  return {
+    digest: "",
+    offset: 0,
+    ...fields,
+  };
+}
+
+export interface BlobChunk {
+  readonly data: Uint8Array;
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a BlobChunk. Omitted fields are absent or zero. */
+export function makeBlobChunk(fields: Partial<BlobChunk> = {}): BlobChunk {
+  return {
+    data: NO_BYTES,
+    ...fields,
+  };
+}
+
+export interface ReplicationProgress {
+  readonly bytes: number;
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a ReplicationProgress. Omitted fields are absent or zero. */
+export function makeReplicationProgress(fields: Partial<ReplicationProgress> = {}): ReplicationProgress {
+  return {
+    bytes: 0,
+    ...fields,
+  };
+}
+
 export interface RequestFrames {
   readonly frames: readonly RequestFrame[];
   /** Unknown fields from a newer peer, preserved for re-encoding. */

@@ -108,6 +108,11 @@ export const INTERNAL_LABELS = {
     "engine",
     "Entries of the host's /dev, separated by commas",
   ),
+  imageStore: internalLabel(
+    "io.skein.images.store",
+    "engine",
+    "`true` if the node pulls from the cluster's image store and, as a manager, keeps a copy of it",
+  ),
   owner: label({
     key: "io.skein.owner",
     scopes: ["container", "network"],

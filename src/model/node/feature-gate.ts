@@ -6,6 +6,7 @@ import {
   type Service,
   type ServiceSpec,
 } from "../generated/types.ts";
+import { imageKeyOf } from "../images/reference.ts";
 import { newlyRestrictedPort } from "../labels/restricted-ports.ts";
 import type { Labels } from "../labels/schema/label.ts";
 import { LABELS, usesContainerOptions } from "../labels/table.ts";
@@ -51,6 +52,12 @@ export const GATES = {
     feature: FEATURES.containerOptions,
     includesWorkers: false,
     isAddedBy: (spec, before) => needsContainerOptions(spec) && !needsContainerOptions(before),
+  },
+  imageStore: {
+    feature: FEATURES.imageStore,
+    includesWorkers: false,
+    isAddedBy: (spec, before) =>
+      imageKeyOf(spec?.task) !== undefined && imageKeyOf(before?.task) === undefined,
   },
 } as const satisfies Readonly<Record<string, Gate>>;
 

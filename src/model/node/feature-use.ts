@@ -2,8 +2,10 @@ import type { Task } from "../generated/types.ts";
 import { isEncrypted, isIpv6Only } from "../overlay-options.ts";
 import { FEATURES, type Feature } from "./features.ts";
 import { labelFeatures } from "../labels/schema/effects.ts";
+import { imageKeyOf } from "../images/reference.ts";
 
 const TASK_NEEDS: readonly (readonly [Feature, (task: Task) => boolean])[] = [
+  [FEATURES.imageStore, ({ spec }) => imageKeyOf(spec) !== undefined],
   [FEATURES.ipv6Only, ({ networks }) => networks.some(({ network }) => isIpv6Only(network))],
   [
     FEATURES.encryption,

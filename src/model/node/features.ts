@@ -76,6 +76,13 @@ export const FEATURES = {
     dependsOnHost: false,
     inDockerEngine: false,
   },
+  imageStore: {
+    title: "images of the cluster's store",
+    label: LABELS.imageStore.key,
+    requirement: "skeind 0.2.0 or newer",
+    dependsOnHost: false,
+    inDockerEngine: false,
+  },
 } as const satisfies Readonly<Record<string, Feature>>;
 
 /** The features that every node of this release announces. */

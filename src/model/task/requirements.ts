@@ -36,7 +36,7 @@ function isPlatform(required: Platform, actual: Platform): boolean {
   return (
     (required.os === "" || required.os === actual.os) &&
     (required.architecture === "" ||
-      architecture(required.architecture) === architecture(actual.architecture))
+      goArchitecture(required.architecture) === goArchitecture(actual.architecture))
   );
 }
 
@@ -44,7 +44,7 @@ function isPlatform(required: Platform, actual: Platform): boolean {
  * Converts the kernel names that engines report to the Go names in images. Source: swarmkit
  * manager/scheduler/filter.go.
  */
-function architecture(name: string): string {
+export function goArchitecture(name: string): string {
   if (name === "x86_64") return "amd64";
   return name === "aarch64" ? "arm64" : name;
 }

@@ -43,6 +43,7 @@ export function openEngine(
     readonly clock: Clock;
     readonly log: Log;
     readonly environment: Readonly<Record<string, string>>;
+    readonly imageStore?: DockerOptions["imageStore"];
     readonly onStarted?: DockerOptions["onStarted"];
     readonly onDisconnected?: DockerOptions["onDisconnected"];
   },

@@ -27,7 +27,8 @@ import { LeaderLink } from "./leader-link.ts";
 import type { ManagerContext, ManagerDeps, ManagerOptions } from "./manager-deps.ts";
 import { openRaft } from "./open-raft.ts";
 import { ManagerServices } from "./services.ts";
-import { isBlacklisted } from "../../model/blacklist.ts";
+import { isBlacklisted } from "../../model/node/blacklist.ts";
+import { ImageReplica } from "../images/store/replica.ts";
 
 const TRANSFER_TIMEOUT_MS = 2000;
 /** With more nodes, a follower lists them from its own store. */
@@ -85,6 +86,7 @@ export class Manager {
   /** Routes of the cluster port. */
   readonly routes: readonly Route[];
   readonly usage = new UsageHistory();
+  readonly images: ImageReplica;
   readonly #deps: ManagerDeps;
   readonly #link: LeaderLink;
   readonly #services: ManagerServices;
@@ -103,6 +105,7 @@ export class Manager {
     this.#demotions = new Demotions({ store, clock, isLeader: () => raft.leading });
     this.#storeMetrics = new StoreMetrics(store);
     this.routes = this.#services.routes;
+    this.images = this.#services.images;
   }
 
   get store(): ReplicatedStore {
@@ -222,6 +225,7 @@ export class Manager {
         followAutolock({ ...this.#deps, files: this.#deps.directory, barrier }, signal),
         guardDowngrades({ ...this.#deps, barrier }, signal),
         this.#runGossip(signal),
+        this.images.run(signal),
         followLeadership(
           leadership,
           (leaderSignal) => this.#lead(leaderSignal),

@@ -37,6 +37,7 @@ import { healthRoutes } from "./health.ts";
 import type { LeaderLink } from "./leader-link.ts";
 import { localChannel } from "./local-channel.ts";
 import type { ManagerDeps } from "./manager-deps.ts";
+import { ImageReplica } from "../images/store/replica.ts";
 
 /** All managers have the same weight when an agent picks one. Source: swarmkit remotes. */
 const PEER_WEIGHT = 10;
@@ -50,6 +51,7 @@ export class ManagerServices {
   readonly agentChannel: Channel;
   readonly stalls: StallMonitor;
   readonly outage: LeaderOutage;
+  readonly images: ImageReplica;
   readonly #dispatcher: Dispatcher;
   readonly #overlays: Overlays;
   readonly #authority: CertificateAuthority;
@@ -67,6 +69,7 @@ export class ManagerServices {
     this.#authority = createCertificateAuthority({ ...deps, log: log.child("ca") });
     this.#logs = createLogBroker({ store, clock, entropy });
     this.#passages = createPassages({ store, clock, entropy });
+    this.images = this.#createImageReplica(link);
     const members = (): RaftStatus["members"] =>
       raft.status().members.map((member) => ({ ...member, reachable: isReplicating(member) }));
     const usage = usageRoutes(deps);
@@ -107,6 +110,7 @@ export class ManagerServices {
     this.routes = [
       ...raft.routes(),
       ...healthRoutes(),
+      ...this.images.routes,
       // Control calls are not forwarded: other managers call the leader directly.
       ...leadersOnly(control, () => raft.leading),
       ...steerToLeader(
@@ -162,6 +166,19 @@ export class ManagerServices {
           .members.some((peer) => peer.nodeId === id && (peer.steadySinceMs ?? Infinity) > sinceMs),
       leaderlessMs: () => this.outage.lengthMs(),
       tookOver: () => raft.tookOver,
+    });
+  }
+
+  #createImageReplica(link: LeaderLink): ImageReplica {
+    const { raft, directory, log, nodeId } = this.#deps;
+    return new ImageReplica({
+      ...this.#deps,
+      log: log.child("images"),
+      files: directory.openBlobs(),
+      addresses: () =>
+        raft.status().members.flatMap((peer) => (peer.nodeId === nodeId ? [] : peer.address)),
+      leader: () => link.channel(this.local),
+      barrier: (signal) => raft.readIndex(signal),
     });
   }
 

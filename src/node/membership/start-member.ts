@@ -18,6 +18,7 @@ import { reportUsage, type UsageDeps } from "../../worker/usage/report-usage.ts"
 import type { MemberDeps, MemberOptions } from "./member-deps.ts";
 import { Member } from "./member.ts";
 import { runMember } from "./run-member.ts";
+import { NodeImages } from "../images/node-images.ts";
 
 export interface DaemonDeps extends Context {
   readonly options: DaemonOptions;
@@ -38,6 +39,8 @@ export interface RunningMember {
   readonly member: Member;
   readonly engine: Engine;
   readonly hostNetworks: HostNetworks | undefined;
+  /** Undefined without a Docker Engine. */
+  readonly images: NodeImages | undefined;
   readonly controller: AbortController;
   /** Resolves when the member has stopped: with its error, or with undefined. */
   readonly ended: Promise<unknown>;
@@ -57,8 +60,10 @@ export function startMember(
   const { options, engineKind, networkLack } = deps;
   const { nodeId, dataPath } = memberOptions.state;
   const nodeAddress = isBehindNat(dataPath) ? () => undefined : () => member.address;
+  const images = openImages(deps, () => member);
   const engine = openEngine(engineKind, nodeId, options, {
     ...deps,
+    imageStore: images,
     onStarted: (containerId, signal) =>
       hostNetworks?.networks.started(containerId, signal) ?? Promise.resolve(),
     onDisconnected: () => member.descriptionChanged.set(),
@@ -97,7 +102,8 @@ export function startMember(
   const controller = new AbortController();
   const run = async (): Promise<unknown> => {
     try {
-      await runMember(memberDeps, member, controller.signal, hostLoops(deps, member, listeners));
+      const loops = hostLoops(deps, member, images, listeners);
+      await runMember(memberDeps, member, controller.signal, loops);
       return undefined;
     } catch (error) {
       return error;
@@ -106,7 +112,13 @@ export function startMember(
       await hostNetworks?.close();
     }
   };
-  return { member, engine, hostNetworks, controller, ended: run() };
+  return { member, engine, hostNetworks, images, controller, ended: run() };
+}
+
+function openImages(deps: DaemonDeps, member: () => Member): NodeImages | undefined {
+  if (deps.engineKind !== "docker") return undefined;
+  const log = deps.log.child("images");
+  return new NodeImages({ ...deps, log, socketPath: deps.options.dockerSocket, member });
 }
 
 /** Imports on demand, so that a worker does not initialize the manager's modules. */
@@ -117,9 +129,11 @@ const openManager: MemberDeps["openManager"] = async (...parameters) =>
 function hostLoops(
   deps: DaemonDeps,
   member: Member,
+  images: NodeImages | undefined,
   { onAddressChange }: MemberListeners,
 ): readonly ((signal: AbortSignal) => Promise<void>)[] {
-  const loops = recoveryLoops(deps, member);
+  const loops = [...recoveryLoops(deps, member)];
+  if (images) loops.push((signal) => images.run(signal));
   if (!onAddressChange) return loops;
   const save = (change: Partial<NodeState>): Promise<void> => member.changeState(change);
   const watch = { ...deps, state: () => member.state, save, onAddressChange };

@@ -2,6 +2,7 @@ import type { NodeCredentials } from "../../rpc/credentials.ts";
 import type { Log } from "../../system/log.ts";
 import type { Storage } from "../../system/storage/storage.ts";
 import type { NodeState } from "./state-file.ts";
+import type { BlobFiles } from "../../system/storage/blob-files.ts";
 
 /** A member's persistent state. Implemented by `StateDirectory` and by the simulator. */
 export interface MemberFiles {
@@ -11,6 +12,9 @@ export interface MemberFiles {
   openRaft(options: { readonly mustExist: boolean; readonly log: Log }): Promise<Storage>;
   /** Encrypts the manager's log and the agent's journal with new data keys, while they are open. */
   rotateDataKeys(): Promise<void>;
+  /** Opens a manager's part of the image store. */
+  openBlobs(): BlobFiles;
+  /** Also removes the blobs. */
   removeRaftLog(): Promise<void>;
   /**
    * Archives the closed log with its keys, credentials and `archivedState`.

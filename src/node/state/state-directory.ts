@@ -23,10 +23,13 @@ import { openEncrypted, type EncryptedStore } from "./encrypted-store.ts";
 import { KeyVault } from "./key-vault.ts";
 import { LOG_KEYS, ReplacedLogs } from "./replaced-logs.ts";
 import { formatNodeState, parseNodeState, type NodeState } from "./state-file.ts";
+import { BlobDirectory } from "../../system/real/blob-directory.ts";
+import type { BlobFiles } from "../../system/storage/blob-files.ts";
 
 const CERTIFICATES = "certificates";
 const RAFT = "raft";
 const TASKS = "tasks";
+const IMAGES = "images";
 const TASK_KEYS = "task-keys.json";
 const VAULT = "vault.json";
 /** Holds a demoted manager's old credentials until its raft log is removed or archived. */
@@ -38,10 +41,11 @@ const MEMBERSHIP_FOLDERS = [CERTIFICATES, RAFT, TASKS, "replaced"] as const;
 
 /**
  * A node's files: `state.json` (the commit point), `certificates/`, `raft/` (a manager's log),
- * `tasks/` (the agent's journal), `replaced/` (logs of replaced clusters) and `lock/`. The log and
- * journal are encrypted with the keys in `certificates/raft-keys.json` and `task-keys.json`. With
- * autolock, `certificates/vault.json` seals those keys and the node's private key. A file lock
- * excludes other daemons, and the kernel releases it when the process exits.
+ * `tasks/` (the agent's journal), `images/` (a manager's blobs), `replaced/` (logs of replaced
+ * clusters) and `lock/`. The log and journal are encrypted with the keys in
+ * `certificates/raft-keys.json` and `task-keys.json`. With autolock, `certificates/vault.json` seals
+ * those keys and the node's private key. A file lock excludes other daemons, and the kernel
+ * releases it when the process exits.
  */
 export class StateDirectory {
   readonly path: string;
@@ -168,7 +172,7 @@ export class StateDirectory {
       // On a full disk, or with a damaged file, a node that is interrupted here has to leave again.
       if (!(error instanceof OperationalError)) throw error;
     }
-    for (const name of MEMBERSHIP_FOLDERS) {
+    for (const name of [...MEMBERSHIP_FOLDERS, IMAGES]) {
       await rm(join(this.path, name), { recursive: true, force: true });
     }
     await rm(path, { force: true });
@@ -268,6 +272,11 @@ export class StateDirectory {
     await rm(join(this.path, CERTIFICATES, LOG_KEYS), { force: true });
     await this.#removeManagerCredentials();
     await rm(trash, { recursive: true, force: true });
+    await rm(join(this.path, IMAGES), { recursive: true, force: true });
+  }
+
+  openBlobs(): BlobFiles {
+    return new BlobDirectory(join(this.path, IMAGES));
   }
 
   /** See `MemberFiles`. */

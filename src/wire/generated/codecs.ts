@@ -651,6 +651,697 @@ export function readExplainResponse(r: Reader, end: number, depth: number): mode
 
 export const ExplainResponseCodec: Codec<model.ExplainResponse> = rt.codec("ExplainResponse", writeExplainResponse, readExplainResponse);
 
+export function writeStoredImage(w: Writer, m: model.StoredImage): Writer {
+  if (m.name !== "") {
+    w.uint32(10);
+    w.string(m.name);
+  }
+  if (m.digest !== "") {
+    w.uint32(18);
+    w.string(m.digest);
+  }
+  for (const item of m.tags) {
+    w.uint32(26);
+    w.string(item);
+  }
+  for (const item of m.blobs) {
+    w.uint32(34);
+    writeImageBlob(w.fork(), item).ldelim();
+  }
+  for (const item of m.platforms) {
+    w.uint32(42);
+    writePlatform(w.fork(), item).ldelim();
+  }
+  for (const item of m.holderIds) {
+    w.uint32(50);
+    w.string(item);
+  }
+  if (m.pushedAt !== undefined) {
+    w.uint32(58);
+    writeTimestamp(w.fork(), m.pushedAt).ldelim();
+  }
+  if (m.unusedSince !== undefined) {
+    w.uint32(66);
+    writeTimestamp(w.fork(), m.unusedSince).ldelim();
+  }
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readStoredImage(r: Reader, end: number, depth: number): model.StoredImage {
+  rt.checkDepth(depth);
+  let name: model.StoredImage["name"] = "";
+  let digest: model.StoredImage["digest"] = "";
+  let tags: model.StoredImage["tags"] = rt.NOTHING;
+  let blobs: model.StoredImage["blobs"] = rt.NOTHING;
+  let platforms: model.StoredImage["platforms"] = rt.NOTHING;
+  let holderIds: model.StoredImage["holderIds"] = rt.NOTHING;
+  let pushedAt: model.StoredImage["pushedAt"] = undefined;
+  let unusedSince: model.StoredImage["unusedSince"] = undefined;
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        rt.checkWire(tag, 2);
+        name = r.string();
+        break;
+      }
+      case 2: {
+        rt.checkWire(tag, 2);
+        digest = r.string();
+        break;
+      }
+      case 3: {
+        rt.checkWire(tag, 2);
+        (tags = rt.grown(tags)).push(r.string());
+        break;
+      }
+      case 4: {
+        rt.checkWire(tag, 2);
+        (blobs = rt.grown(blobs)).push(readImageBlob(r, rt.readEnd(r), depth + 1));
+        break;
+      }
+      case 5: {
+        rt.checkWire(tag, 2);
+        (platforms = rt.grown(platforms)).push(readPlatform(r, rt.readEnd(r), depth + 1));
+        break;
+      }
+      case 6: {
+        rt.checkWire(tag, 2);
+        (holderIds = rt.grown(holderIds)).push(r.string());
+        break;
+      }
+      case 7: {
+        rt.checkWire(tag, 2);
+        pushedAt = readTimestamp(r, rt.readEnd(r), depth + 1);
+        break;
+      }
+      case 8: {
+        rt.checkWire(tag, 2);
+        unusedSince = readTimestamp(r, rt.readEnd(r), depth + 1);
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+    name,
+    digest,
+    tags,
+    blobs,
+    platforms,
+    holderIds,
+    pushedAt,
+    unusedSince,
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const StoredImageCodec: Codec<model.StoredImage> = rt.codec("StoredImage", writeStoredImage, readStoredImage);
+
+export function writeImageBlob(w: Writer, m: model.ImageBlob): Writer {
+  if (m.digest !== "") {
+    w.uint32(10);
+    w.string(m.digest);
+  }
+  if (m.size !== 0) {
+    w.uint32(16);
+    rt.writeInt64(w, m.size);
+  }
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readImageBlob(r: Reader, end: number, depth: number): model.ImageBlob {
+  rt.checkDepth(depth);
+  let digest: model.ImageBlob["digest"] = "";
+  let size: model.ImageBlob["size"] = 0;
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        rt.checkWire(tag, 2);
+        digest = r.string();
+        break;
+      }
+      case 2: {
+        rt.checkWire(tag, 0);
+        size = rt.readUint64(r);
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+    digest,
+    size,
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const ImageBlobCodec: Codec<model.ImageBlob> = rt.codec("ImageBlob", writeImageBlob, readImageBlob);
+
+export function writeImagePush(w: Writer, m: model.ImagePush): Writer {
+  if (m.id !== "") {
+    w.uint32(10);
+    w.string(m.id);
+  }
+  if (m.image !== undefined) {
+    w.uint32(18);
+    writeStoredImage(w.fork(), m.image).ldelim();
+  }
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readImagePush(r: Reader, end: number, depth: number): model.ImagePush {
+  rt.checkDepth(depth);
+  let id: model.ImagePush["id"] = "";
+  let image: model.ImagePush["image"] = undefined;
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        rt.checkWire(tag, 2);
+        id = r.string();
+        break;
+      }
+      case 2: {
+        rt.checkWire(tag, 2);
+        image = readStoredImage(r, rt.readEnd(r), depth + 1);
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+    id,
+    image,
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const ImagePushCodec: Codec<model.ImagePush> = rt.codec("ImagePush", writeImagePush, readImagePush);
+
+export function writePushId(w: Writer, m: model.PushId): Writer {
+  if (m.id !== "") {
+    w.uint32(10);
+    w.string(m.id);
+  }
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readPushId(r: Reader, end: number, depth: number): model.PushId {
+  rt.checkDepth(depth);
+  let id: model.PushId["id"] = "";
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        rt.checkWire(tag, 2);
+        id = r.string();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+    id,
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const PushIdCodec: Codec<model.PushId> = rt.codec("PushId", writePushId, readPushId);
+
+export function writeCommitPushRequest(w: Writer, m: model.CommitPushRequest): Writer {
+  if (m.id !== "") {
+    w.uint32(10);
+    w.string(m.id);
+  }
+  for (const item of m.holderIds) {
+    w.uint32(18);
+    w.string(item);
+  }
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readCommitPushRequest(r: Reader, end: number, depth: number): model.CommitPushRequest {
+  rt.checkDepth(depth);
+  let id: model.CommitPushRequest["id"] = "";
+  let holderIds: model.CommitPushRequest["holderIds"] = rt.NOTHING;
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        rt.checkWire(tag, 2);
+        id = r.string();
+        break;
+      }
+      case 2: {
+        rt.checkWire(tag, 2);
+        (holderIds = rt.grown(holderIds)).push(r.string());
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+    id,
+    holderIds,
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const CommitPushRequestCodec: Codec<model.CommitPushRequest> = rt.codec("CommitPushRequest", writeCommitPushRequest, readCommitPushRequest);
+
+export function writeImageResponse(w: Writer, m: model.ImageResponse): Writer {
+
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readImageResponse(r: Reader, end: number, depth: number): model.ImageResponse {
+  rt.checkDepth(depth);
+
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const ImageResponseCodec: Codec<model.ImageResponse> = rt.codec("ImageResponse", writeImageResponse, readImageResponse);
+
+export function writeListImagesRequest(w: Writer, m: model.ListImagesRequest): Writer {
+
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readListImagesRequest(r: Reader, end: number, depth: number): model.ListImagesRequest {
+  rt.checkDepth(depth);
+
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const ListImagesRequestCodec: Codec<model.ListImagesRequest> = rt.codec("ListImagesRequest", writeListImagesRequest, readListImagesRequest);
+
+export function writeListImagesResponse(w: Writer, m: model.ListImagesResponse): Writer {
+  for (const item of m.images) {
+    w.uint32(10);
+    writeImageSummary(w.fork(), item).ldelim();
+  }
+  if (m.managerCount !== 0) {
+    w.uint32(16);
+    w.uint32(m.managerCount);
+  }
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readListImagesResponse(r: Reader, end: number, depth: number): model.ListImagesResponse {
+  rt.checkDepth(depth);
+  let images: model.ListImagesResponse["images"] = rt.NOTHING;
+  let managerCount: model.ListImagesResponse["managerCount"] = 0;
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        rt.checkWire(tag, 2);
+        (images = rt.grown(images)).push(readImageSummary(r, rt.readEnd(r), depth + 1));
+        break;
+      }
+      case 2: {
+        rt.checkWire(tag, 0);
+        managerCount = r.uint32();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+    images,
+    managerCount,
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const ListImagesResponseCodec: Codec<model.ListImagesResponse> = rt.codec("ListImagesResponse", writeListImagesResponse, readListImagesResponse);
+
+export function writeImageSummary(w: Writer, m: model.ImageSummary): Writer {
+  if (m.image !== undefined) {
+    w.uint32(10);
+    writeStoredImage(w.fork(), m.image).ldelim();
+  }
+  for (const item of m.services) {
+    w.uint32(18);
+    w.string(item);
+  }
+  for (const item of m.holders) {
+    w.uint32(26);
+    w.string(item);
+  }
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readImageSummary(r: Reader, end: number, depth: number): model.ImageSummary {
+  rt.checkDepth(depth);
+  let image: model.ImageSummary["image"] = undefined;
+  let services: model.ImageSummary["services"] = rt.NOTHING;
+  let holders: model.ImageSummary["holders"] = rt.NOTHING;
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        rt.checkWire(tag, 2);
+        image = readStoredImage(r, rt.readEnd(r), depth + 1);
+        break;
+      }
+      case 2: {
+        rt.checkWire(tag, 2);
+        (services = rt.grown(services)).push(r.string());
+        break;
+      }
+      case 3: {
+        rt.checkWire(tag, 2);
+        (holders = rt.grown(holders)).push(r.string());
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+    image,
+    services,
+    holders,
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const ImageSummaryCodec: Codec<model.ImageSummary> = rt.codec("ImageSummary", writeImageSummary, readImageSummary);
+
+export function writeRemoveImageRequest(w: Writer, m: model.RemoveImageRequest): Writer {
+  if (m.key !== "") {
+    w.uint32(10);
+    w.string(m.key);
+  }
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readRemoveImageRequest(r: Reader, end: number, depth: number): model.RemoveImageRequest {
+  rt.checkDepth(depth);
+  let key: model.RemoveImageRequest["key"] = "";
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        rt.checkWire(tag, 2);
+        key = r.string();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+    key,
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const RemoveImageRequestCodec: Codec<model.RemoveImageRequest> = rt.codec("RemoveImageRequest", writeRemoveImageRequest, readRemoveImageRequest);
+
+export function writeImageHoldings(w: Writer, m: model.ImageHoldings): Writer {
+  for (const item of m.heldKeys) {
+    w.uint32(10);
+    w.string(item);
+  }
+  for (const item of m.lostKeys) {
+    w.uint32(18);
+    w.string(item);
+  }
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readImageHoldings(r: Reader, end: number, depth: number): model.ImageHoldings {
+  rt.checkDepth(depth);
+  let heldKeys: model.ImageHoldings["heldKeys"] = rt.NOTHING;
+  let lostKeys: model.ImageHoldings["lostKeys"] = rt.NOTHING;
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        rt.checkWire(tag, 2);
+        (heldKeys = rt.grown(heldKeys)).push(r.string());
+        break;
+      }
+      case 2: {
+        rt.checkWire(tag, 2);
+        (lostKeys = rt.grown(lostKeys)).push(r.string());
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+    heldKeys,
+    lostKeys,
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const ImageHoldingsCodec: Codec<model.ImageHoldings> = rt.codec("ImageHoldings", writeImageHoldings, readImageHoldings);
+
+export function writeImageKeys(w: Writer, m: model.ImageKeys): Writer {
+  for (const item of m.keys) {
+    w.uint32(10);
+    w.string(item);
+  }
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readImageKeys(r: Reader, end: number, depth: number): model.ImageKeys {
+  rt.checkDepth(depth);
+  let keys: model.ImageKeys["keys"] = rt.NOTHING;
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        rt.checkWire(tag, 2);
+        (keys = rt.grown(keys)).push(r.string());
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+    keys,
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const ImageKeysCodec: Codec<model.ImageKeys> = rt.codec("ImageKeys", writeImageKeys, readImageKeys);
+
+export function writeBlobRequest(w: Writer, m: model.BlobRequest): Writer {
+  if (m.digest !== "") {
+    w.uint32(10);
+    w.string(m.digest);
+  }
+  if (m.offset !== 0) {
+    w.uint32(16);
+    rt.writeInt64(w, m.offset);
+  }
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readBlobRequest(r: Reader, end: number, depth: number): model.BlobRequest {
+  rt.checkDepth(depth);
+  let digest: model.BlobRequest["digest"] = "";
+  let offset: model.BlobRequest["offset"] = 0;
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        rt.checkWire(tag, 2);
+        digest = r.string();
+        break;
+      }
+      case 2: {
+        rt.checkWire(tag, 0);
+        offset = rt.readUint64(r);
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+    digest,
+    offset,
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const BlobRequestCodec: Codec<model.BlobRequest> = rt.codec("BlobRequest", writeBlobRequest, readBlobRequest);
+
+export function writeBlobChunk(w: Writer, m: model.BlobChunk): Writer {
+  if (m.data.length > 0) {
+    w.uint32(10);
+    w.bytes(m.data);
+  }
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readBlobChunk(r: Reader, end: number, depth: number): model.BlobChunk {
+  rt.checkDepth(depth);
+  let data: model.BlobChunk["data"] = rt.NO_BYTES;
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        rt.checkWire(tag, 2);
+        data = rt.readBytes(r);
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+    data,
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const BlobChunkCodec: Codec<model.BlobChunk> = rt.codec("BlobChunk", writeBlobChunk, readBlobChunk);
+
+export function writeReplicationProgress(w: Writer, m: model.ReplicationProgress): Writer {
+  if (m.bytes !== 0) {
+    w.uint32(8);
+    rt.writeInt64(w, m.bytes);
+  }
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readReplicationProgress(r: Reader, end: number, depth: number): model.ReplicationProgress {
+  rt.checkDepth(depth);
+  let bytes: model.ReplicationProgress["bytes"] = 0;
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        rt.checkWire(tag, 0);
+        bytes = rt.readUint64(r);
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+    bytes,
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const ReplicationProgressCodec: Codec<model.ReplicationProgress> = rt.codec("ReplicationProgress", writeReplicationProgress, readReplicationProgress);
+
 export function writeRequestFrames(w: Writer, m: model.RequestFrames): Writer {
   for (const item of m.frames) {
     w.uint32(10);

@@ -55,6 +55,82 @@ export const ExplanationsService = {
   } satisfies UnaryMethod<model.ExplainRequest, model.ExplainResponse>,
 } as const;
 
+export const ImagesService = {
+  List: {
+    path: "/skein.v1.Images/List",
+    kind: "unary",
+    request: codecs.ListImagesRequestCodec,
+    response: codecs.ListImagesResponseCodec,
+    authorized: [NodeRole.MANAGER],
+  } satisfies UnaryMethod<model.ListImagesRequest, model.ListImagesResponse>,
+  BeginPush: {
+    path: "/skein.v1.Images/BeginPush",
+    kind: "unary",
+    request: codecs.ImagePushCodec,
+    response: codecs.ImageResponseCodec,
+    authorized: [NodeRole.MANAGER],
+  } satisfies UnaryMethod<model.ImagePush, model.ImageResponse>,
+  CommitPush: {
+    path: "/skein.v1.Images/CommitPush",
+    kind: "unary",
+    request: codecs.CommitPushRequestCodec,
+    response: codecs.ImageResponseCodec,
+    authorized: [NodeRole.MANAGER],
+  } satisfies UnaryMethod<model.CommitPushRequest, model.ImageResponse>,
+  AbortPush: {
+    path: "/skein.v1.Images/AbortPush",
+    kind: "unary",
+    request: codecs.PushIdCodec,
+    response: codecs.ImageResponseCodec,
+    authorized: [NodeRole.MANAGER],
+  } satisfies UnaryMethod<model.PushId, model.ImageResponse>,
+  Remove: {
+    path: "/skein.v1.Images/Remove",
+    kind: "unary",
+    request: codecs.RemoveImageRequestCodec,
+    response: codecs.ImageResponseCodec,
+    authorized: [NodeRole.MANAGER],
+  } satisfies UnaryMethod<model.RemoveImageRequest, model.ImageResponse>,
+  Report: {
+    path: "/skein.v1.Images/Report",
+    kind: "unary",
+    request: codecs.ImageHoldingsCodec,
+    response: codecs.ImageResponseCodec,
+    authorized: [NodeRole.MANAGER],
+  } satisfies UnaryMethod<model.ImageHoldings, model.ImageResponse>,
+} as const;
+
+export const BlobsService = {
+  Stat: {
+    path: "/skein.v1.Blobs/Stat",
+    kind: "unary",
+    request: codecs.BlobRequestCodec,
+    response: codecs.ImageBlobCodec,
+    authorized: [NodeRole.WORKER, NodeRole.MANAGER],
+  } satisfies UnaryMethod<model.BlobRequest, model.ImageBlob>,
+  Read: {
+    path: "/skein.v1.Blobs/Read",
+    kind: "serverStream",
+    request: codecs.BlobRequestCodec,
+    response: codecs.BlobChunkCodec,
+    authorized: [NodeRole.WORKER, NodeRole.MANAGER],
+  } satisfies ServerStreamMethod<model.BlobRequest, model.BlobChunk>,
+  Replicate: {
+    path: "/skein.v1.Blobs/Replicate",
+    kind: "serverStream",
+    request: codecs.PushIdCodec,
+    response: codecs.ReplicationProgressCodec,
+    authorized: [NodeRole.MANAGER],
+  } satisfies ServerStreamMethod<model.PushId, model.ReplicationProgress>,
+  Known: {
+    path: "/skein.v1.Blobs/Known",
+    kind: "unary",
+    request: codecs.ImageKeysCodec,
+    response: codecs.ImageKeysCodec,
+    authorized: [NodeRole.WORKER, NodeRole.MANAGER],
+  } satisfies UnaryMethod<model.ImageKeys, model.ImageKeys>,
+} as const;
+
 export const OverlaysService = {
   Watch: {
     path: "/skein.v1.Overlays/Watch",

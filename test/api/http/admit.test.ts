@@ -13,6 +13,7 @@ import { mutualTls } from "../../../src/api/http/tls.ts";
 import { apiRoutes } from "../../../src/api/routes.ts";
 import { ApiServer } from "../../../src/api/server.ts";
 import { lazyBoard } from "../../../src/node/board/lazy-board.ts";
+import { LoopbackRegistry } from "../../../src/node/images/registry/registry.ts";
 import { serveMetrics } from "../../../src/node/monitor/metrics-server.ts";
 import { x509Certificates } from "../../../src/security/certificates.ts";
 import { realClock } from "../../../src/system/real/clock.ts";
@@ -110,6 +111,7 @@ test("admit: every HTTP server of the daemon is one that these tests cover", (t)
     "api/board/board-server.ts",
     "api/remote/container-server.ts",
     "api/server.ts",
+    "node/images/registry/registry.ts",
     "node/monitor/metrics-server.ts",
   ]);
 });
@@ -212,4 +214,25 @@ test.serial("caller: the leader logs it with each write, also through a follower
   // Like an older follower, this call states no caller.
   await follower.updateCluster(() => ({}));
   t.regex(writes().join(), new RegExp(`^node:${follower.nodeId} undefined update cluster \\w+$`));
+});
+
+test("admit: the image store's port admits only a current token", async (t) => {
+  const [log, port] = [new RecordingLog(), await reservePort()];
+  const registry = new LoopbackRegistry(port, log);
+  const answer: Parameters<typeof registry.grant>[0] = async ({ response }) => void response.end();
+  const [grant, revoked] = [await registry.grant(answer), await registry.grant(answer)];
+  await revoked.revoke();
+  const statusWith = async (login: string | undefined, method = "GET"): Promise<number> => {
+    const { password = "" } = JSON.parse(Buffer.from(login ?? "e30=", "base64").toString()) as {
+      password?: string;
+    };
+    const target = { host: "127.0.0.1", port, path: "/v2/web/manifests/1" };
+    return (await send({ ...target, method, auth: `skein:${password}` }))[0];
+  };
+
+  t.deepEqual([await statusWith(undefined), await statusWith(revoked.auth)], [401, 401]);
+  t.deepEqual([await statusWith(grant.auth), await statusWith(grant.auth, "PUT")], [200, 200]);
+  t.deepEqual(admitted(log), ["local:127.0.0.1 read image", "local:127.0.0.1 create image"]);
+  await grant.revoke();
+  await t.throwsAsync(statusWith(grant.auth), { code: "ECONNREFUSED" });
 });

@@ -253,6 +253,10 @@ export class SoloNode implements NodeControl {
     return this.rejoin();
   }
 
+  async pushImage(): Promise<never> {
+    throw new OperationalError("unimplemented", "This node does not store images");
+  }
+
   rejoin(): never {
     throw new OperationalError("unimplemented", "This node does not support backups");
   }

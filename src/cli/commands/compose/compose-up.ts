@@ -36,6 +36,7 @@ export const up = defineCommand({
       "force-recreate",
       "Replace the tasks of unchanged services, and run jobs again",
     ),
+    noBuild: switchFlag("no-build", "Deploy the images that were built last"),
     noDeps: switchFlag("no-deps", "Do not deploy the dependencies of the named services"),
     pull: choiceFlag("pull", "When to look up an image's tag again; overrides pull_policy", [
       "always",
@@ -66,6 +67,7 @@ export const up = defineCommand({
     await upProject(context, await readProject(context, flags), {
       services,
       forceRecreate,
+      noBuild: flags.noBuild ?? false,
       noDeps,
       removeOrphans,
       withRegistryAuth,

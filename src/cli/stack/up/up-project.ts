@@ -6,6 +6,7 @@ import { ownerOf, withPreStartJobs } from "../../compose/rollout/pre-start-jobs.
 import type { Service } from "../../engine-api/service.ts";
 import { checkStack } from "../deploy/check-stack.ts";
 import { prepareStack, removeOldVersions } from "../deploy/stack-objects.ts";
+import { buildProject } from "../images/build-project.ts";
 import type { Project } from "../project/read-project.ts";
 import { refuseBesideCompose, removeComposeNetworks } from "./docker-compose.ts";
 import { isJobService, isOrphan, keyOf, warnOfOrphans } from "./project-services.ts";
@@ -15,6 +16,7 @@ import { colocateVolumeUsers } from "./shared-volumes.ts";
 export interface UpOptions extends RolloutOptions {
   /** Names of the services to deploy. Empty for all. */
   readonly services: readonly string[];
+  readonly noBuild: boolean;
   readonly noDeps: boolean;
   readonly removeOrphans: boolean;
 }
@@ -29,7 +31,7 @@ export async function upProject(
   await refuseBesideCompose(context, written.name);
 
   // These steps see all services, so that a spec does not depend on which of them are selected.
-  let project = written;
+  let project = await buildProject(context, written, { selected, noBuild: options.noBuild });
   project = withServices(project, withLifecycles(withPreStartJobs(project.model.services)));
   project = await colocateVolumeUsers(context, project);
 

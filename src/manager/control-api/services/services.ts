@@ -36,6 +36,7 @@ import { checkPorts, validateServiceSpec } from "../../validation/validate-servi
 import { TimeSlice } from "../../../system/async/pacing.ts";
 import { checkSize, checkTaskBytes } from "./validate-size.ts";
 import { checkFeatures } from "../../validation/validate-features.ts";
+import { checkStoredImage } from "../images/image-use.ts";
 
 /** Routes for services. Checks against other objects run inside the transaction. */
 export function serviceRoutes(deps: ControlDeps): readonly Route[] {
@@ -115,6 +116,7 @@ function createRoutes(deps: ControlDeps): readonly Route[] {
 export function createService(tx: WriteTx, service: Service, spec: ServiceSpec): void {
   checkPorts(tx, service.id, spec.endpoint);
   checkFeatures(tx, spec);
+  checkStoredImage(tx, spec);
   checkReferences(tx, spec.task);
   checkAddresses(spec);
   checkNetworks(tx, spec);
@@ -143,6 +145,7 @@ export function updateService(
     checkPorts(tx, serviceId, next.spec?.endpoint);
   }
   checkFeatures(tx, next.spec, service.spec);
+  checkStoredImage(tx, next.spec);
   checkReferences(tx, next.spec?.task);
   checkAddresses(next.spec, service);
   if (next.spec) checkTaskCount(tx, next.spec, service.spec);

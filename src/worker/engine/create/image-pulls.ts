@@ -4,6 +4,7 @@ import { childController, unlessAborted } from "../../../system/async/deadline.t
 import { retry } from "../../../system/async/retry.ts";
 import { pathOf, type DockerHttp } from "../docker/docker-http.ts";
 import { isTemporary } from "../engine.ts";
+import { isStoredImage } from "../../../model/images/reference.ts";
 
 /**
  * Delays between pull attempts. After the last attempt the task fails and its restart policy
@@ -38,6 +39,12 @@ const TRANSIENT_FAILURE =
 const STALL_MS = 60_000;
 const SHORT_ID = /^(?:sha256:)?([0-9a-f]{12,})$/;
 
+/** This node's way to the cluster's image store. */
+export interface ImageStoreAccess {
+  /** Serves the store to the engine while `pull` runs, and passes it the credentials. */
+  withAccess(pull: (registryAuth: string) => Promise<void>): Promise<void>;
+}
+
 /**
  * Shares one pull among all tasks that need the same image. The pull is cancelled when its last
  * caller aborts.
@@ -46,11 +53,13 @@ export class ImagePulls {
   readonly #pulledTaskIds = new Set<string>();
   readonly #http: DockerHttp;
   readonly #clock: Clock;
+  readonly #store: ImageStoreAccess | undefined;
   readonly #inFlight = new Map<string, Pull>();
   /** Counts the progress of all pulls, because a layer may be queued behind another image's. */
   #progressCount = 0;
 
-  constructor(http: DockerHttp, clock: Clock) {
+  constructor(http: DockerHttp, clock: Clock, store?: ImageStoreAccess) {
+    this.#store = store;
     this.#http = http;
     this.#clock = clock;
   }
@@ -134,7 +143,9 @@ export class ImagePulls {
       retriesAfter(error)[failureCount - 1];
     const done = retry({ clock: this.#clock, signal, backoff }, async () => {
       try {
-        await this.#pullPastStalls(image, registryAuth, signal);
+        const pull = (auth: string): Promise<void> => this.#pullPastStalls(image, auth, signal);
+        const store = isStoredImage(image) ? this.#store : undefined;
+        await (store ? store.withAccess(pull) : pull(registryAuth));
         return undefined;
       } catch (error) {
         if (fallback === "none" || (await this.localId(image, signal)) === undefined) throw error;
@@ -234,6 +245,7 @@ export function referenceQuery(image: string): { fromImage: string; tag?: string
  */
 export function describePullFailure(image: string, reason: string, createError: unknown): string {
   const failure = `Cannot pull ${image}: ${reason.replace(/\.$/, "")}`;
+  if (isStoredImage(image)) return failure;
   const login = "then update the service with --with-registry-auth";
   if (RATE_LIMITED.test(reason))
     return `${failure}. Wait for the registry's limit to reset, or log in, ${login}`;

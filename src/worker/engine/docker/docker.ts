@@ -30,7 +30,7 @@ import {
   type StartListener,
   type Watchdog,
 } from "../engine.ts";
-import { ImagePulls } from "../create/image-pulls.ts";
+import { ImagePulls, type ImageStoreAccess } from "../create/image-pulls.ts";
 import { endpointsOf, nodeLocalEndpoints, nodeLocalOf, overlaysOf } from "./joined-networks.ts";
 import { NodeLocalNetworks, createdNetworksOf } from "./node-local-networks.ts";
 import { needsPromptExit } from "../container-process.ts";
@@ -61,6 +61,8 @@ export interface DockerOptions {
   /** Runs an nftables script on the host, to protect ports on 127.0.0.1. */
   readonly runRules?: RunRules | undefined;
   readonly watchdog?: Watchdog | undefined;
+  /** Absent outside a cluster. */
+  readonly imageStore?: ImageStoreAccess | undefined;
   /** Called when the connection to the engine breaks. */
   readonly onDisconnected?: (() => void) | undefined;
 }
@@ -130,7 +132,7 @@ export class DockerEngine implements Engine {
     this.volumes = new DockerVolumes(this.#http);
     this.#nodeLocal = new NodeLocalNetworks(this.#http);
     this.#attached = new AttachedContainers(this.#http, this.networks);
-    const pulls = new ImagePulls(this.#http, clock);
+    const pulls = new ImagePulls(this.#http, clock, options.imageStore);
     this.#createDeps = { http: this.#http, pulls, containers: this.#containers, log: this.#log };
     this.#files = new MemoryFiles(memoryDirectory, options.preferredMemoryDirectory);
     this.#starts = new ContainerStarts({

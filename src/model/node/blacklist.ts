@@ -1,5 +1,5 @@
-import type { Cluster } from "./generated/types.ts";
-import { timestampMs, timestampOf } from "./time.ts";
+import type { Cluster } from "../generated/types.ts";
+import { timestampMs, timestampOf } from "../time.ts";
 
 /** Blacklist entries are kept this long after the certificate expires. Source: swarmkit. */
 const GRACE_MS = 7 * 24 * 3_600_000;

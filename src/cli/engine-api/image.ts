@@ -1,0 +1,35 @@
+interface ImageContents {
+  /** Names the image in a service's spec. */
+  readonly Reference: string;
+  readonly Name: string;
+  readonly Tags: readonly string[];
+  readonly Digest: string;
+  /** Compressed, in bytes. */
+  readonly Size: number;
+  /** Such as `linux/amd64`. */
+  readonly Platforms: readonly string[];
+}
+
+export interface Image extends ImageContents {
+  readonly PushedAt: string;
+  readonly Services: readonly string[];
+  /** Hostnames of the managers that have the image. */
+  readonly Holders: readonly string[];
+  readonly ManagerCount: number;
+}
+
+export interface PushedImage extends ImageContents {
+  readonly SentBytes: number;
+}
+
+export interface PushProgress {
+  readonly Step: "upload" | "replicate";
+  readonly Bytes: number;
+  readonly TotalBytes?: number;
+}
+
+export interface PushLine {
+  readonly Progress?: PushProgress;
+  readonly Pushed?: PushedImage;
+  readonly Error?: string;
+}

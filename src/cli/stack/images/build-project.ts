@@ -1,0 +1,117 @@
+import { ignoreNotFound } from "../../../base/errors.ts";
+import { splitReference, storeReference } from "../../../model/images/reference.ts";
+import { refuse, type CommandContext } from "../../command.ts";
+import type { Image, PushedImage } from "../../engine-api/image.ts";
+import type { Project } from "../project/read-project.ts";
+import { planBuild, type BuildPlan } from "./bake-file.ts";
+import { startDocker, withDockerHost } from "./docker-cli.ts";
+import { listImages, pushImage, sendLocalImage, warnOfOtherPlatforms } from "./push-image.ts";
+
+const NO_BUILDER =
+  'build: needs Docker\'s CLI with its buildx plugin on this machine, and "docker buildx version" fails. ' +
+  'Install the package docker-buildx-plugin (on Debian and Ubuntu: docker-buildx), or use "image:"';
+
+/** Without the first, the digest differs after every build. The second lets a context be anywhere. */
+const BAKE_ENV = { BUILDX_NO_DEFAULT_ATTESTATIONS: "1", BUILDX_BAKE_ENTITLEMENTS_FS: "0" };
+
+export interface BuildOptions {
+  /** The services that will be deployed. */
+  readonly selected: ReadonlySet<string>;
+  /** Uses the images that were pushed last. */
+  readonly noBuild: boolean;
+}
+
+/**
+ * Builds the project's images on the manager's engine and pushes them to the cluster's store, with
+ * the local images that must not be pulled. Returns the project with their pinned references.
+ */
+export async function buildProject(
+  context: CommandContext,
+  project: Project,
+  { selected, noBuild }: BuildOptions,
+): Promise<Project> {
+  const plan = planBuild(project);
+  const built = plan.targets;
+  const sources = new Map([...localImages(project, plan)].filter(([name]) => selected.has(name)));
+  if (sources.size === 0) return project;
+  const stored = await listImages(context);
+  const images = [...new Set(sources.values())];
+  const targets = images.flatMap((image) => built.get(image)?.name ?? []);
+  if (targets.length > 0 && !noBuild) await bake(context, project, plan, targets);
+  const references = new Map<string, string>();
+  const pushed: PushedImage[] = [];
+  for (const source of images) {
+    if (noBuild && built.has(source)) {
+      references.set(source, lastPushed(stored, source));
+      continue;
+    }
+    if (!built.has(source)) await sendLocalImage(context, source);
+    const image = await pushImage(context, source);
+    pushed.push(image);
+    references.set(source, image.Reference);
+  }
+  await warnOfOtherPlatforms(
+    context,
+    pushed,
+    (platforms) =>
+      `To include them, set build.platforms to [${platforms.join(", ")}]. The manager's engine then needs the containerd image store and QEMU`,
+  );
+  const services = new Map(project.model.services);
+  for (const [name, service] of services) {
+    const image = references.get(sources.get(name) ?? "");
+    if (image !== undefined) services.set(name, { ...service, image });
+  }
+  return { ...project, model: { ...project.model, services } };
+}
+
+/** Maps services to images that no registry has. A service may use the image that another builds. */
+function localImages({ model }: Project, plan: BuildPlan): ReadonlyMap<string, string> {
+  const sources = new Map(plan.images);
+  const builtByName = new Map<string, string>();
+  for (const [name, image] of [...plan.images].reverse()) {
+    for (const tag of [image, ...(model.services.get(name)?.build?.tags ?? [])])
+      builtByName.set(withTag(tag), image);
+  }
+  for (const [name, { image = "", pull_policy: policy }] of model.services) {
+    const source = builtByName.get(withTag(image)) ?? (policy === "never" ? image : undefined);
+    if (source !== undefined && !sources.has(name)) sources.set(name, source);
+  }
+  return sources;
+}
+
+function withTag(image: string): string {
+  return splitReference(image).tag === "" ? `${image}:latest` : image;
+}
+
+function lastPushed(stored: readonly Image[], source: string): string {
+  const { name, tag } = splitReference(withTag(source));
+  const image = stored.find(({ Name, Tags }) => Name === name && Tags.includes(tag));
+  if (!image) refuse(`The cluster does not have the image ${source}: omit --no-build`);
+  return storeReference({ name, tag, digest: image.Digest });
+}
+
+async function bake(
+  context: CommandContext,
+  { folder }: Project,
+  { bakeFile: input, allowFlags, env }: BuildPlan,
+  targets: readonly string[],
+): Promise<void> {
+  const args = ["buildx", "bake", "--file", "-", ...allowFlags, "--", ...targets];
+  const exitCode = await withDockerHost(context, (host) => {
+    const call = { host, args, input, folder, env: { ...BAKE_ENV, ...env } };
+    const { stdout, exitCode } = startDocker(context, call);
+    stdout.resume();
+    return exitCode.catch(ignoreNotFound);
+  });
+  if (exitCode === 0) return;
+  await checkBuilder(context);
+  refuse("The build failed, so no service was changed");
+}
+
+/** Runs only after a failure, because starting the plugin takes a while. */
+async function checkBuilder(context: CommandContext): Promise<void> {
+  const result = await context
+    .runProgram("docker", ["buildx", "version"], "")
+    .catch(() => undefined);
+  if (result?.exitCode !== 0) refuse(NO_BUILDER);
+}
