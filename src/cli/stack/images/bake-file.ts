@@ -117,11 +117,11 @@ function secretOf(
   id: string | undefined,
   env: Record<string, string>,
 ): string {
-  const { file, environment = "" } = model.secrets.get(source) ?? {};
+  const { file, environment = "" } = model.buildSecrets.get(source) ?? {};
   const field = (text: string): string => `"${text.replaceAll('"', '""')}"`;
   if (file !== undefined)
     return `${field(`id=${id ?? source}`)},type=file,${field(`src=${resolve(folder, file)}`)}`;
-  const variable = `SKEIN_BUILD_SECRET_${[...model.secrets.keys()].indexOf(source)}`;
+  const variable = `SKEIN_BUILD_SECRET_${[...model.buildSecrets.keys()].indexOf(source)}`;
   env[variable] = lookup(environment) ?? "";
   return `${field(`id=${id ?? source}`)},type=env,env=${variable}`;
 }
