@@ -7,6 +7,7 @@ import {
   DEVICES,
   DEVICE_REQUESTS,
   NAME,
+  RELABELS,
   SECURITY_OPTION_LIST,
   SIZE,
   SWITCH,
@@ -260,6 +261,19 @@ const SETTINGS = {
       "Unpack the secrets and configs with targets `PATH#1`, `PATH#2` etc., and mount the result at PATH",
     setting: {
       title: "Archives",
+      onInvalid: "reject",
+      replacesTasks: true,
+      support: { feature: "containerOptions" },
+      setBy: { composeKey: "volumes" },
+    },
+  }),
+  relabel: label({
+    key: "skein.relabel",
+    scopes: ["container"],
+    type: RELABELS,
+    description: "Bind mounts whose files get an SELinux label, each as `TARGET:z` or `TARGET:Z`",
+    setting: {
+      title: "Relabelled mounts",
       onInvalid: "reject",
       replacesTasks: true,
       support: { feature: "containerOptions" },

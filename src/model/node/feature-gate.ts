@@ -64,7 +64,7 @@ export const GATES = {
 function needsContainerOptions(spec: ServiceSpec | undefined): boolean {
   return (
     usesContainerOptions(spec?.annotations.labels) ||
-    LABELS.archives.read(spec?.task.container?.labels)
+    [LABELS.archives, LABELS.relabel].some((row) => row.isSet(spec?.task.container?.labels))
   );
 }
 

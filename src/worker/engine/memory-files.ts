@@ -1,6 +1,7 @@
 import {
   chmod,
   chown,
+  lchown,
   lstat,
   mkdir,
   readdir,
@@ -8,6 +9,7 @@ import {
   rm,
   rmdir,
   statfs,
+  symlink,
   writeFile,
 } from "node:fs/promises";
 import { userInfo } from "node:os";
@@ -19,6 +21,8 @@ import { failureCode, unlessExhausted } from "./exhaustion.ts";
 /** `path` is relative to the task's directory. */
 export interface MemoryFile {
   readonly path: string;
+  /** Absent for a regular file. The data of a link is its target. */
+  readonly type?: "file" | "directory" | "link";
   readonly uid: number;
   readonly gid: number;
   readonly mode: number;
@@ -105,13 +109,7 @@ async function write(
     await prepareParent(parent);
     await rm(temporary, { recursive: true, force: true });
     await mkdir(temporary, { mode: 0o700 });
-    for (const { path, uid, gid, mode, data } of files) {
-      const target = join(temporary, path);
-      await mkdir(dirname(target), { recursive: true, mode: 0o755 });
-      await writeFile(target, data, { mode: 0o400 });
-      await chown(target, uid, gid);
-      await chmod(target, mode);
-    }
+    for (const file of files) await writeEntry(join(temporary, file.path), file);
     if (owner !== 0) await chown(temporary, owner, 0);
     // An incomplete directory is replaced, not repaired: its owner may have put symlinks in it.
     await rm(taskDirectory, { recursive: true, force: true });
@@ -122,6 +120,15 @@ async function write(
     const text = `Cannot write secrets and configs in "${parent}": ${messageOf(error)}`;
     throw new OperationalError(failureCode(error), text, { cause: error });
   }
+}
+
+async function writeEntry(path: string, { type, uid, gid, mode, data }: MemoryFile): Promise<void> {
+  await mkdir(dirname(path), { recursive: true, mode: 0o755 });
+  if (type === "link") await symlink(Buffer.from(data), path);
+  else if (type === "directory") await mkdir(path);
+  else await writeFile(path, data, { mode: 0o400 });
+  await lchown(path, uid, gid);
+  if (type !== "link") await chmod(path, mode);
 }
 
 /** Creates the directory and verifies its owner, mode and file system. */

@@ -1,4 +1,11 @@
 import test from "ava";
+import {
+  Mount_Type,
+  makeContainerSpec,
+  makeMount,
+  type Mount,
+} from "../../../src/model/generated/types.ts";
+import { relabelledBind } from "../../../src/worker/engine/docker/container-mounts.ts";
 import { findLabelError } from "../../../src/model/labels/schema/checks.ts";
 import { LABELS, usesContainerOptions } from "../../../src/model/labels/table.ts";
 import { optionsConfig } from "../../../src/worker/engine/create/container-options.ts";
@@ -78,4 +85,14 @@ test("container options: the security options of the spec and the label add up",
 test("container options: privileged=false needs nothing of a node", (t) => {
   t.false(usesContainerOptions({ [LABELS.privileged.key]: "false" }));
   t.true(usesContainerOptions({ [LABELS.privileged.key]: "true" }));
+});
+
+test("container options: only a bind mount that skein.relabel names is relabelled", (t) => {
+  const spec = makeContainerSpec({ labels: { [LABELS.relabel.key]: "/a:Z,/b:z" } });
+  const bindOf = (mount: Partial<Mount>): string | undefined =>
+    relabelledBind(makeMount({ type: Mount_Type.BIND, source: "/srv", ...mount }), spec);
+
+  t.is(bindOf({ target: "/a", readonly: true }), "/srv:/a:ro,Z");
+  t.is(bindOf({ target: "/b", type: Mount_Type.VOLUME }), undefined);
+  t.is(bindOf({ target: "/c" }), undefined);
 });

@@ -89,6 +89,7 @@ const VALUES: Readonly<Record<string, string>> = {
   "skein.publish": "127.0.0.1",
   "skein.network": "back",
   "skein.archives": "true",
+  "skein.relabel": "/data:z",
 };
 
 const endpoint = makeEndpointSpec({

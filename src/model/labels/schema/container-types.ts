@@ -67,7 +67,7 @@ export type Device =
 const CDI_NAME = /^[\w.-]+\/[\w.-]+=[\w.:-]+$/;
 const DEVICE_PATHS = /^(\/[^:,]+)(?::(\/[^:,]+))?(?::([rwm]{1,3}))?$/;
 
-export function parseDevice(text: string): Result<Device, string> {
+function parseDevice(text: string): Result<Device, string> {
   if (CDI_NAME.test(text)) return ok({ cdiName: text });
   const [, source, target, permissions = "rwm"] = DEVICE_PATHS.exec(text) ?? [];
   if (source !== undefined && new Set(permissions).size === permissions.length) {
@@ -112,7 +112,7 @@ function requestFields(text: string): readonly (readonly [key: string, value: st
     });
 }
 
-export function parseDeviceRequest(text: string): Result<DeviceRequest, string> {
+function parseDeviceRequest(text: string): Result<DeviceRequest, string> {
   const fields = requestFields(text);
   const valuesOf = (name: string): string[] =>
     fields.filter(([key]) => key === name).map(([, value]) => value);
@@ -134,7 +134,7 @@ export function parseDeviceRequest(text: string): Result<DeviceRequest, string> 
   });
 }
 
-export function formatDeviceRequest(request: DeviceRequest): string {
+function formatDeviceRequest(request: DeviceRequest): string {
   const { driver, count, ids, capabilities, options } = request;
   return [
     ...(count === 0 ? [] : [count < 0 ? "all" : String(count)]),
@@ -159,7 +159,7 @@ const SECURITY_OPTIONS = [
 ];
 
 /** Returns `KEY=VALUE`, also for the deprecated `KEY:VALUE`. */
-export function parseSecurityOption(text: string): Result<string, string> {
+function parseSecurityOption(text: string): Result<string, string> {
   const option = text === "disable" ? "label=disable" : text.replace(/^([\w-]+):/, "$1=");
   if (SECURITY_OPTIONS.some((pattern) => pattern.test(option))) return ok(option);
   return err(
@@ -175,3 +175,14 @@ export const SECURITY_OPTION_LIST = listOf<string>(
   // An SELinux level has commas between its categories: `label=level:s0:c100,c200`.
   /,(?!c\d)/,
 );
+
+/** `z` shares the files between containers, and `Z` makes them private to one. */
+export const RELABELS = listOf<{ readonly target: string; readonly mode: string }>("mounts", ",", {
+  parse: (text) => {
+    const [, target, mode = ""] = /^(\/[^:]*):([zZ])$/.exec(text) ?? [];
+    return target
+      ? ok({ target, mode })
+      : err(`"${text}" is not a mount: write TARGET:z or TARGET:Z`);
+  },
+  format: ({ target, mode }) => `${target}:${mode}`,
+});

@@ -2,6 +2,7 @@ import { readdir } from "node:fs/promises";
 import { hostname } from "node:os";
 import { join } from "node:path";
 import { omitUndefined } from "../../../base/object/omit-undefined.ts";
+import type { NodeDescription } from "../../../model/generated/types.ts";
 import type { DeviceRequest } from "../../../model/labels/schema/container-types.ts";
 import type { Labels } from "../../../model/labels/schema/label.ts";
 import { LABELS } from "../../../model/labels/table.ts";
@@ -61,8 +62,11 @@ function requestConfig({ driver, count, ids, capabilities, options }: DeviceRequ
   });
 }
 
-/** Returns the engine labels that list the runtimes in the engine's `/info`, and the host's devices. */
-export async function describeSupport(info: JsonView): Promise<Labels> {
+/** Adds engine labels that list the runtimes in the engine's `/info`, and the host's devices. */
+export async function withSupportLabels(
+  description: NodeDescription,
+  info: JsonView,
+): Promise<NodeDescription> {
   const runtimes = info
     .at("Runtimes")
     .entries()
@@ -73,5 +77,10 @@ export async function describeSupport(info: JsonView): Promise<Labels> {
     const names = await readdir(join("/dev", directory)).catch(unlessExhausted<string[]>([]));
     return names.map((name) => join(directory, name));
   });
-  return supportLabels(runtimes, (await Promise.all(lists)).flat());
+  const labels = supportLabels(runtimes, (await Promise.all(lists)).flat());
+  const { engine } = description;
+  return {
+    ...description,
+    engine: engine && { ...engine, labels: { ...labels, ...engine.labels } },
+  };
 }

@@ -12,7 +12,7 @@ import type {
 import { PROTOCOL_NAMES } from "../../../model/task/port-key.ts";
 import { taskName } from "../../../model/task/task-name.ts";
 import { durationMs } from "../../../model/time.ts";
-import { mountOf } from "./container-mounts.ts";
+import { mountOf, relabelledBind } from "./container-mounts.ts";
 import { securityOptions } from "./container-privileges.ts";
 import { omitEmpty, omitZero } from "./omit-empty.ts";
 import {
@@ -165,12 +165,13 @@ function hostConfig(
     ReadonlyRootfs: omitZero(spec.readOnly),
     Init: spec.init,
     Mounts: omitEmpty([
-      ...spec.mounts.map((mount) => mountOf(mount)),
+      ...spec.mounts.filter((mount) => !relabelledBind(mount, spec)).map((mount) => mountOf(mount)),
       ...files.filter((file) => !needsBind(file)).map(fileMountOf),
     ]),
-    Binds: omitEmpty(
-      files.filter(needsBind).map(({ source, target }) => `${source}:${target}:ro,Z`),
-    ),
+    Binds: omitEmpty([
+      ...spec.mounts.flatMap((mount) => relabelledBind(mount, spec) ?? []),
+      ...files.filter(needsBind).map(({ source, target }) => `${source}:${target}:ro,Z`),
+    ]),
     ExtraHosts: omitEmpty(spec.hosts.flatMap(extraHost)),
     Dns: omitEmpty(
       joined.length > 0 ? ownNameservers(joined) : (spec.dnsConfig?.nameservers ?? []),

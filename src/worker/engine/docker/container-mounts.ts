@@ -6,11 +6,13 @@ import {
   Mount_Type,
 } from "../../../model/generated/types.ts";
 import type {
+  ContainerSpec,
   Mount,
   Mount_BindOptions,
   Mount_TmpfsOptions,
   Mount_VolumeOptions,
 } from "../../../model/generated/types.ts";
+import { LABELS } from "../../../model/labels/table.ts";
 import { tmpfsOptionsOf } from "../../../model/task/tmpfs-options.ts";
 import { omitEmpty, omitZero } from "./omit-empty.ts";
 
@@ -62,6 +64,15 @@ export function mountOf(mount: Mount): Readonly<Record<string, unknown>> {
     VolumeOptions: mount.volumeOptions && volumeOptions(mount.volumeOptions),
     TmpfsOptions: mount.tmpfsOptions && tmpfsOptions(mount.tmpfsOptions),
   });
+}
+
+/** Returns an entry of `HostConfig.Binds` if the mount needs one: only that syntax can relabel files. */
+export function relabelledBind(mount: Mount, { labels }: ContainerSpec): string | undefined {
+  const { type, source, target, readonly, bindOptions: options } = mount;
+  const mode = LABELS.relabel.read(labels)?.find((each) => each.target === target)?.mode;
+  if (mode === undefined || type !== Mount_Type.BIND || source.includes(":")) return undefined;
+  const propagation = options ? [PROPAGATION_NAMES[options.propagation]] : [];
+  return `${source}:${target}:${[readonly ? "ro" : "rw", mode, ...propagation].join(",")}`;
 }
 
 function bindOptions(options: Mount_BindOptions): Readonly<Record<string, unknown>> {

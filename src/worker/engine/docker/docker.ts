@@ -6,7 +6,7 @@ import type {
   NodeDescription,
   Task,
 } from "../../../model/generated/types.ts";
-import { fileMounts, type TaskFile } from "../../../model/task/task-file.ts";
+import { mountedPaths, type TaskFile } from "../../../model/task/task-file.ts";
 import type { Clock } from "../../../system/clock.ts";
 import type { Log } from "../../../system/log.ts";
 import { AttachedContainers } from "./attached-containers.ts";
@@ -33,6 +33,8 @@ import {
 import { ImagePulls, type ImageStoreAccess } from "../create/image-pulls.ts";
 import { endpointsOf, nodeLocalEndpoints, nodeLocalOf, overlaysOf } from "./joined-networks.ts";
 import { NodeLocalNetworks, createdNetworksOf } from "./node-local-networks.ts";
+import { withSupportLabels } from "../create/container-options.ts";
+import { memoryFilesOf } from "../create/mounted-files.ts";
 import { needsPromptExit } from "../container-process.ts";
 import { ContainerStarts } from "../create/container-starts.ts";
 import { DockerVolumes } from "../create/docker-volumes.ts";
@@ -159,7 +161,7 @@ export class DockerEngine implements Engine {
       if (signal.aborted || isTemporary(error)) throw error;
       return undefined; // An authorization plugin or a socket proxy may deny this route.
     });
-    return nodeDescription(info, managed);
+    return withSupportLabels(nodeDescription(info, managed), info);
   }
 
   async provide(
@@ -167,17 +169,9 @@ export class DockerEngine implements Engine {
     files: readonly TaskFile[],
     signal = this.#lifetime.signal,
   ): Promise<void> {
-    const { rootUid, rootGid } = await this.#readSecurity(signal);
-    await this.#files.provide(
-      task.id,
-      files.map((file, index) => ({
-        ...file,
-        path: String(index),
-        uid: rootUid + file.uid,
-        gid: rootGid + file.gid,
-      })),
-      rootUid,
-    );
+    const security = await this.#readSecurity(signal);
+    const contents = await memoryFilesOf(containerSpecOf(task), files, security);
+    await this.#files.provide(task.id, contents, security.rootUid);
   }
 
   withdraw(taskId: string): Promise<void> {
@@ -203,9 +197,9 @@ export class DockerEngine implements Engine {
     labels: Record<string, string>,
     signal: AbortSignal,
   ): Promise<void> {
-    const mounts = fileMounts(containerSpecOf(task));
+    const mounts = mountedPaths(containerSpecOf(task));
     const relabel = mounts.length > 0 && (await this.#readSecurity(signal)).hasSelinux;
-    const files = mounts.map(({ target }, index) => ({
+    const files = mounts.map(({ target, index }) => ({
       source: this.#files.pathOf(task.id, String(index)),
       target,
       relabel,
@@ -351,8 +345,8 @@ export class DockerEngine implements Engine {
   }
 
   #filePathsOf(task: Task): readonly string[] {
-    const mounts = fileMounts(containerSpecOf(task));
-    return mounts.map((_, index) => this.#files.pathOf(task.id, String(index)));
+    const mounts = mountedPaths(containerSpecOf(task));
+    return mounts.map(({ index }) => this.#files.pathOf(task.id, String(index)));
   }
 
   /**
