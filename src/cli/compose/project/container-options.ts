@@ -10,14 +10,13 @@ import {
   type Read,
   type RecordOf,
 } from "../fields/read.ts";
-import type { Translation } from "./translation.ts";
 
 const DEVICE_FIELDS = { source: text, target: text, permissions: text };
 
-const device = shortOrLong<RecordOf<typeof DEVICE_FIELDS>>((raw, at) => {
-  const [source = "", target = source, permissions = "rwm"] = raw.split(":");
-  return { at, source, target, permissions };
-}, record(DEVICE_FIELDS));
+export type DeviceUse = RecordOf<typeof DEVICE_FIELDS>;
+
+/** The short syntax is that of the label. */
+const device = shortOrLong<DeviceUse>((source, at) => ({ at, source }), record(DEVICE_FIELDS));
 
 const REQUEST_FIELDS = {
   driver: text,
@@ -50,5 +49,3 @@ export const CONTAINER_OPTION_FIELDS = {
   userns_mode: text,
   cgroup_parent: text,
 };
-
-export const translateContainerOptions: Translation = (service) => service;

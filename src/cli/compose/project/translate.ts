@@ -7,7 +7,7 @@ import {
 } from "../translate/process.ts";
 import { translatePlatform, translateResources, translateSwap } from "../translate/resources.ts";
 import { translateAnonymousVolumes } from "../translate/volumes.ts";
-import { translateContainerOptions } from "./container-options.ts";
+import { translateContainerOptions } from "../translate/option-labels.ts";
 import type { Translation } from "./translation.ts";
 
 const TRANSLATIONS: readonly Translation[] = [
