@@ -36,6 +36,13 @@ export const INTERNAL_LABELS = {
     type: TEXT,
     description: "Digest by which `stack deploy` detects changed content",
   }),
+  tiedPath: label({
+    key: "skein.path.",
+    suffix: { name: "NAME", pattern: /./ },
+    scopes: ["node"],
+    type: TEXT,
+    description: "Path on this node to which `skein up` has tied services",
+  }),
   version: internalLabel(
     "io.skein.version",
     "engine",

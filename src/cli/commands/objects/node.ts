@@ -260,7 +260,7 @@ async function findNode(client: EngineClient, name: string): Promise<Node> {
 const MAX_CONFLICTS = 10;
 
 /** Updates a node's spec, retrying on conflicts. Does nothing if `change` returns undefined. */
-async function updateNode(
+export async function updateNode(
   client: EngineClient,
   name: string,
   change: (current: Node) => NodeSpec | undefined,

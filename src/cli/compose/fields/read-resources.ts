@@ -72,7 +72,10 @@ const secretOrConfig = record({
 
 export type ComposeNetwork = NonNullable<ReadResult<typeof network>>;
 export type ComposeVolume = NonNullable<ReadResult<typeof volume>>;
-export type ComposeSecretOrConfig = NonNullable<ReadResult<typeof secretOrConfig>>;
+export type ComposeSecretOrConfig = NonNullable<ReadResult<typeof secretOrConfig>> & {
+  /** The contents of a path that travels with a project. No Compose key sets it. */
+  readonly data?: Uint8Array;
+};
 
 /** Warns about all keys but `name` on external resources, because the stack does not create them. */
 function checkExternal<T extends { readonly at: Position }>(read: Read<T>): Read<T> {

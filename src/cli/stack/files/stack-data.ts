@@ -94,7 +94,8 @@ async function dataOf(
   stored: ComposeSecretOrConfig,
   { files: { folder, lookup }, report }: ReadContext,
 ): Promise<Uint8Array | undefined> {
-  const { file, environment, content } = stored;
+  const { file, environment, content, data } = stored;
+  if (data !== undefined) return data;
   if (content !== undefined) return new TextEncoder().encode(content);
   if (environment !== undefined) {
     const value = lookup(environment);

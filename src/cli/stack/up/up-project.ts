@@ -7,6 +7,7 @@ import type { Service } from "../../engine-api/service.ts";
 import { checkStack } from "../deploy/check-stack.ts";
 import { prepareStack, removeOldVersions } from "../deploy/stack-objects.ts";
 import { buildProject } from "../images/build-project.ts";
+import { planPaths } from "../paths/plan-paths.ts";
 import type { Project } from "../project/read-project.ts";
 import { refuseBesideCompose, removeComposeNetworks } from "./docker-compose.ts";
 import { isJobService, isOrphan, keyOf, warnOfOrphans } from "./project-services.ts";
@@ -31,7 +32,8 @@ export async function upProject(
   await refuseBesideCompose(context, written.name);
 
   // These steps see all services, so that a spec does not depend on which of them are selected.
-  let project = await buildProject(context, written, { selected, noBuild: options.noBuild });
+  const paths = await planPaths(context, written);
+  let project = await buildProject(context, paths.project, { selected, noBuild: options.noBuild });
   project = withServices(project, withLifecycles(withPreStartJobs(project.model.services)));
   project = await colocateVolumeUsers(context, project);
 
@@ -49,6 +51,7 @@ export async function upProject(
     withRegistryAuth: options.withRegistryAuth,
   });
   if (!options.removeOrphans) warnOfOrphans(context, written, checked.existing);
+  await paths.apply();
   await removeComposeNetworks(context, checked.planned);
   const prepared = await prepareStack(context, checked);
   await rollOut(context, prepared, deployed, options);

@@ -1,0 +1,120 @@
+import { LABELS } from "../../../model/labels/table.ts";
+import { chunkTarget } from "../../../model/task/task-file.ts";
+import type { FileUse } from "../fields/read-service.ts";
+import type { VolumeUse } from "../fields/read-volume.ts";
+import type { ProjectModel, ProjectService } from "../project/project-service.ts";
+import { withConstraint } from "../rollout/volume-groups.ts";
+import type { HostPath, Storage } from "./host-path.ts";
+import { isSingle, runsAnywhere } from "./staying-paths.ts";
+
+/** The contents of a path that travels with the deployment. */
+export interface Copy {
+  readonly kind: "secrets" | "configs";
+  /** The data of one secret or config each. */
+  readonly chunks: readonly Uint8Array[];
+  /** Owner and mode of a plain file. Undefined if the chunks form an archive. */
+  readonly file: { readonly uid: number; readonly gid: number; readonly mode: number } | undefined;
+}
+
+export interface PathChoices {
+  readonly copies: ReadonlyMap<HostPath, Copy>;
+  readonly storage: ReadonlyMap<HostPath, Storage>;
+  readonly hasHomes: boolean;
+}
+
+/** Replaces bind mounts by secrets, configs and volumes, and adds the constraints that they need. */
+export function rewritePaths(model: ProjectModel, choices: PathChoices): ProjectModel {
+  const stored = { secrets: new Map(model.secrets), configs: new Map(model.configs) };
+  for (const [path, { kind, chunks }] of choices.copies) {
+    for (const [index, data] of chunks.entries()) {
+      const name = chunkName(path, index);
+      stored[kind].set(name, { at: path.use.at, name, data });
+    }
+  }
+  const volumes = new Map(model.volumes);
+  for (const [{ use }, { type, source }] of choices.storage) {
+    // External, so that `down -v` keeps it, as it would keep the directory.
+    if (type === "volume") volumes.set(source, { at: use.at, external: { at: use.at } });
+  }
+  const services = [...model.services].map(([name, service]) => {
+    const own = <T>(all: ReadonlyMap<HostPath, T>): (readonly [HostPath, T])[] =>
+      [...all].filter(([path]) => path.service === name);
+    const copied = withCopies(service, own(choices.copies));
+    return [name, withStorage(copied, own(choices.storage), choices.hasHomes)] as const;
+  });
+  return { ...model, ...stored, volumes, services: new Map(services) };
+}
+
+function chunkName({ kind, ancestry: [{ name }] }: HostPath, index: number): string {
+  // The next deployment must not take this for the copy of a path that has vanished.
+  if (kind === "missing") return `empty-${name}`;
+  return index === 0 ? name : `${name}.${index + 1}`;
+}
+
+function withCopies(
+  service: ProjectService,
+  copies: readonly (readonly [HostPath, Copy])[],
+): ProjectService {
+  if (copies.length === 0) return service;
+  const usesOf = (kind: Copy["kind"]): readonly FileUse[] => [
+    ...(service[kind] ?? []),
+    ...copies.flatMap(([path, copy]) => (copy.kind === kind ? fileUses(path, copy) : [])),
+  ];
+  const hasArchives = copies.some(([, { file }]) => file === undefined);
+  return {
+    ...service,
+    volumes: (service.volumes ?? []).filter((use) => !copies.some(([path]) => path.use === use)),
+    secrets: usesOf("secrets"),
+    configs: usesOf("configs"),
+    ...(hasArchives && {
+      labels: new Map([...(service.labels ?? []), [LABELS.archives.key, "true"]]),
+    }),
+  };
+}
+
+function fileUses(path: HostPath, { chunks, file }: Copy): readonly FileUse[] {
+  const { at } = path.use;
+  const target = path.use.target.replace(/(?<=[^/])\/+$/, "");
+  return chunks.map((_, index) => ({
+    at,
+    source: chunkName(path, index),
+    ...(file
+      ? { target, uid: String(file.uid), gid: String(file.gid), mode: file.mode }
+      : { target: chunkTarget(target, index) }),
+  }));
+}
+
+function withStorage(
+  service: ProjectService,
+  stored: readonly (readonly [HostPath, Storage])[],
+  hasHomes: boolean,
+): ProjectService {
+  if (stored.length === 0) return service;
+  const volumes = (service.volumes ?? []).map((use) => {
+    const [path, storage] = stored.find(([each]) => each.use === use) ?? [];
+    return path && storage ? volumeUse(use, storage) : use;
+  });
+  // Without a constraint, the service follows `skein volume move`.
+  const followsHomes = hasHomes && isSingle(service) && !runsAnywhere(service);
+  const [, tie] = stored.find(([, { type }]) => type === "bind" || !followsHomes) ?? [];
+  const rewritten = { ...service, volumes };
+  return tie?.nodeId === undefined
+    ? rewritten
+    : withConstraint(rewritten, `node.id==${tie.nodeId}`);
+}
+
+function volumeUse(use: VolumeUse, storage: Storage): VolumeUse {
+  if (storage.type === "bind") return { ...use, source: storage.source };
+  const { at, target, read_only: isReadOnly = false } = use;
+  const { source, subpath } = storage;
+  // Like a bind mount, the volume hides the image's files.
+  const volume = {
+    at,
+    type: "volume",
+    source,
+    target,
+    read_only: isReadOnly,
+    nocopy: true,
+  } as const;
+  return subpath === "" ? volume : { ...volume, subpath };
+}

@@ -1,0 +1,184 @@
+import { existsSync, renameSync } from "node:fs";
+import test from "ava";
+import { TaskState } from "../../../src/model/generated/types.ts";
+import { task } from "../../support/build.ts";
+import { PathScene } from "./path-scene.ts";
+
+const DB = { db: ["./data:/data"] };
+const ELSEWHERE = { isElsewhere: true, checkout: "laptop" };
+const on = (host: string, volumes: readonly string[]): object => ({
+  volumes,
+  deploy: { placement: { constraints: [`node.hostname==${host}`] } },
+});
+
+test("paths: a writable directory is created, stays a bind mount and ties its service", async (t) => {
+  await using scene = await PathScene.open();
+
+  await scene.plan(DB);
+  t.false(existsSync(scene.path("data")));
+  await scene.up(DB);
+
+  t.true(existsSync(scene.path("data")));
+  t.is(await scene.storage("db"), "bind /shop/data on m1");
+  t.regex(
+    scene.output,
+    /^db: .\/data stays a bind mount on m1, which ties the service to that node\n/,
+  );
+});
+
+test("paths: a bind mount outlasts down, other checkouts, and a change to read-only", async (t) => {
+  await using scene = await PathScene.open({ "data/rows": "1" });
+  await scene.up(DB);
+
+  for (const [services, options] of [
+    [DB, ELSEWHERE],
+    [DB, { checkout: "other" }],
+    [{ db: ["./data:/data:ro"] }, ELSEWHERE],
+  ] as const) {
+    await scene.down();
+    scene.write("data/rows", "stale", options.checkout);
+    await scene.up(services, options);
+    t.is(await scene.storage("db"), "bind /shop/data on m1");
+  }
+  await scene.up({ db: ["./data/new:/data"] }, ELSEWHERE);
+  t.is(await scene.storage("db"), "bind /shop/data/new on m1");
+});
+
+test("paths: a bind mount follows the project's folder on its node, and a label to another node", async (t) => {
+  await using scene = await PathScene.open({ "data/rows": "1" });
+  await scene.up(DB);
+
+  renameSync(scene.path(""), scene.path("", "moved"));
+  await scene.up(DB, { checkout: "moved" });
+  t.is(await scene.storage("db"), "bind /moved/data on m1");
+
+  const [key = ""] = Object.keys((await scene.node(scene.managerId)).Spec.Labels ?? {});
+  await scene.setLabels("worker1", { [key]: "/srv/data" });
+  await t.throwsAsync(scene.up(DB), { message: /keep it only on the node with the current data/ });
+  await scene.setLabels(scene.managerId, {});
+  await scene.up(DB);
+  t.is(await scene.storage("db"), "bind /srv/data on w1");
+});
+
+test("paths: refuses if the node with the data is excluded or was removed", async (t) => {
+  await using scene = await PathScene.open();
+  await scene.up({ db: on("w1", ["/srv/db:/data"]) });
+
+  await t.throwsAsync(scene.up({ db: on("m1", ["/srv/db:/data"]) }), {
+    message: /has its data on w1, which the constraints of db exclude/,
+  });
+  await scene.api.node.write((tx) => tx.remove("node", "worker1"));
+  await t.throwsAsync(scene.up({ db: ["/srv/db:/data"] }, ELSEWHERE), {
+    message: /has left the swarm/,
+  });
+});
+
+test("paths: a service from stack deploy is tied to the node of its task", async (t) => {
+  await using scene = await PathScene.open();
+  const Mounts = [{ Type: "bind", Source: "/srv/shop/data", Target: "/data" }];
+  await scene.api.post("/services/create", {
+    Name: "shop_db",
+    Labels: { "com.docker.stack.namespace": "shop" },
+    TaskTemplate: { ContainerSpec: { Image: "app", Mounts } },
+  });
+  await scene.api.node.write((tx) => {
+    const { id: serviceId, spec } = tx.services.all()[0]!;
+    const running = task("t1", { serviceId, nodeId: "worker1", state: TaskState.RUNNING });
+    tx.create("task", { ...running, spec: spec.task, serviceAnnotations: spec.annotations });
+  });
+
+  await scene.up(DB);
+
+  t.is(await scene.storage("db"), "bind /srv/shop/data on w1");
+});
+
+test("paths: readers of a written directory share it, but not the files of a written project", async (t) => {
+  await using scene = await PathScene.open({
+    "www/static/a": "a",
+    "nginx.conf": "a",
+    "logs/log": "a",
+  });
+
+  await scene.up({
+    php: ["./www:/www", "./logs:/logs"],
+    web: ["./www/static:/s:ro"],
+    ban: ["./logs/log:/log:ro"],
+  });
+  t.is(await scene.storage("web"), "bind /shop/www/static on m1");
+  t.is(await scene.storage("ban"), "bind /shop/logs/log on m1");
+
+  await scene.up({ app: [".:/app"], proxy: ["./nginx.conf:/nginx.conf"] });
+  t.is(await scene.storage("proxy"), "nothing on any");
+});
+
+for (const [title, data, mount] of [
+  [
+    "with read_only: false",
+    "{}",
+    { type: "bind", source: "./state", target: "/state", read_only: false },
+  ],
+  ["that is empty", "", "./state:/state"],
+  ["that is an SQLite database", "SQLite format 3\0…", "./state:/state"],
+] as const) {
+  test(`paths: a file ${title} stays a bind mount, and is refused from elsewhere`, async (t) => {
+    await using scene = await PathScene.open({ state: data });
+
+    await t.throwsAsync(scene.up({ web: [mount] }, { isElsewhere: true }), {
+      message:
+        /state is a writable file: add :ro, mount its directory instead, or run the command on m1/,
+    });
+    await scene.up({ web: [mount] });
+    t.is(await scene.storage("web"), "bind /shop/state on m1");
+  });
+}
+
+test("paths: only a single replica is tied by a writable absolute path", async (t) => {
+  await using scene = await PathScene.open();
+  const volumes = ["/srv/a:/a"];
+
+  await scene.up(
+    {
+      one: ["/srv/one:/one"],
+      many: { volumes, deploy: { replicas: 2 } },
+      nfs: { volumes, "x-skein": { volumes: "any" } },
+      agent: { volumes: ["/:/host:ro", "/srv/one:/one"], deploy: { mode: "global" } },
+      proxy: [
+        "/var/run/docker.sock:/var/run/docker.sock",
+        "/etc/localtime:/etc/localtime",
+        "/opt:/opt:ro",
+      ],
+    },
+    ELSEWHERE,
+  );
+
+  t.is(await scene.storage("one"), "bind /srv/one on m1");
+  for (const name of ["many", "nfs", "agent", "proxy"])
+    t.regex(await scene.storage(name), /on any$/);
+  await scene.up({ one: { volumes: ["/srv/one:/one"], deploy: { replicas: 2 } } }, ELSEWHERE);
+  t.is(await scene.storage("one"), "bind /srv/one on m1");
+});
+
+test("paths: from elsewhere, directories inside one another become one volume", async (t) => {
+  await using scene = await PathScene.open({ "www/static/a": "a" });
+  const web = ["./www/static:/static:ro"];
+
+  const { project } = await scene.plan({ web, php: ["./www:/www"] }, { isElsewhere: true });
+
+  const volume = { type: "volume", source: "shop_www-656821b1", nocopy: true };
+  t.like(project.model.services.get("php")?.volumes, [volume]);
+  t.like(project.model.services.get("web")?.volumes, [
+    { ...volume, subpath: "static", read_only: true },
+  ]);
+  await t.throwsAsync(scene.plan({ web, php: on("w1", ["./www:/www"]) }), {
+    message: /needs Docker Engine 26 or newer on w1/,
+  });
+});
+
+test("paths: refuses a new directory around one whose data is elsewhere", async (t) => {
+  await using scene = await PathScene.open();
+  await scene.up({ db: ["./data/db:/db"] });
+
+  await t.throwsAsync(scene.up({ db: ["./data/db:/db"], backup: ["./data:/all"] }, ELSEWHERE), {
+    message: /has its data in .*\/shop\/data\/db, outside the storage of .\/data/,
+  });
+});
