@@ -63,11 +63,15 @@ rigTest("at most one: two hosts share a directory and never write at once", asyn
     async () => ((await watchdogPidOf(first)) ?? killed) !== killed,
   );
   await first.kill();
-  await manager.must("node", "update", "--availability", "drain", first.name);
+  const reason = new RegExp(`task \\w+ on ${first.name} has stopped, or its lease runs out at`);
+  await Promise.all([
+    manager.must("node", "update", "--availability", "drain", first.name),
+    until("service ps explains the wait", async () =>
+      reason.test(await manager.must("service", "ps", "--no-trunc", "db")),
+    ),
+  ]);
   const second = await untilWriter(2);
   t.true((await readdir(shared)).includes("signalled"));
-  const tasks = await manager.must("service", "ps", "--no-trunc", "db");
-  t.notRegex(tasks, /at most one may run: waiting/);
   await until("the watchdog exits", async () => (await watchdogPidOf(first)) === undefined);
   await first.start();
   await manager.must("node", "update", "--availability", "active", first.name);

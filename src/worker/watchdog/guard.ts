@@ -1,8 +1,5 @@
 import { kill } from "node:process";
-import { ignoreNotFound } from "../../base/errors.ts";
 import type { Deadline } from "../../model/node/leases.ts";
-import { withDeadline } from "../../system/async/deadline.ts";
-import type { Clock } from "../../system/clock.ts";
 import { hasProcess } from "../engine/container-process.ts";
 import { TASK_ID_LABEL } from "../engine/docker/docker-events.ts";
 import { pathOf, type DockerHttp, type DockerRequest } from "../engine/docker/docker-http.ts";
@@ -10,12 +7,11 @@ import { containerView, type ContainerView } from "../engine/docker/docker-views
 import type { JsonView } from "../engine/json-view.ts";
 import { bootTimeMs, type DeadlineFiles } from "./deadline-files.ts";
 
-const REQUEST_TIMEOUT_MS = 2_000;
+type Step = "check" | "stop" | "kill";
 
 export interface GuardDeps {
   readonly http: DockerHttp;
   readonly files: DeadlineFiles;
-  readonly clock: Clock;
 }
 
 /** Enforces the deadline of one task. */
@@ -26,8 +22,7 @@ export class Guard {
   #hasExpired = false;
   /** The container as it was last seen running. Its process can be killed without the engine. */
   #running: ContainerView | undefined;
-  #isAsking = false;
-  #hasSentStop = false;
+  readonly #inFlight = new Set<Step>();
   #isDone = false;
 
   constructor(deps: GuardDeps, taskId: string, deadline: Deadline) {
@@ -50,12 +45,8 @@ export class Guard {
       if (this.#hasExpired) this.#markExpired();
     }
     if (this.#isDone) return;
-    if (nowMs >= this.#deadline.killAtMs) this.#killProcess();
-    if (this.#isAsking || (this.#running && !this.#hasExpired)) return;
-    this.#isAsking = true;
-    void this.#askEngine()
-      .catch(() => undefined) // The next poll tries again.
-      .finally(() => (this.#isAsking = false));
+    if (this.#running && this.#hasExpired) this.#stop(this.#running, nowMs);
+    if (!this.#running || this.#hasExpired) this.#once("check", () => this.#check());
   }
 
   #markExpired(): void {
@@ -66,57 +57,60 @@ export class Guard {
     }
   }
 
-  async #askEngine(): Promise<void> {
+  async #check(): Promise<void> {
     // Only a list from after the deadline shows every container that the daemon could still start.
     const hadExpired = this.#hasExpired;
     const filters = JSON.stringify({ label: [`${TASK_ID_LABEL}=${this.#taskId}`] });
     const listed = await this.#call({ path: pathOf("/containers/json", { all: "true", filters }) });
     let isOver = hadExpired;
     for (const item of listed.items()) {
-      const json = await this.#call({ path: `/containers/${item.at("Id").text()}/json` });
-      const container = containerView(json, TASK_ID_LABEL);
+      const path = `/containers/${item.at("Id").text()}`;
+      const container = containerView(await this.#call({ path: `${path}/json` }), TASK_ID_LABEL);
       if (container.phase === "ended") continue;
       isOver = false;
       if (container.phase === "running") this.#running = container;
-      if (hadExpired) await this.#end(container).catch(ignoreNotFound);
+      // A frozen daemon may be about to start it.
+      else if (hadExpired)
+        await this.#call({ method: "DELETE", path: `${path}?v=true&force=true` });
     }
     this.#isDone = isOver;
   }
 
-  async #end({ id, phase }: ContainerView): Promise<void> {
-    const graceSeconds = Math.floor((this.#deadline.killAtMs - bootTimeMs()) / 1000);
-    if (phase === "created") {
-      // A frozen daemon may be about to start it.
-      const path = pathOf(`/containers/${id}`, { v: "true", force: "true" });
-      await this.#call({ method: "DELETE", path });
-    } else if (graceSeconds < 0) {
-      await this.#call({ method: "POST", path: `/containers/${id}/kill` });
-    } else if (!this.#hasSentStop) {
-      this.#hasSentStop = true;
-      // Not awaited, because it lasts until the container ends. `poll` keeps the time of the kill.
-      const path = pathOf(`/containers/${id}/stop`, { t: String(graceSeconds + 1) });
-      const request = { method: "POST", path, extraMs: graceSeconds * 1000 } as const;
-      this.#deps.http
-        .call(request, new AbortController().signal)
-        .catch(() => (this.#hasSentStop = false));
+  #stop(container: ContainerView, nowMs: number): void {
+    const path = `/containers/${container.id}`;
+    const extraMs = this.#deadline.killAtMs - nowMs;
+    if (extraMs > 0) {
+      const t = Math.ceil(extraMs / 1000);
+      this.#once("stop", () =>
+        this.#call({ method: "POST", path: `${path}/stop?t=${t}`, extraMs }),
+      );
+    } else {
+      killProcess(container);
+      this.#once("kill", () => this.#call({ method: "POST", path: `${path}/kill` }));
     }
   }
 
-  /** The end of a container's first process ends all others in its PID namespace. */
-  #killProcess(): void {
-    if (!this.#running || hasProcess(this.#running) !== true) return;
-    try {
-      kill(this.#running.status.container.pid, "SIGKILL");
-    } catch {
-      // It has just ended, or only the engine may signal it.
-    }
+  /** Starts `work` unless its last attempt is in flight. A slow engine must not delay other steps. */
+  #once(step: Step, work: () => Promise<unknown>): void {
+    if (this.#inFlight.has(step)) return;
+    this.#inFlight.add(step);
+    void work()
+      .catch(() => undefined) // The next poll tries again.
+      .finally(() => this.#inFlight.delete(step));
   }
 
   #call(request: DockerRequest): Promise<JsonView> {
-    const { clock, http } = this.#deps;
-    return withDeadline(clock, REQUEST_TIMEOUT_MS, new AbortController().signal, (deadline) =>
-      http.call(request, deadline),
-    );
+    return this.#deps.http.call(request, new AbortController().signal);
+  }
+}
+
+/** The end of a container's first process ends all others in its PID namespace. */
+function killProcess(container: ContainerView): void {
+  if (hasProcess(container) !== true) return;
+  try {
+    kill(container.status.container.pid, "SIGKILL");
+  } catch {
+    // It has just ended, or only the engine may signal it.
   }
 }
 

@@ -17,7 +17,7 @@ export async function runWatchdog(
   stop: AbortSignal,
 ): Promise<void> {
   const files = new DeadlineFiles(directory);
-  const deps = { files, clock, http: new DockerHttp({ socketPath, clock }) };
+  const deps = { files, http: new DockerHttp({ socketPath, clock }) };
   const guards = new Map<string, Guard>();
   /** Returns false if all guards are done. */
   const poll = (): boolean => {

@@ -343,3 +343,15 @@ test("at most one: a successor on a node that was cut off before keeps running",
     before,
   );
 });
+
+test("at most one: a task whose node reaches the forced cluster in time keeps running", async (t) => {
+  const [scene, host] = await Scene.running(writerSpec(SINGLE, { patience: "30s" }));
+  const { cluster } = scene;
+  const before = host.engine.running.map(({ id }) => id);
+  await cluster.force(cluster.machine("m1"));
+  await cluster.sim.advance(40_000);
+  t.deepEqual(
+    host.engine.running.map(({ id }) => id),
+    before,
+  );
+});
