@@ -35,9 +35,9 @@ import {
 } from "./engine.ts";
 import { failureCode, unlessExhausted } from "./exhaustion.ts";
 import { MemoryFiles, type PreferredDirectory } from "./memory-files.ts";
-import { ProcessFiles, type ProcessState, type StopPlan } from "./process-files.ts";
-import { ProcessLogs } from "./process-logs.ts";
-import { launch, planLaunch, signalOf } from "./process-launch.ts";
+import { ProcessFiles, type ProcessState, type StopPlan } from "./processes/process-files.ts";
+import { ProcessLogs } from "./processes/process-logs.ts";
+import { launch, planLaunch, signalOf } from "./processes/process-launch.ts";
 import { usesContainerOptions } from "../../model/labels/table.ts";
 import { PROCESS_ENGINE_VERSION } from "../../model/node/container-support.ts";
 import { restrictedHostPorts } from "../../model/labels/restricted-ports.ts";

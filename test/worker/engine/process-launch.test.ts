@@ -3,7 +3,7 @@ import { runWithFewDescriptors } from "../../support/exhausted-process.ts";
 
 test("planLaunch: without file descriptors, looking up a user fails with a temporary error", async (t) => {
   const printed = await runWithFewDescriptors(`
-    const { planLaunch } = await load("worker/engine/process-launch");
+    const { planLaunch } = await load("worker/engine/processes/process-launch");
     const spec = { command: ["true"], args: [], dir: "", env: [], user: "root:root" };
     exhaust();
     const { code } = await planLaunch(spec, {}).catch((error) => error);

@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import test from "ava";
 import { makeLogSubscriptionOptions } from "../../../src/model/generated/types.ts";
-import { ProcessLogs } from "../../../src/worker/engine/process-logs.ts";
+import { ProcessLogs } from "../../../src/worker/engine/processes/process-logs.ts";
 import { FROZEN_CLOCK } from "../../manager/support/test-store.ts";
 import { runWithFewDescriptors } from "../../support/exhausted-process.ts";
 
@@ -78,7 +78,7 @@ test("process logs: without file descriptors, reading fails with a temporary err
   await inDirectory(async (directory) => {
     await appendFile(join(directory, "stdout.log"), "a\nb\n");
     const printed = await runWithFewDescriptors(`
-      const { ProcessLogs } = await load("worker/engine/process-logs");
+      const { ProcessLogs } = await load("worker/engine/processes/process-logs");
       const { realClock } = await load("system/real/clock");
       const { signal } = new AbortController();
       const logs = new ProcessLogs(${JSON.stringify(directory)}, realClock);

@@ -17,7 +17,7 @@ import { durationOf } from "../../../src/model/time.ts";
 import { realClock } from "../../../src/system/real/clock.ts";
 import { isTemporary } from "../../../src/worker/engine/engine.ts";
 import { ProcessEngine } from "../../../src/worker/engine/process.ts";
-import { signalOf } from "../../../src/worker/engine/process-launch.ts";
+import { signalOf } from "../../../src/worker/engine/processes/process-launch.ts";
 import { SHELL_PROGRAMS, engineTask } from "../../conformance/engine-fixture.ts";
 import { engineConformance } from "../../conformance/engine.ts";
 import { testNeeding } from "../../support/requirements.ts";
