@@ -3,6 +3,7 @@ import { once } from "node:events";
 import { existsSync } from "node:fs";
 import { readFile } from "node:fs/promises";
 import { Writable } from "node:stream";
+import { isatty } from "node:tty";
 import { buffer, text } from "node:stream/consumers";
 import { decodeText } from "../src/cli/decode-text.ts";
 import { runSkein } from "../src/cli/program.ts";
@@ -56,6 +57,7 @@ const environment: CliEnvironment = {
   readFile: (path) => readFile(path),
   exists: existsSync,
   readInput: () => buffer(process.stdin),
+  ...(!isatty(0) && { streamInput: () => process.stdin }),
   ...(process.stderr.isTTY && process.stdin.isTTY && { ask }),
   readSecret: async (prompt) => {
     if (!process.stdin.isTTY) return (await text(process.stdin)).split("\n", 1)[0]?.trim() ?? "";

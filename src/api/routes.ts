@@ -22,6 +22,7 @@ import { serviceRoutes } from "./objects/services.ts";
 import { monitoringRoutes, type NodeMonitor } from "./swarm/monitoring.ts";
 import { swarmRoutes } from "./swarm/swarm.ts";
 import { systemRoutes } from "./swarm/system.ts";
+import { volumeDataRoutes } from "./swarm/volume-data.ts";
 import { volumeRoutes } from "./swarm/volumes.ts";
 import { taskRoutes } from "./objects/tasks.ts";
 import { imageRoutes } from "./swarm/images.ts";
@@ -71,6 +72,7 @@ export function apiRoutes(
     ...explainRoutes(),
     ...volumeRoutes(),
     ...imageRoutes({ node, clock }),
+    ...volumeDataRoutes(node),
     ...logRoutes({ node, clock }),
     {
       method: "GET",

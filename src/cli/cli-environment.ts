@@ -37,6 +37,8 @@ export interface CliEnvironment {
   exists(path: string): boolean;
   /** Reads stdin to the end. */
   readInput(): Promise<Uint8Array>;
+  /** Streams stdin. Absent if it is a terminal. */
+  streamInput?(): AsyncIterable<Uint8Array>;
   /** Reads one line from stdin. On a terminal, shows `prompt` and disables echo. */
   readSecret(prompt: string): Promise<string>;
   /** Shows `prompt` and reads one line. Present only if stdin and stderr are terminals. */

@@ -26,12 +26,18 @@ const OPTIONS: grpc.ClientOptions = {
   "grpc.keepalive_timeout_ms": 10_000,
 };
 
+/** A peer sends one window per round trip, so the default of 64 KiB allows only 6 MB/s at 10 ms. */
+const BULK_WINDOW_BYTES = 1 << 20;
+
 /** Dials over TLS. Reads `credentials` on every call to pick up renewed certificates. */
 export function grpcDialer(credentials: () => NodeCredentials, { multiplex = false } = {}): Dialer {
   const toChannelCredentials = credentialsCache();
   return {
-    certified: (address) =>
-      open(address, () => toChannelCredentials(credentials()), MANAGER_SERVER_NAME, multiplex),
+    certified: (address, { isBulk = false } = {}) =>
+      open(address, () => toChannelCredentials(credentials()), MANAGER_SERVER_NAME, {
+        multiplex,
+        isBulk,
+      }),
     anonymous: dialAnonymously,
   };
 }
@@ -75,10 +81,11 @@ function open(
   address: string,
   credentials: () => grpc.ChannelCredentials,
   serverName: string,
-  multiplex = false,
+  { multiplex = false, isBulk = false } = {},
 ): Channel {
   const options = {
     ...OPTIONS,
+    ...(isBulk && { "grpc-node.flow_control_window": BULK_WINDOW_BYTES }),
     "grpc.ssl_target_name_override": serverName,
     "grpc.default_authority": serverName,
   };

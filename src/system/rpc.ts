@@ -136,6 +136,11 @@ export interface Channel {
  * checks the downloaded root against the join token's digest.
  */
 export interface Dialer {
-  certified(address: string): Channel;
+  certified(address: string, options?: DialOptions): Channel;
   anonymous(address: string, rootCa?: string): Channel;
+}
+
+export interface DialOptions {
+  /** For large responses. It raises the flow-control window, so the channel must carry no heartbeats. */
+  readonly isBulk?: boolean;
 }

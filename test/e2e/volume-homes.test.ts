@@ -42,7 +42,10 @@ rigTest("volume homes: an unconstrained Postgres only ever starts on its data", 
   await expectAtHome("after a power cut");
 
   const drain = await manager.skein("node", "update", "--availability", "drain", "--wait", "h2");
-  t.is(drain.stderr.trim(), `WARNING: ${name} will wait for h2, the home of volume ${name}`);
+  t.deepEqual(drain.stderr.trim().split("\n"), [
+    `WARNING: ${name} will wait for h2, the home of volume ${name}`,
+    "To take them along, repeat the command with --move-volumes.",
+  ]);
   await untilPrinted(manager, `explain ${name}`, /is on h2, which is drained/);
   await manager.must("node", "update", "--availability", "active", "h2");
   await expectAtHome("after a drain");
@@ -96,13 +99,13 @@ rigTest(
         async () => (await cluster.containersOn(daemon, "shop_db")).length === 1,
       );
     for (const { host } of cluster.daemons) await host.docker("volume", "create", "shop_data");
-    await untilPrinted(manager, "volume ls", /shop_data +h1, h2/);
+    await untilPrinted(manager, "volume ls", /shop_data +\S+ +h1, h2/);
 
     await deploy();
     await untilPrinted(manager, "service ps shop_db", /is on several nodes \(h1, h2\)/);
     await manager.must("volume", "choose", "shop_data", "h2");
     await untilRunningOn(worker);
-    t.regex(await manager.must("volume", "ls"), /shop_data +h2 +h1 \(superseded\) +shop_db/);
+    t.regex(await manager.must("volume", "ls"), /shop_data +h2 +\S+ +h1 \(superseded\) +shop_db/);
 
     await manager.must("stack", "rm", "shop");
     await deploy();

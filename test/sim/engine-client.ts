@@ -45,7 +45,9 @@ export class SimEngine implements Engine {
     this.#host = host;
     this.#process = process;
     this.watchdog = host.watchdog;
-    this.volumes = host.volumes.connect(process, (signal, work) => this.#request(0, signal, work));
+    this.volumes = host.volumes.connect(process, (signal, work, ms = 0) =>
+      this.#request(ms, signal, work),
+    );
   }
 
   async describe(signal: AbortSignal): Promise<NodeDescription> {

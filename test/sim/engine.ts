@@ -82,8 +82,8 @@ export class SimEngineHost {
   readonly #containers = new Map<string, ContainerState>();
   /** Secret and config files by task id. They are kept in memory, so a power loss clears them. */
   readonly files = new Map<string, readonly TaskFile[]>();
-  readonly volumes = new SimVolumes();
   readonly watchdog: SimWatchdog;
+  readonly volumes = new SimVolumes(() => this.running.map(({ task }) => task));
   /** Ids of the tasks whose container exited with 0 without being stopped. */
   readonly completed = new Set<string>();
   #down = false;

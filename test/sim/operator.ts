@@ -24,7 +24,8 @@ import {
   type Service,
   type ServiceSpec,
 } from "../../src/model/generated/types.ts";
-import type { Channel, UnaryMethod } from "../../src/system/rpc.ts";
+import { unlessAborted, withDeadline } from "../../src/system/async/deadline.ts";
+import type { Channel, ServerStreamMethod, UnaryMethod } from "../../src/system/rpc.ts";
 import { ControlService } from "../../src/wire/generated/services.ts";
 import { drawAction, type Workload } from "../simulation/workloads.ts";
 import { ServiceHistory, sizeOf, type Request } from "./checkers/service-history.ts";
@@ -224,6 +225,23 @@ export class Operator {
         .then(resolve, reject)
         .finally(cancel);
     });
+  }
+
+  /** Reads a server stream to its end, or cancels it after `limitMs`. */
+  async read<Request, Response>(
+    method: ServerStreamMethod<Request, Response>,
+    request: Request,
+    limitMs: number,
+    onMessage: (message: Response) => void = () => undefined,
+  ): Promise<void> {
+    const channel = this.#control();
+    if (!channel) throw new OperationalError("failedPrecondition", "No manager is available");
+    const read = async (signal: AbortSignal): Promise<void> => {
+      for await (const each of channel.serverStream(method, request, { signal })) onMessage(each);
+    };
+    await withDeadline(this.#process.clock, limitMs, new AbortController().signal, (signal) =>
+      unlessAborted(read(signal), signal),
+    );
   }
 
   /** Runs a change and records its outcome in the history. */

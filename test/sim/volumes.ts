@@ -1,21 +1,50 @@
-import { Mount_Type, type Task } from "../../src/model/generated/types.ts";
-import { mountsOf } from "../../src/model/task/named-volumes.ts";
+import { OperationalError } from "../../src/base/errors.ts";
+import { Mount_Type, makeVolumeFacts, type Task } from "../../src/model/generated/types.ts";
+import { STAGING_PREFIX, mountsOf } from "../../src/model/task/named-volumes.ts";
 import { Wake } from "../../src/system/async/wake.ts";
 import type { EngineVolume, EngineVolumes } from "../../src/worker/engine/engine.ts";
 import type { SimProcess } from "./process.ts";
 
+/** Runs a function on the engine within `maxMs`. */
+type Request = <T>(signal: AbortSignal, work: () => T, maxMs?: number) => Promise<T>;
+
+/** An archive is the volume's text in this many chunks, so that a fault can hit in between. */
+const CHUNKS = 8;
+const CHUNK_MS = 300;
+
+interface SimVolume extends EngineVolume {
+  /** Stands for the files. */
+  readonly data: string;
+}
+
 /** The named volumes of one host's engine. They survive a power loss. */
 export class SimVolumes {
-  readonly #byName = new Map<string, EngineVolume>();
+  freeBytes = 1 << 30;
+  /** Changes the data on its way to the disk. */
+  corrupt: ((data: string) => string) | undefined;
+  readonly #byName = new Map<string, SimVolume>();
   readonly #watchers = new Set<() => void>();
+  readonly #running: () => readonly Task[];
+
+  constructor(running: () => readonly Task[]) {
+    this.#running = running;
+  }
+
+  get names(): readonly string[] {
+    return [...this.#byName.keys()];
+  }
 
   has(name: string): boolean {
     return this.#byName.has(name);
   }
 
-  create(name: string, isPlain = true): void {
+  get(name: string): SimVolume | undefined {
+    return this.#byName.get(name);
+  }
+
+  create(name: string, isPlain = true, data = ""): void {
     if (this.has(name)) return;
-    this.#byName.set(name, { name, isPlain });
+    this.#byName.set(name, { name, isPlain, isSuperseded: false, data });
     this.#notify();
   }
 
@@ -27,6 +56,10 @@ export class SimVolumes {
     }
   }
 
+  write(name: string, data: string): void {
+    this.#byName.set(name, { ...this.#existing(name), data });
+  }
+
   remove(name: string): void {
     if (this.#byName.delete(name)) this.#notify();
   }
@@ -36,31 +69,105 @@ export class SimVolumes {
     this.#notify();
   }
 
-  /** Creates the client of one agent process. `request` runs a function on the engine. */
-  connect(
-    process: SimProcess,
-    request: <T>(signal: AbortSignal, work: () => T) => Promise<T>,
-  ): EngineVolumes {
-    const [byName, watchers] = [this.#byName, this.#watchers];
+  /** Creates the client of one agent process. */
+  connect(process: SimProcess, request: Request): EngineVolumes {
+    const dataOf = (name: string): string => this.#existing(name).data;
     return {
-      exists: (name, signal) => request(signal, () => byName.has(name)),
-      async *watch(signal) {
-        const wake = new Wake();
-        const notify = (): void => process.post(() => wake.set());
-        watchers.add(notify);
-        try {
-          while (!signal.aborted) {
-            yield await request(signal, () => [...byName.values()]);
-            await wake.wait(signal);
-          }
-        } finally {
-          watchers.delete(notify);
+      inspect: (name, signal) => request(signal, () => this.get(name)),
+      watch: (signal) => this.#watch(process, request, signal),
+      measure: (name, signal) =>
+        request(signal, () => makeVolumeFacts({ name, bytes: dataOf(name).length })),
+      freeBytes: (signal) => request(signal, () => this.freeBytes),
+      checkUnused: (name, signal) => request(signal, () => this.#checkUnused(name)),
+      async *read(name, _isLive, signal) {
+        for (let at = 0; at < CHUNKS; at++) {
+          const data = await request(signal, () => dataOf(name), CHUNK_MS);
+          const size = Math.ceil(data.length / CHUNKS);
+          yield Buffer.from(data.slice(at * size, (at + 1) * size));
         }
       },
+      fingerprint: (name, signal) => request(signal, () => `=${dataOf(name)}`, CHUNK_MS),
+      stage: (staging, archive, signal) => this.#stage(request, staging, archive, signal),
+      publish: (staging, name, _labels, signal) =>
+        request(signal, () => this.#publish(staging, name), CHUNK_MS),
+      discardStaging: (inUse, signal) =>
+        request(signal, () => {
+          for (const name of this.names) if (isStaging(name) && !inUse.has(name)) this.remove(name);
+        }),
+      mark: (name, isSuperseded, signal) => request(signal, () => this.#mark(name, isSuperseded)),
+      remove: (name, signal) =>
+        request(signal, () => {
+          this.#checkUnused(name);
+          this.remove(name);
+        }),
     };
+  }
+
+  async *#watch(
+    process: SimProcess,
+    request: Request,
+    signal: AbortSignal,
+  ): AsyncGenerator<readonly EngineVolume[]> {
+    const wake = new Wake();
+    const notify = (): void => process.post(() => wake.set());
+    this.#watchers.add(notify);
+    try {
+      while (!signal.aborted) {
+        yield await request(signal, () =>
+          [...this.#byName.values()].filter(({ name }) => !isStaging(name)),
+        );
+        await wake.wait(signal);
+      }
+    } finally {
+      this.#watchers.delete(notify);
+    }
+  }
+
+  async #stage(
+    request: Request,
+    staging: string,
+    archive: AsyncIterable<Uint8Array>,
+    signal: AbortSignal,
+  ): Promise<void> {
+    await request(signal, () => this.create(staging));
+    for await (const chunk of archive) {
+      const text = Buffer.from(chunk).toString();
+      await request(signal, () =>
+        this.write(staging, this.#existing(staging).data + (this.corrupt?.(text) ?? text)),
+      );
+    }
+  }
+
+  #publish(staging: string, name: string): void {
+    if (this.has(name)) refuse(`a volume ${name} was created there just now`);
+    this.create(name, true, this.#existing(staging).data);
+    this.remove(staging);
+  }
+
+  #mark(name: string, isSuperseded: boolean): void {
+    const volume = this.get(name);
+    if (volume) this.#byName.set(name, { ...volume, isSuperseded });
+    this.#notify();
+  }
+
+  #checkUnused(name: string): void {
+    const mounts = this.#running().flatMap(({ spec }) => mountsOf(spec));
+    if (mounts.some(({ source }) => source === name)) refuse(`a container uses volume ${name}`);
+  }
+
+  #existing(name: string): SimVolume {
+    return this.get(name) ?? refuse(`it has no local volume ${name}`);
   }
 
   #notify(): void {
     for (const notify of this.#watchers) notify();
   }
+}
+
+function isStaging(name: string): boolean {
+  return name.startsWith(STAGING_PREFIX);
+}
+
+function refuse(message: string): never {
+  throw new OperationalError("failedPrecondition", message);
 }

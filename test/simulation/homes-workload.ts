@@ -2,6 +2,7 @@ import { assert } from "../../src/base/assert.ts";
 import type { Prng } from "../../src/base/prng.ts";
 import { LABELS } from "../../src/model/labels/table.ts";
 import { namedVolumesOf } from "../../src/model/task/named-volumes.ts";
+import { VolumesService } from "../../src/wire/generated/services.ts";
 import type { SimCluster } from "../sim/cluster.ts";
 import type { Operator } from "../sim/operator.ts";
 import { mounting } from "../support/volumes.ts";
@@ -31,9 +32,23 @@ function scale(operator: Operator, name: string, prng: Prng): Promise<void> {
   return operator.scale(name, prng.below(name === "shards" ? 5 : 2));
 }
 
-/** Impatient services with volumes and no constraints are updated, drained, removed and created again. */
+/** Half of the moves are interrupted by their client, at any step. */
+async function move(operator: Operator, prng: Prng): Promise<void> {
+  const name = prng.pick(["db", "files", "shard-1", "shard-2"]);
+  const limitMs = prng.pick([prng.below(4000), 20_000]);
+  await operator.read(VolumesService.Move, { name, nodeId: "", replace: true }, limitMs);
+}
+
+async function removeSuperseded(operator: Operator, prng: Prng): Promise<void> {
+  const name = prng.pick(["db", "files"]);
+  await operator.call(VolumesService.Remove, { name, nodeId: "", onlySuperseded: true });
+}
+
+/** Impatient services with volumes and no constraints are updated, moved, drained, removed and created again. */
 export const HOMES: Workload = [
   { name: "create", weight: 6, act: create },
+  { name: "move", weight: 6, act: move },
+  { name: "remove old copies", weight: 1, act: removeSuperseded },
   { name: "renew", weight: 2, act: forceUpdate },
   { name: "scale", weight: 2, act: onRandomService(scale) },
   { name: "remove", weight: 1, act: remove },
@@ -41,20 +56,21 @@ export const HOMES: Workload = [
   { name: "availability", weight: 2, act: setAvailability },
 ];
 
-/** Checks on the engines that all containers of a volume start on one host. */
-export function watchHomes({ machines }: SimCluster): () => void {
-  const hosts = new Map<string, string>();
+/** Checks on the engines that each container finds everything that earlier ones wrote. */
+export function watchHomes({ machines }: Pick<SimCluster, "machines">): () => void {
+  const latest = new Map<string, string>();
   for (const { engine } of machines) {
     const { onStart } = engine;
     engine.onStart = (task) => {
       onStart(task);
       for (const { name } of namedVolumesOf(task)) {
-        const first = hosts.get(name) ?? engine.name;
+        const [found, expected] = [engine.volumes.get(name)?.data, latest.get(name) ?? ""];
         assert(
-          first === engine.name,
-          `${task.id} starts on ${engine.name}, but volume ${name} is on ${first}`,
+          found === expected,
+          `${task.id} starts on ${engine.name} with "${found}" in volume ${name}, not "${expected}"`,
         );
-        hosts.set(name, first);
+        latest.set(name, `${expected}${engine.name};`);
+        engine.volumes.write(name, `${expected}${engine.name};`);
       }
     };
   }

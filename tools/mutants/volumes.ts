@@ -1,6 +1,7 @@
 import type { Mutant } from "./mutant.ts";
 
 const HOMES = { tests: ["build/test/cluster/volumes/homes.sim.test.js"], profile: "homes" };
+const MOVES = { tests: ["build/test/cluster/volumes/moves.sim.test.js"], profile: "homes" };
 
 /** Bugs that start a task on an empty or stale volume. */
 export const VOLUME_MUTANTS: readonly Mutant[] = [
@@ -24,8 +25,32 @@ export const VOLUME_MUTANTS: readonly Mutant[] = [
     name: "vanished volume created again",
     bug: "An agent starts an assigned task although its volume is gone.",
     file: "src/worker/agent/tasks/expanding-engine.js",
-    find: "await this.#checkVolumes(task, signal);",
+    find: "await checkVolumes(this.#engine.volumes, task, signal);",
     replace: "",
     ...HOMES,
+  },
+  {
+    name: "volume hold ignored",
+    bug: "A task starts on the source while its volume is being moved.",
+    file: "src/manager/control-api/volumes/holds.js",
+    find: "supersededNodeIds, hold }",
+    replace: "supersededNodeIds }",
+    ...MOVES,
+  },
+  {
+    name: "volume hold kept",
+    bug: "Tasks wait permanently after an interrupted move.",
+    file: "src/manager/control-api/volumes/tidy.js",
+    find: "endHold(tx, name))",
+    replace: "undefined)",
+    ...MOVES,
+  },
+  {
+    name: "volume copy not verified",
+    bug: "A damaged copy becomes the home.",
+    file: "src/worker/agent/volumes/carry-out.js",
+    find: "own !== (await nextChunk(chunks)).fingerprint",
+    replace: "false",
+    ...MOVES,
   },
 ];

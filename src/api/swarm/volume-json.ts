@@ -1,16 +1,34 @@
 import {
   makeVolumeCopy,
+  makeVolumeProgress,
+  makeVolumeSize,
   makeVolumeSummary,
   type VolumeCopy,
+  type VolumeProgress,
+  type VolumeSize,
   type VolumeSummary,
 } from "../../model/generated/types.ts";
-import { always, named, record, type JsonCodec } from "../json/codec/json-codec.ts";
-import { listOf, text } from "../json/codec/values.ts";
+import {
+  HIDDEN,
+  always,
+  named,
+  omitEmpty,
+  record,
+  type JsonCodec,
+} from "../json/codec/json-codec.ts";
+import { count, listOf, text } from "../json/codec/values.ts";
 
-const volumeCopy = record<VolumeCopy>(makeVolumeCopy, {
+const volumeSize = record<VolumeSize>(makeVolumeSize, {
+  name: HIDDEN,
+  nodeId: HIDDEN,
+  bytes: always("Size", count),
+});
+
+export const volumeCopy = record<VolumeCopy>(makeVolumeCopy, {
   nodeId: always("NodeID", text),
   hostname: always("Hostname", text),
   role: always("Role", text),
+  size: omitEmpty("UsageData", volumeSize),
 });
 
 export const volumeSummary: JsonCodec<VolumeSummary> = named(
@@ -22,3 +40,13 @@ export const volumeSummary: JsonCodec<VolumeSummary> = named(
     problem: always("Problem", text),
   }),
 );
+
+export const volumeProgress = record<VolumeProgress>(makeVolumeProgress, {
+  step: always("Step", text),
+  volumes: always("Volumes", listOf(text)),
+  services: always("Services", listOf(text)),
+  source: always("Source", text),
+  target: always("Target", text),
+  copiedBytes: always("Copied", count),
+  totalBytes: always("Total", count),
+});

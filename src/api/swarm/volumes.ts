@@ -5,6 +5,7 @@ import {
   json,
   list,
   param,
+  strictFlag,
   type ApiRequest,
   type ApiResponse,
   type ApiRoute,
@@ -20,7 +21,8 @@ export function volumeRoutes(): readonly ApiRoute[] {
       method: "GET",
       path: "/skein/volumes",
       access: "read volume",
-      handle: async (request) => list(volumeSummary, await listVolumes(request)),
+      handle: async (request) =>
+        list(volumeSummary, await withSizes(request, await listVolumes(request), "")),
     },
     {
       method: "GET",
@@ -28,7 +30,8 @@ export function volumeRoutes(): readonly ApiRoute[] {
       access: "read volume",
       handle: async (request) => {
         const name = param(request, "name");
-        const volume = (await listVolumes(request)).find((each) => each.name === name);
+        const found = (await listVolumes(request)).filter((each) => each.name === name);
+        const [volume] = await withSizes(request, found, name);
         if (!volume) throw new ApiError(404, `volume ${name} not found`);
         return json(volumeSummary.write(volume));
       },
@@ -57,6 +60,24 @@ async function listVolumes({ control, signal }: ApiRequest): Promise<readonly Vo
     adviseUpgrade("list volumes"),
   );
   return volumes.toSorted((left, right) => (left.name < right.name ? -1 : 1));
+}
+
+/** Adds the sizes that the nodes report in time, if the request asks for them. */
+async function withSizes(
+  request: ApiRequest,
+  volumes: readonly VolumeSummary[],
+  name: string,
+): Promise<readonly VolumeSummary[]> {
+  if (volumes.length === 0 || !strictFlag(request, "size")) return volumes;
+  const { sizes } = await request.control(VolumesService.Measure, { name }, request.signal);
+  const byCopy = new Map(sizes.map((size) => [`${size.nodeId}/${size.name}`, size]));
+  return volumes.map((volume) => ({
+    ...volume,
+    copies: volume.copies.map((copy) => ({
+      ...copy,
+      size: byCopy.get(`${copy.nodeId}/${volume.name}`),
+    })),
+  }));
 }
 
 async function setHome(request: ApiRequest, nodeId: string): Promise<ApiResponse> {

@@ -1,5 +1,7 @@
 import { ignoreNotFound, OperationalError } from "../../base/errors.ts";
-import type { Volume, VolumeCopy } from "../engine-api/volume.ts";
+import { parseJson } from "../../base/json.ts";
+import type { Node } from "../engine-api/node.ts";
+import type { Volume, VolumeCopy, VolumeProgress } from "../engine-api/volume.ts";
 import type { EngineClient } from "./client.ts";
 
 export const VOLUMES_PATH = "/skein/volumes";
@@ -18,7 +20,7 @@ export async function listVolumes(client: EngineClient): Promise<readonly Volume
 }
 
 /**
- * Returns the volumes whose home is the node with this hostname or id. They serve only for warnings,
+ * Returns the volumes whose home is the node with this name or id. They serve only for warnings,
  * so a failure counts as none: Docker and earlier releases do not have the route.
  */
 export async function volumesAt(client: EngineClient, node: string): Promise<readonly Volume[]> {
@@ -26,8 +28,60 @@ export async function volumesAt(client: EngineClient, node: string): Promise<rea
     if (!(error instanceof OperationalError) || error.code === "cancelled") throw error;
     return [];
   });
-  return volumes.filter((each) => {
-    const home = homeOf(each);
-    return home !== undefined && (home.Hostname === node || home.NodeID.startsWith(node));
-  });
+  if (volumes.length === 0) return [];
+  const found = await client.get<Node>(`/nodes/${encodeURIComponent(node)}`).catch(ignoreNotFound);
+  return volumes.filter((each) => found !== undefined && homeOf(each)?.NodeID === found.ID);
+}
+
+/** Deletes copies with their data. */
+export async function removeVolume(
+  client: EngineClient,
+  name: string,
+  query: { readonly node?: string | undefined; readonly superseded?: boolean | undefined } = {},
+): Promise<void> {
+  await client.delete(volumePath(name), query);
+}
+
+/** Yields the progress of a move, which ends when the caller stops reading. */
+export function moveVolume(
+  client: EngineClient,
+  name: string,
+  query: { readonly node?: string | undefined; readonly replace?: boolean | undefined },
+): AsyncGenerator<VolumeProgress> {
+  return resultLines(client.download(`${volumePath(name)}/move`, { query }));
+}
+
+export interface ImportOptions {
+  /** If undefined, the leader chooses. */
+  readonly node?: string | undefined;
+  readonly replace?: boolean | undefined;
+  readonly labels?: Readonly<Record<string, string>>;
+}
+
+/** Creates a volume from a tar archive. It appears only when it is complete. */
+export async function importVolume(
+  client: EngineClient,
+  name: string,
+  upload: AsyncIterable<Uint8Array>,
+  { labels = {}, ...rest }: ImportOptions,
+): Promise<Volume> {
+  const query = { ...rest, labels: JSON.stringify(labels) };
+  const response = client.download(`${volumePath(name)}/import`, { query, upload });
+  for await (const volume of resultLines<Volume>(response)) return volume;
+  throw new OperationalError("unavailable", "The daemon ended its response early: is it stopping?");
+}
+
+/** Parses JSON lines, and throws the first that has an `Error`. */
+async function* resultLines<T>(body: AsyncIterable<Uint8Array>): AsyncGenerator<T> {
+  const decoder = new TextDecoder();
+  let rest = "";
+  for await (const chunk of body) {
+    const lines = (rest + decoder.decode(chunk, { stream: true })).split("\n");
+    rest = lines.pop() ?? "";
+    for (const line of lines) {
+      const value = parseJson(line) as { readonly Error?: string };
+      if (value.Error !== undefined) throw new OperationalError("aborted", value.Error);
+      yield value as T; // The type that the API documents for this path.
+    }
+  }
 }

@@ -130,7 +130,7 @@ export const ENTRIES: readonly Entry[] = [
   },
   {
     name: "volume",
-    summary: "See and choose the nodes that hold the services' data",
+    summary: "Find, move, back up and remove the services' data",
     heading: RUN,
     load: async () => (await import("./objects/volume.ts")).volume,
   },

@@ -11,4 +11,17 @@ export interface VolumeCopy {
   readonly NodeID: string;
   readonly Hostname: string;
   readonly Role: "home" | "missing" | "superseded" | "other";
+  /** Only on request, and if the node has measured it in time. */
+  readonly UsageData?: { readonly Size: number };
+}
+
+/** A line of the response of `POST /skein/volumes/{name}/move`. */
+export interface VolumeProgress {
+  readonly Step: "stopping" | "copying" | "verifying" | "moved";
+  readonly Volumes: readonly string[];
+  readonly Services: readonly string[];
+  readonly Source: string;
+  readonly Target: string;
+  readonly Copied: number;
+  readonly Total: number;
 }

@@ -10,8 +10,8 @@ import { secretRoutes } from "./secrets.ts";
 import { serviceRoutes } from "./services/services.ts";
 import { stackRoutes } from "./services/stacks.ts";
 import { taskRoutes } from "./services/tasks.ts";
-import { volumeRoutes } from "./volumes.ts";
 import { imageRoutes } from "./images/catalog.ts";
+import { volumeListRoutes } from "./volumes/records.ts";
 
 /**
  * All routes of the Control service. Writes succeed only on the leader. Source of the behaviour:
@@ -27,8 +27,8 @@ export function controlRoutes(deps: ControlDeps): readonly Route[] {
     ...secretRoutes(deps),
     ...configRoutes(deps),
     ...stackRoutes(deps),
-    ...volumeRoutes(deps),
     ...imageRoutes(deps),
+    ...volumeListRoutes(deps),
     ...explanationRoutes(deps),
     ...readOnlyObjectRoutes(deps),
   ];

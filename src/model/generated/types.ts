@@ -1056,6 +1056,7 @@ export interface VolumeInventory {
   readonly names: readonly string[];
   readonly otherNames: readonly string[];
   readonly isPartial: boolean;
+  readonly supersededNames: readonly string[];
   /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
@@ -1066,6 +1067,7 @@ export function makeVolumeInventory(fields: Partial<VolumeInventory> = {}): Volu
     names: NOTHING,
     otherNames: NOTHING,
     isPartial: false,
+    supersededNames: NOTHING,
     ...fields,
   };
 }
@@ -1078,6 +1080,7 @@ export interface VolumeHome {
   readonly supersededNodeIds: readonly string[];
   readonly rivalNodeIds: readonly string[];
   readonly writers: readonly VolumeWriter[];
+  readonly hold?: VolumeHold | undefined;
   /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
@@ -1092,6 +1095,22 @@ export function makeVolumeHome(fields: Partial<VolumeHome> = {}): VolumeHome {
     supersededNodeIds: NOTHING,
     rivalNodeIds: NOTHING,
     writers: NOTHING,
+    ...fields,
+  };
+}
+
+export interface VolumeHold {
+  readonly id: string;
+  readonly activity: string;
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a VolumeHold. Omitted fields are absent or zero. */
+export function makeVolumeHold(fields: Partial<VolumeHold> = {}): VolumeHold {
+  return {
+    id: "",
+    activity: "",
     ...fields,
   };
 }
@@ -1509,6 +1528,7 @@ export interface VolumeCopy {
   readonly nodeId: string;
   readonly hostname: string;
   readonly role: string;
+  readonly size?: VolumeSize | undefined;
   /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
@@ -1519,6 +1539,295 @@ export function makeVolumeCopy(fields: Partial<VolumeCopy> = {}): VolumeCopy {
     nodeId: "",
     hostname: "",
     role: "",
+    ...fields,
+  };
+}
+
+export interface VolumeSize {
+  readonly name: string;
+  readonly nodeId: string;
+  readonly bytes: number;
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a VolumeSize. Omitted fields are absent or zero. */
+export function makeVolumeSize(fields: Partial<VolumeSize> = {}): VolumeSize {
+  return {
+    name: "",
+    nodeId: "",
+    bytes: 0,
+    ...fields,
+  };
+}
+
+export interface MeasureVolumesRequest {
+  readonly name: string;
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a MeasureVolumesRequest. Omitted fields are absent or zero. */
+export function makeMeasureVolumesRequest(fields: Partial<MeasureVolumesRequest> = {}): MeasureVolumesRequest {
+  return {
+    name: "",
+    ...fields,
+  };
+}
+
+export interface MeasureVolumesResponse {
+  readonly sizes: readonly VolumeSize[];
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a MeasureVolumesResponse. Omitted fields are absent or zero. */
+export function makeMeasureVolumesResponse(fields: Partial<MeasureVolumesResponse> = {}): MeasureVolumesResponse {
+  return {
+    sizes: NOTHING,
+    ...fields,
+  };
+}
+
+export interface RemoveVolumeCopiesRequest {
+  readonly name: string;
+  readonly nodeId: string;
+  readonly onlySuperseded: boolean;
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a RemoveVolumeCopiesRequest. Omitted fields are absent or zero. */
+export function makeRemoveVolumeCopiesRequest(fields: Partial<RemoveVolumeCopiesRequest> = {}): RemoveVolumeCopiesRequest {
+  return {
+    name: "",
+    nodeId: "",
+    onlySuperseded: false,
+    ...fields,
+  };
+}
+
+export interface RemoveVolumeCopiesResponse {
+  readonly copies: readonly VolumeCopy[];
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a RemoveVolumeCopiesResponse. Omitted fields are absent or zero. */
+export function makeRemoveVolumeCopiesResponse(fields: Partial<RemoveVolumeCopiesResponse> = {}): RemoveVolumeCopiesResponse {
+  return {
+    copies: NOTHING,
+    ...fields,
+  };
+}
+
+export interface MoveVolumeRequest {
+  readonly name: string;
+  readonly nodeId: string;
+  readonly replace: boolean;
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a MoveVolumeRequest. Omitted fields are absent or zero. */
+export function makeMoveVolumeRequest(fields: Partial<MoveVolumeRequest> = {}): MoveVolumeRequest {
+  return {
+    name: "",
+    nodeId: "",
+    replace: false,
+    ...fields,
+  };
+}
+
+export interface VolumeProgress {
+  readonly step: string;
+  readonly volumes: readonly string[];
+  readonly services: readonly string[];
+  readonly source: string;
+  readonly target: string;
+  readonly copiedBytes: number;
+  readonly totalBytes: number;
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a VolumeProgress. Omitted fields are absent or zero. */
+export function makeVolumeProgress(fields: Partial<VolumeProgress> = {}): VolumeProgress {
+  return {
+    step: "",
+    volumes: NOTHING,
+    services: NOTHING,
+    source: "",
+    target: "",
+    copiedBytes: 0,
+    totalBytes: 0,
+    ...fields,
+  };
+}
+
+export interface ExportVolumeRequest {
+  readonly name: string;
+  readonly nodeId: string;
+  readonly stop: boolean;
+  readonly live: boolean;
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a ExportVolumeRequest. Omitted fields are absent or zero. */
+export function makeExportVolumeRequest(fields: Partial<ExportVolumeRequest> = {}): ExportVolumeRequest {
+  return {
+    name: "",
+    nodeId: "",
+    stop: false,
+    live: false,
+    ...fields,
+  };
+}
+
+export interface ImportVolumeRequest {
+  readonly name: string;
+  readonly nodeId: string;
+  readonly replace: boolean;
+  readonly labels: Readonly<Record<string, string>>;
+  readonly chunk?: VolumeChunk | undefined;
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a ImportVolumeRequest. Omitted fields are absent or zero. */
+export function makeImportVolumeRequest(fields: Partial<ImportVolumeRequest> = {}): ImportVolumeRequest {
+  return {
+    name: "",
+    nodeId: "",
+    replace: false,
+    labels: NO_ENTRIES,
+    ...fields,
+  };
+}
+
+export interface VolumeChunk {
+  readonly data: Uint8Array;
+  readonly isEnd: boolean;
+  readonly fingerprint: string;
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a VolumeChunk. Omitted fields are absent or zero. */
+export function makeVolumeChunk(fields: Partial<VolumeChunk> = {}): VolumeChunk {
+  return {
+    data: NO_BYTES,
+    isEnd: false,
+    fingerprint: "",
+    ...fields,
+  };
+}
+
+export interface ListenVolumeOrdersRequest {
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a ListenVolumeOrdersRequest. Omitted fields are absent or zero. */
+export function makeListenVolumeOrdersRequest(fields: Partial<ListenVolumeOrdersRequest> = {}): ListenVolumeOrdersRequest {
+  return {
+
+    ...fields,
+  };
+}
+
+export interface VolumeOrder {
+  readonly id: string;
+  readonly action: string;
+  readonly names: readonly string[];
+  readonly verify: boolean;
+  readonly live: boolean;
+  readonly replace: boolean;
+  readonly labels: Readonly<Record<string, string>>;
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a VolumeOrder. Omitted fields are absent or zero. */
+export function makeVolumeOrder(fields: Partial<VolumeOrder> = {}): VolumeOrder {
+  return {
+    id: "",
+    action: "",
+    names: NOTHING,
+    verify: false,
+    live: false,
+    replace: false,
+    labels: NO_ENTRIES,
+    ...fields,
+  };
+}
+
+export interface FetchVolumeRequest {
+  readonly orderId: string;
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a FetchVolumeRequest. Omitted fields are absent or zero. */
+export function makeFetchVolumeRequest(fields: Partial<FetchVolumeRequest> = {}): FetchVolumeRequest {
+  return {
+    orderId: "",
+    ...fields,
+  };
+}
+
+export interface VolumeReply {
+  readonly orderId: string;
+  readonly chunk?: VolumeChunk | undefined;
+  readonly facts?: VolumeFacts | undefined;
+  readonly freeBytes: number;
+  readonly isDone: boolean;
+  readonly error: string;
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a VolumeReply. Omitted fields are absent or zero. */
+export function makeVolumeReply(fields: Partial<VolumeReply> = {}): VolumeReply {
+  return {
+    orderId: "",
+    freeBytes: 0,
+    isDone: false,
+    error: "",
+    ...fields,
+  };
+}
+
+export interface VolumeFacts {
+  readonly name: string;
+  readonly bytes: number;
+  readonly labels: Readonly<Record<string, string>>;
+  readonly otherContainers: readonly string[];
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a VolumeFacts. Omitted fields are absent or zero. */
+export function makeVolumeFacts(fields: Partial<VolumeFacts> = {}): VolumeFacts {
+  return {
+    name: "",
+    bytes: 0,
+    labels: NO_ENTRIES,
+    otherContainers: NOTHING,
+    ...fields,
+  };
+}
+
+export interface VolumeReplyEnd {
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a VolumeReplyEnd. Omitted fields are absent or zero. */
+export function makeVolumeReplyEnd(fields: Partial<VolumeReplyEnd> = {}): VolumeReplyEnd {
+  return {
+
     ...fields,
   };
 }

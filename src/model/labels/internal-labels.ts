@@ -126,6 +126,11 @@ export const INTERNAL_LABELS = {
     type: TEXT,
     description: "ID of the node that created it, because several nodes may share an engine",
   }),
+  staging: internalLabel(
+    "io.skein.staging",
+    "volume",
+    "Name of the temporary volume that received the data. While that exists, this volume is incomplete",
+  ),
   nameservers: internalLabel(
     "io.skein.nameservers",
     "container",

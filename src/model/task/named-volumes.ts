@@ -19,6 +19,9 @@ export const MAX_INVENTORY_NAMES = 2000;
 /** A local volume is a directory, so only a plugin's volume can have a longer name. */
 export const MAX_VOLUME_NAME_CHARS = 255;
 
+/** Starts the name of every volume that is still receiving its data. */
+export const STAGING_PREFIX = "skein-incoming-";
+
 const ANY_NODE = makeNodeDescription();
 
 /** A mount of a volume that lives on one node's disk, and that the next task of the slot mounts too. */
@@ -33,6 +36,13 @@ export function namedVolumesOf(task: Task): readonly NamedVolume[] {
   const expanded = withExpandedSources(task, ANY_NODE)?.container?.mounts;
   return mountsOf(task.spec).flatMap((mount, index) =>
     isNamedVolume(mount) ? { name: expanded?.[index]?.source ?? mount.source, mount } : [],
+  );
+}
+
+/** Returns the volumes that every task of the spec mounts. */
+export function plainVolumeNamesOf(spec: TaskSpec): readonly string[] {
+  return mountsOf(spec).flatMap((mount) =>
+    isNamedVolume(mount) && !mount.source.includes("{{") ? mount.source : [],
   );
 }
 
@@ -62,9 +72,24 @@ export function recordsHomes(spec: ServiceSpec, clusterLabels: Labels | undefine
   return volumeSetting(spec, clusterLabels) === "home" && soleWriterMounts(spec).length > 0;
 }
 
+/** True for a task of a cache. The agent must decide this too, and it knows only the task. */
+export function acceptsAnyCopy({ serviceAnnotations }: Task): boolean {
+  return LABELS.volumes.find(serviceAnnotations.labels) === "any";
+}
+
 /** Returns the volumes that must exist before the task starts. Volume names contain no commas. */
 export function requiredVolumesOf({ annotations }: Task): readonly string[] {
   return LABELS.requiredVolumes.read(annotations.labels)?.split(",") ?? [];
+}
+
+/** Checks the name of a new volume. Source of the pattern: moby daemon/names. */
+export function volumeNameProblem(name: string): string | undefined {
+  const isValid = /^[a-zA-Z0-9][\w.-]+$/.test(name) && name.length <= MAX_VOLUME_NAME_CHARS;
+  if (isValid && !isAnonymousVolume(name) && !name.startsWith(STAGING_PREFIX)) return undefined;
+  return (
+    `name: use 2 to ${MAX_VOLUME_NAME_CHARS} letters, digits, "_", "." or "-", starting with a letter or digit. ` +
+    `64 hexadecimal digits and the prefix ${STAGING_PREFIX} are reserved`
+  );
 }
 
 /** True for the names that an engine generates. */

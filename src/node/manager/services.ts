@@ -9,7 +9,8 @@ import { runRootRotation } from "../../manager/ca/root-rotation.ts";
 import { attachmentRoutes } from "../../manager/control-api/attachments.ts";
 import { controlRoutes } from "../../manager/control-api/control.ts";
 import { leaseRoutes } from "../../manager/control-api/services/leases.ts";
-import { inventoryRoutes } from "../../manager/control-api/volumes.ts";
+import { inventoryRoutes } from "../../manager/control-api/volumes/records.ts";
+import { VolumeCommands } from "../../manager/control-api/volumes/volume-commands.ts";
 import { createDispatcher, type Dispatcher } from "../../manager/dispatcher/dispatcher.ts";
 import { LeaderOutage } from "../../manager/dispatcher/leader-outage.ts";
 import { createLogBroker, type LogBroker } from "../../manager/logbroker/log-broker.ts";
@@ -57,6 +58,7 @@ export class ManagerServices {
   readonly #authority: CertificateAuthority;
   readonly #logs: LogBroker;
   readonly #passages: Passages;
+  readonly #volumes: VolumeCommands;
   readonly #deps: ManagerDeps;
 
   constructor(deps: ManagerDeps, link: LeaderLink) {
@@ -70,6 +72,7 @@ export class ManagerServices {
     this.#logs = createLogBroker({ store, clock, entropy });
     this.#passages = createPassages({ store, clock, entropy });
     this.images = this.#createImageReplica(link);
+    this.#volumes = new VolumeCommands({ store, clock, entropy, log: log.child("volumes") });
     const members = (): RaftStatus["members"] =>
       raft.status().members.map((member) => ({ ...member, reachable: isReplicating(member) }));
     const usage = usageRoutes(deps);
@@ -82,6 +85,7 @@ export class ManagerServices {
         ...this.#logs.readerRoutes,
         ...this.#overlays.readerRoutes,
         ...this.#passages.openerRoutes,
+        ...this.#volumes.clientRoutes,
         ...this.#authority.routes,
       ],
       self,
@@ -94,6 +98,8 @@ export class ManagerServices {
       ...this.#logs.agentRoutes,
       ...this.#passages.openerRoutes,
       ...this.#passages.agentRoutes,
+      ...this.#volumes.clientRoutes,
+      ...this.#volumes.agentRoutes,
       ...this.#authority.routes,
       ...inventoryRoutes(deps),
       ...leaseRoutes({ store, clock, epoch: () => epochOf(raft.status().term) }),
@@ -134,6 +140,7 @@ export class ManagerServices {
       (signal) => this.#dispatcher.run(signal),
       (signal) => this.#logs.run(signal),
       (signal) => this.#passages.run(signal),
+      (signal) => this.#volumes.run(signal),
       (signal) => this.#authority.run(signal),
       (signal) => runRootRotation({ ...this.#deps, log: this.#deps.log.child("ca") }, signal),
       (signal) => runRoleReconciliation({ ...this.#deps, membership: this.#membership() }, signal),

@@ -16,6 +16,7 @@ export interface MemberDeps extends RunManagerContext {
   readonly networks?: AgentNetworks | undefined;
   /** Absent if managers may not access this host's containers. */
   readonly passages?: PassageServer | undefined;
+  readonly keepsVolumesPrivate?: boolean | undefined;
   /** Reports resource usage for the duration of a session. */
   readonly reportUsage?: (channel: Channel, signal: AbortSignal) => Promise<void>;
   readonly describe: (signal: AbortSignal) => Promise<NodeDescription>;

@@ -82,6 +82,7 @@ export function startMember(
     deadManagerMs: deadManagerMinutes === undefined ? undefined : deadManagerMinutes * 60_000,
     networks: hostNetworks?.networks,
     passages: containers?.server,
+    keepsVolumesPrivate: options.remoteContainers === false,
     reportUsage: (channel, signal) => reportUsage(usageDeps(deps, member), channel, signal),
     gossip: { network: gossipSockets, cipher: gossipCipher },
     describe: async (signal) => {

@@ -5,6 +5,7 @@ import {
   OverlaysService,
   PassagesService,
   UsageService,
+  VolumeOrdersService,
   VolumesService,
 } from "../../wire/generated/services.ts";
 import { viewCodec } from "../../wire/runtime.ts";
@@ -42,6 +43,7 @@ export const AGENT_PATHS: ReadonlySet<string | undefined> = new Set(
     OverlaysService.Applied,
     PassagesService.Listen,
     UsageService.Report,
+    VolumeOrdersService.Listen,
     VolumesService.Report,
   ].map(({ path }) => path),
 );

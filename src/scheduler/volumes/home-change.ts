@@ -10,8 +10,9 @@ import { displayName } from "../../model/node/node-name.ts";
 import { isSoleWriter } from "../../model/task/named-volumes.ts";
 import { isInUse, nodesWithCopy, type VolumeUse } from "./copies.ts";
 import { homeOn } from "./homes.ts";
+import { unreachableProblem } from "./problems.ts";
 import { follows } from "./volume-rule.ts";
-import { hasCopy, type VolumeView } from "./volume-view.ts";
+import { hasCopy, isMarked, type VolumeView } from "./volume-view.ts";
 
 export interface HomeChange {
   readonly home: VolumeHome;
@@ -28,8 +29,8 @@ export function planHomeChange(
 ): Result<HomeChange, string> {
   if (node && hasCopy(view, node.id, name) === false) {
     return err(
-      `${displayName(node)} has no volume ${name}: create and fill it there first, ` +
-        `or run "skein volume forget ${name}" to start with an empty volume`,
+      `${displayName(node)} has no volume ${name}: "skein volume move" or "import" puts it there, ` +
+        `and "skein volume forget ${name}" starts with an empty volume`,
     );
   }
   const former = view.homes.get(name) ?? makeVolumeHome({ name });
@@ -50,7 +51,7 @@ export function planHomeChange(
     (id) => id !== home.nodeId && view.nodes.get(id) !== undefined,
   );
   const tasks = new Set(displaced.map(({ task }) => task));
-  return ok({ home: { ...home, supersededNodeIds }, displaced: [...tasks] });
+  return ok({ home: { ...home, supersededNodeIds, hold: undefined }, displaced: [...tasks] });
 }
 
 function inUseText(view: VolumeView, { name, service, task }: VolumeUse): string | undefined {
@@ -58,4 +59,12 @@ function inUseText(view: VolumeView, { name, service, task }: VolumeUse): string
   if (node?.status.state !== NodeStatus_State.READY) return undefined;
   const user = service.spec.annotations.name;
   return `volume ${name} is in use by ${user} on ${displayName(node)}: run "skein service scale ${user}=0" first`;
+}
+
+/** Returns the reachable nodes whose copy is superseded, but not marked as such on their disk. */
+export function unmarkedCopies(view: VolumeView, name: string): readonly Node[] {
+  return (view.homes.get(name)?.supersededNodeIds ?? [])
+    .flatMap((id) => view.nodes.get(id) ?? [])
+    .filter(({ id }) => hasCopy(view, id, name) === true && !isMarked(view, id, name))
+    .filter((node) => unreachableProblem(view, node) === undefined);
 }

@@ -1,5 +1,5 @@
 import { satisfiesAll } from "../../model/constraint.ts";
-import { NodeStatus_State, type Service } from "../../model/generated/types.ts";
+import { NodeStatus_State, type Service, type Task } from "../../model/generated/types.ts";
 import { LABELS } from "../../model/labels/table.ts";
 import { displayName } from "../../model/node/node-name.ts";
 import { mountsNamedVolume, soleWriterMounts } from "../../model/task/named-volumes.ts";
@@ -38,17 +38,17 @@ export function volumeNotes(view: VolumeView, service: Service): readonly Volume
   return [...new Map(notes.map((note) => [note.text, note])).values()];
 }
 
+function homelessProblem(view: VolumeView, task: Task): string | undefined {
+  const rule = volumeRuleOf(view, task);
+  return rule?.admits(task.nodeId) === false ? rule.explain("") : undefined;
+}
+
 function noteOf(view: VolumeView, use: VolumeUse): VolumeNote | undefined {
   const { name: volume, task, service } = use;
   const home = currentHome(view, volume);
   const node = view.nodes.get(task.nodeId);
   if (!node || !(home ? follows(view, use, home) : claims(view, use))) return undefined;
-  const rule = home ? undefined : volumeRuleOf(view, task);
-  const problem = home
-    ? homeProblem(view, home)
-    : rule?.admits(node.id)
-      ? undefined
-      : rule?.explain("");
+  const problem = home ? homeProblem(view, home) : homelessProblem(view, task);
   if (problem !== undefined) {
     // A node that is down or paused is reported on its own.
     const isWarning =

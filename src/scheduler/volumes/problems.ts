@@ -2,13 +2,14 @@ import {
   NodeSpec_Availability,
   NodeStatus_State,
   type Node,
+  type VolumeHold,
   type VolumeHome,
 } from "../../model/generated/types.ts";
 import { LABELS } from "../../model/labels/table.ts";
 import { listOf } from "../../model/node/feature-gate.ts";
 import { FEATURES, hasFeature } from "../../model/node/features.ts";
 import { displayName, nodeArgument } from "../../model/node/node-name.ts";
-import { hasCopy, type VolumeView } from "./volume-view.ts";
+import { hasCopy, isMarked, type VolumeView } from "./volume-view.ts";
 
 // Each text says why a volume's tasks wait and, after a colon, the ways out.
 
@@ -16,6 +17,17 @@ const FORGET = (name: string): string =>
   `run "skein volume forget ${name}" to start with an empty volume`;
 
 export function homeProblem(view: VolumeView, home: VolumeHome): string | undefined {
+  if (home.hold) return holdProblem(home.name, home.hold);
+  const node = view.nodes.get(home.nodeId);
+  return dataProblem(view, home) ?? (node && nodeProblem(view, home.name, node));
+}
+
+export function holdProblem(name: string, { activity }: VolumeHold): string {
+  return `volume ${name} is being ${activity}: wait until that command ends, or interrupt it`;
+}
+
+/** Says why the home's copy is missing or may be stale. */
+export function dataProblem(view: VolumeView, home: VolumeHome): string | undefined {
   const { name, nodeId, hostname, rivalNodeIds, isCreated } = home;
   const rivals = rivalNodeIds.filter(
     (id) => view.nodes.get(id) && hasCopy(view, id, name) !== false,
@@ -27,7 +39,20 @@ export function homeProblem(view: VolumeView, home: VolumeHome): string | undefi
   if (isCreated && hasCopy(view, nodeId, name) === false) {
     return `volume ${name} has vanished from ${displayName(node)}: restore it there, or ${otherCopy(view, home)}${FORGET(name)}`;
   }
-  return nodeProblem(view, name, node);
+  return isMarked(view, nodeId, name) ? supersededProblem(view, name, nodeId) : undefined;
+}
+
+export function supersededProblem(view: VolumeView, name: string, nodeId: string): string {
+  const node = nodeArgument(view, nodeId);
+  const newer = otherNodeWithCopy(view, { name, nodeId });
+  const way =
+    newer && !isMarked(view, newer.id, name)
+      ? `run "skein volume choose ${name} ${nodeArgument(view, newer.id)}" to use the copy there`
+      : `bring back the node with the newer copy and choose that`;
+  return (
+    `volume ${name} on ${node} was superseded by another copy, which a restored backup does not know: ` +
+    `${way}, or run "skein volume choose ${name} ${node}" to return to the old data`
+  );
 }
 
 /** Says why the node with the volume takes no tasks. */
@@ -39,7 +64,19 @@ export function nodeProblem(view: VolumeView, name: string, node: Node): string 
   }
   if (node.spec.availability === NodeSpec_Availability.ACTIVE) return undefined;
   const state = node.spec.availability === NodeSpec_Availability.DRAIN ? "drained" : "paused";
-  return `${start} ${state}: run "skein node update --availability active ${nodeArgument(view, node.id)}"`;
+  return `${start} ${state}: run "skein node update --availability active ${nodeArgument(view, node.id)}", or "skein volume move ${name} NODE"`;
+}
+
+/** Says why the leader cannot read, write or remove the node's volumes. */
+export function unreachableProblem(view: VolumeView, node: Node): string | undefined {
+  const host = displayName(node);
+  if (node.status.state !== NodeStatus_State.READY)
+    return `${host} is down: start it, or remove the node`;
+  if (!hasFeature(node, FEATURES.volumeHomes))
+    return `${host} does not run ${FEATURES.volumeHomes.requirement}: upgrade it, or use "docker volume" there`;
+  return view.inventoryOf(node.id)
+    ? undefined
+    : `${host} has not listed its volumes: check its engine`;
 }
 
 export function choiceProblem(view: VolumeView, name: string, nodeIds: readonly string[]): string {
@@ -69,19 +106,22 @@ function owesInventory(view: VolumeView, node: Node): boolean {
 }
 
 /** A host that joins again, or on which a backup was restored, has its volumes under a new node id. */
-function otherCopy(
-  view: VolumeView,
-  { name, nodeId }: Pick<VolumeHome, "name" | "nodeId">,
-): string {
-  const other = view.nodes
-    .all()
-    .find(
-      ({ id, status }) =>
-        id !== nodeId &&
-        status.state === NodeStatus_State.READY &&
-        hasCopy(view, id, name) === true,
-    );
+function otherCopy(view: VolumeView, home: Pick<VolumeHome, "name" | "nodeId">): string {
+  const { name } = home;
+  const other = otherNodeWithCopy(view, home);
   if (!other) return "";
   const command = `skein volume choose ${name} ${nodeArgument(view, other.id)}`;
   return `run "${command}" to use that node's copy, which may be outdated, or `;
+}
+
+/** Prefers a copy that is not superseded. */
+function otherNodeWithCopy(
+  view: VolumeView,
+  { name, nodeId }: Pick<VolumeHome, "name" | "nodeId">,
+): Node | undefined {
+  const others = view.nodes
+    .all()
+    .filter(({ id, status }) => id !== nodeId && status.state === NodeStatus_State.READY)
+    .filter(({ id }) => hasCopy(view, id, name) === true);
+  return others.find(({ id }) => !isMarked(view, id, name)) ?? others[0];
 }

@@ -10,7 +10,7 @@ import { mountsNamedVolume } from "../../model/task/named-volumes.ts";
 import { isInUse, nodesWithCopy, usesBy, type VolumeUse } from "./copies.ts";
 import { choiceProblem, homeProblem } from "./problems.ts";
 import { claims } from "./volume-rule.ts";
-import { currentHome, hasCopy, type VolumeView } from "./volume-view.ts";
+import { currentHome, hasCopy, supersededIdsOf, type VolumeView } from "./volume-view.ts";
 
 /** Returns the uses of every volume that is mounted, has a home or is on a node. */
 export function usesByName(view: VolumeView): ReadonlyMap<string, readonly VolumeUse[]> {
@@ -34,7 +34,7 @@ export function summaryOf(
   uses: readonly VolumeUse[],
 ): VolumeSummary {
   const home = currentHome(view, name);
-  const superseded = view.homes.get(name)?.supersededNodeIds ?? [];
+  const superseded = supersededIdsOf(view, name);
   const otherIds = nodesWithCopy(view, name, uses).filter((id) => id !== home?.nodeId);
   const others = otherIds.flatMap((nodeId) => {
     const node = view.nodes.get(nodeId);

@@ -2,11 +2,25 @@ import { must } from "../../base/assert.ts";
 import type { Service, Task, VolumeHome, VolumeWriter } from "../../model/generated/types.ts";
 import { LABELS } from "../../model/labels/table.ts";
 import { displayName } from "../../model/node/node-name.ts";
-import { PER_SLOT, isSoleWriter } from "../../model/task/named-volumes.ts";
+import { PER_SLOT, acceptsAnyCopy, isSoleWriter } from "../../model/task/named-volumes.ts";
 import type { Restriction } from "../filter.ts";
 import { nodesWithCopy, usesBy, usesLike, type VolumeUse } from "./copies.ts";
-import { choiceProblem, homeProblem, inventoryProblem, nodeProblem } from "./problems.ts";
-import { currentHome, hasCopy, isExternal, settingOf, type VolumeView } from "./volume-view.ts";
+import {
+  choiceProblem,
+  holdProblem,
+  homeProblem,
+  inventoryProblem,
+  nodeProblem,
+  supersededProblem,
+} from "./problems.ts";
+import {
+  currentHome,
+  hasCopy,
+  isExternal,
+  settingOf,
+  supersededIdsOf,
+  type VolumeView,
+} from "./volume-view.ts";
 
 /** Where a task's volumes let it run. */
 export interface VolumeRule extends Restriction {
@@ -75,29 +89,46 @@ export function claims(view: VolumeView, { service, mount, name }: VolumeUse): b
 }
 
 function demandOf(view: VolumeView, use: VolumeUse): Demand | undefined {
+  const record = view.homes.get(use.name);
   const home = currentHome(view, use.name);
-  if (!home) return claims(view, use) ? firstDemandOf(view, use) : undefined;
-  if (!follows(view, use, home)) return undefined;
+  if (home ? !follows(view, use, home) : !claims(view, use)) {
+    const avoids = record !== undefined && !acceptsAnyCopy(use.task);
+    const supersededIds = avoids ? supersededIdsOf(view, use.name) : [];
+    return supersededIds.length === 0 ? undefined : { use, hasHome: true, supersededIds };
+  }
+  if (record?.hold) return { use, hasHome: true, problem: holdProblem(use.name, record.hold) };
+  if (!home) return firstDemandOf(view, use);
   const { nodeId, isCreated } = home;
   return { use, hasHome: true, nodeId, isCreated, problem: homeProblem(view, home) };
 }
 
 function firstDemandOf(view: VolumeView, use: VolumeUse): Demand {
   const { name } = use;
-  const supersededIds = (view.homes.get(name)?.supersededNodeIds ?? []).filter(
-    (id) => hasCopy(view, id, name) !== false,
-  );
+  const supersededIds = supersededIdsOf(view, name);
   const copies = nodesWithCopy(view, name, usesLike(view, use)).filter(
     (id) => !supersededIds.includes(id),
   );
   const problem =
-    copies.length > 1 ? choiceProblem(view, name, copies) : inventoryProblem(view, name);
+    copies.length > 1
+      ? choiceProblem(view, name, copies)
+      : (inventoryProblem(view, name) ?? lostSuccessorProblem(view, name, copies, supersededIds));
   const [nodeId] = copies;
   if (problem !== undefined || nodeId === undefined)
     return { use, hasHome: false, problem, supersededIds };
   const node = must(view.nodes.get(nodeId), "a copy is on a member");
   const isCreated = hasCopy(view, nodeId, name) === true;
   return { use, hasHome: false, nodeId, isCreated, problem: nodeProblem(view, name, node) };
+}
+
+/** Without a record, the data was not given up: a backup from before its first task was restored. */
+function lostSuccessorProblem(
+  view: VolumeView,
+  name: string,
+  copies: readonly string[],
+  [nodeId]: readonly string[],
+): string | undefined {
+  if (copies.length > 0 || nodeId === undefined || view.homes.get(name)) return undefined;
+  return supersededProblem(view, name, nodeId);
 }
 
 function admits({ nodeId, supersededIds }: Demand, candidate: string): boolean {
@@ -110,7 +141,7 @@ function conflictOf(view: VolumeView, bound: Demand, all: readonly Demand[]): st
   const { name } = other.use;
   return (
     `${location(view, bound)}, but volume ${name} is not: ` +
-    `copy one to the other's node and run "skein volume choose", or remove one of the mounts`
+    `bring them together with "skein volume move", or remove one of the mounts`
   );
 }
 
@@ -120,7 +151,7 @@ function explainUnfit(view: VolumeView, demands: readonly Demand[], unfit: strin
     return `${location(view, bound)}, which cannot take the task: ${unfit}. If an empty volume will do, set ${LABELS.volumes.key}=any on the service`;
   const name = demands.find(({ supersededIds = [] }) => supersededIds.length > 0)?.use.name;
   if (name === undefined) return unfit;
-  return `volume ${name} needs a node without a superseded copy: ${unfit}. To use such a node, run "docker volume rm ${name}" there`;
+  return `volume ${name} needs a node without a superseded copy: ${unfit}. To use such a node, run "skein volume rm --superseded ${name}"`;
 }
 
 function location(view: VolumeView, { use, nodeId = "" }: Demand): string {

@@ -18,6 +18,7 @@ export interface VolumeView {
   readonly services: { get(id: string): Service | undefined; all(): readonly Service[] };
   readonly tasks: {
     ofService(serviceId: string): readonly Task[];
+    onNode(nodeId: string): readonly Task[];
     inSlot(serviceId: string, slot: number): readonly Task[];
   };
   readonly clusters: { all(): readonly Cluster[] };
@@ -35,6 +36,23 @@ export function hasCopy(view: VolumeView, nodeId: string, name: string): boolean
   const inventory = view.inventoryOf(nodeId);
   if (inventory?.names.includes(name) === true) return true;
   return inventory && !inventory.isPartial ? false : undefined;
+}
+
+/** True if the node reports a mark on its copy. */
+export function isMarked(view: VolumeView, nodeId: string, name: string): boolean {
+  return view.inventoryOf(nodeId)?.supersededNames.includes(name) === true;
+}
+
+/** Returns the nodes whose copy is superseded. After a restore, only the node may know of it. */
+export function supersededIdsOf(view: VolumeView, name: string): readonly string[] {
+  const recorded = view.homes.get(name)?.supersededNodeIds ?? [];
+  return view.nodes
+    .all()
+    .map(({ id }) => id)
+    .filter(
+      (id) =>
+        isMarked(view, id, name) || (recorded.includes(id) && hasCopy(view, id, name) !== false),
+    );
 }
 
 /** True if the volume was created on the node with a driver or options, as for NFS. */

@@ -3321,6 +3321,10 @@ export function writeVolumeInventory(w: Writer, m: model.VolumeInventory): Write
     w.uint32(24);
     w.bool(m.isPartial);
   }
+  for (const item of m.supersededNames) {
+    w.uint32(34);
+    w.string(item);
+  }
   if (m.unknownFields !== undefined) w.raw(m.unknownFields);
   return w;
 }
@@ -3330,6 +3334,7 @@ export function readVolumeInventory(r: Reader, end: number, depth: number): mode
   let names: model.VolumeInventory["names"] = rt.NOTHING;
   let otherNames: model.VolumeInventory["otherNames"] = rt.NOTHING;
   let isPartial: model.VolumeInventory["isPartial"] = false;
+  let supersededNames: model.VolumeInventory["supersededNames"] = rt.NOTHING;
   let unknownFields: Uint8Array | undefined;
   while (r.pos < end) {
     const start = r.pos;
@@ -3350,6 +3355,11 @@ export function readVolumeInventory(r: Reader, end: number, depth: number): mode
         isPartial = r.bool();
         break;
       }
+      case 4: {
+        rt.checkWire(tag, 2);
+        (supersededNames = rt.grown(supersededNames)).push(r.string());
+        break;
+      }
       default:
         r.skipType(tag & 7);
         unknownFields = rt.keepUnknown(unknownFields, r, start);
@@ -3360,6 +3370,7 @@ export function readVolumeInventory(r: Reader, end: number, depth: number): mode
     names,
     otherNames,
     isPartial,
+    supersededNames,
     ...(unknownFields === undefined ? undefined : { unknownFields }),
   };
 }
@@ -3395,6 +3406,10 @@ export function writeVolumeHome(w: Writer, m: model.VolumeHome): Writer {
     w.uint32(74);
     writeVolumeWriter(w.fork(), item).ldelim();
   }
+  if (m.hold !== undefined) {
+    w.uint32(82);
+    writeVolumeHold(w.fork(), m.hold).ldelim();
+  }
   if (m.unknownFields !== undefined) w.raw(m.unknownFields);
   return w;
 }
@@ -3408,6 +3423,7 @@ export function readVolumeHome(r: Reader, end: number, depth: number): model.Vol
   let supersededNodeIds: model.VolumeHome["supersededNodeIds"] = rt.NOTHING;
   let rivalNodeIds: model.VolumeHome["rivalNodeIds"] = rt.NOTHING;
   let writers: model.VolumeHome["writers"] = rt.NOTHING;
+  let hold: model.VolumeHome["hold"] = undefined;
   let unknownFields: Uint8Array | undefined;
   while (r.pos < end) {
     const start = r.pos;
@@ -3448,6 +3464,11 @@ export function readVolumeHome(r: Reader, end: number, depth: number): model.Vol
         (writers = rt.grown(writers)).push(readVolumeWriter(r, rt.readEnd(r), depth + 1));
         break;
       }
+      case 10: {
+        rt.checkWire(tag, 2);
+        hold = readVolumeHold(r, rt.readEnd(r), depth + 1);
+        break;
+      }
       default:
         r.skipType(tag & 7);
         unknownFields = rt.keepUnknown(unknownFields, r, start);
@@ -3462,11 +3483,59 @@ export function readVolumeHome(r: Reader, end: number, depth: number): model.Vol
     supersededNodeIds,
     rivalNodeIds,
     writers,
+    hold,
     ...(unknownFields === undefined ? undefined : { unknownFields }),
   };
 }
 
 export const VolumeHomeCodec: Codec<model.VolumeHome> = rt.codec("VolumeHome", writeVolumeHome, readVolumeHome);
+
+export function writeVolumeHold(w: Writer, m: model.VolumeHold): Writer {
+  if (m.id !== "") {
+    w.uint32(10);
+    w.string(m.id);
+  }
+  if (m.activity !== "") {
+    w.uint32(18);
+    w.string(m.activity);
+  }
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readVolumeHold(r: Reader, end: number, depth: number): model.VolumeHold {
+  rt.checkDepth(depth);
+  let id: model.VolumeHold["id"] = "";
+  let activity: model.VolumeHold["activity"] = "";
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        rt.checkWire(tag, 2);
+        id = r.string();
+        break;
+      }
+      case 2: {
+        rt.checkWire(tag, 2);
+        activity = r.string();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+    id,
+    activity,
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const VolumeHoldCodec: Codec<model.VolumeHold> = rt.codec("VolumeHold", writeVolumeHold, readVolumeHold);
 
 export function writeVolumeWriter(w: Writer, m: model.VolumeWriter): Writer {
   if (m.serviceName !== "") {
@@ -4723,6 +4792,10 @@ export function writeVolumeCopy(w: Writer, m: model.VolumeCopy): Writer {
     w.uint32(26);
     w.string(m.role);
   }
+  if (m.size !== undefined) {
+    w.uint32(34);
+    writeVolumeSize(w.fork(), m.size).ldelim();
+  }
   if (m.unknownFields !== undefined) w.raw(m.unknownFields);
   return w;
 }
@@ -4732,6 +4805,7 @@ export function readVolumeCopy(r: Reader, end: number, depth: number): model.Vol
   let nodeId: model.VolumeCopy["nodeId"] = "";
   let hostname: model.VolumeCopy["hostname"] = "";
   let role: model.VolumeCopy["role"] = "";
+  let size: model.VolumeCopy["size"] = undefined;
   let unknownFields: Uint8Array | undefined;
   while (r.pos < end) {
     const start = r.pos;
@@ -4752,6 +4826,11 @@ export function readVolumeCopy(r: Reader, end: number, depth: number): model.Vol
         role = r.string();
         break;
       }
+      case 4: {
+        rt.checkWire(tag, 2);
+        size = readVolumeSize(r, rt.readEnd(r), depth + 1);
+        break;
+      }
       default:
         r.skipType(tag & 7);
         unknownFields = rt.keepUnknown(unknownFields, r, start);
@@ -4762,11 +4841,968 @@ export function readVolumeCopy(r: Reader, end: number, depth: number): model.Vol
     nodeId,
     hostname,
     role,
+    size,
     ...(unknownFields === undefined ? undefined : { unknownFields }),
   };
 }
 
 export const VolumeCopyCodec: Codec<model.VolumeCopy> = rt.codec("VolumeCopy", writeVolumeCopy, readVolumeCopy);
+
+export function writeVolumeSize(w: Writer, m: model.VolumeSize): Writer {
+  if (m.name !== "") {
+    w.uint32(10);
+    w.string(m.name);
+  }
+  if (m.nodeId !== "") {
+    w.uint32(18);
+    w.string(m.nodeId);
+  }
+  if (m.bytes !== 0) {
+    w.uint32(24);
+    rt.writeInt64(w, m.bytes);
+  }
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readVolumeSize(r: Reader, end: number, depth: number): model.VolumeSize {
+  rt.checkDepth(depth);
+  let name: model.VolumeSize["name"] = "";
+  let nodeId: model.VolumeSize["nodeId"] = "";
+  let bytes: model.VolumeSize["bytes"] = 0;
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        rt.checkWire(tag, 2);
+        name = r.string();
+        break;
+      }
+      case 2: {
+        rt.checkWire(tag, 2);
+        nodeId = r.string();
+        break;
+      }
+      case 3: {
+        rt.checkWire(tag, 0);
+        bytes = rt.readUint64(r);
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+    name,
+    nodeId,
+    bytes,
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const VolumeSizeCodec: Codec<model.VolumeSize> = rt.codec("VolumeSize", writeVolumeSize, readVolumeSize);
+
+export function writeMeasureVolumesRequest(w: Writer, m: model.MeasureVolumesRequest): Writer {
+  if (m.name !== "") {
+    w.uint32(10);
+    w.string(m.name);
+  }
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readMeasureVolumesRequest(r: Reader, end: number, depth: number): model.MeasureVolumesRequest {
+  rt.checkDepth(depth);
+  let name: model.MeasureVolumesRequest["name"] = "";
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        rt.checkWire(tag, 2);
+        name = r.string();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+    name,
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const MeasureVolumesRequestCodec: Codec<model.MeasureVolumesRequest> = rt.codec("MeasureVolumesRequest", writeMeasureVolumesRequest, readMeasureVolumesRequest);
+
+export function writeMeasureVolumesResponse(w: Writer, m: model.MeasureVolumesResponse): Writer {
+  for (const item of m.sizes) {
+    w.uint32(10);
+    writeVolumeSize(w.fork(), item).ldelim();
+  }
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readMeasureVolumesResponse(r: Reader, end: number, depth: number): model.MeasureVolumesResponse {
+  rt.checkDepth(depth);
+  let sizes: model.MeasureVolumesResponse["sizes"] = rt.NOTHING;
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        rt.checkWire(tag, 2);
+        (sizes = rt.grown(sizes)).push(readVolumeSize(r, rt.readEnd(r), depth + 1));
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+    sizes,
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const MeasureVolumesResponseCodec: Codec<model.MeasureVolumesResponse> = rt.codec("MeasureVolumesResponse", writeMeasureVolumesResponse, readMeasureVolumesResponse);
+
+export function writeRemoveVolumeCopiesRequest(w: Writer, m: model.RemoveVolumeCopiesRequest): Writer {
+  if (m.name !== "") {
+    w.uint32(10);
+    w.string(m.name);
+  }
+  if (m.nodeId !== "") {
+    w.uint32(18);
+    w.string(m.nodeId);
+  }
+  if (m.onlySuperseded) {
+    w.uint32(24);
+    w.bool(m.onlySuperseded);
+  }
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readRemoveVolumeCopiesRequest(r: Reader, end: number, depth: number): model.RemoveVolumeCopiesRequest {
+  rt.checkDepth(depth);
+  let name: model.RemoveVolumeCopiesRequest["name"] = "";
+  let nodeId: model.RemoveVolumeCopiesRequest["nodeId"] = "";
+  let onlySuperseded: model.RemoveVolumeCopiesRequest["onlySuperseded"] = false;
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        rt.checkWire(tag, 2);
+        name = r.string();
+        break;
+      }
+      case 2: {
+        rt.checkWire(tag, 2);
+        nodeId = r.string();
+        break;
+      }
+      case 3: {
+        rt.checkWire(tag, 0);
+        onlySuperseded = r.bool();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+    name,
+    nodeId,
+    onlySuperseded,
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const RemoveVolumeCopiesRequestCodec: Codec<model.RemoveVolumeCopiesRequest> = rt.codec("RemoveVolumeCopiesRequest", writeRemoveVolumeCopiesRequest, readRemoveVolumeCopiesRequest);
+
+export function writeRemoveVolumeCopiesResponse(w: Writer, m: model.RemoveVolumeCopiesResponse): Writer {
+  for (const item of m.copies) {
+    w.uint32(10);
+    writeVolumeCopy(w.fork(), item).ldelim();
+  }
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readRemoveVolumeCopiesResponse(r: Reader, end: number, depth: number): model.RemoveVolumeCopiesResponse {
+  rt.checkDepth(depth);
+  let copies: model.RemoveVolumeCopiesResponse["copies"] = rt.NOTHING;
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        rt.checkWire(tag, 2);
+        (copies = rt.grown(copies)).push(readVolumeCopy(r, rt.readEnd(r), depth + 1));
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+    copies,
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const RemoveVolumeCopiesResponseCodec: Codec<model.RemoveVolumeCopiesResponse> = rt.codec("RemoveVolumeCopiesResponse", writeRemoveVolumeCopiesResponse, readRemoveVolumeCopiesResponse);
+
+export function writeMoveVolumeRequest(w: Writer, m: model.MoveVolumeRequest): Writer {
+  if (m.name !== "") {
+    w.uint32(10);
+    w.string(m.name);
+  }
+  if (m.nodeId !== "") {
+    w.uint32(18);
+    w.string(m.nodeId);
+  }
+  if (m.replace) {
+    w.uint32(24);
+    w.bool(m.replace);
+  }
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readMoveVolumeRequest(r: Reader, end: number, depth: number): model.MoveVolumeRequest {
+  rt.checkDepth(depth);
+  let name: model.MoveVolumeRequest["name"] = "";
+  let nodeId: model.MoveVolumeRequest["nodeId"] = "";
+  let replace: model.MoveVolumeRequest["replace"] = false;
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        rt.checkWire(tag, 2);
+        name = r.string();
+        break;
+      }
+      case 2: {
+        rt.checkWire(tag, 2);
+        nodeId = r.string();
+        break;
+      }
+      case 3: {
+        rt.checkWire(tag, 0);
+        replace = r.bool();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+    name,
+    nodeId,
+    replace,
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const MoveVolumeRequestCodec: Codec<model.MoveVolumeRequest> = rt.codec("MoveVolumeRequest", writeMoveVolumeRequest, readMoveVolumeRequest);
+
+export function writeVolumeProgress(w: Writer, m: model.VolumeProgress): Writer {
+  if (m.step !== "") {
+    w.uint32(10);
+    w.string(m.step);
+  }
+  for (const item of m.volumes) {
+    w.uint32(18);
+    w.string(item);
+  }
+  for (const item of m.services) {
+    w.uint32(26);
+    w.string(item);
+  }
+  if (m.source !== "") {
+    w.uint32(34);
+    w.string(m.source);
+  }
+  if (m.target !== "") {
+    w.uint32(42);
+    w.string(m.target);
+  }
+  if (m.copiedBytes !== 0) {
+    w.uint32(48);
+    rt.writeInt64(w, m.copiedBytes);
+  }
+  if (m.totalBytes !== 0) {
+    w.uint32(56);
+    rt.writeInt64(w, m.totalBytes);
+  }
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readVolumeProgress(r: Reader, end: number, depth: number): model.VolumeProgress {
+  rt.checkDepth(depth);
+  let step: model.VolumeProgress["step"] = "";
+  let volumes: model.VolumeProgress["volumes"] = rt.NOTHING;
+  let services: model.VolumeProgress["services"] = rt.NOTHING;
+  let source: model.VolumeProgress["source"] = "";
+  let target: model.VolumeProgress["target"] = "";
+  let copiedBytes: model.VolumeProgress["copiedBytes"] = 0;
+  let totalBytes: model.VolumeProgress["totalBytes"] = 0;
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        rt.checkWire(tag, 2);
+        step = r.string();
+        break;
+      }
+      case 2: {
+        rt.checkWire(tag, 2);
+        (volumes = rt.grown(volumes)).push(r.string());
+        break;
+      }
+      case 3: {
+        rt.checkWire(tag, 2);
+        (services = rt.grown(services)).push(r.string());
+        break;
+      }
+      case 4: {
+        rt.checkWire(tag, 2);
+        source = r.string();
+        break;
+      }
+      case 5: {
+        rt.checkWire(tag, 2);
+        target = r.string();
+        break;
+      }
+      case 6: {
+        rt.checkWire(tag, 0);
+        copiedBytes = rt.readUint64(r);
+        break;
+      }
+      case 7: {
+        rt.checkWire(tag, 0);
+        totalBytes = rt.readUint64(r);
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+    step,
+    volumes,
+    services,
+    source,
+    target,
+    copiedBytes,
+    totalBytes,
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const VolumeProgressCodec: Codec<model.VolumeProgress> = rt.codec("VolumeProgress", writeVolumeProgress, readVolumeProgress);
+
+export function writeExportVolumeRequest(w: Writer, m: model.ExportVolumeRequest): Writer {
+  if (m.name !== "") {
+    w.uint32(10);
+    w.string(m.name);
+  }
+  if (m.nodeId !== "") {
+    w.uint32(18);
+    w.string(m.nodeId);
+  }
+  if (m.stop) {
+    w.uint32(24);
+    w.bool(m.stop);
+  }
+  if (m.live) {
+    w.uint32(32);
+    w.bool(m.live);
+  }
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readExportVolumeRequest(r: Reader, end: number, depth: number): model.ExportVolumeRequest {
+  rt.checkDepth(depth);
+  let name: model.ExportVolumeRequest["name"] = "";
+  let nodeId: model.ExportVolumeRequest["nodeId"] = "";
+  let stop: model.ExportVolumeRequest["stop"] = false;
+  let live: model.ExportVolumeRequest["live"] = false;
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        rt.checkWire(tag, 2);
+        name = r.string();
+        break;
+      }
+      case 2: {
+        rt.checkWire(tag, 2);
+        nodeId = r.string();
+        break;
+      }
+      case 3: {
+        rt.checkWire(tag, 0);
+        stop = r.bool();
+        break;
+      }
+      case 4: {
+        rt.checkWire(tag, 0);
+        live = r.bool();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+    name,
+    nodeId,
+    stop,
+    live,
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const ExportVolumeRequestCodec: Codec<model.ExportVolumeRequest> = rt.codec("ExportVolumeRequest", writeExportVolumeRequest, readExportVolumeRequest);
+
+export function writeImportVolumeRequest(w: Writer, m: model.ImportVolumeRequest): Writer {
+  if (m.name !== "") {
+    w.uint32(10);
+    w.string(m.name);
+  }
+  if (m.nodeId !== "") {
+    w.uint32(18);
+    w.string(m.nodeId);
+  }
+  if (m.replace) {
+    w.uint32(24);
+    w.bool(m.replace);
+  }
+  for (const key of Object.keys(m.labels).sort()) {
+    const item = m.labels[key];
+    if (item === undefined) continue;
+    w.uint32(34).fork().uint32(10).string(key).uint32(18);
+    w.string(item);
+    w.ldelim();
+  }
+  if (m.chunk !== undefined) {
+    w.uint32(42);
+    writeVolumeChunk(w.fork(), m.chunk).ldelim();
+  }
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readImportVolumeRequest(r: Reader, end: number, depth: number): model.ImportVolumeRequest {
+  rt.checkDepth(depth);
+  let name: model.ImportVolumeRequest["name"] = "";
+  let nodeId: model.ImportVolumeRequest["nodeId"] = "";
+  let replace: model.ImportVolumeRequest["replace"] = false;
+  let labels: model.ImportVolumeRequest["labels"] = rt.NO_ENTRIES;
+  let chunk: model.ImportVolumeRequest["chunk"] = undefined;
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        rt.checkWire(tag, 2);
+        name = r.string();
+        break;
+      }
+      case 2: {
+        rt.checkWire(tag, 2);
+        nodeId = r.string();
+        break;
+      }
+      case 3: {
+        rt.checkWire(tag, 0);
+        replace = r.bool();
+        break;
+      }
+      case 4: {
+        rt.checkWire(tag, 2);
+        labels = rt.readEntry(r, labels, () => "", () => r.string());
+        break;
+      }
+      case 5: {
+        rt.checkWire(tag, 2);
+        chunk = readVolumeChunk(r, rt.readEnd(r), depth + 1);
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+    name,
+    nodeId,
+    replace,
+    labels,
+    chunk,
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const ImportVolumeRequestCodec: Codec<model.ImportVolumeRequest> = rt.codec("ImportVolumeRequest", writeImportVolumeRequest, readImportVolumeRequest);
+
+export function writeVolumeChunk(w: Writer, m: model.VolumeChunk): Writer {
+  if (m.data.length > 0) {
+    w.uint32(10);
+    w.bytes(m.data);
+  }
+  if (m.isEnd) {
+    w.uint32(16);
+    w.bool(m.isEnd);
+  }
+  if (m.fingerprint !== "") {
+    w.uint32(26);
+    w.string(m.fingerprint);
+  }
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readVolumeChunk(r: Reader, end: number, depth: number): model.VolumeChunk {
+  rt.checkDepth(depth);
+  let data: model.VolumeChunk["data"] = rt.NO_BYTES;
+  let isEnd: model.VolumeChunk["isEnd"] = false;
+  let fingerprint: model.VolumeChunk["fingerprint"] = "";
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        rt.checkWire(tag, 2);
+        data = rt.readBytes(r);
+        break;
+      }
+      case 2: {
+        rt.checkWire(tag, 0);
+        isEnd = r.bool();
+        break;
+      }
+      case 3: {
+        rt.checkWire(tag, 2);
+        fingerprint = r.string();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+    data,
+    isEnd,
+    fingerprint,
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const VolumeChunkCodec: Codec<model.VolumeChunk> = rt.codec("VolumeChunk", writeVolumeChunk, readVolumeChunk);
+
+export function writeListenVolumeOrdersRequest(w: Writer, m: model.ListenVolumeOrdersRequest): Writer {
+
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readListenVolumeOrdersRequest(r: Reader, end: number, depth: number): model.ListenVolumeOrdersRequest {
+  rt.checkDepth(depth);
+
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const ListenVolumeOrdersRequestCodec: Codec<model.ListenVolumeOrdersRequest> = rt.codec("ListenVolumeOrdersRequest", writeListenVolumeOrdersRequest, readListenVolumeOrdersRequest);
+
+export function writeVolumeOrder(w: Writer, m: model.VolumeOrder): Writer {
+  if (m.id !== "") {
+    w.uint32(10);
+    w.string(m.id);
+  }
+  if (m.action !== "") {
+    w.uint32(18);
+    w.string(m.action);
+  }
+  for (const item of m.names) {
+    w.uint32(26);
+    w.string(item);
+  }
+  if (m.verify) {
+    w.uint32(32);
+    w.bool(m.verify);
+  }
+  if (m.live) {
+    w.uint32(40);
+    w.bool(m.live);
+  }
+  if (m.replace) {
+    w.uint32(48);
+    w.bool(m.replace);
+  }
+  for (const key of Object.keys(m.labels).sort()) {
+    const item = m.labels[key];
+    if (item === undefined) continue;
+    w.uint32(58).fork().uint32(10).string(key).uint32(18);
+    w.string(item);
+    w.ldelim();
+  }
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readVolumeOrder(r: Reader, end: number, depth: number): model.VolumeOrder {
+  rt.checkDepth(depth);
+  let id: model.VolumeOrder["id"] = "";
+  let action: model.VolumeOrder["action"] = "";
+  let names: model.VolumeOrder["names"] = rt.NOTHING;
+  let verify: model.VolumeOrder["verify"] = false;
+  let live: model.VolumeOrder["live"] = false;
+  let replace: model.VolumeOrder["replace"] = false;
+  let labels: model.VolumeOrder["labels"] = rt.NO_ENTRIES;
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        rt.checkWire(tag, 2);
+        id = r.string();
+        break;
+      }
+      case 2: {
+        rt.checkWire(tag, 2);
+        action = r.string();
+        break;
+      }
+      case 3: {
+        rt.checkWire(tag, 2);
+        (names = rt.grown(names)).push(r.string());
+        break;
+      }
+      case 4: {
+        rt.checkWire(tag, 0);
+        verify = r.bool();
+        break;
+      }
+      case 5: {
+        rt.checkWire(tag, 0);
+        live = r.bool();
+        break;
+      }
+      case 6: {
+        rt.checkWire(tag, 0);
+        replace = r.bool();
+        break;
+      }
+      case 7: {
+        rt.checkWire(tag, 2);
+        labels = rt.readEntry(r, labels, () => "", () => r.string());
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+    id,
+    action,
+    names,
+    verify,
+    live,
+    replace,
+    labels,
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const VolumeOrderCodec: Codec<model.VolumeOrder> = rt.codec("VolumeOrder", writeVolumeOrder, readVolumeOrder);
+
+export function writeFetchVolumeRequest(w: Writer, m: model.FetchVolumeRequest): Writer {
+  if (m.orderId !== "") {
+    w.uint32(10);
+    w.string(m.orderId);
+  }
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readFetchVolumeRequest(r: Reader, end: number, depth: number): model.FetchVolumeRequest {
+  rt.checkDepth(depth);
+  let orderId: model.FetchVolumeRequest["orderId"] = "";
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        rt.checkWire(tag, 2);
+        orderId = r.string();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+    orderId,
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const FetchVolumeRequestCodec: Codec<model.FetchVolumeRequest> = rt.codec("FetchVolumeRequest", writeFetchVolumeRequest, readFetchVolumeRequest);
+
+export function writeVolumeReply(w: Writer, m: model.VolumeReply): Writer {
+  if (m.orderId !== "") {
+    w.uint32(10);
+    w.string(m.orderId);
+  }
+  if (m.chunk !== undefined) {
+    w.uint32(18);
+    writeVolumeChunk(w.fork(), m.chunk).ldelim();
+  }
+  if (m.facts !== undefined) {
+    w.uint32(26);
+    writeVolumeFacts(w.fork(), m.facts).ldelim();
+  }
+  if (m.freeBytes !== 0) {
+    w.uint32(32);
+    rt.writeInt64(w, m.freeBytes);
+  }
+  if (m.isDone) {
+    w.uint32(40);
+    w.bool(m.isDone);
+  }
+  if (m.error !== "") {
+    w.uint32(50);
+    w.string(m.error);
+  }
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readVolumeReply(r: Reader, end: number, depth: number): model.VolumeReply {
+  rt.checkDepth(depth);
+  let orderId: model.VolumeReply["orderId"] = "";
+  let chunk: model.VolumeReply["chunk"] = undefined;
+  let facts: model.VolumeReply["facts"] = undefined;
+  let freeBytes: model.VolumeReply["freeBytes"] = 0;
+  let isDone: model.VolumeReply["isDone"] = false;
+  let error: model.VolumeReply["error"] = "";
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        rt.checkWire(tag, 2);
+        orderId = r.string();
+        break;
+      }
+      case 2: {
+        rt.checkWire(tag, 2);
+        chunk = readVolumeChunk(r, rt.readEnd(r), depth + 1);
+        break;
+      }
+      case 3: {
+        rt.checkWire(tag, 2);
+        facts = readVolumeFacts(r, rt.readEnd(r), depth + 1);
+        break;
+      }
+      case 4: {
+        rt.checkWire(tag, 0);
+        freeBytes = rt.readUint64(r);
+        break;
+      }
+      case 5: {
+        rt.checkWire(tag, 0);
+        isDone = r.bool();
+        break;
+      }
+      case 6: {
+        rt.checkWire(tag, 2);
+        error = r.string();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+    orderId,
+    chunk,
+    facts,
+    freeBytes,
+    isDone,
+    error,
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const VolumeReplyCodec: Codec<model.VolumeReply> = rt.codec("VolumeReply", writeVolumeReply, readVolumeReply);
+
+export function writeVolumeFacts(w: Writer, m: model.VolumeFacts): Writer {
+  if (m.name !== "") {
+    w.uint32(10);
+    w.string(m.name);
+  }
+  if (m.bytes !== 0) {
+    w.uint32(16);
+    rt.writeInt64(w, m.bytes);
+  }
+  for (const key of Object.keys(m.labels).sort()) {
+    const item = m.labels[key];
+    if (item === undefined) continue;
+    w.uint32(26).fork().uint32(10).string(key).uint32(18);
+    w.string(item);
+    w.ldelim();
+  }
+  for (const item of m.otherContainers) {
+    w.uint32(34);
+    w.string(item);
+  }
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readVolumeFacts(r: Reader, end: number, depth: number): model.VolumeFacts {
+  rt.checkDepth(depth);
+  let name: model.VolumeFacts["name"] = "";
+  let bytes: model.VolumeFacts["bytes"] = 0;
+  let labels: model.VolumeFacts["labels"] = rt.NO_ENTRIES;
+  let otherContainers: model.VolumeFacts["otherContainers"] = rt.NOTHING;
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        rt.checkWire(tag, 2);
+        name = r.string();
+        break;
+      }
+      case 2: {
+        rt.checkWire(tag, 0);
+        bytes = rt.readUint64(r);
+        break;
+      }
+      case 3: {
+        rt.checkWire(tag, 2);
+        labels = rt.readEntry(r, labels, () => "", () => r.string());
+        break;
+      }
+      case 4: {
+        rt.checkWire(tag, 2);
+        (otherContainers = rt.grown(otherContainers)).push(r.string());
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+    name,
+    bytes,
+    labels,
+    otherContainers,
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const VolumeFactsCodec: Codec<model.VolumeFacts> = rt.codec("VolumeFacts", writeVolumeFacts, readVolumeFacts);
+
+export function writeVolumeReplyEnd(w: Writer, m: model.VolumeReplyEnd): Writer {
+
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readVolumeReplyEnd(r: Reader, end: number, depth: number): model.VolumeReplyEnd {
+  rt.checkDepth(depth);
+
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const VolumeReplyEndCodec: Codec<model.VolumeReplyEnd> = rt.codec("VolumeReplyEnd", writeVolumeReplyEnd, readVolumeReplyEnd);
 
 export function writeMeta(w: Writer, m: model.Meta): Writer {
   if (rt.isSet(m.version, model.EMPTY_VERSION)) {

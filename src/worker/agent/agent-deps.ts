@@ -51,6 +51,8 @@ export interface AgentDeps {
   readonly networks?: AgentNetworks | undefined;
   /** Absent if remote access to this host's containers is disabled. */
   readonly passages?: PassageServer | undefined;
+  /** True if managers must not read this host's volumes. */
+  readonly keepsVolumesPrivate?: boolean | undefined;
   /** Reports resource usage for the duration of a session. */
   readonly reportUsage?: (channel: Channel, signal: AbortSignal) => Promise<void>;
   readonly dependencies: DependencyStore;

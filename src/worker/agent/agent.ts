@@ -18,13 +18,14 @@ import { EarlyPulls } from "./early-pulls.ts";
 import { EarlierTasks } from "./tasks/earlier-tasks.ts";
 import { ExpandingEngine } from "./tasks/expanding-engine.ts";
 import { KnownManagers } from "./known-managers.ts";
-import { findLeader } from "./leader-search.ts";
+import { OWN_MANAGER, findLeader, type Target } from "./leader-search.ts";
 import { NodeDescriber } from "./node-describer.ts";
 import { LogPublisher } from "./log-publisher.ts";
 import { PassageAcceptor } from "./passages.ts";
 import { Reporter } from "./tasks/reporter.ts";
 import { DescriptionChanged, runSession } from "./session.ts";
-import { reportVolumes } from "./volume-reports.ts";
+import { VolumeOrders } from "./volumes/volume-orders.ts";
+import { reportVolumes } from "./volumes/volume-reports.ts";
 import { TaskJournal } from "./tasks/task-journal.ts";
 import { TaskSet } from "./tasks/task-set.ts";
 import { EndpointJournal } from "./standalone/endpoint-journal.ts";
@@ -48,6 +49,9 @@ export async function runAgent(deps: AgentDeps, signal: AbortSignal): Promise<vo
   const pulls = new EarlyPulls({ ...options, engine: deps.engine, clock, log });
   const { passages: server } = deps;
   const passages = server && new PassageAcceptor({ server, clock, log, tasks });
+  const { volumes } = deps.engine;
+  const mayRead = deps.keepsVolumesPrivate !== true;
+  const orders = volumes && new VolumeOrders({ volumes, mayRead, clock, log });
   const managers = new KnownManagers([...(await journal.readManagers()), ...deps.managers]);
   deps.onManagersLoaded((address) => {
     if (managers.add(address)) journal.putManagers(managers.addresses);
@@ -74,12 +78,13 @@ export async function runAgent(deps: AgentDeps, signal: AbortSignal): Promise<vo
   if (standalone) deps.onStandalone(standalone);
   const sessions = new Sessions(
     { ...deps, log, options },
-    { journal, reporter, tasks, pulls, logs, passages, managers, standalone },
+    { journal, reporter, tasks, pulls, logs, passages, orders, managers, standalone },
   );
   await runConcurrently(signal, [
     (inner) => journal.run(inner),
     (inner) => tasks.run(inner),
     (inner) => pulls.run(inner),
+    async (inner) => orders?.run(inner),
     (inner) => sessions.run(inner),
     async (inner) => standalone?.run(inner),
     (inner) => deps.networks?.run(inner, () => managers.addresses) ?? Promise.resolve(),
@@ -130,6 +135,7 @@ interface AgentComponents {
   readonly pulls: EarlyPulls;
   readonly logs: LogPublisher;
   readonly passages: PassageAcceptor | undefined;
+  readonly orders: VolumeOrders | undefined;
   readonly managers: KnownManagers;
   readonly standalone: StandaloneNetworks | undefined;
 }
@@ -200,7 +206,7 @@ class Sessions {
   /** Opens and runs one session. Throws when the session is lost. */
   async #runSession(description: NodeDescription | undefined, signal: AbortSignal): Promise<void> {
     const { clock, log, options } = this.#deps;
-    const { managers, reporter, tasks, pulls, logs, passages } = this.#components;
+    const { managers, reporter, tasks, pulls, logs, passages, orders } = this.#components;
     this.#openedAtMs = undefined;
     const [lostAtMs, justTried] = [this.#lostAtMs, this.#lastAddress];
     const search = { ...this.#deps, managers, prng: this.#prng };
@@ -243,6 +249,7 @@ class Sessions {
               (each) => pulls.sync(channel, each),
               (each) => tasks.leases.renew(channel, each),
               (each) => reportVolumes({ ...this.#deps, channel }, each),
+              async (each) => orders?.listen(channel, () => this.#dialAgain(target), each),
             ]),
         },
         signal,
@@ -250,6 +257,12 @@ class Sessions {
     } finally {
       channel.close();
     }
+  }
+
+  /** Opens a second connection. This node's own manager is called in process, and needs none. */
+  #dialAgain({ channel, address }: Target): Channel {
+    if (address === OWN_MANAGER) return { ...channel, close: () => undefined };
+    return this.#deps.dialer.certified(address, { isBulk: true });
   }
 
   async #followNetworks(channel: Channel, sessionId: string, signal: AbortSignal): Promise<void> {

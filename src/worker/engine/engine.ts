@@ -9,9 +9,11 @@ import type {
   PortStatus,
   Task,
   Timestamp,
+  VolumeFacts,
 } from "../../model/generated/types.ts";
 
 import { needsLease, type Deadline } from "../../model/node/leases.ts";
+import type { Labels } from "../../model/labels/schema/label.ts";
 import type { TaskFile } from "../../model/task/task-file.ts";
 
 /**
@@ -118,16 +120,38 @@ export async function checkLease(watchdog: Watchdog | undefined, task: Task): Pr
     throw new OperationalError("failedPrecondition", `not started: ${LEASE_EXPIRED}`);
 }
 
+/** The engine's named volumes. Errors are meant for the user who moves or removes one. */
 export interface EngineVolumes {
-  exists(name: string, signal: AbortSignal): Promise<boolean>;
-  /** Yields all named volumes, at once and after every change. Ends if the engine is lost. */
+  /** Returns undefined if the volume does not exist. */
+  inspect(name: string, signal: AbortSignal): Promise<EngineVolume | undefined>;
+  /** Yields all complete volumes, at once and after every change. Ends if the engine is lost. */
   watch(signal: AbortSignal): AsyncIterable<readonly EngineVolume[]>;
+  measure(name: string, signal: AbortSignal): Promise<VolumeFacts>;
+  /** Returns the space that a new volume may use, which leaves a reserve for the host. */
+  freeBytes(signal: AbortSignal): Promise<number>;
+  /** Throws if a running container mounts the volume. */
+  checkUnused(name: string, signal: AbortSignal): Promise<void>;
+  /** Streams a tar archive. Unless `isLive`, it fails if a file changes while it is read. */
+  read(name: string, isLive: boolean, signal: AbortSignal): AsyncIterable<Uint8Array>;
+  /** Returns a digest of the files' names, contents and metadata. Also works on a staging volume. */
+  fingerprint(name: string, signal: AbortSignal): Promise<string>;
+  /** Unpacks the archive into a new staging volume, which `watch` omits, and syncs it to disk. */
+  stage(staging: string, archive: AsyncIterable<Uint8Array>, signal: AbortSignal): Promise<void>;
+  /** Turns a staging volume into the volume `name`, atomically. Fails if that exists. */
+  publish(staging: string, name: string, labels: Labels, signal: AbortSignal): Promise<void>;
+  /** Removes all staging volumes except `inUse`, with anything that they published in part. */
+  discardStaging(inUse: ReadonlySet<string>, signal: AbortSignal): Promise<void>;
+  /** Sets or clears a mark that is stored with the data. Succeeds if the volume does not exist. */
+  mark(name: string, isSuperseded: boolean, signal: AbortSignal): Promise<void>;
+  /** Also removes the stopped tasks' containers that mount it. Succeeds if it does not exist. */
+  remove(name: string, signal: AbortSignal): Promise<void>;
 }
 
 export interface EngineVolume {
   readonly name: string;
   /** True for the local driver without options. */
   readonly isPlain: boolean;
+  readonly isSuperseded: boolean;
 }
 
 /** One line of output, including its newline. Long lines are split into several. */

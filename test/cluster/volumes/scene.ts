@@ -1,4 +1,5 @@
 import { must } from "../../../src/base/assert.ts";
+import { messageOf } from "../../../src/base/errors.ts";
 import {
   NodeSpec_Availability,
   makeExplainRequest,
@@ -14,6 +15,7 @@ import {
 } from "../../../src/wire/generated/services.ts";
 import { isWanted } from "../../sim/checkers/tasks.ts";
 import { SimCluster } from "../../sim/cluster.ts";
+import type { SimVolumes } from "../../sim/volumes.ts";
 import { mounting } from "../../support/volumes.ts";
 
 /** Longer than the default patience and a restart delay. */
@@ -28,9 +30,10 @@ export class VolumeScene {
     this.cluster = cluster;
   }
 
-  static async up(): Promise<VolumeScene> {
-    const scene = new VolumeScene(await SimCluster.boot(1, { managers: 1, workers: 3 }));
-    await scene.setAvailability("m1", NodeSpec_Availability.PAUSE);
+  static async up(managers = 1): Promise<VolumeScene> {
+    const scene = new VolumeScene(await SimCluster.boot(1, { managers, workers: 3 }));
+    for (let at = 1; at <= managers; at++)
+      await scene.setAvailability(`m${at}`, NodeSpec_Availability.PAUSE);
     return scene;
   }
 
@@ -84,6 +87,43 @@ export class VolumeScene {
   setHome(name: string, host?: string): Promise<void> {
     const nodeId = host === undefined ? "" : this.idOf(host);
     return this.do(() => this.cluster.operator.call(VolumesService.SetHome, { name, nodeId }));
+  }
+
+  /** Returns the error of the move, or "". `onStep` runs once for each step. */
+  async move(
+    name: string,
+    host: string | undefined,
+    { replace = false, limitMs = 120_000, onStep = (_step: string): void => undefined } = {},
+  ): Promise<string> {
+    const request = { name, nodeId: host === undefined ? "" : this.idOf(host), replace };
+    const seen = new Set<string>();
+    const read = this.cluster.operator.read(VolumesService.Move, request, limitMs, ({ step }) => {
+      if (!seen.has(step)) onStep(step);
+      seen.add(step);
+    });
+    return this.#errorOf(read);
+  }
+
+  /** Returns the error of `volume rm`, or "". */
+  removeVolume(name: string, { host = "", onlySuperseded = false } = {}): Promise<string> {
+    const request = { name, nodeId: host && this.idOf(host), onlySuperseded };
+    return this.#errorOf(this.cluster.operator.call(VolumesService.Remove, request));
+  }
+
+  async #errorOf(command: Promise<unknown>): Promise<string> {
+    const { sim } = this.cluster;
+    let error: string | undefined;
+    command.then(
+      () => (error = ""),
+      (cause: unknown) => (error = messageOf(cause)),
+    );
+    await sim.runUntil(() => error !== undefined, 200_000);
+    await sim.advance(CHANGE_MS);
+    return must(error, "the command has ended");
+  }
+
+  volumesOn(host: string): SimVolumes {
+    return this.cluster.machine(host).engine.volumes;
   }
 
   /** Creates a volume as `docker volume create` does. */

@@ -115,6 +115,13 @@ export class Database implements AsyncDisposable {
     return lost;
   }
 
+  /** Like `lostRows`, for a volume that has moved: the server must have the rows of every host. */
+  async rowsNotServed(): Promise<readonly number[]> {
+    const rows = [...this.#writer.acknowledged.values()].flat();
+    const stored = new Set((await this.#selectRows()).split("\n").map(Number));
+    return rows.filter((row) => !stored.has(row));
+  }
+
   [Symbol.asyncDispose](): Promise<void> {
     return this.#writer[Symbol.asyncDispose]();
   }

@@ -27,6 +27,7 @@ import { nodeRow, NODE_STYLE, sortNodes } from "../../format/objects/node-rows.t
 import { waitUntilDrained } from "../../progress/wait-drained.ts";
 import { changedLabels } from "../../spec/changed-lists.ts";
 import { volumesAt } from "../../client/volumes.ts";
+import { moveVolumesOff } from "./volume-data.ts";
 import { nameTasks } from "../../client/task-names.ts";
 import { LISTING_FLAGS, printTasks, TASK_LISTING_FLAGS } from "../listing-flags.ts";
 
@@ -105,6 +106,10 @@ const update = defineCommand({
       "skein node update --availability drain --wait --timeout 5m worker1",
       "Drain a node and wait until it is empty",
     ],
+    [
+      "skein node update --availability drain --move-volumes worker1",
+      "Drain a node and take its databases along",
+    ],
     ["skein node update --availability active worker1", "Allow new tasks again"],
     ["skein node update --label-add disk=ssd worker1", "Add a label for placement constraints"],
   ],
@@ -118,6 +123,10 @@ const update = defineCommand({
     role: choiceFlag("role", "Role of the node", ROLES),
     labelAdd: listFlag("label-add", "Add or update a node label (key=value)", parseLabel),
     labelRm: listFlag("label-rm", "Remove a node label", ok<string>),
+    moveVolumes: switchFlag(
+      "move-volumes",
+      "With --availability drain: first move the volumes that services use to other nodes",
+    ),
     wait: switchFlag("wait", "With --availability drain: wait until no task is left on the node"),
     timeout: durationFlag("timeout", "With --wait: stop waiting after this time and exit with 1"),
   },
@@ -127,6 +136,9 @@ const update = defineCommand({
     if (flags.wait === true && !isDrain)
       refuse("--wait can only be used with --availability drain");
     if (flags.timeout !== undefined && flags.wait !== true) refuse("--timeout needs --wait");
+    if (flags.moveVolumes === true && !isDrain)
+      refuse("--move-volumes can only be used with --availability drain");
+    if (flags.moveVolumes === true) await moveVolumesOff(context, name);
     const volumes = isDrain ? await volumesAt(client, name) : [];
     await updateNode(client, name, ({ Spec: spec }) => ({
       ...spec,
@@ -140,6 +152,8 @@ const update = defineCommand({
       for (const user of users)
         stderr.write(`WARNING: ${user} will wait for ${name}, the home of volume ${volume}\n`);
     }
+    if (volumes.some(({ Services: users }) => users.length > 0))
+      stderr.write("To take them along, repeat the command with --move-volumes.\n");
     if (flags.wait !== true) return;
     await waitUntilDrained(context, await client.get<Node>(nodePath(name)), flags.timeout);
   },

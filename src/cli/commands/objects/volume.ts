@@ -1,4 +1,4 @@
-import { VOLUMES_PATH, homeOf, volumePath } from "../../client/volumes.ts";
+import { VOLUMES_PATH, homeOf, removeVolume, volumePath } from "../../client/volumes.ts";
 import {
   defineCommand,
   entryOf,
@@ -12,15 +12,18 @@ import { gather } from "../../exit.ts";
 import { switchFlag, textFlag } from "../../flags/flag.ts";
 import { renderInspection } from "../../format/inspect.ts";
 import { printListing, type ListingStyle, type Row } from "../../format/listing.ts";
+import { formatBytes } from "../../format/quantity.ts";
 import { escapeForTerminal } from "../../format/terminal-text.ts";
 import { confirm } from "../advice/confirm.ts";
 import { LISTING_FLAGS } from "../listing-flags.ts";
+import { exportCommand, importCommand, move } from "./volume-data.ts";
 
 const STYLE: ListingStyle = {
-  table: "{{.Name}}\t{{.Home}}\t{{.Copies}}\t{{.Services}}",
+  table: "{{.Name}}\t{{.Home}}\t{{.Size}}\t{{.Copies}}\t{{.Services}}",
   headings: {
     Name: "NAME",
     Home: "HOME",
+    Size: "SIZE",
     Copies: "OTHER COPIES",
     Services: "SERVICES",
     Problem: "PROBLEM",
@@ -45,7 +48,7 @@ const list = defineCommand({
   arity: { least: 0, most: 0 },
   flags: { ...LISTING_FLAGS, quiet: switchFlag("quiet", "Print only names", { short: "q" }) },
   run: async ({ client, stdout, stderr }, { quiet = false, format }) => {
-    const volumes = await client.get<Volume[]>(VOLUMES_PATH);
+    const volumes = await client.get<Volume[]>(VOLUMES_PATH, { size: !quiet });
     printListing(stdout, volumes.map(volumeRow), STYLE, quiet ? "{{.Name}}" : format);
     if (quiet || format !== undefined) return;
     for (const { Problem: problem } of escapeForTerminal(stderr, volumes))
@@ -62,7 +65,9 @@ const inspect = defineCommand({
   arity: { least: 1, most: Infinity },
   flags: { format: textFlag("format", "Print with a Go template, json or yaml", { short: "f" }) },
   run: async ({ client, stdout }, { format }, names) => {
-    const { found, failure } = await gather(names, (name) => client.get<Volume>(volumePath(name)));
+    const { found, failure } = await gather(names, (name) =>
+      client.get<Volume>(volumePath(name), { size: true }),
+    );
     stdout.write(orRefuse(renderInspection(found, format, stdout)));
     if (failure) throw failure;
   },
@@ -118,10 +123,45 @@ const forget = defineCommand({
   },
 });
 
+const remove = defineCommand({
+  name: "rm",
+  aliases: ["remove"],
+  usage: "[OPTIONS] VOLUME [VOLUME...]",
+  summary: "Delete one or more volumes and their data on all nodes",
+  details:
+    "A volume that a service mounts is not deleted, but its other copies can be. The stopped " +
+    "containers of tasks that mounted a copy are deleted with it. The command asks first.",
+  examples: [
+    ["skein volume rm --superseded db", "Free the space of the old copies after a move"],
+    ["skein volume rm --yes shop_db", "Delete the data of a removed stack"],
+  ],
+  seeAlso: ["skein volume export   save the data first"],
+  arity: { least: 1, most: Infinity },
+  flags: {
+    node: textFlag("node", "Delete only the copy on this node"),
+    superseded: switchFlag("superseded", "Delete only superseded copies"),
+    yes: YES_FLAG,
+  },
+  run: async (context, { node, superseded = false, yes = false }, names) => {
+    const { client, stdout } = context;
+    if (node === "") refuse("--node: give the name or ID of a node");
+    const what = superseded ? "the superseded copies" : "all data";
+    const question = `Delete ${what} of ${names.join(", ")} on ${node ?? "all nodes"}?`;
+    if (!yes) await requireConsent(context, question);
+    const { failure } = await gather(names, async (name) => {
+      await removeVolume(client, name, { node, superseded });
+      stdout.write(`${name}\n`);
+    });
+    if (failure) throw failure;
+  },
+});
+
 export const volume: CommandGroup = {
   name: "volume",
-  summary: "See and choose the nodes that hold the services' data",
-  commands: [list, inspect, choose, forget].map(entryOf),
+  summary: "Find, move, back up and remove the services' data",
+  commands: [list, inspect, move, exportCommand, importCommand, choose, forget, remove].map(
+    entryOf,
+  ),
 };
 
 function volumeRow(each: Volume): Row {
@@ -132,9 +172,11 @@ function volumeRow(each: Volume): Row {
       return [copy, isMarked ? `${copy.Hostname} (${copy.Role})` : copy.Hostname];
     }),
   );
+  const size = (home ?? each.Copies[0])?.UsageData?.Size;
   return {
     Name: each.Name,
     Home: (home && texts.get(home)) ?? "",
+    Size: size === undefined ? "N/A" : formatBytes(size),
     Copies: [...texts]
       .flatMap(([copy, text]) => (copy === home ? [] : text))
       .sort()

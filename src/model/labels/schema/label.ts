@@ -14,6 +14,7 @@ export const SCOPES = {
   secret: "a secret",
   config: "a config",
   network: "a network",
+  volume: "a volume",
   networkOption: "a network's driver",
   endpointOption: "an endpoint's driver",
 } as const;

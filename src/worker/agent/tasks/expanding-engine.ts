@@ -7,7 +7,7 @@ import type {
   Task,
 } from "../../../model/generated/types.ts";
 import { needsLease } from "../../../model/node/leases.ts";
-import { requiredVolumesOf } from "../../../model/task/named-volumes.ts";
+import { checkVolumes } from "../volumes/check-volumes.ts";
 import type { TaskFile } from "../../../model/task/task-file.ts";
 import { LEASE_EXPIRED, holdsLease, isTemporary } from "../../engine/engine.ts";
 import type {
@@ -155,22 +155,11 @@ export class ExpandingEngine implements Engine {
       const expanded = valueOrThrow(expandTask(task, this.#node, budget));
       const files = valueOrThrow(taskFiles(expanded, this.#node, this.#dependencies, budget));
       if (files.length > 0) await this.#engine.provide(expanded, files, signal);
-      await this.#checkVolumes(task, signal);
+      await checkVolumes(this.#engine.volumes, task, signal);
       await step(expanded);
     } catch (error) {
       if (!signal.aborted && !isTemporary(error)) await this.#engine.withdraw(task.id);
       throw error;
-    }
-  }
-
-  /** The leader may not know yet that a volume is gone, and the engine would create an empty one. */
-  async #checkVolumes(task: Task, signal: AbortSignal): Promise<void> {
-    for (const name of requiredVolumesOf(task)) {
-      if ((await this.#engine.volumes?.exists(name, signal)) !== false) continue;
-      throw new OperationalError(
-        "failedPrecondition",
-        `volume ${name} has vanished from this node: see "skein volume ls"`,
-      );
     }
   }
 }

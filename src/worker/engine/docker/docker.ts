@@ -37,7 +37,7 @@ import { withSupportLabels } from "../create/container-options.ts";
 import { memoryFilesOf } from "../create/mounted-files.ts";
 import { needsPromptExit } from "../container-process.ts";
 import { ContainerStarts } from "../create/container-starts.ts";
-import { DockerVolumes } from "../create/docker-volumes.ts";
+import { DockerVolumes } from "../volumes/docker-volumes.ts";
 import { checkNoForeignWriter } from "../create/foreign-writers.ts";
 import { Interruptions } from "./interruptions.ts";
 import { MemoryFiles, type PreferredDirectory } from "../memory-files.ts";
@@ -131,7 +131,7 @@ export class DockerEngine implements Engine {
       shutDown: (task, signal) => this.shutDown(task, signal),
     });
     this.networks = new DockerNetworks(this.#http, owner);
-    this.volumes = new DockerVolumes(this.#http);
+    this.volumes = new DockerVolumes(this.#http, owner);
     this.#nodeLocal = new NodeLocalNetworks(this.#http);
     this.#attached = new AttachedContainers(this.#http, this.networks);
     const pulls = new ImagePulls(this.#http, clock, options.imageStore);

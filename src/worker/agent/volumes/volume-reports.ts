@@ -1,12 +1,12 @@
-import { errorCodeOf, messageOf } from "../../base/errors.ts";
-import { deepEqual } from "../../base/object/deep-equal.ts";
-import { makeVolumeInventory, type VolumeInventory } from "../../model/generated/types.ts";
-import { MAX_INVENTORY_NAMES, MAX_VOLUME_NAME_CHARS } from "../../model/task/named-volumes.ts";
-import { withDeadline } from "../../system/async/deadline.ts";
-import type { Context } from "../../system/context.ts";
-import type { Channel } from "../../system/rpc.ts";
-import { VolumesService } from "../../wire/generated/services.ts";
-import type { Engine, EngineVolume } from "../engine/engine.ts";
+import { errorCodeOf, messageOf } from "../../../base/errors.ts";
+import { deepEqual } from "../../../base/object/deep-equal.ts";
+import { makeVolumeInventory, type VolumeInventory } from "../../../model/generated/types.ts";
+import { MAX_INVENTORY_NAMES, MAX_VOLUME_NAME_CHARS } from "../../../model/task/named-volumes.ts";
+import { withDeadline } from "../../../system/async/deadline.ts";
+import type { Context } from "../../../system/context.ts";
+import type { Channel } from "../../../system/rpc.ts";
+import { VolumesService } from "../../../wire/generated/services.ts";
+import type { Engine, EngineVolume } from "../../engine/engine.ts";
 
 const RETRY_MS = 1000;
 const TIMEOUT_MS = 10_000;
@@ -52,9 +52,11 @@ function inventoryOf(volumes: readonly EngineVolume[]): VolumeInventory {
   const namesOf = (isPlain: boolean): readonly string[] =>
     listed.flatMap((each) => (each.isPlain === isPlain ? each.name : [])).sort();
   const [names, otherNames] = [namesOf(true), namesOf(false)];
+  const superseded = new Set(listed.flatMap((each) => (each.isSuperseded ? each.name : [])));
   return makeVolumeInventory({
     names: names.slice(0, MAX_INVENTORY_NAMES),
     otherNames: otherNames.slice(0, MAX_INVENTORY_NAMES),
+    supersededNames: [...superseded].sort().slice(0, MAX_INVENTORY_NAMES),
     isPartial: names.length > MAX_INVENTORY_NAMES,
   });
 }

@@ -1,0 +1,59 @@
+import { OperationalError } from "../../../base/errors.ts";
+import { TaskState, type Node, type Service } from "../../../model/generated/types.ts";
+import { displayName } from "../../../model/node/node-name.ts";
+import { timestampOf } from "../../../model/time.ts";
+import { memory } from "../../../scheduler/figures.ts";
+import { targetsOf } from "../../../scheduler/volumes/targets.ts";
+import { newTask } from "../../orchestrator/new-task.ts";
+import { volumeView } from "../../replicated-store/volume-records.ts";
+import type { CommandCall } from "./command-call.ts";
+import { optionalNode, orPrecondition } from "./records.ts";
+
+export interface TargetNeeds {
+  readonly names: readonly string[];
+  readonly services: readonly Service[];
+  /** If empty, any node but the source. */
+  readonly nodeId: string;
+  readonly sourceId: string;
+  readonly replace: boolean;
+  readonly bytes: number;
+}
+
+/** Returns a node that can run the services and has room for their volumes. */
+export async function chooseTarget(call: CommandCall, needs: TargetNeeds): Promise<Node> {
+  const { store, relay, clock, signal } = call;
+  const origin = {
+    slot: 1,
+    nodeId: "",
+    at: timestampOf(clock.wallMs()),
+    desiredState: TaskState.RUNNING,
+  };
+  const tasks = needs.services.map((service) =>
+    newTask(service, { ...origin, id: service.id, defaultLogDriver: undefined }),
+  );
+  const candidates = store.view((tx) =>
+    orPrecondition(
+      targetsOf(volumeView(tx), { ...needs, tasks, node: optionalNode(tx, needs.nodeId) }),
+    ),
+  );
+  const failures: unknown[] = [];
+  for (const node of candidates) {
+    try {
+      const [reply] = await relay.call(node, { action: "space" }, signal);
+      checkSpace(node, reply?.freeBytes ?? 0, needs);
+      return node;
+    } catch (error) {
+      failures.push(error);
+    }
+  }
+  throw failures[0];
+}
+
+function checkSpace(node: Node, freeBytes: number, { names, bytes }: TargetNeeds): void {
+  if (freeBytes > bytes) return;
+  const size = bytes === 0 ? "" : ` (${memory(bytes)})`;
+  throw new OperationalError(
+    "failedPrecondition",
+    `${displayName(node)} has no room for volume ${names.join(", ")}${size}: only ${memory(freeBytes)} of its disk may be used. Free some space, or choose another node`,
+  );
+}

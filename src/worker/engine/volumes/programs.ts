@@ -1,0 +1,68 @@
+import type { ChildProcess } from "node:child_process";
+import { must } from "../../../base/assert.ts";
+import { OperationalError, errnoOf } from "../../../base/errors.ts";
+import { startProgram } from "../start-program.ts";
+
+/** Keeps the first lines, which have the cause. `tar` may complain about every file. */
+const MAX_MESSAGE_CHARS = 400;
+
+export interface ProgramEnd {
+  /** Null after a signal. */
+  readonly status: number | null;
+  readonly message: string;
+}
+
+export interface RunningProgram {
+  readonly input: NonNullable<ChildProcess["stdin"]>;
+  readonly output: AsyncIterable<Buffer>;
+  readonly ended: Promise<ProgramEnd>;
+  /** Kills the program if it still runs, and waits for its end. */
+  stop(): Promise<void>;
+}
+
+/** Starts one of the host's programs with pipes. It is killed when `signal` aborts. */
+export async function startPiped(
+  program: string,
+  args: readonly string[],
+  signal: AbortSignal,
+): Promise<RunningProgram> {
+  // Without TAR_OPTIONS and the like, and with messages in English.
+  const env = { PATH: process.env["PATH"], LC_ALL: "C" };
+  const child = await startProgram(program, args, { env, signal, killSignal: "SIGKILL" }).catch(
+    (error: unknown) => {
+      if (!(error instanceof Error) || errnoOf(error.cause) !== "ENOENT") throw error;
+      throw new OperationalError("failedPrecondition", `${program} was not found: install it`);
+    },
+  );
+  const input = must(child.stdin, "a pipe").on("error", () => undefined); // The status tells why.
+  const output = must(child.stdout, "a pipe");
+  let message = "";
+  child.stderr?.setEncoding("utf8").on("data", (text: string) => {
+    message = (message + text).slice(0, MAX_MESSAGE_CHARS);
+  });
+  const ended = new Promise<ProgramEnd>((resolve) => {
+    child.once("close", (status) =>
+      resolve({ status, message: message.trim().replaceAll("\n", "; ") }),
+    );
+  });
+  const stop = async (): Promise<void> => {
+    child.kill("SIGKILL");
+    output.destroy();
+    await ended;
+  };
+  return { input, output, ended, stop };
+}
+
+/** Runs a program that prints little. */
+export async function runToEnd(
+  program: string,
+  args: readonly string[],
+  signal: AbortSignal,
+): Promise<ProgramEnd & { readonly printed: string }> {
+  const running = await startPiped(program, args, signal);
+  let printed = "";
+  for await (const chunk of running.output) printed += chunk.toString();
+  const end = await running.ended;
+  signal.throwIfAborted();
+  return { ...end, printed };
+}
