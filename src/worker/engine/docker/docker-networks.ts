@@ -46,6 +46,7 @@ export class DockerNetworks implements EngineNetworks {
   readonly #owner: string;
   /** Overlays that the network sync maintains. It restores them after a prune. */
   readonly #maintained = new Set<string>();
+  readonly #freedNames = new Set<string>();
   /** Read once per connection to the engine, which cannot reload this setting. */
   #engineNameservers: Promise<readonly string[]> | undefined;
 
@@ -124,8 +125,30 @@ export class DockerNetworks implements EngineNetworks {
       },
       Labels: { [LABELS.swarmNetwork.key]: networkId, [LABELS.owner.key]: this.#owner },
     };
+    await this.#removeAbandoned(name, signal);
     await this.#http.change({ method: "POST", path: "/networks/create", body }, signal);
     this.#maintained.add(networkId);
+  }
+
+  /**
+   * A host that lost its state directory still has the networks of its former node id. Each name is
+   * freed only once, so that two daemons on one engine do not keep taking it from each other.
+   */
+  async #removeAbandoned(name: string, signal: AbortSignal): Promise<void> {
+    if (this.#freedNames.has(name)) return;
+    const filters = JSON.stringify({ label: [LABELS.swarmNetwork.key] });
+    const networks = await this.#http.call({ path: pathOf("/networks", { filters }) }, signal);
+    const other = networks.items().find((each) => each.at("Name").text() === name);
+    if (!other || other.at("Labels", LABELS.owner.key).text() === this.#owner) return;
+    const path = `/networks/${other.at("Id").text()}`;
+    const users = (await this.#http.call({ path }, signal)).at("Containers").entries();
+    if (users.length > 0) {
+      const names = users.map(([, endpoint]) => endpoint.at("Name").text()).join(" ");
+      const text = `containers of another node ID still use network ${name}: run "docker stop ${names}" on this node`;
+      throw new OperationalError("unavailable", text);
+    }
+    await this.#http.change({ method: "DELETE", path }, signal).catch(ignoreMissing);
+    this.#freedNames.add(name);
   }
 
   async remove(networkId: string, signal: AbortSignal): Promise<void> {
