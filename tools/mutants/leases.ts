@@ -61,11 +61,10 @@ export const LEASE_MUTANTS: readonly Mutant[] = [
     ...RULES,
   },
   {
-    name: "lease of an earlier process counted as old",
-    bug: "A manager that has restarted treats the stored leases as expired.",
+    name: "lease counted from the manager's start",
+    bug: "A manager ignores when a lease was renewed.",
     find: "this.#appliedAtMs.get(lease) ?? nowMs",
-    replace:
-      "this.#appliedAtMs.get(lease) ?? (nowMs - this.#startedAtMs < 1000 ? -Infinity : nowMs)",
+    replace: "this.#startedAtMs",
     ...LEADER,
   },
   {
