@@ -26,6 +26,7 @@ const BENCHES: Readonly<Record<string, Bench>> = {
   raft: benchRaft,
   "raft-soak": benchRaftSoak,
   scheduler: benchScheduler,
+  volume: async (...args) => (await import("./volume.ts")).benchVolume(...args),
 };
 
 const [name = "", ...rest] = process.argv.slice(2);
