@@ -1,12 +1,16 @@
 import { err, ok, type Result } from "../../base/result.ts";
-import { interpolate, isPasswordHash, type Lookup } from "./interpolate.ts";
+import { interpolateAs, isPasswordHash, type Dialect, type Lookup } from "./interpolate.ts";
 
 const NAME = /[^\S\n]*(?:export[^\S\n]+)?([\p{L}\w][\p{L}\w.[\]-]*)[^\S\n]*(?:=|:(?=\s))/uy;
 const BLANKS = /[^\S\n]*/y;
 const REST_OF_LINE = /[^\n]*/y;
 const DOUBLE_QUOTED = /"((?:[^"\\]|\\[^])*)"/y;
 /** `\'` is an escaped quote, except at the end of the value, as in 'C:\data\'. */
-const SINGLE_QUOTED = /'((?:[^']|(?<=\\)'(?![^\S\n]*(?:;[^\S\n]*)?(?:#|\n|$)))*)'/y;
+const SINGLE_QUOTED: Readonly<Record<Dialect, RegExp>> = {
+  stack: /'((?:[^']|(?<=\\)'(?![^\S\n]*(?:;[^\S\n]*)?(?:#|\n|$)))*)'/y,
+  // As in Compose, a `#` after it begins no comment if the line has another quote.
+  project: /'((?:[^']|(?<=\\)'(?=[^\n]*'|[^\S\n]*[^\s;#]))*)'/y,
+};
 const ESCAPES: Readonly<Record<string, string>> = {
   n: "\n",
   r: "\r",
@@ -43,6 +47,14 @@ export function parseDotEnv(
   text: string,
   options?: DotEnvOptions,
 ): Result<ReadonlyMap<string, string>, string> {
+  return parseDotEnvAs("stack", text, options);
+}
+
+export function parseDotEnvAs(
+  dialect: Dialect,
+  text: string,
+  options: DotEnvOptions | undefined,
+): Result<ReadonlyMap<string, string>, string> {
   const source = text.replace(/^\uFEFF/, "").replaceAll("\r\n", "\n");
   const variables = new Map<string, string>();
   const lookup: Lookup | undefined =
@@ -65,9 +77,9 @@ export function parseDotEnv(
       at += rest.length;
       continue;
     }
-    const raw = readValue(source, at + assignment.length);
+    const raw = readValue(source, at + assignment.length, dialect);
     if (!raw.ok) return err(`line ${line}: ${raw.error}`);
-    const value = expand(raw.value, lookup, warn);
+    const value = expand(raw.value, lookup, warn, dialect);
     if (!value.ok) return err(`line ${line}: ${name}: ${value.error}`);
     variables.set(name, value.value);
     line += raw.value.text.split("\n").length - 1;
@@ -76,7 +88,7 @@ export function parseDotEnv(
   return ok(variables);
 }
 
-function readValue(source: string, at: number): Result<RawValue, string> {
+function readValue(source: string, at: number, dialect: Dialect): Result<RawValue, string> {
   const [blanks = ""] = matchAt(BLANKS, source, at);
   const start = at + blanks.length;
   const quote = source.charAt(start);
@@ -85,7 +97,11 @@ function readValue(source: string, at: number): Result<RawValue, string> {
     const [rest = ""] = matchAt(REST_OF_LINE, source, at);
     return ok({ text: withoutComment(rest), quote: undefined, end: at + rest.length });
   }
-  const [quoted, text = ""] = matchAt(quote === '"' ? DOUBLE_QUOTED : SINGLE_QUOTED, source, start);
+  const [quoted, text = ""] = matchAt(
+    quote === '"' ? DOUBLE_QUOTED : SINGLE_QUOTED[dialect],
+    source,
+    start,
+  );
   if (quoted === undefined) return err(`the value begins with ${quote}, which is never closed`);
   const [rest = ""] = matchAt(REST_OF_LINE, source, start + quoted.length);
   if (!["", ";"].includes(withoutComment(` ${rest}`))) {
@@ -103,6 +119,7 @@ function expand(
   { text, quote }: RawValue,
   lookup: Lookup | undefined,
   warn: (message: string) => void,
+  dialect: Dialect,
 ): Result<string, string> {
   if (quote === "'") return ok(text.replaceAll("\\'", "'"));
   const isLiteral = lookup === undefined || isPasswordHash(text);
@@ -114,7 +131,8 @@ function expand(
     : text;
   if (isLiteral || !text.includes("$")) return ok(unescaped);
   // Unlike in a Compose file, a dollar that begins no variable is literal.
-  const expanded = interpolate(
+  const expanded = interpolateAs(
+    dialect,
     unescaped.replace(/\$\$|\$(?![A-Za-z_{])/g, () => "$$"),
     lookup,
   );

@@ -29,11 +29,19 @@ export function isPasswordHash(text: string): boolean {
  * Source: Compose Specification, interpolation.
  */
 export function interpolate(text: string, lookup: Lookup): Result<InterpolationResult, string> {
-  return new Interpolator(text, lookup, "stack").readAll();
+  return interpolateAs("stack", text, lookup);
+}
+
+export function interpolateAs(
+  dialect: Dialect,
+  text: string,
+  lookup: Lookup,
+): Result<InterpolationResult, string> {
+  return new Interpolator(text, lookup, dialect).readAll();
 }
 
 /** In a project, a dollar that begins no variable is literal, and braces in a default can nest. */
-type Dialect = "stack" | "project";
+export type Dialect = "stack" | "project";
 
 class Interpolator {
   readonly unset = new Set<string>();
@@ -186,7 +194,7 @@ function interpolateNode(
   switch (node.kind) {
     case "scalar": {
       if (typeof node.value !== "string" || !node.value.includes("$")) return node;
-      const replaced = new Interpolator(node.value, lookup, dialect).readAll();
+      const replaced = interpolateAs(dialect, node.value, lookup);
       if (!replaced.ok) {
         report.error(node.at, path, replaced.error);
         return node;

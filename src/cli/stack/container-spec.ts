@@ -178,6 +178,7 @@ function mountOf(use: VolumeUse, context: StackContext): Mount {
     ...(readOnly === true && { ReadOnly: true }),
     ...omitUndefined({ Consistency: consistency }),
   };
+  if (use.tmpfs_options !== undefined) return tmpfsVolume(target, use.tmpfs_options);
   if (type === "tmpfs") {
     const options = omitUndefined({ SizeBytes: use.size, Mode: use.mode });
     return { ...base, ...nonEmpty({ TmpfsOptions: options }) };
@@ -197,6 +198,17 @@ function mountOf(use: VolumeUse, context: StackContext): Mount {
   if (type !== "volume" || source === undefined)
     return { ...base, ...omitUndefined({ Source: source }) };
   return { ...base, ...volumeMount(use, source, context) };
+}
+
+/** A tmpfs mount has no field for options such as `uid`, but the local volume driver takes them all. */
+function tmpfsVolume(target: string, options: string): Mount {
+  // These defaults are those of `docker run --tmpfs`. Later options override them.
+  const driverOptions = { type: "tmpfs", device: "tmpfs", o: `noexec,nosuid,nodev,${options}` };
+  return {
+    Type: "volume",
+    Target: target,
+    VolumeOptions: { NoCopy: true, DriverConfig: { Name: "local", Options: driverOptions } },
+  };
 }
 
 /** Resolves relative paths against the Compose file's directory. */

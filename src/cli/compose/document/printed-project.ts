@@ -46,6 +46,12 @@ const octalMode = onText((text) => `0${Number(text).toString(8)}`);
 
 const omitFalse: Edit = (node) => (textOf(node) === "false" ? undefined : node);
 
+/** An empty `command` or `entrypoint` differs from a missing one. */
+const omitEmptyList: Edit = (node, [, , key]) =>
+  node.kind === "list" && node.items.length === 0 && key !== "command" && key !== "entrypoint"
+    ? undefined
+    : node;
+
 const sorted: Edit = (node) =>
   listAt(
     node.at,
@@ -72,8 +78,13 @@ const SPELLINGS: EditTable = [
   ["services.*.cpus services.*.deploy.resources.*.cpus", onText(Number)],
   ["services.*.{secrets,configs}.*.mode", octalMode],
   ["services.*.extra_hosts services.*.build.extra_hosts", sorted],
-  ["services.*.{tty,stdin_open,read_only,privileged} services.*.volumes.*.read_only", omitFalse],
+  [
+    "services.*.{tty,stdin_open,read_only,privileged} services.*.volumes.*.read_only " +
+      "networks.*.{internal,attachable} {networks,volumes,secrets,configs}.*.external",
+    omitFalse,
+  ],
   ["services.*", onMap(withStepImages)],
+  ["services.*.*", omitEmptyList],
   ["services.*.devices.*", longDevice],
   ["services.*.gpus", onText((_all, at) => listAt(at, [mapAt(at, {})]))],
   [DEVICE_REQUESTS, deviceCount],

@@ -31,6 +31,13 @@ export const RESERVATION_FIELDS = {
   generic_resources: list(genericResource),
 };
 
+export const RESTART_FIELDS = {
+  condition: choice("none", "on-failure", "any"),
+  delay: duration,
+  max_attempts: integer(),
+  window: duration,
+};
+
 /** Source: Compose Specification, deploy. */
 export const DEPLOY_FIELDS = {
   mode: choice("replicated", "global", "replicated-job", "global-job"),
@@ -39,12 +46,7 @@ export const DEPLOY_FIELDS = {
   labels: labels("service"),
   update_config: updateConfig,
   rollback_config: updateConfig,
-  restart_policy: record({
-    condition: choice("none", "on-failure", "any"),
-    delay: duration,
-    max_attempts: integer(),
-    window: duration,
-  }),
+  restart_policy: record(RESTART_FIELDS),
   placement: record({
     constraints: list(text),
     preferences: list(record({ spread: text })),

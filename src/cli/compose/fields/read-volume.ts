@@ -49,7 +49,8 @@ export type VolumeUse = RecordOf<{
   readonly type: "volume" | "bind" | "tmpfs" | "npipe" | "cluster";
   readonly target: string;
   readonly propagation?: string;
-  /** Only the mounts of a project have these two. */
+  /** Only the mounts of a project have these three. */
+  readonly tmpfs_options?: string;
   readonly selinux?: string;
   readonly create_host_path?: boolean;
   readonly nocopy?: boolean;

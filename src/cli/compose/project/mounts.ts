@@ -35,12 +35,14 @@ const tmpfsMount: Read<VolumeUse> = (node, context) => {
   const [use] =
     tmpfs(scalarAt(node.at, `${target}:${passed.join(",")}`), { ...context, report: scratch }) ??
     [];
-  if (scratch.warnings.length > 0) {
-    const remedy =
-      "a tmpfs takes only size, mode and ro. Write mode=1777 for uid or gid, and mount a volume for exec";
-    context.report.unsupported(node.at, context.path, remedy);
-  }
-  return use && { ...use, ...(options.includes("ro") && { read_only: true }) };
+  return (
+    use && {
+      ...use,
+      ...(options.includes("ro") && { read_only: true }),
+      // The stack's reader knows only `size` and `mode`.
+      ...(scratch.warnings.length > 0 && { tmpfs_options: options.join(",") }),
+    }
+  );
 };
 
 export const MOUNT_FIELDS = { volumes: list(mount), tmpfs: list(tmpfsMount) };

@@ -1,8 +1,23 @@
 import { ok } from "../../../base/result.ts";
 import { parseBytes, parseCpus } from "../../notation/numbers.ts";
-import { DEPLOY_FIELDS, limits, RESERVATION_FIELDS } from "../fields/read-deploy.ts";
+import {
+  DEPLOY_FIELDS,
+  limits,
+  RESERVATION_FIELDS,
+  RESTART_FIELDS,
+} from "../fields/read-deploy.ts";
 import { SERVICE_FIELDS } from "../fields/read-service.ts";
-import { flag, integer, list, notation, record, text, type ReadResult } from "../fields/read.ts";
+import {
+  choice,
+  flag,
+  integer,
+  list,
+  notation,
+  record,
+  text,
+  type Read,
+  type ReadResult,
+} from "../fields/read.ts";
 import type { ComposeModel } from "../model.ts";
 import { build } from "./build.ts";
 import { CONTAINER_OPTION_FIELDS, deviceRequests } from "./container-options.ts";
@@ -13,6 +28,13 @@ import { preStart } from "./pre-start.ts";
 import { UNSUPPORTED_KEYS } from "./unsupported-keys.ts";
 
 const reservations = record({ ...RESERVATION_FIELDS, devices: deviceRequests });
+
+/** Compose also accepts the words of `restart` here. */
+const restartCondition: Read<"none" | "on-failure" | "any"> = (node, context) => {
+  const word = choice("none", "on-failure", "any", "no", "always", "unless-stopped")(node, context);
+  if (word === "always" || word === "unless-stopped") return "any";
+  return word === "no" ? "none" : word;
+};
 
 /** -1 means unlimited. */
 const memoryLimit = notation((size) => (size === "-1" ? ok(-1) : parseBytes(size)));
@@ -38,7 +60,11 @@ export const projectService = record(
     ...CONTAINER_OPTION_FIELDS,
     ...MOUNT_FIELDS,
     ...RESOURCE_FIELDS,
-    deploy: record({ ...DEPLOY_FIELDS, resources: record({ limits, reservations }) }),
+    deploy: record({
+      ...DEPLOY_FIELDS,
+      restart_policy: record({ ...RESTART_FIELDS, condition: restartCondition }),
+      resources: record({ limits, reservations }),
+    }),
     build,
     depends_on: dependsOn,
     pre_start: preStart,

@@ -2,15 +2,16 @@ import { dirname, join, resolve } from "node:path";
 import { itemAt } from "../../../base/assert.ts";
 import { errnoOf, errorCodeOf } from "../../../base/errors.ts";
 import { ownValue } from "../../../base/object/own-value.ts";
-import { parseDotEnv } from "../../compose/dotenv.ts";
-import type { Lookup } from "../../compose/interpolate.ts";
+import { parseDotEnvAs } from "../../compose/dotenv.ts";
+import type { Dialect, Lookup } from "../../compose/interpolate.ts";
 import { loadCompose } from "../../compose/load.ts";
 import type { Located, LocatedMap } from "../../compose/located.ts";
 import type { ComposeModel } from "../../compose/model.ts";
 import { service, type ComposeService } from "../../compose/fields/read-service.ts";
-import { findingText, Report, type TypedValues } from "../../compose/report.ts";
+import { Report, type TypedValues } from "../../compose/report.ts";
 import { decodeText, InvalidTextError } from "../../decode-text.ts";
 import { ExitError } from "../../exit.ts";
+import { textWithProjectHint } from "./project-hint.ts";
 import { readYaml } from "./read-yaml.ts";
 import type { CliEnvironment } from "../../cli-environment.ts";
 
@@ -49,6 +50,7 @@ export async function readStackFiles(
   const folder = isPiped ? cli.folder : resolve(cli.folder, dirname(first.path));
   const lookup = await readVariables(
     cli,
+    "stack",
     (name) => ownValue(cli.env, name),
     folder,
     options.envFile,
@@ -64,8 +66,8 @@ export async function readStackFiles(
     lookup: options.skipInterpolation === true ? undefined : lookup,
     profiles: profiles.filter((profile) => profile !== ""),
   });
-  for (const warning of warnings) stderr.write(`${findingText(warning)}\n`);
-  if (errors.length > 0) throw new ExitError(errors.map(findingText).join("\n"));
+  for (const warning of warnings) stderr.write(`${textWithProjectHint(warning)}\n`);
+  if (errors.length > 0) throw new ExitError(errors.map(textWithProjectHint).join("\n"));
   return { model, merged, typedValues, folder, lookup, readService: readStackService };
 }
 
@@ -118,6 +120,7 @@ async function readDefault(cli: CliEnvironment): Promise<SourceFile> {
 /** `environment` overrides `files`, which defaults to `.env` in `folder`. */
 export async function readVariables(
   cli: CliEnvironment,
+  dialect: Dialect,
   environment: Lookup,
   folder: string,
   files: readonly string[] | undefined,
@@ -126,7 +129,7 @@ export async function readVariables(
   for (const path of files ?? [join(folder, ".env")]) {
     try {
       const text = await cli.readTextFile(path);
-      const parsed = parseDotEnv(text, {
+      const parsed = parseDotEnvAs(dialect, text, {
         environment,
         earlier: fromFiles,
         warn: (message) => cli.stderr.write(`${path}: ${message}\n`),

@@ -2,7 +2,7 @@ import { resolve } from "node:path";
 import { ok } from "../../../base/result.ts";
 import type { CliEnvironment } from "../../cli-environment.ts";
 import { fieldOf, mapAt, nodeAt, textOf, withFields } from "../../compose/document/edit.ts";
-import { parseDotEnv } from "../../compose/dotenv.ts";
+import { parseDotEnvAs } from "../../compose/dotenv.ts";
 import { SERVICE_FIELDS } from "../../compose/fields/read-service.ts";
 import type { FieldContext } from "../../compose/fields/read.ts";
 import type { Located, LocatedEntry, LocatedMap } from "../../compose/located.ts";
@@ -77,7 +77,7 @@ async function readFiles(
     const parsed =
       format === "raw"
         ? ok(parseEnvironmentFile(text, cli.env, path).map((line) => cut(line, "=")))
-        : parseDotEnv(text, { environment: lookup, earlier: variables, warn });
+        : parseDotEnvAs("project", text, { environment: lookup, earlier: variables, warn });
     if (!parsed.ok) report.error(at, context.path, `${path}: ${parsed.error}`);
     for (const [name, value = ""] of parsed.ok ? parsed.value : []) {
       variables.set(name, value);

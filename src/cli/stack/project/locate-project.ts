@@ -47,6 +47,7 @@ export async function locateProject(
   const start = folderOf(flags.file);
   const early = await readVariables(
     cli,
+    "project",
     environment,
     start,
     envFiles ?? (isDotEnvDisabled ? [] : undefined),
@@ -59,7 +60,7 @@ export async function locateProject(
   return {
     paths,
     folder,
-    lookup: isComplete ? early : await readVariables(cli, early, folder, undefined),
+    lookup: isComplete ? early : await readVariables(cli, "project", early, folder, undefined),
   };
 }
 

@@ -54,7 +54,7 @@ export class ProjectLoader {
   async parse(path: string, reference?: Reference): Promise<readonly LocatedMap[]> {
     const known = this.#parsed.get(path);
     if (known) return known;
-    const name = path === "-" ? "stdin" : relative(this.#cli.folder, path);
+    const name = this.#nameOf(path);
     const source = await this.#read(path, name, reference);
     const documents = orRefuse(readYamlDocuments(source, name)).map((document) =>
       document.kind === "map"
@@ -85,7 +85,14 @@ export class ProjectLoader {
       }
     }
     const [first = ""] = paths;
-    return merged ?? mapAt({ file: relative(this.#cli.folder, first), line: 1, column: 1 }, {});
+    return merged ?? mapAt({ file: this.#nameOf(first), line: 1, column: 1 }, {});
+  }
+
+  /** Returns a file's name for messages. */
+  #nameOf(path: string): string {
+    if (path === "-") return "stdin";
+    const name = relative(this.#cli.folder, path);
+    return name.length < path.length ? name : path;
   }
 
   async #read(path: string, name: string, reference: Reference | undefined): Promise<string> {
@@ -134,6 +141,7 @@ export class ProjectLoader {
       const folder = inParent(entry.project_directory ?? dirname(first));
       const lookup = await readVariables(
         this.#cli,
+        "project",
         parent.lookup,
         folder,
         entry.env_file?.map(inParent),

@@ -84,9 +84,9 @@ async function nameOf(
       if (report.errors.length > 0) refuse(report.errors.map(findingText).join("\n"));
     }
   }
+  const source = written || basename(folder);
   return (
-    normalizeProjectName(written) ||
-    normalizeProjectName(basename(folder)) ||
-    refuse(`cannot name the project after the directory ${folder}: set --project-name`)
+    normalizeProjectName(source) ||
+    refuse(`cannot derive a project name from ${JSON.stringify(source)}: set --project-name`)
   );
 }

@@ -21,3 +21,15 @@ test("stack deploy: accepts a rollback's failure action rollback, a repeated mou
   );
   t.is(rollback?.FailureAction, "rollback");
 });
+
+test("stack deploy: recommends skein up for the keys that it supports", async (t) => {
+  await using swarm = await SwarmFixture.open();
+
+  const { stderr } = await swarm.deploy(
+    "services: {web: {image: a, links: [], uts: host, mem_limit: 1g}}",
+  );
+
+  t.regex(stderr, /links: is ignored: .*\. 'skein up' supports this key\n/);
+  t.regex(stderr, /mem_limit: is not supported: .*\. 'skein up' supports this key\n/);
+  t.regex(stderr, /uts: is ignored: [^']*\n/);
+});

@@ -51,6 +51,12 @@ test("readProject: paths and variables of included and extended files are their 
   t.is(project.model.services.get("cache")?.volumes?.[0]?.source, "./cache/data");
 });
 
+test("readProject: an escaped quote before # does not end a value of an env_file", async (t) => {
+  const { spec } = await translate(web("env_file: a"), { a: "A='a\\'#b'#c\nB='C:\\d\\' # e" });
+
+  t.deepEqual(spec().TaskTemplate.ContainerSpec?.Env, ["A=a'#b", "B=C:\\d\\"]);
+});
+
 test("readProject: warns where Compose changes a value, without quoting it", async (t) => {
   const { stderr } = await translate(web('environment: {PIN: 0123}, command: "a && b"'));
 
@@ -76,6 +82,7 @@ const MISTAKES: Readonly<Record<string, readonly [Sample, RegExp]>> = {
   ],
   "an invalid project name": [{ ...file(web()), flags: ["-p", "A.b"] }, /"A.b": use lowercase/],
   "a name that needs a variable": [file(`name: \${N:?}\n${web()}`), /1:7: .*required variable N/],
+  "a name without Latin letters": [file(`name: 店\n${web()}`), /from "店": set --project-name/],
   "a list for a file": [file("- web"), /compose.yaml:1:1: is not a Compose file/],
   "an empty file": [file(""), /services: is empty: define/],
   "only disabled services": [file(web("profiles: [a]")), /is empty: enable a profile/],

@@ -209,6 +209,20 @@ configs: {site: {content: "a $$b"}}
       ".env": "BARE=bare",
     },
   ),
+  "quotes and comments in an env file": one(web("env_file: a"), {
+    a:
+      String.raw`A=a#b
+B="a #b"#c
+C='a\'#b\'c'#d
+D='a\'#b\''#c
+` + "E=${HOME:-{a}}",
+  }),
+  "empty and default values": one(
+    web(
+      "volumes: [], ports: [], deploy: {restart_policy: {condition: unless-stopped}}",
+      "networks: {default: {internal: false}}",
+    ),
+  ),
   overrides: one(
     web(
       `build: ., ports: ["80:80", "127.0.0.1:81:81"], cap_add: [KILL], dns: 192.0.2.1, command: a, user: u,

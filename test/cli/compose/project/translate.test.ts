@@ -34,6 +34,23 @@ const TRANSLATIONS: readonly (readonly [fields: string, expected: object])[] = [
     "mem_limit: 0, memswap_limit: -1, cpus: 0, pids_limit: -1",
     resources({ Limits: undefined, SwapBytes: undefined }),
   ],
+  [
+    "deploy: {restart_policy: {condition: unless-stopped}}",
+    { TaskTemplate: { RestartPolicy: { Condition: "any" } } },
+  ],
+  [
+    "tmpfs: '/a:uid=7,exec'",
+    container({
+      Mounts: [
+        {
+          Source: undefined,
+          VolumeOptions: {
+            DriverConfig: { Options: { type: "tmpfs", o: "noexec,nosuid,nodev,uid=7,exec" } },
+          },
+        },
+      ],
+    }),
+  ],
   ["scale: 0", { Mode: { Replicated: { Replicas: 0 } } }],
   [
     "platform: linux/arm64/v8",
@@ -149,7 +166,6 @@ const REFUSALS: readonly (readonly [file: string, message: RegExp])[] = [
     web("", "networks: {default: {driver_opts: {com.docker.network.bridge.enable_icc: 'false'}}}"),
     /3:22: networks.default.driver_opts: is not supported: .*enable_icc/,
   ],
-  [web("tmpfs: '/a:uid=1'"), /tmpfs.0: is not supported: .*mode=1777/],
   [web("entrypoint: ''"), /entrypoint: is not supported: .*Set command/],
   [web("scale: 2, deploy: {replicas: 3}"), /scale: differs from deploy.replicas/],
   [web("cpus: 1, cpu_quota: 50000"), /cpu_quota: differs from cpus/],
