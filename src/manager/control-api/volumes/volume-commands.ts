@@ -1,4 +1,4 @@
-import { notLeading } from "../../../base/errors.ts";
+import { OperationalError, notLeading } from "../../../base/errors.ts";
 import type {
   ImportVolumeRequest,
   VolumeChunk,
@@ -134,7 +134,7 @@ export class VolumeCommands {
     const update: CommandCall["update"] = (change) =>
       this.#deps.store.update(change, onBehalfOf(context));
     const end = (): void => {
-      controller.abort();
+      controller.abort(new OperationalError("cancelled", "The command has ended"));
       release();
       detach();
     };
