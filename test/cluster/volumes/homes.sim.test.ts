@@ -23,6 +23,10 @@ test.serial("volume home: a task waits for its down node, and names the way out"
     scene.waitOf("db"),
     `volume data is on ${home}, which is down: start that node, or run "skein volume forget data" to start with an empty volume`,
   );
+  t.regex(
+    await scene.explain("db"),
+    /which is down\. Its volume is there, so it waits for the node/,
+  );
   await scene.recover(home);
 
   t.deepEqual([scene.hostsOf("db"), scene.hostsWith("data")], [[home], [home]]);

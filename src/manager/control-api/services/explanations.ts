@@ -1,11 +1,13 @@
 import { makeExplainResponse } from "../../../model/generated/types.ts";
 import { serve, type Route } from "../../../system/rpc.ts";
 import { ExplanationsService } from "../../../wire/generated/services.ts";
+import type { ClusterView } from "../../orchestrator/explain/cluster-view.ts";
 import { explainService, explainTask } from "../../orchestrator/explain/explain.ts";
 import type { ControlDeps } from "../control-deps.ts";
 import { invalid, notFound } from "../../validation/refuse.ts";
 import { featureConflicts } from "../../../model/node/feature-gate.ts";
 import { TURN_ON_HOMES, volumeNotes, volumesAtRisk } from "../../../scheduler/volumes/notes.ts";
+import { isBound } from "../../../scheduler/volumes/volume-rule.ts";
 import { volumeView } from "../../replicated-store/volume-records.ts";
 import type { ReadTx } from "../../store/store.ts";
 
@@ -26,16 +28,21 @@ export function explanationRoutes({ store, clock }: ControlDeps): readonly Route
       const sentences = store.view((tx) =>
         taskId === ""
           ? [
-              ...explainService(tx, serviceId, nowMs),
+              ...explainService(viewOf(tx), serviceId, nowMs),
               ...explainVolumes(tx, serviceId),
               ...explainFeatures(tx, serviceId),
             ]
-          : explainTask(tx, taskId, nowMs),
+          : explainTask(viewOf(tx), taskId, nowMs),
       );
       if (sentences.length > 0) return makeExplainResponse({ sentences });
       return taskId === "" ? notFound("service", serviceId) : notFound("task", taskId);
     }),
   ];
+}
+
+function viewOf(tx: ReadTx): ClusterView {
+  const { tasks, services, nodes, clusters } = tx;
+  return { tasks, services, nodes, clusters, isBound: (task) => isBound(volumeView(tx), task) };
 }
 
 function explainVolumes(tx: ReadTx, serviceId: string): readonly string[] {

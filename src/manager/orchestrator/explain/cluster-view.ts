@@ -12,6 +12,8 @@ export interface ClusterView {
   readonly services: { get(id: string): Service | undefined };
   readonly nodes: { get(id: string): Node | undefined; all(): readonly Node[] };
   readonly clusters: { all(): readonly Cluster[] };
+  /** True if a volume keeps the task on its node. Only explanations need it. */
+  readonly isBound?: (task: Task) => boolean;
 }
 
 /** Returns the service's tasks in the same slot or, for global services, on the same node. */

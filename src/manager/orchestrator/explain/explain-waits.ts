@@ -17,6 +17,8 @@ export function explainSilence(view: ClusterView, task: Task): string {
   const exhausted = exhaustedReplacementOf(task, slotTasks);
   if (exhausted)
     return `${start}. Its replacement, task ${exhausted.id}, may not restart, so it waits for the node.`;
+  if (view.isBound?.(task) === true)
+    return `${start}. Its volume is there, so it waits for the node.`;
   const replacement = slotTasks.find((other) => isWanted(other) && byAge(other, task) > 0);
   if (replacement)
     return `${start}. It stays if the node returns before task ${replacement.id} runs.`;
