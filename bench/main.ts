@@ -18,6 +18,7 @@ const BENCHES: Readonly<Record<string, Bench>> = {
   everyday: async (...args) => (await import("./everyday.ts")).benchEveryday(...args),
   failover: benchFailover,
   idle: benchIdle,
+  images: async (...args) => (await import("./images.ts")).benchImages(...args),
   large: async (_rounds, print) => (await import("./large.ts")).benchLarge(print),
   metrics: benchMetrics,
   network: benchNetwork,

@@ -1,5 +1,5 @@
 import { randomBytes } from "node:crypto";
-import { installBuildx, skeinIn, writeFolder } from "./images/support.ts";
+import { installBuildx, overSsh, skeinIn, writeFolder } from "./images/support.ts";
 import { IMAGE } from "./rig/engine-image.ts";
 import { rigTests } from "./rig/guard.ts";
 import { Cluster } from "./skein/cluster.ts";
@@ -34,14 +34,16 @@ RUN false
   "app/version": "1",
 };
 
-rigTest("build: only a change of the source restarts tasks, and sends its layer", async (t) => {
+rigTest("build: over SSH, only a change of the source restarts tasks", async (t) => {
   const hosts = [{ engine: "newer" }, {}] as const;
   await using cluster = await Cluster.up({ hosts }, { managers: 1, nodes: 2 });
   const [manager, worker] = [cluster.daemon(1), cluster.daemon(2)];
-  const folder = await writeFolder(manager.host, "shop", FILES);
+  // The worker's host also serves as the user's laptop.
+  const ssh = await overSsh(manager);
+  const folder = await writeFolder(worker.host, "shop", FILES);
   const up = async (...flags: readonly string[]): Promise<string> => {
-    const args = ["up", "--file", "compose.yaml", ...flags];
-    const { code, stderr } = await skeinIn(manager, folder, args, { TOKEN: "hunter2" });
+    const args = ["up", ...flags];
+    const { code, stderr } = await skeinIn(worker, folder, args, { ...ssh, TOKEN: "hunter2" });
     return `exit ${code}\n${stderr}`;
   };
   const taskIds = (): Promise<string> => manager.must("stack", "ps", "-q", "shop");
@@ -51,13 +53,13 @@ rigTest("build: only a change of the source restarts tasks, and sends its layer"
   };
 
   t.regex(await up("--no-build"), /^exit 1.*does not have the image shop-app: omit --no-build/s);
-  await installBuildx(manager.host);
+  await installBuildx(worker.host);
   t.regex(await up(), /^exit 0/);
   t.is(await readOnWorker("/greeting"), "${literal} 7");
   const first = await taskIds();
 
   t.regex(await up(), /^exit 0.*sent 0B of/s);
-  await writeFolder(manager.host, "shop", { "app/version": "2" });
+  await writeFolder(worker.host, "shop", { "app/version": "2" });
   t.regex(await up("--no-build"), /^exit 0/);
   t.is(await taskIds(), first);
 
@@ -65,9 +67,15 @@ rigTest("build: only a change of the source restarts tasks, and sends its layer"
   t.is(await readOnWorker("/version"), "2");
   const second = await taskIds();
 
-  await writeFolder(manager.host, "shop", {
+  await writeFolder(worker.host, "shop", {
     "app/Dockerfile": `FROM ${IMAGE} AS final\nCOPY no /`,
   });
   t.regex(await up(), /^exit 1.*The build failed, so no service was changed/s);
   t.is(await taskIds(), second);
+
+  const Dockerfile = "FROM scratch\nCOPY Dockerfile /";
+  const foreign = await writeFolder(worker.host, "foreign", { Dockerfile });
+  await worker.host.docker("buildx", "build", "--platform=linux/s390x", "--tag=foreign", foreign);
+  const { stderr } = await skeinIn(worker, foreign, ["image", "push", "foreign"], ssh);
+  t.regex(stderr, /^Sending foreign to ssh:.*is for linux\/s390x, so it gets no tasks on h1 /s);
 });

@@ -2,6 +2,7 @@ import { randomBytes } from "node:crypto";
 import { readdir } from "node:fs/promises";
 import { join } from "node:path";
 import { QUICK, buildImage, installBuildx } from "./images/support.ts";
+import { IMAGE } from "./rig/engine-image.ts";
 import { rigTests } from "./rig/guard.ts";
 import { until } from "./rig/shell.ts";
 import { Cluster } from "./skein/cluster.ts";
@@ -67,4 +68,26 @@ rigTest("image store: an image outlives its builder, and is deleted everywhere",
     return (await blobsOf(builder)).join() === kept.join();
   });
   t.is(kept.length, 5, "three layers, a configuration and a manifest");
+});
+
+rigTest("image store: a full disk refuses the push, and the manager keeps writing", async (t) => {
+  await using cluster = await Cluster.outside({ hosts: 1 });
+  const manager = cluster.daemon(1);
+  const { host } = manager;
+  await manager.kill();
+  await host.exec(["mount", "-t", "tmpfs", "-o", "size=80m", "tmpfs", manager.stateDirectory]);
+  await manager.start();
+  await manager.must("init", "--advertise-addr", host.address);
+  await installBuildx(host);
+  await buildImage(host, "large", { data: randomBytes(24 << 20) });
+
+  const { code, stderr } = await manager.skein("image", "push", "large");
+
+  t.is(code, 1);
+  t.regex(stderr, /^Cannot push large: The disk of \S+ is full: images must leave 64 MiB free/m);
+  const files = (): Promise<string> => host.exec(["ls", join(manager.stateDirectory, "images")]);
+  await until("the push has left no file", async () => (await files()) === "");
+  await manager.must("network", "create", "--driver", "overlay", "shop");
+  t.regex(await manager.must("image", "push", IMAGE), /@sha256:/);
+  t.notRegex(manager.log(), /"level":"error"/);
 });

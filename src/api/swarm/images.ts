@@ -1,3 +1,4 @@
+import { OperationalError } from "../../base/errors.ts";
 import { shortened } from "../../base/text.ts";
 import type { ImageSummary, StoredImage } from "../../model/generated/types.ts";
 import {
@@ -12,12 +13,11 @@ import {
 import { Wake } from "../../system/async/wake.ts";
 import type { Clock } from "../../system/clock.ts";
 import { ImagesService } from "../../wire/generated/services.ts";
-import { ApiError, badRequest, errorResponseOf } from "../api-error.ts";
+import { ApiError, badRequest, withoutRpcPrefix } from "../api-error.ts";
 import { OK, json, param, type ApiRequest, type ApiRoute } from "../http/request.ts";
 import { imageJson, pushedJson, type PushLine } from "./image-json.ts";
 import type { NodeControl, PushProgress } from "../node-control.ts";
 import { adviseUpgrade } from "./old-leader.ts";
-import { OperationalError } from "../../base/errors.ts";
 
 const PROGRESS_MS = 250;
 
@@ -137,6 +137,6 @@ async function* push(
     yield { Pushed: pushedJson(await pushed) };
   } catch (error) {
     if (!(error instanceof OperationalError || error instanceof ApiError)) throw error;
-    yield { Error: errorResponseOf(error).message };
+    yield { Error: withoutRpcPrefix(error.message) };
   }
 }

@@ -17,6 +17,7 @@ import type { Remedy, Situation } from "./situation.ts";
 import { failuresOf, hasFailed } from "./tiles.ts";
 import { volumeCopyProblems } from "./volume-problems.ts";
 import { leaseProblems, rollback, unmatchedProblems, waitingProblems } from "./waiting-problems.ts";
+import { imageProblems } from "./image-problems.ts";
 
 /** A restart loop is over after twice its period without a failure, within these limits. */
 const MIN_QUIET_MS = 60_000;
@@ -44,6 +45,7 @@ export function serviceProblems(situation: Situation, row: BoardService): readon
     ...waitingProblems(situation, service, row),
     ...leaseProblems(situation, row),
     ...downNodeProblems(situation, service, row),
+    ...imageProblems(situation, service, row),
     ...failureProblems(situation, service, row),
     ...volumeCopyProblems(situation, service, row),
   ];

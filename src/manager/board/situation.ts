@@ -1,5 +1,5 @@
 import type { BoardManager, Problem } from "../../model/board/messages.ts";
-import type { Network, Service } from "../../model/generated/types.ts";
+import type { Network, Service, StoredImage } from "../../model/generated/types.ts";
 import type { VolumeView } from "../../scheduler/volumes/volume-view.ts";
 import type { ReadTx } from "../store/store.ts";
 import type { Projection } from "./projection.ts";
@@ -27,6 +27,7 @@ export interface Validity {
 export interface Facts {
   /** In the store, but encoded. */
   volumes(tx: ReadTx): VolumeView;
+  image(tx: ReadTx, key: string): StoredImage | undefined;
   managers(): readonly BoardManager[];
   disk(nodeId: string): Capacity | undefined;
   addresses(network: Network): Capacity;

@@ -28,6 +28,7 @@ import { updateTask } from "../store/update-task.ts";
 import { invalid, notFound, precondition } from "../validation/refuse.ts";
 import { SpecVersions } from "./spec-versions.ts";
 import { checkPromotion } from "../validation/validate-features.ts";
+import { checkImagesKept } from "./images/image-use.ts";
 
 /** Keeps log entries small when a node with many tasks is removed. */
 const TASKS_PER_WRITE = 200;
@@ -117,6 +118,8 @@ function isDemotion(node: Node, spec: NodeSpec): boolean {
 function checkDemotion(tx: ReadTx, node: Node, members: readonly ManagerMember[]): void {
   const managers = tx.nodes.all().filter(({ spec }) => spec.desiredRole === NodeRole.MANAGER);
   if (managers.length <= 1) precondition("attempting to demote the last manager of the swarm");
+  if (members.some(({ nodeId, reachable }) => nodeId === node.id && reachable))
+    checkImagesKept(tx, node);
   const voters = members.filter(({ learner }) => !learner);
   const rest = voters.filter(({ nodeId }) => nodeId !== node.id);
   if (rest.length === voters.length) return; // The node is not a voter.

@@ -3,6 +3,7 @@ import { logLines } from "../../api/board/log-lines.ts";
 import { NetworkPool } from "../../manager/allocator/network-pool.ts";
 import type { Capacity, Facts, Validity } from "../../manager/board/situation.ts";
 import { watchAddresses } from "../../manager/leader/watch-addresses.ts";
+import { IMAGES } from "../../manager/replicated-store/image-records.ts";
 import { volumeView } from "../../manager/replicated-store/volume-records.ts";
 import type { BoardManager } from "../../model/board/messages.ts";
 import {
@@ -71,6 +72,7 @@ export function liveFacts(deps: BoardDeps, signal: AbortSignal): LiveFacts {
     disk: (nodeId) => manager.usage.disk(nodeId),
     validity: validityOf,
     volumes: volumeView,
+    image: (tx, key) => IMAGES.get(tx, key),
     addresses: (network): Capacity => {
       const total = sizes.get(network) ?? new NetworkPool(network).freeCount;
       sizes.set(network, total);

@@ -42,14 +42,15 @@ export async function pruneEngine(
   if (images.length === 0) return false;
   const keys = await known(images.flatMap(keysOfEngineImage), signal);
   const needed = new Set([...keys, ...tasks().flatMap(({ spec }) => imageKeyOf(spec) ?? [])]);
+  const failures: unknown[] = [];
   for (const reference of images.flatMap((image) => unusedReferences(image, needed))) {
-    if (isBusy()) break;
-    await http
-      .call({ method: "DELETE", path: `/images/${reference}` }, signal)
-      .catch((error: unknown) => {
-        // The reference went with another one, or a container still has the image.
-        if (!["notFound", "alreadyExists"].includes(errorCodeOf(error))) throw error;
-      });
+    if (isBusy() || signal.aborted) break;
+    const request = { method: "DELETE", path: `/images/${reference}` } as const;
+    await http.call(request, signal).catch((error: unknown) => {
+      // The reference went with another one, or a container still has the image.
+      if (!["notFound", "alreadyExists"].includes(errorCodeOf(error))) failures.push(error);
+    });
   }
+  if (failures.length > 0) throw failures[0];
   return true;
 }

@@ -28,7 +28,8 @@ import type { ManagerContext, ManagerDeps, ManagerOptions } from "./manager-deps
 import { openRaft } from "./open-raft.ts";
 import { ManagerServices } from "./services.ts";
 import { isBlacklisted } from "../../model/node/blacklist.ts";
-import { ImageReplica } from "../images/store/replica.ts";
+import { imageMetrics } from "../images/store/image-metrics.ts";
+import type { ImageReplica } from "../images/store/replica.ts";
 
 const TRANSFER_TIMEOUT_MS = 2000;
 /** With more nodes, a follower lists them from its own store. */
@@ -195,6 +196,7 @@ export class Manager {
     return [
       ...this.#raftMetrics.collect(this.status()),
       ...this.#storeMetrics.collect(),
+      ...this.store.view((tx) => imageMetrics(tx, this.#deps.nodeId)),
       gauge("skein_dispatcher_sessions", "Open agent sessions.", this.#services.sessionCount),
     ];
   }

@@ -1,9 +1,9 @@
-import { mkdir, symlink, writeFile } from "node:fs/promises";
+import { chmod, mkdir, symlink, writeFile } from "node:fs/promises";
 import { dirname, join } from "node:path";
 import { dockerPlugin } from "../rig/conda.ts";
 import { IMAGE } from "../rig/engine-image.ts";
 import type { Host } from "../rig/host.ts";
-import { attempt, type Outcome } from "../rig/shell.ts";
+import { attempt, environment, type Outcome } from "../rig/shell.ts";
 import type { Daemon } from "../skein/daemon.ts";
 
 export const QUICK = ["--restart-delay", "100ms", "--stop-signal", "SIGKILL"];
@@ -51,4 +51,16 @@ export async function skeinIn(
   const command = await host.inside([...installation.skein, ...args], { cwd: folder });
   const DOCKER_CONFIG = join(host.directory, "docker-config");
   return attempt(command, { env: { SKEIN_HOST: `unix://${socket}`, DOCKER_CONFIG, ...env } });
+}
+
+/**
+ * Returns the environment in which `skein` reaches a daemon at `ssh://`. The `ssh` on its path runs
+ * the remote command on this machine, where all sockets of the rig are visible.
+ */
+export async function overSsh({ host, socket }: Daemon): Promise<Readonly<Record<string, string>>> {
+  const folder = await writeFolder(host, "bin", {
+    ssh: '#!/bin/sh\nfor command; do :; done\nexec sh -c "$command"\n',
+  });
+  await chmod(join(folder, "ssh"), 0o755);
+  return { SKEIN_HOST: `ssh://${host.name}${socket}`, PATH: `${folder}:${environment()["PATH"]}` };
 }

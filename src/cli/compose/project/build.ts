@@ -41,6 +41,9 @@ const BUILD_FIELDS = {
   sbom: text,
 };
 
+/** Begins an additional context that is the image of another service. */
+export const SERVICE_CONTEXT = "service:";
+
 export type Build = RecordOf<typeof BUILD_FIELDS>;
 
 export const build = shortOrLong<Build>((context, at) => ({ at, context }), record(BUILD_FIELDS));

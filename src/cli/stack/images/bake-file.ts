@@ -1,10 +1,9 @@
 import { resolve } from "node:path";
-import type { Build } from "../../compose/project/build.ts";
+import { SERVICE_CONTEXT, type Build } from "../../compose/project/build.ts";
 import type { Project } from "../project/read-project.ts";
 
 /** Git repositories and other contexts that are not local paths. */
 const REMOTE_CONTEXT = /^([a-z][a-z0-9+.-]*:\/\/|git@|github\.com\/)/;
-const SERVICE_CONTEXT = "service:";
 
 export interface BuildPlan {
   /** Input of `docker buildx bake`. Source: Docker's Bake file reference. */
@@ -37,9 +36,9 @@ export function planBuild(project: Project): BuildPlan {
     const isTaken = (targets.get(image)?.settings ?? settings) !== settings;
     const tag = isTaken ? `${project.name}-${name}`.toLowerCase() : image;
     const output = { output: ["type=docker"], tags: [tag, ...(build.tags ?? [])] };
-    definitions.push([targetName(name), { ...definition, ...output }]);
+    definitions.push([name, { ...definition, ...output }]);
     images.set(name, tag);
-    if (!targets.has(tag)) targets.set(tag, { name: targetName(name), settings });
+    if (!targets.has(tag)) targets.set(tag, { name, settings });
   }
   const file = { target: Object.fromEntries(definitions) };
   const allowed = new Set(builds.flatMap(({ build }) => entitlementsOf(build)));
@@ -53,11 +52,6 @@ export function planBuild(project: Project): BuildPlan {
   };
 }
 
-/** Target names have no dots. The escapes keep different services apart. */
-function targetName(service: string): string {
-  return service.replace(/[_.]/g, (each) => (each === "." ? "_d" : "__"));
-}
-
 /** Omits absent settings, as `JSON.stringify` drops them. */
 function bakeTarget(
   project: Project,
@@ -66,8 +60,7 @@ function bakeTarget(
   env: Record<string, string>,
 ): object {
   const contextOf = (text: string): string => {
-    if (text.startsWith(SERVICE_CONTEXT))
-      return `target:${targetName(text.slice(SERVICE_CONTEXT.length))}`;
+    if (text.startsWith(SERVICE_CONTEXT)) return `target:${text.slice(SERVICE_CONTEXT.length)}`;
     return REMOTE_CONTEXT.test(text) ? text : resolve(project.folder, text);
   };
   const args = [...(build.args ?? [])].filter(([, value]) => value !== null);

@@ -1,5 +1,5 @@
 import { ignoreNotFound } from "../../../base/errors.ts";
-import { splitReference, storeReference } from "../../../model/images/reference.ts";
+import { isStoredImage, splitReference, storeReference } from "../../../model/images/reference.ts";
 import { refuse, type CommandContext } from "../../command.ts";
 import type { Image, PushedImage } from "../../engine-api/image.ts";
 import type { Project } from "../project/read-project.ts";
@@ -73,7 +73,8 @@ function localImages({ model }: Project, plan: BuildPlan): ReadonlyMap<string, s
       builtByName.set(withTag(tag), image);
   }
   for (const [name, { image = "", pull_policy: policy }] of model.services) {
-    const source = builtByName.get(withTag(image)) ?? (policy === "never" ? image : undefined);
+    const isLocal = policy === "never" && !image.includes("@") && !isStoredImage(image);
+    const source = builtByName.get(withTag(image)) ?? (isLocal ? image : undefined);
     if (source !== undefined && !sources.has(name)) sources.set(name, source);
   }
   return sources;

@@ -1,3 +1,4 @@
+import { OperationalError } from "../../../base/errors.ts";
 import {
   makeImageResponse,
   makeImageSummary,
@@ -7,20 +8,20 @@ import {
   type ImageSummary,
   type StoredImage,
 } from "../../../model/generated/types.ts";
+import { holdersOf } from "../../../model/images/availability.ts";
 import { imageKey, isDigest, isImageName, isTag } from "../../../model/images/reference.ts";
 import { needsImage, servicesByImage } from "../../../model/images/retention.ts";
 import { GATES, listOf } from "../../../model/node/feature-gate.ts";
+import { displayName } from "../../../model/node/node-name.ts";
 import { taskName } from "../../../model/task/task-name.ts";
 import { timestampOf } from "../../../model/time.ts";
-import { callerIdOf, serve, type Route } from "../../../system/rpc.ts";
+import { callerIdOf, serve, type CallContext, type Route } from "../../../system/rpc.ts";
 import { ImagesService } from "../../../wire/generated/services.ts";
 import { IMAGES, IMAGE_PUSHES, storedImages } from "../../replicated-store/image-records.ts";
 import type { ReadTx, WriteTx } from "../../store/store.ts";
 import { invalid, notFound, precondition } from "../../validation/refuse.ts";
 import { checkGates } from "../../validation/validate-features.ts";
 import { onBehalfOf, type ControlDeps, type ManagerMember } from "../control-deps.ts";
-import { OperationalError } from "../../../base/errors.ts";
-import type { CallContext } from "../../../system/rpc.ts";
 
 /** Bounds the catalog, which every manager keeps in memory. Pushes in progress count too. */
 export const MAX_IMAGES = 2000;
@@ -64,8 +65,8 @@ function summaries(tx: ReadTx): readonly ImageSummary[] {
     makeImageSummary({
       image,
       services: users.get(imageKey(image))?.toSorted() ?? [],
-      holders: image.holderIds
-        .flatMap((id) => tx.nodes.get(id)?.description?.hostname ?? [])
+      holders: holdersOf(image, (id) => tx.nodes.get(id))
+        .map(displayName)
         .sort(),
     }),
   );

@@ -1,20 +1,57 @@
-import type { ServiceSpec } from "../../../model/generated/types.ts";
-import { imageKeyOf, splitReference } from "../../../model/images/reference.ts";
-import { IMAGES } from "../../replicated-store/image-records.ts";
+import {
+  makePlacement,
+  type Node,
+  type ServiceSpec,
+  NodeRole,
+} from "../../../model/generated/types.ts";
+import { availabilityOf } from "../../../model/images/availability.ts";
+import { imageKey, imageKeyOf, refersTo, splitReference } from "../../../model/images/reference.ts";
+import { imagesOnlyOn } from "../../../model/images/retention.ts";
+import { listOf } from "../../../model/node/feature-gate.ts";
+import { displayName } from "../../../model/node/node-name.ts";
+import { IMAGES, storedImages } from "../../replicated-store/image-records.ts";
 import type { ReadTx } from "../../store/store.ts";
-import { invalid, precondition } from "../../validation/refuse.ts";
+import { precondition } from "../../validation/refuse.ts";
 
-/** Runs in the transaction that stores `spec`, so that the image cannot be deleted in between. */
-export function checkStoredImage(tx: ReadTx, spec: ServiceSpec): void {
-  const key = imageKeyOf(spec.task);
-  if (key === undefined || IMAGES.get(tx, key)) return;
-  const image = spec.task.container?.image ?? "";
-  if (splitReference(image).digest === "") {
-    invalid(
-      `ContainerSpec: image ${image} has no digest: use the reference that "skein image push" prints`,
+/**
+ * Checks that the store has the spec's image, and adds the digest and platforms to a tag. Call it in
+ * the transaction that stores the spec, so that the image cannot be deleted in between.
+ */
+export function pinStoredImage(tx: ReadTx, spec: ServiceSpec): ServiceSpec {
+  const { task } = spec;
+  const key = imageKeyOf(task);
+  if (key === undefined || !task.container || IMAGES.get(tx, key)) return spec;
+  const { image: written } = task.container;
+  const reference = splitReference(written);
+  const image = storedImages(tx).find((each) => refersTo(reference, each));
+  if (!image) {
+    precondition(
+      `image ${written} is not in the cluster's store: run "skein image push" or "skein up"`,
     );
   }
-  precondition(
-    `image ${image} is not in the cluster's store: run "skein image push" or "skein up"`,
+  const container = { ...task.container, image: `${written}@${image.digest}` };
+  const placement = makePlacement({ ...task.placement, platforms: image.platforms });
+  return { ...spec, task: { ...task, container, placement } };
+}
+
+/** A demoted manager deletes its blobs. Call this only for one that the others can fetch them from. */
+export function checkImagesKept(tx: ReadTx, node: Node): void {
+  const images = storedImages(tx);
+  if (images.length === 0) return;
+  const managers = tx.nodes.all().filter(({ spec }) => spec.desiredRole === NodeRole.MANAGER);
+  const lost = imagesOnlyOn(
+    node.id,
+    images,
+    managers.map(({ id }) => id),
   );
+  if (lost.length === 0) return;
+  precondition(
+    `${displayName(node)} has the only copy of ${listOf(lost.map(imageKey))}: ` +
+      'try again when "skein image ls" shows a second one, or remove the image',
+  );
+}
+
+export function explainImage(tx: ReadTx, serviceId: string): readonly string[] {
+  const image = IMAGES.get(tx, imageKeyOf(tx.services.get(serviceId)?.spec.task) ?? "");
+  return image ? [availabilityOf(image, (id) => tx.nodes.get(id)).sentence] : [];
 }

@@ -10,6 +10,7 @@ import { TURN_ON_HOMES, volumeNotes, volumesAtRisk } from "../../../scheduler/vo
 import { isBound } from "../../../scheduler/volumes/volume-rule.ts";
 import { volumeView } from "../../replicated-store/volume-records.ts";
 import type { ReadTx } from "../../store/store.ts";
+import { explainImage } from "../images/image-use.ts";
 
 /** Keeps the explanation short for a service with a volume per slot. */
 const MAX_VOLUME_NOTES = 10;
@@ -30,6 +31,7 @@ export function explanationRoutes({ store, clock }: ControlDeps): readonly Route
           ? [
               ...explainService(viewOf(tx), serviceId, nowMs),
               ...explainVolumes(tx, serviceId),
+              ...explainImage(tx, serviceId),
               ...explainFeatures(tx, serviceId),
             ]
           : explainTask(viewOf(tx), taskId, nowMs),

@@ -36,7 +36,7 @@ import { checkPorts, validateServiceSpec } from "../../validation/validate-servi
 import { TimeSlice } from "../../../system/async/pacing.ts";
 import { checkSize, checkTaskBytes } from "./validate-size.ts";
 import { checkFeatures } from "../../validation/validate-features.ts";
-import { checkStoredImage } from "../images/image-use.ts";
+import { pinStoredImage } from "../images/image-use.ts";
 
 /** Routes for services. Checks against other objects run inside the transaction. */
 export function serviceRoutes(deps: ControlDeps): readonly Route[] {
@@ -116,7 +116,6 @@ function createRoutes(deps: ControlDeps): readonly Route[] {
 export function createService(tx: WriteTx, service: Service, spec: ServiceSpec): void {
   checkPorts(tx, service.id, spec.endpoint);
   checkFeatures(tx, spec);
-  checkStoredImage(tx, spec);
   checkReferences(tx, spec.task);
   checkAddresses(spec);
   checkNetworks(tx, spec);
@@ -129,7 +128,7 @@ export function createService(tx: WriteTx, service: Service, spec: ServiceSpec):
       `name conflicts with an existing object: service ${name} already exists`,
     );
   }
-  tx.create("service", service);
+  tx.create("service", { ...service, spec: pinStoredImage(tx, spec) });
 }
 
 export function updateService(
@@ -145,7 +144,6 @@ export function updateService(
     checkPorts(tx, serviceId, next.spec?.endpoint);
   }
   checkFeatures(tx, next.spec, service.spec);
-  checkStoredImage(tx, next.spec);
   checkReferences(tx, next.spec?.task);
   checkAddresses(next.spec, service);
   if (next.spec) checkTaskCount(tx, next.spec, service.spec);
@@ -155,7 +153,7 @@ export function updateService(
   }
   checkSize(next);
   if (next.spec) checkTaskBytes(tx, next.spec, service.spec);
-  tx.update("service", next);
+  tx.update("service", { ...next, spec: pinStoredImage(tx, next.spec) });
 }
 
 function getService({ store }: ControlDeps, id: string): Service {

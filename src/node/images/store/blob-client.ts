@@ -102,7 +102,8 @@ export class BlobClient {
   }
 
   #channelTo(address: string): Channel {
-    const channel = this.#channels.get(address) ?? this.#deps.dialer.certified(address);
+    const channel =
+      this.#channels.get(address) ?? this.#deps.dialer.certified(address, { isBulk: true });
     this.#channels.set(address, channel);
     return channel;
   }

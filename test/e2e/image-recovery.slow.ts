@@ -1,0 +1,88 @@
+import { cp, readdir, writeFile } from "node:fs/promises";
+import { join } from "node:path";
+import { buildImage, installBuildx, skeinIn, writeFolder } from "./images/support.ts";
+import { rigTests } from "./rig/guard.ts";
+import { until } from "./rig/shell.ts";
+import { Cluster } from "./skein/cluster.ts";
+
+const rigTest = await rigTests();
+
+const STACK = `
+services:
+  web:
+    image: 127.0.0.1:2378/shop
+    stop_signal: SIGKILL
+    deploy: { placement: { constraints: [node.role==worker] }, update_config: { monitor: 100ms } }
+`;
+
+rigTest("image store: rollbacks survive deletions, pruned engines and a restore", async (t) => {
+  await using cluster = await Cluster.up({ hosts: 2 }, { managers: 1, nodes: 2 });
+  const [manager, worker] = [cluster.daemon(1), cluster.daemon(2)];
+  const blobs = join(manager.stateDirectory, "images");
+  await installBuildx(manager.host);
+  const folder = await writeFolder(manager.host, "shop", { "stack.yaml": STACK });
+  const push = async (version: string): Promise<string> => {
+    await buildImage(manager.host, "shop", { shared: "shared", version });
+    return manager.must("image", "push", "shop");
+  };
+  const deploy = (): Promise<string> =>
+    manager.must("stack", "deploy", "--detach=false", "-c", join(folder, "stack.yaml"), "shop");
+  const runningVersion = async (): Promise<string> => {
+    const [container = ""] = await cluster.containersOn(worker, "shop_web");
+    return worker.host.docker("exec", container, "cat", "/version");
+  };
+  const rollBackAfterPrune = async (): Promise<void> => {
+    await worker.host.docker("system", "prune", "--all", "--force");
+    await manager.must("service", "rollback", "shop_web");
+  };
+
+  // A deleted image is sent again, and an overwritten one takes no shared layer with it.
+  const deleted = await push("0");
+  await manager.must("image", "rm", "shop");
+  await until("its blobs are deleted", async () => (await readdir(blobs)).length === 0);
+  t.is(await push("0"), deleted);
+  await push("1");
+  await manager.must("image", "rm", deleted);
+  await until("its blobs are deleted", async () => (await readdir(blobs)).length === 5);
+  await deploy();
+  t.is(await runningVersion(), "1");
+
+  await push("2");
+  await deploy();
+  t.is(await runningVersion(), "2", "an unchanged file deploys the tag's new image");
+  await rollBackAfterPrune();
+  t.is(await runningVersion(), "1");
+
+  const [key, backup, copy] = [join(folder, "key"), join(folder, "backup"), join(folder, "images")];
+  await writeFile(key, "correct horse battery");
+  await manager.must("backup", "--key-file", key, backup);
+  await cp(blobs, copy, { recursive: true });
+  await manager.kill();
+  await manager.wipe();
+  await manager.start();
+  const address = ["--advertise-addr", manager.host.address];
+  await manager.must("restore", "--adopt", ...address, "--key-file", key, backup);
+  const untilExplained = (pattern: RegExp): Promise<unknown> =>
+    until(pattern.source, async () => pattern.test(await manager.must("explain", "shop_web")), {
+      withinMs: 90_000,
+    });
+  await untilExplained(/Image shop is on no manager/);
+  await cp(copy, blobs, { recursive: true });
+  await untilExplained(/Image shop is stored on h1/);
+  await cluster.untilRunning(manager, "shop_web", 1);
+  await rollBackAfterPrune();
+  t.is(await runningVersion(), "2");
+});
+
+rigTest("build: without Docker's builder, up names the package", async (t) => {
+  await using cluster = await Cluster.up({ hosts: 1 }, { managers: 1, nodes: 1 });
+  const manager = cluster.daemon(1);
+  const files = { "compose.yaml": "services: { web: { build: . } }", docker: "#!/bin/sh\nexit 1" };
+  const folder = await writeFolder(manager.host, "shop", files);
+  await manager.host.exec(["chmod", "+x", join(folder, "docker")]);
+
+  const PATH = `${folder}:${process.env["PATH"]}`;
+  const { stderr } = await skeinIn(manager, folder, ["up"], { PATH });
+
+  t.regex(stderr, /Install the package docker-buildx-plugin/);
+});
