@@ -4,8 +4,8 @@ import { dirname, join } from "node:path";
 import { isRecord } from "../../src/base/object/is-record.ts";
 import { DIRECTORY, FILE_RULES, SYNTAX, type Sample } from "../cli/compose/project/samples.ts";
 import { composeConfig, HOME } from "../cli/compose/project/support.ts";
+import { testNeeding } from "../support/requirements.ts";
 import { dockerPlugin } from "./rig/conda.ts";
-import { rigTests } from "./rig/guard.ts";
 import { run } from "./rig/shell.ts";
 
 /** Docker's JSON has some empty values that its YAML omits, and omits others. It also drops `x-` keys. */
@@ -24,11 +24,12 @@ function withoutEmpty(value: unknown): unknown {
   return Object.fromEntries(entries);
 }
 
-const rigTest = await rigTests();
+// Debian's Compose is too old for some keys. The download goes into the rig's cache, which root owns.
+const test = testNeeding("root", "micromamba");
 const SAMPLES: Readonly<Record<string, Sample>> = { ...FILE_RULES, ...SYNTAX };
 
 for (const [title, sample] of Object.entries(SAMPLES)) {
-  rigTest(`compose config: agrees with docker compose config: ${title}`, async (t) => {
+  test.serial(`compose config: agrees with docker compose config: ${title}`, async (t) => {
     const parent = await mkdtemp(join(tmpdir(), "compose-"));
     t.teardown(() => rm(parent, { recursive: true }));
     const root = join(parent, DIRECTORY);

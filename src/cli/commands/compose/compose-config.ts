@@ -20,7 +20,7 @@ export const config = defineCommand({
     "use a key that cannot work on a cluster. Needs no daemon.",
   examples: [
     ["skein compose config", "Print the project in this directory"],
-    ["skein compose config -q", "Only check that skein up would accept the files"],
+    ["skein compose config -q", "Only check the files"],
     ["skein compose config -f compose.yaml -f production.yaml --format json", "Merge two files"],
   ],
   arity: { least: 0, most: 0 },
