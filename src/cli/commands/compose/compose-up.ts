@@ -64,7 +64,7 @@ export const up = defineCommand({
       withRegistryAuth = false,
     } = flags;
     const { waitTimeout: seconds = 0 } = flags;
-    await upProject(context, await readProject(context, flags), {
+    await upProject(context, await readProject(context, flags, services), {
       services,
       forceRecreate,
       noBuild: flags.noBuild ?? false,

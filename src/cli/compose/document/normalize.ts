@@ -23,6 +23,13 @@ import { withBuildContexts } from "./paths.ts";
 
 const RESOURCES = ["networks", "volumes", "secrets", "configs"] as const;
 
+export interface Selection {
+  readonly name: string;
+  readonly profiles: readonly string[];
+  /** Services named on the command line. Their profiles are enabled too. */
+  readonly targets: readonly string[];
+}
+
 export interface NormalizedProject {
   readonly document: LocatedMap;
   readonly disabledServices: ReadonlySet<string>;
@@ -31,12 +38,13 @@ export interface NormalizedProject {
 /** Completes the merged files as `docker compose config` does: defaults, profiles and names. */
 export function normalize(
   merged: LocatedMap,
-  { name, profiles }: { readonly name: string; readonly profiles: readonly string[] },
+  { name, profiles, targets }: Selection,
 ): NormalizedProject {
+  const services = fieldOf(merged, "services");
+  const active = [...profiles, ...targets.flatMap((key) => profilesOf(fieldOf(services, key)))];
   const disabledServices = new Set<string>();
   const ifEnabled: Edit = (service, [, key = ""]) => {
-    const own = itemsOf(fieldOf(service, "profiles")).flatMap((item) => textOf(item) ?? []);
-    if (isEnabled({ profiles: own }, profiles)) return service;
+    if (isEnabled({ profiles: profilesOf(service) }, active)) return service;
     disabledServices.add(key);
     return undefined;
   };
@@ -54,6 +62,10 @@ export function normalize(
     document: withFields(document, { version: undefined, name, ...used }),
     disabledServices,
   };
+}
+
+function profilesOf(service: Located | undefined): readonly string[] {
+  return itemsOf(fieldOf(service, "profiles")).flatMap((item) => textOf(item) ?? []);
 }
 
 /** Gives each variable without a value the one from the environment, if it is set there. */

@@ -26,8 +26,15 @@ export interface Project extends StackFiles {
   readonly model: ProjectModel;
 }
 
-/** Reads a project by Compose's rules. Prints warnings to stderr and rejects with all errors. */
-export async function readProject(cli: CliEnvironment, flags: ProjectFlags): Promise<Project> {
+/**
+ * Reads a project by Compose's rules. `targets` are the services named on the command line.
+ * Prints warnings to stderr and rejects with all errors.
+ */
+export async function readProject(
+  cli: CliEnvironment,
+  flags: ProjectFlags,
+  targets: readonly string[] = [],
+): Promise<Project> {
   const location = await locateProject(cli, flags);
   const { folder } = location;
   const report = new ProjectReport();
@@ -37,7 +44,7 @@ export async function readProject(cli: CliEnvironment, flags: ProjectFlags): Pro
   const scope = { folder, lookup };
   const profiles = flags.profile ?? listOf(lookup("COMPOSE_PROFILES"), ",") ?? [];
   const loaded = await loader.load(requirePaths(location), scope);
-  const { document, disabledServices } = normalize(loaded, { name, profiles });
+  const { document, disabledServices } = normalize(loaded, { name, profiles, targets });
   const merged = await withEnvFiles(cli, document, scope, report);
   const project = loadProject(merged, { name, disabledServices, report });
   for (const warning of report.warnings) cli.stderr.write(`${findingText(warning)}\n`);

@@ -65,9 +65,6 @@ function withServices(project: Project, services: Services): Project {
 function selectServices({ model }: Project, options: UpOptions): ReadonlySet<string> {
   const all = [...model.services.keys()];
   for (const name of options.services.filter((each) => !all.includes(each))) {
-    if (model.disabledServices.has(name)) {
-      refuse(`service ${name} is disabled: enable one of its profiles with --profile`);
-    }
     const closest = nearest(name, all);
     const remedy =
       closest === undefined ? `use one of ${all.join(", ")}` : `did you mean ${closest}?`;

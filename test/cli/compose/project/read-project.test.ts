@@ -1,5 +1,5 @@
 import test from "ava";
-import { readProjectName } from "../../../../src/cli/stack/project/read-project.ts";
+import { readProject, readProjectName } from "../../../../src/cli/stack/project/read-project.ts";
 import { inProcessCli, skein } from "../../run-in-process.ts";
 import { FILE_RULES, SYNTAX, web, type Sample } from "./samples.ts";
 import { composeConfig, runOptions, translate } from "./support.ts";
@@ -63,6 +63,18 @@ test("readProject: warns where Compose changes a value, without quoting it", asy
   t.regex(stderr, /2:\d+: services.web.environment.PIN: is read as a number .* put it in quotes/);
   t.regex(stderr, /services.web.command: ends at "&".* write sh -c/);
   t.notRegex(stderr, /123|83/);
+});
+
+test("readProject: a service named on the command line enables its profiles", async (t) => {
+  const text = web(
+    "profiles: [a]",
+    "  db: {image: db, profiles: [a]}\n  other: {image: b, profiles: [b]}",
+  );
+  const cli = inProcessCli(runOptions({ files: { "compose.yaml": text } }));
+
+  const { model } = await readProject(cli, {}, ["web"]);
+
+  t.deepEqual([...model.services.keys()], ["web", "db"]);
 });
 
 test("readProjectName: needs no valid services, and with a given name no file", async (t) => {
