@@ -54,6 +54,13 @@ export const LEASE_MUTANTS: readonly Mutant[] = [
     ...RULES,
   },
   {
+    name: "lease ignored after the label's removal",
+    bug: "A rollback starts a task beside one that still has its lease.",
+    find: "leases.length === 0",
+    replace: "true",
+    ...RULES,
+  },
+  {
     name: "lease granted right after a recovery",
     bug: "A forced cluster ignores the leases that its log lacks.",
     find: "recoveredMs < wanted.holdMs",

@@ -33,9 +33,10 @@ export function waitingProblems(
   row: BoardService,
 ): readonly Problem[] {
   const { tx, projection, nowMs } = situation;
-  const waiting = projection
-    .suspectsOf(row.id)
-    .filter(({ id, health }) => health === "waiting" && tx.tasks.get(id)?.status.err !== "");
+  const waiting = projection.suspectsOf(row.id).filter(({ id, health }) => {
+    const reason = tx.tasks.get(id)?.status.err ?? "";
+    return health === "waiting" && reason !== "" && !reason.startsWith(LEASE_WAIT);
+  });
   if (waiting.length === 0) return [];
   const oldest = waiting.reduce((left, right) => (right.sinceMs < left.sinceMs ? right : left));
   const task = tx.tasks.get(oldest.id);
@@ -66,7 +67,7 @@ export function waitingProblems(
   ];
 }
 
-/** Reports a task that waits for its lease. Its node's report has the holder and the time. */
+/** Reports a task that waits for its lease. Its error has the holder and the time. */
 export function leaseProblems(
   { tx, projection }: Situation,
   row: BoardService,

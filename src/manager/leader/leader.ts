@@ -2,6 +2,7 @@ import { backoffMs } from "../../base/backoff.ts";
 import { Condition } from "../../system/async/condition.ts";
 import { childController } from "../../system/async/deadline.ts";
 import type { Context } from "../../system/context.ts";
+import { leaseExpiry } from "./lease-expiry.ts";
 import type { LeaderDeps, LoopDeps } from "./loop-deps.ts";
 import { allocation } from "./loops/allocation.ts";
 import { delayedStarts } from "./loops/delayed-starts.ts";
@@ -92,6 +93,7 @@ export async function runLeader(leaderDeps: LeaderDeps, signal: AbortSignal): Pr
     networkKeys,
     featureUse,
     volumeHomes,
+    leaseExpiry,
     imageRetention,
   ];
   // The leader's services have just scanned the store in this turn.

@@ -11,9 +11,11 @@ import { LABELS } from "../../model/labels/table.ts";
 import { timestampOf } from "../../model/time.ts";
 import { newId } from "../../system/entropy.ts";
 import { tasksInSlotOf } from "../orchestrator/explain/cluster-view.ts";
+import { findFormerLeaseWait } from "../orchestrator/moves/leases.ts";
 import { updatesStartFirst } from "../orchestrator/moves/replacement.ts";
 import { newTask, type TaskSlot } from "../orchestrator/new-task.ts";
 import { isUnassigned, newestOf } from "../orchestrator/task-order.ts";
+import { leasesOf } from "../replicated-store/lease-records.ts";
 import type { WriteTx } from "../store/store.ts";
 import type { AddressAllocator } from "../allocator/address-allocator.ts";
 import {
@@ -103,7 +105,7 @@ export function tryAllocateService(
 }
 
 /**
- * Returns the task as PENDING, or as NEW with the allocation error. Does not write to the store.
+ * Returns the task as PENDING, or as NEW with the reason for its wait. Does not write to the store.
  */
 export function tryAllocateTask(
   tx: WriteTx,
@@ -116,6 +118,9 @@ export function tryAllocateTask(
     const result = allocateService(service, allocator, tx);
     return waitingTask(task, result.ok ? SERVICE_UNALLOCATED : result.error, at);
   }
+  const wait =
+    service && findFormerLeaseWait(task, service, leasesOf(tx, service.spec.annotations.name));
+  if (wait !== undefined) return waitingTask(task, wait, at);
   const result = allocateTask(task, service, allocator, tx, at);
   return result.ok ? result.value : waitingTask(task, result.error, at);
 }

@@ -1138,6 +1138,7 @@ export interface TaskLease {
   readonly slot: number;
   readonly leaseMs: number;
   readonly holdMs: number;
+  readonly hostname: string;
   /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
@@ -1151,6 +1152,21 @@ export function makeTaskLease(fields: Partial<TaskLease> = {}): TaskLease {
     slot: 0,
     leaseMs: 0,
     holdMs: 0,
+    hostname: "",
+    ...fields,
+  };
+}
+
+export interface LeaseHolders {
+  readonly taskIds: readonly string[];
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a LeaseHolders. Omitted fields are absent or zero. */
+export function makeLeaseHolders(fields: Partial<LeaseHolders> = {}): LeaseHolders {
+  return {
+    taskIds: NOTHING,
     ...fields,
   };
 }

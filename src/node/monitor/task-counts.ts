@@ -1,6 +1,7 @@
 import { isWanted, stateOf } from "../../manager/orchestrator/task-order.ts";
 import { TaskState, type Task } from "../../model/generated/types.ts";
 import { earlyPullOf } from "../../model/labels/early-pull.ts";
+import { LEASE_WAIT } from "../../model/node/leases.ts";
 import { isVolumeWait } from "../../model/task/named-volumes.ts";
 
 /**
@@ -49,7 +50,7 @@ export class TaskCounts {
 }
 
 function pendingReason({ status }: Task): string {
-  if (status.err === "") return "queued";
+  if (status.err === "" || status.err.startsWith(LEASE_WAIT)) return "queued";
   if (status.state === TaskState.NEW) return "network";
   if (isVolumeWait(status.err)) return "volume";
   return PENDING_REASONS.find(([, text]) => status.err.includes(text))?.[0] ?? "no_node";

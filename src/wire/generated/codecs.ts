@@ -3609,6 +3609,10 @@ export function writeTaskLease(w: Writer, m: model.TaskLease): Writer {
     w.uint32(48);
     rt.writeInt64(w, m.holdMs);
   }
+  if (m.hostname !== "") {
+    w.uint32(58);
+    w.string(m.hostname);
+  }
   if (m.unknownFields !== undefined) w.raw(m.unknownFields);
   return w;
 }
@@ -3621,6 +3625,7 @@ export function readTaskLease(r: Reader, end: number, depth: number): model.Task
   let slot: model.TaskLease["slot"] = 0;
   let leaseMs: model.TaskLease["leaseMs"] = 0;
   let holdMs: model.TaskLease["holdMs"] = 0;
+  let hostname: model.TaskLease["hostname"] = "";
   let unknownFields: Uint8Array | undefined;
   while (r.pos < end) {
     const start = r.pos;
@@ -3656,6 +3661,11 @@ export function readTaskLease(r: Reader, end: number, depth: number): model.Task
         holdMs = rt.readUint64(r);
         break;
       }
+      case 7: {
+        rt.checkWire(tag, 2);
+        hostname = r.string();
+        break;
+      }
       default:
         r.skipType(tag & 7);
         unknownFields = rt.keepUnknown(unknownFields, r, start);
@@ -3669,11 +3679,48 @@ export function readTaskLease(r: Reader, end: number, depth: number): model.Task
     slot,
     leaseMs,
     holdMs,
+    hostname,
     ...(unknownFields === undefined ? undefined : { unknownFields }),
   };
 }
 
 export const TaskLeaseCodec: Codec<model.TaskLease> = rt.codec("TaskLease", writeTaskLease, readTaskLease);
+
+export function writeLeaseHolders(w: Writer, m: model.LeaseHolders): Writer {
+  for (const item of m.taskIds) {
+    w.uint32(10);
+    w.string(item);
+  }
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readLeaseHolders(r: Reader, end: number, depth: number): model.LeaseHolders {
+  rt.checkDepth(depth);
+  let taskIds: model.LeaseHolders["taskIds"] = rt.NOTHING;
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        rt.checkWire(tag, 2);
+        (taskIds = rt.grown(taskIds)).push(r.string());
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+    taskIds,
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const LeaseHoldersCodec: Codec<model.LeaseHolders> = rt.codec("LeaseHolders", writeLeaseHolders, readLeaseHolders);
 
 export function writeRecoveryAge(w: Writer, m: model.RecoveryAge): Writer {
   if (m.epoch !== 0) {

@@ -1,6 +1,6 @@
 import test from "ava";
-import { must } from "../../../src/base/assert.ts";
-import { TASK_LEASES } from "../../../src/manager/control-api/services/leases.ts";
+import { assert, must } from "../../../src/base/assert.ts";
+import { TASK_LEASES } from "../../../src/manager/replicated-store/lease-records.ts";
 import { explainService } from "../../../src/manager/orchestrator/explain/explain.ts";
 import {
   NodeSpec_Availability,
@@ -10,6 +10,7 @@ import {
 } from "../../../src/model/generated/types.ts";
 import { LABELS } from "../../../src/model/labels/table.ts";
 import { FEATURES, RELEASE_FEATURES } from "../../../src/model/node/features.ts";
+import { needsLease } from "../../../src/model/node/leases.ts";
 import { SimCluster } from "../../sim/cluster.ts";
 import type { SimMachine } from "../../sim/machine.ts";
 import { SINGLE, watchWriters, withLabel, writerSpec } from "./writers.ts";
@@ -110,6 +111,11 @@ const PATHS: Readonly<Record<string, (scene: Scene, host: SimMachine) => Promise
   "a forced update": (scene) => scene.do(scene.cluster.operator.renew(SINGLE)),
   "a shorter patience and grace period": (scene) =>
     scene.alter(() => writerSpec(SINGLE, { patience: "0s", graceMs: 0 })),
+  "the removal of the label and the node": async (scene, host) => {
+    await scene.alter((spec) => withLabel(spec, LABELS.atMostOne.key, "false"));
+    await scene.do(scene.cluster.operator.removeNode(scene.cluster.nodeIdOf(host)));
+    assert(scene.explain().includes(`on ${host.name} has stopped, or its lease`), "no reason");
+  },
   "scaling down and up": async (scene) => {
     for (const count of [0, 1]) await scene.do(scene.cluster.operator.scale(SINGLE, count));
   },
@@ -354,4 +360,11 @@ test("at most one: a task whose node reaches the forced cluster in time keeps ru
     host.engine.running.map(({ id }) => id),
     before,
   );
+});
+
+test("at most one: removing the label replaces the task as soon as the old one has stopped", async (t) => {
+  const [scene] = await Scene.running(writerSpec(SINGLE, { patience: "1h", command: [] }));
+  await scene.alter((spec) => withLabel(spec, LABELS.atMostOne.key, "false"));
+  const { engine } = await scene.untilRunning(undefined, 3_000);
+  t.false(engine.running.some(({ task }) => needsLease(task)));
 });

@@ -8,22 +8,27 @@ import {
 import { LEASE_WAIT, MAX_LEASES_PER_CALL } from "../../../model/node/leases.ts";
 import type { Clock } from "../../../system/clock.ts";
 import { callerIdOf, serve, type Route } from "../../../system/rpc.ts";
-import { RecoveryAgeCodec, TaskLeaseCodec } from "../../../wire/generated/codecs.ts";
+import { RecoveryAgeCodec } from "../../../wire/generated/codecs.ts";
 import { AgentsService } from "../../../wire/generated/services.ts";
 import {
   findLeaseWait,
   mayHaveLease,
   newLease,
-  obsoleteLeases,
   renewedLease,
   type TimedLease,
 } from "../../orchestrator/moves/leases.ts";
+import {
+  TASK_LEASES,
+  leasesOf,
+  putLease,
+  removeLease,
+} from "../../replicated-store/lease-records.ts";
 import { ResourceKind } from "../../replicated-store/resources.ts";
 import type { ReadTx, Store, WriteTx } from "../../store/store.ts";
 import { invalid, notFound } from "../../validation/refuse.ts";
 
-/** By task id. */
-export const TASK_LEASES = new ResourceKind("skein.v1.TaskLease", TaskLeaseCodec);
+export { TASK_LEASES };
+
 const RECOVERY_AGE = new ResourceKind("skein.v1.RecoveryAge", RecoveryAgeCodec);
 const RECOVERY_KEY = "cluster";
 
@@ -62,7 +67,7 @@ class Leases {
     const { store, clock } = deps;
     this.#deps = deps;
     this.#startedAtMs = clock.monotonicMs();
-    store.view((tx) => this.#all(tx));
+    store.view((tx) => TASK_LEASES.keys(tx).forEach((taskId) => this.#find(tx, taskId)));
     store.onCommit(({ changes }) => {
       for (const change of changes) {
         const taskId = TASK_LEASES.keyChangedBy(change);
@@ -74,7 +79,8 @@ class Leases {
   renew(tx: WriteTx, nodeId: string, request: RenewLeasesRequest): readonly LeaseResult[] {
     if (!tx.nodes.get(nodeId)) notFound("node", nodeId);
     for (const taskId of request.releasedTaskIds) {
-      if (TASK_LEASES.get(tx, taskId)?.nodeId === nodeId) TASK_LEASES.remove(tx, taskId);
+      const lease = TASK_LEASES.get(tx, taskId);
+      if (lease?.nodeId === nodeId) removeLease(tx, lease);
     }
     const recoveredMs = this.#recordRecoveryAge(tx);
     return request.claims.map((claim) => {
@@ -85,7 +91,7 @@ class Leases {
           ? renewedLease(tx, own)
           : this.#acquire(tx, nodeId, claim, recoveredMs);
       if (typeof outcome === "string") return makeLeaseResult({ taskId, refusal: outcome });
-      TASK_LEASES.put(tx, taskId, outcome);
+      putLease(tx, outcome);
       return makeLeaseResult({ taskId, leaseMs: outcome.leaseMs });
     });
   }
@@ -104,16 +110,15 @@ class Leases {
     const lease = newLease(tx, task, service);
     // A recovery has lost the record. The node's own lease still excludes all others.
     if (isHeld && recoveredMs < lease.holdMs) return lease;
-    const leases = this.#all(tx).filter((other) => other.lease.taskId !== taskId);
+    const leases = leasesOf(tx, lease.serviceName)
+      .filter((other) => other.taskId !== taskId)
+      .flatMap((other) => this.#find(tx, other.taskId) ?? []);
     const wallMs = this.#deps.clock.wallMs();
     const wait = findLeaseWait(tx, { task, service, leases, recoveredMs, wallMs });
     if (wait !== undefined) return wait;
-    for (const old of obsoleteLeases(tx, lease, leases)) TASK_LEASES.remove(tx, old.taskId);
+    // A holder that returns must not renew a lease whose end this grant relies on.
+    for (const old of leases) if (old.remainingMs <= 0) removeLease(tx, old.lease);
     return lease;
-  }
-
-  #all(tx: ReadTx): readonly TimedLease[] {
-    return TASK_LEASES.keys(tx).flatMap((taskId) => this.#find(tx, taskId) ?? []);
   }
 
   /** A lease that this manager sees for the first time counts as renewed just now. */

@@ -1,9 +1,11 @@
 import { TaskState, type Network, type Node, type Task } from "../../../model/generated/types.ts";
+import { LEASE_WAIT } from "../../../model/node/leases.ts";
 import { timestampOf } from "../../../model/time.ts";
 import { allocateNode, isServiceAllocated } from "../../allocator/allocate.ts";
 import { allocateNetwork } from "../../allocator/allocate-network.ts";
 import { isIngress, isNodeLocal, needsIngress, networksOf } from "../../allocator/attachments.ts";
 import { isWanted, stateOf } from "../../orchestrator/task-order.ts";
+import { LEASE_HOLDERS } from "../../replicated-store/lease-records.ts";
 import type { Change, ChangeOf, ReadTx, WriteTx } from "../../store/store.ts";
 import { updateTask } from "../../store/update-task.ts";
 import { tryAllocateService, tryAllocateTask } from "../task-writes.ts";
@@ -19,6 +21,8 @@ const RETRY_BATCH_SIZE = 4;
 
 /** `WaitingKeys` resource for services that need a free port. */
 const PORTS_RESOURCE = "ports";
+/** `WaitingKeys` resource for tasks that wait for the end of a lease. */
+const LEASES_RESOURCE = "leases";
 
 /**
  * Allocates subnets, addresses and ports for networks, services, nodes and new tasks before
@@ -152,6 +156,9 @@ function* unblockedKeys(change: Change, waiting: WaitingKeys): Iterable<string> 
     case "network":
       yield* waiting.next(change.object.id, Infinity);
       return;
+    case "resource":
+      if (LEASE_HOLDERS.isChangedBy(change)) yield* waiting.next(LEASES_RESOURCE, Infinity);
+      return;
     default:
       return;
   }
@@ -199,6 +206,7 @@ function reconcileTask(
   );
   waiting.add(key, [
     keyOf("service", { id: task.serviceId }),
+    ...(next.status.err.startsWith(LEASE_WAIT) ? [LEASES_RESOURCE] : []),
     allocator.ingressId ?? "",
     ...targets,
   ]);

@@ -1,8 +1,10 @@
+import { durationText } from "../../../model/duration-text.ts";
 import type { Service, Task, TaskLease } from "../../../model/generated/types.ts";
 import { patienceMs } from "../../../model/labels/service-options.ts";
 import { LEASE_WAIT, MIN_LEASE_MS, holdMsOf, needsLease } from "../../../model/node/leases.ts";
 import { nodeName, type ClusterView } from "../explain/cluster-view.ts";
 import { isLive, isWanted } from "../task-order.ts";
+import { updatesStartFirst } from "./replacement.ts";
 
 export interface TimedLease {
   readonly lease: TaskLease;
@@ -13,7 +15,7 @@ export interface TimedLease {
 export interface Claim {
   readonly task: Task;
   readonly service: Service;
-  /** All stored leases. */
+  /** The other leases of the service's name. */
   readonly leases: readonly TimedLease[];
   /** Time since the cluster was forced or restored, at least. Infinity if it never was. */
   readonly recoveredMs: number;
@@ -27,6 +29,7 @@ export function newLease(view: ClusterView, task: Task, service: Service): TaskL
   return {
     taskId: task.id,
     nodeId: task.nodeId,
+    hostname: nodeName(view, task.nodeId),
     serviceName: service.spec.annotations.name.toLowerCase(),
     slot: task.slot,
     leaseMs,
@@ -43,32 +46,22 @@ export function renewedLease(view: ClusterView, { lease, remainingMs }: TimedLea
   return { ...renewed, holdMs: Math.max(renewed.holdMs, Math.ceil(remainingMs)) };
 }
 
-/**
- * Returns the leases to delete when `granted` is stored. A holder that returns must not renew a lease
- * on which another task has counted. Those of deleted tasks would otherwise stay permanently.
- */
-export function obsoleteLeases(
-  view: ClusterView,
-  granted: TaskLease,
-  leases: readonly TimedLease[],
-): readonly TaskLease[] {
-  return leases
-    .filter(({ remainingMs }) => remainingMs <= 0)
-    .map(({ lease }) => lease)
-    .filter((old) => old.serviceName === granted.serviceName || !view.tasks.get(old.taskId));
-}
-
 /** Returns why the task cannot have its first lease yet, if anything prevents it. */
 export function findLeaseWait(view: ClusterView, claim: Claim): string | undefined {
   const { task, service, recoveredMs, wallMs } = claim;
   const wanted = newLease(view, task, service);
   const timeIn = (ms: number): string =>
     new Date(Math.ceil((wallMs + ms) / 1000) * 1000).toISOString().replace(".000", "");
-  const rival = findRival(wanted, claim);
-  if (rival) {
-    const { taskId, nodeId } = rival.lease;
-    return `${LEASE_WAIT}: waiting until task ${taskId} on ${nodeName(view, nodeId)} has stopped, or its lease runs out at ${timeIn(rival.remainingMs)}`;
-  }
+  const held = claim.leases
+    .filter(({ remainingMs }) => remainingMs > 0)
+    .toSorted((left, right) => left.remainingMs - right.remainingMs);
+  const rival = findRival(
+    task,
+    service,
+    held.map(({ lease }) => lease),
+  );
+  const timed = held.find(({ lease }) => lease === rival);
+  if (timed) return `${waitingFor(timed.lease)} at ${timeIn(timed.remainingMs)}`;
   const unleased = view.tasks
     .inSlot(task.serviceId, task.slot)
     .find((other) => !needsLease(other) && isLive(other) && other.nodeId !== task.nodeId);
@@ -83,18 +76,36 @@ export function findLeaseWait(view: ClusterView, claim: Claim): string | undefin
 }
 
 /**
+ * Returns why a task without `skein.at-most-one` must wait: a predecessor had the label, as before a
+ * rollback. `leases` are those of its service name. A start-first task would wait permanently.
+ */
+export function findFormerLeaseWait(
+  task: Task,
+  service: Service,
+  leases: readonly TaskLease[],
+): string | undefined {
+  if (leases.length === 0 || needsLease(task) || updatesStartFirst(service)) return undefined;
+  const rival = findRival(task, service, leases);
+  if (!rival) return undefined;
+  return `${waitingFor(rival)} ${durationText(rival.holdMs)} after its last renewal`;
+}
+
+/**
  * Leases count by service name, so that they outlast `service rm`. They are also limited to the number
  * of replicas, because scaling down and up can give the only replica another slot.
  */
-function findRival(wanted: TaskLease, { service, leases }: Claim): TimedLease | undefined {
-  const held = leases.filter(
-    ({ lease, remainingMs }) => lease.serviceName === wanted.serviceName && remainingMs > 0,
-  );
-  const inSlot = held.find(({ lease }) => lease.slot === wanted.slot);
-  const { replicated, replicatedJob } = service.spec;
-  const limit = replicated?.replicas ?? replicatedJob?.maxConcurrent ?? Infinity;
-  if (inSlot || held.length < limit) return inSlot;
-  return held.toSorted((left, right) => left.remainingMs - right.remainingMs)[0];
+function findRival(
+  { slot }: Task,
+  { spec }: Service,
+  held: readonly TaskLease[],
+): TaskLease | undefined {
+  const inSlot = held.find((lease) => lease.slot === slot);
+  const limit = spec.replicated?.replicas ?? spec.replicatedJob?.maxConcurrent ?? 0;
+  return inSlot ?? (held.length < limit ? undefined : held[0]);
+}
+
+function waitingFor({ taskId, hostname }: TaskLease): string {
+  return `${LEASE_WAIT}: waiting until task ${taskId} on ${hostname} has stopped, or its lease runs out`;
 }
 
 export function mayHaveLease(task: Task): boolean {
