@@ -3,7 +3,7 @@ import { choiceFlag, switchFlag } from "../../flags/flag.ts";
 import { WAIT_FLAGS } from "../../flags/service-create-flags.ts";
 import { deployStack } from "../../stack/deploy-stack.ts";
 import { readStackFiles } from "../../stack/files/stack-files.ts";
-import { waitForStack } from "../../stack/wait-stack.ts";
+import { waitForStack } from "../../stack/deploy/wait-stack.ts";
 import { checkStackName, STACK_FILE_FLAGS } from "./stack-flags.ts";
 
 export const deploy = defineCommand({

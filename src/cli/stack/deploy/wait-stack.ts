@@ -1,9 +1,9 @@
-import { messageOf } from "../../base/errors.ts";
-import type { CommandContext } from "../command.ts";
-import { EXIT, ExitError, exitCodeOf } from "../exit.ts";
-import { waitForService } from "../progress/wait.ts";
-import type { TextOutput } from "../cli-environment.ts";
-import { STACK_STALL_MS, StallDetector } from "../progress/stall-detector.ts";
+import { messageOf } from "../../../base/errors.ts";
+import type { CommandContext } from "../../command.ts";
+import { EXIT, ExitError, exitCodeOf } from "../../exit.ts";
+import { waitForService } from "../../progress/wait.ts";
+import type { TextOutput } from "../../cli-environment.ts";
+import { STACK_STALL_MS, StallDetector } from "../../progress/stall-detector.ts";
 
 /**
  * Waits for all services concurrently, prefixing progress lines with the service name. Rejects with
