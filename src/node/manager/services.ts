@@ -63,7 +63,7 @@ export class ManagerServices {
 
   constructor(deps: ManagerDeps, link: LeaderLink) {
     this.#deps = deps;
-    const { clock, entropy, log, store, raft, dialer, nodeId, clusterId } = deps;
+    const { clock, entropy, log, store, raft, nodeId, clusterId } = deps;
     this.stalls = new StallMonitor(clock);
     this.outage = new LeaderOutage(clock);
     this.#overlays = createOverlays({ store, clock });
@@ -78,41 +78,15 @@ export class ManagerServices {
     const usage = usageRoutes(deps);
     const control = controlRoutes({ ...deps, members });
     const self = { nodeId, role: NodeRole.MANAGER, organization: clusterId };
-    this.local = localChannel(
-      [
-        ...control,
-        ...usage,
-        ...this.#logs.readerRoutes,
-        ...this.#overlays.readerRoutes,
-        ...this.#passages.openerRoutes,
-        ...this.#volumes.clientRoutes,
-        ...this.#authority.routes,
-      ],
-      self,
-    );
-    const leaderRoutes = [
+    const clientRoutes = [
       ...usage,
-      ...this.#dispatcher.routes,
-      ...this.#overlays.routes,
       ...this.#logs.readerRoutes,
-      ...this.#logs.agentRoutes,
       ...this.#passages.openerRoutes,
-      ...this.#passages.agentRoutes,
       ...this.#volumes.clientRoutes,
-      ...this.#volumes.agentRoutes,
       ...this.#authority.routes,
-      ...inventoryRoutes(deps),
-      ...leaseRoutes({ store, clock, epoch: () => epochOf(raft.status().term) }),
-      ...attachmentRoutes({ store, clock, entropy }),
-      ...membershipRoutes({
-        node: raft,
-        dialer,
-        clock,
-        entropy,
-        log,
-        refusal: (id) => this.#checkAdmission(id),
-      }),
     ];
+    this.local = localChannel([...control, ...clientRoutes, ...this.#overlays.readerRoutes], self);
+    const leaderRoutes = [...clientRoutes, ...this.#nodeRoutes()];
     this.routes = [
       ...raft.routes(),
       ...healthRoutes(),
@@ -147,6 +121,23 @@ export class ManagerServices {
       (signal) =>
         runLearnerPromotion({ ...this.#deps, refusal: (id) => this.#checkManagerRole(id) }, signal),
       (signal) => runDeadManagers(this.#deps, signal),
+    ];
+  }
+
+  /** The leader's routes that agents and joining managers call. */
+  #nodeRoutes(): readonly Route[] {
+    const { clock, entropy, log, store, raft, dialer } = this.#deps;
+    const refusal = (id: string): string | undefined => this.#checkAdmission(id);
+    return [
+      ...this.#dispatcher.routes,
+      ...this.#overlays.routes,
+      ...this.#logs.agentRoutes,
+      ...this.#passages.agentRoutes,
+      ...this.#volumes.agentRoutes,
+      ...inventoryRoutes({ store }),
+      ...leaseRoutes({ store, clock, epoch: () => epochOf(raft.status().term) }),
+      ...attachmentRoutes({ store, clock, entropy }),
+      ...membershipRoutes({ node: raft, dialer, clock, entropy, log, refusal }),
     ];
   }
 

@@ -87,11 +87,8 @@ export function startMember(
     gossip: { network: gossipSockets, cipher: gossipCipher },
     describe: async (signal) => {
       const encryption = await hostNetworks?.networks.encryption(signal);
-      const support = {
-        lack: networkLack,
-        encryption,
-        hasMeshIpv6: hostNetworks?.networks.hasMeshIpv6,
-      };
+      const hasMeshIpv6 = hostNetworks?.networks.hasMeshIpv6;
+      const support = { lack: networkLack, encryption, hasMeshIpv6 };
       const description = await describeNode(engine, options, support, signal);
       return hostNetworks ? withDataPath(description, dataPath) : description;
     },

@@ -1,3 +1,4 @@
+import { randomBytes } from "node:crypto";
 import { open, rename, rm, stat, writeFile } from "node:fs/promises";
 import { resolve } from "node:path";
 import {
@@ -194,7 +195,7 @@ async function saveArchive(path: string, archive: AsyncIterable<Uint8Array>): Pr
   const existing = await stat(path).catch(() => undefined);
   if (existing && !existing.isFile())
     refuse(`--output: ${path} is not a regular file: redirect the output instead`);
-  const temporary = `${path}.${process.pid}.part`;
+  const temporary = `${path}.${randomBytes(4).toString("hex")}.part`;
   try {
     await writeFile(temporary, archive, { mode: 0o600, flag: "wx", flush: true });
     await rename(temporary, path);

@@ -129,7 +129,10 @@ export class OrderRelay {
     try {
       for await (const reply of messages) {
         replies ??= this.#find(nodeId, reply.orderId).replies;
-        if (reply.isDone || reply.error !== "") return replies.push([reply]);
+        if (reply.isDone || reply.error !== "") {
+          replies.push([reply]);
+          return;
+        }
         await replies.write(reply, signal);
       }
     } finally {

@@ -17,7 +17,7 @@ export interface OrderCall {
   readonly signal: AbortSignal;
 }
 
-type Replies = AsyncGenerator<Partial<VolumeReply>>;
+type Replies = AsyncGenerator<Partial<VolumeReply>, void, undefined>;
 
 /** Yields the output of one order. An error's text follows the node's name in the user's message. */
 export async function* carryOut(call: OrderCall): Replies {
@@ -29,9 +29,11 @@ export async function* carryOut(call: OrderCall): Replies {
       for (const each of order.names) yield { facts: await volumes.measure(each, signal) };
       return;
     case "space":
-      return yield { freeBytes: await volumes.freeBytes(signal) };
+      yield { freeBytes: await volumes.freeBytes(signal) };
+      return;
     case "read":
-      return yield* read(call, name);
+      yield* read(call, name);
+      return;
     case "write":
       return write(call, name);
     case "mark":

@@ -94,7 +94,10 @@ export class VolumeOrders {
     const send = (reply: Partial<VolumeReply>): Promise<void> =>
       replies.send(makeVolumeReply(reply));
     const keepAlive = async (signal: AbortSignal): Promise<void> => {
-      for (; !signal.aborted; await clock.sleep(KEEPALIVE_MS, signal)) await send({ orderId });
+      while (!signal.aborted) {
+        await send({ orderId });
+        await clock.sleep(KEEPALIVE_MS, signal);
+      }
     };
     const work = async (signal: AbortSignal): Promise<void> => {
       const input = () => channel.serverStream(VolumeOrdersService.Fetch, { orderId }, { signal });

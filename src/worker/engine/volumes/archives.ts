@@ -36,7 +36,7 @@ const SPACE_CHECK_BYTES = 16 << 20;
 export async function checkTar(signal: AbortSignal): Promise<void> {
   const { printed } = await runToEnd("tar", ["--version"], signal);
   if (!printed.includes("GNU tar"))
-    throw new OperationalError("failedPrecondition", "its tar is not GNU tar: install that");
+    throw new OperationalError("failedPrecondition", "it does not have GNU tar: install that");
 }
 
 export async function* pack(

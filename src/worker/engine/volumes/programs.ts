@@ -1,6 +1,5 @@
 import type { ChildProcess } from "node:child_process";
 import { must } from "../../../base/assert.ts";
-import { OperationalError, errnoOf } from "../../../base/errors.ts";
 import { startProgram } from "../start-program.ts";
 
 /** Keeps the first lines, which have the cause. `tar` may complain about every file. */
@@ -26,14 +25,9 @@ export async function startPiped(
   args: readonly string[],
   signal: AbortSignal,
 ): Promise<RunningProgram> {
-  // Without TAR_OPTIONS and the like, and with messages in English.
-  const env = { PATH: process.env["PATH"], LC_ALL: "C" };
-  const child = await startProgram(program, args, { env, signal, killSignal: "SIGKILL" }).catch(
-    (error: unknown) => {
-      if (!(error instanceof Error) || errnoOf(error.cause) !== "ENOENT") throw error;
-      throw new OperationalError("failedPrecondition", `${program} was not found: install it`);
-    },
-  );
+  // Callers match on English messages.
+  const command = ["-u", "TAR_OPTIONS", "LC_ALL=C", program, ...args];
+  const child = await startProgram("env", command, { signal, killSignal: "SIGKILL" });
   const input = must(child.stdin, "a pipe").on("error", () => undefined); // The status tells why.
   const output = must(child.stdout, "a pipe");
   let message = "";
