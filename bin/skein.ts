@@ -16,9 +16,12 @@ process.once("SIGTERM", () => interrupt.abort());
 
 function textOutput(stream: NodeJS.WriteStream): TextOutput {
   // EPIPE is not a failure: the reader closed the pipe, as in `skein service ls | head -1`.
-  stream.on("error", (error: NodeJS.ErrnoException) =>
-    process.exit(error.code === "EPIPE" ? 0 : 1),
-  );
+  stream.on("error", (error: NodeJS.ErrnoException) => {
+    if (error.code === "EPIPE") process.exit(0);
+    if (stream !== process.stderr)
+      process.stderr.write(`cannot write the output: ${error.message}\n`);
+    process.exit(1);
+  });
   return {
     write: (text) => void stream.write(text),
     writeBytes: async (bytes) => {
