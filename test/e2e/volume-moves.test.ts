@@ -78,6 +78,13 @@ rigTest(
     t.regex(await importOf(bytes, "../x"), /name: use 2 to 255 letters/);
     t.regex(await importOf(bytes.subarray(0, 1_000_000)), /h2: tar: Unexpected EOF/);
     t.regex(await importOf(bytes.subarray(0, 1536)), /h2: the archive is truncated/);
+    t.regex(await importOf(new Uint8Array(1 << 20)), /h2: the archive contains only zeros/);
+    const zeroed = Buffer.concat([
+      bytes.subarray(0, 1536),
+      Buffer.alloc(1024),
+      bytes.subarray(2560),
+    ]);
+    t.regex(await importOf(zeroed), /h2: the archive is damaged: .* at byte 1536/);
     t.regex(await importOf(gzipSync(bytes)), /h2: the archive is compressed/);
     t.regex(await importOf(new Uint8Array()), /h2: /);
     await until(

@@ -24,14 +24,24 @@ const EXTRACT = [
   "--delay-directory-restore",
   `--record-size=${RECORD_BYTES}`,
   "--read-full-records",
+  // Prints where and why it has stopped reading.
+  "--block-number",
   "--warning=no-timestamp",
   "--warning=no-unknown-keyword",
 ];
 /** Exit status of `tar --create` if a file changed while it was read. */
 const FILE_CHANGED = 1;
-/** An archive ends with two blocks of zeros. `tar` accepts one that is cut off between two files. */
-const END_MARK = Buffer.alloc(1024);
+const BLOCK_BYTES = 512;
+/** An archive without files is at most one record of zeros. */
+const EMPTY_ARCHIVE_BYTES = 10_240;
+const ZEROS = Buffer.alloc(RECORD_BYTES);
 const SPACE_CHECK_BYTES = 16 << 20;
+
+interface InputLength {
+  readonly bytes: number;
+  /** Without trailing zeros. */
+  readonly dataBytes: number;
+}
 
 export async function checkTar(signal: AbortSignal): Promise<void> {
   const { printed } = await runToEnd("tar", ["--version"], signal);
@@ -63,7 +73,7 @@ export async function unpack(
 ): Promise<void> {
   const tar = await startPiped("tar", [...EXTRACT, `--directory=${directory}`], signal);
   try {
-    const hasEndMark = await feed(tar, directory, archive);
+    const [length, printed] = await Promise.all([feed(tar, directory, archive), tar.printed()]);
     const end = await tar.ended;
     signal.throwIfAborted();
     if (/No space left|quota exceeded|Wrote only/.test(end.message)) throw diskFullError();
@@ -73,32 +83,44 @@ export async function unpack(
         "the archive is compressed: pipe it through zcat or the like",
       );
     checkClean(end);
-    if (!hasEndMark) throw new OperationalError("invalidArgument", "the archive is truncated");
+    const problem = endProblem(printed, length);
+    if (problem !== undefined)
+      throw new OperationalError("invalidArgument", `the archive ${problem}`);
   } finally {
     await tar.stop();
   }
 }
 
-/** Returns true if the input ended with the end mark. Stops reading if `tar` fails. */
+/** `tar` succeeds if its input ends between two files, and it stops at the first blocks of zeros. */
+function endProblem(printed: string, { bytes, dataBytes }: InputLength): string | undefined {
+  const block = /block (\d+): \*\* Block of NULs/.exec(printed)?.[1];
+  if (block === undefined) return "is truncated";
+  const endBytes = Number(block) * BLOCK_BYTES;
+  if (dataBytes > endBytes)
+    return `is damaged: it has an end mark at byte ${endBytes}, and data after that`;
+  return endBytes === 0 && bytes > EMPTY_ARCHIVE_BYTES ? "contains only zeros" : undefined;
+}
+
+/** Stops reading if `tar` fails. */
 async function feed(
   { input, ended }: RunningProgram,
   directory: string,
   archive: AsyncIterable<Uint8Array>,
-): Promise<boolean> {
-  let tail: Uint8Array = new Uint8Array();
-  let uncheckedBytes = 0;
+): Promise<InputLength> {
+  let [bytes, dataBytes, checkedBytes] = [0, 0, 0];
   for await (const chunk of archive) {
-    tail = Buffer.concat([tail, chunk.subarray(-END_MARK.length)]).subarray(-END_MARK.length);
+    const isZeros = ZEROS.subarray(0, chunk.length).equals(chunk);
+    if (!isZeros) dataBytes = bytes + chunk.findLastIndex((byte) => byte !== 0) + 1;
+    bytes += chunk.length;
     const error = await new Promise((resolve) => input.write(chunk, resolve));
     // `tar` exits at the end mark, and padding may follow it.
-    if (error && (await ended).status !== 0) return false;
-    uncheckedBytes += chunk.length;
-    if (uncheckedBytes < SPACE_CHECK_BYTES) continue;
-    uncheckedBytes = 0;
+    if (error && (await ended).status !== 0) break;
+    if (bytes - checkedBytes < SPACE_CHECK_BYTES) continue;
+    checkedBytes = bytes;
     if ((await freeBytes(directory)) === 0) throw diskFullError();
   }
   input.end();
-  return END_MARK.equals(tail);
+  return { bytes, dataBytes };
 }
 
 /** A warning is a failure too: `tar` only warns about an attribute that it cannot set. */

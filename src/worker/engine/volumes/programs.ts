@@ -1,4 +1,5 @@
 import type { ChildProcess } from "node:child_process";
+import { text } from "node:stream/consumers";
 import { must } from "../../../base/assert.ts";
 import { startProgram } from "../start-program.ts";
 
@@ -14,6 +15,8 @@ export interface ProgramEnd {
 export interface RunningProgram {
   readonly input: NonNullable<ChildProcess["stdin"]>;
   readonly output: AsyncIterable<Buffer>;
+  /** Reads the output of a program that prints little. */
+  printed(): Promise<string>;
   readonly ended: Promise<ProgramEnd>;
   /** Kills the program if it still runs, and waits for its end. */
   stop(): Promise<void>;
@@ -31,8 +34,8 @@ export async function startPiped(
   const input = must(child.stdin, "a pipe").on("error", () => undefined); // The status tells why.
   const output = must(child.stdout, "a pipe");
   let message = "";
-  child.stderr?.setEncoding("utf8").on("data", (text: string) => {
-    message = (message + text).slice(0, MAX_MESSAGE_CHARS);
+  child.stderr?.setEncoding("utf8").on("data", (part: string) => {
+    message = (message + part).slice(0, MAX_MESSAGE_CHARS);
   });
   const ended = new Promise<ProgramEnd>((resolve) => {
     child.once("close", (status) =>
@@ -44,7 +47,7 @@ export async function startPiped(
     output.destroy();
     await ended;
   };
-  return { input, output, ended, stop };
+  return { input, output, printed: () => text(output), ended, stop };
 }
 
 /** Runs a program that prints little. */
@@ -54,8 +57,7 @@ export async function runToEnd(
   signal: AbortSignal,
 ): Promise<ProgramEnd & { readonly printed: string }> {
   const running = await startPiped(program, args, signal);
-  let printed = "";
-  for await (const chunk of running.output) printed += chunk.toString();
+  const printed = await running.printed();
   const end = await running.ended;
   signal.throwIfAborted();
   return { ...end, printed };
