@@ -94,7 +94,7 @@ export class SimVolumes {
         request(signal, () => {
           for (const name of this.names) if (isStaging(name) && !inUse.has(name)) this.remove(name);
         }),
-      mark: (name, isSuperseded, signal) => request(signal, () => this.#mark(name, isSuperseded)),
+      mark: (name, isSuperseded, signal) => request(signal, () => this.mark(name, isSuperseded)),
       remove: (name, signal) =>
         request(signal, () => {
           this.#checkUnused(name);
@@ -144,7 +144,7 @@ export class SimVolumes {
     this.remove(staging);
   }
 
-  #mark(name: string, isSuperseded: boolean): void {
+  mark(name: string, isSuperseded: boolean): void {
     const volume = this.get(name);
     if (volume) this.#byName.set(name, { ...volume, isSuperseded });
     this.#notify();

@@ -36,7 +36,8 @@ function scale(operator: Operator, name: string, prng: Prng): Promise<void> {
 async function move(operator: Operator, prng: Prng): Promise<void> {
   const name = prng.pick(["db", "files", "shard-1", "shard-2"]);
   const limitMs = prng.pick([prng.below(4000), 20_000]);
-  await operator.read(VolumesService.Move, { name, nodeId: "", replace: true }, limitMs);
+  const nodeId = prng.pick(["", ...(await operator.nodeIds())]);
+  await operator.read(VolumesService.Move, { name, nodeId, replace: true }, limitMs);
 }
 
 async function removeSuperseded(operator: Operator, prng: Prng): Promise<void> {

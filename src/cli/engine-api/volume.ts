@@ -17,7 +17,7 @@ export interface VolumeCopy {
 
 /** A line of the response of `POST /skein/volumes/{name}/move`. */
 export interface VolumeProgress {
-  readonly Step: "stopping" | "copying" | "verifying" | "moved";
+  readonly Step: "pulling" | "stopping" | "copying" | "verifying" | "moved";
   readonly Volumes: readonly string[];
   readonly Services: readonly string[];
   readonly Source: string;

@@ -22,7 +22,7 @@ export async function deployStack(
   { prune, resolveImage, withRegistryAuth }: DeployOptions,
 ): Promise<void> {
   const { stdout } = context;
-  const keys = [...files.model.services.keys()];
+  const keys = creationOrder(files);
   const names = new Set(keys.map((key) => `${stack}_${key}`));
   const checked = await checkStack(context, stack, files, {
     isRemoved: ({ Spec: spec }) => prune && !names.has(spec.Name ?? ""),
@@ -43,4 +43,21 @@ export async function deployStack(
     await applyChange(context, change);
   }
   await removeOldVersions(context, prepared, prune);
+}
+
+/**
+ * Keeps the order of the file, but several replicas come after a single one whose volume they share.
+ * Placed before it, they would create an empty copy on each node.
+ */
+function creationOrder({ model: { services } }: StackFiles): readonly string[] {
+  const all = [...services].map(([key, { deploy, volumes = [] }]) => ({
+    key,
+    isSingle: (deploy?.replicas ?? 1) <= 1,
+    names: volumes.flatMap(({ type, source }) => (type === "volume" ? (source ?? []) : [])),
+  }));
+  const homed = new Set(all.flatMap(({ isSingle, names }) => (isSingle ? names : [])));
+  const late = all.filter(
+    ({ isSingle, names }) => !isSingle && names.some((name) => homed.has(name)),
+  );
+  return [...all.filter((each) => !late.includes(each)), ...late].map(({ key }) => key);
 }

@@ -4,7 +4,7 @@ import { withTaskLabel } from "../../model/labels/task-cause.ts";
 import { mountsNamedVolume } from "../../model/task/named-volumes.ts";
 import type { Scheduler } from "../../scheduler/scheduler.ts";
 import { homeOn } from "../../scheduler/volumes/homes.ts";
-import { volumeRuleOf } from "../../scheduler/volumes/volume-rule.ts";
+import { claims, volumeRuleOf } from "../../scheduler/volumes/volume-rule.ts";
 import {
   VOLUME_HOMES,
   VOLUME_INVENTORIES,
@@ -36,8 +36,10 @@ export function claimVolumes(tx: WriteTx, task: Task, node: Node): Task | undefi
   const rule = volumeRuleOf(view, task);
   if (!rule) return task;
   if (!rule.admits(node.id)) return undefined;
-  for (const use of rule.homeless)
-    VOLUME_HOMES.put(tx, use.name, homeOn(view, use.name, node, use));
+  for (const use of rule.homeless) {
+    const writer = claims(view, use) ? use : undefined;
+    VOLUME_HOMES.put(tx, use.name, homeOn(view, use.name, node, writer));
+  }
   const required = rule.required.length === 0 ? undefined : rule.required.join(",");
   return withTaskLabel(task, LABELS.requiredVolumes.key, required);
 }

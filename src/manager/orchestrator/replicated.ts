@@ -27,12 +27,14 @@ export interface Slot {
  *
  * A slot is filled if one of its tasks should run, or if its last task ended and may not be
  * restarted. Surplus tasks are only marked for removal: the reaper deletes them after they stop.
+ * Scaling down keeps `homeSlots`, which have the data of a volume, whatever their state.
  * Source: swarmkit manager/orchestrator/replicated.
  */
 export function reconcileReplicas(
   service: Service,
   tasks: readonly Task[],
   isUnusable: (nodeId: string) => boolean = () => false,
+  homeSlots: ReadonlySet<number> = new Set(),
 ): readonly Decision[] {
   const replicas = Number(service.spec.replicated?.replicas ?? 0);
   const slots = slotsOf(tasks);
@@ -41,8 +43,12 @@ export function reconcileReplicas(
     .filter((slot) => slot.tasks.length > 0);
   // An outage must not decide which data is kept.
   const isExpendable = writesStorage(service.spec.task) ? () => false : isUnusable;
+  const byHome = (a: Slot, b: Slot): number =>
+    Number(homeSlots.has(b.number)) - Number(homeSlots.has(a.number));
   const retained =
-    filled.length > replicas ? sortByRetention(filled, isExpendable).slice(0, replicas) : filled;
+    filled.length > replicas
+      ? sortByRetention(filled, isExpendable).toSorted(byHome).slice(0, replicas)
+      : filled;
   const retainedNumbers = new Set(retained.map(({ number }) => number));
   const newNumbers = freeSlotNumbers(
     retainedNumbers,

@@ -1761,6 +1761,7 @@ export interface VolumeOrder {
   readonly live: boolean;
   readonly replace: boolean;
   readonly labels: Readonly<Record<string, string>>;
+  readonly images: Readonly<Record<string, string>>;
   /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
@@ -1775,6 +1776,7 @@ export function makeVolumeOrder(fields: Partial<VolumeOrder> = {}): VolumeOrder 
     live: false,
     replace: false,
     labels: NO_ENTRIES,
+    images: NO_ENTRIES,
     ...fields,
   };
 }

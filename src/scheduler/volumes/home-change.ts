@@ -5,14 +5,15 @@ import {
   type Node,
   type Task,
   type VolumeHome,
+  type VolumeInventory,
 } from "../../model/generated/types.ts";
 import { displayName } from "../../model/node/node-name.ts";
 import { isSoleWriter } from "../../model/task/named-volumes.ts";
 import { isInUse, nodesWithCopy, type VolumeUse } from "./copies.ts";
 import { homeOn } from "./homes.ts";
-import { unreachableProblem } from "./problems.ts";
+import { dataProblem, unreachableProblem } from "./problems.ts";
 import { follows } from "./volume-rule.ts";
-import { hasCopy, isMarked, type VolumeView } from "./volume-view.ts";
+import { currentHome, hasCopy, isMarked, type VolumeView } from "./volume-view.ts";
 
 export interface HomeChange {
   readonly home: VolumeHome;
@@ -51,7 +52,7 @@ export function planHomeChange(
     (id) => id !== home.nodeId && view.nodes.get(id) !== undefined,
   );
   const tasks = new Set(displaced.map(({ task }) => task));
-  return ok({ home: { ...home, supersededNodeIds, hold: undefined }, displaced: [...tasks] });
+  return ok({ home: withoutHold(view, { ...home, supersededNodeIds }), displaced: [...tasks] });
 }
 
 function inUseText(view: VolumeView, { name, service, task }: VolumeUse): string | undefined {
@@ -61,10 +62,46 @@ function inUseText(view: VolumeView, { name, service, task }: VolumeUse): string
   return `volume ${name} is in use by ${user} on ${displayName(node)}: run "skein service scale ${user}=0" first`;
 }
 
-/** Returns the reachable nodes whose copy is superseded, but not marked as such on their disk. */
+/**
+ * Returns the reachable nodes whose copy is superseded, but not marked as such on their disk. While
+ * the home's own data is in doubt, one of them may be the newest.
+ */
 export function unmarkedCopies(view: VolumeView, name: string): readonly Node[] {
+  const home = currentHome(view, name);
+  if (home && dataProblem(view, home) !== undefined) return [];
   return (view.homes.get(name)?.supersededNodeIds ?? [])
     .flatMap((id) => view.nodes.get(id) ?? [])
     .filter(({ id }) => hasCopy(view, id, name) === true && !isMarked(view, id, name))
     .filter((node) => unreachableProblem(view, node) === undefined);
+}
+
+/**
+ * Returns the record after a node's marked copy has gone or lost its mark, or undefined if it stays.
+ * A copy that has lost its mark became the home after the backup from which this record was restored.
+ */
+export function withoutLostMark(
+  home: VolumeHome,
+  nodeId: string,
+  { names, supersededNames }: VolumeInventory,
+): VolumeHome | undefined {
+  const { name, hold, supersededNodeIds, rivalNodeIds } = home;
+  if (hold || !supersededNodeIds.includes(nodeId) || supersededNames.includes(name))
+    return undefined;
+  return {
+    ...home,
+    supersededNodeIds: supersededNodeIds.filter((id) => id !== nodeId),
+    rivalNodeIds: names.includes(name) ? [...new Set([...rivalNodeIds, nodeId])] : rivalNodeIds,
+  };
+}
+
+/** Returns the record without its hold, and without the target of a copy that did not arrive. */
+export function withoutHold(view: VolumeView, home: VolumeHome): VolumeHome {
+  const supersededNodeIds = home.supersededNodeIds.filter((id) => !lacksCopy(view, id, home.name));
+  return { ...home, supersededNodeIds, hold: undefined };
+}
+
+/** The inventory of a node that is down may be outdated. */
+function lacksCopy(view: VolumeView, nodeId: string, name: string): boolean {
+  const isReady = view.nodes.get(nodeId)?.status.state === NodeStatus_State.READY;
+  return isReady && hasCopy(view, nodeId, name) === false;
 }

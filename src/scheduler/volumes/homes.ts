@@ -5,10 +5,15 @@ import {
   type VolumeHome,
 } from "../../model/generated/types.ts";
 import { displayName } from "../../model/node/node-name.ts";
-import { PER_SLOT, isSoleWriter } from "../../model/task/named-volumes.ts";
+import {
+  PER_SLOT,
+  isSoleWriter,
+  plainVolumeNamesOf,
+  soleWriterMounts,
+} from "../../model/task/named-volumes.ts";
 import { isInUse, usesBy, usesLike, type VolumeUse } from "./copies.ts";
 import { claims, follows, writerOf } from "./volume-rule.ts";
-import { currentHome, hasCopy, type VolumeView } from "./volume-view.ts";
+import { currentHome, hasCopy, settingOf, type VolumeView } from "./volume-view.ts";
 
 /** Returns the record that makes `node` the volume's home. It keeps the marks of other copies. */
 export function homeOn(view: VolumeView, name: string, node: Node, owner?: VolumeUse): VolumeHome {
@@ -36,6 +41,22 @@ export function observedHomes(view: VolumeView, service: Service): readonly Volu
   return uses
     .filter(({ mount }) => hasOneSlot || PER_SLOT.test(mount.source))
     .flatMap((use) => observedHome(view, use) ?? []);
+}
+
+/**
+ * Returns the slots that scaling down must keep: those that have written a home. With a volume per
+ * slot, they are the lowest, which a new service of the same size would use too.
+ */
+export function homeSlotsOf(view: VolumeView, service: Service): ReadonlySet<number> {
+  const isPerSlot = soleWriterMounts(service.spec).some(({ source }) => PER_SLOT.test(source));
+  if (isPerSlot && settingOf(view, service) === "home") {
+    const slots = view.tasks.ofService(service.id).map(({ slot }) => slot);
+    return new Set(slots.filter((slot) => slot <= (service.spec.replicated?.replicas ?? 0)));
+  }
+  const homes = plainVolumeNamesOf(service.spec.task).flatMap(
+    (name) => currentHome(view, name) ?? [],
+  );
+  return new Set(homes.flatMap((home) => writerOf(home, service)?.slot ?? []));
 }
 
 function observedHome(view: VolumeView, use: VolumeUse): VolumeHome | undefined {

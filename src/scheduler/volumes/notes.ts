@@ -1,12 +1,17 @@
 import { satisfiesAll } from "../../model/constraint.ts";
-import { NodeStatus_State, type Service, type Task } from "../../model/generated/types.ts";
+import {
+  NodeStatus_State,
+  type Node,
+  type Service,
+  type Task,
+} from "../../model/generated/types.ts";
 import { LABELS } from "../../model/labels/table.ts";
 import { displayName } from "../../model/node/node-name.ts";
 import { mountsNamedVolume, soleWriterMounts } from "../../model/task/named-volumes.ts";
 import { constraintsOf } from "../../model/task/requirements.ts";
 import { isInUse, usesBy, type VolumeUse } from "./copies.ts";
 import { homeProblem } from "./problems.ts";
-import { claims, follows, volumeRuleOf } from "./volume-rule.ts";
+import { claims, follows, volumeRuleOf, writerOf } from "./volume-rule.ts";
 import { currentHome, isExternal, settingOf, type VolumeView } from "./volume-view.ts";
 
 export const TURN_ON_HOMES = "skein swarm update --volumes home";
@@ -38,6 +43,19 @@ export function volumeNotes(view: VolumeView, service: Service): readonly Volume
   return [...new Map(notes.map((note) => [note.text, note])).values()];
 }
 
+/** A service that had one replica was scaled up. */
+function separateCopyNote(
+  view: VolumeView,
+  { name, service, task }: VolumeUse,
+  node: Node,
+): VolumeNote | undefined {
+  if (settingOf(view, service) === "any") return undefined;
+  const text =
+    `${service.spec.annotations.name}.${task.slot} has its own copy of volume ${name} on ${displayName(node)}, without the home's data. ` +
+    `Scale back to 1, or set ${LABELS.volumes.key}=any if that is intended.`;
+  return { volume: name, text, isWarning: true };
+}
+
 function homelessProblem(view: VolumeView, task: Task): string | undefined {
   const rule = volumeRuleOf(view, task);
   return rule?.admits(task.nodeId) === false ? rule.explain("") : undefined;
@@ -47,6 +65,14 @@ function noteOf(view: VolumeView, use: VolumeUse): VolumeNote | undefined {
   const { name: volume, task, service } = use;
   const home = currentHome(view, volume);
   const node = view.nodes.get(task.nodeId);
+  if (
+    node &&
+    home &&
+    home.nodeId !== node.id &&
+    writerOf(home, service) &&
+    !follows(view, use, home)
+  )
+    return separateCopyNote(view, use, node);
   if (!node || !(home ? follows(view, use, home) : claims(view, use))) return undefined;
   const problem = home ? homeProblem(view, home) : homelessProblem(view, task);
   if (problem !== undefined) {
@@ -57,7 +83,9 @@ function noteOf(view: VolumeView, use: VolumeUse): VolumeNote | undefined {
   }
   if (!home) return undefined;
   if (home.nodeId === node.id) {
-    const text = `Volume ${volume} is on ${displayName(node)}, so its tasks run only there (${LABELS.volumes.key}).`;
+    const isScaledUp = (service.spec.replicated?.replicas ?? 0) > 1 && writerOf(home, service);
+    const who = isScaledUp ? `slot ${task.slot} runs` : "its tasks run";
+    const text = `Volume ${volume} is on ${displayName(node)}, so ${who} only there (${LABELS.volumes.key}).`;
     return { volume, text, isWarning: false };
   }
   const text =

@@ -9,12 +9,14 @@ import { LABELS } from "../../model/labels/table.ts";
 import { listOf } from "../../model/node/feature-gate.ts";
 import { FEATURES, hasFeature } from "../../model/node/features.ts";
 import { displayName, nodeArgument } from "../../model/node/node-name.ts";
-import { hasCopy, isMarked, type VolumeView } from "./volume-view.ts";
+import { hasCopy, isExternalOn, isMarked, type VolumeView } from "./volume-view.ts";
 
 // Each text says why a volume's tasks wait and, after a colon, the ways out.
 
+type HomeName = Pick<VolumeHome, "name" | "nodeId" | "hostname">;
+
 const FORGET = (name: string): string =>
-  `run "skein volume forget ${name}" to start with an empty volume`;
+  `run "skein volume import --replace ${name}" with an archive, or "skein volume forget ${name}" to start with an empty volume`;
 
 export function homeProblem(view: VolumeView, home: VolumeHome): string | undefined {
   if (home.hold) return holdProblem(home.name, home.hold);
@@ -33,21 +35,23 @@ export function dataProblem(view: VolumeView, home: VolumeHome): string | undefi
     (id) => view.nodes.get(id) && hasCopy(view, id, name) !== false,
   );
   const node = view.nodes.get(nodeId);
-  if (node && rivals.length > 0) return choiceProblem(view, name, [nodeId, ...rivals]);
   if (!node)
     return `volume ${name} was on ${hostname}, which was removed: ${otherCopy(view, home)}${FORGET(name)}`;
   if (isCreated && hasCopy(view, nodeId, name) === false) {
     return `volume ${name} has vanished from ${displayName(node)}: restore it there, or ${otherCopy(view, home)}${FORGET(name)}`;
   }
-  return isMarked(view, nodeId, name) ? supersededProblem(view, name, nodeId) : undefined;
+  if (isMarked(view, nodeId, name)) return supersededProblem(view, name, nodeId);
+  return rivals.length > 0 ? choiceProblem(view, name, [nodeId, ...rivals]) : undefined;
 }
 
 export function supersededProblem(view: VolumeView, name: string, nodeId: string): string {
   const node = nodeArgument(view, nodeId);
-  const newer = otherNodeWithCopy(view, { name, nodeId });
+  const newer = otherNodesWithCopy(view, { name, nodeId, hostname: "" }).filter(
+    ({ id }) => !isMarked(view, id, name),
+  );
   const way =
-    newer && !isMarked(view, newer.id, name)
-      ? `run "skein volume choose ${name} ${nodeArgument(view, newer.id)}" to use the copy there`
+    newer.length > 0
+      ? `run ${chooseCommand(view, name, newer)} to use the copy there`
       : `bring back the node with the newer copy and choose that`;
   return (
     `volume ${name} on ${node} was superseded by another copy, which a restored backup does not know: ` +
@@ -60,7 +64,7 @@ export function nodeProblem(view: VolumeView, name: string, node: Node): string 
   const start = `volume ${name} is on ${displayName(node)}, which is`;
   if (node.status.state !== NodeStatus_State.READY) {
     const state = node.status.state === NodeStatus_State.DOWN ? "down" : "not connected";
-    return `${start} ${state}: start that node, or ${otherCopy(view, { name, nodeId: node.id })}${FORGET(name)}`;
+    return `${start} ${state}: start that node, or ${otherCopy(view, { name, nodeId: node.id, hostname: displayName(node) })}${FORGET(name)}`;
   }
   if (node.spec.availability === NodeSpec_Availability.ACTIVE) return undefined;
   const state = node.spec.availability === NodeSpec_Availability.DRAIN ? "drained" : "paused";
@@ -87,6 +91,19 @@ export function choiceProblem(view: VolumeView, name: string, nodeIds: readonly 
   );
 }
 
+export function mixedProblem(view: VolumeView, name: string): string | undefined {
+  const nodeIds = view.nodes.all().map(({ id }) => id);
+  const local = nodeIds.filter((id) => hasCopy(view, id, name) === true);
+  if (local.length === 0) return undefined;
+  const external = nodeIds.filter((id) => isExternalOn(view, id, name));
+  const names = (ids: readonly string[]): string =>
+    listOf(ids.map((id) => nodeArgument(view, id)).sort());
+  return (
+    `volume ${name} is local on ${names(local)}, but has a driver or options on ${names(external)}: ` +
+    `run "skein volume choose ${name} NODE" to use a local copy, or "skein volume rm --node NODE ${name}" for each`
+  );
+}
+
 /** A node that has just joined or been upgraded may turn out to have the volume. */
 export function inventoryProblem(view: VolumeView, name: string): string | undefined {
   const silent = view.nodes.all().find((node) => owesInventory(view, node));
@@ -106,22 +123,28 @@ function owesInventory(view: VolumeView, node: Node): boolean {
 }
 
 /** A host that joins again, or on which a backup was restored, has its volumes under a new node id. */
-function otherCopy(view: VolumeView, home: Pick<VolumeHome, "name" | "nodeId">): string {
-  const { name } = home;
-  const other = otherNodeWithCopy(view, home);
-  if (!other) return "";
-  const command = `skein volume choose ${name} ${nodeArgument(view, other.id)}`;
-  return `run "${command}" to use that node's copy, which may be outdated, or `;
+function otherCopy(view: VolumeView, home: HomeName): string {
+  const others = otherNodesWithCopy(view, home);
+  if (others.length === 0) return "";
+  return `run ${chooseCommand(view, home.name, others)} to use that node's copy, which may be outdated, or `;
 }
 
-/** Prefers a copy that is not superseded. */
-function otherNodeWithCopy(
+/** Returns the likeliest copies: that on the home's own host, or else those without a mark. */
+function otherNodesWithCopy(
   view: VolumeView,
-  { name, nodeId }: Pick<VolumeHome, "name" | "nodeId">,
-): Node | undefined {
+  { name, nodeId, hostname }: HomeName,
+): readonly Node[] {
   const others = view.nodes
     .all()
     .filter(({ id, status }) => id !== nodeId && status.state === NodeStatus_State.READY)
     .filter(({ id }) => hasCopy(view, id, name) === true);
-  return others.find(({ id }) => !isMarked(view, id, name)) ?? others[0];
+  const unmarked = others.filter(({ id }) => !isMarked(view, id, name));
+  const sameHost = unmarked.filter((node) => displayName(node) === hostname);
+  return [sameHost, unmarked].find((nodes) => nodes.length > 0) ?? others;
+}
+
+function chooseCommand(view: VolumeView, name: string, nodes: readonly Node[]): string {
+  const names = nodes.map(({ id }) => nodeArgument(view, id)).sort();
+  if (names.length === 1) return `"skein volume choose ${name} ${names.join()}"`;
+  return `"skein volume choose ${name} NODE" with one of ${listOf(names)}`;
 }

@@ -3,6 +3,7 @@ import type { RemoveVolumeCopiesRequest, VolumeCopy } from "../../model/generate
 import { plainVolumeNamesOf } from "../../model/task/named-volumes.ts";
 import { isActive } from "../node-info.ts";
 import type { VolumeUse } from "./copies.ts";
+import { sourceOf } from "./move-plan.ts";
 import { unreachableProblem } from "./problems.ts";
 import { summaryOf } from "./summaries.ts";
 import { hasCopy, isMarked, type VolumeView } from "./volume-view.ts";
@@ -26,6 +27,11 @@ export function planRemoval(
   );
   if (selected.length === 0 && nodeId !== "")
     return err(`that node has no ${onlySuperseded ? "superseded " : ""}copy of volume ${name}`);
+  const doubt = onlySuperseded && nodeId === "" ? doubtOf(view, name, uses) : undefined;
+  if (doubt !== undefined)
+    return err(
+      `the superseded copies may be the only good ones, so name each with --node: ${doubt}`,
+    );
   const isComplete = selected.length === all.length && !onlySuperseded;
   const current = all.find(({ role }) => role === "home" || role === "missing");
   const mayBeNeeded = selected.some(
@@ -45,6 +51,14 @@ export function planRemoval(
     copies: copies.filter((copy) => hasCopy(view, copy.nodeId, name) !== false),
     isComplete,
   });
+}
+
+/** Says why the copy that stays may not have the data. A volume that was given up has no such copy. */
+function doubtOf(view: VolumeView, name: string, uses: readonly VolumeUse[]): string | undefined {
+  const home = view.homes.get(name);
+  if (home && (home.nodeId === "" || !home.isCreated)) return undefined;
+  const source = sourceOf(view, name, uses);
+  return source.ok ? undefined : source.error;
 }
 
 /** Returns a service that needs the volume, or only one whose task is on one of `copies`. */

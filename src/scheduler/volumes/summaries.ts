@@ -6,7 +6,7 @@ import {
   type VolumeSummary,
 } from "../../model/generated/types.ts";
 import { displayName } from "../../model/node/node-name.ts";
-import { mountsNamedVolume } from "../../model/task/named-volumes.ts";
+import { mountsNamedVolume, plainVolumeNamesOf } from "../../model/task/named-volumes.ts";
 import { isInUse, nodesWithCopy, usesBy, type VolumeUse } from "./copies.ts";
 import { choiceProblem, homeProblem } from "./problems.ts";
 import { claims } from "./volume-rule.ts";
@@ -44,10 +44,14 @@ export function summaryOf(
   const candidates = otherIds.filter((id) => !superseded.includes(id));
   const needsChoice = !home && candidates.length > 1 && uses.some((use) => claims(view, use));
   const users = uses.filter((use) => isInUse(use) || use.task.nodeId === "");
+  const services = [
+    ...users.map(({ service }) => service),
+    ...view.services.all().filter(({ spec }) => plainVolumeNamesOf(spec.task).includes(name)),
+  ];
   return makeVolumeSummary({
     name,
     copies: home ? [homeCopy(view, home), ...others] : others,
-    services: [...new Set(users.map(({ service }) => service.spec.annotations.name))].sort(),
+    services: [...new Set(services.map(({ spec }) => spec.annotations.name))].sort(),
     problem:
       (needsChoice ? choiceProblem(view, name, candidates) : home && homeProblem(view, home)) ?? "",
   });

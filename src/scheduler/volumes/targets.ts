@@ -14,6 +14,7 @@ export interface TargetRequest {
   /** If undefined, every node but the source is a candidate. */
   readonly node: Node | undefined;
   readonly sourceId: string;
+  /** Allows overwriting a superseded copy, but only on a node that the user has named. */
   readonly replace: boolean;
 }
 
@@ -49,9 +50,10 @@ function targetProblem(
   request: TargetRequest,
 ): string | undefined {
   const { node } = info;
+  const mayOverwrite = request.replace && request.node !== undefined;
   return (
     unreachableProblem(view, node) ??
-    request.names.map((name) => copyProblem(view, node, name, request.replace)).find(Boolean) ??
+    request.names.map((name) => copyProblem(view, node, name, mayOverwrite)).find(Boolean) ??
     request.tasks.map((task) => claimOrProblem(info, task)).find(Boolean)
   );
 }
@@ -60,7 +62,7 @@ function copyProblem(
   view: VolumeView,
   node: Node,
   name: string,
-  replace: boolean,
+  mayOverwrite: boolean,
 ): string | undefined {
   const host = displayName(node);
   if (isExternalOn(view, node.id, name))
@@ -68,13 +70,15 @@ function copyProblem(
   if (hasCopy(view, node.id, name) === undefined)
     return `${host} has more volumes than it can list: remove some there`;
   if (hasCopy(view, node.id, name) === false) return undefined;
+  if (view.homes.get(name)?.nodeId === node.id && !supersededIdsOf(view, name).includes(node.id))
+    return `${host} has the current data of volume ${name}: to overwrite it, run "skein volume forget ${name}", then add --replace and name that node`;
   if (!supersededIdsOf(view, name).includes(node.id)) {
     const command = `skein volume rm --node ${nodeArgument(view, node.id)} ${name}`;
     return `${host} already has a copy of volume ${name}: if it is not needed, run "${command}"`;
   }
-  return replace
+  return mayOverwrite
     ? undefined
-    : `${host} has a superseded copy of volume ${name}: add --replace to overwrite it`;
+    : `${host} has a superseded copy of volume ${name}: add --replace and name that node to overwrite it, or run "skein volume rm --superseded ${name}"`;
 }
 
 function claimOrProblem(info: NodeInfo, task: Task): string | undefined {

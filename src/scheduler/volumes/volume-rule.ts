@@ -1,8 +1,19 @@
 import { must } from "../../base/assert.ts";
-import type { Service, Task, VolumeHome, VolumeWriter } from "../../model/generated/types.ts";
+import {
+  makeVolumeHome,
+  type Service,
+  type Task,
+  type VolumeHome,
+  type VolumeWriter,
+} from "../../model/generated/types.ts";
 import { LABELS } from "../../model/labels/table.ts";
 import { displayName } from "../../model/node/node-name.ts";
-import { PER_SLOT, acceptsAnyCopy, isSoleWriter } from "../../model/task/named-volumes.ts";
+import {
+  PER_SLOT,
+  acceptsAnyCopy,
+  isSoleWriter,
+  soleWriterMounts,
+} from "../../model/task/named-volumes.ts";
 import type { Restriction } from "../filter.ts";
 import { nodesWithCopy, usesBy, usesLike, type VolumeUse } from "./copies.ts";
 import {
@@ -10,6 +21,7 @@ import {
   holdProblem,
   homeProblem,
   inventoryProblem,
+  mixedProblem,
   nodeProblem,
   supersededProblem,
 } from "./problems.ts";
@@ -17,6 +29,7 @@ import {
   currentHome,
   hasCopy,
   isExternal,
+  isExternalOn,
   settingOf,
   supersededIdsOf,
   type VolumeView,
@@ -38,6 +51,10 @@ interface Demand {
   readonly isCreated?: boolean;
   readonly problem?: string | undefined;
   readonly supersededIds?: readonly string[];
+  /** The home, if another replica writes there. */
+  readonly takenId?: string | undefined;
+  /** Nodes that do not have the external volume. */
+  readonly lackingIds?: readonly string[];
 }
 
 /** Returns undefined if the task may run on any node and records no home. */
@@ -83,23 +100,67 @@ export function writerOf({ writers }: VolumeHome, { spec }: Service): VolumeWrit
 }
 
 /** True if the task's node becomes the home of a volume that has none. */
-export function claims(view: VolumeView, { service, mount, name }: VolumeUse): boolean {
-  const isClaimant = settingOf(view, service) === "home" && isSoleWriter(service.spec, mount);
-  return isClaimant && !isExternal(view, name);
+export function claims(view: VolumeView, use: VolumeUse): boolean {
+  return isProtected(view, use) && !isExternal(view, use.name);
+}
+
+function isProtected(view: VolumeView, { service, mount }: VolumeUse): boolean {
+  return settingOf(view, service) === "home" && isSoleWriter(service.spec, mount);
+}
+
+/** True if the volume is about to get a home from another service. A copy elsewhere would compete with it. */
+function awaitsClaim(view: VolumeView, use: VolumeUse): boolean {
+  const { name, service } = use;
+  if (!follows(view, use, makeVolumeHome({ name })) || isExternal(view, name)) return false;
+  return view.services
+    .all()
+    .some(
+      (other) =>
+        other.id !== service.id &&
+        soleWriterMounts(other.spec).some(({ source }) => source === name) &&
+        settingOf(view, other) === "home",
+    );
 }
 
 function demandOf(view: VolumeView, use: VolumeUse): Demand | undefined {
   const record = view.homes.get(use.name);
   const home = currentHome(view, use.name);
-  if (home ? !follows(view, use, home) : !claims(view, use)) {
-    const avoids = record !== undefined && !acceptsAnyCopy(use.task);
-    const supersededIds = avoids ? supersededIdsOf(view, use.name) : [];
-    return supersededIds.length === 0 ? undefined : { use, hasHome: true, supersededIds };
+  if (!home && isProtected(view, use) && isExternal(view, use.name))
+    return externalDemandOf(view, use);
+  if (home ? !follows(view, use, home) : !claims(view, use) && !awaitsClaim(view, use)) {
+    return record && !acceptsAnyCopy(use.task) ? avoidanceOf(view, use, home) : undefined;
   }
   if (record?.hold) return { use, hasHome: true, problem: holdProblem(use.name, record.hold) };
   if (!home) return firstDemandOf(view, use);
   const { nodeId, isCreated } = home;
   return { use, hasHome: true, nodeId, isCreated, problem: homeProblem(view, home) };
+}
+
+/** A task that does not follow the home keeps off stale copies, and off the files of its service's writer. */
+function avoidanceOf(
+  view: VolumeView,
+  use: VolumeUse,
+  home: VolumeHome | undefined,
+): Demand | undefined {
+  const supersededIds = supersededIdsOf(view, use.name);
+  const takenId =
+    home && writerOf(home, use.service) && isProtectedReplica(view, use) ? home.nodeId : undefined;
+  if (supersededIds.length === 0 && takenId === undefined) return undefined;
+  return { use, hasHome: true, supersededIds, takenId };
+}
+
+function isProtectedReplica(view: VolumeView, { service, mount }: VolumeUse): boolean {
+  return (
+    service.spec.replicated !== undefined && !mount.readonly && settingOf(view, service) !== "any"
+  );
+}
+
+/** The volume was created by hand with a driver or options. A node without it would create an empty one. */
+function externalDemandOf(view: VolumeView, use: VolumeUse): Demand {
+  const { name } = use;
+  const nodeIds = view.nodes.all().map(({ id }) => id);
+  const lackingIds = nodeIds.filter((id) => view.inventoryOf(id) && !isExternalOn(view, id, name));
+  return { use, hasHome: true, lackingIds, problem: mixedProblem(view, name) };
 }
 
 function firstDemandOf(view: VolumeView, use: VolumeUse): Demand {
@@ -131,8 +192,12 @@ function lostSuccessorProblem(
   return supersededProblem(view, name, nodeId);
 }
 
-function admits({ nodeId, supersededIds }: Demand, candidate: string): boolean {
-  return nodeId === undefined ? supersededIds?.includes(candidate) !== true : nodeId === candidate;
+function admits(
+  { nodeId, supersededIds = [], lackingIds = [], takenId }: Demand,
+  candidate: string,
+): boolean {
+  if (nodeId !== undefined) return nodeId === candidate;
+  return ![...supersededIds, ...lackingIds, takenId].includes(candidate);
 }
 
 function conflictOf(view: VolumeView, bound: Demand, all: readonly Demand[]): string | undefined {
@@ -149,6 +214,12 @@ function explainUnfit(view: VolumeView, demands: readonly Demand[], unfit: strin
   const bound = demands.find(({ nodeId }) => nodeId !== undefined);
   if (bound)
     return `${location(view, bound)}, which cannot take the task: ${unfit}. If an empty volume will do, set ${LABELS.volumes.key}=any on the service`;
+  const taken = demands.find(({ takenId }) => takenId !== undefined)?.use.name;
+  if (taken !== undefined)
+    return `volume ${taken} has one writer on its home, and no other node can take this replica: ${unfit}. If replicas may share the files, set ${LABELS.volumes.key}=any on the service`;
+  const external = demands.find(({ lackingIds = [] }) => lackingIds.length > 0)?.use.name;
+  if (external !== undefined)
+    return `volume ${external} has a driver or options, and no node that has it can take the task: ${unfit}. Create it in the same way on another node, or remove it where it is left over`;
   const name = demands.find(({ supersededIds = [] }) => supersededIds.length > 0)?.use.name;
   if (name === undefined) return unfit;
   return `volume ${name} needs a node without a superseded copy: ${unfit}. To use such a node, run "skein volume rm --superseded ${name}"`;

@@ -5550,6 +5550,13 @@ export function writeVolumeOrder(w: Writer, m: model.VolumeOrder): Writer {
     w.string(item);
     w.ldelim();
   }
+  for (const key of Object.keys(m.images).sort()) {
+    const item = m.images[key];
+    if (item === undefined) continue;
+    w.uint32(66).fork().uint32(10).string(key).uint32(18);
+    w.string(item);
+    w.ldelim();
+  }
   if (m.unknownFields !== undefined) w.raw(m.unknownFields);
   return w;
 }
@@ -5563,6 +5570,7 @@ export function readVolumeOrder(r: Reader, end: number, depth: number): model.Vo
   let live: model.VolumeOrder["live"] = false;
   let replace: model.VolumeOrder["replace"] = false;
   let labels: model.VolumeOrder["labels"] = rt.NO_ENTRIES;
+  let images: model.VolumeOrder["images"] = rt.NO_ENTRIES;
   let unknownFields: Uint8Array | undefined;
   while (r.pos < end) {
     const start = r.pos;
@@ -5603,6 +5611,11 @@ export function readVolumeOrder(r: Reader, end: number, depth: number): model.Vo
         labels = rt.readEntry(r, labels, () => "", () => r.string());
         break;
       }
+      case 8: {
+        rt.checkWire(tag, 2);
+        images = rt.readEntry(r, images, () => "", () => r.string());
+        break;
+      }
       default:
         r.skipType(tag & 7);
         unknownFields = rt.keepUnknown(unknownFields, r, start);
@@ -5617,6 +5630,7 @@ export function readVolumeOrder(r: Reader, end: number, depth: number): model.Vo
     live,
     replace,
     labels,
+    images,
     ...(unknownFields === undefined ? undefined : { unknownFields }),
   };
 }

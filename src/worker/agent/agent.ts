@@ -51,7 +51,7 @@ export async function runAgent(deps: AgentDeps, signal: AbortSignal): Promise<vo
   const passages = server && new PassageAcceptor({ server, clock, log, tasks });
   const { volumes } = deps.engine;
   const mayRead = deps.keepsVolumesPrivate !== true;
-  const orders = volumes && new VolumeOrders({ volumes, mayRead, clock, log });
+  const orders = volumes && new VolumeOrders({ ...deps, volumes, mayRead, log });
   const managers = new KnownManagers([...(await journal.readManagers()), ...deps.managers]);
   deps.onManagersLoaded((address) => {
     if (managers.add(address)) journal.putManagers(managers.addresses);

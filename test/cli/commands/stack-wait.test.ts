@@ -226,3 +226,14 @@ test("stack rm: waits for the tasks if the nodes cannot be listed", async (t) =>
   t.is(requests, 3);
   t.true(daemon.calls.includes("DELETE /secrets/s1"));
 });
+
+test("stack deploy: several readers of a volume are created after its one writer", async (t) => {
+  const web = "{image: 'x:1', volumes: ['up:/data:ro'], deploy: {replicas: 3}}";
+  const db = "{image: 'y:1', volumes: ['up:/data']}";
+  const files = { "compose.yaml": `{services: {web: ${web}, db: ${db}}, volumes: {up: {}}}` };
+  const routes = daemonWith({ web: "running", db: "running" });
+
+  const { stdout } = await skein([...LINE, "--detach"], { routes, files });
+
+  t.regex(stdout, /Creating service shop_db\nCreating service shop_web\n/);
+});

@@ -21,7 +21,7 @@ test.serial("volume home: a task waits for its down node, and names the way out"
   await scene.lose(home);
   t.is(
     scene.waitOf("db"),
-    `volume data is on ${home}, which is down: start that node, or run "skein volume forget data" to start with an empty volume`,
+    `volume data is on ${home}, which is down: start that node, or run "skein volume import --replace data" with an archive, or "skein volume forget data" to start with an empty volume`,
   );
   t.regex(
     await scene.explain("db"),
@@ -232,7 +232,7 @@ test.serial("volume home: caches, replicas and external volumes move freely", as
   const volumeOptions = makeMount_VolumeOptions({
     driverConfig: makeDriver({ options: { type: "nfs" } }),
   });
-  for (const host of ["w1", "w2", "w3"]) await scene.addCopy("external", host, false);
+  for (const host of ["m1", "w1", "w2", "w3"]) await scene.addCopy("external", host, false);
   await scene.create("cache", ["cache"], { labels: { "skein.volumes": "any" } });
   await scene.create("nfs", ["nfs"], { mount: { volumeOptions } });
   await scene.create("external", ["external"]);

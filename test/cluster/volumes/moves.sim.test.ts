@@ -25,7 +25,7 @@ test.serial("volume move: the service follows its data, and the source is marked
 
   t.is(await scene.move("data", "w2", { onStep: (step) => steps.push(step) }), "");
 
-  t.deepEqual(steps, ["stopping", "copying", "verifying", "moved"]);
+  t.deepEqual(steps, ["pulling", "stopping", "copying", "verifying", "moved"]);
   t.deepEqual(scene.hostsOf("db"), ["w2"]);
   t.like(scene.volumesOn("w1").get("data"), { data: "w1;", isSuperseded: true });
   t.like(scene.volumesOn("w2").get("data"), { data: "w1;w2;", isSuperseded: false });
@@ -64,10 +64,15 @@ test.serial("volume move: the slot keeps its number, whatever the restart policy
   watchHomes(scene.cluster);
   for (const [slot, host] of ["w1", "w1", "w2"].entries())
     await scene.addCopy(`shard-${slot + 1}`, host);
-  const spec = mounting("db", ["shard-{{.Task.Slot}}"], { replicas: 3 });
+  const spec = mounting("db", ["shard-{{.Task.Slot}}"], {
+    replicas: 3,
+    labels: { "skein.volumes": "home" },
+  });
   const restart = makeRestartPolicy({ condition: RestartPolicy_RestartCondition.NONE });
   await scene.do(() => operator.declare({ ...spec, task: { ...spec.task, restart } }));
+  await scene.setLabels("db", { "skein.volumes": "any" });
   await scene.do(() => operator.scale("db", 2)); // Keeps slots 1 and 3, which are on different nodes.
+  await scene.setLabels("db", {});
 
   t.is(await scene.move("shard-3", "w3"), "");
 
@@ -232,3 +237,48 @@ test.serial("volume rm: nothing is deleted while a node with a copy is down", as
 
   t.deepEqual(scene.hostsWith("data"), ["w1", "w2"]);
 });
+
+test.serial("volume move: a copy is overwritten only on a node that the user names", async (t) => {
+  const scene = await withDatabase();
+  await scene.move("data", "w2");
+  await scene.move("data", "w3");
+
+  t.regex(await scene.move("data", undefined, { replace: true }), /^no node can take volume data/);
+
+  t.is(scene.volumesOn("w1").get("data")?.data, "w1;");
+});
+
+test.serial("volume move: a target that cannot get the image is not chosen", async (t) => {
+  const scene = await withDatabase();
+  scene.cluster.machine("w2").engine.registry = () => "No such image";
+
+  t.regex(await scene.move("data", "w2"), /^w2: .*No such image/);
+  t.is(scene.volumesOn("w1").get("data")?.data, "w1;");
+
+  t.is(await scene.move("data", undefined), "");
+  t.deepEqual(scene.hostsOf("db"), ["w3"]);
+});
+
+test.serial(
+  "superseded copy: one that became the home after a backup is not marked again",
+  async (t) => {
+    const scene = await withDatabase();
+    await scene.move("data", "w2");
+    await scene.do(() => scene.cluster.operator.scale("db", 0));
+
+    // The disks are as after a move back to w1, which the restored state does not know.
+    scene.volumesOn("w1").mark("data", false);
+    await scene.cluster.sim.advance(5000);
+    t.regex((await scene.volume("data"))?.problem ?? "", /is on several nodes \(w1, w2\)/);
+    scene.volumesOn("w2").mark("data", true);
+    await scene.do(() => scene.cluster.operator.scale("db", 1));
+
+    t.false(scene.volumesOn("w1").get("data")?.isSuperseded);
+    t.regex(scene.waitOf("db"), /on w2 was superseded .* run "skein volume choose data w1" to use/);
+    t.regex(
+      await scene.removeVolume("data", { onlySuperseded: true }),
+      /may be the only good ones/,
+    );
+    t.deepEqual(scene.hostsWith("data"), ["w1", "w2"]);
+  },
+);

@@ -65,7 +65,12 @@ export const exportCommand = defineCommand({
     stop: switchFlag("stop", "Stop the volume's services until the export ends"),
     live: switchFlag("live", "Read the files while services may write them"),
   },
-  run: async ({ client, stdout, stderr, clock, folder }, { output, ...query }, [name = ""]) => {
+  run: async (
+    { client, stdout, stderr, clock, folder },
+    { output: path = "-", ...query },
+    [name = ""],
+  ) => {
+    const output = path === "-" ? undefined : path;
     if (output === undefined && stdout.isTerminal)
       refuse("give a file with --output, or redirect the output");
     const archive = new TransferBar(stderr, clock).follow(
@@ -103,7 +108,10 @@ export const importCommand = defineCommand({
     input: textFlag("input", "Read this file instead of standard input", { short: "i" }),
     node: textFlag("node", "Create the volume on this node"),
     label: listFlag("label", "Set a label of the volume (key=value)", parseLabel),
-    replace: switchFlag("replace", "Supersede the volume's copies, and overwrite a superseded one"),
+    replace: switchFlag(
+      "replace",
+      "Supersede the volume's copies. With --node, overwrite a superseded one there",
+    ),
   },
   run: async (context, { input, label = [], ...options }, [name = ""]) => {
     const { client, stdout, stderr, clock } = context;
@@ -169,6 +177,10 @@ function stepText(progress: VolumeProgress, isFirstCopy: boolean): string {
   const { Services: services, Source: source, Target: target, Total: total } = progress;
   const volumes = progress.Volumes.join(", ");
   switch (progress.Step) {
+    case "pulling":
+      return services.length === 0
+        ? ""
+        : `Pulling the images of ${services.join(", ")} on ${target}\n`;
     case "stopping": {
       const stopping = services.length === 0 ? "" : `Stopping ${services.join(", ")}\n`;
       return `Moving ${volumes} (${formatBytes(total)}) from ${source} to ${target}\n${stopping}`;
@@ -210,7 +222,7 @@ async function openArchive(
   context: CommandContext,
   input: string | undefined,
 ): Promise<{ readonly chunks: AsyncIterable<Uint8Array>; readonly size?: number | undefined }> {
-  if (input === undefined)
+  if (input === undefined || input === "-")
     return {
       chunks: context.streamInput?.() ?? refuse("give a file with --input, or redirect the input"),
     };

@@ -96,7 +96,8 @@ export async function importVolume(
   chunks: AsyncIterable<VolumeChunk>,
 ): Promise<void> {
   const { store, locks, relay, entropy, log, signal } = call;
-  const { name, labels, replace } = request;
+  const { name, labels } = request;
+  const replace = request.replace && request.nodeId !== "";
   const problem = volumeNameProblem(name);
   if (problem !== undefined) invalid(problem);
   await locks.whileLocked([name], signal, async () => {

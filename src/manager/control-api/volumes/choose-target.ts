@@ -19,8 +19,12 @@ export interface TargetNeeds {
   readonly bytes: number;
 }
 
-/** Returns a node that can run the services and has room for their volumes. */
-export async function chooseTarget(call: CommandCall, needs: TargetNeeds): Promise<Node> {
+/** Returns a node that can run the services and has room for their volumes, and on which `prepare` succeeds. */
+export async function chooseTarget(
+  call: CommandCall,
+  needs: TargetNeeds,
+  prepare?: (node: Node) => Promise<void>,
+): Promise<Node> {
   const { store, relay, clock, signal } = call;
   const origin = {
     slot: 1,
@@ -41,6 +45,7 @@ export async function chooseTarget(call: CommandCall, needs: TargetNeeds): Promi
     try {
       const [reply] = await relay.call(node, { action: "space" }, signal);
       checkSpace(node, reply?.freeBytes ?? 0, needs);
+      await prepare?.(node);
       return node;
     } catch (error) {
       failures.push(error);

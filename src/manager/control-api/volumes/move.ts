@@ -40,7 +40,12 @@ export async function moveVolume(
   await locks.whileLocked(names, signal, async () => {
     const volumes = await measure(call, plan);
     const bytes = volumes.reduce((sum, each) => sum + each.bytes, 0);
-    const target = await chooseTarget(call, { ...request, ...plan, sourceId: source.id, bytes });
+    const needs = { ...request, ...plan, sourceId: source.id, bytes };
+    const target = await chooseTarget(call, needs, async (node) => {
+      reporter(call, plan, node, bytes, onProgress)("pulling");
+      await call.relay.call(node, { action: "pull", images: imagesOf(plan) }, signal);
+    });
+    const replace = request.replace && request.nodeId !== "";
     const report = reporter(call, plan, target, bytes, onProgress);
     const hold = { id: newId(entropy), activity: `moved to ${displayName(target)}` };
     await call.update((tx) => begin(tx, call, request, plan, hold, target));
@@ -49,7 +54,7 @@ export async function moveVolume(
     for (const { name, labels } of volumes) {
       const order = { action: "write", names: [name], labels, verify: true };
       const input = read(call, source, name, report);
-      await call.relay.call(target, { ...order, replace: request.replace }, signal, input);
+      await call.relay.call(target, { ...order, replace }, signal, input);
     }
     await untilListed(call, target, names, "usable");
     await call.update((tx) => {
@@ -90,6 +95,14 @@ async function measure(
       precondition(`${displayName(source)}: container ${container} uses volume ${name}: stop it`);
     return facts;
   });
+}
+
+/** A target that cannot get the images would leave the services down after the move. */
+function imagesOf({ services }: MovePlan): Readonly<Record<string, string>> {
+  const containers = services.flatMap(({ spec }) => spec.task.container ?? []);
+  return Object.fromEntries(
+    containers.map(({ image, pullOptions }) => [image, pullOptions?.registryAuth ?? ""]),
+  );
 }
 
 function begin(

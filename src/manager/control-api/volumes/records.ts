@@ -9,6 +9,7 @@ import {
 } from "../../../model/generated/types.ts";
 import { MAX_INVENTORY_NAMES, MAX_VOLUME_NAME_CHARS } from "../../../model/task/named-volumes.ts";
 import type { VolumeUse } from "../../../scheduler/volumes/copies.ts";
+import { withoutLostMark } from "../../../scheduler/volumes/home-change.ts";
 import { summaryOf, usesByName } from "../../../scheduler/volumes/summaries.ts";
 import { callerIdOf, serve, type Route } from "../../../system/rpc.ts";
 import { VolumesService } from "../../../wire/generated/services.ts";
@@ -63,6 +64,11 @@ function putInventory(tx: WriteTx, nodeId: string, inventory: VolumeInventory): 
     const home = VOLUME_HOMES.get(tx, name);
     if (home?.nodeId === nodeId && !home.isCreated)
       VOLUME_HOMES.put(tx, name, { ...home, isCreated: true });
+  }
+  for (const name of VOLUME_INVENTORIES.get(tx, nodeId)?.supersededNames ?? []) {
+    const home = VOLUME_HOMES.get(tx, name);
+    const changed = home && withoutLostMark(home, nodeId, inventory);
+    if (changed) VOLUME_HOMES.put(tx, name, changed);
   }
   if (!deepEqual(VOLUME_INVENTORIES.get(tx, nodeId), inventory))
     VOLUME_INVENTORIES.put(tx, nodeId, inventory);

@@ -1,5 +1,5 @@
 import { messageOf } from "../../../base/errors.ts";
-import { unmarkedCopies } from "../../../scheduler/volumes/home-change.ts";
+import { unmarkedCopies, withoutHold } from "../../../scheduler/volumes/home-change.ts";
 import type { Wake } from "../../../system/async/wake.ts";
 import {
   VOLUME_HOMES,
@@ -58,7 +58,7 @@ async function tidyOnce(call: CommandCall): Promise<boolean> {
 
 function endHold(tx: WriteTx, name: string): void {
   const home = VOLUME_HOMES.get(tx, name);
-  if (home?.hold) VOLUME_HOMES.put(tx, name, { ...home, hold: undefined });
+  if (home?.hold) VOLUME_HOMES.put(tx, name, withoutHold(volumeView(tx), home));
 }
 
 /** The caller must have the volume's lock, so that no copy becomes the home in between. */

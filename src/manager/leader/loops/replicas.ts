@@ -1,6 +1,7 @@
 import { TaskState, type Node, type Service, type Task } from "../../../model/generated/types.ts";
 import { unreachable } from "../../../base/assert.ts";
 import { MAX_STORED_TASKS } from "../../../model/task/task-limits.ts";
+import { homeSlotsOf } from "../../../scheduler/volumes/homes.ts";
 import { isThrottled } from "../../orchestrator/creation-limit.ts";
 import { reconcileGlobal } from "../../orchestrator/global.ts";
 import { reconcileGlobalJob, reconcileReplicatedJob } from "../../orchestrator/jobs.ts";
@@ -9,6 +10,7 @@ import { initialDesiredState, type TaskSlot } from "../../orchestrator/new-task.
 import { isInvalidNode } from "../../orchestrator/node-fitness.ts";
 import { reconcileReplicas, removalOf, type Decision } from "../../orchestrator/replicated.ts";
 import { isOfIteration, isWanted } from "../../orchestrator/task-order.ts";
+import { volumeView } from "../../replicated-store/volume-records.ts";
 import type { ChangeOf, ReadTx, WriteTx } from "../../store/store.ts";
 import { tasksInSlotOf } from "../../orchestrator/explain/cluster-view.ts";
 import type { LoopDeps } from "../loop-deps.ts";
@@ -94,8 +96,10 @@ function isStillValid(tx: ReadTx, serviceId: string, decision: Decision): boolea
 function decide(tx: ReadTx, serviceId: string, service: Service | undefined): readonly Decision[] {
   const tasks = tx.tasks.ofService(serviceId);
   if (service === undefined) return removalOf(tasks);
-  if (service.spec.replicated)
-    return reconcileReplicas(service, tasks, (nodeId) => isInvalidNode(tx.nodes.get(nodeId)));
+  if (service.spec.replicated) {
+    const isUnusable = (nodeId: string): boolean => isInvalidNode(tx.nodes.get(nodeId));
+    return reconcileReplicas(service, tasks, isUnusable, homeSlotsOf(volumeView(tx), service));
+  }
   if (service.spec.replicatedJob) return reconcileReplicatedJob(service, tasks);
   if (service.spec.globalJob) return reconcileGlobalJob(service, tasks, tx.nodes.all());
   if (service.spec.global) return reconcileGlobal(service, tasks, tx.nodes.all());

@@ -5,10 +5,11 @@ import {
   type VolumeOrder,
   type VolumeReply,
 } from "../../../model/generated/types.ts";
-import type { EngineVolumes } from "../../engine/engine.ts";
+import type { Engine, EngineVolumes } from "../../engine/engine.ts";
 
 export interface OrderCall {
   readonly volumes: EngineVolumes;
+  readonly engine: Pick<Engine, "pull">;
   readonly mayRead: boolean;
   readonly order: VolumeOrder;
   /** Name of the volume that receives the data of a `write`. */
@@ -30,6 +31,10 @@ export async function* carryOut(call: OrderCall): Replies {
       return;
     case "space":
       yield { freeBytes: await volumes.freeBytes(signal) };
+      return;
+    case "pull":
+      for (const [image, auth] of Object.entries(order.images))
+        await call.engine.pull?.(image, auth, signal);
       return;
     case "read":
       yield* read(call, name);

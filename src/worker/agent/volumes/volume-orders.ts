@@ -11,11 +11,12 @@ import { Wake } from "../../../system/async/wake.ts";
 import type { Context } from "../../../system/context.ts";
 import type { Channel } from "../../../system/rpc.ts";
 import { VolumeOrdersService } from "../../../wire/generated/services.ts";
-import type { EngineVolumes } from "../../engine/engine.ts";
+import type { Engine, EngineVolumes } from "../../engine/engine.ts";
 import { carryOut } from "./carry-out.ts";
 
 export interface VolumeOrdersDeps extends Pick<Context, "clock" | "log"> {
   readonly volumes: EngineVolumes;
+  readonly engine: Pick<Engine, "pull">;
   /** False with `--no-remote-containers`, which also keeps the volumes' data on this node. */
   readonly mayRead: boolean;
 }
