@@ -145,6 +145,10 @@ export class SimKernel extends UnmodelledKernel implements Kernel {
     return this.#call(() => this.#host.nameservers);
   }
 
+  async searchDomains(): Promise<readonly string[]> {
+    return ["corp.example"];
+  }
+
   removeAddresses(name: string): Promise<void> {
     return this.#change(() => {
       const link = this.#host.links.get(name);

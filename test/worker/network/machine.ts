@@ -31,6 +31,8 @@ export class Machine {
   readonly proxyLog: string[] = [];
   proxyFailures: readonly string[] = [];
   hasIpv6 = false;
+  /** Addresses on which a DNS server would listen. */
+  served: readonly string[] = [];
   /** Takes effect at the next start. */
   dnsListeners: (() => readonly DnsListener[]) | undefined;
   managers: readonly string[] = ["192.0.2.9:2377"];
@@ -55,7 +57,10 @@ export class Machine {
       nodeId: LOCAL_NODE,
       nodeAddress: () => "192.0.2.1",
       hasIpv6: () => this.hasIpv6,
-      onNetworks: async () => new Map(),
+      onNetworks: async (up) => {
+        this.served = up.flatMap(({ gateways }) => gateways);
+        return new Map();
+      },
       dnsListeners: this.dnsListeners,
       proxied: {
         open: async (ports) => {

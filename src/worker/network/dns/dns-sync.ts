@@ -1,6 +1,10 @@
 import { messageOf } from "../../../base/errors.ts";
-import { UPGRADE_TABLE, dnsRedirectRules, dnsTable } from "../../overlay/dns/dns-redirect.ts";
-import type { NetworkPlan } from "../../overlay/network-plan.ts";
+import {
+  UPGRADE_TABLE,
+  dnsRedirectRules,
+  dnsTable,
+  type ServedNetwork,
+} from "../../overlay/dns/dns-redirect.ts";
 import { HostTable } from "../kernel/host-table.ts";
 import type { NodeNetworksDeps } from "../sync/node-networks-deps.ts";
 import type { Repairs } from "../sync/repairs.ts";
@@ -21,7 +25,7 @@ export class DnsSync {
 
   /** Returns error messages by network id. */
   async serve(
-    networks: readonly NetworkPlan[],
+    networks: readonly ServedNetwork[],
     signal: AbortSignal,
   ): Promise<ReadonlyMap<string, string>> {
     const unserved = await this.#deps.onNetworks(networks);

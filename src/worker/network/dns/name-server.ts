@@ -15,8 +15,7 @@ import {
   writeRefusal,
   type Query,
 } from "../../overlay/dns/dns-message.ts";
-import { DNS_PORT, type DnsListener } from "../../overlay/dns/dns-redirect.ts";
-import type { NetworkPlan } from "../../overlay/network-plan.ts";
+import { DNS_PORT, type DnsListener, type ServedNetwork } from "../../overlay/dns/dns-redirect.ts";
 import type { OverlayNames } from "../../overlay/dns/overlay-names.ts";
 import {
   PreparedAnswers,
@@ -44,7 +43,7 @@ export interface NameServerDeps {
     addresses: readonly string[] | undefined,
     signal: AbortSignal,
   ) => Promise<void>;
-  /** Second attempt for a name that has no address on the client's overlays. */
+  /** Second attempt for a name that has no address on the client's overlays. Throws for SERVFAIL. */
   readonly fallback?: (
     networkId: string,
     address: string,
@@ -119,7 +118,7 @@ export class NameServer {
   }
 
   /** Listens on exactly these networks. Returns error messages by network id. */
-  async serve(networks: readonly NetworkPlan[]): Promise<ReadonlyMap<string, string>> {
+  async serve(networks: readonly ServedNetwork[]): Promise<ReadonlyMap<string, string>> {
     const networkByAddress = new Map(
       networks.flatMap((network) => network.gateways.map((each) => [each, network])),
     );
@@ -148,7 +147,7 @@ export class NameServer {
     await this.serve([]);
   }
 
-  async #listenOnFreePort(network: NetworkPlan, address: string): Promise<Listener> {
+  async #listenOnFreePort(network: ServedNetwork, address: string): Promise<Listener> {
     const { port = DNS_PORT, ports = [port] } = this.#deps;
     let lastError: unknown;
     for (const each of ports) {
@@ -163,7 +162,7 @@ export class NameServer {
   }
 
   async #listen(
-    { id: networkId, bridge }: NetworkPlan,
+    { id: networkId, bridge }: ServedNetwork,
     address: string,
     port: number,
   ): Promise<Listener> {
@@ -179,7 +178,7 @@ export class NameServer {
       this.#log.warn("DNS socket failed", { address, reason: error.message });
     udp.on("error", logError);
     const connections = new FairSlots(MAX_TCP);
-    const tcp = createServer((socket) => {
+    const tcp = createServer({ allowHalfOpen: true }, (socket) => {
       const { remoteAddress: client = "" } = socket;
       if (!connections.take(client)) {
         socket.destroy();
@@ -237,7 +236,8 @@ export class NameServer {
   async #answerSequentially(networkId: string, socket: Socket): Promise<void> {
     const { signal } = this.#lifetime;
     let buffer = Buffer.alloc(0);
-    for await (const chunk of socket) {
+    // The last response may still be unsent when the client has closed its side.
+    for await (const chunk of socket.iterator({ destroyOnReturn: false })) {
       buffer = Buffer.concat([buffer, chunk as Buffer]); // Without an encoding, chunks are buffers.
       for (;;) {
         const length = buffer.length < 2 ? TCP_LIMIT : buffer.readUInt16BE(0);

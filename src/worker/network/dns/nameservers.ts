@@ -12,3 +12,12 @@ export async function readNameservers(path: string): Promise<readonly string[]> 
     parseIpAddress(address.includes(":") ? address.replace(/%.+/, "") : address) ? [address] : [],
   );
 }
+
+/** Returns the search domains in a resolv.conf, in lower case and without a final dot. */
+export async function readSearchDomains(path: string): Promise<readonly string[]> {
+  const text = await readFile(path, "utf8").catch(unlessExhausted(""));
+  return [...text.matchAll(/^\s*(?:search|domain)[ \t]+(.*)/gm)]
+    .flatMap(([, domains = ""]) => domains.toLowerCase().split(/\s+/))
+    .map((domain) => domain.replace(/\.$/, ""))
+    .filter((domain) => domain !== "");
+}

@@ -20,7 +20,7 @@ import type {
   TunnelSpec,
   WireGuard,
 } from "./kernel.ts";
-import { readNameservers } from "../dns/nameservers.ts";
+import { readNameservers, readSearchDomains } from "../dns/nameservers.ts";
 import { addRoutes, enableHairpin, redirectResolver, replaceMac, setMtu } from "./namespaces.ts";
 import { outputOf, type Run } from "./programs.ts";
 import { HostRules } from "./host-rules.ts";
@@ -70,6 +70,10 @@ export class HostKernel extends HostRules implements Kernel {
 
   async nameservers(): Promise<readonly string[]> {
     return (await Promise.all(RESOLV_CONFS.map(readNameservers))).flat();
+  }
+
+  async searchDomains(): Promise<readonly string[]> {
+    return (await Promise.all(RESOLV_CONFS.map(readSearchDomains))).flat();
   }
 
   async removeAddresses(device: string, signal: AbortSignal): Promise<void> {

@@ -73,6 +73,8 @@ export interface Kernel extends Netfilter {
   routes(signal: AbortSignal): Promise<readonly Route[]>;
   /** Returns the host's own nameservers. */
   nameservers(signal: AbortSignal): Promise<readonly string[]>;
+  /** Returns the host's search domains, which containers inherit. */
+  searchDomains(): Promise<readonly string[]>;
   /** Removes an interface's addresses and with them the routes to their subnets. */
   removeAddresses(device: string, signal: AbortSignal): Promise<void>;
   /** Returns the MTU of the interface that has `address`, or else of the default route. */

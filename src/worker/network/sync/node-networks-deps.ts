@@ -3,8 +3,7 @@ import type { Entropy } from "../../../system/entropy.ts";
 import type { Log } from "../../../system/log.ts";
 import type { EngineNetworks } from "../../engine/engine-networks.ts";
 import type { ProxiedPort } from "../../overlay/balancers.ts";
-import type { DnsListener } from "../../overlay/dns/dns-redirect.ts";
-import type { NetworkPlan } from "../../overlay/network-plan.ts";
+import type { DnsListener, ServedNetwork } from "../../overlay/dns/dns-redirect.ts";
 import type { Kernel } from "../kernel/kernel.ts";
 import type { Probe } from "../network-probe.ts";
 
@@ -21,7 +20,7 @@ export interface NodeNetworksDeps {
    * Called with the networks that are up, for example to serve DNS on them. Returns error messages
    * by network id.
    */
-  readonly onNetworks: (networks: readonly NetworkPlan[]) => Promise<ReadonlyMap<string, string>>;
+  readonly onNetworks: (networks: readonly ServedNetwork[]) => Promise<ReadonlyMap<string, string>>;
   /** Returns the DNS server's sockets, to which port 53 of the gateways is translated. */
   readonly dnsListeners?: (() => readonly DnsListener[]) | undefined;
   /** Returns true if the host has an IPv6 address of its own. */
@@ -41,4 +40,13 @@ export interface ProxiedMesh {
   closeOthers(ports: readonly ProxiedPort[]): void;
   /** Resets the connections to these backends. */
   reset(backends: readonly string[]): void;
+}
+
+/** The latest network version applied on this node. */
+export interface AppliedState {
+  /** Stream number returned by `begin`. */
+  readonly stream: number;
+  readonly version: number;
+  /** Error messages by network id. */
+  readonly failed: Readonly<Record<string, string>>;
 }

@@ -11,10 +11,11 @@ import { ConntrackCleaner } from "./conntrack-cleaner.ts";
 import { ContainerFinder } from "./container-finder.ts";
 import { MeshSync, type MeshPlan } from "./mesh-sync.ts";
 import { DnsSync } from "../dns/dns-sync.ts";
+import { InterimDns } from "../dns/interim-dns.ts";
 import { PendingNames } from "../dns/pending-names.ts";
 import { checkNetwork } from "../network-check.ts";
 import type { DnsClient } from "../dns/name-server.ts";
-import type { NodeNetworksDeps } from "./node-networks-deps.ts";
+import type { AppliedState, NodeNetworksDeps } from "./node-networks-deps.ts";
 import { PendingChanges } from "./pending-changes.ts";
 import { Repairs } from "./repairs.ts";
 import { BalancerBatch } from "../../overlay/balancing/balancer-batch.ts";
@@ -30,14 +31,7 @@ import { ReplyRouteSync } from "../links/reply-route-sync.ts";
 import { PeerMonitor } from "../peer-monitor.ts";
 import { PublishedPorts } from "../published-ports.ts";
 
-/** The latest network version applied on this node. */
-export interface AppliedState {
-  /** Stream number returned by `begin`. */
-  readonly stream: number;
-  readonly version: number;
-  /** Error messages by network id. */
-  readonly failed: Readonly<Record<string, string>>;
-}
+export type { AppliedState };
 
 /** Undefined stands for an unknown name. */
 type Addresses = readonly string[] | undefined;
@@ -62,6 +56,7 @@ export class NodeNetworks {
   readonly #resync: Resync;
   readonly #mesh: MeshSync;
   readonly #dns: DnsSync;
+  readonly #interimDns: InterimDns;
   readonly #replies: ReplyRouteSync;
   readonly #ports: PublishedPorts;
   readonly #conntrack: ConntrackCleaner;
@@ -114,6 +109,7 @@ export class NodeNetworks {
     });
     this.#mesh = new MeshSync(kernel, this.#repairs, this.#log, nodeId);
     this.#dns = new DnsSync({ ...deps, log: this.#log }, this.#repairs);
+    this.#interimDns = new InterimDns({ ...deps, log: this.#log }, this.#dns, this.#rules);
     this.#finder = new ContainerFinder({ engine, clock, log: this.#log, onFound: wake });
     const [condition, finder, rules] = [this.#condition, this.#finder, this.#rules];
     this.#waits = new ContainerWaits({ ...deps, condition, finder, rules, names: this.names });
@@ -252,6 +248,7 @@ export class NodeNetworks {
 
   /** Finds the container with this address, waiting briefly for its rules. */
   identifyClient(networkId: string, address: string, signal: AbortSignal): Promise<DnsClient> {
+    if (!this.#hasPlan) return Promise.resolve(this.#interimDns.identifyClient(networkId, address));
     return this.#waits.identifyClient(networkId, address, signal);
   }
 
@@ -265,6 +262,7 @@ export class NodeNetworks {
     name: string,
     signal: AbortSignal,
   ): Promise<Addresses> {
+    if (!this.#hasPlan) return this.#interimDns.resolveFor(networkId, address, name, signal);
     const container = this.#rules.containerAt(networkId, address);
     return container && this.#waits.resolveFor(container, name, signal);
   }
@@ -327,6 +325,7 @@ export class NodeNetworks {
     this.#finder.drainInto(this.#rules);
     if (!this.#hasPlan) {
       await this.#links.undoCutOff(signal);
+      await this.#interimDns.serve(signal);
       return true; // Keep existing networks until a manager sends the state.
     }
     await this.#links.sync(pending, false, signal);

@@ -73,6 +73,11 @@ export class RulesSync {
     return rules?.isApplied === true ? rules.container : undefined;
   }
 
+  /** Like `containerAt`, but whatever the state of the container's rules. */
+  foundAt(networkId: string, address: string): AttachedContainer | undefined {
+    return this.#byAddress.get(`${networkId} ${address}`)?.container;
+  }
+
   /** Resolves a name as the engine would: to local containers, whether they serve or not. */
   localAddresses(networkIds: readonly string[], name: string): readonly string[] | undefined {
     const key = networkIds.map((id) => `${id} ${name}`).find((each) => this.#byName.has(each));

@@ -1,4 +1,5 @@
 import { isIpv6 } from "../addresses.ts";
+import type { NetworkPlan } from "../network-plan.ts";
 
 /** The socket that serves port 53 of one gateway address. */
 export interface DnsListener {
@@ -6,6 +7,9 @@ export interface DnsListener {
   readonly address: string;
   readonly port: number;
 }
+
+/** A network on whose gateways the DNS server listens. */
+export type ServedNetwork = Pick<NetworkPlan, "id" | "bridge" | "gateways">;
 
 export const DNS_PORT = 53;
 /** The address of the engine's resolver in every container. */

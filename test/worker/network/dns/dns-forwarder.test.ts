@@ -2,6 +2,7 @@ import test from "ava";
 import { Prng } from "../../../../src/base/prng.ts";
 import { realClock } from "../../../../src/system/real/clock.ts";
 import { DnsForwarder } from "../../../../src/worker/network/dns/dns-forwarder.ts";
+import { upstreamTimeoutMs } from "../../../../src/worker/overlay/dns/upstreams.ts";
 import { SimEntropy } from "../../../sim/entropy.ts";
 import { runWithFewDescriptors } from "../../../support/exhausted-process.ts";
 
@@ -40,4 +41,8 @@ test("DnsForwarder: reads resolv.conf again after running out of file descriptor
     console.log(await ask());
     rmSync(directory, { recursive: true });`);
   t.regex(printed, /^EMFILE: .*\na nameserver is known\n$/);
+});
+
+test("upstreamTimeoutMs: a sole nameserver gets longer than the last of several", (t) => {
+  t.deepEqual([upstreamTimeoutMs(0, 1), upstreamTimeoutMs(1, 2)], [4_000, 2_500]);
 });

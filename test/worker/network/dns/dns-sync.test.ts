@@ -70,3 +70,39 @@ test("DNS clients: a client is internal only if all of its networks are", async 
   t.is(machine.networks.knownClient("net1", "10.0.1.99"), undefined);
   await machine.stop();
 });
+
+test("DNS without a leader: a restarted daemon serves local and outside names only", async (t) => {
+  const machine = new Machine();
+  const { host, sim } = machine;
+  await machine.send({ complete: true, networks: [network(1), { ...network(2), internal: true }] });
+  await sim.advance(1_000);
+  const places = [{ networkId: "net1", addresses: ["10.0.1.11"], names: ["web.1.a"] }];
+  host.startContainer({ ...container("outer", 11, 1), places });
+  host.startContainer(container("inner", 12, 2));
+  await sim.advance(1_000);
+  await machine.stop();
+  machine.served = [];
+  host.containerCallCount = 0;
+
+  machine.start();
+  await sim.advance(5_000);
+  t.deepEqual(machine.served, [], "a normal restart gives no incomplete answers");
+  await sim.advance(15_000);
+
+  t.deepEqual(machine.served, ["10.0.1.2", "10.0.2.2"]);
+  t.is(host.containerCallCount, 0);
+  const { networks } = machine;
+  t.like(await networks.identifyClient("net1", "10.0.1.11", NEVER), { isInternal: false });
+  t.like(await networks.identifyClient("net2", "10.0.2.12", NEVER), { isInternal: true });
+  const resolve = (name: string): Promise<unknown> =>
+    sim.finish(networks.resolveFor("net1", "10.0.1.11", name, NEVER));
+  t.deepEqual(await resolve("web.1.a"), ["10.0.1.11"]);
+  t.is(await resolve("example.org"), undefined);
+  for (const name of ["db", "tasks.db", "DB.corp.example"])
+    await t.throwsAsync(resolve(name), { message: /No leader/ });
+
+  await machine.send({ complete: true, networks: [network(1), network(2)] });
+  await sim.advance(1_000);
+  t.is(await resolve("db"), undefined);
+  await machine.stop();
+});

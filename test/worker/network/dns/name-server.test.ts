@@ -103,6 +103,19 @@ test("NameServer: answers TCP queries in order, across chunk boundaries", async 
   await server.close();
 });
 
+test("NameServer: answers a TCP client that has closed its sending side", async (t) => {
+  const { server, port, waiting, release } = await startServer();
+  const socket = connect({ host: "127.0.0.1", port });
+  const responses = socket.toArray();
+  await new Promise<void>((sent) => socket.end(framed(queryFor("one", 1, { id: 7 })), sent));
+  await until(() => waiting() === 1);
+  // Lets the server read the end of the stream.
+  for (let turn = 0; turn < 10; turn++) await setImmediate();
+  release();
+  t.deepEqual(answersIn(Buffer.concat(await responses)), [{ id: 7, addresses: ["10.0.1.1"] }]);
+  await server.close();
+});
+
 test("NameServer: closes a TCP connection after an invalid query", async (t) => {
   const { server, port } = await startServer();
   const socket = connect({ host: "127.0.0.1", port });

@@ -1,0 +1,87 @@
+import { OperationalError, messageOf } from "../../../base/errors.ts";
+import type { EngineNetwork } from "../../engine/engine-networks.ts";
+import { bareAddress } from "../../overlay/addresses.ts";
+import { mayBeClusterName } from "../../overlay/dns/upstreams.ts";
+import type { NodeNetworksDeps } from "../sync/node-networks-deps.ts";
+import type { RulesSync } from "../sync/rules-sync.ts";
+import type { DnsSync } from "./dns-sync.ts";
+import type { DnsClient } from "./name-server.ts";
+
+/** Queries are dropped until then. In a normal restart, the resolver's retry gets a full answer. */
+const START_AFTER_MS = 10_000;
+
+/**
+ * Resolves outside names and local containers while a restarted daemon has no leader, and so no
+ * plan. It uses the engine's networks, and leaves the containers' rules as they are.
+ */
+export class InterimDns {
+  readonly #deps: NodeNetworksDeps;
+  readonly #dns: DnsSync;
+  readonly #rules: RulesSync;
+  readonly #startAtMs: number;
+  #networks: readonly EngineNetwork[] = [];
+  #searchDomains: readonly string[] = [];
+
+  constructor(deps: NodeNetworksDeps, dns: DnsSync, rules: RulesSync) {
+    this.#deps = deps;
+    this.#dns = dns;
+    this.#rules = rules;
+    this.#startAtMs = deps.clock.monotonicMs() + START_AFTER_MS;
+  }
+
+  /** Call it in every pass without a plan. */
+  async serve(signal: AbortSignal): Promise<void> {
+    const { clock, engine, kernel, log } = this.#deps;
+    if (clock.monotonicMs() < this.#startAtMs) return;
+    try {
+      const networks = await engine.list(signal);
+      if (networks.length === 0) return;
+      this.#searchDomains = await kernel.searchDomains();
+      if (this.#networks.length === 0)
+        log.warn("no leader since the start, DNS cannot resolve services until one is reached");
+      this.#networks = networks;
+      const served = networks.map(({ networkId: id, bridge, gateways }) => {
+        return { id, bridge, gateways: gateways.map(bareAddress) };
+      });
+      await this.#dns.serve(served, signal);
+    } catch (error) {
+      signal.throwIfAborted(); // The engine may come up later than this daemon.
+      log.debug("cannot start the DNS server", { reason: messageOf(error) });
+    }
+  }
+
+  identifyClient(networkId: string, address: string): DnsClient {
+    const container = this.#rules.foundAt(networkId, address);
+    const networkIds = container?.places.map((each) => each.networkId) ?? [networkId];
+    const hasUplink = this.#networks.some(
+      (each) => !each.internal && networkIds.includes(each.networkId),
+    );
+    return {
+      networkIds,
+      nameservers: container?.nameservers ?? [],
+      ...(container && { container }),
+      isInternal: !hasUplink && container?.hasLocalUplink !== true,
+    };
+  }
+
+  /**
+   * Returns undefined for a name to forward. Throws for one that may be a service's, for which an
+   * outside server would return NXDOMAIN or another machine.
+   */
+  async resolveFor(
+    networkId: string,
+    address: string,
+    query: string,
+    signal: AbortSignal,
+  ): Promise<readonly string[] | undefined> {
+    const name = query.toLowerCase();
+    const { places = [], localNetworks = [] } = this.#rules.foundAt(networkId, address) ?? {};
+    const networkIds = places.map((each) => each.networkId);
+    const addresses =
+      this.#rules.localAddresses(networkIds, name) ??
+      (await this.#deps.engine.localNames.resolve(localNetworks, name, signal));
+    if (addresses === undefined && mayBeClusterName(name, this.#searchDomains))
+      throw new OperationalError("unavailable", "No leader has sent the cluster's names yet");
+    return addresses;
+  }
+}
