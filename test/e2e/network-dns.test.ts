@@ -150,9 +150,25 @@ rigTest(
     await checkOwnNameservers(t, cluster, server);
     await checkInternal(t, cluster, { app, server }, queries);
     await checkSharedNames(t, cluster);
+    await checkWithoutLeader(t, cluster, far);
     await checkPort53(t, cluster, [app, far]);
   },
 );
+
+async function checkWithoutLeader(
+  t: ExecutionContext,
+  cluster: Cluster,
+  far: Service,
+): Promise<void> {
+  const [first, second] = [cluster.daemon(1), cluster.daemon(2)];
+  const vip = await virtualIp(cluster, "app", "back");
+  await Promise.all([first.kill(), second.kill()]);
+  await second.start();
+  await far.untilResolved("outside.test", ANSWERS.resolver);
+  t.is(await far.lookup("far-1 app"), `${await far.endpoint("back")}\nESERVFAIL`);
+  await first.start();
+  await far.untilResolved("app", vip);
+}
 
 async function checkBypass(
   t: ExecutionContext,

@@ -3,7 +3,7 @@ import type { Task } from "../../../model/generated/types.ts";
 import { parseRequestedNetworks } from "../../../model/labels/requested-networks.ts";
 import { isIpv6 } from "../../overlay/addresses.ts";
 import { readEngineNameservers } from "../create/engine-nameservers.ts";
-import { attachedOf, withoutLoops } from "../standalone/attached-view.ts";
+import { attachedOf, withoutLoops, type OverlayBridge } from "../standalone/attached-view.ts";
 import { pathOf, type DockerHttp } from "./docker-http.ts";
 import type {
   StandaloneContainer,
@@ -77,13 +77,8 @@ export class DockerNetworks implements EngineNetworks {
 
   /** Maps swarm network ids to the engine's network ids. */
   async ids(signal: AbortSignal): Promise<ReadonlyMap<string, string>> {
-    const ownNetworks = await this.#listOwn(signal);
-    return new Map(
-      ownNetworks.map((json) => [
-        json.at("Labels", LABELS.swarmNetwork.key).text(),
-        json.at("Id").text(),
-      ]),
-    );
+    const overlays = await this.#overlays(signal);
+    return new Map(overlays.map(({ networkId, engineId }) => [networkId, engineId]));
   }
 
   async create(
@@ -174,9 +169,10 @@ export class DockerNetworks implements EngineNetworks {
   }
 
   async containers(signal: AbortSignal): Promise<readonly AttachedContainer[]> {
-    const ids = await this.ids(signal);
-    if (ids.size === 0) return [];
-    const filters = JSON.stringify({ network: [...ids.values()], status: ["running", "paused"] });
+    const overlays = await this.#overlays(signal);
+    if (overlays.length === 0) return [];
+    const network = overlays.map(({ engineId }) => engineId);
+    const filters = JSON.stringify({ network, status: ["running", "paused"] });
     const response = await this.#http.call(
       { path: pathOf("/containers/json", { filters }) },
       signal,
@@ -186,7 +182,7 @@ export class DockerNetworks implements EngineNetworks {
     while (pendingIds.length > 0) {
       const batch = pendingIds
         .splice(0, MAX_CONCURRENT_INSPECTS)
-        .map((id) => this.#inspect(id, ids, signal));
+        .map((id) => this.#inspect(id, overlays, signal));
       found.push(...(await Promise.all(batch)).flatMap((each) => each ?? []));
     }
     return found;
@@ -196,7 +192,7 @@ export class DockerNetworks implements EngineNetworks {
     containerId: string,
     signal: AbortSignal,
   ): Promise<AttachedContainer | undefined> {
-    return this.#inspect(containerId, await this.ids(signal), signal);
+    return this.#inspect(containerId, await this.#overlays(signal), signal);
   }
 
   async follow(onChange: (containerId: string) => void, signal: AbortSignal): Promise<void> {
@@ -295,27 +291,35 @@ export class DockerNetworks implements EngineNetworks {
     return (await this.#http.call({ path }, signal)).items();
   }
 
+  async #overlays(signal: AbortSignal): Promise<readonly OverlayBridge[]> {
+    return (await this.#listOwn(signal)).map((json) => ({
+      networkId: json.at("Labels", LABELS.swarmNetwork.key).text(),
+      engineId: json.at("Id").text(),
+      gateways: gatewaysOf(json),
+    }));
+  }
+
   async #inspect(
     id: string,
-    ids: ReadonlyMap<string, string>,
+    overlays: readonly OverlayBridge[],
     signal: AbortSignal,
   ): Promise<AttachedContainer | undefined> {
     const json = await findContainer(this.#http, id, signal);
-    const container = json && attachedOf(json, ids);
+    const container = json && attachedOf(json, overlays);
     if (json === undefined || container === undefined) return undefined;
-    const hasLocalUplink = await this.#hasLocalUplink(json, ids, signal);
-    const own = withoutLoops(container.nameservers, json, ids);
+    const hasLocalUplink = await this.#hasLocalUplink(json, overlays, signal);
+    const own = withoutLoops(container.nameservers, json, overlays);
     const nameservers =
-      own.length > 0 ? own : withoutLoops(await this.#defaultNameservers(signal), json, ids);
+      own.length > 0 ? own : withoutLoops(await this.#defaultNameservers(signal), json, overlays);
     return { ...container, nameservers, ...(hasLocalUplink && { hasLocalUplink }) };
   }
 
   async #hasLocalUplink(
     container: JsonView,
-    ids: ReadonlyMap<string, string>,
+    overlays: readonly OverlayBridge[],
     signal: AbortSignal,
   ): Promise<boolean> {
-    const overlayIds = new Set(ids.values());
+    const overlayIds = new Set(overlays.map(({ engineId }) => engineId));
     for (const [, endpoint] of container.at("NetworkSettings", "Networks").entries()) {
       const id = endpoint.at("NetworkID").text();
       if (id === "" || overlayIds.has(id)) continue;

@@ -6,10 +6,18 @@ import { planBypass, type ResolverBypass } from "../../overlay/dns/resolver-bypa
 import type { AttachedContainer } from "../engine-networks.ts";
 import type { JsonView } from "../json-view.ts";
 
-/** Reads a container's inspection. `ids` maps swarm network ids to the engine's. */
+/** The engine's bridge network for an overlay. */
+export interface OverlayBridge {
+  readonly networkId: string;
+  readonly engineId: string;
+  /** From the network: newer engines omit them in the endpoints of an internal one. */
+  readonly gateways: readonly string[];
+}
+
+/** Reads a container's inspection. */
 export function attachedOf(
   json: JsonView,
-  ids: ReadonlyMap<string, string>,
+  overlays: readonly OverlayBridge[],
 ): AttachedContainer | undefined {
   const pid = json.at("State", "Pid").number();
   const byEngineId = new Map(
@@ -18,7 +26,7 @@ export function attachedOf(
       .entries()
       .map(([network, endpoint]) => [endpoint.at("NetworkID").text(), { network, endpoint }]),
   );
-  const places = [...ids].flatMap(([networkId, engineId]) => {
+  const places = overlays.flatMap(({ networkId, engineId }) => {
     const found = byEngineId.get(engineId);
     if (!found) return [];
     const { network, endpoint } = found;
@@ -42,7 +50,7 @@ export function attachedOf(
   };
   if (json.at("Config", "Labels", LABELS.owner.key).exists)
     return { ...container, bypass: places.length === byEngineId.size ? bypassOf(json) : undefined };
-  return { ...container, ...standaloneDns(json, new Set(ids.values())) };
+  return { ...container, ...standaloneDns(json, overlays) };
 }
 
 /** Returns the names that the engine's resolver has for a container on one network. */
@@ -66,7 +74,7 @@ function bypassOf(json: JsonView): ResolverBypass | undefined {
 
 function standaloneDns(
   json: JsonView,
-  overlayIds: ReadonlySet<string>,
+  overlays: readonly OverlayBridge[],
 ): Pick<AttachedContainer, "nameservers" | "localNetworks" | "links" | "resolver"> {
   // The default bridge has no DNS names.
   const endpoints = json
@@ -86,9 +94,9 @@ function standaloneDns(
       .map((each) => each.text()),
     localNetworks: endpoints
       .map((each) => each.at("NetworkID").text())
-      .filter((id) => !overlayIds.has(id)),
+      .filter((id) => !overlays.some(({ engineId }) => engineId === id)),
     links,
-    resolver: overlayGateways(json, overlayIds).find((each) => each !== "" && !isIpv6(each)),
+    resolver: overlayGateways(json, overlays).find((each) => each !== "" && !isIpv6(each)),
   };
 }
 
@@ -96,16 +104,18 @@ function standaloneDns(
 export function withoutLoops(
   nameservers: readonly string[],
   json: JsonView,
-  ids: ReadonlyMap<string, string>,
+  overlays: readonly OverlayBridge[],
 ): readonly string[] {
-  const loops = [ENGINE_RESOLVER, ...overlayGateways(json, new Set(ids.values()))];
+  const loops = [ENGINE_RESOLVER, ...overlayGateways(json, overlays)];
   return nameservers.filter((each) => !loops.includes(bareAddress(each)));
 }
 
-function overlayGateways(json: JsonView, overlayIds: ReadonlySet<string>): readonly string[] {
+function overlayGateways(json: JsonView, overlays: readonly OverlayBridge[]): readonly string[] {
   return json
     .at("NetworkSettings", "Networks")
     .entries()
-    .filter(([, each]) => overlayIds.has(each.at("NetworkID").text()))
-    .flatMap(([, each]) => [each.at("Gateway").text(), each.at("IPv6Gateway").text()]);
+    .flatMap(([, each]) =>
+      overlays.filter(({ engineId }) => engineId === each.at("NetworkID").text()),
+    )
+    .flatMap(({ gateways }) => gateways.map(bareAddress));
 }

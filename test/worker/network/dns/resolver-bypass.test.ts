@@ -21,8 +21,15 @@ function inspect(nameserver: string, networks: readonly string[], isTask = true)
     HostConfig: { Dns: [nameserver] },
     NetworkSettings: { Networks: Object.fromEntries(endpoints) },
   });
-  return attachedOf(json, new Map(["front", "back"].map((id) => [id, id])));
+  return attachedOf(json, [
+    { networkId: "front", engineId: "front", gateways: ["10.0.0.2"] },
+    { networkId: "back", engineId: "back", gateways: ["fd00::2", "10.0.1.2"] },
+  ]);
 }
+
+test("attachedOf: a standalone container's resolver is found without a gateway in its endpoint", (t) => {
+  t.is(inspect("192.0.2.1", ["local", "back"], false)?.resolver, "10.0.1.2");
+});
 
 test("attachedOf: only a task with an IPv4 gateway and no other networks bypasses the engine", (t) => {
   const overlays = ["front", "back"];
