@@ -89,8 +89,13 @@ export class EngineClient {
   }
 
   /** Sends a GET and parses the JSON response. The result is not validated against `T`. */
-  async get<T>(path: string, query: Query = {}, headers: ApiRequest["headers"] = {}): Promise<T> {
-    return this.#json<T>({ method: "GET", path, query, headers });
+  async get<T>(
+    path: string,
+    query: Query = {},
+    headers: ApiRequest["headers"] = {},
+    signal?: AbortSignal,
+  ): Promise<T> {
+    return this.#json<T>({ method: "GET", path, query, headers, signal });
   }
 
   /** Sends `body` as JSON. Returns the parsed response, or undefined if it is empty. */

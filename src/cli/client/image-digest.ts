@@ -1,11 +1,14 @@
 import { errorCodeOf, messageOf } from "../../base/errors.ts";
 import { isOlder } from "../../rpc/engine-api/version.ts";
+import { withDeadline } from "../../system/async/deadline.ts";
 import type { CommandContext } from "../command.ts";
 import type { ServiceSpec } from "../engine-api/service.ts";
 
 /** From this API version on, the client resolves image digests instead of the daemon. */
 const CLIENT_DIGEST_API = "1.30";
 
+/** The engine waits without limit for a registry that accepts connections but does not answer. */
+const LOOKUP_TIMEOUT_MS = 30_000;
 /** Retry delays after a registry's 429, so that the service does not start without a digest. */
 const RATE_LIMIT_RETRIES_MS = [1000, 2000, 4000, 8000];
 const RATE_LIMITED = /too ?many ?requests|rate limit|\b429\b/i;
@@ -67,9 +70,13 @@ async function queryRegistry(
   image: string,
   headers: Readonly<Record<string, string>>,
 ): Promise<Distribution> {
+  const lookUp = (): Promise<Distribution> =>
+    withDeadline(clock, LOOKUP_TIMEOUT_MS, interrupt, (signal) =>
+      client.get<Distribution>(`/distribution/${image}/json`, {}, headers, signal),
+    );
   for (const retryInMs of RATE_LIMIT_RETRIES_MS) {
     try {
-      return await client.get<Distribution>(`/distribution/${image}/json`, {}, headers);
+      return await lookUp();
     } catch (error) {
       if (errorCodeOf(error) === "cancelled" || !RATE_LIMITED.test(messageOf(error))) throw error;
     }
@@ -78,7 +85,7 @@ async function queryRegistry(
     );
     await clock.sleep(retryInMs, interrupt);
   }
-  return client.get<Distribution>(`/distribution/${image}/json`, {}, headers);
+  return lookUp();
 }
 
 function withoutEmpty(platform: {

@@ -1,3 +1,5 @@
+import { LABELS } from "../../model/labels/table.ts";
+import type { Labels } from "../engine-api/common.ts";
 import type { Node } from "../engine-api/node.ts";
 import type { Service } from "../engine-api/service.ts";
 import type { Task } from "../engine-api/task.ts";
@@ -23,6 +25,8 @@ const STATES = [
   "failed",
   "rejected",
 ] as const;
+
+type LabelledTask = Task & { readonly Labels?: Labels };
 
 /** Target state: "running" for services, "complete" for jobs. */
 type Goal = "running" | "complete";
@@ -51,6 +55,8 @@ export interface Assessment {
   readonly isStuck: boolean;
   /** Tasks that should run on nodes that are down. Their states are stale. */
   readonly lost?: readonly LostTask[];
+  /** Result of `describePulls` while an update is between batches. */
+  readonly pulls?: string | undefined;
 }
 
 export interface LostTask {
@@ -132,8 +138,26 @@ function lostTasks(
 export function describeDownNodes({ lost = [] }: Assessment): string | undefined {
   const names = [...new Set(lost.flatMap(({ node, isAwaited }) => (isAwaited ? node : [])))];
   if (names.length === 0) return undefined;
+  return `${listNames(names)} ${names.length === 1 ? "is" : "are"} down`;
+}
+
+/** Names the nodes that pull an update's image. `tasks` are the old tasks, which have the label. */
+export function describePulls(
+  tasks: readonly LabelledTask[],
+  nodes: readonly Node[],
+): string | undefined {
+  const isPulling = (task: LabelledTask): boolean =>
+    task.Labels?.[LABELS.pull.key]?.startsWith("pulling ") === true;
+  const nodeIds = new Set(tasks.filter(isPulling).map((task) => task.NodeID));
+  const names = nodes
+    .filter(({ ID: id }) => nodeIds.has(id))
+    .map((node) => node.Description.Hostname ?? node.ID);
+  return names.length === 0 ? undefined : `pulling on ${listNames(names.sort())}`;
+}
+
+function listNames(names: readonly string[]): string {
   const more = names.length > MAX_NAMES ? ` and ${names.length - MAX_NAMES} more` : "";
-  return `${names.slice(0, MAX_NAMES).join(", ")}${more} ${names.length === 1 ? "is" : "are"} down`;
+  return `${names.slice(0, MAX_NAMES).join(", ")}${more}`;
 }
 
 /** Picks one task per slot: lowest desired state first, then lowest actual state. */

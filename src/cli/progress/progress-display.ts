@@ -36,6 +36,7 @@ export class ProgressDisplay {
       headline(assessment, notes),
       ...this.#bars(assessment),
       ...downNodeLines(assessment),
+      ...pullLines(assessment),
       ...verifyLines(notes),
     ];
     if (this.#output.isTerminal) this.#redraw(lines);
@@ -113,6 +114,10 @@ function headline({ done, wanted, isJob }: Assessment, { rollingBack }: Progress
 function downNodeLines(assessment: Assessment): readonly Line[] {
   const text = describeDownNodes(assessment);
   return text === undefined ? [] : [{ id: "waiting", text }];
+}
+
+function pullLines({ pulls }: Assessment): readonly Line[] {
+  return pulls === undefined ? [] : [{ id: "new image", text: pulls }];
 }
 
 function verifyLines({ verify }: ProgressNotes): readonly Line[] {

@@ -1,6 +1,7 @@
 import { errorCodeOf, OperationalError, reasonOf } from "../../base/errors.ts";
 import { formatDuration } from "../../base/notation/duration.ts";
 import { deepEqual } from "../../base/object/deep-equal.ts";
+import { LABELS } from "../../model/labels/table.ts";
 import type { EngineClient } from "../client/client.ts";
 import type { CommandContext } from "../command.ts";
 import type { Node } from "../engine-api/node.ts";
@@ -9,7 +10,13 @@ import type { Task } from "../engine-api/task.ts";
 import { EXIT, ExitError } from "../exit.ts";
 import { filterQuery } from "../flags/filter-flag.ts";
 import type { TextOutput } from "../cli-environment.ts";
-import { assess, describeDownNodes, slotProblem, type Assessment } from "./assess.ts";
+import {
+  assess,
+  describeDownNodes,
+  describePulls,
+  slotProblem,
+  type Assessment,
+} from "./assess.ts";
 import { ProgressDisplay } from "./progress-display.ts";
 import { SERVICE_STALL_MS, StallDetector, type Observation } from "./stall-detector.ts";
 import { pausedError, stalledError } from "./wait-errors.ts";
@@ -206,7 +213,17 @@ export async function observe(client: EngineClient, reference: string): Promise<
   ]);
   const tasks = await client.get<Task[]>("/tasks", { filters });
   const nodes = await client.get<Node[]>("/nodes");
-  return { service, tasks, assessment: assess(service, tasks, nodes) };
+  const assessment = assess(service, tasks, nodes);
+  const isUpdating = ["updating", "rollback_started"].includes(service.UpdateStatus?.State ?? "");
+  if (!isUpdating || assessment.converged || assessment.slots.length > assessment.done)
+    return { service, tasks, assessment };
+  const labelled = filterQuery([
+    ["service", service.ID],
+    ["label", LABELS.pull.key],
+    ["desired-state", "running"],
+  ]);
+  const pulls = describePulls(await client.get<Task[]>("/tasks", { filters: labelled }), nodes);
+  return { service, tasks, assessment: { ...assessment, pulls } };
 }
 
 function monitorMs({ Spec: { UpdateConfig: policy } }: Service): number {

@@ -25,3 +25,25 @@ for (const [message, lookups] of [
     t.regex(stderr, /image app:1 could not be accessed on a registry/);
   });
 }
+
+test("service create: a digest lookup that gets no answer ends with the warning", async (t) => {
+  const clock = new InstantClock();
+  let expire = (): void => undefined;
+  clock.after = (ms, wake) => {
+    if (ms === 30_000) expire = wake;
+    return () => undefined;
+  };
+  const { code, stderr } = await skein(["service", "create", "-d", "app:1"], {
+    clock,
+    routes: {
+      "POST /services/create": { json: { ID: "new" }, status: 201 },
+      "GET /distribution/app:1/json": () => {
+        expire();
+        return { json: {} };
+      },
+    },
+  });
+
+  t.is(code, 0);
+  t.regex(stderr, /image app:1 could not be accessed on a registry/);
+});
