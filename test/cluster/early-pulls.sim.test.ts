@@ -9,6 +9,7 @@ import {
   makeAnnotations,
   makeContainerSpec,
   makeGlobalService,
+  makePlacement,
   makeReplicatedService,
   makeServiceSpec,
   makeTaskSpec,
@@ -208,7 +209,11 @@ test.serial(
 for (const [action, state, message] of [
   ["PAUSE", State.PAUSED, /^update paused due to failure to pull the image on \w+: not found$/],
   ["CONTINUE", State.PAUSED, /^update paused due to failure to pull the image on \w+: not found$/],
-  ["ROLLBACK", State.ROLLBACK_COMPLETED, /^rollback completed$/],
+  [
+    "ROLLBACK",
+    State.ROLLBACK_COMPLETED,
+    /^rollback completed after failure to pull the image on \w+: not found$/,
+  ],
 ] as const) {
   test.serial(
     `early pulls: a mistyped tag stops no task, also on an old node (${action})`,
@@ -238,6 +243,29 @@ for (const [action, state, message] of [
     },
   );
 }
+
+test.serial(
+  "early pulls: a mistyped tag stops no task that must move to another node",
+  async (t) => {
+    const scene = await Scene.boot({ replicas: 1 });
+    const { sim, operator } = scene.cluster;
+    const [before, [node]] = [scene.runningIds, scene.nodesRunning("app:1")];
+    const placement = makePlacement({ constraints: [`node.hostname!=${node}`] });
+    const moveTo = (image: string): Promise<void> =>
+      sim.finish(
+        operator.alter("web", (spec) => ({ ...spec, task: { ...taskSpec(image), placement } })),
+      );
+    scene.registry = (_node, image) => (image === "app:typo" ? "not found" : PULL_MS);
+
+    await moveTo("app:typo");
+    await scene.untilState(State.PAUSED);
+    t.deepEqual(scene.runningIds, before);
+
+    await moveTo("app:2");
+    await scene.untilState(State.COMPLETED);
+    t.notDeepEqual(scene.nodesRunning("app:2"), [node]);
+  },
+);
 
 test.serial(
   "early pulls: hanging pulls delay only their own nodes, until the update limit",

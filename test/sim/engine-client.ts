@@ -7,6 +7,7 @@ import {
   makePlatform,
   makePortStatus,
   makeResources,
+  type ImagePull,
   type LogSubscriptionOptions,
   type NodeDescription,
   type Task,
@@ -74,7 +75,7 @@ export class SimEngine implements Engine {
     return [...this.#host.files.keys()];
   }
 
-  async pull(image: string, registryAuth: string, signal: AbortSignal): Promise<void> {
+  async pull({ image, registryAuth }: Omit<ImagePull, "id">, signal: AbortSignal): Promise<void> {
     const { registry, images, pulling } = this.#host;
     if (registry === undefined || images.has(image)) return;
     const outcome = registry(image, registryAuth);
@@ -88,7 +89,8 @@ export class SimEngine implements Engine {
   async prepare(task: Task, signal: AbortSignal): Promise<void> {
     const { prepareMs } = this.#host.options;
     const { image = "", pullOptions } = task.spec.container ?? {};
-    if (this.#host.registry) await this.pull(image, pullOptions?.registryAuth ?? "", signal);
+    if (this.#host.registry)
+      await this.pull({ image, registryAuth: pullOptions?.registryAuth ?? "" }, signal);
     await this.#exclusively(task.id, () =>
       this.#request(prepareMs, signal, () => this.#host.create(task)),
     );

@@ -3,12 +3,12 @@ import {
   makeImagePull,
   type ImagePull,
   type PullResult,
-  type Service,
   type Task,
 } from "../../model/generated/types.ts";
 import {
   earlyPullOf,
   hasOtherImage,
+  pullIdOf,
   specVersionOf,
   withEarlyPull,
 } from "../../model/labels/early-pull.ts";
@@ -28,7 +28,7 @@ export function syncPulls(
   for (const task of tx.tasks.onNode(nodeId).filter(isPulling)) {
     const service = tx.services.get(task.serviceId);
     if (!service || !hasOtherImage(task, service)) continue;
-    const id = pullIdOf(service);
+    const id = pullIdOf(service.id, service.specVersion);
     const error = results.find((result) => result.id === id)?.error;
     if (error === undefined) {
       const { image = "", pullOptions } = service.spec.task.container ?? {};
@@ -43,8 +43,4 @@ export function syncPulls(
 
 function isPulling(task: Task): boolean {
   return task.desiredState <= TaskState.RUNNING && earlyPullOf(task)?.state === "pulling";
-}
-
-function pullIdOf(service: Service): string {
-  return `${service.id}/${specVersionOf(service)}`;
 }

@@ -39,6 +39,11 @@ export function specVersionOf({ specVersion }: Service): number {
   return specVersion?.index ?? 0;
 }
 
+/** Identifies the pull for one version of a service's spec. */
+export function pullIdOf(serviceId: string, specVersion: Service["specVersion"]): string {
+  return `${serviceId}/${specVersion?.index ?? 0}`;
+}
+
 export function hasOtherImage({ spec }: Task, service: Service): boolean {
   return spec.container?.image !== service.spec.task.container?.image;
 }

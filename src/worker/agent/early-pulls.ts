@@ -124,15 +124,14 @@ export class EarlyPulls {
   }
 
   /** Returns the error's text, or "" on success. Retries while the engine is unreachable. */
-  async #pull({ image, registryAuth }: ImagePull, signal: AbortSignal): Promise<string> {
+  async #pull(spec: ImagePull, signal: AbortSignal): Promise<string> {
+    const { image } = spec;
     const { engine, clock, log } = this.#deps;
     const backoff = (error: unknown, failureCount: number): number | undefined =>
       isTemporary(error) ? stepRetryMs(failureCount) : undefined;
     log.info("pulling image for an update", { image });
     try {
-      await retry({ clock, signal, backoff }, async () =>
-        engine.pull?.(image, registryAuth, signal),
-      );
+      await retry({ clock, signal, backoff }, async () => engine.pull?.(spec, signal));
       return "";
     } catch (error) {
       if (!signal.aborted) log.warn("cannot pull image", { image, error });

@@ -1,5 +1,6 @@
 import { OperationalError, errorCodeOf } from "../../base/errors.ts";
 import type {
+  ImagePull,
   ContainerSpec,
   ContainerStatus,
   LogAttr,
@@ -40,10 +41,10 @@ export interface Engine {
   /** Returns the ids of all tasks that have files, including tasks without a container. */
   provided(): Promise<readonly string[]>;
   /**
-   * Pulls an image as `prepare` would, and throws if there is no usable one. Absent if this engine
-   * has no images.
+   * Pulls an image as `prepare` would, and throws if there is no usable one. Tasks of that spec
+   * then do not ask the registry again. Absent if this engine has no images.
    */
-  pull?(image: string, registryAuth: string, signal: AbortSignal): Promise<void>;
+  pull?(pull: ImagePull, signal: AbortSignal): Promise<void>;
   /** Makes a task ready to start: finds or pulls the image, creates the container. */
   prepare(task: Task, signal: AbortSignal): Promise<void>;
   /**

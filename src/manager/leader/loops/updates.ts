@@ -13,6 +13,7 @@ import { mayHaveOutcome, outcomeOf } from "../../orchestrator/explain/outcome.ts
 import { acceptsNewTasks } from "../../orchestrator/global.ts";
 import { isJob } from "../../orchestrator/mode.ts";
 import { hasSpecVersion, isWanted, reachedAtMs, stateOf } from "../../orchestrator/task-order.ts";
+import { pullFailureIn } from "../../orchestrator/update/early-pulls.ts";
 import {
   isUpdating,
   planUpdate,
@@ -257,7 +258,7 @@ function writeUpdateStatus(
         ...status,
         state: rollback ? ROLLBACK_COMPLETED : COMPLETED,
         completedAt: now,
-        message: rollback ? "rollback completed" : "update completed",
+        message: rollback ? rollbackCompleted(status.message) : "update completed",
       });
       break;
     case "pause":
@@ -279,6 +280,12 @@ function writeUpdateStatus(
     default:
       unreachable(verdict);
   }
+}
+
+/** A failed pull leaves no failed task behind, so only this message can show the cause. */
+function rollbackCompleted(startMessage: string): string {
+  const failure = pullFailureIn(startMessage);
+  return failure === undefined ? "rollback completed" : `rollback completed after ${failure}`;
 }
 
 function write(

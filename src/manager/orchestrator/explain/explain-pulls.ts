@@ -1,7 +1,8 @@
 import { counted } from "../../../model/board/text.ts";
 import type { Service, Task } from "../../../model/generated/types.ts";
+import { hasOtherImage } from "../../../model/labels/early-pull.ts";
 import { displayName } from "../../../model/node/node-name.ts";
-import { nodePulls, type NodePull } from "../update/early-pulls.ts";
+import { isServing, nodePulls, type NodePull } from "../update/early-pulls.ts";
 import { isUpdating } from "../update/update-slots.ts";
 import type { ClusterView } from "./cluster-view.ts";
 
@@ -26,7 +27,8 @@ export function explainPulls(
   const findNode = (id: string) => view.nodes.get(id);
   const allNodes = () => view.nodes.all();
   const ageMs = (_: Task, atMs: number): number => nowMs - atMs;
-  const pulls = [...nodePulls({ service, tasks, findNode, allNodes, ageMs }).values()];
+  const hasRun = tasks.some((task) => isServing(task) && !hasOtherImage(task, service));
+  const pulls = [...nodePulls({ service, tasks, findNode, allNodes, ageMs }, hasRun).values()];
   const parts = Object.entries(PHRASES).flatMap(([state, phrase]) => {
     const matching = pulls.filter((pull) => pull.state === state);
     const [first] = matching;

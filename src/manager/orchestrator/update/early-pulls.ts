@@ -15,6 +15,7 @@ import { constraintsOf, supportsPlatform } from "../../../model/task/requirement
 import { timestampMs } from "../../../model/time.ts";
 import { acceptsNewTasks } from "../global.ts";
 import { updatesStartFirst } from "../moves/replacement.ts";
+import { isInvalidNode } from "../node-fitness.ts";
 import { isWanted, stateOf, type AgeOf } from "../task-order.ts";
 import type { SlotsView, UpdateSlot } from "./update-slots.ts";
 
@@ -22,6 +23,7 @@ import type { SlotsView, UpdateSlot } from "./update-slots.ts";
 const MAX_PULLS = 5;
 /** An older pull does not count towards the limit, so that a hanging one cannot block the rest. */
 const SLOW_PULL_MS = 60_000;
+const PULL_FAILURE = "failure to pull the image on";
 
 export interface PullsView extends SlotsView {
   readonly allNodes: () => readonly Node[];
@@ -65,7 +67,8 @@ export function planPulls(
 ): PullPlan {
   const { service } = view;
   const tasks = pullTasksOf(slots);
-  const pulls = nodePulls({ ...view, tasks });
+  const hasRun = slots.some(({ clean }) => clean.some(isServing));
+  const pulls = nodePulls({ ...view, tasks }, hasRun);
   const all = [...pulls.values()];
   const inState = (...states: readonly NodePull["state"][]): readonly NodePull[] =>
     all.filter(({ state }) => states.includes(state));
@@ -85,8 +88,7 @@ export function planPulls(
   if (all.length === 0 || updatesStartFirst(service))
     return { steps, ready: outdated, failures: [], isPulling };
 
-  const imageExists =
-    inState("done").length > 0 || slots.some(({ clean }) => clean.some(isServing));
+  const imageExists = hasRun || inState("done").length > 0;
   const [probe] = imageExists ? [] : inState("failed", "pulling", "queued");
   const ready: UpdateSlot[] = [];
   const failures: string[] = [];
@@ -108,9 +110,10 @@ export function cancelPulls(slots: readonly UpdateSlot[]): readonly PullStep[] {
 
 /**
  * Returns the pull of each node that runs the service with another image, by node id. Its label goes
- * on the node's last task in `tasks`, because that task is replaced last.
+ * on the node's last task in `tasks`, because that task is replaced last. `hasRun` is true if a task
+ * already runs the new image.
  */
-export function nodePulls(view: PullsView): ReadonlyMap<string, NodePull> {
+export function nodePulls(view: PullsView, hasRun: boolean): ReadonlyMap<string, NodePull> {
   const { service, tasks, findNode } = view;
   const carriers = new Map<string, Task>();
   for (const task of tasks) {
@@ -118,11 +121,16 @@ export function nodePulls(view: PullsView): ReadonlyMap<string, NodePull> {
     const carrier = carriers.get(task.nodeId);
     if (!carrier || !earlyPullOf(carrier)) carriers.set(task.nodeId, task);
   }
-  const pulls = new Map<string, NodePull>();
-  for (const [nodeId, task] of carriers) {
+  const able = [...carriers].flatMap(([nodeId, task]) => {
     const node = findNode(nodeId);
-    if (node && mayPull(node, service)) pulls.set(nodeId, pullOf(node, task, view));
-  }
+    return node && canPull(node, service) ? pullOf(node, task, view) : [];
+  });
+  const staying = able.filter(({ node }) => mayGetTask(node, service));
+  // If all tasks must move, one of their nodes pulls only to show that the image exists.
+  const probe = able.find(({ task }) => earlyPullOf(task)) ?? able[0];
+  const needsProbe = staying.length === 0 && !hasRun && !updatesStartFirst(service);
+  const chosen = probe && needsProbe ? [probe] : staying;
+  const pulls = new Map(chosen.map((pull) => [pull.node.id, pull]));
   // An older manager would neither serve nor forward an agent's calls.
   const isOldManager = (node: Node): boolean =>
     node.role === NodeRole.MANAGER && !hasFeature(node, FEATURES.earlyPulls);
@@ -145,18 +153,26 @@ function pullOf(node: Node, task: Task, view: PullsView): NodePull {
   return { ...pull, state: "failed", error: `it did not finish within ${durationText(limitMs)}` };
 }
 
-/** False for a node that cannot get a new task, which may also be unable to pull the image. */
-function mayPull(node: Node, { spec }: Service): boolean {
+function mayGetTask(node: Node, { spec }: Service): boolean {
+  return acceptsNewTasks(node) && satisfiesAll(node, constraintsOf(spec.task));
+}
+
+function canPull(node: Node, { spec }: Service): boolean {
   return (
     hasFeature(node, FEATURES.earlyPulls) &&
-    acceptsNewTasks(node) &&
-    satisfiesAll(node, constraintsOf(spec.task)) &&
+    !isInvalidNode(node) &&
     supportsPlatform(node, spec.task.placement?.platforms ?? [])
   );
 }
 
 function failureText({ node, error }: NodePull): string {
-  return `failure to pull the image on ${displayName(node)}: ${error}`;
+  return `${PULL_FAILURE} ${displayName(node)}: ${error}`;
+}
+
+/** Returns the failed pull that an update's status message names, if any. */
+export function pullFailureIn(message: string): string | undefined {
+  const at = message.indexOf(PULL_FAILURE);
+  return at < 0 ? undefined : message.slice(at);
 }
 
 function forgetPulls(tasks: readonly Task[]): readonly PullStep[] {
@@ -173,6 +189,6 @@ function needsImage(task: Task, service: Service): boolean {
   return isServing(task) && hasOtherImage(task, service);
 }
 
-function isServing(task: Task): boolean {
+export function isServing(task: Task): boolean {
   return isWanted(task) && stateOf(task) === TaskState.RUNNING;
 }

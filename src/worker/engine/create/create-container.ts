@@ -1,5 +1,5 @@
 import { OperationalError, errorCodeOf, messageOf } from "../../../base/errors.ts";
-import { TaskState, type Task } from "../../../model/generated/types.ts";
+import { TaskState, type ImagePull, type Task } from "../../../model/generated/types.ts";
 import { taskName } from "../../../model/task/task-name.ts";
 import type { Log } from "../../../system/log.ts";
 import type { ContainerWatch } from "../docker/container-watch.ts";
@@ -23,7 +23,7 @@ interface Created {
 
 /**
  * Creates the task's container unless it exists. A tag is pulled first, because it may have moved.
- * A digest, an id or a tag that this task has pulled before is pulled only if it is missing.
+ * A digest, an id or a tag that was pulled for this task is pulled only if it is missing.
  * Source of the behaviour: moby daemon/cluster/executor/container/adapter.go.
  */
 export async function createContainer(
@@ -33,7 +33,7 @@ export async function createContainer(
   signal: AbortSignal,
 ): Promise<Created> {
   // After a restart of the daemon, only the task's state shows that it has pulled.
-  const hasPulled = deps.pulls.hasPulled(task.id) || task.status.state >= TaskState.READY;
+  const hasPulled = deps.pulls.hasPulled(task) || task.status.state >= TaskState.READY;
   if (hasPulled || (await deps.pulls.isPinned(containerSpecOf(task).image, signal))) {
     try {
       return await createOrFind(deps, task, config, signal);
@@ -55,14 +55,14 @@ export async function createContainer(
 /** Pulls an image by the rules of `createContainer`, before any task needs it. */
 export async function pullEarly(
   pulls: ImagePulls,
-  image: string,
-  registryAuth: string,
+  pull: ImagePull,
   signal: AbortSignal,
 ): Promise<void> {
+  const { image } = pull;
   if ((await pulls.isPinned(image, signal)) && (await pulls.localId(image, signal)) !== undefined)
     return;
   try {
-    await pulls.refresh(image, registryAuth, signal);
+    await pulls.refreshEarly(pull, signal);
   } catch (error) {
     if (signal.aborted || isTemporary(error)) throw error;
     const text = describePullFailure(image, messageOf(error), new Error(`No such image: ${image}`));

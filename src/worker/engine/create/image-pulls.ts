@@ -1,4 +1,6 @@
 import { OperationalError, errorCodeOf, messageOf } from "../../../base/errors.ts";
+import type { ImagePull, Task } from "../../../model/generated/types.ts";
+import { pullIdOf } from "../../../model/labels/early-pull.ts";
 import type { Clock } from "../../../system/clock.ts";
 import { childController, unlessAborted } from "../../../system/async/deadline.ts";
 import { retry } from "../../../system/async/retry.ts";
@@ -11,6 +13,12 @@ import { isStoredImage } from "../../../model/images/reference.ts";
  * applies.
  */
 const RETRIES_MS = [250, 500, 1000];
+/** Delays between rounds of such attempts for an early pull, for which no task is down. */
+const EARLY_RETRIES_MS = [2000, 4000, 8000, 16_000];
+/** How long tasks rely on an early pull. Later ones ask the registry, because a tag may move. */
+const EARLY_VALID_MS = 600_000;
+/** A local image is used if the registry has not answered for this long. */
+const SILENCE_MS = 10_000;
 /** Longer delays after HTTP 429, because early retries prolong the rate limit. */
 const RATE_LIMIT_RETRIES_MS = [1000, 2000, 4000, 8000, 16_000, 32_000];
 /**
@@ -50,11 +58,15 @@ export interface ImageStoreAccess {
  * caller aborts.
  */
 export class ImagePulls {
+  /** Expiry of each finished early pull, by its id. */
+  readonly #earlyUntilMs = new Map<string, number>();
   readonly #pulledTaskIds = new Set<string>();
   readonly #http: DockerHttp;
   readonly #clock: Clock;
   readonly #store: ImageStoreAccess | undefined;
   readonly #inFlight = new Map<string, Pull>();
+  /** Images whose current pull has reported progress. */
+  readonly #answered = new Set<string>();
   /** Counts the progress of all pulls, because a layer may be queued behind another image's. */
   #progressCount = 0;
 
@@ -69,8 +81,9 @@ export class ImagePulls {
     this.#pulledTaskIds.add(taskId);
   }
 
-  hasPulled(taskId: string): boolean {
-    return this.#pulledTaskIds.has(taskId);
+  hasPulled({ id, serviceId, specVersion }: Task): boolean {
+    const untilMs = this.#earlyUntilMs.get(pullIdOf(serviceId, specVersion)) ?? -Infinity;
+    return this.#pulledTaskIds.has(id) || this.#clock.monotonicMs() < untilMs;
   }
 
   forget(taskId: string): void {
@@ -99,9 +112,42 @@ export class ImagePulls {
     await this.#share(image, registryAuth, signal, "none");
   }
 
-  /** Like `pull`, but if an attempt fails and the engine has the image, returns the error text. */
-  refresh(image: string, registryAuth: string, signal: AbortSignal): Promise<string | undefined> {
-    return this.#share(image, registryAuth, signal, "localImage");
+  /**
+   * Like `pull`, but if the engine has the image and an attempt fails or gets no answer, returns the
+   * error text.
+   */
+  async refresh(
+    image: string,
+    registryAuth: string,
+    signal: AbortSignal,
+  ): Promise<string | undefined> {
+    const { controller, release } = childController(signal);
+    const giveUpIfSilent = async (): Promise<void> => {
+      const id = await this.localId(image, controller.signal).catch(() => undefined);
+      if (id !== undefined && !this.#answered.has(image)) controller.abort();
+    };
+    const cancel = this.#clock.after(SILENCE_MS, () => void giveUpIfSilent());
+    try {
+      return await this.#share(image, registryAuth, controller.signal, "localImage");
+    } catch (error) {
+      if (signal.aborted || !controller.signal.aborted) throw error;
+      return "the registry does not answer";
+    } finally {
+      cancel();
+      release();
+    }
+  }
+
+  /** Like `refresh`, but outlasts a registry's restart, and counts for the tasks of that spec. */
+  async refreshEarly({ id, image, registryAuth }: ImagePull, signal: AbortSignal): Promise<void> {
+    const clock = this.#clock;
+    const backoff = (error: unknown, failureCount: number): number | undefined =>
+      retriesAfter(error) === RETRIES_MS ? EARLY_RETRIES_MS[failureCount - 1] : undefined;
+    await retry({ clock, signal, backoff }, () => this.refresh(image, registryAuth, signal));
+    const nowMs = clock.monotonicMs();
+    for (const [key, untilMs] of this.#earlyUntilMs)
+      if (untilMs <= nowMs) this.#earlyUntilMs.delete(key);
+    this.#earlyUntilMs.set(id, nowMs + EARLY_VALID_MS);
   }
 
   async #share(
@@ -172,6 +218,7 @@ export class ImagePulls {
       } catch (error) {
         if (signal.aborted || !controller.signal.aborted) throw error;
       } finally {
+        this.#answered.delete(image);
         cancelCheck();
         release();
       }
@@ -191,6 +238,7 @@ export class ImagePulls {
     // The containerd image store repeats a layer's line, also without progress.
     const layers = new Map<string, string>();
     for await (const line of progress) {
+      this.#answered.add(image);
       const layer = line.at("id").text();
       const state = `${line.at("status").text()} ${line.at("progressDetail").at("current").number()}`;
       if (layers.get(layer) !== state) this.#progressCount++;

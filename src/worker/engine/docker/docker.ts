@@ -2,6 +2,7 @@ import { OperationalError, errorCodeOf, ignoreNotFound } from "../../../base/err
 import { INTERRUPTED } from "../../../model/task/task-status.ts";
 import { TaskState } from "../../../model/generated/types.ts";
 import type {
+  ImagePull,
   LogSubscriptionOptions,
   NodeDescription,
   Task,
@@ -182,8 +183,8 @@ export class DockerEngine implements Engine {
     return this.#files.taskIds();
   }
 
-  pull(image: string, registryAuth: string, signal: AbortSignal): Promise<void> {
-    return pullEarly(this.#createDeps.pulls, image, registryAuth, signal);
+  pull(pull: ImagePull, signal: AbortSignal): Promise<void> {
+    return pullEarly(this.#createDeps.pulls, pull, signal);
   }
 
   async prepare(task: Task, signal: AbortSignal): Promise<void> {
