@@ -41,7 +41,8 @@ export function dnsTable(nodeId: string): string {
  * address decides which names and upstream servers an unknown client gets.
  *
  * Each port has its own conntrack zone. Otherwise a client that keeps one UDP socket, such as nginx,
- * would keep an entry from before these rules alive and never reach the listener.
+ * would keep an entry from before these rules alive and never reach the listener. The first chain to
+ * set a zone wins, so this one precedes the mesh's (priority -300), which may publish port 53.
  *
  * While the daemon restarts, UDP queries get no ICMP error. Newer engines would turn it into an
  * immediate SERVFAIL, and the client would use up its retries before the daemon is back.
@@ -55,7 +56,7 @@ export function dnsRedirectRules(
   return [
     ...["zones", "redirects", "guards"].map((chain) => `add chain ${table} ${chain}`),
     ...["prerouting", "output"].flatMap((hook) => [
-      `add chain ${table} early_${hook} { type filter hook ${hook} priority -300; }`,
+      `add chain ${table} early_${hook} { type filter hook ${hook} priority -310; }`,
       `add rule ${table} early_${hook} ${TRANSPORT} th dport 53 jump zones`,
       `add chain ${table} ${hook} { type nat hook ${hook} priority -110; }`,
       `add rule ${table} ${hook} ${TRANSPORT} th dport 53 jump redirects`,
