@@ -64,7 +64,7 @@ const SHAPES: Readonly<Record<string, Shape>> = {
 export const STORED_TYPES: readonly string[] = Object.keys(SHAPES);
 
 function shape(make: Shape["make"], nested = {}): Shape {
-  const required = Object.entries(make({} as never))
+  const required = Object.entries(make({} as never) as Message)
     .filter(([, value]) => value instanceof Object && value.constructor === Object)
     .map(([field]) => field);
   return { make, required, nested: Object.entries<string>(nested) };
