@@ -1,6 +1,8 @@
+import { LABELS } from "../../../model/labels/table.ts";
 import type { ProjectService } from "../project/project-service.ts";
 import { dependenciesOn, type Services } from "./order.ts";
 import { ownerOf } from "./pre-start-jobs.ts";
+import { serviceLabelsOf } from "./service-labels.ts";
 
 /** Chooses each service's mode, restart policy and update order where the files leave them open. */
 export function withLifecycles(services: Services): Services {
@@ -54,7 +56,8 @@ function asServer(
   const { at, deploy, ports = [], expose = [], healthcheck } = service;
   const takesRequests =
     hasDependents || ports.length + expose.length > 0 || healthcheck !== undefined;
-  const startsFirst = takesRequests && canOverlap(service);
+  const startsFirst =
+    takesRequests && deploy?.update_config?.order !== "stop-first" && canOverlap(service);
   return {
     ...service,
     // Without `restart`, a crash or a lost node is healed, but a program that has finished stays so.
@@ -80,6 +83,7 @@ function canOverlap(service: ProjectService): boolean {
     ports.every(({ mode }) => mode !== "host") &&
     service.network_mode !== "host" &&
     networks?.has("host") !== true &&
+    !LABELS.atMostOne.read(serviceLabelsOf(service)) &&
     devices.length + gpus.length === 0 &&
     placement?.max_replicas_per_node === undefined &&
     resources?.reservations === undefined

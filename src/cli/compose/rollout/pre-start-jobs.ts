@@ -1,10 +1,13 @@
 import { omitUndefined } from "../../../base/object/omit-undefined.ts";
+import { LABELS } from "../../../model/labels/table.ts";
+import type { VolumeUse } from "../fields/read-volume.ts";
 import { keyAt } from "../fields/read.ts";
 import type { Dependency } from "../project/depends-on.ts";
 import type { PreStartStep } from "../project/pre-start.ts";
 import type { ProjectModel, ProjectService } from "../project/project-service.ts";
 import type { Report } from "../report.ts";
 import type { Services } from "./order.ts";
+import { serviceLabelsOf } from "./service-labels.ts";
 
 /** Returns the service that a step's job belongs to, or the name itself if it is not such a job. */
 export function ownerOf(name: string): string {
@@ -53,29 +56,37 @@ export function withPreStartJobs(services: Services): Services {
   return expanded;
 }
 
-/** A step shares its service's data and networks, but not its names, ports or labels: it must get no traffic. */
+/**
+ * As in Compose, a step shares its service's environment, networks and mounts. It has none of the
+ * service's names, ports or labels, so it gets no traffic, and none of its limits or privileges.
+ */
 function stepService(service: ProjectService, step: PreStartStep): ProjectService {
-  const {
-    command: _command,
-    entrypoint: _entrypoint,
-    hostname: _hostname,
-    ports: _ports,
-    pre_start: _steps,
-    read_only: _readOnly,
-    restart: _restart,
-    ...shared
-  } = service;
-  const { at, command, image, user, working_dir: folder, environment = [] } = step;
-  const { placement, resources } = service.deploy ?? {};
+  const { at, command, image = service.image, user, working_dir: folder, privileged } = step;
+  const { secrets, configs, pull_policy: pullPolicy, deploy } = service;
+  const volumeSetting = LABELS.volumes.find(serviceLabelsOf(service));
+  const archives = service.labels?.get(LABELS.archives.key);
   return {
-    ...shared,
-    ...omitUndefined({ command, image, user, working_dir: folder }),
     at,
-    environment: new Map([...(service.environment ?? []), ...environment]),
-    labels: new Map([...(service.labels ?? [])].filter(([key]) => key.startsWith("skein."))),
+    ...omitUndefined({ command, image, user, working_dir: folder }),
+    ...omitUndefined({ secrets, configs, pull_policy: pullPolicy }),
+    environment: new Map([...(service.environment ?? []), ...(step.environment ?? [])]),
     networks: new Map(
       [...(service.networks ?? [])].map(([key, use]) => [key, { ...use, aliases: [] }]),
     ),
-    deploy: { at, mode: "replicated-job", ...omitUndefined({ placement, resources }) },
+    volumes: (service.volumes ?? []).map(withFirstSlot),
+    // Directories that travel are unpacked only with this label.
+    ...(archives !== undefined && { labels: new Map([[LABELS.archives.key, archives]]) }),
+    "x-skein": {
+      ...(privileged === true && { [LABELS.privileged.key]: "true" }),
+      ...(volumeSetting !== undefined && { [LABELS.volumes.key]: volumeSetting }),
+    },
+    deploy: { at, mode: "replicated-job", ...omitUndefined({ placement: deploy?.placement }) },
   };
+}
+
+/** A job has its own slots, but must prepare the volume of the service's first replica. */
+function withFirstSlot(use: VolumeUse): VolumeUse {
+  return use.source === undefined
+    ? use
+    : { ...use, source: use.source.replace("{{.Task.Slot}}", "1") };
 }

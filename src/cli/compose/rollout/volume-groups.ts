@@ -2,6 +2,7 @@ import { LABELS } from "../../../model/labels/table.ts";
 import { isExternal } from "../fields/read-resources.ts";
 import { scopedName } from "../model.ts";
 import type { ProjectModel, ProjectService } from "../project/project-service.ts";
+import { serviceLabelsOf } from "./service-labels.ts";
 
 /** Services that must run on one node, because a local volume exists only there. */
 export interface VolumeGroup {
@@ -48,14 +49,10 @@ export function volumeGroups(
 }
 
 /** Global services, and those that opt out, use a separate copy on each node. */
-function sharedSources({
-  volumes = [],
-  deploy,
-  "x-skein": settings,
-}: ProjectService): readonly string[] {
-  const labels = { ...Object.fromEntries(deploy?.labels ?? []), ...settings };
-  if (deploy?.mode?.startsWith("global") === true || LABELS.volumes.find(labels) === "any")
-    return [];
+function sharedSources(service: ProjectService): readonly string[] {
+  const { volumes = [], deploy } = service;
+  const isGlobal = deploy?.mode?.startsWith("global") === true;
+  if (isGlobal || LABELS.volumes.find(serviceLabelsOf(service)) === "any") return [];
   return volumes.flatMap(({ type, source }) => (type === "volume" ? (source ?? []) : []));
 }
 

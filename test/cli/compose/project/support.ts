@@ -34,10 +34,13 @@ export interface Translated {
 export async function translate(text: string, others: Sample["files"] = {}): Promise<Translated> {
   const cli = inProcessCli(runOptions({ files: { "compose.yaml": text, ...others } }, "/shop"));
   const project = await readProject(cli, {});
-  const data = await readStackData(cli, project.name, project);
-  throwErrors(validateStack(project.name, project, data));
   const { model, folder } = project;
   const services = withLifecycles(withPreStartJobs(model.services));
+  const data = await readStackData(cli, project.name, {
+    ...project,
+    model: { ...model, services },
+  });
+  throwErrors(validateStack(project.name, project, data));
   const ids = (keys: Iterable<string>) => new Map([...keys].map((id) => [id, { id, name: id }]));
   const spec = (name = "web"): ServiceSpec =>
     stackServiceSpec(name, services.get(name)!, {
