@@ -203,3 +203,71 @@ volumes: { data: {} }
   t.regex(await folder.run("skein compose logs"), /@h1 +\| 2 \/data\/starts/);
   await folder.run("skein down");
 });
+
+rigTest("up: stops at a dependency that exits, or a job that outlasts the timeout", async (t) => {
+  const folder = await project(
+    "stuck",
+    `
+  db: { <<: *quick, command: "true", restart: "no", healthcheck: { test: "false" } }
+  api: { <<: *quick, depends_on: { db: { condition: service_healthy } } }
+  slow: { <<: *quick }
+  web: { <<: *quick, depends_on: { slow: { condition: service_completed_successfully } } }
+`,
+  );
+  const exited = await folder.attempt("skein up api");
+  t.regex(exited.stderr, /stuck_db exited with code 0, but others wait.*\nNot deployed: api\n/);
+  const late = await folder.attempt("skein up --wait-timeout 2 web");
+  t.regex(late.stderr, /stuck_slow has not converged after 2s[^]*Not deployed: web\n/);
+  t.deepEqual([exited.code, late.code], [1, 1]);
+  t.regex(await folder.run("skein up --no-deps api"), /^api +ready$/m);
+
+  // The next run waits until the unfinished one has stopped.
+  await folder.replace("compose.yaml", "slow: { <<: *quick", 'slow: { <<: *quick, command: "true"');
+  t.regex(await folder.run("skein up web"), /Removing service stuck_slow[^]*^slow +completed$/m);
+  await folder.run("skein down");
+});
+
+rigTest("down: keeps orphans and volumes unless told, and removes all profiles", async (t) => {
+  const manager = (await sharedCluster()).daemon(1);
+  await manager.host.docker("volume", "create", "leaving_outer");
+  const folder = await project(
+    "leaving",
+    `
+  old: { <<: *quick }
+  debug: { <<: *quick, profiles: [debug] }
+  writer:
+    <<: *quick
+    volumes: ["data:/data", /anonymous]
+    deploy: { update_config: { monitor: 200ms }, placement: { constraints: [node.hostname==h2] } }
+  reader: { <<: *quick, volumes: ["data:/data:ro"] }
+  guest: { <<: *quick, volumes: ["leaving_outer:/outer"] }
+volumes: { data: {}, leaving_outer: { external: true } }
+`,
+  );
+  const list = async (command: string): Promise<readonly string[]> =>
+    (await folder.run(`skein ${command} ls --format {{.Name}}`))
+      .split("\n")
+      .filter((name) => name.startsWith("leaving"))
+      .sort();
+  t.regex(
+    await folder.run("skein compose --profile debug up"),
+    /share volume leaving_data: keeping them on h2/,
+  );
+  t.is(await folder.run("skein compose ps --format {{.Node}} reader"), "h2\n");
+
+  await folder.replace("compose.yaml", "  old: { <<: *quick }\n", "");
+  t.regex((await folder.attempt("skein up")).stderr, /not in the files \(old\)/);
+  await folder.run("skein down");
+  t.deepEqual(await list("service"), ["leaving_old"]);
+  t.deepEqual(await list("volume"), [
+    "leaving_data",
+    "leaving_outer",
+    "leaving_writer.anonymous.1",
+  ]);
+
+  await folder.run("skein down -v --remove-orphans");
+  t.deepEqual(
+    [await list("service"), await list("network"), await list("volume")],
+    [[], [], ["leaving_outer"]],
+  );
+});

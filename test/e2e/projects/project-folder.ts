@@ -7,6 +7,12 @@ import type { Daemon } from "../skein/daemon.ts";
 /** A first build and a database's first start take long on a busy machine. */
 const COMMAND_TIMEOUT_MS = 480_000;
 
+/**
+ * The plugin that each program finds. Compose rejects conda-forge's Buildx, which reports no
+ * version. Without Buildx, it uses the engine's classic builder.
+ */
+const PLUGINS = { docker: "docker-compose", skein: "docker-buildx" } as const;
+
 /** A Compose project on a host, in which commands run as a user would type them. */
 export class ProjectFolder {
   readonly path: string;
@@ -26,9 +32,9 @@ export class ProjectFolder {
       await rm(path, { recursive: true, force: true });
     await mkdir(folder.path, { recursive: true });
     if (source !== undefined) await cp(source, folder.path, { recursive: true });
-    const plugins = join(folder.#dockerConfig, "cli-plugins");
-    await mkdir(plugins, { recursive: true });
-    for (const plugin of ["docker-compose", "docker-buildx"] as const) {
+    for (const [program, plugin] of Object.entries(PLUGINS)) {
+      const plugins = join(folder.#dockerConfig, program, "cli-plugins");
+      await mkdir(plugins, { recursive: true });
       await symlink(await dockerPlugin(plugin), join(plugins, plugin));
     }
     return folder;
@@ -53,7 +59,7 @@ export class ProjectFolder {
     const [program = "", ...args] = line.split(" ");
     const { host, installation, socket } = this.#daemon;
     const env = {
-      DOCKER_CONFIG: this.#dockerConfig,
+      DOCKER_CONFIG: join(this.#dockerConfig, program),
       ...(program === "skein"
         ? { SKEIN_HOST: `unix://${socket}` }
         : { DOCKER_HOST: `unix://${host.socketPath}` }),

@@ -1,6 +1,12 @@
-import { defineCommand } from "../../command.ts";
+import { defineCommand, refuse, type CommandContext } from "../../command.ts";
+import { ExitError } from "../../exit.ts";
 import { switchFlag } from "../../flags/flag.ts";
-import { readProject, readProjectName } from "../../stack/project/read-project.ts";
+import {
+  readProject,
+  readProjectName,
+  type Project,
+  type ProjectFlags,
+} from "../../stack/project/read-project.ts";
 import { downProject } from "../../stack/up/down-project.ts";
 import { PROJECT_FLAGS } from "./project-flags.ts";
 
@@ -14,6 +20,7 @@ export const down = defineCommand({
     "is no confirmation prompt.",
   examples: [
     ["skein compose down", "Remove the project and keep its data"],
+    ["skein compose down -v", "Delete its data too"],
     ["skein compose down -p shop", "Remove a project without its files"],
   ],
   seeAlso: ["skein volume ls   list the volumes that remain"],
@@ -21,12 +28,28 @@ export const down = defineCommand({
   flags: {
     ...PROJECT_FLAGS,
     removeOrphans: switchFlag("remove-orphans", "Also remove services that are not in the files"),
+    volumes: switchFlag("volumes", "Also delete the project's volumes, on all nodes", {
+      short: "v",
+    }),
   },
   run: async (context, flags) => {
-    const { projectName, file, removeOrphans = false } = flags;
+    const { projectName, file, removeOrphans = false, volumes = false } = flags;
     const project =
-      projectName !== undefined && !file ? undefined : await readProject(context, flags);
+      projectName !== undefined && !file ? undefined : await readOrAdvise(context, flags);
     const stack = project?.name ?? (await readProjectName(context, flags));
-    await downProject(context, stack, project, { removeOrphans });
+    await downProject(context, stack, project, { removeOrphans, volumes });
   },
 });
+
+/** Invalid files must not keep a project from being removed. */
+async function readOrAdvise(context: CommandContext, flags: ProjectFlags): Promise<Project> {
+  try {
+    return await readProject(context, flags);
+  } catch (error) {
+    if (!(error instanceof ExitError)) throw error;
+    const name = await readProjectName(context, flags);
+    return refuse(
+      `${error.message}\nTo remove the project without its files: skein down -p ${name}`,
+    );
+  }
+}

@@ -1,6 +1,11 @@
+import { STACK_LABEL } from "../../../model/labels/stack-labels.ts";
+import { listVolumes, removeVolume } from "../../client/volumes.ts";
 import type { CommandContext } from "../../command.ts";
+import { isExternal } from "../../compose/fields/read-resources.ts";
+import { scopedName } from "../../compose/model.ts";
 import { stopOrder } from "../../compose/rollout/order.ts";
 import type { Service } from "../../engine-api/service.ts";
+import { forEachItem } from "../../exit.ts";
 import type { Project } from "../project/read-project.ts";
 import { removeServices, removeStack } from "../remove-stack.ts";
 import { listStackObjects } from "../stack-labels.ts";
@@ -8,6 +13,7 @@ import { isOrphan, keyOf, warnOfOrphans } from "./project-services.ts";
 
 export interface DownOptions {
   readonly removeOrphans: boolean;
+  readonly volumes: boolean;
 }
 
 /**
@@ -42,4 +48,37 @@ export async function downProject(
   ) {
     context.stderr.write(`Nothing found in project: ${stack}\n`);
   }
+  if (options.volumes) await removeVolumes(context, ownVolumes(stack, project, removed));
+}
+
+/** Returns the names of the volumes that the files declare, or that the stack created for `services`. */
+function ownVolumes(
+  stack: string,
+  project: Project | undefined,
+  services: readonly Service[],
+): ReadonlySet<string> {
+  const names = new Set(
+    services
+      .flatMap(({ Spec: spec }) => spec.TaskTemplate.ContainerSpec?.Mounts ?? [])
+      .filter(({ VolumeOptions: options }) => options?.Labels?.[STACK_LABEL] === stack)
+      .flatMap(({ Source: source }) => source ?? []),
+  );
+  for (const [key, volume] of project?.model.volumes ?? []) {
+    if (isExternal(volume)) names.delete(scopedName(stack, key, volume));
+    else names.add(scopedName(stack, key, volume));
+  }
+  return names;
+}
+
+async function removeVolumes(
+  { client, stdout }: CommandContext,
+  names: ReadonlySet<string>,
+): Promise<void> {
+  const existing = (await listVolumes(client)).map(({ Name: name }) => name);
+  const isOwn = (name: string): boolean =>
+    names.has(name) || names.has(name.replace(/\d+$/, "{{.Task.Slot}}"));
+  await forEachItem(existing.filter(isOwn), async (name) => {
+    stdout.write(`Removing volume ${name}\n`);
+    await removeVolume(client, name);
+  });
 }

@@ -10,7 +10,7 @@ import { STACK_STALL_MS, StallDetector } from "../../progress/stall-detector.ts"
 import type { ResolveImage } from "../deploy/service-change.ts";
 import type { PreparedStack } from "../deploy/stack-objects.ts";
 import { describeProgress, hasStarted } from "./service-state.ts";
-import { deployService, waitUntilReady } from "./start-service.ts";
+import { deployService, EXITED, waitUntilReady } from "./start-service.ts";
 
 export interface RolloutOptions {
   readonly forceRecreate: boolean;
@@ -143,6 +143,13 @@ class Rollout {
       if (converged) this.#advance(key, "ready");
       else this.#advance(key, hasStarted(observation) ? "started" : "deployed");
     });
+    const dependents = dependenciesOn(this.#services, key);
+    if (state === EXITED && dependents.some((each) => each.condition === "service_healthy")) {
+      throw new ExitError(
+        `service ${name} ${EXITED}, but others wait for it to be healthy: ` +
+          "keep it running, or use condition: service_completed_successfully",
+      );
+    }
     say(unchanged ? `${state}, unchanged` : state);
     this.#advance(key, "ready");
   }

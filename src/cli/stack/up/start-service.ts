@@ -21,6 +21,8 @@ import { hasExited, needsRetry } from "./service-state.ts";
 /** Enough for a stack trace and the message above it. */
 const OUTPUT_LINES = 50;
 
+export const EXITED = "exited with code 0";
+
 export interface DeployRequest {
   readonly key: string;
   /** Replace the tasks even if the spec is unchanged. */
@@ -106,7 +108,7 @@ export async function waitUntilReady(
 }
 
 function finalState(name: string, observation: Observation): string {
-  if (hasExited(observation)) return "exited with code 0";
+  if (hasExited(observation)) return EXITED;
   const { converged, isJob } = observation.assessment;
   // An update with `failure_action: continue` completes although its tasks fail.
   if (!converged) {
