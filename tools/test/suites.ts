@@ -11,6 +11,7 @@ const ALONE = ["rig", "network-load", "task-maximum"];
 const IDLE = ["quorum-loss", "manager-outages"];
 /** These take longest, so they must not start last. */
 const LONG = [
+  "compose-projects",
   "postgres-outages",
   "docker-cli",
   "services",

@@ -1,0 +1,157 @@
+import { createHash } from "node:crypto";
+import { existsSync } from "node:fs";
+import { mkdir, mkdtemp, rename, rm, writeFile } from "node:fs/promises";
+import { join, resolve } from "node:path";
+import { aptGet } from "../rig/apt.ts";
+import { imageArchive } from "../rig/engine-image.ts";
+import type { Host } from "../rig/host.ts";
+import { run } from "../rig/shell.ts";
+import { HOME } from "../rig/slots.ts";
+
+interface Recipe {
+  readonly packages: readonly string[];
+  /** Shell patterns of the packages' files to copy. Their shared libraries are added. */
+  readonly files: string;
+  /** Fields of the image's configuration. */
+  readonly config: object;
+}
+
+/** Small images that behave like the official ones. Each has more files in `EXTRAS`. */
+const RECIPES = {
+  nginx: {
+    packages: ["nginx"],
+    files: "usr/sbin/nginx etc/nginx/mime.types etc/nginx/fastcgi_params",
+    config: { Cmd: ["nginx", "-g", "daemon off;"], StopSignal: "SIGQUIT" },
+  },
+  redis: {
+    packages: ["redis-server"],
+    files: "usr/bin/redis-server usr/bin/redis-check-rdb usr/bin/redis-cli",
+    config: {
+      Cmd: ["redis-server", "/etc/redis.conf"],
+      Volumes: { "/data": {} },
+      WorkingDir: "/data",
+    },
+  },
+  postgres: {
+    packages: ["postgresql"],
+    files:
+      "usr/lib/postgresql/*/bin/postgres usr/lib/postgresql/*/bin/initdb usr/lib/postgresql/*/bin/p[gs]* " +
+      "usr/lib/postgresql/*/lib/plpgsql.so usr/lib/postgresql/*/lib/dict_snowball.so usr/share/postgresql",
+    config: {
+      Cmd: ["sh", "/entrypoint.sh"],
+      Volumes: { "/var/lib/postgresql/data": {} },
+      StopSignal: "SIGINT",
+    },
+  },
+  mariadb: {
+    packages: ["mariadb-server"],
+    files:
+      "usr/sbin/mariadbd usr/bin/mariadb usr/bin/mariadb-install-db usr/bin/my_print_defaults usr/share/m[ya][sr]*",
+    config: { Cmd: ["sh", "/entrypoint.sh"], Volumes: { "/var/lib/mysql": {} } },
+  },
+  php: {
+    packages: ["php-fpm", "php-mysql"],
+    files:
+      "usr/sbin/php-fpm* usr/lib/php/*/mysqlnd.so usr/lib/php/*/mysqli.so usr/share/zoneinfo/Etc usr/share/zoneinfo/UTC",
+    config: { Cmd: ["sh", "/entrypoint.sh"], StopSignal: "SIGQUIT" },
+  },
+  python: {
+    packages: ["python3", "python3-psycopg2", "python3-redis"],
+    files: "usr/bin/python3* usr/lib/python3*",
+    config: { Cmd: ["python3"] },
+  },
+} satisfies Record<string, Recipe>;
+
+export type ImageName = keyof typeof RECIPES;
+
+/** Has a folder per image, which is copied to the image's root. Its `setup.sh` runs there once. */
+const EXTRAS = resolve("test/fixtures/project-images");
+/** Large dependencies that the copied programs do not load. */
+const UNUSED = /llvm|libz3|perl|galera|locales|systemd$/;
+
+/** Turns busybox.tar, the packages in the working directory and the extras in $1 into image.tar. */
+const BUILD_SCRIPT = `umask 022
+mkdir packages root
+for each in *.deb; do dpkg --extract "$each" packages; done
+tar -xf busybox.tar -C root
+(cd packages && cp -a --parents $2 ../root)
+cp -r "$1"/. root
+mkdir -p root/lib root/dev
+export LD_LIBRARY_PATH=$(echo $PWD/packages/lib/*-linux-* $PWD/packages/usr/lib/*-linux-* | tr ' ' :)
+find root/usr -type f \\( -perm -u+x -o -name '*.so' \\) | xargs ldd > libraries 2>/dev/null || true
+unset LD_LIBRARY_PATH
+awk '$2 == "=>" && $3 ~ /^\\// { print $3 }' libraries | sort -u | xargs -I{} cp -L {} root/lib
+awk '/^\\t\\// { print $1 }' libraries | sort -u | xargs cp -L --parents -t root
+chroot root sh -e /setup.sh
+rm root/setup.sh
+tar -cf layer.tar -C root .
+sed -i "s/LAYER/$(sha256sum layer.tar | cut -c-64)/; s/ARCH/$(dpkg --print-architecture)/" config.json
+tar -cf image.tar manifest.json config.json layer.tar`;
+
+/** Loads the images into the engines. Each is built once from Debian's packages, and cached. */
+export async function importImages(
+  hosts: readonly Host[],
+  names: readonly ImageName[],
+): Promise<void> {
+  for (const name of names) {
+    const archive = await archiveOf(name);
+    await Promise.all(
+      hosts.map(async (host) => {
+        const isPresent = (await host.docker("images", "--quiet", tagOf(name))) !== "";
+        if (!isPresent) await host.docker("load", "--input", archive);
+      }),
+    );
+  }
+}
+
+export function tagOf(name: ImageName): string {
+  return `skein/${name}:debian`;
+}
+
+/** Returns the path of an archive for `docker load`. */
+export async function archiveOf(name: ImageName): Promise<string> {
+  const extras = await run(["sh", "-c", "find . -type f | sort | xargs tail -v -n +1"], {
+    cwd: join(EXTRAS, name),
+  });
+  const inputs = JSON.stringify([RECIPES[name], BUILD_SCRIPT, extras]);
+  const digest = createHash("sha256").update(inputs).digest("hex").slice(0, 12);
+  const path = join(HOME, "cache", `project-${name}-${digest}.tar`);
+  if (!existsSync(path)) await build(name, path);
+  return path;
+}
+
+/** Unpacks the packages instead of installing them, which would start their servers. */
+async function build(name: ImageName, path: string): Promise<void> {
+  const { packages, files, config } = RECIPES[name];
+  await mkdir(join(HOME, "cache"), { recursive: true });
+  const cwd = await mkdtemp(`${path}-`);
+  try {
+    await aptGet(["download", ...(await withDependencies(packages))], cwd);
+    await writeFile(join(cwd, "busybox.tar"), await imageArchive());
+    const manifest = [{ Config: "config.json", RepoTags: [tagOf(name)], Layers: ["layer.tar"] }];
+    await writeFile(join(cwd, "manifest.json"), JSON.stringify(manifest));
+    const image = {
+      architecture: "ARCH",
+      os: "linux",
+      config: { Env: ["PATH=/usr/sbin:/usr/bin:/bin"], ...config },
+      rootfs: { type: "layers", diff_ids: ["sha256:LAYER"] },
+      history: [{ created_by: "Debian's packages" }],
+    };
+    await writeFile(join(cwd, "config.json"), JSON.stringify(image));
+    const script = ["sh", "-ec", BUILD_SCRIPT, "image", join(EXTRAS, name), files];
+    await run(script, { cwd, timeoutMs: 600_000 });
+    await rename(join(cwd, "image.tar"), path);
+  } finally {
+    await rm(cwd, { recursive: true });
+  }
+}
+
+/** Lists what apt would install on an empty system. */
+async function withDependencies(packages: readonly string[]): Promise<readonly string[]> {
+  const install = ["install", "--simulate", "--no-install-recommends", ...packages];
+  const options = ["-o", "Dir::State::status=/dev/null", "-o", "Dir::Cache::pkgcache="];
+  await aptGet([...options, ...install]); // Fetches the package lists if they are missing.
+  const plan = await run(["apt-get", ...options, ...install], { env: { LC_ALL: "C" } });
+  const names = Array.from(plan.matchAll(/^Inst (\S+)/gm), ([, each = ""]) => each);
+  return names.filter((each) => !UNUSED.test(each));
+}
