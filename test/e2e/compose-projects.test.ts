@@ -170,7 +170,7 @@ rigTest(
       ...SHOP,
       checks: [
         ["/", /^Hello$/],
-        ["/orders", /^1 orders$/],
+        ["/orders", /^[1-9]\d* orders$/],
       ],
     });
   },

@@ -1,5 +1,5 @@
 import { join } from "node:path";
-import test from "ava";
+import test, { type ExecutionContext } from "ava";
 import { ProjectFolder } from "./projects/project-folder.ts";
 import { IMAGE } from "./rig/engine-image.ts";
 import { rigTests } from "./rig/guard.ts";
@@ -36,11 +36,17 @@ services:${services}`,
   return folder;
 }
 
-/** Returns the events since the last call. */
-async function takeEvents(folder: ProjectFolder): Promise<readonly string[]> {
-  const text = await folder.read("log/events");
+/** Compares the events since the last call. A task can be running before it has logged its start. */
+async function expectEvents(
+  t: ExecutionContext,
+  folder: ProjectFolder,
+  expected: readonly string[],
+): Promise<void> {
+  const read = async (): Promise<readonly string[]> =>
+    (await folder.read("log/events")).split("\n").slice(0, -1);
+  await until(`events ${expected.join()}`, async () => (await read()).length >= expected.length);
+  t.deepEqual(await read(), expected);
   await folder.write("log/events", "");
-  return text.split("\n").filter((line) => line !== "");
 }
 
 function server(name: string): string {
@@ -72,24 +78,24 @@ rigTest("up: each service starts after its conditions, and jobs run once per cha
 `,
   );
   const output = await folder.run("skein up -d --build");
-  t.deepEqual(await takeEvents(folder), ["db", "migrate", "first one", "second own", "web"]);
+  await expectEvents(t, folder, ["db", "migrate", "first one", "second own", "web"]);
   t.regex(output, /^migrate +waiting for db$[^]*^migrate +completed$[^]*^web +ready$/m);
 
   t.regex(await folder.run("skein up"), /^web +ready, unchanged$/m);
-  t.deepEqual(await takeEvents(folder), []);
+  await expectEvents(t, folder, []);
 
   await folder.replace("compose.yaml", "RELEASE: one", "RELEASE: two");
   await folder.run("skein up");
-  t.deepEqual(await takeEvents(folder), ["first two", "second own", "web stops", "web"]);
+  await expectEvents(t, folder, ["first two", "second own", "web stops", "web"]);
 
   await folder.replace("compose.yaml", "start_period: 1m", "start_period: 2m");
   await folder.run("skein up");
-  t.deepEqual(await takeEvents(folder), ["db stops", "db", "migrate"]);
+  await expectEvents(t, folder, ["db stops", "db", "migrate"]);
 
   t.is(await folder.run("skein compose ps --format {{.Name}}"), "order_db.1\norder_web.1\n");
   t.regex(await folder.run("skein compose -p order logs migrate"), /order_migrate.* \| PING db/);
   await folder.run("skein down");
-  t.deepEqual(await takeEvents(folder), ["web stops", "db stops"]);
+  await expectEvents(t, folder, ["web stops", "db stops"]);
   t.notRegex(await folder.run("skein network ls"), /order_/);
 });
 
@@ -106,18 +112,18 @@ rigTest("up: a failed step prints its output, keeps the old tasks, and runs agai
 `,
   );
   await folder.run("skein up");
-  await takeEvents(folder);
+  await expectEvents(t, folder, ["web"]);
 
   await folder.write("log/locked", "");
   await folder.replace("compose.yaml", "RELEASE: one", "RELEASE: two");
   const failed = await folder.attempt("skein up");
   t.is(failed.code, 1);
   t.regex(failed.stderr, /exited with code 3[^]*\n {2}table is locked\nNot deployed: web\n/);
-  t.deepEqual(await takeEvents(folder), []);
+  await expectEvents(t, folder, []);
 
   await folder.run("rm log/locked");
   await folder.run("skein up");
-  t.deepEqual(await takeEvents(folder), ["web stops", "web"]);
+  await expectEvents(t, folder, ["web stops", "web"]);
 
   await folder.write(
     "compose.yaml",
@@ -162,12 +168,12 @@ rigTest("up: a program that exits with 0 stays stopped until the next up", async
 `,
   );
   t.regex(await folder.run("skein up"), /^setup +exited with code 0$/m);
-  t.deepEqual(await takeEvents(folder), ["one"]);
+  await expectEvents(t, folder, ["one"]);
   await folder.run("skein up");
-  t.deepEqual(await takeEvents(folder), ["one"]);
+  await expectEvents(t, folder, ["one"]);
   await folder.replace("compose.yaml", "echo one", "echo two");
   await folder.run("skein up");
-  t.deepEqual(await takeEvents(folder), ["two"]);
+  await expectEvents(t, folder, ["two"]);
 
   // The service becomes a job.
   const waiter =

@@ -225,7 +225,10 @@ export function withNameFirst(
   const [name, ...rest] = parsed.ok ? parsed.value.operands : [];
   if (!parsed.ok || name === undefined) return line;
   const moved = Object.entries(sharedFlags).flatMap(([key, flag]) =>
-    [parsed.value.flags[key] ?? []].flat().map((value) => `--${flag.name}=${String(value)}`),
+    [parsed.value.flags[key] ?? []]
+      .flat()
+      .filter((value) => typeof value === "string")
+      .map((value) => `--${flag.name}=${value}`),
   );
   return [name, ...moved, ...rest];
 }

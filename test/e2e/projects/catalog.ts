@@ -19,8 +19,8 @@ export const SHOP: ProjectCase = {
   port: 8001,
   checks: [
     ["/", /^Welcome$/],
-    ["/order", /^order 1$/],
-    ["/orders", /^1 orders$/],
+    ["/order", /^order \d+$/],
+    ["/orders", /^[1-9]\d* orders$/],
   ],
 };
 
