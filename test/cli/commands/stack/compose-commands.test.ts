@@ -25,11 +25,10 @@ test("compose up: --remove-orphans keeps the services of other profiles", async 
   t.deepEqual(await serviceNames(swarm), ["zz_db", "zz_web"]);
 });
 
-test("compose up: an unknown or disabled service is refused", async (t) => {
+test("compose up: an unknown service is refused", async (t) => {
   await using swarm = await SwarmFixture.open();
 
   t.regex((await run(swarm, TWO, "up dbb")).stderr, /no such service: dbb: did you mean db/);
-  t.regex((await run(swarm, TWO, "up web")).stderr, /web is disabled.*--profile/);
   t.deepEqual(await serviceNames(swarm), []);
 });
 
