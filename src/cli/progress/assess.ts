@@ -84,9 +84,11 @@ export function assess(
     nodes.filter((node) => isEligibleNode(node, isGlobal)).map((node) => node.ID),
   );
   const latest = tasks.filter(({ JobIteration: job }) => !isJob || (job?.Index ?? 0) === iteration);
-  const eligible = latest.filter(({ NodeID: nodeId = "" }) =>
-    nodeId === "" ? !isGlobal : eligibleNodeIds.has(nodeId),
-  );
+  const eligible = latest.filter(({ NodeID: nodeId = "", Status: status }) => {
+    // A replicated job does not repeat the work of a node that has since gone.
+    if (mode.ReplicatedJob && status.State === "complete") return true;
+    return nodeId === "" ? !isGlobal : eligibleNodeIds.has(nodeId);
+  });
   const bySlot = currentTasks(eligible, isGlobal);
   const lost = lostTasks(latest, nodes, (task) => {
     const successor = bySlot.get(slotKey(task, isGlobal));

@@ -108,6 +108,16 @@ test("assess: a global service does not wait for a drained node", (t) => {
   );
 });
 
+test("assess: a job stays complete after its node is down or removed", (t) => {
+  const job = service({ Mode: { ReplicatedJob: { TotalCompletions: 2 } } });
+  const nodes = [node("n1", { Status: { State: "down" } })];
+  const tasks = ["n1", "removed"].map((NodeID, slot) =>
+    task(slot, "complete", { NodeID, DesiredState: "complete" }),
+  );
+
+  t.like(assess(job, tasks, nodes), { done: 2, converged: true });
+});
+
 test("assess: a job converges when the tasks of its latest iteration are complete", (t) => {
   const job = service(
     { Mode: { ReplicatedJob: { MaxConcurrent: 1, TotalCompletions: 2 } } },
