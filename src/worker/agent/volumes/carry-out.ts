@@ -1,5 +1,6 @@
 import { OperationalError } from "../../../base/errors.ts";
 import {
+  makeImagePull,
   makeVolumeChunk,
   type VolumeChunk,
   type VolumeOrder,
@@ -33,8 +34,8 @@ export async function* carryOut(call: OrderCall): Replies {
       yield { freeBytes: await volumes.freeBytes(signal) };
       return;
     case "pull":
-      for (const [image, auth] of Object.entries(order.images))
-        await call.engine.pull?.(image, auth, signal);
+      for (const [image, registryAuth] of Object.entries(order.images))
+        await call.engine.pull?.(makeImagePull({ image, registryAuth }), signal);
       return;
     case "read":
       yield* read(call, name);
