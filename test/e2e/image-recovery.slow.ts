@@ -2,6 +2,8 @@ import { cp, readdir, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { buildImage, installBuildx, skeinIn, writeFolder } from "./images/support.ts";
 import { rigTests } from "./rig/guard.ts";
+import { RECENT_ENGINE } from "./rig/newer-engine.ts";
+import { staticBusybox } from "./rig/prerequisites.ts";
 import { until } from "./rig/shell.ts";
 import { Cluster } from "./skein/cluster.ts";
 
@@ -85,4 +87,47 @@ rigTest("build: without Docker's builder, up names the package", async (t) => {
   const { stderr } = await skeinIn(manager, folder, ["up"], { PATH });
 
   t.regex(stderr, /Install the package docker-buildx-plugin/);
+});
+
+rigTest("build: the containerd image store pushes and pulls several platforms", async (t) => {
+  const hosts = [{ engine: RECENT_ENGINE }, { engine: RECENT_ENGINE }];
+  await using cluster = await Cluster.up({ hosts }, { managers: 1, nodes: 2 });
+  const [manager, worker] = [cluster.daemon(1), cluster.daemon(2)];
+  for (const { host } of cluster.daemons) {
+    const settings = { "daemon.json": '{ "features": { "containerd-snapshotter": true } }' };
+    const file = join(await writeFolder(host, "settings", settings), "daemon.json");
+    await host.stopEngine();
+    await host.startEngine([], ["--config-file", file]);
+  }
+  await installBuildx(manager.host);
+  const native = `linux/${process.arch === "x64" ? "amd64" : process.arch}`;
+  const build = `build: { platforms: [${native}, linux/s390x] }`;
+  const folder = await writeFolder(manager.host, "shop", {
+    "compose.yaml": STACK.replace(/image: .*/, build),
+    Dockerfile: 'FROM scratch\nCOPY sleep version /\nCMD ["/sleep", "10000"]',
+    version: "1",
+  });
+  await cp((await staticBusybox()) ?? "", join(folder, "sleep"), { dereference: true });
+  const up = async (): Promise<string> => {
+    const { code, stderr } = await skeinIn(manager, folder, ["up"]);
+    t.is(code, 0, stderr);
+    return manager.must("image", "ls", "-q");
+  };
+
+  const first = await up();
+  t.is(await manager.must("image", "ls", "--format", "{{.Platforms}}"), `${native}, linux/s390x`);
+  t.is(await up(), first);
+
+  await manager.must("service", "rm", "shop_web");
+  await until("the task is gone", async () => (await worker.host.docker("ps", "-aq")) === "");
+  await manager.must("image", "rm", first);
+  await writeFile(join(folder, "version"), "2");
+  const second = await up();
+  for (const { host } of cluster.daemons) {
+    const digests = (): Promise<string> => host.docker("images", "--all", "--no-trunc", "--quiet");
+    const has = async (image: string): Promise<boolean> =>
+      (await digests()).includes(image.slice(image.indexOf("@") + 1));
+    await until(`${host.name} has deleted the first image`, async () => !(await has(first)));
+    t.true(await has(second));
+  }
 });
