@@ -93,12 +93,13 @@ export class NodeImages implements ImageStoreAccess {
     };
     for (;;) {
       await clock.sleep(PRUNE_DELAY_MS, signal);
-      if (signal.aborted) return this.#http.close();
+      if (signal.aborted) break;
       const prune = (): Promise<boolean> => pruneEngine(deps, signal);
       // It rejects only after an abort.
       const hasImages = await retry({ clock, signal, backoff }, prune).catch(() => false);
       await this.#used.wait(signal, hasImages ? { clock, ms: PRUNE_INTERVAL_MS } : undefined);
     }
+    this.#http.close();
   }
 
   async #known(keys: readonly string[], signal: AbortSignal): Promise<readonly string[]> {

@@ -37,7 +37,7 @@ function act(scene: ImageScene, prng: Prng, outcomes: string[]): void {
   const { operator, machines } = scene.cluster;
   const [machine, image] = [prng.pick(machines), prng.pick(IMAGES)];
   const attempt = (work: Promise<unknown>): void =>
-    void operator.attempt(async () => void (await work));
+    void operator.attempt(() => work.then(() => undefined));
   const push = (): void => {
     if (!scene.cluster.managerOf(machine)) return;
     void scene.startPush(machine, image).then((outcome) => outcomes.push(outcome));

@@ -4,6 +4,7 @@ import { forEachItem } from "../../exit.ts";
 import { switchFlag } from "../../flags/flag.ts";
 import { ago } from "../../format/ago.ts";
 import { printListing, type ListingStyle, type Row } from "../../format/listing.ts";
+import { naturalOrder } from "../../format/natural-order.ts";
 import { formatBytes } from "../../format/quantity.ts";
 import {
   IMAGES_PATH,
@@ -75,7 +76,7 @@ const list = defineCommand({
   run: async (context, { quiet = false, format }) => {
     const images = (await listImages(context)).toSorted(
       (left, right) =>
-        left.Name.localeCompare(right.Name) ||
+        naturalOrder(left.Name, right.Name) ||
         Date.parse(right.PushedAt) - Date.parse(left.PushedAt),
     );
     const rows = images.map((each) => imageRow(each, context.clock.wallMs()));

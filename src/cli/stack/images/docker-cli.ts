@@ -5,6 +5,7 @@ import { createServer } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { Duplex, Readable } from "node:stream";
+import { must } from "../../../base/assert.ts";
 import { OperationalError } from "../../../base/errors.ts";
 import type { CommandContext } from "../../command.ts";
 
@@ -52,7 +53,7 @@ export function startDocker(
       });
     },
   );
-  return { stdout: child.stdout as Readable, exitCode };
+  return { stdout: must(child.stdout ?? undefined, "stdout is a pipe"), exitCode };
 }
 
 /**

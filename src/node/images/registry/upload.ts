@@ -90,8 +90,10 @@ export class Upload {
 
   async #beginBlob(call: RegistryRequest): Promise<void> {
     const mounted = call.query.get("mount") ?? "";
-    if (isDigest(mounted) && (await this.#hold.add(mounted)) !== undefined)
-      return sendCreated(call, "blobs", mounted);
+    if (isDigest(mounted) && (await this.#hold.add(mounted)) !== undefined) {
+      sendCreated(call, "blobs", mounted);
+      return;
+    }
     const id = randomUUID();
     const writer = await this.#files.create();
     if (this.#isClosed) await writer.discard();
@@ -116,7 +118,8 @@ export class Upload {
       if (digest !== null) {
         if (isDigest(digest)) await this.#hold.add(digest);
         await blob.writer.commit(digest);
-        return sendCreated(call, "blobs", digest);
+        sendCreated(call, "blobs", digest);
+        return;
       }
       if (!this.#isClosed) this.#open.set(id, blob);
     } finally {
