@@ -40,7 +40,7 @@ const push = defineCommand({
     "returns once a majority of the managers has it, and prints the reference for services.",
   examples: [
     ["skein image push shop:1.4", "Store an image that 'docker build' has made"],
-    ["skein service update --image $(skein image push shop) web", "Store and deploy it"],
+    ["skein image push shop > image.txt", "Keep the reference, for a later deployment"],
   ],
   seeAlso: ["skein image ls   list the stored images"],
   arity: { least: 1, most: 1 },
