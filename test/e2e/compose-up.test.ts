@@ -49,6 +49,14 @@ async function expectEvents(
   await folder.write("log/events", "");
 }
 
+async function logsWith(folder: ProjectFolder, text: string): Promise<string> {
+  let logs = "";
+  await until(`the logs contain ${text}`, async () =>
+    (logs = await folder.run("skein compose logs")).includes(text),
+  );
+  return logs;
+}
+
 function server(name: string): string {
   return `["trap 'echo ${name} stops >> /log/events; exit' TERM; echo ${name} >> /log/events; sleep 999 & wait"]`;
 }
@@ -206,7 +214,7 @@ volumes: { data: {} }
     (await cluster.daemon(1).must("volume", "ls")).includes("moving_data"),
   );
   await folder.run("skein up --wait-timeout 100");
-  t.regex(await folder.run("skein compose logs"), /@h1 +\| 2 \/data\/starts/);
+  t.regex(await logsWith(folder, "/data/starts"), /@h1 +\| 2 \/data\/starts/);
   await folder.run("skein down");
 });
 
@@ -276,4 +284,50 @@ volumes: { data: {}, leaving_outer: { external: true } }
     [await list("service"), await list("network"), await list("volume")],
     [[], [], ["leaving_outer"]],
   );
+});
+
+rigTest("up: a crash loop shows its output at once, and is given up", async (t) => {
+  const folder = await project(
+    "crashing",
+    `
+  web:
+    <<: *quick
+    command: sh -c "sleep 1; echo no such file; exit 2"
+    healthcheck: { test: "false" }
+    deploy: { restart_policy: { delay: 100ms } }
+`,
+  );
+  const { code, stderr } = await folder.attempt("skein up");
+
+  t.regex(
+    stderr,
+    /\n {2}no such file\n[^]*service crashing_web keeps failing\nA task exited with code 2/,
+  );
+  t.is(code, 1);
+  await folder.run("skein down");
+});
+
+rigTest("up: warns of an image's volume, and -V renews an anonymous one", async (t) => {
+  const worker = (await sharedCluster()).rig.host(2);
+  await worker.docker("create", "--name", "template", IMAGE);
+  await worker.docker("commit", "--change", "VOLUME /state", "template", "skein/stateful:1");
+  const folder = await project(
+    "renewing",
+    `
+  web:
+    <<: *quick
+    image: skein/stateful:1
+    command: sh -c "echo >> /cache/starts; wc -l /cache/starts; sleep 999"
+    volumes: [/cache]
+    deploy: { update_config: { monitor: 200ms }, placement: { constraints: [node.hostname==h2] } }
+`,
+  );
+  const { stderr } = await folder.attempt("skein up");
+  t.deepEqual(stderr.match(/keeps data in [^,]+/g), ["keeps data in /state"]);
+  await folder.run("skein up --force-recreate");
+  t.regex(await logsWith(folder, "2 /cache"), /1 \/cache/);
+
+  await folder.run("skein up -V");
+  t.notRegex(await logsWith(folder, "/cache"), /[23] \/cache/);
+  await folder.run("skein down -v");
 });

@@ -64,7 +64,7 @@ export interface Task extends Meta {
     readonly State: string;
     readonly Message?: string;
     readonly Err?: string;
-    readonly ContainerStatus?: { readonly ExitCode?: number };
+    readonly ContainerStatus?: { readonly ContainerID?: string; readonly ExitCode?: number };
     readonly PortStatus?: { readonly Ports?: readonly PortConfig[] };
   };
   readonly DesiredState: string;

@@ -43,6 +43,11 @@ export const up = defineCommand({
       "missing",
     ]),
     removeOrphans: switchFlag("remove-orphans", "Remove services that are no longer in the files"),
+    renewAnonVolumes: switchFlag(
+      "renew-anon-volumes",
+      "Stop the services that have anonymous volumes, and start them on empty ones",
+      { short: "V" },
+    ),
     waitTimeout: countFlag(
       "wait-timeout",
       "Stop waiting after this many seconds and exit with 1 (default: wait while there is progress)",
@@ -71,6 +76,7 @@ export const up = defineCommand({
       noDeps,
       removeOrphans,
       withRegistryAuth,
+      renewAnonVolumes: flags.renewAnonVolumes === true,
       pull: flags.pull,
       timeout: seconds === 0 ? undefined : seconds * NS_PER_S,
     });

@@ -1,4 +1,5 @@
 import { LABELS } from "../../../model/labels/table.ts";
+import type { Dependency } from "../project/depends-on.ts";
 import type { ProjectService } from "../project/project-service.ts";
 import { dependenciesOn, type Services } from "./order.ts";
 import { ownerOf } from "./pre-start-jobs.ts";
@@ -13,9 +14,7 @@ export function withLifecycles(services: Services): Services {
         (each) => each.condition === "service_completed_successfully",
       );
       const next =
-        isAwaited || isJob(service)
-          ? asJob(name, service)
-          : asServer(service, { hasDependents: dependents.length > 0 });
+        isAwaited || isJob(service) ? asJob(name, service) : asServer(service, dependents);
       return [name, next];
     }),
   );
@@ -49,19 +48,20 @@ function asJob(name: string, service: ProjectService): ProjectService {
   };
 }
 
-function asServer(
-  service: ProjectService,
-  { hasDependents }: { readonly hasDependents: boolean },
-): ProjectService {
+function asServer(service: ProjectService, dependents: readonly Dependency[]): ProjectService {
   const { at, deploy, ports = [], expose = [], healthcheck } = service;
   const takesRequests =
-    hasDependents || ports.length + expose.length > 0 || healthcheck !== undefined;
+    dependents.length > 0 || ports.length + expose.length > 0 || healthcheck !== undefined;
+  const isLasting =
+    ports.length + expose.length > 0 ||
+    (deploy?.replicas ?? 1) > 1 ||
+    dependents.some(({ condition }) => condition === "service_healthy");
   const startsFirst =
     takesRequests && deploy?.update_config?.order !== "stop-first" && canOverlap(service);
   return {
     ...service,
-    // Without `restart`, a crash or a lost node is healed, but a program that has finished stays so.
-    restart: service.restart ?? "on-failure",
+    // Without `restart`, a crash or a lost node is healed. Only a server is restarted after exit code 0.
+    restart: service.restart ?? (isLasting ? "always" : "on-failure"),
     deploy: {
       at,
       ...(service.restart === "no" && { restart_policy: { at, condition: "none" } }),

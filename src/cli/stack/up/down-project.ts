@@ -1,15 +1,14 @@
 import { STACK_LABEL } from "../../../model/labels/stack-labels.ts";
-import { listVolumes, removeVolume } from "../../client/volumes.ts";
 import type { CommandContext } from "../../command.ts";
 import { isExternal } from "../../compose/fields/read-resources.ts";
 import { scopedName } from "../../compose/model.ts";
 import { stopOrder } from "../../compose/rollout/order.ts";
 import type { Service } from "../../engine-api/service.ts";
-import { forEachItem } from "../../exit.ts";
 import type { Project } from "../project/read-project.ts";
 import { removeServices, removeStack } from "../remove-stack.ts";
 import { listStackObjects } from "../stack-labels.ts";
 import { isOrphan, keyOf, warnOfOrphans } from "./project-services.ts";
+import { removeVolumes } from "./project-volumes.ts";
 
 export interface DownOptions {
   readonly removeOrphans: boolean;
@@ -68,17 +67,4 @@ function ownVolumes(
     else names.add(scopedName(stack, key, volume));
   }
   return names;
-}
-
-async function removeVolumes(
-  { client, stdout }: CommandContext,
-  names: ReadonlySet<string>,
-): Promise<void> {
-  const existing = (await listVolumes(client)).map(({ Name: name }) => name);
-  const isOwn = (name: string): boolean =>
-    names.has(name) || names.has(name.replace(/\d+$/, "{{.Task.Slot}}"));
-  await forEachItem(existing.filter(isOwn), async (name) => {
-    stdout.write(`Removing volume ${name}\n`);
-    await removeVolume(client, name);
-  });
 }

@@ -10,7 +10,8 @@ import { STACK_STALL_MS, StallDetector } from "../../progress/stall-detector.ts"
 import type { ResolveImage } from "../deploy/service-change.ts";
 import type { PreparedStack } from "../deploy/stack-objects.ts";
 import { describeProgress, hasStarted } from "./service-state.ts";
-import { deployService, EXITED, waitUntilReady } from "./start-service.ts";
+import { deployService } from "./start-service.ts";
+import { EXITED, waitUntilReady } from "./wait-ready.ts";
 
 export interface RolloutOptions {
   readonly forceRecreate: boolean;
@@ -135,13 +136,20 @@ class Rollout {
     this.#of(key).isChanged = unchanged === undefined;
     this.#advance(key, "deployed");
     const name = `${this.#prepared.stackContext.stack}_${key}`;
-    const wait = { timeout, unchanged, startMs: this.#startMs, stalls: this.#stalls };
-    const state = await waitUntilReady(context, name, wait, (observation) => {
-      const { converged } = observation.assessment;
-      const text = unchanged && converged ? undefined : describeProgress(observation);
-      if (text !== undefined) say(text);
-      if (converged) this.#advance(key, "ready");
-      else this.#advance(key, hasStarted(observation) ? "started" : "deployed");
+    const state = await waitUntilReady(context, name, {
+      timeout,
+      unchanged,
+      startMs: this.#startMs,
+      stalls: this.#stalls,
+      mayRecover: () =>
+        [...this.#progress].some(([other, { isChanged }]) => other !== key && isChanged),
+      onProgress: (observation) => {
+        const { converged } = observation.assessment;
+        const text = unchanged && converged ? undefined : describeProgress(observation);
+        if (text !== undefined) say(text);
+        if (converged) this.#advance(key, "ready");
+        else this.#advance(key, hasStarted(observation) ? "started" : "deployed");
+      },
     });
     const dependents = dependenciesOn(this.#services, key);
     if (state === EXITED && dependents.some((each) => each.condition === "service_healthy")) {

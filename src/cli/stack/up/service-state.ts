@@ -1,5 +1,5 @@
 import type { Service } from "../../engine-api/service.ts";
-import { describeDownNodes, slotProblem } from "../../progress/assess.ts";
+import { describeDownNodes } from "../../progress/assess.ts";
 import type { Observation } from "../../progress/stall-detector.ts";
 import { isCurrent } from "../../progress/task-failure.ts";
 
@@ -43,9 +43,14 @@ const SLOW_STATES = ["preparing", "starting", "running"];
 export function describeProgress({ assessment }: Observation): string | undefined {
   const { done, wanted = 0, slots, isJob, converged } = assessment;
   const goal = isJob ? "complete" : "running";
-  const [problem] = slots.flatMap((slot) => slotProblem(slot)?.replace(/\s+/g, " ") ?? []);
+  const [problem] = slots.flatMap(({ state, error, earlierError }) => {
+    if (error !== undefined) return `${state}: ${error}`;
+    return earlierError === undefined ? [] : `retrying after: ${earlierError}`;
+  });
   const count = `${done} of ${wanted} ${goal}`;
   if (converged) return isJob ? undefined : count;
   const state = slots.find((slot) => SLOW_STATES.includes(slot.state))?.state;
-  return describeDownNodes(assessment) ?? problem ?? (done > 0 ? count : state);
+  return (
+    describeDownNodes(assessment) ?? problem?.replace(/\s+/g, " ") ?? (done > 0 ? count : state)
+  );
 }

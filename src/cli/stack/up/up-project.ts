@@ -11,6 +11,7 @@ import { planPaths } from "../paths/plan-paths.ts";
 import type { Project } from "../project/read-project.ts";
 import { refuseBesideCompose, removeComposeNetworks } from "./docker-compose.ts";
 import { isJobService, isOrphan, keyOf, warnOfOrphans } from "./project-services.ts";
+import { anonymousVolumesOf, mountsAny, removeVolumes } from "./project-volumes.ts";
 import { rollOut, type RolloutOptions } from "./rollout.ts";
 import { colocateVolumeUsers } from "./shared-volumes.ts";
 
@@ -20,6 +21,7 @@ export interface UpOptions extends RolloutOptions {
   readonly noBuild: boolean;
   readonly noDeps: boolean;
   readonly removeOrphans: boolean;
+  readonly renewAnonVolumes: boolean;
 }
 
 /** Deploys a project as a stack, in dependency order. Resolves when its services are ready. */
@@ -40,7 +42,9 @@ export async function upProject(
   const deployed = new Map(
     [...project.model.services].filter(([key]) => selected.has(ownerOf(key)) || selected.has(key)),
   );
+  const renewed = options.renewAnonVolumes ? anonymousVolumesOf(deployed) : new Set<string>();
   const isReplaced = (service: Service): boolean => {
+    if (mountsAny(service, renewed)) return true;
     const key = keyOf(written.name, service);
     const next = deployed.get(key);
     // A service cannot become a job, or the reverse. A step can have left the files.
@@ -54,6 +58,7 @@ export async function upProject(
   await paths.apply();
   await removeComposeNetworks(context, checked.planned);
   const prepared = await prepareStack(context, checked);
+  await removeVolumes(context, renewed);
   await rollOut(context, prepared, deployed, options);
   await removeOldVersions(context, prepared, options.removeOrphans);
 }

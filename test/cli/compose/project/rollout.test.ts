@@ -105,6 +105,8 @@ test("rollout: a step shares its service's data, but gets none of its traffic", 
 
 const RESTARTS = [
   ["", "on-failure"],
+  ["ports: ['80:80']", "any"],
+  ["scale: 3", "any"],
   ['restart: "no"', "none"],
   ["restart: unless-stopped", "any"],
   ['restart: "no", deploy: {restart_policy: {condition: any}}', "any"],

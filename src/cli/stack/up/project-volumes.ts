@@ -1,0 +1,77 @@
+import { OperationalError } from "../../../base/errors.ts";
+import { isAnonymousVolume } from "../../../model/task/named-volumes.ts";
+import { listVolumes, removeVolume } from "../../client/volumes.ts";
+import type { CommandContext } from "../../command.ts";
+import type { Services } from "../../compose/rollout/order.ts";
+import type { Service } from "../../engine-api/service.ts";
+import type { Task } from "../../engine-api/task.ts";
+import { forEachItem } from "../../exit.ts";
+
+const SLOT = "{{.Task.Slot}}";
+
+/** A name in `names` can end with the template of the slot. */
+function isAmong(names: ReadonlySet<string>, name: string): boolean {
+  return names.has(name) || names.has(name.replace(/\d+$/, SLOT));
+}
+
+export function mountsAny({ Spec: spec }: Service, names: ReadonlySet<string>): boolean {
+  const mounts = spec.TaskTemplate.ContainerSpec?.Mounts ?? [];
+  return mounts.some(({ Source: source = "" }) => isAmong(names, source));
+}
+
+/** Returns the names of the volumes that stand for anonymous ones. The key of a declared volume has no braces. */
+export function anonymousVolumesOf(services: Services): ReadonlySet<string> {
+  const uses = [...services.values()].flatMap(({ volumes = [] }) => volumes);
+  return new Set(
+    uses.flatMap(({ type, source = "" }) =>
+      type === "volume" && source.endsWith(SLOT) ? source : [],
+    ),
+  );
+}
+
+/** Deletes the volumes on all nodes. */
+export async function removeVolumes(
+  { client, stdout }: CommandContext,
+  names: ReadonlySet<string>,
+): Promise<void> {
+  if (names.size === 0) return;
+  const existing = (await listVolumes(client)).map(({ Name: name }) => name);
+  await forEachItem(
+    existing.filter((name) => isAmong(names, name)),
+    async (name) => {
+      stdout.write(`Removing volume ${name}\n`);
+      await removeVolume(client, name);
+    },
+  );
+}
+
+interface Container {
+  readonly Mounts?: readonly { readonly Name?: string; readonly Destination: string }[];
+}
+
+/**
+ * Compose passes the volumes that an image declares on to the next container, but a task gets new
+ * ones. Only a container shows them, because the image may exist only on its node.
+ */
+export async function warnOfImageVolumes(
+  { client, stderr }: CommandContext,
+  service: string,
+  tasks: readonly Task[],
+): Promise<void> {
+  const id = tasks.find(({ Status: status }) => status.State === "running")?.Status.ContainerStatus
+    ?.ContainerID;
+  if (id === undefined) return;
+  const container = await client
+    .get<Container>(`/containers/${id}/json`)
+    .catch((error: unknown) => {
+      // A Docker Engine worker does not show its containers to the managers.
+      if (!(error instanceof OperationalError) || error.code === "cancelled") throw error;
+    });
+  for (const { Name: name = "", Destination: path } of container?.Mounts ?? []) {
+    if (!isAnonymousVolume(name)) continue;
+    stderr.write(
+      `WARNING: the image of ${service} keeps data in ${path}, which starts empty after every update or restart. ` +
+        `To keep it, add ${path} to the service's volumes\n`,
+    );
+  }
+}
