@@ -106,8 +106,8 @@ export function mountedPaths(spec: ContainerSpec): readonly MountedPath[] {
   const targets = fileMounts(spec).map(({ target }) => target);
   const hasArchives = LABELS.archives.read(spec.labels);
   return targets.flatMap((name, index): MountedPath[] => {
-    const [, target, number] = (hasArchives && /^([^]+)#(\d+)$/.exec(name)) || [];
-    if (target === undefined) return [{ target: name, index }];
+    const [, target, number] = /^([^]+)#(\d+)$/.exec(name) ?? [];
+    if (!hasArchives || target === undefined) return [{ target: name, index }];
     if (number !== "1") return [];
     const chunks: number[] = [];
     for (let at = index; at >= 0; at = targets.indexOf(chunkTarget(target, chunks.length))) {

@@ -1,7 +1,7 @@
 import { access, constants, readFile, stat } from "node:fs/promises";
 import { hostname } from "node:os";
 import { dirname, join } from "node:path";
-import type { PreferredDirectory } from "../../worker/engine/memory-files.ts";
+import type { MemoryFile, PreferredDirectory } from "../../worker/engine/memory-files.ts";
 import { queryDocker } from "./docker-socket.ts";
 
 interface Mount {
@@ -27,7 +27,9 @@ export function runtimeDirectory(
       // Only success is cached, because a check can fail while the engine restarts.
       mount ??= await usableMount(root, dockerSocket).catch(() => undefined);
       if (mount === undefined) return false;
-      return mount.allowsExec || files.every(({ mode }) => (mode & 0o111) === 0);
+      const isProgram = ({ type = "file", mode }: MemoryFile): boolean =>
+        type === "file" && (mode & 0o111) !== 0;
+      return mount.allowsExec || !files.some(isProgram);
     },
   };
 }

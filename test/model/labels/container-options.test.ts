@@ -3,9 +3,10 @@ import {
   Mount_Type,
   makeContainerSpec,
   makeMount,
+  makeMount_BindOptions,
   type Mount,
 } from "../../../src/model/generated/types.ts";
-import { relabelledBind } from "../../../src/worker/engine/docker/container-mounts.ts";
+import { bindEntryOf } from "../../../src/worker/engine/docker/container-mounts.ts";
 import { findLabelError } from "../../../src/model/labels/schema/checks.ts";
 import { LABELS, usesContainerOptions } from "../../../src/model/labels/table.ts";
 import { optionsConfig } from "../../../src/worker/engine/create/container-options.ts";
@@ -46,6 +47,11 @@ for (const [key, value, expected] of [
     { SecurityOpt: ["no-new-privileges=true", "label=level:s0:c1,c2", "apparmor=mine"] },
   ],
   ["security-opt", "systempaths=unconfined", { MaskedPaths: [], ReadonlyPaths: [] }],
+  [
+    "security-opt",
+    'apparmor=a,seccomp={"a":1,"b":2}',
+    { SecurityOpt: ["apparmor=a", 'seccomp={"a":1,"b":2}'] },
+  ],
   ["pid", "host", { PidMode: "host" }],
   ["ipc", "none", { IpcMode: "none" }],
   ["runtime", "runsc", { Runtime: "runsc" }],
@@ -68,6 +74,7 @@ for (const [key, value, expected] of [
   ["privileged", "maybe", /true or false/],
   ["shm-size", "-1", /a size such as 256m/],
   ["security-opt", "seccomp=profile.json", /is not a security option/],
+  ["security-opt", "seccomp={},apparmor=a", /must come last/],
   ["pid", "container:db", /it must be host/],
   ["runtime", "", /1 to 255 letters/],
 ] as const) {
@@ -87,12 +94,14 @@ test("container options: privileged=false needs nothing of a node", (t) => {
   t.true(usesContainerOptions({ [LABELS.privileged.key]: "true" }));
 });
 
-test("container options: only a bind mount that skein.relabel names is relabelled", (t) => {
+test("container options: a bind mount goes into Binds only to be relabelled or created", (t) => {
   const spec = makeContainerSpec({ labels: { [LABELS.relabel.key]: "/a:Z,/b:z" } });
   const bindOf = (mount: Partial<Mount>): string | undefined =>
-    relabelledBind(makeMount({ type: Mount_Type.BIND, source: "/srv", ...mount }), spec);
+    bindEntryOf(makeMount({ type: Mount_Type.BIND, source: "/srv", ...mount }), spec);
 
   t.is(bindOf({ target: "/a", readonly: true }), "/srv:/a:ro,Z");
   t.is(bindOf({ target: "/b", type: Mount_Type.VOLUME }), undefined);
   t.is(bindOf({ target: "/c" }), undefined);
+  const bindOptions = makeMount_BindOptions({ createmountpoint: true });
+  t.is(bindOf({ target: "/c", bindOptions }), "/srv:/c:rw");
 });

@@ -164,17 +164,40 @@ function parseSecurityOption(text: string): Result<string, string> {
   if (SECURITY_OPTIONS.some((pattern) => pattern.test(option))) return ok(option);
   return err(
     `"${text}" is not a security option: write no-new-privileges, apparmor=PROFILE, ` +
-      "label=…, seccomp=unconfined or systempaths=unconfined",
+      "label=…, seccomp=unconfined, seccomp=JSON or systempaths=unconfined",
   );
 }
 
-export const SECURITY_OPTION_LIST = listOf<string>(
+const PLAIN_OPTIONS = listOf<string>(
   "options",
   ",",
   { parse: parseSecurityOption, format: (option) => option },
   // An SELinux level has commas between its categories: `label=level:s0:c100,c200`.
   /,(?!c\d)/,
 );
+
+const PROFILE_START = "seccomp={";
+/** Docker's default profile has about 10,000 characters. */
+const MAX_PROFILE_LENGTH = 65_536;
+
+/** The last option can be a seccomp profile in JSON, which has commas of its own. */
+export const SECURITY_OPTION_LIST: ValueType<readonly string[]> = {
+  ...PLAIN_OPTIONS,
+  parse: (text) => {
+    const start = `,${text}`.indexOf(`,${PROFILE_START}`);
+    if (start < 0) return PLAIN_OPTIONS.parse(text);
+    const profile = text.slice(start).trimEnd();
+    if (profile.length > MAX_PROFILE_LENGTH || !profile.endsWith("}")) {
+      return err(`a seccomp profile must come last, with at most ${MAX_PROFILE_LENGTH} characters`);
+    }
+    const others = start === 0 ? ok([]) : PLAIN_OPTIONS.parse(text.slice(0, start - 1));
+    return others.ok ? ok([...others.value, profile]) : others;
+  },
+  format: (options) =>
+    PLAIN_OPTIONS.format(
+      options.map((each) => (each.startsWith(PROFILE_START) ? "seccomp=custom" : each)),
+    ),
+};
 
 /** `z` shares the files between containers, and `Z` makes them private to one. */
 export const RELABELS = listOf<{ readonly target: string; readonly mode: string }>("mounts", ",", {

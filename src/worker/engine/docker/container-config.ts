@@ -12,7 +12,7 @@ import type {
 import { PROTOCOL_NAMES } from "../../../model/task/port-key.ts";
 import { taskName } from "../../../model/task/task-name.ts";
 import { durationMs } from "../../../model/time.ts";
-import { mountOf, relabelledBind } from "./container-mounts.ts";
+import { mountOf, bindEntryOf } from "./container-mounts.ts";
 import { securityOptions } from "./container-privileges.ts";
 import { omitEmpty, omitZero } from "./omit-empty.ts";
 import {
@@ -165,11 +165,11 @@ function hostConfig(
     ReadonlyRootfs: omitZero(spec.readOnly),
     Init: spec.init,
     Mounts: omitEmpty([
-      ...spec.mounts.filter((mount) => !relabelledBind(mount, spec)).map((mount) => mountOf(mount)),
+      ...spec.mounts.filter((mount) => !bindEntryOf(mount, spec)).map((mount) => mountOf(mount)),
       ...files.filter((file) => !needsBind(file)).map(fileMountOf),
     ]),
     Binds: omitEmpty([
-      ...spec.mounts.flatMap((mount) => relabelledBind(mount, spec) ?? []),
+      ...spec.mounts.flatMap((mount) => bindEntryOf(mount, spec) ?? []),
       ...files.filter(needsBind).map(({ source, target }) => `${source}:${target}:ro,Z`),
     ]),
     ExtraHosts: omitEmpty(spec.hosts.flatMap(extraHost)),

@@ -4,6 +4,7 @@ import {
   Mount_BindOptions_Propagation,
   Mount_Consistency,
   Mount_Type,
+  makeMount_BindOptions,
 } from "../../../model/generated/types.ts";
 import type {
   ContainerSpec,
@@ -66,13 +67,26 @@ export function mountOf(mount: Mount): Readonly<Record<string, unknown>> {
   });
 }
 
-/** Returns an entry of `HostConfig.Binds` if the mount needs one: only that syntax can relabel files. */
-export function relabelledBind(mount: Mount, { labels }: ContainerSpec): string | undefined {
-  const { type, source, target, readonly, bindOptions: options } = mount;
-  const mode = LABELS.relabel.read(labels)?.find((each) => each.target === target)?.mode;
-  if (mode === undefined || type !== Mount_Type.BIND || source.includes(":")) return undefined;
-  const propagation = options ? [PROPAGATION_NAMES[options.propagation]] : [];
-  return `${source}:${target}:${[readonly ? "ro" : "rw", mode, ...propagation].join(",")}`;
+/**
+ * Returns an entry of `HostConfig.Binds` if the mount needs one. Only that syntax can relabel files,
+ * or create a missing source on an engine before version 23.
+ */
+export function bindEntryOf(mount: Mount, { labels }: ContainerSpec): string | undefined {
+  const { type, source, target, readonly, bindOptions: options = makeMount_BindOptions() } = mount;
+  const relabel = LABELS.relabel.read(labels)?.find((each) => each.target === target)?.mode;
+  const isExpressible =
+    type === Mount_Type.BIND &&
+    !`${source}${target}`.includes(":") &&
+    !(options.nonrecursive || options.readonlynonrecursive || options.readonlyforcerecursive);
+  if (!isExpressible || (relabel === undefined && !options.createmountpoint)) return undefined;
+  // The engine refuses an explicit `rprivate` for a path that contains its own directory.
+  const isDefault = options.propagation === Mount_BindOptions_Propagation.RPRIVATE;
+  const modes = [
+    readonly ? "ro" : "rw",
+    relabel,
+    !isDefault && PROPAGATION_NAMES[options.propagation],
+  ];
+  return `${source}:${target}:${modes.filter(Boolean).join(",")}`;
 }
 
 function bindOptions(options: Mount_BindOptions): Readonly<Record<string, unknown>> {
