@@ -1,8 +1,12 @@
-import { chmod, mkdir, symlink, writeFile } from "node:fs/promises";
+import { once } from "node:events";
+import { connect, createServer, type AddressInfo } from "node:net";
+import { pipeline } from "node:stream";
+import { chmod, mkdir, readFile, rm, symlink, writeFile } from "node:fs/promises";
 import { dirname, join } from "node:path";
 import test from "ava";
 import { IMAGE } from "./rig/engine-image.ts";
 import { rigTests } from "./rig/guard.ts";
+import { attempt, until, type Outcome } from "./rig/shell.ts";
 import { Cluster } from "./skein/cluster.ts";
 
 const rigTest = await rigTests();
@@ -33,6 +37,20 @@ async function project(
 
 async function onNode(folder: string, command: string): Promise<string> {
   return (await sharedCluster()).daemon(1).must(command, "-f", join(folder, "compose.yaml"));
+}
+
+/** Reaches the manager over TCP, as from another machine, with the programs in the folder's `bin`. */
+async function fromElsewhere(folder: string, ...args: readonly string[]): Promise<Outcome> {
+  const { socket, installation } = (await sharedCluster()).daemon(1);
+  const proxy = createServer((client) =>
+    pipeline(client, connect(socket), client, () => undefined),
+  );
+  await once(proxy.listen(0, "127.0.0.1"), "listening");
+  const SKEIN_HOST = `tcp://127.0.0.1:${(proxy.address() as AddressInfo).port}`;
+  const command = [...installation.skein, ...args, "-f", join(folder, "compose.yaml")];
+  return attempt(command, {
+    env: { SKEIN_HOST, PATH: `${join(folder, "bin")}:${process.env["PATH"]}` },
+  }).finally(() => proxy.close());
 }
 
 /** Runs a script in the project's container on a host, and returns all that it prints. */
@@ -69,3 +87,73 @@ rigTest("up: files and read-only directories reach every node, and a change roll
   t.is(await inApp(2, "travel", "/etc/site/link"), "second");
   await onNode(folder, "down");
 });
+
+rigTest("up: on a node, a writable directory stays there, also through a drain", async (t) => {
+  const manager = (await sharedCluster()).daemon(1);
+  const absent = join(manager.host.directory, "absent/below");
+  const volumes = ["./data:/data:z", `${absent}:/absent`];
+  const security_opt = ["seccomp=profile.json"];
+  const profile = {
+    defaultAction: "SCMP_ACT_ALLOW",
+    syscalls: [{ names: ["chmod", "fchmodat"], action: "SCMP_ACT_ERRNO" }],
+  };
+  const folder = await project(
+    "bound",
+    { volumes, security_opt },
+    { "profile.json": JSON.stringify(profile) },
+  );
+
+  await onNode(folder, "up");
+  const script = "echo one > /data/rows; touch /absent/a; chmod 600 /data/rows";
+  t.is(await inApp(1, "bound", script), "chmod: /data/rows: Operation not permitted");
+  t.is(await readFile(join(folder, "data/rows"), "utf8"), "one\n");
+
+  await manager.must("node", "update", "--availability", "drain", "h1");
+  await until("the task waits for h1", async () =>
+    (await manager.skein("service", "ps", "--no-trunc", "bound_app")).stdout.includes(
+      "no suitable node",
+    ),
+  );
+  await manager.must("node", "update", "--availability", "active", "h1");
+  await onNode(folder, "down");
+  t.regex((await fromElsewhere(folder, "up")).stdout, /data stays a bind mount on h1/);
+  t.is(await inApp(1, "bound", "cat /data/rows"), "one");
+  await onNode(folder, "down");
+});
+
+rigTest(
+  "up: from elsewhere, a writable directory becomes a volume that is filled once",
+  async (t) => {
+    const volumes = ["./data:/data", "./data/part:/part:ro", "./new:/new"];
+    const deploy = { placement: { constraints: ["node.hostname==h2"] } };
+    const folder = await project("filled", { volumes, deploy }, { "data/part/rows": "seed" });
+    await chmod(join(folder, "data/part/rows"), 0o640);
+
+    await mkdir(join(folder, "bin"));
+    const failing = '#!/bin/sh\n/bin/tar "$@"; echo "tar: rows: Cannot open" >&2; exit 2';
+    await writeFile(join(folder, "bin/tar"), failing, { mode: 0o755 });
+    t.regex(
+      (await fromElsewhere(folder, "up")).stderr,
+      /cannot fill volume .*: tar: rows: Cannot open/,
+    );
+    await rm(join(folder, "bin/tar"));
+
+    const first = await fromElsewhere(folder, "up");
+    t.regex(
+      first.stdout + first.stderr,
+      /^app: .\/data becomes volume filled_data-\w+ on h2, which is filled once/m,
+    );
+    t.is(first.code, 0, first.stderr);
+    const script =
+      "stat -c '%a' /part/rows; cat /part/rows; echo kept > /data/part/rows; touch /new/a";
+    t.is(await inApp(2, "filled", script), "640\nseed");
+
+    await fromElsewhere(folder, "down", "-v");
+    await project("filled", { volumes }, { "data/part/rows": "local" });
+    t.regex(
+      await onNode(folder, "up"),
+      /^app: .\/data is volume filled_data-\w+ on h2; local changes/m,
+    );
+    t.is(await inApp(2, "filled", "cat /part/rows; ls /new"), "kept\na");
+  },
+);

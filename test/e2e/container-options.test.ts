@@ -35,15 +35,28 @@ rigTest("container options: reach real containers, on the nodes that can apply t
     "exec 3<>/dev/other; df -m /dev/shm | awk 'END {print $2}'; grep NoNewPrivs /proc/self/status; pidof dockerd >/dev/null && echo host";
   t.deepEqual(await outputs("options", probe), Array(2).fill("100\nNoNewPrivs:\t1\nhost"));
 
-  // Only the settings are checked: an engine inside a container may be unable to grant all capabilities.
   await manager.must("service", "update", "-d", "--privileged", "--device", "default", "options");
   for (const host of cluster.rig.hosts) {
+    // An old engine inside a container cannot grant all capabilities. Then only its settings count.
+    const canRun =
+      (await host.attemptDocker("run", "--rm", "--privileged", IMAGE, "true")).code === 0;
     await until(`${host.name} has a privileged container without the device`, async () => {
-      const ids = (await host.docker("ps", "-aq")).trim().split("\n");
-      const format = "{{.HostConfig.Privileged}} {{len .HostConfig.Devices}}";
-      return (await host.attemptDocker("inspect", "--format", format, ...ids)).stdout.includes(
-        "true 0",
-      );
+      const id = (await host.docker("ps", "-q", "--latest", "--filter", "name=options.")).trim();
+      const { stdout } = canRun
+        ? await host.attemptDocker(
+            "exec",
+            id,
+            "sh",
+            "-c",
+            "mount -t tmpfs a /tmp && ! ls /dev/other && echo true 0",
+          )
+        : await host.attemptDocker(
+            "inspect",
+            "-f",
+            "{{.HostConfig.Privileged}} {{len .HostConfig.Devices}}",
+            id,
+          );
+      return stdout.trim() === "true 0";
     });
   }
 

@@ -9,6 +9,7 @@ export interface Mount {
   readonly Consistency?: string;
   readonly BindOptions?: {
     readonly Propagation?: string;
+    readonly CreateMountpoint?: boolean;
     readonly NonRecursive?: boolean;
     readonly ReadOnlyNonRecursive?: boolean;
     readonly ReadOnlyForceRecursive?: boolean;

@@ -117,6 +117,7 @@ for (const [title, data, mount] of [
     "{}",
     { type: "bind", source: "./state", target: "/state", read_only: false },
   ],
+  ["with :rw", "{}", "./state:/state:rw"],
   ["that is empty", "", "./state:/state"],
   ["that is an SQLite database", "SQLite format 3\0…", "./state:/state"],
 ] as const) {
@@ -180,5 +181,30 @@ test("paths: refuses a new directory around one whose data is elsewhere", async 
 
   await t.throwsAsync(scene.up({ db: ["./data/db:/db"], backup: ["./data:/all"] }, ELSEWHERE), {
     message: /has its data in .*\/shop\/data\/db, outside the storage of .\/data/,
+  });
+});
+
+test("paths: a node creates only a missing absolute path that holds local data", async (t) => {
+  await using scene = await PathScene.open();
+  const kept = {
+    type: "bind",
+    source: "/srv/kept",
+    target: "/kept",
+    bind: { create_host_path: false },
+  };
+
+  await scene.up({
+    web: ["/srv/new:/new", "/srv/media:/media:ro", "/run/app.sock:/sock", kept],
+    nfs: { volumes: ["/mnt/nfs:/nfs"], "x-skein": { volumes: "any" } },
+  });
+
+  const specs = [await scene.task("web"), await scene.task("nfs")];
+  const mounts = specs.flatMap(({ ContainerSpec: container }) => container?.Mounts ?? []);
+  t.deepEqual(
+    mounts.filter((each) => each.BindOptions?.CreateMountpoint).map((each) => each.Target),
+    ["/new"],
+  );
+  await t.throwsAsync(scene.up({ web: [{ ...kept, source: "./absent" }] }), {
+    message: /absent does not exist: create it/,
   });
 });

@@ -86,11 +86,11 @@ test("paths: a file above the size of a config travels in chunks", async (t) => 
   t.true(data.equals((await filesOnNode(scene))[0]!.data));
 });
 
-test("paths: a directory with a private file travels as a secret", async (t) => {
-  await using scene = await PathScene.open({ "certs/key": "private" });
+test("paths: a private mode or name makes a path travel as a secret", async (t) => {
+  await using scene = await PathScene.open({ "certs/key": "private", ".env": "A=b" });
   chmodSync(scene.path("certs/key"), 0o600);
 
-  await scene.up({ web: ["./certs:/certs:ro"] });
+  await scene.up({ web: ["./certs:/certs:ro", "./.env:/.env:ro"] });
 
   t.regex(scene.output, /travels with the deployment, as a secret\n/);
   t.deepEqual((await scene.api.get("/configs")).json(), []);

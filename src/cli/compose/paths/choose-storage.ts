@@ -104,8 +104,8 @@ function candidates(
 ): readonly Node[] {
   const uses = services.flatMap((name) => model.services.get(name)?.volumes ?? []);
   const homeIds = uses.flatMap(({ type, source = "" }) => {
-    const volume = type === "volume" && model.volumes.get(source);
-    return (volume && cluster.volumes.get(scopedName(project, source, volume))) || [];
+    const volume = type === "volume" ? model.volumes.get(source) : undefined;
+    return volume ? (cluster.volumes.get(scopedName(project, source, volume)) ?? []) : [];
   });
   const available = cluster.nodes.filter(
     ({ spec, status }) =>

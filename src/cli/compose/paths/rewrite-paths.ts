@@ -5,7 +5,7 @@ import type { VolumeUse } from "../fields/read-volume.ts";
 import type { ProjectModel, ProjectService } from "../project/project-service.ts";
 import { withConstraint } from "../rollout/volume-groups.ts";
 import type { HostPath, Storage } from "./host-path.ts";
-import { isSingle, runsAnywhere } from "./staying-paths.ts";
+import { isCreated, isSingle, runsAnywhere } from "./staying-paths.ts";
 
 /** The contents of a path that travels with the deployment. */
 export interface Copy {
@@ -17,6 +17,7 @@ export interface Copy {
 }
 
 export interface PathChoices {
+  readonly paths: readonly HostPath[];
   readonly copies: ReadonlyMap<HostPath, Copy>;
   readonly storage: ReadonlyMap<HostPath, Storage>;
   readonly hasHomes: boolean;
@@ -37,10 +38,8 @@ export function rewritePaths(model: ProjectModel, choices: PathChoices): Project
     if (type === "volume") volumes.set(source, { at: use.at, external: { at: use.at } });
   }
   const services = [...model.services].map(([name, service]) => {
-    const own = <T>(all: ReadonlyMap<HostPath, T>): (readonly [HostPath, T])[] =>
-      [...all].filter(([path]) => path.service === name);
-    const copied = withCopies(service, own(choices.copies));
-    return [name, withStorage(copied, own(choices.storage), choices.hasHomes)] as const;
+    const paths = choices.paths.filter((path) => path.service === name);
+    return [name, paths.length === 0 ? service : rewriteService(service, paths, choices)] as const;
   });
   return { ...model, ...stored, volumes, services: new Map(services) };
 }
@@ -51,24 +50,46 @@ function chunkName({ kind, ancestry: [{ name }] }: HostPath, index: number): str
   return index === 0 ? name : `${name}.${index + 1}`;
 }
 
+function rewriteService(
+  service: ProjectService,
+  paths: readonly HostPath[],
+  { copies, storage, hasHomes }: PathChoices,
+): ProjectService {
+  const volumes = (service.volumes ?? []).flatMap((use) => {
+    const path = paths.find((each) => each.use === use);
+    if (!path) return use;
+    if (copies.has(path)) return [];
+    const created = isCreated(path, service) ? { create_host_path: true, ...use } : use;
+    const stored = storage.get(path);
+    return stored ? volumeUse(created, stored) : created;
+  });
+  const rewritten = withCopies({ ...service, volumes }, paths, copies);
+  // Without a constraint, the service follows `skein volume move`.
+  const followsHomes = hasHomes && isSingle(service) && !runsAnywhere(service);
+  const tie = paths
+    .flatMap((path) => storage.get(path) ?? [])
+    .find(({ type }) => type === "bind" || !followsHomes);
+  return tie?.nodeId === undefined
+    ? rewritten
+    : withConstraint(rewritten, `node.id==${tie.nodeId}`);
+}
+
 function withCopies(
   service: ProjectService,
-  copies: readonly (readonly [HostPath, Copy])[],
+  paths: readonly HostPath[],
+  copies: PathChoices["copies"],
 ): ProjectService {
-  if (copies.length === 0) return service;
+  const own = [...copies].filter(([path]) => paths.includes(path));
   const usesOf = (kind: Copy["kind"]): readonly FileUse[] => [
     ...(service[kind] ?? []),
-    ...copies.flatMap(([path, copy]) => (copy.kind === kind ? fileUses(path, copy) : [])),
+    ...own.flatMap(([path, copy]) => (copy.kind === kind ? fileUses(path, copy) : [])),
   ];
-  const hasArchives = copies.some(([, { file }]) => file === undefined);
+  const hasArchives = own.some(([, { file }]) => file === undefined);
   return {
     ...service,
-    volumes: (service.volumes ?? []).filter((use) => !copies.some(([path]) => path.use === use)),
     secrets: usesOf("secrets"),
     configs: usesOf("configs"),
-    ...(hasArchives && {
-      labels: new Map([...(service.labels ?? []), [LABELS.archives.key, "true"]]),
-    }),
+    ...(hasArchives && { labels: new Map(service.labels).set(LABELS.archives.key, "true") }),
   };
 }
 
@@ -82,25 +103,6 @@ function fileUses(path: HostPath, { chunks, file }: Copy): readonly FileUse[] {
       ? { target, uid: String(file.uid), gid: String(file.gid), mode: file.mode }
       : { target: chunkTarget(target, index) }),
   }));
-}
-
-function withStorage(
-  service: ProjectService,
-  stored: readonly (readonly [HostPath, Storage])[],
-  hasHomes: boolean,
-): ProjectService {
-  if (stored.length === 0) return service;
-  const volumes = (service.volumes ?? []).map((use) => {
-    const [path, storage] = stored.find(([each]) => each.use === use) ?? [];
-    return path && storage ? volumeUse(use, storage) : use;
-  });
-  // Without a constraint, the service follows `skein volume move`.
-  const followsHomes = hasHomes && isSingle(service) && !runsAnywhere(service);
-  const [, tie] = stored.find(([, { type }]) => type === "bind" || !followsHomes) ?? [];
-  const rewritten = { ...service, volumes };
-  return tie?.nodeId === undefined
-    ? rewritten
-    : withConstraint(rewritten, `node.id==${tie.nodeId}`);
 }
 
 function volumeUse(use: VolumeUse, storage: Storage): VolumeUse {

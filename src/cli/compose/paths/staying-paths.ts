@@ -41,9 +41,21 @@ function seesWrites(path: HostPath, writer: HostPath): boolean {
   return path.relative !== undefined && isInside(writer.source, path.source);
 }
 
-function mayTie({ source, kind }: HostPath, service: ProjectService | undefined): boolean {
+function mayTie(path: HostPath, service: ProjectService | undefined): boolean {
   const isGlobal = service?.deploy?.mode?.startsWith("global") === true;
-  return kind !== "special" && !SYSTEM_PATH.test(source) && !isGlobal && !runsAnywhere(service);
+  return path.kind !== "special" && !isGlobal && isLocalData(path, service);
+}
+
+/**
+ * True if a node creates the path when it is missing, as Compose does. An empty directory in place of
+ * a read-only path, or of shared storage that is not mounted, would only hide the mistake.
+ */
+export function isCreated(path: HostPath, service: ProjectService | undefined): boolean {
+  return path.relative === undefined && isWritten(path) && isLocalData(path, service);
+}
+
+function isLocalData({ source }: HostPath, service: ProjectService | undefined): boolean {
+  return !SYSTEM_PATH.test(source) && !runsAnywhere(service);
 }
 
 export function isSingle(service: ProjectService | undefined): boolean {

@@ -7,12 +7,13 @@ import {
 } from "../translate/process.ts";
 import { translatePlatform, translateResources, translateSwap } from "../translate/resources.ts";
 import { translateAnonymousVolumes } from "../translate/volumes.ts";
-import { translateContainerOptions } from "../translate/option-labels.ts";
+import { translateContainerOptions, translateRelabels } from "../translate/option-labels.ts";
 import type { Translation } from "./translation.ts";
 
 const TRANSLATIONS: readonly Translation[] = [
   translateBuild,
   translateContainerOptions,
+  translateRelabels,
   translateResources,
   translateSwap,
   translatePlatform,

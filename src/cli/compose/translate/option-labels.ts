@@ -28,7 +28,7 @@ const LABEL_OF: Readonly<Record<OptionKey, Label>> = {
 /** Names the file of a seccomp profile. */
 const SECCOMP_FILE = /^seccomp[=:](?!(?:unconfined|builtin)$)(.+)$/;
 
-/** Returns the path of the service's seccomp profile, which goes into the spec instead of a label. */
+/** Returns the path of the service's seccomp profile, which the label cannot hold before it is read. */
 export function seccompFileOf({ security_opt: options = [] }: ProjectService): string | undefined {
   return options.flatMap((option) => SECCOMP_FILE.exec(option)?.[1] ?? []).at(-1);
 }
@@ -41,9 +41,22 @@ export const translateContainerOptions: Translation = (service, { path, report }
     const { key: label, type } = LABEL_OF[key as OptionKey];
     const parsed = labelValue(type, value);
     if (parsed.ok) labels[label] = parsed.value;
-    else report.error(keyAt(service, key), `${path}.${key}`, sharingError(value) ?? parsed.error);
+    else {
+      // Without `gpus`, the requests come from a reservation.
+      const field = key in service ? key : "deploy";
+      report.error(keyAt(service, field), `${path}.${field}`, sharingError(value) ?? parsed.error);
+    }
   }
   return { ...service, "x-skein": { ...labels, ...service["x-skein"] } };
+};
+
+/** Converts the options `z` and `Z` of bind mounts to a label of the container. */
+export const translateRelabels: Translation = (service) => {
+  const mounts = (service.volumes ?? []).flatMap(({ type, target, selinux }) =>
+    type === "bind" && selinux !== undefined ? `${target}:${selinux}` : [],
+  );
+  if (mounts.length === 0) return service;
+  return { ...service, labels: new Map(service.labels).set(LABELS.relabel.key, mounts.join(",")) };
 };
 
 function sharingError(value: string): string | undefined {

@@ -105,13 +105,12 @@ export class EarlierChoices {
     const { ContainerSpec: container, Placement: placement } = service?.Spec.TaskTemplate ?? {};
     const source = bindSourceOf(container, path);
     if (source === undefined) return undefined;
-    const [task] = this.#tasks
-      .filter(
-        ({ ServiceID: id, Status: { State } }) =>
-          id === service?.ID && STARTED_STATES.includes(State),
-      )
-      .filter(({ Spec: spec }) => bindSourceOf(spec.ContainerSpec, path) === source)
+    const started = this.#tasks
+      .filter((task) => task.ServiceID === service?.ID && task.NodeID !== undefined)
+      .filter((task) => STARTED_STATES.includes(task.Status.State))
+      .filter((task) => bindSourceOf(task.Spec.ContainerSpec, path) === source)
       .sort((a, b) => Date.parse(b.CreatedAt) - Date.parse(a.CreatedAt));
+    const task = started.find(({ Status: status }) => status.State === "running") ?? started[0];
     const tiedId = /^node\.id==(\w+)$/m.exec(placement?.Constraints?.join("\n") ?? "")?.[1];
     const nodeId = task?.NodeID ?? tiedId;
     return nodeId === undefined ? undefined : { type: "bind", nodeId, source };

@@ -2,9 +2,10 @@ import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { text } from "node:stream/consumers";
 import { messageOf } from "../../../base/errors.ts";
-import { volumePath } from "../../client/volumes.ts";
+import { importVolume } from "../../client/volumes.ts";
 import { refuse, type CommandContext } from "../../command.ts";
 import type { HostPath } from "../../compose/paths/host-path.ts";
+import { TransferBar } from "../../progress/transfer-bar.ts";
 
 /** Two blocks of zeros end a tar archive. */
 const EMPTY_ARCHIVE = new Uint8Array(1024);
@@ -15,11 +16,25 @@ export async function fillVolume(
   path: HostPath,
   { name, nodeId }: { readonly name: string; readonly nodeId: string },
 ): Promise<void> {
-  const upload = archiveOf(context, path);
-  await context.client.post(`${volumePath(name)}/import`, undefined, {
-    query: { node: nodeId },
-    upload,
-  });
+  const bar = new TransferBar(context.stderr, context.clock);
+  // A failed upload reaches the caller only as a lost connection.
+  let readError: unknown;
+  async function* upload(): AsyncGenerator<Uint8Array> {
+    try {
+      yield* bar.follow(archiveOf(context, path));
+    } catch (error) {
+      readError = error;
+      throw error;
+    }
+  }
+  try {
+    await importVolume(context.client, name, upload(), { node: nodeId });
+  } catch (error) {
+    if (context.interrupt.aborted) throw error;
+    refuse(`cannot fill volume ${name} from ${path.source}: ${messageOf(readError ?? error)}`);
+  } finally {
+    bar.erase();
+  }
 }
 
 async function* archiveOf(
@@ -39,8 +54,9 @@ async function* archiveOf(
   );
   try {
     yield* tar.stdout as AsyncIterable<Buffer>;
+    // `tar` skips a file that it cannot read, and still completes the archive.
     const message = await problem;
-    if (message !== undefined) refuse(`cannot copy ${source} with tar: ${message}`);
+    if (message !== undefined) refuse(message);
   } finally {
     tar.kill();
   }

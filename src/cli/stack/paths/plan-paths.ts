@@ -41,8 +41,8 @@ export async function planPaths(context: CommandContext, project: Project): Prom
   const history = await EarlierChoices.read(context.client, project.name);
   const { cluster } = history;
   const paths = await hostPathsOf(context, project, cluster.isOnNode);
-  const choices = await choose(project, paths, history);
-  const model = rewritePaths(project.model, { ...choices, hasHomes: cluster.hasHomes });
+  const choices = choose(project, paths, history);
+  const model = rewritePaths(project.model, { ...choices, paths, hasHomes: cluster.hasHomes });
   return {
     project: { ...project, model },
     apply: async () => {
@@ -55,11 +55,11 @@ export async function planPaths(context: CommandContext, project: Project): Prom
   };
 }
 
-async function choose(
+function choose(
   { name: project, model }: Project,
   paths: readonly HostPath[],
   history: EarlierChoices,
-): Promise<Choices> {
+): Choices {
   const { cluster } = history;
   const report = new Report();
   const bound = stayingPaths(model, paths, (path) => history.isRecorded(path));
@@ -74,8 +74,15 @@ async function choose(
         "does not exist, but the service has a copy: restore it, or remove the mount",
       );
     }
+    if (
+      path.kind === "missing" &&
+      path.use.create_host_path === false &&
+      !history.storageOf(path)
+    ) {
+      reportPath(report, path, "does not exist: create it, or remove create_host_path: false");
+    }
     if (bound.includes(path)) continue;
-    const copy = bySource.get(path.source) ?? (await readCopy(path));
+    const copy = bySource.get(path.source) ?? readCopy(path);
     bySource.set(path.source, copy);
     if (copy.ok) copies.set(path, copy.value);
     else obstacles.set(path, copy.error);
@@ -116,8 +123,13 @@ async function createStorage(
       volumes.add(source);
       continue;
     }
-    if (cluster.isOnNode && nodeId === cluster.connectedId && source === path.source) {
-      // If this fails, an engine from version 23 on creates the directory.
+    if (
+      path.relative !== undefined &&
+      cluster.isOnNode &&
+      nodeId === cluster.connectedId &&
+      source === path.source
+    ) {
+      // This fails for a file. If a directory is still missing, the task reports that.
       await mkdir(source, { recursive: true }).catch(() => undefined);
     }
     const key = tieLabel(path.ancestry[0]);

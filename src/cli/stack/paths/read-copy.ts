@@ -1,6 +1,5 @@
-import type { Stats } from "node:fs";
-import { lstat, readFile, readdir, readlink, stat } from "node:fs/promises";
-import { join } from "node:path";
+import { lstatSync, readFileSync, readdirSync, readlinkSync, statSync, type Stats } from "node:fs";
+import { basename, join } from "node:path";
 import { gzipSync } from "node:zlib";
 import { errnoOf } from "../../../base/errors.ts";
 import { err, ok, type Result } from "../../../base/result.ts";
@@ -12,6 +11,8 @@ import { formatBytes } from "../../format/quantity.ts";
 /** The most that a secret holds. */
 const CHUNK_BYTES = 500 * 1024 - 1;
 const READABLE_BY_OTHERS = 0o004;
+/** Such files are often readable for all, so that a container's user can read them. */
+const PRIVATE_NAME = /\.(?:env|key|pem|p12|pfx|jks)$|^\.env|^id_|secret|passw|credential|token/i;
 /** This byte of a gzip header names the system that wrote it. Source: RFC 1952. */
 const GZIP_SYSTEM_OFFSET = 9;
 
@@ -26,12 +27,15 @@ const EMPTY_DIRECTORY: ArchiveEntry = {
 };
 
 /** Reads a file or a directory. The error completes a sentence about why it cannot travel. */
-export async function readCopy({ source, kind }: HostPath): Promise<Result<Copy, string>> {
-  const tree = kind === "missing" ? ok([EMPTY_DIRECTORY]) : await readTree(source);
+export function readCopy({ source, kind }: HostPath): Result<Copy, string> {
+  const tree = kind === "missing" ? ok([EMPTY_DIRECTORY]) : readTree(source);
   if (!tree.ok) return tree;
   const entries = tree.value;
   // The API returns the data of a config, but never that of a secret.
-  const isPrivate = entries.some(({ mode }) => (mode & READABLE_BY_OTHERS) === 0);
+  const isPrivate = entries.some(
+    ({ path, mode }) =>
+      (mode & READABLE_BY_OTHERS) === 0 || PRIVATE_NAME.test(basename(path || source)),
+  );
   const objects = isPrivate ? "secrets" : "configs";
   const [root] = entries;
   const data = Buffer.from(root?.content ?? "", "base64");
@@ -50,8 +54,11 @@ export async function readCopy({ source, kind }: HostPath): Promise<Result<Copy,
   return ok({ kind: objects, chunks, file: undefined });
 }
 
-/** Like a bind mount, follows `source` if it is a link, and no link inside it. */
-async function readTree(source: string): Promise<Result<readonly ArchiveEntry[], string>> {
+/**
+ * Like a bind mount, follows `source` if it is a link, and no link inside it. Synchronous calls are
+ * faster for thousands of small files.
+ */
+function readTree(source: string): Result<readonly ArchiveEntry[], string> {
   const entries: ArchiveEntry[] = [];
   const paths = [""];
   let bytes = 0;
@@ -59,13 +66,13 @@ async function readTree(source: string): Promise<Result<readonly ArchiveEntry[],
     const file = join(source, path);
     const subject = path === "" ? "" : `contains ${path}, which `;
     try {
-      const stats = await (path === "" ? stat : lstat)(file);
+      const stats = (path === "" ? statSync : lstatSync)(file);
       const type = typeOf(stats);
       if (type === undefined) return err(`${subject}is a socket, pipe or device`);
       bytes += type === "file" ? stats.size : 0;
       if (bytes > ARCHIVE_LIMITS.bytes)
         return err(`has more than ${formatBytes(ARCHIVE_LIMITS.bytes)}`);
-      const names = type === "directory" ? await readdir(file) : [];
+      const names = type === "directory" ? readdirSync(file) : [];
       if (paths.length + names.length > ARCHIVE_LIMITS.entries) {
         return err(`has more than ${ARCHIVE_LIMITS.entries} entries`);
       }
@@ -73,7 +80,7 @@ async function readTree(source: string): Promise<Result<readonly ArchiveEntry[],
       const { uid, gid } = stats;
       // Only Linux gives every link all permissions.
       const mode = type === "link" ? 0o777 : stats.mode & 0o777;
-      entries.push({ path, type, mode, uid, gid, content: await contentOf(file, type) });
+      entries.push({ path, type, mode, uid, gid, content: contentOf(file, type) });
     } catch (error) {
       if (errnoOf(error) === "") throw error;
       return err(`${subject}cannot be read (${errnoOf(error)})`);
@@ -88,7 +95,7 @@ function typeOf(stats: Stats): ArchiveEntry["type"] | undefined {
   return stats.isFile() ? "file" : undefined;
 }
 
-async function contentOf(file: string, type: ArchiveEntry["type"]): Promise<string> {
+function contentOf(file: string, type: ArchiveEntry["type"]): string {
   if (type === "directory") return "";
-  return type === "link" ? readlink(file) : readFile(file, "base64");
+  return type === "link" ? readlinkSync(file) : readFileSync(file, "base64");
 }

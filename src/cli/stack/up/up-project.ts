@@ -9,6 +9,7 @@ import { prepareStack, removeOldVersions } from "../deploy/stack-objects.ts";
 import { buildProject } from "../images/build-project.ts";
 import { planPaths } from "../paths/plan-paths.ts";
 import type { Project } from "../project/read-project.ts";
+import { withSeccompProfiles } from "../project/seccomp-profiles.ts";
 import { refuseBesideCompose, removeComposeNetworks } from "./docker-compose.ts";
 import { isJobService, isOrphan, keyOf, warnOfOrphans } from "./project-services.ts";
 import { anonymousVolumesOf, mountsAny, removeVolumes } from "./project-volumes.ts";
@@ -34,7 +35,7 @@ export async function upProject(
   await refuseBesideCompose(context, written.name);
 
   // These steps see all services, so that a spec does not depend on which of them are selected.
-  const paths = await planPaths(context, written);
+  const paths = await planPaths(context, await withSeccompProfiles(context, written));
   let project = await buildProject(context, paths.project, { selected, noBuild: options.noBuild });
   project = withServices(project, withLifecycles(withPreStartJobs(project.model.services)));
   project = await colocateVolumeUsers(context, project);
