@@ -63,7 +63,9 @@ rigTest("build: over SSH, only a change of the source restarts tasks", async (t)
   t.regex(await up("--no-build"), /^exit 0/);
   t.is(await taskIds(), first);
 
-  t.regex(await up(), /^exit 0.*sent [\d.]+KiB of [\d.]+MiB/s);
+  const changed = await up();
+  t.regex(changed, /^exit 0.*sent [\d.]+KiB of [\d.]+MiB/s);
+  t.notRegex(changed, /another engine/);
   t.is(await readOnWorker("/version"), "2");
   const second = await taskIds();
 

@@ -1,6 +1,7 @@
 import { cp, readdir, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { buildImage, installBuildx, skeinIn, writeFolder } from "./images/support.ts";
+import { IMAGE } from "./rig/engine-image.ts";
 import { rigTests } from "./rig/guard.ts";
 import { RECENT_ENGINE } from "./rig/newer-engine.ts";
 import { staticBusybox } from "./rig/prerequisites.ts";
@@ -130,4 +131,26 @@ rigTest("build: the containerd image store pushes and pulls several platforms", 
     await until(`${host.name} has deleted the first image`, async () => !(await has(first)));
     t.true(await has(second));
   }
+});
+
+rigTest("build: on another manager, up says why an unchanged service restarts", async (t) => {
+  await using cluster = await Cluster.up({ hosts: 2 }, { managers: 2, nodes: 2 });
+  const service =
+    "{ build: ., stop_signal: SIGKILL, deploy: { update_config: { monitor: 100ms } } }";
+  const outputs: string[] = [];
+  for (const manager of cluster.daemons) {
+    await installBuildx(manager.host);
+    const folder = await writeFolder(manager.host, "shop", {
+      "compose.yaml": `services: { web_api: ${service} }`,
+      Dockerfile: `FROM ${IMAGE}\nCOPY Dockerfile /\nCMD ["sleep", "10000"]`,
+    });
+    const { code, stderr } = await skeinIn(manager, folder, ["up"]);
+    t.is(code, 0, stderr);
+    outputs.push(stderr);
+  }
+
+  t.deepEqual(
+    outputs.map((each) => each.includes("with another engine's cache")),
+    [false, true],
+  );
 });

@@ -40,7 +40,7 @@ const push = defineCommand({
     "returns once a majority of the managers has it, and prints the reference for services.",
   examples: [
     ["skein image push shop:1.4", "Store an image that 'docker build' has made"],
-    ["skein image push shop > image.txt", "Keep the reference, for a later deployment"],
+    ["skein image push shop", "Store shop:latest. Services can then use 127.0.0.1:2378/shop"],
   ],
   seeAlso: ["skein image ls   list the stored images"],
   arity: { least: 1, most: 1 },

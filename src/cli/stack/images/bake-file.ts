@@ -36,9 +36,9 @@ export function planBuild(project: Project): BuildPlan {
     const isTaken = (targets.get(image)?.settings ?? settings) !== settings;
     const tag = isTaken ? `${project.name}-${name}`.toLowerCase() : image;
     const output = { output: ["type=docker"], tags: [tag, ...(build.tags ?? [])] };
-    definitions.push([name, { ...definition, ...output }]);
+    definitions.push([targetName(name), { ...definition, ...output }]);
     images.set(name, tag);
-    if (!targets.has(tag)) targets.set(tag, { name, settings });
+    if (!targets.has(tag)) targets.set(tag, { name: targetName(name), settings });
   }
   const file = { target: Object.fromEntries(definitions) };
   const allowed = new Set(builds.flatMap(({ build }) => entitlementsOf(build)));
@@ -52,6 +52,11 @@ export function planBuild(project: Project): BuildPlan {
   };
 }
 
+/** A target's name has no dots. Underscores are escaped too, so that names stay distinct. */
+function targetName(service: string): string {
+  return service.replaceAll("_", "__").replaceAll(".", "_-");
+}
+
 /** Omits absent settings, as `JSON.stringify` drops them. */
 function bakeTarget(
   project: Project,
@@ -60,7 +65,8 @@ function bakeTarget(
   env: Record<string, string>,
 ): object {
   const contextOf = (text: string): string => {
-    if (text.startsWith(SERVICE_CONTEXT)) return `target:${text.slice(SERVICE_CONTEXT.length)}`;
+    if (text.startsWith(SERVICE_CONTEXT))
+      return `target:${targetName(text.slice(SERVICE_CONTEXT.length))}`;
     return REMOTE_CONTEXT.test(text) ? text : resolve(project.folder, text);
   };
   const args = [...(build.args ?? [])].filter(([, value]) => value !== null);

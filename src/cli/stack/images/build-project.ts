@@ -11,6 +11,9 @@ const NO_BUILDER =
   'build: needs Docker\'s CLI with its buildx plugin on this machine, and "docker buildx version" fails. ' +
   'Install the package docker-buildx-plugin (on Debian and Ubuntu: docker-buildx), or use "image:"';
 
+const BUILT_ELSEWHERE =
+  "was last built with another engine's cache, so its tasks are replaced even if its source is unchanged. --no-build avoids that";
+
 /** Without the first, the digest differs after every build. The second lets a context be anywhere. */
 const BAKE_ENV = { BUILDX_NO_DEFAULT_ATTESTATIONS: "1", BUILDX_BAKE_ENTITLEMENTS_FS: "0" };
 
@@ -37,6 +40,11 @@ export async function buildProject(
   const stored = await listImages(context);
   const images = [...new Set(sources.values())];
   const targets = images.flatMap((image) => built.get(image)?.name ?? []);
+  const foreign = await builtElsewhere(
+    context,
+    stored,
+    images.filter((image) => built.has(image)),
+  );
   if (targets.length > 0 && !noBuild) await bake(context, project, plan, targets);
   const references = new Map<string, string>();
   const pushed: PushedImage[] = [];
@@ -47,6 +55,8 @@ export async function buildProject(
     }
     if (!built.has(source)) await sendLocalImage(context, source);
     const image = await pushImage(context, source);
+    if (foreign.has(source) && findStored(stored, source)?.Digest !== image.Digest)
+      context.stderr.write(`${source} ${BUILT_ELSEWHERE}\n`);
     pushed.push(image);
     references.set(source, image.Reference);
   }
@@ -84,11 +94,33 @@ function withTag(image: string): string {
   return splitReference(image).tag === "" ? `${image}:latest` : image;
 }
 
-function lastPushed(stored: readonly Image[], source: string): string {
+function findStored(stored: readonly Image[], source: string): Image | undefined {
   const { name, tag } = splitReference(withTag(source));
-  const image = stored.find(({ Name, Tags }) => Name === name && Tags.includes(tag));
+  return stored.find(({ Name, Tags }) => Name === name && Tags.includes(tag));
+}
+
+function lastPushed(stored: readonly Image[], source: string): string {
+  const image = findStored(stored, source);
   if (!image) refuse(`The cluster does not have the image ${source}: omit --no-build`);
-  return storeReference({ name, tag, digest: image.Digest });
+  return storeReference({ ...splitReference(withTag(source)), digest: image.Digest });
+}
+
+/** Returns the images whose stored version is not the last one that this manager's engine built. */
+async function builtElsewhere(
+  { client }: CommandContext,
+  stored: readonly Image[],
+  sources: readonly string[],
+): Promise<ReadonlySet<string>> {
+  const foreign = new Set<string>();
+  for (const source of sources) {
+    const digest = findStored(stored, source)?.Digest;
+    if (digest === undefined) continue;
+    const local = await client
+      .get<{ RepoDigests?: string[] | null }>(`/images/${encodeURIComponent(source)}/json`)
+      .catch(ignoreNotFound);
+    if (local?.RepoDigests?.some((each) => each.endsWith(digest)) !== true) foreign.add(source);
+  }
+  return foreign;
 }
 
 async function bake(

@@ -1,9 +1,12 @@
 import test from "ava";
 import { planBuild } from "../../../../src/cli/stack/images/bake-file.ts";
-import { translate } from "./support.ts";
+import { readProject } from "../../../../src/cli/stack/project/read-project.ts";
+import { inProcessCli } from "../../run-in-process.ts";
+import { runOptions, translate } from "./support.ts";
 
 async function planOf(text: string, files = {}) {
-  const plan = planBuild((await translate(text, files)).project);
+  const cli = inProcessCli(runOptions({ files: { "compose.yaml": text, ...files } }, "/shop"));
+  const plan = planBuild(await readProject(cli, {}));
   const { target } = JSON.parse(plan.bakeFile) as { target: Record<string, object> };
   return { ...plan, target };
 }
@@ -85,4 +88,15 @@ test("build: a setting that cannot work is refused with its line", async (t) => 
     ["{ dockerfile: a, dockerfile_inline: b }", /cannot be set together with dockerfile/],
   ] as const)
     await t.throwsAsync(translate(`services: { web: { build: ${build} } }`), { message });
+});
+
+test("build: services with dots in their names get valid and distinct targets", async (t) => {
+  const { target } = await planOf(`
+services:
+  my.api: { build: . }
+  my_api2: { build: { additional_contexts: { api: "service:my.api" } } }
+`);
+
+  t.deepEqual(Object.keys(target), ["my_-api", "my__api2"]);
+  t.like(target["my__api2"], { contexts: { api: "target:my_-api" } });
 });
