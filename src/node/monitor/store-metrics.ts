@@ -1,5 +1,5 @@
 import type { AddressAllocator } from "../../manager/allocator/address-allocator.ts";
-import { TASK_LEASES } from "../../manager/control-api/services/leases.ts";
+import { TASK_LEASES } from "../../manager/replicated-store/lease-records.ts";
 import { isRestart } from "../../manager/orchestrator/explain/cause.ts";
 import { isDown } from "../../manager/orchestrator/node-fitness.ts";
 import { stateOf } from "../../manager/orchestrator/task-order.ts";

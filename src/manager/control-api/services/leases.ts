@@ -27,8 +27,6 @@ import { ResourceKind } from "../../replicated-store/resources.ts";
 import type { ReadTx, Store, WriteTx } from "../../store/store.ts";
 import { invalid, notFound } from "../../validation/refuse.ts";
 
-export { TASK_LEASES };
-
 const RECOVERY_AGE = new ResourceKind("skein.v1.RecoveryAge", RecoveryAgeCodec);
 const RECOVERY_KEY = "cluster";
 
