@@ -67,4 +67,6 @@ rigTest("up: aliases, network modes, mounts and limits behave as under Compose",
   t.not(await containerOf("db"), before);
   t.is(await inside("db", "ls /data"), "kept");
   t.regex(await folder.run("skein service inspect keys_db"), /"SwapBytes": 0/);
+  await folder.run("skein down -v");
+  t.notRegex(await folder.run("docker volume ls -q"), /keys_/);
 });
