@@ -16,6 +16,7 @@ services:
     entrypoint: []
     links: ["db:database"]
     env_file: web.env
+    secrets: [empty]
     tmpfs: /scratch:uid=7,exec,size=1m
     platform: linux/${process.arch === "x64" ? "amd64" : process.arch}
   db:
@@ -27,6 +28,8 @@ services:
     memswap_limit: 64m
   on-host: { <<: *idle, network_mode: host, ports: ["8080:80"] }
   alone: { <<: *idle, network_mode: none }
+secrets:
+  empty: { file: empty }
 networks:
   default: { driver: bridge }
 `;
@@ -35,6 +38,7 @@ rigTest("up: aliases, network modes, mounts and limits behave as under Compose",
   await using cluster = await Cluster.up({ hosts: 1 }, { managers: 1, nodes: 1 });
   const folder = await ProjectFolder.create(cluster.daemon(1), "keys");
   await folder.write("compose.yaml", FILE);
+  await folder.write("empty", "");
   await folder.write("web.env", 'TEMPLATE="{{ user }}"');
   const containerOf = async (name: string): Promise<string> =>
     (await folder.run(`docker ps -q -f label=com.docker.swarm.service.name=keys_${name}`)).trim();
@@ -44,6 +48,7 @@ rigTest("up: aliases, network modes, mounts and limits behave as under Compose",
   await folder.run("skein up");
 
   for (const name of ["pg", "database", "keys-web-1"]) await inside("web", `ping -c1 ${name}`);
+  t.is(await inside("web", "stat -c%s /run/secrets/empty"), "0");
   t.regex(await inside("web", "env"), /^TEMPLATE=\{\{ user \}\}$/m);
   t.regex(
     await inside("web", "grep /scratch /proc/mounts"),

@@ -31,7 +31,7 @@ export const SECTIONS = new Set(["services", "networks", "volumes", "secrets", "
 /** Service names become part of hostnames. */
 export function serviceNameProblem(name: string): string | undefined {
   if (/^[a-zA-Z0-9][a-zA-Z0-9_.-]*$/.test(name)) return undefined;
-  return "is not a valid service name: use letters, digits, dots, dashes and underscores";
+  return "is not a valid service name: use letters, digits, dots, dashes and underscores, and begin with a letter or digit";
 }
 
 const file = record(

@@ -38,7 +38,11 @@ const ipam = record({
   config: list(
     record(
       { subnet: text, gateway: text, ip_range: text },
-      { ignored: { aux_addresses: "addresses are assigned by the swarm" } },
+      {
+        ignored: {
+          aux_addresses: "addresses are assigned by the swarm: use ip_range to leave some free",
+        },
+      },
     ),
   ),
   options: mapOf(text),

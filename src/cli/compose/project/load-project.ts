@@ -9,6 +9,7 @@ import { checkOrder } from "../rollout/order.ts";
 import { checkPreStart } from "../rollout/pre-start-jobs.ts";
 import { translateNetworks } from "../translate/networks.ts";
 import { withAnonymousVolumes } from "../translate/volumes.ts";
+import { checkNameLengths } from "./name-lengths.ts";
 import { projectService, type ProjectModel, type ProjectService } from "./project-service.ts";
 import { translateService } from "./translate.ts";
 import { UNSUPPORTED_KEYS } from "./unsupported-keys.ts";
@@ -61,6 +62,7 @@ export function loadProject(merged: LocatedMap, options: ProjectOptions): Loaded
     volumes: withAnonymousVolumes({ ...written, services }),
   };
   if (report.errors.length === 0) checkReferences(model, report);
+  checkNameLengths(project, model, report);
   checkOrder(model, report);
   checkPreStart(model, report);
   return {

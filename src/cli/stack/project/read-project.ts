@@ -9,6 +9,7 @@ import { loadProject } from "../../compose/project/load-project.ts";
 import type { ProjectModel } from "../../compose/project/project-service.ts";
 import { findingText, ProjectReport, Report } from "../../compose/report.ts";
 import type { StackFiles } from "../files/stack-files.ts";
+import { withEmptyData } from "./empty-data.ts";
 import { withEnvFiles } from "./env-files.ts";
 import {
   listOf,
@@ -50,7 +51,8 @@ export async function readProject(
   for (const warning of report.warnings) cli.stderr.write(`${findingText(warning)}\n`);
   // A file that several services extend is read for each of them.
   if (report.errors.length > 0) refuse([...new Set(report.errors.map(findingText))].join("\n"));
-  return { ...project, name, merged, ...scope, typedValues: report.typedValues };
+  const model = await withEmptyData(cli, project.model, scope);
+  return { ...project, model, name, merged, ...scope, typedValues: report.typedValues };
 }
 
 /** Returns the project's name. Works with files that are invalid, and without any if it is given. */

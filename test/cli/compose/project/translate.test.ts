@@ -149,6 +149,22 @@ test("loadProject: a secret that only a build uses is not deployed", async (t) =
   t.deepEqual([...project.model.buildSecrets.keys()], ["token"]);
 });
 
+test("readProject: empty secrets and configs become templates, and others do not", async (t) => {
+  const { project } = await translate(
+    web(
+      "secrets: [a, b, c], configs: [d]",
+      "secrets: {a: {file: a}, b: {environment: B}, c: {file: c}}\nconfigs: {d: {content: ''}}",
+    ),
+    { a: "", c: "c", ".env": "B=" },
+  );
+
+  const objects = [...project.model.secrets.values(), ...project.model.configs.values()];
+  t.deepEqual(
+    objects.map((each) => each.template_driver),
+    ["golang", "golang", undefined, "golang"],
+  );
+});
+
 const REFUSALS: readonly (readonly [file: string, message: RegExp])[] = [
   [
     web("network_mode: service:db", DB),
