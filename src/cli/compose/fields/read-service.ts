@@ -51,17 +51,20 @@ export const fileUse = shortOrLong<RecordOf<typeof FILE_FIELDS>>(
 
 export type FileUse = NonNullable<ReadResult<typeof fileUse>>;
 
+const ADDRESS_HINT = "addresses are assigned by the swarm: connect by service name";
+
 const networkUse = record(
   { aliases: list(text), driver_opts: mapOf(text) },
   {
     ignored: {
-      ipv4_address: "addresses are assigned by the swarm",
-      ipv6_address: "addresses are assigned by the swarm",
-      link_local_ips: "addresses are assigned by the swarm",
-      mac_address: "addresses are assigned by the swarm",
-      priority: "networks of a task have no order",
-      gw_priority: "networks of a task have no order",
-      interface_name: "interfaces are named by the engine",
+      ipv4_address: ADDRESS_HINT,
+      ipv6_address: ADDRESS_HINT,
+      link_local_ips: ADDRESS_HINT,
+      mac_address: ADDRESS_HINT,
+      priority: "networks of a task have no order: remove it",
+      gw_priority:
+        "networks of a task have no order: set internal: true on those that need no gateway",
+      interface_name: "interfaces are named by the engine: select one by its subnet",
     },
   },
 );

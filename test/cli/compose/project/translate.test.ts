@@ -177,7 +177,10 @@ const REFUSALS: readonly (readonly [file: string, message: RegExp])[] = [
     web("links: ['db:a']", `${DB}  b: {image: b, links: ['web:a']}`),
     /a would name both db and web/,
   ],
-  [web("networks: {default: {ipv4_address: 10.0.0.2}}"), /ipv4_address: is not supported/],
+  [
+    web("networks: {default: {ipv4_address: 10.0.0.2}}"),
+    /ipv4_address: is not supported: .*connect by service name/,
+  ],
   [
     web("", "networks: {default: {driver_opts: {com.docker.network.bridge.enable_icc: 'false'}}}"),
     /3:22: networks.default.driver_opts: is not supported: .*enable_icc/,
