@@ -97,6 +97,8 @@ export class Leader implements RoleBehaviour {
       // Abort a leadership transfer that has taken a whole election timeout.
       this.#transferee = undefined;
       this.#leaveJointIfDue();
+      // A read can shift the heartbeats. Realign them, so that one wake-up serves both timers.
+      this.#heartbeatElapsed = this.#ctx.options.heartbeatTicks;
     }
     this.tickHeartbeat();
   }
