@@ -124,7 +124,7 @@ rigTest("up: on a node, a writable directory stays there, also through a drain",
 rigTest(
   "up: from elsewhere, a writable directory becomes a volume that is filled once",
   async (t) => {
-    const volumes = ["./data:/data", "./data/part:/part:ro", "./new:/new"];
+    const volumes = ["./data:/data", "./data/part:/part:ro", "./new:/new", "./data/absent:/absent"];
     const deploy = { placement: { constraints: ["node.hostname==h2"] } };
     const folder = await project("filled", { volumes, deploy }, { "data/part/rows": "seed" });
     await chmod(join(folder, "data/part/rows"), 0o640);
@@ -145,7 +145,7 @@ rigTest(
     );
     t.is(first.code, 0, first.stderr);
     const script =
-      "stat -c '%a' /part/rows; cat /part/rows; echo kept > /data/part/rows; touch /new/a";
+      "stat -c '%a' /part/rows; cat /part/rows; echo kept > /data/part/rows; touch /new/a /absent/a";
     t.is(await inApp(2, "filled", script), "640\nseed");
 
     await fromElsewhere(folder, "down", "-v");

@@ -33,6 +33,8 @@ export class PathScene implements AsyncDisposable {
   /** Standard output of the latest run. */
   output = "";
   managerId = "";
+  /** The file's top-level volumes. */
+  volumes: object = {};
 
   private constructor(api: ApiScene) {
     this.api = api;
@@ -76,7 +78,7 @@ export class PathScene implements AsyncDisposable {
       name,
       { image: "app", ...(Array.isArray(service) ? { volumes: service } : service) },
     ]);
-    const file = { services: Object.fromEntries(entries) as object };
+    const file = { services: Object.fromEntries(entries) as object, volumes: this.volumes };
     this.write("compose.yaml", JSON.stringify(file), options.checkout);
     const context = this.#context(options);
     return planPaths(context, await readProject(context, { projectName: "shop" }));

@@ -1,5 +1,7 @@
 import { existsSync, renameSync } from "node:fs";
 import test from "ava";
+import { constraintsOf } from "../../../src/cli/compose/rollout/volume-groups.ts";
+import type { Swarm } from "../../../src/cli/engine-api/swarm.ts";
 import { TaskState } from "../../../src/model/generated/types.ts";
 import { task } from "../../support/build.ts";
 import { PathScene } from "./path-scene.ts";
@@ -207,4 +209,32 @@ test("paths: a node creates only a missing absolute path that holds local data",
   await t.throwsAsync(scene.up({ web: [{ ...kept, source: "./absent" }] }), {
     message: /absent does not exist: create it/,
   });
+});
+
+test("paths: a named volume that binds a directory gets its absolute path, and ties its service", async (t) => {
+  await using scene = await PathScene.open();
+  scene.volumes = { rows: { driver_opts: { type: "none", o: "bind", device: "./data" } } };
+
+  for (const options of [{}, ELSEWHERE]) {
+    await scene.up({ db: ["rows:/data"] }, options);
+    t.is(await scene.storage("db"), "volume shop_rows on m1");
+    t.like((await scene.task("db")).ContainerSpec?.Mounts, [
+      { VolumeOptions: { DriverConfig: { Options: { device: scene.path("data") } } } },
+    ]);
+  }
+});
+
+test("paths: services that will share a volume are tied from the first deployment", async (t) => {
+  await using scene = await PathScene.open();
+  const swarm = (await scene.api.get("/swarm")).json() as Swarm;
+  const spec = { ...swarm.Spec, Labels: { "skein.volumes": "home" } };
+  await scene.api.post(`/swarm/update?version=${swarm.Version.Index}`, spec);
+  const services = { php: ["./www:/www"], web: ["./www:/www:ro"], db: ["./data:/data"] };
+
+  const { model } = (await scene.plan(services, ELSEWHERE)).project;
+
+  t.deepEqual(
+    [...model.services.values()].map((each) => constraintsOf(each).length),
+    [1, 1, 0],
+  );
 });

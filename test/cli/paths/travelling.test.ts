@@ -86,11 +86,15 @@ test("paths: a file above the size of a config travels in chunks", async (t) => 
   t.true(data.equals((await filesOnNode(scene))[0]!.data));
 });
 
-test("paths: a private mode or name makes a path travel as a secret", async (t) => {
-  await using scene = await PathScene.open({ "certs/key": "private", ".env": "A=b" });
+test("paths: a private mode, name or content makes a path travel as a secret", async (t) => {
+  await using scene = await PathScene.open({
+    "certs/key": "private",
+    ".env": "A=b",
+    tls: "BEGIN PRIVATE KEY",
+  });
   chmodSync(scene.path("certs/key"), 0o600);
 
-  await scene.up({ web: ["./certs:/certs:ro", "./.env:/.env:ro"] });
+  await scene.up({ web: ["./certs:/certs:ro", "./.env:/.env:ro", "./tls:/tls:ro"] });
 
   t.regex(scene.output, /travels with the deployment, as a secret\n/);
   t.deepEqual((await scene.api.get("/configs")).json(), []);

@@ -24,8 +24,9 @@ export function describeStorage(
     return `${cause}stays a bind mount${source} on ${host}, which ties the service to that node`;
   }
   const volume = `${storage.subpath === "" ? "" : "a part of "}volume ${storage.source} on ${host}`;
-  if (!isNew) return `is ${volume}; local changes are not copied to it`;
-  return `becomes ${volume}, which ${path.kind === "missing" ? "starts empty" : "is filled once from here"}`;
+  if (!isNew)
+    return `is ${volume}; local changes are not copied to it (see "Send a directory again" in docs/compose-paths.md)`;
+  return `becomes ${volume}, which ${path.kind === "missing" ? "starts empty" : "is filled once from here; a directory with :ro would travel each time"}`;
 }
 
 /** Describes an absolute path that ties nothing. Returns undefined if that needs no remark. */

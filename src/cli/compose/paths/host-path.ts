@@ -1,5 +1,6 @@
 import type { Node } from "../../../model/generated/types.ts";
 import type { VolumeUse } from "../fields/read-volume.ts";
+import type { ComposeModel } from "../model.ts";
 
 /** The source of a bind mount in a project, as the machine that runs the command sees it. */
 export interface HostPath {
@@ -44,6 +45,15 @@ export interface PathCluster {
   readonly volumes: ReadonlyMap<string, string | undefined>;
   /** True if the scheduler keeps tasks with their volumes. */
   readonly hasHomes: boolean;
+}
+
+/** Returns the path that a bind mount names, or the `device` of a local volume with `o: bind`. */
+export function hostSourceOf(use: VolumeUse, { volumes }: ComposeModel): string | undefined {
+  const { type, source = "", subpath } = use;
+  if (type === "bind") return source;
+  const { driver = "local", driver_opts: options } = volumes.get(source) ?? {};
+  const isBind = driver === "local" && /(?:^|,)r?bind(?:,|$)/.test(options?.get("o") ?? "");
+  return type === "volume" && subpath === undefined && isBind ? options?.get("device") : undefined;
 }
 
 /** True if `path` is `directory` or lies below it. */

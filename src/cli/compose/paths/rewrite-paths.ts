@@ -36,10 +36,19 @@ export function rewritePaths(model: ProjectModel, choices: PathChoices): Project
   for (const [{ use }, { type, source }] of choices.storage) {
     // External, so that `down -v` keeps it, as it would keep the directory.
     if (type === "volume") volumes.set(source, { at: use.at, external: { at: use.at } });
+    const { source: key = "" } = use;
+    const bound = type === "bind" && use.type === "volume" ? volumes.get(key) : undefined;
+    if (bound)
+      volumes.set(key, { ...bound, driver_opts: new Map(bound.driver_opts).set("device", source) });
   }
   const services = [...model.services].map(([name, service]) => {
     const paths = choices.paths.filter((path) => path.service === name);
-    return [name, paths.length === 0 ? service : rewriteService(service, paths, choices)] as const;
+    return [
+      name,
+      paths.length === 0
+        ? service
+        : rewriteService(service, paths, choices, sharesVolume(name, model, choices)),
+    ] as const;
   });
   return { ...model, ...stored, volumes, services: new Map(services) };
 }
@@ -50,10 +59,24 @@ function chunkName({ kind, ancestry: [{ name }] }: HostPath, index: number): str
   return index === 0 ? name : `${name}.${index + 1}`;
 }
 
+/** Such services get a constraint once their volumes exist. Having it from the start saves a restart. */
+function sharesVolume(name: string, { services }: ProjectModel, { storage }: PathChoices): boolean {
+  const sourcesOf = (key: string): readonly string[] => [
+    ...(services.get(key)?.volumes ?? []).flatMap(({ type, source }) =>
+      type === "volume" ? (source ?? []) : [],
+    ),
+    ...[...storage].filter(([path]) => path.service === key).map(([, { source }]) => source),
+  ];
+  const others = [...services.keys()].filter((key) => key !== name).flatMap(sourcesOf);
+  const hasSteps = (services.get(name)?.pre_start ?? []).length > 0;
+  return hasSteps || sourcesOf(name).some((source) => others.includes(source));
+}
+
 function rewriteService(
   service: ProjectService,
   paths: readonly HostPath[],
   { copies, storage, hasHomes }: PathChoices,
+  isSharing: boolean,
 ): ProjectService {
   const volumes = (service.volumes ?? []).flatMap((use) => {
     const path = paths.find((each) => each.use === use);
@@ -65,7 +88,7 @@ function rewriteService(
   });
   const rewritten = withCopies({ ...service, volumes }, paths, copies);
   // Without a constraint, the service follows `skein volume move`.
-  const followsHomes = hasHomes && isSingle(service) && !runsAnywhere(service);
+  const followsHomes = hasHomes && !isSharing && isSingle(service) && !runsAnywhere(service);
   const tie = paths
     .flatMap((path) => storage.get(path) ?? [])
     .find(({ type }) => type === "bind" || !followsHomes);
@@ -106,7 +129,8 @@ function fileUses(path: HostPath, { chunks, file }: Copy): readonly FileUse[] {
 }
 
 function volumeUse(use: VolumeUse, storage: Storage): VolumeUse {
-  if (storage.type === "bind") return { ...use, source: storage.source };
+  if (storage.type === "bind")
+    return use.type === "bind" ? { ...use, source: storage.source } : use;
   const { at, target, read_only: isReadOnly = false } = use;
   const { source, subpath } = storage;
   // Like a bind mount, the volume hides the image's files.

@@ -124,7 +124,8 @@ export class EarlierChoices {
 /** Returns the source under which the container mounts the path, which may be in another checkout. */
 function bindSourceOf(container: ContainerSpec | undefined, path: HostPath): string | undefined {
   const mount = container?.Mounts?.find(({ Target: target }) => target === path.use.target);
-  const source = mount?.Type === "bind" ? mount.Source : undefined;
+  const source =
+    mount?.Type === "bind" ? mount.Source : mount?.VolumeOptions?.DriverConfig?.Options?.["device"];
   const ending = path.relative === undefined ? undefined : `/${path.relative}`;
   return source === path.source || (ending && source?.endsWith(ending)) ? source : undefined;
 }

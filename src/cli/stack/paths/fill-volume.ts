@@ -1,5 +1,6 @@
 import { spawn } from "node:child_process";
 import { once } from "node:events";
+import { existsSync } from "node:fs";
 import { text } from "node:stream/consumers";
 import { messageOf } from "../../../base/errors.ts";
 import { importVolume } from "../../client/volumes.ts";
@@ -39,9 +40,9 @@ export async function fillVolume(
 
 async function* archiveOf(
   { env, interrupt: signal }: CommandContext,
-  { source, kind }: HostPath,
+  { source }: HostPath,
 ): AsyncGenerator<Uint8Array> {
-  if (kind === "missing") {
+  if (!existsSync(source)) {
     yield EMPTY_ARCHIVE;
     return;
   }

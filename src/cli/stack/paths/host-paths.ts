@@ -3,7 +3,12 @@ import { open, stat } from "node:fs/promises";
 import { basename, dirname, relative, resolve } from "node:path";
 import { errnoOf } from "../../../base/errors.ts";
 import type { CliEnvironment } from "../../cli-environment.ts";
-import { isInside, type Ancestor, type HostPath } from "../../compose/paths/host-path.ts";
+import {
+  hostSourceOf,
+  isInside,
+  type Ancestor,
+  type HostPath,
+} from "../../compose/paths/host-path.ts";
 import { expandHome } from "../files/stack-data.ts";
 import type { Project } from "../project/read-project.ts";
 
@@ -18,9 +23,9 @@ export async function hostPathsOf(
   const paths: HostPath[] = [];
   for (const [service, { volumes = [] }] of model.services) {
     for (const use of volumes) {
-      const { type, source: written = "" } = use;
+      const written = hostSourceOf(use, model);
       // Windows paths and templates have a meaning only on the node.
-      if (type !== "bind" || /^(?:\\|[A-Za-z]:[\\/])|\{\{/.test(written)) continue;
+      if (written === undefined || /^(?:\\|[A-Za-z]:[\\/])|\{\{/.test(written)) continue;
       const source = resolve(folder, expandHome(written, cli));
       // `${PWD}/data` is the same as `./data`.
       const isBeside = !/^[/~]/.test(written) || (folder !== "/" && isInside(source, folder));

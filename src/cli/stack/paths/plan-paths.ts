@@ -9,7 +9,12 @@ import {
   describeStorage,
   describeUntied,
 } from "../../compose/paths/describe-path.ts";
-import type { HostPath, PathCluster, Storage } from "../../compose/paths/host-path.ts";
+import {
+  hostSourceOf,
+  type HostPath,
+  type PathCluster,
+  type Storage,
+} from "../../compose/paths/host-path.ts";
 import { rewritePaths, type Copy } from "../../compose/paths/rewrite-paths.ts";
 import { stayingPaths } from "../../compose/paths/staying-paths.ts";
 import { Report } from "../../compose/report.ts";
@@ -37,7 +42,8 @@ interface Choices {
 /** Decides how each bind mount reaches its tasks (docs/compose-paths.md). Changes nothing. */
 export async function planPaths(context: CommandContext, project: Project): Promise<PathPlan> {
   const uses = [...project.model.services.values()].flatMap(({ volumes = [] }) => volumes);
-  if (!uses.some(({ type }) => type === "bind")) return { project, apply: () => Promise.resolve() };
+  if (!uses.some((use) => hostSourceOf(use, project.model) !== undefined))
+    return { project, apply: () => Promise.resolve() };
   const history = await EarlierChoices.read(context.client, project.name);
   const { cluster } = history;
   const paths = await hostPathsOf(context, project, cluster.isOnNode);
@@ -115,6 +121,11 @@ async function createStorage(
   { cluster, storage }: Choices,
 ): Promise<void> {
   const volumes = new Set(cluster.volumes.keys());
+  for (const [path, each] of storage) {
+    // An engine does not create a missing part of a volume, so the copy must contain it.
+    const isNewPart = each.type === "volume" && each.subpath !== "" && !volumes.has(each.source);
+    if (isNewPart && path.kind === "missing") await mkdir(path.source, { recursive: true });
+  }
   for (const [path, each] of storage) {
     const { nodeId = "", source } = each;
     if (each.type === "volume") {

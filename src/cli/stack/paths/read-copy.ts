@@ -32,11 +32,7 @@ export function readCopy({ source, kind }: HostPath): Result<Copy, string> {
   if (!tree.ok) return tree;
   const entries = tree.value;
   // The API returns the data of a config, but never that of a secret.
-  const isPrivate = entries.some(
-    ({ path, mode }) =>
-      (mode & READABLE_BY_OTHERS) === 0 || PRIVATE_NAME.test(basename(path || source)),
-  );
-  const objects = isPrivate ? "secrets" : "configs";
+  const objects = entries.some((entry) => isPrivate(entry, source)) ? "secrets" : "configs";
   const [root] = entries;
   const data = Buffer.from(root?.content ?? "", "base64");
   // Every node can mount a plain secret or config, but it cannot be empty.
@@ -87,6 +83,14 @@ function readTree(source: string): Result<readonly ArchiveEntry[], string> {
     }
   }
   return ok(entries);
+}
+
+function isPrivate({ path, mode, content }: ArchiveEntry, source: string): boolean {
+  return (
+    (mode & READABLE_BY_OTHERS) === 0 ||
+    PRIVATE_NAME.test(basename(path === "" ? source : path)) ||
+    Buffer.from(content, "base64").includes("PRIVATE KEY")
+  );
 }
 
 function typeOf(stats: Stats): ArchiveEntry["type"] | undefined {
