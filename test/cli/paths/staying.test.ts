@@ -238,3 +238,17 @@ test("paths: services that will share a volume are tied from the first deploymen
     [1, 1, 0],
   );
 });
+
+test("paths: a missing path below a written one is left for its writer, or the engine, to create", async (t) => {
+  await using scene = await PathScene.open();
+
+  await scene.up({ gen: ["./certs:/certs"], web: ["./certs/key:/key:ro"] });
+
+  t.deepEqual(
+    [existsSync(scene.path("certs")), existsSync(scene.path("certs/key"))],
+    [true, false],
+  );
+  t.like((await scene.task("web")).ContainerSpec?.Mounts, [
+    { BindOptions: { CreateMountpoint: true } },
+  ]);
+});

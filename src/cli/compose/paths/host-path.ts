@@ -61,6 +61,11 @@ export function isInside(path: string, directory: string): boolean {
   return path === directory || path.startsWith(directory.replace(/\/?$/, "/"));
 }
 
+/** True if the path lies below another one, whose service may be about to create it. */
+export function isNested({ source }: HostPath, others: Iterable<HostPath>): boolean {
+  return [...others].some((other) => other.source !== source && isInside(source, other.source));
+}
+
 export function storageBelow(storage: Storage, subpath: string): Storage {
   if (subpath === "") return storage;
   if (storage.type === "bind") return { ...storage, source: `${storage.source}/${subpath}` };

@@ -4,7 +4,7 @@ import type { FileUse } from "../fields/read-service.ts";
 import type { VolumeUse } from "../fields/read-volume.ts";
 import type { ProjectModel, ProjectService } from "../project/project-service.ts";
 import { withConstraint } from "../rollout/volume-groups.ts";
-import type { HostPath, Storage } from "./host-path.ts";
+import { isNested, type HostPath, type Storage } from "./host-path.ts";
 import { isCreated, isSingle, runsAnywhere } from "./staying-paths.ts";
 
 /** The contents of a path that travels with the deployment. */
@@ -82,7 +82,8 @@ function rewriteService(
     const path = paths.find((each) => each.use === use);
     if (!path) return use;
     if (copies.has(path)) return [];
-    const created = isCreated(path, service) ? { create_host_path: true, ...use } : use;
+    const isLate = path.relative !== undefined && isNested(path, storage.keys());
+    const created = isLate || isCreated(path, service) ? { create_host_path: true, ...use } : use;
     const stored = storage.get(path);
     return stored ? volumeUse(created, stored) : created;
   });

@@ -11,12 +11,13 @@ import {
 } from "../../compose/paths/describe-path.ts";
 import {
   hostSourceOf,
+  isNested,
   type HostPath,
   type PathCluster,
   type Storage,
 } from "../../compose/paths/host-path.ts";
 import { rewritePaths, type Copy } from "../../compose/paths/rewrite-paths.ts";
-import { stayingPaths } from "../../compose/paths/staying-paths.ts";
+import { isWritten, stayingPaths } from "../../compose/paths/staying-paths.ts";
 import { Report } from "../../compose/report.ts";
 import { throwErrors } from "../deploy/check-stack.ts";
 import type { Project } from "../project/read-project.ts";
@@ -124,7 +125,8 @@ async function createStorage(
   for (const [path, each] of storage) {
     // An engine does not create a missing part of a volume, so the copy must contain it.
     const isNewPart = each.type === "volume" && each.subpath !== "" && !volumes.has(each.source);
-    if (isNewPart && path.kind === "missing") await mkdir(path.source, { recursive: true });
+    if (isNewPart && path.kind === "missing" && isWritten(path))
+      await mkdir(path.source, { recursive: true });
   }
   for (const [path, each] of storage) {
     const { nodeId = "", source } = each;
@@ -136,6 +138,7 @@ async function createStorage(
     }
     if (
       path.relative !== undefined &&
+      !isNested(path, storage.keys()) &&
       cluster.isOnNode &&
       nodeId === cluster.connectedId &&
       source === path.source
