@@ -150,8 +150,11 @@ rigTest(
   seed: { <<: *quick, command: "false" }
   api:
     <<: *quick
-    healthcheck: { test: "ping -c1 -W1 helper", interval: 300ms, retries: 5 }
-    deploy: { update_config: { monitor: 200ms }, restart_policy: { delay: 100ms } }
+    command: httpd -f -h /etc
+    healthcheck:
+      test: wget -qO- http://api/passwd && ping -c1 -W1 helper
+      interval: 500ms
+      start_period: 5m
   helper:
     <<: *quick
     depends_on:
@@ -199,13 +202,14 @@ rigTest("up: refuses beside docker compose, then uses its volume", async (t) => 
   db:
     <<: *quick
     command: sh -c "hostname >> /data/starts; wc -l /data/starts; sleep 999"
-    volumes: ["data:/data"]
+    volumes: ["data:/data", /scratch]
 volumes: { data: {} }
 `,
   );
   await folder.run("docker compose up -d");
   const refused = await folder.attempt("skein up");
   t.regex(refused.stderr, /running under docker compose \(moving-db-1\)/);
+  t.regex(refused.stderr, /\/scratch of container moving-db-1 does not carry over/);
   t.is(refused.code, 1);
 
   // Unlike `down`, this leaves the container and the bridge network moving_default.
@@ -330,4 +334,23 @@ rigTest("up: warns of an image's volume, and -V renews an anonymous one", async 
   await folder.run("skein up -V");
   t.notRegex(await logsWith(folder, "/cache"), /[23] \/cache/);
   await folder.run("skein down -v");
+});
+
+rigTest("up: refuses a missing external volume, and an external bridge network", async (t) => {
+  await (await sharedCluster()).rig.host(1).docker("network", "create", "proxy");
+  const folder = await project(
+    "outer",
+    `
+  web: { <<: *quick, volumes: ["typo:/data"], networks: [proxy] }
+volumes: { typo: { external: true } }
+networks: { proxy: { external: true } }
+`,
+  );
+  const { code, stderr } = await folder.attempt("skein up");
+
+  t.regex(
+    stderr,
+    /network proxy is a bridge on this node only[^]*external volume typo does not exist/,
+  );
+  t.is(code, 1);
 });

@@ -1,4 +1,5 @@
 import { LABELS } from "../../../model/labels/table.ts";
+import type { NetworkUse } from "../fields/read-service.ts";
 import type { Dependency } from "../project/depends-on.ts";
 import type { ProjectService } from "../project/project-service.ts";
 import { dependenciesOn, type Services } from "./order.ts";
@@ -14,7 +15,9 @@ export function withLifecycles(services: Services): Services {
         (each) => each.condition === "service_completed_successfully",
       );
       const next =
-        isAwaited || isJob(service) ? asJob(name, service) : asServer(service, dependents);
+        isAwaited || isJob(service)
+          ? asJob(name, service)
+          : asServer(withOwnName(name, service), dependents);
       return [name, next];
     }),
   );
@@ -46,6 +49,17 @@ function asJob(name: string, service: ProjectService): ProjectService {
       mode: deploy.mode?.startsWith("global") === true ? "global-job" : "replicated-job",
     },
   };
+}
+
+/** A service's names resolve only to healthy tasks. So if its health check uses one, that becomes its hostname. */
+function withOwnName(name: string, service: ProjectService): ProjectService {
+  const { hostname, healthcheck, networks = new Map<string, NetworkUse>() } = service;
+  const words = (healthcheck?.test ?? [])
+    .join(" ")
+    .match(/(?<=-h ?|--host[= ]|\/\/|@)[\w.-]+|(?<![\w./-])[\w.-]+(?=:\d| \d)/g);
+  const names = [name, ...[...networks.values()].flatMap(({ aliases = [] }) => aliases)];
+  const used = names.find((each) => words?.includes(each));
+  return hostname === undefined && used !== undefined ? { ...service, hostname: used } : service;
 }
 
 function asServer(service: ProjectService, dependents: readonly Dependency[]): ProjectService {

@@ -1,4 +1,5 @@
 import { STACK_LABEL } from "../../../model/labels/stack-labels.ts";
+import { isAnonymousVolume } from "../../../model/task/named-volumes.ts";
 import { refuse, type CommandContext } from "../../command.ts";
 import type { Labels } from "../../engine-api/common.ts";
 import type { NetworkResource } from "../../engine-api/network.ts";
@@ -9,27 +10,49 @@ import { networksToCreate } from "../stack-networks.ts";
 interface ContainerSummary {
   readonly Names: readonly string[];
   readonly Labels: Labels;
+  readonly State: string;
+  readonly Mounts?: readonly { readonly Name?: string; readonly Destination: string }[] | null;
 }
 
 function projectFilter(project: string): { readonly filters: string | undefined } {
   return { filters: filterQuery([["label", `com.docker.compose.project=${project}`]]) };
 }
 
-/** Both would write to the same volumes. Only the engine of the connected node can be asked. */
-export async function refuseBesideCompose(
-  { client }: CommandContext,
+/**
+ * Refuses while the project runs under `docker compose`, because both would write to its volumes,
+ * and warns of data that does not carry over. Only the engine of the connected node can be asked.
+ */
+export async function checkComposeContainers(
+  { client, stderr }: CommandContext,
   project: string,
 ): Promise<void> {
-  const running = await client.get<ContainerSummary[]>("/containers/json", projectFilter(project));
-  const names = running
-    // A task inherits the project's label from an image that docker compose has built.
-    .filter(({ Labels: labels }) => labels[STACK_LABEL] === undefined)
-    .map(({ Names: [name = ""] }) => name.replace(/^\//, ""));
-  if (names.length === 0) return;
-  refuse(
-    `project ${project} is running under docker compose (${names.sort().join(", ")}): ` +
-      "stop it with 'docker compose down', without -v, and its volumes will be used",
+  const all = await client.get<ContainerSummary[]>("/containers/json", {
+    ...projectFilter(project),
+    all: true,
+  });
+  // A task inherits the project's label from an image that docker compose has built.
+  const containers = all.filter(({ Labels: labels }) => labels[STACK_LABEL] === undefined);
+  for (const container of containers) {
+    for (const { Name: volume = "", Destination: path } of container.Mounts ?? []) {
+      if (!isAnonymousVolume(volume)) continue;
+      stderr.write(
+        `WARNING: ${path} of container ${nameOf(container)} does not carry over. ` +
+          `To keep its data, copy the anonymous volume ${volume} to a named one, and mount that\n`,
+      );
+    }
+  }
+  const running = containers.filter(({ State: state }) =>
+    ["running", "paused", "restarting"].includes(state),
   );
+  if (running.length === 0) return;
+  refuse(
+    `project ${project} is running under docker compose (${running.map(nameOf).sort().join(", ")}): ` +
+      "run 'docker compose stop', and its named volumes will be used",
+  );
+}
+
+function nameOf({ Names: [name = ""] }: ContainerSummary): string {
+  return name.replace(/^\//, "");
 }
 
 /** `docker compose stop` leaves local networks with the names that the stack's overlays need. */

@@ -9,7 +9,7 @@ import { EXIT, ExitError } from "../../exit.ts";
 import { STACK_STALL_MS, StallDetector } from "../../progress/stall-detector.ts";
 import type { ResolveImage } from "../deploy/service-change.ts";
 import type { PreparedStack } from "../deploy/stack-objects.ts";
-import { describeProgress, hasStarted } from "./service-state.ts";
+import { describeProgress, startTracker } from "./service-state.ts";
 import { deployService } from "./start-service.ts";
 import { EXITED, waitUntilReady } from "./wait-ready.ts";
 
@@ -136,6 +136,7 @@ class Rollout {
     this.#of(key).isChanged = unchanged === undefined;
     this.#advance(key, "deployed");
     const name = `${this.#prepared.stackContext.stack}_${key}`;
+    const hasStarted = startTracker();
     const state = await waitUntilReady(context, name, {
       timeout,
       unchanged,
@@ -148,7 +149,11 @@ class Rollout {
         const text = unchanged && converged ? undefined : describeProgress(observation);
         if (text !== undefined) say(text);
         if (converged) this.#advance(key, "ready");
-        else this.#advance(key, hasStarted(observation) ? "started" : "deployed");
+        else
+          this.#advance(
+            key,
+            hasStarted(observation, context.clock.monotonicMs()) ? "started" : "deployed",
+          );
       },
     });
     const dependents = dependenciesOn(this.#services, key);

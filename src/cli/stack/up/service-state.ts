@@ -3,13 +3,27 @@ import { describeDownNodes } from "../../progress/assess.ts";
 import type { Observation } from "../../progress/stall-detector.ts";
 import { isCurrent } from "../../progress/task-failure.ts";
 
+/** How long dependents with `service_started` wait for the health of a started container. */
+const HEALTH_GRACE_MS = 10_000;
+
 /**
- * True if the condition `service_started` is met. A name resolves only once its task is healthy, so
- * dependents wait for that too. But a failed task ends the wait: its health may need a dependent.
+ * Returns a function that tells if the condition `service_started` is met. A name resolves only once
+ * its task is healthy, so dependents wait for that, but only briefly: its health may need a dependent.
  */
-export function hasStarted({ tasks, assessment }: Observation): boolean {
-  const states = assessment.isJob ? ["running", "complete", "failed"] : ["complete", "failed"];
-  return assessment.converged || tasks.some(({ Status: status }) => states.includes(status.State));
+export function startTracker(): (observation: Observation, nowMs: number) => boolean {
+  let startingMs: number | undefined;
+  return ({ tasks, assessment }, nowMs) => {
+    const hasTask = (...states: readonly string[]): boolean =>
+      tasks.some(({ Status: status }) => states.includes(status.State));
+    if (hasTask("starting")) startingMs ??= nowMs;
+    const isLate = nowMs - (startingMs ?? nowMs) >= HEALTH_GRACE_MS;
+    return (
+      assessment.converged ||
+      isLate ||
+      hasTask("complete", "failed") ||
+      (assessment.isJob && hasTask("running"))
+    );
+  };
 }
 
 /** True if a service that is not a job has finished its work with exit code 0, and is not restarted. */

@@ -10,7 +10,8 @@ import { buildProject } from "../images/build-project.ts";
 import { planPaths } from "../paths/plan-paths.ts";
 import type { Project } from "../project/read-project.ts";
 import { withSeccompProfiles } from "../project/seccomp-profiles.ts";
-import { refuseBesideCompose, removeComposeNetworks } from "./docker-compose.ts";
+import { checkExisting } from "./check-existing.ts";
+import { checkComposeContainers, removeComposeNetworks } from "./docker-compose.ts";
 import { isJobService, isOrphan, keyOf, warnOfOrphans } from "./project-services.ts";
 import { anonymousVolumesOf, mountsAny, removeVolumes } from "./project-volumes.ts";
 import { rollOut, type RolloutOptions } from "./rollout.ts";
@@ -32,7 +33,8 @@ export async function upProject(
   options: UpOptions,
 ): Promise<void> {
   const selected = selectServices(written, options);
-  await refuseBesideCompose(context, written.name);
+  await checkComposeContainers(context, written.name);
+  await checkExisting(context.client, written, selected);
 
   // These steps see all services, so that a spec does not depend on which of them are selected.
   const paths = await planPaths(context, await withSeccompProfiles(context, written));

@@ -14,6 +14,9 @@ const OUTPUT_LINES = 50;
 /** Failures per replica after which a service is given up, unless waiting may help. */
 const MAX_FAILURES = 3;
 
+const MISSING_IMAGE =
+  "If only one host has the image, add build: to the service, or use the name that skein image push prints";
+
 export const EXITED = "exited with code 0";
 
 export interface ReadyOptions extends Omit<WaitOptions, "quiet" | "isDone"> {
@@ -39,7 +42,9 @@ export async function waitUntilReady(
     const isPaused = service.UpdateStatus?.State === "paused";
     if ((assessment.isJob && isPaused) || failures.isHopeless(observation, options.mayRecover())) {
       const headline = assessment.isJob ? `job ${name} failed` : `service ${name} keeps failing`;
-      throw new ExitError([headline, ...describeCauses(tasks)].join("\n"));
+      const causes = describeCauses(tasks);
+      const advice = causes.some((cause) => cause.includes("No such image")) ? [MISSING_IMAGE] : [];
+      throw new ExitError([headline, ...causes, ...advice].join("\n"));
     }
     options.onProgress(observation);
     // The wait may continue for minutes, so the cause is shown at once.

@@ -68,3 +68,27 @@ test("compose down: with invalid files, it names the command that needs none", a
   t.is((await run(swarm, broken, "compose -p zz down")).code, 0);
   t.deepEqual(await serviceNames(swarm), []);
 });
+
+const NETWORK_CHANGES = [
+  "internal: true",
+  "driver_opts: {encrypted: 'true'}",
+  "ipam: {config: [{subnet: 10.9.0.0/24}]}",
+];
+
+for (const keys of NETWORK_CHANGES) {
+  test(`compose up: adding {${keys}} to an existing network is refused`, async (t) => {
+    await using swarm = await SwarmFixture.open();
+    const line = "up --wait-timeout 1";
+    const file = (network: string): string =>
+      `services: {db: {image: a}}\nnetworks: {default: {${network}}}`;
+    await run(swarm, file(""), line);
+
+    t.regex(
+      (await run(swarm, file(keys), line)).stderr,
+      /compose.yaml:2:.*cannot change: run skein down/,
+    );
+    await run(swarm, file(keys), "down");
+    await run(swarm, file(keys), line);
+    t.regex((await run(swarm, file(keys), line)).stderr, /has not converged/);
+  });
+}

@@ -163,3 +163,23 @@ test("rollout: services are grouped by the local volumes that they share", async
     { services: ["scaled"], volumes: ["outer"] },
   ]);
 });
+
+test("rollout: a name of the service that its health check connects to becomes its hostname", async (t) => {
+  const hostnameWith = async (check: string): Promise<string | undefined> => {
+    const { spec } = await translate(
+      file({ web: `container_name: front, healthcheck: {test: "${check}"}` }),
+    );
+    return spec().TaskTemplate.ContainerSpec?.Hostname;
+  };
+  for (const check of [
+    "pg_isready -h web",
+    "ping -hweb",
+    "curl http://web/",
+    "topics --server web:9092",
+    "nc -z web 80",
+  ]) {
+    t.is(await hostnameWith(check), "web", check);
+  }
+  t.is(await hostnameWith("mongosh --host front"), "front");
+  t.is(await hostnameWith("pg_isready -U web -d web"), undefined);
+});
