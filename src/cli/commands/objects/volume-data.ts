@@ -55,7 +55,7 @@ export const exportCommand = defineCommand({
       "skein volume export --stop -o db.tar db",
       "Stop a database, save its files and start it again",
     ],
-    ["skein volume export --live uploads | gzip > uploads.tar.gz", "Save files without a pause"],
+    ["skein volume export --live -o uploads.tar uploads", "Save files without a pause"],
   ],
   seeAlso: ["skein volume import   create a volume from the archive"],
   arity: { least: 1, most: 1 },
@@ -97,10 +97,7 @@ export const importCommand = defineCommand({
     "for a lost volume of this name then start.",
   examples: [
     ["skein volume import -i db.tar --node host3 db", "Restore a database on host3"],
-    [
-      "zcat uploads.tar.gz | skein volume import uploads",
-      "Restore a compressed archive on any node",
-    ],
+    ["skein volume import -i uploads.tar uploads", "Restore files on any node"],
   ],
   seeAlso: ["skein volume export   write such an archive"],
   arity: { least: 1, most: 1 },
