@@ -1,4 +1,4 @@
-import { OperationalError } from "../../../base/errors.ts";
+import { messageOf, OperationalError } from "../../../base/errors.ts";
 import { isAnonymousVolume } from "../../../model/task/named-volumes.ts";
 import { listVolumes, removeVolume } from "../../client/volumes.ts";
 import type { CommandContext } from "../../command.ts";
@@ -8,6 +8,9 @@ import type { Task } from "../../engine-api/task.ts";
 import { forEachItem } from "../../exit.ts";
 
 const SLOT = "{{.Task.Slot}}";
+/** After this, the container that uses a volume is assumed not to belong to the project. */
+const IN_USE_TIMEOUT_MS = 30_000;
+const POLL_MS = 500;
 
 /** A name in `names` can end with the template of the slot. */
 function isAmong(names: ReadonlySet<string>, name: string): boolean {
@@ -31,18 +34,37 @@ export function anonymousVolumesOf(services: Services): ReadonlySet<string> {
 
 /** Deletes the volumes on all nodes. */
 export async function removeVolumes(
-  { client, stdout }: CommandContext,
+  context: CommandContext,
   names: ReadonlySet<string>,
 ): Promise<void> {
+  const { client, stdout } = context;
   if (names.size === 0) return;
   const existing = (await listVolumes(client)).map(({ Name: name }) => name);
   await forEachItem(
     existing.filter((name) => isAmong(names, name)),
     async (name) => {
       stdout.write(`Removing volume ${name}\n`);
-      await removeVolume(client, name);
+      await removeWhenUnused(context, name);
     },
   );
+}
+
+/** A node reports a task as stopped before it has removed the task's container. */
+async function removeWhenUnused(
+  { client, clock, interrupt }: CommandContext,
+  name: string,
+): Promise<void> {
+  const deadlineMs = clock.monotonicMs() + IN_USE_TIMEOUT_MS;
+  for (;;) {
+    try {
+      return await removeVolume(client, name);
+    } catch (error) {
+      // The text is Docker's.
+      const isInUse = messageOf(error).includes("volume is in use");
+      if (!isInUse || clock.monotonicMs() >= deadlineMs) throw error;
+    }
+    await clock.sleep(POLL_MS, interrupt);
+  }
 }
 
 interface Container {
