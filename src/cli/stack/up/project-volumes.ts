@@ -57,7 +57,8 @@ async function removeWhenUnused(
   const deadlineMs = clock.monotonicMs() + IN_USE_TIMEOUT_MS;
   for (;;) {
     try {
-      return await removeVolume(client, name);
+      await removeVolume(client, name);
+      return;
     } catch (error) {
       // The text is Docker's.
       const isInUse = messageOf(error).includes("volume is in use");
