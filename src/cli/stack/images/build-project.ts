@@ -45,7 +45,9 @@ export async function buildProject(
     stored,
     images.filter((image) => built.has(image)),
   );
-  if (targets.length > 0 && !noBuild) await bake(context, project, plan, targets);
+  // Concurrent builds can each run a step that they share. The cache then serves one of the results
+  // to both, and the next deployment would replace the tasks of an unchanged service.
+  for (const target of noBuild ? [] : targets) await bake(context, project, plan, target);
   const references = new Map<string, string>();
   const pushed: PushedImage[] = [];
   for (const source of images) {
@@ -127,9 +129,9 @@ async function bake(
   context: CommandContext,
   { folder }: Project,
   { bakeFile: input, allowFlags, env }: BuildPlan,
-  targets: readonly string[],
+  target: string,
 ): Promise<void> {
-  const args = ["buildx", "bake", "--file", "-", ...allowFlags, "--", ...targets];
+  const args = ["buildx", "bake", "--file", "-", ...allowFlags, "--", target];
   const exitCode = await withDockerHost(context, (host) => {
     const call = { host, args, input, folder, env: { ...BAKE_ENV, ...env } };
     const { stdout, exitCode } = startDocker(context, call);
