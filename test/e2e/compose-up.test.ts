@@ -3,6 +3,7 @@ import test, { type ExecutionContext } from "ava";
 import { ProjectFolder } from "./projects/project-folder.ts";
 import { IMAGE } from "./rig/engine-image.ts";
 import { rigTests } from "./rig/guard.ts";
+import type { Host } from "./rig/host.ts";
 import { until } from "./rig/shell.ts";
 import { Cluster } from "./skein/cluster.ts";
 
@@ -335,6 +336,35 @@ rigTest("up: warns of an image's volume, and -V renews an anonymous one", async 
   t.notRegex(await logsWith(folder, "/cache"), /[23] \/cache/);
   await folder.run("skein down -v");
 });
+
+rigTest(
+  "up: an image's volume lasts through updates, also if the image cannot be read",
+  async (t) => {
+    const [manager, worker] = (await sharedCluster()).rig.hosts as [Host, Host];
+    for (const host of [manager, worker]) {
+      await host.docker("create", "--name", "database", IMAGE);
+      await host.docker("commit", "--change", "VOLUME /state/", "database", "skein/database:1");
+    }
+    const folder = await project(
+      "lasting",
+      `
+  db:
+    <<: *quick
+    image: skein/database:1
+    command: sh -c "echo >> /state/starts; wc -l /state/starts; sleep 999"
+    deploy: { update_config: { monitor: 200ms }, placement: { constraints: [node.hostname==h2] } }
+`,
+    );
+    t.notRegex((await folder.attempt("skein up")).stderr, /keeps data in/);
+    await manager.docker("image", "rm", "skein/database:1");
+
+    await folder.run("skein up --force-recreate");
+
+    t.regex(await logsWith(folder, "2 /state"), /1 \/state/);
+    await folder.run("skein down -v");
+    t.notRegex(await worker.docker("volume", "ls", "-q"), /lasting/);
+  },
+);
 
 rigTest("up: refuses a missing external volume, and an external bridge network", async (t) => {
   await (await sharedCluster()).rig.host(1).docker("network", "create", "proxy");

@@ -12,11 +12,15 @@ export const translateAnonymousVolumes: Translation = (service, { project, name 
   if (!service.volumes) return service;
   const volumes = service.volumes.map((use) =>
     use.type === "volume" && !use.source
-      ? { ...use, source: `${project}_${name}${volumeSuffix(use.target)}${PER_REPLICA}` }
+      ? { ...use, source: anonymousVolumeName(project, name, use.target) }
       : use,
   );
   return { ...service, volumes };
 };
+
+export function anonymousVolumeName(project: string, service: string, target: string): string {
+  return `${project}_${service}${volumeSuffix(target)}${PER_REPLICA}`;
+}
 
 /** Returns the project's volumes, with those that replace the translated services' anonymous ones. */
 export function withAnonymousVolumes({ services, volumes }: ProjectModel): ProjectModel["volumes"] {

@@ -77,7 +77,7 @@ export async function buildProject(
 }
 
 /** Maps services to images that no registry has. A service may use the image that another builds. */
-function localImages({ model }: Project, plan: BuildPlan): ReadonlyMap<string, string> {
+export function localImages({ model }: Project, plan: BuildPlan): ReadonlyMap<string, string> {
   const sources = new Map(plan.images);
   const builtByName = new Map<string, string>();
   for (const [name, image] of [...plan.images].reverse()) {
@@ -92,7 +92,7 @@ function localImages({ model }: Project, plan: BuildPlan): ReadonlyMap<string, s
   return sources;
 }
 
-function withTag(image: string): string {
+export function withTag(image: string): string {
   return splitReference(image).tag === "" ? `${image}:latest` : image;
 }
 

@@ -72,10 +72,7 @@ interface Container {
   readonly Mounts?: readonly { readonly Name?: string; readonly Destination: string }[];
 }
 
-/**
- * Compose passes the volumes that an image declares on to the next container, but a task gets new
- * ones. Only a container shows them, because the image may exist only on its node.
- */
+/** For an image that only its node has: `withImageVolumes` could not read it. */
 export async function warnOfImageVolumes(
   { client, stderr }: CommandContext,
   service: string,

@@ -12,6 +12,7 @@ import type { Project } from "../project/read-project.ts";
 import { withSeccompProfiles } from "../project/seccomp-profiles.ts";
 import { checkExisting } from "./check-existing.ts";
 import { checkComposeContainers, removeComposeNetworks } from "./docker-compose.ts";
+import { withImageVolumes } from "./image-volumes.ts";
 import { isJobService, isOrphan, keyOf, warnOfOrphans } from "./project-services.ts";
 import { anonymousVolumesOf, mountsAny, removeVolumes } from "./project-volumes.ts";
 import { rollOut, type RolloutOptions } from "./rollout.ts";
@@ -39,6 +40,7 @@ export async function upProject(
   // These steps see all services, so that a spec does not depend on which of them are selected.
   const paths = await planPaths(context, await withSeccompProfiles(context, written));
   let project = await buildProject(context, paths.project, { selected, noBuild: options.noBuild });
+  project = await withImageVolumes(context, project, { ...options, written, selected });
   project = withServices(project, withLifecycles(withPreStartJobs(project.model.services)));
   project = await colocateVolumeUsers(context, project);
 
