@@ -135,6 +135,8 @@ export class NodeAssignments {
 
 function needsResend(previous: Task, latest: Task): boolean {
   if (previous === latest) return false;
+  // A task that was removed and created again between two batches has lost the agent's status.
+  if (!deepEqual(previous.meta.createdAt, latest.meta.createdAt)) return true;
   const state = latest.status.state;
   const lastSent = { ...previous, meta: undefined };
   const current = { ...latest, meta: undefined };
