@@ -1,9 +1,9 @@
 import { constants } from "node:fs";
-import { open, readdir, rename, rm, type FileHandle } from "node:fs/promises";
+import { open, readFile, readdir, rename, rm, type FileHandle } from "node:fs/promises";
 import { queryFor } from "../support/dns.ts";
 import { IMAGE } from "./rig/engine-image.ts";
 import { rigTests } from "./rig/guard.ts";
-import { run, until } from "./rig/shell.ts";
+import { attempt, run, until } from "./rig/shell.ts";
 import { Cluster } from "./skein/cluster.ts";
 import type { Daemon } from "./skein/daemon.ts";
 
@@ -53,6 +53,12 @@ async function limitWithSpare(pid: number, spare: number): Promise<number> {
   return limit;
 }
 
+/** An idle shell starts a program without a new file descriptor in the daemon. */
+async function killIdleShells(pid: number): Promise<void> {
+  const children = await readFile(`/proc/${pid}/task/${pid}/children`, "utf8");
+  for (const child of children.split(" ").filter(Boolean)) await attempt(["kill", "-9", child]);
+}
+
 rigTest("daemon: survives running out of file descriptors", async (t) => {
   await using cluster = await Cluster.up({ hosts: 1 }, { managers: 1, nodes: 1 });
   const daemon = cluster.daemon(1);
@@ -70,7 +76,11 @@ rigTest("daemon: survives running out of file descriptors", async (t) => {
     run(["prlimit", "--pid", String(pid), `--nofile=${count}:${hard}`]);
   await limitTo(String(await limitWithSpare(pid, 2)));
   await host.exec(["ip", "link", "del", tunnel]);
-  await until("a program could not be started", () => /Cannot run .*EMFILE/.test(daemon.log()));
+  await until("a program could not be started", async () => {
+    await killIdleShells(pid);
+    await limitTo(String(await limitWithSpare(pid, 2)));
+    return /Cannot run .*EMFILE/.test(daemon.log());
+  });
   await Promise.all(Array.from({ length: 50 }, () => daemon.get("/_ping")));
   await limitTo(soft);
 
