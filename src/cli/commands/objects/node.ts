@@ -237,12 +237,13 @@ const remove = defineCommand({
   flags: { force: switchFlag("force", "Remove a node that is not down", { short: "f" }) },
   run: async ({ client, stdout, stderr, program }, { force = false }, names) => {
     await forEachItem(names, async (name) => {
+      const volumes = await volumesAt(client, name);
       await client.delete(nodePath(name), force ? { force: 1 } : {});
       stdout.write(`${name}\n`);
-      for (const { Name: volume } of escapeForTerminal(stderr, await volumesAt(client, name))) {
+      for (const { Name: volume } of escapeForTerminal(stderr, volumes)) {
         stderr.write(
           `WARNING: volume ${volume} was on ${name}. Its tasks wait until you run ` +
-            `"${program} volume choose" or "${program} volume forget"\n`,
+            `"${program} volume import", "${program} volume choose" or "${program} volume forget"\n`,
         );
       }
     });

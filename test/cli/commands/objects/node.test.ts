@@ -111,7 +111,7 @@ test("node rm: sends --force and continues after a failure", async (t) => {
   t.is(code, 1);
   t.is(stdout, "n1\nn3\n");
   t.is(stderr, "Error response from daemon: node n2 is not down\n");
-  t.deepEqual(daemon.requests[0]?.query, { force: "1" });
+  t.deepEqual(daemon.requests.find(({ method }) => method === "DELETE")?.query, { force: "1" });
 });
 
 test("node ps: defaults to the daemon's own node", async (t) => {
