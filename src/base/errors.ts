@@ -26,7 +26,7 @@ const REASONS = {
   /** The connection failed; the peer did not reject the call. */
   unreachable: /^Cannot reach /,
   noLeader: /(^|[:=] )The swarm does not have a leader/,
-  notLeader: /does not lead/,
+  notLeader: /does not lead|raft: node lost leader status|raft: node is not yet part of a raft/,
   notInSwarm: /Use "docker swarm init"/,
   nodeRemoved: /the node was removed from this cluster/,
   unknownNode: /is not part of this cluster/,
@@ -38,6 +38,8 @@ const REASONS = {
   outdated: /update out of sequence/,
   noAddress: /could not (choose an IP address to advertise|find the system's IP address)/,
   unknownRoute: /(^|: )(404 )?page not found/,
+  /** Docker's manager lacks one of Skein's gRPC services. */
+  unknownService: /unknown service skein\./,
   networkExists: /network with name \S+ already exists$/,
   /** The data comes from a newer release. A retry or restart does not help. */
   upgradeRequired: /: upgrade skeind on this node/,

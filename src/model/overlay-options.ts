@@ -6,6 +6,9 @@ export const VXLAN_IDS_OPTION = "com.docker.network.driver.overlay.vxlanid_list"
 /** "false" on an IPv6-only network. Swarm's `NetworkSpec` has no field for it. */
 export const ENABLE_IPV4_OPTION = "com.docker.network.enable_ipv4";
 
+/** Source: RFC 7348, section 5. */
+export const DEFAULT_DATA_PATH_PORT = 4789;
+
 const MTU_OPTION = "com.docker.network.driver.mtu";
 const ENCRYPTED_OPTION = "encrypted";
 

@@ -46,8 +46,8 @@ export interface RootInfo {
  * are PEM with a trailing newline.
  */
 export interface Certificates {
-  /** Creates a self-signed root that is valid for 20 years. */
-  createRoot(): Promise<SigningRoot>;
+  /** Creates a self-signed root that is valid for 20 years. The default name is that of Swarm's CA. */
+  createRoot(name?: string): Promise<SigningRoot>;
   /**
    * Signs the new root with the previous one. With the result as an intermediate, certificates from
    * the new root verify on nodes that trust only the previous root.

@@ -35,6 +35,12 @@ export interface LogFields {
   readonly access?: string | undefined;
   /** Action, kind and id of a written object. */
   readonly change?: string | undefined;
+  /** Name of the object that a request writes. */
+  readonly object?: string | undefined;
+  /** Names of the changed fields, never their values. */
+  readonly fields?: readonly string[] | undefined;
+  /** HTTP status. */
+  readonly status?: number | undefined;
   /** Command run in a container or from the board, without its environment. */
   readonly command?: string | undefined;
   /** Daemon option, by its long flag name. */

@@ -5,7 +5,7 @@ import {
   engineReconnectLimitMs,
   reconnectLimitMs,
   retryDelayLimitMs,
-} from "../../src/model/reconnect.ts";
+} from "../../src/model/node/reconnect.ts";
 
 test("reconnectLimitMs: grows with the outage, up to 12 s", (t) => {
   const limits = [0, 4_000, 10_000, 60_000, Infinity].map(reconnectLimitMs);

@@ -27,11 +27,17 @@ const SPEC_ROW = object(
 );
 export type SpecRow = TypeOf<typeof SPEC_ROW>;
 
+const REVISION = object({ number, author: text, changes: list(text) }, { atMs: number });
+export type BoardRevision = TypeOf<typeof REVISION>;
+
 export const SERVICE_DETAILS = object({
   rollout: text,
   lanes: list(LANE),
   omittedLanes: number,
   spec: list(SPEC_ROW),
+  revisions: described(list(REVISION), "Newest first."),
+  routes: described(list(SPEC_ROW), "The service's own routes, or all of them for the proxy."),
+  balancing: described(list(text), "Sentences about autoscaling and rebalancing."),
   usage: list(SAMPLE),
 });
 export type ServiceDetails = TypeOf<typeof SERVICE_DETAILS>;

@@ -27,7 +27,7 @@ const NODE = object({
   id: text,
   name: text,
   isManager: flag,
-  state: oneOf("ready", "paused", "drained", "unknown", "down"),
+  state: oneOf("ready", "paused", "held", "drained", "unknown", "down"),
   zone: described(text, "Value of the label zone."),
   memory: number,
   cpus: number,
@@ -50,10 +50,14 @@ const SERVICE = object({
 });
 export type BoardService = TypeOf<typeof SERVICE>;
 
-export const ACTION_KINDS = ["scale", "rollback", "restart", "drain"] as const;
+export const ACTION_KINDS = ["scale", "rollback", "restart", "drain", "promote"] as const;
 export const ACTION = object(
   { kind: oneOf(...ACTION_KINDS), id: described(text, "Id of the service or node.") },
-  { replicas: number, version: described(number, "From the plan. Required to run the action.") },
+  {
+    replicas: number,
+    revision: described(number, "For a rollback."),
+    version: described(number, "From the plan. Required to run the action."),
+  },
 );
 export type BoardAction = TypeOf<typeof ACTION>;
 

@@ -55,3 +55,13 @@ export function compareNames(left: string, right: string): number {
   const pad = (name: string): string => name.replace(/\d+/g, (digits) => digits.padStart(9, "0"));
   return left === right ? 0 : pad(left) < pad(right) ? -1 : 1;
 }
+
+/** Describes a changed field of a spec. Both values are the same if they are hidden. */
+export function fieldText({
+  name,
+  before,
+  after,
+}: Record<"name" | "before" | "after", string>): string {
+  if (before === after) return `${name}: changed`;
+  return `${name}: ${before === "not set" ? after : `${before} -> ${after}`}`;
+}

@@ -213,6 +213,837 @@ export function makeInviteResponse(fields: Partial<InviteResponse> = {}): Invite
   };
 }
 
+export interface ReportLoadResponse {
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a ReportLoadResponse. Omitted fields are absent or zero. */
+export function makeReportLoadResponse(fields: Partial<ReportLoadResponse> = {}): ReportLoadResponse {
+  return {
+
+    ...fields,
+  };
+}
+
+export interface ScalingRecord {
+  readonly changes: readonly ScalingChange[];
+  readonly obstacle: string;
+  readonly obstacleDetail: string;
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a ScalingRecord. Omitted fields are absent or zero. */
+export function makeScalingRecord(fields: Partial<ScalingRecord> = {}): ScalingRecord {
+  return {
+    changes: NOTHING,
+    obstacle: "",
+    obstacleDetail: "",
+    ...fields,
+  };
+}
+
+export interface ScalingChange {
+  readonly atMs: number;
+  readonly from: number;
+  readonly to: number;
+  readonly reason: string;
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a ScalingChange. Omitted fields are absent or zero. */
+export function makeScalingChange(fields: Partial<ScalingChange> = {}): ScalingChange {
+  return {
+    atMs: 0,
+    from: 0,
+    to: 0,
+    reason: "",
+    ...fields,
+  };
+}
+
+export interface RebalanceQuery {
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a RebalanceQuery. Omitted fields are absent or zero. */
+export function makeRebalanceQuery(fields: Partial<RebalanceQuery> = {}): RebalanceQuery {
+  return {
+
+    ...fields,
+  };
+}
+
+export interface SetRebalanceRequest {
+  readonly isRequested: boolean;
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a SetRebalanceRequest. Omitted fields are absent or zero. */
+export function makeSetRebalanceRequest(fields: Partial<SetRebalanceRequest> = {}): SetRebalanceRequest {
+  return {
+    isRequested: false,
+    ...fields,
+  };
+}
+
+export interface SetRebalanceResponse {
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a SetRebalanceResponse. Omitted fields are absent or zero. */
+export function makeSetRebalanceResponse(fields: Partial<SetRebalanceResponse> = {}): SetRebalanceResponse {
+  return {
+
+    ...fields,
+  };
+}
+
+export interface RebalancePlan {
+  readonly moves: readonly TaskMove[];
+  readonly notes: readonly string[];
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a RebalancePlan. Omitted fields are absent or zero. */
+export function makeRebalancePlan(fields: Partial<RebalancePlan> = {}): RebalancePlan {
+  return {
+    moves: NOTHING,
+    notes: NOTHING,
+    ...fields,
+  };
+}
+
+export interface RebalanceStatus {
+  readonly state?: RebalanceState | undefined;
+  readonly wait: string;
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a RebalanceStatus. Omitted fields are absent or zero. */
+export function makeRebalanceStatus(fields: Partial<RebalanceStatus> = {}): RebalanceStatus {
+  return {
+    wait: "",
+    ...fields,
+  };
+}
+
+export interface RebalanceState {
+  readonly isRequested: boolean;
+  readonly moves: readonly TaskMove[];
+  readonly failures: readonly TaskMove[];
+  readonly movedCount: number;
+  readonly notes: readonly string[];
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a RebalanceState. Omitted fields are absent or zero. */
+export function makeRebalanceState(fields: Partial<RebalanceState> = {}): RebalanceState {
+  return {
+    isRequested: false,
+    moves: NOTHING,
+    failures: NOTHING,
+    movedCount: 0,
+    notes: NOTHING,
+    ...fields,
+  };
+}
+
+export interface TaskMove {
+  readonly serviceId: string;
+  readonly name: string;
+  readonly taskId: string;
+  readonly newTaskId: string;
+  readonly toNodeId: string;
+  readonly from: string;
+  readonly to: string;
+  readonly reason: string;
+  readonly state: string;
+  readonly error: string;
+  readonly atMs: number;
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a TaskMove. Omitted fields are absent or zero. */
+export function makeTaskMove(fields: Partial<TaskMove> = {}): TaskMove {
+  return {
+    serviceId: "",
+    name: "",
+    taskId: "",
+    newTaskId: "",
+    toNodeId: "",
+    from: "",
+    to: "",
+    reason: "",
+    state: "",
+    error: "",
+    atMs: 0,
+    ...fields,
+  };
+}
+
+export interface UsageReport {
+  readonly tasks: readonly TaskUsage[];
+  readonly disk?: DiskUsage | undefined;
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a UsageReport. Omitted fields are absent or zero. */
+export function makeUsageReport(fields: Partial<UsageReport> = {}): UsageReport {
+  return {
+    tasks: NOTHING,
+    ...fields,
+  };
+}
+
+export interface TaskUsage {
+  readonly taskId: string;
+  readonly memory: number;
+  readonly cpus: number;
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a TaskUsage. Omitted fields are absent or zero. */
+export function makeTaskUsage(fields: Partial<TaskUsage> = {}): TaskUsage {
+  return {
+    taskId: "",
+    memory: 0,
+    cpus: 0,
+    ...fields,
+  };
+}
+
+export interface DiskUsage {
+  readonly free: number;
+  readonly total: number;
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a DiskUsage. Omitted fields are absent or zero. */
+export function makeDiskUsage(fields: Partial<DiskUsage> = {}): DiskUsage {
+  return {
+    free: 0,
+    total: 0,
+    ...fields,
+  };
+}
+
+export interface UsageTotals {
+  readonly totals: readonly UsageTotal[];
+  readonly autoscaledServiceIds: readonly string[];
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a UsageTotals. Omitted fields are absent or zero. */
+export function makeUsageTotals(fields: Partial<UsageTotals> = {}): UsageTotals {
+  return {
+    totals: NOTHING,
+    autoscaledServiceIds: NOTHING,
+    ...fields,
+  };
+}
+
+export interface UsageTotal {
+  readonly id: string;
+  readonly tasks: number;
+  readonly memory: number;
+  readonly cpus: number;
+  readonly maxMemory: number;
+  readonly maxCpus: number;
+  readonly disk?: DiskUsage | undefined;
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a UsageTotal. Omitted fields are absent or zero. */
+export function makeUsageTotal(fields: Partial<UsageTotal> = {}): UsageTotal {
+  return {
+    id: "",
+    tasks: 0,
+    memory: 0,
+    cpus: 0,
+    maxMemory: 0,
+    maxCpus: 0,
+    ...fields,
+  };
+}
+
+export interface GetUsageReportRequest {
+  readonly nodeId: string;
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a GetUsageReportRequest. Omitted fields are absent or zero. */
+export function makeGetUsageReportRequest(fields: Partial<GetUsageReportRequest> = {}): GetUsageReportRequest {
+  return {
+    nodeId: "",
+    ...fields,
+  };
+}
+
+export interface SiteCertificate {
+  readonly id: string;
+  readonly names: readonly string[];
+  readonly chain: string;
+  readonly keySecretId: string;
+  readonly notBeforeMs: number;
+  readonly notAfterMs: number;
+  readonly storedMs: number;
+  readonly issuer: string;
+  readonly renewalId: string;
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a SiteCertificate. Omitted fields are absent or zero. */
+export function makeSiteCertificate(fields: Partial<SiteCertificate> = {}): SiteCertificate {
+  return {
+    id: "",
+    names: NOTHING,
+    chain: "",
+    keySecretId: "",
+    notBeforeMs: 0,
+    notAfterMs: 0,
+    storedMs: 0,
+    issuer: "",
+    renewalId: "",
+    ...fields,
+  };
+}
+
+export interface ManagedName {
+  readonly name: string;
+  readonly issuer: string;
+  readonly current?: SiteCertificate | undefined;
+  readonly next?: SiteCertificate | undefined;
+  readonly isRequested: boolean;
+  readonly order?: StoredOrder | undefined;
+  readonly failure?: IssuanceFailure | undefined;
+  readonly advice?: RenewalAdvice | undefined;
+  readonly unusedSinceMs: number;
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a ManagedName. Omitted fields are absent or zero. */
+export function makeManagedName(fields: Partial<ManagedName> = {}): ManagedName {
+  return {
+    name: "",
+    issuer: "",
+    isRequested: false,
+    unusedSinceMs: 0,
+    ...fields,
+  };
+}
+
+export interface StoredOrder {
+  readonly keySecretId: string;
+  readonly url: string;
+  readonly accountUrl: string;
+  readonly startedMs: number;
+  readonly attemptCount: number;
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a StoredOrder. Omitted fields are absent or zero. */
+export function makeStoredOrder(fields: Partial<StoredOrder> = {}): StoredOrder {
+  return {
+    keySecretId: "",
+    url: "",
+    accountUrl: "",
+    startedMs: 0,
+    attemptCount: 0,
+    ...fields,
+  };
+}
+
+export interface IssuanceFailure {
+  readonly kind: string;
+  readonly detail: string;
+  readonly count: number;
+  readonly retryAtMs: number;
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a IssuanceFailure. Omitted fields are absent or zero. */
+export function makeIssuanceFailure(fields: Partial<IssuanceFailure> = {}): IssuanceFailure {
+  return {
+    kind: "",
+    detail: "",
+    count: 0,
+    retryAtMs: 0,
+    ...fields,
+  };
+}
+
+export interface RenewalAdvice {
+  readonly startMs: number;
+  readonly endMs: number;
+  readonly nextCheckMs: number;
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a RenewalAdvice. Omitted fields are absent or zero. */
+export function makeRenewalAdvice(fields: Partial<RenewalAdvice> = {}): RenewalAdvice {
+  return {
+    startMs: 0,
+    endMs: 0,
+    nextCheckMs: 0,
+    ...fields,
+  };
+}
+
+export interface AcmeAccount {
+  readonly keySecretId: string;
+  readonly thumbprint: string;
+  readonly settingsHash: string;
+  readonly url: string;
+  readonly failure?: IssuanceFailure | undefined;
+  readonly orderLimit?: IssuanceFailure | undefined;
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a AcmeAccount. Omitted fields are absent or zero. */
+export function makeAcmeAccount(fields: Partial<AcmeAccount> = {}): AcmeAccount {
+  return {
+    keySecretId: "",
+    thumbprint: "",
+    settingsHash: "",
+    url: "",
+    ...fields,
+  };
+}
+
+export interface ListCertificatesRequest {
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a ListCertificatesRequest. Omitted fields are absent or zero. */
+export function makeListCertificatesRequest(fields: Partial<ListCertificatesRequest> = {}): ListCertificatesRequest {
+  return {
+
+    ...fields,
+  };
+}
+
+export interface ListCertificatesResponse {
+  readonly certificates: readonly CertificateSummary[];
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a ListCertificatesResponse. Omitted fields are absent or zero. */
+export function makeListCertificatesResponse(fields: Partial<ListCertificatesResponse> = {}): ListCertificatesResponse {
+  return {
+    certificates: NOTHING,
+    ...fields,
+  };
+}
+
+export interface CertificateSummary {
+  readonly id: string;
+  readonly names: readonly string[];
+  readonly issuer: string;
+  readonly notAfterMs: number;
+  readonly renewAtMs: number;
+  readonly state: string;
+  readonly problem: string;
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a CertificateSummary. Omitted fields are absent or zero. */
+export function makeCertificateSummary(fields: Partial<CertificateSummary> = {}): CertificateSummary {
+  return {
+    id: "",
+    names: NOTHING,
+    issuer: "",
+    notAfterMs: 0,
+    renewAtMs: 0,
+    state: "",
+    problem: "",
+    ...fields,
+  };
+}
+
+export interface AddCertificateRequest {
+  readonly chain: string;
+  readonly key: string;
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a AddCertificateRequest. Omitted fields are absent or zero. */
+export function makeAddCertificateRequest(fields: Partial<AddCertificateRequest> = {}): AddCertificateRequest {
+  return {
+    chain: "",
+    key: "",
+    ...fields,
+  };
+}
+
+export interface CertificateReference {
+  readonly reference: string;
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a CertificateReference. Omitted fields are absent or zero. */
+export function makeCertificateReference(fields: Partial<CertificateReference> = {}): CertificateReference {
+  return {
+    reference: "",
+    ...fields,
+  };
+}
+
+export interface CertificateResponse {
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a CertificateResponse. Omitted fields are absent or zero. */
+export function makeCertificateResponse(fields: Partial<CertificateResponse> = {}): CertificateResponse {
+  return {
+
+    ...fields,
+  };
+}
+
+export interface SiteRootRequest {
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a SiteRootRequest. Omitted fields are absent or zero. */
+export function makeSiteRootRequest(fields: Partial<SiteRootRequest> = {}): SiteRootRequest {
+  return {
+
+    ...fields,
+  };
+}
+
+export interface SiteRootResponse {
+  readonly certificate: string;
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a SiteRootResponse. Omitted fields are absent or zero. */
+export function makeSiteRootResponse(fields: Partial<SiteRootResponse> = {}): SiteRootResponse {
+  return {
+    certificate: "",
+    ...fields,
+  };
+}
+
+export interface PlanRequest {
+  readonly nodes: readonly NodeChange[];
+  readonly stack?: CheckStackRequest | undefined;
+  readonly services: readonly ServiceChange[];
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a PlanRequest. Omitted fields are absent or zero. */
+export function makePlanRequest(fields: Partial<PlanRequest> = {}): PlanRequest {
+  return {
+    nodes: NOTHING,
+    services: NOTHING,
+    ...fields,
+  };
+}
+
+export interface NodeChange {
+  readonly id: string;
+  readonly spec?: NodeSpec | undefined;
+  readonly force: boolean;
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a NodeChange. Omitted fields are absent or zero. */
+export function makeNodeChange(fields: Partial<NodeChange> = {}): NodeChange {
+  return {
+    id: "",
+    force: false,
+    ...fields,
+  };
+}
+
+export interface ServiceChange {
+  readonly action: ServiceChange_Action;
+  readonly id: string;
+  readonly spec?: ServiceSpec | undefined;
+  readonly revision: number;
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a ServiceChange. Omitted fields are absent or zero. */
+export function makeServiceChange(fields: Partial<ServiceChange> = {}): ServiceChange {
+  return {
+    action: 0,
+    id: "",
+    revision: 0,
+    ...fields,
+  };
+}
+
+export const ServiceChange_Action = {
+  CREATE: 0,
+  UPDATE: 1,
+  ROLLBACK: 2,
+  PROMOTE: 3,
+} as const;
+export type ServiceChange_Action = (typeof ServiceChange_Action)[keyof typeof ServiceChange_Action];
+
+export interface ChangePlan {
+  readonly objects: readonly ObjectChange[];
+  readonly tasks: readonly TaskChange[];
+  readonly notes: readonly string[];
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a ChangePlan. Omitted fields are absent or zero. */
+export function makeChangePlan(fields: Partial<ChangePlan> = {}): ChangePlan {
+  return {
+    objects: NOTHING,
+    tasks: NOTHING,
+    notes: NOTHING,
+    ...fields,
+  };
+}
+
+export interface ObjectChange {
+  readonly kind: string;
+  readonly name: string;
+  readonly action: string;
+  readonly fields: readonly FieldChange[];
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a ObjectChange. Omitted fields are absent or zero. */
+export function makeObjectChange(fields: Partial<ObjectChange> = {}): ObjectChange {
+  return {
+    kind: "",
+    name: "",
+    action: "",
+    fields: NOTHING,
+    ...fields,
+  };
+}
+
+export interface FieldChange {
+  readonly name: string;
+  readonly before: string;
+  readonly after: string;
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a FieldChange. Omitted fields are absent or zero. */
+export function makeFieldChange(fields: Partial<FieldChange> = {}): FieldChange {
+  return {
+    name: "",
+    before: "",
+    after: "",
+    ...fields,
+  };
+}
+
+export interface TaskChange {
+  readonly name: string;
+  readonly action: string;
+  readonly from: string;
+  readonly to: string;
+  readonly reason: string;
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a TaskChange. Omitted fields are absent or zero. */
+export function makeTaskChange(fields: Partial<TaskChange> = {}): TaskChange {
+  return {
+    name: "",
+    action: "",
+    from: "",
+    to: "",
+    reason: "",
+    ...fields,
+  };
+}
+
+export interface RolloutRequest {
+  readonly serviceId: string;
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a RolloutRequest. Omitted fields are absent or zero. */
+export function makeRolloutRequest(fields: Partial<RolloutRequest> = {}): RolloutRequest {
+  return {
+    serviceId: "",
+    ...fields,
+  };
+}
+
+export interface RestoreRevisionRequest {
+  readonly serviceId: string;
+  readonly revision: number;
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a RestoreRevisionRequest. Omitted fields are absent or zero. */
+export function makeRestoreRevisionRequest(fields: Partial<RestoreRevisionRequest> = {}): RestoreRevisionRequest {
+  return {
+    serviceId: "",
+    revision: 0,
+    ...fields,
+  };
+}
+
+export interface RolloutResponse {
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a RolloutResponse. Omitted fields are absent or zero. */
+export function makeRolloutResponse(fields: Partial<RolloutResponse> = {}): RolloutResponse {
+  return {
+
+    ...fields,
+  };
+}
+
+export interface RevisionList {
+  readonly revisions: readonly Revision[];
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a RevisionList. Omitted fields are absent or zero. */
+export function makeRevisionList(fields: Partial<RevisionList> = {}): RevisionList {
+  return {
+    revisions: NOTHING,
+    ...fields,
+  };
+}
+
+export interface RevisionIndex {
+  readonly revisions: readonly Revision[];
+  readonly specVersion: number;
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a RevisionIndex. Omitted fields are absent or zero. */
+export function makeRevisionIndex(fields: Partial<RevisionIndex> = {}): RevisionIndex {
+  return {
+    revisions: NOTHING,
+    specVersion: 0,
+    ...fields,
+  };
+}
+
+export interface Revision {
+  readonly number: number;
+  readonly at?: Timestamp | undefined;
+  readonly author: string;
+  readonly cause: string;
+  readonly fields: readonly FieldChange[];
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a Revision. Omitted fields are absent or zero. */
+export function makeRevision(fields: Partial<Revision> = {}): Revision {
+  return {
+    number: 0,
+    author: "",
+    cause: "",
+    fields: NOTHING,
+    ...fields,
+  };
+}
+
+export interface CheckStackRequest {
+  readonly removedServiceIds: readonly string[];
+  readonly networks: readonly NetworkSpec[];
+  readonly secrets: readonly SecretSpec[];
+  readonly configs: readonly ConfigSpec[];
+  readonly services: readonly ServiceSpec[];
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a CheckStackRequest. Omitted fields are absent or zero. */
+export function makeCheckStackRequest(fields: Partial<CheckStackRequest> = {}): CheckStackRequest {
+  return {
+    removedServiceIds: NOTHING,
+    networks: NOTHING,
+    secrets: NOTHING,
+    configs: NOTHING,
+    services: NOTHING,
+    ...fields,
+  };
+}
+
+export interface CheckStackResponse {
+  readonly problems: readonly StackProblem[];
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a CheckStackResponse. Omitted fields are absent or zero. */
+export function makeCheckStackResponse(fields: Partial<CheckStackResponse> = {}): CheckStackResponse {
+  return {
+    problems: NOTHING,
+    ...fields,
+  };
+}
+
+export interface StackProblem {
+  readonly kind: string;
+  readonly name: string;
+  readonly field: string;
+  readonly message: string;
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a StackProblem. Omitted fields are absent or zero. */
+export function makeStackProblem(fields: Partial<StackProblem> = {}): StackProblem {
+  return {
+    kind: "",
+    name: "",
+    field: "",
+    message: "",
+    ...fields,
+  };
+}
+
 export interface ExplainRequest {
   readonly taskId: string;
   readonly serviceId: string;
@@ -473,6 +1304,161 @@ export interface ReplicationProgress {
 export function makeReplicationProgress(fields: Partial<ReplicationProgress> = {}): ReplicationProgress {
   return {
     bytes: 0,
+    ...fields,
+  };
+}
+
+export interface JobHistory {
+  readonly timetable: string;
+  readonly nextMs: number;
+  readonly handled: readonly TimeSpan[];
+  readonly runs: readonly JobRun[];
+  readonly requestedBy: string;
+  readonly error: string;
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a JobHistory. Omitted fields are absent or zero. */
+export function makeJobHistory(fields: Partial<JobHistory> = {}): JobHistory {
+  return {
+    timetable: "",
+    nextMs: 0,
+    handled: NOTHING,
+    runs: NOTHING,
+    requestedBy: "",
+    error: "",
+    ...fields,
+  };
+}
+
+export interface TimeSpan {
+  readonly fromMs: number;
+  readonly toMs: number;
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a TimeSpan. Omitted fields are absent or zero. */
+export function makeTimeSpan(fields: Partial<TimeSpan> = {}): TimeSpan {
+  return {
+    fromMs: 0,
+    toMs: 0,
+    ...fields,
+  };
+}
+
+export interface JobRun {
+  readonly state: JobRun_State;
+  readonly number: number;
+  readonly scheduledMs: number;
+  readonly startedMs: number;
+  readonly endedMs: number;
+  readonly requestedBy: string;
+  readonly reason: string;
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a JobRun. Omitted fields are absent or zero. */
+export function makeJobRun(fields: Partial<JobRun> = {}): JobRun {
+  return {
+    state: 0,
+    number: 0,
+    scheduledMs: 0,
+    startedMs: 0,
+    endedMs: 0,
+    requestedBy: "",
+    reason: "",
+    ...fields,
+  };
+}
+
+export const JobRun_State = {
+  RUNNING: 0,
+  SUCCEEDED: 1,
+  FAILED: 2,
+  REPLACED: 3,
+  SKIPPED: 4,
+  MISSED: 5,
+} as const;
+export type JobRun_State = (typeof JobRun_State)[keyof typeof JobRun_State];
+
+export interface ListJobsRequest {
+  readonly serviceId: string;
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a ListJobsRequest. Omitted fields are absent or zero. */
+export function makeListJobsRequest(fields: Partial<ListJobsRequest> = {}): ListJobsRequest {
+  return {
+    serviceId: "",
+    ...fields,
+  };
+}
+
+export interface ListJobsResponse {
+  readonly jobs: readonly ScheduledJob[];
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a ListJobsResponse. Omitted fields are absent or zero. */
+export function makeListJobsResponse(fields: Partial<ListJobsResponse> = {}): ListJobsResponse {
+  return {
+    jobs: NOTHING,
+    ...fields,
+  };
+}
+
+export interface ScheduledJob {
+  readonly serviceId: string;
+  readonly name: string;
+  readonly schedule: string;
+  readonly timeZone: string;
+  readonly history?: JobHistory | undefined;
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a ScheduledJob. Omitted fields are absent or zero. */
+export function makeScheduledJob(fields: Partial<ScheduledJob> = {}): ScheduledJob {
+  return {
+    serviceId: "",
+    name: "",
+    schedule: "",
+    timeZone: "",
+    ...fields,
+  };
+}
+
+export interface RunJobRequest {
+  readonly serviceId: string;
+  readonly replace: boolean;
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a RunJobRequest. Omitted fields are absent or zero. */
+export function makeRunJobRequest(fields: Partial<RunJobRequest> = {}): RunJobRequest {
+  return {
+    serviceId: "",
+    replace: false,
+    ...fields,
+  };
+}
+
+export interface RunJobResponse {
+  readonly number: number;
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a RunJobResponse. Omitted fields are absent or zero. */
+export function makeRunJobResponse(fields: Partial<RunJobResponse> = {}): RunJobResponse {
+  return {
+    number: 0,
     ...fields,
   };
 }
@@ -1038,6 +2024,95 @@ export function makePassageEnd(fields: Partial<PassageEnd> = {}): PassageEnd {
   };
 }
 
+export interface ProxyStatusRequest {
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a ProxyStatusRequest. Omitted fields are absent or zero. */
+export function makeProxyStatusRequest(fields: Partial<ProxyStatusRequest> = {}): ProxyStatusRequest {
+  return {
+
+    ...fields,
+  };
+}
+
+export interface ProxyStatus {
+  readonly state: string;
+  readonly summary: string;
+  readonly routes: readonly RouteStatus[];
+  readonly problems: readonly ProxyProblem[];
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a ProxyStatus. Omitted fields are absent or zero. */
+export function makeProxyStatus(fields: Partial<ProxyStatus> = {}): ProxyStatus {
+  return {
+    state: "",
+    summary: "",
+    routes: NOTHING,
+    problems: NOTHING,
+    ...fields,
+  };
+}
+
+export interface RouteStatus {
+  readonly host: string;
+  readonly path: string;
+  readonly port: number;
+  readonly serviceId: string;
+  readonly serviceName: string;
+  readonly healthyTasks: number;
+  readonly desiredTasks: number;
+  readonly certificate: string;
+  readonly expiresMs: number;
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a RouteStatus. Omitted fields are absent or zero. */
+export function makeRouteStatus(fields: Partial<RouteStatus> = {}): RouteStatus {
+  return {
+    host: "",
+    path: "",
+    port: 0,
+    serviceId: "",
+    serviceName: "",
+    healthyTasks: 0,
+    desiredTasks: 0,
+    certificate: "",
+    expiresMs: 0,
+    ...fields,
+  };
+}
+
+export interface ProxyProblem {
+  readonly key: string;
+  readonly serviceIds: readonly string[];
+  readonly title: string;
+  readonly detail: string;
+  readonly advice: string;
+  readonly command: string;
+  readonly isUrgent: boolean;
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a ProxyProblem. Omitted fields are absent or zero. */
+export function makeProxyProblem(fields: Partial<ProxyProblem> = {}): ProxyProblem {
+  return {
+    key: "",
+    serviceIds: NOTHING,
+    title: "",
+    detail: "",
+    advice: "",
+    command: "",
+    isUrgent: false,
+    ...fields,
+  };
+}
+
 export interface FeaturesInUse {
   readonly labels: readonly string[];
   /** Unknown fields from a newer peer, preserved for re-encoding. */
@@ -1187,58 +2262,219 @@ export function makeRecoveryAge(fields: Partial<RecoveryAge> = {}): RecoveryAge 
   };
 }
 
-export interface CheckStackRequest {
-  readonly removedServiceIds: readonly string[];
-  readonly networks: readonly NetworkSpec[];
-  readonly secrets: readonly SecretSpec[];
-  readonly configs: readonly ConfigSpec[];
-  readonly services: readonly ServiceSpec[];
+export interface TakeoverViewRequest {
   /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
 
-/** Creates a CheckStackRequest. Omitted fields are absent or zero. */
-export function makeCheckStackRequest(fields: Partial<CheckStackRequest> = {}): CheckStackRequest {
+/** Creates a TakeoverViewRequest. Omitted fields are absent or zero. */
+export function makeTakeoverViewRequest(fields: Partial<TakeoverViewRequest> = {}): TakeoverViewRequest {
   return {
-    removedServiceIds: NOTHING,
-    networks: NOTHING,
-    secrets: NOTHING,
-    configs: NOTHING,
-    services: NOTHING,
+
     ...fields,
   };
 }
 
-export interface CheckStackResponse {
-  readonly problems: readonly StackProblem[];
+export interface TakeoverPlanRequest {
+  readonly isHandback: boolean;
   /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
 
-/** Creates a CheckStackResponse. Omitted fields are absent or zero. */
-export function makeCheckStackResponse(fields: Partial<CheckStackResponse> = {}): CheckStackResponse {
+/** Creates a TakeoverPlanRequest. Omitted fields are absent or zero. */
+export function makeTakeoverPlanRequest(fields: Partial<TakeoverPlanRequest> = {}): TakeoverPlanRequest {
   return {
-    problems: NOTHING,
+    isHandback: false,
     ...fields,
   };
 }
 
-export interface StackProblem {
-  readonly kind: string;
+export interface TakeoverHoldRequest {
+  readonly isHeld: boolean;
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a TakeoverHoldRequest. Omitted fields are absent or zero. */
+export function makeTakeoverHoldRequest(fields: Partial<TakeoverHoldRequest> = {}): TakeoverHoldRequest {
+  return {
+    isHeld: false,
+    ...fields,
+  };
+}
+
+export interface TakeoverAnswer {
+  readonly json: string;
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a TakeoverAnswer. Omitted fields are absent or zero. */
+export function makeTakeoverAnswer(fields: Partial<TakeoverAnswer> = {}): TakeoverAnswer {
+  return {
+    json: "",
+    ...fields,
+  };
+}
+
+export interface ApiToken {
   readonly name: string;
-  readonly field: string;
-  readonly message: string;
+  readonly hash: string;
+  readonly role: string;
+  readonly stacks: readonly string[];
+  readonly createdMs: number;
+  readonly expiresMs: number;
+  readonly createdBy: string;
   /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
 
-/** Creates a StackProblem. Omitted fields are absent or zero. */
-export function makeStackProblem(fields: Partial<StackProblem> = {}): StackProblem {
+/** Creates a ApiToken. Omitted fields are absent or zero. */
+export function makeApiToken(fields: Partial<ApiToken> = {}): ApiToken {
   return {
-    kind: "",
     name: "",
-    field: "",
-    message: "",
+    hash: "",
+    role: "",
+    stacks: NOTHING,
+    createdMs: 0,
+    expiresMs: 0,
+    createdBy: "",
+    ...fields,
+  };
+}
+
+export interface ApiRoot {
+  readonly certificate: string;
+  readonly key: string;
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a ApiRoot. Omitted fields are absent or zero. */
+export function makeApiRoot(fields: Partial<ApiRoot> = {}): ApiRoot {
+  return {
+    certificate: "",
+    key: "",
+    ...fields,
+  };
+}
+
+export interface CreateTokenRequest {
+  readonly name: string;
+  readonly hash: string;
+  readonly role: string;
+  readonly stacks: readonly string[];
+  readonly lifetimeMs: number;
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a CreateTokenRequest. Omitted fields are absent or zero. */
+export function makeCreateTokenRequest(fields: Partial<CreateTokenRequest> = {}): CreateTokenRequest {
+  return {
+    name: "",
+    hash: "",
+    role: "",
+    stacks: NOTHING,
+    lifetimeMs: 0,
+    ...fields,
+  };
+}
+
+export interface CreateTokenResponse {
+  readonly expiresMs: number;
+  readonly rootCertificate: string;
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a CreateTokenResponse. Omitted fields are absent or zero. */
+export function makeCreateTokenResponse(fields: Partial<CreateTokenResponse> = {}): CreateTokenResponse {
+  return {
+    expiresMs: 0,
+    rootCertificate: "",
+    ...fields,
+  };
+}
+
+export interface ListTokensRequest {
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a ListTokensRequest. Omitted fields are absent or zero. */
+export function makeListTokensRequest(fields: Partial<ListTokensRequest> = {}): ListTokensRequest {
+  return {
+
+    ...fields,
+  };
+}
+
+export interface ListTokensResponse {
+  readonly tokens: readonly ApiToken[];
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a ListTokensResponse. Omitted fields are absent or zero. */
+export function makeListTokensResponse(fields: Partial<ListTokensResponse> = {}): ListTokensResponse {
+  return {
+    tokens: NOTHING,
+    ...fields,
+  };
+}
+
+export interface RevokeTokenRequest {
+  readonly name: string;
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a RevokeTokenRequest. Omitted fields are absent or zero. */
+export function makeRevokeTokenRequest(fields: Partial<RevokeTokenRequest> = {}): RevokeTokenRequest {
+  return {
+    name: "",
+    ...fields,
+  };
+}
+
+export interface RevokeTokenResponse {
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a RevokeTokenResponse. Omitted fields are absent or zero. */
+export function makeRevokeTokenResponse(fields: Partial<RevokeTokenResponse> = {}): RevokeTokenResponse {
+  return {
+
+    ...fields,
+  };
+}
+
+export interface ApiRootRequest {
+  readonly rotate: boolean;
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a ApiRootRequest. Omitted fields are absent or zero. */
+export function makeApiRootRequest(fields: Partial<ApiRootRequest> = {}): ApiRootRequest {
+  return {
+    rotate: false,
+    ...fields,
+  };
+}
+
+export interface ApiRootResponse {
+  readonly certificate: string;
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a ApiRootResponse. Omitted fields are absent or zero. */
+export function makeApiRootResponse(fields: Partial<ApiRootResponse> = {}): ApiRootResponse {
+  return {
+    certificate: "",
     ...fields,
   };
 }
@@ -1358,108 +2594,6 @@ export function makeRaftEntryId(fields: Partial<RaftEntryId> = {}): RaftEntryId 
   return {
     term: 0,
     index: 0,
-    ...fields,
-  };
-}
-
-export interface UsageReport {
-  readonly tasks: readonly TaskUsage[];
-  readonly disk?: DiskUsage | undefined;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
-}
-
-/** Creates a UsageReport. Omitted fields are absent or zero. */
-export function makeUsageReport(fields: Partial<UsageReport> = {}): UsageReport {
-  return {
-    tasks: NOTHING,
-    ...fields,
-  };
-}
-
-export interface TaskUsage {
-  readonly taskId: string;
-  readonly memory: number;
-  readonly cpus: number;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
-}
-
-/** Creates a TaskUsage. Omitted fields are absent or zero. */
-export function makeTaskUsage(fields: Partial<TaskUsage> = {}): TaskUsage {
-  return {
-    taskId: "",
-    memory: 0,
-    cpus: 0,
-    ...fields,
-  };
-}
-
-export interface DiskUsage {
-  readonly free: number;
-  readonly total: number;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
-}
-
-/** Creates a DiskUsage. Omitted fields are absent or zero. */
-export function makeDiskUsage(fields: Partial<DiskUsage> = {}): DiskUsage {
-  return {
-    free: 0,
-    total: 0,
-    ...fields,
-  };
-}
-
-export interface UsageTotals {
-  readonly totals: readonly UsageTotal[];
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
-}
-
-/** Creates a UsageTotals. Omitted fields are absent or zero. */
-export function makeUsageTotals(fields: Partial<UsageTotals> = {}): UsageTotals {
-  return {
-    totals: NOTHING,
-    ...fields,
-  };
-}
-
-export interface UsageTotal {
-  readonly id: string;
-  readonly tasks: number;
-  readonly memory: number;
-  readonly cpus: number;
-  readonly maxMemory: number;
-  readonly maxCpus: number;
-  readonly disk?: DiskUsage | undefined;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
-}
-
-/** Creates a UsageTotal. Omitted fields are absent or zero. */
-export function makeUsageTotal(fields: Partial<UsageTotal> = {}): UsageTotal {
-  return {
-    id: "",
-    tasks: 0,
-    memory: 0,
-    cpus: 0,
-    maxMemory: 0,
-    maxCpus: 0,
-    ...fields,
-  };
-}
-
-export interface GetUsageReportRequest {
-  readonly nodeId: string;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
-}
-
-/** Creates a GetUsageReportRequest. Omitted fields are absent or zero. */
-export function makeGetUsageReportRequest(fields: Partial<GetUsageReportRequest> = {}): GetUsageReportRequest {
-  return {
-    nodeId: "",
     ...fields,
   };
 }
@@ -6878,6 +8012,7 @@ export interface LibnetworkEndpointRecord {
   readonly serviceId: string;
   readonly virtualIp: string;
   readonly endpointIp: string;
+  readonly ingressPorts: readonly LibnetworkPortConfig[];
   readonly aliases: readonly string[];
   readonly taskAliases: readonly string[];
   readonly serviceDisabled: boolean;
@@ -6893,12 +8028,38 @@ export function makeLibnetworkEndpointRecord(fields: Partial<LibnetworkEndpointR
     serviceId: "",
     virtualIp: "",
     endpointIp: "",
+    ingressPorts: NOTHING,
     aliases: NOTHING,
     taskAliases: NOTHING,
     serviceDisabled: false,
     ...fields,
   };
 }
+
+export interface LibnetworkPortConfig {
+  readonly protocol: LibnetworkPortConfig_Protocol;
+  readonly targetPort: number;
+  readonly publishedPort: number;
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a LibnetworkPortConfig. Omitted fields are absent or zero. */
+export function makeLibnetworkPortConfig(fields: Partial<LibnetworkPortConfig> = {}): LibnetworkPortConfig {
+  return {
+    protocol: 0,
+    targetPort: 0,
+    publishedPort: 0,
+    ...fields,
+  };
+}
+
+export const LibnetworkPortConfig_Protocol = {
+  TCP: 0,
+  UDP: 1,
+  SCTP: 2,
+} as const;
+export type LibnetworkPortConfig_Protocol = (typeof LibnetworkPortConfig_Protocol)[keyof typeof LibnetworkPortConfig_Protocol];
 
 export interface LibnetworkPeerRecord {
   readonly endpointIp: string;

@@ -1,4 +1,4 @@
-const KINDS = ["local", "certificate", "link", "node", "anonymous"] as const;
+const KINDS = ["local", "certificate", "token", "link", "node", "anonymous"] as const;
 
 /**
  * The client on whose behalf a request runs.
@@ -7,6 +7,7 @@ const KINDS = ["local", "certificate", "link", "node", "anonymous"] as const;
  * | ----------- | ---------------------------------------------------- |
  * | local       | `socket`, or the address of a loopback TCP client    |
  * | certificate | common name of the client certificate                |
+ * | token       | name of the API token                                |
  * | link        | expiry time of the board link, in ms since the epoch |
  * | node        | node id                                              |
  * | anonymous   | address                                              |
@@ -16,10 +17,30 @@ export interface Caller {
   readonly name: string;
   /** Id of the manager that stated this caller to the leader. */
   readonly via?: string;
+  /** The only stacks that the caller may change. Absent unless it is a deployer. */
+  readonly stacks?: readonly string[];
 }
 
 /** gRPC metadata in which a manager states a caller. Older leaders ignore it. */
 export const CALLER_KEY = "skein-caller";
+/** A deployer's stacks, separated by commas. Older leaders ignore it too. */
+const STACKS_KEY = "skein-caller-stacks";
+
+type Metadata = Readonly<Record<string, string>>;
+
+export function callerMetadata(caller: Caller): Metadata {
+  const text = formatCaller(caller);
+  if (!caller.stacks) return { [CALLER_KEY]: text };
+  return { [CALLER_KEY]: text, [STACKS_KEY]: caller.stacks.join() };
+}
+
+/** Returns undefined if `metadata` states no caller. */
+export function statedCaller(metadata: Metadata): Caller | undefined {
+  const { [CALLER_KEY]: text, [STACKS_KEY]: stacks } = metadata;
+  if (text === undefined) return undefined;
+  const caller = parseCaller(text);
+  return stacks === undefined ? caller : { ...caller, stacks: stacks.split(",") };
+}
 
 /** Returns `kind:name` in printable ASCII, as gRPC metadata requires. */
 export function formatCaller({ kind, name }: Caller): string {

@@ -3,6 +3,7 @@ import {
   NodeStatus_State,
   type Cluster,
   type Node,
+  type Resource,
   type Service,
   type ServiceSpec,
 } from "../generated/types.ts";
@@ -10,8 +11,11 @@ import { imageKeyOf } from "../images/reference.ts";
 import { newlyRestrictedPort } from "../labels/restricted-ports.ts";
 import type { Labels } from "../labels/schema/label.ts";
 import { LABELS, usesContainerOptions } from "../labels/table.ts";
+import { isProxy } from "../proxy/proxy-service.ts";
 import { recordsHomes } from "../task/named-volumes.ts";
+import { tokenNames } from "./api-token.ts";
 import { FEATURES, announces, type Feature } from "./features.ts";
+import { isScheduledJob } from "../task/service-mode.ts";
 
 /** Refuses a feature while a node would ignore or misread it. Released features are never gated. */
 export interface Gate {
@@ -41,6 +45,14 @@ export const GATES = {
       asksForHomes(spec?.annotations.labels) && !asksForHomes(before?.annotations.labels),
     cluster: { isOn: asksForHomes, isUsedBy: recordsHomes },
   },
+  canaries: {
+    feature: FEATURES.canaries,
+    includesWorkers: false,
+    isAddedBy: (spec, before) =>
+      [LABELS.canary, LABELS.promoteAfter].some(
+        (row) => row.isSet(spec?.annotations.labels) && !row.isSet(before?.annotations.labels),
+      ),
+  },
   atMostOne: {
     feature: FEATURES.atMostOne,
     includesWorkers: false,
@@ -48,16 +60,41 @@ export const GATES = {
       LABELS.atMostOne.read(spec?.annotations.labels) &&
       !LABELS.atMostOne.read(before?.annotations.labels),
   },
+  autoscaling: {
+    feature: FEATURES.autoscaling,
+    includesWorkers: false,
+    isAddedBy: (spec, before) =>
+      LABELS.scale.isSet(spec?.annotations.labels) &&
+      !LABELS.scale.isSet(before?.annotations.labels),
+  },
   containerOptions: {
     feature: FEATURES.containerOptions,
     includesWorkers: false,
     isAddedBy: (spec, before) => needsContainerOptions(spec) && !needsContainerOptions(before),
+  },
+  schedules: {
+    // An older leader would run the job at once, and never again.
+    feature: FEATURES.schedules,
+    includesWorkers: false,
+    isAddedBy: (spec, before) => isScheduledJob(spec) && !isScheduledJob(before),
   },
   imageStore: {
     feature: FEATURES.imageStore,
     includesWorkers: false,
     isAddedBy: (spec, before) =>
       imageKeyOf(spec?.task) !== undefined && imageKeyOf(before?.task) === undefined,
+  },
+  // Under an older leader, no token could be revoked.
+  tokens: { feature: FEATURES.tokens, includesWorkers: false, isAddedBy: () => false },
+  proxy: {
+    // Under an older leader, routes would stay as they are and certificates would expire.
+    feature: FEATURES.proxy,
+    includesWorkers: false,
+    isAddedBy: () => false,
+    cluster: {
+      isOn: (labels) => LABELS.proxy.read(labels) === "on",
+      isUsedBy: ({ annotations }) => isProxy(annotations),
+    },
   },
 } as const satisfies Readonly<Record<string, Gate>>;
 
@@ -145,6 +182,12 @@ export function featureUses(
     const serviceNames = users.map(({ spec }) => spec.annotations.name);
     return users.length === 0 ? [] : { gate, serviceNames };
   });
+}
+
+/** Like `featureUses`, for the API tokens among `resources`. */
+export function tokenUses(resources: readonly Resource[]): readonly FeatureUse[] {
+  const serviceNames = tokenNames(resources).map((name) => `token ${name}`);
+  return serviceNames.length === 0 ? [] : [{ gate: GATES.tokens, serviceNames }];
 }
 
 export function describeUse({ gate, serviceNames }: FeatureUse): string {

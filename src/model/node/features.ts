@@ -55,6 +55,13 @@ export const FEATURES = {
     dependsOnHost: false,
     inDockerEngine: false,
   },
+  canaries: {
+    title: "canaries",
+    label: LABELS.canarySupport.key,
+    requirement: "skeind 0.2.0 or newer",
+    dependsOnHost: false,
+    inDockerEngine: false,
+  },
   volumeHomes: {
     title: "homes for volumes",
     label: LABELS.volumeHomes.key,
@@ -69,6 +76,13 @@ export const FEATURES = {
     dependsOnHost: false,
     inDockerEngine: false,
   },
+  autoscaling: {
+    title: "autoscaling",
+    label: LABELS.loadReports.key,
+    requirement: "skeind 0.2.0 or newer",
+    dependsOnHost: false,
+    inDockerEngine: false,
+  },
   containerOptions: {
     title: "container options",
     label: LABELS.containerOptions.key,
@@ -76,9 +90,30 @@ export const FEATURES = {
     dependsOnHost: false,
     inDockerEngine: false,
   },
+  schedules: {
+    title: "scheduled jobs",
+    label: LABELS.scheduleSupport.key,
+    requirement: "skeind 0.2.0 or newer",
+    dependsOnHost: false,
+    inDockerEngine: false,
+  },
   imageStore: {
     title: "images of the cluster's store",
     label: LABELS.imageStore.key,
+    requirement: "skeind 0.2.0 or newer",
+    dependsOnHost: false,
+    inDockerEngine: false,
+  },
+  tokens: {
+    title: "API tokens",
+    label: LABELS.tokenSupport.key,
+    requirement: "skeind 0.2.0 or newer",
+    dependsOnHost: false,
+    inDockerEngine: false,
+  },
+  proxy: {
+    title: "the HTTPS proxy",
+    label: LABELS.proxySupport.key,
     requirement: "skeind 0.2.0 or newer",
     dependsOnHost: false,
     inDockerEngine: false,

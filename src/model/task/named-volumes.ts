@@ -50,14 +50,23 @@ export function mountsNamedVolume(spec: TaskSpec): boolean {
   return mountsOf(spec).some(isNamedVolume);
 }
 
-/** True if one replica of the service writes the mount's volume, which therefore needs a home. */
-export function isSoleWriter({ replicated }: ServiceSpec, mount: Mount): boolean {
-  if (!replicated || mount.readonly || !isNamedVolume(mount)) return false;
-  return replicated.replicas <= 1 || PER_SLOT.test(mount.source);
+/** True if the service writes only one copy of the mount's volume. */
+export function needsHome(spec: ServiceSpec, mount: Mount): boolean {
+  if (!spec.replicated || mount.readonly || !isNamedVolume(mount)) return false;
+  return usesOneCopy(spec, mount);
 }
 
-export function soleWriterMounts(spec: ServiceSpec): readonly Mount[] {
-  return mountsOf(spec.task).filter((mount) => isSoleWriter(spec, mount));
+/** False if the mount's replicas would each write their own node's copy. */
+export function usesOneCopy({ annotations, replicated }: ServiceSpec, mount: Mount): boolean {
+  return (
+    (replicated?.replicas ?? 0) <= 1 ||
+    PER_SLOT.test(mount.source) ||
+    LABELS.sharedVolumes.read(annotations.labels)
+  );
+}
+
+export function mountsNeedingHome(spec: ServiceSpec): readonly Mount[] {
+  return mountsOf(spec.task).filter((mount) => needsHome(spec, mount));
 }
 
 /** Undefined in a cluster that predates homes: its tasks follow existing homes, but record none. */
@@ -69,7 +78,7 @@ export function volumeSetting(
 }
 
 export function recordsHomes(spec: ServiceSpec, clusterLabels: Labels | undefined): boolean {
-  return volumeSetting(spec, clusterLabels) === "home" && soleWriterMounts(spec).length > 0;
+  return volumeSetting(spec, clusterLabels) === "home" && mountsNeedingHome(spec).length > 0;
 }
 
 /** True for a task of a cache. The agent must decide this too, and it knows only the task. */

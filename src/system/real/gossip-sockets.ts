@@ -1,6 +1,7 @@
 import { createSocket, type Socket as UdpSocket } from "node:dgram";
 import { connect, createServer, type Server, type Socket } from "node:net";
 import { once } from "node:events";
+import { setImmediate } from "node:timers/promises";
 import { OperationalError, messageOf } from "../../base/errors.ts";
 import {
   MAX_STREAM_BYTES,
@@ -103,6 +104,8 @@ class Sockets implements GossipPort {
   }
 
   async close(): Promise<void> {
+    // `send` resolves even an IP address asynchronously, and drops the packet if the socket has closed.
+    await setImmediate();
     await new Promise<void>((resolve) => this.#packets.close(() => resolve()));
     const closed = new Promise<void>((resolve) => this.#server.close(() => resolve()));
     // A slow peer must not delay shutdown.

@@ -1,7 +1,33 @@
 import { execFile } from "node:child_process";
+import { fstatSync, readFileSync } from "node:fs";
 import { promisify } from "node:util";
-import { messageOf } from "../../base/errors.ts";
+import { OperationalError, messageOf } from "../../base/errors.ts";
 import type { Log } from "../log.ts";
+
+const FIRST_INHERITED_FD = 3;
+/** A listening stream socket with a path. The groups are its inode and the path. Source: proc_net(5). */
+const UNIX_LISTENER = /^\S+ \S+ \S+ 00010000 0001 \S+ +(\d+) (\/.*)$/gm;
+
+/**
+ * Returns the file descriptors that a socket unit has passed, by path. Refuses other kinds of
+ * socket, which no file mode protects. Source: sd_listen_fds(3).
+ */
+export function inheritSockets(): ReadonlyMap<string, number> {
+  const { LISTEN_PID: pid, LISTEN_FDS: count = "0" } = process.env;
+  const sockets = new Map<string, number>();
+  if (Number(pid) !== process.pid) return sockets;
+  const listeners = [...readFileSync("/proc/net/unix", "utf8").matchAll(UNIX_LISTENER)];
+  for (let fd = FIRST_INHERITED_FD; fd < FIRST_INHERITED_FD + Number(count); fd++) {
+    const { ino } = fstatSync(fd);
+    const path = listeners.find(([, inode]) => Number(inode) === ino)?.[2];
+    if (path === undefined) {
+      const text = `Inherited file descriptor ${fd} is not a listening Unix socket: use ListenStream=/PATH in the socket unit, and --host for TCP`;
+      throw new OperationalError("invalidArgument", text);
+    }
+    sockets.set(path, fd);
+  }
+  return sockets;
+}
 
 /** Reports readiness to systemd if the unit has `Type=notify`. */
 export async function notifyReady(log: Log): Promise<void> {

@@ -568,6 +568,2713 @@ export function readInviteResponse(r: Reader, end: number, depth: number): model
 
 export const InviteResponseCodec: Codec<model.InviteResponse> = rt.codec("InviteResponse", writeInviteResponse, readInviteResponse);
 
+export function writeReportLoadResponse(w: Writer, m: model.ReportLoadResponse): Writer {
+
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readReportLoadResponse(r: Reader, end: number, depth: number): model.ReportLoadResponse {
+  rt.checkDepth(depth);
+
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const ReportLoadResponseCodec: Codec<model.ReportLoadResponse> = rt.codec("ReportLoadResponse", writeReportLoadResponse, readReportLoadResponse);
+
+export function writeScalingRecord(w: Writer, m: model.ScalingRecord): Writer {
+  for (const item of m.changes) {
+    w.uint32(10);
+    writeScalingChange(w.fork(), item).ldelim();
+  }
+  if (m.obstacle !== "") {
+    w.uint32(18);
+    w.string(m.obstacle);
+  }
+  if (m.obstacleDetail !== "") {
+    w.uint32(26);
+    w.string(m.obstacleDetail);
+  }
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readScalingRecord(r: Reader, end: number, depth: number): model.ScalingRecord {
+  rt.checkDepth(depth);
+  let changes: model.ScalingRecord["changes"] = rt.NOTHING;
+  let obstacle: model.ScalingRecord["obstacle"] = "";
+  let obstacleDetail: model.ScalingRecord["obstacleDetail"] = "";
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        rt.checkWire(tag, 2);
+        (changes = rt.grown(changes)).push(readScalingChange(r, rt.readEnd(r), depth + 1));
+        break;
+      }
+      case 2: {
+        rt.checkWire(tag, 2);
+        obstacle = r.string();
+        break;
+      }
+      case 3: {
+        rt.checkWire(tag, 2);
+        obstacleDetail = r.string();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+    changes,
+    obstacle,
+    obstacleDetail,
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const ScalingRecordCodec: Codec<model.ScalingRecord> = rt.codec("ScalingRecord", writeScalingRecord, readScalingRecord);
+
+export function writeScalingChange(w: Writer, m: model.ScalingChange): Writer {
+  if (m.atMs !== 0) {
+    w.uint32(8);
+    rt.writeInt64(w, m.atMs);
+  }
+  if (m.from !== 0) {
+    w.uint32(16);
+    w.uint32(m.from);
+  }
+  if (m.to !== 0) {
+    w.uint32(24);
+    w.uint32(m.to);
+  }
+  if (m.reason !== "") {
+    w.uint32(34);
+    w.string(m.reason);
+  }
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readScalingChange(r: Reader, end: number, depth: number): model.ScalingChange {
+  rt.checkDepth(depth);
+  let atMs: model.ScalingChange["atMs"] = 0;
+  let from: model.ScalingChange["from"] = 0;
+  let to: model.ScalingChange["to"] = 0;
+  let reason: model.ScalingChange["reason"] = "";
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        rt.checkWire(tag, 0);
+        atMs = rt.readUint64(r);
+        break;
+      }
+      case 2: {
+        rt.checkWire(tag, 0);
+        from = r.uint32();
+        break;
+      }
+      case 3: {
+        rt.checkWire(tag, 0);
+        to = r.uint32();
+        break;
+      }
+      case 4: {
+        rt.checkWire(tag, 2);
+        reason = r.string();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+    atMs,
+    from,
+    to,
+    reason,
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const ScalingChangeCodec: Codec<model.ScalingChange> = rt.codec("ScalingChange", writeScalingChange, readScalingChange);
+
+export function writeRebalanceQuery(w: Writer, m: model.RebalanceQuery): Writer {
+
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readRebalanceQuery(r: Reader, end: number, depth: number): model.RebalanceQuery {
+  rt.checkDepth(depth);
+
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const RebalanceQueryCodec: Codec<model.RebalanceQuery> = rt.codec("RebalanceQuery", writeRebalanceQuery, readRebalanceQuery);
+
+export function writeSetRebalanceRequest(w: Writer, m: model.SetRebalanceRequest): Writer {
+  if (m.isRequested) {
+    w.uint32(8);
+    w.bool(m.isRequested);
+  }
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readSetRebalanceRequest(r: Reader, end: number, depth: number): model.SetRebalanceRequest {
+  rt.checkDepth(depth);
+  let isRequested: model.SetRebalanceRequest["isRequested"] = false;
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        rt.checkWire(tag, 0);
+        isRequested = r.bool();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+    isRequested,
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const SetRebalanceRequestCodec: Codec<model.SetRebalanceRequest> = rt.codec("SetRebalanceRequest", writeSetRebalanceRequest, readSetRebalanceRequest);
+
+export function writeSetRebalanceResponse(w: Writer, m: model.SetRebalanceResponse): Writer {
+
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readSetRebalanceResponse(r: Reader, end: number, depth: number): model.SetRebalanceResponse {
+  rt.checkDepth(depth);
+
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const SetRebalanceResponseCodec: Codec<model.SetRebalanceResponse> = rt.codec("SetRebalanceResponse", writeSetRebalanceResponse, readSetRebalanceResponse);
+
+export function writeRebalancePlan(w: Writer, m: model.RebalancePlan): Writer {
+  for (const item of m.moves) {
+    w.uint32(10);
+    writeTaskMove(w.fork(), item).ldelim();
+  }
+  for (const item of m.notes) {
+    w.uint32(18);
+    w.string(item);
+  }
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readRebalancePlan(r: Reader, end: number, depth: number): model.RebalancePlan {
+  rt.checkDepth(depth);
+  let moves: model.RebalancePlan["moves"] = rt.NOTHING;
+  let notes: model.RebalancePlan["notes"] = rt.NOTHING;
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        rt.checkWire(tag, 2);
+        (moves = rt.grown(moves)).push(readTaskMove(r, rt.readEnd(r), depth + 1));
+        break;
+      }
+      case 2: {
+        rt.checkWire(tag, 2);
+        (notes = rt.grown(notes)).push(r.string());
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+    moves,
+    notes,
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const RebalancePlanCodec: Codec<model.RebalancePlan> = rt.codec("RebalancePlan", writeRebalancePlan, readRebalancePlan);
+
+export function writeRebalanceStatus(w: Writer, m: model.RebalanceStatus): Writer {
+  if (m.state !== undefined) {
+    w.uint32(10);
+    writeRebalanceState(w.fork(), m.state).ldelim();
+  }
+  if (m.wait !== "") {
+    w.uint32(18);
+    w.string(m.wait);
+  }
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readRebalanceStatus(r: Reader, end: number, depth: number): model.RebalanceStatus {
+  rt.checkDepth(depth);
+  let state: model.RebalanceStatus["state"] = undefined;
+  let wait: model.RebalanceStatus["wait"] = "";
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        rt.checkWire(tag, 2);
+        state = readRebalanceState(r, rt.readEnd(r), depth + 1);
+        break;
+      }
+      case 2: {
+        rt.checkWire(tag, 2);
+        wait = r.string();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+    state,
+    wait,
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const RebalanceStatusCodec: Codec<model.RebalanceStatus> = rt.codec("RebalanceStatus", writeRebalanceStatus, readRebalanceStatus);
+
+export function writeRebalanceState(w: Writer, m: model.RebalanceState): Writer {
+  if (m.isRequested) {
+    w.uint32(8);
+    w.bool(m.isRequested);
+  }
+  for (const item of m.moves) {
+    w.uint32(18);
+    writeTaskMove(w.fork(), item).ldelim();
+  }
+  for (const item of m.failures) {
+    w.uint32(26);
+    writeTaskMove(w.fork(), item).ldelim();
+  }
+  if (m.movedCount !== 0) {
+    w.uint32(32);
+    w.uint32(m.movedCount);
+  }
+  for (const item of m.notes) {
+    w.uint32(42);
+    w.string(item);
+  }
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readRebalanceState(r: Reader, end: number, depth: number): model.RebalanceState {
+  rt.checkDepth(depth);
+  let isRequested: model.RebalanceState["isRequested"] = false;
+  let moves: model.RebalanceState["moves"] = rt.NOTHING;
+  let failures: model.RebalanceState["failures"] = rt.NOTHING;
+  let movedCount: model.RebalanceState["movedCount"] = 0;
+  let notes: model.RebalanceState["notes"] = rt.NOTHING;
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        rt.checkWire(tag, 0);
+        isRequested = r.bool();
+        break;
+      }
+      case 2: {
+        rt.checkWire(tag, 2);
+        (moves = rt.grown(moves)).push(readTaskMove(r, rt.readEnd(r), depth + 1));
+        break;
+      }
+      case 3: {
+        rt.checkWire(tag, 2);
+        (failures = rt.grown(failures)).push(readTaskMove(r, rt.readEnd(r), depth + 1));
+        break;
+      }
+      case 4: {
+        rt.checkWire(tag, 0);
+        movedCount = r.uint32();
+        break;
+      }
+      case 5: {
+        rt.checkWire(tag, 2);
+        (notes = rt.grown(notes)).push(r.string());
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+    isRequested,
+    moves,
+    failures,
+    movedCount,
+    notes,
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const RebalanceStateCodec: Codec<model.RebalanceState> = rt.codec("RebalanceState", writeRebalanceState, readRebalanceState);
+
+export function writeTaskMove(w: Writer, m: model.TaskMove): Writer {
+  if (m.serviceId !== "") {
+    w.uint32(10);
+    w.string(m.serviceId);
+  }
+  if (m.name !== "") {
+    w.uint32(18);
+    w.string(m.name);
+  }
+  if (m.taskId !== "") {
+    w.uint32(26);
+    w.string(m.taskId);
+  }
+  if (m.newTaskId !== "") {
+    w.uint32(34);
+    w.string(m.newTaskId);
+  }
+  if (m.toNodeId !== "") {
+    w.uint32(42);
+    w.string(m.toNodeId);
+  }
+  if (m.from !== "") {
+    w.uint32(50);
+    w.string(m.from);
+  }
+  if (m.to !== "") {
+    w.uint32(58);
+    w.string(m.to);
+  }
+  if (m.reason !== "") {
+    w.uint32(66);
+    w.string(m.reason);
+  }
+  if (m.state !== "") {
+    w.uint32(74);
+    w.string(m.state);
+  }
+  if (m.error !== "") {
+    w.uint32(82);
+    w.string(m.error);
+  }
+  if (m.atMs !== 0) {
+    w.uint32(88);
+    rt.writeInt64(w, m.atMs);
+  }
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readTaskMove(r: Reader, end: number, depth: number): model.TaskMove {
+  rt.checkDepth(depth);
+  let serviceId: model.TaskMove["serviceId"] = "";
+  let name: model.TaskMove["name"] = "";
+  let taskId: model.TaskMove["taskId"] = "";
+  let newTaskId: model.TaskMove["newTaskId"] = "";
+  let toNodeId: model.TaskMove["toNodeId"] = "";
+  let from: model.TaskMove["from"] = "";
+  let to: model.TaskMove["to"] = "";
+  let reason: model.TaskMove["reason"] = "";
+  let state: model.TaskMove["state"] = "";
+  let error: model.TaskMove["error"] = "";
+  let atMs: model.TaskMove["atMs"] = 0;
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        rt.checkWire(tag, 2);
+        serviceId = r.string();
+        break;
+      }
+      case 2: {
+        rt.checkWire(tag, 2);
+        name = r.string();
+        break;
+      }
+      case 3: {
+        rt.checkWire(tag, 2);
+        taskId = r.string();
+        break;
+      }
+      case 4: {
+        rt.checkWire(tag, 2);
+        newTaskId = r.string();
+        break;
+      }
+      case 5: {
+        rt.checkWire(tag, 2);
+        toNodeId = r.string();
+        break;
+      }
+      case 6: {
+        rt.checkWire(tag, 2);
+        from = r.string();
+        break;
+      }
+      case 7: {
+        rt.checkWire(tag, 2);
+        to = r.string();
+        break;
+      }
+      case 8: {
+        rt.checkWire(tag, 2);
+        reason = r.string();
+        break;
+      }
+      case 9: {
+        rt.checkWire(tag, 2);
+        state = r.string();
+        break;
+      }
+      case 10: {
+        rt.checkWire(tag, 2);
+        error = r.string();
+        break;
+      }
+      case 11: {
+        rt.checkWire(tag, 0);
+        atMs = rt.readUint64(r);
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+    serviceId,
+    name,
+    taskId,
+    newTaskId,
+    toNodeId,
+    from,
+    to,
+    reason,
+    state,
+    error,
+    atMs,
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const TaskMoveCodec: Codec<model.TaskMove> = rt.codec("TaskMove", writeTaskMove, readTaskMove);
+
+export function writeUsageReport(w: Writer, m: model.UsageReport): Writer {
+  for (const item of m.tasks) {
+    w.uint32(10);
+    writeTaskUsage(w.fork(), item).ldelim();
+  }
+  if (m.disk !== undefined) {
+    w.uint32(18);
+    writeDiskUsage(w.fork(), m.disk).ldelim();
+  }
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readUsageReport(r: Reader, end: number, depth: number): model.UsageReport {
+  rt.checkDepth(depth);
+  let tasks: model.UsageReport["tasks"] = rt.NOTHING;
+  let disk: model.UsageReport["disk"] = undefined;
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        rt.checkWire(tag, 2);
+        (tasks = rt.grown(tasks)).push(readTaskUsage(r, rt.readEnd(r), depth + 1));
+        break;
+      }
+      case 2: {
+        rt.checkWire(tag, 2);
+        disk = readDiskUsage(r, rt.readEnd(r), depth + 1);
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+    tasks,
+    disk,
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const UsageReportCodec: Codec<model.UsageReport> = rt.codec("UsageReport", writeUsageReport, readUsageReport);
+
+export function writeTaskUsage(w: Writer, m: model.TaskUsage): Writer {
+  if (m.taskId !== "") {
+    w.uint32(10);
+    w.string(m.taskId);
+  }
+  if (m.memory !== 0) {
+    w.uint32(21);
+    w.float(m.memory);
+  }
+  if (m.cpus !== 0) {
+    w.uint32(29);
+    w.float(m.cpus);
+  }
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readTaskUsage(r: Reader, end: number, depth: number): model.TaskUsage {
+  rt.checkDepth(depth);
+  let taskId: model.TaskUsage["taskId"] = "";
+  let memory: model.TaskUsage["memory"] = 0;
+  let cpus: model.TaskUsage["cpus"] = 0;
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        rt.checkWire(tag, 2);
+        taskId = r.string();
+        break;
+      }
+      case 2: {
+        rt.checkWire(tag, 5);
+        memory = r.float();
+        break;
+      }
+      case 3: {
+        rt.checkWire(tag, 5);
+        cpus = r.float();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+    taskId,
+    memory,
+    cpus,
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const TaskUsageCodec: Codec<model.TaskUsage> = rt.codec("TaskUsage", writeTaskUsage, readTaskUsage);
+
+export function writeDiskUsage(w: Writer, m: model.DiskUsage): Writer {
+  if (m.free !== 0) {
+    w.uint32(13);
+    w.float(m.free);
+  }
+  if (m.total !== 0) {
+    w.uint32(21);
+    w.float(m.total);
+  }
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readDiskUsage(r: Reader, end: number, depth: number): model.DiskUsage {
+  rt.checkDepth(depth);
+  let free: model.DiskUsage["free"] = 0;
+  let total: model.DiskUsage["total"] = 0;
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        rt.checkWire(tag, 5);
+        free = r.float();
+        break;
+      }
+      case 2: {
+        rt.checkWire(tag, 5);
+        total = r.float();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+    free,
+    total,
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const DiskUsageCodec: Codec<model.DiskUsage> = rt.codec("DiskUsage", writeDiskUsage, readDiskUsage);
+
+export function writeUsageTotals(w: Writer, m: model.UsageTotals): Writer {
+  for (const item of m.totals) {
+    w.uint32(10);
+    writeUsageTotal(w.fork(), item).ldelim();
+  }
+  for (const item of m.autoscaledServiceIds) {
+    w.uint32(18);
+    w.string(item);
+  }
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readUsageTotals(r: Reader, end: number, depth: number): model.UsageTotals {
+  rt.checkDepth(depth);
+  let totals: model.UsageTotals["totals"] = rt.NOTHING;
+  let autoscaledServiceIds: model.UsageTotals["autoscaledServiceIds"] = rt.NOTHING;
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        rt.checkWire(tag, 2);
+        (totals = rt.grown(totals)).push(readUsageTotal(r, rt.readEnd(r), depth + 1));
+        break;
+      }
+      case 2: {
+        rt.checkWire(tag, 2);
+        (autoscaledServiceIds = rt.grown(autoscaledServiceIds)).push(r.string());
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+    totals,
+    autoscaledServiceIds,
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const UsageTotalsCodec: Codec<model.UsageTotals> = rt.codec("UsageTotals", writeUsageTotals, readUsageTotals);
+
+export function writeUsageTotal(w: Writer, m: model.UsageTotal): Writer {
+  if (m.id !== "") {
+    w.uint32(10);
+    w.string(m.id);
+  }
+  if (m.tasks !== 0) {
+    w.uint32(16);
+    w.uint32(m.tasks);
+  }
+  if (m.memory !== 0) {
+    w.uint32(29);
+    w.float(m.memory);
+  }
+  if (m.cpus !== 0) {
+    w.uint32(37);
+    w.float(m.cpus);
+  }
+  if (m.maxMemory !== 0) {
+    w.uint32(45);
+    w.float(m.maxMemory);
+  }
+  if (m.maxCpus !== 0) {
+    w.uint32(53);
+    w.float(m.maxCpus);
+  }
+  if (m.disk !== undefined) {
+    w.uint32(58);
+    writeDiskUsage(w.fork(), m.disk).ldelim();
+  }
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readUsageTotal(r: Reader, end: number, depth: number): model.UsageTotal {
+  rt.checkDepth(depth);
+  let id: model.UsageTotal["id"] = "";
+  let tasks: model.UsageTotal["tasks"] = 0;
+  let memory: model.UsageTotal["memory"] = 0;
+  let cpus: model.UsageTotal["cpus"] = 0;
+  let maxMemory: model.UsageTotal["maxMemory"] = 0;
+  let maxCpus: model.UsageTotal["maxCpus"] = 0;
+  let disk: model.UsageTotal["disk"] = undefined;
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        rt.checkWire(tag, 2);
+        id = r.string();
+        break;
+      }
+      case 2: {
+        rt.checkWire(tag, 0);
+        tasks = r.uint32();
+        break;
+      }
+      case 3: {
+        rt.checkWire(tag, 5);
+        memory = r.float();
+        break;
+      }
+      case 4: {
+        rt.checkWire(tag, 5);
+        cpus = r.float();
+        break;
+      }
+      case 5: {
+        rt.checkWire(tag, 5);
+        maxMemory = r.float();
+        break;
+      }
+      case 6: {
+        rt.checkWire(tag, 5);
+        maxCpus = r.float();
+        break;
+      }
+      case 7: {
+        rt.checkWire(tag, 2);
+        disk = readDiskUsage(r, rt.readEnd(r), depth + 1);
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+    id,
+    tasks,
+    memory,
+    cpus,
+    maxMemory,
+    maxCpus,
+    disk,
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const UsageTotalCodec: Codec<model.UsageTotal> = rt.codec("UsageTotal", writeUsageTotal, readUsageTotal);
+
+export function writeGetUsageReportRequest(w: Writer, m: model.GetUsageReportRequest): Writer {
+  if (m.nodeId !== "") {
+    w.uint32(10);
+    w.string(m.nodeId);
+  }
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readGetUsageReportRequest(r: Reader, end: number, depth: number): model.GetUsageReportRequest {
+  rt.checkDepth(depth);
+  let nodeId: model.GetUsageReportRequest["nodeId"] = "";
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        rt.checkWire(tag, 2);
+        nodeId = r.string();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+    nodeId,
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const GetUsageReportRequestCodec: Codec<model.GetUsageReportRequest> = rt.codec("GetUsageReportRequest", writeGetUsageReportRequest, readGetUsageReportRequest);
+
+export function writeSiteCertificate(w: Writer, m: model.SiteCertificate): Writer {
+  if (m.id !== "") {
+    w.uint32(10);
+    w.string(m.id);
+  }
+  for (const item of m.names) {
+    w.uint32(18);
+    w.string(item);
+  }
+  if (m.chain !== "") {
+    w.uint32(26);
+    w.string(m.chain);
+  }
+  if (m.keySecretId !== "") {
+    w.uint32(34);
+    w.string(m.keySecretId);
+  }
+  if (m.notBeforeMs !== 0) {
+    w.uint32(40);
+    rt.writeInt64(w, m.notBeforeMs);
+  }
+  if (m.notAfterMs !== 0) {
+    w.uint32(48);
+    rt.writeInt64(w, m.notAfterMs);
+  }
+  if (m.storedMs !== 0) {
+    w.uint32(56);
+    rt.writeInt64(w, m.storedMs);
+  }
+  if (m.issuer !== "") {
+    w.uint32(66);
+    w.string(m.issuer);
+  }
+  if (m.renewalId !== "") {
+    w.uint32(74);
+    w.string(m.renewalId);
+  }
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readSiteCertificate(r: Reader, end: number, depth: number): model.SiteCertificate {
+  rt.checkDepth(depth);
+  let id: model.SiteCertificate["id"] = "";
+  let names: model.SiteCertificate["names"] = rt.NOTHING;
+  let chain: model.SiteCertificate["chain"] = "";
+  let keySecretId: model.SiteCertificate["keySecretId"] = "";
+  let notBeforeMs: model.SiteCertificate["notBeforeMs"] = 0;
+  let notAfterMs: model.SiteCertificate["notAfterMs"] = 0;
+  let storedMs: model.SiteCertificate["storedMs"] = 0;
+  let issuer: model.SiteCertificate["issuer"] = "";
+  let renewalId: model.SiteCertificate["renewalId"] = "";
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        rt.checkWire(tag, 2);
+        id = r.string();
+        break;
+      }
+      case 2: {
+        rt.checkWire(tag, 2);
+        (names = rt.grown(names)).push(r.string());
+        break;
+      }
+      case 3: {
+        rt.checkWire(tag, 2);
+        chain = r.string();
+        break;
+      }
+      case 4: {
+        rt.checkWire(tag, 2);
+        keySecretId = r.string();
+        break;
+      }
+      case 5: {
+        rt.checkWire(tag, 0);
+        notBeforeMs = rt.readUint64(r);
+        break;
+      }
+      case 6: {
+        rt.checkWire(tag, 0);
+        notAfterMs = rt.readUint64(r);
+        break;
+      }
+      case 7: {
+        rt.checkWire(tag, 0);
+        storedMs = rt.readUint64(r);
+        break;
+      }
+      case 8: {
+        rt.checkWire(tag, 2);
+        issuer = r.string();
+        break;
+      }
+      case 9: {
+        rt.checkWire(tag, 2);
+        renewalId = r.string();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+    id,
+    names,
+    chain,
+    keySecretId,
+    notBeforeMs,
+    notAfterMs,
+    storedMs,
+    issuer,
+    renewalId,
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const SiteCertificateCodec: Codec<model.SiteCertificate> = rt.codec("SiteCertificate", writeSiteCertificate, readSiteCertificate);
+
+export function writeManagedName(w: Writer, m: model.ManagedName): Writer {
+  if (m.name !== "") {
+    w.uint32(10);
+    w.string(m.name);
+  }
+  if (m.issuer !== "") {
+    w.uint32(18);
+    w.string(m.issuer);
+  }
+  if (m.current !== undefined) {
+    w.uint32(26);
+    writeSiteCertificate(w.fork(), m.current).ldelim();
+  }
+  if (m.next !== undefined) {
+    w.uint32(34);
+    writeSiteCertificate(w.fork(), m.next).ldelim();
+  }
+  if (m.isRequested) {
+    w.uint32(40);
+    w.bool(m.isRequested);
+  }
+  if (m.order !== undefined) {
+    w.uint32(50);
+    writeStoredOrder(w.fork(), m.order).ldelim();
+  }
+  if (m.failure !== undefined) {
+    w.uint32(58);
+    writeIssuanceFailure(w.fork(), m.failure).ldelim();
+  }
+  if (m.advice !== undefined) {
+    w.uint32(66);
+    writeRenewalAdvice(w.fork(), m.advice).ldelim();
+  }
+  if (m.unusedSinceMs !== 0) {
+    w.uint32(72);
+    rt.writeInt64(w, m.unusedSinceMs);
+  }
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readManagedName(r: Reader, end: number, depth: number): model.ManagedName {
+  rt.checkDepth(depth);
+  let name: model.ManagedName["name"] = "";
+  let issuer: model.ManagedName["issuer"] = "";
+  let current: model.ManagedName["current"] = undefined;
+  let next: model.ManagedName["next"] = undefined;
+  let isRequested: model.ManagedName["isRequested"] = false;
+  let order: model.ManagedName["order"] = undefined;
+  let failure: model.ManagedName["failure"] = undefined;
+  let advice: model.ManagedName["advice"] = undefined;
+  let unusedSinceMs: model.ManagedName["unusedSinceMs"] = 0;
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        rt.checkWire(tag, 2);
+        name = r.string();
+        break;
+      }
+      case 2: {
+        rt.checkWire(tag, 2);
+        issuer = r.string();
+        break;
+      }
+      case 3: {
+        rt.checkWire(tag, 2);
+        current = readSiteCertificate(r, rt.readEnd(r), depth + 1);
+        break;
+      }
+      case 4: {
+        rt.checkWire(tag, 2);
+        next = readSiteCertificate(r, rt.readEnd(r), depth + 1);
+        break;
+      }
+      case 5: {
+        rt.checkWire(tag, 0);
+        isRequested = r.bool();
+        break;
+      }
+      case 6: {
+        rt.checkWire(tag, 2);
+        order = readStoredOrder(r, rt.readEnd(r), depth + 1);
+        break;
+      }
+      case 7: {
+        rt.checkWire(tag, 2);
+        failure = readIssuanceFailure(r, rt.readEnd(r), depth + 1);
+        break;
+      }
+      case 8: {
+        rt.checkWire(tag, 2);
+        advice = readRenewalAdvice(r, rt.readEnd(r), depth + 1);
+        break;
+      }
+      case 9: {
+        rt.checkWire(tag, 0);
+        unusedSinceMs = rt.readUint64(r);
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+    name,
+    issuer,
+    current,
+    next,
+    isRequested,
+    order,
+    failure,
+    advice,
+    unusedSinceMs,
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const ManagedNameCodec: Codec<model.ManagedName> = rt.codec("ManagedName", writeManagedName, readManagedName);
+
+export function writeStoredOrder(w: Writer, m: model.StoredOrder): Writer {
+  if (m.keySecretId !== "") {
+    w.uint32(10);
+    w.string(m.keySecretId);
+  }
+  if (m.url !== "") {
+    w.uint32(18);
+    w.string(m.url);
+  }
+  if (m.accountUrl !== "") {
+    w.uint32(26);
+    w.string(m.accountUrl);
+  }
+  if (m.startedMs !== 0) {
+    w.uint32(32);
+    rt.writeInt64(w, m.startedMs);
+  }
+  if (m.attemptCount !== 0) {
+    w.uint32(40);
+    w.uint32(m.attemptCount);
+  }
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readStoredOrder(r: Reader, end: number, depth: number): model.StoredOrder {
+  rt.checkDepth(depth);
+  let keySecretId: model.StoredOrder["keySecretId"] = "";
+  let url: model.StoredOrder["url"] = "";
+  let accountUrl: model.StoredOrder["accountUrl"] = "";
+  let startedMs: model.StoredOrder["startedMs"] = 0;
+  let attemptCount: model.StoredOrder["attemptCount"] = 0;
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        rt.checkWire(tag, 2);
+        keySecretId = r.string();
+        break;
+      }
+      case 2: {
+        rt.checkWire(tag, 2);
+        url = r.string();
+        break;
+      }
+      case 3: {
+        rt.checkWire(tag, 2);
+        accountUrl = r.string();
+        break;
+      }
+      case 4: {
+        rt.checkWire(tag, 0);
+        startedMs = rt.readUint64(r);
+        break;
+      }
+      case 5: {
+        rt.checkWire(tag, 0);
+        attemptCount = r.uint32();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+    keySecretId,
+    url,
+    accountUrl,
+    startedMs,
+    attemptCount,
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const StoredOrderCodec: Codec<model.StoredOrder> = rt.codec("StoredOrder", writeStoredOrder, readStoredOrder);
+
+export function writeIssuanceFailure(w: Writer, m: model.IssuanceFailure): Writer {
+  if (m.kind !== "") {
+    w.uint32(10);
+    w.string(m.kind);
+  }
+  if (m.detail !== "") {
+    w.uint32(18);
+    w.string(m.detail);
+  }
+  if (m.count !== 0) {
+    w.uint32(24);
+    w.uint32(m.count);
+  }
+  if (m.retryAtMs !== 0) {
+    w.uint32(32);
+    rt.writeInt64(w, m.retryAtMs);
+  }
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readIssuanceFailure(r: Reader, end: number, depth: number): model.IssuanceFailure {
+  rt.checkDepth(depth);
+  let kind: model.IssuanceFailure["kind"] = "";
+  let detail: model.IssuanceFailure["detail"] = "";
+  let count: model.IssuanceFailure["count"] = 0;
+  let retryAtMs: model.IssuanceFailure["retryAtMs"] = 0;
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        rt.checkWire(tag, 2);
+        kind = r.string();
+        break;
+      }
+      case 2: {
+        rt.checkWire(tag, 2);
+        detail = r.string();
+        break;
+      }
+      case 3: {
+        rt.checkWire(tag, 0);
+        count = r.uint32();
+        break;
+      }
+      case 4: {
+        rt.checkWire(tag, 0);
+        retryAtMs = rt.readUint64(r);
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+    kind,
+    detail,
+    count,
+    retryAtMs,
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const IssuanceFailureCodec: Codec<model.IssuanceFailure> = rt.codec("IssuanceFailure", writeIssuanceFailure, readIssuanceFailure);
+
+export function writeRenewalAdvice(w: Writer, m: model.RenewalAdvice): Writer {
+  if (m.startMs !== 0) {
+    w.uint32(8);
+    rt.writeInt64(w, m.startMs);
+  }
+  if (m.endMs !== 0) {
+    w.uint32(16);
+    rt.writeInt64(w, m.endMs);
+  }
+  if (m.nextCheckMs !== 0) {
+    w.uint32(24);
+    rt.writeInt64(w, m.nextCheckMs);
+  }
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readRenewalAdvice(r: Reader, end: number, depth: number): model.RenewalAdvice {
+  rt.checkDepth(depth);
+  let startMs: model.RenewalAdvice["startMs"] = 0;
+  let endMs: model.RenewalAdvice["endMs"] = 0;
+  let nextCheckMs: model.RenewalAdvice["nextCheckMs"] = 0;
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        rt.checkWire(tag, 0);
+        startMs = rt.readUint64(r);
+        break;
+      }
+      case 2: {
+        rt.checkWire(tag, 0);
+        endMs = rt.readUint64(r);
+        break;
+      }
+      case 3: {
+        rt.checkWire(tag, 0);
+        nextCheckMs = rt.readUint64(r);
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+    startMs,
+    endMs,
+    nextCheckMs,
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const RenewalAdviceCodec: Codec<model.RenewalAdvice> = rt.codec("RenewalAdvice", writeRenewalAdvice, readRenewalAdvice);
+
+export function writeAcmeAccount(w: Writer, m: model.AcmeAccount): Writer {
+  if (m.keySecretId !== "") {
+    w.uint32(10);
+    w.string(m.keySecretId);
+  }
+  if (m.thumbprint !== "") {
+    w.uint32(18);
+    w.string(m.thumbprint);
+  }
+  if (m.settingsHash !== "") {
+    w.uint32(26);
+    w.string(m.settingsHash);
+  }
+  if (m.url !== "") {
+    w.uint32(34);
+    w.string(m.url);
+  }
+  if (m.failure !== undefined) {
+    w.uint32(42);
+    writeIssuanceFailure(w.fork(), m.failure).ldelim();
+  }
+  if (m.orderLimit !== undefined) {
+    w.uint32(50);
+    writeIssuanceFailure(w.fork(), m.orderLimit).ldelim();
+  }
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readAcmeAccount(r: Reader, end: number, depth: number): model.AcmeAccount {
+  rt.checkDepth(depth);
+  let keySecretId: model.AcmeAccount["keySecretId"] = "";
+  let thumbprint: model.AcmeAccount["thumbprint"] = "";
+  let settingsHash: model.AcmeAccount["settingsHash"] = "";
+  let url: model.AcmeAccount["url"] = "";
+  let failure: model.AcmeAccount["failure"] = undefined;
+  let orderLimit: model.AcmeAccount["orderLimit"] = undefined;
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        rt.checkWire(tag, 2);
+        keySecretId = r.string();
+        break;
+      }
+      case 2: {
+        rt.checkWire(tag, 2);
+        thumbprint = r.string();
+        break;
+      }
+      case 3: {
+        rt.checkWire(tag, 2);
+        settingsHash = r.string();
+        break;
+      }
+      case 4: {
+        rt.checkWire(tag, 2);
+        url = r.string();
+        break;
+      }
+      case 5: {
+        rt.checkWire(tag, 2);
+        failure = readIssuanceFailure(r, rt.readEnd(r), depth + 1);
+        break;
+      }
+      case 6: {
+        rt.checkWire(tag, 2);
+        orderLimit = readIssuanceFailure(r, rt.readEnd(r), depth + 1);
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+    keySecretId,
+    thumbprint,
+    settingsHash,
+    url,
+    failure,
+    orderLimit,
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const AcmeAccountCodec: Codec<model.AcmeAccount> = rt.codec("AcmeAccount", writeAcmeAccount, readAcmeAccount);
+
+export function writeListCertificatesRequest(w: Writer, m: model.ListCertificatesRequest): Writer {
+
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readListCertificatesRequest(r: Reader, end: number, depth: number): model.ListCertificatesRequest {
+  rt.checkDepth(depth);
+
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const ListCertificatesRequestCodec: Codec<model.ListCertificatesRequest> = rt.codec("ListCertificatesRequest", writeListCertificatesRequest, readListCertificatesRequest);
+
+export function writeListCertificatesResponse(w: Writer, m: model.ListCertificatesResponse): Writer {
+  for (const item of m.certificates) {
+    w.uint32(10);
+    writeCertificateSummary(w.fork(), item).ldelim();
+  }
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readListCertificatesResponse(r: Reader, end: number, depth: number): model.ListCertificatesResponse {
+  rt.checkDepth(depth);
+  let certificates: model.ListCertificatesResponse["certificates"] = rt.NOTHING;
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        rt.checkWire(tag, 2);
+        (certificates = rt.grown(certificates)).push(readCertificateSummary(r, rt.readEnd(r), depth + 1));
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+    certificates,
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const ListCertificatesResponseCodec: Codec<model.ListCertificatesResponse> = rt.codec("ListCertificatesResponse", writeListCertificatesResponse, readListCertificatesResponse);
+
+export function writeCertificateSummary(w: Writer, m: model.CertificateSummary): Writer {
+  if (m.id !== "") {
+    w.uint32(10);
+    w.string(m.id);
+  }
+  for (const item of m.names) {
+    w.uint32(18);
+    w.string(item);
+  }
+  if (m.issuer !== "") {
+    w.uint32(26);
+    w.string(m.issuer);
+  }
+  if (m.notAfterMs !== 0) {
+    w.uint32(32);
+    rt.writeInt64(w, m.notAfterMs);
+  }
+  if (m.renewAtMs !== 0) {
+    w.uint32(40);
+    rt.writeInt64(w, m.renewAtMs);
+  }
+  if (m.state !== "") {
+    w.uint32(50);
+    w.string(m.state);
+  }
+  if (m.problem !== "") {
+    w.uint32(58);
+    w.string(m.problem);
+  }
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readCertificateSummary(r: Reader, end: number, depth: number): model.CertificateSummary {
+  rt.checkDepth(depth);
+  let id: model.CertificateSummary["id"] = "";
+  let names: model.CertificateSummary["names"] = rt.NOTHING;
+  let issuer: model.CertificateSummary["issuer"] = "";
+  let notAfterMs: model.CertificateSummary["notAfterMs"] = 0;
+  let renewAtMs: model.CertificateSummary["renewAtMs"] = 0;
+  let state: model.CertificateSummary["state"] = "";
+  let problem: model.CertificateSummary["problem"] = "";
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        rt.checkWire(tag, 2);
+        id = r.string();
+        break;
+      }
+      case 2: {
+        rt.checkWire(tag, 2);
+        (names = rt.grown(names)).push(r.string());
+        break;
+      }
+      case 3: {
+        rt.checkWire(tag, 2);
+        issuer = r.string();
+        break;
+      }
+      case 4: {
+        rt.checkWire(tag, 0);
+        notAfterMs = rt.readUint64(r);
+        break;
+      }
+      case 5: {
+        rt.checkWire(tag, 0);
+        renewAtMs = rt.readUint64(r);
+        break;
+      }
+      case 6: {
+        rt.checkWire(tag, 2);
+        state = r.string();
+        break;
+      }
+      case 7: {
+        rt.checkWire(tag, 2);
+        problem = r.string();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+    id,
+    names,
+    issuer,
+    notAfterMs,
+    renewAtMs,
+    state,
+    problem,
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const CertificateSummaryCodec: Codec<model.CertificateSummary> = rt.codec("CertificateSummary", writeCertificateSummary, readCertificateSummary);
+
+export function writeAddCertificateRequest(w: Writer, m: model.AddCertificateRequest): Writer {
+  if (m.chain !== "") {
+    w.uint32(10);
+    w.string(m.chain);
+  }
+  if (m.key !== "") {
+    w.uint32(18);
+    w.string(m.key);
+  }
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readAddCertificateRequest(r: Reader, end: number, depth: number): model.AddCertificateRequest {
+  rt.checkDepth(depth);
+  let chain: model.AddCertificateRequest["chain"] = "";
+  let key: model.AddCertificateRequest["key"] = "";
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        rt.checkWire(tag, 2);
+        chain = r.string();
+        break;
+      }
+      case 2: {
+        rt.checkWire(tag, 2);
+        key = r.string();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+    chain,
+    key,
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const AddCertificateRequestCodec: Codec<model.AddCertificateRequest> = rt.codec("AddCertificateRequest", writeAddCertificateRequest, readAddCertificateRequest);
+
+export function writeCertificateReference(w: Writer, m: model.CertificateReference): Writer {
+  if (m.reference !== "") {
+    w.uint32(10);
+    w.string(m.reference);
+  }
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readCertificateReference(r: Reader, end: number, depth: number): model.CertificateReference {
+  rt.checkDepth(depth);
+  let reference: model.CertificateReference["reference"] = "";
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        rt.checkWire(tag, 2);
+        reference = r.string();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+    reference,
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const CertificateReferenceCodec: Codec<model.CertificateReference> = rt.codec("CertificateReference", writeCertificateReference, readCertificateReference);
+
+export function writeCertificateResponse(w: Writer, m: model.CertificateResponse): Writer {
+
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readCertificateResponse(r: Reader, end: number, depth: number): model.CertificateResponse {
+  rt.checkDepth(depth);
+
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const CertificateResponseCodec: Codec<model.CertificateResponse> = rt.codec("CertificateResponse", writeCertificateResponse, readCertificateResponse);
+
+export function writeSiteRootRequest(w: Writer, m: model.SiteRootRequest): Writer {
+
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readSiteRootRequest(r: Reader, end: number, depth: number): model.SiteRootRequest {
+  rt.checkDepth(depth);
+
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const SiteRootRequestCodec: Codec<model.SiteRootRequest> = rt.codec("SiteRootRequest", writeSiteRootRequest, readSiteRootRequest);
+
+export function writeSiteRootResponse(w: Writer, m: model.SiteRootResponse): Writer {
+  if (m.certificate !== "") {
+    w.uint32(10);
+    w.string(m.certificate);
+  }
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readSiteRootResponse(r: Reader, end: number, depth: number): model.SiteRootResponse {
+  rt.checkDepth(depth);
+  let certificate: model.SiteRootResponse["certificate"] = "";
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        rt.checkWire(tag, 2);
+        certificate = r.string();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+    certificate,
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const SiteRootResponseCodec: Codec<model.SiteRootResponse> = rt.codec("SiteRootResponse", writeSiteRootResponse, readSiteRootResponse);
+
+export function writePlanRequest(w: Writer, m: model.PlanRequest): Writer {
+  for (const item of m.nodes) {
+    w.uint32(10);
+    writeNodeChange(w.fork(), item).ldelim();
+  }
+  if (m.stack !== undefined) {
+    w.uint32(18);
+    writeCheckStackRequest(w.fork(), m.stack).ldelim();
+  }
+  for (const item of m.services) {
+    w.uint32(26);
+    writeServiceChange(w.fork(), item).ldelim();
+  }
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readPlanRequest(r: Reader, end: number, depth: number): model.PlanRequest {
+  rt.checkDepth(depth);
+  let nodes: model.PlanRequest["nodes"] = rt.NOTHING;
+  let stack: model.PlanRequest["stack"] = undefined;
+  let services: model.PlanRequest["services"] = rt.NOTHING;
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        rt.checkWire(tag, 2);
+        (nodes = rt.grown(nodes)).push(readNodeChange(r, rt.readEnd(r), depth + 1));
+        break;
+      }
+      case 2: {
+        rt.checkWire(tag, 2);
+        stack = readCheckStackRequest(r, rt.readEnd(r), depth + 1);
+        break;
+      }
+      case 3: {
+        rt.checkWire(tag, 2);
+        (services = rt.grown(services)).push(readServiceChange(r, rt.readEnd(r), depth + 1));
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+    nodes,
+    stack,
+    services,
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const PlanRequestCodec: Codec<model.PlanRequest> = rt.codec("PlanRequest", writePlanRequest, readPlanRequest);
+
+export function writeNodeChange(w: Writer, m: model.NodeChange): Writer {
+  if (m.id !== "") {
+    w.uint32(10);
+    w.string(m.id);
+  }
+  if (m.spec !== undefined) {
+    w.uint32(18);
+    writeNodeSpec(w.fork(), m.spec).ldelim();
+  }
+  if (m.force) {
+    w.uint32(24);
+    w.bool(m.force);
+  }
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readNodeChange(r: Reader, end: number, depth: number): model.NodeChange {
+  rt.checkDepth(depth);
+  let id: model.NodeChange["id"] = "";
+  let spec: model.NodeChange["spec"] = undefined;
+  let force: model.NodeChange["force"] = false;
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        rt.checkWire(tag, 2);
+        id = r.string();
+        break;
+      }
+      case 2: {
+        rt.checkWire(tag, 2);
+        spec = readNodeSpec(r, rt.readEnd(r), depth + 1);
+        break;
+      }
+      case 3: {
+        rt.checkWire(tag, 0);
+        force = r.bool();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+    id,
+    spec,
+    force,
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const NodeChangeCodec: Codec<model.NodeChange> = rt.codec("NodeChange", writeNodeChange, readNodeChange);
+
+export function writeServiceChange(w: Writer, m: model.ServiceChange): Writer {
+  if (m.action !== 0) {
+    w.uint32(8);
+    w.int32(m.action);
+  }
+  if (m.id !== "") {
+    w.uint32(18);
+    w.string(m.id);
+  }
+  if (m.spec !== undefined) {
+    w.uint32(26);
+    writeServiceSpec(w.fork(), m.spec).ldelim();
+  }
+  if (m.revision !== 0) {
+    w.uint32(32);
+    w.uint32(m.revision);
+  }
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readServiceChange(r: Reader, end: number, depth: number): model.ServiceChange {
+  rt.checkDepth(depth);
+  let action: model.ServiceChange["action"] = 0;
+  let id: model.ServiceChange["id"] = "";
+  let spec: model.ServiceChange["spec"] = undefined;
+  let revision: model.ServiceChange["revision"] = 0;
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        rt.checkWire(tag, 0);
+        action = r.int32() as model.ServiceChange_Action;
+        break;
+      }
+      case 2: {
+        rt.checkWire(tag, 2);
+        id = r.string();
+        break;
+      }
+      case 3: {
+        rt.checkWire(tag, 2);
+        spec = readServiceSpec(r, rt.readEnd(r), depth + 1);
+        break;
+      }
+      case 4: {
+        rt.checkWire(tag, 0);
+        revision = r.uint32();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+    action,
+    id,
+    spec,
+    revision,
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const ServiceChangeCodec: Codec<model.ServiceChange> = rt.codec("ServiceChange", writeServiceChange, readServiceChange);
+
+export function writeChangePlan(w: Writer, m: model.ChangePlan): Writer {
+  for (const item of m.objects) {
+    w.uint32(10);
+    writeObjectChange(w.fork(), item).ldelim();
+  }
+  for (const item of m.tasks) {
+    w.uint32(18);
+    writeTaskChange(w.fork(), item).ldelim();
+  }
+  for (const item of m.notes) {
+    w.uint32(26);
+    w.string(item);
+  }
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readChangePlan(r: Reader, end: number, depth: number): model.ChangePlan {
+  rt.checkDepth(depth);
+  let objects: model.ChangePlan["objects"] = rt.NOTHING;
+  let tasks: model.ChangePlan["tasks"] = rt.NOTHING;
+  let notes: model.ChangePlan["notes"] = rt.NOTHING;
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        rt.checkWire(tag, 2);
+        (objects = rt.grown(objects)).push(readObjectChange(r, rt.readEnd(r), depth + 1));
+        break;
+      }
+      case 2: {
+        rt.checkWire(tag, 2);
+        (tasks = rt.grown(tasks)).push(readTaskChange(r, rt.readEnd(r), depth + 1));
+        break;
+      }
+      case 3: {
+        rt.checkWire(tag, 2);
+        (notes = rt.grown(notes)).push(r.string());
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+    objects,
+    tasks,
+    notes,
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const ChangePlanCodec: Codec<model.ChangePlan> = rt.codec("ChangePlan", writeChangePlan, readChangePlan);
+
+export function writeObjectChange(w: Writer, m: model.ObjectChange): Writer {
+  if (m.kind !== "") {
+    w.uint32(10);
+    w.string(m.kind);
+  }
+  if (m.name !== "") {
+    w.uint32(18);
+    w.string(m.name);
+  }
+  if (m.action !== "") {
+    w.uint32(26);
+    w.string(m.action);
+  }
+  for (const item of m.fields) {
+    w.uint32(34);
+    writeFieldChange(w.fork(), item).ldelim();
+  }
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readObjectChange(r: Reader, end: number, depth: number): model.ObjectChange {
+  rt.checkDepth(depth);
+  let kind: model.ObjectChange["kind"] = "";
+  let name: model.ObjectChange["name"] = "";
+  let action: model.ObjectChange["action"] = "";
+  let fields: model.ObjectChange["fields"] = rt.NOTHING;
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        rt.checkWire(tag, 2);
+        kind = r.string();
+        break;
+      }
+      case 2: {
+        rt.checkWire(tag, 2);
+        name = r.string();
+        break;
+      }
+      case 3: {
+        rt.checkWire(tag, 2);
+        action = r.string();
+        break;
+      }
+      case 4: {
+        rt.checkWire(tag, 2);
+        (fields = rt.grown(fields)).push(readFieldChange(r, rt.readEnd(r), depth + 1));
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+    kind,
+    name,
+    action,
+    fields,
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const ObjectChangeCodec: Codec<model.ObjectChange> = rt.codec("ObjectChange", writeObjectChange, readObjectChange);
+
+export function writeFieldChange(w: Writer, m: model.FieldChange): Writer {
+  if (m.name !== "") {
+    w.uint32(10);
+    w.string(m.name);
+  }
+  if (m.before !== "") {
+    w.uint32(18);
+    w.string(m.before);
+  }
+  if (m.after !== "") {
+    w.uint32(26);
+    w.string(m.after);
+  }
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readFieldChange(r: Reader, end: number, depth: number): model.FieldChange {
+  rt.checkDepth(depth);
+  let name: model.FieldChange["name"] = "";
+  let before: model.FieldChange["before"] = "";
+  let after: model.FieldChange["after"] = "";
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        rt.checkWire(tag, 2);
+        name = r.string();
+        break;
+      }
+      case 2: {
+        rt.checkWire(tag, 2);
+        before = r.string();
+        break;
+      }
+      case 3: {
+        rt.checkWire(tag, 2);
+        after = r.string();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+    name,
+    before,
+    after,
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const FieldChangeCodec: Codec<model.FieldChange> = rt.codec("FieldChange", writeFieldChange, readFieldChange);
+
+export function writeTaskChange(w: Writer, m: model.TaskChange): Writer {
+  if (m.name !== "") {
+    w.uint32(10);
+    w.string(m.name);
+  }
+  if (m.action !== "") {
+    w.uint32(18);
+    w.string(m.action);
+  }
+  if (m.from !== "") {
+    w.uint32(26);
+    w.string(m.from);
+  }
+  if (m.to !== "") {
+    w.uint32(34);
+    w.string(m.to);
+  }
+  if (m.reason !== "") {
+    w.uint32(42);
+    w.string(m.reason);
+  }
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readTaskChange(r: Reader, end: number, depth: number): model.TaskChange {
+  rt.checkDepth(depth);
+  let name: model.TaskChange["name"] = "";
+  let action: model.TaskChange["action"] = "";
+  let from: model.TaskChange["from"] = "";
+  let to: model.TaskChange["to"] = "";
+  let reason: model.TaskChange["reason"] = "";
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        rt.checkWire(tag, 2);
+        name = r.string();
+        break;
+      }
+      case 2: {
+        rt.checkWire(tag, 2);
+        action = r.string();
+        break;
+      }
+      case 3: {
+        rt.checkWire(tag, 2);
+        from = r.string();
+        break;
+      }
+      case 4: {
+        rt.checkWire(tag, 2);
+        to = r.string();
+        break;
+      }
+      case 5: {
+        rt.checkWire(tag, 2);
+        reason = r.string();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+    name,
+    action,
+    from,
+    to,
+    reason,
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const TaskChangeCodec: Codec<model.TaskChange> = rt.codec("TaskChange", writeTaskChange, readTaskChange);
+
+export function writeRolloutRequest(w: Writer, m: model.RolloutRequest): Writer {
+  if (m.serviceId !== "") {
+    w.uint32(10);
+    w.string(m.serviceId);
+  }
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readRolloutRequest(r: Reader, end: number, depth: number): model.RolloutRequest {
+  rt.checkDepth(depth);
+  let serviceId: model.RolloutRequest["serviceId"] = "";
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        rt.checkWire(tag, 2);
+        serviceId = r.string();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+    serviceId,
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const RolloutRequestCodec: Codec<model.RolloutRequest> = rt.codec("RolloutRequest", writeRolloutRequest, readRolloutRequest);
+
+export function writeRestoreRevisionRequest(w: Writer, m: model.RestoreRevisionRequest): Writer {
+  if (m.serviceId !== "") {
+    w.uint32(10);
+    w.string(m.serviceId);
+  }
+  if (m.revision !== 0) {
+    w.uint32(16);
+    w.uint32(m.revision);
+  }
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readRestoreRevisionRequest(r: Reader, end: number, depth: number): model.RestoreRevisionRequest {
+  rt.checkDepth(depth);
+  let serviceId: model.RestoreRevisionRequest["serviceId"] = "";
+  let revision: model.RestoreRevisionRequest["revision"] = 0;
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        rt.checkWire(tag, 2);
+        serviceId = r.string();
+        break;
+      }
+      case 2: {
+        rt.checkWire(tag, 0);
+        revision = r.uint32();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+    serviceId,
+    revision,
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const RestoreRevisionRequestCodec: Codec<model.RestoreRevisionRequest> = rt.codec("RestoreRevisionRequest", writeRestoreRevisionRequest, readRestoreRevisionRequest);
+
+export function writeRolloutResponse(w: Writer, m: model.RolloutResponse): Writer {
+
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readRolloutResponse(r: Reader, end: number, depth: number): model.RolloutResponse {
+  rt.checkDepth(depth);
+
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const RolloutResponseCodec: Codec<model.RolloutResponse> = rt.codec("RolloutResponse", writeRolloutResponse, readRolloutResponse);
+
+export function writeRevisionList(w: Writer, m: model.RevisionList): Writer {
+  for (const item of m.revisions) {
+    w.uint32(10);
+    writeRevision(w.fork(), item).ldelim();
+  }
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readRevisionList(r: Reader, end: number, depth: number): model.RevisionList {
+  rt.checkDepth(depth);
+  let revisions: model.RevisionList["revisions"] = rt.NOTHING;
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        rt.checkWire(tag, 2);
+        (revisions = rt.grown(revisions)).push(readRevision(r, rt.readEnd(r), depth + 1));
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+    revisions,
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const RevisionListCodec: Codec<model.RevisionList> = rt.codec("RevisionList", writeRevisionList, readRevisionList);
+
+export function writeRevisionIndex(w: Writer, m: model.RevisionIndex): Writer {
+  for (const item of m.revisions) {
+    w.uint32(10);
+    writeRevision(w.fork(), item).ldelim();
+  }
+  if (m.specVersion !== 0) {
+    w.uint32(16);
+    rt.writeInt64(w, m.specVersion);
+  }
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readRevisionIndex(r: Reader, end: number, depth: number): model.RevisionIndex {
+  rt.checkDepth(depth);
+  let revisions: model.RevisionIndex["revisions"] = rt.NOTHING;
+  let specVersion: model.RevisionIndex["specVersion"] = 0;
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        rt.checkWire(tag, 2);
+        (revisions = rt.grown(revisions)).push(readRevision(r, rt.readEnd(r), depth + 1));
+        break;
+      }
+      case 2: {
+        rt.checkWire(tag, 0);
+        specVersion = rt.readUint64(r);
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+    revisions,
+    specVersion,
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const RevisionIndexCodec: Codec<model.RevisionIndex> = rt.codec("RevisionIndex", writeRevisionIndex, readRevisionIndex);
+
+export function writeRevision(w: Writer, m: model.Revision): Writer {
+  if (m.number !== 0) {
+    w.uint32(8);
+    w.uint32(m.number);
+  }
+  if (m.at !== undefined) {
+    w.uint32(18);
+    writeTimestamp(w.fork(), m.at).ldelim();
+  }
+  if (m.author !== "") {
+    w.uint32(26);
+    w.string(m.author);
+  }
+  if (m.cause !== "") {
+    w.uint32(34);
+    w.string(m.cause);
+  }
+  for (const item of m.fields) {
+    w.uint32(42);
+    writeFieldChange(w.fork(), item).ldelim();
+  }
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readRevision(r: Reader, end: number, depth: number): model.Revision {
+  rt.checkDepth(depth);
+  let number: model.Revision["number"] = 0;
+  let at: model.Revision["at"] = undefined;
+  let author: model.Revision["author"] = "";
+  let cause: model.Revision["cause"] = "";
+  let fields: model.Revision["fields"] = rt.NOTHING;
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        rt.checkWire(tag, 0);
+        number = r.uint32();
+        break;
+      }
+      case 2: {
+        rt.checkWire(tag, 2);
+        at = readTimestamp(r, rt.readEnd(r), depth + 1);
+        break;
+      }
+      case 3: {
+        rt.checkWire(tag, 2);
+        author = r.string();
+        break;
+      }
+      case 4: {
+        rt.checkWire(tag, 2);
+        cause = r.string();
+        break;
+      }
+      case 5: {
+        rt.checkWire(tag, 2);
+        (fields = rt.grown(fields)).push(readFieldChange(r, rt.readEnd(r), depth + 1));
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+    number,
+    at,
+    author,
+    cause,
+    fields,
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const RevisionCodec: Codec<model.Revision> = rt.codec("Revision", writeRevision, readRevision);
+
+export function writeCheckStackRequest(w: Writer, m: model.CheckStackRequest): Writer {
+  for (const item of m.removedServiceIds) {
+    w.uint32(10);
+    w.string(item);
+  }
+  for (const item of m.networks) {
+    w.uint32(18);
+    writeNetworkSpec(w.fork(), item).ldelim();
+  }
+  for (const item of m.secrets) {
+    w.uint32(26);
+    writeSecretSpec(w.fork(), item).ldelim();
+  }
+  for (const item of m.configs) {
+    w.uint32(34);
+    writeConfigSpec(w.fork(), item).ldelim();
+  }
+  for (const item of m.services) {
+    w.uint32(42);
+    writeServiceSpec(w.fork(), item).ldelim();
+  }
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readCheckStackRequest(r: Reader, end: number, depth: number): model.CheckStackRequest {
+  rt.checkDepth(depth);
+  let removedServiceIds: model.CheckStackRequest["removedServiceIds"] = rt.NOTHING;
+  let networks: model.CheckStackRequest["networks"] = rt.NOTHING;
+  let secrets: model.CheckStackRequest["secrets"] = rt.NOTHING;
+  let configs: model.CheckStackRequest["configs"] = rt.NOTHING;
+  let services: model.CheckStackRequest["services"] = rt.NOTHING;
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        rt.checkWire(tag, 2);
+        (removedServiceIds = rt.grown(removedServiceIds)).push(r.string());
+        break;
+      }
+      case 2: {
+        rt.checkWire(tag, 2);
+        (networks = rt.grown(networks)).push(readNetworkSpec(r, rt.readEnd(r), depth + 1));
+        break;
+      }
+      case 3: {
+        rt.checkWire(tag, 2);
+        (secrets = rt.grown(secrets)).push(readSecretSpec(r, rt.readEnd(r), depth + 1));
+        break;
+      }
+      case 4: {
+        rt.checkWire(tag, 2);
+        (configs = rt.grown(configs)).push(readConfigSpec(r, rt.readEnd(r), depth + 1));
+        break;
+      }
+      case 5: {
+        rt.checkWire(tag, 2);
+        (services = rt.grown(services)).push(readServiceSpec(r, rt.readEnd(r), depth + 1));
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+    removedServiceIds,
+    networks,
+    secrets,
+    configs,
+    services,
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const CheckStackRequestCodec: Codec<model.CheckStackRequest> = rt.codec("CheckStackRequest", writeCheckStackRequest, readCheckStackRequest);
+
+export function writeCheckStackResponse(w: Writer, m: model.CheckStackResponse): Writer {
+  for (const item of m.problems) {
+    w.uint32(10);
+    writeStackProblem(w.fork(), item).ldelim();
+  }
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readCheckStackResponse(r: Reader, end: number, depth: number): model.CheckStackResponse {
+  rt.checkDepth(depth);
+  let problems: model.CheckStackResponse["problems"] = rt.NOTHING;
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        rt.checkWire(tag, 2);
+        (problems = rt.grown(problems)).push(readStackProblem(r, rt.readEnd(r), depth + 1));
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+    problems,
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const CheckStackResponseCodec: Codec<model.CheckStackResponse> = rt.codec("CheckStackResponse", writeCheckStackResponse, readCheckStackResponse);
+
+export function writeStackProblem(w: Writer, m: model.StackProblem): Writer {
+  if (m.kind !== "") {
+    w.uint32(10);
+    w.string(m.kind);
+  }
+  if (m.name !== "") {
+    w.uint32(18);
+    w.string(m.name);
+  }
+  if (m.field !== "") {
+    w.uint32(26);
+    w.string(m.field);
+  }
+  if (m.message !== "") {
+    w.uint32(34);
+    w.string(m.message);
+  }
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readStackProblem(r: Reader, end: number, depth: number): model.StackProblem {
+  rt.checkDepth(depth);
+  let kind: model.StackProblem["kind"] = "";
+  let name: model.StackProblem["name"] = "";
+  let field: model.StackProblem["field"] = "";
+  let message: model.StackProblem["message"] = "";
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        rt.checkWire(tag, 2);
+        kind = r.string();
+        break;
+      }
+      case 2: {
+        rt.checkWire(tag, 2);
+        name = r.string();
+        break;
+      }
+      case 3: {
+        rt.checkWire(tag, 2);
+        field = r.string();
+        break;
+      }
+      case 4: {
+        rt.checkWire(tag, 2);
+        message = r.string();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+    kind,
+    name,
+    field,
+    message,
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const StackProblemCodec: Codec<model.StackProblem> = rt.codec("StackProblem", writeStackProblem, readStackProblem);
+
 export function writeExplainRequest(w: Writer, m: model.ExplainRequest): Writer {
   if (m.taskId !== "") {
     w.uint32(10);
@@ -1341,6 +4048,481 @@ export function readReplicationProgress(r: Reader, end: number, depth: number): 
 }
 
 export const ReplicationProgressCodec: Codec<model.ReplicationProgress> = rt.codec("ReplicationProgress", writeReplicationProgress, readReplicationProgress);
+
+export function writeJobHistory(w: Writer, m: model.JobHistory): Writer {
+  if (m.timetable !== "") {
+    w.uint32(10);
+    w.string(m.timetable);
+  }
+  if (m.nextMs !== 0) {
+    w.uint32(16);
+    rt.writeInt64(w, m.nextMs);
+  }
+  for (const item of m.handled) {
+    w.uint32(26);
+    writeTimeSpan(w.fork(), item).ldelim();
+  }
+  for (const item of m.runs) {
+    w.uint32(34);
+    writeJobRun(w.fork(), item).ldelim();
+  }
+  if (m.requestedBy !== "") {
+    w.uint32(42);
+    w.string(m.requestedBy);
+  }
+  if (m.error !== "") {
+    w.uint32(50);
+    w.string(m.error);
+  }
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readJobHistory(r: Reader, end: number, depth: number): model.JobHistory {
+  rt.checkDepth(depth);
+  let timetable: model.JobHistory["timetable"] = "";
+  let nextMs: model.JobHistory["nextMs"] = 0;
+  let handled: model.JobHistory["handled"] = rt.NOTHING;
+  let runs: model.JobHistory["runs"] = rt.NOTHING;
+  let requestedBy: model.JobHistory["requestedBy"] = "";
+  let error: model.JobHistory["error"] = "";
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        rt.checkWire(tag, 2);
+        timetable = r.string();
+        break;
+      }
+      case 2: {
+        rt.checkWire(tag, 0);
+        nextMs = rt.readUint64(r);
+        break;
+      }
+      case 3: {
+        rt.checkWire(tag, 2);
+        (handled = rt.grown(handled)).push(readTimeSpan(r, rt.readEnd(r), depth + 1));
+        break;
+      }
+      case 4: {
+        rt.checkWire(tag, 2);
+        (runs = rt.grown(runs)).push(readJobRun(r, rt.readEnd(r), depth + 1));
+        break;
+      }
+      case 5: {
+        rt.checkWire(tag, 2);
+        requestedBy = r.string();
+        break;
+      }
+      case 6: {
+        rt.checkWire(tag, 2);
+        error = r.string();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+    timetable,
+    nextMs,
+    handled,
+    runs,
+    requestedBy,
+    error,
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const JobHistoryCodec: Codec<model.JobHistory> = rt.codec("JobHistory", writeJobHistory, readJobHistory);
+
+export function writeTimeSpan(w: Writer, m: model.TimeSpan): Writer {
+  if (m.fromMs !== 0) {
+    w.uint32(8);
+    rt.writeInt64(w, m.fromMs);
+  }
+  if (m.toMs !== 0) {
+    w.uint32(16);
+    rt.writeInt64(w, m.toMs);
+  }
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readTimeSpan(r: Reader, end: number, depth: number): model.TimeSpan {
+  rt.checkDepth(depth);
+  let fromMs: model.TimeSpan["fromMs"] = 0;
+  let toMs: model.TimeSpan["toMs"] = 0;
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        rt.checkWire(tag, 0);
+        fromMs = rt.readUint64(r);
+        break;
+      }
+      case 2: {
+        rt.checkWire(tag, 0);
+        toMs = rt.readUint64(r);
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+    fromMs,
+    toMs,
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const TimeSpanCodec: Codec<model.TimeSpan> = rt.codec("TimeSpan", writeTimeSpan, readTimeSpan);
+
+export function writeJobRun(w: Writer, m: model.JobRun): Writer {
+  if (m.state !== 0) {
+    w.uint32(8);
+    w.int32(m.state);
+  }
+  if (m.number !== 0) {
+    w.uint32(16);
+    rt.writeInt64(w, m.number);
+  }
+  if (m.scheduledMs !== 0) {
+    w.uint32(24);
+    rt.writeInt64(w, m.scheduledMs);
+  }
+  if (m.startedMs !== 0) {
+    w.uint32(32);
+    rt.writeInt64(w, m.startedMs);
+  }
+  if (m.endedMs !== 0) {
+    w.uint32(40);
+    rt.writeInt64(w, m.endedMs);
+  }
+  if (m.requestedBy !== "") {
+    w.uint32(50);
+    w.string(m.requestedBy);
+  }
+  if (m.reason !== "") {
+    w.uint32(58);
+    w.string(m.reason);
+  }
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readJobRun(r: Reader, end: number, depth: number): model.JobRun {
+  rt.checkDepth(depth);
+  let state: model.JobRun["state"] = 0;
+  let number: model.JobRun["number"] = 0;
+  let scheduledMs: model.JobRun["scheduledMs"] = 0;
+  let startedMs: model.JobRun["startedMs"] = 0;
+  let endedMs: model.JobRun["endedMs"] = 0;
+  let requestedBy: model.JobRun["requestedBy"] = "";
+  let reason: model.JobRun["reason"] = "";
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        rt.checkWire(tag, 0);
+        state = r.int32() as model.JobRun_State;
+        break;
+      }
+      case 2: {
+        rt.checkWire(tag, 0);
+        number = rt.readUint64(r);
+        break;
+      }
+      case 3: {
+        rt.checkWire(tag, 0);
+        scheduledMs = rt.readUint64(r);
+        break;
+      }
+      case 4: {
+        rt.checkWire(tag, 0);
+        startedMs = rt.readUint64(r);
+        break;
+      }
+      case 5: {
+        rt.checkWire(tag, 0);
+        endedMs = rt.readUint64(r);
+        break;
+      }
+      case 6: {
+        rt.checkWire(tag, 2);
+        requestedBy = r.string();
+        break;
+      }
+      case 7: {
+        rt.checkWire(tag, 2);
+        reason = r.string();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+    state,
+    number,
+    scheduledMs,
+    startedMs,
+    endedMs,
+    requestedBy,
+    reason,
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const JobRunCodec: Codec<model.JobRun> = rt.codec("JobRun", writeJobRun, readJobRun);
+
+export function writeListJobsRequest(w: Writer, m: model.ListJobsRequest): Writer {
+  if (m.serviceId !== "") {
+    w.uint32(10);
+    w.string(m.serviceId);
+  }
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readListJobsRequest(r: Reader, end: number, depth: number): model.ListJobsRequest {
+  rt.checkDepth(depth);
+  let serviceId: model.ListJobsRequest["serviceId"] = "";
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        rt.checkWire(tag, 2);
+        serviceId = r.string();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+    serviceId,
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const ListJobsRequestCodec: Codec<model.ListJobsRequest> = rt.codec("ListJobsRequest", writeListJobsRequest, readListJobsRequest);
+
+export function writeListJobsResponse(w: Writer, m: model.ListJobsResponse): Writer {
+  for (const item of m.jobs) {
+    w.uint32(10);
+    writeScheduledJob(w.fork(), item).ldelim();
+  }
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readListJobsResponse(r: Reader, end: number, depth: number): model.ListJobsResponse {
+  rt.checkDepth(depth);
+  let jobs: model.ListJobsResponse["jobs"] = rt.NOTHING;
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        rt.checkWire(tag, 2);
+        (jobs = rt.grown(jobs)).push(readScheduledJob(r, rt.readEnd(r), depth + 1));
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+    jobs,
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const ListJobsResponseCodec: Codec<model.ListJobsResponse> = rt.codec("ListJobsResponse", writeListJobsResponse, readListJobsResponse);
+
+export function writeScheduledJob(w: Writer, m: model.ScheduledJob): Writer {
+  if (m.serviceId !== "") {
+    w.uint32(10);
+    w.string(m.serviceId);
+  }
+  if (m.name !== "") {
+    w.uint32(18);
+    w.string(m.name);
+  }
+  if (m.schedule !== "") {
+    w.uint32(26);
+    w.string(m.schedule);
+  }
+  if (m.timeZone !== "") {
+    w.uint32(34);
+    w.string(m.timeZone);
+  }
+  if (m.history !== undefined) {
+    w.uint32(42);
+    writeJobHistory(w.fork(), m.history).ldelim();
+  }
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readScheduledJob(r: Reader, end: number, depth: number): model.ScheduledJob {
+  rt.checkDepth(depth);
+  let serviceId: model.ScheduledJob["serviceId"] = "";
+  let name: model.ScheduledJob["name"] = "";
+  let schedule: model.ScheduledJob["schedule"] = "";
+  let timeZone: model.ScheduledJob["timeZone"] = "";
+  let history: model.ScheduledJob["history"] = undefined;
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        rt.checkWire(tag, 2);
+        serviceId = r.string();
+        break;
+      }
+      case 2: {
+        rt.checkWire(tag, 2);
+        name = r.string();
+        break;
+      }
+      case 3: {
+        rt.checkWire(tag, 2);
+        schedule = r.string();
+        break;
+      }
+      case 4: {
+        rt.checkWire(tag, 2);
+        timeZone = r.string();
+        break;
+      }
+      case 5: {
+        rt.checkWire(tag, 2);
+        history = readJobHistory(r, rt.readEnd(r), depth + 1);
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+    serviceId,
+    name,
+    schedule,
+    timeZone,
+    history,
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const ScheduledJobCodec: Codec<model.ScheduledJob> = rt.codec("ScheduledJob", writeScheduledJob, readScheduledJob);
+
+export function writeRunJobRequest(w: Writer, m: model.RunJobRequest): Writer {
+  if (m.serviceId !== "") {
+    w.uint32(10);
+    w.string(m.serviceId);
+  }
+  if (m.replace) {
+    w.uint32(16);
+    w.bool(m.replace);
+  }
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readRunJobRequest(r: Reader, end: number, depth: number): model.RunJobRequest {
+  rt.checkDepth(depth);
+  let serviceId: model.RunJobRequest["serviceId"] = "";
+  let replace: model.RunJobRequest["replace"] = false;
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        rt.checkWire(tag, 2);
+        serviceId = r.string();
+        break;
+      }
+      case 2: {
+        rt.checkWire(tag, 0);
+        replace = r.bool();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+    serviceId,
+    replace,
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const RunJobRequestCodec: Codec<model.RunJobRequest> = rt.codec("RunJobRequest", writeRunJobRequest, readRunJobRequest);
+
+export function writeRunJobResponse(w: Writer, m: model.RunJobResponse): Writer {
+  if (m.number !== 0) {
+    w.uint32(8);
+    rt.writeInt64(w, m.number);
+  }
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readRunJobResponse(r: Reader, end: number, depth: number): model.RunJobResponse {
+  rt.checkDepth(depth);
+  let number: model.RunJobResponse["number"] = 0;
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        rt.checkWire(tag, 0);
+        number = rt.readUint64(r);
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+    number,
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const RunJobResponseCodec: Codec<model.RunJobResponse> = rt.codec("RunJobResponse", writeRunJobResponse, readRunJobResponse);
 
 export function writeRequestFrames(w: Writer, m: model.RequestFrames): Writer {
   for (const item of m.frames) {
@@ -3272,6 +6454,330 @@ export function readPassageEnd(r: Reader, end: number, depth: number): model.Pas
 
 export const PassageEndCodec: Codec<model.PassageEnd> = rt.codec("PassageEnd", writePassageEnd, readPassageEnd);
 
+export function writeProxyStatusRequest(w: Writer, m: model.ProxyStatusRequest): Writer {
+
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readProxyStatusRequest(r: Reader, end: number, depth: number): model.ProxyStatusRequest {
+  rt.checkDepth(depth);
+
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const ProxyStatusRequestCodec: Codec<model.ProxyStatusRequest> = rt.codec("ProxyStatusRequest", writeProxyStatusRequest, readProxyStatusRequest);
+
+export function writeProxyStatus(w: Writer, m: model.ProxyStatus): Writer {
+  if (m.state !== "") {
+    w.uint32(10);
+    w.string(m.state);
+  }
+  if (m.summary !== "") {
+    w.uint32(18);
+    w.string(m.summary);
+  }
+  for (const item of m.routes) {
+    w.uint32(26);
+    writeRouteStatus(w.fork(), item).ldelim();
+  }
+  for (const item of m.problems) {
+    w.uint32(34);
+    writeProxyProblem(w.fork(), item).ldelim();
+  }
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readProxyStatus(r: Reader, end: number, depth: number): model.ProxyStatus {
+  rt.checkDepth(depth);
+  let state: model.ProxyStatus["state"] = "";
+  let summary: model.ProxyStatus["summary"] = "";
+  let routes: model.ProxyStatus["routes"] = rt.NOTHING;
+  let problems: model.ProxyStatus["problems"] = rt.NOTHING;
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        rt.checkWire(tag, 2);
+        state = r.string();
+        break;
+      }
+      case 2: {
+        rt.checkWire(tag, 2);
+        summary = r.string();
+        break;
+      }
+      case 3: {
+        rt.checkWire(tag, 2);
+        (routes = rt.grown(routes)).push(readRouteStatus(r, rt.readEnd(r), depth + 1));
+        break;
+      }
+      case 4: {
+        rt.checkWire(tag, 2);
+        (problems = rt.grown(problems)).push(readProxyProblem(r, rt.readEnd(r), depth + 1));
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+    state,
+    summary,
+    routes,
+    problems,
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const ProxyStatusCodec: Codec<model.ProxyStatus> = rt.codec("ProxyStatus", writeProxyStatus, readProxyStatus);
+
+export function writeRouteStatus(w: Writer, m: model.RouteStatus): Writer {
+  if (m.host !== "") {
+    w.uint32(10);
+    w.string(m.host);
+  }
+  if (m.path !== "") {
+    w.uint32(18);
+    w.string(m.path);
+  }
+  if (m.port !== 0) {
+    w.uint32(24);
+    w.uint32(m.port);
+  }
+  if (m.serviceId !== "") {
+    w.uint32(34);
+    w.string(m.serviceId);
+  }
+  if (m.serviceName !== "") {
+    w.uint32(42);
+    w.string(m.serviceName);
+  }
+  if (m.healthyTasks !== 0) {
+    w.uint32(48);
+    w.uint32(m.healthyTasks);
+  }
+  if (m.desiredTasks !== 0) {
+    w.uint32(56);
+    w.uint32(m.desiredTasks);
+  }
+  if (m.certificate !== "") {
+    w.uint32(66);
+    w.string(m.certificate);
+  }
+  if (m.expiresMs !== 0) {
+    w.uint32(72);
+    rt.writeInt64(w, m.expiresMs);
+  }
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readRouteStatus(r: Reader, end: number, depth: number): model.RouteStatus {
+  rt.checkDepth(depth);
+  let host: model.RouteStatus["host"] = "";
+  let path: model.RouteStatus["path"] = "";
+  let port: model.RouteStatus["port"] = 0;
+  let serviceId: model.RouteStatus["serviceId"] = "";
+  let serviceName: model.RouteStatus["serviceName"] = "";
+  let healthyTasks: model.RouteStatus["healthyTasks"] = 0;
+  let desiredTasks: model.RouteStatus["desiredTasks"] = 0;
+  let certificate: model.RouteStatus["certificate"] = "";
+  let expiresMs: model.RouteStatus["expiresMs"] = 0;
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        rt.checkWire(tag, 2);
+        host = r.string();
+        break;
+      }
+      case 2: {
+        rt.checkWire(tag, 2);
+        path = r.string();
+        break;
+      }
+      case 3: {
+        rt.checkWire(tag, 0);
+        port = r.uint32();
+        break;
+      }
+      case 4: {
+        rt.checkWire(tag, 2);
+        serviceId = r.string();
+        break;
+      }
+      case 5: {
+        rt.checkWire(tag, 2);
+        serviceName = r.string();
+        break;
+      }
+      case 6: {
+        rt.checkWire(tag, 0);
+        healthyTasks = r.uint32();
+        break;
+      }
+      case 7: {
+        rt.checkWire(tag, 0);
+        desiredTasks = r.uint32();
+        break;
+      }
+      case 8: {
+        rt.checkWire(tag, 2);
+        certificate = r.string();
+        break;
+      }
+      case 9: {
+        rt.checkWire(tag, 0);
+        expiresMs = rt.readUint64(r);
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+    host,
+    path,
+    port,
+    serviceId,
+    serviceName,
+    healthyTasks,
+    desiredTasks,
+    certificate,
+    expiresMs,
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const RouteStatusCodec: Codec<model.RouteStatus> = rt.codec("RouteStatus", writeRouteStatus, readRouteStatus);
+
+export function writeProxyProblem(w: Writer, m: model.ProxyProblem): Writer {
+  if (m.key !== "") {
+    w.uint32(10);
+    w.string(m.key);
+  }
+  for (const item of m.serviceIds) {
+    w.uint32(18);
+    w.string(item);
+  }
+  if (m.title !== "") {
+    w.uint32(26);
+    w.string(m.title);
+  }
+  if (m.detail !== "") {
+    w.uint32(34);
+    w.string(m.detail);
+  }
+  if (m.advice !== "") {
+    w.uint32(42);
+    w.string(m.advice);
+  }
+  if (m.command !== "") {
+    w.uint32(50);
+    w.string(m.command);
+  }
+  if (m.isUrgent) {
+    w.uint32(56);
+    w.bool(m.isUrgent);
+  }
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readProxyProblem(r: Reader, end: number, depth: number): model.ProxyProblem {
+  rt.checkDepth(depth);
+  let key: model.ProxyProblem["key"] = "";
+  let serviceIds: model.ProxyProblem["serviceIds"] = rt.NOTHING;
+  let title: model.ProxyProblem["title"] = "";
+  let detail: model.ProxyProblem["detail"] = "";
+  let advice: model.ProxyProblem["advice"] = "";
+  let command: model.ProxyProblem["command"] = "";
+  let isUrgent: model.ProxyProblem["isUrgent"] = false;
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        rt.checkWire(tag, 2);
+        key = r.string();
+        break;
+      }
+      case 2: {
+        rt.checkWire(tag, 2);
+        (serviceIds = rt.grown(serviceIds)).push(r.string());
+        break;
+      }
+      case 3: {
+        rt.checkWire(tag, 2);
+        title = r.string();
+        break;
+      }
+      case 4: {
+        rt.checkWire(tag, 2);
+        detail = r.string();
+        break;
+      }
+      case 5: {
+        rt.checkWire(tag, 2);
+        advice = r.string();
+        break;
+      }
+      case 6: {
+        rt.checkWire(tag, 2);
+        command = r.string();
+        break;
+      }
+      case 7: {
+        rt.checkWire(tag, 0);
+        isUrgent = r.bool();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+    key,
+    serviceIds,
+    title,
+    detail,
+    advice,
+    command,
+    isUrgent,
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const ProxyProblemCodec: Codec<model.ProxyProblem> = rt.codec("ProxyProblem", writeProxyProblem, readProxyProblem);
+
 export function writeFeaturesInUse(w: Writer, m: model.FeaturesInUse): Writer {
   for (const item of m.labels) {
     w.uint32(10);
@@ -3769,66 +7275,55 @@ export function readRecoveryAge(r: Reader, end: number, depth: number): model.Re
 
 export const RecoveryAgeCodec: Codec<model.RecoveryAge> = rt.codec("RecoveryAge", writeRecoveryAge, readRecoveryAge);
 
-export function writeCheckStackRequest(w: Writer, m: model.CheckStackRequest): Writer {
-  for (const item of m.removedServiceIds) {
-    w.uint32(10);
-    w.string(item);
+export function writeTakeoverViewRequest(w: Writer, m: model.TakeoverViewRequest): Writer {
+
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readTakeoverViewRequest(r: Reader, end: number, depth: number): model.TakeoverViewRequest {
+  rt.checkDepth(depth);
+
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
   }
-  for (const item of m.networks) {
-    w.uint32(18);
-    writeNetworkSpec(w.fork(), item).ldelim();
-  }
-  for (const item of m.secrets) {
-    w.uint32(26);
-    writeSecretSpec(w.fork(), item).ldelim();
-  }
-  for (const item of m.configs) {
-    w.uint32(34);
-    writeConfigSpec(w.fork(), item).ldelim();
-  }
-  for (const item of m.services) {
-    w.uint32(42);
-    writeServiceSpec(w.fork(), item).ldelim();
+  rt.checkEnd(r, end);
+  return {
+
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const TakeoverViewRequestCodec: Codec<model.TakeoverViewRequest> = rt.codec("TakeoverViewRequest", writeTakeoverViewRequest, readTakeoverViewRequest);
+
+export function writeTakeoverPlanRequest(w: Writer, m: model.TakeoverPlanRequest): Writer {
+  if (m.isHandback) {
+    w.uint32(8);
+    w.bool(m.isHandback);
   }
   if (m.unknownFields !== undefined) w.raw(m.unknownFields);
   return w;
 }
 
-export function readCheckStackRequest(r: Reader, end: number, depth: number): model.CheckStackRequest {
+export function readTakeoverPlanRequest(r: Reader, end: number, depth: number): model.TakeoverPlanRequest {
   rt.checkDepth(depth);
-  let removedServiceIds: model.CheckStackRequest["removedServiceIds"] = rt.NOTHING;
-  let networks: model.CheckStackRequest["networks"] = rt.NOTHING;
-  let secrets: model.CheckStackRequest["secrets"] = rt.NOTHING;
-  let configs: model.CheckStackRequest["configs"] = rt.NOTHING;
-  let services: model.CheckStackRequest["services"] = rt.NOTHING;
+  let isHandback: model.TakeoverPlanRequest["isHandback"] = false;
   let unknownFields: Uint8Array | undefined;
   while (r.pos < end) {
     const start = r.pos;
     const tag = r.uint32();
     switch (tag >>> 3) {
       case 1: {
-        rt.checkWire(tag, 2);
-        (removedServiceIds = rt.grown(removedServiceIds)).push(r.string());
-        break;
-      }
-      case 2: {
-        rt.checkWire(tag, 2);
-        (networks = rt.grown(networks)).push(readNetworkSpec(r, rt.readEnd(r), depth + 1));
-        break;
-      }
-      case 3: {
-        rt.checkWire(tag, 2);
-        (secrets = rt.grown(secrets)).push(readSecretSpec(r, rt.readEnd(r), depth + 1));
-        break;
-      }
-      case 4: {
-        rt.checkWire(tag, 2);
-        (configs = rt.grown(configs)).push(readConfigSpec(r, rt.readEnd(r), depth + 1));
-        break;
-      }
-      case 5: {
-        rt.checkWire(tag, 2);
-        (services = rt.grown(services)).push(readServiceSpec(r, rt.readEnd(r), depth + 1));
+        rt.checkWire(tag, 0);
+        isHandback = r.bool();
         break;
       }
       default:
@@ -3838,37 +7333,33 @@ export function readCheckStackRequest(r: Reader, end: number, depth: number): mo
   }
   rt.checkEnd(r, end);
   return {
-    removedServiceIds,
-    networks,
-    secrets,
-    configs,
-    services,
+    isHandback,
     ...(unknownFields === undefined ? undefined : { unknownFields }),
   };
 }
 
-export const CheckStackRequestCodec: Codec<model.CheckStackRequest> = rt.codec("CheckStackRequest", writeCheckStackRequest, readCheckStackRequest);
+export const TakeoverPlanRequestCodec: Codec<model.TakeoverPlanRequest> = rt.codec("TakeoverPlanRequest", writeTakeoverPlanRequest, readTakeoverPlanRequest);
 
-export function writeCheckStackResponse(w: Writer, m: model.CheckStackResponse): Writer {
-  for (const item of m.problems) {
-    w.uint32(10);
-    writeStackProblem(w.fork(), item).ldelim();
+export function writeTakeoverHoldRequest(w: Writer, m: model.TakeoverHoldRequest): Writer {
+  if (m.isHeld) {
+    w.uint32(8);
+    w.bool(m.isHeld);
   }
   if (m.unknownFields !== undefined) w.raw(m.unknownFields);
   return w;
 }
 
-export function readCheckStackResponse(r: Reader, end: number, depth: number): model.CheckStackResponse {
+export function readTakeoverHoldRequest(r: Reader, end: number, depth: number): model.TakeoverHoldRequest {
   rt.checkDepth(depth);
-  let problems: model.CheckStackResponse["problems"] = rt.NOTHING;
+  let isHeld: model.TakeoverHoldRequest["isHeld"] = false;
   let unknownFields: Uint8Array | undefined;
   while (r.pos < end) {
     const start = r.pos;
     const tag = r.uint32();
     switch (tag >>> 3) {
       case 1: {
-        rt.checkWire(tag, 2);
-        (problems = rt.grown(problems)).push(readStackProblem(r, rt.readEnd(r), depth + 1));
+        rt.checkWire(tag, 0);
+        isHeld = r.bool();
         break;
       }
       default:
@@ -3878,63 +7369,129 @@ export function readCheckStackResponse(r: Reader, end: number, depth: number): m
   }
   rt.checkEnd(r, end);
   return {
-    problems,
+    isHeld,
     ...(unknownFields === undefined ? undefined : { unknownFields }),
   };
 }
 
-export const CheckStackResponseCodec: Codec<model.CheckStackResponse> = rt.codec("CheckStackResponse", writeCheckStackResponse, readCheckStackResponse);
+export const TakeoverHoldRequestCodec: Codec<model.TakeoverHoldRequest> = rt.codec("TakeoverHoldRequest", writeTakeoverHoldRequest, readTakeoverHoldRequest);
 
-export function writeStackProblem(w: Writer, m: model.StackProblem): Writer {
-  if (m.kind !== "") {
+export function writeTakeoverAnswer(w: Writer, m: model.TakeoverAnswer): Writer {
+  if (m.json !== "") {
     w.uint32(10);
-    w.string(m.kind);
+    w.string(m.json);
   }
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readTakeoverAnswer(r: Reader, end: number, depth: number): model.TakeoverAnswer {
+  rt.checkDepth(depth);
+  let json: model.TakeoverAnswer["json"] = "";
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        rt.checkWire(tag, 2);
+        json = r.string();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+    json,
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const TakeoverAnswerCodec: Codec<model.TakeoverAnswer> = rt.codec("TakeoverAnswer", writeTakeoverAnswer, readTakeoverAnswer);
+
+export function writeApiToken(w: Writer, m: model.ApiToken): Writer {
   if (m.name !== "") {
-    w.uint32(18);
+    w.uint32(10);
     w.string(m.name);
   }
-  if (m.field !== "") {
-    w.uint32(26);
-    w.string(m.field);
+  if (m.hash !== "") {
+    w.uint32(18);
+    w.string(m.hash);
   }
-  if (m.message !== "") {
+  if (m.role !== "") {
+    w.uint32(26);
+    w.string(m.role);
+  }
+  for (const item of m.stacks) {
     w.uint32(34);
-    w.string(m.message);
+    w.string(item);
+  }
+  if (m.createdMs !== 0) {
+    w.uint32(40);
+    rt.writeInt64(w, m.createdMs);
+  }
+  if (m.expiresMs !== 0) {
+    w.uint32(48);
+    rt.writeInt64(w, m.expiresMs);
+  }
+  if (m.createdBy !== "") {
+    w.uint32(58);
+    w.string(m.createdBy);
   }
   if (m.unknownFields !== undefined) w.raw(m.unknownFields);
   return w;
 }
 
-export function readStackProblem(r: Reader, end: number, depth: number): model.StackProblem {
+export function readApiToken(r: Reader, end: number, depth: number): model.ApiToken {
   rt.checkDepth(depth);
-  let kind: model.StackProblem["kind"] = "";
-  let name: model.StackProblem["name"] = "";
-  let field: model.StackProblem["field"] = "";
-  let message: model.StackProblem["message"] = "";
+  let name: model.ApiToken["name"] = "";
+  let hash: model.ApiToken["hash"] = "";
+  let role: model.ApiToken["role"] = "";
+  let stacks: model.ApiToken["stacks"] = rt.NOTHING;
+  let createdMs: model.ApiToken["createdMs"] = 0;
+  let expiresMs: model.ApiToken["expiresMs"] = 0;
+  let createdBy: model.ApiToken["createdBy"] = "";
   let unknownFields: Uint8Array | undefined;
   while (r.pos < end) {
     const start = r.pos;
     const tag = r.uint32();
     switch (tag >>> 3) {
       case 1: {
-        rt.checkWire(tag, 2);
-        kind = r.string();
-        break;
-      }
-      case 2: {
         rt.checkWire(tag, 2);
         name = r.string();
         break;
       }
+      case 2: {
+        rt.checkWire(tag, 2);
+        hash = r.string();
+        break;
+      }
       case 3: {
         rt.checkWire(tag, 2);
-        field = r.string();
+        role = r.string();
         break;
       }
       case 4: {
         rt.checkWire(tag, 2);
-        message = r.string();
+        (stacks = rt.grown(stacks)).push(r.string());
+        break;
+      }
+      case 5: {
+        rt.checkWire(tag, 0);
+        createdMs = rt.readUint64(r);
+        break;
+      }
+      case 6: {
+        rt.checkWire(tag, 0);
+        expiresMs = rt.readUint64(r);
+        break;
+      }
+      case 7: {
+        rt.checkWire(tag, 2);
+        createdBy = r.string();
         break;
       }
       default:
@@ -3944,15 +7501,394 @@ export function readStackProblem(r: Reader, end: number, depth: number): model.S
   }
   rt.checkEnd(r, end);
   return {
-    kind,
     name,
-    field,
-    message,
+    hash,
+    role,
+    stacks,
+    createdMs,
+    expiresMs,
+    createdBy,
     ...(unknownFields === undefined ? undefined : { unknownFields }),
   };
 }
 
-export const StackProblemCodec: Codec<model.StackProblem> = rt.codec("StackProblem", writeStackProblem, readStackProblem);
+export const ApiTokenCodec: Codec<model.ApiToken> = rt.codec("ApiToken", writeApiToken, readApiToken);
+
+export function writeApiRoot(w: Writer, m: model.ApiRoot): Writer {
+  if (m.certificate !== "") {
+    w.uint32(10);
+    w.string(m.certificate);
+  }
+  if (m.key !== "") {
+    w.uint32(18);
+    w.string(m.key);
+  }
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readApiRoot(r: Reader, end: number, depth: number): model.ApiRoot {
+  rt.checkDepth(depth);
+  let certificate: model.ApiRoot["certificate"] = "";
+  let key: model.ApiRoot["key"] = "";
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        rt.checkWire(tag, 2);
+        certificate = r.string();
+        break;
+      }
+      case 2: {
+        rt.checkWire(tag, 2);
+        key = r.string();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+    certificate,
+    key,
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const ApiRootCodec: Codec<model.ApiRoot> = rt.codec("ApiRoot", writeApiRoot, readApiRoot);
+
+export function writeCreateTokenRequest(w: Writer, m: model.CreateTokenRequest): Writer {
+  if (m.name !== "") {
+    w.uint32(10);
+    w.string(m.name);
+  }
+  if (m.hash !== "") {
+    w.uint32(18);
+    w.string(m.hash);
+  }
+  if (m.role !== "") {
+    w.uint32(26);
+    w.string(m.role);
+  }
+  for (const item of m.stacks) {
+    w.uint32(34);
+    w.string(item);
+  }
+  if (m.lifetimeMs !== 0) {
+    w.uint32(40);
+    rt.writeInt64(w, m.lifetimeMs);
+  }
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readCreateTokenRequest(r: Reader, end: number, depth: number): model.CreateTokenRequest {
+  rt.checkDepth(depth);
+  let name: model.CreateTokenRequest["name"] = "";
+  let hash: model.CreateTokenRequest["hash"] = "";
+  let role: model.CreateTokenRequest["role"] = "";
+  let stacks: model.CreateTokenRequest["stacks"] = rt.NOTHING;
+  let lifetimeMs: model.CreateTokenRequest["lifetimeMs"] = 0;
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        rt.checkWire(tag, 2);
+        name = r.string();
+        break;
+      }
+      case 2: {
+        rt.checkWire(tag, 2);
+        hash = r.string();
+        break;
+      }
+      case 3: {
+        rt.checkWire(tag, 2);
+        role = r.string();
+        break;
+      }
+      case 4: {
+        rt.checkWire(tag, 2);
+        (stacks = rt.grown(stacks)).push(r.string());
+        break;
+      }
+      case 5: {
+        rt.checkWire(tag, 0);
+        lifetimeMs = rt.readUint64(r);
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+    name,
+    hash,
+    role,
+    stacks,
+    lifetimeMs,
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const CreateTokenRequestCodec: Codec<model.CreateTokenRequest> = rt.codec("CreateTokenRequest", writeCreateTokenRequest, readCreateTokenRequest);
+
+export function writeCreateTokenResponse(w: Writer, m: model.CreateTokenResponse): Writer {
+  if (m.expiresMs !== 0) {
+    w.uint32(8);
+    rt.writeInt64(w, m.expiresMs);
+  }
+  if (m.rootCertificate !== "") {
+    w.uint32(18);
+    w.string(m.rootCertificate);
+  }
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readCreateTokenResponse(r: Reader, end: number, depth: number): model.CreateTokenResponse {
+  rt.checkDepth(depth);
+  let expiresMs: model.CreateTokenResponse["expiresMs"] = 0;
+  let rootCertificate: model.CreateTokenResponse["rootCertificate"] = "";
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        rt.checkWire(tag, 0);
+        expiresMs = rt.readUint64(r);
+        break;
+      }
+      case 2: {
+        rt.checkWire(tag, 2);
+        rootCertificate = r.string();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+    expiresMs,
+    rootCertificate,
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const CreateTokenResponseCodec: Codec<model.CreateTokenResponse> = rt.codec("CreateTokenResponse", writeCreateTokenResponse, readCreateTokenResponse);
+
+export function writeListTokensRequest(w: Writer, m: model.ListTokensRequest): Writer {
+
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readListTokensRequest(r: Reader, end: number, depth: number): model.ListTokensRequest {
+  rt.checkDepth(depth);
+
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const ListTokensRequestCodec: Codec<model.ListTokensRequest> = rt.codec("ListTokensRequest", writeListTokensRequest, readListTokensRequest);
+
+export function writeListTokensResponse(w: Writer, m: model.ListTokensResponse): Writer {
+  for (const item of m.tokens) {
+    w.uint32(10);
+    writeApiToken(w.fork(), item).ldelim();
+  }
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readListTokensResponse(r: Reader, end: number, depth: number): model.ListTokensResponse {
+  rt.checkDepth(depth);
+  let tokens: model.ListTokensResponse["tokens"] = rt.NOTHING;
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        rt.checkWire(tag, 2);
+        (tokens = rt.grown(tokens)).push(readApiToken(r, rt.readEnd(r), depth + 1));
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+    tokens,
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const ListTokensResponseCodec: Codec<model.ListTokensResponse> = rt.codec("ListTokensResponse", writeListTokensResponse, readListTokensResponse);
+
+export function writeRevokeTokenRequest(w: Writer, m: model.RevokeTokenRequest): Writer {
+  if (m.name !== "") {
+    w.uint32(10);
+    w.string(m.name);
+  }
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readRevokeTokenRequest(r: Reader, end: number, depth: number): model.RevokeTokenRequest {
+  rt.checkDepth(depth);
+  let name: model.RevokeTokenRequest["name"] = "";
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        rt.checkWire(tag, 2);
+        name = r.string();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+    name,
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const RevokeTokenRequestCodec: Codec<model.RevokeTokenRequest> = rt.codec("RevokeTokenRequest", writeRevokeTokenRequest, readRevokeTokenRequest);
+
+export function writeRevokeTokenResponse(w: Writer, m: model.RevokeTokenResponse): Writer {
+
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readRevokeTokenResponse(r: Reader, end: number, depth: number): model.RevokeTokenResponse {
+  rt.checkDepth(depth);
+
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const RevokeTokenResponseCodec: Codec<model.RevokeTokenResponse> = rt.codec("RevokeTokenResponse", writeRevokeTokenResponse, readRevokeTokenResponse);
+
+export function writeApiRootRequest(w: Writer, m: model.ApiRootRequest): Writer {
+  if (m.rotate) {
+    w.uint32(8);
+    w.bool(m.rotate);
+  }
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readApiRootRequest(r: Reader, end: number, depth: number): model.ApiRootRequest {
+  rt.checkDepth(depth);
+  let rotate: model.ApiRootRequest["rotate"] = false;
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        rt.checkWire(tag, 0);
+        rotate = r.bool();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+    rotate,
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const ApiRootRequestCodec: Codec<model.ApiRootRequest> = rt.codec("ApiRootRequest", writeApiRootRequest, readApiRootRequest);
+
+export function writeApiRootResponse(w: Writer, m: model.ApiRootResponse): Writer {
+  if (m.certificate !== "") {
+    w.uint32(10);
+    w.string(m.certificate);
+  }
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readApiRootResponse(r: Reader, end: number, depth: number): model.ApiRootResponse {
+  rt.checkDepth(depth);
+  let certificate: model.ApiRootResponse["certificate"] = "";
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        rt.checkWire(tag, 2);
+        certificate = r.string();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+    certificate,
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const ApiRootResponseCodec: Codec<model.ApiRootResponse> = rt.codec("ApiRootResponse", writeApiRootResponse, readApiRootResponse);
 
 export function writeRaftFrame(w: Writer, m: model.RaftFrame): Writer {
   for (const item of m.messages) {
@@ -4289,332 +8225,6 @@ export function readRaftEntryId(r: Reader, end: number, depth: number): model.Ra
 }
 
 export const RaftEntryIdCodec: Codec<model.RaftEntryId> = rt.codec("RaftEntryId", writeRaftEntryId, readRaftEntryId);
-
-export function writeUsageReport(w: Writer, m: model.UsageReport): Writer {
-  for (const item of m.tasks) {
-    w.uint32(10);
-    writeTaskUsage(w.fork(), item).ldelim();
-  }
-  if (m.disk !== undefined) {
-    w.uint32(18);
-    writeDiskUsage(w.fork(), m.disk).ldelim();
-  }
-  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
-  return w;
-}
-
-export function readUsageReport(r: Reader, end: number, depth: number): model.UsageReport {
-  rt.checkDepth(depth);
-  let tasks: model.UsageReport["tasks"] = rt.NOTHING;
-  let disk: model.UsageReport["disk"] = undefined;
-  let unknownFields: Uint8Array | undefined;
-  while (r.pos < end) {
-    const start = r.pos;
-    const tag = r.uint32();
-    switch (tag >>> 3) {
-      case 1: {
-        rt.checkWire(tag, 2);
-        (tasks = rt.grown(tasks)).push(readTaskUsage(r, rt.readEnd(r), depth + 1));
-        break;
-      }
-      case 2: {
-        rt.checkWire(tag, 2);
-        disk = readDiskUsage(r, rt.readEnd(r), depth + 1);
-        break;
-      }
-      default:
-        r.skipType(tag & 7);
-        unknownFields = rt.keepUnknown(unknownFields, r, start);
-    }
-  }
-  rt.checkEnd(r, end);
-  return {
-    tasks,
-    disk,
-    ...(unknownFields === undefined ? undefined : { unknownFields }),
-  };
-}
-
-export const UsageReportCodec: Codec<model.UsageReport> = rt.codec("UsageReport", writeUsageReport, readUsageReport);
-
-export function writeTaskUsage(w: Writer, m: model.TaskUsage): Writer {
-  if (m.taskId !== "") {
-    w.uint32(10);
-    w.string(m.taskId);
-  }
-  if (m.memory !== 0) {
-    w.uint32(21);
-    w.float(m.memory);
-  }
-  if (m.cpus !== 0) {
-    w.uint32(29);
-    w.float(m.cpus);
-  }
-  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
-  return w;
-}
-
-export function readTaskUsage(r: Reader, end: number, depth: number): model.TaskUsage {
-  rt.checkDepth(depth);
-  let taskId: model.TaskUsage["taskId"] = "";
-  let memory: model.TaskUsage["memory"] = 0;
-  let cpus: model.TaskUsage["cpus"] = 0;
-  let unknownFields: Uint8Array | undefined;
-  while (r.pos < end) {
-    const start = r.pos;
-    const tag = r.uint32();
-    switch (tag >>> 3) {
-      case 1: {
-        rt.checkWire(tag, 2);
-        taskId = r.string();
-        break;
-      }
-      case 2: {
-        rt.checkWire(tag, 5);
-        memory = r.float();
-        break;
-      }
-      case 3: {
-        rt.checkWire(tag, 5);
-        cpus = r.float();
-        break;
-      }
-      default:
-        r.skipType(tag & 7);
-        unknownFields = rt.keepUnknown(unknownFields, r, start);
-    }
-  }
-  rt.checkEnd(r, end);
-  return {
-    taskId,
-    memory,
-    cpus,
-    ...(unknownFields === undefined ? undefined : { unknownFields }),
-  };
-}
-
-export const TaskUsageCodec: Codec<model.TaskUsage> = rt.codec("TaskUsage", writeTaskUsage, readTaskUsage);
-
-export function writeDiskUsage(w: Writer, m: model.DiskUsage): Writer {
-  if (m.free !== 0) {
-    w.uint32(13);
-    w.float(m.free);
-  }
-  if (m.total !== 0) {
-    w.uint32(21);
-    w.float(m.total);
-  }
-  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
-  return w;
-}
-
-export function readDiskUsage(r: Reader, end: number, depth: number): model.DiskUsage {
-  rt.checkDepth(depth);
-  let free: model.DiskUsage["free"] = 0;
-  let total: model.DiskUsage["total"] = 0;
-  let unknownFields: Uint8Array | undefined;
-  while (r.pos < end) {
-    const start = r.pos;
-    const tag = r.uint32();
-    switch (tag >>> 3) {
-      case 1: {
-        rt.checkWire(tag, 5);
-        free = r.float();
-        break;
-      }
-      case 2: {
-        rt.checkWire(tag, 5);
-        total = r.float();
-        break;
-      }
-      default:
-        r.skipType(tag & 7);
-        unknownFields = rt.keepUnknown(unknownFields, r, start);
-    }
-  }
-  rt.checkEnd(r, end);
-  return {
-    free,
-    total,
-    ...(unknownFields === undefined ? undefined : { unknownFields }),
-  };
-}
-
-export const DiskUsageCodec: Codec<model.DiskUsage> = rt.codec("DiskUsage", writeDiskUsage, readDiskUsage);
-
-export function writeUsageTotals(w: Writer, m: model.UsageTotals): Writer {
-  for (const item of m.totals) {
-    w.uint32(10);
-    writeUsageTotal(w.fork(), item).ldelim();
-  }
-  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
-  return w;
-}
-
-export function readUsageTotals(r: Reader, end: number, depth: number): model.UsageTotals {
-  rt.checkDepth(depth);
-  let totals: model.UsageTotals["totals"] = rt.NOTHING;
-  let unknownFields: Uint8Array | undefined;
-  while (r.pos < end) {
-    const start = r.pos;
-    const tag = r.uint32();
-    switch (tag >>> 3) {
-      case 1: {
-        rt.checkWire(tag, 2);
-        (totals = rt.grown(totals)).push(readUsageTotal(r, rt.readEnd(r), depth + 1));
-        break;
-      }
-      default:
-        r.skipType(tag & 7);
-        unknownFields = rt.keepUnknown(unknownFields, r, start);
-    }
-  }
-  rt.checkEnd(r, end);
-  return {
-    totals,
-    ...(unknownFields === undefined ? undefined : { unknownFields }),
-  };
-}
-
-export const UsageTotalsCodec: Codec<model.UsageTotals> = rt.codec("UsageTotals", writeUsageTotals, readUsageTotals);
-
-export function writeUsageTotal(w: Writer, m: model.UsageTotal): Writer {
-  if (m.id !== "") {
-    w.uint32(10);
-    w.string(m.id);
-  }
-  if (m.tasks !== 0) {
-    w.uint32(16);
-    w.uint32(m.tasks);
-  }
-  if (m.memory !== 0) {
-    w.uint32(29);
-    w.float(m.memory);
-  }
-  if (m.cpus !== 0) {
-    w.uint32(37);
-    w.float(m.cpus);
-  }
-  if (m.maxMemory !== 0) {
-    w.uint32(45);
-    w.float(m.maxMemory);
-  }
-  if (m.maxCpus !== 0) {
-    w.uint32(53);
-    w.float(m.maxCpus);
-  }
-  if (m.disk !== undefined) {
-    w.uint32(58);
-    writeDiskUsage(w.fork(), m.disk).ldelim();
-  }
-  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
-  return w;
-}
-
-export function readUsageTotal(r: Reader, end: number, depth: number): model.UsageTotal {
-  rt.checkDepth(depth);
-  let id: model.UsageTotal["id"] = "";
-  let tasks: model.UsageTotal["tasks"] = 0;
-  let memory: model.UsageTotal["memory"] = 0;
-  let cpus: model.UsageTotal["cpus"] = 0;
-  let maxMemory: model.UsageTotal["maxMemory"] = 0;
-  let maxCpus: model.UsageTotal["maxCpus"] = 0;
-  let disk: model.UsageTotal["disk"] = undefined;
-  let unknownFields: Uint8Array | undefined;
-  while (r.pos < end) {
-    const start = r.pos;
-    const tag = r.uint32();
-    switch (tag >>> 3) {
-      case 1: {
-        rt.checkWire(tag, 2);
-        id = r.string();
-        break;
-      }
-      case 2: {
-        rt.checkWire(tag, 0);
-        tasks = r.uint32();
-        break;
-      }
-      case 3: {
-        rt.checkWire(tag, 5);
-        memory = r.float();
-        break;
-      }
-      case 4: {
-        rt.checkWire(tag, 5);
-        cpus = r.float();
-        break;
-      }
-      case 5: {
-        rt.checkWire(tag, 5);
-        maxMemory = r.float();
-        break;
-      }
-      case 6: {
-        rt.checkWire(tag, 5);
-        maxCpus = r.float();
-        break;
-      }
-      case 7: {
-        rt.checkWire(tag, 2);
-        disk = readDiskUsage(r, rt.readEnd(r), depth + 1);
-        break;
-      }
-      default:
-        r.skipType(tag & 7);
-        unknownFields = rt.keepUnknown(unknownFields, r, start);
-    }
-  }
-  rt.checkEnd(r, end);
-  return {
-    id,
-    tasks,
-    memory,
-    cpus,
-    maxMemory,
-    maxCpus,
-    disk,
-    ...(unknownFields === undefined ? undefined : { unknownFields }),
-  };
-}
-
-export const UsageTotalCodec: Codec<model.UsageTotal> = rt.codec("UsageTotal", writeUsageTotal, readUsageTotal);
-
-export function writeGetUsageReportRequest(w: Writer, m: model.GetUsageReportRequest): Writer {
-  if (m.nodeId !== "") {
-    w.uint32(10);
-    w.string(m.nodeId);
-  }
-  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
-  return w;
-}
-
-export function readGetUsageReportRequest(r: Reader, end: number, depth: number): model.GetUsageReportRequest {
-  rt.checkDepth(depth);
-  let nodeId: model.GetUsageReportRequest["nodeId"] = "";
-  let unknownFields: Uint8Array | undefined;
-  while (r.pos < end) {
-    const start = r.pos;
-    const tag = r.uint32();
-    switch (tag >>> 3) {
-      case 1: {
-        rt.checkWire(tag, 2);
-        nodeId = r.string();
-        break;
-      }
-      default:
-        r.skipType(tag & 7);
-        unknownFields = rt.keepUnknown(unknownFields, r, start);
-    }
-  }
-  rt.checkEnd(r, end);
-  return {
-    nodeId,
-    ...(unknownFields === undefined ? undefined : { unknownFields }),
-  };
-}
-
-export const GetUsageReportRequestCodec: Codec<model.GetUsageReportRequest> = rt.codec("GetUsageReportRequest", writeGetUsageReportRequest, readGetUsageReportRequest);
 
 export function writeReportVolumesResponse(w: Writer, m: model.ReportVolumesResponse): Writer {
 
@@ -21972,6 +25582,10 @@ export function writeLibnetworkEndpointRecord(w: Writer, m: model.LibnetworkEndp
     w.uint32(42);
     w.string(m.endpointIp);
   }
+  for (const item of m.ingressPorts) {
+    w.uint32(50);
+    writeLibnetworkPortConfig(w.fork(), item).ldelim();
+  }
   for (const item of m.aliases) {
     w.uint32(58);
     w.string(item);
@@ -21995,6 +25609,7 @@ export function readLibnetworkEndpointRecord(r: Reader, end: number, depth: numb
   let serviceId: model.LibnetworkEndpointRecord["serviceId"] = "";
   let virtualIp: model.LibnetworkEndpointRecord["virtualIp"] = "";
   let endpointIp: model.LibnetworkEndpointRecord["endpointIp"] = "";
+  let ingressPorts: model.LibnetworkEndpointRecord["ingressPorts"] = rt.NOTHING;
   let aliases: model.LibnetworkEndpointRecord["aliases"] = rt.NOTHING;
   let taskAliases: model.LibnetworkEndpointRecord["taskAliases"] = rt.NOTHING;
   let serviceDisabled: model.LibnetworkEndpointRecord["serviceDisabled"] = false;
@@ -22028,6 +25643,11 @@ export function readLibnetworkEndpointRecord(r: Reader, end: number, depth: numb
         endpointIp = r.string();
         break;
       }
+      case 6: {
+        rt.checkWire(tag, 2);
+        (ingressPorts = rt.grown(ingressPorts)).push(readLibnetworkPortConfig(r, rt.readEnd(r), depth + 1));
+        break;
+      }
       case 7: {
         rt.checkWire(tag, 2);
         (aliases = rt.grown(aliases)).push(r.string());
@@ -22055,6 +25675,7 @@ export function readLibnetworkEndpointRecord(r: Reader, end: number, depth: numb
     serviceId,
     virtualIp,
     endpointIp,
+    ingressPorts,
     aliases,
     taskAliases,
     serviceDisabled,
@@ -22063,6 +25684,64 @@ export function readLibnetworkEndpointRecord(r: Reader, end: number, depth: numb
 }
 
 export const LibnetworkEndpointRecordCodec: Codec<model.LibnetworkEndpointRecord> = rt.codec("LibnetworkEndpointRecord", writeLibnetworkEndpointRecord, readLibnetworkEndpointRecord);
+
+export function writeLibnetworkPortConfig(w: Writer, m: model.LibnetworkPortConfig): Writer {
+  if (m.protocol !== 0) {
+    w.uint32(16);
+    w.int32(m.protocol);
+  }
+  if (m.targetPort !== 0) {
+    w.uint32(24);
+    w.uint32(m.targetPort);
+  }
+  if (m.publishedPort !== 0) {
+    w.uint32(32);
+    w.uint32(m.publishedPort);
+  }
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readLibnetworkPortConfig(r: Reader, end: number, depth: number): model.LibnetworkPortConfig {
+  rt.checkDepth(depth);
+  let protocol: model.LibnetworkPortConfig["protocol"] = 0;
+  let targetPort: model.LibnetworkPortConfig["targetPort"] = 0;
+  let publishedPort: model.LibnetworkPortConfig["publishedPort"] = 0;
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 2: {
+        rt.checkWire(tag, 0);
+        protocol = r.int32() as model.LibnetworkPortConfig_Protocol;
+        break;
+      }
+      case 3: {
+        rt.checkWire(tag, 0);
+        targetPort = r.uint32();
+        break;
+      }
+      case 4: {
+        rt.checkWire(tag, 0);
+        publishedPort = r.uint32();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+    protocol,
+    targetPort,
+    publishedPort,
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const LibnetworkPortConfigCodec: Codec<model.LibnetworkPortConfig> = rt.codec("LibnetworkPortConfig", writeLibnetworkPortConfig, readLibnetworkPortConfig);
 
 export function writeLibnetworkPeerRecord(w: Writer, m: model.LibnetworkPeerRecord): Writer {
   if (m.endpointIp !== "") {

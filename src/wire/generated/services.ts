@@ -45,6 +45,136 @@ export const AdoptionService = {
   } satisfies UnaryMethod<model.InviteRequest, model.InviteResponse>,
 } as const;
 
+export const AutoscalingService = {
+  ReportLoad: {
+    path: "/skein.v1.Autoscaling/ReportLoad",
+    kind: "unary",
+    request: codecs.UsageReportCodec,
+    response: codecs.ReportLoadResponseCodec,
+    authorized: [NodeRole.WORKER, NodeRole.MANAGER],
+  } satisfies UnaryMethod<model.UsageReport, model.ReportLoadResponse>,
+} as const;
+
+export const RebalancingService = {
+  Plan: {
+    path: "/skein.v1.Rebalancing/Plan",
+    kind: "unary",
+    request: codecs.RebalanceQueryCodec,
+    response: codecs.RebalancePlanCodec,
+    authorized: [NodeRole.MANAGER],
+  } satisfies UnaryMethod<model.RebalanceQuery, model.RebalancePlan>,
+  SetRequested: {
+    path: "/skein.v1.Rebalancing/SetRequested",
+    kind: "unary",
+    request: codecs.SetRebalanceRequestCodec,
+    response: codecs.SetRebalanceResponseCodec,
+    authorized: [NodeRole.MANAGER],
+  } satisfies UnaryMethod<model.SetRebalanceRequest, model.SetRebalanceResponse>,
+  GetStatus: {
+    path: "/skein.v1.Rebalancing/GetStatus",
+    kind: "unary",
+    request: codecs.RebalanceQueryCodec,
+    response: codecs.RebalanceStatusCodec,
+    authorized: [NodeRole.MANAGER],
+  } satisfies UnaryMethod<model.RebalanceQuery, model.RebalanceStatus>,
+} as const;
+
+export const UsageService = {
+  Report: {
+    path: "/skein.v1.Usage/Report",
+    kind: "unary",
+    request: codecs.UsageReportCodec,
+    response: codecs.UsageTotalsCodec,
+    authorized: [NodeRole.WORKER, NodeRole.MANAGER],
+  } satisfies UnaryMethod<model.UsageReport, model.UsageTotals>,
+  GetReport: {
+    path: "/skein.v1.Usage/GetReport",
+    kind: "unary",
+    request: codecs.GetUsageReportRequestCodec,
+    response: codecs.UsageReportCodec,
+    authorized: [NodeRole.MANAGER],
+  } satisfies UnaryMethod<model.GetUsageReportRequest, model.UsageReport>,
+} as const;
+
+export const SiteCertificatesService = {
+  List: {
+    path: "/skein.v1.SiteCertificates/List",
+    kind: "unary",
+    request: codecs.ListCertificatesRequestCodec,
+    response: codecs.ListCertificatesResponseCodec,
+    authorized: [NodeRole.MANAGER],
+  } satisfies UnaryMethod<model.ListCertificatesRequest, model.ListCertificatesResponse>,
+  Add: {
+    path: "/skein.v1.SiteCertificates/Add",
+    kind: "unary",
+    request: codecs.AddCertificateRequestCodec,
+    response: codecs.CertificateSummaryCodec,
+    authorized: [NodeRole.MANAGER],
+  } satisfies UnaryMethod<model.AddCertificateRequest, model.CertificateSummary>,
+  Remove: {
+    path: "/skein.v1.SiteCertificates/Remove",
+    kind: "unary",
+    request: codecs.CertificateReferenceCodec,
+    response: codecs.CertificateResponseCodec,
+    authorized: [NodeRole.MANAGER],
+  } satisfies UnaryMethod<model.CertificateReference, model.CertificateResponse>,
+  Renew: {
+    path: "/skein.v1.SiteCertificates/Renew",
+    kind: "unary",
+    request: codecs.CertificateReferenceCodec,
+    response: codecs.CertificateResponseCodec,
+    authorized: [NodeRole.MANAGER],
+  } satisfies UnaryMethod<model.CertificateReference, model.CertificateResponse>,
+  Root: {
+    path: "/skein.v1.SiteCertificates/Root",
+    kind: "unary",
+    request: codecs.SiteRootRequestCodec,
+    response: codecs.SiteRootResponseCodec,
+    authorized: [NodeRole.MANAGER],
+  } satisfies UnaryMethod<model.SiteRootRequest, model.SiteRootResponse>,
+} as const;
+
+export const ChangesService = {
+  Plan: {
+    path: "/skein.v1.Changes/Plan",
+    kind: "unary",
+    request: codecs.PlanRequestCodec,
+    response: codecs.ChangePlanCodec,
+    authorized: [NodeRole.MANAGER],
+  } satisfies UnaryMethod<model.PlanRequest, model.ChangePlan>,
+  ListRevisions: {
+    path: "/skein.v1.Changes/ListRevisions",
+    kind: "unary",
+    request: codecs.RolloutRequestCodec,
+    response: codecs.RevisionListCodec,
+    authorized: [NodeRole.MANAGER],
+  } satisfies UnaryMethod<model.RolloutRequest, model.RevisionList>,
+  Restore: {
+    path: "/skein.v1.Changes/Restore",
+    kind: "unary",
+    request: codecs.RestoreRevisionRequestCodec,
+    response: codecs.RolloutResponseCodec,
+    authorized: [NodeRole.MANAGER],
+  } satisfies UnaryMethod<model.RestoreRevisionRequest, model.RolloutResponse>,
+  Promote: {
+    path: "/skein.v1.Changes/Promote",
+    kind: "unary",
+    request: codecs.RolloutRequestCodec,
+    response: codecs.RolloutResponseCodec,
+    authorized: [NodeRole.MANAGER],
+  } satisfies UnaryMethod<model.RolloutRequest, model.RolloutResponse>,
+} as const;
+
+export const StacksService = {
+  Check: {
+    path: "/skein.v1.Stacks/Check",
+    kind: "unary",
+    request: codecs.CheckStackRequestCodec,
+    response: codecs.CheckStackResponseCodec,
+    authorized: [NodeRole.MANAGER],
+  } satisfies UnaryMethod<model.CheckStackRequest, model.CheckStackResponse>,
+} as const;
+
 export const ExplanationsService = {
   Explain: {
     path: "/skein.v1.Explanations/Explain",
@@ -131,6 +261,23 @@ export const BlobsService = {
   } satisfies UnaryMethod<model.ImageKeys, model.ImageKeys>,
 } as const;
 
+export const JobsService = {
+  List: {
+    path: "/skein.v1.Jobs/List",
+    kind: "unary",
+    request: codecs.ListJobsRequestCodec,
+    response: codecs.ListJobsResponseCodec,
+    authorized: [NodeRole.MANAGER],
+  } satisfies UnaryMethod<model.ListJobsRequest, model.ListJobsResponse>,
+  Run: {
+    path: "/skein.v1.Jobs/Run",
+    kind: "unary",
+    request: codecs.RunJobRequestCodec,
+    response: codecs.RunJobResponseCodec,
+    authorized: [NodeRole.MANAGER],
+  } satisfies UnaryMethod<model.RunJobRequest, model.RunJobResponse>,
+} as const;
+
 export const OverlaysService = {
   Watch: {
     path: "/skein.v1.Overlays/Watch",
@@ -200,14 +347,69 @@ export const PassagesService = {
   } satisfies ClientStreamMethod<model.PassageBytes, model.PassageEnd>,
 } as const;
 
-export const StacksService = {
-  Check: {
-    path: "/skein.v1.Stacks/Check",
+export const ProxyService = {
+  GetStatus: {
+    path: "/skein.v1.Proxy/GetStatus",
     kind: "unary",
-    request: codecs.CheckStackRequestCodec,
-    response: codecs.CheckStackResponseCodec,
+    request: codecs.ProxyStatusRequestCodec,
+    response: codecs.ProxyStatusCodec,
     authorized: [NodeRole.MANAGER],
-  } satisfies UnaryMethod<model.CheckStackRequest, model.CheckStackResponse>,
+  } satisfies UnaryMethod<model.ProxyStatusRequest, model.ProxyStatus>,
+} as const;
+
+export const TakeoverService = {
+  View: {
+    path: "/skein.v1.Takeover/View",
+    kind: "unary",
+    request: codecs.TakeoverViewRequestCodec,
+    response: codecs.TakeoverAnswerCodec,
+    authorized: [NodeRole.WORKER, NodeRole.MANAGER],
+  } satisfies UnaryMethod<model.TakeoverViewRequest, model.TakeoverAnswer>,
+  Plan: {
+    path: "/skein.v1.Takeover/Plan",
+    kind: "unary",
+    request: codecs.TakeoverPlanRequestCodec,
+    response: codecs.TakeoverAnswerCodec,
+    authorized: [NodeRole.WORKER, NodeRole.MANAGER],
+  } satisfies UnaryMethod<model.TakeoverPlanRequest, model.TakeoverAnswer>,
+  Hold: {
+    path: "/skein.v1.Takeover/Hold",
+    kind: "unary",
+    request: codecs.TakeoverHoldRequestCodec,
+    response: codecs.TakeoverAnswerCodec,
+    authorized: [NodeRole.WORKER, NodeRole.MANAGER],
+  } satisfies UnaryMethod<model.TakeoverHoldRequest, model.TakeoverAnswer>,
+} as const;
+
+export const TokensService = {
+  Create: {
+    path: "/skein.v1.Tokens/Create",
+    kind: "unary",
+    request: codecs.CreateTokenRequestCodec,
+    response: codecs.CreateTokenResponseCodec,
+    authorized: [NodeRole.MANAGER],
+  } satisfies UnaryMethod<model.CreateTokenRequest, model.CreateTokenResponse>,
+  List: {
+    path: "/skein.v1.Tokens/List",
+    kind: "unary",
+    request: codecs.ListTokensRequestCodec,
+    response: codecs.ListTokensResponseCodec,
+    authorized: [NodeRole.MANAGER],
+  } satisfies UnaryMethod<model.ListTokensRequest, model.ListTokensResponse>,
+  Revoke: {
+    path: "/skein.v1.Tokens/Revoke",
+    kind: "unary",
+    request: codecs.RevokeTokenRequestCodec,
+    response: codecs.RevokeTokenResponseCodec,
+    authorized: [NodeRole.MANAGER],
+  } satisfies UnaryMethod<model.RevokeTokenRequest, model.RevokeTokenResponse>,
+  Root: {
+    path: "/skein.v1.Tokens/Root",
+    kind: "unary",
+    request: codecs.ApiRootRequestCodec,
+    response: codecs.ApiRootResponseCodec,
+    authorized: [NodeRole.MANAGER],
+  } satisfies UnaryMethod<model.ApiRootRequest, model.ApiRootResponse>,
 } as const;
 
 export const RaftTransportService = {
@@ -239,23 +441,6 @@ export const RaftTransportService = {
     response: codecs.RaftAddressesCodec,
     authorized: [NodeRole.MANAGER],
   } satisfies UnaryMethod<model.RaftAddresses, model.RaftAddresses>,
-} as const;
-
-export const UsageService = {
-  Report: {
-    path: "/skein.v1.Usage/Report",
-    kind: "unary",
-    request: codecs.UsageReportCodec,
-    response: codecs.UsageTotalsCodec,
-    authorized: [NodeRole.WORKER, NodeRole.MANAGER],
-  } satisfies UnaryMethod<model.UsageReport, model.UsageTotals>,
-  GetReport: {
-    path: "/skein.v1.Usage/GetReport",
-    kind: "unary",
-    request: codecs.GetUsageReportRequestCodec,
-    response: codecs.UsageReportCodec,
-    authorized: [NodeRole.MANAGER],
-  } satisfies UnaryMethod<model.GetUsageReportRequest, model.UsageReport>,
 } as const;
 
 export const VolumesService = {

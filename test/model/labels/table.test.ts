@@ -22,9 +22,9 @@ import { FEATURES, type Feature } from "../../../src/model/node/features.ts";
 import { PAGE, labelsPage } from "../../../tools/labels-page/render.ts";
 import { filesUnder } from "../../support/project-files.ts";
 
-const TABLE_FILES = ["src/model/labels/table.ts", "src/model/labels/internal-labels.ts"];
+const ROWS = "src/model/labels/rows/";
 const sources = [...filesUnder("src"), ...filesUnder("bin")]
-  .filter((path) => /\.tsx?$/.test(path) && !TABLE_FILES.includes(path))
+  .filter((path) => /\.tsx?$/.test(path) && !path.startsWith(ROWS))
   .map((path) => ({ path, text: readFileSync(path, "utf8") }));
 
 /** Protobuf packages, the socket and a host name. */
@@ -44,7 +44,7 @@ test("labels: every skein.* key in src/ has a row", (t) => {
     keysWithoutRow(text).map((key) => `${path}: ${key}`),
   );
 
-  t.deepEqual(missing, [], "add a row to src/model/labels/table.ts");
+  t.deepEqual(missing, [], "add a row in src/model/labels/rows");
   t.deepEqual(keysWithoutRow('labels["skein.cron"] ?? `io.skein.new.${a}` ?? "skein.drain"'), [
     "skein.cron",
     "io.skein.new",
@@ -113,6 +113,13 @@ function taskOf(spec: ServiceSpec): Task {
   });
 }
 
+/** The settings of a schedule have an effect only on such a job. */
+function asScheduledJob(spec: ServiceSpec): ServiceSpec {
+  const labels = { [LABELS.schedule.key]: "@daily", ...spec.annotations.labels };
+  const annotations = { ...spec.annotations, labels };
+  return { ...spec, annotations, replicated: undefined, globalJob: {} };
+}
+
 for (const scope of ["service", "container"] as const) {
   for (const { key, setting } of settingsOf(scope)) {
     const spec = specWith(scope, { [key]: setting.option?.example[0] ?? VALUES[key]! });
@@ -133,7 +140,9 @@ for (const scope of ["service", "container"] as const) {
       const onlyManagers = typeof support === "object" && support.onlyManagers;
       t.deepEqual(featuresNeededBy(taskOf(spec)), onlyManagers ? [] : features);
       t.deepEqual(
-        gatesFor(spec).map(({ feature }): Feature => feature),
+        gatesFor(key.startsWith(LABELS.schedule.key) ? asScheduledJob(spec) : spec).map(
+          ({ feature }): Feature => feature,
+        ),
         features,
       );
     });

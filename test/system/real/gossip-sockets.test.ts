@@ -41,6 +41,17 @@ test("gossip sockets: deliver packets, stream messages and responses", async (t)
   t.is(await receivedPacket, "hello from 127.0.0.1");
 });
 
+test("gossip sockets: a packet sent just before closing is delivered", async (t) => {
+  let onPacket = (): void => undefined;
+  const received = new Promise<void>((resolve) => (onPacket = resolve));
+  const [server, port] = await open({ packet: onPacket });
+  const [client] = await open({});
+  client.send({ host: "127.0.0.1", port }, Buffer.from("leaving"));
+  await client.close();
+  await t.notThrowsAsync(received);
+  await server.close();
+});
+
 test("gossip sockets: a packet to port 0 is dropped", async (t) => {
   const [client] = await open({});
   t.notThrows(() => client.send({ host: "127.0.0.1", port: 0 }, Buffer.from("an answer")));

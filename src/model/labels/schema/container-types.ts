@@ -36,7 +36,7 @@ export const NAME: ValueType<string> = {
   format: (text) => text,
 };
 
-function listOf<T>(
+export function listOf<T>(
   name: string,
   separator: string,
   item: Pick<ValueType<T>, "parse" | "format">,

@@ -1,5 +1,5 @@
-import { internalLabel, label } from "./schema/label.ts";
-import { TEXT } from "./schema/value-types.ts";
+import { internalLabel, label } from "../schema/label.ts";
+import { TEXT, choice } from "../schema/value-types.ts";
 
 /** The rows of `LABELS` that Skein writes itself. */
 export const INTERNAL_LABELS = {
@@ -23,6 +23,17 @@ export const INTERNAL_LABELS = {
     "skein.required-volumes",
     "task",
     "Volumes that must exist on the task's node, separated by commas",
+  ),
+  hold: label({
+    key: "skein.hold",
+    scopes: ["node"],
+    type: choice("active", "pause", "drain"),
+    description: "Present while a paused node is held; its availability before the hold",
+  }),
+  heldTask: internalLabel(
+    "skein.held",
+    "task",
+    "ID of the task that a hold replaced with this one",
   ),
   stackBase: label({
     key: "skein.stack.base",
@@ -90,6 +101,11 @@ export const INTERNAL_LABELS = {
     "engine",
     "`true` if the node pulls an update's image before its tasks are replaced",
   ),
+  canarySupport: internalLabel(
+    "io.skein.updates.canary",
+    "engine",
+    "`true` if the node, as a manager, pauses updates at their canary",
+  ),
   volumeHomes: internalLabel(
     "io.skein.volumes.homes",
     "engine",
@@ -119,6 +135,27 @@ export const INTERNAL_LABELS = {
     "io.skein.images.store",
     "engine",
     "`true` if the node pulls from the cluster's image store and, as a manager, keeps a copy of it",
+  ),
+  proxySupport: internalLabel(
+    "io.skein.proxy",
+    "engine",
+    "`true` if the node, as a manager, maintains the HTTPS proxy",
+  ),
+  tokenSupport: internalLabel(
+    "io.skein.access.tokens",
+    "engine",
+    "`true` if the node, as a manager, supports API tokens",
+  ),
+  proxyManaged: internalLabel("skein.proxy.managed", "service", "Marks the proxy's own service"),
+  proxyThumbprint: internalLabel(
+    "skein.proxy.thumbprint",
+    "container",
+    "Thumbprint of the ACME account whose challenges the proxy answers",
+  ),
+  proxyRevision: internalLabel(
+    "skein.proxy.revision",
+    "secret",
+    "Digest of the image, constraints and networks that belong to a configuration of the proxy",
   ),
   owner: label({
     key: "io.skein.owner",

@@ -1,6 +1,6 @@
 import type { Node } from "../generated/types.ts";
-import { FEATURES } from "../node/features.ts";
-import { LABELS } from "./table.ts";
+import { FEATURES } from "./features.ts";
+import { LABELS } from "../labels/table.ts";
 
 export const isWireGuardKey = FEATURES.encryption.isValid;
 

@@ -1,0 +1,33 @@
+import { label } from "../schema/label.ts";
+import { TEXT, choice } from "../schema/value-types.ts";
+
+/** The rows of `LABELS` that configure the cluster and its nodes. */
+export const CLUSTER_LABELS = {
+  remoteContainers: label({
+    key: "skein.remote-containers",
+    scopes: ["cluster", "engine"],
+    type: choice("on", "off"),
+    default: "on",
+    // A value that does not clearly mean "on" forbids access.
+    readInvalid: (text) => (/^(?:on|true|yes|1|enabled?|allow(?:ed)?)$/i.test(text) ? "on" : "off"),
+    description: "Allow exec, logs, cp etc. from managers to task containers on other nodes",
+    setting: {
+      title: "Remote containers",
+      onInvalid: "reject",
+      replacesTasks: false,
+      support: "managers",
+      option: {
+        flag: "remote-containers",
+        example: ["off", "Disable access to containers on other nodes"],
+      },
+    },
+  }),
+  boardTitle: label({
+    key: "name",
+    scopes: ["cluster"],
+    type: TEXT,
+    default: "Skein",
+    description: "Title of the board",
+    setting: { title: "Board title", onInvalid: "warn", replacesTasks: false, support: "managers" },
+  }),
+};

@@ -1,0 +1,131 @@
+// The values of the proxy's labels. Their alphabets have no braces, which Caddy reads as placeholders.
+
+import { err, ok, type Result } from "../../../base/result.ts";
+import { parseConstraint } from "../../constraint.ts";
+import { listOf } from "./container-types.ts";
+import type { ValueType } from "./value-types.ts";
+
+/** Sends the requests for a host name and path to a port of a service's tasks. */
+export interface Route {
+  /** In lower case. A wildcard such as `*.example.org` matches one more label. */
+  readonly host: string;
+  /** A prefix of whole segments without a final slash, or "" for all paths. */
+  readonly path: string;
+  readonly port: number;
+}
+
+const DEFAULT_PORT = 80;
+const MAX_HOST_LENGTH = 253;
+const MAX_PATH_LENGTH = 255;
+const MAX_CERTIFICATES_LENGTH = 16_384;
+const HOST_LABEL = /^[a-z0-9](?:[a-z0-9-]{0,61}[a-z0-9])?$/;
+const PATH_SEGMENT = /^(?!\.\.?$)[\w.~@+=-]+$/;
+
+function hostError(host: string): string | undefined {
+  const labels = host.replace(/^\*\./, "").split(".");
+  if (host.length > MAX_HOST_LENGTH) return `has more than ${MAX_HOST_LENGTH} characters`;
+  if (/[^\0-\x7f]/.test(host)) return "is not ASCII: write it in its xn-- form";
+  if (!labels.every((each) => HOST_LABEL.test(each))) {
+    return "must consist of letters, digits and hyphens, with dots between its parts";
+  }
+  if (/^\d+$/.test(labels.at(-1) ?? "")) return "is an address: use a name";
+  return labels.length < 2 ? "needs a domain, as in shop.example.org or shop.internal" : undefined;
+}
+
+function parseRoute(text: string): Result<Route, string> {
+  const invalid = (reason: string) => err(`route "${text}": ${reason}`);
+  if (text.includes("://")) return invalid("write HOST[:PORT][/PATH], without a scheme");
+  const [authority = "", ...segments] = text.replace(/\/$/, "").split("/");
+  const [name = "", port = String(DEFAULT_PORT), ...rest] = authority.split(":");
+  if (name === "" || rest.length > 0) return invalid("write HOST[:PORT][/PATH]");
+  const problem = hostError(name.replace(/[A-Z]/g, (letter) => letter.toLowerCase()));
+  if (problem !== undefined) return invalid(`the host name ${problem}`);
+  if (!/^[1-9]\d{0,4}$/.test(port) || Number(port) > 65_535) {
+    return invalid("the port must be a number from 1 to 65535");
+  }
+  const path = segments.map((each) => `/${each}`).join("");
+  if (path.length > MAX_PATH_LENGTH || !segments.every((each) => PATH_SEGMENT.test(each))) {
+    return invalid(
+      `the path must be a plain prefix of at most ${MAX_PATH_LENGTH} letters, digits and the characters / _ . ~ @ + = -`,
+    );
+  }
+  return ok({ host: name.toLowerCase(), path, port: Number(port) });
+}
+
+export const ROUTES = listOf<Route>("routes", ",", {
+  parse: parseRoute,
+  format: ({ host, port, path }) => `${host}:${port}${path}`,
+});
+
+export const CONSTRAINTS = listOf<string>("constraints", ",", {
+  parse: (text) => {
+    const parsed = parseConstraint(text);
+    return parsed.ok ? ok(text) : parsed;
+  },
+  format: (text) => text,
+});
+
+export const DOMAINS = listOf<string>("domains", ",", {
+  parse: (text) =>
+    text.length <= MAX_HOST_LENGTH && text.split(".").every((each) => HOST_LABEL.test(each))
+      ? ok(text)
+      : err(`domain "${text}": write it in lower case and without *, as in corp.example.org`),
+  format: (text) => text,
+});
+
+function matching(name: string, pattern: RegExp, expected: string): ValueType<string> {
+  return {
+    name,
+    parse: (text) => (pattern.test(text) ? ok(text) : err(`it must be ${expected}`)),
+    format: (text) => text,
+  };
+}
+
+export const EMAIL = matching(
+  "address",
+  /^[\w.+'-]{1,64}@[a-z0-9.-]{1,189}$/i,
+  "one e-mail address, such as ops@example.org",
+);
+
+export const HTTPS_URL = matching(
+  "URL",
+  /^https:\/\/[\w.:[\]-]{1,260}(?:\/[!-~]{0,1024})?$/,
+  "an https:// URL without credentials",
+);
+
+export const IMAGE = matching(
+  "image",
+  /^[a-z0-9[][\w.:/@[\]-]{0,511}$/i,
+  "an image, such as caddy:2",
+);
+
+/** The key id of an external account, and the name of the secret that holds its HMAC key. */
+export interface ExternalAccount {
+  readonly keyId: string;
+  readonly secretName: string;
+}
+
+export const EXTERNAL_ACCOUNT: ValueType<ExternalAccount> = {
+  name: "KEY-ID:SECRET",
+  parse: (text) => {
+    const [, keyId, secretName] = /^([!-~]{1,256}):([\w.-]{1,64})$/.exec(text) ?? [];
+    return keyId === undefined || secretName === undefined
+      ? err("expected KEY-ID:SECRET, where SECRET is the name of a secret with the HMAC key")
+      : ok({ keyId, secretName });
+  },
+  format: ({ keyId, secretName }) => `${keyId}:${secretName}`,
+};
+
+const PEM_CERTIFICATE = /-----BEGIN CERTIFICATE-----[\w+/=\s]+-----END CERTIFICATE-----/g;
+
+export const CERTIFICATES: ValueType<string> = {
+  name: "PEM",
+  parse: (text) =>
+    text.length <= MAX_CERTIFICATES_LENGTH &&
+    text.trim() !== "" &&
+    text.replace(PEM_CERTIFICATE, "").trim() === ""
+      ? ok(text)
+      : // Errors that begin with "it" quote the value, which could be a private key.
+        err(`expected only certificates in PEM, at most ${MAX_CERTIFICATES_LENGTH} characters`),
+  format: (text) => `${text.match(PEM_CERTIFICATE)?.length ?? 0} in PEM`,
+};

@@ -1,0 +1,77 @@
+// A hold empties a node while its agent is exchanged, and keeps the tasks' slots for that node. It
+// consists of a label and a pause, because Docker's managers preserve both.
+
+import {
+  NodeSpec_Availability,
+  TaskState,
+  type Node,
+  type NodeSpec,
+  type Task,
+} from "../generated/types.ts";
+import { LABELS } from "../labels/table.ts";
+
+const { ACTIVE, PAUSE, DRAIN } = NodeSpec_Availability;
+const NAMES = { [ACTIVE]: "active", [PAUSE]: "pause", [DRAIN]: "drain" } as const;
+
+/** Also true for a drained node, whose tasks leave instead of waiting. */
+export function hasHoldLabel({ spec }: Pick<Node, "spec">): boolean {
+  return LABELS.hold.read(spec.annotations.labels) !== undefined;
+}
+
+export function isHeld(node: Node | undefined): boolean {
+  return node?.spec.availability === PAUSE && hasHoldLabel(node);
+}
+
+/** Starts a hold. The label records the availability to restore. */
+export function heldSpec(spec: NodeSpec): NodeSpec {
+  if (spec.availability !== ACTIVE && hasHoldLabel({ spec })) return spec;
+  const labels = { ...spec.annotations.labels, [LABELS.hold.key]: NAMES[spec.availability] };
+  const availability = spec.availability === DRAIN ? DRAIN : PAUSE;
+  return { ...spec, annotations: { ...spec.annotations, labels }, availability };
+}
+
+/** Ends a hold. An availability that the operator has set during the hold stays. */
+export function releasedSpec(spec: NodeSpec): NodeSpec {
+  const { [LABELS.hold.key]: former, ...labels } = spec.annotations.labels;
+  if (former === undefined) return spec;
+  const wasPausedByHold = former === NAMES[ACTIVE] && spec.availability === PAUSE;
+  const availability = wasPausedByHold ? ACTIVE : spec.availability;
+  return { ...spec, annotations: { ...spec.annotations, labels }, availability };
+}
+
+/** Returns the id of the task that a hold replaced with this one. */
+export function heldTaskOf({ annotations }: Task): string | undefined {
+  return LABELS.heldTask.read(annotations.labels);
+}
+
+/** True if a hold has preassigned the task to its predecessor's node, which has not received it yet. */
+export function isWaitingSuccessor(task: Task): boolean {
+  return (
+    task.status.state < TaskState.ASSIGNED &&
+    task.nodeId !== "" &&
+    task.desiredState < TaskState.SHUTDOWN &&
+    heldTaskOf(task) !== undefined
+  );
+}
+
+export interface HoldProgress {
+  /** Tasks that have not stopped. The agent may be exchanged when a held node has none. */
+  readonly live: readonly Task[];
+  /** Successors that do not run yet. */
+  readonly waiting: readonly Task[];
+}
+
+/** `tasks` are those of one node, including its network attachments. */
+export function holdProgress(tasks: readonly Task[]): HoldProgress {
+  return {
+    live: tasks.filter(
+      ({ status }) => status.state >= TaskState.ASSIGNED && status.state <= TaskState.RUNNING,
+    ),
+    waiting: tasks.filter(
+      (task) =>
+        heldTaskOf(task) !== undefined &&
+        task.desiredState < TaskState.SHUTDOWN &&
+        task.status.state < TaskState.RUNNING,
+    ),
+  };
+}

@@ -1,0 +1,30 @@
+import type { Service, ServiceSpec } from "../generated/types.ts";
+import type { Route } from "../labels/schema/proxy-types.ts";
+import { LABELS } from "../labels/table.ts";
+
+/** With their certificates, this many routes fit into the one secret that configures the proxy. */
+export const MAX_ROUTES = 250;
+
+export function routesOf(spec: ServiceSpec | undefined): readonly Route[] {
+  return LABELS.route.read(spec?.annotations.labels) ?? [];
+}
+
+/** True if only the containers have the label, as after `labels` in a Compose file. */
+export function hasMisplacedRoute({ annotations, task }: ServiceSpec): boolean {
+  return LABELS.route.isSet(task.container?.labels) && !LABELS.route.isSet(annotations.labels);
+}
+
+/** Returns the host names that need a certificate, sorted. Some may be wildcards. */
+export function routedHosts(services: readonly Service[]): readonly string[] {
+  const hosts = services.flatMap(({ spec }) => routesOf(spec).map(({ host }) => host));
+  return [...new Set(hosts)].sort();
+}
+
+export function routeName({ host, path }: Route): string {
+  return host + path;
+}
+
+/** Equal for routes that match the same requests. Caddy ignores the case of paths. */
+export function routeKey(route: Route): string {
+  return routeName(route).toLowerCase();
+}

@@ -1,0 +1,35 @@
+import type { Cluster } from "../generated/types.ts";
+import type { ExternalAccount } from "../labels/schema/proxy-types.ts";
+import { LABELS } from "../labels/table.ts";
+
+export interface ProxySettings {
+  readonly image: string;
+  readonly constraints: readonly string[];
+  readonly acme: AcmeSettings;
+  readonly privateDomains: readonly string[];
+}
+
+export interface AcmeSettings {
+  readonly directoryUrl: string;
+  readonly email: string | undefined;
+  /** Roots in PEM that verify the directory's server, instead of the public ones. */
+  readonly serverCa: string | undefined;
+  readonly externalAccount: ExternalAccount | undefined;
+}
+
+/** Returns undefined while the proxy is disabled. */
+export function proxySettings(cluster: Cluster | undefined): ProxySettings | undefined {
+  const labels = cluster?.spec.annotations.labels;
+  if (LABELS.proxy.read(labels) === "off") return undefined;
+  return {
+    image: LABELS.proxyImage.read(labels),
+    constraints: LABELS.proxyConstraints.read(labels) ?? [],
+    acme: {
+      directoryUrl: LABELS.acmeDirectory.read(labels),
+      email: LABELS.acmeEmail.read(labels),
+      serverCa: LABELS.acmeCa.read(labels),
+      externalAccount: LABELS.acmeAccount.read(labels),
+    },
+    privateDomains: LABELS.privateDomains.read(labels) ?? [],
+  };
+}
