@@ -6,6 +6,7 @@ import type { RaftId } from "./core/messages.ts";
 import type { MemberRegistry } from "./driver/member-registry.ts";
 import { memberToWire } from "./wire/member-wire.ts";
 import type { Proposals, ChangeCheck } from "./driver/proposals.ts";
+import type { DockerMembers } from "./peers/docker-members.ts";
 import { explainUnsafeRemoval, isRemovalConfirmed } from "./removal.ts";
 import type { Member } from "./state-machine.ts";
 import type { RaftStatus } from "./status.ts";
@@ -19,6 +20,7 @@ export interface MembershipChangesDeps {
   /** Schedules a driver turn. */
   readonly wake: () => void;
   readonly clock: Clock;
+  readonly docker: Pick<DockerMembers, "has" | "isPresent">;
 }
 
 const CONFIRM_POLL_MS = 10;
@@ -33,12 +35,14 @@ export class MembershipChanges {
 
   async addMember(member: Member, signal: AbortSignal): Promise<void> {
     const change = { kind: "addVoter", raftId: member.raftId } as const;
-    await this.#propose(change, [member], signal, () => this.#checkNotRemoved([member]));
+    const check: ChangeCheck = () => this.#checkNew(member) ?? this.#checkLearners(member);
+    await this.#propose(change, [member], signal, check);
   }
 
   async addLearner(member: Member, signal: AbortSignal): Promise<void> {
     const change = { kind: "addLearner", raftId: member.raftId } as const;
-    await this.#propose(change, [member], signal, () => this.#checkNotRemoved([member]));
+    const check: ChangeCheck = () => this.#checkNew(member) ?? this.#checkNoDocker();
+    await this.#propose(change, [member], signal, check);
   }
 
   async promoteLearner(raftId: RaftId, signal: AbortSignal): Promise<void> {
@@ -59,7 +63,8 @@ export class MembershipChanges {
     members: readonly Member[],
     signal: AbortSignal,
   ): Promise<void> {
-    await this.#propose(change, members, signal, () => this.#checkNotRemoved(members));
+    const check: ChangeCheck = () => this.#checkNotRemoved(members) ?? this.#checkNoDocker();
+    await this.#propose(change, members, signal, check);
   }
 
   async updateMember(member: Member, signal: AbortSignal): Promise<void> {
@@ -86,12 +91,40 @@ export class MembershipChanges {
     await this.#propose({ kind: "remove", raftId }, [], signal, check);
   }
 
+  /** The entry of a join that has timed out can still be committed, ahead of the repeated join's. */
+  #checkNew(joining: Member): OperationalError | undefined {
+    const isTwin = ({ nodeId, raftId }: Member): boolean =>
+      nodeId === joining.nodeId && raftId !== joining.raftId;
+    if (![...this.#deps.registry.members.values()].some(isTwin))
+      return this.#checkNotRemoved([joining]);
+    const message = `Cannot add node ${joining.nodeId}: it has just become a member; try again`;
+    return new OperationalError("unavailable", message);
+  }
+
   #checkNotRemoved(members: readonly Member[]): OperationalError | undefined {
     const removed = members.find(({ raftId }) => this.#deps.registry.isRemoved(raftId));
     if (removed === undefined) return undefined;
     return new OperationalError(
       "failedPrecondition",
       `Cannot add member ${removed.raftId}: it was removed, and raft ids cannot be reused`,
+    );
+  }
+
+  #checkNoDocker(): OperationalError | undefined {
+    if (!this.#deps.docker.isPresent) return undefined;
+    return new OperationalError(
+      "unavailable",
+      "Cannot add a learner or change several members at once: a member is Docker's manager",
+    );
+  }
+
+  /** Docker's manager would count a learner towards the quorum. */
+  #checkLearners(joining: Member): OperationalError | undefined {
+    const learner = this.#deps.status().members.find((member) => member.learner);
+    if (!learner || !this.#deps.docker.has(joining)) return undefined;
+    return new OperationalError(
+      "unavailable",
+      `Cannot admit Docker's manager while the manager ${learner.nodeId} is catching up: try again, or demote that node`,
     );
   }
 

@@ -1,4 +1,4 @@
-import { OperationalError, errorCodeOf } from "../base/errors.ts";
+import { OperationalError } from "../base/errors.ts";
 import {
   HealthCheckResponse_ServingStatus as ServingStatus,
   type JoinRequest,
@@ -32,12 +32,8 @@ export interface MembershipServiceOptions {
 
 /** Timeout for the health check of a joining manager. Source: swarmkit raft.go. */
 const HEALTH_TIMEOUT_MS = 5000;
-/** Timeout of the check for learner support. Members that do not respond are skipped. */
-const LEARNER_TIMEOUT_MS = 1000;
 /** Health service name of a manager that accepts raft messages. Source: swarmkit. */
 export const RAFT_HEALTH = "Raft";
-/** Health service name that signals learner support. Docker's managers do not serve it. */
-export const LEARNER_HEALTH = "Raft.Learner";
 
 /**
  * Serves Join and Leave on the leader. Other members reject the call and name the leader, so that a
@@ -76,8 +72,14 @@ class MemberAdmission {
       const refusal = this.#options.refusal(caller.nodeId);
       if (refusal !== undefined) throw new OperationalError("permissionDenied", refusal);
       const existing = node.membership().members.find(({ nodeId }) => nodeId === caller.nodeId);
-      if (existing) return this.#readmit(existing, address, signal);
-      return this.#admit({ raftId: this.#freshId(), nodeId: caller.nodeId, address }, signal);
+      const joining = { raftId: this.#freshId(), nodeId: caller.nodeId, address };
+      const isDocker = await this.#identify(joining, signal);
+      const wasDocker = existing && node.docker.confirm(existing.raftId);
+      if (existing && (wasDocker ?? isDocker) === isDocker)
+        return this.#readmit(existing, address, signal);
+      // Neither program reads the other's log, so a node that has changed its program is a new member.
+      if (existing) await node.removeMember(existing.raftId, signal);
+      return this.#admit(joining, signal);
     }, signal);
   }
 
@@ -104,8 +106,8 @@ class MemberAdmission {
 
   async #admit(member: Member, signal: AbortSignal): Promise<JoinResponse> {
     const { node, log } = this.#options;
-    await this.#checkHealth(member.address, signal);
-    const asLearner = await this.#allSupportLearners(member.address, signal);
+    await node.docker.askAll(signal);
+    const asLearner = !node.docker.has(member) && !node.docker.isPresent;
     if (asLearner) await node.addLearner(member, signal);
     else await node.addMember(member, signal);
     log.info("manager admitted", {
@@ -119,16 +121,23 @@ class MemberAdmission {
 
   /** A rejoining member keeps its id, but its address may have changed. */
   async #readmit(existing: Member, address: string, signal: AbortSignal): Promise<JoinResponse> {
-    if (address !== existing.address) {
-      await this.#checkHealth(address, signal);
+    if (address !== existing.address)
       await this.#options.node.updateMember({ ...existing, address }, signal);
-    }
     return this.#joinResponse(existing.raftId);
   }
 
   #joinResponse(raftId: bigint): JoinResponse {
     const { members, removed } = this.#options.node.membership();
     return { raftId, members: members.map(memberToWire), removedMembers: removed };
+  }
+
+  /** Returns true for Docker's manager. Throws unless the joining manager answers. */
+  async #identify(joining: Member, signal: AbortSignal): Promise<boolean> {
+    await this.#checkHealth(joining.address, signal);
+    const isDocker = await this.#options.node.docker.ask(joining, signal);
+    if (isDocker !== undefined) return isDocker;
+    const message = `Cannot admit the manager at ${joining.address}: it has stopped answering`;
+    throw new OperationalError("unavailable", message);
   }
 
   /** Admitting an unreachable member could break the quorum. */
@@ -147,37 +156,6 @@ class MemberAdmission {
         `Cannot admit the manager at ${address}: this manager cannot reach it there; check the advertised address and the firewall`,
         { cause: error },
       );
-    } finally {
-      channel.close();
-    }
-  }
-
-  /** Checks the joining manager and every reachable member. */
-  async #allSupportLearners(newAddress: string, signal: AbortSignal): Promise<boolean> {
-    const { raftId: self, members } = this.#options.node.status();
-    const others = members.filter(({ raftId, reachable }) => raftId !== self && reachable);
-    const answers = await Promise.all([
-      this.#supportsLearners(newAddress, signal, false),
-      ...others.map(({ address }) => this.#supportsLearners(address, signal, true)),
-    ]);
-    return answers.every((supported) => supported);
-  }
-
-  async #supportsLearners(
-    address: string,
-    signal: AbortSignal,
-    ifUnreachable: boolean,
-  ): Promise<boolean> {
-    const { clock, dialer } = this.#options;
-    const channel = dialer.certified(address);
-    try {
-      const { status } = await withDeadline(clock, LEARNER_TIMEOUT_MS, signal, (deadline) =>
-        channel.unary(HealthService.Check, { service: LEARNER_HEALTH }, { signal: deadline }),
-      );
-      return status === ServingStatus.SERVING;
-    } catch (error) {
-      // Docker's managers return `notFound`. Any other error counts as unreachable.
-      return errorCodeOf(error) === "notFound" ? false : ifUnreachable;
     } finally {
       channel.close();
     }

@@ -10,9 +10,11 @@ import type { JointChange, MembershipChange } from "./core/reconfiguration.ts";
 import type { EpochOrder } from "./core/epoch.ts";
 import type { LogIndex, Message, RaftId, StoredChunks, Term } from "./core/messages.ts";
 import type { CompactionLimits } from "./disk/compaction.ts";
+import { restoreSnapshot } from "./driver/applier.ts";
 import { Driver, type RunOutcome } from "./driver/driver.ts";
 import { EarlyElection } from "./driver/early-election.ts";
 import { AddressExchange } from "./peers/address-exchange.ts";
+import type { DockerMembers } from "./peers/docker-members.ts";
 import type { NewerCluster } from "./peers/epoch-watch.ts";
 import { forceNewCluster } from "./disk/force-new-cluster.ts";
 import { LogStore, neverInitialised, type InitialLog } from "./disk/log-store.ts";
@@ -30,6 +32,7 @@ import { Watchers } from "./driver/watchers.ts";
 
 /** One cluster member. This is the raft API for the rest of the manager. */
 export class RaftNode {
+  readonly docker: DockerMembers;
   readonly #clock: Clock;
   readonly #registry: MemberRegistry;
   readonly #proposals: Proposals;
@@ -48,7 +51,6 @@ export class RaftNode {
     raftId: RaftId,
     registry: MemberRegistry,
   ) {
-    const timing = options.timing ?? FAST_TIMING;
     const limits = { ...DEFAULT_LIMITS, ...options.limits };
     this.#clock = options.clock;
     this.#registry = registry;
@@ -61,13 +63,15 @@ export class RaftNode {
       store,
       registry,
       proposals: this.#proposals,
-      timing,
+      timing: options.timing ?? FAST_TIMING,
       limits,
       onTurn: () => {
         this.#tracker.recordProgress();
         this.#watchers.notify(this.#tracker.statusKey(), () => this.status());
       },
     });
+    const { timing } = this.#driver;
+    this.docker = this.#driver.docker;
     this.#tracker = new StatusTracker(this.#driver, registry, options.clock, timing);
     this.#election = new EarlyElection({ ...options, driver: this.#driver, registry, timing });
     this.#changes = new MembershipChanges({
@@ -77,6 +81,7 @@ export class RaftNode {
       checkLeader: () => this.checkLeader(),
       wake: () => this.#driver.wake(),
       clock: options.clock,
+      docker: this.docker,
     });
     this.#addresses = new AddressExchange({
       ...options,
@@ -141,17 +146,10 @@ export class RaftNode {
     const { raftId } = store.identity;
     const introduced = store.identity.introduced.map(memberFromWire);
     const registry = new MemberRegistry(introduced);
-    const snapshot = store.openSnapshot();
-    if (snapshot) {
-      const { meta, reader } = snapshot;
-      try {
-        registry.restore(await options.stateMachine.restore(meta.index, reader));
-      } finally {
-        await reader.close();
-      }
-    }
+    const restored = await restoreSnapshot(store, options.stateMachine);
+    if (restored) registry.restore(restored);
     const node = new RaftNode(options, store, raftId, registry);
-    node.#driver.peers.setMembers(snapshot ? registry.members.values() : introduced);
+    node.#driver.peers.setMembers(restored?.members ?? introduced);
     return node;
   }
 
@@ -175,6 +173,7 @@ export class RaftNode {
           controller.signal,
         ),
         this.#driver.epochs.run(controller.signal),
+        this.docker.run(controller.signal),
         this.#election.run(controller.signal),
         this.#addresses.run(controller.signal),
       ]);
@@ -272,20 +271,22 @@ export class RaftNode {
     const { raft } = this.#driver;
     const successor = to ?? this.#tracker.bestFollower();
     if (successor === undefined || !raft.view().configuration.voters.has(successor)) {
-      throw new OperationalError(
-        "failedPrecondition",
-        "Cannot transfer leadership: no eligible manager is available",
-      );
+      const message = "Cannot transfer leadership: no eligible manager is available";
+      throw new OperationalError("failedPrecondition", message);
     }
     raft.transferLeadership(successor);
     this.#driver.wake();
     await this.#watchers.until(() => raft.transferee === undefined, signal);
     if (raft.view().role === "leader") {
-      throw new OperationalError(
-        "unavailable",
-        `Member ${successor} did not take over leadership in time`,
-      );
+      const message = `Member ${successor} did not take over leadership in time`;
+      throw new OperationalError("unavailable", message);
     }
+  }
+
+  /** Asks the leader to hand over to this member. The request can be lost. */
+  requestLeadership(): void {
+    this.#driver.raft.requestLeadership();
+    this.#driver.wake();
   }
 
   /** Resolves once the current local commit index is applied. */

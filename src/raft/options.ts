@@ -7,13 +7,13 @@ import type { CompactionLimits } from "./disk/compaction.ts";
 import type { Epoch } from "./core/epoch.ts";
 import type { StateMachine } from "./state-machine.ts";
 
-/** Heartbeat and election timing. Should be the same on all members. */
+/** Heartbeat and election timing. Should be the same on all of Skein's members. */
 export interface RaftTiming {
   readonly tickMs: number;
   readonly heartbeatTicks: number;
   /** Election timeout. Randomized between this value and twice this value. */
   readonly electionTicks: number;
-  /** Requires support on all members. Docker's managers do not support pre-vote. */
+  /** Docker's managers answer pre-votes, but request none. */
   readonly preVote: boolean;
 }
 
@@ -28,13 +28,50 @@ export const FAST_TIMING: RaftTiming = {
   preVote: true,
 };
 
-/** Timing for clusters with Docker's managers. Source: swarmkit manager/state/raft/raft.go. */
+/** Timing while a member is Docker's. Source: swarmkit manager/state/raft/raft.go. */
 export const DOCKER_TIMING: RaftTiming = {
   tickMs: 1000,
   heartbeatTicks: 1,
   electionTicks: 10,
-  preVote: false,
+  preVote: true,
 };
+
+/** The timing in effect: Docker's while a member is Docker's, and otherwise the configured one. */
+export class GroupTiming implements RaftTiming {
+  readonly #configured: RaftTiming;
+  #current: RaftTiming;
+
+  constructor(configured: RaftTiming) {
+    this.#configured = this.#current = configured;
+  }
+
+  get tickMs(): number {
+    return this.#current.tickMs;
+  }
+
+  get heartbeatTicks(): number {
+    return this.#current.heartbeatTicks;
+  }
+
+  get electionTicks(): number {
+    return this.#current.electionTicks;
+  }
+
+  get preVote(): boolean {
+    return this.#current.preVote;
+  }
+
+  get isDockers(): boolean {
+    return this.#current === DOCKER_TIMING;
+  }
+
+  /** Returns true if the timing has changed. */
+  follow(hasDockerMember: boolean): boolean {
+    const previous = this.#current;
+    this.#current = hasDockerMember ? DOCKER_TIMING : this.#configured;
+    return this.#current !== previous;
+  }
+}
 
 export interface RaftLimits extends CompactionLimits {
   /** Total size of pending proposals. Further ones fail with `resourceExhausted`. */
@@ -88,7 +125,10 @@ export interface RaftNodeOptions {
   readonly log: Log;
   readonly dialer: Dialer;
   readonly stateMachine: StateMachine;
+  /** Applies while no member is Docker's. */
   readonly timing?: RaftTiming;
+  /** Tells if a node runs Docker's manager, for members that have not answered this one yet. */
+  readonly isDockerNode?: (nodeId: string) => boolean;
   /** This member's `host:port`. If set, members keep their addresses in the group up to date. */
   readonly address?: string;
   /** Raises the election timeout to the largest multiple that does not exceed the result. */

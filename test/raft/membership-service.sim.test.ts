@@ -1,5 +1,5 @@
 import test from "ava";
-import { errorCodeOf, messageOf } from "../../src/base/errors.ts";
+import { OperationalError, errorCodeOf, messageOf } from "../../src/base/errors.ts";
 import { HealthCheckResponse_ServingStatus, NodeRole } from "../../src/model/generated/types.ts";
 import { membershipRoutes } from "../../src/raft/membership-service.ts";
 import { serve, type Channel, type Route } from "../../src/system/rpc.ts";
@@ -10,11 +10,13 @@ import { RaftCluster, type RaftHost } from "./support/raft-cluster.ts";
 
 const { SERVING, NOT_SERVING } = HealthCheckResponse_ServingStatus;
 
-/** Reports the given health services as serving. */
+/** Reports the given health services as serving. Like Docker, it does not know `Raft.Learner` otherwise. */
 function healthOf(services: readonly string[]): Route {
-  return serve(HealthService.Check, async ({ service }) => ({
-    status: services.includes(service) ? SERVING : NOT_SERVING,
-  }));
+  return serve(HealthService.Check, async ({ service }) => {
+    if (services.includes(service)) return { status: SERVING };
+    if (service === "Raft") return { status: NOT_SERVING };
+    throw new OperationalError("notFound", "unknown service");
+  });
 }
 
 interface ClusterOptions {
@@ -126,11 +128,17 @@ test.serial(
     const leader = cluster.leader();
 
     const skein = new JoiningManager(cluster, "ours", { learns: true });
-    await sim.finish(skein.join(leader, "ours:2377"));
+    const { raftId } = await sim.finish(skein.join(leader, "ours:2377"));
     t.deepEqual(learnersOf(leader), ["node-ours"]);
 
-    await sim.finish(new JoiningManager(cluster, "docker").join(leader, "docker:2377"));
-    t.deepEqual(learnersOf(leader), ["node-ours"]);
+    const docker = new JoiningManager(cluster, "docker");
+    const error = await t.throwsAsync(sim.finish(docker.join(leader, "docker:2377")));
+    t.regex(messageOf(error), /while the manager node-ours is catching up/);
+
+    await sim.finish(skein.leave(leader, raftId));
+    await sim.finish(docker.join(leader, "docker:2377"));
+    t.deepEqual(membersOf(leader), ["node-1 m1:2377", "node-docker docker:2377"]);
+    t.deepEqual(learnersOf(leader), []);
   },
 );
 
@@ -144,6 +152,33 @@ test.serial("Join: a manager joins as a voter if the cluster has a Docker manage
 
   t.true(membersOf(leader).includes("node-ours ours:2377"));
   t.deepEqual(learnersOf(leader), []);
+});
+
+test.serial("Join: a silent Docker manager still rules out learners", async (t) => {
+  const sim = new Simulation(1);
+  const cluster = await formCluster(sim, 3, { docker: ["m2"] });
+  const leader = cluster.leader();
+  cluster.kill(cluster.host(2));
+  await sim.advance(25_000);
+
+  const skein = new JoiningManager(cluster, "ours", { learns: true });
+  await sim.finish(skein.join(leader, "ours:2377"));
+
+  t.is(membersOf(leader).length, 4);
+  t.deepEqual(learnersOf(leader), []);
+});
+
+test.serial("Join: a node that has changed its program gets a new raft id", async (t) => {
+  const sim = new Simulation(5);
+  const cluster = await formCluster(sim, 3, { docker: ["m3"] });
+  cluster.kill(cluster.host(3));
+  const skein = new JoiningManager(cluster, "m3", { nodeId: "node-3", learns: true });
+
+  const { raftId } = await sim.finish(skein.join(cluster.leader(), "m3:2377"));
+
+  t.not(raftId, 3n);
+  t.true(cluster.leader().running.isRemoved(3n));
+  t.is(membersOf(cluster.leader())[2], "node-3 m3:2377");
 });
 
 test.serial("Join: a wildcard address is replaced by the caller's source address", async (t) => {
@@ -188,7 +223,7 @@ test.serial("Join: two concurrent requests from one node create one member", asy
 test.serial("Join: a member that moved keeps its id and gets its new address", async (t) => {
   const sim = new Simulation(5);
   const cluster = await formCluster(sim, 3);
-  const moved = new JoiningManager(cluster, "moved", { nodeId: "node-3" });
+  const moved = new JoiningManager(cluster, "moved", { nodeId: "node-3", learns: true });
 
   const { raftId } = await sim.finish(moved.join(cluster.leader(), "moved:2377"));
 

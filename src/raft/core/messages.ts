@@ -115,6 +115,8 @@ export interface HeartbeatResponse extends Envelope {
 export interface VoteRequest extends Envelope {
   readonly type: "voteRequest";
   readonly last: EntryId;
+  /** The candidate's commit index. Docker's managers and older releases do not send it. */
+  readonly commitIndex?: LogIndex;
   /** True for a leadership transfer, which bypasses leases and pre-vote. */
   readonly transfer: boolean;
 }
@@ -128,6 +130,8 @@ export interface VoteResponse extends Envelope {
 export interface PreVoteRequest extends Envelope {
   readonly type: "preVoteRequest";
   readonly last: EntryId;
+  /** See `VoteRequest`. */
+  readonly commitIndex?: LogIndex;
 }
 
 /** Carries the request's term if granted, otherwise the responder's term. */

@@ -4,20 +4,18 @@ import { Candidate } from "./roles/candidate.ts";
 import { Follower } from "./roles/follower.ts";
 import { inspect, type Inspection } from "./inspection.ts";
 import { Leader, type Accepted } from "./roles/leader.ts";
+import { answerStaleTerm, answerVoteRequest } from "./roles/voter.ts";
 import type { LogView } from "./log.ts";
 import { confStateOf, type Configuration } from "./membership.ts";
-import {
-  isOlder,
-  type ConfState,
-  type Entry,
-  type EntryType,
-  type LogIndex,
-  type Message,
-  type PreVoteRequest,
-  type RaftId,
-  type SnapshotMeta,
-  type Term,
-  type VoteRequest,
+import type {
+  ConfState,
+  Entry,
+  EntryType,
+  LogIndex,
+  Message,
+  RaftId,
+  SnapshotMeta,
+  Term,
 } from "./messages.ts";
 import type { Progress } from "./progress.ts";
 import { ReadyTracker, type Ready, type Write } from "./ready.ts";
@@ -31,6 +29,7 @@ import {
   type Role,
   type RoleBehaviour,
   type StoredState,
+  type TimingOptions,
 } from "./role-context.ts";
 
 export interface RaftView {
@@ -51,7 +50,6 @@ export interface RaftView {
  * Sources: Ongaro's thesis for the algorithm, etcd-io/raft for flow control and messages.
  */
 export class Raft {
-  readonly #options: RaftOptions;
   readonly #ctx: RoleContext;
   readonly #ready: ReadyTracker;
   #role: RoleBehaviour;
@@ -64,7 +62,6 @@ export class Raft {
       "Election ticks must exceed heartbeat ticks",
     );
     assert(!options.leaseReads || options.checkQuorum, "Lease reads need check quorum");
-    this.#options = options;
     this.#ctx = new RoleContext(options, stored, {
       becomeFollower: (term, leader) => this.#becomeFollower(term, leader),
       campaign: (reason) => this.#campaign(reason),
@@ -73,6 +70,10 @@ export class Raft {
     });
     this.#ready = new ReadyTracker(this.#ctx, () => this.#role);
     this.#role = new Follower(this.#ctx, undefined, { restarted: true });
+  }
+
+  get #options(): RaftOptions {
+    return this.#ctx.options;
   }
 
   get id(): RaftId {
@@ -153,6 +154,12 @@ export class Raft {
     if (this.#role instanceof Leader) this.#role.recheckQuorum();
   }
 
+  /** Replaces the timing and restarts the election timer. */
+  setTiming(timing: TimingOptions): void {
+    this.#ctx.options = { ...this.#options, ...timing };
+    this.#role.restartTimer();
+  }
+
   /** Starts an election if this member is eligible. */
   campaign(): void {
     this.#campaign("timeout");
@@ -169,11 +176,11 @@ export class Raft {
     if (message.term > this.#ctx.term) {
       if (!this.#enterTermOf(message)) return;
     } else if (message.term < this.#ctx.term) {
-      this.#answerStaleTerm(message);
+      answerStaleTerm(this.#ctx, message);
       return;
     }
     if (message.type === "voteRequest" || message.type === "preVoteRequest") {
-      this.#onVoteRequest(message);
+      answerVoteRequest(this.#ctx, this.#role, message);
     } else {
       this.#role.step(message);
     }
@@ -234,6 +241,18 @@ export class Raft {
   /** May fail silently: watch the role for the outcome. */
   transferLeadership(successor: RaftId): void {
     if (this.#role instanceof Leader) this.#role.transfer(successor);
+  }
+
+  /** Asks the leader to transfer the leadership to this member. The request can be lost. */
+  requestLeadership(): void {
+    const { leader } = this.#role;
+    if (leader === undefined || leader === this.id) return;
+    this.#ctx.send({ type: "transferRequest", ...this.#ctx.envelope(leader) });
+  }
+
+  /** Sends the newest snapshot to a follower, although the log has the entries that it lacks. */
+  sendSnapshot(follower: RaftId): void {
+    if (this.#role instanceof Leader) this.#role.replicator.sendSnapshot(follower);
   }
 
   reportUnreachable(member: RaftId): void {
@@ -312,46 +331,6 @@ export class Raft {
     if (type === "preVoteRequest" || (type === "preVoteResponse" && message.granted)) return true;
     this.#becomeFollower(term, isFromLeader(message) ? from : undefined);
     return true;
-  }
-
-  /** Responds to a message from an earlier term if ignoring it could cause a deadlock. */
-  #answerStaleTerm(message: Message): void {
-    const ctx = this.#ctx;
-    const from = message.from;
-    if (message.type === "appendRequest" || message.type === "heartbeatRequest") {
-      // Send our term to the stale leader. It cannot learn the term otherwise: its followers ignore
-      // our vote requests, and we may not even be able to campaign.
-      ctx.sendAfterWrite({ type: "appendResponse", ...ctx.envelope(from), index: 0 });
-    } else if (message.type === "preVoteRequest") {
-      // In a mixed cluster, the pre-candidate may be waiting for this rejection.
-      ctx.sendAfterWrite({ type: "preVoteResponse", ...ctx.envelope(from), granted: false });
-    }
-  }
-
-  #onVoteRequest(request: VoteRequest | PreVoteRequest): void {
-    const ctx = this.#ctx;
-    const isPreVote = request.type === "preVoteRequest";
-    const canVote =
-      ctx.vote === request.from ||
-      (ctx.vote === undefined && this.#role.leader === undefined) ||
-      (isPreVote && request.term > ctx.term);
-    // Learners vote too: this member may not have applied its own promotion yet.
-    const granted = canVote && ctx.isUpToDate(request.from, request.last);
-    const type = isPreVote ? "preVoteResponse" : "voteResponse";
-    const term = granted ? request.term : ctx.term;
-    if (granted && !isPreVote) {
-      this.#role.postponeCampaign();
-      ctx.vote = request.from;
-      this.#options.trace?.({ kind: "vote", term, candidate: request.from });
-    }
-    ctx.sendAfterWrite({ from: this.id, to: request.from, term, type, granted });
-    if (isPreVote && isOlder(request.last, ctx.log.last)) this.#campaignInstead();
-  }
-
-  /** Skips the rest of the timeout if the lease has expired and the candidate's log is behind. */
-  #campaignInstead(): void {
-    const { role, holdsLease } = this.#role;
-    if (this.#options.checkQuorum && role === "follower" && !holdsLease) this.#campaign("timeout");
   }
 
   #campaign(reason: CampaignReason): void {

@@ -67,6 +67,12 @@ export interface RaftOptions {
   readonly trace?: (record: TraceRecord) => void;
 }
 
+/** The options that can change while a member runs. */
+export type TimingOptions = Pick<
+  RaftOptions,
+  "electionTicks" | "heartbeatTicks" | "preVote" | "snapshotTimeoutTicks"
+>;
+
 export type TraceRecord =
   | {
       readonly kind: "role";
@@ -104,6 +110,8 @@ export interface RoleBehaviour {
   step(message: Message): void;
   /** Resets the election timer after granting a vote. */
   postponeCampaign(): void;
+  /** Starts a new election timeout after a change of the timing. */
+  restartTimer(): void;
 }
 
 /** Persisted state to start from. Empty for a joining member. */
@@ -114,7 +122,7 @@ export interface StoredState {
 
 /** State shared by all roles: term, vote, log, membership and outgoing messages. */
 export class RoleContext {
-  readonly options: RaftOptions;
+  options: RaftOptions;
   readonly log: RaftLog;
   term: Term;
   vote: RaftId | undefined;

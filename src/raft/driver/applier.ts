@@ -36,6 +36,20 @@ export interface ApplierDeps {
   readonly wake: () => void;
 }
 
+/** Restores the state machine from the stored snapshot, if any, and returns its membership. */
+export async function restoreSnapshot(
+  store: LogStore,
+  stateMachine: StateMachine,
+): Promise<Membership | undefined> {
+  const stored = store.openSnapshot();
+  if (!stored) return undefined;
+  try {
+    return await stateMachine.restore(stored.meta.index, stored.reader);
+  } finally {
+    await stored.reader.close();
+  }
+}
+
 /** Drives the state machine: applies committed entries, and creates and restores snapshots. */
 export class Applier {
   readonly #deps: ApplierDeps;
@@ -60,13 +74,8 @@ export class Applier {
   /** Restores the state machine from a leader's durable snapshot. Applying is paused until then. */
   async restore({ index }: SnapshotMeta): Promise<void> {
     const { store, stateMachine, log } = this.#deps;
-    const stored = store.openSnapshot();
-    assert(stored, "The stored snapshot is missing");
-    try {
-      this.#restored = await stateMachine.restore(index, stored.reader);
-    } finally {
-      await stored.reader.close();
-    }
+    this.#restored = await restoreSnapshot(store, stateMachine);
+    assert(this.#restored, "The stored snapshot is missing");
     log.info("state restored from a snapshot", { index });
   }
 

@@ -1,6 +1,6 @@
 import type { Prng } from "../../base/prng.ts";
 import type { RaftId } from "../core/messages.ts";
-import type { RaftOptions, TraceRecord } from "../core/role-context.ts";
+import type { RaftOptions, TimingOptions, TraceRecord } from "../core/role-context.ts";
 import type { RaftLimits, RaftTiming } from "../options.ts";
 
 /** A snapshot with no reported outcome counts as failed after this timeout. */
@@ -19,17 +19,20 @@ export function coreOptions(
 ): RaftOptions {
   return {
     id,
-    electionTicks: timing.electionTicks,
-    heartbeatTicks: timing.heartbeatTicks,
-    preVote: timing.preVote,
+    ...timingOptions(timing),
     checkQuorum: true,
     maxMessageBytes: limits.maxMessageBytes,
     inflight: { maxMessages: limits.maxInflightMessages, maxBytes: limits.maxInflightBytes },
     maxUncommittedBytes: limits.maxProposalBytes,
     maxApplyBytes: MAX_APPLY_BYTES,
     deferredEntries: MAX_DEFERRED_ENTRIES,
-    snapshotTimeoutTicks: Math.ceil(SNAPSHOT_TIMEOUT_MS / timing.tickMs),
     prng,
     trace,
   };
+}
+
+export function timingOptions(timing: RaftTiming): TimingOptions {
+  const { tickMs, electionTicks, heartbeatTicks, preVote } = timing;
+  const snapshotTimeoutTicks = Math.ceil(SNAPSHOT_TIMEOUT_MS / tickMs);
+  return { electionTicks, heartbeatTicks, preVote, snapshotTimeoutTicks };
 }

@@ -5,20 +5,22 @@ import type { Log } from "../../system/log.ts";
 import { Wake } from "../../system/async/wake.ts";
 import { Compaction } from "../disk/compaction.ts";
 import { Applier } from "./applier.ts";
-import { coreOptions } from "./core-options.ts";
-import type { EntryId, Message, Outgoing, RaftId, StoredChunks } from "../core/messages.ts";
-import { isInConf, votersOf } from "../core/membership.ts";
+import { coreOptions, timingOptions } from "./core-options.ts";
+import type { EntryId, Message, RaftId, StoredChunks } from "../core/messages.ts";
+import { votersOf } from "../core/membership.ts";
 import { Raft } from "../core/raft.ts";
 import type { Ready, Write } from "../core/ready.ts";
 import { DiskQueue } from "../disk/disk-queue.ts";
 import { DeferralTimer } from "../peers/deferral-timer.ts";
+import { DockerMembers } from "../peers/docker-members.ts";
+import { Outbox } from "../peers/outbox.ts";
 import { EpochWatch } from "../peers/epoch-watch.ts";
 import { OwnRemoval } from "./own-removal.ts";
 import { ProposalBatcher } from "./proposal-batcher.ts";
 import { WaitGroup } from "../../system/async/wait-group.ts";
 import type { LogStore } from "../disk/log-store.ts";
 import type { MemberRegistry } from "./member-registry.ts";
-import type { RaftLimits, RaftNodeOptions, RaftTiming } from "../options.ts";
+import { GroupTiming, type RaftLimits, type RaftNodeOptions, type RaftTiming } from "../options.ts";
 import { Ticker, type Tick } from "./ticker.ts";
 import type { PeerReports } from "../peers/peer.ts";
 import { Peers } from "../peers/peers.ts";
@@ -58,6 +60,8 @@ const MAX_INBOX = 4096;
 export class Driver {
   readonly raft: Raft;
   readonly peers: Peers;
+  readonly docker: DockerMembers;
+  readonly timing: GroupTiming;
   readonly ticker: Ticker;
   readonly reads: ReadBarriers;
   readonly epochs: EpochWatch;
@@ -75,6 +79,7 @@ export class Driver {
     if (!this.#controller.signal.aborted) this.#fail(error);
   });
   readonly #snapshots: SnapshotTraffic;
+  readonly #outbox: Outbox;
   readonly #wake = new Wake();
   readonly #batcher: ProposalBatcher;
   readonly #deferral: DeferralTimer;
@@ -89,11 +94,12 @@ export class Driver {
   #fault: { readonly error: unknown } | undefined;
 
   constructor(options: DriverOptions) {
-    const { clock, store, raftId, entropy, timing, limits, dialer, minElectionMs } = options;
+    const { clock, store, raftId, entropy, timing, limits, minElectionMs } = options;
     const log = options.log.child("raft", { raftId: String(raftId) });
     this.#clock = clock;
     this.#log = log;
     this.#store = store;
+    this.timing = new GroupTiming(timing);
     this.compaction = new Compaction(limits);
     this.#registry = options.registry;
     this.#proposals = options.proposals;
@@ -131,15 +137,15 @@ export class Driver {
       nonce: entropy.bytes(8),
       retryMs: timing.tickMs * timing.electionTicks,
     });
-    const { maxMessageBytes } = limits;
-    const reports = this.#peerReports();
-    const prng = entropy.prng();
-    this.peers = new Peers({ ...options, self: raftId, log, prng, reports, maxMessageBytes });
-    this.#removal = new OwnRemoval({ ...options, raft: this.raft, peers: this.peers, log });
+    this.peers = this.#createPeers(options);
+    const { raft, peers } = this;
+    this.#removal = new OwnRemoval({ ...options, raft, peers, log });
     this.#applier = this.#createApplier(options);
+    this.docker = new DockerMembers({ ...options, peers, onAnswer: () => this.wake() });
+    const parts = { applier: this.#applier, snapshots: this.#snapshots, later: this.#later };
+    this.#outbox = new Outbox({ ...parts, raft, peers, docker: this.docker });
     this.epochs = new EpochWatch({
-      dialer,
-      clock,
+      ...options,
       log,
       term: store.hardState.term,
       epochs: options.epochs ?? {},
@@ -148,11 +154,16 @@ export class Driver {
     });
   }
 
+  #createPeers(options: DriverOptions): Peers {
+    const { raftId: self, entropy, limits } = options;
+    const parts = { log: this.#log, prng: entropy.prng(), reports: this.#peerReports() };
+    return new Peers({ ...options, ...parts, self, maxMessageBytes: limits.maxMessageBytes });
+  }
+
   #createApplier(options: DriverOptions): Applier {
     return new Applier({
       ...options,
       raft: this.raft,
-      registry: this.#registry,
       compaction: this.compaction,
       snapshots: this.#snapshots,
       peers: this.peers,
@@ -216,10 +227,7 @@ export class Driver {
       signal.removeEventListener("abort", stop);
       this.ticker.stop();
       this.#cancelLeave();
-      this.#batcher.stop();
-      this.#deferral.stop();
-      this.#snapshots.stop();
-      this.epochs.stop();
+      for (const part of [this.#batcher, this.#deferral, this.#snapshots, this.epochs]) part.stop();
       await this.peers.close();
       await this.#background.settled();
     }
@@ -281,7 +289,7 @@ export class Driver {
     const ready = this.raft.ready();
     const { messages, write } = ready;
     for (const message of inbox) this.#snapshots.discardUnused(message, write);
-    for (const message of messages) this.#send(message);
+    for (const message of messages) this.#outbox.send(message);
     if (this.raft.hasDeferred) this.#deferral.start();
     return ready;
   }
@@ -316,18 +324,6 @@ export class Driver {
     else this.raft.tickHeartbeat();
   }
 
-  #send(message: Outgoing): void {
-    if (message.type !== "snapshotOrder") {
-      this.peers.send(message);
-    } else if (isInConf(message.snapshot.conf, message.to)) {
-      this.#snapshots.send(message);
-    } else {
-      // The follower would reject a snapshot from before it joined. Create a new one and retry.
-      this.#applier.requestSnapshot();
-      this.#reports.push(() => this.raft.reportSnapshot(message.to, "failed"));
-    }
-  }
-
   #finishWrite(write: Write): void {
     this.#applier.finishRestore();
     this.raft.written(write);
@@ -342,8 +338,17 @@ export class Driver {
     const isOnlyVoter = voter === this.raft.id && otherVoters.length === 0;
     if (role === "follower" && isOnlyVoter) this.raft.campaign();
     if (this.removed && role !== "leader" && !this.#leaving) this.#background.start(this.#leave());
+    this.#followMembers();
     this.#applier.snapshotIfDue(this.#controller.signal);
     this.#onTurn();
+  }
+
+  #followMembers(): void {
+    this.docker.onApplied();
+    if (!this.timing.follow(this.docker.isPresent)) return;
+    this.raft.setTiming(timingOptions(this.timing));
+    this.ticker.setTiming(this.timing);
+    this.#log.info("raft timing changed", { reason: this.timing.isDockers ? "Docker" : "Skein" });
   }
 
   #failProposals(): void {
@@ -364,11 +369,13 @@ export class Driver {
   }
 
   /** Reports are queued for the next turn, because they can arrive in the middle of sending. */
+  readonly #later = (report: () => void): void => {
+    this.#reports.push(report);
+    this.wake();
+  };
+
   #peerReports(): PeerReports {
-    const later = (report: () => void): void => {
-      this.#reports.push(report);
-      this.wake();
-    };
+    const later = this.#later;
     return {
       unreachable: (member) => later(() => this.raft.reportUnreachable(member)),
       snapshot: (member, outcome) => later(() => this.raft.reportSnapshot(member, outcome)),

@@ -3,7 +3,7 @@ import { isVoter } from "../core/membership.ts";
 import type { LogIndex, Message, RaftId } from "../core/messages.ts";
 import type { Driver } from "./driver.ts";
 import type { MemberRegistry } from "./member-registry.ts";
-import type { RaftTiming } from "../options.ts";
+import type { GroupTiming } from "../options.ts";
 import type { RaftStatus } from "../status.ts";
 
 /** A response to a heartbeat that is later than this counts as a gap in contact. */
@@ -30,13 +30,13 @@ export class StatusTracker {
   readonly #lastResponseMs = new Map<RaftId, number>();
   /** Followers that lack entries, each with the time at which its match index was first seen. */
   readonly #lagging = new Map<RaftId, { readonly match: LogIndex; readonly sinceMs: number }>();
-  readonly #gapMs: number;
+  readonly #timing: GroupTiming;
 
-  constructor(driver: Driver, registry: MemberRegistry, clock: Clock, timing: RaftTiming) {
+  constructor(driver: Driver, registry: MemberRegistry, clock: Clock, timing: GroupTiming) {
     this.#driver = driver;
     this.#registry = registry;
     this.#clock = clock;
-    this.#gapMs = timing.tickMs * timing.heartbeatTicks + LATE_RESPONSE_MS;
+    this.#timing = timing;
   }
 
   recordContact(peer: RaftId, type: Message["type"]): void {
@@ -94,7 +94,8 @@ export class StatusTracker {
   statusKey(): string {
     const { role, leader } = this.#driver.raft.view();
     const { raft, running, removed } = this.#driver;
-    return `${role},${leader},${raft.leading},${running},${removed},${this.#registry.version}`;
+    const members = `${this.#registry.version},${this.#timing.isDockers}`;
+    return `${role},${leader},${raft.leading},${running},${removed},${members}`;
   }
 
   hasLeaderContact(withinMs: number): boolean {
@@ -121,7 +122,8 @@ export class StatusTracker {
   }
 
   #isInGap(peer: RaftId, nowMs: number): boolean {
-    return nowMs - (this.#lastContactMs.get(peer) ?? -Infinity) >= this.#gapMs;
+    const gapMs = this.#timing.tickMs * this.#timing.heartbeatTicks + LATE_RESPONSE_MS;
+    return nowMs - (this.#lastContactMs.get(peer) ?? -Infinity) >= gapMs;
   }
 
   #isReachable(raftId: RaftId): boolean {

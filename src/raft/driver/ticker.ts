@@ -34,7 +34,7 @@ const WARNING_INTERVAL_MS = 3_600_000;
  * elections. The heartbeat interval is unaffected.
  */
 export class Ticker {
-  readonly #options: TickerOptions;
+  #options: TickerOptions;
   readonly #onTick: (tick: Tick) => void;
   #factor = 1;
   #ticks = 0;
@@ -68,6 +68,14 @@ export class Ticker {
 
   stop(): void {
     this.#cancel();
+  }
+
+  /** Starts over with another timing. Stalls were measured against the old one, and are forgotten. */
+  setTiming({ tickMs, electionTicks }: Pick<TickerOptions, "tickMs" | "electionTicks">): void {
+    this.stop();
+    this.#options = { ...this.#options, tickMs, electionTicks };
+    this.#factor = 1;
+    this.start();
   }
 
   /**

@@ -72,7 +72,8 @@ export function raftRoutes(
 }
 
 function deliver(mailbox: Mailbox, wire: RaftpbMessage): void {
-  if (!isOfOwnCluster(mailbox, wire)) return;
+  // A removal inquiry has no receiver, and must not count as contact.
+  if (!isOfOwnCluster(mailbox, wire) || wire.to === 0n) return;
   const message = messageFromWire(wire);
   if (message) mailbox.step(message);
 }

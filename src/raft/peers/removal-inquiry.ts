@@ -25,8 +25,8 @@ export function isMemberOrNodeRemovedError(error: unknown): boolean {
  * Returns true only if the manager explicitly reports `raftId` as removed. Timeouts and unknown
  * members count as false.
  *
- * Sends a local-only message type. Both Docker and Skein check the sender first and then ignore the
- * message.
+ * Sends an empty proposal without a receiver. Both Docker and Skein check the sender first and then
+ * ignore it. Docker would log an error for any other type of message.
  */
 export async function isKnownAsRemoved(
   channel: Channel,
@@ -34,7 +34,7 @@ export async function isKnownAsRemoved(
   signal: AbortSignal,
   isRemoval = isMemberRemovedError,
 ): Promise<boolean> {
-  const message = makeRaftpbMessage({ type: RaftpbMessageType.MsgUnreachable, from: raftId });
+  const message = makeRaftpbMessage({ type: RaftpbMessageType.MsgProp, from: raftId });
   try {
     await channel.unary(RaftService.ProcessRaftMessage, { message }, { signal });
     return false;

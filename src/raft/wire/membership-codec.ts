@@ -10,7 +10,7 @@ import {
   type RaftMember,
   type RaftpbConfState,
 } from "../../model/generated/types.ts";
-import type { ConfState, EntryType, RaftId } from "../core/messages.ts";
+import type { ConfState, Entry, EntryType, RaftId } from "../core/messages.ts";
 import type { JointChange, MembershipChange } from "../core/reconfiguration.ts";
 import {
   ClusterSnapshotCodec,
@@ -86,6 +86,12 @@ export function decodeMembershipChange({ type, data }: EncodedChange): DecodedCh
     },
     members: context.length > 0 ? ClusterSnapshotCodec.decode(context).members : [],
   };
+}
+
+/** True for learner entries and joint changes. Docker's managers know only add, remove and update. */
+export function isUnknownToDocker({ type, data }: Entry): boolean {
+  if (type !== "confChange") return type === "confChangeV2";
+  return RaftpbConfChangeCodec.decode(data).type === TYPES.addLearner;
 }
 
 export function confStateToWire(conf: ConfState): RaftpbConfState {

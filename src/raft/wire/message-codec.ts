@@ -10,7 +10,14 @@ import {
   type RaftpbMessage,
   type RaftpbSnapshot,
 } from "../../model/generated/types.ts";
-import type { AppendResponse, Entry, EntryType, Message, Snapshot } from "../core/messages.ts";
+import type {
+  AppendResponse,
+  Entry,
+  EntryType,
+  Message,
+  Snapshot,
+  VoteRequest,
+} from "../core/messages.ts";
 import { confStateFromWire, confStateToWire } from "./membership-codec.ts";
 import { NO_BYTES } from "../../wire/runtime.ts";
 
@@ -51,12 +58,14 @@ export function messageToWire(message: Message): RaftpbMessage {
       return make(RaftpbMessageType.MsgVote, {
         index: message.last.index,
         logTerm: message.last.term,
+        commit: message.commitIndex ?? 0,
         context: message.transfer ? TRANSFER : NO_BYTES,
       });
     case "preVoteRequest":
       return make(RaftpbMessageType.MsgPreVote, {
         index: message.last.index,
         logTerm: message.last.term,
+        commit: message.commitIndex ?? 0,
       });
     case "voteResponse":
       return make(RaftpbMessageType.MsgVoteResp, { reject: !message.granted });
@@ -86,7 +95,6 @@ export function messageToWire(message: Message): RaftpbMessage {
 export function messageFromWire(wire: RaftpbMessage): Message | undefined {
   const { from, to, term } = wire;
   const envelope = { from, to, term };
-  const position = { term: wire.logTerm, index: wire.index };
   // A read's context is sent as entry data. Source: etcd raft.go.
   const context = wire.entries[0]?.data ?? NO_BYTES;
   switch (wire.type) {
@@ -113,11 +121,11 @@ export function messageFromWire(wire: RaftpbMessage): Message | undefined {
       return {
         type: "voteRequest",
         ...envelope,
-        last: position,
+        ...candidateLogOf(wire),
         transfer: equalBytes(wire.context, TRANSFER),
       };
     case RaftpbMessageType.MsgPreVote:
-      return { type: "preVoteRequest", ...envelope, last: position };
+      return { type: "preVoteRequest", ...envelope, ...candidateLogOf(wire) };
     case RaftpbMessageType.MsgVoteResp:
       return { type: "voteResponse", ...envelope, granted: !wire.reject };
     case RaftpbMessageType.MsgPreVoteResp:
@@ -135,6 +143,11 @@ export function messageFromWire(wire: RaftpbMessage): Message | undefined {
     default:
       return undefined;
   }
+}
+
+function candidateLogOf(wire: RaftpbMessage): Pick<VoteRequest, "last" | "commitIndex"> {
+  const last = { term: wire.logTerm, index: wire.index };
+  return wire.commit === 0 ? { last } : { last, commitIndex: wire.commit };
 }
 
 // Appends and their responses are the hot path, so they avoid object spread.

@@ -15,7 +15,7 @@ export class Candidate implements RoleBehaviour {
   readonly holdsLease = false;
   readonly #ctx: RoleContext;
   readonly #reason: CampaignReason;
-  readonly #timeout: number;
+  #timeout: number;
   readonly #votes = new Map<RaftId, boolean>();
   #elapsed = 0;
 
@@ -32,17 +32,17 @@ export class Candidate implements RoleBehaviour {
    */
   requestVotes(): void {
     const ctx = this.#ctx;
-    const { last } = ctx.log;
+    const { last, commitIndex } = ctx.log;
     const term = this.role === "preCandidate" ? ctx.term + 1 : ctx.term;
     for (const voter of [...votersOf(ctx.configuration)].sort(compareIds)) {
       const envelope = { from: ctx.id, to: voter, term };
       if (voter === ctx.id) {
         ctx.sendAfterWrite({ type: this.#responseType, ...envelope, granted: true });
       } else if (this.role === "preCandidate") {
-        ctx.send({ type: "preVoteRequest", ...envelope, last });
+        ctx.send({ type: "preVoteRequest", ...envelope, last, commitIndex });
       } else {
         const transfer = this.#reason === "transfer";
-        ctx.sendAfterWrite({ type: "voteRequest", ...envelope, last, transfer });
+        ctx.sendAfterWrite({ type: "voteRequest", ...envelope, last, commitIndex, transfer });
       }
     }
   }
@@ -53,6 +53,11 @@ export class Candidate implements RoleBehaviour {
 
   postponeCampaign(): void {
     this.#elapsed = 0;
+  }
+
+  restartTimer(): void {
+    this.#elapsed = 0;
+    this.#timeout = this.#ctx.drawElectionTimeout();
   }
 
   tick(): void {

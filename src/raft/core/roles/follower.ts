@@ -12,7 +12,7 @@ import {
 export class Follower implements RoleBehaviour {
   readonly role = "follower";
   readonly #ctx: RoleContext;
-  readonly #timeout: number;
+  #timeout: number;
   #leader: RaftId | undefined;
   #elapsed = 0;
   #leaseElapsed = 0;
@@ -53,6 +53,11 @@ export class Follower implements RoleBehaviour {
 
   postponeCampaign(): void {
     this.#elapsed = 0;
+  }
+
+  restartTimer(): void {
+    this.#elapsed = 0;
+    this.#timeout = this.#ctx.drawElectionTimeout();
   }
 
   tick(): void {

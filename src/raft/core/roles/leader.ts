@@ -89,6 +89,11 @@ export class Leader implements RoleBehaviour {
     assert(false, "A leader granted a vote in its own term");
   }
 
+  restartTimer(): void {
+    this.#electionElapsed = 0;
+    this.sendHeartbeats();
+  }
+
   tick(): void {
     this.#electionElapsed++;
     this.replicator.tick();

@@ -114,6 +114,11 @@ export class Replicator {
     this.#progress.get(follower)?.snapshotDone(outcome);
   }
 
+  sendSnapshot(follower: RaftId): void {
+    const progress = this.#progress.get(follower);
+    if (progress && progress.mode !== "snapshot") this.#orderSnapshot(follower, progress);
+  }
+
   tick(): void {
     for (const progress of this.#progress.values()) {
       progress.tickSnapshot(this.#ctx.options.snapshotTimeoutTicks);
