@@ -1,10 +1,12 @@
-import { OperationalError } from "../base/errors.ts";
 import type { Prng } from "../base/prng.ts";
 import { textBefore } from "../base/text.ts";
 import { formatIp, parseIpAddress } from "../model/ip-address.ts";
 import {
   NetworkdbGossipMessage_Type,
+  type NetworkdbBulkSyncMessage,
   type NetworkdbGossipMessage,
+  type NetworkdbNetworkEvent,
+  type NetworkdbTableEvent,
 } from "../model/generated/types.ts";
 import type { Clock } from "../system/clock.ts";
 import { withDeadline } from "../system/async/deadline.ts";
@@ -12,23 +14,24 @@ import type { Entropy } from "../system/entropy.ts";
 import type { GossipAddress, GossipListener, GossipPort } from "../system/gossip-port.ts";
 import type { Log } from "../system/log.ts";
 import { runConcurrently } from "../system/async/run-concurrently.ts";
+import { WaitGroup } from "../system/async/wait-group.ts";
 import { Wake } from "../system/async/wake.ts";
 import {
   NetworkdbBulkSyncMessageCodec,
-  NetworkdbCompoundMessageCodec,
-  NetworkdbGossipMessageCodec,
   NetworkdbNetworkEventCodec,
   NetworkdbNetworkPushPullCodec,
   NetworkdbNodeEventCodec,
-  NetworkdbTableEventCodec,
 } from "../wire/generated/codecs.ts";
+import { isManagerName, managerName } from "./core/member-names.ts";
 import { Membership } from "./core/membership.ts";
 import { MESSAGE, decodeMessage, encodeMessage } from "./core/messages.ts";
 import { NetworkTable } from "./core/network-table.ts";
 import { decodePacket, encodePacket } from "./core/packets.ts";
 import { decodePushPull, encodePushPull, streamMessage } from "./core/push-pull.ts";
+import { SyncChecks } from "./core/sync-checks.ts";
 import { decodeUserMessage, encodeUserMessage } from "./core/user-stream.ts";
 import type { Envelope } from "./envelope.ts";
+import { decodeNetworkState, partsOf, tableEventsOf } from "./networkdb-messages.ts";
 import { Publisher, wrap, type PublishedState } from "./publisher.ts";
 
 export interface GossipDeps {
@@ -51,7 +54,9 @@ const MAX_CONCURRENT_JOINS = 4;
 /** Anti-entropy interval: the full state is exchanged with one random peer. */
 const PUSH_PULL_INTERVAL_MS = 30_000;
 const TYPE = NetworkdbGossipMessage_Type;
-const MAX_DEPTH = 4;
+const CHECK_INTERVAL_MS = 250;
+/** An engine's table events are forwarded to this many others. Source: moby networkdb, gossip. */
+const RELAY_FANOUT = 3;
 
 /**
  * Joins the gossip cluster of the Docker Engines, so that they can discover each other through it.
@@ -62,6 +67,7 @@ export class Gossip implements GossipListener {
   readonly #members: Membership;
   readonly #table: NetworkTable;
   readonly #publisher: Publisher;
+  readonly #checks = new SyncChecks();
   readonly #wake = new Wake();
   #port: GossipPort | undefined;
   /** The gossip loop must be woken for work that is due before this time. */
@@ -70,8 +76,7 @@ export class Gossip implements GossipListener {
   constructor(deps: GossipDeps) {
     this.#deps = deps;
     this.#prng = deps.entropy.prng();
-    const name = [...deps.entropy.bytes(6)].map((byte) => byte.toString(16).padStart(2, "0"));
-    const node = name.join("");
+    const node = managerName(deps.address.host);
     this.#members = new Membership(node, deps.address, this.#prng);
     this.#table = new NetworkTable(node);
     this.#publisher = new Publisher({
@@ -79,11 +84,7 @@ export class Gossip implements GossipListener {
       node,
       table: this.#table,
       published: deps.published,
-      announce: (event) => {
-        const message = userMessage(TYPE.NETWORK_EVENT, NetworkdbNetworkEventCodec.encode(event));
-        this.#members.broadcast(`network ${node} ${event.networkId}`, message);
-        this.#wake.set();
-      },
+      announce: (event) => this.#announce(event),
       tell: (to, payload, signal) => this.#sendReliable(to, payload, signal),
     });
   }
@@ -100,7 +101,7 @@ export class Gossip implements GossipListener {
 
   /**
    * Gossips until `signal` aborts. Announces its leave only if it has published nothing: engines
-   * would drop its entries immediately, before the next leader can republish them.
+   * would drop its entries immediately, before another manager can claim them.
    */
   async run(port: GossipPort, signal: AbortSignal): Promise<void> {
     this.#port = port;
@@ -108,14 +109,15 @@ export class Gossip implements GossipListener {
       await runConcurrently(signal, [
         (inner) => this.#gossipLoop(inner),
         (inner) => this.#pushPullLoop(inner),
+        (inner) => this.#checkLoop(inner),
         (inner) => this.#publisher.run(inner),
       ]);
     } finally {
       if (this.#publisher.isIdle) {
         const leave = NetworkdbNodeEventCodec.encode(this.#table.ownLeave());
         this.#members.leave([userMessage(TYPE.NODE_EVENT, leave)]);
-        this.#flush();
-      }
+      } else this.#members.suspectSelf(isManagerName);
+      this.#flush();
       this.#port = undefined;
     }
   }
@@ -125,11 +127,10 @@ export class Gossip implements GossipListener {
       const sender = { host: normalizeHost(from.host), port: from.port };
       for (const bytes of decodePacket(this.#deps.envelope.openPacket(packet))) {
         const message = decodeMessage(bytes);
-        if (message?.kind === "user") this.#userMessage(message.payload, 0);
+        if (message?.kind === "user") this.#relay(this.#userMessage(message.payload), bytes);
         else if (message) this.#members.receive(message, sender, this.#nowMs());
       }
-      // Engines drop the entries of a member that they have marked dead.
-      if (this.#members.takeDeclaredDead()) this.#publisher.republishAll();
+      this.#republishAfterLosses();
       this.#flush();
     });
   }
@@ -144,7 +145,7 @@ export class Gossip implements GossipListener {
         return envelope.sealMessage(encodeMessage({ kind: "ack", sequence: ping.sequence }));
       }
       if (plain[0] === MESSAGE.user) {
-        this.#userMessage(decodeUserMessage(plain), 0);
+        this.#userMessage(decodeUserMessage(plain));
         return undefined;
       }
       this.#merge(plain);
@@ -198,18 +199,36 @@ export class Gossip implements GossipListener {
     }
   }
 
-  async #pushPull(peer: GossipAddress, signal: AbortSignal): Promise<void> {
+  /** Repeats the sync of engines that lack entries. The push/pull first makes this member known. */
+  async #checkLoop(signal: AbortSignal): Promise<void> {
+    const syncs = new WaitGroup();
+    const sync = async (node: string): Promise<void> => {
+      const peer = this.#members.endpointOf(node);
+      if (peer && (await this.#pushPull(peer, signal))) this.#publisher.republishTo(node);
+    };
+    while (!signal.aborted) {
+      const due = this.#checks.takeDue(this.#publisher.recipients(), this.#nowMs());
+      for (const node of due) syncs.start(sync(node));
+      await this.#deps.clock.sleep(CHECK_INTERVAL_MS, signal);
+    }
+    await syncs.settled();
+  }
+
+  /** Resolves to false on failure. */
+  async #pushPull(peer: GossipAddress, signal: AbortSignal): Promise<boolean> {
     const { clock, envelope, log } = this.#deps;
     const port = this.#port;
-    if (!port) return;
+    if (!port) return false;
     try {
       const response = await withDeadline(clock, EXCHANGE_TIMEOUT_MS, signal, (deadlineSignal) =>
         port.exchange(peer, this.#encodeLocalState(true), deadlineSignal),
       );
       this.#merge(streamMessage(envelope.openMessage(response)));
       this.#wake.set();
+      return true;
     } catch (error) {
       log.debug("gossip push/pull failed", { address: peer.host, error });
+      return false;
     }
   }
 
@@ -223,17 +242,34 @@ export class Gossip implements GossipListener {
 
   #merge(plain: Uint8Array): void {
     const pushPull = decodePushPull(plain);
-    const { type, data } = NetworkdbGossipMessageCodec.decode(pushPull.userState);
-    if (type !== TYPE.PUSH_PULL) {
-      throw new OperationalError("invalidArgument", "The push/pull contains no network state");
-    }
-    const networks = NetworkdbNetworkPushPullCodec.decode(data);
+    const networks = decodeNetworkState(pushPull.userState);
     const nowMs = this.#nowMs();
     this.#members.merge(pushPull, nowMs);
     this.#members.confirmAddress(networks.nodeName, nowMs);
     this.#table.merge(networks, (node) => this.#isPeer(node), nowMs);
-    if (this.#members.takeDeclaredDead()) this.#publisher.republishAll();
+    for (const event of this.#table.corrections(networks)) this.#announce(event);
+    this.#republishAfterLosses();
     this.#publisher.schedulePublish();
+  }
+
+  /**
+   * Engines drop the entries of a member that they mark dead, a few seconds after they suspect it.
+   * Their responses to a full sync show which entries this manager must claim before then.
+   */
+  #republishAfterLosses(): void {
+    const lostOwner = this.#members.takeLost().some((node) => this.#publisher.mayOwnEntries(node));
+    if (this.#members.takeDeclaredDead() || lostOwner) this.#republishAll();
+  }
+
+  #republishAll(): void {
+    this.#checks.distrustAll();
+    this.#publisher.republishAll();
+  }
+
+  #announce(event: NetworkdbNetworkEvent): void {
+    const message = userMessage(TYPE.NETWORK_EVENT, NetworkdbNetworkEventCodec.encode(event));
+    this.#members.broadcast(`network ${event.nodeName} ${event.networkId}`, message);
+    this.#wake.set();
   }
 
   async #sendReliable(node: string, payload: Uint8Array, signal: AbortSignal): Promise<boolean> {
@@ -252,30 +288,59 @@ export class Gossip implements GossipListener {
     }
   }
 
-  #userMessage(payload: Uint8Array, depth: number): void {
-    const { type, data } = NetworkdbGossipMessageCodec.decode(payload);
-    if (type === TYPE.COMPOUND && depth < MAX_DEPTH) {
-      for (const part of NetworkdbCompoundMessageCodec.decode(data).messages) {
-        this.#userMessage(part.payload, depth + 1);
-      }
-    } else if (type === TYPE.NODE_EVENT) {
-      const event = NetworkdbNodeEventCodec.decode(data);
-      if (this.#table.nodeEvent(event, this.#isPeer(event.nodeName))) {
-        this.#members.broadcast(`node ${event.nodeName}`, userMessage(type, data));
-      }
-    } else if (type === TYPE.NETWORK_EVENT) {
-      const event = NetworkdbNetworkEventCodec.decode(data);
-      const { nodeName, networkId } = event;
-      if (this.#table.networkEvent(event, this.#isPeer(nodeName), this.#nowMs())) {
-        this.#members.broadcast(`network ${nodeName} ${networkId}`, userMessage(type, data));
-        this.#publisher.schedulePublish();
-      }
-    } else if (type === TYPE.BULK_SYNC && depth < MAX_DEPTH) {
-      const bulk = NetworkdbBulkSyncMessageCodec.decode(data);
-      if (this.#isPeer(bulk.nodeName)) this.#publisher.bulkSync(bulk);
-      this.#userMessage(bulk.payload, depth + 1);
-    } else if (type === TYPE.TABLE_EVENT) {
-      this.#publisher.tableEvent(NetworkdbTableEventCodec.decode(data));
+  /** Handles a NetworkDB message. Returns its table events, except those of a bulk sync. */
+  #userMessage(payload: Uint8Array): readonly NetworkdbTableEvent[] {
+    const parts = partsOf(payload);
+    for (const { type, data } of parts) {
+      if (type === TYPE.NODE_EVENT) this.#nodeEvent(data);
+      else if (type === TYPE.NETWORK_EVENT) this.#networkEvent(data);
+      else if (type === TYPE.BULK_SYNC) this.#bulkSync(NetworkdbBulkSyncMessageCodec.decode(data));
+    }
+    return this.#tableEvents(parts);
+  }
+
+  #nodeEvent(data: Uint8Array): void {
+    const event = NetworkdbNodeEventCodec.decode(data);
+    if (this.#table.nodeEvent(event, this.#isPeer(event.nodeName)))
+      this.#members.broadcast(`node ${event.nodeName}`, userMessage(TYPE.NODE_EVENT, data));
+  }
+
+  #networkEvent(data: Uint8Array): void {
+    const event = NetworkdbNetworkEventCodec.decode(data);
+    const { nodeName, networkId } = event;
+    if (!this.#table.networkEvent(event, this.#isPeer(nodeName), this.#nowMs())) return;
+    this.#announce(event);
+    const hasLeft = this.#table.presenceOf(nodeName, networkId) === undefined;
+    if (hasLeft && this.#publisher.mayOwnEntries(nodeName)) this.#republishAll();
+    this.#publisher.schedulePublish();
+  }
+
+  #bulkSync(bulk: NetworkdbBulkSyncMessage): void {
+    if (this.#isPeer(bulk.nodeName)) this.#publisher.bulkSync(bulk);
+    const events = this.#tableEvents(partsOf(bulk.payload));
+    for (const id of bulk.networks)
+      this.#checks.onTable(bulk.nodeName, id, this.#publisher.isCoveredBy(id, events));
+  }
+
+  #tableEvents(parts: readonly NetworkdbGossipMessage[]): readonly NetworkdbTableEvent[] {
+    const events = tableEventsOf(parts);
+    for (const event of events)
+      this.#publisher.tableEvent(event, this.#members.isAlive(event.nodeName));
+    return events;
+  }
+
+  /**
+   * Forwards the events of engines. An engine sends each to a few random members of the network, so
+   * without this, managers would absorb some. Engines repeat only new events, which ends the loop.
+   */
+  #relay(events: readonly NetworkdbTableEvent[], message: Uint8Array): void {
+    const event = events.find(({ nodeName }) => !isManagerName(nodeName));
+    if (!event) return;
+    const engines = this.#prng.shuffle(this.#publisher.enginesOn(event.networkId));
+    const packet = this.#deps.envelope.sealPacket(encodePacket([message]));
+    for (const node of engines.slice(0, RELAY_FANOUT)) {
+      const to = this.#members.endpointOf(node);
+      if (to) this.#port?.send(to, packet);
     }
   }
 

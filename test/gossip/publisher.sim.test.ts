@@ -1,6 +1,7 @@
 import test from "ava";
 import { NetworkTable } from "../../src/gossip/core/network-table.ts";
 import type { TableEntry } from "../../src/gossip/core/local-tables.ts";
+import { partsOf } from "../../src/gossip/networkdb-messages.ts";
 import { Publisher, type PublishedState } from "../../src/gossip/publisher.ts";
 import {
   NetworkdbGossipMessage_Type,
@@ -59,6 +60,7 @@ function setUp() {
   const networks = new Map<string, readonly TableEntry[]>();
   const messages: string[] = [];
   const announced: string[] = [];
+  const syncTimes: number[] = [];
   const unreachable = new Set<string>();
   const publisher = new Publisher({
     clock,
@@ -73,6 +75,10 @@ function setUp() {
       await Promise.resolve();
       if (unreachable.has(node)) return false;
       messages.push(...describeMessage(payload).map((line) => `${node}: ${line}`));
+      for (const { type, data } of partsOf(payload)) {
+        if (type === TYPE.BULK_SYNC)
+          syncTimes.push(NetworkdbBulkSyncMessageCodec.decode(data).lTime);
+      }
       return true;
     },
   });
@@ -92,7 +98,17 @@ function setUp() {
     controller.abort();
     await sim.finish(running);
   };
-  return { sim, publisher, networks, announced, unreachable, addEngine, takeMessages, end };
+  return {
+    sim,
+    publisher,
+    networks,
+    announced,
+    unreachable,
+    addEngine,
+    takeMessages,
+    syncTimes,
+    end,
+  };
 }
 
 function entry(key: string, byte: number): TableEntry {
@@ -179,16 +195,28 @@ test.serial("Publisher: republishes an entry that a previous leader overwrote", 
     key: "a",
     value: Uint8Array.of(0),
   });
-  publisher.tableEvent(older);
+  publisher.tableEvent(older, true);
   t.deepEqual(await takeMessages(), [
     "e1: self is on net",
     "e1: unsolicited sync of net",
     "e1: a a=1 in net",
   ]);
-  publisher.tableEvent(older);
+  publisher.tableEvent(older, true);
   t.deepEqual(await takeMessages(), []);
   await end();
 });
+
+test.serial(
+  "Publisher: the response to a bulk sync has a later time than the request",
+  async (t) => {
+    const { publisher, takeMessages, syncTimes, end } = setUp();
+    const request = { unsolicited: true, nodeName: "e1", networks: ["net"], lTime: 77 };
+    publisher.bulkSync(makeNetworkdbBulkSyncMessage(request));
+    await takeMessages();
+    t.deepEqual(syncTimes, [78]);
+    await end();
+  },
+);
 
 test.serial("Publisher: republishAll repeats the full sync", async (t) => {
   const { networks, publisher, addEngine, takeMessages, end } = setUp();

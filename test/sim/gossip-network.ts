@@ -1,5 +1,6 @@
 import { crc32c } from "../../src/base/bytes/crc32c.ts";
 import { OperationalError } from "../../src/base/errors.ts";
+import { untilAborted } from "../../src/system/async/deadline.ts";
 import {
   SEAL_BYTES,
   type GossipAddress,
@@ -17,6 +18,8 @@ const PACKET_MS = 1;
 export class SimGossipNetwork {
   /** Packet loss probability. */
   loss = 0;
+  /** Hosts whose firewall drops connections, so that attempts last until their deadline. */
+  readonly silentHosts = new Set<string>();
   readonly #sim: Simulation;
   readonly #ports = new Map<string, { listener: GossipListener; process: SimProcess }>();
 
@@ -36,8 +39,10 @@ export class SimGossipNetwork {
         this.#ports.set(key, { listener, process });
         return {
           send: (to, packet) => this.#send({ host, port: at.port }, to, packet),
-          exchange: (to, message) => this.#exchange(to, message),
-          tell: (to, message) => this.#sendReliably(to, message),
+          exchange: (to, message, signal) => this.#exchange(to, message, signal),
+          tell: async (to, message, signal) => {
+            await this.#deliver(to, message, signal);
+          },
           close: async () => {
             await Promise.resolve();
             this.#ports.delete(key);
@@ -55,17 +60,25 @@ export class SimGossipNetwork {
     });
   }
 
-  async #sendReliably(to: GossipAddress, message: Uint8Array): Promise<void> {
-    await this.#deliver(to, message);
-  }
-
-  async #exchange(to: GossipAddress, message: Uint8Array): Promise<Uint8Array> {
-    const answer = await this.#deliver(to, message);
+  async #exchange(
+    to: GossipAddress,
+    message: Uint8Array,
+    signal: AbortSignal,
+  ): Promise<Uint8Array> {
+    const answer = await this.#deliver(to, message, signal);
     if (answer === undefined) throw new OperationalError("unavailable", "No response");
     return answer;
   }
 
-  #deliver(to: GossipAddress, message: Uint8Array): Promise<Uint8Array | undefined> {
+  async #deliver(
+    to: GossipAddress,
+    message: Uint8Array,
+    signal: AbortSignal,
+  ): Promise<Uint8Array | undefined> {
+    if (this.silentHosts.has(to.host)) {
+      await untilAborted(signal);
+      throw new OperationalError("unavailable", "Timed out");
+    }
     return new Promise((resolve, reject) => {
       this.#sim.schedule(PACKET_MS, () => {
         const destination = this.#ports.get(keyOf(to));

@@ -22,6 +22,7 @@ import {
   makeUpdateServiceRequest,
   type ContainerSpec,
   type Service,
+  type NodeSpec,
   type ServiceSpec,
 } from "../../src/model/generated/types.ts";
 import { unlessAborted, withDeadline } from "../../src/system/async/deadline.ts";
@@ -124,11 +125,15 @@ export class Operator {
     }));
   }
 
-  async setAvailability(nodeId: string, availability: NodeSpec_Availability): Promise<void> {
+  setAvailability(nodeId: string, availability: NodeSpec_Availability): Promise<void> {
+    return this.alterNode(nodeId, (spec) => ({ ...spec, availability }));
+  }
+
+  async alterNode(nodeId: string, change: (spec: NodeSpec) => NodeSpec): Promise<void> {
     const { node } = await this.call(ControlService.GetNode, makeGetNodeRequest({ nodeId }));
-    const spec = makeNodeSpec({ ...node?.spec, availability });
+    const spec = change(makeNodeSpec(node?.spec));
     const nodeVersion = node?.meta?.version;
-    this.#process.log.info("availability", { nodeId, state: String(availability) });
+    this.#process.log.info("availability", { nodeId, state: String(spec.availability) });
     const request = makeUpdateNodeRequest({ nodeId, nodeVersion, spec });
     await this.call(ControlService.UpdateNode, request);
   }

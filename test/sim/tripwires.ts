@@ -66,8 +66,11 @@ function replaceAll(): () => void {
     };
   });
   globalThis.Date = new Proxy(realDate, {
-    construct: (target, args: unknown[]) =>
-      args.length === 0 ? trip("new Date()") : (Reflect.construct(target, args) as Date),
+    construct: (target, args: unknown[]) => {
+      if (args.length > 0) return Reflect.construct(target, args) as Date;
+      // The cron library reads the time as a default that it does not use. A constant would expose a use.
+      return new Error().stack?.includes("/croner/") === true ? new target(0) : trip("new Date()");
+    },
     apply: () => trip("Date()"),
   });
   restores.push(() => {

@@ -4,12 +4,15 @@ import {
   makeNetworkdbTableEvent,
   type NetworkdbTableEvent,
 } from "../../model/generated/types.ts";
+import { isManagerName } from "./member-names.ts";
 
 /** A row of a per-network NetworkDB table. */
 export interface TableEntry {
   readonly table: string;
   readonly key: string;
   readonly value: Uint8Array;
+  /** Sent as an update. Older engines treat every created endpoint as enabled. */
+  readonly isUpdate?: boolean;
 }
 
 interface LocalEntry {
@@ -19,17 +22,27 @@ interface LocalEntry {
   readonly deletedAtMs: number | undefined;
 }
 
+const { CREATE, UPDATE, DELETE } = NetworkdbTableEvent_Type;
+
 /** Tombstone lifetime, the same as in Docker. Source: moby networkdb, reapEntryInterval. */
 const REAP_MS = 30 * 60_000;
 
+/** Number of Lamport times that belong to one version of the cluster's state. */
+export const TIMES_PER_VERSION = 2 ** 16;
+
 /**
  * Table entries that this member publishes. In a conflict, the higher Lamport time wins regardless
- * of owner.
+ * of owner. All managers publish the same keys, with times that follow the version of their state,
+ * so a manager that lags behind overwrites nothing newer.
  */
 export class LocalTables {
   readonly #node: string;
   readonly #networks = new Map<string, Map<string, LocalEntry>>();
+  /** Highest time that was sent or received. */
   #clock = 0;
+  /** First time of the current version. */
+  #floor = 0;
+  #lastChangeTime = 0;
 
   constructor(node: string) {
     this.#node = node;
@@ -52,10 +65,14 @@ export class LocalTables {
   ): readonly NetworkdbTableEvent[] {
     const local = this.#networks.get(networkId) ?? new Map<string, LocalEntry>();
     this.#networks.set(networkId, local);
+    this.#floor = floor;
     const changed: LocalEntry[] = [];
     const put = (entry: TableEntry, deletedAtMs?: number): void => {
-      this.#clock = Math.max(this.#clock, floor) + 1;
-      const next = { entry, lamportTime: this.#clock, deletedAtMs };
+      this.#lastChangeTime = Math.max(this.#lastChangeTime, floor) + 1;
+      const previousTime = local.get(keyOf(entry))?.lamportTime ?? 0;
+      const lamportTime = Math.max(this.#lastChangeTime, previousTime + 1);
+      const next = { entry, lamportTime, deletedAtMs };
+      this.witness(lamportTime);
       local.set(keyOf(entry), next);
       changed.push(next);
     };
@@ -89,13 +106,53 @@ export class LocalTables {
     this.#clock = Math.max(this.#clock, time);
   }
 
-  /** Returns true if the peer's event overwrites a local entry, which must then be republished. */
-  receive({ nodeName, networkId, tableName, key, lTime }: NetworkdbTableEvent): boolean {
+  has({ networkId, tableName, key }: NetworkdbTableEvent): boolean {
+    return this.#networks.get(networkId)?.has(keyOf({ table: tableName, key })) === true;
+  }
+
+  /**
+   * Returns true if a local entry must be republished to override the peer's event: the event is
+   * outdated, or engines are about to drop it with its owner.
+   */
+  receive(event: NetworkdbTableEvent, isOwnerAlive: boolean): boolean {
+    const { nodeName, networkId, tableName, key, lTime } = event;
     this.witness(lTime);
-    const local = this.#networks.get(networkId)?.get(`${tableName} ${key}`);
-    if (!local || nodeName === this.#node || lTime < local.lamportTime) return false;
-    local.lamportTime = ++this.#clock;
+    const local = this.#networks.get(networkId)?.get(keyOf({ table: tableName, key }));
+    if (!local || lTime < local.lamportTime) return false;
+    const mustOverride = agree(local, event)
+      ? local.deletedAtMs === undefined && !isOwnerAlive && nodeName !== this.#node
+      : lTime < this.#floor + TIMES_PER_VERSION;
+    if (!mustOverride) return false;
+    local.lamportTime = lTime + 1;
+    this.witness(local.lamportTime);
     return true;
+  }
+
+  /**
+   * Adds a tombstone for a manager's entry that the current version no longer has, such as one from
+   * before a restart. Returns true if it did.
+   */
+  deleteIfStale(event: NetworkdbTableEvent, nowMs: number): boolean {
+    const { type, nodeName, networkId, tableName, key, value, lTime } = event;
+    const local = this.#networks.get(networkId);
+    if (!local || type === DELETE || !isManagerName(nodeName)) return false;
+    if (lTime >= this.#floor || this.has(event)) return false;
+    const entry = { table: tableName, key, value };
+    local.set(keyOf(entry), { entry, lamportTime: this.#floor, deletedAtMs: nowMs });
+    return true;
+  }
+
+  /** True if `events`, an engine's whole table, lack no change of the network's entries. */
+  isCoveredBy(networkId: string, events: readonly NetworkdbTableEvent[]): boolean {
+    const remote = new Map(
+      events
+        .filter((event) => event.networkId === networkId)
+        .map((event) => [keyOf({ table: event.tableName, key: event.key }), event]),
+    );
+    return [...(this.#networks.get(networkId) ?? [])].every(([key, local]) => {
+      const event = remote.get(key);
+      return event ? event.lTime >= local.lamportTime : local.deletedAtMs !== undefined;
+    });
   }
 
   #event(
@@ -103,10 +160,10 @@ export class LocalTables {
     { entry, lamportTime, deletedAtMs }: LocalEntry,
     nowMs: number,
   ): NetworkdbTableEvent {
-    const { CREATE, DELETE } = NetworkdbTableEvent_Type;
+    const liveType = entry.isUpdate === true ? UPDATE : CREATE;
     const remainingMs = deletedAtMs === undefined ? 0 : deletedAtMs + REAP_MS - nowMs;
     return makeNetworkdbTableEvent({
-      type: deletedAtMs === undefined ? CREATE : DELETE,
+      type: deletedAtMs === undefined ? liveType : DELETE,
       lTime: lamportTime,
       nodeName: this.#node,
       networkId,
@@ -118,6 +175,11 @@ export class LocalTables {
   }
 }
 
-function keyOf({ table, key }: TableEntry): string {
+function agree({ entry, deletedAtMs }: LocalEntry, { type, value }: NetworkdbTableEvent): boolean {
+  if (deletedAtMs !== undefined) return type === DELETE;
+  return type !== DELETE && deepEqual(entry.value, value);
+}
+
+function keyOf({ table, key }: Pick<TableEntry, "table" | "key">): string {
   return `${table} ${key}`;
 }

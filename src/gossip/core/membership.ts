@@ -60,6 +60,7 @@ export class Membership {
   #lastGossipMs = -Infinity;
   #packets: OutgoingPacket[] = [];
   #declaredDead = false;
+  readonly #lost = new Set<string>();
 
   constructor(node: string, endpoint: Endpoint, prng: Prng) {
     this.#prng = prng;
@@ -81,6 +82,18 @@ export class Membership {
     const declaredDead = this.#declaredDead;
     this.#declaredDead = false;
     return declaredDead;
+  }
+
+  /** Returns the peers that became suspect, died or left since the last call. */
+  takeLost(): readonly string[] {
+    const lost = [...this.#lost];
+    this.#lost.clear();
+    return lost;
+  }
+
+  /** False for a suspect peer too. */
+  isAlive(node: string): boolean {
+    return node === this.node || this.#members.get(node)?.state === "alive";
   }
 
   /** Returns the endpoints of all alive or suspect peers. */
@@ -175,6 +188,15 @@ export class Membership {
     }
   }
 
+  /** Tells the chosen peers that this member is about to fall silent. Its entries stay for now. */
+  suspectSelf(isRecipient: (node: string) => boolean): void {
+    const { node, incarnation } = this.#self;
+    for (const { alive } of this.#active()) {
+      if (isRecipient(alive.node))
+        this.#send(alive.endpoint, { kind: "suspect", node, incarnation, from: node });
+    }
+  }
+
   /** Expires indirect pings and dead members, and sends queued broadcasts. */
   tick(nowMs: number): void {
     for (const [sequence, relay] of this.#relays) {
@@ -261,6 +283,7 @@ export class Membership {
     member.alive = { ...member.alive, incarnation };
     member.state = kind === "suspect" ? "suspect" : from === node ? "left" : "dead";
     member.changedMs = nowMs;
+    this.#lost.add(node);
     this.broadcast(node, encodeMessage(report));
   }
 

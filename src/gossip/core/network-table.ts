@@ -78,6 +78,18 @@ export class NetworkTable {
     }
   }
 
+  /**
+   * Returns events that correct a peer's record of this member's networks, which may be those of an
+   * earlier process. Call it after `merge`, so that the events are newer than that record.
+   */
+  corrections({ networks }: NetworkdbNetworkPushPull): readonly NetworkdbNetworkEvent[] {
+    return networks.flatMap(({ nodeName, networkId, leaving }) => {
+      if (nodeName !== this.#self) return [];
+      const isJoined = this.presenceOf(nodeName, networkId) !== undefined;
+      return isJoined === leaving ? this.ownPresence(networkId, isJoined) : [];
+    });
+  }
+
   /** Returns the full table for a push/pull. */
   localState(): NetworkdbNetworkPushPull {
     const networks = [...this.#networks].flatMap(([node, presences]) =>

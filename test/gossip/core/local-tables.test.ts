@@ -1,5 +1,9 @@
 import test from "ava";
-import { LocalTables, type TableEntry } from "../../../src/gossip/core/local-tables.ts";
+import {
+  LocalTables,
+  TIMES_PER_VERSION,
+  type TableEntry,
+} from "../../../src/gossip/core/local-tables.ts";
 import {
   NetworkdbTableEvent_Type,
   type NetworkdbTableEvent,
@@ -48,9 +52,24 @@ test("LocalTables: an entry overwritten by a peer gets a newer Lamport time", (t
   const [event] = tables.change("n", [entry("a", 1)], 0, 0);
   const other = { ...event!, nodeName: "older leader", lTime: 50 };
 
-  t.false(tables.receive({ ...other, lTime: 0 }));
-  t.false(tables.receive({ ...other, key: "not ours" }));
-  t.false(tables.receive({ ...other, nodeName: "self", lTime: 50 }));
-  t.true(tables.receive(other));
+  t.false(tables.receive({ ...other, lTime: 0 }, false));
+  t.false(tables.receive({ ...other, key: "not ours" }, false));
+  t.false(tables.receive({ ...other, nodeName: "self", lTime: 50 }, false));
+  t.true(tables.receive(other, false));
   t.deepEqual(describeEvents(tables.all("n", 0)), ["create a=1 at 51"]);
+});
+
+test("LocalTables: a living owner's equal entry and an entry of a newer version are left alone", (t) => {
+  const tables = new LocalTables("self");
+  const [event] = tables.change("n", [entry("a", 1)], 0, 0);
+  const other = { ...event!, nodeName: "other", lTime: 50 };
+
+  t.false(tables.receive(other, true));
+  t.false(tables.receive({ ...other, lTime: TIMES_PER_VERSION, value: Uint8Array.of(2) }, false));
+  t.true(tables.receive({ ...other, value: Uint8Array.of(2) }, true));
+});
+
+test("LocalTables: an entry marked as an update is sent as one", (t) => {
+  const [event] = new LocalTables("self").change("n", [{ ...entry("a", 1), isUpdate: true }], 0, 0);
+  t.is(event?.type, NetworkdbTableEvent_Type.UPDATE);
 });
