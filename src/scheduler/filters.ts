@@ -5,9 +5,11 @@ import {
   NodeStatus_State,
   type Node,
   type Resources,
+  type Task,
 } from "../model/generated/types.ts";
 import { missingForOptions } from "../model/node/container-support.ts";
 import { constraintsOf, supportsPlatform } from "../model/task/requirements.ts";
+import { isHeld, isWaitingSuccessor } from "../model/node/hold.ts";
 import { countOf } from "./figures.ts";
 import type { Filter } from "./filter.ts";
 import { hostPorts, type NodeInfo } from "./node-info.ts";
@@ -21,9 +23,15 @@ export function isReady({ status, spec }: Node): boolean {
   );
 }
 
-const ready: Filter = () => ({
+/** A node that was paused before its hold takes its own tasks back. */
+export function isReadyFor(node: Node, task: Task): boolean {
+  if (node.spec.availability !== NodeSpec_Availability.PAUSE) return isReady(node);
+  return node.status.state === NodeStatus_State.READY && isWaitingSuccessor(task) && !isHeld(node);
+}
+
+const ready: Filter = (task) => ({
   changesWithTasks: false,
-  admits: ({ node }) => isReady(node),
+  admits: ({ node }) => isReadyFor(node, task),
   explain: (count) => `${countOf(count, "node")} not available for new tasks`,
   detail: describeUnready,
 });
@@ -33,7 +41,9 @@ function describeUnready(nodes: readonly NodeInfo[]): string {
   return [...counts].map(([reason, count]) => `${count} ${reason}`).join(", ");
 }
 
-function unreadyReason({ status, spec }: Node): string {
+function unreadyReason(node: Node): string {
+  const { status, spec } = node;
+  if (isHeld(node)) return "held";
   if (spec.availability === NodeSpec_Availability.DRAIN) return "drained";
   if (spec.availability === NodeSpec_Availability.PAUSE) return "paused";
   return status.state === NodeStatus_State.DOWN ? "down" : "not connected";

@@ -14,7 +14,7 @@ export interface Placement {
   readonly taskId: string;
   readonly nodeId: string;
   readonly genericResources: readonly GenericResource[];
-  /** True if the task already had a node (global services), which the scheduler only validated. */
+  /** True if the task already had a node (global services, holds), which the scheduler only validated. */
   readonly preassigned: boolean;
 }
 
@@ -145,13 +145,17 @@ export class Scheduler {
   #placePreassigned(task: Task, placements: Placement[], unschedulable: UnschedulableTask[]): void {
     const node = this.#nodes.get(task.nodeId);
     const checks = checksOf(task);
-    if (node && admitsAll(checks, node)) {
-      placements.push(this.#place(task, node, { preassigned: true }));
+    if (!node || !admitsAll(checks, node)) {
+      const { text, detail } = explain(checks, node ? [node] : []);
+      const explanation = detail === "" ? text : `${text}: ${detail}`;
+      unschedulable.push({ taskId: task.id, explanation });
       return;
     }
-    const { text, detail } = explain(checks, node ? [node] : []);
-    const explanation = detail === "" ? text : `${text}: ${detail}`;
-    unschedulable.push({ taskId: task.id, explanation });
+    const restriction = this.#restrictionOf(task);
+    if (restriction?.admits(node.id) === false) {
+      const explanation = restriction.explain("it is assigned to another node");
+      unschedulable.push({ taskId: task.id, explanation });
+    } else placements.push(this.#place(task, node, { preassigned: true }));
   }
 
   /** Tasks of a group have the same requirements, so if one is unschedulable, the rest are too. */

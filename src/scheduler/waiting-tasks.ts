@@ -1,9 +1,12 @@
 import type { Task } from "../model/generated/types.ts";
+import { isWaitingSuccessor } from "../model/node/hold.ts";
 import { groupKey } from "./node-info.ts";
 
 /** Tasks with the same group key, in arrival order, which is usually slot order. */
 interface Group {
   readonly key: string;
+  /** The set that has the key while the group is untried. */
+  readonly queue: Set<string>;
   /** Deleted entries are removed lazily. */
   items: Entry[];
   /** All entries before this index are deleted. */
@@ -27,13 +30,15 @@ export class WaitingTasks {
   readonly #waiting = new Map<string, Entry>();
   /** Groups to try next, oldest first. All other groups are known to be unschedulable. */
   readonly #untried = new Set<string>();
+  /** Tried before those, so that no other task takes the ports and resources that a hold has freed. */
+  readonly #untriedSuccessors = new Set<string>();
 
   get size(): number {
     return this.#waiting.size;
   }
 
   get hasUntried(): boolean {
-    return this.#untried.size > 0;
+    return this.#untried.size + this.#untriedSuccessors.size > 0;
   }
 
   /** Adds or updates a task. A new task marks its group as untried. */
@@ -57,14 +62,14 @@ export class WaitingTasks {
       return;
     }
     if (existing) this.delete(task.id);
-    const group = this.#groupAt(key);
+    const group = this.#groupAt(key, task);
     const waiting = { task, group, isWaiting: true };
     if (task.slot <= group.lastSlot) group.isInOrder = false;
     group.lastSlot = task.slot;
     group.items.push(waiting);
     group.count++;
     this.#waiting.set(task.id, waiting);
-    this.#untried.add(key);
+    group.queue.add(key);
   }
 
   delete(taskId: string): void {
@@ -76,7 +81,7 @@ export class WaitingTasks {
     group.count--;
     if (group.count > 0) return;
     this.#groups.delete(group.key);
-    this.#untried.delete(group.key);
+    group.queue.delete(group.key);
   }
 
   /**
@@ -84,8 +89,9 @@ export class WaitingTasks {
    * tried. The cost does not grow with the number of pending tasks.
    */
   takeGroup(limit: number): readonly Task[] | undefined {
-    for (const key of this.#untried) {
-      this.#untried.delete(key);
+    const queue = this.#untriedSuccessors.size > 0 ? this.#untriedSuccessors : this.#untried;
+    for (const key of queue) {
+      queue.delete(key);
       const group = this.#groups.get(key);
       return group && firstOf(group, limit);
     }
@@ -101,19 +107,20 @@ export class WaitingTasks {
   /** Marks the task's group as untried if it still has pending tasks. */
   retryGroup(task: Task): void {
     const key = groupKey(task);
-    if (this.#groups.has(key)) this.#untried.add(key);
+    this.#groups.get(key)?.queue.add(key);
   }
 
   /** Called after a change that could make any group schedulable. */
   retryAll(): void {
-    if (this.#untried.size === this.#groups.size) return;
-    for (const key of this.#groups.keys()) this.#untried.add(key);
+    if (this.#untried.size + this.#untriedSuccessors.size === this.#groups.size) return;
+    for (const { key, queue } of this.#groups.values()) queue.add(key);
   }
 
-  #groupAt(key: string): Group {
+  #groupAt(key: string, task: Task): Group {
     const existing = this.#groups.get(key);
     if (existing) return existing;
-    const group = { key, items: [], head: 0, count: 0, lastSlot: -1, isInOrder: true };
+    const queue = isWaitingSuccessor(task) ? this.#untriedSuccessors : this.#untried;
+    const group = { key, queue, items: [], head: 0, count: 0, lastSlot: -1, isInOrder: true };
     this.#groups.set(key, group);
     return group;
   }

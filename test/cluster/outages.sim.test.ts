@@ -1,6 +1,6 @@
 import test from "ava";
 import { NodeStatus_State } from "../../src/model/generated/types.ts";
-import { reconnectLimitMs } from "../../src/model/reconnect.ts";
+import { reconnectLimitMs } from "../../src/model/node/reconnect.ts";
 import { SimCluster } from "../sim/cluster.ts";
 import type { SimMachine } from "../sim/machine.ts";
 import { forSeeds } from "../support/seeds.ts";

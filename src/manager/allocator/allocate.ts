@@ -229,8 +229,9 @@ function requestedAttachments(
   service: Service | undefined,
   allocator: AddressAllocator,
 ): Result<readonly NetworkAttachmentConfig[], string> {
+  // The task's spec may be older than the service's, so only the deprecated field is read there.
   const specNetworks =
-    task.spec.networks.length > 0 ? task.spec.networks : networksOf(service?.spec);
+    task.spec.networks.length > 0 ? task.spec.networks : (service?.spec.networks ?? []);
   if (!needsIngress(task.endpoint?.spec)) return ok(specNetworks);
   if (allocator.ingressId === undefined) {
     return err("there is no ingress network: create one with --ingress, or publish with mode=host");

@@ -25,7 +25,7 @@ import {
   servesLocalFirst,
 } from "../../model/labels/service-options.ts";
 import { taskName } from "../../model/task/task-name.ts";
-import { wireGuardKeyOf } from "../../model/labels/wireguard-keys.ts";
+import { wireGuardKeyOf } from "../../model/node/wireguard-keys.ts";
 import { isIngress, needsIngress, networksOf } from "../allocator/attachments.ts";
 import { taskHostname } from "./task-hostname.ts";
 import type { ReadTx } from "../store/store.ts";

@@ -1,6 +1,6 @@
 import type { Network, Node, Service, Task } from "../../model/generated/types.ts";
 import { dataPathAddressOf } from "../../model/labels/data-path.ts";
-import { wireGuardKeyOf } from "../../model/labels/wireguard-keys.ts";
+import { wireGuardKeyOf } from "../../model/node/wireguard-keys.ts";
 import { isIngress, needsIngress, networksOf } from "../allocator/attachments.ts";
 import type { Change, ReadTx } from "../store/store.ts";
 import { isOnNetwork, isServing, isStopping } from "./describe-networks.ts";

@@ -8,6 +8,7 @@ import {
   type TaskSpec,
 } from "../../model/generated/types.ts";
 import { timestampMs } from "../../model/time.ts";
+import { isHeld } from "../../model/node/hold.ts";
 import { nodeName } from "../orchestrator/explain/cluster-view.ts";
 import { isJob, isPerNode } from "../orchestrator/mode.ts";
 import { availabilityOf, isDown } from "../orchestrator/node-fitness.ts";
@@ -87,6 +88,7 @@ export function imageOf(spec: TaskSpec | undefined): string {
 function nodeState(node: Node): BoardNode["state"] {
   if (isDown(node)) return "down";
   if (availabilityOf(node) === NodeSpec_Availability.DRAIN) return "drained";
+  if (isHeld(node)) return "held";
   if (availabilityOf(node) === NodeSpec_Availability.PAUSE) return "paused";
   return node.status.state === NodeStatus_State.READY ? "ready" : "unknown";
 }

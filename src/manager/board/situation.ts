@@ -1,5 +1,13 @@
 import type { BoardManager, Problem } from "../../model/board/messages.ts";
-import type { Network, Service, StoredImage } from "../../model/generated/types.ts";
+import type {
+  Network,
+  ProxyStatus,
+  RebalanceState,
+  ScalingRecord,
+  JobHistory,
+  Service,
+  StoredImage,
+} from "../../model/generated/types.ts";
 import type { VolumeView } from "../../scheduler/volumes/volume-view.ts";
 import type { ReadTx } from "../store/store.ts";
 import type { Projection } from "./projection.ts";
@@ -28,10 +36,14 @@ export interface Facts {
   /** In the store, but encoded. */
   volumes(tx: ReadTx): VolumeView;
   image(tx: ReadTx, key: string): StoredImage | undefined;
+  scaling(tx: ReadTx, serviceId: string): ScalingRecord | undefined;
+  rebalancing(tx: ReadTx): RebalanceState;
+  jobHistory(tx: ReadTx, serviceId: string): JobHistory | undefined;
   managers(): readonly BoardManager[];
   disk(nodeId: string): Capacity | undefined;
   addresses(network: Network): Capacity;
   validity(certificate: Uint8Array | undefined): Validity | undefined;
+  proxy(): ProxyStatus | undefined;
   lastOutput(taskId: string): readonly string[] | undefined;
   /** True if the scheduler would place every task after a rollback. */
   previousSpecFits(service: Service): boolean | undefined;

@@ -1,6 +1,7 @@
 import type { BoardService, Problem, Summary } from "../../model/board/messages.ts";
 import { capitalized, counted, figure, spelled } from "../../model/board/text.ts";
 import { LABELS } from "../../model/labels/table.ts";
+import { findProxy } from "../../model/proxy/proxy-service.ts";
 import {
   networkProblems,
   nodeProblems,
@@ -8,10 +9,11 @@ import {
   featureProblems,
   rootProblems,
   spareManagers,
-} from "./cluster-problems.ts";
-import { serviceProblems } from "./service-problems.ts";
+} from "./problems/cluster-problems.ts";
+import { serviceProblems } from "./problems/service-problems.ts";
 import type { Situation } from "./situation.ts";
-import { volumeRiskProblems } from "./volume-problems.ts";
+import { volumeRiskProblems } from "./problems/volume-problems.ts";
+import { rebalanceProblems } from "./problems/balancing-problems.ts";
 
 /** Describes the cluster and its problems, those that affect users most first. */
 export function summarize(situation: Situation): Omit<Summary, "isWritable"> {
@@ -26,8 +28,10 @@ export function summarize(situation: Situation): Omit<Summary, "isWritable"> {
     ...nodes
       .flatMap((node) => nodeProblems(situation, node))
       .sort((a, b) => Number(b.tone === "lost") - Number(a.tone === "lost")),
+    ...proxyProblems(situation),
     ...featureProblems(situation),
     ...volumeRiskProblems(situation),
+    ...rebalanceProblems(situation),
     ...networkProblems(situation),
     ...rootProblems(situation),
   ];
@@ -53,6 +57,21 @@ export function summarize(situation: Situation): Omit<Summary, "isWritable"> {
     managers,
     problems,
   };
+}
+
+function proxyProblems({ tx, facts }: Situation): readonly Problem[] {
+  return (facts.proxy()?.problems ?? []).map(({ key, title, detail, advice, command, ...rest }) => {
+    const serviceId = rest.serviceIds[0] ?? findProxy(tx.services)?.id;
+    return {
+      key,
+      tone: rest.isUrgent ? "failed" : "waiting",
+      title,
+      detail,
+      ...(advice !== "" && { advice }),
+      ...(command !== "" && { command }),
+      ...(serviceId !== undefined && { serviceId }),
+    };
+  });
 }
 
 /** Coarse, so that a single restarting task rarely reorders the list. */

@@ -10,6 +10,7 @@ import {
   byAge,
   createdAtMs,
   hasSpecVersion,
+  isOfIteration,
   isUnassigned,
   isWanted,
   newestOf,
@@ -48,8 +49,12 @@ export function tileOf(
 export function failuresOf(task: Task, slotTasks: readonly Task[]): readonly Task[] {
   return slotTasks
     .filter((other) => completedOrFailed(other) && !isCompletedJobTask(other))
-    .filter((other) => hasSpecVersion(other, task.specVersion))
+    .filter((other) => hasSameSpecAndRun(other, task))
     .sort(byAge);
+}
+
+function hasSameSpecAndRun(other: Task, task: Task): boolean {
+  return hasSpecVersion(other, task.specVersion) && isOfIteration(other, task.jobIteration);
 }
 
 /** Returns the task that represents a slot. A dropped replacement is newer than the task that stayed. */
@@ -77,6 +82,6 @@ export function healthOf(
   if (!isWanted(task)) return "stopping";
   if (stateOf(task) === TaskState.RUNNING) return "running";
   const previous = newestOf(slotTasks.filter((other) => other !== task));
-  const isRetry = previous && hasFailed(previous) && hasSpecVersion(previous, task.specVersion);
+  const isRetry = previous && hasFailed(previous) && hasSameSpecAndRun(previous, task);
   return isRetry === true ? "failed" : "starting";
 }

@@ -92,9 +92,9 @@ function authorityChanged(change: Extract<Change, { kind: "cluster" }>): boolean
 
 function isWaiting({ certificate, spec }: Node): boolean {
   const state = certificate?.status?.state;
-  const isRequested =
-    state === IssuanceStatus_State.PENDING || state === IssuanceStatus_State.RENEW;
-  return isRequested && spec.membership === NodeSpec_Membership.ACCEPTED;
+  // Every node update through Docker resets the membership. A renewal proves an earlier acceptance.
+  if (state === IssuanceStatus_State.RENEW) return true;
+  return state === IssuanceStatus_State.PENDING && spec.membership === NodeSpec_Membership.ACCEPTED;
 }
 
 async function signBatch(

@@ -27,6 +27,8 @@ import { labelsOf, matchesCommon, nameOf } from "../store/filters.ts";
 import { invalid, notFound } from "../validation/refuse.ts";
 import { checkGates } from "../validation/validate-features.ts";
 import { SpecVersions } from "./spec-versions.ts";
+import { checkProxySettings } from "../validation/validate-proxy.ts";
+import { checkProxyImage } from "./images/image-use.ts";
 
 const HOUR_MS = 3_600_000;
 const NO_KEY = new Uint8Array(0);
@@ -72,6 +74,8 @@ export function clusterRoutes(deps: ControlDeps): readonly Route[] {
           const cluster = tx.clusters.get(clusterId) ?? notFound("cluster", clusterId);
           specVersions.check(clusterVersion, cluster);
           checkGates(tx, clusterGatesFor(spec.annotations.labels, cluster.spec.annotations.labels));
+          checkProxySettings(tx, { ...cluster, spec }, cluster);
+          checkProxyImage(tx, { ...cluster, spec }, cluster);
           // Retry if the root changed while the new keys were being generated.
           if (!deepEqual(cluster.rootCa, before.rootCa)) return false;
           const unlockKeys = unlockKeysOf(cluster, spec, rotation, entropy);

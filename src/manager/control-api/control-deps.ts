@@ -1,4 +1,4 @@
-import { CALLER_KEY, parseCaller, type Caller } from "../../model/node/caller.ts";
+import { statedCaller, type Caller } from "../../model/node/caller.ts";
 import { NodeRole } from "../../model/generated/types.ts";
 import type { Certificates, ExternalSigner } from "../../system/certificates.ts";
 import type { Clock } from "../../system/clock.ts";
@@ -41,7 +41,7 @@ export interface ControlDeps {
  */
 export function onBehalfOf({ caller: node, metadata, remoteAddress }: CallContext): CallerOptions {
   if (!node) return { caller: { kind: "anonymous", name: remoteAddress } };
-  const stated = node.role === NodeRole.MANAGER ? metadata[CALLER_KEY] : undefined;
+  const stated = node.role === NodeRole.MANAGER ? statedCaller(metadata) : undefined;
   if (stated === undefined) return { caller: { kind: "node", name: node.nodeId } };
-  return { caller: { ...parseCaller(stated), via: node.nodeId } };
+  return { caller: { ...stated, via: node.nodeId } };
 }

@@ -12,6 +12,8 @@ import { stackRoutes } from "./services/stacks.ts";
 import { taskRoutes } from "./services/tasks.ts";
 import { imageRoutes } from "./images/catalog.ts";
 import { volumeListRoutes } from "./volumes/records.ts";
+import { jobRoutes } from "./services/jobs.ts";
+import { rolloutRoutes } from "./services/rollouts.ts";
 
 /**
  * All routes of the Control service. Writes succeed only on the leader. Source of the behaviour:
@@ -21,6 +23,8 @@ export function controlRoutes(deps: ControlDeps): readonly Route[] {
   return [
     ...nodeRoutes(deps),
     ...serviceRoutes(deps),
+    ...jobRoutes(deps),
+    ...rolloutRoutes(deps),
     ...taskRoutes(deps),
     ...clusterRoutes(deps),
     ...networkRoutes(deps),

@@ -25,6 +25,8 @@ import { onBehalfOf, type ControlDeps } from "./control-deps.ts";
 import { labelsOf, matchesCommon, nameOf } from "../store/filters.ts";
 import { invalid, notFound, precondition, unimplemented } from "../validation/refuse.ts";
 import { validateCount, validateName } from "../validation/validate-common.ts";
+import { isProxy } from "../../model/proxy/proxy-service.ts";
+import { untilProxyLeft } from "./services/proxy-networks.ts";
 
 const PREDEFINED_LABEL = "com.docker.swarm.predefined";
 /** Each subnet is compared with all others in the cluster. */
@@ -35,7 +37,8 @@ const MAX_SUBNETS = 64;
  * caller receives allocation errors. The error texts are Swarm's: clients match on them.
  * Source: swarmkit manager/controlapi/network.go.
  */
-export function networkRoutes({ store, entropy }: ControlDeps): readonly Route[] {
+export function networkRoutes(deps: ControlDeps): readonly Route[] {
+  const { store, entropy } = deps;
   return [
     serve(ControlService.CreateNetwork, async ({ spec }, context) => {
       validateNetworkSpec(spec);
@@ -63,6 +66,8 @@ export function networkRoutes({ store, entropy }: ControlDeps): readonly Route[]
       return makeListNetworksResponse({ networks });
     }),
     serve(ControlService.RemoveNetwork, async ({ networkId, name }, context) => {
+      const found = store.view((tx) => tx.networks.get(networkId) ?? tx.networks.byName(name));
+      if (found) await untilProxyLeft(deps, found.id, context.signal);
       await store.update((tx) => {
         const network = tx.networks.get(networkId) ?? tx.networks.byName(name);
         if (!network) return notFound("network", networkId || name);
@@ -167,7 +172,8 @@ function checkRemovable(tx: ReadTx, network: Network): void {
     }
     return;
   }
-  const [service] = tx.services.using("network", id);
+  const users = tx.services.using("network", id);
+  const service = users.find((each) => !isProxy(each.spec.annotations)) ?? users[0];
   if (service) precondition(`network ${id} is in use by service ${service.id}`);
   const task = tx.tasks.using("network", id).find(({ desiredState, status }) => {
     const state = status.state;

@@ -54,9 +54,7 @@ export function nodeRoutes(deps: ControlDeps): readonly Route[] {
       await store.update((tx) => {
         const node = tx.nodes.get(nodeId) ?? notFound("node", nodeId);
         specVersions.check(nodeVersion, node);
-        if (isDemotion(node, spec)) checkDemotion(tx, node, deps.members());
-        checkPromotion(tx, node, spec);
-        tx.update("node", { ...node, spec });
+        applyNodeSpec(tx, node, spec, deps.members());
       }, onBehalfOf(context));
       return makeUpdateNodeResponse({ node: getNode(deps, nodeId) });
     }),
@@ -65,6 +63,29 @@ export function nodeRoutes(deps: ControlDeps): readonly Route[] {
       return makeRemoveNodeResponse();
     }),
   ];
+}
+
+export function applyNodeSpec(
+  tx: WriteTx,
+  node: Node,
+  spec: NodeSpec,
+  members: readonly ManagerMember[],
+): void {
+  if (isDemotion(node, spec)) checkDemotion(tx, node, members);
+  checkPromotion(tx, node, spec);
+  tx.update("node", { ...node, spec });
+}
+
+/** Only for plans, whose transaction has no size limit. */
+export function removeNodeAtOnce(
+  tx: WriteTx,
+  node: Node,
+  members: readonly ManagerMember[],
+  { force, nowMs }: { readonly force: boolean; readonly nowMs: number },
+): void {
+  checkRemovable(node, members, { force });
+  while (orphanTaskBatch(tx, node.id, nowMs) === "more");
+  tx.remove("node", node.id);
 }
 
 function getNode({ store, members }: ControlDeps, id: string): Node {

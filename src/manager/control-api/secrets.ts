@@ -12,6 +12,7 @@ import { serve, type Route } from "../../system/rpc.ts";
 import { ControlService } from "../../wire/generated/services.ts";
 import { onBehalfOf, type ControlDeps } from "./control-deps.ts";
 import { labelsOf, nameOf } from "../store/filters.ts";
+import type { ReadTx } from "../store/store.ts";
 import { checkVersion, invalid, notFound } from "../validation/refuse.ts";
 import { validateSecretSpec } from "../validation/validate-data.ts";
 import { checkOnlyLabels, checkUnused, nameTaken, withLabels, selectData } from "./stored-data.ts";
@@ -20,7 +21,7 @@ const NO_DATA = new Uint8Array(0);
 
 /**
  * Routes for secrets. Responses never contain secret data; only nodes whose tasks need it receive
- * it.
+ * it. Internal secrets, such as the keys of the proxy, are not listed.
  */
 export function secretRoutes({ store, entropy }: ControlDeps): readonly Route[] {
   const getSecret = (id: string): Secret =>
@@ -31,7 +32,8 @@ export function secretRoutes({ store, entropy }: ControlDeps): readonly Route[] 
     ),
     serve(ControlService.ListSecrets, async ({ filters }) => {
       const found = store.view((tx) => selectData(tx.secrets, filters));
-      return makeListSecretsResponse({ secrets: found.map(withoutData) });
+      const secrets = found.filter(({ internal }) => !internal).map(withoutData);
+      return makeListSecretsResponse({ secrets });
     }),
     serve(ControlService.CreateSecret, async ({ spec }, context) => {
       validateSecretSpec(spec);
@@ -46,7 +48,7 @@ export function secretRoutes({ store, entropy }: ControlDeps): readonly Route[] 
     serve(ControlService.UpdateSecret, async ({ secretId, secretVersion, spec }, context) => {
       if (!spec) invalid("spec: a secret spec must be provided");
       await store.update((tx) => {
-        const secret = tx.secrets.get(secretId) ?? notFound("secret", secretId);
+        const secret = usersSecret(tx, secretId);
         checkOnlyLabels(secret.spec, spec);
         checkVersion(secretVersion, secret.meta);
         tx.update("secret", {
@@ -58,13 +60,19 @@ export function secretRoutes({ store, entropy }: ControlDeps): readonly Route[] 
     }),
     serve(ControlService.RemoveSecret, async ({ secretId }, context) => {
       await store.update((tx) => {
-        const secret = tx.secrets.get(secretId) ?? notFound("secret", secretId);
+        const secret = usersSecret(tx, secretId);
         checkUnused(tx, "secret", secret);
         tx.remove("secret", secretId);
       }, onBehalfOf(context));
       return makeRemoveSecretResponse();
     }),
   ];
+}
+
+function usersSecret(tx: ReadTx, id: string): Secret {
+  const secret = tx.secrets.get(id) ?? notFound("secret", id);
+  if (secret.internal) invalid(`secret ${id} is managed by Skein and cannot be changed or removed`);
+  return secret;
 }
 
 function withoutData(secret: Secret): Secret {

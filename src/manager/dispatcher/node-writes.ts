@@ -4,7 +4,7 @@ import { NodeStatus_State, TaskState, makeNodeStatus } from "../../model/generat
 import type { Node, NodeDescription, NodeStatus, Task } from "../../model/generated/types.ts";
 import { RELEASE_FEATURES } from "../../model/node/features.ts";
 import { timestampOf } from "../../model/time.ts";
-import { wireGuardKeyOf } from "../../model/labels/wireguard-keys.ts";
+import { wireGuardKeyOf } from "../../model/node/wireguard-keys.ts";
 import { LABELS } from "../../model/labels/table.ts";
 import { displayName } from "../../model/node/node-name.ts";
 import type { ReadTx, Store } from "../store/store.ts";

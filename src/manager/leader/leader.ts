@@ -2,13 +2,15 @@ import { backoffMs } from "../../base/backoff.ts";
 import { Condition } from "../../system/async/condition.ts";
 import { childController } from "../../system/async/deadline.ts";
 import type { Context } from "../../system/context.ts";
-import { leaseExpiry } from "./lease-expiry.ts";
+import { schedules } from "./automation/schedules.ts";
+import { leaseExpiry } from "./upkeep/lease-expiry.ts";
 import type { LeaderDeps, LoopDeps } from "./loop-deps.ts";
 import { allocation } from "./loops/allocation.ts";
 import { delayedStarts } from "./loops/delayed-starts.ts";
 import { enforcement } from "./loops/enforcement.ts";
-import { featureUse } from "./loops/feature-use.ts";
-import { imageRetention } from "./loops/image-retention.ts";
+import { featureUse } from "./upkeep/feature-use.ts";
+import { imageRetention } from "./upkeep/image-retention.ts";
+import { holds } from "./loops/holds.ts";
 import { moves } from "./loops/moves.ts";
 import { networkKeys } from "./loops/network-keys.ts";
 import { orphans } from "./loops/orphans.ts";
@@ -17,9 +19,10 @@ import { replacements } from "./loops/replacements.ts";
 import { replicaCounts } from "./loops/replicas.ts";
 import { runScheduling } from "./loops/scheduling.ts";
 import { updates } from "./loops/updates.ts";
-import { volumeHomes } from "./loops/volume-homes.ts";
+import { volumeHomes } from "./upkeep/volume-homes.ts";
 import { runReconciler, type Reconciler } from "./reconciler.ts";
 import { loadAddresses } from "./watch-addresses.ts";
+import { removeOrphanedRevisions } from "./upkeep/orphaned-revisions.ts";
 
 const BACKOFF = { firstMs: 200, maxMs: 5000 };
 /** Delay before `lead` restarts after a failure. */
@@ -95,6 +98,8 @@ export async function runLeader(leaderDeps: LeaderDeps, signal: AbortSignal): Pr
     volumeHomes,
     leaseExpiry,
     imageRetention,
+    holds,
+    schedules,
   ];
   // The leader's services have just scanned the store in this turn.
   await leaderDeps.clock.sleep(0, signal);
@@ -124,6 +129,14 @@ export async function runLeader(leaderDeps: LeaderDeps, signal: AbortSignal): Pr
     }
     await deps.clock.sleep(0, signal);
     running.push(supervise("scheduling", (loopDeps) => runScheduling(loopDeps, signal)));
+    const { rebalance } = leaderDeps;
+    if (rebalance)
+      running.push(supervise("rebalancing", (loopDeps) => rebalance(loopDeps, signal)));
+    running.push(
+      removeOrphanedRevisions(deps).catch((error: unknown) => {
+        if (!signal.aborted) deps.log.warn("removing orphaned revisions failed", { error });
+      }),
+    );
     await Promise.all(running);
   } finally {
     leaderDeps.onAllocator?.(undefined);

@@ -9,6 +9,8 @@ export interface LeaderDeps {
   readonly clock: Clock;
   readonly entropy: Entropy;
   readonly log: Log;
+  /** A further loop that creates tasks, and whose owner outlives the term. */
+  readonly rebalance?: (deps: LoopDeps, signal: AbortSignal) => Promise<void>;
   /** Called with the allocator when the loops start, and with undefined when they end. */
   readonly onAllocator?: (allocator: AddressAllocator | undefined) => void;
 }

@@ -1,5 +1,10 @@
 import type { Move } from "../../model/board/details.ts";
-import { TaskState, type Service, type Task } from "../../model/generated/types.ts";
+import {
+  TaskState,
+  UpdateConfig_FailureAction,
+  type Service,
+  type Task,
+} from "../../model/generated/types.ts";
 import { timestampOf } from "../../model/time.ts";
 import { LABELS } from "../../model/labels/table.ts";
 import { TASKS_PER_TURN, forEachInTurns } from "../../system/async/pacing.ts";
@@ -7,7 +12,7 @@ import { Scheduler } from "../../scheduler/scheduler.ts";
 import { AddressAllocator } from "../allocator/address-allocator.ts";
 import { isDirty } from "../orchestrator/dirty.ts";
 import { slotName, tasksInSlotOf } from "../orchestrator/explain/cluster-view.ts";
-import { isPerNode } from "../orchestrator/mode.ts";
+import { isPerNode, isJob } from "../orchestrator/mode.ts";
 import { currentUpdateConfig, updatesStartFirst } from "../orchestrator/moves/replacement.ts";
 import { isWanted, newestOf } from "../orchestrator/task-order.ts";
 import type { Batch } from "../store/batch.ts";
@@ -19,17 +24,29 @@ import { replacements } from "./loops/replacements.ts";
 import { replicaCounts } from "./loops/replicas.ts";
 import { createTask } from "./task-writes.ts";
 import { followVolumes } from "./volume-placement.ts";
+import { counted } from "../../model/board/text.ts";
+import { enforcement } from "./loops/enforcement.ts";
+import { mayUpdateOn } from "../orchestrator/update/update-slots.ts";
+import {
+  canaryCountOf,
+  canaryPhaseOf,
+  hasCanary,
+  isCanaryTask,
+} from "../orchestrator/update/canary-specs.ts";
 
 /** The loops run without yielding, so a plan ends after about this many writes. */
 const MAX_PLANNED_WRITES = 2000;
 
 export interface Plan {
   readonly moves: readonly Move[];
+  /** Sentences on updates that would not reach all their tasks. */
+  readonly notes: readonly string[];
   /** True if the change affects more tasks than the plan lists. */
   readonly isPartial: boolean;
 }
 
 interface SlotChange {
+  readonly serviceId: string;
   readonly name: string;
   readonly stopped?: Task | undefined;
   readonly created?: Task;
@@ -55,13 +72,17 @@ export async function planChange(
   const loopDeps = { ...deps, allocator: new AddressAllocator(batch.view) };
   const tx = new Transaction(batch, { version: Number.MAX_SAFE_INTEGER, at: timestampOf(nowMs) });
   change(tx);
-  const serviceIds = tx.actions.flatMap(({ kind, object }) =>
-    kind === "service" ? object.id : [],
-  );
-  const waves = [runLoops(tx, loopDeps, serviceIds)];
-  for (const service of serviceIds.flatMap((id) => tx.services.get(id) ?? [])) {
-    waves.push(...rollOut(tx, loopDeps, service));
-  }
+  const serviceIds = changedIds(tx, "service");
+  const slotChanges = runLoops(tx, loopDeps, serviceIds);
+  // A client sends one request for each service.
+  const waves: readonly Wave[] = [
+    slotChanges.filter(({ serviceId }) => !serviceIds.includes(serviceId)),
+    ...serviceIds.map((id) => slotChanges.filter(({ serviceId }) => serviceId === id)),
+  ];
+  const rollouts = serviceIds
+    .flatMap((id) => tx.services.get(id) ?? [])
+    .map((service) => ({ service, waves: rollOut(tx, loopDeps, service) }));
+  const listedIds = new Set(tx.actions.map(({ object }) => object.id));
   const isPartial = tx.actions.length >= MAX_PLANNED_WRITES;
   const scheduler = schedulerFor(tx);
   followVolumes(scheduler, deps.store);
@@ -74,62 +95,126 @@ export async function planChange(
     signal,
   );
   const outcomes = new Map<string, Omit<Move, "name">>();
-  for (const wave of waves) {
+  const placed: SlotChange[] = [];
+  const placeWave = async (wave: Wave): Promise<void> => {
     signal.throwIfAborted();
     place(scheduler, wave, outcomes, nowMs);
+    placed.push(...wave);
     await clock.sleep(0, signal);
-  }
-  const moves = waves.flat().map(({ name, stopped, created }) => ({
+  };
+  for (const wave of waves) await placeWave(wave);
+  const notes: string[] = [];
+  for (const rollout of rollouts) notes.push(...(await placeRollout(rollout, placeWave, outcomes)));
+  const moves = placed.map(({ name, stopped, created }) => ({
     name,
     ...(stopped && { stoppedId: stopped.id }),
     ...(created && (outcomes.get(created.id) ?? { reason: created.status.err })),
   }));
-  return { moves, isPartial };
+  // The change may make room for tasks that are already waiting.
+  const unblocked = tasks.flatMap((task) => {
+    const nodeId = listedIds.has(task.id) ? undefined : outcomes.get(task.id)?.nodeId;
+    return nodeId === undefined
+      ? []
+      : { name: deps.store.view((view) => planName(view, task)), nodeId };
+  });
+  return { moves: [...moves, ...unblocked], notes, isPartial };
+}
+
+function changedIds(tx: Transaction, kind: "service" | "node"): readonly string[] {
+  return [...new Set(tx.actions.flatMap((each) => (each.kind === kind ? each.object.id : [])))];
+}
+
+/** The slots of a replicated job start at 0. */
+function planName(tx: ReadTx, task: Task): string {
+  const isNumbered = tx.services.get(task.serviceId)?.spec.replicatedJob !== undefined;
+  return isNumbered ? `${task.serviceAnnotations.name}.${task.slot}` : slotName(tx, task);
+}
+
+/** An update waits for its new tasks, so it ends once a batch's worth of them finds no node. */
+async function placeRollout(
+  { service, waves }: { readonly service: Service; readonly waves: readonly Wave[] },
+  placeWave: (wave: Wave) => Promise<void>,
+  outcomes: ReadonlyMap<string, Omit<Move, "name">>,
+): Promise<readonly string[]> {
+  const { name } = service.spec.annotations;
+  const { CONTINUE } = UpdateConfig_FailureAction;
+  const mayStall = currentUpdateConfig(service)?.failureAction !== CONTINUE;
+  let waitingCount = 0;
+  for (const [at, wave] of waves.entries()) {
+    if (mayStall && waitingCount >= (waves[0]?.length ?? 0)) {
+      const rest = counted(waves.slice(at).flat().length, "other task");
+      return [`The update of ${name} would wait for a node, and not reach ${rest}.`];
+    }
+    await placeWave(wave);
+    waitingCount += wave.filter(({ created }) => !outcomes.get(created?.id ?? "")?.nodeId).length;
+  }
+  return hasCanary(service) && waves.length > 0
+    ? [`The update of ${name} would pause at its canary.`]
+    : [];
 }
 
 function runLoops(tx: Transaction, deps: LoopDeps, serviceIds: readonly string[]): Wave {
-  const affected = tx.actions.flatMap(({ kind, object }) =>
-    kind === "node" ? tx.tasks.onNode(object.id) : [],
-  );
+  const nodeIds = changedIds(tx, "node");
+  for (const id of nodeIds) enforcement(deps).reconcile(tx, id);
+  const affected = nodeIds.flatMap((id) => tx.tasks.onNode(id));
   for (const loop of [replacements(deps), moveLoop(deps)]) {
     for (const { id } of affected) loop.reconcile(tx, id);
   }
   const replicas = replicaCounts(deps);
-  for (const id of serviceIds) {
+  const perNode = nodeIds.length === 0 ? [] : tx.services.all().filter(isPerNode);
+  for (const id of [...serviceIds, ...perNode.map((service) => service.id)]) {
     while (tx.actions.length < MAX_PLANNED_WRITES) if (replicas.reconcile(tx, id) !== 0) break;
   }
   const slots = new Map<string, SlotChange>();
   for (const { kind, action, object: task } of tx.actions) {
     if (kind !== "task") continue;
-    const key = `${task.serviceId}/${task.slot > 0 ? task.slot : task.nodeId}`;
+    const { serviceId, slot, nodeId } = task;
+    const isNumbered = slot > 0 || tx.services.get(serviceId)?.spec.replicatedJob !== undefined;
+    const key = `${serviceId}/${isNumbered ? slot : nodeId}`;
     const stopped = deps.store.view((view) => tasksInSlotOf(view, task).find(isWanted));
-    const name = slotName(tx, task);
-    if (action === "create") slots.set(key, { name, stopped, created: task });
-    else if (stopped && !slots.has(key)) slots.set(key, { name, stopped });
+    const name =
+      action === "create" ? planName(tx, task) : deps.store.view((view) => planName(view, task));
+    if (action === "create") slots.set(key, { serviceId, name, stopped, created: task });
+    else if (stopped && !slots.has(key)) slots.set(key, { serviceId, name, stopped });
   }
   return [...slots.values()];
 }
 
 /** The update loop waits for reports from agents, so its batches are derived here. */
 function rollOut(tx: WriteTx, deps: LoopDeps, service: Service): readonly Wave[] {
+  if (isJob(service)) return [];
   const isStartFirst = updatesStartFirst(service);
   const outdated = tx.tasks
     .ofService(service.id)
     .filter((task) => isWanted(task) || (task.slot > 0 && task.desiredState < TaskState.REMOVE))
     .filter((task) => isDirty(service, task, tx.nodes.get(task.nodeId)))
+    .filter((task) => !isPerNode(service) || mayUpdateOn(tx.nodes.get(task.nodeId)))
     .filter((task) => newestOf(tasksInSlotOf(tx, task)) === task)
-    .sort((left, right) => left.slot - right.slot)
-    .slice(0, MAX_PLANNED_WRITES);
+    .sort((left, right) => left.slot - right.slot || (left.nodeId < right.nodeId ? -1 : 1))
+    .slice(0, hasCanary(service) ? missingCanaries(tx, service) : MAX_PLANNED_WRITES);
   const changes = outdated.map((stopped) => {
     deps.allocator.onTaskChange({ before: stopped, after: undefined });
     const target = { slot: stopped.slot, nodeId: isPerNode(service) ? stopped.nodeId : "" };
-    const created = createTask(tx, deps, service, target, TaskState.RUNNING);
-    return { name: slotName(tx, stopped), stopped, created, isStartFirst };
+    const created = createTask(
+      tx,
+      deps,
+      service,
+      { ...target, spec: "current" },
+      TaskState.RUNNING,
+    );
+    return { serviceId: service.id, name: slotName(tx, stopped), stopped, created, isStartFirst };
   });
   const size = Number(currentUpdateConfig(service)?.parallelism ?? 1) || MAX_PLANNED_WRITES;
   return Array.from({ length: Math.ceil(changes.length / size) }, (_, at) =>
     changes.slice(at * size, (at + 1) * size),
   );
+}
+
+function missingCanaries(tx: ReadTx, service: Service): number {
+  if (canaryPhaseOf(service) === "failed") return 0;
+  const tasks = tx.tasks.ofService(service.id).filter(isWanted);
+  const count = tasks.filter((task) => isCanaryTask(service, task)).length;
+  return Math.max(0, canaryCountOf(service) - count);
 }
 
 function schedulerFor(tx: ReadTx): Scheduler {

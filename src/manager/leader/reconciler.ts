@@ -3,7 +3,7 @@ import type { Change, ReadTx, WriteTx } from "../store/store.ts";
 import type { Task } from "../../model/generated/types.ts";
 import { TASKS_PER_TURN } from "../../system/async/pacing.ts";
 import { WorkQueue } from "./work-queue.ts";
-import type { LoopDeps } from "./loop-deps.ts";
+import type { LeaderDeps } from "./loop-deps.ts";
 
 /**
  * A level-triggered control loop over string keys. `reconcile` reads only the current state and is
@@ -51,7 +51,7 @@ const MAX_THROTTLE_MS = 2000;
  */
 export async function runReconciler(
   reconciler: Reconciler,
-  deps: LoopDeps,
+  deps: LeaderDeps,
   signal: AbortSignal,
   resyncOffsetMs: number,
 ): Promise<void> {
@@ -97,7 +97,7 @@ export async function runReconciler(
 async function queueTaskKeys(
   { resyncKeyOf }: Reconciler,
   queue: WorkQueue<string>,
-  { store, clock }: LoopDeps,
+  { store, clock }: LeaderDeps,
   signal: AbortSignal,
 ): Promise<void> {
   if (!resyncKeyOf) return;
@@ -117,7 +117,7 @@ async function reconcileOne(
   reconciler: Reconciler,
   key: string,
   queue: WorkQueue<string>,
-  { store, clock, log }: LoopDeps,
+  { store, clock, log }: LeaderDeps,
   signal: AbortSignal,
 ): Promise<void> {
   let elapsedMs = 0;

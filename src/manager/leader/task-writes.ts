@@ -11,6 +11,7 @@ import { LABELS } from "../../model/labels/table.ts";
 import { timestampOf } from "../../model/time.ts";
 import { newId } from "../../system/entropy.ts";
 import { tasksInSlotOf } from "../orchestrator/explain/cluster-view.ts";
+import { serviceAsRun } from "../orchestrator/moves/hold.ts";
 import { findFormerLeaseWait } from "../orchestrator/moves/leases.ts";
 import { updatesStartFirst } from "../orchestrator/moves/replacement.ts";
 import { newTask, type TaskSlot } from "../orchestrator/new-task.ts";
@@ -26,37 +27,80 @@ import {
 } from "../allocator/allocate.ts";
 import { updateTask } from "../store/update-task.ts";
 import type { LoopDeps } from "./loop-deps.ts";
+import { hasCanary, serviceOfSlot, stableService } from "../orchestrator/update/canary-specs.ts";
+
+export interface TaskTarget extends TaskSlot {
+  /** Chooses the spec while an update has a canary. By default, the slot keeps the one it has. */
+  readonly spec?: "current" | "stable";
+}
+
+function serviceFor(tx: WriteTx, service: Service, { spec, slot, nodeId }: TaskTarget): Service {
+  if (spec === "current" || !hasCanary(service)) return service;
+  if (spec === "stable") return stableService(service);
+  return serviceOfSlot(service, tasksInSlotOf(tx, { serviceId: service.id, slot, nodeId }));
+}
 
 /** Creates a task and allocates it in the same transaction, which saves one log entry. */
 export function createTask(
   tx: WriteTx,
-  { clock, entropy, allocator }: LoopDeps,
+  deps: LoopDeps,
   service: Service,
-  target: TaskSlot,
+  target: TaskTarget,
   desiredState: TaskState,
   reason?: string,
 ): Task {
+  const task = taskOf(tx, deps, serviceFor(tx, service, target), target, desiredState);
+  return addTask(tx, deps, service, withTaskLabel(task, LABELS.createdBecause.key, reason));
+}
+
+/**
+ * Creates a task with the spec and slot of one on a held node. On the same node, it also waits until
+ * that task has stopped.
+ */
+export function createHeldTask(
+  tx: WriteTx,
+  deps: LoopDeps,
+  service: Service,
+  held: Task,
+  where: "sameNode" | "elsewhere",
+  reason: string,
+): void {
+  const allocated = tryAllocateService(tx, deps.allocator, service.id) ?? service;
+  const asRun = serviceAsRun(allocated, held, tx.nodes.get(held.nodeId));
+  const task =
+    where === "sameNode"
+      ? taskOf(tx, deps, asRun, held, TaskState.READY)
+      : taskOf(tx, deps, asRun, { slot: held.slot, nodeId: "" }, TaskState.RUNNING);
+  const labelled = withTaskLabel(task, LABELS.heldTask.key, held.id);
+  addTask(tx, deps, allocated, withTaskLabel(labelled, LABELS.createdBecause.key, reason));
+}
+
+function taskOf(
+  tx: WriteTx,
+  { clock, entropy }: LoopDeps,
+  service: Service,
+  target: TaskSlot,
+  desiredState: TaskState,
+): Task {
   assert(desiredState < TaskState.SHUTDOWN, "a new task is meant to run");
-  const at = timestampOf(clock.wallMs());
   const [cluster] = tx.clusters.all();
-  const task = newTask(service, {
+  return newTask(service, {
     slot: target.slot,
     nodeId: target.nodeId,
     id: newId(entropy),
-    at,
+    at: timestampOf(clock.wallMs()),
     desiredState,
     defaultLogDriver: cluster?.spec.taskDefaults?.logDriver,
   });
+}
+
+function addTask(tx: WriteTx, { clock, allocator }: LoopDeps, service: Service, task: Task): Task {
   // Tasks in a slot are ordered by creation time, so the new task must be the newest.
   const predecessor = newestOf(tasksInSlotOf(tx, task));
-  const allocated = tryAllocateTask(tx, allocator, task, service, at);
+  const allocated = tryAllocateTask(tx, allocator, task, service, timestampOf(clock.wallMs()));
   const mayOverlap = predecessor !== undefined && updatesStartFirst(service);
   const labelled = withTaskLabel(allocated, LABELS.startFirst.key, mayOverlap ? "true" : undefined);
-  tx.create(
-    "task",
-    withTaskLabel(labelled, LABELS.createdBecause.key, reason),
-    predecessor?.meta.createdAt,
-  );
+  tx.create("task", labelled, predecessor?.meta.createdAt);
   return must(tx.tasks.get(task.id), "a transaction reads its own writes");
 }
 
@@ -66,7 +110,7 @@ export function createTask(
  */
 export function requestStop(
   tx: WriteTx,
-  { clock }: LoopDeps,
+  { clock }: Pick<LoopDeps, "clock">,
   task: Task,
   desiredState: TaskState,
   reason?: string,

@@ -41,7 +41,11 @@ export function isUpToDate(view: ClusterView, task: Task): boolean {
   return !specDiffers(service, task, view.nodes.get(task.nodeId));
 }
 
-function specDiffers(service: Service, task: Task, node: Node | undefined): boolean {
+export function specDiffers(
+  service: Pick<Service, "spec">,
+  task: Task,
+  node: Node | undefined,
+): boolean {
   if (!hasSameSettings(task, service.spec)) return true;
   const wanted = service.spec.task;
   const actual = task.spec;

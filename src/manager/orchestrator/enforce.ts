@@ -8,9 +8,11 @@ import {
   type Task,
 } from "../../model/generated/types.ts";
 import { reservedBy, constraintsOf } from "../../model/task/requirements.ts";
+import { isWaitingSuccessor } from "../../model/node/hold.ts";
 import { availabilityOf } from "./node-fitness.ts";
 import { isUpdating } from "./update/update.ts";
 import { byAge, isLive, isWanted } from "./task-order.ts";
+import { hasCanary } from "./update/canary-specs.ts";
 
 /**
  * Returns the tasks whose constraints or reservations the node no longer satisfies. If resources
@@ -24,11 +26,14 @@ export function findNoncompliantTasks(
   if (availabilityOf(node) !== NodeSpec_Availability.ACTIVE) return [];
   const resources = node.description?.resources;
   const remaining = resources && new RemainingResources(resources); // Not enforced if unreported.
-  const candidates = tasks.filter((task) => isWanted(task) && isLive(task));
+  // No other node can take a successor, so it counts as being here.
+  const candidates = tasks.filter(
+    (task) => (isWanted(task) && isLive(task)) || isWaitingSuccessor(task),
+  );
   return [...candidates].sort(byAge).filter((task) => {
     const service = findService(task.serviceId);
     // During an update, use the task's own constraints: the updater will replace it.
-    const updating = service !== undefined && isUpdating(service);
+    const updating = service !== undefined && (isUpdating(service) || hasCanary(service));
     const spec = updating ? task.spec : (service?.spec.task ?? task.spec);
     if (!satisfiesAll(node, constraintsOf(spec))) return true;
     return remaining !== undefined && !remaining.take(task);

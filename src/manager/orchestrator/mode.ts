@@ -1,6 +1,7 @@
 import { TaskState, type Service, type Task } from "../../model/generated/types.ts";
 import { isJobSpec } from "../../model/task/service-mode.ts";
 import { stateOf } from "./task-order.ts";
+import { LABELS } from "../../model/labels/table.ts";
 
 export function isJob({ spec }: Service): boolean {
   return isJobSpec(spec);
@@ -13,6 +14,10 @@ export function isPerNode({ spec }: Service): boolean {
 
 export function isJobTask({ jobIteration }: Task): boolean {
   return jobIteration !== undefined;
+}
+
+export function isScheduledTask(task: Task): boolean {
+  return isJobTask(task) && LABELS.schedule.isSet(task.serviceAnnotations.labels);
 }
 
 /** Completed job tasks are retained as the record of the job's progress. */

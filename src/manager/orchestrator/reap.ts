@@ -1,7 +1,16 @@
 import { TaskState, type Service, type Task } from "../../model/generated/types.ts";
 import { isTerminal } from "../../model/task/task-state.ts";
 import { completedOrFailed } from "./restart.ts";
-import { byAge, hasSpecVersion, isUnassigned, isWanted, newestOf, stateOf } from "./task-order.ts";
+import {
+  byAge,
+  hasSpecVersion,
+  isOfIteration,
+  isUnassigned,
+  isWanted,
+  newestOf,
+  stateOf,
+} from "./task-order.ts";
+import { isScheduledJob } from "../../model/task/service-mode.ts";
 
 /**
  * Returns the stopped tasks to delete from a slot: tasks marked for removal, tasks of a deleted
@@ -20,8 +29,13 @@ export function reapable(
   const limit = maxAttempts > 0 ? maxAttempts + 1 : historyLimit;
   if (limit < 0) return removable;
   const rest = slotTasks.filter((task) => !removable.includes(task));
-  const excess = rest.length - limit;
-  return excess > 0 ? [...removable, ...oldest(rest, excess, maxAttempts)] : removable;
+  const beyond = (tasks: readonly Task[], count: number): readonly Task[] =>
+    tasks.length > count ? oldest(tasks, tasks.length - count, maxAttempts) : [];
+  if (!isScheduledJob(service.spec)) return [...removable, ...beyond(rest, limit)];
+  // Each run has its own history, and keeps at least the task that decided its result.
+  const runs = [...new Set(rest.map(({ jobIteration }) => jobIteration?.index ?? 0))];
+  const tasksOf = (index: number): Task[] => rest.filter((task) => isOfIteration(task, { index }));
+  return [...removable, ...runs.flatMap((run) => beyond(tasksOf(run), Math.max(limit, 1)))];
 }
 
 /** True if the task has ended or will never be assigned. */

@@ -11,7 +11,7 @@ import { isTerminal } from "../../model/task/task-state.ts";
 import { durationMs, timestampMs } from "../../model/time.ts";
 import { patienceMs as servicePatienceMs } from "../../model/labels/service-options.ts";
 import { tasksInSlotOf, type ClusterView } from "./explain/cluster-view.ts";
-import { isCompletedJobTask } from "./mode.ts";
+import { isCompletedJobTask, isScheduledTask } from "./mode.ts";
 import { availabilityOf, isDown, isInvalidNode, isVacated } from "./node-fitness.ts";
 import {
   byAge,
@@ -72,6 +72,8 @@ export function decideRestart({ task, slotTasks, node, isGlobal }: RestartView):
 export function mayRestart(task: Task, slotTasks: readonly Task[]): boolean {
   const policy = task.spec.restart;
   if (isCompletedJobTask(task)) return false;
+  // Swarm's default of endless attempts would block all later runs.
+  if (policy === undefined && isScheduledTask(task) && completedOrFailed(task)) return false;
   switch (policy?.condition ?? RestartPolicy_RestartCondition.ANY) {
     case RestartPolicy_RestartCondition.NONE:
       return false;

@@ -2,6 +2,8 @@ import { OperationalError } from "../../base/errors.ts";
 import { isDockerEngine } from "../../model/labels/engine-kind.ts";
 import { unsupportedNetworkReason } from "../../model/node/network-support.ts";
 import { isReservation } from "../../model/labels/reservation.ts";
+import { findProxy } from "../../model/proxy/proxy-service.ts";
+import { routesOf } from "../../model/proxy/routes.ts";
 import { isEncrypted } from "../../model/overlay-options.ts";
 import {
   NodeStatus_State,
@@ -28,6 +30,19 @@ import { Withdrawals } from "./withdrawals.ts";
 
 /** Batching window for changes sent to a node. */
 const BATCH_DELAY_MS = 5;
+/**
+ * Stands for the HTTPS proxies among the nodes that a withdrawal waits for. They cache a task's
+ * address and never acknowledge, so a task with a route is held until the limit.
+ */
+const PROXIES = "proxies";
+
+/** Tasks of one commit that wait for the same nodes. */
+interface Hold {
+  readonly networkIds: readonly string[];
+  readonly awaitsEngines: boolean;
+  readonly awaitsProxies: boolean;
+  readonly taskIds: string[];
+}
 
 /**
  * Overlay state for one leadership term: network membership, and the changes that each node has
@@ -192,24 +207,46 @@ export class LeadingOverlays {
    * standalone containers until those nodes can route replies to them.
    */
   #hold(changes: readonly Change[]): void {
-    const groups = new Map<string, string[]>();
+    const groups = new Map<string, Hold>();
     for (const change of changes) {
       if (change.kind !== "task" || !(isStopRequest(change) || isNewReservation(change))) continue;
-      const key = change.object.networks.map(({ network }) => network.id).join(" ");
-      const group = groups.get(key);
-      if (group) group.push(change.object.id);
-      else groups.set(key, [change.object.id]);
+      const { id, nodeId, networks } = change.object;
+      const networkIds = networks.map(({ network }) => network.id);
+      // An engine withdraws its own tasks from the other engines, and waits for them itself.
+      const awaitsEngines = isStopRequest(change) && !this.#isLiveEngine(nodeId);
+      const awaitsProxies = this.#isRouted(change.object);
+      const key = `${awaitsEngines} ${awaitsProxies} ${networkIds.join(" ")}`;
+      const group = groups.get(key) ?? { networkIds, awaitsEngines, awaitsProxies, taskIds: [] };
+      group.taskIds.push(id);
+      groups.set(key, group);
     }
-    for (const [key, taskIds] of groups) {
-      const nodeIds = key.split(" ").flatMap((networkId) => this.#watchingNodeIds(networkId));
+    for (const { networkIds, awaitsEngines, awaitsProxies, taskIds } of groups.values()) {
+      const nodeIds = networkIds.flatMap((id) => this.#awaitedNodeIds(id, awaitsEngines));
+      if (awaitsProxies) nodeIds.push(PROXIES);
       this.#withdrawals.hold(taskIds, nodeIds, this.#version);
     }
   }
 
-  #watchingNodeIds(networkId: string): readonly string[] {
+  /** Engines acknowledge nothing, so a hold that awaits one lasts until its time limit. */
+  #awaitedNodeIds(networkId: string, awaitsEngines: boolean): readonly string[] {
     return [...this.#usage.on(networkId).nodes].filter(
-      (nodeId) => this.#watchers.get(nodeId)?.hasNetwork(networkId) === true,
+      (nodeId) =>
+        this.#watchers.get(nodeId)?.hasNetwork(networkId) === true ||
+        (awaitsEngines && this.#isLiveEngine(nodeId)),
     );
+  }
+
+  #isRouted({ serviceId }: Task): boolean {
+    return this.#store.view(
+      ({ services }) =>
+        findProxy(services) !== undefined && routesOf(services.get(serviceId)?.spec).length > 0,
+    );
+  }
+
+  #isLiveEngine(nodeId: string): boolean {
+    const node = this.#store.view((tx) => tx.nodes.get(nodeId));
+    if (!node || node.status.state === NodeStatus_State.DOWN) return false;
+    return isDockerEngine(node);
   }
 }
 

@@ -121,9 +121,13 @@ export class ReplicatedStore implements Store {
     });
   }
 
-  /** Names only the last action, because earlier ones prepare it, as when a node is removed. */
+  /**
+   * Names only the last action, because earlier ones prepare it, as when a node is removed.
+   * Resources, such as a service's revisions, only accompany another write.
+   */
   #logWrite(caller: Caller, actions: readonly Action[]): void {
-    const last = actions.at(-1);
+    const last =
+      actions.findLast(({ kind }) => kind !== "resource" && kind !== "extension") ?? actions.at(-1);
     if (!last) return;
     this.#log.debug("committed a write", {
       caller: formatCaller(caller),

@@ -1,4 +1,9 @@
-import { makeAnnotations, makeExtension, makeResource } from "../../model/generated/types.ts";
+import {
+  makeAnnotations,
+  makeExtension,
+  makeResource,
+  type Resource,
+} from "../../model/generated/types.ts";
 import type { Codec } from "../../system/rpc.ts";
 import type { Change, ReadTx, WriteTx } from "../store/store.ts";
 
@@ -36,6 +41,13 @@ export class ResourceKind<T> {
     return tx.resources
       .all()
       .flatMap(({ id, kind }) => (kind === this.#kind ? id.slice(start) : []));
+  }
+
+  /** Decodes the resources of this kind in a list from the Control API. */
+  valuesIn(resources: readonly Resource[]): readonly T[] {
+    return resources.flatMap(({ kind, payload }) =>
+      kind === this.#kind && payload ? [this.#codec.decode(payload.value)] : [],
+    );
   }
 
   remove(tx: WriteTx, key: string): void {

@@ -7,8 +7,9 @@ import {
   type Task,
 } from "../../model/generated/types.ts";
 import { isDockerEngine } from "../../model/labels/engine-kind.ts";
-import { AWAITING_ADOPTION } from "../../model/reconnect.ts";
+import { AWAITING_ADOPTION } from "../../model/node/reconnect.ts";
 import { isTerminal } from "../../model/task/task-state.ts";
+import { releasedSpec } from "../../model/node/hold.ts";
 import { isDown } from "../orchestrator/node-fitness.ts";
 import { stateOf } from "../orchestrator/task-order.ts";
 import { adoptTasks, byId, slotKey, type RejectedTask } from "./adopt-tasks.ts";
@@ -58,7 +59,8 @@ export function adoptingStore(
   const workers = backup.nodes.map((node) => ({
     ...node,
     role: NodeRole.WORKER,
-    spec: { ...node.spec, desiredRole: NodeRole.WORKER },
+    // Nothing would end a hold from the time of the backup.
+    spec: { ...releasedSpec(node.spec), desiredRole: NodeRole.WORKER },
     managerStatus: undefined,
     status: makeNodeStatus({ ...node.status, ...statusOf(node, surveys) }),
   }));

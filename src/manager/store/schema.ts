@@ -5,7 +5,7 @@ import type {
   Task,
   TaskSpec,
 } from "../../model/generated/types.ts";
-import { wireGuardKeyOf } from "../../model/labels/wireguard-keys.ts";
+import { wireGuardKeyOf } from "../../model/node/wireguard-keys.ts";
 import type { ObjectKind, ObjectTypes } from "./store.ts";
 
 /** Names of the secondary indexes. */

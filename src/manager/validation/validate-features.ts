@@ -11,6 +11,8 @@ import {
   gateRefusal,
   gatedNode,
   gatesFor,
+  tokenUses,
+  type FeatureUse,
   type Gate,
 } from "../../model/node/feature-gate.ts";
 import { hasFeature } from "../../model/node/features.ts";
@@ -46,9 +48,7 @@ export function checkPromotion(tx: ReadTx, node: Node, spec: NodeSpec): void {
  * the node ask again, until its agent has announced its features.
  */
 export function managerRefusal(tx: ReadTx, node: Node): string | undefined {
-  const use = featureUses(tx.services.all(), tx.clusters.all()[0]).find(
-    ({ gate }) => !hasFeature(node, gate.feature),
-  );
+  const use = storedFeatureUses(tx).find(({ gate }) => !hasFeature(node, gate.feature));
   if (!use) return undefined;
   if (!node.description?.engine) {
     throw new OperationalError("unavailable", `Node ${node.id} has not announced its features yet`);
@@ -57,4 +57,12 @@ export function managerRefusal(tx: ReadTx, node: Node): string | undefined {
     `${node.description.hostname} cannot become a manager: it does not support ${describeUse(use)}. ` +
     `Run ${use.gate.feature.requirement} on it first`
   );
+}
+
+/** Returns the gated features that services, the cluster's settings and tokens use. */
+export function storedFeatureUses(tx: ReadTx): readonly FeatureUse[] {
+  return [
+    ...featureUses(tx.services.all(), tx.clusters.all()[0]),
+    ...tokenUses(tx.resources.all()),
+  ];
 }

@@ -34,6 +34,7 @@ import { validateContainer } from "./validate-container.ts";
 import { validateReferences } from "./validate-references.ts";
 import { validateTemplates } from "./validate-templates.ts";
 import { validatePortAddresses } from "./validate-port-addresses.ts";
+import { validateScaling } from "./validate-scaling.ts";
 
 /**
  * Validates a spec without reading the store. The checks run in the same order as in Swarm.
@@ -56,6 +57,7 @@ export function validateServiceSpec(
   validateUpdate(spec.update);
   validateUpdate(spec.rollback);
   validateAtMostOne(spec);
+  validateScaling(spec);
   validateEndpoint(spec.endpoint);
   validatePortAddresses(spec, stored);
   refuseUnsupported(spec);

@@ -8,7 +8,7 @@ import {
   type VolumeInventory,
 } from "../../model/generated/types.ts";
 import { displayName } from "../../model/node/node-name.ts";
-import { isSoleWriter } from "../../model/task/named-volumes.ts";
+import { needsHome } from "../../model/task/named-volumes.ts";
 import { isInUse, nodesWithCopy, type VolumeUse } from "./copies.ts";
 import { homeOn } from "./homes.ts";
 import { dataProblem, unreachableProblem } from "./problems.ts";
@@ -36,8 +36,7 @@ export function planHomeChange(
   }
   const former = view.homes.get(name) ?? makeVolumeHome({ name });
   const writer = uses.find(
-    (use) =>
-      isInUse(use) && use.task.nodeId === node?.id && isSoleWriter(use.service.spec, use.mount),
+    (use) => isInUse(use) && use.task.nodeId === node?.id && needsHome(use.service.spec, use.mount),
   );
   const home = node
     ? homeOn(view, name, node, writer)

@@ -7,9 +7,9 @@ import {
 import { displayName } from "../../model/node/node-name.ts";
 import {
   PER_SLOT,
-  isSoleWriter,
+  needsHome,
   plainVolumeNamesOf,
-  soleWriterMounts,
+  mountsNeedingHome,
 } from "../../model/task/named-volumes.ts";
 import { isInUse, usesBy, usesLike, type VolumeUse } from "./copies.ts";
 import { claims, follows, writerOf } from "./volume-rule.ts";
@@ -34,7 +34,7 @@ export function homeOn(view: VolumeView, name: string, node: Node, owner?: Volum
  */
 export function observedHomes(view: VolumeView, service: Service): readonly VolumeHome[] {
   const uses = usesBy(service, view.tasks.ofService(service.id)).filter(
-    (use) => isInUse(use) && isSoleWriter(service.spec, use.mount),
+    (use) => isInUse(use) && needsHome(service.spec, use.mount),
   );
   // Just after scaling down, it is still open which replica stays.
   const hasOneSlot = new Set(uses.map(({ task }) => task.slot)).size === 1;
@@ -48,7 +48,7 @@ export function observedHomes(view: VolumeView, service: Service): readonly Volu
  * slot, they are the lowest, which a new service of the same size would use too.
  */
 export function homeSlotsOf(view: VolumeView, service: Service): ReadonlySet<number> {
-  const isPerSlot = soleWriterMounts(service.spec).some(({ source }) => PER_SLOT.test(source));
+  const isPerSlot = mountsNeedingHome(service.spec).some(({ source }) => PER_SLOT.test(source));
   if (isPerSlot && settingOf(view, service) === "home") {
     const slots = view.tasks.ofService(service.id).map(({ slot }) => slot);
     return new Set(slots.filter((slot) => slot <= (service.spec.replicated?.replicas ?? 0)));

@@ -7,7 +7,11 @@ import {
 } from "../../model/generated/types.ts";
 import { LABELS } from "../../model/labels/table.ts";
 import { displayName } from "../../model/node/node-name.ts";
-import { mountsNamedVolume, soleWriterMounts } from "../../model/task/named-volumes.ts";
+import {
+  mountsNamedVolume,
+  mountsNeedingHome,
+  usesOneCopy,
+} from "../../model/task/named-volumes.ts";
 import { constraintsOf } from "../../model/task/requirements.ts";
 import { isInUse, usesBy, type VolumeUse } from "./copies.ts";
 import { homeProblem } from "./problems.ts";
@@ -27,7 +31,7 @@ export interface VolumeNote {
 /** Returns the volumes that the service would find empty on another node, because homes are off. */
 export function volumesAtRisk(view: VolumeView, service: Service): readonly string[] {
   if (settingOf(view, service) !== undefined) return [];
-  const names = soleWriterMounts(service.spec)
+  const names = mountsNeedingHome(service.spec)
     .map(({ source }) => source)
     .filter((name) => !currentHome(view, name) && !isExternal(view, name));
   if (names.length === 0) return [];
@@ -52,7 +56,7 @@ function separateCopyNote(
   if (settingOf(view, service) === "any") return undefined;
   const text =
     `${service.spec.annotations.name}.${task.slot} has its own copy of volume ${name} on ${displayName(node)}, without the home's data. ` +
-    `Scale back to 1, or set ${LABELS.volumes.key}=any if that is intended.`;
+    `Scale back to 1, set ${LABELS.sharedVolumes.key}=true to share the home's files, or ${LABELS.volumes.key}=any to keep the copies.`;
   return { volume: name, text, isWarning: true };
 }
 
@@ -83,7 +87,7 @@ function noteOf(view: VolumeView, use: VolumeUse): VolumeNote | undefined {
   }
   if (!home) return undefined;
   if (home.nodeId === node.id) {
-    const isScaledUp = (service.spec.replicated?.replicas ?? 0) > 1 && writerOf(home, service);
+    const isScaledUp = !usesOneCopy(service.spec, use.mount) && writerOf(home, service);
     const who = isScaledUp ? `slot ${task.slot} runs` : "its tasks run";
     const text = `Volume ${volume} is on ${displayName(node)}, so ${who} only there (${LABELS.volumes.key}).`;
     return { volume, text, isWarning: false };

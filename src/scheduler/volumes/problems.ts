@@ -9,6 +9,7 @@ import { LABELS } from "../../model/labels/table.ts";
 import { listOf } from "../../model/node/feature-gate.ts";
 import { FEATURES, hasFeature } from "../../model/node/features.ts";
 import { displayName, nodeArgument } from "../../model/node/node-name.ts";
+import { isHeld } from "../../model/node/hold.ts";
 import { hasCopy, isExternalOn, isMarked, type VolumeView } from "./volume-view.ts";
 
 // Each text says why a volume's tasks wait and, after a colon, the ways out.
@@ -67,6 +68,7 @@ export function nodeProblem(view: VolumeView, name: string, node: Node): string 
     return `${start} ${state}: start that node, or ${otherCopy(view, { name, nodeId: node.id, hostname: displayName(node) })}${FORGET(name)}`;
   }
   if (node.spec.availability === NodeSpec_Availability.ACTIVE) return undefined;
+  if (isHeld(node)) return `${start} held: wait until its takeover or hand-back has finished`;
   const state = node.spec.availability === NodeSpec_Availability.DRAIN ? "drained" : "paused";
   return `${start} ${state}: run "skein node update --availability active ${nodeArgument(view, node.id)}", or "skein volume move ${name} NODE"`;
 }

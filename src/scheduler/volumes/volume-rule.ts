@@ -9,15 +9,17 @@ import {
 import { LABELS } from "../../model/labels/table.ts";
 import { displayName } from "../../model/node/node-name.ts";
 import {
-  PER_SLOT,
   acceptsAnyCopy,
-  isSoleWriter,
-  soleWriterMounts,
+  needsHome,
+  mountsNeedingHome,
+  usesOneCopy,
 } from "../../model/task/named-volumes.ts";
+import { isWaitingSuccessor } from "../../model/node/hold.ts";
 import type { Restriction } from "../filter.ts";
 import { nodesWithCopy, usesBy, usesLike, type VolumeUse } from "./copies.ts";
 import {
   choiceProblem,
+  dataProblem,
   holdProblem,
   homeProblem,
   inventoryProblem,
@@ -89,7 +91,7 @@ export function follows(view: VolumeView, use: VolumeUse, home: VolumeHome): boo
   const { service, task, mount } = use;
   const { replicated, replicatedJob } = service.spec;
   if ((!replicated && !replicatedJob) || settingOf(view, service) === "any") return false;
-  if ((replicated?.replicas ?? 0) <= 1 || PER_SLOT.test(mount.source)) return true;
+  if (usesOneCopy(service.spec, mount)) return true;
   // A database that was scaled up by mistake must not get a second writer on its files.
   const writer = writerOf(home, service);
   return writer === undefined || writer.slot === task.slot;
@@ -105,7 +107,7 @@ export function claims(view: VolumeView, use: VolumeUse): boolean {
 }
 
 function isProtected(view: VolumeView, { service, mount }: VolumeUse): boolean {
-  return settingOf(view, service) === "home" && isSoleWriter(service.spec, mount);
+  return settingOf(view, service) === "home" && needsHome(service.spec, mount);
 }
 
 /** True if the volume is about to get a home from another service. A copy elsewhere would compete with it. */
@@ -117,7 +119,7 @@ function awaitsClaim(view: VolumeView, use: VolumeUse): boolean {
     .some(
       (other) =>
         other.id !== service.id &&
-        soleWriterMounts(other.spec).some(({ source }) => source === name) &&
+        mountsNeedingHome(other.spec).some(({ source }) => source === name) &&
         settingOf(view, other) === "home",
     );
 }
@@ -133,7 +135,9 @@ function demandOf(view: VolumeView, use: VolumeUse): Demand | undefined {
   if (record?.hold) return { use, hasHome: true, problem: holdProblem(use.name, record.hold) };
   if (!home) return firstDemandOf(view, use);
   const { nodeId, isCreated } = home;
-  return { use, hasHome: true, nodeId, isCreated, problem: homeProblem(view, home) };
+  // A successor may return to a paused node. The filters check that node.
+  const problem = (isWaitingSuccessor(use.task) ? dataProblem : homeProblem)(view, home);
+  return { use, hasHome: true, nodeId, isCreated, problem };
 }
 
 /** A task that does not follow the home keeps off stale copies, and off the files of its service's writer. */
@@ -216,7 +220,7 @@ function explainUnfit(view: VolumeView, demands: readonly Demand[], unfit: strin
     return `${location(view, bound)}, which cannot take the task: ${unfit}. If an empty volume will do, set ${LABELS.volumes.key}=any on the service`;
   const taken = demands.find(({ takenId }) => takenId !== undefined)?.use.name;
   if (taken !== undefined)
-    return `volume ${taken} has one writer on its home, and no other node can take this replica: ${unfit}. If replicas may share the files, set ${LABELS.volumes.key}=any on the service`;
+    return `volume ${taken} has one writer on its home, and no other node can take this replica: ${unfit}. If replicas may share the files, set ${LABELS.sharedVolumes.key}=true on the service`;
   const external = demands.find(({ lackingIds = [] }) => lackingIds.length > 0)?.use.name;
   if (external !== undefined)
     return `volume ${external} has a driver or options, and no node that has it can take the task: ${unfit}. Create it in the same way on another node, or remove it where it is left over`;

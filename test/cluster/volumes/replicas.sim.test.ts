@@ -69,6 +69,28 @@ test.serial(
   },
 );
 
+test.serial("shared volumes: further replicas join the first one on the home", async (t) => {
+  const scene = await VolumeScene.up();
+  await scene.addCopy("data", "w2");
+  await scene.create("web", ["data"]);
+  await scene.setLabels("web", { "skein.volumes.shared": "true" });
+
+  await scene.do(() => scene.cluster.operator.scale("web", 3));
+
+  t.deepEqual(scene.hostsOf("web"), ["w2", "w2", "w2"]);
+});
+
+test.serial("shared volumes: the replicas of a new service start on one node", async (t) => {
+  const scene = await VolumeScene.up();
+  await scene.create("web", ["data"], { replicas: 0 });
+  await scene.setLabels("web", { "skein.volumes.shared": "true" });
+
+  await scene.do(() => scene.cluster.operator.scale("web", 3));
+
+  const [host] = scene.hostsOf("web");
+  t.deepEqual(scene.hostsOf("web"), [host, host, host]);
+});
+
 test.serial(
   "volume per slot: scaling down removes the highest slot, even if it alone runs",
   async (t) => {

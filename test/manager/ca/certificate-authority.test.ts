@@ -252,6 +252,21 @@ test.serial(
   },
 );
 
+test.serial("certificate authority: renews a node whose membership Docker has reset", async (t) => {
+  const scene = await Scene.begin();
+  scene.lead();
+  const { nodeId } = await scene.issue(scene.anonymous(), "WORKER-TOKEN");
+  await scene.sim.finish(scene.status(nodeId));
+  const node = scene.node(nodeId);
+  const spec = { ...node.spec, membership: NodeSpec_Membership.PENDING };
+  await scene.store.write((tx) => tx.update("node", { ...node, spec }));
+
+  await scene.issue(scene.certified(nodeId), "", "csr2");
+
+  const { certificate } = await scene.sim.finish(scene.status(nodeId));
+  t.regex(text(certificate?.certificate), /^csr2 /);
+});
+
 test.serial("certificate authority: a removed node cannot renew its certificate", async (t) => {
   const scene = await Scene.begin();
   scene.lead();

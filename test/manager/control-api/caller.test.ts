@@ -28,6 +28,7 @@ test("caller: a statement by a worker, or without a certificate, is ignored", (t
 });
 
 test("caller: an unknown kind or malformed text is anonymous, not the manager", (t) => {
-  for (const name of ["token:anna", "certificate:%zz", ""])
+  for (const name of ["passkey:anna", "certificate:%zz", ""])
     t.deepEqual(callerOf(NodeRole.MANAGER, name), { kind: "anonymous", name, via: "n1" });
+  t.deepEqual(callerOf(NodeRole.MANAGER, "token:anna"), { kind: "token", name: "anna", via: "n1" });
 });

@@ -12,6 +12,7 @@ import {
   makeListSecretsRequest_Filters,
   makeRemoveConfigRequest,
   makeRemoveSecretRequest,
+  makeSecret,
   makeSecretReference,
   makeSecretSpec,
   makeService,
@@ -213,4 +214,18 @@ test("RemoveConfig: removes an unused config", async (t) => {
     scene.store.view((tx) => tx.configs.size),
     0,
   );
+});
+
+test("internal secret: is not listed, and can be neither updated nor removed", async (t) => {
+  const scene = new ControlScene();
+  const secret = makeSecret({ id: "k", spec: spec("key"), internal: true });
+  await scene.store.update((tx) => tx.create("secret", secret));
+  const message = "secret k is managed by Skein and cannot be changed or removed";
+
+  const listed = await scene.call(ControlService.ListSecrets, makeListSecretsRequest());
+  const update = makeUpdateSecretRequest({ secretId: "k", spec: spec("key") });
+
+  t.deepEqual(listed.secrets, []);
+  await t.throwsAsync(scene.call(ControlService.UpdateSecret, update), { message });
+  await t.throwsAsync(scene.call(ControlService.RemoveSecret, { secretId: "k" }), { message });
 });

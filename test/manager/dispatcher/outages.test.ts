@@ -9,7 +9,7 @@ import {
   AWAITING_ADOPTION,
   engineReconnectLimitMs,
   reconnectLimitMs,
-} from "../../../src/model/reconnect.ts";
+} from "../../../src/model/node/reconnect.ts";
 import { LABELS } from "../../../src/model/labels/table.ts";
 import { Scene, identity, type WireAgent } from "./scene.ts";
 

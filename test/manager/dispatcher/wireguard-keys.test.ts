@@ -5,7 +5,7 @@ import {
   makeNodeDescription,
   type NodeDescription,
 } from "../../../src/model/generated/types.ts";
-import { wireGuardKeyOf } from "../../../src/model/labels/wireguard-keys.ts";
+import { wireGuardKeyOf } from "../../../src/model/node/wireguard-keys.ts";
 import { LABELS } from "../../../src/model/labels/table.ts";
 import { Scene } from "./scene.ts";
 

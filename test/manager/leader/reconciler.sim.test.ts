@@ -1,6 +1,5 @@
 import test from "ava";
 import { OperationalError } from "../../../src/base/errors.ts";
-import { AddressAllocator } from "../../../src/manager/allocator/address-allocator.ts";
 import { runReconciler } from "../../../src/manager/leader/reconciler.ts";
 import type { Clock } from "../../../src/system/clock.ts";
 import { Simulation } from "../../sim/simulation.ts";
@@ -33,10 +32,9 @@ class CountingLoop {
       if (++this.calls.reconcile <= failures)
         throw new OperationalError("unavailable", "No quorum");
     };
-    const allocator = this.#store.view((tx) => new AddressAllocator(tx));
     runReconciler(
       { name: "counting", allKeys: keys("allKeys"), keysFor: keys("keysFor"), reconcile },
-      { store: this.#store, clock: busyClock, entropy, log: SILENT_LOG, allocator },
+      { store: this.#store, clock: busyClock, entropy, log: SILENT_LOG },
       this.controller.signal,
       resyncOffsetMs,
     ).catch((error: unknown) => this.sim.fail(error));

@@ -1,5 +1,4 @@
 import test from "ava";
-import { AddressAllocator } from "../../../src/manager/allocator/address-allocator.ts";
 import { runReconciler } from "../../../src/manager/leader/reconciler.ts";
 import { realClock } from "../../../src/system/real/clock.ts";
 import { SimEntropy } from "../../sim/entropy.ts";
@@ -36,7 +35,6 @@ test("runReconciler: yields to the event loop between batches without writes", a
       clock: realClock,
       entropy: new SimEntropy(new Prng(1)),
       log: SILENT_LOG,
-      allocator: store.view((tx) => new AddressAllocator(tx)),
     },
     controller.signal,
     0,
@@ -53,7 +51,6 @@ test("runReconciler: a resync scans the tasks over several turns", async (t) => 
   });
   const controller = new AbortController();
   const scanned = new TurnCounter();
-  const allocator = store.view((tx) => new AddressAllocator(tx));
 
   await runReconciler(
     {
@@ -68,7 +65,7 @@ test("runReconciler: a resync scans the tasks over several turns", async (t) => 
         return undefined;
       },
     },
-    { store, clock: realClock, entropy: new SimEntropy(new Prng(1)), log: SILENT_LOG, allocator },
+    { store, clock: realClock, entropy: new SimEntropy(new Prng(1)), log: SILENT_LOG },
     controller.signal,
     0,
   );

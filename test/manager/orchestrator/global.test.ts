@@ -12,7 +12,7 @@ import {
   type Service,
   type Task,
 } from "../../../src/model/generated/types.ts";
-import { reconcileGlobal } from "../../../src/manager/orchestrator/global.ts";
+import { reconcileGlobal } from "../../../src/manager/orchestrator/modes/global.ts";
 import { node } from "../../support/build.ts";
 import { service, task } from "./tasks.ts";
 import { holds } from "../../support/properties.ts";

@@ -12,8 +12,8 @@ import {
 import {
   reconcileGlobalJob,
   reconcileReplicatedJob,
-} from "../../../src/manager/orchestrator/jobs.ts";
-import type { Decision } from "../../../src/manager/orchestrator/replicated.ts";
+} from "../../../src/manager/orchestrator/modes/jobs.ts";
+import type { Decision } from "../../../src/manager/orchestrator/modes/replicated.ts";
 import { node } from "../../support/build.ts";
 import { service, task } from "./tasks.ts";
 

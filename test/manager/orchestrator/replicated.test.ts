@@ -10,7 +10,7 @@ import {
   reconcileReplicas,
   removalOf,
   type Decision,
-} from "../../../src/manager/orchestrator/replicated.ts";
+} from "../../../src/manager/orchestrator/modes/replicated.ts";
 import { service, task } from "./tasks.ts";
 import { holds } from "../../support/properties.ts";
 

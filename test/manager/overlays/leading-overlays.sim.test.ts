@@ -257,6 +257,26 @@ test.serial(
   },
 );
 
+test.serial("overlays: only a Skein node's task waits for a Docker Engine", async (t) => {
+  const { cluster, overlays } = await newScene(1);
+  await cluster.createService(webService(3, { id: "a", spec: onNetworks(["back"]) }));
+  await cluster.waitForRunning("a", 3);
+  NODES.forEach((id) => cluster.agents.unplug(id));
+  for (const id of NODES) {
+    const labels = id === "n3" ? {} : { [LABELS.version.key]: "0" };
+    const description = makeNodeDescription({ engine: makeEngineDescription({ labels }) });
+    await cluster.setNode(id, (current) => ({ ...current, description }));
+  }
+  const waiting = (): string[] =>
+    cluster.tasks("a").flatMap(({ id, nodeId }) => (overlays.isHeld(id) ? nodeId : []));
+
+  await cluster.updateService("a", withReplicas(0));
+  await cluster.sim.advance(1900);
+  t.deepEqual(waiting().sort(), ["n1", "n2"]);
+  await cluster.sim.advance(200);
+  t.deepEqual(waiting(), []);
+});
+
 test.serial("overlays: a check collects findings and reports unresponsive nodes", async (t) => {
   const { cluster, overlays } = await newScene(1);
   const [first] = [new Listener(overlays, "n1"), new Listener(overlays, "n2")];

@@ -1,7 +1,7 @@
 import test from "ava";
 import { Prng } from "../../../src/base/prng.ts";
 import { describeService } from "../../../src/manager/assignment/describe-networks.ts";
-import { featureProblems } from "../../../src/manager/board/cluster-problems.ts";
+import { featureProblems } from "../../../src/manager/board/problems/cluster-problems.ts";
 import type { Situation } from "../../../src/manager/board/situation.ts";
 import { PortConfig_PublishMode, type Node } from "../../../src/model/generated/types.ts";
 import { node } from "../../support/build.ts";

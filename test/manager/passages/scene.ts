@@ -1,4 +1,4 @@
-import { openPassage, type OpenedPassage } from "../../../src/api/remote/open-passage.ts";
+import { openPassage, type OpenedPassage } from "../../../src/api/engine/remote/open-passage.ts";
 import { createPassages } from "../../../src/manager/passages/passages.ts";
 import {
   NodeRole,

@@ -13,6 +13,7 @@ import {
   makeTaskSpec,
   type Task,
 } from "../../../src/model/generated/types.ts";
+import { heldSpec } from "../../../src/model/node/hold.ts";
 import { node, task } from "../../support/build.ts";
 import { publishing } from "../../support/restricted.ts";
 
@@ -116,4 +117,11 @@ test("adoptingStore: a task that publishes a port on other addresses than the ba
     rejected.map((each) => each.task.id),
     ["open"],
   );
+});
+
+test("adoptingStore: ends a hold from the time of the backup", (t) => {
+  const { spec: before } = node("w");
+  const nodes = [{ ...node("w"), spec: heldSpec(before) }];
+  const { store } = adoptingStore({ ...backup, nodes }, node("m"), new Map());
+  t.deepEqual(store.nodes[0]?.spec, before);
 });

@@ -24,6 +24,7 @@ import { Simulation } from "../../sim/simulation.ts";
 import { Agents } from "./agents.ts";
 import type { LocalRaft } from "./local-raft.ts";
 import { testStore } from "./test-store.ts";
+import { Rebalancer } from "../../../src/manager/leader/automation/rebalancer.ts";
 
 /** Runs the leader's loops on a single-member store with simulated agents. */
 export class TestCluster {
@@ -32,6 +33,7 @@ export class TestCluster {
   readonly store: ReplicatedStore;
   readonly raft: LocalRaft;
   readonly agents: Agents;
+  readonly rebalancer: Rebalancer;
   readonly violations: string[] = [];
   #leadership = new AbortController();
   #leading: Promise<void> | undefined;
@@ -45,6 +47,7 @@ export class TestCluster {
     this.store = store;
     this.raft = raft;
     this.agents = new Agents(this.store, clock);
+    this.rebalancer = new Rebalancer({ store, clock, entropy: this.process.entropy, log });
     this.store.onCommit((commit) => this.#check(commit));
     void this.store.update((tx) => {
       tx.create("cluster", makeCluster({ id: "cluster" }));
@@ -57,7 +60,11 @@ export class TestCluster {
   lead(): void {
     this.#leadership = new AbortController();
     const { clock, entropy, log } = this.process;
-    this.#leading = runLeader({ store: this.store, clock, entropy, log }, this.#leadership.signal);
+    const rebalance = this.rebalancer.run.bind(this.rebalancer);
+    this.#leading = runLeader(
+      { store: this.store, clock, entropy, log, rebalance },
+      this.#leadership.signal,
+    );
   }
 
   /** Ends the leader's loops and waits for them. */

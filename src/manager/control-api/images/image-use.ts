@@ -1,5 +1,9 @@
 import {
+  makeContainerSpec,
   makePlacement,
+  makeServiceSpec,
+  makeTaskSpec,
+  type Cluster,
   type Node,
   type ServiceSpec,
   NodeRole,
@@ -9,6 +13,7 @@ import { imageKey, imageKeyOf, refersTo, splitReference } from "../../../model/i
 import { imagesOnlyOn } from "../../../model/images/retention.ts";
 import { listOf } from "../../../model/node/feature-gate.ts";
 import { displayName } from "../../../model/node/node-name.ts";
+import { proxySettings } from "../../../model/proxy/settings.ts";
 import { IMAGES, storedImages } from "../../replicated-store/image-records.ts";
 import type { ReadTx } from "../../store/store.ts";
 import { precondition } from "../../validation/refuse.ts";
@@ -32,6 +37,16 @@ export function pinStoredImage(tx: ReadTx, spec: ServiceSpec): ServiceSpec {
   const container = { ...task.container, image: `${written}@${image.digest}` };
   const placement = makePlacement({ ...task.placement, platforms: image.platforms });
   return { ...spec, task: { ...task, container, placement } };
+}
+
+/** Refuses an image of the store for the proxy unless the store has it. */
+export function checkProxyImage(tx: ReadTx, cluster: Cluster, stored: Cluster): void {
+  const image = proxySettings(cluster)?.image;
+  if (image === undefined || image === proxySettings(stored)?.image) return;
+  pinStoredImage(
+    tx,
+    makeServiceSpec({ task: makeTaskSpec({ container: makeContainerSpec({ image }) }) }),
+  );
 }
 
 /** A demoted manager deletes its blobs. Call this only for one that the others can fetch them from. */

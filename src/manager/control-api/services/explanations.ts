@@ -11,6 +11,12 @@ import { isBound } from "../../../scheduler/volumes/volume-rule.ts";
 import { volumeView } from "../../replicated-store/volume-records.ts";
 import type { ReadTx } from "../../store/store.ts";
 import { explainImage } from "../images/image-use.ts";
+import { explainScaling } from "../../orchestrator/explain/explain-scaling.ts";
+import { SCALING_RECORDS, rebalanceStateOf } from "../../replicated-store/balancing-records.ts";
+import { explainRebalance } from "../../orchestrator/explain/explain-rebalance.ts";
+import { isScheduledJob } from "../../../model/task/service-mode.ts";
+import { JOB_HISTORIES } from "../../replicated-store/job-histories.ts";
+import { explainSchedule } from "../../orchestrator/schedules/run-text.ts";
 
 /** Keeps the explanation short for a service with a volume per slot. */
 const MAX_VOLUME_NOTES = 10;
@@ -29,7 +35,9 @@ export function explanationRoutes({ store, clock }: ControlDeps): readonly Route
       const sentences = store.view((tx) =>
         taskId === ""
           ? [
+              ...explainRuns(tx, serviceId, nowMs),
               ...explainService(viewOf(tx), serviceId, nowMs),
+              ...explainBalancing(tx, serviceId, nowMs),
               ...explainVolumes(tx, serviceId),
               ...explainImage(tx, serviceId),
               ...explainFeatures(tx, serviceId),
@@ -45,6 +53,22 @@ export function explanationRoutes({ store, clock }: ControlDeps): readonly Route
 function viewOf(tx: ReadTx): ClusterView {
   const { tasks, services, nodes, clusters } = tx;
   return { tasks, services, nodes, clusters, isBound: (task) => isBound(volumeView(tx), task) };
+}
+
+/** Describes what autoscaling and rebalancing do to the service. */
+export function explainBalancing(tx: ReadTx, serviceId: string, nowMs: number): readonly string[] {
+  const service = tx.services.get(serviceId);
+  if (!service) return [];
+  return [
+    ...explainScaling(service, SCALING_RECORDS.get(tx, serviceId), nowMs),
+    ...explainRebalance(rebalanceStateOf(tx), serviceId, nowMs),
+  ];
+}
+
+function explainRuns(tx: ReadTx, serviceId: string, nowMs: number): readonly string[] {
+  const service = tx.services.get(serviceId);
+  if (!service || !isScheduledJob(service.spec)) return [];
+  return explainSchedule(service, JOB_HISTORIES.get(tx, serviceId), nowMs);
 }
 
 function explainVolumes(tx: ReadTx, serviceId: string): readonly string[] {

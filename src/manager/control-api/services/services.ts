@@ -17,10 +17,10 @@ import {
   type ServiceSpec,
   type UpdateServiceRequest,
 } from "../../../model/generated/types.ts";
-import { isJobSpec, modeOf } from "../../../model/task/service-mode.ts";
+import { isJobSpec, isScheduledJob, modeOf } from "../../../model/task/service-mode.ts";
 import { timestampOf } from "../../../model/time.ts";
 import { newId } from "../../../system/entropy.ts";
-import { serve, type Route } from "../../../system/rpc.ts";
+import { serve, type Route, type CallContext } from "../../../system/rpc.ts";
 import { ControlService } from "../../../wire/generated/services.ts";
 import type { WriteTx } from "../../store/store.ts";
 import { onBehalfOf, type ControlDeps } from "../control-deps.ts";
@@ -37,6 +37,15 @@ import { TimeSlice } from "../../../system/async/pacing.ts";
 import { checkSize, checkTaskBytes } from "./validate-size.ts";
 import { checkFeatures } from "../../validation/validate-features.ts";
 import { pinStoredImage } from "../images/image-use.ts";
+import { checkProxyRemoval, checkRoutes } from "../../validation/validate-proxy.ts";
+import { withAutoscaledCount } from "../../../model/labels/autoscaling.ts";
+import { checkSchedule } from "./jobs.ts";
+import { withCanary } from "../../orchestrator/update/canary-specs.ts";
+import { recordRevision, removeRevisions } from "../../replicated-store/revision-records.ts";
+import { shortened } from "../../../base/text.ts";
+import { nodeName } from "../../orchestrator/explain/cluster-view.ts";
+
+const MAX_AUTHOR_LENGTH = 200;
 
 /** Routes for services. Checks against other objects run inside the transaction. */
 export function serviceRoutes(deps: ControlDeps): readonly Route[] {
@@ -53,9 +62,10 @@ export function serviceRoutes(deps: ControlDeps): readonly Route[] {
       const { serviceId, spec } = request;
       const stored = store.view((tx) => tx.services.get(serviceId));
       validateServiceSpec(spec, labelsOf(stored?.spec?.annotations), stored?.spec);
-      await store.update((tx) => {
-        updateService(tx, { ...request, spec }, deps.clock.wallMs());
-      }, onBehalfOf(context));
+      const cause = request.rollback === UpdateServiceRequest_Rollback.PREVIOUS ? "rollback" : "";
+      await changeService(deps, context, serviceId, cause, (tx) =>
+        updateService(tx, { ...request, spec }, deps.clock.wallMs()),
+      );
       return makeUpdateServiceResponse({ service: getService(deps, serviceId) });
     }),
     serve(ControlService.RemoveService, async ({ serviceId }, context) => {
@@ -88,36 +98,61 @@ export function serviceRoutes(deps: ControlDeps): readonly Route[] {
 }
 
 function createRoutes(deps: ControlDeps): readonly Route[] {
-  const { store, entropy } = deps;
+  const { entropy } = deps;
   return [
     serve(ControlService.CreateService, async ({ spec }, context) => {
       validateServiceSpec(spec);
-      const service = makeService({
-        id: newId(entropy),
-        spec,
-        specVersion: makeVersion(),
-        jobStatus: isJobSpec(spec)
-          ? makeJobStatus({
-              jobIteration: makeVersion(),
-              lastExecution: timestampOf(deps.clock.wallMs()),
-            })
-          : undefined,
-      });
-      checkSize(service);
-      const created = await store.update((tx) => {
-        createService(tx, service, spec);
-        return service.id;
-      }, onBehalfOf(context));
-      return makeCreateServiceResponse({ service: getService(deps, created) });
+      const service = newService(newId(entropy), spec, deps.clock.wallMs());
+      await changeService(deps, context, service.id, "created", (tx) =>
+        createService(tx, service, spec),
+      );
+      return makeCreateServiceResponse({ service: getService(deps, service.id) });
     }),
   ];
 }
 
+/** Runs a client's change of a service, and records the revision in the same transaction. */
+export function changeService(
+  { store, clock }: ControlDeps,
+  context: CallContext,
+  serviceId: string,
+  cause: string,
+  change: (tx: WriteTx) => void,
+): Promise<void> {
+  const options = onBehalfOf(context);
+  return store.update((tx) => {
+    const before = tx.services.get(serviceId);
+    change(tx);
+    const { kind, name, via } = options.caller;
+    const host = via === undefined ? "" : ` on ${nodeName(tx, via)}`;
+    const author = `${kind}:${shortened(name, MAX_AUTHOR_LENGTH)}${host}`;
+    recordRevision(tx, serviceId, before, { at: timestampOf(clock.wallMs()), author, cause });
+  }, options);
+}
+
+export function newService(id: string, spec: ServiceSpec, nowMs: number): Service {
+  const service = makeService({
+    id,
+    spec,
+    specVersion: makeVersion(),
+    jobStatus: isJobSpec(spec)
+      ? makeJobStatus({
+          jobIteration: makeVersion(),
+          lastExecution: timestampOf(nowMs),
+        })
+      : undefined,
+  });
+  checkSize(service);
+  return service;
+}
+
 export function createService(tx: WriteTx, service: Service, spec: ServiceSpec): void {
   checkPorts(tx, service.id, spec.endpoint);
+  checkSchedule(spec);
   checkFeatures(tx, spec);
   checkReferences(tx, spec.task);
   checkAddresses(spec);
+  checkRoutes(tx, spec);
   checkNetworks(tx, spec);
   checkTaskCount(tx, spec, undefined);
   checkTaskBytes(tx, spec);
@@ -128,7 +163,7 @@ export function createService(tx: WriteTx, service: Service, spec: ServiceSpec):
       `name conflicts with an existing object: service ${name} already exists`,
     );
   }
-  tx.create("service", { ...service, spec: pinStoredImage(tx, spec) });
+  tx.create("service", { ...service, spec: pinStoredImage(tx, withAutoscaledCount(spec)) });
 }
 
 export function updateService(
@@ -136,16 +171,23 @@ export function updateService(
   request: UpdateServiceRequest & { readonly spec: ServiceSpec },
   nowMs: number,
 ): void {
-  const { serviceId, spec } = request;
+  const { serviceId } = request;
   const service = tx.services.get(serviceId) ?? notFound("service", serviceId);
+  const spec = withAutoscaledCount(request.spec, service.spec);
   checkImmutableFields(service, spec);
-  const next = nextService(service, request, nowMs);
+  // A count that the autoscaler overrides must not replace the previous spec.
+  const isRollback = request.rollback === UpdateServiceRequest_Rollback.PREVIOUS;
+  if (!isRollback && spec !== request.spec && deepEqual(spec, service.spec)) return;
+  const changed = nextService(service, { ...request, spec }, nowMs);
+  const next = isRollback ? changed : withCanary(tx, service, changed, timestampOf(nowMs));
   if (!deepEqual(next.spec?.endpoint, service.spec?.endpoint)) {
     checkPorts(tx, serviceId, next.spec?.endpoint);
   }
+  checkSchedule(next.spec, service.spec);
   checkFeatures(tx, next.spec, service.spec);
   checkReferences(tx, next.spec?.task);
   checkAddresses(next.spec, service);
+  checkRoutes(tx, next.spec, service.spec);
   if (next.spec) checkTaskCount(tx, next.spec, service.spec);
   if (next.spec && changesNetworks(service.spec, next.spec)) checkNetworks(tx, next.spec);
   if (!hasSeenCurrentSpec(service, request.serviceVersion)) {
@@ -191,7 +233,9 @@ const ROLLBACK_STATES: ReadonlySet<UpdateStatus_UpdateState | undefined> = new S
 /** The orchestrator stops and removes the service's tasks afterwards. */
 function removeService(tx: WriteTx, id: string): void {
   if (!tx.services.get(id)) notFound("service", id);
+  checkProxyRemoval(tx, id);
   tx.remove("service", id);
+  removeRevisions(tx, id);
 }
 
 export function checkImmutableFields({ spec: old }: Service, spec: ServiceSpec): void {
@@ -207,7 +251,7 @@ export function checkImmutableFields({ spec: old }: Service, spec: ServiceSpec):
   }
 }
 
-/** Applies an update or rollback. Any update of a job starts a new iteration. */
+/** Applies an update or rollback. Any update of a job without a schedule starts a new iteration. */
 function nextService(
   service: Service,
   { spec, rollback }: { readonly spec: ServiceSpec; readonly rollback: number },
@@ -218,7 +262,7 @@ function nextService(
     rollback === UpdateServiceRequest_Rollback.PREVIOUS
       ? rolledBack(service, nowMs)
       : withNewSpec(service, spec);
-  if (!jobStatus) return next;
+  if (!jobStatus || isScheduledJob(next.spec)) return next;
   const iteration = (jobStatus.jobIteration?.index ?? 0) + 1;
   return {
     ...next,
@@ -251,7 +295,7 @@ function rolledBack(service: Service, nowMs: number): Service {
   if (isJobSpec(service.previousSpec)) return withNewSpec(service, service.previousSpec);
   return {
     ...service,
-    spec: service.previousSpec,
+    spec: withAutoscaledCount(service.previousSpec, service.spec),
     specVersion: service.previousSpecVersion,
     previousSpec: service.spec,
     previousSpecVersion: service.specVersion,

@@ -28,7 +28,7 @@ import { checkSize } from "./validate-size.ts";
 import { checkFeatures } from "../../validation/validate-features.ts";
 
 /** The transaction blocks the leader's event loop. Larger requests fail with `tooLarge`. */
-const MAX_OBJECTS = 500;
+export const MAX_OBJECTS = 500;
 const PLACEHOLDER_DATA = new Uint8Array(1);
 
 /** Dry run of a stack deployment, with the same functions as the real writes. */
@@ -62,7 +62,7 @@ export function stackRoutes({ store, clock }: ControlDeps): readonly Route[] {
   ];
 }
 
-function applyStack(
+export function applyStack(
   tx: WriteTx,
   request: CheckStackRequest,
   nowMs: number,
@@ -132,7 +132,7 @@ function fieldOf(
 }
 
 /** Resolves ids, names and id prefixes, as the HTTP API does. */
-function withNetworkIds({ networks: table }: ReadTx, spec: ServiceSpec): ServiceSpec {
+export function withNetworkIds({ networks: table }: ReadTx, spec: ServiceSpec): ServiceSpec {
   if (!spec.task) return spec;
   const networks = spec.task.networks.map(({ target, ...rest }) => {
     const network =

@@ -11,7 +11,7 @@ import { LABELS } from "../../../model/labels/table.ts";
 import { withTaskLabel } from "../../../model/labels/task-cause.ts";
 import { GATES } from "../../../model/node/feature-gate.ts";
 import { displayName } from "../../../model/node/node-name.ts";
-import { isSoleWriter, namedVolumesOf } from "../../../model/task/named-volumes.ts";
+import { needsHome, namedVolumesOf } from "../../../model/task/named-volumes.ts";
 import { isTerminal } from "../../../model/task/task-state.ts";
 import { timestampOf } from "../../../model/time.ts";
 import type { VolumeUse } from "../../../scheduler/volumes/copies.ts";
@@ -49,7 +49,7 @@ export function recordHome(
   uses: readonly VolumeUse[],
 ): void {
   const view = volumeView(tx);
-  const writer = uses.find((use) => use.name === name && isSoleWriter(use.service.spec, use.mount));
+  const writer = uses.find((use) => use.name === name && needsHome(use.service.spec, use.mount));
   if (!currentHome(view, name)) VOLUME_HOMES.put(tx, name, homeOn(view, name, node, writer));
 }
 

@@ -18,7 +18,7 @@ export interface DispatcherOptions {
   readonly restartGraceMs: number;
   /**
    * Multiplies the heartbeat timeout for nodes that have not registered with a new leader. An
-   * outage can extend the wait further (`model/reconnect.ts`).
+   * outage can extend the wait further (`model/node/reconnect.ts`).
    */
   readonly unknownGraceFactor: number;
   /** Delay before a new leader marks unregistered nodes UNKNOWN. */

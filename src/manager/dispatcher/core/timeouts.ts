@@ -5,7 +5,7 @@ import {
   AWAITING_ADOPTION,
   engineReconnectLimitMs,
   reconnectLimitMs,
-} from "../../../model/reconnect.ts";
+} from "../../../model/node/reconnect.ts";
 import type { DispatcherOptions } from "./options.ts";
 
 /** What the failure detector reads about the cluster. Times are monotonic. */

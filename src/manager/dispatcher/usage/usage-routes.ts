@@ -12,6 +12,7 @@ import { callerIdOf, serve, type Route } from "../../../system/rpc.ts";
 import { UsageService } from "../../../wire/generated/services.ts";
 import type { ReadTx, Store } from "../../store/store.ts";
 import { TASKS_PER_TURN, forEachInTurns } from "../../../system/async/pacing.ts";
+import { autoscaledIds } from "../../../model/labels/autoscaling.ts";
 
 /** More than twice the longest interval between an agent's reports. */
 const MAX_AGE_MS = 150_000;
@@ -44,7 +45,9 @@ export function usageRoutes({
         ...store.view((tx) => accept(tx, nodeId, report)),
         atMs: clock.monotonicMs(),
       });
-      if (context.caller?.role !== NodeRole.MANAGER) return makeUsageTotals();
+      const autoscaledServiceIds = store.view((tx) => autoscaledIds(tx.services.all()));
+      if (context.caller?.role !== NodeRole.MANAGER)
+        return makeUsageTotals({ autoscaledServiceIds });
       store.view(dropStale);
       const sums = new Map<string, UsageTotal>();
       await forEachInTurns(
@@ -55,7 +58,7 @@ export function usageRoutes({
         context.signal,
       );
       context.signal.throwIfAborted();
-      return makeUsageTotals({ totals: [...sums.values()] });
+      return makeUsageTotals({ totals: [...sums.values()], autoscaledServiceIds });
     }),
     serve(UsageService.GetReport, async ({ nodeId }) => {
       store.view(dropStale);

@@ -1,6 +1,7 @@
 import { unreachable } from "../../../base/assert.ts";
 import { TaskState, type Service, type Task } from "../../../model/generated/types.ts";
 import { patienceMs } from "../../../model/labels/service-options.ts";
+import { isHeld } from "../../../model/node/hold.ts";
 import { departureCause } from "../../orchestrator/explain/cause.ts";
 import { finalState } from "../../orchestrator/mode.ts";
 import { awaitsNode, nextDownNodeStep } from "../../orchestrator/moves/down-node.ts";
@@ -14,6 +15,7 @@ import type { Reconciler } from "../reconciler.ts";
 import { createTask, requestStop, tryAllocateService } from "../task-writes.ts";
 import { storedAges } from "../stored-ages.ts";
 import { WaitingKeys } from "../waiting-keys.ts";
+import { isRebalancing } from "../../orchestrator/moves/rebalance.ts";
 
 /** Stands for the cluster's labels and its nodes. No service has this id. */
 const CLUSTER = "";
@@ -57,6 +59,7 @@ export function moves(deps: LoopDeps): Reconciler {
       if (!task || !service || !isOfIteration(task, service.jobStatus?.jobIteration))
         return undefined;
       const node = tx.nodes.get(task.nodeId);
+      if (isHeld(node) || isRebalancing(tx, task)) return undefined; // See `holds` and `Rebalancer`.
       const view = { service, task, node, slotTasks: tx.tasks.inSlot(task.serviceId, task.slot) };
       if (!awaitsNode(task, node))
         return apply(tx, deps, service, task, nextDrainStep({ ...view, ageMs }));
@@ -126,8 +129,7 @@ function keysForTask(tx: ReadTx, task: Task): readonly string[] {
 function keysForNode(tx: ReadTx, change: ChangeOf<"node">): readonly string[] {
   if (change.action !== "update") return [];
   const { object: after, previous: before } = change;
-  if (availabilityOf(after) === availabilityOf(before) && isDown(after) === isDown(before))
-    return [];
+  if ([availabilityOf, isDown, isHeld].every((read) => read(after) === read(before))) return [];
   return tx.tasks.onNode(after.id).flatMap((task) => (isMovable(tx, task) ? [task.id] : []));
 }
 

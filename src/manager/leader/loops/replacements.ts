@@ -13,6 +13,7 @@ import { updateTask } from "../../store/update-task.ts";
 import type { LoopDeps } from "../loop-deps.ts";
 import type { Reconciler } from "../reconciler.ts";
 import { requestStop, createTask, tryAllocateService } from "../task-writes.ts";
+import { isRebalancing } from "../../orchestrator/moves/rebalance.ts";
 
 /** Applies the restart policy to tasks that ended or whose node is removed or drained. */
 export function replacements(deps: LoopDeps): Reconciler {
@@ -59,6 +60,7 @@ function restart(tx: WriteTx, deps: LoopDeps, task: Task): void {
   const node = tx.nodes.get(task.nodeId);
   if (endedEarly(task)) return; // Replaced after its restart delay.
   if (awaitsNode(task, node) || leavesGracefully(service, task, node)) return; // See `moves`.
+  if (isRebalancing(tx, task)) return; // The rebalancer gives up the move.
   const decision = decideRestart({ task, slotTasks, node, isGlobal });
   if (decision === "nothing") return;
   const ended = isTerminal(stateOf(task));

@@ -1,14 +1,19 @@
 import { TaskState, type Node, type Service, type Task } from "../../../model/generated/types.ts";
 import { unreachable } from "../../../base/assert.ts";
 import { MAX_STORED_TASKS } from "../../../model/task/task-limits.ts";
+import { isHeld } from "../../../model/node/hold.ts";
 import { homeSlotsOf } from "../../../scheduler/volumes/homes.ts";
 import { isThrottled } from "../../orchestrator/creation-limit.ts";
-import { reconcileGlobal } from "../../orchestrator/global.ts";
-import { reconcileGlobalJob, reconcileReplicatedJob } from "../../orchestrator/jobs.ts";
+import { reconcileGlobal } from "../../orchestrator/modes/global.ts";
+import { reconcileJob } from "../../orchestrator/modes/jobs.ts";
 import { isCompletedJobTask, isJob, isPerNode } from "../../orchestrator/mode.ts";
 import { initialDesiredState, type TaskSlot } from "../../orchestrator/new-task.ts";
 import { isInvalidNode } from "../../orchestrator/node-fitness.ts";
-import { reconcileReplicas, removalOf, type Decision } from "../../orchestrator/replicated.ts";
+import {
+  reconcileReplicas,
+  removalOf,
+  type Decision,
+} from "../../orchestrator/modes/replicated.ts";
 import { isOfIteration, isWanted } from "../../orchestrator/task-order.ts";
 import { volumeView } from "../../replicated-store/volume-records.ts";
 import type { ChangeOf, ReadTx, WriteTx } from "../../store/store.ts";
@@ -17,6 +22,11 @@ import type { LoopDeps } from "../loop-deps.ts";
 import { MAX_WRITES, type Reconciler } from "../reconciler.ts";
 import { TaskLimitReports } from "./task-limit-reports.ts";
 import { requestStop, createTask, tryAllocateService } from "../task-writes.ts";
+import { isScheduledJob } from "../../../model/task/service-mode.ts";
+import { JOB_HISTORIES } from "../../replicated-store/job-histories.ts";
+import { startText } from "../../orchestrator/schedules/run-text.ts";
+import { openRun, reconcileScheduledJob } from "../../orchestrator/schedules/runs.ts";
+import { canarySlotsOf, hasCanary } from "../../orchestrator/update/canary-specs.ts";
 
 /** Decisions for a service that did not fit into the previous transaction. */
 interface Backlog {
@@ -47,7 +57,8 @@ export function replicaCounts(deps: LoopDeps): Reconciler {
       if (change.kind === "service") return [change.object.id];
       if (change.kind === "task" && leavesGap(change, tx)) return [change.object.serviceId];
       if (change.kind === "node" && affectsGlobalServices(change)) return globalServices(tx);
-      return [];
+      const jobId = JOB_HISTORIES.keyChangedBy(change);
+      return jobId === undefined ? [] : [jobId];
     },
 
     reconcile(tx, serviceId) {
@@ -97,11 +108,17 @@ function decide(tx: ReadTx, serviceId: string, service: Service | undefined): re
   const tasks = tx.tasks.ofService(serviceId);
   if (service === undefined) return removalOf(tasks);
   if (service.spec.replicated) {
-    const isUnusable = (nodeId: string): boolean => isInvalidNode(tx.nodes.get(nodeId));
-    return reconcileReplicas(service, tasks, isUnusable, homeSlotsOf(volumeView(tx), service));
+    const isUnusable = (nodeId: string): boolean => {
+      const node = tx.nodes.get(nodeId);
+      return isInvalidNode(node) || isHeld(node);
+    };
+    const homes = homeSlotsOf(volumeView(tx), service);
+    const kept = homes.size === 0 && hasCanary(service) ? canarySlotsOf(service, tasks) : homes;
+    return reconcileReplicas(service, tasks, isUnusable, kept);
   }
-  if (service.spec.replicatedJob) return reconcileReplicatedJob(service, tasks);
-  if (service.spec.globalJob) return reconcileGlobalJob(service, tasks, tx.nodes.all());
+  if (isScheduledJob(service.spec))
+    return reconcileScheduledJob(service, JOB_HISTORIES.get(tx, serviceId), tasks, tx.nodes.all());
+  if (isJob(service)) return reconcileJob(service, tasks, tx.nodes.all());
   if (service.spec.global) return reconcileGlobal(service, tasks, tx.nodes.all());
   return [];
 }
@@ -131,7 +148,16 @@ function apply(
 
 function fillSlot(tx: WriteTx, deps: LoopDeps, service: Service, target: TaskSlot): void {
   const slotTasks = (): readonly Task[] => tasksInSlotOf(tx, { ...target, serviceId: service.id });
-  createTask(tx, deps, service, target, initialDesiredState(service, slotTasks));
+  const run = isScheduledJob(service.spec) ? openRun(JOB_HISTORIES.get(tx, service.id)) : undefined;
+  const reason = run && startText(run);
+  createTask(
+    tx,
+    deps,
+    service,
+    { ...target, spec: "stable" },
+    initialDesiredState(service, slotTasks),
+    reason,
+  );
 }
 
 function removalCause(
@@ -142,6 +168,10 @@ function removalCause(
 ): string {
   if (service === undefined) return "its service was removed";
   const run = service.jobStatus?.jobIteration;
+  if (isScheduledJob(service.spec)) {
+    const isOpen = isOfIteration(task, run) && openRun(JOB_HISTORIES.get(tx, service.id));
+    if (!isOpen) return "its run had ended";
+  }
   const isDone = tasksInSlotOf(tx, task).some(
     (other) => other.id !== task.id && isCompletedJobTask(other) && isOfIteration(other, run),
   );

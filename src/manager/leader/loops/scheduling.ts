@@ -3,7 +3,7 @@ import { textBefore } from "../../../base/text.ts";
 import { TaskState, makeTaskStatus, type Task } from "../../../model/generated/types.ts";
 import { timestampMs, timestampOf } from "../../../model/time.ts";
 import { LABELS } from "../../../model/labels/table.ts";
-import { isReady } from "../../../scheduler/filters.ts";
+import { isReadyFor } from "../../../scheduler/filters.ts";
 import { Scheduler, type UnschedulableTask, type Placement } from "../../../scheduler/scheduler.ts";
 import { Wake } from "../../../system/async/wake.ts";
 import { replacesTaskOn } from "../../orchestrator/moves/replacement.ts";
@@ -165,7 +165,7 @@ async function writePlacements(
 function assign(tx: WriteTx, placement: Placement, nowMs: number): boolean {
   const task = tx.tasks.get(placement.taskId);
   const node = tx.nodes.get(placement.nodeId);
-  if (!task || !node || !isPending(task) || !isReady(node)) return false;
+  if (!task || !node || !isPending(task) || !isReadyFor(node, task)) return false;
   if (placement.preassigned ? task.nodeId !== node.id : task.nodeId !== "") return false;
   if (!placement.preassigned && replacesTaskOn(tx, task, node)) return false;
   const claimant = claimVolumes(tx, task, node);

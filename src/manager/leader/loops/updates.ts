@@ -9,8 +9,9 @@ import {
 import { specVersionOf, withEarlyPull } from "../../../model/labels/early-pull.ts";
 import { isTerminal } from "../../../model/task/task-state.ts";
 import { timestampMs, timestampOf } from "../../../model/time.ts";
+import { isHeld } from "../../../model/node/hold.ts";
 import { mayHaveOutcome, outcomeOf } from "../../orchestrator/explain/outcome.ts";
-import { acceptsNewTasks } from "../../orchestrator/global.ts";
+import { acceptsNewTasks } from "../../orchestrator/modes/global.ts";
 import { isJob } from "../../orchestrator/mode.ts";
 import { hasSpecVersion, isWanted, reachedAtMs, stateOf } from "../../orchestrator/task-order.ts";
 import { pullFailureIn } from "../../orchestrator/update/early-pulls.ts";
@@ -30,6 +31,10 @@ import { storedAges } from "../stored-ages.ts";
 import { startIfDue } from "./replacements.ts";
 import { requestStop, createTask, tryAllocateService } from "../task-writes.ts";
 import { completedOrFailed } from "../../orchestrator/restart.ts";
+import { withAutoscaledCount } from "../../../model/labels/autoscaling.ts";
+import { hasCanary, promoted } from "../../orchestrator/update/canary-specs.ts";
+import { planCanary } from "../../orchestrator/update/canary.ts";
+import { recordRevision } from "../../replicated-store/revision-records.ts";
 
 /** Each step writes the old task and the new one. */
 const MAX_STEPS = MAX_WRITES / 2;
@@ -59,13 +64,14 @@ export function updates(deps: LoopDeps): Reconciler {
 
     keysFor(change, tx) {
       if (change.kind === "service") return [change.object.id];
-      if (change.kind === "node") return outdatedServicesOn(tx, change);
+      if (change.kind === "node")
+        return [...outdatedServicesOn(tx, change), ...canariesOn(tx, change)];
       if (change.kind !== "task") return [];
       const { object: task } = change;
       if (change.action === "remove") startTimesMs.delete(task.id);
       const service = tx.services.get(task.serviceId);
       if (service === undefined) return [];
-      if (isUpdating(service)) {
+      if (isUpdating(service) || hasCanary(service)) {
         recordStartTime(change, startTimesMs);
         // A failure may pause the update.
         if (completedOrFailed(task)) backlogs.delete(service.id);
@@ -91,13 +97,13 @@ export function updates(deps: LoopDeps): Reconciler {
       if (!service || !(service.spec.replicated ?? service.spec.global)) return undefined;
       const tasks = tx.tasks.ofService(serviceId);
       const isCurrent = (task: Task): boolean => hasSpecVersion(task, service.specVersion);
-      if (!isUpdating(service) && tasks.every(isCurrent)) return undefined;
+      if (!isUpdating(service) && !hasCanary(service) && tasks.every(isCurrent)) return undefined;
       const view = viewOf(tx, ageMs, service, tasks, startTimesMs);
       const slots = cached?.service === service ? cached : new UpdateSlots(service);
       const isPrepared = slots.prepare(view, SLOTS_PER_PASS);
       if (!isPrepared || isUpdating(service)) slotCaches.set(serviceId, slots);
       if (!isPrepared) return 0;
-      const plan = planUpdate(view, slots);
+      const plan = (hasCanary(service) ? planCanary : planUpdate)(view, slots);
       for (const step of plan.steps.slice(0, MAX_STEPS)) applyStep(tx, deps, service, step);
       writeUpdateStatus(tx, deps, service, plan.verdict);
       const steps = plan.steps.slice(MAX_STEPS);
@@ -144,7 +150,8 @@ function resumeBacklog(
   if (service !== tx.services.get(serviceId) || !isUpdating(service)) return false;
   const isStillValid = (step: UpdateStep): boolean => {
     const current = step.kind === "replace" ? tx.tasks.inSlot(serviceId, step.slot) : [];
-    return current.length > 0 && current.every((task) => tasks.has(task));
+    const isSame = (task: Task): boolean => tasks.has(task) && !isHeld(tx.nodes.get(task.nodeId));
+    return current.length > 0 && current.every(isSame);
   };
   const next = steps.slice(0, MAX_STEPS);
   if (!next.every(isStillValid)) return false;
@@ -154,13 +161,25 @@ function resumeBacklog(
   return true;
 }
 
-/** A global service's update skips unavailable nodes, and must catch up when they return. */
+/** Updates skip held nodes, and those of global services all unavailable nodes. They must catch up. */
 function outdatedServicesOn(tx: ReadTx, change: ChangeOf<"node">): readonly string[] {
   if (change.action !== "update") return [];
-  if (acceptsNewTasks(change.previous) || !acceptsNewTasks(change.object)) return [];
-  return tx.tasks.onNode(change.object.id).flatMap((task) => {
+  const { object: after, previous: before } = change;
+  const isReleased = isHeld(before) && !isHeld(after);
+  if (!isReleased && (acceptsNewTasks(before) || !acceptsNewTasks(after))) return [];
+  return tx.tasks.onNode(after.id).flatMap((task) => {
     const version = tx.services.get(task.serviceId)?.specVersion;
     return isWanted(task) && !hasSpecVersion(task, version) ? [task.serviceId] : [];
+  });
+}
+
+/** A canary on an unavailable node is not ready, and a global service needs another one. */
+function canariesOn(tx: ReadTx, change: ChangeOf<"node">): readonly string[] {
+  if (change.action !== "update") return [];
+  if (acceptsNewTasks(change.previous) === acceptsNewTasks(change.object)) return [];
+  return tx.tasks.onNode(change.object.id).flatMap(({ serviceId }) => {
+    const service = tx.services.get(serviceId);
+    return service && hasCanary(service) ? serviceId : [];
   });
 }
 
@@ -202,9 +221,10 @@ function recordStartTime(change: ChangeOf<"task">, startTimesMs: Map<string, num
 function applyStep(tx: WriteTx, deps: LoopDeps, service: Service, step: UpdateStep): void {
   switch (step.kind) {
     case "replace": {
-      const reason = updateCause(service);
+      const reason = step.spec ? "the update had too many canaries" : updateCause(service);
+      const target = { spec: "current", ...step } as const;
       for (const taskId of step.stopTaskIds) stop(tx, deps, taskId, reason);
-      const replacement = createTask(tx, deps, service, step, step.desiredState, reason);
+      const replacement = createTask(tx, deps, service, target, step.desiredState, reason);
       if (replacement.desiredState === TaskState.READY) startIfDue(tx, deps, replacement);
       break;
     }
@@ -253,6 +273,13 @@ function writeUpdateStatus(
     case "start":
       write(tx, service, { state: UPDATING, startedAt: now, message: "update in progress" });
       break;
+    case "canary":
+      if (verdict.message !== status?.message)
+        write(tx, service, { ...status, state: verdict.state, message: verdict.message });
+      break;
+    case "promote":
+      tx.update("service", promoted(service, now));
+      break;
     case "complete":
       write(tx, service, {
         ...status,
@@ -275,6 +302,11 @@ function writeUpdateStatus(
         state: ROLLBACK_STARTED,
         startedAt: now,
         message: verdict.message,
+      });
+      recordRevision(tx, service.id, service, {
+        at: now,
+        author: "leader",
+        cause: "automatic rollback",
       });
       break;
     default:
@@ -299,7 +331,10 @@ function write(
 function toPreviousSpec(service: Service): Service {
   return {
     ...service,
-    spec: must(service.previousSpec, "a rollback needs a previous spec"),
+    spec: withAutoscaledCount(
+      must(service.previousSpec, "a rollback needs a previous spec"),
+      service.spec,
+    ),
     specVersion: service.previousSpecVersion,
     previousSpec: undefined,
     previousSpecVersion: undefined,

@@ -8,14 +8,24 @@ import {
 import { isTerminal } from "../../../model/task/task-state.ts";
 import { durationText } from "../../../model/duration-text.ts";
 import { timestampMs } from "../../../model/time.ts";
+import { isHeld } from "../../../model/node/hold.ts";
 import { nodeName, type ClusterView } from "./cluster-view.ts";
 import { mayHaveOutcome } from "./outcome.ts";
 import { awaitsNode } from "../moves/down-node.ts";
 import { isDirty } from "../dirty.ts";
 import { isVacated } from "../node-fitness.ts";
-import { hasSpecVersion, isOfIteration, isUnassigned, isWanted, stateOf } from "../task-order.ts";
+import {
+  hasSpecVersion,
+  isLive,
+  isOfIteration,
+  isUnassigned,
+  isWanted,
+  stateOf,
+} from "../task-order.ts";
 import { explainPulls } from "./explain-pulls.ts";
 import { explainRestarts } from "./explain-restarts.ts";
+import { isScheduledJob } from "../../../model/task/service-mode.ts";
+import { hasCanary } from "../update/canary-specs.ts";
 
 /** Summarizes a service's task counts, update progress and blocked tasks. */
 export function explainProgress(
@@ -26,12 +36,13 @@ export function explainProgress(
 ): readonly string[] {
   const isJob = service.jobStatus !== undefined;
   return [
-    isJob ? jobText(service, tasks) : runningText(view, service, tasks),
+    ...(isJob ? jobText(service, tasks) : [runningText(view, service, tasks)]),
     ...explainRestarts(view, service, tasks, nowMs),
     ...updateText(view, service, tasks, nowMs),
     ...explainPulls(view, service, tasks, nowMs),
     ...waitingText(tasks),
     ...drainText(view, tasks),
+    ...holdText(view, tasks),
   ];
 }
 
@@ -51,7 +62,7 @@ function runningText(view: ClusterView, service: Service, tasks: readonly Task[]
   return `${nameOf(service)} runs ${running} of ${replicas} replicas.`;
 }
 
-function jobText(service: Service, tasks: readonly Task[]): string {
+function jobText(service: Service, tasks: readonly Task[]): readonly string[] {
   const current = tasks.filter((task) => isOfIteration(task, service.jobStatus?.jobIteration));
   const count = (predicate: (task: Task) => boolean): number => current.filter(predicate).length;
   const completed = count((task) => stateOf(task) === TaskState.COMPLETE);
@@ -62,7 +73,12 @@ function jobText(service: Service, tasks: readonly Task[]): string {
   const total = service.spec.replicatedJob?.totalCompletions;
   const totalText = total === undefined ? "" : ` of ${total}`;
   const iteration = service.jobStatus?.jobIteration?.index ?? 0;
-  return `${nameOf(service)} has completed ${completed}${totalText} tasks in run ${iteration + 1}; ${running} are in progress and ${failed} attempts failed.`;
+  // A scheduled job is created without a run, and `explainSchedule` covers those that have ended.
+  const isScheduled = isScheduledJob(service.spec);
+  if (isScheduled && running === 0) return [];
+  return [
+    `${nameOf(service)} has completed ${completed}${totalText} tasks in run ${isScheduled ? iteration : iteration + 1}; ${running} are in progress and ${failed} attempts failed.`,
+  ];
 }
 
 function updateText(
@@ -73,10 +89,10 @@ function updateText(
 ): readonly string[] {
   const { updateStatus: status } = service;
   // An outcome is not an update, and would repeat the explanations of the tasks.
-  if (status === undefined || mayHaveOutcome(service)) return [];
+  if (status === undefined || mayHaveOutcome(service) || isScheduledJob(service.spec)) return [];
   const { UPDATING, ROLLBACK_STARTED } = UpdateStatus_UpdateState;
   const isInProgress = status.state === UPDATING || status.state === ROLLBACK_STARTED;
-  if (!isInProgress) return [`Last update status: ${status.message}.`];
+  if (!isInProgress && !hasCanary(service)) return [`Last update status: ${status.message}.`];
   const wanted = tasks.filter(isWanted);
   const done = wanted.filter(
     (task) =>
@@ -118,5 +134,15 @@ function drainText(view: ClusterView, tasks: readonly Task[]): readonly string[]
   return [...counts].map(
     ([nodeId, count]) =>
       `${nodeName(view, nodeId)} is being vacated: ${count} tasks run there until they are replaced.`,
+  );
+}
+
+function holdText(view: ClusterView, tasks: readonly Task[]): readonly string[] {
+  const held = tasks.filter(
+    (task) => isWanted(task) && isLive(task) && isHeld(view.nodes.get(task.nodeId)),
+  );
+  return [...new Set(held.map(({ nodeId }) => nodeId))].map(
+    (nodeId) =>
+      `${nodeName(view, nodeId)} is held: its tasks stop once each service that has all its replicas there runs one on another node.`,
   );
 }

@@ -3,11 +3,21 @@ import { TaskState, type Task } from "../../../model/generated/types.ts";
 import { WithheldStarts } from "../../../model/task/withheld-starts.ts";
 import { LABELS } from "../../../model/labels/table.ts";
 import { needsLease } from "../../../model/node/leases.ts";
+import { isHeld, isWaitingSuccessor } from "../../../model/node/hold.ts";
 import { isJobTask } from "../mode.ts";
 import { exhaustedReplacementOf, isPinned } from "../moves/down-node.ts";
 import { mayRestart, patienceOf } from "../restart.ts";
 import { byAge, isWanted, stateOf } from "../task-order.ts";
 import { nodeName, slotName, tasksInSlotOf, type ClusterView } from "./cluster-view.ts";
+
+/** Says what a task waits for, if a hold has tied it to its node. */
+export function explainHold(view: ClusterView, task: Task): string | undefined {
+  if (!isWaitingSuccessor(task)) return undefined;
+  const name = nodeName(view, task.nodeId);
+  return isHeld(view.nodes.get(task.nodeId))
+    ? `It starts on ${name} when the takeover or hand-back of that host releases it, and waits even if the node is down. Draining the node moves it.`
+    : `It starts on ${name}, where its predecessor ran before the node was held. A forced update of the service moves it.`;
+}
 
 /** Says what will happen to a task that is still wanted on a down node. */
 export function explainSilence(view: ClusterView, task: Task): string {

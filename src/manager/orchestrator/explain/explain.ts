@@ -10,7 +10,7 @@ import {
   type Task,
 } from "../../../model/generated/types.ts";
 import { isJob } from "../mode.ts";
-import { explainBlockedStart, explainSilence } from "./explain-waits.ts";
+import { explainBlockedStart, explainHold, explainSilence } from "./explain-waits.ts";
 import { awaitsNode } from "../moves/down-node.ts";
 import { explainProgress } from "./explain-service.ts";
 import { nodeName, slotName, tasksInSlotOf, type ClusterView } from "./cluster-view.ts";
@@ -127,6 +127,8 @@ function nextStep(
   slotTasks: readonly Task[],
   nowMs: number,
 ): readonly string[] {
+  const held = explainHold(view, task);
+  if (held !== undefined) return [held];
   if (task.desiredState === TaskState.READY) return [startText(view, task, slotTasks, nowMs)];
   if (awaitsNode(task, view.nodes.get(task.nodeId))) return [explainSilence(view, task)];
   const blocked = explainBlockedStart(view, task);

@@ -10,14 +10,15 @@ import {
 } from "../../../model/generated/types.ts";
 import { taskStateName } from "../../../model/task/task-state.ts";
 import { isDirty } from "../dirty.ts";
-import { reconcileGlobal } from "../global.ts";
-import { reconcileGlobalJob, reconcileReplicatedJob } from "../jobs.ts";
+import { reconcileGlobal } from "../modes/global.ts";
+import { reconcileJob } from "../modes/jobs.ts";
 import { isCompletedJobTask, isJob, isPerNode } from "../mode.ts";
 import { awaitsNode } from "../moves/down-node.ts";
 import { isInvalidNode } from "../node-fitness.ts";
-import { reconcileReplicas, tasksFillingSlot, type Decision } from "../replicated.ts";
+import { reconcileReplicas, tasksFillingSlot, type Decision } from "../modes/replicated.ts";
 import { completedOrFailed } from "../restart.ts";
 import { isWanted, stateOf } from "../task-order.ts";
+import { isScheduledJob } from "../../../model/task/service-mode.ts";
 
 /**
  * Final result of a service that will never have all its tasks running. It is reported as an update
@@ -31,6 +32,7 @@ const MAX_ERROR_LENGTH = 500;
 export function mayHaveOutcome(service: Service): boolean {
   const policy = service.spec.task.restart;
   if (policy === undefined || service.updateStatus?.startedAt !== undefined) return false;
+  if (isScheduledJob(service.spec)) return false; // Each of its runs has a result.
   const { NONE, ON_FAILURE } = RestartPolicy_RestartCondition;
   if (policy.maxAttempts > 0 || policy.condition === NONE) return true;
   return policy.condition === ON_FAILURE && !isJob(service);
@@ -74,12 +76,11 @@ function pendingDecisions(
   nodes: readonly Node[],
 ): readonly Decision[] {
   if (service.spec.replicated) return reconcileReplicas(service, tasks);
-  if (service.spec.replicatedJob) return reconcileReplicatedJob(service, tasks);
-  return (isJob(service) ? reconcileGlobalJob : reconcileGlobal)(service, tasks, nodes);
+  return (isJob(service) ? reconcileJob : reconcileGlobal)(service, tasks, nodes);
 }
 
 /** Returns the tasks that fill the slots, except global tasks whose node is no longer eligible. */
-function currentTasks(
+export function currentTasks(
   service: Service,
   tasks: readonly Task[],
   nodes: ReadonlyMap<string, Node>,
@@ -107,7 +108,7 @@ function isAwaited(task: Task, node: Node | undefined): boolean {
   return !isInvalidNode(node) || (isWanted(task) && !awaitsNode(task, node));
 }
 
-function causeOf(task: Task): string {
+export function causeOf(task: Task): string {
   if (!completedOrFailed(task)) return "its node became unavailable or ineligible";
   const error = shortened(task.status.err, MAX_ERROR_LENGTH);
   return taskStateName(stateOf(task)) + (error === "" ? "" : `: ${error}`);

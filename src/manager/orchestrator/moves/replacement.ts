@@ -7,9 +7,11 @@ import {
   type Task,
   type UpdateConfig,
 } from "../../../model/generated/types.ts";
+import { heldTaskOf } from "../../../model/node/hold.ts";
 import { isDirty } from "../dirty.ts";
 import type { ClusterView } from "../explain/cluster-view.ts";
 import { byAge, hasSpecVersion, isLive, isWanted, stateOf } from "../task-order.ts";
+import { LABELS } from "../../../model/labels/table.ts";
 
 // A task on a drained or down node stays wanted while its replacement starts, because a desired
 // state cannot be taken back.
@@ -41,10 +43,10 @@ export function updatesStartFirst(service: Service): boolean {
 }
 
 /** Returns the tasks that were created to move `task`, as opposed to those of an update. */
-function replacementsOf({ service, task, slotTasks, node }: MoveView): readonly Task[] {
+export function replacementsOf({ service, task, slotTasks, node }: MoveView): readonly Task[] {
   return slotTasks.filter((other) => {
     if (!isWanted(other) || byAge(other, task) <= 0) return false;
-    if (hasSpecVersion(other, task.specVersion)) return true;
+    if (hasSpecVersion(other, task.specVersion) || heldTaskOf(other) === task.id) return true;
     // Scaling also changes the spec version.
     if (isDirty(service, other, undefined)) return false;
     return !isDirty(service, task, node) || !updatesStartFirst(service);
@@ -63,11 +65,13 @@ export function replacesTaskOn(view: ClusterView, task: Task, node: Node): boole
 
 /**
  * For a task whose node is usable again: stops the task if its replacement is running, otherwise
- * the replacement.
+ * the replacement. The rebalancer completes or cancels its own moves.
  */
 export function resolveCancelledMove(view: MoveView): MoveStep {
   const { task } = view;
-  const replacements = replacementsOf(view);
+  const replacements = replacementsOf(view).filter(
+    (other) => LABELS.rebalancedTask.read(other.annotations.labels) !== task.id,
+  );
   const [first] = replacements;
   if (first === undefined || stateOf(task) > TaskState.RUNNING) return { kind: "none" };
   const running = replacements.find((other) => stateOf(other) === TaskState.RUNNING);

@@ -13,7 +13,7 @@ import { FEATURES, hasFeature } from "../../../model/node/features.ts";
 import { displayName } from "../../../model/node/node-name.ts";
 import { constraintsOf, supportsPlatform } from "../../../model/task/requirements.ts";
 import { timestampMs } from "../../../model/time.ts";
-import { acceptsNewTasks } from "../global.ts";
+import { acceptsNewTasks } from "../modes/global.ts";
 import { updatesStartFirst } from "../moves/replacement.ts";
 import { isInvalidNode } from "../node-fitness.ts";
 import { isWanted, stateOf, type AgeOf } from "../task-order.ts";

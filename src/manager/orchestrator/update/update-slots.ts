@@ -8,9 +8,10 @@ import {
 } from "../../../model/generated/types.ts";
 import { earlyPullOf, hasOtherImage } from "../../../model/labels/early-pull.ts";
 import { timestampMs } from "../../../model/time.ts";
+import { heldTaskOf } from "../../../model/node/hold.ts";
 import { dependsOnNode, isDirty } from "../dirty.ts";
 import { availabilityOf, isInvalidNode } from "../node-fitness.ts";
-import { tasksFillingSlot } from "../replicated.ts";
+import { tasksFillingSlot } from "../modes/replicated.ts";
 import { byAge, createdAtMs, hasSpecVersion, isWanted, newestOf, stateOf } from "../task-order.ts";
 
 /** An update's first task may be timestamped up to this long before the update's start. */
@@ -155,7 +156,8 @@ function slotOf(
   const clean = currentTasks.filter((task) => !dirty.includes(task));
   const fresh = firstUpdatedTask(group, service);
   const moved = fresh && !isWanted(fresh) && stateOf(fresh) < TaskState.RUNNING;
-  const awaited = moved ? newestOf(clean) : fresh;
+  // A hold may last longer than the update limit.
+  const awaited = moved ? newestOf(clean.filter(isNotFromHold)) : fresh;
   const pullTasks = currentTasks.filter(
     (task) => hasOtherImage(task, service) || earlyPullOf(task),
   );
@@ -163,7 +165,11 @@ function slotOf(
   return { slot: first.slot, nodeId, clean, dirty, fresh, awaited, pullTasks };
 }
 
-function mayUpdateOn(node: Node | undefined): boolean {
+function isNotFromHold(task: Task): boolean {
+  return heldTaskOf(task) === undefined;
+}
+
+export function mayUpdateOn(node: Node | undefined): boolean {
   return (
     node !== undefined &&
     !isInvalidNode(node) &&
@@ -179,7 +185,7 @@ function firstUpdatedTask(group: readonly Task[], service: Service): Task | unde
     : 0;
   const hasCurrentSpec = (task: Task): boolean => hasSpecVersion(task, service.specVersion);
   const [first] = group
-    .filter((task) => hasCurrentSpec(task) && createdAtMs(task) >= sinceMs)
+    .filter((task) => hasCurrentSpec(task) && isNotFromHold(task) && createdAtMs(task) >= sinceMs)
     .sort(byAge);
   if (first === undefined) return undefined;
   return group.some((other) => !hasCurrentSpec(other) && byAge(other, first) < 0)

@@ -12,6 +12,7 @@ import { updateLimitMs } from "../../../model/labels/service-options.ts";
 import { durationText } from "../../../model/duration-text.ts";
 import { taskStateName } from "../../../model/task/task-state.ts";
 import { durationMs, durationOf } from "../../../model/time.ts";
+import { isHeld, isWaitingSuccessor } from "../../../model/node/hold.ts";
 import { currentUpdateConfig } from "../moves/replacement.ts";
 import { completedOrFailed } from "../restart.ts";
 import { createdAtMs, isWanted, reachedAtMs, stateOf } from "../task-order.ts";
@@ -21,8 +22,8 @@ import { isUpdating, type UpdateSlot, type UpdateSlots } from "./update-slots.ts
 export { isUpdating };
 
 /** Source: swarmkit api/defaults/service.go. */
-const DEFAULT_MONITOR_MS = 5000;
-const DEFAULT_UPDATE: UpdateConfig = makeUpdateConfig({
+export const DEFAULT_MONITOR_MS = 5000;
+export const DEFAULT_UPDATE: UpdateConfig = makeUpdateConfig({
   parallelism: 1,
   monitor: durationOf(DEFAULT_MONITOR_MS),
 });
@@ -42,13 +43,16 @@ export type UpdateStep =
       readonly stopTaskIds: readonly string[];
       /** READY for stop-first updates, RUNNING for start-first updates. */
       readonly desiredState: TaskState;
+      /** Set if a surplus canary returns to the stable spec. */
+      readonly spec?: "stable";
     }
   | { readonly kind: "stopTask"; readonly taskId: string }
   | PullStep;
 
 /** The state transition of the overall update. */
 export type UpdateVerdict =
-  | { readonly kind: "goOn" | "start" | "complete" }
+  | { readonly kind: "goOn" | "start" | "complete" | "promote" }
+  | { readonly kind: "canary"; readonly state: UpdateStatus_UpdateState; readonly message: string }
   | { readonly kind: "pause" | "rollBack"; readonly message: string };
 
 export interface UpdatePlan {
@@ -83,6 +87,15 @@ function isPaused({ updateStatus }: Service): boolean {
  * Source: swarmkit manager/orchestrator/update.
  */
 export function planUpdate(view: UpdateView, cache: UpdateSlots): UpdatePlan {
+  return planSlots(view, cache);
+}
+
+/** `only` limits the update to these outdated slots. */
+export function planSlots(
+  view: UpdateView,
+  cache: UpdateSlots,
+  only?: readonly UpdateSlot[],
+): UpdatePlan {
   const { service } = view;
   const slots = cache.list(view);
   if (isPaused(service)) return { ...EMPTY_PLAN, steps: cancelPulls(slots) };
@@ -93,7 +106,8 @@ export function planUpdate(view: UpdateView, cache: UpdateSlots): UpdatePlan {
 
   const config = currentUpdateConfig(service) ?? DEFAULT_UPDATE;
   const mixed = slots.filter(({ clean, dirty }) => clean.length > 0 && dirty.length > 0);
-  const pending = slots.filter(({ clean, dirty }) => clean.length === 0 && dirty.length > 0);
+  const pending =
+    only ?? slots.filter(({ clean, dirty }) => clean.length === 0 && dirty.length > 0);
 
   const parallelism = Number(config.parallelism) || Infinity;
   const pulls = planPulls(view, slots, pending, parallelism);
@@ -104,7 +118,9 @@ export function planUpdate(view: UpdateView, cache: UpdateSlots): UpdatePlan {
   const delayMs = durationMs(config.delay, 0);
   const awaited = slots.map((slot) => slot.awaited).filter((task) => task !== undefined);
   const delaysLeftMs = awaited.map((task) => busyForMs(task, delayMs, view)).filter((ms) => ms > 0);
-  const next = pulls.ready.slice(0, Math.max(0, parallelism - delaysLeftMs.length));
+  const next = pulls.ready
+    .filter((slot) => !waitsForRelease(slot, view))
+    .slice(0, Math.max(0, parallelism - delaysLeftMs.length));
   const steps = [
     ...mixed.flatMap((slot) => stopOldTasks(slot, config)),
     ...next.map((slot) => replacement(slot, config)),
@@ -128,6 +144,11 @@ export function planUpdate(view: UpdateView, cache: UpdateSlots): UpdatePlan {
     .filter((ms) => ms > 0);
   if (monitorLeftMs.length === 0) return { verdict: { kind: "complete" }, steps };
   return { ...EMPTY_PLAN, steps, lookAgainInMs: minOf(monitorLeftMs) };
+}
+
+/** The slot's new task could not start on the held node, and would leave its volumes behind. */
+export function waitsForRelease({ dirty }: UpdateSlot, { findNode }: UpdateView): boolean {
+  return dirty.some((task) => isWaitingSuccessor(task) || isHeld(findNode(task.nodeId)));
 }
 
 /**

@@ -1,0 +1,212 @@
+import { hostOf } from "../../../base/notation/host-port.ts";
+import type { BoardManager, BoardNode, Problem } from "../../../model/board/messages.ts";
+import { ageText, bytesText, counted, figure } from "../../../model/board/text.ts";
+import { NodeStatus_State } from "../../../model/generated/types.ts";
+import { canonicalIp } from "../../../model/ip-address.ts";
+import { timestampMs } from "../../../model/time.ts";
+import { nodeName } from "../../orchestrator/explain/cluster-view.ts";
+import { largestUser, networkRemedy } from "./network-remedy.ts";
+import { nodeArgument } from "../../../model/node/node-name.ts";
+import { isLow, type Situation } from "../situation.ts";
+import { featureConflicts } from "../../../model/node/feature-gate.ts";
+import { LABELS } from "../../../model/labels/table.ts";
+import { isHeld } from "../../../model/node/hold.ts";
+
+export const NO_LEADER_KEY = "no-leader";
+
+/** Nodes renew well before only this share of a certificate's lifetime is left. */
+const OVERDUE_SHARE = 0.08;
+const ROOT_WARNING_MS = 90 * 86_400_000;
+
+/** Returns how many more managers may fail before the quorum is lost. */
+export function spareManagers(managers: readonly BoardManager[]): number {
+  const reachable = managers.filter(({ isReachable }) => isReachable).length;
+  return Math.max(0, reachable - Math.floor(managers.length / 2) - 1);
+}
+
+export function quorumProblems(
+  situation: Situation,
+  managers: readonly BoardManager[],
+): readonly Problem[] {
+  if (!managers.some(({ isLeader }) => isLeader)) {
+    const detail = `An election needs ${Math.floor(managers.length / 2) + 1} of ${counted(managers.length, "manager")}. Start the others, or restore the network between them.`;
+    return [{ key: NO_LEADER_KEY, tone: "failed", title: "This manager has no quorum", detail }];
+  }
+  const moved = managers.flatMap((manager) => addressProblem(situation, manager) ?? []);
+  return [
+    ...moved,
+    ...spareProblems(
+      situation,
+      managers,
+      moved.flatMap(({ nodeIds = [] }) => nodeIds),
+    ),
+  ];
+}
+
+/** Reports an unreachable manager whose agent connects from another address. */
+function addressProblem(
+  { tx }: Situation,
+  { nodeId, address, isReachable }: BoardManager,
+): Problem | undefined {
+  const status = tx.nodes.get(nodeId)?.status;
+  if (isReachable || status?.state !== NodeStatus_State.READY) return undefined;
+  const source = canonicalIp(status.addr);
+  const advertised = canonicalIp(hostOf(address));
+  if (source === undefined || source === advertised) return undefined;
+  const name = nodeName(tx, nodeId);
+  return {
+    key: `address/${nodeId}`,
+    tone: "waiting",
+    nodeIds: [nodeId],
+    title: `${name} does not replicate`,
+    detail: `The managers call it at ${address}, but it connects from ${source}.`,
+    advice: `Open its cluster port at the new address, or restore the old one. Otherwise demote ${name}, then let it leave and join again:`,
+    command: `skein node demote ${nodeArgument(tx, nodeId)}`,
+  };
+}
+
+/** A restart does not help the managers in `movedIds`. */
+function spareProblems(
+  { tx }: Situation,
+  managers: readonly BoardManager[],
+  movedIds: readonly string[],
+): readonly Problem[] {
+  if (managers.length === 1 || spareManagers(managers) > 0) return [];
+  const nodeIds = managers.flatMap(({ nodeId, isReachable }) => (isReachable ? [] : nodeId));
+  const problem = {
+    key: "quorum",
+    tone: "waiting",
+    title: "The cluster cannot lose another manager",
+  } as const;
+  if (nodeIds.length === 0) {
+    return [
+      {
+        ...problem,
+        title: "The cluster cannot lose a manager",
+        detail: "With two managers, both are needed for any change.",
+        advice: "To add a third:",
+        command: "skein join-token manager",
+      },
+    ];
+  }
+  const names = nodeIds.map((id) => nodeName(tx, id)).join(", ");
+  const detail = `${names} cannot be reached. After one more failure, no task could be started or moved.`;
+  if (nodeIds.every((id) => movedIds.includes(id))) return [{ ...problem, detail, nodeIds }];
+  return [
+    { ...problem, detail, nodeIds, advice: `On ${names}:`, command: "systemctl restart skeind" },
+  ];
+}
+
+export function nodeProblems(situation: Situation, node: BoardNode): readonly Problem[] {
+  if (isHeld(situation.tx.nodes.get(node.id))) return [heldProblem(node)];
+  if (node.state === "down") return [downProblem(situation, node)];
+  const { tx, facts, nowMs } = situation;
+  const { id, name } = node;
+  const problems: Problem[] = [];
+  const disk = facts.disk(id);
+  if (disk && isLow(disk)) {
+    problems.push({
+      key: `disk/${id}`,
+      tone: "waiting",
+      nodeIds: [id],
+      title: `The disk of ${name} is ${Math.floor(100 - (100 * disk.free) / disk.total)} % full`,
+      detail: `${bytesText(disk.free)} of ${bytesText(disk.total)} are free for its state directory.`,
+      advice: `To see what can be removed, on ${name}:`,
+      command: "docker system df",
+    });
+  }
+  const validity = facts.validity(tx.nodes.get(id)?.certificate?.certificate);
+  if (validity && validity.toMs - nowMs < (validity.toMs - validity.fromMs) * OVERDUE_SHARE) {
+    problems.push({
+      key: `certificate/${id}`,
+      tone: "waiting",
+      nodeIds: [id],
+      title: `The certificate of ${name} ${expiryText(validity.toMs - nowMs)}`,
+      detail: "Its renewal is overdue. A node with an expired certificate must join again.",
+      advice: `Check the clock and disk, on ${name}:`,
+      command: "skein doctor",
+    });
+  }
+  return problems;
+}
+
+export function expiryText(remainingMs: number): string {
+  return remainingMs > 0 ? `expires in ${ageText(remainingMs)}` : "has expired";
+}
+
+/** A held node is down while it has no agent, and must not be removed for that. */
+function heldProblem({ id, name, state }: BoardNode): Problem {
+  return {
+    key: `held/${id}`,
+    tone: "waiting",
+    nodeIds: [id],
+    title: `${name} is held${state === "down" ? " and down" : ""}`,
+    detail: `Its tasks wait for the end of its takeover or hand-back. If that has stopped, run its command again on ${name}.`,
+  };
+}
+
+function downProblem(
+  { tx, projection, nowMs }: Situation,
+  { id, name, isManager }: BoardNode,
+): Problem {
+  const targets = projection.suspectsOf(id).flatMap(({ movedTo }) => movedTo ?? []);
+  const waiting = targets.filter((nodeId) => nodeId === "").length;
+  const moved = ` ${figure(targets.length - waiting)} of its tasks moved${waiting > 0 ? `, ${counted(waiting, "waits", "wait")}` : " to other nodes"}.`;
+  // The store has only the time of the node's latest change.
+  const age = ageText(nowMs - timestampMs(tx.nodes.get(id)?.meta?.updatedAt));
+  const argument = nodeArgument(tx, id);
+  const problem = {
+    key: `down/${id}`,
+    tone: "lost",
+    nodeIds: [id],
+    title: `${name} is down`,
+  } as const;
+  const fault = LABELS.engineMissing.read(tx.nodes.get(id)?.description?.engine?.labels);
+  if (fault !== undefined) {
+    const detail = `Its last report: ${fault}.${targets.length > 0 ? moved : ""}`;
+    return { ...problem, detail, advice: `On ${name}:`, command: "skein doctor" };
+  }
+  return {
+    ...problem,
+    detail: `Silent for at least ${age}.${targets.length > 0 ? moved : ""}`,
+    advice: "If the machine will not return:",
+    command: `skein node ${isManager ? "demote" : "rm"} ${argument}`,
+  };
+}
+
+export function rootProblems({ tx, facts, nowMs }: Situation): readonly Problem[] {
+  const validity = facts.validity(tx.clusters.all()[0]?.rootCa?.caCert);
+  if (!validity || validity.toMs - nowMs > ROOT_WARNING_MS) return [];
+  const title = `The root certificate ${expiryText(validity.toMs - nowMs)}`;
+  const detail = "Nodes cannot connect to each other without a valid root.";
+  return [{ key: "root", tone: "waiting", title, detail, command: "skein swarm ca --rotate" }];
+}
+
+export function featureProblems({ tx }: Situation): readonly Problem[] {
+  const conflicts = featureConflicts(tx.services.all(), () => tx.nodes.all(), tx.clusters.all()[0]);
+  return conflicts.map(({ feature, nodeIds, warning }) => ({
+    key: `feature/${feature.label}`,
+    tone: "waiting",
+    title: `${counted(nodeIds.length, "node")} without support for ${feature.title}`,
+    detail: `There is ${warning}.`,
+    nodeIds,
+  }));
+}
+
+export function networkProblems(situation: Situation): readonly Problem[] {
+  const { tx, facts } = situation;
+  return tx.networks.all().flatMap((network): readonly Problem[] => {
+    const { free, total } = facts.addresses(network);
+    if (!isLow({ free, total })) return [];
+    const subnets = network.ipam?.configs.map(({ subnet }) => subnet).join(", ") ?? "";
+    return [
+      {
+        key: `addresses/${network.id}`,
+        tone: "waiting",
+        title: `Network ${network.spec?.annotations?.name ?? network.id} is short of addresses`,
+        detail: `${figure(free)} of ${figure(total)} are free in ${subnets}. A subnet cannot grow: move services to a larger network, or run fewer tasks.`,
+        ...networkRemedy(network, largestUser(situation, network)),
+      },
+    ];
+  });
+}

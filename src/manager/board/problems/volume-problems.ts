@@ -1,0 +1,50 @@
+import type { BoardService, Problem } from "../../../model/board/messages.ts";
+import { counted } from "../../../model/board/text.ts";
+import type { Service } from "../../../model/generated/types.ts";
+import { TURN_ON_HOMES, volumeNotes, volumesAtRisk } from "../../../scheduler/volumes/notes.ts";
+import { serviceName } from "../rows.ts";
+import type { Situation } from "../situation.ts";
+
+/** Keeps the problem readable. `explain` warns about every service. */
+const MAX_NAMES = 20;
+
+/** Reports the services that would start on an empty volume, because homes are off. */
+export function volumeRiskProblems({ tx, facts }: Situation): readonly Problem[] {
+  const view = facts.volumes(tx);
+  const names = tx.services
+    .all()
+    .filter((service) => volumesAtRisk(view, service).length > 0)
+    .map(serviceName)
+    .sort();
+  if (names.length === 0) return [];
+  return [
+    {
+      key: "volume-risk",
+      tone: "waiting",
+      title: `${counted(names.length, "service")} may restart without data`,
+      detail: `On another node, a task would get an empty volume: ${names.slice(0, MAX_NAMES).join(", ")}${names.length > MAX_NAMES ? " and more" : ""}.`,
+      advice: "To keep tasks where their volumes are now:",
+      command: TURN_ON_HOMES,
+    },
+  ];
+}
+
+/** Reports a running task whose volume has other copies that may be the right one. */
+export function volumeCopyProblems(
+  { tx, facts }: Situation,
+  service: Service,
+  row: BoardService,
+): readonly Problem[] {
+  const note = volumeNotes(facts.volumes(tx), service).find(({ isWarning }) => isWarning);
+  if (!note) return [];
+  return [
+    {
+      key: `volume/${row.id}`,
+      tone: "waiting",
+      title: `Volume ${note.volume} of ${row.name} has several copies`,
+      detail: note.text,
+      serviceId: row.id,
+      command: "skein volume ls",
+    },
+  ];
+}

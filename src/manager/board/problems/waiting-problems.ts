@@ -1,0 +1,224 @@
+import { deepEqual } from "../../../base/object/deep-equal.ts";
+import type { BoardNode, BoardService, Problem } from "../../../model/board/messages.ts";
+import {
+  ageText,
+  bytesText,
+  capitalized,
+  serviceHeadline,
+  spelled,
+  taskLabel,
+} from "../../../model/board/text.ts";
+import { satisfiesAll } from "../../../model/constraint.ts";
+import {
+  TaskState,
+  type Service,
+  type Task,
+  type TaskSpec,
+} from "../../../model/generated/types.ts";
+import { LEASE_WAIT } from "../../../model/node/leases.ts";
+import { nodeArgument } from "../../../model/node/node-name.ts";
+import { isVolumeWait } from "../../../model/task/named-volumes.ts";
+import { reservedBy, constraintsOf, supportsPlatform } from "../../../model/task/requirements.ts";
+import { writesStorage } from "../../../model/task/shared-storage.ts";
+import { isHeld } from "../../../model/node/hold.ts";
+import { acceptsNewTasks } from "../../orchestrator/modes/global.ts";
+import { stateOf } from "../../orchestrator/task-order.ts";
+import { nodeName } from "../../orchestrator/explain/cluster-view.ts";
+import { closestText, missingShare } from "./closest-node.ts";
+import { recoverNode } from "./down-node-problems.ts";
+import { isAttached, networkRemedy } from "./network-remedy.ts";
+import { serviceName } from "../rows.ts";
+import { isLow, type Remedy, type Situation } from "../situation.ts";
+
+/** A constraint that no new node could satisfy. */
+const NAMES_NODE = /^\s*node\.(?:id|hostname)\s*==/i;
+
+/** Reports the tasks of a service that the allocator or the scheduler has rejected. */
+export function waitingProblems(
+  situation: Situation,
+  service: Service,
+  row: BoardService,
+): readonly Problem[] {
+  const { tx, projection, nowMs } = situation;
+  const waiting = projection.suspectsOf(row.id).filter(({ id, health }) => {
+    const reason = tx.tasks.get(id)?.status.err ?? "";
+    return health === "waiting" && reason !== "" && !reason.startsWith(LEASE_WAIT);
+  });
+  if (waiting.length === 0) return [];
+  const oldest = waiting.reduce((left, right) => (right.sinceMs < left.sinceMs ? right : left));
+  const task = tx.tasks.get(oldest.id);
+  if (!task) return [];
+  const waited = `${capitalized(spelled(waiting.length, "task has", "tasks have"))} waited ${ageText(nowMs - oldest.sinceMs)}`;
+  const problem = {
+    key: `waiting/${row.id}`,
+    tone: "waiting",
+    title: serviceHeadline(row),
+    serviceId: row.id,
+  } as const;
+  if (isHeld(tx.nodes.get(task.nodeId)))
+    return [{ ...problem, detail: `${waited} for ${nodeName(tx, task.nodeId)}, which is held.` }];
+  const isUnallocated = stateOf(task) === TaskState.NEW;
+  const awaitsVolume = isVolumeWait(task.status.err);
+  const closest =
+    isUnallocated || awaitsVolume
+      ? undefined
+      : closestText(eligibleNodes(situation, task.spec, task.nodeId), oldest);
+  return [
+    {
+      ...problem,
+      detail:
+        closest !== undefined
+          ? `${waited} for ${closest}`
+          : `${waited}. ${capitalized(task.status.err)}.`,
+      // The error has the ways out. Any other remedy would not bring the task to its data.
+      ...((awaitsVolume ? { command: "skein volume ls" } : undefined) ??
+        awaitedNode(situation, task.spec) ??
+        earlierSpec(situation, service) ??
+        waitingRemedy(situation, service, row, task)),
+    },
+  ];
+}
+
+/** Reports a task that waits for its lease. Its error has the holder and the time. */
+export function leaseProblems(
+  { tx, projection }: Situation,
+  row: BoardService,
+): readonly Problem[] {
+  for (const tile of projection.suspectsOf(row.id)) {
+    const reason = tx.tasks.get(tile.id)?.status.err ?? "";
+    if (tile.health === "lost" || !reason.startsWith(LEASE_WAIT)) continue;
+    const detail = `${taskLabel(tile)} has not started, because ${reason}.`;
+    const title = serviceHeadline(row);
+    const command = `skein explain ${row.name}`;
+    return [{ key: `lease/${row.id}`, tone: "waiting", title, detail, command, serviceId: row.id }];
+  }
+  return [];
+}
+
+/** A global service without an eligible node has no task that could wait. */
+export function unmatchedProblems(
+  situation: Situation,
+  service: Service,
+  row: BoardService,
+): readonly Problem[] {
+  if (row.mode !== "global" || row.desired > 0) return [];
+  const spec = service.spec.task;
+  const constraints = constraintsOf(spec);
+  const matching = situation.tx.nodes.all().filter((node) => satisfiesAll(node, constraints));
+  if (matching.some(acceptsNewTasks)) return [];
+  return [
+    {
+      key: `unmatched/${row.id}`,
+      tone: "waiting",
+      title: `${row.name} runs on no node`,
+      detail:
+        matching.length === 0
+          ? `No node satisfies ${constraints.join(" and ")}.`
+          : "Every matching node is down, drained or paused.",
+      serviceId: row.id,
+      ...(awaitedNode(situation, spec) ?? moreNodes(situation, spec, row)),
+    },
+  ];
+}
+
+export function rollback(service: Service, advice: string): Remedy {
+  const command = `skein service rollback ${serviceName(service)}`;
+  return { advice, command, action: { kind: "rollback", id: service.id } };
+}
+
+function eligibleNodes(
+  { tx, projection }: Situation,
+  spec: TaskSpec,
+  nodeId = "",
+): readonly BoardNode[] {
+  return tx.nodes
+    .all()
+    .filter(({ id }) => nodeId === "" || nodeId === id)
+    .filter((node) => satisfiesAll(node, spec.placement?.constraints ?? []))
+    .filter((node) => supportsPlatform(node, spec.placement?.platforms ?? []))
+    .flatMap(({ id }) => projection.nodes.get(id) ?? []);
+}
+
+/** If all matching nodes are down, any other remedy would start the task without its data. */
+function awaitedNode(situation: Situation, spec: TaskSpec): Remedy | undefined {
+  const nodes = eligibleNodes(situation, spec);
+  const [first] = nodes;
+  return first && nodes.every(({ state }) => state === "down")
+    ? recoverNode(first.name)
+    : undefined;
+}
+
+function earlierSpec({ facts }: Situation, service: Service): Remedy | undefined {
+  const [before, now] = [service.previousSpec?.task, service.spec.task];
+  if (!before || deepEqual(before, now) || facts.previousSpecFits(service) !== true)
+    return undefined;
+  const memory = reservedBy(before).memoryBytes;
+  const hasGrown = memory > 0 && memory < reservedBy(now).memoryBytes;
+  return rollback(
+    service,
+    hasGrown
+      ? `Before its last change ${serviceName(service)} reserved ${bytesText(memory)}; at that size every task would fit.`
+      : "With the previous spec every task would fit.",
+  );
+}
+
+function waitingRemedy(
+  situation: Situation,
+  service: Service,
+  row: BoardService,
+  task: Task,
+): Remedy {
+  const { tx, facts } = situation;
+  const explain = { command: `skein explain ${row.name}` };
+  if (stateOf(task) === TaskState.NEW) {
+    const full = tx.networks
+      .all()
+      .find((network) => isAttached(service, network) && isLow(facts.addresses(network)));
+    return full ? networkRemedy(full, service) : explain;
+  }
+  if (task.nodeId === "") return moreNodes(situation, task.spec, row);
+  // Excluding one node does not help a global service that runs nowhere.
+  if (row.running === 0) return explain;
+  return {
+    advice: `If ${row.name} need not run on ${nodeArgument(tx, task.nodeId)}:`,
+    command: `skein service update --constraint-add 'node.id!=${task.nodeId}' ${row.name}`,
+  };
+}
+
+/** Prefers a constraint that no node satisfies; otherwise the first that conflicts with earlier ones. */
+function unmetConstraint({ tx }: Situation, constraints: readonly string[]): string | undefined {
+  const isUnmet = (required: readonly string[]): boolean =>
+    !tx.nodes.all().some((node) => satisfiesAll(node, required));
+  return (
+    constraints.find((one) => isUnmet([one])) ??
+    constraints.find((_, at) => isUnmet(constraints.slice(0, at + 1)))
+  );
+}
+
+function moreNodes(situation: Situation, spec: TaskSpec, row: BoardService): Remedy {
+  const constraints = constraintsOf(spec);
+  const unmet = unmetConstraint(situation, constraints);
+  if (unmet !== undefined) {
+    const command = `skein service update --constraint-rm '${unmet.replaceAll("'", "'\\''")}' ${row.name}`;
+    const data = writesStorage(spec) ? "Local volumes do not move to another node. " : "";
+    return { advice: `${data}Label a node to match, or remove the constraint:`, command };
+  }
+  const eligible = eligibleNodes(situation, spec);
+  const idle = eligible.find(
+    (node) => ["drained", "paused"].includes(node.state) && missingShare(node, row) === 0,
+  );
+  if (idle) {
+    const command = `skein node update --availability active ${nodeArgument(situation.tx, idle.id)}`;
+    return { advice: `${idle.name} is ${idle.state}. To use it again:`, command };
+  }
+  const [pinned] = constraints.some((each) => NAMES_NODE.test(each)) ? eligible : [];
+  if (pinned) {
+    const command = `skein node ps ${nodeArgument(situation.tx, pinned.id)}`;
+    return {
+      advice: `${row.name} can run only on ${pinned.name}. To see what else runs there:`,
+      command,
+    };
+  }
+  const matching = constraints.length > 0 ? ` that satisfies ${constraints.join(" and ")}` : "";
+  return { advice: `To add a node${matching}:`, command: "skein join-token worker" };
+}

@@ -1,0 +1,82 @@
+import { isTimeZone, parseTimetable } from "../../../cron/timetable.ts";
+import {
+  makeJobHistory,
+  type ScheduledJob,
+  type Service,
+  type ServiceSpec,
+} from "../../../model/generated/types.ts";
+import { labelsSetBy } from "../../../model/labels/schema/checks.ts";
+import { LABELS } from "../../../model/labels/table.ts";
+import { formatCaller } from "../../../model/node/caller.ts";
+import { isJobSpec, isScheduledJob } from "../../../model/task/service-mode.ts";
+import { serve, type Route } from "../../../system/rpc.ts";
+import { JobsService } from "../../../wire/generated/services.ts";
+import { iterationOf, openRun } from "../../orchestrator/schedules/runs.ts";
+import { JOB_HISTORIES } from "../../replicated-store/job-histories.ts";
+import type { ReadTx } from "../../store/store.ts";
+import { invalid, notFound, precondition } from "../../validation/refuse.ts";
+import { onBehalfOf, type ControlDeps } from "../control-deps.ts";
+
+export function jobRoutes({ store }: ControlDeps): readonly Route[] {
+  return [
+    serve(JobsService.List, async ({ serviceId }) =>
+      store.view((tx) => {
+        const services = serviceId === "" ? tx.services.all() : [scheduledJob(tx, serviceId)];
+        const jobs = services.filter(({ spec }) => isScheduledJob(spec));
+        return { jobs: jobs.map((service) => summaryOf(tx, service)) };
+      }),
+    ),
+    serve(JobsService.Run, async ({ serviceId, replace }, context) => {
+      const options = onBehalfOf(context);
+      return store.update((tx) => {
+        const service = scheduledJob(tx, serviceId);
+        const history = JOB_HISTORIES.get(tx, serviceId) ?? makeJobHistory();
+        const open = openRun(history);
+        if (open && !replace) {
+          precondition(
+            `run ${open.number} of ${service.spec.annotations.name} is still in progress: wait for it, or use --replace`,
+          );
+        }
+        // The leader's loop starts it. Requests that arrive before then share the run.
+        JOB_HISTORIES.put(tx, serviceId, { ...history, requestedBy: formatCaller(options.caller) });
+        return { number: iterationOf(service) + 1 };
+      }, options);
+    }),
+  ];
+}
+
+/** Checks the labels that `spec` sets or changes. The label table has checked their shape. */
+export function checkSchedule(spec: ServiceSpec, before?: ServiceSpec): void {
+  const labels = labelsSetBy(spec.annotations.labels, before?.annotations.labels ?? {});
+  const { schedule, scheduleTimeZone } = LABELS;
+  const [expression, zone] = [schedule.find(labels), scheduleTimeZone.find(labels)];
+  const refuse = (key: string, reason: string): never =>
+    invalid(`Annotations: label ${key}=${labels[key] ?? ""}: ${reason}`);
+  if (zone !== undefined && !isTimeZone(zone))
+    refuse(scheduleTimeZone.key, "it must be the name of a time zone, such as Europe/Berlin");
+  if (expression === undefined) return;
+  if (!isJobSpec(spec))
+    refuse(schedule.key, "only a job can have it: use the mode replicated-job or global-job");
+  const timetable = parseTimetable(expression, "UTC");
+  if (!timetable.ok) refuse(schedule.key, timetable.error);
+}
+
+function scheduledJob(tx: ReadTx, id: string): Service {
+  const service = tx.services.get(id) ?? notFound("service", id);
+  if (isScheduledJob(service.spec)) return service;
+  const { name } = service.spec.annotations;
+  const fix = isJobSpec(service.spec)
+    ? `. To keep its runs, give it a schedule: skein service update --schedule off ${name}`
+    : "";
+  return invalid(`${name} is not a scheduled job${fix}`);
+}
+
+function summaryOf(tx: ReadTx, { id, spec: { annotations } }: Service): ScheduledJob {
+  return {
+    serviceId: id,
+    name: annotations.name,
+    schedule: LABELS.schedule.read(annotations.labels) ?? "",
+    timeZone: LABELS.scheduleTimeZone.read(annotations.labels),
+    history: JOB_HISTORIES.get(tx, id),
+  };
+}

@@ -1,0 +1,40 @@
+import { isProxy } from "../../../model/proxy/proxy-service.ts";
+import { Condition } from "../../../system/async/condition.ts";
+import { isLive } from "../../orchestrator/task-order.ts";
+import type { ReadTx } from "../../store/store.ts";
+import type { ControlDeps } from "../control-deps.ts";
+
+/** Below the 20 s after which the HTTP API gives a call up. */
+const LEAVE_LIMIT_MS = 17_000;
+
+/**
+ * Waits while only the proxy is on the network, which it leaves soon after the last route. Clients
+ * remove a stack's networks right after its services, and Docker's does not retry.
+ */
+export async function untilProxyLeft(
+  { store, clock }: Pick<ControlDeps, "store" | "clock">,
+  networkId: string,
+  signal: AbortSignal,
+): Promise<void> {
+  const commits = new Condition();
+  const unsubscribe = store.onCommit(() => commits.changed());
+  const endMs = clock.monotonicMs() + LEAVE_LIMIT_MS;
+  try {
+    while (!signal.aborted && store.view((tx) => hasOnlyProxy(tx, networkId))) {
+      const ms = endMs - clock.monotonicMs();
+      if (ms <= 0) return;
+      await commits.wait(signal, { clock, ms });
+    }
+  } finally {
+    unsubscribe();
+  }
+}
+
+/** Counts stopping proxies, because a new network may get the same subnet. */
+function hasOnlyProxy(tx: ReadTx, networkId: string): boolean {
+  const services = tx.services.using("network", networkId);
+  if (services.length > 0) return services.every(({ spec }) => isProxy(spec.annotations));
+  return tx.tasks
+    .using("network", networkId)
+    .some((task) => isProxy(task.serviceAnnotations) && isLive(task));
+}

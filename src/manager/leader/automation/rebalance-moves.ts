@@ -1,0 +1,107 @@
+import { unreachable } from "../../../base/assert.ts";
+import { TaskState, type TaskMove } from "../../../model/generated/types.ts";
+import { LABELS } from "../../../model/labels/table.ts";
+import { withTaskLabel } from "../../../model/labels/task-cause.ts";
+import { isReady } from "../../../scheduler/filters.ts";
+import {
+  nextRebalanceStep,
+  recentFailures,
+  type RebalanceStep,
+} from "../../orchestrator/moves/rebalance.ts";
+import { isWanted } from "../../orchestrator/task-order.ts";
+import { putRebalanceState, rebalanceStateOf } from "../../replicated-store/balancing-records.ts";
+import type { WriteTx } from "../../store/store.ts";
+import { updateTask } from "../../store/update-task.ts";
+import type { LoopDeps } from "../loop-deps.ts";
+import { createTask, requestStop } from "../task-writes.ts";
+import { obstacleOf } from "./rebalance-plan.ts";
+
+/** Twice the largest batch, so that a client that polls sees how each move ended. */
+const KEPT_MOVES = 40;
+
+export function isMoving({ state }: TaskMove): boolean {
+  return state === "moving";
+}
+
+/** Creates the new task of each planned move that is still valid, and records it. */
+export function startMoves(tx: WriteTx, deps: LoopDeps, planned: readonly TaskMove[]): void {
+  const valid = planned.flatMap((move) => {
+    const [service, old] = [tx.services.get(move.serviceId), tx.tasks.get(move.taskId)];
+    const node = tx.nodes.get(move.toNodeId);
+    const isValid =
+      service && old && node && isWanted(old) && isReady(node) && !obstacleOf(tx, service);
+    return isValid ? { move, service, slot: old.slot } : [];
+  });
+  const started = valid.map(({ move, service, slot }) => {
+    const reason = `rebalancing moves task ${move.taskId} from ${move.from}: ${move.reason}`;
+    const task = createTask(
+      tx,
+      deps,
+      service,
+      { slot, nodeId: move.toNodeId },
+      TaskState.RUNNING,
+      reason,
+    );
+    updateTask(tx, withTaskLabel(task, LABELS.rebalancedTask.key, move.taskId));
+    return { ...move, newTaskId: task.id, state: "moving", atMs: Math.floor(deps.clock.wallMs()) };
+  });
+  if (started.length === 0) return;
+  const state = rebalanceStateOf(tx);
+  putRebalanceState(tx, { ...state, moves: [...state.moves, ...started].slice(-KEPT_MOVES) });
+}
+
+/** Takes the next step of each move. `firstSeenMs` holds the monotonic start of each move's phases. */
+export function advanceMoves(tx: WriteTx, deps: LoopDeps, firstSeenMs: Map<string, number>): void {
+  const state = rebalanceStateOf(tx);
+  const nowMs = deps.clock.monotonicMs();
+  const moves = state.moves.map((move) => {
+    if (!isMoving(move)) return move;
+    const step = nextRebalanceStep(tx, move, (phase) => {
+      const key = `${move.newTaskId} ${phase}`;
+      if (!firstSeenMs.has(key)) firstSeenMs.set(key, nowMs);
+      return nowMs - (firstSeenMs.get(key) ?? nowMs);
+    });
+    return apply(tx, deps, move, step);
+  });
+  const ended = moves.filter((move, at) => move !== state.moves[at]);
+  if (ended.length === 0) return;
+  putRebalanceState(tx, {
+    ...state,
+    moves,
+    movedCount: state.movedCount + ended.filter((move) => move.state === "moved").length,
+    failures: [
+      ...recentFailures(state, deps.clock.wallMs()),
+      ...ended.filter((move) => move.state === "failed"),
+    ],
+  });
+}
+
+function apply(tx: WriteTx, deps: LoopDeps, move: TaskMove, step: RebalanceStep): TaskMove {
+  const atMs = Math.floor(deps.clock.wallMs());
+  const stop = (taskId: string, desired: TaskState, reason: string): void => {
+    const task = tx.tasks.get(taskId);
+    if (task && isWanted(task)) requestStop(tx, deps, task, desired, reason);
+  };
+  switch (step.kind) {
+    case "wait":
+      return move;
+    case "stopOld":
+      stop(move.taskId, TaskState.SHUTDOWN, `rebalancing moved it to ${move.to}: ${move.reason}`);
+      return move;
+    case "finish":
+      return { ...move, state: "moved", atMs };
+    case "cancel":
+    case "fail": {
+      // A cancelled task leaves no history: the restart policy goes by a slot's newest task.
+      stop(move.newTaskId, TaskState.REMOVE, `its move was given up: ${step.because}`);
+      return {
+        ...move,
+        state: step.kind === "fail" ? "failed" : "cancelled",
+        error: step.because,
+        atMs,
+      };
+    }
+    default:
+      return unreachable(step);
+  }
+}

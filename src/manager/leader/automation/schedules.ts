@@ -1,0 +1,112 @@
+import { deepEqual } from "../../../base/object/deep-equal.ts";
+import type { Result } from "../../../base/result.ts";
+import { parseTimetable } from "../../../cron/timetable.ts";
+import {
+  JobRun_State,
+  UpdateStatus_UpdateState,
+  makeJobHistory,
+  makeJobStatus,
+  makeUpdateStatus,
+  makeVersion,
+  type JobRun,
+  type Service,
+  type ServiceSpec,
+} from "../../../model/generated/types.ts";
+import type { Timetable } from "../../../model/labels/schema/schedule-types.ts";
+import { LABELS } from "../../../model/labels/table.ts";
+import { isScheduledJob } from "../../../model/task/service-mode.ts";
+import { isTerminal } from "../../../model/task/task-state.ts";
+import { timestampOf } from "../../../model/time.ts";
+import { nextScheduleStep } from "../../orchestrator/schedules/next-step.ts";
+import { runText } from "../../orchestrator/schedules/run-text.ts";
+import { iterationOf } from "../../orchestrator/schedules/runs.ts";
+import { isWanted, stateOf } from "../../orchestrator/task-order.ts";
+import { JOB_HISTORIES } from "../../replicated-store/job-histories.ts";
+import type { Change, ReadTx, WriteTx } from "../../store/store.ts";
+import type { LoopDeps } from "../loop-deps.ts";
+import type { Reconciler } from "../reconciler.ts";
+
+/** Timers follow the monotonic clock, so a jump of the wall clock is noticed only this late. */
+const MAX_SLEEP_MS = 30_000;
+/** No task change announces that a node went down or a catch-up window closed. */
+const BLOCKED_RECHECK_MS = 1000;
+
+/** Starts and ends the runs of scheduled jobs. The loop "replication" creates and stops their tasks. */
+export function schedules({ clock }: LoopDeps): Reconciler {
+  const timetables = new WeakMap<ServiceSpec, Result<Timetable, string>>();
+  return {
+    name: "schedules",
+
+    allKeys: (tx) => [
+      ...tx.services.all().flatMap(({ id, spec }) => (isScheduledJob(spec) ? id : [])),
+      ...JOB_HISTORIES.keys(tx),
+    ],
+
+    keysFor: affectedJobs,
+
+    reconcile(tx, serviceId) {
+      const service = tx.services.get(serviceId);
+      if (!service || !isScheduledJob(service.spec)) {
+        JOB_HISTORIES.remove(tx, serviceId);
+        return undefined;
+      }
+      const timetable = timetables.get(service.spec) ?? timetableOf(service.spec);
+      timetables.set(service.spec, timetable);
+      const nowMs = Math.floor(clock.wallMs());
+      const stored = JOB_HISTORIES.get(tx, serviceId) ?? makeJobHistory();
+      const { history, run } = nextScheduleStep({
+        service,
+        history: { ...stored, error: timetable.ok ? "" : timetable.error },
+        timetable: timetable.ok ? timetable.value : () => undefined,
+        tasks: tx.tasks.ofService(serviceId),
+        nodes: tx.nodes.all(),
+        nowMs,
+      });
+      if (!deepEqual(history, stored)) JOB_HISTORIES.put(tx, serviceId, history);
+      if (run ?? !service.updateStatus) publish(tx, service, run ?? history.runs.at(-1), nowMs);
+      if (history.nextMs === 0) return undefined;
+      return history.nextMs > nowMs
+        ? Math.min(history.nextMs - nowMs, MAX_SLEEP_MS)
+        : BLOCKED_RECHECK_MS;
+    },
+  };
+}
+
+function affectedJobs(change: Change, tx: ReadTx): readonly string[] {
+  if (change.kind === "service") {
+    const before = change.action === "update" ? change.previous : change.object;
+    const isAffected = isScheduledJob(change.object.spec) || isScheduledJob(before.spec);
+    return isAffected ? [change.object.id] : [];
+  }
+  if (change.kind === "task") {
+    const { object: task } = change;
+    const isOver = task.jobIteration && (isTerminal(stateOf(task)) || !isWanted(task));
+    return isOver && isScheduledJob(tx.services.get(task.serviceId)?.spec) ? [task.serviceId] : [];
+  }
+  const serviceId = JOB_HISTORIES.keyChangedBy(change);
+  return serviceId === undefined ? [] : [serviceId];
+}
+
+function timetableOf({ annotations: { labels } }: ServiceSpec): Result<Timetable, string> {
+  return parseTimetable(LABELS.schedule.read(labels) ?? "", LABELS.scheduleTimeZone.read(labels));
+}
+
+/**
+ * Begins the run's iteration if it is new, and describes the run in the update status. That causes
+ * an event, and its state ends the wait of the Docker CLI.
+ */
+function publish(tx: WriteTx, service: Service, run: JobRun | undefined, nowMs: number): void {
+  const now = timestampOf(nowMs);
+  const isNew = run?.state === JobRun_State.RUNNING && run.number > iterationOf(service);
+  tx.update("service", {
+    ...service,
+    jobStatus: isNew
+      ? makeJobStatus({ jobIteration: makeVersion({ index: run.number }), lastExecution: now })
+      : service.jobStatus,
+    updateStatus: makeUpdateStatus({
+      state: UpdateStatus_UpdateState.COMPLETED,
+      message: run ? runText(run) : "the job has not run yet",
+      completedAt: now,
+    }),
+  });
+}

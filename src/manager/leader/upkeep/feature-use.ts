@@ -1,0 +1,49 @@
+import { TOKEN_KIND } from "../../../model/node/api-token.ts";
+import { featureConflicts, featureUses } from "../../../model/node/feature-gate.ts";
+import { recordFeaturesInUse } from "../../replicated-store/features-in-use.ts";
+import type { Change, ReadTx } from "../../store/store.ts";
+import { storedFeatureUses } from "../../validation/validate-features.ts";
+import type { LoopDeps } from "../loop-deps.ts";
+import type { Reconciler } from "../reconciler.ts";
+
+const KEY = "cluster";
+/** Many nodes register at once after an election, and each pass reads all services. */
+const BATCH_DELAY_MS = 100;
+
+/** Records the gated features in use, and logs each new conflict with a node that lacks one. */
+export function featureUse({ log }: LoopDeps): Reconciler {
+  let reported: readonly string[] = [];
+  return {
+    name: "feature use",
+    batchDelayMs: BATCH_DELAY_MS,
+
+    allKeys: () => [KEY],
+
+    keysFor: (change, tx) => (isRelevant(change, tx) ? [KEY] : []),
+
+    reconcile(tx) {
+      const services = tx.services.all();
+      const features = storedFeatureUses(tx).map(({ gate }) => gate.feature);
+      recordFeaturesInUse(tx, features);
+      const conflicts = featureConflicts(services, () => tx.nodes.all(), tx.clusters.all()[0]);
+      const warnings = conflicts.map(({ warning }) => warning);
+      for (const reason of warnings.filter((each) => !reported.includes(each))) {
+        log.warn("a node does not support a feature in use", { reason });
+      }
+      reported = warnings;
+      return undefined;
+    },
+  };
+}
+
+function isRelevant(change: Change, tx: ReadTx): boolean {
+  if (change.kind === "node") {
+    return change.action !== "update" || change.previous.description !== change.object.description;
+  }
+  if (change.kind === "resource") return change.object.kind === TOKEN_KIND;
+  if (change.kind !== "service") return change.kind === "cluster";
+  const isUpdate = change.action === "update";
+  if (isUpdate && change.previous.spec === change.object.spec) return false;
+  const versions = isUpdate ? [change.object, change.previous] : [change.object];
+  return featureUses(versions, tx.clusters.all()[0]).length > 0;
+}

@@ -1,0 +1,164 @@
+import { durationText } from "../../../model/duration-text.ts";
+import {
+  TaskState,
+  UpdateConfig_FailureAction,
+  UpdateStatus_UpdateState,
+  makeUpdateStatus,
+  type Service,
+  type Task,
+} from "../../../model/generated/types.ts";
+import { LABELS } from "../../../model/labels/table.ts";
+import { canaryMessage } from "../../../model/board/canary-phase.ts";
+import { durationMs, timestampMs } from "../../../model/time.ts";
+import { isDirty } from "../dirty.ts";
+import { isInvalidNode } from "../node-fitness.ts";
+import { completedOrFailed } from "../restart.ts";
+import { createdAtMs, isWanted, reachedAtMs } from "../task-order.ts";
+import {
+  STARTING,
+  canaryCountOf,
+  canaryPhaseOf,
+  isCanaryTask,
+  stableService,
+} from "./canary-specs.ts";
+import { cancelPulls, isServing } from "./early-pulls.ts";
+import { START_TOLERANCE_MS, type UpdateSlot, type UpdateSlots } from "./update-slots.ts";
+import {
+  DEFAULT_MONITOR_MS,
+  DEFAULT_UPDATE,
+  planSlots,
+  waitsForRelease,
+  type UpdatePlan,
+  type UpdateStep,
+  type UpdateVerdict,
+  type UpdateView,
+} from "./update.ts";
+
+const { UPDATING, PAUSED } = UpdateStatus_UpdateState;
+
+interface CanarySlots {
+  readonly canaries: readonly UpdateSlot[];
+  /** Outdated slots that become canaries. */
+  readonly next: readonly UpdateSlot[];
+  /** Slots that return to the stable spec, such as one on a node that has come back. */
+  readonly surplus: readonly UpdateSlot[];
+}
+
+/** Plans an update that is not promoted yet: an ordinary update of only the canaries' slots. */
+export function planCanary(view: UpdateView, cache: UpdateSlots): UpdatePlan {
+  const { service } = view;
+  const slots = cache.list(view);
+  if (canaryPhaseOf(service) === "failed")
+    return { verdict: { kind: "goOn" }, steps: cancelPulls(slots) };
+  const failed = failedCanary(view);
+  if (failed) return { verdict: failure(service, failed), steps: [] };
+  const chosen = chooseSlots(view, slots);
+  const plan = planSlots({ ...view, service: strict(service) }, cache, chosen.next);
+  const { verdict } = plan;
+  if (verdict.kind === "rollBack") return plan;
+  if (verdict.kind === "pause")
+    return { ...plan, verdict: status(PAUSED, canaryMessage("failed", verdict.message)) };
+  const { waitMs = Infinity, ...health } = judge(view, chosen);
+  const inMs = Math.min(waitMs, plan.lookAgainInMs ?? Infinity);
+  return {
+    ...health,
+    steps: [...plan.steps, ...revertOne(slots, chosen)],
+    lookAgainInMs: inMs === Infinity ? undefined : inMs,
+  };
+}
+
+/** Slots with an earlier canary go first, so that at most two specs remain. */
+function chooseSlots(view: UpdateView, slots: readonly UpdateSlot[]): CanarySlots {
+  const { service } = view;
+  const [count, stable] = [canaryCountOf(service), stableService(service)];
+  const isCanary = ({ clean }: UpdateSlot): boolean =>
+    clean.some((task) => isCanaryTask(service, task));
+  const isEarlier = ({ dirty }: UpdateSlot): boolean =>
+    dirty.some(
+      (task) =>
+        (task.specVersion?.index ?? 0) > (stable.specVersion?.index ?? 0) &&
+        isDirty(stable, task, undefined),
+    );
+  const canaries = slots.filter(isCanary);
+  const outdated = slots.filter((slot) => slot.clean.length === 0 && !waitsForRelease(slot, view));
+  const earlier = outdated.filter(isEarlier);
+  const free = Math.max(0, count - canaries.length);
+  return {
+    canaries: canaries.slice(0, count),
+    next: [...new Set([...earlier, ...outdated])].slice(0, free),
+    surplus: [...canaries.slice(count), ...earlier.slice(free)],
+  };
+}
+
+/** One failure ends a canary, whatever the update tolerates later. */
+function strict(service: Service): Service {
+  const { spec, updateStatus } = service;
+  const { PAUSE, ROLLBACK } = UpdateConfig_FailureAction;
+  const config = spec.update ?? DEFAULT_UPDATE;
+  const failureAction = config.failureAction === ROLLBACK ? ROLLBACK : PAUSE;
+  return {
+    ...service,
+    spec: { ...spec, update: { ...config, failureAction, maxFailureRatio: 0 } },
+    updateStatus: makeUpdateStatus({ ...updateStatus, state: UPDATING }),
+  };
+}
+
+function failedCanary({ service, tasks }: UpdateView): Task | undefined {
+  const sinceMs = timestampMs(service.updateStatus?.startedAt) - START_TOLERANCE_MS;
+  return tasks.find(
+    (task) =>
+      completedOrFailed(task) && createdAtMs(task) >= sinceMs && isCanaryTask(service, task),
+  );
+}
+
+function failure({ spec }: Service, { id }: Task): UpdateVerdict {
+  const cause = `failure or early termination of task ${id}`;
+  return spec.update?.failureAction === UpdateConfig_FailureAction.ROLLBACK
+    ? { kind: "rollBack", message: `update rolled back due to ${cause}` }
+    : status(PAUSED, canaryMessage("failed", `update paused due to ${cause}`));
+}
+
+/** The canaries are ready once all have run for the monitoring period. */
+function judge(
+  view: UpdateView,
+  { canaries, next }: CanarySlots,
+): { readonly verdict: UpdateVerdict; readonly waitMs?: number | undefined } {
+  const { service } = view;
+  const { annotations, update } = service.spec;
+  const agesMs = canaries.map(({ clean, dirty }) => {
+    const task = clean.find(
+      (each) => isServing(each) && !isInvalidNode(view.findNode(each.nodeId)),
+    );
+    return task && dirty.length === 0 ? view.ageMs(task, reachedAtMs(task)) : -1;
+  });
+  const ageMs = Math.min(...agesMs);
+  if (next.length > 0 || ageMs < 0) return { verdict: status(UPDATING, STARTING) };
+  const monitorMs = durationMs(update?.monitor, DEFAULT_MONITOR_MS);
+  if (ageMs < monitorMs && canaryPhaseOf(service) !== "ready")
+    return { verdict: status(UPDATING, STARTING), waitMs: monitorMs - ageMs };
+  const periodMs = LABELS.promoteAfter.read(annotations.labels);
+  if (periodMs === undefined || canaries.length === 0) {
+    const advice = `continue with "skein service promote ${annotations.name}", or roll back`;
+    return { verdict: status(PAUSED, canaryMessage("ready", advice)) };
+  }
+  if (ageMs >= periodMs) return { verdict: { kind: "promote" } };
+  const detail = `the update continues once it has run for ${durationText(periodMs)}`;
+  return { verdict: status(UPDATING, canaryMessage("ready", detail)), waitMs: periodMs - ageMs };
+}
+
+/** Stops a task only while all others run. */
+function revertOne(slots: readonly UpdateSlot[], { surplus }: CanarySlots): readonly UpdateStep[] {
+  const [first] = surplus;
+  const wantedIn = ({ clean, dirty }: UpdateSlot): readonly Task[] =>
+    [...clean, ...dirty].filter(isWanted);
+  if (!first || !slots.every((slot) => slot === first || wantedIn(slot).every(isServing)))
+    return [];
+  const { slot, nodeId } = first;
+  const stopTaskIds = wantedIn(first).map(({ id }) => id);
+  const desiredState = TaskState.READY;
+  return [{ kind: "replace", slot, nodeId, stopTaskIds, desiredState, spec: "stable" }];
+}
+
+function status(state: UpdateStatus_UpdateState, message: string): UpdateVerdict {
+  return { kind: "canary", state, message };
+}

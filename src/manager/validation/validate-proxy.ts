@@ -1,0 +1,65 @@
+import { deepEqual } from "../../base/object/deep-equal.ts";
+import {
+  PortConfig_Protocol,
+  type Cluster,
+  type ServiceSpec,
+} from "../../model/generated/types.ts";
+import { LABELS } from "../../model/labels/table.ts";
+import { PROXY_NAME, PUBLISHED_PORTS, findProxy } from "../../model/proxy/proxy-service.ts";
+import { MAX_ROUTES, routeKey, routeName, routesOf } from "../../model/proxy/routes.ts";
+import { proxySettings } from "../../model/proxy/settings.ts";
+import type { ReadTx } from "../store/store.ts";
+import { invalid, precondition } from "./refuse.ts";
+
+/** Checks new and changed routes. `stored` is the spec before an update. */
+export function checkRoutes(tx: ReadTx, spec: ServiceSpec, stored?: ServiceSpec): void {
+  const routes = routesOf(spec);
+  if (routes.length === 0 || deepEqual(routes, routesOf(stored))) return;
+  const owners = new Map<string, string>();
+  for (const { spec: other } of tx.services.all()) {
+    if (other.annotations.name === spec.annotations.name) continue;
+    for (const route of routesOf(other)) owners.set(routeKey(route), other.annotations.name);
+  }
+  const own = new Set<string>();
+  const refuse = (reason: string): never => invalid(`label ${LABELS.route.key}: ${reason}`);
+  for (const route of routes) {
+    const owner = owners.get(routeKey(route));
+    if (owner !== undefined) {
+      refuse(
+        `${routeName(route)} is already routed to the service ${owner}. Remove it there first`,
+      );
+    }
+    if (own.has(routeKey(route))) refuse(`${routeName(route)} is listed twice`);
+    own.add(routeKey(route));
+  }
+  if (owners.size + own.size > MAX_ROUTES && own.size > routesOf(stored).length) {
+    refuse(`a cluster can have ${MAX_ROUTES} routes, and other services have ${owners.size}`);
+  }
+}
+
+/** Refuses to enable a proxy that could not be created. */
+export function checkProxySettings(tx: ReadTx, cluster: Cluster, stored: Cluster): void {
+  const obstacle = proxySettings(cluster) && !proxySettings(stored) ? proxyObstacle(tx) : undefined;
+  if (obstacle !== undefined) precondition(`cannot enable the proxy: ${obstacle}`);
+}
+
+/** The leader would create the service again, without the user's changes. */
+export function checkProxyRemoval(tx: ReadTx, serviceId: string): void {
+  if (findProxy(tx.services)?.id !== serviceId || !proxySettings(tx.clusters.all()[0])) return;
+  precondition(
+    `${PROXY_NAME} is the HTTPS proxy. Remove it with "skein proxy disable", or restart it with "skein service update --force ${PROXY_NAME}"`,
+  );
+}
+
+/** Returns the reason why the proxy's service does not exist and cannot be created. */
+export function proxyObstacle(tx: ReadTx): string | undefined {
+  if (findProxy(tx.services)) return undefined;
+  if (tx.services.byName(PROXY_NAME)) return `another service is named ${PROXY_NAME}. Remove it`;
+  for (const port of Object.values(PUBLISHED_PORTS)) {
+    const name = tx.services.publishing(PortConfig_Protocol.TCP, port)[0]?.spec.annotations.name;
+    if (name === undefined) continue;
+    return `the service ${name} publishes port ${port}. Remove that port, and give the service a route instead`;
+  }
+  if (tx.networks.all().some(({ spec }) => spec.ingress)) return undefined;
+  return 'there is no ingress network. Run "skein network create --ingress ingress"';
+}
