@@ -1,5 +1,5 @@
 import type { NodeDescription, SessionMessage, Task } from "../../model/generated/types.ts";
-import { attemptTimeoutMs } from "../../model/reconnect.ts";
+import { attemptTimeoutMs } from "../../model/node/reconnect.ts";
 import type { Clock } from "../../system/clock.ts";
 import type { Entropy } from "../../system/entropy.ts";
 import type { Log } from "../../system/log.ts";
@@ -32,6 +32,8 @@ export const AGENT_DEFAULTS: AgentOptions = {
 
 export interface AgentDeps {
   readonly dialer: Pick<Dialer, "certified">;
+  /** True if Docker's manager answered the latest call of `dialer` to `address`. */
+  readonly isDockerManager?: (address: string) => boolean;
   /** Initial manager addresses (`host:port`). Addresses received later are stored on disk. */
   readonly managers: readonly string[];
   /** Returns a channel to this node's own manager, if it runs one. That manager is tried first. */

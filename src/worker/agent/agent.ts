@@ -2,7 +2,7 @@ import { backoffMs } from "../../base/backoff.ts";
 import { OperationalError, messageOf } from "../../base/errors.ts";
 import type { Prng } from "../../base/prng.ts";
 import type { NodeDescription, SessionMessage, Task } from "../../model/generated/types.ts";
-import { attemptTimeoutMs } from "../../model/reconnect.ts";
+import { attemptTimeoutMs } from "../../model/node/reconnect.ts";
 import { isTerminal } from "../../model/task/task-state.ts";
 import type { Log } from "../../system/log.ts";
 import type { Channel } from "../../system/rpc.ts";
@@ -18,7 +18,7 @@ import { EarlyPulls } from "./early-pulls.ts";
 import { EarlierTasks } from "./tasks/earlier-tasks.ts";
 import { ExpandingEngine } from "./tasks/expanding-engine.ts";
 import { KnownManagers } from "./known-managers.ts";
-import { OWN_MANAGER, findLeader, type Target } from "./leader-search.ts";
+import { OWN_MANAGER, findLeader, runUntilSkeinManager, type Target } from "./leader-search.ts";
 import { NodeDescriber } from "./node-describer.ts";
 import { LogPublisher } from "./log-publisher.ts";
 import { PassageAcceptor } from "./passages.ts";
@@ -242,7 +242,13 @@ class Sessions {
           answerLogs: (inner) => logs.run(channel, inner),
           reportUsage: this.#deps.reportUsage,
           answerPassages: async (inner) => passages?.run(channel, inner),
-          followNetworks: (sessionId, inner) => this.#followNetworks(channel, sessionId, inner),
+          followNetworks: (sessionId, inner) =>
+            runUntilSkeinManager(
+              search,
+              address,
+              (each) => this.#followNetworks(channel, sessionId, each),
+              inner,
+            ),
           report: (sessionId, inner) =>
             runConcurrently(inner, [
               (each) => reporter.run(channel, sessionId, each),

@@ -1,9 +1,16 @@
-import { errorCodeOf, messageOf, type ErrorCode, reasonOf } from "../../base/errors.ts";
+import {
+  OperationalError,
+  errorCodeOf,
+  messageOf,
+  type ErrorCode,
+  reasonOf,
+} from "../../base/errors.ts";
 import type { Prng } from "../../base/prng.ts";
 import { makeHeartbeatRequest } from "../../model/generated/types.ts";
-import { attemptTimeoutMs, retryDelayLimitMs } from "../../model/reconnect.ts";
+import { attemptTimeoutMs, retryDelayLimitMs } from "../../model/node/reconnect.ts";
 import type { Clock } from "../../system/clock.ts";
 import { STALL_TOLERANT, childController, withDeadline } from "../../system/async/deadline.ts";
+import { runConcurrently } from "../../system/async/run-concurrently.ts";
 import type { Log } from "../../system/log.ts";
 import type { Channel, Dialer } from "../../system/rpc.ts";
 import { Wake } from "../../system/async/wake.ts";
@@ -13,6 +20,7 @@ import type { KnownManagers } from "./known-managers.ts";
 export interface LeaderSearchDeps {
   readonly dialer: Pick<Dialer, "certified">;
   readonly ownManager?: (() => Channel | undefined) | undefined;
+  readonly isDockerManager?: ((address: string) => boolean) | undefined;
   readonly managers: KnownManagers;
   readonly clock: Clock;
   readonly prng: Prng;
@@ -31,6 +39,10 @@ export const OWN_MANAGER = "own manager";
 
 /** Delay before the next manager is probed in parallel. */
 const STAGGER_MS = 250;
+/** Longest wait for a Skein manager's answer before Docker's manager is used. */
+const SKEIN_PROBE_MS = 2000;
+/** Interval of the search for a Skein manager during a session with Docker's. */
+const SKEIN_SEARCH_MS = 5000;
 
 /**
  * Finds a manager that can reach the leader. Probes all managers concurrently, so that dead ones
@@ -99,6 +111,7 @@ async function probeUntilLeader(
       channel ??= address === OWN_MANAGER ? ownManager?.() : dialer.certified(address);
       if (channel) {
         await probeLeader(channel, clock, timeoutMs, signal);
+        await refuseDockerManager(deps, address, signal);
         return { channel, address };
       }
     } catch (error) {
@@ -121,6 +134,54 @@ async function probeUntilLeader(
   }
   channel?.close();
   return undefined;
+}
+
+/**
+ * Runs `work` in a session with the manager at `address`. If that is Docker's, throws as soon as a
+ * Skein manager can replace it. The first search precedes `work`: the session may have brought new addresses.
+ */
+export async function runUntilSkeinManager(
+  deps: LeaderSearchDeps,
+  address: string,
+  work: (signal: AbortSignal) => Promise<void>,
+  signal: AbortSignal,
+): Promise<void> {
+  if (deps.isDockerManager?.(address) !== true) return work(signal);
+  await refuseDockerManager(deps, address, signal);
+  const search = async (inner: AbortSignal): Promise<void> => {
+    while (!inner.aborted) {
+      await deps.clock.sleep(SKEIN_SEARCH_MS, inner);
+      if (!inner.aborted) await refuseDockerManager(deps, address, inner);
+    }
+  };
+  await runConcurrently(signal, [work, search]);
+}
+
+/**
+ * Throws if the manager at `address` is Docker's and one of Skein's can reach the leader. Docker's
+ * managers do not forward Skein's own services, such as overlay networks.
+ */
+async function refuseDockerManager(
+  { dialer, ownManager, isDockerManager, managers, clock }: LeaderSearchDeps,
+  address: string,
+  signal: AbortSignal,
+): Promise<void> {
+  if (isDockerManager?.(address) !== true) return;
+  const probe = async (other: string): Promise<boolean> => {
+    const channel = other === OWN_MANAGER ? ownManager?.() : dialer.certified(other);
+    if (!channel) return false;
+    try {
+      await probeLeader(channel, clock, SKEIN_PROBE_MS, signal);
+      return !isDockerManager(other);
+    } catch {
+      return false;
+    } finally {
+      channel.close();
+    }
+  };
+  const others = [OWN_MANAGER, ...managers.addresses].filter((other) => other !== address);
+  if (!(await Promise.all(others.map(probe))).includes(true)) return;
+  throw new OperationalError("unavailable", "This manager is Docker's, and Skein's is preferred");
 }
 
 function hasNoLeader(error: unknown): boolean {

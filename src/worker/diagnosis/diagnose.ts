@@ -48,6 +48,7 @@ export function diagnose(facts: HostFacts): readonly Finding[] {
   return [
     { check: "daemon", ...daemonVerdict(daemon) },
     { check: "engine", ...engineVerdict(facts) },
+    ...socketFindings(facts),
     ...(daemon?.usesProcessEngine === true ? [] : networkFindings(network)),
     ...ports.map((each) => ({
       check: `port ${each.port}/${each.protocol}`,
@@ -95,7 +96,18 @@ function engineVerdict({ engine, daemon }: HostFacts): Verdict {
     return failed(`${name} is too old: upgrade to 20.10 or newer`);
   }
   if (!engine.isInSwarm) return ok(name);
-  return failed(`${name} is in swarm mode: drain this node, then run 'docker swarm leave'`);
+  return failed(
+    `${name} is in swarm mode. To keep its services, run 'skein takeover --plan' on a manager ` +
+      "(docs/moving-from-swarm.md). To join another cluster, drain this node, then run 'docker swarm leave'",
+  );
+}
+
+function socketFindings({ servesDockerSocket }: HostFacts): readonly Finding[] {
+  if (servesDockerSocket === undefined) return [];
+  const verdict = servesDockerSocket
+    ? ok("skeind serves /var/run/docker.sock")
+    : failed("skeind has lost /var/run/docker.sock: run 'skein socket take'");
+  return [{ check: "socket", ...verdict }];
 }
 
 function networkFindings(network: NetworkFacts): readonly Finding[] {

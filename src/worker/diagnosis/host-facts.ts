@@ -3,6 +3,8 @@ export interface HostFacts {
   /** Undefined if no daemon answers on this host. */
   readonly daemon: DaemonFacts | undefined;
   readonly engine: EngineFacts;
+  /** Present while the engine's socket is moved. False if Docker's path is not skeind's socket. */
+  readonly servesDockerSocket?: boolean;
   readonly network: NetworkFacts;
   readonly ports: readonly PortFacts[];
   /** Undefined on hosts without systemd. */

@@ -13,6 +13,8 @@ import type {
 } from "../diagnosis/host-facts.ts";
 import { JsonView } from "../engine/json-view.ts";
 import { outputOf, realPrograms, type Run } from "../network/kernel/programs.ts";
+import { PUBLIC_SOCKET, SPARE_LINK } from "../socket/core/paths.ts";
+import { engineSocket, isSameFile, isSocketMoved } from "../socket/engine-socket.ts";
 import { probeManager } from "./probe-manager.ts";
 import { probeNetwork, probePort, probeSocketOwners, probeUplink } from "./probe-network.ts";
 import { probe } from "./probe.ts";
@@ -38,7 +40,7 @@ export async function probeHost(options: ProbeOptions, signal: AbortSignal): Pro
   const ports = await Promise.all(portsOf(options).map((port) => probePort(run, port, signal)));
   const [daemon, engine, network, isClockSynchronized, manager] = await Promise.all([
     probeDaemon(run, options.daemonSocket, signal),
-    probeEngine(options.dockerSocket, signal),
+    probeEngine(engineSocket(options.dockerSocket), signal),
     probeNetwork(run, signal),
     probeClock(run, signal),
     address === undefined
@@ -52,7 +54,9 @@ export async function probeHost(options: ProbeOptions, signal: AbortSignal): Pro
   const uplink = await probeUplink(run, localAddress, signal);
   const paths = [options.stateDirectory, ...("error" in engine ? [] : [engine.dataDirectory])];
   const disks = await Promise.all(paths.map((path) => probeDisk(resolve(path), signal)));
-  return { daemon, engine, network, ports, isClockSynchronized, uplink, disks, manager };
+  const facts = { daemon, engine, network, ports, isClockSynchronized, uplink, disks, manager };
+  if (!isSocketMoved()) return facts;
+  return { ...facts, servesDockerSocket: await isSameFile(PUBLIC_SOCKET, SPARE_LINK) };
 }
 
 function portsOf({ clusterPort, dataPathPort }: ProbeOptions): readonly Port[] {

@@ -3,7 +3,7 @@ import {
   type NetworkFinding,
   type OverlayPeer,
 } from "../../model/generated/types.ts";
-import { isWireGuardKey } from "../../model/labels/wireguard-keys.ts";
+import { isWireGuardKey } from "../../model/node/wireguard-keys.ts";
 import { bareAddress, preferIpv4 } from "../overlay/addresses.ts";
 import { withLikelyCauses } from "../overlay/failures/traffic-trials.ts";
 import type { NetworkPlan } from "../overlay/network-plan.ts";

@@ -7,6 +7,7 @@ import {
   wireGuardPort,
 } from "./wireguard-plan.ts";
 import { deriveIpv6 } from "../../model/labels/derived-ipv6.ts";
+import { DEFAULT_DATA_PATH_PORT } from "../../model/overlay-options.ts";
 
 /**
  * Desired state of one network on this node: an engine bridge and a VXLAN tunnel to the other
@@ -38,9 +39,6 @@ export interface NetworkPlan {
   readonly dualStack?: NetworkPlan;
 }
 
-/** Source: RFC 7348, section 5. */
-const VXLAN_PORT = 4789;
-
 /** Interface names are limited to 15 characters, and a VXLAN id needs up to 8. */
 export const BRIDGE_PREFIX = "skb";
 export const TUNNEL_PREFIX = "skv";
@@ -57,7 +55,7 @@ export function planNetwork(network: OverlayNetwork, nodeId: string): NetworkPla
 
 function planAllocated(network: OverlayNetwork, nodeId: string): NetworkPlan {
   const { id, name, vxlanId, mtu, internal, attachable, encrypted, ingress } = network;
-  const port = network.tunnelPort || VXLAN_PORT;
+  const port = network.tunnelPort || DEFAULT_DATA_PATH_PORT;
   const gateways = network.gateways.map(bareAddress);
   // Skip subnets in which this node has no address. They are listed last.
   const subnets = network.subnets.slice(0, gateways.length);

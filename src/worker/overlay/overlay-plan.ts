@@ -6,6 +6,7 @@ import type {
   OverlayPeer,
   OverlayService,
 } from "../../model/generated/types.ts";
+import { bareAddress } from "./addresses.ts";
 import { balancerOf, meshServiceOf, type Balancer, type MeshService } from "./balancers.ts";
 import { deadEndpoints } from "./failures/dead-endpoints.ts";
 import { withoutExcluded } from "./failures/excluded-nodes.ts";
@@ -51,6 +52,8 @@ export class OverlayPlan {
   readonly #mesh = new Map<string, MeshService>();
   readonly #byNetwork = new MultiMap();
   readonly #byService = new MultiMap();
+  /** Keys of this node's endpoints, by network id and address. */
+  readonly #byAddress = new MultiMap();
   #excluded: ReadonlySet<string> = new Set();
 
   constructor(nodeId: string) {
@@ -103,6 +106,13 @@ export class OverlayPlan {
   servicesOn(networkId: string): readonly OverlayService[] {
     const keys = this.#membersOf(networkId, "service");
     return keys.flatMap((key) => this.#tables.services.get(key) ?? []);
+  }
+
+  /** Returns the service of the local task with this address. */
+  serviceAt(networkId: string, address: string): OverlayService | undefined {
+    const [key = ""] = this.#byAddress.get(`${networkId} ${address}`);
+    const endpoint = this.#tables.endpoints.get(key);
+    return endpoint && this.#tables.services.get(serviceKey(endpoint));
   }
 
   endpointsOn(networkId: string): readonly OverlayEndpoint[] {
@@ -204,7 +214,14 @@ export class OverlayPlan {
       this.#group(`endpoint ${each.key}`, each, ({ networkId }) => networkId);
       if (each.before) this.#byService.delete(serviceKey(each.before), each.key);
       if (each.after) this.#byService.add(serviceKey(each.after), each.key);
+      for (const key of this.#localAddressKeys(each.before)) this.#byAddress.delete(key, each.key);
+      for (const key of this.#localAddressKeys(each.after)) this.#byAddress.add(key, each.key);
     }
+  }
+
+  #localAddressKeys(endpoint: OverlayEndpoint | undefined): readonly string[] {
+    if (endpoint?.nodeId !== this.#nodeId) return [];
+    return endpoint.addresses.map((each) => `${endpoint.networkId} ${bareAddress(each)}`);
   }
 
   #group<T>(

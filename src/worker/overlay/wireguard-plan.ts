@@ -1,7 +1,7 @@
 import { fnv1a } from "../../base/bytes/fnv.ts";
 import type { OverlayPeer } from "../../model/generated/types.ts";
 import { formatIp, parseIpAddress } from "../../model/ip-address.ts";
-import { isWireGuardKey } from "../../model/labels/wireguard-keys.ts";
+import { isWireGuardKey } from "../../model/node/wireguard-keys.ts";
 import { bareAddress } from "./addresses.ts";
 
 export interface WireGuardPeer {

@@ -1,6 +1,7 @@
 import { pid } from "node:process";
 import { realClock as clock } from "../../system/real/clock.ts";
 import { DockerHttp } from "../engine/docker/docker-http.ts";
+import { followEngineSocket } from "../socket/engine-socket.ts";
 import { DeadlineFiles } from "./deadline-files.ts";
 import { Guard } from "./guard.ts";
 
@@ -17,7 +18,18 @@ export async function runWatchdog(
   stop: AbortSignal,
 ): Promise<void> {
   const files = new DeadlineFiles(directory);
-  const deps = { files, http: new DockerHttp({ socketPath, clock }) };
+  const currentPath = followEngineSocket(socketPath);
+  let engine = { socketPath, http: new DockerHttp({ socketPath, clock }) };
+  const deps = {
+    files,
+    /** After a move of the socket, the old path leads to skeind, which may be the part that failed. */
+    get http(): DockerHttp {
+      const path = currentPath();
+      if (path !== engine.socketPath)
+        engine = { socketPath: path, http: new DockerHttp({ socketPath: path, clock }) };
+      return engine.http;
+    },
+  };
   const guards = new Map<string, Guard>();
   /** Returns false if all guards are done. */
   const poll = (): boolean => {

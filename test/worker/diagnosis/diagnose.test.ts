@@ -44,7 +44,7 @@ const CASES: Record<string, readonly [Partial<HostFacts>, RegExp]> = {
   ],
   "an engine in swarm mode fails": [
     { engine: { ...engine, isInSwarm: true } },
-    /^engine failed .*swarm leave/,
+    /^engine failed .*skein takeover --plan.*swarm leave/,
   ],
   "the process engine needs neither Docker nor root": [
     {

@@ -1,6 +1,6 @@
 import test from "ava";
 import { makeOverlayPeer } from "../../../src/model/generated/types.ts";
-import { isWireGuardKey } from "../../../src/model/labels/wireguard-keys.ts";
+import { isWireGuardKey } from "../../../src/model/node/wireguard-keys.ts";
 import { insideAddress, wireGuardPeers } from "../../../src/worker/overlay/wireguard-plan.ts";
 
 const KEY = `${"B".repeat(42)}A=`;

@@ -1,6 +1,6 @@
 import { access, mkdir, open, rename, rm } from "node:fs/promises";
 import { dirname, join } from "node:path";
-import { OperationalError, errnoOf, ignoreNotFound } from "../../../base/errors.ts";
+import { OperationalError, errnoOf, ignoreNotFound, messageOf } from "../../../base/errors.ts";
 import { makeVolumeFacts, type VolumeFacts } from "../../../model/generated/types.ts";
 import type { Labels } from "../../../model/labels/schema/label.ts";
 import { LABELS } from "../../../model/labels/table.ts";
@@ -142,12 +142,20 @@ export class DockerVolumes implements EngineVolumes {
     const containers = await this.#containers(name, { all: true }, signal);
     const other = containers.find((each) => !each.at("Labels", TASK_LABEL).exists);
     if (other) throw refusal(`container ${containerName(other)} mounts volume ${name}: remove it`);
-    for (const each of containers) {
-      const path = `/containers/${each.at("Id").text()}?v=1`;
-      // The agent may be removing it too. If it stays, the engine refuses to remove the volume.
-      await this.#http.change({ method: "DELETE", path }, signal).catch(() => undefined);
-    }
+    for (const each of containers) await this.#removeContainer(each.at("Id").text(), signal);
     await this.#delete(name, signal);
+  }
+
+  /** If the container stays, the engine refuses to remove its volume. */
+  async #removeContainer(id: string, signal: AbortSignal): Promise<void> {
+    try {
+      await this.#http.change({ method: "DELETE", path: `/containers/${id}?v=1` }, signal);
+    } catch (error) {
+      // The agent removes the containers of a removed service at the same time.
+      if (!messageOf(error).includes("already in progress")) return;
+      const path = `/containers/${id}/wait?condition=removed`;
+      await this.#http.call({ method: "POST", path }, signal).catch(() => undefined);
+    }
   }
 
   async #listComplete(signal: AbortSignal): Promise<readonly EngineVolume[]> {

@@ -2,7 +2,7 @@ import { pid } from "node:process";
 import { OperationalError, messageOf } from "../../../base/errors.ts";
 import { joinHostPort } from "../../../base/notation/host-port.ts";
 import { textBefore } from "../../../base/text.ts";
-import { isWireGuardKey } from "../../../model/labels/wireguard-keys.ts";
+import { isWireGuardKey } from "../../../model/node/wireguard-keys.ts";
 import type { WireGuardPeer } from "../../overlay/wireguard-plan.ts";
 import { listingOf } from "../links/listing.ts";
 import { checkPrograms } from "./host-support.ts";

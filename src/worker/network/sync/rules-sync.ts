@@ -1,10 +1,12 @@
 import { errorCodeOf, messageOf } from "../../../base/errors.ts";
+import { deepEqual } from "../../../base/object/deep-equal.ts";
 import { MultiMap } from "../../../base/object/multi-map.ts";
 import { makeNetworkFinding, type NetworkFinding } from "../../../model/generated/types.ts";
 import type { AttachedContainer } from "../../engine/engine-networks.ts";
 import { hardwareAddress } from "../../overlay/addresses.ts";
 import type { Balancer } from "../../overlay/balancers.ts";
 import type { RulesPlan } from "../../overlay/balancing/balancer-batch.ts";
+import { enginePortRules } from "../../overlay/balancing/engine-ports.ts";
 import {
   CONTAINER_TABLE,
   balancersScript,
@@ -21,6 +23,8 @@ interface ContainerRules {
   isApplied: boolean;
   /** Expected hash of the table. Undefined after an update, until it is recorded again. */
   fingerprint?: string | undefined;
+  /** Rules for the published ports of Docker Engines. They stay while the task is unknown. */
+  portRules?: readonly string[];
   failure?: string | undefined;
   /** Resync round in which the table was last checked. */
   checkedRound?: number | undefined;
@@ -114,6 +118,11 @@ export class RulesSync {
   ): Promise<void> {
     for (const pid of this.#detached.splice(0)) await this.endRedirect(pid, signal);
     const due = [...this.#byContainer.values()].flatMap((rules) => {
+      const portRules = portRulesOf(rules.container, plan);
+      if (portRules && !deepEqual(portRules, rules.portRules ?? [])) {
+        rules.portRules = portRules;
+        rules.isApplied = false;
+      }
       const attached = new Set(networksOf(rules.container));
       const relevantChanges = changes.filter(({ before, after }) =>
         attached.has((before ?? after)?.networkId ?? ""),
@@ -221,7 +230,10 @@ export class RulesSync {
         if (resolver !== undefined)
           await this.#kernel.redirectResolver(namespace, resolver, signal);
         const balancers = plan.balancers(networksOf(rules.container));
-        const script = containerScript(balancers).concat(bypass ? bypassRule(bypass) : []);
+        const script = containerScript(balancers).concat(
+          bypass ? bypassRule(bypass) : [],
+          rules.portRules ?? [],
+        );
         await this.#kernel.runRules(namespace, script, signal);
         if (bypass) {
           // After a failure, the engine's resolver forwards the queries.
@@ -285,6 +297,16 @@ export class RulesSync {
 
 function networksOf({ places }: AttachedContainer): readonly string[] {
   return places.map(({ networkId }) => networkId);
+}
+
+function portRulesOf(
+  { places }: AttachedContainer,
+  plan: RulesPlan,
+): readonly string[] | undefined {
+  const meshId = plan.meshNetwork?.id;
+  const place = places.find(({ networkId }) => networkId === meshId);
+  const service = place && plan.serviceAt(place.networkId, place.addresses[0] ?? "");
+  return service && enginePortRules(service, place.addresses);
 }
 
 function addressKeys({ places }: AttachedContainer): readonly string[] {

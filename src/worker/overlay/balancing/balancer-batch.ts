@@ -4,7 +4,7 @@ import type { OverlayPlan, PlanChange } from "../overlay-plan.ts";
 import { mergeDifference, serviceKey, type Difference } from "../overlay-tables.ts";
 
 /** The part of the plan that containers' rules are built from. */
-export type RulesPlan = Pick<OverlayPlan, "balancers" | "meshNetwork">;
+export type RulesPlan = Pick<OverlayPlan, "balancers" | "meshNetwork" | "serviceAt">;
 
 /** Pause after a batch, and so the longest time that a new backend waits for the next one. */
 export const BATCH_INTERVAL_MS = 2_000;
@@ -34,7 +34,8 @@ export class BalancerBatch {
       this.#plan
         .balancers(networkIds)
         .map((each) => this.#waiting.get(serviceKey(each))?.before ?? each);
-    return { meshNetwork: this.#plan.meshNetwork, balancers };
+    const serviceAt = this.#plan.serviceAt.bind(this.#plan);
+    return { meshNetwork: this.#plan.meshNetwork, balancers, serviceAt };
   }
 
   /** Adds `changes`, and returns all changes that are due. They are then part of `applied`. */
