@@ -1,0 +1,22 @@
+import type { ReadTx } from "../../manager/store/store.ts";
+import { routedHosts } from "../../model/proxy/routes.ts";
+import type { ProxySettings } from "../../model/proxy/settings.ts";
+import type { ReportInput } from "../certificates/report.ts";
+import type { CertificateState } from "../certificates/state.ts";
+import { answersChallenges } from "../plan/proxy-state.ts";
+import { storedCertificates } from "./records.ts";
+
+export function readState(tx: ReadTx, settings: ProxySettings): CertificateState {
+  const stored = storedCertificates(tx);
+  return {
+    ...stored,
+    settings,
+    hosts: routedHosts(tx.services.all()),
+    answersChallenges: !!stored.account && answersChallenges(tx, stored.account.thumbprint),
+  };
+}
+
+export function readReportInput(tx: ReadTx, settings: ProxySettings, nowMs: number): ReportInput {
+  const nodeAddresses = tx.nodes.all().map(({ status }) => status.addr);
+  return { ...readState(tx, settings), nodeAddresses, nowMs };
+}

@@ -1,0 +1,202 @@
+// Caddy's JSON configuration. It loads in Caddy 2.6.2 and newer, except where noted.
+
+import type { Route } from "../../model/labels/schema/proxy-types.ts";
+
+/** Ports in the container. They need no privileges, and the health port listens only on loopback. */
+export const PORTS = { http: 8080, https: 8443, health: 8081 } as const;
+
+/** A stopping proxy asks its clients for this long to close their connections. */
+export const SHUTDOWN_DELAY_S = 2;
+/** Requests in flight then get this long to finish. */
+export const GRACE_PERIOD_S = 60;
+
+/** Where a route's requests go. At least one of the two is present. */
+export interface Upstream {
+  /** Resolves to the serving tasks. */
+  readonly dnsName: string | undefined;
+  /** Used whenever the name does not resolve, as while the node's daemon restarts. */
+  readonly virtualAddress: string | undefined;
+  readonly isDualStack: boolean;
+}
+
+export interface ServedRoute extends Route {
+  /** Undefined if the proxy cannot reach the service. */
+  readonly upstream: Upstream | undefined;
+}
+
+export interface Certificate {
+  readonly id: string;
+  readonly hostNames: readonly string[];
+  readonly chain: string;
+  readonly key: string;
+}
+
+export interface Site {
+  readonly routes: readonly ServedRoute[];
+  readonly certificates: readonly Certificate[];
+  /** Of the ACME account's key. */
+  readonly thumbprint: string | undefined;
+}
+
+/** Without this, a client may send a request at the moment when its idle connection is closed. */
+const CLOSE_WHEN_STOPPING = {
+  match: [{ vars: { "{http.shutting_down}": ["true"] } }],
+  handle: [{ handler: "headers", response: { set: { Connection: ["close"] } } }],
+};
+
+/** Caddy itself replaces X-Forwarded-For, -Host and -Proto. CGI and WSGI read `_` as `-`. */
+const CLIENT_HEADERS = {
+  handle: [
+    {
+      handler: "headers",
+      request: {
+        set: { "X-Real-Ip": ["{http.request.remote.host}"] },
+        delete: [
+          "Forwarded",
+          "X_Real_Ip",
+          ...["Port", "Prefix", "Scheme", "Server", "Ssl"].map((each) => `X-Forwarded-${each}`),
+          ...["For", "Host", "Proto"].flatMap((each) => [
+            `X_Forwarded_${each}`,
+            `X-Forwarded_${each}`,
+            `X_Forwarded-${each}`,
+          ]),
+        ],
+      },
+    },
+  ],
+};
+
+const NOT_FOUND = { handle: [respond(404, "No route for this name and path.\n")] };
+
+/** Equal sites give equal text, so that the proxy restarts only for a change. */
+export function renderCaddyConfig({ routes, certificates, thumbprint }: Site): string {
+  const sorted = routes.toSorted(bySpecificity);
+  const hosts = [...new Set(sorted.map(({ host }) => host))];
+  const servers = {
+    health: server(`127.0.0.1:${PORTS.health}`, [{ handle: [respond(200, "")] }]),
+    http: server(`:${PORTS.http}`, [
+      CLOSE_WHEN_STOPPING,
+      ...(thumbprint === undefined ? [] : [challengeRoute(thumbprint)]),
+      ...(hosts.length === 0 ? [] : [redirectRoute(hosts)]),
+      NOT_FOUND,
+    ]),
+    https: {
+      ...server(`:${PORTS.https}`, [
+        CLOSE_WHEN_STOPPING,
+        CLIENT_HEADERS,
+        ...sorted.map(proxyRoute),
+        NOT_FOUND,
+      ]),
+      tls_connection_policies: connectionPolicies(certificates),
+    },
+  };
+  const pairs = certificates.map(({ id, chain, key }) => ({ certificate: chain, key, tags: [id] }));
+  return JSON.stringify({
+    // The endpoint would hand out the private keys, and a saved copy would put them on the disk.
+    admin: { disabled: true, config: { persist: false } },
+    apps: {
+      http: {
+        http_port: PORTS.http,
+        https_port: PORTS.https,
+        shutdown_delay: `${SHUTDOWN_DELAY_S}s`,
+        grace_period: `${GRACE_PERIOD_S}s`,
+        servers,
+      },
+      tls: { certificates: { load_pem: pairs }, disable_ocsp_stapling: true },
+    },
+  });
+}
+
+function server(address: string, routes: readonly object[]): object {
+  return {
+    listen: [address],
+    // HTTP/3 would advertise a UDP port that is not published.
+    protocols: ["h1", "h2"],
+    automatic_https: { disable: true },
+    read_header_timeout: "30s",
+    routes,
+  };
+}
+
+function respond(status: number, body: string): object {
+  const headers = { "Content-Type": ["text/plain; charset=utf-8"] };
+  return { handler: "static_response", status_code: status, headers, body };
+}
+
+/** Answers HTTP-01 for every name, so that an order need not wait for its route (RFC 8555, 8.3). */
+function challengeRoute(thumbprint: string): object {
+  const pattern = "^/\\.well-known/acme-challenge/([A-Za-z0-9_-]+)$";
+  return {
+    match: [{ path_regexp: { name: "token", pattern } }],
+    handle: [respond(200, `{http.regexp.token.1}.${thumbprint}`)],
+  };
+}
+
+function redirectRoute(hosts: readonly string[]): object {
+  const headers = { Location: ["https://{http.request.host}{http.request.uri}"] };
+  return {
+    match: [{ host: hosts }],
+    handle: [{ handler: "static_response", status_code: 308, headers }],
+  };
+}
+
+/** Exact names precede wildcards, and a path precedes its prefixes. */
+function bySpecificity(left: Route, right: Route): number {
+  const key = ({ host, path }: Route): string => `${host} ${path}`;
+  return (
+    Number(isWildcard(left.host)) - Number(isWildcard(right.host)) ||
+    right.path.length - left.path.length ||
+    (key(left) < key(right) ? -1 : 1)
+  );
+}
+
+function isWildcard(host: string): boolean {
+  return host.startsWith("*");
+}
+
+/** A broken route answers too, or its requests would reach the service of a shorter path. */
+function proxyRoute({ host, path, port, upstream }: ServedRoute): object {
+  return {
+    match: [{ host: [host], ...(path !== "" && { path: [path, `${path}/*`] }) }],
+    handle: [upstream ? reverseProxy(upstream, port) : respond(503, "Service unavailable.\n")],
+  };
+}
+
+function reverseProxy({ dnsName, virtualAddress, isDualStack }: Upstream, port: number): object {
+  return {
+    handler: "reverse_proxy",
+    dynamic_upstreams: dnsName && {
+      source: "a",
+      name: dnsName,
+      port: String(port),
+      // Well below the time for which the leader defers the stop of a task.
+      refresh: "500ms",
+      // Many applications listen only on IPv4. This field needs Caddy 2.7.
+      ...(isDualStack && { versions: { ipv4: true, ipv6: false } }),
+    },
+    upstreams: virtualAddress && [{ dial: `${virtualAddress}:${port}` }],
+    // Caddy repeats a request if it could not connect, and a GET also after a later failure.
+    load_balancing: { try_duration: "10s", try_interval: "500ms" },
+    transport: {
+      protocol: "http",
+      // Leaves time for one retransmitted SYN.
+      dial_timeout: "1500ms",
+      // Idle connections close before common servers close them, which would fail a POST.
+      keep_alive: { idle_timeout: "1500ms", max_idle_conns_per_host: 128 },
+      // Otherwise Caddy asks for gzip on the client's behalf, and decompresses.
+      compression: false,
+    },
+  };
+}
+
+/** Several certificates may cover a name, so each name selects its own. */
+function connectionPolicies(certificates: readonly Certificate[]): readonly object[] {
+  const policies = [false, true].flatMap((wildcards) =>
+    certificates.flatMap(({ id, hostNames }) => {
+      const sni = hostNames.filter((name) => isWildcard(name) === wildcards);
+      return sni.length === 0 ? [] : { match: { sni }, certificate_selection: { any_tag: [id] } };
+    }),
+  );
+  // Without any policy, the port would serve plain HTTP.
+  return [...policies, {}];
+}

@@ -1,0 +1,52 @@
+// Each revision of the proxy has one secret with Caddy's configuration.
+
+import { equalBytes } from "../../base/bytes/bytes.ts";
+import { fnv1a } from "../../base/bytes/fnv.ts";
+import type { ReadTx, WriteTx } from "../../manager/store/store.ts";
+import {
+  makeAnnotations,
+  makeSecret,
+  makeSecretSpec,
+  type Secret,
+} from "../../model/generated/types.ts";
+import { LABELS } from "../../model/labels/table.ts";
+import { routedHosts } from "../../model/proxy/routes.ts";
+import type { ProxySettings } from "../../model/proxy/settings.ts";
+import { accountThumbprint, servedCertificates } from "../issuance/records.ts";
+import { CONFIG_SECRET_PREFIX } from "../plan/proxy-spec.ts";
+import { configSecrets } from "../plan/proxy-state.ts";
+import { planRoutes } from "../plan/route-table.ts";
+import { wantedProxy, type WantedProxy } from "../plan/wanted-proxy.ts";
+
+export function readWanted(tx: ReadTx, settings: ProxySettings): WantedProxy {
+  return wantedProxy(
+    settings,
+    planRoutes(tx, settings.constraints),
+    servedCertificates(tx, routedHosts(tx.services.all())),
+    accountThumbprint(tx),
+  );
+}
+
+export function findRevision(tx: ReadTx, wanted: WantedProxy): Secret | undefined {
+  const [digest, data] = [digestOf(wanted), new TextEncoder().encode(wanted.config)];
+  return configSecrets(tx).find(
+    ({ spec }) =>
+      LABELS.proxyRevision.read(spec.annotations.labels) === digest && equalBytes(spec.data, data),
+  );
+}
+
+/** Returns `id`. */
+export function storeRevision(tx: WriteTx, id: string, wanted: WantedProxy): string {
+  const annotations = makeAnnotations({
+    name: CONFIG_SECRET_PREFIX + id,
+    labels: { [LABELS.proxyRevision.key]: digestOf(wanted) },
+  });
+  const spec = makeSecretSpec({ annotations, data: new TextEncoder().encode(wanted.config) });
+  tx.create("secret", makeSecret({ id, spec, internal: true }));
+  return id;
+}
+
+/** Distinguishes revisions that have the same configuration. */
+function digestOf({ image, constraints, networkIds }: WantedProxy): string {
+  return fnv1a(JSON.stringify([image, constraints, networkIds])).toString(16);
+}

@@ -1,0 +1,95 @@
+import { deepEqual } from "../../base/object/deep-equal.ts";
+import { pinStoredImage } from "../../manager/control-api/images/image-use.ts";
+import { createService } from "../../manager/control-api/services/services.ts";
+import type { LeaderDeps } from "../../manager/leader/loop-deps.ts";
+import type { Reconciler } from "../../manager/leader/reconciler.ts";
+import { requestStop } from "../../manager/leader/task-writes.ts";
+import type { WriteTx } from "../../manager/store/store.ts";
+import { proxyObstacle } from "../../manager/validation/validate-proxy.ts";
+import {
+  TaskState,
+  makeService,
+  makeVersion,
+  type Secret,
+  type Service,
+} from "../../model/generated/types.ts";
+import { findProxy } from "../../model/proxy/proxy-service.ts";
+import { proxySettings, type ProxySettings } from "../../model/proxy/settings.ts";
+import { newId } from "../../system/entropy.ts";
+import { changesServedCertificates } from "../issuance/records.ts";
+import { INITIAL_SPEC, withRevision } from "../plan/proxy-spec.ts";
+import {
+  changesProxy,
+  configSecrets,
+  retryAtMs,
+  startWaitMs,
+  strandedTasks,
+  unusedSecrets,
+  withNextSpec,
+} from "../plan/proxy-state.ts";
+import { findRevision, readWanted, storeRevision } from "./revisions.ts";
+
+const KEY = "proxy";
+/** Lets the services of one stack share a revision. */
+const BATCH_DELAY_MS = 300;
+
+/** Keeps the proxy's service and its configuration in line with the settings, routes and certificates. */
+export function proxyRollout(deps: LeaderDeps): Reconciler {
+  return {
+    name: "proxy",
+    batchDelayMs: BATCH_DELAY_MS,
+
+    allKeys: () => [KEY],
+
+    keysFor: (change) => (changesProxy(change) || changesServedCertificates(change) ? [KEY] : []),
+
+    reconcile(tx) {
+      const settings = proxySettings(tx.clusters.all()[0]);
+      const proxy = findProxy(tx.services);
+      if (settings) return maintain(tx, deps, settings, proxy);
+      // The service goes last, because it makes a new leader run this loop.
+      if (removeOne(tx, configSecrets(tx))) return 0;
+      if (proxy) tx.remove("service", proxy.id);
+      return undefined;
+    },
+  };
+}
+
+/** Returns the delay of the next pass. */
+function maintain(
+  tx: WriteTx,
+  deps: LeaderDeps,
+  settings: ProxySettings,
+  proxy: Service | undefined,
+): number | undefined {
+  if (proxyObstacle(tx) !== undefined) return undefined;
+  const wanted = readWanted(tx, settings);
+  const secret = findRevision(tx, wanted);
+  const surplus = unusedSecrets(tx, proxy).filter((each) => each !== secret);
+  if (removeOne(tx, surplus)) return 0;
+  const secretId = (): string => secret?.id ?? storeRevision(tx, newId(deps.entropy), wanted);
+  if (!proxy) {
+    const spec = withRevision(INITIAL_SPEC, wanted, secretId());
+    createService(tx, makeService({ id: newId(deps.entropy), specVersion: makeVersion() }), spec);
+    return undefined;
+  }
+  for (const task of strandedTasks(tx, proxy)) {
+    requestStop(tx, deps, task, TaskState.SHUTDOWN, "the proxy has a newer configuration");
+  }
+  if (secret && deepEqual(withRevision(proxy.spec, wanted, secret.id), proxy.spec))
+    return undefined;
+  const nowMs = deps.clock.wallMs();
+  const retryMs = retryAtMs(proxy, secret);
+  const waitMs = retryMs === undefined ? startWaitMs(tx, proxy, nowMs) : retryMs - nowMs;
+  if (waitMs > 0) return waitMs;
+  const spec = pinStoredImage(tx, withRevision(proxy.spec, wanted, secretId()));
+  tx.update("service", withNextSpec(tx, proxy, spec));
+  deps.log.info(retryMs === undefined ? "updating the proxy" : "retrying the update of the proxy");
+  return undefined;
+}
+
+/** A log entry holds the whole secret, also for a removal, so a transaction has room for one. */
+function removeOne(tx: WriteTx, [secret]: readonly Secret[]): boolean {
+  if (secret) tx.remove("secret", secret.id);
+  return secret !== undefined;
+}

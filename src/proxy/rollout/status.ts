@@ -1,0 +1,106 @@
+import { isWanted } from "../../manager/orchestrator/task-order.ts";
+import type { ReadTx } from "../../manager/store/store.ts";
+import {
+  makeProxyProblem,
+  makeProxyStatus,
+  makeRouteStatus,
+  type ProxyProblem,
+  type ProxyStatus,
+  type RouteStatus,
+  type Service,
+} from "../../model/generated/types.ts";
+import { listOf } from "../../model/node/feature-gate.ts";
+import { hasMisplacedRoute, routeName } from "../../model/proxy/routes.ts";
+import type { ProxySettings } from "../../model/proxy/settings.ts";
+import { certificateProblems, reportName, type NameReport } from "../certificates/report.ts";
+import { readReportInput } from "../issuance/read-state.ts";
+import type { Certificate } from "../plan/caddy-config.ts";
+import { proxyHealth } from "../plan/proxy-health.ts";
+import { servingTasks } from "../plan/proxy-state.ts";
+import type { PlannedRoute } from "../plan/route-table.ts";
+import { findRevision, readWanted } from "./revisions.ts";
+import { brokenRouteKey } from "../../model/proxy/status-text.ts";
+
+/** Reads only the store, so all managers return the same. */
+export function proxyStatus(tx: ReadTx, settings: ProxySettings, nowMs: number): ProxyStatus {
+  const wanted = readWanted(tx, settings);
+  const { problem, ...health } = proxyHealth(tx, findRevision(tx, wanted), nowMs);
+  const routes = wanted.routes.toSorted((a, b) => (routeName(a) < routeName(b) ? -1 : 1));
+  const input = readReportInput(tx, settings, nowMs);
+  const reports = new Map(input.hosts.map((name) => [name, reportName(input, name)]));
+  return makeProxyStatus({
+    ...health,
+    routes: routes.map((route) => routeStatus(tx, route, reports.get(route.host))),
+    problems: [
+      ...(problem ? [problem] : []),
+      ...routes.flatMap((route) => routeProblem(route) ?? []),
+      ...tx.services
+        .all()
+        .filter(({ spec }) => hasMisplacedRoute(spec))
+        .map(labelProblem),
+      ...certificateProblems([...reports.values()], (names) => serviceIdsOf(routes, names)),
+      ...wanted.omitted.map((certificate) => sizeProblem(certificate, routes)),
+    ],
+  });
+}
+
+function routeStatus(
+  tx: ReadTx,
+  { host, path, port, service }: PlannedRoute,
+  report: NameReport | undefined,
+): RouteStatus {
+  const { replicated, annotations } = service.spec;
+  return makeRouteStatus({
+    host,
+    path,
+    port,
+    serviceId: service.id,
+    serviceName: annotations.name,
+    certificate: report?.state ?? "",
+    expiresMs: report?.certificate?.notAfterMs ?? 0,
+    healthyTasks: servingTasks(tx, service).length,
+    desiredTasks: Number(
+      replicated?.replicas ?? tx.tasks.ofService(service.id).filter(isWanted).length,
+    ),
+  });
+}
+
+function routeProblem(route: PlannedRoute): ProxyProblem | undefined {
+  if (route.problem === undefined) return undefined;
+  return makeProxyProblem({
+    key: brokenRouteKey(route.service.id, route),
+    serviceIds: [route.service.id],
+    title: `The route ${routeName(route)} does not work`,
+    detail: route.problem,
+    isUrgent: true,
+  });
+}
+
+function labelProblem({ id, spec: { annotations } }: Service): ProxyProblem {
+  return makeProxyProblem({
+    key: `route-label/${id}`,
+    serviceIds: [id],
+    title: `The route of ${annotations.name} has no effect`,
+    detail: "It is a label of the containers, but must be one of the service.",
+    advice: "In a Compose file, move it from labels to deploy.labels. Otherwise:",
+    command: `skein service update --route ROUTE ${annotations.name}`,
+  });
+}
+
+function sizeProblem(
+  { id, hostNames }: Certificate,
+  routes: readonly PlannedRoute[],
+): ProxyProblem {
+  return makeProxyProblem({
+    key: `certificate-size/${id}`,
+    serviceIds: serviceIdsOf(routes, hostNames),
+    title: `The certificate of ${listOf(hostNames)} does not fit into the proxy's configuration`,
+    detail: "Use a wildcard for several names, a shorter chain, or fewer names.",
+    isUrgent: true,
+  });
+}
+
+function serviceIdsOf(routes: readonly PlannedRoute[], hosts: readonly string[]): string[] {
+  const ids = routes.filter(({ host }) => hosts.includes(host)).map(({ service }) => service.id);
+  return [...new Set(ids)];
+}
