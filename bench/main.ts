@@ -12,6 +12,7 @@ import { benchScheduler } from "./scheduler.ts";
 
 type Bench = (rounds: number, print: (text: string) => void) => Promise<unknown>;
 const BENCHES: Readonly<Record<string, Bench>> = {
+  access: async (rounds) => (await import("./access.ts")).benchAccess(rounds),
   api: benchApi,
   board: async (...args) => (await import("./board.ts")).benchBoard(...args),
   converge: benchConverge,
@@ -23,6 +24,7 @@ const BENCHES: Readonly<Record<string, Bench>> = {
   metrics: benchMetrics,
   network: benchNetwork,
   orchestrate: benchOrchestrate,
+  proxy: async (...args) => (await import("./proxy.ts")).benchProxy(...args),
   pull: async (...args) => (await import("./pull.ts")).benchPull(...args),
   raft: benchRaft,
   "raft-soak": benchRaftSoak,

@@ -1,5 +1,5 @@
 import { OperationalError, messageOf, reasonOf } from "../base/errors.ts";
-import { CALLER_KEY, formatCaller, type Caller } from "../model/node/caller.ts";
+import { callerMetadata, type Caller } from "../model/node/caller.ts";
 import type { Clock } from "../system/clock.ts";
 import { withDeadline } from "../system/async/deadline.ts";
 import { retry } from "../system/async/retry.ts";
@@ -52,7 +52,7 @@ export function controlOf(
   return async (method, request, signal, caller) => {
     try {
       const channel = node.control();
-      const metadata = caller ? { [CALLER_KEY]: formatCaller(caller) } : {};
+      const metadata = caller ? callerMetadata(caller) : {};
       return await withDeadline(clock, timeoutMs, signal, (limited) =>
         channel.unary(method, request, { signal: limited, metadata }).catch((error: unknown) => {
           throw fromControl(error);

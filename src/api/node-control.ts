@@ -207,6 +207,8 @@ export type ClusterChange = {
     readonly action: "create" | "update" | "remove";
     /** State before an update. */
     readonly previous?: EventObjects[K] | undefined;
+    /** Cause of a change that the leader made automatically. */
+    readonly reason?: string | undefined;
   };
 }[keyof EventObjects];
 

@@ -11,8 +11,9 @@ import type { EventRing } from "./events/event-ring.ts";
 import { apiDocument } from "./description/document.ts";
 import { eventRoutes } from "./events/events.ts";
 import { backupRoutes } from "./swarm/backup.ts";
-import { checkStackRoute } from "./swarm/check-stack.ts";
+import { checkStackRoute } from "./swarm/changes/check-stack.ts";
 import { explainRoutes } from "./swarm/explain.ts";
+import { jobRoutes } from "./automation/jobs.ts";
 import { logRoutes } from "./objects/logs.ts";
 import { networkRoutes } from "./networks/networks.ts";
 import { nodeRoutes } from "./objects/nodes.ts";
@@ -24,13 +25,22 @@ import { swarmRoutes } from "./swarm/swarm.ts";
 import { systemRoutes } from "./swarm/system.ts";
 import { volumeDataRoutes } from "./swarm/volume-data.ts";
 import { volumeRoutes } from "./swarm/volumes.ts";
+import type { TokenAccess } from "./http/roles/token-access.ts";
+import { tokenRoutes } from "./http/roles/token-routes.ts";
 import { taskRoutes } from "./objects/tasks.ts";
 import { imageRoutes } from "./swarm/images.ts";
+import { switchRoutes, type HostSwitch } from "./engine/switch-routes.ts";
+import { proxyRoutes } from "./swarm/proxy.ts";
+import type { Client } from "./http/admit.ts";
+import { planRoute } from "./swarm/changes/plan.ts";
+import { rebalanceRoutes } from "./automation/rebalance.ts";
+import { rolloutRoutes } from "./swarm/changes/rollouts.ts";
 
 export type BoardHandler = (
   request: IncomingMessage,
   response: ServerResponse,
   signal: AbortSignal,
+  client: Client,
 ) => Promise<void>;
 
 export interface ApiDeps {
@@ -40,19 +50,31 @@ export interface ApiDeps {
   readonly log: Log;
   readonly metrics?: Metrics | undefined;
   readonly monitor?: NodeMonitor;
+  /** Absent without a Docker Engine. */
+  readonly hostSwitch?: HostSwitch | undefined;
   /** Host names, besides loopback, that clients may use over plain TCP. */
   readonly allowedHosts?: readonly string[] | undefined;
   /** Name or id of the group that may use the Unix socket. Defaults to `docker` if that exists. */
   readonly socketGroup?: string | undefined;
+  /** File descriptors of sockets that are already listening, by path. */
+  readonly inheritedSockets?: ReadonlyMap<string, number>;
   /** Resolves once the node has loaded its swarm state. Requests wait for it. */
   readonly started?: Promise<void>;
+  /** Absent if no listener may have `auth=token`. */
+  readonly tokens?: TokenAccess;
   /** Serves `/board` and the paths below it. */
   readonly board?: BoardHandler;
 }
 
 /** Lists all routes. The first match wins. */
 export function apiRoutes(
-  { node, clock, entropy, monitor }: Pick<ApiDeps, "monitor" | "node" | "clock" | "entropy">,
+  {
+    node,
+    clock,
+    entropy,
+    monitor,
+    hostSwitch,
+  }: Pick<ApiDeps, "hostSwitch" | "monitor" | "node" | "clock" | "entropy">,
   engine: LocalEngine | undefined,
   ring: EventRing,
 ): readonly ApiRoute[] {
@@ -61,18 +83,25 @@ export function apiRoutes(
     ...eventRoutes({ ring, engine, clock }),
     ...monitoringRoutes(monitor),
     ...swarmRoutes({ node }),
+    ...tokenRoutes(entropy),
     ...backupRoutes(node),
+    ...switchRoutes(hostSwitch),
     ...serviceRoutes({ entropy, engine }),
+    ...jobRoutes(),
     ...taskRoutes(clock),
     ...nodeRoutes(),
     ...networkRoutes({ engine, node }),
     ...secretRoutes(),
     ...configRoutes(),
     checkStackRoute(),
+    planRoute(engine),
+    ...rolloutRoutes(),
     ...explainRoutes(),
     ...volumeRoutes(),
     ...imageRoutes({ node, clock }),
+    ...proxyRoutes(),
     ...volumeDataRoutes(node),
+    ...rebalanceRoutes(),
     ...logRoutes({ node, clock }),
     {
       method: "GET",

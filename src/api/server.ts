@@ -6,14 +6,14 @@ import {
 } from "node:https";
 import type { Socket } from "node:net";
 import type { Duplex } from "node:stream";
+import { must } from "../base/assert.ts";
 import { OperationalError, messageOf, reasonOf } from "../base/errors.ts";
 import { engineAccess, type Access } from "./http/access.ts";
-import { admit, callerAt, type Entrance } from "./http/admit.ts";
+import { admit, type Client } from "./http/admit.ts";
 import { splitVersion } from "../rpc/engine-api/version.ts";
 import { ApiError, errorResponseOf } from "./api-error.ts";
 import { requestedVersion } from "./http/api-version.ts";
 import { SETTINGS } from "./http/body-limits.ts";
-import { noEngine, withoutEngine } from "./engine/without-engine.ts";
 import {
   TooLargeError,
   controlOf,
@@ -22,13 +22,10 @@ import {
   type ControlCall,
 } from "./control-client.ts";
 import { LocalEngine } from "./engine/local-engine.ts";
-import { AttachingProxy } from "./networks/attaching-proxy.ts";
-import { ContainerNetworkIds } from "./networks/container-network-ids.ts";
-import { passUpgrade, refuseUpgrade } from "./engine/upgrade.ts";
-import { parseContainerRoute, type ContainerRoute } from "./remote/endpoints.ts";
-import { RemoteContainers } from "./remote/remote-containers.ts";
+import { refuseUpgrade } from "./engine/upgrade.ts";
+import { parseContainerRoute } from "./engine/remote/endpoints.ts";
 import { EventRing } from "./events/event-ring.ts";
-import { addressesOf, listenOn } from "./http/listen.ts";
+import { listenOn } from "./http/listen.ts";
 import type { ApiRequest } from "./http/request.ts";
 import { readJson } from "./http/request-body.ts";
 import { clientErrorListener } from "./http/client-error.ts";
@@ -37,6 +34,13 @@ import { Router } from "./http/router.ts";
 import { upgradeFilter } from "./http/upgrade-filter.ts";
 import { apiRoutes, isClusterPath, type ApiDeps, dependsOnRole } from "./routes.ts";
 import { writeResponse, writeError, writeVersionHeaders } from "./http/write-response.ts";
+import { listenersOf, type Listener } from "./http/roles/listener.ts";
+import { controlFor } from "./http/roles/viewer-control.ts";
+import { arrivalsAt, type Arrival } from "./http/roles/arrival.ts";
+import { createTokenServer } from "./http/roles/token-server.ts";
+import { audited } from "./http/roles/audited-control.ts";
+import { textBefore } from "../base/text.ts";
+import { EngineProxy } from "./engine/engine-proxy.ts";
 
 /** As in Docker: `service ps` of many services names all of them in the query. */
 const MAX_HEADER_BYTES = 1024 * 1024;
@@ -46,6 +50,7 @@ const DRAIN_MS = 3_000;
 const KEEP_ALIVE_MS = 5 * 60_000;
 /** Status recorded for a request that ends before its response starts, as in nginx. */
 const CLIENT_CLOSED = 499;
+const SWITCHING_PROTOCOLS = 101;
 
 const BOARD_PATH = /^\/board(\/|$)/;
 /** BuildKit's endpoints, the only ones on which the engine switches to HTTP/2. */
@@ -59,9 +64,7 @@ export class ApiServer {
   readonly #router: Router;
   readonly #control: ControlCall;
   readonly #engine: LocalEngine | undefined;
-  readonly #containers: RemoteContainers;
-  readonly #networked: AttachingProxy | undefined;
-  readonly #networkIds: ContainerNetworkIds | undefined;
+  readonly #proxy: EngineProxy;
   readonly #events: EventRing;
   readonly #servers: AnyServer[] = [];
   /** Tracked separately, because the HTTP server sees a TLS socket only after the handshake. */
@@ -74,12 +77,9 @@ export class ApiServer {
     this.#deps = deps;
     const socket = deps.node.engineSocket();
     this.#engine = socket === undefined ? undefined : new LocalEngine(socket, deps.clock);
-    this.#containers = new RemoteContainers({ ...deps, engine: this.#engine });
     const control = controlOf(deps.node, deps.clock);
     this.#control = withElectionRetry(control, deps.clock);
-    this.#networked =
-      this.#engine && new AttachingProxy({ ...deps, engine: this.#engine, control });
-    this.#networkIds = this.#engine && new ContainerNetworkIds(this.#engine);
+    this.#proxy = new EngineProxy(deps, this.#engine, control);
     this.#events = new EventRing(deps.node, deps.clock);
     this.#router = new Router(routes(deps, this.#engine, this.#events));
   }
@@ -96,7 +96,7 @@ export class ApiServer {
   ): Promise<ApiServer> {
     const api = new ApiServer(deps, routes);
     try {
-      for (const host of addressesOf(hosts)) await api.#listen(host, tls);
+      for (const listener of listenersOf(hosts)) await api.#listen(listener, tls);
       return api;
     } catch (error) {
       await api.close();
@@ -122,32 +122,30 @@ export class ApiServer {
     await this.close();
   }
 
-  async #listen(host: string, tls: ServerOptions | undefined): Promise<void> {
+  async #listen(settings: Listener, tls: ServerOptions | undefined): Promise<void> {
     const { log } = this.#deps;
-    const secured = tls !== undefined && !host.startsWith("unix:");
-    const { allowedHosts = [] } = this.#deps;
-    const guard = host.startsWith("unix:") ? undefined : { secured, allowedHosts };
-    const entrance: Entrance = {
-      name: "api",
-      identify: ({ socket }) => callerAt(socket),
-      guard,
-      log,
-    };
+    const { address: host, needsToken } = settings;
+    const tokens = needsToken && must(this.#deps.tokens, "auth=token needs the node's tokens");
+    const secured = needsToken ?? (tls !== undefined && !host.startsWith("unix:"));
+    const arrive = arrivalsAt(settings, { ...this.#deps, tokens, secured });
     const listener = (request: IncomingMessage, response: ServerResponse): void => {
       // After a declined upgrade, Node.js would drop a pipelined request.
       if (request.headers.upgrade !== undefined) response.shouldKeepAlive = false;
-      this.#serve(request, response, entrance).catch((error: unknown) => {
-        log.error("cannot send a response", { path: request.url, error });
-        response.destroy();
-      });
+      arrive(request, (arrival) => this.#serve(request, response, arrival)).catch(
+        (error: unknown) => {
+          log.error("cannot send a response", { path: request.url, error });
+          response.destroy();
+        },
+      );
     };
     const options = {
       maxHeaderSize: MAX_HEADER_BYTES,
       ...upgradeFilter((request) => this.#acceptsUpgrade(request)),
     };
-    const server: AnyServer = secured
-      ? createTlsServer({ ...tls, ...options }, listener)
-      : createServer(options, listener);
+    let server: AnyServer;
+    if (tokens) server = createTokenServer(tokens, options, listener, log);
+    else if (secured) server = createTlsServer({ ...tls, ...options }, listener);
+    else server = createServer(options, listener);
     if (secured) this.#trackTlsSockets(server, host);
     // Streams may stay open indefinitely.
     server.requestTimeout = 0;
@@ -155,12 +153,15 @@ export class ApiServer {
     server.on("clientError", clientErrorListener(this.#deps.clock));
     server.on("upgrade", (request: IncomingMessage, socket: Duplex, head: Buffer) => {
       socket.on("error", () => undefined); // Node.js has just removed its own listener. "close" follows.
-      this.#upgrade(request, socket, head, entrance).catch((error: unknown) => {
-        this.#deps.log.error("cannot forward a stream", { path: request.url, error });
-        socket.destroy();
-      });
+      arrive(request, (arrival) => this.#upgrade(request, socket, head, arrival)).catch(
+        (error: unknown) => {
+          this.#deps.log.error("cannot forward a stream", { path: request.url, error });
+          socket.destroy();
+        },
+      );
     });
-    await listenOn(server, host, { log, secured, group: this.#deps.socketGroup });
+    const { socketGroup: group, inheritedSockets } = this.#deps;
+    await listenOn(server, host, { log, secured, group, inheritedSockets });
     // For example, accept fails when file descriptors run out.
     server.on("error", ({ message: reason }) => log.warn("API server", { address: host, reason }));
     this.#servers.push(server);
@@ -179,7 +180,7 @@ export class ApiServer {
   async #serve(
     request: IncomingMessage,
     response: ServerResponse,
-    entrance: Entrance,
+    arrival: Arrival,
   ): Promise<void> {
     const controller = new AbortController();
     const { signal } = controller;
@@ -192,9 +193,15 @@ export class ApiServer {
     });
     response.on("error", () => undefined); // Handled by the "close" event that follows.
     try {
-      await this.#dispatch(request, response, entrance, controller);
+      await this.#dispatch(request, response, arrival, controller);
+      arrival.record.answered(response.statusCode);
     } catch (error) {
-      if (signal.aborted) return;
+      // The change may have been made although its client has gone.
+      if (signal.aborted) {
+        arrival.record.answered(CLIENT_CLOSED);
+        return;
+      }
+      arrival.record.failed(error);
       this.#reportError(request, response, error);
     } finally {
       this.#streams.delete(controller);
@@ -204,7 +211,7 @@ export class ApiServer {
   async #dispatch(
     request: IncomingMessage,
     response: ServerResponse,
-    entrance: Entrance,
+    { entrance, record }: Arrival,
     controller: AbortController,
   ): Promise<void> {
     const { signal } = controller;
@@ -214,19 +221,21 @@ export class ApiServer {
     const match = this.#router.find(request.method ?? "", path);
     // The board admits its requests again, with the access of its own routes.
     const otherAccess = (): Access => (isBoardPath(path) ? "read board" : engineAccess(request));
-    const caller = admit(request, match ? match.route.access : otherAccess(), entrance);
+    const caller = admit(request, match ? match.route.access : otherAccess(), entrance, record);
     await this.#deps.started;
     if (dependsOnRole(path)) await this.#deps.node.ready(signal);
     this.#countRequest(response, match ? `${match.route.method} ${match.route.path}` : "other");
     if (!match) {
-      await this.#forwardToEngine(request, response, path, controller);
+      this.#streams.add(controller);
+      await this.#forward(request, response, caller, signal);
       return;
     }
     writeVersionHeaders(response);
     let body: unknown;
+    const control = bindCaller(caller, this.#control);
     const apiRequest: ApiRequest = {
       caller,
-      control: bindCaller(caller, this.#control),
+      control: controlFor(caller.role, record.isChange ? audited(record, control) : control),
       version: requestedVersion(match.version),
       url,
       params: match.params,
@@ -254,40 +263,17 @@ export class ApiServer {
   }
 
   /** Handles requests that match no route. */
-  async #forwardToEngine(
+  #forward(
     request: IncomingMessage,
     response: ServerResponse,
-    path: string,
-    controller: AbortController,
+    caller: Client,
+    signal: AbortSignal,
   ): Promise<void> {
-    const { signal } = controller;
-    if (this.#deps.board && isBoardPath(path)) {
-      this.#streams.add(controller);
-      return this.#deps.board(request, response, signal);
-    }
+    const path = textBefore(request.url ?? "/", "?");
+    if (this.#deps.board && isBoardPath(path))
+      return this.#deps.board(request, response, signal, caller);
     if (isClusterPath(path)) throw new ApiError(404, "page not found", { reason: "unknownRoute" });
-    const route = this.#containerRoute(request);
-    if (route !== undefined) {
-      requestedVersion(splitVersion(path).version);
-      this.#streams.add(controller);
-      if (await this.#containers.pass(route, request, response, signal)) return;
-      this.#streams.delete(controller);
-    }
-    if (!this.#engine) {
-      const result = withoutEngine(request.method ?? "", path);
-      writeVersionHeaders(response);
-      await writeResponse(response, result, signal);
-      return;
-    }
-    requestedVersion(splitVersion(path).version);
-    this.#streams.add(controller);
-    if (await this.#networked?.pass(path, request, response, signal)) return;
-    await this.#networkIds?.pass(request, response, signal);
-  }
-
-  /** Returns undefined unless the request may target a container on another node. */
-  #containerRoute({ method = "", url = "/" }: IncomingMessage): ContainerRoute | undefined {
-    return this.#containers.isManager ? parseContainerRoute(method, url) : undefined;
+    return this.#proxy.pass(request, response, caller.role, signal);
   }
 
   /** Only engines upgrade. Clients such as `curl --http2` offer h2c with every request. */
@@ -309,25 +295,23 @@ export class ApiServer {
     request: IncomingMessage,
     socket: Duplex,
     head: Buffer,
-    entrance: Entrance,
+    { entrance, record }: Arrival,
   ): Promise<void> {
     try {
-      admit(request, engineAccess(request), entrance);
+      admit(request, engineAccess(request), entrance, record);
+      // Now, because the stream may stay open for days.
+      record.answered(SWITCHING_PROTOCOLS);
     } catch (error) {
+      record.failed(error);
       refuseUpgrade(socket, error);
       return;
     }
     const controller = new AbortController();
     const { signal } = controller;
     await this.#deps.started;
-    const route = this.#containerRoute(request);
     this.#streams.add(controller);
     try {
-      if (route) await this.#containers.upgrade(route, request, socket, head, signal);
-      else if (this.#engine) {
-        const target = { transport: this.#engine, url: request.url ?? "/" };
-        await passUpgrade(target, request, socket, head, signal);
-      } else refuseUpgrade(socket, noEngine());
+      await this.#proxy.upgrade(request, socket, head, signal);
     } finally {
       this.#streams.delete(controller);
     }
@@ -347,6 +331,8 @@ export class ApiServer {
     } else if (status >= 500) {
       log.debug("a request failed", { path, error: messageOf(error) });
     }
+    // A client without a valid token must not keep one of the listener's connections.
+    if (status === 401) response.shouldKeepAlive = false;
     writeError(response, status, message, reasonOf(error));
   }
 }

@@ -39,7 +39,7 @@ const loadedRoots = new WeakMap<SigningRoot, ReturnType<typeof readRoot>>();
 export function x509Certificates(clock: Clock): Certificates {
   const signing = new Semaphore(CONCURRENT_SIGNATURES);
   return {
-    createRoot: () => createRoot(clock),
+    createRoot: (name) => createRoot(clock, name),
     crossSign: (previous, next) => crossSign(previous, next),
     inspectRoot: async (certificate, key) => inspectRoot(certificate, key),
     createRequest,
@@ -54,13 +54,13 @@ export function x509Certificates(clock: Clock): Certificates {
   };
 }
 
-async function createRoot(clock: Clock): Promise<SigningRoot> {
+export async function createRoot(clock: Clock, name = CA_SERVER_NAME): Promise<SigningRoot> {
   const lib = await x509();
   const keys = await generateKeys();
   const certificate = await lib.X509CertificateGenerator.createSelfSigned(
     {
       serialNumber: randomSerial(),
-      name: [{ CN: [CA_SERVER_NAME] }],
+      name: [{ CN: [name] }],
       ...validity(clock, ROOT_VALIDITY_MS),
       signingAlgorithm: KEY_ALGORITHM,
       keys,
@@ -151,7 +151,7 @@ async function sign(
  * Rounds down to whole seconds: fractions are forbidden, and Go rejects them. Source: RFC 5280,
  * 4.1.2.5.
  */
-function validity(clock: Clock, validityMs: number): { notBefore: Date; notAfter: Date } {
+export function validity(clock: Clock, validityMs: number): { notBefore: Date; notAfter: Date } {
   const now = clock.wallMs();
   const second = (ms: number): Date => new Date(Math.floor(ms / 1000) * 1000);
   return { notBefore: second(now - BACKDATED_MS), notAfter: second(now + validityMs) };
@@ -185,7 +185,7 @@ export async function readRoot(
 }
 
 /** Reuses the issuer's own key identifier, because there are several ways to derive one. */
-async function authorityKeyIdentifier(
+export async function authorityKeyIdentifier(
   issuer: X509.X509Certificate,
 ): Promise<X509.AuthorityKeyIdentifierExtension> {
   const lib = await x509();
@@ -212,7 +212,7 @@ export async function readRequest(csr: Uint8Array): Promise<X509.PublicKey> {
 }
 
 /** Returns a positive 128-bit serial number. */
-function randomSerial(): string {
+export function randomSerial(): string {
   const bytes = randomBytes(16);
   bytes[0] = (itemAt(bytes, 0) & 0x7f) | 0x40;
   return bytes.toString("hex");

@@ -32,9 +32,10 @@ export function boardRoutes(deps: RouteDeps): readonly ApiRoute[] {
     route("GET", "nodes/{id}", "read node", async (request) =>
       json(await source().node(param(request, "id"), request.signal)),
     ),
-    route("GET", "services/{id}", "read service", async (request) =>
-      json(source().service(param(request, "id"))),
-    ),
+    route("GET", "services/{id}", "read service", async (request) => {
+      const id = param(request, "id");
+      return json({ ...source().service(id), routes: await source().routes(id) });
+    }),
     route("GET", "services/{id}/logs", "read log", async (request) => {
       const query = {
         selector: { serviceIds: [param(request, "id")] },
@@ -92,13 +93,15 @@ async function readObject(request: ApiRequest): Promise<Readonly<Record<string, 
 }
 
 async function readAction(request: ApiRequest): Promise<BoardAction> {
-  const { kind, id, replicas, version } = await readObject(request);
+  const { kind, id, replicas, revision, version } = await readObject(request);
   return {
     kind:
       ACTION_KINDS.find((each) => each === kind) ??
       badRequest(`kind must be one of ${ACTION_KINDS.join(", ")}`),
     id: typeof id === "string" ? id : badRequest("id must be the id of a service or node"),
     ...(kind === "scale" && { replicas: wholeNumber("replicas", replicas) }),
+    ...(kind === "rollback" &&
+      revision !== undefined && { revision: wholeNumber("revision", revision) }),
     ...(version !== undefined && { version: wholeNumber("version", version) }),
   };
 }

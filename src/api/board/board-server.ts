@@ -4,10 +4,10 @@ import type { AddressInfo, Socket } from "node:net";
 import { ErrorWithReason, reasonOf } from "../../base/errors.ts";
 import { isUnspecified } from "../../base/notation/host-port.ts";
 import type { BoardLink } from "../../model/board/details.ts";
-import type { Caller } from "../../model/node/caller.ts";
+import { ADMIN, type Grant } from "../../security/access/role.ts";
 import { controlOf, bindCaller } from "../control-client.ts";
 import type { Access } from "../http/access.ts";
-import { admit, callerAt, type Entrance } from "../http/admit.ts";
+import { admit, callerAt, type Entrance, type Identity } from "../http/admit.ts";
 import { splitVersion } from "../../rpc/engine-api/version.ts";
 import { ApiError, badRequest, errorResponseOf } from "../api-error.ts";
 import { SETTINGS } from "../http/body-limits.ts";
@@ -16,12 +16,14 @@ import { listenOn } from "../http/listen.ts";
 import { readJson } from "../http/request-body.ts";
 import { Router } from "../http/router.ts";
 import { writeError, writeResponse } from "../http/write-response.ts";
-import { clientName } from "../remote/client-name.ts";
+import { clientName } from "../engine/remote/client-name.ts";
 import { PAGE, assetName, writeAsset, writeSecurityHeaders } from "./assets.ts";
 import { boardRoutes } from "./board-routes.ts";
 import type { BoardApiDeps } from "./board-source.ts";
 import { LINK_LIFETIME_MS, isValidToken, linkHost, signToken } from "./links.ts";
 import { Shells } from "./shells.ts";
+import { controlFor } from "../http/roles/viewer-control.ts";
+import { AuditRecord } from "../http/roles/audit.ts";
 
 /** Open streams end this soon after their link expires or is revoked. */
 const RECHECK_MS = 2000;
@@ -32,7 +34,7 @@ const MAX_CONNECTIONS = 512;
 export class BoardServer {
   readonly #deps: BoardApiDeps;
   readonly #shells: Shells;
-  readonly #behindApi: Entrance;
+  readonly #behindApi: Omit<Entrance, "identify">;
   readonly #ownAddress: Entrance;
   #listening: (AddressInfo & { readonly certificate: string }) | undefined;
 
@@ -40,7 +42,7 @@ export class BoardServer {
     this.#deps = deps;
     this.#shells = new Shells(deps);
     const common = { isReadOnly: !deps.isWritable, log: deps.log };
-    this.#behindApi = { ...common, name: "api", identify: ({ socket }) => callerAt(socket) };
+    this.#behindApi = { ...common, name: "api" };
     this.#ownAddress = {
       ...common,
       name: "board",
@@ -54,8 +56,10 @@ export class BoardServer {
     request: IncomingMessage,
     response: ServerResponse,
     signal: AbortSignal,
+    client: Identity & Grant = { ...callerAt(request.socket), ...ADMIN },
   ): Promise<void> {
-    await this.#respond(request, response, this.#behindApi, signal);
+    const entrance = { ...this.#behindApi, identify: () => client, grant: client };
+    await this.#respond(request, response, entrance, signal);
   }
 
   /** Accepts clients with a certificate or a link on `host:port`, until `signal` aborts. */
@@ -84,10 +88,12 @@ export class BoardServer {
     const closed = new AbortController();
     response.on("close", () => closed.abort()).on("error", () => undefined);
     const { path } = partsOf(request);
+    const record = new AuditRecord(this.#deps.log.child("audit"), request, "");
     try {
-      await this.#respond(request, response, this.#ownAddress, closed.signal);
+      await this.#respond(request, response, this.#ownAddress, closed.signal, record);
     } catch (error) {
       if (closed.signal.aborted) return;
+      record.failed(error);
       if (!(error instanceof ErrorWithReason))
         this.#deps.log.error("a request failed for an unexpected reason", { path, error });
       const { status, message } = errorResponseOf(error);
@@ -101,6 +107,7 @@ export class BoardServer {
     response: ServerResponse,
     entrance: Entrance,
     signal: AbortSignal,
+    record?: AuditRecord,
   ): Promise<void> {
     const { path, query } = partsOf(request);
     const { method = "", headers } = request;
@@ -114,7 +121,7 @@ export class BoardServer {
     });
     const match = new Router(routes).find(method, path);
     const asset = assetName(path);
-    const caller = admit(request, match ? match.route.access : fileAccess(asset), entrance);
+    const caller = admit(request, match ? match.route.access : fileAccess(asset), entrance, record);
     if (caller.kind === "link") void this.#closeWhenRevoked(request, signal);
     if (asset !== undefined && (method === "GET" || method === "HEAD"))
       return writeAsset(response, asset);
@@ -123,7 +130,10 @@ export class BoardServer {
     const version = requestedVersion(match.version);
     const result = await match.route.handle({
       caller,
-      control: bindCaller(caller, controlOf({ control: () => source().control() }, clock)),
+      control: controlFor(
+        caller.role,
+        bindCaller(caller, controlOf({ control: () => source().control() }, clock)),
+      ),
       version,
       url: path,
       params: match.params,
@@ -136,7 +146,7 @@ export class BoardServer {
   }
 
   /** Cookies are not used, because browsers also send them to the ports that services publish. */
-  #identify(request: IncomingMessage): Caller {
+  #identify(request: IncomingMessage): Identity {
     const connected = callerAt(request.socket);
     const token =
       request.headers.authorization?.replace(/^Bearer /, "") ?? partsOf(request).query.get("token");

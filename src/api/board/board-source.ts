@@ -10,7 +10,8 @@ export interface BoardSource {
   overview(signal: AbortSignal): Promise<Overview>;
   /** Yields encoded server-sent events. */
   events(signal: AbortSignal): AsyncIterable<Uint8Array>;
-  service(id: string): ServiceDetails;
+  service(id: string): Omit<ServiceDetails, "routes">;
+  routes(serviceId: string): Promise<ServiceDetails["routes"]>;
   node(id: string, signal: AbortSignal): Promise<NodeDetails>;
   plan(action: BoardAction, signal: AbortSignal): Promise<BoardPlan>;
   /** Returns the equivalent command, for the audit log. */

@@ -4,9 +4,9 @@ import type { ShellOutput } from "../../model/board/details.ts";
 import { newId } from "../../system/entropy.ts";
 import { ApiError } from "../api-error.ts";
 import { callEngine } from "../engine/call-engine.ts";
-import { openPassage } from "../remote/open-passage.ts";
-import { PassageSocket } from "../remote/passage-socket.ts";
-import { RemoteEngine } from "../remote/remote-engine.ts";
+import { openPassage } from "../engine/remote/open-passage.ts";
+import { PassageSocket } from "../engine/remote/passage-socket.ts";
+import { RemoteEngine } from "../engine/remote/remote-engine.ts";
 import type { BoardApiDeps } from "./board-source.ts";
 
 const EXEC = {

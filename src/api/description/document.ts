@@ -5,7 +5,9 @@ import { BOARD_OPERATIONS } from "./board-operations.ts";
 import { CLUSTER_OPERATIONS } from "./cluster-operations.ts";
 import { MONITORING_OPERATIONS } from "./monitoring-operations.ts";
 import { IMAGE_OPERATIONS } from "./image-operations.ts";
+import { JOB_OPERATIONS } from "./job-operations.ts";
 import { OBJECT_OPERATIONS } from "./object-operations.ts";
+import { TOKEN_OPERATIONS } from "./token-operations.ts";
 import { VOLUME_OPERATIONS } from "./volume-operations.ts";
 import {
   TEXT,
@@ -14,14 +16,24 @@ import {
   type Operation,
   type Operations,
 } from "./operation.ts";
+import { SWITCH_OPERATIONS } from "./switch-operations.ts";
+import { PROXY_OPERATIONS } from "./proxy-operations.ts";
+import { CHANGE_OPERATIONS } from "./change-operations.ts";
+import { REBALANCE_OPERATIONS } from "./rebalance-operations.ts";
 
 /** Routes that the daemon serves itself. Routes forwarded to the engine are not described. */
 export const OPERATIONS: Operations = {
   ...CLUSTER_OPERATIONS,
   ...OBJECT_OPERATIONS,
+  ...CHANGE_OPERATIONS,
   ...VOLUME_OPERATIONS,
   ...IMAGE_OPERATIONS,
+  ...REBALANCE_OPERATIONS,
+  ...JOB_OPERATIONS,
+  ...PROXY_OPERATIONS,
+  ...TOKEN_OPERATIONS,
   ...BACKUP_OPERATIONS,
+  ...SWITCH_OPERATIONS,
   ...MONITORING_OPERATIONS,
 };
 

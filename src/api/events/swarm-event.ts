@@ -9,6 +9,9 @@ import {
   type Service,
   type Timestamp,
 } from "../../model/generated/types.ts";
+import { hasHoldLabel } from "../../model/node/hold.ts";
+import { isScheduledJob } from "../../model/task/service-mode.ts";
+import { canaryPhaseIn } from "../../model/board/canary-phase.ts";
 
 /** An event as `docker events` shows it. */
 export interface SwarmEvent {
@@ -21,7 +24,7 @@ export interface SwarmEvent {
 
 /** Source: moby daemon/events.go, generateClusterEvent. */
 export function eventOf(change: ClusterChange, now: Timestamp): SwarmEvent {
-  const { kind, action, object } = change;
+  const { kind, action, object, reason } = change;
   const { createdAt, updatedAt } = object.meta;
   const at = { create: createdAt, update: updatedAt, remove: undefined }[action];
   return {
@@ -29,7 +32,11 @@ export function eventOf(change: ClusterChange, now: Timestamp): SwarmEvent {
     action,
     id: object.id,
     time: at ?? now,
-    attributes: { name: nameOf(change), ...differences(change) },
+    attributes: {
+      name: nameOf(change),
+      ...differences(change),
+      ...(reason !== undefined && { reason }),
+    },
   };
 }
 
@@ -61,9 +68,16 @@ function serviceDifferences(before: Service, now: Service): Readonly<Record<stri
   const replicas = ({ spec }: Service): string | undefined =>
     spec.replicated && String(spec.replicated.replicas);
   const image = ({ spec }: Service): string | undefined => spec.task.container?.image;
+  const canary = ({ updateStatus }: Service): string =>
+    canaryPhaseIn(updateStatus?.message) ?? "none";
   const [old, current] = [state(before), state(now)];
+  const message = now.updateStatus?.message;
   return {
+    ...(isScheduledJob(now.spec) &&
+      message !== before.updateStatus?.message &&
+      message && { job: message }),
     ...difference("image", image(before), image(now)),
+    ...difference("canary", canary(before), canary(now)),
     ...difference("replicas", replicas(before), replicas(now)),
     ...(old === undefined && current !== undefined
       ? { "updatestate.new": current }
@@ -78,6 +92,7 @@ function nodeDifferences(before: Node, now: Node): Readonly<Record<string, strin
     managerStatus,
   }: Node): Readonly<Record<string, string>> => ({
     availability: enumName(NodeSpec_Availability, spec.availability),
+    held: String(hasHoldLabel({ spec })),
     role: enumName(NodeRole, spec.desiredRole),
     state: enumName(NodeStatus_State, status.state),
     ...(managerStatus && {

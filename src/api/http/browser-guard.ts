@@ -3,7 +3,7 @@ import { splitHostPort } from "../../base/notation/host-port.ts";
 import { ApiError } from "../api-error.ts";
 
 export interface BrowserGuard {
-  /** True if clients authenticate with a certificate. */
+  /** True if clients authenticate with a certificate or a token. */
   readonly secured: boolean;
   /** Host names, besides loopback, that are accepted without TLS. */
   readonly allowedHosts: readonly string[];

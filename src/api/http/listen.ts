@@ -16,10 +16,12 @@ type ListenAddress = { readonly path: string } | { readonly host: string; readon
 
 interface ListenOptions {
   readonly log: Log;
-  /** True with mutual TLS. Otherwise only loopback addresses are allowed. */
+  /** True if clients authenticate over TLS. Otherwise only loopback addresses are allowed. */
   readonly secured: boolean;
   /** Group that may use a Unix socket, by name or number. */
   readonly group?: string | undefined;
+  /** File descriptors by path. These sockets keep their file, with its owner and mode. */
+  readonly inheritedSockets?: ReadonlyMap<string, number> | undefined;
 }
 
 /**
@@ -51,8 +53,9 @@ export async function listenOn(
   options: ListenOptions,
 ): Promise<void> {
   const address = parseListenAddress(host, options.secured);
-  if ("path" in address) return listenOnSocket(server, address.path, options);
-  await bind(server, address, host);
+  const fd = "path" in address ? options.inheritedSockets?.get(address.path) : undefined;
+  if ("path" in address && fd === undefined) return listenOnSocket(server, address.path, options);
+  await bind(server, fd === undefined ? address : { fd }, host);
   options.log.info("API listening", { address: host });
 }
 
@@ -73,7 +76,7 @@ export function parseListenAddress(host: string, secured: boolean): ListenAddres
     throw new OperationalError(
       "invalidArgument",
       `Cannot listen on ${host} without TLS: anyone who can connect would have root access to this host. ` +
-        "Use --tlsverify with --tlscacert, --tlscert and --tlskey, or an address such as 127.0.0.1",
+        "Use --tlsverify with --tlscacert, --tlscert and --tlskey, or an address such as 127.0.0.1. For tokens, add ,auth=token",
     );
   }
   return { host: address, port: parsed.port };
@@ -141,7 +144,11 @@ async function isListening(path: string): Promise<boolean> {
   }
 }
 
-async function bind(server: Server, address: ListenAddress, name: string): Promise<void> {
+async function bind(
+  server: Server,
+  address: ListenAddress | { readonly fd: number },
+  name: string,
+): Promise<void> {
   const listening = once(server, "listening");
   server.listen(address);
   try {

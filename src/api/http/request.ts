@@ -2,7 +2,7 @@ import type { IncomingHttpHeaders } from "node:http";
 import { stringifyJson } from "../../base/json.ts";
 import { shortened } from "../../base/text.ts";
 import { parseBoolean } from "../../base/notation/boolean.ts";
-import type { Caller } from "../../model/node/caller.ts";
+import type { Client } from "./admit.ts";
 import type { ControlCall } from "../control-client.ts";
 import type { Access } from "./access.ts";
 import type { ApiVersion } from "../../rpc/engine-api/version.ts";
@@ -11,7 +11,7 @@ import type { BodyLimits } from "./body-limits.ts";
 import type { JsonCodec } from "../json/codec/json-codec.ts";
 
 export interface ApiRequest {
-  readonly caller: Caller;
+  readonly caller: Client;
   /** Calls the leader on behalf of `caller`. */
   readonly control: ControlCall;
   readonly version: ApiVersion;

@@ -17,6 +17,13 @@ const IS_CERTIFICATE = /^-----BEGIN (?:X509 |TRUSTED )?CERTIFICATE-----/;
 /** Clients that take longer are disconnected. */
 const HANDSHAKE_MS = 10_000;
 
+export const SERVER_TLS = {
+  minVersion: "TLSv1.2",
+  handshakeTimeout: HANDSHAKE_MS,
+  // Attach and exec streams rely on half-close.
+  allowHalfOpen: true,
+} as const;
+
 /** Loads server options that require a client certificate signed by the CA. */
 export async function mutualTls({ ca, certificate, key }: TlsFiles): Promise<ServerOptions> {
   const [caPem, certificatePem, keyPem] = await Promise.all([
@@ -39,10 +46,7 @@ export async function mutualTls({ ca, certificate, key }: TlsFiles): Promise<Ser
     key: keyPem,
     requestCert: true,
     rejectUnauthorized: true,
-    minVersion: "TLSv1.2",
-    handshakeTimeout: HANDSHAKE_MS,
-    // Attach and exec streams rely on half-close.
-    allowHalfOpen: true,
+    ...SERVER_TLS,
   };
 }
 

@@ -32,11 +32,12 @@ export class ContainerNetworkIds {
     this.#local = new LocalNetworks(engine);
   }
 
-  /** Like `passThrough`, with ids translated in both directions. */
+  /** Like `passThrough`, with ids translated in both directions. `edit` changes a list or an inspection. */
   async pass(
     incoming: IncomingMessage,
     response: ServerResponse,
     signal: AbortSignal,
+    edit?: (json: string) => string,
   ): Promise<void> {
     const { prefix, rest } = splitVersion(incoming.url ?? "/");
     if (![LIST_OR_INSPECT, CONNECT].some((route) => route.test(rest))) {
@@ -44,7 +45,7 @@ export class ContainerNetworkIds {
     }
     const url = prefix + (await this.#urlForEngine(taskFilterOf(rest)?.url ?? rest, signal));
     const upstream = await forwardRequest(this.#engine, incoming, signal, { url });
-    await this.forward(incoming, upstream, response, signal);
+    await this.forward(incoming, upstream, response, signal, edit);
   }
 
   /** Translates the `network` filter of container lists, and the path of connect and disconnect. */
@@ -68,6 +69,7 @@ export class ContainerNetworkIds {
     upstream: IncomingMessage,
     response: ServerResponse,
     signal: AbortSignal,
+    edit = (json: string): string => json,
   ): Promise<void> {
     if (
       method !== "GET" ||
@@ -77,7 +79,7 @@ export class ContainerNetworkIds {
       return forwardResponse(upstream, response, signal);
     }
     await forwardChanged(this.#engine, upstream, response, (text) =>
-      this.#translate(containersForClient(url, text), signal),
+      this.#translate(containersForClient(url, edit(text)), signal),
     );
   }
 

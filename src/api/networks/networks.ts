@@ -305,8 +305,9 @@ export async function withNetworkIds(
   spec: ServiceSpec,
   signal: AbortSignal,
   local?: LocalNetworks,
+  plannedNames?: ReadonlySet<string>,
 ): Promise<ServiceSpec> {
-  const targets = new Set(targetsOf(spec));
+  const targets = new Set(targetsOf(spec).filter((target) => plannedNames?.has(target) !== true));
   if (targets.size === 0) return spec;
   const networks = await allNetworks(control, signal);
   const ids = new Map<string, string>();

@@ -94,9 +94,11 @@ async function* frames(
   // Notices use their own frame type on request, and are ordinary log lines otherwise.
   const separateNotices = lenientFlag(request, "notices");
   const encode = lineEncoder(format);
+  // The log option `env` copies variables into them.
+  const hasAttributes = request.caller.role === "admin";
   try {
     for await (const message of readLogs(deps, selector, options, request.signal)) {
-      if (!isNotice(message)) yield encode(message);
+      if (!isNotice(message)) yield encode(hasAttributes ? message : { ...message, attrs: [] });
       else if (separateNotices)
         yield errorFrame(Buffer.from(message.data).toString("utf8"), format);
       else {

@@ -2,6 +2,7 @@ import {
   PortConfig_PublishMode,
   UpdateConfig_UpdateOrder,
   type ServiceSpec,
+  makeListClustersRequest,
   makeListNodesRequest,
 } from "../../model/generated/types.ts";
 import { PER_SLOT, PER_TASK } from "../../model/task/named-volumes.ts";
@@ -16,10 +17,13 @@ import {
 } from "../../model/labels/restricted-ports.ts";
 import { LABELS } from "../../model/labels/table.ts";
 import { gatedNode } from "../../model/node/feature-gate.ts";
+import { routesOf } from "../../model/proxy/routes.ts";
+import { proxySettings } from "../../model/proxy/settings.ts";
 import { ControlService } from "../../wire/generated/services.ts";
 import type { ControlCall } from "../control-client.ts";
 import { allNetworks } from "../networks/find-network.ts";
 import { targetsOf } from "../networks/predefined-ids.ts";
+import { withAutoscaledCount } from "../../model/labels/autoscaling.ts";
 
 /** Returns the `Warnings` of a create or update response. Docker sends null instead of an empty list. */
 export function serviceWarnings(
@@ -115,9 +119,56 @@ export async function clusterWarnings(
   signal: AbortSignal,
 ): Promise<readonly string[]> {
   return [
+    ...scalingWarnings(spec, before),
     ...(await isolationWarnings(control, spec, signal)),
+    ...(await routeWarnings(control, spec, before, signal)),
     ...(await nodeWarnings(control, spec, before, signal)),
   ];
+}
+
+/** Warns if the autoscaler overrides a changed count, or if its other labels have no effect. */
+function scalingWarnings(
+  spec: ServiceSpec | undefined,
+  before: ServiceSpec | undefined,
+): readonly string[] {
+  if (!spec) return [];
+  const { labels } = spec.annotations;
+  const range = LABELS.scale.read(labels);
+  if (!range) {
+    const target = [LABELS.scaleCpu, LABELS.scaleMemory].find((row) => row.isSet(labels));
+    return target
+      ? [`${target.key} has no effect without a range, such as ${LABELS.scale.key}=2..10`]
+      : [];
+  }
+  const requested = spec.replicated?.replicas;
+  const kept = withAutoscaledCount(spec, before).replicated?.replicas;
+  if (!before || requested === kept || requested === before.replicated?.replicas) return [];
+  return [
+    `the autoscaler overrides the count of ${requested ?? 0} and keeps ${kept ?? 0}. ` +
+      `To change that, set the label ${LABELS.scale.key} to another range than ${range.min}..${range.max}, or remove it`,
+  ];
+}
+
+/** Warns if new routes have no effect yet. */
+async function routeWarnings(
+  control: ControlCall,
+  spec: ServiceSpec | undefined,
+  before: ServiceSpec | undefined,
+  signal: AbortSignal,
+): Promise<readonly string[]> {
+  if (routesOf(spec).length === 0) return [];
+  if (targetsOf(spec).length === 0) {
+    return [
+      "its routes do not work, because it is on no overlay network. Add one with --network or --network-add",
+    ];
+  }
+  if (routesOf(before).length > 0) return [];
+  const { clusters } = await control(
+    ControlService.ListClusters,
+    makeListClustersRequest(),
+    signal,
+  );
+  return proxySettings(clusters[0]) ? [] : ['its routes take effect after "skein proxy enable"'];
 }
 
 /** Warns if the change sets a label that some nodes would ignore or misread. */

@@ -45,6 +45,7 @@ import {
 import { serviceWarnings, clusterWarnings } from "./service-warnings.ts";
 import { withoutNewerThan } from "./spec-versions.ts";
 import { checkManagerFeatures } from "./manager-features.ts";
+import { withAutoscaledCount } from "../../model/labels/autoscaling.ts";
 
 interface Deps {
   readonly entropy: Entropy;
@@ -198,7 +199,10 @@ async function updateService(
   const spec = await readSpec(local, request);
   const serviceVersion = makeVersion({ index: objectVersion(request, "service") });
   const current = await findService(control, param(request, "id"), request.signal);
-  const next = request.query.get("rollback") === "previous" ? current.previousSpec : spec;
+  const next =
+    request.query.get("rollback") === "previous"
+      ? current.previousSpec && withAutoscaledCount(current.previousSpec, current.spec)
+      : spec;
   await checkManagerFeatures(control, next, current.spec, request.signal);
   const warnings = await clusterWarnings(control, next, current.spec, request.signal);
   const { service } = await control(
@@ -206,12 +210,17 @@ async function updateService(
     makeUpdateServiceRequest({
       serviceId: current.id,
       serviceVersion,
-      spec: preserveRegistryAuth(withStoredSpelling(spec, current), current, request),
+      spec: updatedSpec(spec, current, request),
       rollback: rollbackOf(request),
     }),
     request.signal,
   );
   return json({ Warnings: serviceWarnings(service?.spec, current.spec, warnings) });
+}
+
+/** Returns the spec that an update sends to the leader. */
+export function updatedSpec(spec: ServiceSpec, current: Service, request: ApiRequest): ServiceSpec {
+  return preserveRegistryAuth(withStoredSpelling(spec, current), current, request);
 }
 
 /** Keeps the tasks running when another tool deploys the same stack. */

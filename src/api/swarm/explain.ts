@@ -9,6 +9,7 @@ import { ApiError } from "../api-error.ts";
 import type { ControlCall } from "../control-client.ts";
 import { findService, findTask, ignoreNotFound } from "../objects/lookup.ts";
 import { json, param, type ApiResponse, type ApiRequest, type ApiRoute } from "../http/request.ts";
+import { explainProxy } from "./proxy.ts";
 
 /**
  * Skein extension that explains the state of a service or task. Besides the usual references, it
@@ -30,7 +31,10 @@ async function explain(request: ApiRequest): Promise<ApiResponse> {
   const input = param(request, "object");
   const service = await ignoreNotFound(findService(control, input, signal));
   if (service) {
-    const sentences = await sentencesOf(control, { serviceId: service.id }, signal);
+    const sentences = [
+      ...(await sentencesOf(control, { serviceId: service.id }, signal)),
+      ...(await explainProxy(control, service, signal)),
+    ];
     const Name = service.spec.annotations.name;
     return json({ Kind: "service", ID: service.id, Name, Sentences: sentences });
   }

@@ -21,6 +21,8 @@ import { RELEASE_FEATURES, hasFeature } from "../../model/node/features.ts";
 import { labelWarnings, nodeLabelWarnings } from "../../model/labels/schema/checks.ts";
 import { supportChecks, supportWarnings } from "../../model/labels/schema/support-warnings.ts";
 import { displayName } from "../../model/node/node-name.ts";
+import { redactSettings } from "../../security/access/redact.ts";
+import type { Role } from "../../security/access/role.ts";
 
 type JsonObject = Readonly<Record<string, unknown>>;
 
@@ -35,10 +37,11 @@ export async function info(
   node: NodeControl,
   clock: Clock,
   signal: AbortSignal,
+  role: Role = "admin",
 ): Promise<JsonObject> {
   const [engine, swarm] = await Promise.all([
     node.askEngine("/info", signal),
-    swarmSection(node, clock, signal),
+    swarmSection(node, clock, signal, role),
   ]);
   const base = engine ?? ownInfo(node, clock);
   const warnings = [...asArray(base["Warnings"]), ...asArray(swarm["Warnings"])];
@@ -54,9 +57,10 @@ async function swarmSection(
   node: NodeControl,
   clock: Clock,
   signal: AbortSignal,
+  role: Role,
 ): Promise<JsonObject> {
   const status = node.status();
-  const cluster = status.controlAvailable ? await clusterSection(node, clock, signal) : {};
+  const cluster = status.controlAvailable ? await clusterSection(node, clock, signal, role) : {};
   const managers = status.remoteManagers.map(({ nodeId, address }) => ({
     NodeID: nodeId,
     Addr: address,
@@ -81,6 +85,7 @@ async function clusterSection(
   node: NodeControl,
   clock: Clock,
   signal: AbortSignal,
+  role: Role,
 ): Promise<JsonObject> {
   const control = controlOf(node, clock, CLUSTER_TIMEOUT_MS);
   try {
@@ -103,7 +108,9 @@ async function clusterSection(
     return {
       ...(nodes.length > 0 && { Nodes: nodes.length }),
       ...(managers > 0 && { Managers: managers }),
-      Cluster: clusterInfo(cluster),
+      Cluster: clusterInfo(
+        role === "admin" ? cluster : { ...cluster, spec: redactSettings(cluster.spec) },
+      ),
       ...(warnings.length > 0 && { Warnings: warnings }),
     };
   } catch (error) {

@@ -1,6 +1,7 @@
 import type { ClusterSpec, NodeSpec_Availability } from "../../model/generated/types.ts";
 import { parseIpSubnet, isReservedIpv6 } from "../../model/ip-address.ts";
 import { findLabelError } from "../../model/labels/schema/checks.ts";
+import { DEFAULT_DATA_PATH_PORT } from "../../model/overlay-options.ts";
 import { ApiError, badRequest } from "../api-error.ts";
 import { isOlder, type ApiVersion } from "../../rpc/engine-api/version.ts";
 import { omitEmpty, record, type JsonCodec } from "../json/codec/json-codec.ts";
@@ -9,7 +10,6 @@ import { choice, flag, listOf, text, uint32 } from "../json/codec/values.ts";
 import type { ForcedChanges, InitRequest, JoinRequest } from "../node-control.ts";
 import { AVAILABILITIES } from "../json/node-json.ts";
 
-const DEFAULT_DATA_PATH_PORT = 4789;
 const IPV6_SUBNET_SIZE = 64;
 const DEFAULT_SUBNET_SIZE = 24;
 const DEFAULT_ADDRESS_POOL: readonly string[] = ["10.0.0.0/8"];

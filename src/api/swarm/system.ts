@@ -43,7 +43,7 @@ export function systemRoutes({ node, clock, engine }: Deps): readonly ApiRoute[]
       method: "GET",
       path: "/info",
       access: "read system",
-      handle: async ({ signal }) => json(await info(node, clock, signal)),
+      handle: async ({ signal, caller }) => json(await info(node, clock, signal, caller.role)),
     },
   ];
 }

@@ -6,7 +6,7 @@ import {
   type ImportVolumeRequest,
   type VolumeProgress,
 } from "../../model/generated/types.ts";
-import { CALLER_KEY, formatCaller } from "../../model/node/caller.ts";
+import { callerMetadata } from "../../model/node/caller.ts";
 import type { CallOptions } from "../../system/rpc.ts";
 import { VolumesService } from "../../wire/generated/services.ts";
 import { ApiError, badRequest } from "../api-error.ts";
@@ -78,7 +78,7 @@ async function targetOf(request: ApiRequest): Promise<{ name: string; nodeId: st
 }
 
 function optionsOf({ signal, caller }: ApiRequest): CallOptions {
-  return { signal, metadata: { [CALLER_KEY]: formatCaller(caller) } };
+  return { signal, metadata: callerMetadata(caller) };
 }
 
 /** Waits for the first message, so that a refusal gets its own HTTP status. */

@@ -94,7 +94,7 @@ test("access: every route declares it, and GET and HEAD only read", (t) => {
   }
   t.deepEqual(
     routes.filter((r) => r.method === "POST" && r.access.startsWith("read ")).map((r) => r.path),
-    ["/networks/{id}/check", "/swarm/check-stack", "/board/api/plan"],
+    ["/networks/{id}/check", "/swarm/check-stack", "/swarm/plan", "/board/api/plan"],
   );
 });
 
@@ -109,7 +109,8 @@ test("admit: every HTTP server of the daemon is one that these tests cover", (t)
 
   t.deepEqual(servers.sort(), [
     "api/board/board-server.ts",
-    "api/remote/container-server.ts",
+    "api/engine/remote/container-server.ts",
+    "api/http/roles/token-server.ts", // In test/api/roles/tokens.test.ts.
     "api/server.ts",
     "node/images/registry/registry.ts",
     "node/monitor/metrics-server.ts",

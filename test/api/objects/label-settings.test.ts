@@ -44,8 +44,12 @@ async function labelsAt(scene: ApiScene, path: string): Promise<Record<string, s
 /** At-most-one excludes the example of `--drain`. */
 const STOP_FIRST = { example: ["stop-first", ""] as const };
 
-function optionsOf(scope: "service" | "cluster") {
-  const options = settingsOf(scope).flatMap(({ key, setting: { option, title } }) =>
+/** A schedule needs a job, which excludes autoscaling and canaries. */
+function optionsOf(kind: "service" | "job" | "cluster") {
+  const rows = settingsOf(kind === "job" ? "service" : kind).filter(
+    ({ key }) => key.startsWith(LABELS.schedule.key) === (kind === "job"),
+  );
+  const options = rows.flatMap(({ key, setting: { option, title } }) =>
     option ? { key, title, ...option, ...(key === LABELS.drain.key && STOP_FIRST) } : [],
   );
   return {
@@ -59,8 +63,12 @@ function optionsOf(scope: "service" | "cluster") {
 test("service settings: each flag sets and removes its label, and inspect --pretty shows it", async (t) => {
   await using scene = await managing();
   const { options, labels, set, remove } = optionsOf("service");
+  await run(scene, "network create -d overlay shop"); // A route needs one.
 
-  t.like(await run(scene, `${CREATE} -l team=a ${set} app`), { code: 0, stderr: "" });
+  t.like(await run(scene, `${CREATE} --network shop -l team=a ${set} app`), {
+    code: 0,
+    stderr: 'service web: its routes take effect after "skein proxy enable"\n',
+  });
   t.deepEqual(await labelsAt(scene, "/services/web"), { team: "a", ...labels });
   const { stdout } = await run(scene, "service inspect --pretty web");
   for (const { title } of options) t.true(stdout.includes(`\n ${title}:\t`), title);
@@ -115,6 +123,23 @@ test("swarm settings: each flag sets and removes its label, and inspect --pretty
   t.regex(stderr, /did you mean skein.placement\?/);
   await run(scene, "swarm update --label-rm skein.placment --label-add name=Lab");
   t.deepEqual(await labelsAt(scene, "/swarm"), { name: "Lab" });
+});
+
+test("job settings: each flag and each key of x-skein sets its label", async (t) => {
+  await using scene = await managing();
+  const { options, labels, set, remove } = optionsOf("job");
+
+  t.like(await run(scene, `${CREATE} --mode replicated-job ${set} app`), { code: 0 });
+  t.deepEqual(await labelsAt(scene, "/services/web"), labels);
+  const { stdout } = await run(scene, "service inspect --pretty web");
+  for (const { title } of options) t.true(stdout.includes(`\n ${title}:\t`), title);
+  await run(scene, `service update -d ${remove} web`);
+  t.deepEqual(await labelsAt(scene, "/services/web"), {});
+
+  const settings = Object.fromEntries(options.map((each) => [each.composeKey!, each.example[0]]));
+  const web = { image: "app", deploy: { mode: "replicated-job" }, "x-skein": settings };
+  await run(scene, DEPLOY, JSON.stringify({ services: { web } }));
+  t.like(await labelsAt(scene, "/services/shop_web"), labels);
 });
 
 test("stack deploy: each key of x-skein sets its label, and a mistake names its position", async (t) => {

@@ -1,5 +1,5 @@
 import { LocalEngine } from "../../../src/api/engine/local-engine.ts";
-import { ContainerServer } from "../../../src/api/remote/container-server.ts";
+import { ContainerServer } from "../../../src/api/engine/remote/container-server.ts";
 import { createPassages } from "../../../src/manager/passages/passages.ts";
 import {
   NodeRole,

@@ -42,11 +42,11 @@ export class TestCa implements Disposable {
     return new TestCa(name, keys, ca.toString("pem"));
   }
 
-  async issue(name: string): Promise<TlsIdentity> {
+  async issue(name: string, units: readonly string[] = []): Promise<TlsIdentity> {
     const { X509CertificateGenerator, SubjectAlternativeNameExtension } = await x509();
     const keys = await generateKeys();
     const signed = await X509CertificateGenerator.create({
-      subject: `CN=${name}`,
+      subject: [...units.map((unit) => ({ OU: [unit] })), { CN: [name] }],
       issuer: `CN=${this.#name}`,
       ...validity(),
       publicKey: keys.publicKey,

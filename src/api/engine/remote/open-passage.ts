@@ -1,15 +1,15 @@
-import { OperationalError } from "../../base/errors.ts";
+import { OperationalError } from "../../../base/errors.ts";
 import {
   makeOpenPassageRequest,
   makePassageBytes,
   type OpenPassageRequest,
   type PassageBytes,
   type PassageOpened,
-} from "../../model/generated/types.ts";
-import type { Clock } from "../../system/clock.ts";
-import { childController } from "../../system/async/deadline.ts";
-import type { Channel } from "../../system/rpc.ts";
-import { PassagesService } from "../../wire/generated/services.ts";
+} from "../../../model/generated/types.ts";
+import type { Clock } from "../../../system/clock.ts";
+import { childController } from "../../../system/async/deadline.ts";
+import type { Channel } from "../../../system/rpc.ts";
+import { PassagesService } from "../../../wire/generated/services.ts";
 
 /** Bidirectional byte stream tunneled through the cluster's RPC connections. */
 export interface ByteStreams {

@@ -1,5 +1,5 @@
-import { parseJson } from "../../base/json.ts";
-import { JSON_LIMITS } from "../http/body-limits.ts";
+import { parseJson } from "../../../base/json.ts";
+import { JSON_LIMITS } from "../../http/body-limits.ts";
 /** An exec in a task's container on another node. */
 export interface RemoteExec {
   readonly taskId: string;

@@ -1,15 +1,15 @@
-import type { ServiceSpec, StackProblem } from "../../model/generated/types.ts";
-import { StacksService } from "../../wire/generated/services.ts";
-import { ApiError } from "../api-error.ts";
-import { SPECS } from "../http/body-limits.ts";
-import { list, type ApiRoute } from "../http/request.ts";
-import { specOf, type NetworkCreateRequest } from "../json/network-resource-json.ts";
-import { largestField } from "../json/codec/largest-field.ts";
-import { serviceSpec } from "../json/service-spec/service-spec-json.ts";
-import { stackChanges, stackProblem } from "../json/stack-check-json.ts";
-import { checkAddresses } from "../networks/ipam-check.ts";
-import { isSwarmScoped } from "../networks/networks.ts";
-import { adviseUpgrade } from "./old-leader.ts";
+import type { ServiceSpec, StackProblem } from "../../../model/generated/types.ts";
+import { StacksService } from "../../../wire/generated/services.ts";
+import { ApiError } from "../../api-error.ts";
+import { SPECS } from "../../http/body-limits.ts";
+import { list, type ApiRoute } from "../../http/request.ts";
+import { specOf, type NetworkCreateRequest } from "../../json/network-resource-json.ts";
+import { largestField } from "../../json/codec/largest-field.ts";
+import { serviceSpec } from "../../json/service-spec/service-spec-json.ts";
+import { stackChanges, stackProblem } from "../../json/stack-check-json.ts";
+import { checkAddresses } from "../../networks/ipam-check.ts";
+import { isSwarmScoped } from "../../networks/networks.ts";
+import { adviseUpgrade } from "../old-leader.ts";
 
 /** Dry run of a stack deployment. Not part of Docker's API. */
 export function checkStackRoute(): ApiRoute {

@@ -1,7 +1,7 @@
 import type { ClientRequest, RequestOptions } from "node:http";
-import { transportTo } from "../../rpc/engine-api/http-client.ts";
-import type { Clock } from "../../system/clock.ts";
-import type { EngineVersions, EngineTransport } from "../engine/engine-transport.ts";
+import { transportTo } from "../../../rpc/engine-api/http-client.ts";
+import type { Clock } from "../../../system/clock.ts";
+import type { EngineVersions, EngineTransport } from "../engine-transport.ts";
 import type { PassageSocket } from "./passage-socket.ts";
 
 /** Single-use connection to another node's engine. */

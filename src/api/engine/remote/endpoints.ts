@@ -1,4 +1,4 @@
-import { splitVersion } from "../../rpc/engine-api/version.ts";
+import { splitVersion } from "../../../rpc/engine-api/version.ts";
 
 /** Actions allowed on remote containers. Lifecycle actions are reserved for the orchestrator. */
 const CONTAINER_ACTIONS: Readonly<Record<string, readonly string[]>> = {

@@ -1,0 +1,82 @@
+import { JobRun_State, type JobRun, type ScheduledJob } from "../../model/generated/types.ts";
+import { JobsService } from "../../wire/generated/services.ts";
+import { json, param, type ApiRequest, type ApiRoute } from "../http/request.ts";
+import { findService } from "../objects/lookup.ts";
+import { adviseUpgrade } from "../swarm/old-leader.ts";
+import { badRequest } from "../api-error.ts";
+
+/** Scheduled jobs and their runs. Not part of Docker's API. */
+export function jobRoutes(): readonly ApiRoute[] {
+  return [
+    {
+      method: "GET",
+      path: "/skein/jobs",
+      access: "read service",
+      handle: async (request) => json((await listJobs(request, "")).map(jobJson)),
+    },
+    {
+      method: "GET",
+      path: "/skein/jobs/{id}",
+      access: "read service",
+      handle: async (request) => {
+        const jobs = await listJobs(request, await serviceIdOf(request));
+        return json(jobs.map(jobJson)[0]);
+      },
+    },
+    {
+      method: "POST",
+      path: "/skein/jobs/{id}/run",
+      access: "update service",
+      handle: async (request) => {
+        const replace = request.query.get("replace") ?? "false";
+        if (replace !== "true" && replace !== "false") badRequest("replace must be true or false");
+        const call = { serviceId: await serviceIdOf(request), replace: replace === "true" };
+        const { number } = await request
+          .control(JobsService.Run, call, request.signal)
+          .catch(adviseUpgrade("run scheduled jobs"));
+        return json({ Number: number });
+      },
+    },
+  ];
+}
+
+async function serviceIdOf(request: ApiRequest): Promise<string> {
+  return (await findService(request.control, param(request, "id"), request.signal)).id;
+}
+
+async function listJobs(request: ApiRequest, serviceId: string): Promise<readonly ScheduledJob[]> {
+  const { jobs } = await request
+    .control(JobsService.List, { serviceId }, request.signal)
+    .catch(adviseUpgrade("list scheduled jobs"));
+  return jobs;
+}
+
+function jobJson({ serviceId, name, schedule, timeZone, history }: ScheduledJob): object {
+  return {
+    ID: serviceId,
+    Name: name,
+    Schedule: schedule,
+    TimeZone: timeZone,
+    NextAt: timeJson(history?.nextMs ?? 0),
+    Error: history?.error ?? "",
+    Runs: history?.runs.map(runJson) ?? [],
+  };
+}
+
+function runJson(run: JobRun): object {
+  const [state = "unknown"] =
+    Object.entries(JobRun_State).find(([, each]) => each === run.state) ?? [];
+  return {
+    Number: run.startedMs > 0 ? run.number : undefined,
+    State: state.toLowerCase(),
+    ScheduledAt: timeJson(run.scheduledMs),
+    StartedAt: timeJson(run.startedMs),
+    EndedAt: timeJson(run.endedMs),
+    RequestedBy: run.requestedBy,
+    Reason: run.reason,
+  };
+}
+
+function timeJson(ms: number): string | undefined {
+  return ms > 0 ? new Date(ms).toISOString() : undefined;
+}

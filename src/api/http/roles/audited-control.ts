@@ -1,0 +1,79 @@
+import { changedPaths } from "../../../base/object/changed-paths.ts";
+import {
+  makeGetConfigRequest,
+  makeGetNodeRequest,
+  makeGetSecretRequest,
+  makeGetServiceRequest,
+  makeListClustersRequest,
+  type Annotations,
+  type CreateTokenRequest,
+} from "../../../model/generated/types.ts";
+import type { UnaryMethod } from "../../../system/rpc.ts";
+import { ControlService, TokensService } from "../../../wire/generated/services.ts";
+import type { ControlCall } from "../../control-client.ts";
+import { nodeSpec } from "../../json/node-json.ts";
+import { serviceSpec } from "../../json/service-spec/service-spec-json.ts";
+import { configSpec, secretSpec } from "../../json/stored-data-json.ts";
+import { clusterInfo } from "../../json/swarm-json.ts";
+import type { AuditRecord } from "./audit.ts";
+
+type Read = <Request, Response>(
+  method: UnaryMethod<Request, Response>,
+  request: Request,
+) => Promise<Response>;
+
+/** Describes an object as Docker's JSON, before an update and in its response. */
+interface Update<Request, Response> {
+  readonly before: (request: Request, read: Read) => Promise<Response>;
+  readonly json: (response: Response) => unknown;
+}
+
+const { GetService, GetNode, GetSecret, GetConfig, ListClusters } = ControlService;
+
+const UPDATES = new Map([
+  update(ControlService.UpdateService, {
+    before: ({ serviceId }, read) => read(GetService, makeGetServiceRequest({ serviceId })),
+    json: ({ service }) => service && serviceSpec.write(service.spec),
+  }),
+  update(ControlService.UpdateNode, {
+    before: ({ nodeId }, read) => read(GetNode, makeGetNodeRequest({ nodeId })),
+    json: ({ node }) => node && nodeSpec.write(node.spec),
+  }),
+  update(ControlService.UpdateSecret, {
+    before: ({ secretId }, read) => read(GetSecret, makeGetSecretRequest({ secretId })),
+    json: ({ secret }) => secret && secretSpec.write(secret.spec),
+  }),
+  update(ControlService.UpdateConfig, {
+    before: ({ configId }, read) => read(GetConfig, makeGetConfigRequest({ configId })),
+    json: ({ config }) => config && configSpec.write(config.spec),
+  }),
+  update(ControlService.UpdateCluster, {
+    before: async (_, read) => ({
+      cluster: (await read(ListClusters, makeListClustersRequest())).clusters[0],
+    }),
+    json: ({ cluster }) => cluster && clusterInfo(cluster)["Spec"],
+  }),
+]);
+
+/** Adds to `record` the name of the object that a route writes, and the names of the changed fields. */
+export function audited(record: AuditRecord, control: ControlCall): ControlCall {
+  return async (method, request, signal) => {
+    const { spec } = request as { readonly spec?: { readonly annotations: Annotations } };
+    record.object ??= spec?.annotations.name;
+    if (method.path === TokensService.Create.path)
+      record.object = (request as CreateTokenRequest).name;
+    const { before, json } = UPDATES.get(method) ?? {};
+    if (!before || !json) return control(method, request, signal);
+    const previous = await before(request, (read, query) => control(read, query, signal));
+    const response = await control(method, request, signal);
+    record.fields = changedPaths(json(previous), json(response));
+    return response;
+  };
+}
+
+function update<Request, Response>(
+  method: UnaryMethod<Request, Response>,
+  description: NoInfer<Update<Request, Response>>,
+): readonly [unknown, Update<unknown, unknown>] {
+  return [method, description as Update<unknown, unknown>];
+}

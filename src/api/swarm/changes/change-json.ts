@@ -1,0 +1,103 @@
+import {
+  ServiceChange_Action,
+  makeChangePlan,
+  makeFieldChange,
+  makeNodeChange,
+  makeObjectChange,
+  makeServiceChange,
+  makeTaskChange,
+  makeRevision,
+  type ChangePlan,
+  type FieldChange,
+  type NodeChange,
+  type ObjectChange,
+  type ServiceChange,
+  type TaskChange,
+  type Revision,
+} from "../../../model/generated/types.ts";
+import { always, named, omitEmpty, record } from "../../json/codec/json-codec.ts";
+import { choice, flag, listOf, text, uint32 } from "../../json/codec/values.ts";
+import { nodeSpec } from "../../json/node-json.ts";
+import { serviceSpec } from "../../json/service-spec/service-spec-json.ts";
+import { stackChanges } from "../../json/stack-check-json.ts";
+import { time } from "../../json/time-json.ts";
+
+const nodeChange = record<NodeChange>(makeNodeChange, {
+  id: always("ID", text),
+  spec: omitEmpty("Spec", nodeSpec),
+  force: omitEmpty("Force", flag),
+});
+
+const { CREATE, UPDATE, ROLLBACK, PROMOTE } = ServiceChange_Action;
+
+const serviceChange = record<ServiceChange>(makeServiceChange, {
+  action: always(
+    "Action",
+    choice<ServiceChange_Action>(
+      { create: CREATE, update: UPDATE, rollback: ROLLBACK, promote: PROMOTE },
+      { unknown: (word) => `Action ${word} is invalid: use create, update, rollback or promote` },
+    ),
+  ),
+  id: omitEmpty("ID", text),
+  spec: omitEmpty("Spec", serviceSpec),
+  revision: omitEmpty("Revision", uint32),
+});
+
+interface Changes {
+  readonly nodes: readonly NodeChange[];
+  readonly stack?: ReturnType<typeof stackChanges.read> | undefined;
+  readonly services: readonly ServiceChange[];
+}
+
+export const changes = named(
+  "Changes",
+  record<Changes>((fields) => ({ nodes: [], services: [], ...fields }), {
+    nodes: omitEmpty("Nodes", listOf(nodeChange)),
+    stack: omitEmpty("Stack", stackChanges),
+    services: omitEmpty("Services", listOf(serviceChange)),
+  }),
+);
+
+const fieldChange = named(
+  "FieldChange",
+  record<FieldChange>(makeFieldChange, {
+    name: always("Name", text),
+    before: always("Before", text),
+    after: always("After", text),
+  }),
+);
+
+const objectChange = record<ObjectChange>(makeObjectChange, {
+  kind: always("Kind", text),
+  name: always("Name", text),
+  action: always("Action", text),
+  fields: always("Fields", listOf(fieldChange)),
+});
+
+const taskChange = record<TaskChange>(makeTaskChange, {
+  name: always("Name", text),
+  action: always("Action", text),
+  from: omitEmpty("From", text),
+  to: omitEmpty("To", text),
+  reason: omitEmpty("Reason", text),
+});
+
+export const changePlan = named(
+  "Plan",
+  record<ChangePlan>(makeChangePlan, {
+    objects: always("Objects", listOf(objectChange)),
+    tasks: always("Tasks", listOf(taskChange)),
+    notes: always("Notes", listOf(text)),
+  }),
+);
+
+export const revision = named(
+  "Revision",
+  record<Revision>(makeRevision, {
+    number: always("Number", uint32),
+    at: omitEmpty("CreatedAt", time),
+    author: omitEmpty("Author", text),
+    cause: omitEmpty("Cause", text),
+    fields: always("Fields", listOf(fieldChange)),
+  }),
+);

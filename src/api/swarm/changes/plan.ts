@@ -1,0 +1,63 @@
+import {
+  ServiceChange_Action,
+  type NodeChange,
+  type ServiceChange,
+  type ServiceSpec,
+} from "../../../model/generated/types.ts";
+import { ChangesService } from "../../../wire/generated/services.ts";
+import type { LocalEngine } from "../../engine/local-engine.ts";
+import { SPECS } from "../../http/body-limits.ts";
+import { json, type ApiRequest, type ApiRoute } from "../../http/request.ts";
+import { specOf } from "../../json/network-resource-json.ts";
+import { LocalNetworks } from "../../networks/local-networks.ts";
+import { withNetworkIds } from "../../networks/networks.ts";
+import { findNode, findService } from "../../objects/lookup.ts";
+import { updatedSpec } from "../../objects/services.ts";
+import { adviseUpgrade } from "../old-leader.ts";
+import { changePlan, changes } from "./change-json.ts";
+
+/** Stands for the random name of a service that is created without one. */
+const UNNAMED = "new-service";
+
+/** Predicts the effect of changes without making them. Not part of Docker's API. */
+export function planRoute(engine: LocalEngine | undefined): ApiRoute {
+  const local = engine && new LocalNetworks(engine);
+  return {
+    method: "POST",
+    path: "/swarm/plan",
+    access: "read service",
+    body: SPECS,
+    handle: async (request) => {
+      const input = changes.read(await request.json(), "");
+      const stack = input.stack && { ...input.stack, networks: input.stack.networks.map(specOf) };
+      const planned = new Set(input.stack?.networks.map(({ name }) => name));
+      const withIds = (spec: ServiceSpec): Promise<ServiceSpec> =>
+        withNetworkIds(request.control, spec, request.signal, local, planned);
+      const [nodes, services]: [NodeChange[], ServiceChange[]] = [[], []];
+      for (const each of input.nodes) nodes.push(await resolveNode(request, each));
+      for (const each of input.services) {
+        const spec = each.spec && (await withIds(each.spec));
+        services.push(await resolveService(request, { ...each, spec }));
+      }
+      const plan = await request
+        .control(ChangesService.Plan, { nodes, stack, services }, request.signal)
+        .catch(adviseUpgrade("plan changes"));
+      return json(changePlan.write(plan));
+    },
+  };
+}
+
+async function resolveNode(request: ApiRequest, change: NodeChange): Promise<NodeChange> {
+  const { id, spec } = await findNode(request.control, change.id, request.signal);
+  return { ...change, id, spec: change.spec && { ...change.spec, membership: spec.membership } };
+}
+
+async function resolveService(request: ApiRequest, change: ServiceChange): Promise<ServiceChange> {
+  const { action, spec } = change;
+  if (action === ServiceChange_Action.CREATE) {
+    if (spec?.annotations.name !== "") return change;
+    return { ...change, spec: { ...spec, annotations: { ...spec.annotations, name: UNNAMED } } };
+  }
+  const current = await findService(request.control, change.id, request.signal);
+  return { ...change, id: current.id, spec: spec && updatedSpec(spec, current, request) };
+}
