@@ -3,7 +3,7 @@ import { setMaxListeners } from "node:events";
 import { errorCodeOf } from "../src/base/errors.ts";
 import { stopFreezing } from "../src/base/object/deep-freeze.ts";
 import { SKEIN_VERSION } from "../src/base/version.ts";
-import { daemonCommand } from "../src/node/daemon-options.ts";
+import { daemonCommand } from "../src/node/config/daemon-options.ts";
 import { describeFailure, runDaemon } from "../src/node/run-daemon.ts";
 import { printFatalError } from "../src/system/real/log.ts";
 

@@ -2,7 +2,7 @@
 #   docker build -f deploy/Dockerfile --build-arg SKEIN_COMMIT=$(git rev-parse --short HEAD) -t skein .
 #   docker run -d --name skeind --network host --restart always \
 #     -v /var/run/docker.sock:/var/run/docker.sock -v skein:/var/lib/skein -v /run/skein:/run/skein \
-#     -v /run/skein-tasks:/run/skein-tasks -v /dev/shm/skein:/dev/shm/skein skein
+#     -v /run/skein-tasks:/run/skein-tasks -v /run/skein-view:/run/skein-view -v /dev/shm/skein:/dev/shm/skein skein
 # The last two hold the tasks' secrets (docs/skeind.md). The host's engine must see them at the same paths.
 # This node cannot create overlay networks. For those, install skeind on the host (docs/install.md).
 ARG NODE_IMAGE=node:24-trixie-slim
@@ -25,4 +25,4 @@ VOLUME /var/lib/skein
 EXPOSE 2377
 HEALTHCHECK --interval=10s --timeout=3s --start-period=5s CMD ["skein", "version"]
 ENTRYPOINT ["skeind"]
-CMD ["--state-dir", "/var/lib/skein", "--host", "unix:///run/skein/skein.sock", "--host", "unix:///run/skein/docker.sock"]
+CMD ["--state-dir", "/var/lib/skein", "--host", "unix:///run/skein/skein.sock", "--host", "unix:///run/skein/docker.sock", "--host", "unix:///run/skein-view/docker.sock,role=viewer"]

@@ -5,6 +5,9 @@ import type { ApiRequest, ApiRoute } from "../../src/api/http/request.ts";
 import type { apiRoutes } from "../../src/api/routes.ts";
 import type { runAction } from "../../src/node/board/actions.ts";
 
+/** Released requests have no caller, and every client had full access. */
+const ADMIN: ApiRequest["caller"] = { kind: "local", name: "socket", role: "admin" };
+
 type RouteFactory = (...args: readonly unknown[]) => ApiRoute | readonly ApiRoute[];
 
 /** Released route factories take `control` as their first argument, or as a member of it. */
@@ -13,15 +16,18 @@ export function wrapRouteFactory(current: RouteFactory): RouteFactory {
     const [first, ...rest] = args as [ControlCall | { readonly control?: ControlCall } | undefined];
     const control = typeof first === "function" ? first : first?.control;
     const routes = current(...(typeof first === "function" ? rest : args));
-    if (!control) return routes;
     return "handle" in routes
       ? withControl(routes, control)
       : routes.map((route) => withControl(route, control));
   };
 }
 
-function withControl(route: ApiRoute, control: ControlCall): ApiRoute {
-  return { ...route, handle: (request) => route.handle({ ...request, control }) };
+function withControl(route: ApiRoute, control: ControlCall | undefined): ApiRoute {
+  return {
+    ...route,
+    handle: (request: Omit<ApiRequest, "caller">) =>
+      route.handle({ caller: ADMIN, ...request, ...(control && { control }) }),
+  };
 }
 
 /** Released requests have no `control`. */
@@ -30,7 +36,8 @@ export function wrapApiRoutes(current: typeof apiRoutes): typeof apiRoutes {
     const control = withElectionRetry(controlOf(deps.node, deps.clock), deps.clock);
     return current(deps, engine, ring).map((route) => ({
       ...route,
-      handle: (request: Omit<ApiRequest, "control">) => route.handle({ control, ...request }),
+      handle: (request: Omit<ApiRequest, "control" | "caller">) =>
+        route.handle({ control, caller: ADMIN, ...request }),
     }));
   };
 }

@@ -1,4 +1,4 @@
-import type { DaemonOptions } from "../../src/node/daemon-options.ts";
+import type { DaemonOptions } from "../../src/node/config/daemon-options.ts";
 import { queryDocker } from "../../src/node/engine/docker-socket.ts";
 import type { EngineKind } from "../../src/node/engine/engine-kind.ts";
 import type { Log } from "../../src/system/log.ts";

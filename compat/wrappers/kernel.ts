@@ -63,3 +63,11 @@ function withKernel<T extends { readonly kernel: Kernel }>(deps: T): T {
 export function wrapCheckNetwork(current: typeof checkNetwork): typeof checkNetwork {
   return mapArguments(current, (deps, ...rest) => [withKernel(deps), ...rest]);
 }
+
+/** A released plan knows no task's service, so its containers get no rules for engines' ports. */
+export function wrapRulesSyncApply(current: RulesSync["apply"]): RulesSync["apply"] {
+  return mapArguments(current, (plan, ...rest) => [
+    withDefaults(plan, { serviceAt: () => undefined }),
+    ...rest,
+  ]);
+}

@@ -1,6 +1,7 @@
 /** Defaults for arguments that released callers omit. */
 import type { StatusTracker } from "../../src/raft/driver/status-tracker.ts";
 import { mapArguments, withDefaults, withMembers, renamed } from "../wrap.ts";
+import { GroupTiming } from "../../src/raft/options.ts";
 import type { Leader } from "../../src/raft/core/roles/leader.ts";
 import type { RoleContext } from "../../src/raft/core/role-context.ts";
 import type { ReadBarriers } from "../../src/raft/driver/read-barriers.ts";
@@ -21,7 +22,7 @@ export function wrapStatusTracker(current: typeof StatusTracker): typeof StatusT
       driver,
       registry,
       clock,
-      timing = { tickMs: 0, heartbeatTicks: 0, electionTicks: 0, preVote: false },
+      timing = new GroupTiming({ tickMs: 0, heartbeatTicks: 0, electionTicks: 0, preVote: false }),
     ) => [driver, registry, clock, timing],
   );
 }
@@ -80,7 +81,8 @@ export function wrapMembershipRoutes(current: typeof membershipRoutes): typeof m
 
 /** As released, a removal without a clock does not wait for the other voters to confirm it. */
 export function wrapMembershipChanges(current: typeof MembershipChanges): typeof MembershipChanges {
-  return mapArguments(current, (deps) => {
+  return mapArguments(current, (given) => {
+    const deps = withDefaults(given, { docker: { has: () => false, isPresent: false } });
     if (Reflect.has(deps, "clock")) return [deps];
     const confirmed = { matchIndex: Infinity, lastContactMs: Infinity };
     const status: typeof deps.status = () => {

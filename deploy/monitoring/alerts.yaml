@@ -74,6 +74,12 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "Tasks keep restarting. Run skein explain {{ $labels.service }}."
+      - alert: SkeinJobFailing
+        expr: skein_job_failing > 0
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: "A scheduled run failed or was missed. Run skein job ls {{ $labels.service }}."
       - alert: SkeinNetworkAlmostFull
         expr: skein_network_free_addresses < 10
         for: 10m
@@ -92,6 +98,18 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "The root certificate expires soon. Run skein swarm ca --rotate."
+      - alert: SkeinSiteCertificateExpiring
+        expr: skein_proxy_certificate_expiry_days < 10
+        for: 1h
+        labels: { severity: critical }
+        annotations:
+          summary: "The certificate of {{ $labels.host }} expires within 10 days. Run skein cert ls."
+      - alert: SkeinSiteCertificateProblem
+        expr: skein_proxy_certificate_problem == 1
+        for: 1h
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.host }} needs a new certificate and gets none. Run skein cert ls."
       - alert: SkeinBackupFailing
         expr: skein_backup_failing == 1
         for: 15m

@@ -30,6 +30,7 @@ import type { Manager } from "./manager/manager.ts";
 import { leadsNewCluster, prepareInit } from "./membership/create-cluster.ts";
 import { NO_SWARM, notManagerMessage, NO_TOKEN } from "./membership/docker-errors.ts";
 import { isVoter, prepareJoin } from "./membership/enrol.ts";
+import type { MemberOptions } from "./membership/member-deps.ts";
 import type { Member } from "./membership/member.ts";
 import type { DaemonDeps } from "./membership/start-member.ts";
 import type { NodeState } from "./state/state-file.ts";
@@ -175,15 +176,27 @@ export class Daemon implements NodeControl {
         this.#deps,
         signal,
       );
-      await this.#supervisor.withRollback(options, async () => {
-        // Commit before starting: a manager that is admitted and then discards its membership
-        // would count towards the quorum but never vote.
-        const state: NodeState = { ...options.state, phase: "member" };
-        await this.#deps.directory.save(state);
-        this.#supervisor.start({ ...options, state });
-        if (options.facts.role === NodeRole.MANAGER) await this.#supervisor.until(isVoter, signal);
-        else await this.#supervisor.registered(signal);
-      });
+      await this.#enter(options, signal);
+    });
+  }
+
+  /** Joins as a node that the swarm already has, with its certificate. */
+  joinAs(options: MemberOptions, signal: AbortSignal): Promise<void> {
+    return this.#supervisor.transitions.run(async () => {
+      await this.#supervisor.ensureOutside();
+      await this.#enter(options, signal);
+    });
+  }
+
+  async #enter(options: MemberOptions, signal: AbortSignal): Promise<void> {
+    await this.#supervisor.withRollback(options, async () => {
+      // Commit before starting: a manager that is admitted and then discards its membership
+      // would count towards the quorum but never vote.
+      const state: NodeState = { ...options.state, phase: "member" };
+      await this.#deps.directory.save(state);
+      this.#supervisor.start({ ...options, state });
+      if (options.facts.role === NodeRole.MANAGER) await this.#supervisor.until(isVoter, signal);
+      else await this.#supervisor.registered(signal);
     });
   }
 

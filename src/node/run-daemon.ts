@@ -11,13 +11,15 @@ import { realEntropy } from "../system/real/entropy.ts";
 import { makeDirectories } from "../system/real/files.ts";
 import { realLog } from "../system/real/log.ts";
 import { PrometheusMetrics } from "../system/real/metrics.ts";
-import { notifyReady } from "../system/real/service-manager.ts";
+import { inheritSockets, notifyReady } from "../system/real/service-manager.ts";
 import { exitOnUncaught } from "../system/real/uncaught.ts";
+import { engineSocket, isSameFile } from "../worker/socket/engine-socket.ts";
 import { lazyBoard } from "./board/lazy-board.ts";
 import { checkConfiguration } from "./config/check-config.ts";
 import type { Configuration } from "./config/configuration.ts";
 import { ConfigReloader } from "./config/reload.ts";
-import type { DaemonOptions } from "./daemon-options.ts";
+import { tokenAccess } from "./config/token-access.ts";
+import type { DaemonOptions } from "./config/daemon-options.ts";
 import { Daemon } from "./daemon.ts";
 import { queryDocker } from "./engine/docker-socket.ts";
 import { ENGINE_MISSING_HINT } from "./engine/engine-choice.ts";
@@ -26,17 +28,20 @@ import { checkOverlaySupport } from "./engine/host-networks.ts";
 import { captureLibraryLogs } from "./monitor/library-logs.ts";
 import { Monitor } from "./monitor/monitor.ts";
 import { StateDirectory } from "./state/state-directory.ts";
+import { lazyTakeover, type LazyTakeover } from "./takeover/lazy-takeover.ts";
+import { listenersOf } from "../api/http/roles/listener.ts";
 
 /**
  * Runs a node and its API until `signal` aborts. After a disk failure the daemon stays up in state
  * `error` and restarts the membership from disk.
  */
 export async function runDaemon(
-  options: DaemonOptions,
+  configured: DaemonOptions,
   environment: Readonly<Record<string, string>>,
   signal: AbortSignal,
   config?: Configuration<DaemonOptions>,
 ): Promise<void> {
+  const options = { ...configured, dockerSocket: engineSocket(configured.dockerSocket) };
   if (config?.path !== undefined) await checkConfiguration(config, { isStarting: true });
   const log = realLog({ level: options.logLevel, format: options.logFormat });
   exitOnUncaught(log);
@@ -54,7 +59,7 @@ export async function runDaemon(
       log.warn("this node does not support overlay networks", { reason: networkLack });
     }
     const live = { ...options }; // A reload replaces its labels and backup schedule.
-    const daemon = new Daemon({
+    const deps = {
       ...context,
       options: live,
       environment,
@@ -65,7 +70,9 @@ export async function runDaemon(
         onEarlierTasksRejected: () =>
           void clearEngineChange(options.stateDirectory, engineKind, log),
       }),
-    });
+    };
+    const daemon = new Daemon(deps);
+    const hostSwitch = engineKind === "docker" ? lazyTakeover(deps, daemon) : undefined;
     const reloader = config && new ConfigReloader(config, log.child("config"));
     const settings = reloader?.values ?? options;
     const monitor = new Monitor({ ...context, log, metrics, daemon, settings });
@@ -78,8 +85,11 @@ export async function runDaemon(
       daemon.member?.optionsReloaded.set();
       daemon.member?.descriptionChanged.set();
     }, signal);
-    await serveApi({ ...context, monitor }, daemon, options, signal).finally(() => monitor.close());
+    await serveApi({ ...context, monitor, hostSwitch }, daemon, options, signal).finally(() =>
+      monitor.close(),
+    );
     await daemon.stop();
+    await hostSwitch?.stop();
   } finally {
     await directory.close();
   }
@@ -87,7 +97,7 @@ export async function runDaemon(
 
 /** Resumes the membership and serves the API until `signal` aborts. */
 async function serveApi(
-  context: Context & { readonly monitor: Monitor },
+  context: Context & { readonly monitor: Monitor; readonly hostSwitch: LazyTakeover | undefined },
   daemon: Daemon,
   options: DaemonOptions,
   signal: AbortSignal,
@@ -96,19 +106,25 @@ async function serveApi(
   const tls = options.tls && (await mutualTls(options.tls));
   using board = await lazyBoard({ ...context, daemon, options, tls });
   const { allowedHosts, socketGroup } = options;
+  const inheritedSockets = inheritSockets();
+  const hosts = [...options.hosts, ...[...inheritedSockets.keys()].map((path) => `unix://${path}`)];
+  const access = { allowedHosts, socketGroup, inheritedSockets };
+  const tokens = tokenAccess(daemon, context.clock, allowedHosts ?? []);
   let markStarted = (): void => undefined;
   const started = new Promise<void>((resolve) => (markStarted = resolve));
   // Open the API first: if its port is taken, a crash-looping daemon must not disturb the
   // cluster.
   const api = await ApiServer.open(
-    { ...context, node: daemon, started, board: board.serve, allowedHosts, socketGroup },
-    options.hosts,
+    { ...context, ...access, node: daemon, tokens, started, board: board.serve },
+    hosts,
     tls,
   );
   try {
+    await refuseOwnSocket(daemon.engineSocket(), hosts);
     await daemon.resume();
+    await context.hostSwitch?.resume();
     markStarted();
-    log.info("ready", { address: options.hosts.join(", ") });
+    log.info("ready", { address: hosts.join(", ") });
     await notifyReady(log);
     await untilAborted(signal);
     log.info("stopping");
@@ -117,13 +133,28 @@ async function serveApi(
   }
 }
 
+/** The daemon would forward each request for the engine to itself, without end. */
+async function refuseOwnSocket(
+  engine: string | undefined,
+  hosts: readonly string[],
+): Promise<void> {
+  for (const path of socketPathsIn(hosts)) {
+    if (engine === undefined || !(await isSameFile(engine, path))) continue;
+    const text = `--docker-socket ${engine} is this daemon's own socket ${path}: give the Docker Engine's socket`;
+    throw new OperationalError("invalidArgument", text);
+  }
+}
+
+function socketPathsIn(hosts: readonly string[]): readonly string[] {
+  return listenersOf(hosts).flatMap(({ address }) => /^unix:\/\/(\/.*)$/.exec(address)?.[1] ?? []);
+}
+
 /**
  * Creates the parent directories of API sockets and task files, so that a bad path fails at
  * startup.
  */
 async function createParentDirectories({ hosts, memoryDirectory }: DaemonOptions): Promise<void> {
-  const sockets = hosts.flatMap((host) => /^unix:\/\/(\/.*)$/.exec(host)?.[1] ?? []);
-  for (const path of [...sockets, memoryDirectory]) {
+  for (const path of [...socketPathsIn(hosts), memoryDirectory]) {
     try {
       await makeDirectories(dirname(path), 0o755);
     } catch (error) {

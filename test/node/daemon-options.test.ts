@@ -1,5 +1,5 @@
 import test from "ava";
-import { daemonCommand, type DaemonOptions } from "../../src/node/daemon-options.ts";
+import { daemonCommand, type DaemonOptions } from "../../src/node/config/daemon-options.ts";
 import { FAST_TIMING } from "../../src/raft/options.ts";
 
 async function optionsOf(...args: readonly string[]): Promise<DaemonOptions | undefined> {

@@ -1,7 +1,7 @@
 import test from "ava";
 import { errorCodeOf, messageOf } from "../../src/base/errors.ts";
 import { NodeRole, makeHeartbeatRequest, type RaftEpoch } from "../../src/model/generated/types.ts";
-import { newestClusterOnly } from "../../src/node/newest-cluster.ts";
+import { newestClusterOnly } from "../../src/node/lifecycle/newest-cluster.ts";
 import { serve, type Route } from "../../src/system/rpc.ts";
 import { DispatcherService, RaftTransportService } from "../../src/wire/generated/services.ts";
 import { SimNetwork } from "../sim/network.ts";

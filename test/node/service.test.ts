@@ -1,4 +1,4 @@
-import { chmodSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { chmodSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { readFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -36,4 +36,22 @@ test("service: invalid options exit with status 64", async (t) => {
 
 test("service: fails immediately if a directory cannot be created", async (t) => {
   await t.throwsAsync(makeDirectories("/proc/skein/state", 0o700), { message: /ENOENT/ });
+});
+
+test("service: refuses its own socket as the engine's", async (t) => {
+  const folder = tempDirectory(t);
+  symlinkSync(join(folder, "own.sock"), join(folder, "link.sock"));
+  const flags = ["--engine", "docker", "--docker-socket", join(folder, "link.sock")];
+  const daemon = start(t, join(folder, "state"), "", [...flags, "-H", `unix://${folder}/own.sock`]);
+
+  t.is(await daemon.exitCode, 64);
+  t.regex(daemon.stderr, /--docker-socket .* is this daemon's own socket/);
+});
+
+test("service: refuses an inherited descriptor that is no Unix listener", async (t) => {
+  const prefix = "exec 3</dev/null; export LISTEN_PID=$$ LISTEN_FDS=1; ";
+  const daemon = start(t, join(tempDirectory(t), "state"), prefix);
+
+  t.is(await daemon.exitCode, 64);
+  t.regex(daemon.stderr, /descriptor 3 is not a listening Unix socket/);
 });

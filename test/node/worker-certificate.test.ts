@@ -25,7 +25,7 @@ import {
   type SessionMessage,
   type Task,
 } from "../../src/model/generated/types.ts";
-import { wireGuardKeyOf } from "../../src/model/labels/wireguard-keys.ts";
+import { wireGuardKeyOf } from "../../src/model/node/wireguard-keys.ts";
 import { LABELS } from "../../src/model/labels/table.ts";
 import type { NodeCredentials } from "../../src/rpc/credentials.ts";
 import { grpcDialer } from "../../src/rpc/dialer.ts";

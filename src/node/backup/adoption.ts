@@ -7,7 +7,7 @@ import {
   makeSurveyResponse,
   type Node,
 } from "../../model/generated/types.ts";
-import { AWAITING_ADOPTION } from "../../model/reconnect.ts";
+import { AWAITING_ADOPTION } from "../../model/node/reconnect.ts";
 import { epochOf } from "../../raft/core/epoch.ts";
 import { grpcTransport } from "../../rpc/rpc-transport.ts";
 import { Semaphore } from "../../system/async/semaphore.ts";

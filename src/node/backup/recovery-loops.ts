@@ -1,7 +1,7 @@
 import { OperationalError } from "../../base/errors.ts";
 import { runConcurrently } from "../../system/async/run-concurrently.ts";
 import type { Context } from "../../system/context.ts";
-import type { DaemonOptions } from "../daemon-options.ts";
+import type { DaemonOptions } from "../config/daemon-options.ts";
 import type { Member } from "../membership/member.ts";
 import { runAdoption } from "./adoption.ts";
 import type { BackupSchedule } from "./schedule-options.ts";

@@ -10,7 +10,7 @@ import { grpcDialer } from "../../rpc/dialer.ts";
 import { withDeadline } from "../../system/async/deadline.ts";
 import { Semaphore } from "../../system/async/semaphore.ts";
 import { AdoptionService } from "../../wire/generated/services.ts";
-import { epochOfManager } from "../newest-cluster.ts";
+import { epochOfManager } from "../lifecycle/newest-cluster.ts";
 import { CALL_MS, MAX_CALLS, callWorker, canCall, type Caller } from "./call-worker.ts";
 import type { Backup } from "./read-backup.ts";
 

@@ -18,8 +18,9 @@ import {
   makeUpdateServiceRequest,
   type ServiceSpec,
 } from "../../model/generated/types.ts";
-import { ControlService } from "../../wire/generated/services.ts";
+import { ControlService, ChangesService } from "../../wire/generated/services.ts";
 import type { BoardDeps } from "./board-deps.ts";
+import { promoteCanary, restoreRevision } from "../../manager/control-api/services/rollouts.ts";
 
 /** One change in both forms, so that the preview and the real request cannot differ. */
 interface Edit {
@@ -62,11 +63,30 @@ export async function runAction(
 }
 
 function editOf(tx: ReadTx, action: BoardAction): Edit {
-  const { kind, id, replicas = 0 } = action;
+  const { kind, id, replicas = 0, revision } = action;
   if (kind === "drain") return drainEdit(tx, id);
   const service = tx.services.get(id);
   if (!service?.spec) throw missing("service", id);
   const name = serviceName(service);
+  // The object's own version also changes with the progress of a rollout.
+  const version = service.specVersion?.index ?? 0;
+  if (kind === "promote") {
+    return {
+      command: `skein service promote ${name}`,
+      version,
+      preview: (batch, nowMs) => promoteCanary(batch, id, nowMs),
+      send: (control, signal) => control(ChangesService.Promote, { serviceId: id }, signal),
+    };
+  }
+  if (revision !== undefined) {
+    return {
+      command: `skein service rollback --to ${revision} ${name}`,
+      version,
+      preview: (batch, nowMs) => restoreRevision(batch, id, revision, nowMs),
+      send: (control, signal) =>
+        control(ChangesService.Restore, { serviceId: id, revision }, signal),
+    };
+  }
   const spec = changedSpec(service.spec, action);
   const { PREVIOUS, NONE } = UpdateServiceRequest_Rollback;
   const serviceVersion = service.meta.version;
@@ -83,8 +103,7 @@ function editOf(tx: ReadTx, action: BoardAction): Edit {
   };
   return {
     command: `skein service ${words[kind]}`,
-    // The object's own version also changes with the progress of a rollout.
-    version: service.specVersion?.index ?? 0,
+    version,
     preview: (batch, nowMs) => updateService(batch, { ...request, spec }, nowMs),
     send: (control, signal) => control(ControlService.UpdateService, request, signal),
   };
@@ -116,7 +135,7 @@ function drainEdit(tx: ReadTx, nodeId: string): Edit {
   };
 }
 
-function effectOf({ moves, isPartial }: Plan, { kind }: BoardAction): string {
+function effectOf({ moves, notes, isPartial }: Plan, { kind }: BoardAction): string {
   const replace = kind === "drain" ? "move to another node" : "be replaced";
   const outcomeOf = ({ stoppedId, nodeId, reason }: Move): string => {
     if (reason !== undefined) return "find no node";
@@ -127,6 +146,7 @@ function effectOf({ moves, isPartial }: Plan, { kind }: BoardAction): string {
     const count = moves.filter((move) => outcomeOf(move) === outcome).length;
     return count === 0 ? [] : `${capitalized(spelled(count, "task"))} would ${outcome}.`;
   });
+  sentences.push(...notes);
   if (isPartial)
     sentences.push(`The preview covers only the first ${counted(moves.length, "task")}.`);
   return sentences.length === 0 ? "No task would change." : sentences.join(" ");

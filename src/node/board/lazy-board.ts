@@ -12,7 +12,7 @@ export async function lazyBoard(
     (board ??= import("./open-board.ts").then(({ openBoard }) => openBoard(deps, lifetime.signal)));
   if ((deps.options.boardListen ?? deps.options.boardWebhook) !== undefined) await load();
   return {
-    serve: async (request, response, signal) => (await load()).serve(request, response, signal),
+    serve: async (...request) => (await load()).serve(...request),
     [Symbol.dispose]: () => lifetime.abort(),
   };
 }

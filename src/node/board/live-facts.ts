@@ -11,13 +11,20 @@ import {
   RaftMemberStatus_Reachability,
   makeGetNodeRequest,
   type Network,
+  type ProxyStatus,
   type Service,
 } from "../../model/generated/types.ts";
 import { isReplicating } from "../../raft/status.ts";
 import { withDeadline } from "../../system/async/deadline.ts";
 import { ControlService } from "../../wire/generated/services.ts";
+import { readProxyStatus } from "../proxy/lazy-proxy.ts";
 import { planAction } from "./actions.ts";
 import type { BoardDeps } from "./board-deps.ts";
+import {
+  SCALING_RECORDS,
+  rebalanceStateOf,
+} from "../../manager/replicated-store/balancing-records.ts";
+import { JOB_HISTORIES } from "../../manager/replicated-store/job-histories.ts";
 
 const OUTPUT_LINES = 3;
 const OUTPUT_REFRESH_MS = 10_000;
@@ -56,6 +63,7 @@ export function liveFacts(deps: BoardDeps, signal: AbortSignal): LiveFacts {
   const outputs = backgroundCache<readonly string[]>(deps, OUTPUT_REFRESH_MS, signal);
   const fits = backgroundCache<boolean>(deps, PLAN_REFRESH_MS, signal);
   const unreachable = backgroundCache<readonly string[]>(deps, 0, signal);
+  const proxy = backgroundCache<ProxyStatus>(deps, 0, signal);
   const ask = (deadline: AbortSignal): Promise<readonly string[]> =>
     askForUnreachable(deps, deadline);
   let firstUnreachable: readonly string[] | undefined;
@@ -71,8 +79,12 @@ export function liveFacts(deps: BoardDeps, signal: AbortSignal): LiveFacts {
     managers: () => managersOf(deps, () => unreachable("", ask) ?? firstUnreachable),
     disk: (nodeId) => manager.usage.disk(nodeId),
     validity: validityOf,
+    proxy: () => proxy("", () => readProxyStatus({ store: manager.store, clock })),
     volumes: volumeView,
+    jobHistory: (tx, serviceId) => JOB_HISTORIES.get(tx, serviceId),
     image: (tx, key) => IMAGES.get(tx, key),
+    scaling: (tx, serviceId) => SCALING_RECORDS.get(tx, serviceId),
+    rebalancing: rebalanceStateOf,
     addresses: (network): Capacity => {
       const total = sizes.get(network) ?? new NetworkPool(network).freeCount;
       sizes.set(network, total);

@@ -1,18 +1,24 @@
 import type { BoardSource } from "../../api/board/board-source.ts";
 import { controlOf } from "../../api/control-client.ts";
 import { OperationalError } from "../../base/errors.ts";
-import { expiryText } from "../../manager/board/cluster-problems.ts";
+import { expiryText } from "../../manager/board/problems/cluster-problems.ts";
 import { lanesOf } from "../../manager/board/lanes.ts";
 import { imageOf } from "../../manager/board/rows.ts";
 import { missing } from "../../manager/store/batch.ts";
-import type { NodeDetails } from "../../model/board/details.ts";
+import type { NodeDetails, SpecRow } from "../../model/board/details.ts";
 import { bytesText } from "../../model/board/text.ts";
+import { isProxy } from "../../model/proxy/proxy-service.ts";
+import { routeName, routesOf } from "../../model/proxy/routes.ts";
+import { isBroken } from "../../model/proxy/status-text.ts";
 import { UsageService } from "../../wire/generated/services.ts";
+import { readProxyStatus } from "../proxy/lazy-proxy.ts";
 import { planAction, runAction } from "./actions.ts";
 import type { BoardDeps } from "./board-deps.ts";
 import { Feed } from "./feed.ts";
 import { validityOf } from "./live-facts.ts";
 import { specRows } from "./spec-rows.ts";
+import { explainBalancing } from "../../manager/control-api/services/explanations.ts";
+import { boardHistory } from "./changes/history.ts";
 
 const USAGE_TIMEOUT_MS = 2000;
 
@@ -40,8 +46,16 @@ export function boardSource(deps: BoardDeps): BoardSource {
         const service = tx.services.get(id);
         if (!service) throw missing("service", id);
         const lanes = lanesOf(tx, service, deps.clock.wallMs());
-        return { ...lanes, spec: specRows(tx, service), usage: usage.samples(id) };
+        const balancing = explainBalancing(tx, id, deps.clock.wallMs());
+        return {
+          ...lanes,
+          spec: specRows(tx, service),
+          revisions: boardHistory(tx, id),
+          balancing,
+          usage: usage.samples(id),
+        };
       }),
+    routes: (id) => routeRows(deps, id),
     linkKey: () => {
       const root = store.view((tx) => tx.clusters.all()[0]?.rootCa);
       if (root?.joinTokens)
@@ -52,6 +66,21 @@ export function boardSource(deps: BoardDeps): BoardSource {
       );
     },
   };
+}
+
+async function routeRows({ manager: { store }, clock }: BoardDeps, id: string): Promise<SpecRow[]> {
+  const spec = store.view((tx) => tx.services.get(id)?.spec);
+  const listsAll = spec !== undefined && isProxy(spec.annotations);
+  if (!listsAll && routesOf(spec).length === 0) return [];
+  const status = await readProxyStatus({ store, clock });
+  return status.routes
+    .filter(({ serviceId }) => listsAll || serviceId === id)
+    .map((route) => ({
+      name: routeName(route),
+      value: isBroken(status, route)
+        ? `${route.serviceName}:${route.port}, broken`
+        : `${route.serviceName}:${route.port}, ${route.healthyTasks} of ${route.desiredTasks} tasks healthy. Certificate: ${route.certificate}`,
+    }));
 }
 
 async function nodeDetails(

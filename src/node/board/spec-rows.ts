@@ -5,7 +5,8 @@ import type { ReadTx } from "../../manager/store/store.ts";
 import type { SpecRow } from "../../model/board/details.ts";
 import { bytesText, capitalized, cpusText } from "../../model/board/text.ts";
 import { durationText } from "../../model/duration-text.ts";
-import type { Service, ServiceSpec } from "../../model/generated/types.ts";
+import type { Service } from "../../model/generated/types.ts";
+import { withAutoscaledCount } from "../../model/labels/autoscaling.ts";
 
 /** Environment variables and driver options often hold passwords, which a link must not reveal. */
 const SENSITIVE = /^Env\.|\.(Options|DriverOpts)\./;
@@ -26,6 +27,12 @@ const MAX_VALUE_LENGTH = 500;
 
 /** Lists every field of the spec beside its previous value. */
 export function specRows(tx: ReadTx, { spec, previousSpec = spec }: Service): readonly SpecRow[] {
+  const before = withAutoscaledCount(previousSpec, spec);
+  return comparedRows(tx, serviceSpec.write(before), serviceSpec.write(spec));
+}
+
+/** Compares two specs in Docker's JSON. */
+export function comparedRows(tx: ReadTx, previousSpec: unknown, spec: unknown): readonly SpecRow[] {
   const [now, before] = [fieldsOf(spec), fieldsOf(previousSpec)];
   return [...new Set([...now.keys(), ...before.keys()])].map((path) => {
     const short = path.replace("ContainerSpec.Labels", "ContainerLabels").replace(CONTAINERS, "");
@@ -38,7 +45,7 @@ export function specRows(tx: ReadTx, { spec, previousSpec = spec }: Service): re
   });
 }
 
-function fieldsOf(spec: ServiceSpec): ReadonlyMap<string, string> {
+function fieldsOf(spec: unknown): ReadonlyMap<string, string> {
   const fields = new Map<string, string>();
   const visit = (path: string, value: unknown): void => {
     if (isRecord(value)) {
@@ -51,7 +58,7 @@ function fieldsOf(spec: ServiceSpec): ReadonlyMap<string, string> {
     } else if (value.some(isRecord)) value.forEach((item, at) => visit(`${path}.${at + 1}`, item));
     else fields.set(path, value.join(" "));
   };
-  visit("", serviceSpec.write(spec));
+  visit("", spec);
   fields.delete("Name");
   return fields;
 }

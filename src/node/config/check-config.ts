@@ -1,8 +1,9 @@
 import { stat } from "node:fs/promises";
-import { addressesOf, parseListenAddress, socketGroupId } from "../../api/http/listen.ts";
+import { parseListenAddress, socketGroupId } from "../../api/http/listen.ts";
 import { mutualTls, type TlsFiles } from "../../api/http/tls.ts";
 import { OperationalError, errnoOf, messageOf } from "../../base/errors.ts";
 import type { Configuration } from "./configuration.ts";
+import { listenersOf } from "../../api/http/roles/listener.ts";
 
 interface ApiOptions {
   readonly stateDirectory: string;
@@ -21,6 +22,7 @@ export async function checkConfiguration(
   const { hosts, tls, socketGroup, backup, stateDirectory, memoryDirectory } = config.options;
   try {
     for (const host of hosts) checkHost(host, tls !== undefined);
+    listenersOf(hosts);
     if (hosts.some((host) => host.startsWith("unix:"))) await socketGroupId(socketGroup);
     if (tls) await mutualTls(tls);
     await checkDirectory("--state-dir", stateDirectory);
@@ -56,7 +58,8 @@ async function checkBackupKey(path: string): Promise<void> {
 
 function checkHost(host: string, secured: boolean): void {
   try {
-    for (const address of addressesOf([host])) parseListenAddress(address, secured);
+    for (const { address, needsToken = false } of listenersOf([host]))
+      parseListenAddress(address, secured || needsToken);
   } catch (error) {
     throw new OperationalError("invalidArgument", `--host "${host}": ${messageOf(error)}`);
   }

@@ -2,7 +2,7 @@ import { deepEqual } from "../../base/object/deep-equal.ts";
 import { SerialQueue } from "../../system/async/serial-queue.ts";
 import type { Log } from "../../system/log.ts";
 import { onHangup } from "../../system/real/runtime.ts";
-import type { DaemonOptions } from "../daemon-options.ts";
+import type { DaemonOptions } from "./daemon-options.ts";
 import { checkConfiguration } from "./check-config.ts";
 import type { Configuration } from "./configuration.ts";
 

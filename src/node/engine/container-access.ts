@@ -1,8 +1,8 @@
 import { LocalEngine } from "../../api/engine/local-engine.ts";
-import { ContainerServer } from "../../api/remote/container-server.ts";
+import { ContainerServer } from "../../api/engine/remote/container-server.ts";
 import type { Context } from "../../system/context.ts";
 import type { PassageServer } from "../../worker/agent/passages.ts";
-import type { DaemonOptions } from "../daemon-options.ts";
+import type { DaemonOptions } from "../config/daemon-options.ts";
 import type { EngineKind } from "./engine-kind.ts";
 
 /** Serves managers' requests for this host's containers. */

@@ -13,7 +13,7 @@ import { DockerEngine, type DockerOptions } from "../../worker/engine/docker/doc
 import type { Engine } from "../../worker/engine/engine.ts";
 import { ProcessEngine } from "../../worker/engine/process.ts";
 import { HostWatchdog } from "../../worker/watchdog/host-watchdog.ts";
-import type { DaemonOptions } from "../daemon-options.ts";
+import type { DaemonOptions } from "../config/daemon-options.ts";
 import type { EngineKind } from "./engine-kind.ts";
 import { runtimeDirectory } from "./runtime-directory.ts";
 import { SKEIN_LABEL_VALUE } from "../../model/labels/engine-kind.ts";

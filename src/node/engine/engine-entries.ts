@@ -1,3 +1,4 @@
+import { crc32c } from "../../base/bytes/crc32c.ts";
 import type { TableEntry } from "../../gossip/core/local-tables.ts";
 import { isIngress } from "../../manager/allocator/attachments.ts";
 import type { NetworkUsage } from "../../manager/assignment/network-usage.ts";
@@ -5,13 +6,21 @@ import {
   describeEndpoint,
   describePeer,
   describeService,
+  isStopping,
 } from "../../manager/assignment/describe-networks.ts";
+import { taskHostname } from "../../manager/assignment/task-hostname.ts";
 import type { ReadTx } from "../../manager/store/store.ts";
 import {
+  LibnetworkPortConfig_Protocol,
   makeLibnetworkEndpointRecord,
   makeLibnetworkPeerRecord,
+  makeLibnetworkPortConfig,
   NodeStatus_State,
+  TaskState,
+  type LibnetworkEndpointRecord,
+  type LibnetworkPortConfig,
   type OverlayEndpoint,
+  type OverlayService,
 } from "../../model/generated/types.ts";
 import { vxlanIdsOf } from "../../model/overlay-options.ts";
 import {
@@ -19,11 +28,18 @@ import {
   LibnetworkPeerRecordCodec,
 } from "../../wire/generated/codecs.ts";
 import { bareAddress, hardwareAddress, preferIpv4 } from "../../worker/overlay/addresses.ts";
+import { enginePorts } from "../../worker/overlay/balancing/engine-ports.ts";
 import { isDockerEngine } from "../../model/labels/engine-kind.ts";
 
 /** Docker's gossip tables. Source: moby libnetwork, agent.go and drivers/overlay. */
 const ENDPOINT_TABLE = "endpoint_table";
 const PEER_TABLE = "overlay_peer_table";
+
+const PROTOCOLS: Readonly<Record<string, LibnetworkPortConfig_Protocol>> = {
+  tcp: LibnetworkPortConfig_Protocol.TCP,
+  udp: LibnetworkPortConfig_Protocol.UDP,
+  sctp: LibnetworkPortConfig_Protocol.SCTP,
+};
 
 /**
  * Builds the gossip entries for Skein nodes and their tasks, keyed by network id. Includes only
@@ -69,10 +85,25 @@ function taskEntries(tx: ReadTx, networkId: string, taskId: string): readonly Ta
   const endpoint = describeEndpoint(tx, networkId, taskId);
   if (!endpoint || endpoint.nodeAddress === "") return [];
   const peers = peerEntries(taskId, endpoint.addresses, endpoint.nodeAddress);
+  if (!endpoint.serving && !isDraining(tx, endpoint)) return peers;
+  const record = endpointRecord(tx, endpoint);
   const network = tx.networks.get(networkId);
-  // The ingress network needs no names: each node's mesh rules route published ports.
-  if (!endpoint.serving || !network || isIngress(network)) return peers;
-  return [...peers, endpointEntry(tx, networkId, endpoint)];
+  if (!network || !isIngress(network)) return [...peers, endpointEntry(taskId, record)];
+  if (record.ingressPorts.length === 0) return peers;
+  // An engine closes a port only when it deletes a record with that port, so other ports need a new key.
+  const ports = makeLibnetworkEndpointRecord({ ingressPorts: record.ingressPorts });
+  const key = `${taskId}-${crc32c(LibnetworkEndpointRecordCodec.encode(ports))}`;
+  return [...peers, endpointEntry(key, record)];
+}
+
+/**
+ * True for a service's task that is stopping but may still have connections. Its record is disabled
+ * first, because an engine resets the connections of a deleted one.
+ */
+function isDraining(tx: ReadTx, { taskId, serviceId, givenUp }: OverlayEndpoint): boolean {
+  const task = tx.tasks.get(taskId);
+  const isRunning = task?.status.state === TaskState.RUNNING;
+  return serviceId !== "" && isRunning && isStopping(task) && !givenUp;
 }
 
 function peerEntries(
@@ -89,21 +120,36 @@ function peerEntries(
   });
 }
 
-function endpointEntry(tx: ReadTx, networkId: string, endpoint: OverlayEndpoint): TableEntry {
-  const { taskId, taskName, serviceId, addresses, aliases, hostname } = endpoint;
+function endpointRecord(tx: ReadTx, endpoint: OverlayEndpoint): LibnetworkEndpointRecord {
+  const { networkId, taskName, serviceId, addresses, aliases, serving } = endpoint;
+  const task = tx.tasks.get(endpoint.taskId);
+  // A disabled record keeps its names: an engine removes only the names that it lists.
+  const hostname = task ? taskHostname(task, tx.nodes.get(task.nodeId), true) : "";
   const service = describeService(tx, networkId, serviceId);
-  const record = makeLibnetworkEndpointRecord({
+  return makeLibnetworkEndpointRecord({
     name: taskName,
     serviceName: service?.name ?? "",
     serviceId,
     virtualIp: bareAddress(preferIpv4(service?.virtualAddresses ?? [])[0] ?? ""),
     endpointIp: bareAddress(addresses[0] ?? ""),
+    ingressPorts: ingressPortsOf(service),
     aliases: service?.aliases ?? aliases,
     taskAliases: hostname === "" ? [] : [hostname],
+    serviceDisabled: !serving,
   });
-  return {
-    table: ENDPOINT_TABLE,
-    key: taskId,
-    value: LibnetworkEndpointRecordCodec.encode(record),
-  };
+}
+
+function ingressPortsOf(service: OverlayService | undefined): readonly LibnetworkPortConfig[] {
+  return (service ? enginePorts(service) : []).map(({ protocol, target, published }) =>
+    makeLibnetworkPortConfig({
+      protocol: PROTOCOLS[protocol] ?? LibnetworkPortConfig_Protocol.TCP,
+      targetPort: target,
+      publishedPort: published,
+    }),
+  );
+}
+
+function endpointEntry(key: string, record: LibnetworkEndpointRecord): TableEntry {
+  const value = LibnetworkEndpointRecordCodec.encode(record);
+  return { table: ENDPOINT_TABLE, key, value, isUpdate: record.serviceDisabled };
 }

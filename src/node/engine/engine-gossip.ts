@@ -1,11 +1,14 @@
 import { hostOf, isUnspecified } from "../../base/notation/host-port.ts";
 import { messageOf } from "../../base/errors.ts";
+import { TIMES_PER_VERSION } from "../../gossip/core/local-tables.ts";
 import { Envelope } from "../../gossip/envelope.ts";
 import { Gossip } from "../../gossip/gossip.ts";
+import { Introductions } from "../../gossip/introductions.ts";
 import type { PublishedState } from "../../gossip/publisher.ts";
 import type { ReplicatedStore } from "../../manager/replicated-store/replicated-store.ts";
 import { NetworkUsage } from "../../manager/assignment/network-usage.ts";
-import { NodeStatus_State } from "../../model/generated/types.ts";
+import { NodeStatus_State, type Node } from "../../model/generated/types.ts";
+import { hasHoldLabel } from "../../model/node/hold.ts";
 import type { Clock } from "../../system/clock.ts";
 import { childController } from "../../system/async/deadline.ts";
 import type { Entropy } from "../../system/entropy.ts";
@@ -18,6 +21,8 @@ import { isDockerEngine } from "../../model/labels/engine-kind.ts";
 export interface GossipSeams {
   readonly network: GossipNetwork;
   readonly cipher: GossipCipher;
+  /** Set for a pilot, which must leave the gossip port to its host's engine or node. */
+  readonly introducesOnly?: boolean;
 }
 
 interface EngineGossipDeps {
@@ -31,7 +36,6 @@ interface EngineGossipDeps {
   readonly advertiseAddress: string;
   /** `host:port` of all managers. */
   readonly managers: () => readonly string[];
-  /** Only the leader publishes the entries of Skein nodes. */
   readonly leading: () => boolean;
 }
 
@@ -40,7 +44,8 @@ const PORT = 7946;
 const SUBSYSTEM = "networking:gossip";
 /** Minimum interval between scans of the node list. */
 const MIN_SCAN_INTERVAL_MS = 1_000;
-const RETRY_MS = 30_000;
+/** Short, because at a takeover the host's engine releases the port just as this manager starts. */
+const RETRY_MS = 500;
 
 /**
  * Joins Docker's gossip while the cluster has Docker Engine nodes, because engines discover each
@@ -55,10 +60,11 @@ export async function runEngineGossip(deps: EngineGossipDeps, signal: AbortSigna
   let running: { readonly ended: Promise<void>; readonly end: () => void } | undefined;
   try {
     while (!signal.aborted) {
-      const hasEngines = store.view((tx) => tx.nodes.all()).some(isDockerEngine);
+      const hasEngines = store.view((tx) => tx.nodes.all()).some(mayBeEngine);
       if (hasEngines && !running) {
         const { controller, release } = childController(signal);
-        const ended = runGossip(deps, controller.signal).finally(release);
+        const run = deps.seams.introducesOnly === true ? runIntroductions : runGossip;
+        const ended = run(deps, controller.signal).finally(release);
         running = { ended, end: () => controller.abort() };
       } else if (!hasEngines && running) {
         running.end();
@@ -71,6 +77,30 @@ export async function runEngineGossip(deps: EngineGossipDeps, signal: AbortSigna
   } finally {
     unsubscribe();
     await running?.ended;
+  }
+}
+
+/** A held node may return as an engine, which must find the gossip before its tasks start. */
+function mayBeEngine(node: Node): boolean {
+  return isDockerEngine(node) || hasHoldLabel(node);
+}
+
+async function runIntroductions(deps: EngineGossipDeps, signal: AbortSignal): Promise<void> {
+  const { store, seams, log } = deps;
+  const ignore = { packet: () => undefined, message: () => undefined };
+  try {
+    // Only an open port can connect to others, so this one is a free port on loopback.
+    const port = await seams.network.open({ host: "127.0.0.1", port: 0 }, ignore);
+    const introductions = new Introductions({
+      ...deps,
+      port,
+      envelope: new Envelope(seams.cipher, () => keysOf(store)),
+      address: { host: hostOf(deps.advertiseAddress), port: PORT },
+      peers: () => peersOf(deps),
+    });
+    await introductions.run(signal).finally(() => port.close());
+  } catch (error) {
+    log.warn("cannot introduce this host's engine to the others", { reason: messageOf(error) });
   }
 }
 
@@ -114,7 +144,6 @@ async function runGossip(deps: EngineGossipDeps, signal: AbortSignal): Promise<v
   }
 }
 
-const NO_ENTRIES: PublishedState = { version: 0, networks: new Map() };
 const RELEVANT_KINDS: ReadonlySet<string> = new Set(["node", "task", "service", "network"]);
 
 /** Caches the gossip entries of Skein nodes. Relevant commits invalidate the cache. */
@@ -122,7 +151,7 @@ class PublishedEntries {
   readonly #deps: EngineGossipDeps;
   /** Indexes tasks by network, to avoid scanning all tasks. */
   readonly #usage: NetworkUsage;
-  #cache: PublishedState | undefined;
+  #cache: PublishedState["networks"] | undefined;
 
   constructor(deps: EngineGossipDeps) {
     this.#deps = deps;
@@ -130,14 +159,9 @@ class PublishedEntries {
   }
 
   read(): PublishedState {
-    const { store, leading } = this.#deps;
-    if (!leading()) return NO_ENTRIES;
-    this.#cache ??= {
-      // The applied index keeps increasing across leader changes.
-      version: store.appliedIndex,
-      networks: store.view((tx) => entriesForEngines(tx, this.#usage)),
-    };
-    return this.#cache;
+    const { store } = this.#deps;
+    this.#cache ??= store.view((tx) => entriesForEngines(tx, this.#usage));
+    return { version: store.appliedIndex * TIMES_PER_VERSION, networks: this.#cache };
   }
 
   /** Calls `onChange` when the entries may have changed. Returns a function that unsubscribes. */

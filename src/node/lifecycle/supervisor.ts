@@ -237,6 +237,7 @@ export class Supervisor {
     const { directory } = this.#deps;
     try {
       await directory.save(options.state);
+      if (options.unlockKey) await directory.startLocked(options.unlockKey);
       await directory.saveCredentials(options.credentials);
       await start();
     } catch (error) {

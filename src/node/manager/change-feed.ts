@@ -1,6 +1,7 @@
 import type { ClusterChange, TaskChange } from "../../api/node-control.ts";
 import type { Change, ChangeOf, Commit, Store } from "../../manager/store/store.ts";
 import type { RaftStatus } from "../../raft/status.ts";
+import { SCALING_RECORDS } from "../../manager/replicated-store/balancing-records.ts";
 
 interface ChangeSource {
   readonly store: Pick<Store, "onCommit"> & Partial<Pick<Store, "view">>;
@@ -37,7 +38,8 @@ export class ChangeFeed {
       for (const change of commit.changes) {
         if (change.kind === "task") this.#publishTask(manager, change);
         if (!isPublished(change)) continue;
-        for (const listener of this.#listeners) listener(change);
+        const published = withReason(manager, change);
+        for (const listener of this.#listeners) listener(published);
       }
     });
   }
@@ -60,4 +62,14 @@ function isNew(manager: ChangeSource, { version, changes }: Commit): boolean {
 
 function isPublished(change: Change): change is Change & ClusterChange {
   return ["service", "node", "secret", "config", "network"].includes(change.kind);
+}
+
+/** Only the autoscaler changes a replica count without changing the spec's version. */
+function withReason({ store }: ChangeSource, change: ClusterChange): ClusterChange {
+  if (change.kind !== "service" || !change.previous) return change;
+  const { object: after, previous: before } = change;
+  if (after.spec.replicated?.replicas === before.spec.replicated?.replicas) return change;
+  if (after.specVersion?.index !== before.specVersion?.index) return change;
+  const last = store.view?.((tx) => SCALING_RECORDS.get(tx, after.id))?.changes.at(-1);
+  return last ? { ...change, reason: `autoscaled, because ${last.reason}` } : change;
 }

@@ -3,7 +3,8 @@ import {
   makeHealthCheckResponse,
 } from "../../model/generated/types.ts";
 import { serve, type Route } from "../../system/rpc.ts";
-import { LEARNER_HEALTH, RAFT_HEALTH } from "../../raft/membership-service.ts";
+import { RAFT_HEALTH } from "../../raft/membership-service.ts";
+import { LEARNER_HEALTH } from "../../raft/peers/docker-members.ts";
 import { HealthService } from "../../wire/generated/services.ts";
 
 /** Services that other managers check before they admit or trust this one. */

@@ -15,8 +15,15 @@ import { BoundedQueue } from "../../system/async/bounded-queue.ts";
 import { unlessAborted } from "../../system/async/deadline.ts";
 import { UNBUFFERED } from "../../system/async/queue-limits.ts";
 
-/** Creates an in-process channel that calls `routes` as `caller`, without encoding messages. */
-export function localChannel(routes: readonly Route[], caller: Identity): Channel {
+/**
+ * Creates an in-process channel that calls `routes` as `caller`, without encoding messages. Calls that
+ * may be forwarded need a real `remoteAddress`, because the leader records it as the node's.
+ */
+export function localChannel(
+  routes: readonly Route[],
+  caller: Identity,
+  remoteAddress = "local",
+): Channel {
   const byPath = new Map(routes.map((route) => [route.method.path, route]));
 
   const handlerOf = (method: Pick<Method<never, never>, "path">): Route["handler"] => {
@@ -26,7 +33,7 @@ export function localChannel(routes: readonly Route[], caller: Identity): Channe
   };
   const contextOf = ({ metadata = {}, signal }: CallOptions): CallContext => ({
     caller,
-    remoteAddress: "local",
+    remoteAddress,
     metadata,
     signal,
   });

@@ -7,6 +7,7 @@ import type { ExternalSigner } from "../../system/certificates.ts";
 import type { Context } from "../../system/context.ts";
 import type { Dialer } from "../../system/rpc.ts";
 import type { GossipSeams } from "../engine/engine-gossip.ts";
+import type { ProxyDeps } from "../proxy/proxy-deps.ts";
 import type { MemberFiles } from "../state/member-files.ts";
 import type { NodeState, StateVersion } from "../state/state-file.ts";
 import type { InitialObjects } from "./initial-objects.ts";
@@ -22,6 +23,8 @@ export interface ManagerContext extends Context {
   readonly deadManagerMs?: number | undefined;
   /** If absent, this manager does not join the Docker Engine gossip. */
   readonly gossip?: GossipSeams | undefined;
+  /** If absent, this manager obtains no certificates for the proxy. */
+  readonly loadIssuance?: ProxyDeps["loadIssuance"];
   /** Called when the node's state, raft status or store may have changed. Must be cheap. */
   readonly onStatusChange?: () => void;
 }

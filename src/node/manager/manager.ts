@@ -1,12 +1,14 @@
 import { Demotions } from "../../manager/ca/demotions.ts";
 import { followLeadership, runLeader } from "../../manager/leader/leader.ts";
 import type { ReplicatedStore } from "../../manager/replicated-store/replicated-store.ts";
+import { tokenMetrics } from "../../manager/tokens/records.ts";
+import { TokenChecker } from "../../manager/tokens/token-checker.ts";
 import type { RunOutcome } from "../../raft/driver/driver.ts";
 import type { NewerCluster } from "../../raft/peers/epoch-watch.ts";
 import type { RaftStatus } from "../../raft/status.ts";
 import type { RpcListener } from "../../rpc/rpc-transport.ts";
 import { CfsslSigner } from "../../security/cfssl-signer.ts";
-import { childController, withDeadline } from "../../system/async/deadline.ts";
+import { childController } from "../../system/async/deadline.ts";
 import { runConcurrently } from "../../system/async/run-concurrently.ts";
 import { gauge, type MetricFamily } from "../../system/metrics.ts";
 import type { Channel, Route } from "../../system/rpc.ts";
@@ -31,7 +33,6 @@ import { isBlacklisted } from "../../model/node/blacklist.ts";
 import { imageMetrics } from "../images/store/image-metrics.ts";
 import type { ImageReplica } from "../images/store/replica.ts";
 
-const TRANSFER_TIMEOUT_MS = 2000;
 /** With more nodes, a follower lists them from its own store. */
 const MAX_FORWARDED_NODES = 100;
 
@@ -88,6 +89,7 @@ export class Manager {
   readonly routes: readonly Route[];
   readonly usage = new UsageHistory();
   readonly images: ImageReplica;
+  readonly tokens: TokenChecker;
   readonly #deps: ManagerDeps;
   readonly #link: LeaderLink;
   readonly #services: ManagerServices;
@@ -107,6 +109,7 @@ export class Manager {
     this.#storeMetrics = new StoreMetrics(store);
     this.routes = this.#services.routes;
     this.images = this.#services.images;
+    this.tokens = new TokenChecker({ store, clock, barrier: (signal) => raft.readIndex(signal) });
   }
 
   get store(): ReplicatedStore {
@@ -149,18 +152,9 @@ export class Manager {
     return this.#deps.raft.leading && this.isInitialized() && !this.#mustDemoteOthers;
   }
 
-  /** Transfers leadership if this manager is the leader and has peers. Logs failures. */
-  async transferLeadership(): Promise<void> {
-    const { raft, clock, log } = this.#deps;
-    const { leading, members } = raft.status();
-    if (!leading || members.length <= 1) return;
-    try {
-      await withDeadline(clock, TRANSFER_TIMEOUT_MS, new AbortController().signal, (signal) =>
-        raft.transferLeadership(signal),
-      );
-    } catch (error) {
-      log.warn("leadership could not be handed over", { error });
-    }
+  /** Prepares for a stop: transfers the leadership if this manager has it. Logs failures. */
+  transferLeadership(): Promise<void> {
+    return this.#services.leadership.resign();
   }
 
   /** Resolves once a majority has confirmed a leader after this call. Waits until `signal` aborts. */
@@ -197,6 +191,8 @@ export class Manager {
       ...this.#raftMetrics.collect(this.status()),
       ...this.#storeMetrics.collect(),
       ...this.store.view((tx) => imageMetrics(tx, this.#deps.nodeId)),
+      ...this.store.view(tokenMetrics),
+      ...(this.#services.proxyMetrics?.() ?? []),
       gauge("skein_dispatcher_sessions", "Open agent sessions.", this.#services.sessionCount),
     ];
   }
@@ -228,6 +224,7 @@ export class Manager {
         guardDowngrades({ ...this.#deps, barrier }, signal),
         this.#runGossip(signal),
         this.images.run(signal),
+        this.#services.leadership.run(signal),
         followLeadership(
           leadership,
           (leaderSignal) => this.#lead(leaderSignal),
@@ -257,7 +254,11 @@ export class Manager {
       (signal) => this.#services.stalls.run(signal),
       (signal) =>
         runLeader(
-          { ...this.#deps, onAllocator: (each) => (this.#storeMetrics.allocator = each) },
+          {
+            ...this.#deps,
+            rebalance: (deps, inner) => this.#services.rebalancer.run(deps, inner),
+            onAllocator: (each) => (this.#storeMetrics.allocator = each),
+          },
           signal,
         ),
     ]);

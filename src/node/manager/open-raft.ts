@@ -1,6 +1,7 @@
-import { OperationalError, errorCodeOf } from "../../base/errors.ts";
+import { OperationalError, errorCodeOf, reasonOf } from "../../base/errors.ts";
 import { ReplicatedStore } from "../../manager/replicated-store/replicated-store.ts";
 import { makeJoinRequest } from "../../model/generated/types.ts";
+import { isDockerEngine } from "../../model/labels/engine-kind.ts";
 import { corruptionError } from "../../raft/disk/records.ts";
 import { RaftNode } from "../../raft/node.ts";
 import type { EpochOptions, RaftNodeOptions } from "../../raft/options.ts";
@@ -8,7 +9,7 @@ import { withDeadline } from "../../system/async/deadline.ts";
 import { newRaftId } from "../../system/entropy.ts";
 import type { Storage } from "../../system/storage/storage.ts";
 import { RaftMembershipService } from "../../wire/generated/services.ts";
-import { checkEpoch, epochOfManager } from "../newest-cluster.ts";
+import { checkEpoch, epochOfManager } from "../lifecycle/newest-cluster.ts";
 import type { NodeState } from "../state/state-file.ts";
 import { lostNodes } from "./lost-nodes.ts";
 import type { ManagerContext, ManagerOptions } from "./manager-deps.ts";
@@ -23,10 +24,18 @@ const ELECTION_MS_PER_NODE = 0.5;
 const JOIN_MS = 10_000;
 const JOIN_RETRY_MS = 500;
 
+type OpenRaftDeps = Omit<ManagerContext, "directory" | "transport" | "certificates"> &
+  Omit<ManagerOptions, "credentials" | "saveStateVersion" | "onInvited">;
+
+type RaftIdentity = Pick<
+  NodeState,
+  "nodeId" | "clusterId" | "advertiseAddress" | "raftId" | "seenEpoch" | "formerManagers"
+>;
+
 /** Restarts this node's raft member from `storage`, or bootstraps or joins a group if it is empty. */
 export async function openRaft(
-  deps: ManagerContext & ManagerOptions,
-  state: NodeState,
+  deps: OpenRaftDeps,
+  state: RaftIdentity,
   storage: Storage,
   signal: AbortSignal,
 ): Promise<{ readonly raft: RaftNode; readonly store: ReplicatedStore }> {
@@ -41,13 +50,18 @@ export async function openRaft(
   };
   const minElectionMs = (): number => ELECTION_MS_PER_NODE * store.nodeCount;
   const { advertiseAddress: address } = state;
-  const options = { ...deps, address, epochs, storage, stateMachine: store, minElectionMs };
+  const isDockerNode = (nodeId: string): boolean => {
+    const node = store.view((tx) => tx.nodes.get(nodeId));
+    return node !== undefined && isDockerEngine(node);
+  };
+  const fromStore = { stateMachine: store, minElectionMs, isDockerNode };
+  const options = { ...deps, ...fromStore, address, epochs, storage };
   return { raft: await openRaftNode(deps, state, options, signal), store };
 }
 
 async function openRaftNode(
-  deps: ManagerContext & ManagerOptions,
-  state: NodeState,
+  deps: OpenRaftDeps,
+  state: RaftIdentity,
   options: RaftNodeOptions,
   signal: AbortSignal,
 ): Promise<RaftNode> {
@@ -75,16 +89,23 @@ async function openRaftNode(
 }
 
 /** Rejects a log copied from another member: it contains that member's votes. */
-function checkOwner(state: NodeState, raftId: bigint): void {
+function checkOwner(state: RaftIdentity, raftId: bigint): void {
   if (state.raftId === undefined || state.raftId === String(raftId)) return;
   const problem = `it belongs to member ${raftId}, but this is member ${state.raftId}`;
   throw corruptionError("the member's identity", problem);
 }
 
+/** Docker's managers also return `failedPrecondition` while the leader changes. */
+function isFinal(error: unknown): boolean {
+  const code = errorCodeOf(error);
+  if (code === "failedPrecondition") return reasonOf(error) !== "notLeader";
+  return code === "permissionDenied";
+}
+
 /** Tries the managers in turn until one admits this node to the raft group. */
 async function requestAdmission(
-  deps: ManagerContext & ManagerOptions,
-  { advertiseAddress: address, seenEpoch = 0 }: NodeState,
+  deps: OpenRaftDeps,
+  { advertiseAddress: address, seenEpoch = 0 }: RaftIdentity,
   signal: AbortSignal,
 ): Promise<Parameters<typeof RaftNode.join>[1]> {
   const { clock, dialer, log } = deps;
@@ -105,9 +126,7 @@ async function requestAdmission(
       } catch (error) {
         lastError = error;
         log.warn("not admitted as a manager yet", { address: remote, error });
-        // These rejections are final.
-        const code = errorCodeOf(error);
-        if (code === "failedPrecondition" || code === "permissionDenied") throw error;
+        if (isFinal(error)) throw error;
       } finally {
         channel.close();
       }

@@ -16,6 +16,7 @@ import { LeaderOutage } from "../../manager/dispatcher/leader-outage.ts";
 import { createLogBroker, type LogBroker } from "../../manager/logbroker/log-broker.ts";
 import { createOverlays, type Overlays } from "../../manager/overlays/overlays.ts";
 import { createPassages, type Passages } from "../../manager/passages/passages.ts";
+import { tokenRoutes } from "../../manager/tokens/token-routes.ts";
 import { managerRefusal } from "../../manager/validation/validate-features.ts";
 import {
   NodeRole,
@@ -30,15 +31,24 @@ import { explainUnsafeRemoval } from "../../raft/removal.ts";
 import { isReplicating, type RaftStatus } from "../../raft/status.ts";
 import { NO_LEADER, forwardToLeader, leadersOnly } from "../../rpc/forward.ts";
 import { StallMonitor } from "../../system/async/stall-monitor.ts";
+import type { MetricFamily } from "../../system/metrics.ts";
 import type { Channel, Route } from "../../system/rpc.ts";
 import { usageRoutes } from "../../manager/dispatcher/usage/usage-routes.ts";
 import { steerToLeader } from "../../manager/dispatcher/steer-to-leader.ts";
+import { ManagerAddresses } from "../lifecycle/manager-addresses.ts";
+import { Leadership } from "../lifecycle/leadership.ts";
+import { proxyRoutes, runLazyProxy } from "../proxy/lazy-proxy.ts";
+import { takeoverRoutes } from "../takeover/worker-routes.ts";
 import { runDeadManagers } from "./dead-managers.ts";
 import { healthRoutes } from "./health.ts";
 import type { LeaderLink } from "./leader-link.ts";
 import { localChannel } from "./local-channel.ts";
 import type { ManagerDeps } from "./manager-deps.ts";
 import { ImageReplica } from "../images/store/replica.ts";
+import { Autoscaler } from "../../manager/leader/automation/autoscaler.ts";
+import { changeRoutes } from "../board/changes/change-routes.ts";
+import { loadRoutes, rebalanceRoutes } from "../../manager/control-api/services/balancing.ts";
+import { Rebalancer } from "../../manager/leader/automation/rebalancer.ts";
 
 /** All managers have the same weight when an agent picks one. Source: swarmkit remotes. */
 const PEER_WEIGHT = 10;
@@ -53,18 +63,26 @@ export class ManagerServices {
   readonly stalls: StallMonitor;
   readonly outage: LeaderOutage;
   readonly images: ImageReplica;
+  readonly leadership: Leadership;
+  /** Set while this manager leads a cluster with the proxy. */
+  proxyMetrics: (() => readonly MetricFamily[]) | undefined;
+  readonly rebalancer: Rebalancer;
   readonly #dispatcher: Dispatcher;
   readonly #overlays: Overlays;
   readonly #authority: CertificateAuthority;
   readonly #logs: LogBroker;
   readonly #passages: Passages;
   readonly #volumes: VolumeCommands;
+  readonly #autoscaler: Autoscaler;
+  readonly #addresses: ManagerAddresses;
   readonly #deps: ManagerDeps;
 
   constructor(deps: ManagerDeps, link: LeaderLink) {
     this.#deps = deps;
     const { clock, entropy, log, store, raft, nodeId, clusterId } = deps;
+    this.#addresses = new ManagerAddresses(store, () => raft.status().members);
     this.stalls = new StallMonitor(clock);
+    this.leadership = new Leadership(deps);
     this.outage = new LeaderOutage(clock);
     this.#overlays = createOverlays({ store, clock });
     this.#dispatcher = this.#createDispatcher();
@@ -73,10 +91,18 @@ export class ManagerServices {
     this.#passages = createPassages({ store, clock, entropy });
     this.images = this.#createImageReplica(link);
     this.#volumes = new VolumeCommands({ store, clock, entropy, log: log.child("volumes") });
+    this.#autoscaler = new Autoscaler({ store, clock, entropy, log: log.child("autoscaling") });
+    this.rebalancer = new Rebalancer(deps);
     const members = (): RaftStatus["members"] =>
       raft.status().members.map((member) => ({ ...member, reachable: isReplicating(member) }));
     const usage = usageRoutes(deps);
-    const control = controlRoutes({ ...deps, members });
+    const control = [
+      ...controlRoutes({ ...deps, members }),
+      ...changeRoutes({ ...deps, members }),
+      ...proxyRoutes(deps),
+      ...tokenRoutes(deps),
+      ...rebalanceRoutes(deps, this.rebalancer),
+    ];
     const self = { nodeId, role: NodeRole.MANAGER, organization: clusterId };
     const clientRoutes = [
       ...usage,
@@ -99,7 +125,7 @@ export class ManagerServices {
         () => !raft.leading,
       ),
     ];
-    this.agentChannel = localChannel(this.routes, self);
+    this.agentChannel = localChannel(this.routes, self, deps.advertiseAddress);
   }
 
   get sessionCount(): number {
@@ -116,11 +142,17 @@ export class ManagerServices {
       (signal) => this.#passages.run(signal),
       (signal) => this.#volumes.run(signal),
       (signal) => this.#authority.run(signal),
+      (signal) => this.#autoscaler.run(signal),
       (signal) => runRootRotation({ ...this.#deps, log: this.#deps.log.child("ca") }, signal),
       (signal) => runRoleReconciliation({ ...this.#deps, membership: this.#membership() }, signal),
       (signal) =>
         runLearnerPromotion({ ...this.#deps, refusal: (id) => this.#checkManagerRole(id) }, signal),
       (signal) => runDeadManagers(this.#deps, signal),
+      (signal) =>
+        runLazyProxy(
+          { ...this.#deps, onCollector: (collect) => (this.proxyMetrics = collect) },
+          signal,
+        ),
     ];
   }
 
@@ -134,7 +166,9 @@ export class ManagerServices {
       ...this.#logs.agentRoutes,
       ...this.#passages.agentRoutes,
       ...this.#volumes.agentRoutes,
+      ...loadRoutes(this.#autoscaler),
       ...inventoryRoutes({ store }),
+      ...takeoverRoutes(() => this.local),
       ...leaseRoutes({ store, clock, epoch: () => epochOf(raft.status().term) }),
       ...attachmentRoutes({ store, clock, entropy }),
       ...membershipRoutes({ node: raft, dialer, clock, entropy, log, refusal }),
@@ -186,7 +220,7 @@ export class ManagerServices {
       members: () => raft.status().members,
       whyNotRemove: (raftId) => explainUnsafeRemoval(raft.status().members, raftId),
       remove: (raftId, signal) => raft.removeMember(raftId, signal),
-      transferLeadership: (signal) => raft.transferLeadership(signal),
+      transferLeadership: (signal) => this.leadership.handOver(signal),
     };
   }
 
@@ -219,7 +253,7 @@ export class ManagerServices {
   #peers(): readonly WeightedPeer[] {
     const { raft } = this.#deps;
     const newer = raft.newerCluster?.address ?? "";
-    const managers = newer === "" ? raft.status().members : [{ nodeId: "", address: newer }];
+    const managers = newer === "" ? this.#addresses.list() : [{ nodeId: "", address: newer }];
     return managers.map(({ nodeId, address }) =>
       makeWeightedPeer({ peer: makePeer({ nodeId, addr: address }), weight: PEER_WEIGHT }),
     );

@@ -6,7 +6,7 @@ import { withDeadline } from "../../system/async/deadline.ts";
 import type { Log } from "../../system/log.ts";
 import type { Dialer } from "../../system/rpc.ts";
 import type { MemberFiles } from "../state/member-files.ts";
-import { epochOfManager } from "../newest-cluster.ts";
+import { epochOfManager } from "../lifecycle/newest-cluster.ts";
 
 const CALL_MS = 2000;
 const RETRY_MS = 200;

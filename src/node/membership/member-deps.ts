@@ -33,6 +33,8 @@ export interface MemberOptions {
   readonly state: NodeState;
   readonly credentials: NodeCredentials;
   readonly facts: CertificateInfo;
+  /** Seals a joining manager's keys from their first write. */
+  readonly unlockKey?: Uint8Array | undefined;
   readonly initialObjects?: InitialObjects | undefined;
   /** Applies only to the first start of the manager. */
   readonly forceNewCluster?: boolean | undefined;

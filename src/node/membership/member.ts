@@ -14,13 +14,16 @@ import type { InitialObjects } from "../manager/initial-objects.ts";
 import type { ManagerOptions } from "../manager/manager-deps.ts";
 import type { Manager, ManagerHandle } from "../manager/manager.ts";
 import type { ManagerHost } from "./run-manager.ts";
-import { newestClusterOnly } from "../newest-cluster.ts";
+import { newestClusterOnly, type NewestClusterDialer } from "../lifecycle/newest-cluster.ts";
 import type { NodeState } from "../state/state-file.ts";
 import { CertificateRenewer } from "./certificate-renewer.ts";
 import { epochOfCluster, epochOfLog } from "./epochs.ts";
 import type { MemberDeps, MemberOptions } from "./member-deps.ts";
 import { MemberState } from "./member-state.ts";
 import type { ContainerAttachments, NetworkMembers } from "../../api/node-control.ts";
+
+/** A pilot has no agent. */
+type Deps = Omit<MemberDeps, "engine" | "describe">;
 
 /** The managers count as down after this long without a session. */
 const CONTACT_MS = 10_000;
@@ -40,7 +43,7 @@ export class Member implements ManagerHost {
   readonly renewer: CertificateRenewer;
   readonly dialer: Dialer;
   /** Rejects managers of a replaced cluster. */
-  readonly agentDialer: Pick<Dialer, "certified">;
+  readonly agentDialer: NewestClusterDialer;
   readonly certificateChanged = new Wake();
   /** Set when the agent must send a new node description. */
   readonly descriptionChanged = new Wake();
@@ -55,7 +58,7 @@ export class Member implements ManagerHost {
   addManager: ((address: string) => void) | undefined;
   attachments: ContainerAttachments | undefined;
   networkMembers: (networkId: string) => NetworkMembers | undefined = () => undefined;
-  readonly #deps: MemberDeps;
+  readonly #deps: Deps;
   /** Set on the node that ran `init`, until its raft log is removed or archived. */
   #initialObjects: InitialObjects | undefined;
   readonly #prng: Prng;
@@ -78,7 +81,7 @@ export class Member implements ManagerHost {
   /** Time of the last contact with a manager of the newest cluster; Infinity during a session. */
   #lastContactMs = -Infinity;
 
-  constructor(deps: MemberDeps, options: MemberOptions) {
+  constructor(deps: Deps, options: MemberOptions) {
     this.#deps = deps;
     this.#state = new MemberState(options.state, deps);
     this.#initialObjects = options.initialObjects;

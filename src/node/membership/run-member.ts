@@ -65,6 +65,7 @@ function runMemberAgent(
   const agentDeps: AgentDeps = {
     ...deps,
     dialer: member.agentDialer,
+    isDockerManager: member.agentDialer.isDockerManager,
     managers: member.state.managers,
     ownManager: () => member.manager?.agentChannel() ?? member.dialNewerCluster(),
     ownAddress: member.state.advertiseAddress,

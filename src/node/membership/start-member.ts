@@ -7,7 +7,7 @@ import type { Engine } from "../../worker/engine/engine.ts";
 import { recoveryLoops } from "../backup/recovery-loops.ts";
 import { watchAddress } from "../addresses/address-change.ts";
 import { isBehindNat, withDataPath } from "../addresses/data-path.ts";
-import type { DaemonOptions } from "../daemon-options.ts";
+import type { DaemonOptions } from "../config/daemon-options.ts";
 import { openContainers } from "../engine/container-access.ts";
 import { describeNode, describeWithoutEngine, openEngine } from "../engine/engine-choice.ts";
 import type { EngineKind } from "../engine/engine-kind.ts";
@@ -84,7 +84,7 @@ export function startMember(
     passages: containers?.server,
     keepsVolumesPrivate: options.remoteContainers === false,
     reportUsage: (channel, signal) => reportUsage(usageDeps(deps, member), channel, signal),
-    gossip: { network: gossipSockets, cipher: gossipCipher },
+    ...managerSeams(deps),
     describe: async (signal) => {
       const encryption = await hostNetworks?.networks.encryption(signal);
       const hasMeshIpv6 = hostNetworks?.networks.hasMeshIpv6;
@@ -111,6 +111,13 @@ export function startMember(
     }
   };
   return { member, engine, hostNetworks, images, controller, ended: run() };
+}
+
+function managerSeams({ clock }: DaemonDeps): Pick<MemberDeps, "gossip" | "loadIssuance"> {
+  return {
+    gossip: { network: gossipSockets, cipher: gossipCipher },
+    loadIssuance: async () => (await import("../../proxy/real/site-crypto.ts")).realSeams(clock),
+  };
 }
 
 function openImages(deps: DaemonDeps, member: () => Member): NodeImages | undefined {

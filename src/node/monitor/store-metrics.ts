@@ -16,6 +16,13 @@ import {
 } from "../../system/metrics.ts";
 import { TaskCounts } from "./task-counts.ts";
 import { featureConflicts } from "../../model/node/feature-gate.ts";
+import { hasHoldLabel } from "../../model/node/hold.ts";
+import {
+  SCALING_RECORDS,
+  rebalanceStateOf,
+} from "../../manager/replicated-store/balancing-records.ts";
+import { jobMetrics } from "./job-metrics.ts";
+import { CANARY_PHASES, canaryPhaseIn } from "../../model/board/canary-phase.ts";
 
 /** Limit of series per metric with a service or network label. The most alarming are kept. */
 const MAX_SERIES = 1000;
@@ -54,6 +61,11 @@ export class StoreMetrics {
     return this.#store.view((tx) => [
       gauge("swarm_manager_nodes", "Nodes by state.", nodesByState(tx)),
       gauge(
+        "skein_held_nodes",
+        "Nodes in a takeover or hand-back.",
+        tx.nodes.all().filter(hasHoldLabel).length,
+      ),
+      gauge(
         "swarm_manager_tasks_total",
         "Tasks by state, including ended ones.",
         this.#tasksByState(tx),
@@ -63,7 +75,18 @@ export class StoreMetrics {
       ),
       gauge("skein_pending_tasks", "Tasks that wait for a node or an address.", pending),
       gauge("skein_update_pulls", "Pulls ahead of updates, one per service and node.", pulls),
+      gauge("skein_canary_updates", "Updates that are not promoted yet.", canariesByPhase(tx)),
       gauge("skein_task_leases", "Leases of at-most-one tasks.", TASK_LEASES.keys(tx).length),
+      gauge(
+        "skein_autoscaling_blocked",
+        "Services that cannot follow their load.",
+        blockedScaling(tx),
+      ),
+      gauge(
+        "skein_rebalancing_tasks",
+        "Tasks that rebalancing is moving.",
+        rebalanceStateOf(tx).moves.filter(({ state }) => state === "moving").length,
+      ),
       ...(this.allocator ? this.#collectAsLeader(tx, this.allocator) : []),
     ]);
   }
@@ -106,6 +129,7 @@ export class StoreMetrics {
       tx.clusters.all()[0],
     );
     return [
+      ...jobMetrics(tx, MAX_SERIES),
       counter("skein_service_restarts_total", "Ended tasks that this manager replaced.", restarts),
       gauge("skein_network_free_addresses", "Free addresses in the fuller IP family.", free),
       gauge(
@@ -129,10 +153,23 @@ export class StoreMetrics {
   }
 }
 
+function canariesByPhase(tx: ReadTx): readonly Sample[] {
+  const phases = tx.services.all().map(({ updateStatus }) => canaryPhaseIn(updateStatus?.message));
+  return CANARY_PHASES.map((phase) => [{ phase }, phases.filter((each) => each === phase).length]);
+}
+
 function nodesByState(tx: ReadTx): readonly Sample[] {
   const states = tx.nodes.all().map(({ status }) => status.state);
   return Object.entries(NodeStatus_State).map(([name, state]) => [
     { state: name.toLowerCase() },
     states.filter((each) => each === state).length,
+  ]);
+}
+
+function blockedScaling(tx: ReadTx): readonly Sample[] {
+  const obstacles = SCALING_RECORDS.keys(tx).map((id) => SCALING_RECORDS.get(tx, id)?.obstacle);
+  return ["maximum", "samples"].map((reason) => [
+    { reason },
+    obstacles.filter((each) => each === reason).length,
   ]);
 }

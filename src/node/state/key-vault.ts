@@ -83,6 +83,12 @@ export class KeyVault {
     this.#setKey(key);
   }
 
+  /** Creates the file with a new key, which never reaches the disk unsealed if `unlockKey` is set. */
+  async createLocked(unlockKey: Uint8Array | undefined): Promise<void> {
+    this.#setKey(this.#randomBytes(DATA_KEY_BYTES));
+    await this.lockWith(unlockKey);
+  }
+
   /** Seals the vault file with `unlockKey`, or stores it in plaintext if that is undefined. */
   async lockWith(unlockKey: Uint8Array | undefined): Promise<void> {
     const key = this.#key;
@@ -102,9 +108,7 @@ export class KeyVault {
    */
   async copyTo(path: string): Promise<KeyVault> {
     const copy = new KeyVault(path, this.#randomBytes, this.#files);
-    if (!this.#cipher) return copy;
-    copy.#setKey(this.#randomBytes(DATA_KEY_BYTES));
-    await copy.lockWith(this.#unlockKey);
+    if (this.#cipher) await copy.createLocked(this.#unlockKey);
     return copy;
   }
 

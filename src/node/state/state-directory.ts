@@ -150,6 +150,12 @@ export class StateDirectory {
     return wasOpen;
   }
 
+  /** For a joining manager that knows the unlock key. Call it before the first credentials are saved. */
+  async startLocked(unlockKey: Uint8Array): Promise<void> {
+    await mkdir(join(this.path, CERTIFICATES), { recursive: true, mode: 0o700 });
+    await this.#keyChanges.run(async () => (await this.#keyVault()).createLocked(unlockKey));
+  }
+
   /** Caches the promise, so that concurrent callers share one vault. */
   #keyVault(): Promise<KeyVault> {
     const path = join(this.path, CERTIFICATES, VAULT);

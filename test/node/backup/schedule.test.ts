@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { Readable } from "node:stream";
 import test from "ava";
 import { runBackupSchedule } from "../../../src/node/backup/schedule.ts";
-import { daemonCommand } from "../../../src/node/daemon-options.ts";
+import { daemonCommand } from "../../../src/node/config/daemon-options.ts";
 import { realClock } from "../../../src/system/real/clock.ts";
 import { SILENT_LOG } from "../../manager/support/test-store.ts";
 import { Machine } from "../machines.ts";

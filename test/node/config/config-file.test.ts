@@ -4,7 +4,7 @@ import { join } from "node:path";
 import test from "ava";
 import { Option } from "commander";
 import { parseConfig } from "../../../src/node/config/config-file.ts";
-import { daemonCommand, type DaemonOptions } from "../../../src/node/daemon-options.ts";
+import { daemonCommand, type DaemonOptions } from "../../../src/node/config/daemon-options.ts";
 
 async function load(text: string | Buffer, ...args: string[]): Promise<DaemonOptions | undefined> {
   const folder = mkdtempSync(join(tmpdir(), "skein-config-"));

@@ -10,7 +10,7 @@ import {
 } from "../../../src/model/generated/types.ts";
 import { LABELS } from "../../../src/model/labels/table.ts";
 import { openContainers } from "../../../src/node/engine/container-access.ts";
-import { daemonCommand, type DaemonOptions } from "../../../src/node/daemon-options.ts";
+import { daemonCommand, type DaemonOptions } from "../../../src/node/config/daemon-options.ts";
 import { describeNode } from "../../../src/node/engine/engine-choice.ts";
 import { SimEngineHost } from "../../sim/engine.ts";
 import { Simulation } from "../../sim/simulation.ts";

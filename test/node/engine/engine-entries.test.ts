@@ -3,7 +3,13 @@ import {
   NodeStatus_State,
   TaskState,
   makeAnnotations,
+  makeContainerSpec,
+  makeContainerStatus,
   makeDriver,
+  makeEndpointSpec,
+  makePortConfig,
+  PortConfig_Protocol,
+  type Service,
   makeEndpoint,
   makeEndpoint_VirtualIP,
   makeEngineDescription,
@@ -85,19 +91,19 @@ const SERVICE = makeService({
 });
 
 /** Returns the entries of each network as readable text. */
-async function entries(nodes: readonly Node[], tasks: readonly Task[]) {
+async function entries(nodes: readonly Node[], tasks: readonly Task[], service = SERVICE) {
   const store = new LocalStore(new Simulation(1).process("m1"));
   await store.write((tx) => {
     tx.create("network", BACK);
     tx.create("network", MESH);
-    tx.create("service", SERVICE);
+    tx.create("service", service);
     for (const each of nodes) tx.create("node", each);
     for (const each of tasks) tx.create("task", each);
   });
   return [...store.view((tx) => entriesForEngines(tx, new NetworkUsage(tx)))].map(
     ([networkId, rows]) => [
       networkId,
-      ...rows.map(({ table, key, value }) => {
+      ...rows.map(({ table, key, value, isUpdate }) => {
         if (table === "overlay_peer_table") {
           const { endpointIp, endpointMac, tunnelEndpointIp } =
             LibnetworkPeerRecordCodec.decode(value);
@@ -105,7 +111,14 @@ async function entries(nodes: readonly Node[], tasks: readonly Task[]) {
         }
         const record = LibnetworkEndpointRecordCodec.decode(value);
         const { name, serviceName, virtualIp, endpointIp, aliases } = record;
-        return `${key}: ${name} of ${serviceName} is ${endpointIp}, ${virtualIp}, ${aliases.join()}`;
+        return [
+          `${key}: ${name} of ${serviceName} is ${endpointIp}, ${virtualIp}, ${aliases.join()}`,
+          ...record.ingressPorts.map(
+            (port) => `${port.publishedPort}:${port.targetPort}/${port.protocol}`,
+          ),
+          ...record.taskAliases,
+          ...(record.serviceDisabled && isUpdate === true ? ["disabled"] : []),
+        ].join(" ");
       }),
     ],
   );
@@ -158,5 +171,60 @@ test.serial(
     t.deepEqual((await entries([{ ...SKEIN, status: down }, ENGINE], running))[0]?.slice(1), [
       "t1: 10.0.1.5/24 02:42:0a:00:01:05 at 192.0.2.1",
     ]);
+  },
+);
+
+/** `SERVICE` with a TCP port and the UDP port 53 on the routing mesh. */
+function published(publishedPort: number, labels: Readonly<Record<string, string>> = {}): Service {
+  const ports = [
+    makePortConfig({ targetPort: 80, publishedPort }),
+    makePortConfig({ protocol: PortConfig_Protocol.UDP, targetPort: 53, publishedPort: 53 }),
+  ];
+  const virtualIps = [makeEndpoint_VirtualIP({ networkId: "mesh", addr: "10.0.2.9/24" })];
+  const annotations = makeAnnotations({ name: "web", labels });
+  const spec = { ...SERVICE.spec, annotations, endpoint: makeEndpointSpec({ ports }) };
+  return { ...SERVICE, spec, endpoint: makeEndpoint({ ports, virtualIps }) };
+}
+
+async function ingressRecord(service: Service): Promise<string> {
+  const [rows] = await entries([SKEIN, ENGINE], [task("t1", "w1", MESH, "10.0.2.5/24")], service);
+  return rows?.find((row) => row.includes(" of web ")) ?? "";
+}
+
+test.serial(
+  "engine entries: a task on ingress lists its ports, under a key that changes with them",
+  async (t) => {
+    const [key, record] = (await ingressRecord(published(8080))).split(": ");
+    t.is(record, "web.1.t1 of web is 10.0.2.5, 10.0.2.9,  8080:80/0 53:53/1");
+    t.not((await ingressRecord(published(8081))).split(": ")[0], key);
+  },
+);
+
+test.serial(
+  "engine entries: ports with chosen addresses or a PROXY header are left out",
+  async (t) => {
+    t.regex(
+      await ingressRecord(published(8080, { "skein.publish.8080": "127.0.0.1" })),
+      /, {2}53:53\/1$/,
+    );
+    t.is(await ingressRecord(published(8080, { "skein.publish": "127.0.0.1" })), "");
+    t.is(await ingressRecord(published(8080, { [LABELS.proxyProtocol.key]: "v2" })), "");
+  },
+);
+
+test.serial(
+  "engine entries: a stopping task's record is disabled and keeps its names",
+  async (t) => {
+    const container = makeContainerStatus({ containerId: "0123456789abcdef" });
+    const stopping = {
+      ...task("t1", "w1", BACK, "10.0.1.5/24"),
+      spec: makeTaskSpec({ container: makeContainerSpec() }),
+      status: makeTaskStatus({ state: TaskState.RUNNING, container }),
+      desiredState: TaskState.SHUTDOWN,
+    };
+    t.is(
+      (await entries([SKEIN, ENGINE], [stopping]))[0]?.[2],
+      "t1: web.1.t1 of web is 10.0.1.5, 10.0.1.9, www 0123456789ab disabled",
+    );
   },
 );

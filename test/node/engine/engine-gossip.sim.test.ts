@@ -1,4 +1,5 @@
 import test from "ava";
+import { Envelope } from "../../../src/gossip/envelope.ts";
 import {
   NodeStatus_State,
   makeCluster,
@@ -10,7 +11,9 @@ import {
   type Node,
 } from "../../../src/model/generated/types.ts";
 import { LABELS } from "../../../src/model/labels/table.ts";
+import { heldSpec } from "../../../src/model/node/hold.ts";
 import { runEngineGossip } from "../../../src/node/engine/engine-gossip.ts";
+import { SimGossipEngine } from "../../sim/gossip-engine.ts";
 import { SimGossipNetwork, simGossipCipher } from "../../sim/gossip-network.ts";
 import { Simulation } from "../../sim/simulation.ts";
 import { LocalStore } from "../../support/local-store.ts";
@@ -27,7 +30,7 @@ function node(id: string, addr: string, labels: Readonly<Record<string, string>>
 }
 
 /** Starts a manager's gossip loop in a cluster that has gossip keys. */
-async function startGossip(network: SimGossipNetwork, sim: Simulation) {
+async function startGossip(network: SimGossipNetwork, sim: Simulation, introducesOnly = false) {
   const process = sim.process("m1");
   const store = new LocalStore(process);
   const key = (lamportTime: number, byte: number): ReturnType<typeof makeEncryptionKey> =>
@@ -49,11 +52,11 @@ async function startGossip(network: SimGossipNetwork, sim: Simulation) {
       clock,
       entropy,
       log,
-      seams: { network: network.of(process, "10.0.0.1"), cipher: simGossipCipher },
+      seams: { network: network.of(process, "10.0.0.1"), cipher: simGossipCipher, introducesOnly },
       listenAddress: "0.0.0.0:2377",
       advertiseAddress: MANAGER,
       managers: () => [MANAGER],
-      leading: () => true,
+      leading: () => false,
     },
     controller.signal,
   );
@@ -104,6 +107,17 @@ test.serial(
   },
 );
 
+test.serial("engine gossip: starts while a node is held, before its engine joins", async (t) => {
+  const sim = new Simulation(1);
+  const { store, lines, end } = await startGossip(new SimGossipNetwork(sim), sim);
+  const worker = node("w1", "10.0.0.2", { [LABELS.version.key]: "0" });
+  await store.write((tx) => tx.create("node", { ...worker, spec: heldSpec(worker.spec) }));
+  await sim.advance(1_100);
+
+  t.true(lines().includes("joined the Docker Engine gossip"));
+  await end();
+});
+
 test.serial("engine gossip: a port conflict is logged once and retried", async (t) => {
   const sim = new Simulation(1);
   const network = new SimGossipNetwork(sim);
@@ -118,8 +132,43 @@ test.serial("engine gossip: a port conflict is logged once and retried", async (
   const warnings = lines().filter((line) => line.includes("TCP and UDP port 7946"));
   t.is(warnings.length, 1);
   await other.close();
-  await sim.advance(31_000);
+  await sim.advance(600);
   t.true(lines().includes("joined the Docker Engine gossip"));
   await end();
   t.is(sim.pendingCount, 0);
 });
+
+test.serial(
+  "engine gossip: a pilot leaves the port free, and introduces its host's engine after each join",
+  async (t) => {
+    const sim = new Simulation(1);
+    const network = new SimGossipNetwork(sim);
+    const envelope = new Envelope(simGossipCipher, () =>
+      [1, 2, 3].map((byte) => new Uint8Array(16).fill(byte)),
+    );
+    const startEngine = async (host: string) => {
+      const [process, address] = [sim.process(`engine ${host}`), { host, port: 7946 }];
+      const engine = new SimGossipEngine(process, address, envelope, "net");
+      void engine.run(await network.of(process, host).open(address, engine));
+      return { engine, process };
+    };
+    const { store, end } = await startGossip(network, sim, true);
+    const remote = await startEngine("10.0.0.2");
+    remote.engine.create("theirs");
+    await store.write((tx) => tx.create("node", node("e1", "10.0.0.2", {})));
+    await sim.advance(3_000);
+
+    for (const key of ["first", "second"]) {
+      const local = await startEngine("10.0.0.1");
+      local.engine.create(key);
+      await sim.advance(600);
+      for (const { engine } of [local, remote])
+        t.deepEqual(
+          engine.entries.map((each) => each.key),
+          [key, "theirs"],
+        );
+      local.process.kill();
+    }
+    await end();
+  },
+);

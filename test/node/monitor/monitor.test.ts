@@ -65,6 +65,31 @@ async function createServices(skeind: Skeind, container: object): Promise<void> 
   await untilText(skeind, "/metrics", 'skein_service_restarts_total{service="failing"} 1');
 }
 
+/** Returns the metrics once the cluster's CA has signed for a route. No node runs the proxy. */
+async function withCertificate(skeind: Skeind): Promise<string> {
+  const directory = `--acme-directory https://${HOST}/unused`;
+  skein(skeind, `proxy enable --detach --constraint node.labels.zone==moon ${directory}`);
+  await call(skeind, "POST", "/services/create", {
+    Name: "site",
+    Labels: { "skein.route": "site.internal" },
+    Mode: { Replicated: { Replicas: 0 } },
+    TaskTemplate: { ContainerSpec: { Image: "none" } },
+  });
+  return untilText(skeind, "/metrics", 'expiry_days{host="site.internal"} 89.');
+}
+
+/** Waits for the metrics of a scheduled job that has succeeded. */
+async function runScheduledJob(skeind: Skeind): Promise<void> {
+  await call(skeind, "POST", "/services/create", {
+    Name: "nightly",
+    Labels: { "skein.schedule": "off" },
+    Mode: { ReplicatedJob: {} },
+    TaskTemplate: { ContainerSpec: { Image: "none", Command: ["true"] } },
+  });
+  await call(skeind, "POST", "/skein/jobs/nightly/run");
+  await untilText(skeind, "/metrics", 'last_success_timestamp_seconds{service="nightly"}');
+}
+
 test.serial("monitoring: metrics and events report failing and pending tasks", async (t) => {
   const { skeind } = startIn(t, backupConfig(temporaryFolder(t)));
   await init(skeind);
@@ -90,6 +115,9 @@ test.serial("monitoring: metrics and events report failing and pending tasks", a
   ])
     t.regex(metrics, line);
   t.notRegex(metrics, /unbounded/);
+  await runScheduledJob(skeind);
+  await call(skeind, "POST", "/skein/tokens", { Role: "viewer", LifetimeSeconds: 60 });
+  const allMetrics = await withCertificate(skeind);
   for (const file of [
     "deploy/monitoring/alerts.yaml",
     "deploy/monitoring/dashboard.json",
@@ -97,7 +125,7 @@ test.serial("monitoring: metrics and events report failing and pending tasks", a
   ]) {
     const names = readFileSync(file, "utf8").match(/\b(skein|swarm|process)_\w+_\w+/g) ?? [];
     t.deepEqual(
-      names.filter((name) => !metrics.includes(`\n${name}`)),
+      names.filter((name) => !allMetrics.includes(`\n${name}`)),
       [],
       file,
     );

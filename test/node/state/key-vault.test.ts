@@ -90,6 +90,21 @@ test("key vault: data stays readable if locking is interrupted at any step", asy
   });
 });
 
+test("key vault: a manager that joins with the unlock key is locked from its first write", async (t) => {
+  const disk = new Disk(t);
+  const credentials = await credentialsOf("n1");
+  await disk.with(async (directory) => {
+    await directory.startLocked(KEY);
+    await directory.saveCredentials(credentials);
+    t.false(await directory.setUnlockKey(KEY));
+  });
+  await disk.with(async (directory) => {
+    await t.throwsAsync(directory.loadCredentials(), { message: /keys are locked/ });
+    t.true(await directory.unlock(KEY));
+    t.deepEqual(await directory.loadCredentials(), credentials);
+  });
+});
+
 test("key vault: a data key rotation missed after locking happens at the next start", async (t) => {
   const disk = new Disk(t);
   await disk.initialize(await credentialsOf("n1"));

@@ -1,16 +1,16 @@
 import { Command, CommanderError, InvalidArgumentError, Option } from "commander";
-import { parseHostPort } from "../base/notation/host-port.ts";
-import { FAST_TIMING } from "../raft/options.ts";
-import type { LogFormat } from "../system/real/log.ts";
+import { parseHostPort } from "../../base/notation/host-port.ts";
+import { FAST_TIMING } from "../../raft/options.ts";
+import type { LogFormat } from "../../system/real/log.ts";
 import {
   addBackupOptions,
   backupScheduleOf,
   type BackupSchedule,
-} from "./backup/schedule-options.ts";
-import { addBoardOptions, readBoardOptions, type BoardOptions } from "./board/board-options.ts";
-import { checkConfiguration } from "./config/check-config.ts";
-import { DEFAULT_CONFIG, loadConfiguration, type Configuration } from "./config/configuration.ts";
-import type { EngineOption } from "./engine/engine-kind.ts";
+} from "../backup/schedule-options.ts";
+import { addBoardOptions, readBoardOptions, type BoardOptions } from "../board/board-options.ts";
+import { checkConfiguration } from "./check-config.ts";
+import { DEFAULT_CONFIG, loadConfiguration, type Configuration } from "./configuration.ts";
+import type { EngineOption } from "../engine/engine-kind.ts";
 
 /** Settings of one daemon. Cluster-wide settings are in the cluster spec. */
 export interface DaemonOptions extends BoardOptions {
@@ -65,6 +65,9 @@ const LOG_FORMAT = new Option("--log-format <format>", "format of log lines")
 
 type Run = (options: DaemonOptions, config?: Configuration<DaemonOptions>) => Promise<void>;
 
+const HOST_HELP =
+  "API listen address; may be repeated. Add ,role=viewer or ,role=deployer,stack=NAME to limit it, and ,auth=token for TLS with tokens";
+
 const ENGINE = new Option(
   "--engine <kind>",
   "run tasks as Docker containers, or as host processes without images or isolation. " +
@@ -83,7 +86,7 @@ export function daemonCommand(version: string, run: Run): Command {
       "directory for this node's certificates, raft log and tasks",
       "/var/lib/skein",
     )
-    .option("-H, --host <url>", "API listen address; may be repeated", collect, [])
+    .option("-H, --host <url>", HOST_HELP, collect, [])
     .addOption(ENGINE)
     .option("--docker-socket <path>", "the Docker Engine's socket", "/var/run/docker.sock")
     .option(
@@ -168,7 +171,7 @@ function addAccessOptions(command: Command): Command {
     )
     .option(
       "--allow-host <name>",
-      "additional Host name to accept over TCP without TLS; may be repeated",
+      "additional name of this host, for TCP without TLS and for the certificate of auth=token; may be repeated",
       collect,
       [],
     )

@@ -1,7 +1,7 @@
-import { OperationalError, errorCodeOf } from "../base/errors.ts";
-import { makeRaftEpoch } from "../model/generated/types.ts";
-import { exchangeEpochs, type NewerCluster } from "../raft/peers/epoch-watch.ts";
-import type { Channel, Dialer } from "../system/rpc.ts";
+import { OperationalError, errorCodeOf, reasonOf } from "../../base/errors.ts";
+import { makeRaftEpoch } from "../../model/generated/types.ts";
+import { exchangeEpochs, type NewerCluster } from "../../raft/peers/epoch-watch.ts";
+import type { Channel, Dialer } from "../../system/rpc.ts";
 
 export interface NewestClusterDeps {
   readonly dialer: Pick<Dialer, "certified">;
@@ -11,18 +11,27 @@ export interface NewestClusterDeps {
   readonly onEpoch: (cluster: NewerCluster) => Promise<void>;
 }
 
+export interface NewestClusterDialer extends Pick<Dialer, "certified"> {
+  /** True if Docker's manager answered the latest channel to `address`. */
+  readonly isDockerManager: (address: string) => boolean;
+}
+
 /**
  * Wraps a dialer so that calls fail if the manager's epoch is older than the newest one seen. After
  * a new cluster is forced, the old managers may still be running.
  */
-export function newestClusterOnly(deps: NewestClusterDeps): Pick<Dialer, "certified"> {
+export function newestClusterOnly(deps: NewestClusterDeps): NewestClusterDialer {
+  const dockerManagers = new Set<string>();
   return {
+    isDockerManager: (address) => dockerManagers.has(address),
     certified: (address) => {
       const channel = deps.dialer.certified(address);
       let isChecked = false;
       const check = async (signal: AbortSignal): Promise<void> => {
         if (isChecked) return;
-        const epoch = await epochOfManager(channel, signal);
+        const { epoch, isDocker } = await askManager(channel, signal);
+        if (isDocker) dockerManagers.add(address);
+        else dockerManagers.delete(address);
         if (epoch !== undefined) {
           checkEpoch(epoch, deps.seenEpoch(), address);
           await deps.onEpoch({ epoch, address });
@@ -50,11 +59,19 @@ export async function epochOfManager(
   channel: Channel,
   signal: AbortSignal,
 ): Promise<number | undefined> {
+  return (await askManager(channel, signal)).epoch;
+}
+
+async function askManager(
+  channel: Channel,
+  signal: AbortSignal,
+): Promise<{ readonly epoch: number | undefined; readonly isDocker: boolean }> {
   try {
-    return (await exchangeEpochs(channel, makeRaftEpoch(), signal)).epoch;
+    const { epoch } = await exchangeEpochs(channel, makeRaftEpoch(), signal);
+    return { epoch, isDocker: false };
   } catch (error) {
-    if (errorCodeOf(error) === "unimplemented") return undefined;
-    throw error;
+    if (errorCodeOf(error) !== "unimplemented") throw error;
+    return { epoch: undefined, isDocker: reasonOf(error) === "unknownService" };
   }
 }
 

@@ -1,0 +1,49 @@
+import type { LeaderDeps } from "../../manager/leader/loop-deps.ts";
+import { makeProxyStatus, type ProxyStatus } from "../../model/generated/types.ts";
+import { findProxy } from "../../model/proxy/proxy-service.ts";
+import { proxySettings } from "../../model/proxy/settings.ts";
+import { Condition } from "../../system/async/condition.ts";
+import { DISABLED } from "../../model/proxy/status-text.ts";
+import { serve, type Route } from "../../system/rpc.ts";
+import { ProxyService } from "../../wire/generated/services.ts";
+import { certificateRoutes } from "./certificate-routes.ts";
+import type { ProxyDeps } from "./proxy-deps.ts";
+
+/** Runs the proxy's loops on the leader. Their code loads only once the proxy is enabled. */
+export async function runLazyProxy(deps: ProxyDeps, signal: AbortSignal): Promise<void> {
+  const { store } = deps;
+  // A previous leader may have left the service of a disabled proxy.
+  const isNeeded = (): boolean =>
+    store.view(
+      (tx) => (proxySettings(tx.clusters.all()[0]) ?? findProxy(tx.services)) !== undefined,
+    );
+  const cluster = new Condition();
+  const unsubscribe = store.onCommit(({ changes }) => {
+    if (changes.some(({ kind }) => kind === "cluster")) cluster.changed();
+  });
+  try {
+    while (!signal.aborted && !isNeeded()) await cluster.wait(signal);
+  } finally {
+    unsubscribe();
+  }
+  if (signal.aborted) return;
+  const { runProxy } = await import("./run-proxy.ts");
+  await runProxy(deps, signal);
+}
+
+type StatusDeps = Pick<LeaderDeps, "store" | "clock">;
+
+export function proxyRoutes(deps: ProxyDeps): readonly Route[] {
+  return [serve(ProxyService.GetStatus, () => readProxyStatus(deps)), ...certificateRoutes(deps)];
+}
+
+export async function readProxyStatus({ store, clock }: StatusDeps): Promise<ProxyStatus> {
+  const settings = store.view((tx) => proxySettings(tx.clusters.all()[0]));
+  if (settings) {
+    const { proxyStatus } = await import("../../proxy/rollout/status.ts");
+    return store.view((tx) => proxyStatus(tx, settings, clock.wallMs()));
+  }
+  return store.view((tx) => findProxy(tx.services))
+    ? makeProxyStatus({ state: "updating", summary: "The proxy is being removed." })
+    : makeProxyStatus({ state: "disabled", summary: DISABLED });
+}

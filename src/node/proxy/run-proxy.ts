@@ -1,0 +1,21 @@
+import { runReconciler } from "../../manager/leader/reconciler.ts";
+import { runIssuance } from "../../proxy/issuance/issuance.ts";
+import { certificateMetrics } from "../../proxy/issuance/metrics.ts";
+import { proxyRollout } from "../../proxy/rollout/rollout.ts";
+import { runConcurrently } from "../../system/async/run-concurrently.ts";
+import type { ProxyDeps } from "./proxy-deps.ts";
+
+/** Runs until the leadership ends, also if the proxy is disabled again. */
+export async function runProxy(proxyDeps: ProxyDeps, leaderSignal: AbortSignal): Promise<void> {
+  const deps = { ...proxyDeps, log: proxyDeps.log.child("proxy") };
+  const seams = await deps.loadIssuance?.();
+  deps.onCollector?.(() => certificateMetrics(deps));
+  try {
+    await runConcurrently(leaderSignal, [
+      (signal) => runReconciler(proxyRollout(deps), deps, signal, 0),
+      async (signal) => seams && runIssuance({ ...deps, ...seams }, signal),
+    ]);
+  } finally {
+    deps.onCollector?.(undefined);
+  }
+}

@@ -1,0 +1,18 @@
+import test from "ava";
+import { RulesSync } from "../../src/worker/network/sync/rules-sync.ts";
+import { SimKernel } from "../sim/kernel.ts";
+import { Machine, container } from "../worker/network/machine.ts";
+
+test("compat: RulesSync.apply takes a plan without serviceAt", async (t) => {
+  const machine = new Machine();
+  const task = container("c1", 11, 1);
+  machine.host.startContainer(task);
+  const kernel = new SimKernel(machine.host, machine.sim.process("caller"));
+  const rules = new RulesSync(kernel, { add: () => undefined } as never);
+  rules.put("c1", task);
+  const plan = { meshNetwork: { id: "net1" }, balancers: () => [] };
+  await machine.sim.finish(rules.apply(plan as never, [], new AbortController().signal));
+
+  t.true(rules.isApplied("c1"));
+  await machine.stop();
+});

@@ -1,0 +1,48 @@
+import { readFile } from "node:fs/promises";
+import { IMAGE } from "./rig/engine-image.ts";
+import { rigTests } from "./rig/guard.ts";
+import { until } from "./rig/shell.ts";
+import { DockerSwarm } from "./takeover/scene.ts";
+
+const rigTest = await rigTests();
+
+const SERVER = ["sh", "-c", "trap exit TERM; httpd -p 80 -h /etc; sleep 100000 & wait"];
+
+rigTest(
+  "takeover: a swarm with autolock keeps its nodes and placement, there and back",
+  async (t) => {
+    const spec = { engines: ["local", "local"], managers: 1, init: ["--autolock"] } as const;
+    await using swarm = await DockerSwarm.up(spec);
+    await swarm.cli("network", "create", "-d", "overlay", "--attachable", "net");
+    const create = ["service", "create", "-d", "--no-resolve-image", "--network", "net"];
+    const service = (name: string, ...flags: string[]): Promise<string> =>
+      swarm.cli(...create, "--endpoint-mode", "dnsrr", "--name", name, ...flags, IMAGE, ...SERVER);
+    await service("web", "--mode", "global");
+    await service("db", "--restart-condition", "none", "--constraint", "node.role==manager");
+    await swarm.cli("run", "-d", "--name", "alone", "--network", "net", IMAGE, "sleep", "100000");
+    const state = async (): Promise<unknown> => {
+      const fetch = ["exec", "alone", "timeout", "2", "wget", "-qO-", "http://db/passwd"];
+      await until("the standalone container reaches db", async () => {
+        return (await swarm.rig.host(1).attemptDocker(...fetch)).code === 0;
+      });
+      return [
+        await swarm.placement(3),
+        (await swarm.nodes()).map(({ ID, Spec }) => [ID, Spec.Role]),
+      ];
+    };
+    const before = await state();
+
+    t.regex(
+      (await swarm.daemon(2).skein("takeover", "host", "--yes")).stderr,
+      /manager's host first/,
+    );
+    for (const number of [1, 2]) t.regex(await swarm.takeover(number), /Skein runs this host/);
+    // A manager logs this if it has stored its keys in plaintext first.
+    t.notRegex(await readFile(swarm.daemon(1).logFile, "utf8"), /this manager's keys are locked/);
+    t.deepEqual(await swarm.explained(state), before);
+
+    t.regex((await swarm.daemon(1).skein("handback", "host", "--yes")).stderr, /these hosts: h2/);
+    for (const number of [2, 1]) t.regex(await swarm.handback(number), /Docker runs this host/);
+    t.deepEqual(await swarm.explained(state), before);
+  },
+);

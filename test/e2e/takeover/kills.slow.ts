@@ -1,0 +1,86 @@
+import { once } from "node:events";
+import { createInterface } from "node:readline";
+import { IMAGE } from "../rig/engine-image.ts";
+import { rigTests } from "../rig/guard.ts";
+import type { Daemon } from "../skein/daemon.ts";
+import { DockerSwarm } from "./scene.ts";
+
+const rigTest = await rigTests();
+
+/** The lines that the command prints after a step that changed something. */
+const STEP =
+  /^(Started|Labelled|Made|Holding|Removed|The engine has|skeind has|Released|Checked|Asked)/;
+
+/** Kills the command at its first step that is not in `seen`. Returns false if it finished instead. */
+async function killAtNewStep(daemon: Daemon, command: string, seen: Set<string>): Promise<boolean> {
+  const child = await daemon.host.spawn([...daemon.installation.skein, command, "host", "--yes"], {
+    stdio: ["ignore", "pipe", "inherit"],
+    env: { SKEIN_HOST: `unix://${daemon.socket}` },
+  });
+  const exited = once(child, "exit");
+  const lines: string[] = [];
+  for await (const line of createInterface({ input: child.stdout! })) {
+    lines.push(line);
+    if (!STEP.test(line) || seen.has(line)) continue;
+    seen.add(line);
+    child.kill("SIGKILL");
+    await exited;
+    return true;
+  }
+  await exited;
+  if (child.exitCode === 0) return false;
+  throw new Error(`${command} of ${daemon.name}:\n${lines.join("\n")}\n${daemon.log()}`);
+}
+
+async function twoHosts(): Promise<DockerSwarm> {
+  const swarm = await DockerSwarm.up({ engines: ["local", "local"], managers: 1 });
+  const create = ["service", "create", "-d", "--no-resolve-image", "--restart-condition", "none"];
+  const idle = ["sh", "-c", "trap exit TERM; sleep 100000 & wait"];
+  await swarm.cli(...create, "--name", "idle", "--replicas", "4", IMAGE, ...idle);
+  return swarm;
+}
+
+async function stateOf(swarm: DockerSwarm): Promise<unknown> {
+  return [await swarm.placement(4), (await swarm.nodes()).map(({ ID, Spec }) => [ID, Spec])];
+}
+
+// The first host's skeind runs the pilot, and after it the leader.
+for (const victim of ["the command", "the command, the pilot and the leader"]) {
+  rigTest(`takeover: with ${victim} killed at each step, a new run finishes`, async (t) => {
+    await using swarm = await twoHosts();
+    const before = await stateOf(swarm);
+    for (const [command, order] of [
+      ["takeover", [1, 2]],
+      ["handback", [2, 1]],
+    ] as const) {
+      for (const number of order) {
+        const seen = new Set<string>();
+        while (await killAtNewStep(swarm.daemon(number), command, seen)) {
+          if (victim === "the command") continue;
+          await swarm.daemon(1).kill();
+          await swarm.daemon(1).start();
+        }
+        await swarm[command](number);
+        t.log(`${command} of h${number}: ${seen.size} kills`);
+      }
+      t.deepEqual(await stateOf(swarm), before, command);
+    }
+  });
+}
+
+rigTest("takeover: handback ends a trial, and undoes a half-finished switch", async (t) => {
+  await using swarm = await twoHosts();
+  const first = swarm.daemon(1);
+  const before = await stateOf(swarm);
+  const containers = await first.host.docker("ps", "-q");
+  await first.must("takeover", "--yes");
+  await first.must("handback", "--yes");
+  t.deepEqual([await stateOf(swarm), await first.host.docker("ps", "-q")], [before, containers]);
+
+  for (const last of ["Holding the node", "The engine has left the swarm"]) {
+    const seen = new Set<string>();
+    while (!seen.has(last)) t.true(await killAtNewStep(first, "takeover", seen));
+    await first.must("handback", "--yes");
+    t.deepEqual(await stateOf(swarm), before, last);
+  }
+});

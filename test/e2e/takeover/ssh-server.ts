@@ -1,0 +1,48 @@
+import { existsSync } from "node:fs";
+import { mkdir, mkdtemp, readFile, rename, rm } from "node:fs/promises";
+import { join } from "node:path";
+import { aptGet } from "../rig/apt.ts";
+import { installPackages, onPath } from "../rig/prerequisites.ts";
+import { run } from "../rig/shell.ts";
+import { HOME } from "../rig/slots.ts";
+import type { SystemdHost } from "../rig/systemd-host.ts";
+
+const PACKAGE = join(HOME, "cache", "openssh-server");
+export const SSH_PORT = 2222;
+
+/** Only unpacks Debian's server, because its package would start one on this machine. Call it before a host boots. */
+export async function installSsh(): Promise<void> {
+  if (existsSync(PACKAGE) && (await onPath("ssh"))) return;
+  await installPackages(["openssh-client", "libwrap0"]);
+  await mkdir(join(HOME, "cache"), { recursive: true });
+  const cwd = await mkdtemp(`${PACKAGE}-`);
+  try {
+    await aptGet(["download", "openssh-server"], cwd);
+    await run(["sh", "-ec", "dpkg --extract ./*.deb package"], { cwd });
+    if (!existsSync(PACKAGE)) await rename(join(cwd, "package"), PACKAGE);
+  } finally {
+    await rm(cwd, { recursive: true });
+  }
+}
+
+/** Gives root on `client` a new key, and replaces the SSH settings that it inherited from this machine. */
+export async function createSshClient(client: SystemdHost): Promise<void> {
+  await client.sh(`rm -rf /root/.ssh /etc/ssh; mkdir -m 700 /root/.ssh
+    ssh-keygen -q -t ed25519 -N '' -f /root/.ssh/id_ed25519`);
+}
+
+/** Starts a server that admits only `client`, which learns its host key. */
+export async function serveSsh(server: SystemdHost, client: SystemdHost): Promise<void> {
+  const key = await readFile(client.path("/root/.ssh/id_ed25519.pub"));
+  await server.write("/etc/rig-ssh/authorized", key);
+  const hostKey = await server.sh(`cp -a ${PACKAGE}/usr/. /usr; mkdir -p /run/sshd
+    id sshd >/dev/null 2>&1 || useradd --system sshd
+    usermod --password '*' root
+    ssh-keygen -q -t ed25519 -N '' -f /etc/rig-ssh/key
+    /usr/sbin/sshd -f /dev/null -h /etc/rig-ssh/key -p ${SSH_PORT} \\
+      -o AuthorizedKeysFile=/etc/rig-ssh/authorized -o StrictModes=no -o PasswordAuthentication=no
+    cat /etc/rig-ssh/key.pub`);
+  await client.sh(
+    `echo '[${server.host.address}]:${SSH_PORT} ${hostKey}' >> /root/.ssh/known_hosts`,
+  );
+}
