@@ -83,6 +83,11 @@ export function entryOf(definition: CommandDefinition): CommandEntry {
 /** A command that declares this flag as `watch` is run repeatedly. It must only read. */
 export const WATCH_FLAG = switchFlag("watch", "Refresh the output until Ctrl-C", { short: "w" });
 
+export const PLAN_FLAG = switchFlag(
+  "plan",
+  "Print what would change instead of changing it; exit with 2 if anything would",
+);
+
 /** Added to every command that has `--format`. */
 const OUTPUT_FLAG = choiceFlag("output", "Print one document with all fields", ["json", "yaml"], {
   short: "o",

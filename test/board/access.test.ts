@@ -15,7 +15,7 @@ import type { BoardPlan } from "../../src/model/board/details.ts";
 import { NodeSpec_Availability } from "../../src/model/generated/types.ts";
 import type { BoardOptions } from "../../src/node/board/board-options.ts";
 import { lazyBoard } from "../../src/node/board/lazy-board.ts";
-import { daemonCommand } from "../../src/node/daemon-options.ts";
+import { daemonCommand } from "../../src/node/config/daemon-options.ts";
 import { x509Certificates } from "../../src/security/certificates.ts";
 import { realClock } from "../../src/system/real/clock.ts";
 import { realEntropy } from "../../src/system/real/entropy.ts";

@@ -3,7 +3,7 @@ import { Prng } from "../../src/base/prng.ts";
 import type { Problem } from "../../src/model/board/messages.ts";
 import type { BoardState } from "../../src/model/board/state.ts";
 import { TaskState, makeGlobalService } from "../../src/model/generated/types.ts";
-import { runWebhook } from "../../src/node/board/webhook.ts";
+import { WebhookRefusal, runWebhook } from "../../src/node/board/webhook.ts";
 import { webService, withImage, withReplicas } from "../manager/support/cluster.ts";
 import { node } from "../support/build.ts";
 import { BoardScene, GIB, never, reserving } from "./scene.ts";
@@ -125,4 +125,28 @@ test.serial("webhook: retries, sends a lasting problem once, and skips a short o
   t.is(await hold(["long"], 20_000), 2);
   await hold([], 310_000);
   t.is(await hold(["long"], 20_000), 3);
+});
+
+test.serial("webhook: Retry-After defers all problems, for at most an hour", async (t) => {
+  const { sim, process } = new BoardScene(1, []);
+  const { clock, log } = process;
+  const problems = ["a", "b"].map((key): Problem => ({
+    key,
+    tone: "failed",
+    title: key,
+    detail: "",
+  }));
+  const headers = ["120", "999999"];
+  const sentMs: number[] = [];
+  const send = async (): Promise<void> => {
+    const header = headers[sentMs.push(clock.monotonicMs()) - 1];
+    if (header !== undefined) throw new WebhookRefusal("status 429", header);
+  };
+  void runWebhook({ clock, log, read: async () => ({ cluster: "eu", problems }), send }, never);
+  await sim.advance(3_800_000);
+
+  t.deepEqual(
+    sentMs.slice(1).map((ms, index) => Math.round((ms - sentMs[index]!) / 1000)),
+    [120, 3600, 1],
+  );
 });

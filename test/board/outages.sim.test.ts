@@ -16,6 +16,7 @@ import { LEASE_WAIT } from "../../src/model/node/leases.ts";
 import { webService } from "../manager/support/cluster.ts";
 import { node } from "../support/build.ts";
 import { BoardScene, GIB, reserving } from "./scene.ts";
+import { hold } from "../manager/support/holds.ts";
 
 const VOLUME = makeMount({ type: Mount_Type.VOLUME, source: "data", target: "/data" });
 
@@ -151,4 +152,15 @@ test.serial("board: a task that waits for its lease names the holder and the tim
   const [problem] = await scene.problems();
 
   t.like(problem, { detail: `db.1 has not started, because ${err}.`, command: "skein explain db" });
+});
+
+test.serial("board: a held node that is down is not offered for removal", async (t) => {
+  const [scene, { nodeId }] = await withDatabase([]);
+  scene.lead();
+  await hold(scene, nodeId);
+  await scene.killNode(nodeId);
+  const [service, host] = await scene.problems();
+
+  t.regex(service!.detail, /^One task has waited .* for host-n., which is held\.$/);
+  t.like(host, { title: `host-${nodeId} is held and down`, command: undefined });
 });

@@ -1,6 +1,6 @@
 import test from "ava";
 import { parseDotEnv } from "../../src/cli/compose/dotenv.ts";
-import { decodeText } from "../../src/cli/decode-text.ts";
+import { decodeText } from "../../src/cli/format/decode-text.ts";
 import { readYaml } from "../../src/cli/stack/files/read-yaml.ts";
 import { parseEnvironmentFile } from "../../src/cli/spec/environment.ts";
 

@@ -13,10 +13,20 @@ import { AxisLabels, Chart, axisOf } from "./charts.tsx";
 import { Facts } from "./facts.tsx";
 import { LaneRow } from "./lanes.tsx";
 import { Logs } from "./logs.tsx";
+import { Revisions } from "./revisions.tsx";
 
 const POLL_MS = 1000;
 const MAIN_FIELDS = /^(Image|Replicas|Memory|CPU|Constraints|Networks.*target|Ports.*port$)/;
-const LOADING: ServiceDetails = { rollout: "", lanes: [], omittedLanes: 0, spec: [], usage: [] };
+const LOADING: ServiceDetails = {
+  rollout: "",
+  lanes: [],
+  omittedLanes: 0,
+  spec: [],
+  revisions: [],
+  routes: [],
+  balancing: [],
+  usage: [],
+};
 
 type ServiceProps = ViewProps & { readonly service: BoardService };
 
@@ -40,15 +50,20 @@ export function ServiceView({ scene, service }: ServiceProps): VNode {
       <section class="words" aria-label="Summary" tabIndex={0}>
         <h1>{serviceHeadline(service)}</h1>
         <p class="lead">{error ?? details.rollout}</p>
+        {details.balancing.map((sentence) => (
+          <p key={sentence}>{sentence}</p>
+        ))}
         <Problems scene={scene} problems={problems} />
         {scene.canWrite && (
           <Actions scene={scene} service={service} hasPrevious={changes.length > 0} />
         )}
+        <Facts title="Routes" rows={details.routes} />
         <Facts title="Last change" rows={changes} isComparison />
         <Facts title="Spec" rows={spec.filter(({ name }) => MAIN_FIELDS.test(name))} />
         <details open={innerWidth > PHONE_PX}>
           <summary>More</summary>
           <Facts title="Other fields" rows={spec.filter(({ name }) => !MAIN_FIELDS.test(name))} />
+          <Revisions scene={scene} id={service.id} revisions={details.revisions} />
         </details>
       </section>
       <Timeline scene={scene} service={service} details={details} />

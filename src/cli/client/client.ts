@@ -60,16 +60,19 @@ export class EngineClient {
   readonly #tls: ClientTls | undefined;
   readonly #agent: Agent;
   readonly #newAgent: AgentFactory;
+  readonly #authorization: { readonly Authorization: string } | undefined;
   #tunnelAgent: Agent | undefined;
   #version: Promise<string> | undefined;
 
-  /** `signal` aborts all requests in flight. `tls` applies only to TCP addresses. */
+  /** `signal` aborts all requests in flight. `tls` applies only to TCP addresses. With `token`, `newAgent` must provide TLS. */
   constructor(
     address: DaemonAddress,
     signal: AbortSignal,
     tls?: ClientTls,
     newAgent?: AgentFactory,
+    token = "",
   ) {
+    this.#authorization = token === "" ? undefined : { Authorization: `Bearer ${token}` };
     this.#address = address;
     this.#signal = signal;
     this.#tls = address.kind === "tcp" ? tls : undefined;
@@ -80,6 +83,11 @@ export class EngineClient {
   /** The address as the user wrote it. */
   get host(): string {
     return this.#address.text;
+  }
+
+  /** If true, `connect` is not available: other programs would not send the token. */
+  get hasToken(): boolean {
+    return this.#authorization !== undefined;
   }
 
   /** Returns the negotiated API version. */
@@ -214,7 +222,7 @@ export class EngineClient {
       return await send(this.#transport(agent), {
         method: call.method,
         path: call.path + queryText(call.query),
-        headers: { Host: host, "User-Agent": "skein", ...call.headers },
+        headers: { Host: host, "User-Agent": "skein", ...this.#authorization, ...call.headers },
         body: call.body,
         bytes: call.upload && Readable.from(call.upload),
         signal: call.signal ? [this.#signal, call.signal] : this.#signal,

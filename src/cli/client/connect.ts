@@ -25,8 +25,10 @@ export async function connect(
   const context =
     name === "default" ? undefined : await (await import("./context.ts")).readContext(name, cli);
   const host = context?.host ?? chooseHost(flags.host, cli.env);
+  const token = cli.env["SKEIN_TOKEN"]?.trim();
+  if (token) return (await import("./remote/token-agent.ts")).tokenClient(host, token, cli);
   if (host.startsWith("ssh://")) {
-    const { parseSshHost, SshAgent } = await import("./ssh.ts");
+    const { parseSshHost, SshAgent } = await import("./remote/ssh.ts");
     const { path, args } = orRefuse(parseSshHost(host));
     const line = mayPrompt ? args : ["-o", "BatchMode=yes", ...args];
     const newAgent = (keepAlive: boolean): Agent => new SshAgent(host, line, cli.env, keepAlive);

@@ -2,7 +2,7 @@ import { join } from "node:path";
 import { messageOf } from "../../base/errors.ts";
 import { err, ok, type Result } from "../../base/result.ts";
 import { configFolder } from "./docker-config.ts";
-import { decodeText } from "../decode-text.ts";
+import { decodeText } from "../format/decode-text.ts";
 import type { CliEnvironment } from "../cli-environment.ts";
 
 /** Trusted CA, client certificate and private key, in PEM format. */

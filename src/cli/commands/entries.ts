@@ -39,6 +39,12 @@ export const ENTRIES: readonly Entry[] = [
     load: async () => (await import("./swarm/join-token.ts")).joinToken,
   },
   {
+    name: "token",
+    summary: "Give pipelines and dashboards limited access to the API",
+    heading: START,
+    load: async () => (await import("./swarm/token.ts")).token,
+  },
+  {
     name: "leave",
     summary: "Leave the swarm",
     heading: START,
@@ -69,6 +75,12 @@ export const ENTRIES: readonly Entry[] = [
     load: async () => (await import("./service/service.ts")).service,
   },
   {
+    name: "job",
+    summary: "List and run scheduled jobs, and read their logs",
+    heading: RUN,
+    load: async () => (await import("./job/job.ts")).job,
+  },
+  {
     name: "compose",
     summary: "Run a Compose project as it is",
     heading: RUN,
@@ -84,7 +96,7 @@ export const ENTRIES: readonly Entry[] = [
     name: "explain",
     summary: "Explain the current state of a service or task",
     heading: RUN,
-    load: async () => (await import("./explain.ts")).explain,
+    load: async () => (await import("./advice/explain.ts")).explain,
   },
   {
     name: "events",
@@ -123,6 +135,18 @@ export const ENTRIES: readonly Entry[] = [
     load: async () => (await import("./objects/network.ts")).network,
   },
   {
+    name: "proxy",
+    summary: "Serve websites over HTTPS on every node",
+    heading: RUN,
+    load: async () => (await import("./proxy/proxy.ts")).proxy,
+  },
+  {
+    name: "cert",
+    summary: "Manage the certificates of the HTTPS proxy",
+    heading: RUN,
+    load: async () => (await import("./proxy/cert.ts")).cert,
+  },
+  {
     name: "image",
     summary: "Store images in the cluster, without a registry",
     heading: RUN,
@@ -141,10 +165,28 @@ export const ENTRIES: readonly Entry[] = [
     load: async () => (await import("./objects/node.ts")).node,
   },
   {
+    name: "rebalance",
+    summary: "Move tasks to emptier nodes, after a node has joined or returned",
+    heading: NODES,
+    load: async () => (await import("./operations/rebalance.ts")).rebalance,
+  },
+  {
     name: "swarm",
     summary: "Manage the swarm, with the same subcommands as 'docker swarm'",
     heading: START,
     load: async () => (await import("./swarm/swarm.ts")).swarm,
+  },
+  {
+    name: "takeover",
+    summary: "Take over a running Docker swarm, host by host",
+    heading: NODES,
+    load: async () => (await import("./takeover/takeover.ts")).takeover,
+  },
+  {
+    name: "handback",
+    summary: "Hand a swarm back to Docker, host by host",
+    heading: NODES,
+    load: async () => (await import("./takeover/takeover.ts")).handback,
   },
   {
     name: "backup",
@@ -175,6 +217,12 @@ export const ENTRIES: readonly Entry[] = [
     summary: "Print the client and daemon versions",
     heading: OTHER,
     load: async () => (await import("./operations/version.ts")).version,
+  },
+  {
+    name: "socket",
+    summary: "Serve Skein's API at /var/run/docker.sock, or undo that",
+    heading: OTHER,
+    load: async () => (await import("./operations/socket.ts")).socket,
   },
   {
     name: "support",

@@ -20,7 +20,7 @@ export function labelFlags(scope: Scope, command: "create" | "update"): FlagTabl
   );
 }
 
-function labelFlag(
+export function labelFlag(
   name: string,
   row: SettingLabel,
   scope: Scope,

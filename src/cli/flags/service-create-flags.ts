@@ -24,6 +24,7 @@ import { parsePublish } from "./publish.ts";
 import { parseShellWords } from "../notation/shell-words.ts";
 import { parseUlimit } from "./ulimit.ts";
 import { labelFlags } from "./label-flags.ts";
+import { PLAN_FLAG } from "../command.ts";
 
 export const CONTAINER = { heading: "Container" };
 export const PLACEMENT = { heading: "Placement" };
@@ -232,6 +233,7 @@ export const COMMON_SERVICE_FLAGS = {
     "with-registry-auth",
     "Send the registry's credentials from docker's config.json to the nodes",
   ),
+  plan: PLAN_FLAG,
   ...WAIT_FLAGS,
 } as const;
 

@@ -118,6 +118,11 @@ export function assess(
   };
 }
 
+/** True for a job that creating or updating does not run, so that there is nothing to wait for. */
+export function isScheduled({ Spec: spec, JobStatus: job }: Service): boolean {
+  return job !== undefined && LABELS.schedule.isSet(spec.Labels);
+}
+
 function lostTasks(
   tasks: readonly Task[],
   nodes: readonly Node[],

@@ -14,12 +14,14 @@ import {
   assess,
   describeDownNodes,
   describePulls,
+  isScheduled,
   slotProblem,
   type Assessment,
 } from "./assess.ts";
 import { ProgressDisplay } from "./progress-display.ts";
 import { SERVICE_STALL_MS, StallDetector, type Observation } from "./stall-detector.ts";
 import { pausedError, stalledError } from "./wait-errors.ts";
+import { canaryPhaseIn } from "../../model/board/canary-phase.ts";
 
 /** Source: docker, cli/command/service/progress/progress.go. */
 const POLL_MS = 200;
@@ -84,6 +86,7 @@ class ServiceWatcher {
   #name: string;
   /** First rollback message. The final status no longer includes the cause. */
   #rollbackReason = "";
+  #canary = "";
 
   constructor(context: CommandContext, reference: string, options: WaitOptions) {
     this.#context = context;
@@ -110,7 +113,18 @@ class ServiceWatcher {
     const { service, assessment } = observation;
     this.#last = assessment;
     this.#name = service.Spec.Name ?? this.#reference;
+    if (isScheduled(service)) {
+      const { program } = this.#context;
+      this.#display.end(`job scheduled: use '${program} job run ${this.#name}' to run it now`);
+      return true;
+    }
     if (this.#options.isDone?.(observation) === true) return true;
+    const { State: actual, Message: canary = "" } = service.UpdateStatus ?? {};
+    if (canaryPhaseIn(canary) === "ready") {
+      if (canary !== this.#canary) this.#display.end(canary);
+      this.#canary = canary;
+      return actual === "paused";
+    }
     const { State: state = "", Message: message = "" } = this.#updateStatus(service) ?? {};
     if (state.startsWith("rollback")) this.#rollbackReason ||= message;
     if (state === "paused" || state === "rollback_paused") throw pausedError(observation);
@@ -123,6 +137,7 @@ class ServiceWatcher {
 
   /** Ignores the outcome of an earlier command's update. */
   #updateStatus({ UpdateStatus: status }: Service): Service["UpdateStatus"] {
+    if (canaryPhaseIn(status?.Message) !== undefined) return status;
     const isOver = !["updating", "rollback_started"].includes(status?.State ?? "");
     return isOver && deepEqual(status, this.#options.unchanged?.UpdateStatus) ? undefined : status;
   }

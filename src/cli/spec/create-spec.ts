@@ -13,6 +13,7 @@ import { withDefaultTag } from "./image.ts";
 import { newMode } from "./mode.ts";
 import { healthcheck, resources, restartPolicy, rollbackPolicy, updatePolicy } from "./policies.ts";
 import { labelPorts } from "./publish-labels.ts";
+import { LABELS } from "../../model/labels/table.ts";
 
 export type CreateFlags = FlagValues<typeof CREATE_FLAGS>;
 
@@ -27,7 +28,8 @@ export interface CreateRequest {
 /** Builds the same spec that the Docker CLI sends for these flags. */
 export function newServiceSpec(request: CreateRequest): Result<ServiceSpec, string> {
   const { flags } = request;
-  const mode = newMode(flags);
+  const isScheduled = LABELS.schedule.isSet(withLabelFlags(labelsOf(flags.label ?? []), flags));
+  const mode = newMode(isScheduled ? { ...flags, mode: flags.mode ?? "replicated-job" } : flags);
   if (!mode.ok) return mode;
   const container = containerSpec(request);
   if (!container.ok) return container;

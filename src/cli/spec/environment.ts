@@ -1,5 +1,5 @@
 import { ownValue } from "../../base/object/own-value.ts";
-import { InvalidTextError } from "../decode-text.ts";
+import { InvalidTextError } from "../format/decode-text.ts";
 import { cut } from "../notation/key-value.ts";
 
 type Environment = Readonly<Record<string, string | undefined>>;

@@ -3,7 +3,7 @@ import { refuse } from "../command.ts";
 import { queryCredentialHelper, type Credentials } from "../client/credential-helper.ts";
 import { configFolder } from "../client/docker-config.ts";
 import { isRecord } from "../../base/object/is-record.ts";
-import { InvalidTextError } from "../decode-text.ts";
+import { InvalidTextError } from "../format/decode-text.ts";
 import type { CliEnvironment } from "../cli-environment.ts";
 
 type JsonObject = Readonly<Record<string, unknown>>;

@@ -1,14 +1,23 @@
 import type { CommandContext } from "../command.ts";
 import { checkStack } from "./deploy/check-stack.ts";
-import { applyChange, planService, type ResolveImage } from "./deploy/service-change.ts";
+import {
+  applyChange,
+  planService,
+  type ResolveImage,
+  type ServiceChange,
+  type SpecInputs,
+} from "./deploy/service-change.ts";
 import { prepareStack, removeOldVersions } from "./deploy/stack-objects.ts";
 import type { StackFiles } from "./files/stack-files.ts";
+import { planStack } from "../plan/plan-stack.ts";
 
 export interface DeployOptions {
   /** Remove objects that are no longer in the Compose files. */
   readonly prune: boolean;
   readonly resolveImage: ResolveImage;
   readonly withRegistryAuth: boolean;
+  /** Prints the changes instead of making them. */
+  readonly plan?: boolean;
 }
 
 /**
@@ -19,7 +28,7 @@ export async function deployStack(
   context: CommandContext,
   stack: string,
   files: StackFiles,
-  { prune, resolveImage, withRegistryAuth }: DeployOptions,
+  { prune, resolveImage, withRegistryAuth, plan = false }: DeployOptions,
 ): Promise<void> {
   const { stdout } = context;
   const keys = creationOrder(files);
@@ -28,11 +37,23 @@ export async function deployStack(
     isRemoved: ({ Spec: spec }) => prune && !names.has(spec.Name ?? ""),
     withRegistryAuth,
   });
+  const changeOf = (inputs: SpecInputs, key: string): Promise<ServiceChange> => {
+    const current = checked.existing.find(({ Spec: spec }) => spec.Name === `${stack}_${key}`);
+    return planService(context, inputs, key, { current, resolveImage });
+  };
+  if (plan) {
+    const changesOf = async (inputs: SpecInputs): Promise<readonly ServiceChange[]> => {
+      const changes: ServiceChange[] = [];
+      for (const key of keys) changes.push(await changeOf(inputs, key));
+      return changes.filter(({ isSame }) => !isSame || withRegistryAuth);
+    };
+    return planStack(context, checked, { changesOf, prune });
+  }
   const prepared = await prepareStack(context, checked);
   for (const key of keys) {
     const name = `${stack}_${key}`;
-    const current = checked.existing.find(({ Spec: spec }) => spec.Name === name);
-    const change = await planService(context, prepared, key, { current, resolveImage });
+    const change = await changeOf(prepared, key);
+    const { current } = change;
     if (change.isSame && !withRegistryAuth) {
       stdout.write(`Service ${name} is up to date\n`);
       continue;

@@ -91,7 +91,7 @@ export async function removeServices(
   await waitForTasks(context, stack, tasks, undefined);
 }
 
-async function networksOf(
+export async function networksOf(
   { client }: CommandContext,
   stack: string,
 ): Promise<readonly NetworkSummary[]> {

@@ -236,7 +236,7 @@ export async function removeUnused(
   return unused.map(({ name }) => name);
 }
 
-function referencedIds(services: readonly Service[]): ReadonlySet<string> {
+export function referencedIds(services: readonly Service[]): ReadonlySet<string> {
   const ids = new Set<string>();
   for (const { Spec: spec, PreviousSpec: previous } of services) {
     for (const each of [spec, previous]) {

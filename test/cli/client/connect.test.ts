@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import test, { type ExecutionContext } from "ava";
 import { contextName } from "../../../src/cli/client/connect.ts";
-import { parseSshHost } from "../../../src/cli/client/ssh.ts";
+import { parseSshHost } from "../../../src/cli/client/remote/ssh.ts";
 import { service } from "../cluster.ts";
 import { RecordedDaemon } from "../recorded-daemon.ts";
 import { skein } from "../run-in-process.ts";

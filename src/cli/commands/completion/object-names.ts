@@ -15,6 +15,7 @@ interface Listed {
 
 const KINDS = new Map<string, readonly [path: string, (object: Listed) => string | undefined]>([
   ["service", ["/services", ({ Spec }) => Spec?.Name]],
+  ["job", ["/skein/jobs", ({ Name }) => Name]],
   ["stack", ["/services", ({ Spec }) => Spec?.Labels?.[STACK_LABEL]]],
   ["node", ["/nodes", ({ Description }) => Description?.Hostname]],
   ["network", ["/networks", ({ Name }) => Name]],

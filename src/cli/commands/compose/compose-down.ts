@@ -1,4 +1,4 @@
-import { defineCommand, refuse, type CommandContext } from "../../command.ts";
+import { defineCommand, refuse, PLAN_FLAG, type CommandContext } from "../../command.ts";
 import { ExitError } from "../../exit.ts";
 import { switchFlag } from "../../flags/flag.ts";
 import {
@@ -31,13 +31,14 @@ export const down = defineCommand({
     volumes: switchFlag("volumes", "Also delete the project's volumes, on all nodes", {
       short: "v",
     }),
+    plan: PLAN_FLAG,
   },
   run: async (context, flags) => {
-    const { projectName, file, removeOrphans = false, volumes = false } = flags;
+    const { projectName, file, removeOrphans = false, volumes = false, plan = false } = flags;
     const project =
       projectName !== undefined && !file ? undefined : await readOrAdvise(context, flags);
     const stack = project?.name ?? (await readProjectName(context, flags));
-    await downProject(context, stack, project, { removeOrphans, volumes });
+    await downProject(context, stack, project, { removeOrphans, volumes, plan });
   },
 });
 

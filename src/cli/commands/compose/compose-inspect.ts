@@ -10,7 +10,7 @@ import { isCurrent } from "../../progress/task-failure.ts";
 import { readProjectName, type ProjectFlags } from "../../stack/project/read-project.ts";
 import { listStackObjects } from "../../stack/stack-labels.ts";
 import { keyOf } from "../../stack/up/project-services.ts";
-import { listTasks, TASK_LISTING_FLAGS } from "../listing-flags.ts";
+import { listTasks, TASK_LISTING_FLAGS } from "../../format/listing-flags.ts";
 import { LOG_FLAGS, printLogs } from "../service/service-logs.ts";
 import { PROJECT_FLAGS } from "./project-flags.ts";
 

@@ -1,4 +1,4 @@
-import { defineCommand } from "../../command.ts";
+import { defineCommand, PLAN_FLAG } from "../../command.ts";
 import { choiceFlag, countFlag, switchFlag } from "../../flags/flag.ts";
 import { readProject } from "../../stack/project/read-project.ts";
 import { upProject } from "../../stack/up/up-project.ts";
@@ -18,6 +18,7 @@ export const up = defineCommand({
   examples: [
     ["skein compose up", "Deploy the project, or update it"],
     ["skein compose up -f compose.yaml -f production.yaml", "Override settings with a second file"],
+    ["skein compose up --plan", "See what would change"],
     ["skein compose up --no-deps web", "Deploy one service"],
     [
       "skein compose up --remove-orphans --wait-timeout 300",
@@ -38,6 +39,7 @@ export const up = defineCommand({
     ),
     noBuild: switchFlag("no-build", "Deploy the images that were built last"),
     noDeps: switchFlag("no-deps", "Do not deploy the dependencies of the named services"),
+    plan: PLAN_FLAG,
     pull: choiceFlag("pull", "When to look up an image's tag again; overrides pull_policy", [
       "always",
       "missing",
@@ -77,6 +79,7 @@ export const up = defineCommand({
       removeOrphans,
       withRegistryAuth,
       renewAnonVolumes: flags.renewAnonVolumes === true,
+      plan: flags.plan === true,
       pull: flags.pull,
       timeout: seconds === 0 ? undefined : seconds * NS_PER_S,
     });

@@ -13,7 +13,7 @@ import {
   sendLocalImage,
   warnOfOtherPlatforms,
 } from "../../stack/images/push-image.ts";
-import { LISTING_FLAGS } from "../listing-flags.ts";
+import { LISTING_FLAGS } from "../../format/listing-flags.ts";
 
 const STYLE: ListingStyle = {
   table: "{{.Name}}\t{{.Tags}}\t{{.ID}}\t{{.Pushed}}\t{{.Size}}\t{{.Managers}}\t{{.Services}}",

@@ -9,7 +9,7 @@ import { cut, parseLabel } from "../../notation/key-value.ts";
 import { renderInspection } from "../../format/inspect.ts";
 import { printListing } from "../../format/listing.ts";
 import { NETWORK_STYLE, networkRow, sortNetworks } from "../../format/objects/network-rows.ts";
-import { LISTING_FLAGS } from "../listing-flags.ts";
+import { LISTING_FLAGS } from "../../format/listing-flags.ts";
 import { check } from "./network-check.ts";
 
 const list = defineCommand({

@@ -6,6 +6,7 @@ import {
   entryOf,
   orRefuse,
   refuse,
+  PLAN_FLAG,
   type CommandContext,
   type CommandGroup,
 } from "../../command.ts";
@@ -29,7 +30,9 @@ import { changedLabels } from "../../spec/changed-lists.ts";
 import { volumesAt } from "../../client/volumes.ts";
 import { moveVolumesOff } from "./volume-data.ts";
 import { nameTasks } from "../../client/task-names.ts";
-import { LISTING_FLAGS, printTasks, TASK_LISTING_FLAGS } from "../listing-flags.ts";
+import { LISTING_FLAGS, printTasks, TASK_LISTING_FLAGS } from "../../format/listing-flags.ts";
+import { showPlan } from "../../plan/show-plan.ts";
+import type { PlannedNode } from "../../engine-api/plan.ts";
 
 const ANY_NUMBER = Infinity;
 const ROLES = ["worker", "manager"] as const;
@@ -129,6 +132,7 @@ const update = defineCommand({
     ),
     wait: switchFlag("wait", "With --availability drain: wait until no task is left on the node"),
     timeout: durationFlag("timeout", "With --wait: stop waiting after this time and exit with 1"),
+    plan: PLAN_FLAG,
   },
   run: async (context, flags, [name = ""]) => {
     const { client, stdout, stderr } = context;
@@ -138,14 +142,16 @@ const update = defineCommand({
     if (flags.timeout !== undefined && flags.wait !== true) refuse("--timeout needs --wait");
     if (flags.moveVolumes === true && !isDrain)
       refuse("--move-volumes can only be used with --availability drain");
-    if (flags.moveVolumes === true) await moveVolumesOff(context, name);
-    const volumes = isDrain ? await volumesAt(client, name) : [];
-    await updateNode(client, name, ({ Spec: spec }) => ({
+    const change = ({ Spec: spec }: Node): NodeSpec => ({
       ...spec,
       ...(flags.role !== undefined && { Role: flags.role }),
       ...(flags.availability !== undefined && { Availability: flags.availability }),
       Labels: changedNodeLabels(spec.Labels ?? {}, flags.labelAdd ?? [], flags.labelRm ?? []),
-    }));
+    });
+    if (flags.plan === true) return planUpdates(context, [name], change, flags);
+    if (flags.moveVolumes === true) await moveVolumesOff(context, name);
+    const volumes = isDrain ? await volumesAt(client, name) : [];
+    await updateNode(client, name, change);
     warnAboutLabels(context, "node", Object.fromEntries(flags.labelAdd ?? []));
     stdout.write(`${name}\n`);
     for (const { Name: volume, Services: users } of escapeForTerminal(stderr, volumes)) {
@@ -161,15 +167,16 @@ const update = defineCommand({
 
 const promote = defineCommand({
   name: "promote",
-  usage: "NODE [NODE...]",
+  usage: "[OPTIONS] NODE [NODE...]",
   summary: "Promote one or more nodes to manager in the swarm",
   details: "Use an odd number of managers: three tolerate one failure, and five tolerate two.",
   examples: [["skein node promote worker1 worker2", "Promote two workers"]],
   seeAlso: ["skein node demote   make a manager a worker"],
   arity: { least: 1, most: ANY_NUMBER },
-  flags: {},
-  run: async (context, _flags, names) =>
+  flags: { plan: PLAN_FLAG },
+  run: async (context, { plan = false }, names) =>
     setRoles(context, names, {
+      plan,
       role: "manager",
       done: (name) => `Node ${name} promoted to a manager in the swarm.`,
     }),
@@ -177,7 +184,7 @@ const promote = defineCommand({
 
 const demote = defineCommand({
   name: "demote",
-  usage: "NODE [NODE...]",
+  usage: "[OPTIONS] NODE [NODE...]",
   summary: "Demote one or more nodes from manager in the swarm",
   details: "The node keeps running tasks as a worker.",
   examples: [["skein node demote manager3", "Make a manager a worker"]],
@@ -186,9 +193,10 @@ const demote = defineCommand({
     "skein node rm        remove a node permanently",
   ],
   arity: { least: 1, most: ANY_NUMBER },
-  flags: {},
-  run: async (context, _flags, names) =>
+  flags: { plan: PLAN_FLAG },
+  run: async (context, { plan = false }, names) =>
     setRoles(context, names, {
+      plan,
       role: "worker",
       done: (name) => `Manager ${name} demoted in the swarm.`,
     }),
@@ -234,8 +242,13 @@ const remove = defineCommand({
     "skein node demote   demote a manager first",
   ],
   arity: { least: 1, most: ANY_NUMBER },
-  flags: { force: switchFlag("force", "Remove a node that is not down", { short: "f" }) },
-  run: async ({ client, stdout, stderr, program }, { force = false }, names) => {
+  flags: {
+    force: switchFlag("force", "Remove a node that is not down", { short: "f" }),
+    plan: PLAN_FLAG,
+  },
+  run: async (context, { force = false, plan = false }, names) => {
+    const { client, stdout, stderr, program } = context;
+    if (plan) return showPlan(context, { Nodes: names.map((ID) => ({ ID, Force: force })) });
     await forEachItem(names, async (name) => {
       const volumes = await volumesAt(client, name);
       await client.delete(nodePath(name), force ? { force: 1 } : {});
@@ -306,14 +319,34 @@ function changedNodeLabels(
   return changedLabels(labels, added, removed) ?? {};
 }
 
-async function setRoles(
-  { client, stdout }: CommandContext,
+async function planUpdates(
+  context: CommandContext,
   names: readonly string[],
-  {
-    role,
-    done,
-  }: { readonly role: (typeof ROLES)[number]; readonly done: (name: string) => string },
+  change: (current: Node) => NodeSpec,
+  { moveVolumes = false }: { readonly moveVolumes?: boolean } = {},
 ): Promise<void> {
+  if (moveVolumes) refuse("--plan cannot predict --move-volumes: omit one of them");
+  const nodes: PlannedNode[] = [];
+  for (const name of names) {
+    const current = await context.client.get<Node>(nodePath(name));
+    nodes.push({ ID: current.ID, Spec: change(current) });
+  }
+  await showPlan(context, { Nodes: nodes });
+}
+
+interface RoleChange {
+  readonly role: (typeof ROLES)[number];
+  readonly done: (name: string) => string;
+  readonly plan: boolean;
+}
+
+async function setRoles(
+  context: CommandContext,
+  names: readonly string[],
+  { role, done, plan }: RoleChange,
+): Promise<void> {
+  const { client, stdout } = context;
+  if (plan) return planUpdates(context, names, ({ Spec: spec }) => ({ ...spec, Role: role }));
   await forEachItem(names, async (name) => {
     let outcome = done(name);
     await updateNode(client, name, ({ ID: id, Spec: spec }) => {

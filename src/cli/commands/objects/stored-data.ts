@@ -13,7 +13,7 @@ import { filterFlag, filterQuery } from "../../flags/filter-flag.ts";
 import { switchFlag, textFlag } from "../../flags/flag.ts";
 import { renderInspection } from "../../format/inspect.ts";
 import { printListing, type ListingStyle, type Row } from "../../format/listing.ts";
-import { LISTING_FLAGS } from "../listing-flags.ts";
+import { LISTING_FLAGS } from "../../format/listing-flags.ts";
 
 /** Parameters of the commands that secrets and configs share. */
 export interface DataKind<T> {

@@ -15,7 +15,7 @@ import { printListing, type ListingStyle, type Row } from "../../format/listing.
 import { formatBytes } from "../../format/quantity.ts";
 import { escapeForTerminal } from "../../format/terminal-text.ts";
 import { confirm } from "../advice/confirm.ts";
-import { LISTING_FLAGS } from "../listing-flags.ts";
+import { LISTING_FLAGS } from "../../format/listing-flags.ts";
 import { exportCommand, importCommand, move } from "./volume-data.ts";
 
 const STYLE: ListingStyle = {

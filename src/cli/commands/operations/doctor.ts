@@ -1,6 +1,7 @@
 import { portOf } from "../../../base/notation/host-port.ts";
 import { diagnose } from "../../../worker/diagnosis/diagnose.ts";
 import { probeHost } from "../../../worker/doctor/probe-host.ts";
+import { DOCKER_SOCKET } from "../../../worker/socket/core/paths.ts";
 import { defineCommand, orRefuse, refuse } from "../../command.ts";
 import { EXIT, ExitError } from "../../exit.ts";
 import { countFlag, switchFlag, textFlag } from "../../flags/flag.ts";
@@ -13,7 +14,6 @@ const STYLE: ListingStyle = {
   headings: { Check: "CHECK", State: "STATE", Detail: "DETAIL" },
 };
 const UNIX = "unix://";
-const DOCKER_SOCKET = "/var/run/docker.sock";
 const STATE_DIRECTORY = "/var/lib/skein";
 const DATA_PATH_PORT = 4789;
 

@@ -1,5 +1,5 @@
-import { defineCommand, orRefuse, refuse, type CommandContext } from "../../command.ts";
-import type { Service } from "../../engine-api/service.ts";
+import { defineCommand, orRefuse, refuse, PLAN_FLAG, type CommandContext } from "../../command.ts";
+import type { Service, ServiceSpec } from "../../engine-api/service.ts";
 import { ExitError, forEachItem, gather, throwFailures } from "../../exit.ts";
 import { parseScale } from "../../notation/key-value.ts";
 import { parseCount } from "../../notation/numbers.ts";
@@ -9,6 +9,9 @@ import { servicePath, updateService } from "../../client/services.ts";
 import { scaledMode } from "../../spec/mode.ts";
 import { switchFlag } from "../../flags/flag.ts";
 import { confirm } from "../advice/confirm.ts";
+import { effectiveReplicas } from "../../../model/labels/autoscaling.ts";
+import { showPlan } from "../../plan/show-plan.ts";
+import type { PlannedService } from "../../engine-api/plan.ts";
 
 /** Adding this many tasks is often a typing mistake, and can overload the nodes. */
 const CONFIRMED_GROWTH = 1000;
@@ -31,20 +34,23 @@ export const scale = defineCommand({
     yes: switchFlag("yes", `Do not ask before adding ${CONFIRMED_GROWTH} or more tasks`, {
       short: "y",
     }),
+    plan: PLAN_FLAG,
     ...WAIT_FLAGS,
   },
   run: async (context, flags, operands) => {
     const { client, stdout, stderr } = context;
     const replicaCounts = parseReplicaCounts(operands);
+    if (flags.plan === true) return planScaling(context, replicaCounts);
     if (flags.yes !== true) await confirmGrowth(context, replicaCounts);
     const scaled = await gather([...replicaCounts.keys()], async (name) => {
       const current = await client.get<Service>(servicePath(name));
       const replicas = replicaCounts.get(name) ?? 0;
-      const mode = scaledMode(current.Spec.Mode ?? {}, replicas);
-      if (!mode.ok) throw new ExitError(`${name}: ${mode.error}`);
-      const warnings = await updateService(client, current, { ...current.Spec, Mode: mode.value });
+      const warnings = await updateService(client, current, scaledSpec(name, current, replicas));
       for (const warning of warnings) stderr.write(`${warning}\n`);
-      stdout.write(`${name} scaled to ${replicas}\n`);
+      const before = Number(current.Spec.Mode?.Replicated?.Replicas ?? 0);
+      const count = effectiveReplicas(current.Spec.Labels, replicas, before);
+      const isOverridden = count === before && count !== replicas;
+      stdout.write(`${name} ${isOverridden ? "stays at" : "scaled to"} ${count}\n`);
       return name;
     });
     if (flags.detach === true) {
@@ -58,6 +64,24 @@ export const scale = defineCommand({
     throwFailures(scaled.failure, waitResults.failure);
   },
 });
+
+function scaledSpec(name: string, { Spec: spec }: Service, replicas: number): ServiceSpec {
+  const mode = scaledMode(spec.Mode ?? {}, replicas);
+  if (!mode.ok) throw new ExitError(`${name}: ${mode.error}`);
+  return { ...spec, Mode: mode.value };
+}
+
+async function planScaling(
+  context: CommandContext,
+  replicaCounts: ReadonlyMap<string, number>,
+): Promise<void> {
+  const services: PlannedService[] = [];
+  for (const [name, replicas] of replicaCounts) {
+    const current = await context.client.get<Service>(servicePath(name));
+    services.push({ Action: "update", ID: current.ID, Spec: scaledSpec(name, current, replicas) });
+  }
+  await showPlan(context, { Services: services });
+}
 
 /** Asks before the first change, so that declining leaves all services as they are. */
 async function confirmGrowth(
@@ -93,14 +117,20 @@ function parseReplicaCounts(operands: readonly string[]): ReadonlyMap<string, nu
 export const remove = defineCommand({
   name: "rm",
   aliases: ["remove"],
-  usage: "SERVICE [SERVICE...]",
+  usage: "[OPTIONS] SERVICE [SERVICE...]",
   summary: "Remove one or more services",
   details: "Stops the tasks. This cannot be undone, and there is no confirmation prompt.",
   examples: [["skein service rm web api", "Remove two services"]],
   seeAlso: ["skein service scale   web=0 stops the tasks and keeps the service"],
   arity: { least: 1, most: Infinity },
-  flags: {},
-  run: async ({ client, stdout }, _flags, names) => {
+  flags: { plan: PLAN_FLAG },
+  run: async (context, { plan = false }, names) => {
+    const { client, stdout } = context;
+    if (plan) {
+      const ids = new Set<string>();
+      for (const name of names) ids.add((await client.get<Service>(servicePath(name))).ID);
+      return showPlan(context, { Stack: { RemovedServiceIDs: [...ids] } });
+    }
     await forEachItem(names, async (name) => {
       await client.delete(servicePath(name));
       stdout.write(`${name}\n`);

@@ -1,6 +1,6 @@
 import { OperationalError } from "../../../base/errors.ts";
 import { defineCommand, orRefuse } from "../../command.ts";
-import { InvalidTextError } from "../../decode-text.ts";
+import { InvalidTextError } from "../../format/decode-text.ts";
 import { CREATE_FLAGS } from "../../flags/service-create-flags.ts";
 import { pinImage } from "../../client/image-digest.ts";
 import { waitForService } from "../../progress/wait.ts";
@@ -11,6 +11,7 @@ import { newServiceSpec } from "../../spec/create-spec.ts";
 import { newEnvironment, parseEnvironmentFile } from "../../spec/environment.ts";
 import type { CliEnvironment } from "../../cli-environment.ts";
 import { checkFeatureSupport } from "../../spec/feature-support.ts";
+import { showPlan } from "../../plan/show-plan.ts";
 
 export const create = defineCommand({
   name: "create",
@@ -71,6 +72,10 @@ export const create = defineCommand({
       flags.noResolveImage === true
         ? { spec: resolvedSpec, warnings: [] }
         : await pinImage(context, resolvedSpec, headers);
+    if (flags.plan === true) {
+      for (const warning of pinned.warnings) stderr.write(`${warning}\n`);
+      return showPlan(context, { Services: [{ Action: "create", Spec: pinned.spec }] });
+    }
     const created = await client.post<CreateResponse>("/services/create", pinned.spec, { headers });
     for (const warning of [...pinned.warnings, ...(created.Warnings ?? [])])
       stderr.write(`${warning}\n`);

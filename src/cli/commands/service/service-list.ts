@@ -8,7 +8,7 @@ import { OperationalError } from "../../../base/errors.ts";
 import { filterFlag, filterQuery } from "../../flags/filter-flag.ts";
 import { printListing } from "../../format/listing.ts";
 import { serviceRow, SERVICE_STYLE, sortServices } from "../../format/objects/service-rows.ts";
-import { LISTING_FLAGS, listTasks, TASK_LISTING_FLAGS } from "../listing-flags.ts";
+import { LISTING_FLAGS, listTasks, TASK_LISTING_FLAGS } from "../../format/listing-flags.ts";
 import { featureSupportWarning } from "../../spec/feature-support.ts";
 
 const SHORT_ID = 12;

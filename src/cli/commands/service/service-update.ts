@@ -1,4 +1,4 @@
-import { defineCommand, orRefuse, refuse, type CommandContext } from "../../command.ts";
+import { defineCommand, orRefuse, refuse, PLAN_FLAG, type CommandContext } from "../../command.ts";
 import type { Service, ServiceSpec } from "../../engine-api/service.ts";
 import type { FlagValues } from "../../flags/parse-flags.ts";
 import { WAIT_FLAGS } from "../../flags/service-create-flags.ts";
@@ -12,6 +12,10 @@ import { registryAuthHeader } from "../../spec/registry-auth.ts";
 import { servicePath, updateService } from "../../client/services.ts";
 import { changedServiceSpec, type UpdateFlags } from "../../spec/update-spec.ts";
 import { checkFeatureSupport } from "../../spec/feature-support.ts";
+import { showPlan } from "../../plan/show-plan.ts";
+import { countFlag } from "../../flags/flag.ts";
+
+const CHANGE_FLAGS = { plan: PLAN_FLAG, ...WAIT_FLAGS } as const;
 
 export const update = defineCommand({
   name: "update",
@@ -23,6 +27,7 @@ export const update = defineCommand({
     "back. All -rm flags apply before the -add flags.",
   examples: [
     ["skein service update --image nginx:1.27 web", "Roll out a new image"],
+    ["skein service update --plan --image nginx:1.27 web", "See what that would do"],
     ["skein service update --env-add DEBUG=1 --env-rm TRACE web", "Change variables"],
     ["skein service update --publish-add 8443:443 --publish-rm 80 web", "Change published ports"],
     [
@@ -72,17 +77,30 @@ export const rollback = defineCommand({
     "first.",
   examples: [
     ["skein service rollback web", "Undo the last update and wait"],
+    ["skein service rollback --to 3 web", "Return to a revision of skein service history"],
     ["skein service rollback --detach web", "Do not wait"],
   ],
   seeAlso: ["skein service update   --rollback does the same"],
   arity: { least: 1, most: 1 },
-  flags: WAIT_FLAGS,
-  run: async (context, flags, [name = ""]) => rollBack(context, name, flags),
+  flags: { to: countFlag("to", "Return to this revision", { takes: "revision" }), ...CHANGE_FLAGS },
+  run: async (context, flags, [name = ""]) => {
+    const { to: revision, quiet = false, timeout } = flags;
+    if (revision === undefined) return rollBack(context, name, flags);
+    if (revision === 0) refuse("--to must be a revision from 1: see skein service history");
+    if (flags.plan === true)
+      return showPlan(context, {
+        Services: [{ Action: "rollback", ID: name, Revision: revision }],
+      });
+    await context.client.post(`${servicePath(name)}/rollback`, undefined, { query: { revision } });
+    context.stdout.write(`${name}\n`);
+    if (flags.detach !== true)
+      await waitForService(context, name, { quiet, timeout, rollbackAsked: true });
+  },
 });
 
-type WaitFlags = FlagValues<typeof WAIT_FLAGS>;
+type ChangeFlags = FlagValues<typeof CHANGE_FLAGS>;
 
-async function rollBack(context: CommandContext, name: string, flags: WaitFlags): Promise<void> {
+async function rollBack(context: CommandContext, name: string, flags: ChangeFlags): Promise<void> {
   const current = await context.client.get<Service>(servicePath(name));
   await apply(context, name, current, { spec: current.Spec, flags, rollBack: true });
 }
@@ -93,7 +111,7 @@ async function apply(
   current: Service,
   change: {
     readonly spec: ServiceSpec;
-    readonly flags: WaitFlags;
+    readonly flags: ChangeFlags;
     readonly headers?: Readonly<Record<string, string>>;
     readonly rollBack?: boolean;
   },
@@ -101,6 +119,10 @@ async function apply(
   const { client, stdout, stderr } = context;
   const { spec, flags, headers = {}, rollBack: rollbackAsked = false } = change;
   await checkFeatureSupport(client, rollbackAsked ? current.PreviousSpec : spec, current.Spec);
+  if (flags.plan === true) {
+    const action = rollbackAsked ? "rollback" : "update";
+    return showPlan(context, { Services: [{ Action: action, ID: current.ID, Spec: spec }] });
+  }
   // Without an auth header, the update keeps the service's current registry credentials.
   const query = { registryAuthFrom: "spec", ...(rollbackAsked && { rollback: "previous" }) };
   const warnings = await updateService(client, current, spec, { query, headers });
@@ -120,7 +142,7 @@ async function authHeaders(
   return withRegistryAuth ? registryAuthHeader(image, context) : {};
 }
 
-const FLAGS_ALLOWED_WITH_ROLLBACK = new Set(["rollback", ...Object.keys(WAIT_FLAGS)]);
+const FLAGS_ALLOWED_WITH_ROLLBACK = new Set(["rollback", ...Object.keys(CHANGE_FLAGS)]);
 
 function checkRollbackFlags(flags: UpdateFlags): void {
   const other = Object.keys(flags).find((key) => !FLAGS_ALLOWED_WITH_ROLLBACK.has(key));

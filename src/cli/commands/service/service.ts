@@ -47,6 +47,16 @@ export const service: CommandGroup = {
       load: async () => (await import("./service-update.ts")).rollback,
     },
     {
+      name: "promote",
+      summary: "Continue an update that is paused at its canary",
+      load: async () => (await import("./service-rollout.ts")).promote,
+    },
+    {
+      name: "history",
+      summary: "List the last ten revisions of a service",
+      load: async () => (await import("./service-rollout.ts")).history,
+    },
+    {
       name: "rm",
       aliases: ["remove"],
       summary: "Remove one or more services",

@@ -1,4 +1,4 @@
-import { defineCommand } from "../../command.ts";
+import { defineCommand, PLAN_FLAG } from "../../command.ts";
 import { choiceFlag, switchFlag } from "../../flags/flag.ts";
 import { WAIT_FLAGS } from "../../flags/service-create-flags.ts";
 import { deployStack } from "../../stack/deploy-stack.ts";
@@ -26,6 +26,7 @@ export const deploy = defineCommand({
       "skein stack deploy -c compose.yaml --prune --timeout 5m shop",
       "For a pipeline: exits with 1 if it fails",
     ],
+    ["skein stack deploy -c compose.yaml --plan shop", "See what would change"],
     ["skein stack deploy -c - shop", "From standard input"],
   ],
   seeAlso: [
@@ -49,14 +50,20 @@ export const deploy = defineCommand({
       "with-registry-auth",
       "Send the registry's credentials from docker's config.json to the nodes",
     ),
+    plan: PLAN_FLAG,
     ...WAIT_FLAGS,
   },
   run: async (context, flags, [stack = ""]) => {
     checkStackName(stack);
     const files = await readStackFiles(context, flags);
-    const { prune = false, resolveImage = "always", withRegistryAuth = false } = flags;
-    await deployStack(context, stack, files, { prune, resolveImage, withRegistryAuth });
-    if (flags.detach === true) return;
+    const {
+      prune = false,
+      resolveImage = "always",
+      withRegistryAuth = false,
+      plan = false,
+    } = flags;
+    await deployStack(context, stack, files, { prune, resolveImage, withRegistryAuth, plan });
+    if (plan || flags.detach === true) return;
     const { quiet = false, timeout } = flags;
     // Wait for unchanged services too: they may still be converging from an earlier deployment.
     const services = [...files.model.services.keys()].map((name) => `${stack}_${name}`);

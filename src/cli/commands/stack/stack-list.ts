@@ -9,7 +9,7 @@ import { naturalOrder } from "../../format/natural-order.ts";
 import { serviceRow, SERVICE_STYLE, sortServices } from "../../format/objects/service-rows.ts";
 import { STACK_LABEL } from "../../../model/labels/stack-labels.ts";
 import { listStackObjects } from "../../stack/stack-labels.ts";
-import { LISTING_FLAGS, listTasks, TASK_LISTING_FLAGS } from "../listing-flags.ts";
+import { LISTING_FLAGS, listTasks, TASK_LISTING_FLAGS } from "../../format/listing-flags.ts";
 import { checkStackName } from "./stack-flags.ts";
 
 const SHORT_ID = 12;

@@ -1,8 +1,11 @@
-import { defineCommand } from "../../command.ts";
+import { defineCommand, PLAN_FLAG } from "../../command.ts";
 import { forEachItem } from "../../exit.ts";
 import { WAIT_FLAGS } from "../../flags/service-create-flags.ts";
 import { removeStack } from "../../stack/remove-stack.ts";
 import { checkStackName } from "./stack-flags.ts";
+import { planRemoval } from "../../plan/plan-removal.ts";
+import type { Service } from "../../engine-api/service.ts";
+import { listStackObjects } from "../../stack/stack-labels.ts";
 
 export const remove = defineCommand({
   name: "rm",
@@ -18,8 +21,16 @@ export const remove = defineCommand({
   ],
   seeAlso: ["skein stack ls   list all stacks"],
   arity: { least: 1, most: Infinity },
-  flags: { detach: WAIT_FLAGS.detach, timeout: WAIT_FLAGS.timeout },
-  run: async (context, { detach = false, timeout }, stacks) => {
+  flags: { detach: WAIT_FLAGS.detach, timeout: WAIT_FLAGS.timeout, plan: PLAN_FLAG },
+  run: async (context, { detach = false, timeout, plan = false }, stacks) => {
+    if (plan) {
+      const services: Service[] = [];
+      for (const stack of new Set(stacks)) {
+        checkStackName(stack);
+        services.push(...(await listStackObjects<Service>(context.client, "services", stack)));
+      }
+      return planRemoval(context, { services, stacks, volumes: [] });
+    }
     await forEachItem(stacks, async (stack) => {
       checkStackName(stack);
       if (await removeStack(context, stack, { detach, timeout })) return;

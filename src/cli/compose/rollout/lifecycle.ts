@@ -23,8 +23,13 @@ export function withLifecycles(services: Services): Services {
   );
 }
 
-export function isJob({ deploy }: ProjectService): boolean {
-  return deploy?.mode === "replicated-job" || deploy?.mode === "global-job";
+export function isJob(service: ProjectService): boolean {
+  const mode = service.deploy?.mode;
+  return (
+    mode === "replicated-job" ||
+    mode === "global-job" ||
+    LABELS.schedule.isSet(serviceLabelsOf(service))
+  );
 }
 
 function asJob(name: string, service: ProjectService): ProjectService {

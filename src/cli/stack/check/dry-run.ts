@@ -14,6 +14,7 @@ import type { StackData } from "../files/stack-data.ts";
 import { listStackObjects } from "../stack-labels.ts";
 import { networksToCreate } from "../stack-networks.ts";
 import { driversOf, planVersion } from "../stored-versions.ts";
+import type { StackChanges } from "../../engine-api/plan.ts";
 
 interface Deployment {
   /** Holds only the external secrets and configs. */
@@ -48,24 +49,14 @@ export async function dryRun(
   for (const kind of ["networks", "services"] as const) {
     for (const [key, each] of model[kind]) keys.set(`${kind}/${scopedName(stack, key, each)}`, key);
   }
-  const ids = { secrets: new Map(context.secrets), configs: new Map(context.configs) };
-  const plan = async (kind: "secrets" | "configs"): Promise<readonly object[]> => {
-    const existing = await listStackObjects<Secret | Config>(client, kind, stack);
-    return data[kind].flatMap((desired) => {
-      const { id, name } = planVersion(kind, existing, desired);
-      ids[kind].set(desired.key, { id: id ?? name, name });
-      keys.set(`${kind}/${name}`, desired.key);
-      return id === undefined ? [{ Name: name, ...driversOf(desired) }] : [];
-    });
-  };
+  const { created, stackContext } = await plannedObjects(client, context, data);
+  for (const kind of ["secrets", "configs"] as const) {
+    for (const [key, { name }] of stackContext[kind]) keys.set(`${kind}/${name}`, key);
+  }
   const changes = {
     RemovedServiceIDs: removedServiceIds,
-    Networks: [...(await networksToCreate(client, stack, model)).values()],
-    Secrets: await plan("secrets"),
-    Configs: await plan("configs"),
-    Services: [...model.services].map(([name, each]) =>
-      stackServiceSpec(name, each, { ...context, ...ids }),
-    ),
+    ...created,
+    Services: [...model.services].map(([name, each]) => stackServiceSpec(name, each, stackContext)),
   };
   try {
     const problems = await client.post<readonly unknown[]>("/swarm/check-stack", changes);
@@ -77,6 +68,30 @@ export async function dryRun(
     stderr.write(`Skipping the check for conflicts with existing objects: ${cause}\n`);
     return [];
   }
+}
+
+/** Returns the objects that a deployment would create, and a context in which names stand for their ids. */
+export async function plannedObjects(
+  client: EngineClient,
+  context: StackContext,
+  data: StackData,
+): Promise<{ created: Omit<StackChanges, "RemovedServiceIDs">; stackContext: StackContext }> {
+  const { stack, model } = context;
+  const ids = { secrets: new Map(context.secrets), configs: new Map(context.configs) };
+  const plan = async (kind: "secrets" | "configs"): Promise<readonly object[]> => {
+    const existing = await listStackObjects<Secret | Config>(client, kind, stack);
+    return data[kind].flatMap((desired) => {
+      const { id, name } = planVersion(kind, existing, desired);
+      ids[kind].set(desired.key, { id: id ?? name, name });
+      return id === undefined ? [{ Name: name, ...driversOf(desired) }] : [];
+    });
+  };
+  const created = {
+    Networks: [...(await networksToCreate(client, stack, model)).values()],
+    Secrets: await plan("secrets"),
+    Configs: await plan("configs"),
+  };
+  return { created, stackContext: { ...context, ...ids } };
 }
 
 function findingOf(

@@ -8,6 +8,7 @@ import { hasSameContainer, isSameSpec } from "../same-spec.ts";
 import { stackServiceSpec } from "../service-spec.ts";
 import { IMAGE_LABEL } from "../stack-labels.ts";
 import type { PreparedStack } from "./stack-objects.ts";
+import { effectiveReplicas } from "../../../model/labels/autoscaling.ts";
 
 /** When to ask the registry for an image's digest. */
 export type ResolveImage = "always" | "changed" | "never";
@@ -20,10 +21,12 @@ export interface ServiceChange {
   readonly headers: Readonly<Record<string, string>>;
 }
 
+export type SpecInputs = Pick<PreparedStack, "stackContext" | "logins" | "namesOfNetworks">;
+
 /** Builds the spec of the service with this Compose key, and compares it with `current`. */
 export async function planService(
   context: CommandContext,
-  { stackContext, logins, namesOfNetworks }: PreparedStack,
+  { stackContext, logins, namesOfNetworks }: SpecInputs,
   key: string,
   { current, resolveImage }: { current: Service | undefined; resolveImage: ResolveImage },
 ): Promise<ServiceChange> {
@@ -38,7 +41,7 @@ export async function planService(
     : { spec: current && isImageUnchanged ? withImageOf(spec, current.Spec) : spec, warnings: [] };
   printWarnings(context, spec, pinned.warnings);
   if (!current) return { spec: pinned.spec, current, isSame: false, headers };
-  const next = keepTasks(pinned.spec, current.Spec);
+  const next = keepTasks(keepAutoscaledCount(pinned.spec, current.Spec), current.Spec);
   return { spec: next, current, isSame: isSameSpec(next, current.Spec, namesOfNetworks), headers };
 }
 
@@ -93,4 +96,13 @@ function keepTasks(spec: ServiceSpec, current: ServiceSpec): ServiceSpec {
   const { ForceUpdate: force = 0, ContainerSpec: container } = current.TaskTemplate;
   const unchanged = container && hasSameContainer(spec, current) && { ContainerSpec: container };
   return { ...spec, TaskTemplate: { ...spec.TaskTemplate, ...unchanged, ForceUpdate: force } };
+}
+
+/** The leader would keep the count too, but the service would seem to have changed. */
+function keepAutoscaledCount(spec: ServiceSpec, current: ServiceSpec): ServiceSpec {
+  if (!spec.Mode?.Replicated) return spec;
+  const requested = Number(spec.Mode.Replicated.Replicas ?? 1);
+  const running = Number(current.Mode?.Replicated?.Replicas ?? 0);
+  const count = effectiveReplicas(spec.Labels, requested, running);
+  return count === requested ? spec : { ...spec, Mode: { Replicated: { Replicas: count } } };
 }

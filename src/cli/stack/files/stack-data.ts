@@ -5,7 +5,7 @@ import { isExternal, type ComposeSecretOrConfig } from "../../compose/fields/rea
 import type { ComposeService } from "../../compose/fields/read-service.ts";
 import { findingText, Report } from "../../compose/report.ts";
 import { scopedName } from "../../compose/model.ts";
-import { InvalidTextError } from "../../decode-text.ts";
+import { InvalidTextError } from "../../format/decode-text.ts";
 import { ExitError } from "../../exit.ts";
 import { cut } from "../../notation/key-value.ts";
 import { parseEnvironmentFile } from "../../spec/environment.ts";

@@ -9,7 +9,7 @@ import type { Located, LocatedMap } from "../../compose/located.ts";
 import type { ComposeModel } from "../../compose/model.ts";
 import { service, type ComposeService } from "../../compose/fields/read-service.ts";
 import { Report, type TypedValues } from "../../compose/report.ts";
-import { decodeText, InvalidTextError } from "../../decode-text.ts";
+import { decodeText, InvalidTextError } from "../../format/decode-text.ts";
 import { ExitError } from "../../exit.ts";
 import { textWithProjectHint } from "./project-hint.ts";
 import { readYaml } from "./read-yaml.ts";

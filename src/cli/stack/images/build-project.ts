@@ -22,6 +22,8 @@ export interface BuildOptions {
   readonly selected: ReadonlySet<string>;
   /** Uses the images that were pushed last. */
   readonly noBuild: boolean;
+  /** Builds, but pushes nothing. */
+  readonly plan?: boolean;
 }
 
 /**
@@ -31,7 +33,7 @@ export interface BuildOptions {
 export async function buildProject(
   context: CommandContext,
   project: Project,
-  { selected, noBuild }: BuildOptions,
+  { selected, noBuild, plan: isPlan = false }: BuildOptions,
 ): Promise<Project> {
   const plan = planBuild(project);
   const built = plan.targets;
@@ -48,6 +50,10 @@ export async function buildProject(
   // Concurrent builds can each run a step that they share. The cache then serves one of the results
   // to both, and the next deployment would replace the tasks of an unchanged service.
   for (const target of noBuild ? [] : targets) await bake(context, project, plan, target);
+  if (isPlan) {
+    const fresh = images.filter((image) => !noBuild && built.has(image));
+    return withUnpushed(project, sources, stored, await builtElsewhere(context, stored, fresh));
+  }
   const references = new Map<string, string>();
   const pushed: PushedImage[] = [];
   for (const source of images) {
@@ -72,6 +78,24 @@ export async function buildProject(
   for (const [name, service] of services) {
     const image = references.get(sources.get(name) ?? "");
     if (image !== undefined) services.set(name, { ...service, image });
+  }
+  return { ...project, model: { ...project.model, services } };
+}
+
+/** An image has no digest before its push, so a new or `changed` one appears under its tag. */
+function withUnpushed(
+  project: Project,
+  sources: ReadonlyMap<string, string>,
+  stored: readonly Image[],
+  changed: ReadonlySet<string>,
+): Project {
+  const services = new Map(project.model.services);
+  for (const [name, service] of services) {
+    const source = sources.get(name);
+    if (source === undefined) continue;
+    const isStored = findStored(stored, source) !== undefined && !changed.has(source);
+    const image = isStored ? lastPushed(stored, source) : withTag(source);
+    services.set(name, { ...service, image, ...(!isStored && { pull_policy: "never" }) });
   }
   return { ...project, model: { ...project.model, services } };
 }

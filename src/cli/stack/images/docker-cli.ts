@@ -61,9 +61,15 @@ export function startDocker(
  * relayed through a private socket, so that both programs use the same settings.
  */
 export async function withDockerHost<T>(
-  { client }: CommandContext,
+  { client }: Pick<CommandContext, "client">,
   work: (host: string) => Promise<T>,
 ): Promise<T> {
+  if (client.hasToken) {
+    throw new OperationalError(
+      "failedPrecondition",
+      'Cannot build with SKEIN_TOKEN, because the builder would not send it: push the image to a registry, and name it in "image"',
+    );
+  }
   if (client.host.startsWith("unix:///")) return work(client.host);
   const directory = await mkdtemp(join(tmpdir(), "skein-"));
   const open = new Set<Duplex>();

@@ -25,12 +25,16 @@ import { EarlierChoices, tieLabel } from "./earlier-choices.ts";
 import { fillVolume } from "./fill-volume.ts";
 import { hostPathsOf } from "./host-paths.ts";
 import { readCopy } from "./read-copy.ts";
+import type { Node, NodeSpec } from "../../engine-api/node.ts";
+import type { PlannedNode } from "../../engine-api/plan.ts";
 
 export interface PathPlan {
   /** The project with secrets, configs, volumes and constraints in place of its paths. */
   readonly project: Project;
   /** Creates directories and volumes, records the choices, and prints a line for each path. */
   readonly apply: () => Promise<void>;
+  /** Returns the node specs that `apply` would write. */
+  readonly nodeChanges: () => Promise<readonly PlannedNode[]>;
 }
 
 interface Choices {
@@ -44,7 +48,7 @@ interface Choices {
 export async function planPaths(context: CommandContext, project: Project): Promise<PathPlan> {
   const uses = [...project.model.services.values()].flatMap(({ volumes = [] }) => volumes);
   if (!uses.some((use) => hostSourceOf(use, project.model) !== undefined))
-    return { project, apply: () => Promise.resolve() };
+    return { project, apply: () => Promise.resolve(), nodeChanges: () => Promise.resolve([]) };
   const history = await EarlierChoices.read(context.client, project.name);
   const { cluster } = history;
   const paths = await hostPathsOf(context, project, cluster.isOnNode);
@@ -59,6 +63,7 @@ export async function planPaths(context: CommandContext, project: Project): Prom
       }
       await createStorage(context, choices);
     },
+    nodeChanges: () => tiedNodes(context, choices),
   };
 }
 
@@ -115,6 +120,21 @@ function describe(path: HostPath, choices: Choices): string | undefined {
     isNew: !volumes.has(storage.source),
     obstacle: choices.obstacles.get(path),
   });
+}
+
+async function tiedNodes(
+  { client }: CommandContext,
+  { storage }: Choices,
+): Promise<readonly PlannedNode[]> {
+  const specs = new Map<string, NodeSpec>();
+  for (const [path, { type, nodeId = "", source }] of storage) {
+    if (type === "volume") continue;
+    const spec = specs.get(nodeId) ?? (await client.get<Node>(`/nodes/${nodeId}`)).Spec;
+    const key = tieLabel(path.ancestry[0]);
+    if (spec.Labels?.[key] !== source)
+      specs.set(nodeId, { ...spec, Labels: { ...spec.Labels, [key]: source } });
+  }
+  return [...specs].map(([ID, Spec]) => ({ ID, Spec }));
 }
 
 async function createStorage(

@@ -7,7 +7,7 @@ import { SERVICE_FIELDS } from "../../compose/fields/read-service.ts";
 import type { FieldContext } from "../../compose/fields/read.ts";
 import type { Located, LocatedEntry, LocatedMap } from "../../compose/located.ts";
 import type { Report } from "../../compose/report.ts";
-import { InvalidTextError } from "../../decode-text.ts";
+import { InvalidTextError } from "../../format/decode-text.ts";
 import { cut } from "../../notation/key-value.ts";
 import { parseEnvironmentFile } from "../../spec/environment.ts";
 import { expandHome } from "../files/stack-data.ts";

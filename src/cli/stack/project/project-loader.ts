@@ -10,7 +10,7 @@ import { interpolateProject, type Lookup } from "../../compose/interpolate.ts";
 import type { Located, LocatedMap, Position } from "../../compose/located.ts";
 import { mergeProjectMaps, withoutResets } from "../../compose/merge.ts";
 import { findingText, type Report } from "../../compose/report.ts";
-import { decodeText, InvalidTextError } from "../../decode-text.ts";
+import { decodeText, InvalidTextError } from "../../format/decode-text.ts";
 import { readYamlDocuments } from "../files/read-yaml.ts";
 import { expandHome } from "../files/stack-data.ts";
 import { readVariables } from "../files/stack-files.ts";

@@ -8,11 +8,14 @@ import type { Project } from "../project/read-project.ts";
 import { removeServices, removeStack } from "../remove-stack.ts";
 import { listStackObjects } from "../stack-labels.ts";
 import { isOrphan, keyOf, warnOfOrphans } from "./project-services.ts";
-import { removeVolumes } from "./project-volumes.ts";
+import { removeVolumes, existingVolumes } from "./project-volumes.ts";
+import { planRemoval } from "../../plan/plan-removal.ts";
 
 export interface DownOptions {
   readonly removeOrphans: boolean;
   readonly volumes: boolean;
+  /** Prints the changes instead of making them. */
+  readonly plan?: boolean;
 }
 
 /**
@@ -29,6 +32,15 @@ export async function downProject(
   const kept =
     project && !options.removeOrphans ? existing.filter((each) => isOrphan(project, each)) : [];
   const removed = existing.filter((each) => !kept.includes(each));
+  if (options.plan === true) {
+    const own = options.volumes ? ownVolumes(stack, project, removed) : new Set<string>();
+    const volumes = await existingVolumes(context, own);
+    return planRemoval(context, {
+      services: removed,
+      stacks: kept.length > 0 ? [] : [stack],
+      volumes,
+    });
+  }
   const groups = project ? stopOrder(project.model.services) : [];
   // Services outside the order go first: they can depend on those in it, but not the reverse.
   const turnOf = (service: Service): number =>

@@ -32,21 +32,25 @@ export function anonymousVolumesOf(services: Services): ReadonlySet<string> {
   );
 }
 
+export async function existingVolumes(
+  { client }: CommandContext,
+  names: ReadonlySet<string>,
+): Promise<readonly string[]> {
+  if (names.size === 0) return [];
+  const existing = (await listVolumes(client)).map(({ Name: name }) => name);
+  return existing.filter((name) => isAmong(names, name));
+}
+
 /** Deletes the volumes on all nodes. */
 export async function removeVolumes(
   context: CommandContext,
   names: ReadonlySet<string>,
 ): Promise<void> {
-  const { client, stdout } = context;
-  if (names.size === 0) return;
-  const existing = (await listVolumes(client)).map(({ Name: name }) => name);
-  await forEachItem(
-    existing.filter((name) => isAmong(names, name)),
-    async (name) => {
-      stdout.write(`Removing volume ${name}\n`);
-      await removeWhenUnused(context, name);
-    },
-  );
+  const { stdout } = context;
+  await forEachItem(await existingVolumes(context, names), async (name) => {
+    stdout.write(`Removing volume ${name}\n`);
+    await removeWhenUnused(context, name);
+  });
 }
 
 /** A node reports a task as stopped before it has removed the task's container. */

@@ -43,7 +43,7 @@ export function rollOut(
 }
 
 /** Only a tag that is looked up again can change the image. Every `up` counts as due for a periodic policy. */
-function resolutionOf(pullPolicy = "missing"): ResolveImage {
+export function resolutionOf(pullPolicy = "missing"): ResolveImage {
   return /^(always|daily|weekly|every_)/.test(pullPolicy) ? "always" : "changed";
 }
 

@@ -2,6 +2,7 @@ import type { Service } from "../../engine-api/service.ts";
 import { describeDownNodes } from "../../progress/assess.ts";
 import type { Observation } from "../../progress/stall-detector.ts";
 import { isCurrent } from "../../progress/task-failure.ts";
+import { canaryPhaseIn } from "../../../model/board/canary-phase.ts";
 
 /** How long dependents with `service_started` wait for the health of a started container. */
 const HEALTH_GRACE_MS = 10_000;
@@ -39,6 +40,7 @@ export function needsRetry({ service, tasks, assessment }: Observation): boolean
   const { converged, isJob, done, wanted = 0 } = assessment;
   const state = service.UpdateStatus?.State ?? "";
   if (converged || state === "updating" || state === "rollback_started") return false;
+  if (canaryPhaseIn(service.UpdateStatus?.Message) === "ready") return false;
   const live = tasks.filter(isCurrent).length;
   if (isJob) return state === "paused" || (live === 0 && tasks.length > done);
   return (

@@ -13,6 +13,7 @@ import type { PreparedStack } from "../deploy/stack-objects.ts";
 import { removeServices } from "../remove-stack.ts";
 import { isJobService } from "./project-services.ts";
 import { needsRetry } from "./service-state.ts";
+import { isScheduled } from "../../progress/assess.ts";
 
 export interface DeployRequest {
   readonly key: string;
@@ -46,14 +47,16 @@ export async function deployService(
     return undefined;
   }
   const { service } = before;
-  const restarts = force || (change.isSame && needsRetry(before));
+  // An update does not disturb or start the run of a scheduled job.
+  const runsOnUpdate = isJobService(service) && !isScheduled(service);
+  const restarts = !isScheduled(service) && (force || (change.isSame && needsRetry(before)));
   if (change.isSame && !restarts) {
     // Any update would run a job again.
-    if (withRegistryAuth && !isJobService(service)) await applyChange(context, change);
+    if (withRegistryAuth && !runsOnUpdate) await applyChange(context, change);
     return service;
   }
   say(change.isSame ? "restarting" : "updating");
-  if (isJobService(service) && before.tasks.some(isCurrent)) {
+  if (runsOnUpdate && before.tasks.some(isCurrent)) {
     // An update would start the next run while this one is still stopping.
     await removeServices(context, stack, [service]);
     await applyChange(context, { ...change, current: undefined });
@@ -61,7 +64,7 @@ export async function deployService(
   return undefined;
 }
 
-function forced(change: ServiceChange): ServiceChange {
+export function forced(change: ServiceChange): ServiceChange {
   const { TaskTemplate: task } = change.spec;
   const ForceUpdate = Number(task.ForceUpdate ?? 0) + 1;
   return { ...change, spec: { ...change.spec, TaskTemplate: { ...task, ForceUpdate } } };

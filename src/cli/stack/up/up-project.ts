@@ -14,9 +14,17 @@ import { checkExisting } from "./check-existing.ts";
 import { checkComposeContainers, removeComposeNetworks } from "./docker-compose.ts";
 import { withImageVolumes } from "./image-volumes.ts";
 import { isJobService, isOrphan, keyOf, warnOfOrphans } from "./project-services.ts";
-import { anonymousVolumesOf, mountsAny, removeVolumes } from "./project-volumes.ts";
+import {
+  anonymousVolumesOf,
+  mountsAny,
+  removeVolumes,
+  existingVolumes,
+} from "./project-volumes.ts";
 import { rollOut, type RolloutOptions } from "./rollout.ts";
 import { colocateVolumeUsers } from "./shared-volumes.ts";
+import { removalOf } from "../../plan/plan-removal.ts";
+import { planStack } from "../../plan/plan-stack.ts";
+import { projectChanges } from "../../plan/plan-project.ts";
 
 export interface UpOptions extends RolloutOptions {
   /** Names of the services to deploy. Empty for all. */
@@ -25,6 +33,8 @@ export interface UpOptions extends RolloutOptions {
   readonly noDeps: boolean;
   readonly removeOrphans: boolean;
   readonly renewAnonVolumes: boolean;
+  /** Prints the changes instead of making them. */
+  readonly plan?: boolean;
 }
 
 /** Deploys a project as a stack, in dependency order. Resolves when its services are ready. */
@@ -39,7 +49,7 @@ export async function upProject(
 
   // These steps see all services, so that a spec does not depend on which of them are selected.
   const paths = await planPaths(context, await withSeccompProfiles(context, written));
-  let project = await buildProject(context, paths.project, { selected, noBuild: options.noBuild });
+  let project = await buildProject(context, paths.project, { ...options, selected });
   project = await withImageVolumes(context, project, { ...options, written, selected });
   project = withServices(project, withLifecycles(withPreStartJobs(project.model.services)));
   project = await colocateVolumeUsers(context, project);
@@ -60,6 +70,14 @@ export async function upProject(
     withRegistryAuth: options.withRegistryAuth,
   });
   if (!options.removeOrphans) warnOfOrphans(context, written, checked.existing);
+  if (options.plan === true) {
+    return planStack(context, checked, {
+      changesOf: (inputs) => projectChanges(context, { ...checked, ...inputs }, deployed, options),
+      prune: options.removeOrphans,
+      nodes: await paths.nodeChanges(),
+      objects: (await existingVolumes(context, renewed)).map((name) => removalOf("volume", name)),
+    });
+  }
   await paths.apply();
   await removeComposeNetworks(context, checked.planned);
   const prepared = await prepareStack(context, checked);

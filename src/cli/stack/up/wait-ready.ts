@@ -1,4 +1,3 @@
-import { must } from "../../../base/assert.ts";
 import { messageOf } from "../../../base/errors.ts";
 import type { CommandContext } from "../../command.ts";
 import { lastOutput } from "../../commands/service/last-output.ts";
@@ -8,6 +7,7 @@ import { describeCauses, hasFailed } from "../../progress/task-failure.ts";
 import { waitForService, type WaitOptions } from "../../progress/wait.ts";
 import { warnOfImageVolumes } from "./project-volumes.ts";
 import { hasExited } from "./service-state.ts";
+import { canaryPhaseIn } from "../../../model/board/canary-phase.ts";
 
 /** Enough for a stack trace and the message above it. */
 const OUTPUT_LINES = 50;
@@ -58,9 +58,9 @@ export async function waitUntilReady(
   };
   try {
     await waitForService(context, name, { ...options, quiet: true, isDone });
-    const observation = must(last, "the wait has observed the service");
-    const state = finalState(name, observation);
-    if (!options.unchanged) await warnOfImageVolumes(context, name, observation.tasks);
+    if (!last) return "scheduled"; // Only the wait for a scheduled job ends without a look at its tasks.
+    const state = finalState(name, last);
+    if (!options.unchanged) await warnOfImageVolumes(context, name, last.tasks);
     return state;
   } catch (error) {
     if (exitCodeOf(error) === EXIT.interrupted || !last) throw error;
@@ -111,6 +111,8 @@ async function outputOf(
 
 function finalState(name: string, observation: Observation): string {
   if (hasExited(observation)) return EXITED;
+  const message = observation.service.UpdateStatus?.Message ?? "";
+  if (canaryPhaseIn(message) === "ready") return message;
   const { converged, isJob } = observation.assessment;
   // An update with `failure_action: continue` completes although its tasks fail.
   if (!converged) {

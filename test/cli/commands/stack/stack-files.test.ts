@@ -1,5 +1,5 @@
 import test from "ava";
-import { decodeText } from "../../../../src/cli/decode-text.ts";
+import { decodeText } from "../../../../src/cli/format/decode-text.ts";
 import { skein } from "../../run-in-process.ts";
 import { SwarmFixture } from "./swarm-fixture.ts";
 

@@ -1,8 +1,8 @@
 import { WATCH_FLAG, type CommandContext } from "../command.ts";
 import { switchFlag, textFlag } from "../flags/flag.ts";
-import { JSON_ARRAY, printListing } from "../format/listing.ts";
-import type { NamedTask } from "../format/objects/task-rows.ts";
-import { sortTasks, taskRows, TASK_STYLE } from "../format/objects/task-rows.ts";
+import { JSON_ARRAY, printListing } from "./listing.ts";
+import type { NamedTask } from "./objects/task-rows.ts";
+import { sortTasks, taskRows, TASK_STYLE } from "./objects/task-rows.ts";
 import { mixedFamiliesWarning } from "../client/mixed-families.ts";
 import { nameTasks } from "../client/task-names.ts";
 import { isVolumeWait } from "../../model/task/named-volumes.ts";

@@ -1,4 +1,4 @@
-import { OperationalError } from "../base/errors.ts";
+import { OperationalError } from "../../base/errors.ts";
 
 const BYTE_ORDER_MARKS = [
   [0xff, 0xfe, "utf-16le"],

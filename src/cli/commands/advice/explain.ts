@@ -1,10 +1,10 @@
-import { escapeForTerminal } from "../format/terminal-text.ts";
-import { defineCommand, orRefuse, WATCH_FLAG } from "../command.ts";
-import { errorCodeOf, reasonOf } from "../../base/errors.ts";
-import { ExitError, gather } from "../exit.ts";
-import { textFlag } from "../flags/flag.ts";
-import { renderInspection } from "../format/inspect.ts";
-import { lastOutput, type LastOutput } from "./service/last-output.ts";
+import { escapeForTerminal } from "../../format/terminal-text.ts";
+import { defineCommand, orRefuse, WATCH_FLAG } from "../../command.ts";
+import { errorCodeOf, reasonOf } from "../../../base/errors.ts";
+import { ExitError, gather } from "../../exit.ts";
+import { textFlag } from "../../flags/flag.ts";
+import { renderInspection } from "../../format/inspect.ts";
+import { lastOutput, type LastOutput } from "../service/last-output.ts";
 
 /** Response of `GET /skein/explain/{name}`. */
 interface Explanation {

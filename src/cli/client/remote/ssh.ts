@@ -1,10 +1,10 @@
 import { spawn } from "node:child_process";
 import { Agent, type ClientRequest } from "node:http";
 import { Duplex } from "node:stream";
-import { OperationalError } from "../../base/errors.ts";
-import { err, ok, type Result } from "../../base/result.ts";
-import type { CliEnvironment } from "../cli-environment.ts";
-import { DEFAULT_HOST } from "./host.ts";
+import { OperationalError } from "../../../base/errors.ts";
+import { err, ok, type Result } from "../../../base/result.ts";
+import type { CliEnvironment } from "../../cli-environment.ts";
+import { DEFAULT_HOST } from "../host.ts";
 
 /** No part may look like an option of ssh, or mean anything to the remote shell. */
 const SSH_HOST =
@@ -19,6 +19,14 @@ export interface SshTarget {
 
 /** The remote `docker` relays the connection to the socket, so any version of skeind works. */
 export function parseSshHost(text: string): Result<SshTarget, string> {
+  const login = parseSshLogin(text);
+  if (!login.ok) return login;
+  const { path, args } = login.value;
+  return ok({ path, args: [...args, `docker --host unix://${path} system dial-stdio`] });
+}
+
+/** Returns the arguments of `ssh` that precede the remote command. */
+export function parseSshLogin(text: string): Result<SshTarget, string> {
   const [, user, ipv6, name, port, path = DEFAULT_HOST.slice("unix://".length)] =
     SSH_HOST.exec(text) ?? [];
   const hostname = ipv6 ?? name;
@@ -30,7 +38,7 @@ export function parseSshHost(text: string): Result<SshTarget, string> {
     ...["-T", "-o", "ConnectTimeout=30"],
     ...(user === undefined ? [] : ["-l", user]),
     ...(port === undefined ? [] : ["-p", port]),
-    ...["--", hostname, `docker --host unix://${path} system dial-stdio`],
+    ...["--", hostname],
   ];
   return ok({ path, args });
 }

@@ -1,0 +1,111 @@
+import { errorCodeOf } from "../../../base/errors.ts";
+import { counted } from "../../../model/board/text.ts";
+import { defineCommand, refuse, type CommandContext } from "../../command.ts";
+import { EXIT, ExitError } from "../../exit.ts";
+import { switchFlag } from "../../flags/flag.ts";
+import { printPlan } from "../../plan/print-plan.ts";
+import { escapeForTerminal } from "../../format/terminal-text.ts";
+import { isTransient } from "../../progress/wait.ts";
+
+const PATH = "/skein/rebalance";
+const POLL_MS = 500;
+/** Covers a leader election. */
+const MAX_OUTAGE_MS = 30_000;
+
+interface Move {
+  readonly Name: string;
+  readonly NewTaskID: string;
+  readonly From: string;
+  readonly To: string;
+  readonly Reason: string;
+  readonly State: string;
+  readonly Error: string;
+}
+
+interface Moves {
+  readonly Moves: readonly Move[];
+  readonly Notes: readonly string[];
+}
+
+interface Status extends Moves {
+  readonly Requested: boolean;
+  readonly Wait: string;
+  readonly Moved: number;
+  readonly Failed: number;
+}
+
+export const rebalance = defineCommand({
+  name: "rebalance",
+  usage: "[OPTIONS]",
+  summary: "Move tasks to emptier nodes, after a node has joined or returned",
+  details:
+    "Moves a few tasks at a time. Each old task stops only after its new one is healthy. Tasks " +
+    "with a volume, a host port or no second replica stay, unless their service allows the move " +
+    "with --rebalance-allow. Exits with 1 if a move failed.",
+  examples: [
+    ["skein rebalance --plan", "List the moves, and why other tasks stay"],
+    ["skein rebalance", "Move the tasks and follow the progress"],
+  ],
+  seeAlso: ["skein swarm update --rebalance auto   rebalance whenever a node joins or returns"],
+  arity: { least: 0, most: 0 },
+  flags: {
+    plan: switchFlag("plan", "Only list the moves; exit with 2 if there are any"),
+    detach: switchFlag("detach", "Exit at once instead of following the moves", { short: "d" }),
+    stop: switchFlag("stop", "Start no further moves for an earlier 'skein rebalance'"),
+  },
+  run: async (context, { plan = false, detach = false, stop = false }) => {
+    const { client } = context;
+    if (plan && stop) refuse("--plan and --stop cannot be combined");
+    if (plan) {
+      const { Moves: moves, Notes } = await client.get<Moves>(`${PATH}/plan`);
+      const Tasks = moves.map(({ Name, From, To }) => ({ Name, From, To, Action: "move" }));
+      printPlan(context, { Objects: [], Tasks, Notes });
+      return;
+    }
+    await client.post(stop ? `${PATH}/stop` : PATH, undefined);
+    if (!detach && !stop) await follow(context);
+  },
+});
+
+async function follow(context: CommandContext): Promise<void> {
+  const { clock, interrupt, stdout } = context;
+  const printed = new Set<string>();
+  const print = (line: string, key = ""): void => {
+    if (line !== "" && !printed.has(key + line))
+      stdout.write(`${escapeForTerminal(stdout, line)}\n`);
+    printed.add(key + line);
+  };
+  for (;;) {
+    const status = await readStatus(context);
+    for (const move of status.Moves) print(lineOf(move), move.NewTaskID);
+    print(status.Wait);
+    if (status.Requested) {
+      await clock.sleep(POLL_MS, interrupt);
+      continue;
+    }
+    for (const note of status.Notes) print(note);
+    print(status.Moved === 0 ? "No task was moved." : `Moved ${counted(status.Moved, "task")}.`);
+    if (status.Failed === 0) return;
+    throw new ExitError(`${counted(status.Failed, "move")} failed. The old tasks keep running`);
+  }
+}
+
+async function readStatus({ client, clock, interrupt, program }: CommandContext): Promise<Status> {
+  const endMs = clock.monotonicMs() + MAX_OUTAGE_MS;
+  while (!interrupt.aborted) {
+    try {
+      return await client.get<Status>(PATH);
+    } catch (error) {
+      if (errorCodeOf(error) === "cancelled") break;
+      if (!isTransient(error) || clock.monotonicMs() > endMs) throw error;
+    }
+    await clock.sleep(POLL_MS, interrupt);
+  }
+  const message = `Operation continuing in background.\nUse '${program} rebalance --stop' to end it.`;
+  throw new ExitError(message, EXIT.interrupted);
+}
+
+function lineOf({ Name, From, To, Reason, State, Error: error }: Move): string {
+  if (State === "moving") return `${Name}: moving from ${From} to ${To}, because ${Reason}`;
+  return State === "moved" ? `${Name}: runs on ${To}` : `${Name}: not moved, because ${error}`;
+}

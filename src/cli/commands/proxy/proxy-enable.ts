@@ -1,0 +1,124 @@
+import { ok } from "../../../base/result.ts";
+import { labelValue } from "../../../model/labels/schema/value-types.ts";
+import { LABELS, settingsOf } from "../../../model/labels/table.ts";
+import { defineCommand, refuse, type CommandContext } from "../../command.ts";
+import type { Swarm } from "../../engine-api/swarm.ts";
+import { ExitError } from "../../exit.ts";
+import { durationFlag, switchFlag, valueFlag } from "../../flags/flag.ts";
+import { labelFlag } from "../../flags/label-flags.ts";
+import type { FlagTable } from "../../flags/parse-flags.ts";
+import { updateSwarm } from "../swarm/update-request.ts";
+import { readProxyStatus } from "./proxy-status.ts";
+
+const POLL_MS = 250;
+const DEFAULT_TIMEOUT_NS = 600e9;
+
+/** Keyed by label. The value `null` removes the label. */
+const SETTING_FLAGS: FlagTable = Object.fromEntries(
+  settingsOf("cluster").flatMap((row) => {
+    const name = /^proxy enable --(.+)/.exec(row.setting.setBy?.flag ?? "")?.[1];
+    if (name === undefined || row === LABELS.acmeCa) return [];
+    return [[row.key, labelFlag(name, row, "cluster", "update")]];
+  }),
+);
+
+const FLAGS = {
+  acmeCa: valueFlag(
+    "acme-ca",
+    `${LABELS.acmeCa.description} ("default" removes them)`,
+    ok<string>,
+    {
+      takes: "file",
+    },
+  ),
+  detach: switchFlag("detach", "Exit at once instead of waiting for the proxy", { short: "d" }),
+  timeout: durationFlag("timeout", "Stop waiting after this time and exit with 1 (default: 10m)"),
+  ...SETTING_FLAGS,
+} as const;
+
+export const enable = defineCommand({
+  name: "enable",
+  usage: "[OPTIONS]",
+  summary: "Start the proxy on ports 80 and 443, or change its settings",
+  details:
+    "The proxy is Caddy in the global service skein-proxy. It serves every service that has a " +
+    "route, with certificates that the leader orders and renews. Ordering them accepts the ACME " +
+    "server's terms of service. Settings that you omit keep their values.",
+  examples: [
+    ["skein proxy enable --email ops@example.org", "Use Let's Encrypt"],
+    ["skein proxy enable --constraint node.labels.edge==true", "Run it only on some nodes"],
+    ["skein proxy enable --image caddy:2-alpine", "Replace the image, without downtime"],
+    ["skein proxy enable --image default", "Return to the image of this release"],
+  ],
+  seeAlso: [
+    "skein service update --route shop.example.org:80 web   give a service a route",
+    "skein proxy ls                                         list the routes",
+  ],
+  arity: { least: 0, most: 0 },
+  flags: FLAGS,
+  run: async (context, { acmeCa, detach = false, timeout = DEFAULT_TIMEOUT_NS, ...settings }) => {
+    await readProxyStatus(context); // An older manager would store the labels and ignore them.
+    await changeLabels(context, {
+      ...settings,
+      ...(acmeCa !== undefined && { [LABELS.acmeCa.key]: await readRoots(context, acmeCa) }),
+      [LABELS.proxy.key]: "on",
+    });
+    const summary = detach ? "The proxy is enabled." : await untilRunning(context, timeout / 1e6);
+    context.stdout.write(`${summary}\n`);
+  },
+});
+
+export const disable = defineCommand({
+  name: "disable",
+  usage: "",
+  summary: "Remove the proxy and free ports 80 and 443",
+  details: "Routes, settings and certificates are kept for the next 'skein proxy enable'.",
+  examples: [["skein proxy disable", "Stop serving all routes"]],
+  seeAlso: ["skein service update --route default SERVICE   remove the routes of one service"],
+  arity: { least: 0, most: 0 },
+  flags: {},
+  run: async (context) => {
+    await changeLabels(context, { [LABELS.proxy.key]: null });
+    while ((await readProxyStatus(context)).State === "updating") await pause(context);
+    context.stdout.write("The proxy is disabled.\n");
+  },
+});
+
+async function readRoots(context: CommandContext, path: string): Promise<string | null> {
+  if (path === "default") return null;
+  const roots = labelValue(LABELS.acmeCa.type, await context.readTextFile(path));
+  return roots.ok ? roots.value : refuse(`--acme-ca ${path}: ${roots.error}`);
+}
+
+/** A value other than a string removes the label. */
+async function changeLabels(context: CommandContext, changes: object): Promise<void> {
+  const { Spec: spec, Version: version } = await context.client.get<Swarm>("/swarm");
+  const labels = Object.entries<unknown>({ ...spec.Labels, ...changes }).flatMap(([key, value]) =>
+    typeof value === "string" ? [[key, value] as const] : [],
+  );
+  await updateSwarm(context, version, { ...spec, Labels: Object.fromEntries(labels) });
+}
+
+/** Prints the progress, and returns the final summary. */
+async function untilRunning(context: CommandContext, timeoutMs: number): Promise<string> {
+  const endMs = context.clock.monotonicMs() + timeoutMs;
+  let shown = "";
+  for (;;) {
+    const { State, Summary, Problems } = await readProxyStatus(context);
+    if (State === "running") return Summary;
+    if (State !== "updating") {
+      throw new ExitError(Problems[0] ?? Summary);
+    }
+    if (context.clock.monotonicMs() > endMs) {
+      throw new ExitError(`${Summary} It continues: run 'skein explain skein-proxy'.`);
+    }
+    if (Summary !== shown) context.stderr.write(`${Summary}\n`);
+    shown = Summary;
+    await pause(context);
+  }
+}
+
+async function pause({ clock, interrupt }: CommandContext): Promise<void> {
+  await clock.sleep(POLL_MS, interrupt);
+  interrupt.throwIfAborted();
+}

@@ -1,0 +1,24 @@
+import type { CommandContext } from "../../command.ts";
+
+export interface ProxyRoute {
+  readonly Host: string;
+  readonly Path: string;
+  readonly Port: number;
+  readonly ServiceName: string;
+  readonly Broken: boolean;
+  readonly HealthyTasks: number;
+  readonly DesiredTasks: number;
+  readonly Certificate: string;
+  readonly ExpiresAt: string;
+}
+
+export interface ProxyStatus {
+  readonly State: "disabled" | "updating" | "running" | "failed";
+  readonly Summary: string;
+  readonly Routes: readonly ProxyRoute[];
+  readonly Problems: readonly string[];
+}
+
+export function readProxyStatus({ client }: CommandContext): Promise<ProxyStatus> {
+  return client.get<ProxyStatus>("/skein/proxy");
+}

@@ -1,0 +1,64 @@
+import { fieldText } from "../../../model/board/text.ts";
+import { servicePath } from "../../client/services.ts";
+import { PLAN_FLAG, defineCommand } from "../../command.ts";
+import type { Revision } from "../../engine-api/plan.ts";
+import { WAIT_FLAGS } from "../../flags/service-create-flags.ts";
+import { ago } from "../../format/ago.ts";
+import { printListing, type ListingStyle } from "../../format/listing.ts";
+import { showPlan } from "../../plan/show-plan.ts";
+import { waitForService } from "../../progress/wait.ts";
+import { LISTING_FLAGS } from "../../format/listing-flags.ts";
+
+const STYLE: ListingStyle = {
+  table: "{{.Revision}}\t{{.CreatedAt}}\t{{.Author}}\t{{.Changes}}",
+  headings: { Revision: "REVISION", CreatedAt: "CREATED", Author: "AUTHOR", Changes: "CHANGES" },
+};
+
+export const history = defineCommand({
+  name: "history",
+  usage: "[OPTIONS] SERVICE",
+  summary: "List the last ten revisions of a service",
+  details: "The last line is the current revision. Values of environment variables are hidden.",
+  examples: [["skein service history web", "See who changed what, and when"]],
+  seeAlso: ["skein service rollback   --to returns to a revision"],
+  arity: { least: 1, most: 1 },
+  flags: { format: LISTING_FLAGS.format },
+  run: async ({ client, stdout, clock }, { format }, [name = ""]) => {
+    const revisions = await client.get<Revision[]>(`${servicePath(name)}/revisions`);
+    const rows = revisions.map(({ Number: number, CreatedAt: time, Author, Cause, Fields }) => ({
+      Revision: String(number),
+      CreatedAt: time === undefined ? "unknown" : ago(time, clock.wallMs()),
+      CreatedTime: time ?? "",
+      Author: Author ?? "unknown",
+      Changes: [
+        Cause ?? [],
+        Fields.map(({ Name, Before, After }) =>
+          fieldText({ name: Name, before: Before, after: After }),
+        ),
+      ]
+        .flat()
+        .join("; "),
+    }));
+    printListing(stdout, rows, STYLE, format);
+  },
+});
+
+export const promote = defineCommand({
+  name: "promote",
+  usage: "[OPTIONS] SERVICE",
+  summary: "Continue an update that is paused at its canary",
+  details: "Replaces the remaining tasks. A rollback still returns to the spec before the canary.",
+  examples: [
+    ["skein service update --update-canary 1 --image shop:2 web", "Try an image on one task"],
+    ["skein service promote web", "Roll it out to the others"],
+  ],
+  seeAlso: ["skein service rollback   give the canary up"],
+  arity: { least: 1, most: 1 },
+  flags: { plan: PLAN_FLAG, ...WAIT_FLAGS },
+  run: async (context, { plan = false, detach = false, quiet = false, timeout }, [name = ""]) => {
+    if (plan) return showPlan(context, { Services: [{ Action: "promote", ID: name }] });
+    await context.client.post(`${servicePath(name)}/promote`, undefined);
+    context.stdout.write(`${name}\n`);
+    if (!detach) await waitForService(context, name, { quiet, timeout });
+  },
+});

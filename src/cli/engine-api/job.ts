@@ -1,0 +1,28 @@
+/** An element of `GET /skein/jobs`. */
+export interface Job {
+  readonly ID: string;
+  readonly Name: string;
+  readonly Schedule: string;
+  readonly TimeZone: string;
+  readonly NextAt?: string;
+  readonly Error: string;
+  /** Oldest first. */
+  readonly Runs: readonly JobRun[];
+}
+
+export interface JobRun {
+  /** Absent if the run never started. */
+  readonly Number?: number;
+  readonly State: "running" | "succeeded" | "failed" | "replaced" | "skipped" | "missed";
+  readonly ScheduledAt?: string;
+  readonly StartedAt?: string;
+  readonly EndedAt?: string;
+  readonly RequestedBy: string;
+  readonly Reason: string;
+}
+
+export const JOBS_PATH = "/skein/jobs";
+
+export function jobPath(name: string): string {
+  return `${JOBS_PATH}/${encodeURIComponent(name)}`;
+}

@@ -1,0 +1,41 @@
+import type { CommandContext } from "../command.ts";
+import { dependenciesOf, type Services } from "../compose/rollout/order.ts";
+import { observe } from "../progress/wait.ts";
+import type { CheckedStack } from "../stack/deploy/check-stack.ts";
+import {
+  planService,
+  type ServiceChange,
+  type SpecInputs,
+} from "../stack/deploy/service-change.ts";
+import { resolutionOf, type RolloutOptions } from "../stack/up/rollout.ts";
+import { needsRetry } from "../stack/up/service-state.ts";
+import { forced } from "../stack/up/start-service.ts";
+
+/** Returns the requests that `rollOut` would send, with dependencies first. */
+export async function projectChanges(
+  context: CommandContext,
+  { existing, removed, ...inputs }: SpecInputs & Pick<CheckedStack, "existing" | "removed">,
+  services: Services,
+  { forceRecreate, pull }: RolloutOptions,
+): Promise<readonly ServiceChange[]> {
+  const changes = new Map<string, ServiceChange | undefined>();
+  const visit = async (key: string): Promise<void> => {
+    if (changes.has(key)) return;
+    let force = forceRecreate;
+    for (const [other, { restart }] of dependenciesOf(services, key)) {
+      await visit(other);
+      force ||= restart && changes.get(other) !== undefined;
+    }
+    const name = `${inputs.stackContext.stack}_${key}`;
+    const current = existing.find((each) => each.Spec.Name === name && !removed.includes(each));
+    const policy = services.get(key)?.pull_policy;
+    // No registry has an image that is yet to be pushed.
+    const resolveImage = policy === "never" ? policy : resolutionOf(pull ?? policy);
+    const change = await planService(context, inputs, key, { current, resolveImage });
+    force ||= change.isSame && needsRetry(await observe(context.client, name));
+    if (current && force) changes.set(key, forced(change));
+    else changes.set(key, change.isSame ? undefined : change);
+  };
+  for (const key of services.keys()) await visit(key);
+  return [...changes.values()].filter((change) => change !== undefined);
+}

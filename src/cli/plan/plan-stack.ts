@@ -1,0 +1,63 @@
+import { deepEqual } from "../../base/object/deep-equal.ts";
+import { LABELS } from "../../model/labels/table.ts";
+import type { CommandContext } from "../command.ts";
+import type { ObjectChange, PlannedNode } from "../engine-api/plan.ts";
+import type { Service } from "../engine-api/service.ts";
+import type { Config, Secret } from "../engine-api/stored-data.ts";
+import { plannedObjects } from "../stack/check/dry-run.ts";
+import type { CheckedStack } from "../stack/deploy/check-stack.ts";
+import type { ServiceChange, SpecInputs } from "../stack/deploy/service-change.ts";
+import { listStackObjects } from "../stack/stack-labels.ts";
+import { networkNames } from "../stack/stack-networks.ts";
+import { referencedIds } from "../stack/stored-versions.ts";
+import { showPlan } from "./show-plan.ts";
+
+export interface StackPlanOptions {
+  /** Returns the requests that the deployment would send for its services, in order. */
+  readonly changesOf: (inputs: SpecInputs) => Promise<readonly ServiceChange[]>;
+  readonly prune: boolean;
+  readonly nodes?: readonly PlannedNode[];
+  readonly objects?: readonly ObjectChange[];
+}
+
+/** Prints the plan of a deployment. The data of secrets and configs is not sent. */
+export async function planStack(
+  context: CommandContext,
+  checked: CheckedStack,
+  { changesOf, prune, nodes = [], objects = [] }: StackPlanOptions,
+): Promise<void> {
+  const { client } = context;
+  const { created, stackContext } = await plannedObjects(client, checked.planned, checked.data);
+  const namesOfNetworks = await networkNames(client);
+  const changes = await changesOf({ stackContext, logins: checked.logins, namesOfNetworks });
+  const services = changes.map(({ current, spec }) =>
+    current
+      ? ({ Action: "update", ID: current.ID, Spec: spec } as const)
+      : ({ Action: "create", Spec: spec } as const),
+  );
+  const after = (await client.get<Service[]>("/services"))
+    .filter(({ ID: id }) => !checked.removed.some((each) => each.ID === id))
+    .map((service) => {
+      const spec = changes.find(({ current }) => current?.ID === service.ID)?.spec;
+      return !spec || deepEqual(spec, service.Spec)
+        ? service
+        : { ...service, Spec: spec, PreviousSpec: service.Spec };
+    });
+  const used = new Set(referencedIds(after));
+  const removed: ObjectChange[] = [];
+  for (const kind of ["secrets", "configs"] as const) {
+    for (const { id } of stackContext[kind].values()) used.add(id);
+    const stored = await listStackObjects<Secret | Config>(client, kind, stackContext.stack);
+    for (const { ID: id, Spec: spec } of stored) {
+      const base = LABELS.stackBase.read(spec.Labels) ?? spec.Name;
+      if (!used.has(id) && (prune || checked.data[kind].some((each) => each.base === base)))
+        removed.push({ Kind: kind.slice(0, -1), Name: spec.Name, Action: "remove" });
+    }
+  }
+  const stack = { RemovedServiceIDs: checked.removed.map(({ ID: id }) => id), ...created };
+  await showPlan(
+    context,
+    { Nodes: nodes, Stack: stack, Services: services },
+    { Objects: [...objects, ...removed] },
+  );
+}

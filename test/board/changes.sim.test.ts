@@ -1,0 +1,115 @@
+import test from "ava";
+import { isWanted } from "../../src/manager/orchestrator/task-order.ts";
+import {
+  NodeSpec_Availability,
+  ServiceChange_Action,
+  makeCheckStackRequest,
+  makeGlobalService,
+  makeNodeChange,
+  makePlacement,
+  makePlanRequest,
+  makeServiceChange,
+  type NodeSpec,
+  type PlanRequest,
+  type ServiceSpec,
+} from "../../src/model/generated/types.ts";
+import "../../src/node/board/changes/plan-request.ts"; // The simulation cannot wait for an import.
+import { ChangesService, ControlService } from "../../src/wire/generated/services.ts";
+import { webService, withImage, withReplicas } from "../manager/support/cluster.ts";
+import { node } from "../support/build.ts";
+import { ChangeScene } from "./change-scene.ts";
+import { GIB, reserving } from "./scene.ts";
+
+type Step = (scene: ChangeScene) => readonly [Partial<PlanRequest>, () => Promise<unknown>];
+
+const { CREATE, UPDATE } = ServiceChange_Action;
+const create =
+  (spec: ServiceSpec): Step =>
+  (scene) => [
+    { services: [makeServiceChange({ action: CREATE, spec })] },
+    () => scene.call(ControlService.CreateService, { spec }),
+  ];
+const update =
+  (name: string, change: (spec: ServiceSpec) => ServiceSpec): Step =>
+  (scene) => {
+    const { id, spec } = scene.store.view((tx) => tx.services.byName(name)!);
+    const planned = makeServiceChange({ action: UPDATE, id, spec: change(spec) });
+    return [{ services: [planned] }, () => scene.update(id, change)];
+  };
+const remove =
+  (name: string): Step =>
+  (scene) => {
+    const { id } = scene.store.view((tx) => tx.services.byName(name)!);
+    const stack = makeCheckStackRequest({ removedServiceIds: [id] });
+    return [{ stack }, () => scene.call(ControlService.RemoveService, { serviceId: id })];
+  };
+const setNode =
+  (id: string, change: (spec: NodeSpec) => NodeSpec): Step =>
+  (scene) => {
+    const spec = change(scene.store.view((tx) => tx.nodes.get(id)!.spec));
+    const nodes = [makeNodeChange({ id, spec })];
+    return [{ nodes }, () => scene.setNode(id, (old) => ({ ...old, spec }))];
+  };
+const available = (id: string, availability: NodeSpec_Availability): Step =>
+  setNode(id, (spec) => ({ ...spec, availability }));
+
+const placement = makePlacement({ constraints: ["node.labels.old!=yes"] });
+const everywhere = { replicated: undefined, global: makeGlobalService() };
+const STEPS: readonly Step[] = [
+  create(webService(4, { spec: reserving(GIB, { placement }) }).spec),
+  create(webService(0, { id: "agent", spec: everywhere }).spec),
+  update("web", withImage("app:2")),
+  update("agent", withImage("app:2")),
+  available("n1", NodeSpec_Availability.DRAIN),
+  create(webService(3, { id: "db", spec: reserving(5 * GIB) }).spec),
+  available("n1", NodeSpec_Availability.ACTIVE),
+  setNode("n2", (spec) => ({
+    ...spec,
+    annotations: { ...spec.annotations, labels: { old: "yes" } },
+  })),
+  update("web", withReplicas(2)),
+  remove("db"),
+];
+
+test.serial("plan: equals what then happens to services and nodes", async (t) => {
+  for (const seed of [1, 2, 3]) {
+    const scene = new ChangeScene(seed, [node("n1"), node("n2"), node("n3")]);
+    await scene.sim.advance(1000);
+    const placed = (): readonly string[] =>
+      scene.store
+        .view((tx) => tx.tasks.all())
+        .filter((task) => isWanted(task) && task.nodeId !== "")
+        .map(({ id, serviceAnnotations: { name }, nodeId }) => `${id} ${name}@host-${nodeId}`);
+    const only = (left: readonly string[], right: readonly string[]) =>
+      left.flatMap((each) => (right.includes(each) ? [] : each.split(" ")[1])).sort();
+    for (const [at, step] of STEPS.entries()) {
+      const [request, perform] = step(scene);
+      const [before, index] = [placed(), scene.store.appliedIndex];
+      const { tasks } = await scene.call(ChangesService.Plan, makePlanRequest(request));
+      t.is(scene.store.appliedIndex, index);
+      await perform();
+      await scene.sim.advance(40_000);
+
+      const planned = (end: "from" | "to") =>
+        tasks
+          .filter((task) => task[end] !== "")
+          .map((task) => `${task.name.replace(/\..*/, "")}@${task[end]}`)
+          .sort();
+      t.true(tasks.length > 0, `step ${at}`);
+      t.deepEqual(planned("to"), only(placed(), before), `step ${at}`);
+      t.deepEqual(planned("from"), only(before, placed()), `step ${at}`);
+    }
+  }
+});
+
+test.serial("plan: an update that does not fit ends at its first batch", async (t) => {
+  const scene = new ChangeScene(1, [node("n1")]);
+  await scene.createService(webService(3));
+  await scene.waitForRunning("web", 3);
+  const [request] = update("web", (spec) => ({ ...spec, ...reserving(999 * GIB) }))(scene);
+  const { tasks, notes } = await scene.call(ChangesService.Plan, makePlanRequest(request));
+
+  t.is(tasks.length, 1);
+  t.regex(tasks[0]!.reason, /insufficient/);
+  t.deepEqual(notes, ["The update of web would wait for a node, and not reach 2 other tasks."]);
+});
