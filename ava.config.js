@@ -12,10 +12,10 @@ const END_TO_END = {
   serial: true,
   timeout: "10m",
 };
-const RELEASE = { ...END_TO_END, files: ["build/test/e2e/release/*.slow.js"], timeout: "30m" };
+const SLOW = { ...END_TO_END, files: ["build/test/e2e/**/*.slow.js"], timeout: "30m" };
 
 function suite() {
-  if (names("test/e2e/release")) return RELEASE;
+  if (names("test/e2e/release") || names(".slow.")) return SLOW;
   if (names("test/e2e")) return END_TO_END;
   return names("test-groups") ? GROUPS : UNIT;
 }

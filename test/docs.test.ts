@@ -1,7 +1,7 @@
 import { existsSync, readFileSync } from "node:fs";
 import { posix } from "node:path";
 import test from "ava";
-import { daemonCommand } from "../src/node/daemon-options.ts";
+import { daemonCommand } from "../src/node/config/daemon-options.ts";
 import { projectFiles } from "./support/project-files.ts";
 
 const files = projectFiles();
@@ -56,7 +56,7 @@ test("docs: each mechanism of the tour is defined in the first file named for it
     .find((part) => part.startsWith("Tour"));
   const rows = [...tour!.matchAll(/^\|[^|]+\| `(src\/[^`]+)` +\| `(#?\w+)`/gm)];
 
-  t.is(rows.length, 18);
+  t.is(rows.length, 27);
   for (const [, path, name] of rows) {
     t.regex(read(path!), new RegExp(`(function|class|const|^ ) ${name!}\\b`, "m"), path);
   }

@@ -114,7 +114,11 @@ const HELPERS: readonly (readonly [helper: string, copy: RegExp, allowed: readon
     ["base/backoff.ts"],
   ],
   ["Wake.wait's timeout", /\.after\(.*\.set\(\)\);\s+await /, ["system/async/wake.ts"]],
-  ["splitHostPort", /\\\[.*\\\].*:\(?\\d/, ["base/notation/host-port.ts", "cli/client/ssh.ts"]],
+  [
+    "splitHostPort",
+    /\\\[.*\\\].*:\(?\\d/,
+    ["base/notation/host-port.ts", "cli/client/remote/ssh.ts"],
+  ],
   [
     "joinHostPort",
     /`\[\$\{\w+\}\](:|` : \w+\}:)/,

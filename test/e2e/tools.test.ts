@@ -20,6 +20,8 @@ const PROGRAM_VOLUMES = [
   `${resolve("test/fixtures/clients")}:/clients:ro`,
 ];
 
+const VIEWER_SOCKET = "/run/skein-view/docker.sock";
+
 let started: Promise<Cluster> | undefined;
 
 /** One manager and one worker, listening on the sockets of the systemd unit. */
@@ -131,16 +133,16 @@ rigTest("tools: the recipes keep their API access when the daemons restart", asy
   await deployRecipes(cluster);
   const prometheus = await execIn(cluster, 1, "tools_prometheus");
   const clients = [
-    [await execIn(cluster, 1, "tools_traefik"), "/run/skein/skein.sock traefik caddy"],
+    [await execIn(cluster, 1, "tools_traefik"), `${VIEWER_SOCKET} traefik caddy`],
     [await execIn(cluster, 1, "tools_agent"), "/var/run/docker.sock portainer"],
     [await execIn(cluster, 2, "tools_agent"), "/var/run/docker.sock portainer cadvisor"],
   ] as const;
   const checkTools = async (job: string): Promise<void> => {
     for (const [exec, args] of clients)
       await untilOutput(() => exec(`/node /tool-requests.mjs ${args}`));
-    const replay = "/node /replay-requests.mjs /run/skein/skein.sock /clients";
+    const replay = "/node /replay-requests.mjs /var/run/docker.sock /clients";
     await untilOutput(
-      () => clients[0][0](`${replay} stack=tools watched=tools_portainer`),
+      () => clients[1][0](`${replay} stack=tools watched=tools_portainer`),
       "traefik.http: ok",
     );
     await untilOutput(
@@ -168,6 +170,41 @@ rigTest("tools: the recipes keep their API access when the daemons restart", asy
     `inspect -f {{.NetworkSettings.Networks.tools_agents.NetworkID}} ${remote}`,
   );
   t.deepEqual(shown, await docker(cluster, "network inspect -f {{.Id}} tools_agents"));
+});
+
+rigTest("viewer: sees a real container's settings and logs, but not its variables", async (t) => {
+  const cluster = await sharedCluster();
+  const daemon = cluster.daemon(1);
+  const options = "--name viewed -e PASSWORD=hunter2 --log-opt env=PASSWORD --log-driver json-file";
+  t.like(await create(cluster, `-d ${options}`, "httpd -f -vv -p 80"), { code: 0 });
+  await cluster.untilRunning(daemon, "viewed", 1);
+  const [id = ""] = await cluster.containersOn(daemon, "viewed");
+  await docker(cluster, `exec ${id} wget -Y off -qO- http://127.0.0.1/visited`);
+  const as = (socket: string) => (line: string) =>
+    daemon.host.exec(["sh", "-c", `docker -H unix://${socket} ${line} 2>&1; true`]);
+  const [viewer, admin] = [as(VIEWER_SOCKET), as("/run/skein/skein.sock")];
+
+  for (const [line, shown] of [
+    [`inspect ${id}`, "PASSWORD=hidden"],
+    [`logs --details ${id}`, "/visited"],
+    ["service logs --details viewed", "/visited"],
+    ["service inspect viewed", "PASSWORD=hidden"],
+  ] as const) {
+    await untilOutput(() => admin(line), "hunter2");
+    const output = await viewer(line);
+    t.true(output.includes(shown), output);
+    t.false(output.includes("hunter2"), line);
+  }
+  t.regex(await viewer("ps"), /viewed\.1/);
+  t.regex(await viewer(`stats --no-stream ${id}`), /viewed\.1/);
+  for (const line of [
+    `exec ${id} env`,
+    `cp ${id}:/bin -`,
+    `export ${id}`,
+    `save ${IMAGE}`,
+    `top ${id}`,
+  ])
+    t.regex(await viewer(line), /Access denied|Forbidden/, line);
 });
 
 rigTest("docker service: the host network can be added by id and removed by name", async (t) => {

@@ -1,6 +1,8 @@
 import { readFileSync } from "node:fs";
 import { mkdir, writeFile } from "node:fs/promises";
 import { join } from "node:path";
+import { CADDY_IMAGES, importCaddy } from "./proxy/caddy-image.ts";
+import { Pebble } from "./proxy/pebble.ts";
 import { rigTests } from "./rig/guard.ts";
 import { installPackages, onPath } from "./rig/prerequisites.ts";
 import { Rig } from "./rig/rig.ts";
@@ -23,6 +25,10 @@ rigTest("tutorial: every command succeeds and prints the output that the page sh
   );
   await Promise.all(daemons.map((daemon) => daemon.start()));
   await Promise.all(daemons.map(installCommand));
+  await importCaddy(rig.hosts, "current");
+  // The page's name needs no ACME server, but a test must never reach the public one.
+  const { directoryUrl } = await Pebble.start(rig.host(1), rig.host(1).address);
+  const proxyFlags = `--image ${CADDY_IMAGES.current} --acme-directory ${directoryUrl}`;
   let [output, token] = ["", ""];
 
   for (const [, language, text = ""] of BLOCKS) {
@@ -34,6 +40,7 @@ rigTest("tutorial: every command succeeds and prints the output that the page sh
       t.not(hosts.length, 0, `this block must begin with "# on HOST":\n${text}`);
       const script = text
         .replaceAll(/192\.0\.2\.(\d)/g, (_, number) => rig.host(Number(number)).address)
+        .replace("skein proxy enable", `$& ${proxyFlags}`)
         .replace("SWMTKN-1-…", token);
       for (const number of hosts) output = await runScript(daemons[Number(number) - 1]!, script);
       token = /SWMTKN-\S+/.exec(output)?.[0] ?? token;

@@ -1,6 +1,6 @@
 import test from "ava";
 import fc from "fast-check";
-import { parseContainerRoute, urlFor } from "../../src/api/remote/endpoints.ts";
+import { parseContainerRoute, urlFor } from "../../src/api/engine/remote/endpoints.ts";
 import { familiarImage } from "../../src/cli/format/image-name.ts";
 import {
   formatRequestedNetworks,

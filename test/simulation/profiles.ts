@@ -4,6 +4,7 @@ import { forcedBack } from "../cluster/forced-back.ts";
 import { forcedClusters } from "../cluster/forced.ts";
 import { CoreSim } from "../raft/support/core-sim.ts";
 import { NodeSim } from "../raft/support/node-sim.ts";
+import { TakeoverSim } from "../raft/takeover/takeover-sim.ts";
 import type { SimRun } from "./run.ts";
 import { DATABASES } from "./databases-workload.ts";
 import { HOMES, watchHomes } from "./homes-workload.ts";
@@ -117,6 +118,11 @@ export const PROFILES: readonly Profile[] = [
     name: "raft-core",
     about: "the core alone: messages lost, repeated, reordered; writes lost; joint membership",
     run: async (run): Promise<void> => new CoreSim(run.seed).play(run),
+  },
+  {
+    name: "takeover",
+    about: "Docker's managers become Skein's host by host and are handed back, under faults",
+    run: (run) => new TakeoverSim(run).run(),
   },
   {
     name: "key-renewal",

@@ -13,7 +13,7 @@ import type {
 } from "../../src/manager/store/store.ts";
 import { makeMeta } from "../../src/model/generated/types.ts";
 import type { Service, Task } from "../../src/model/generated/types.ts";
-import { wireGuardKeyOf } from "../../src/model/labels/wireguard-keys.ts";
+import { wireGuardKeyOf } from "../../src/model/node/wireguard-keys.ts";
 
 type AnyObject = ObjectTypes[ObjectKind];
 type Rows<T> = ReadonlyMap<string, T>;

@@ -4,7 +4,9 @@ import { LEASE_MUTANTS } from "./leases.ts";
 import { NETWORK_MUTANTS } from "./networks.ts";
 import { ORCHESTRATION_MUTANTS } from "./orchestration.ts";
 import { RECOVERY_MUTANTS } from "./recovery.ts";
+import { SCHEDULE_MUTANTS } from "./schedules.ts";
 import { TASK_DELIVERY_MUTANTS } from "./task-delivery.ts";
+import { TAKEOVER_MUTANTS } from "./takeover.ts";
 import { VOLUME_MUTANTS } from "./volumes.ts";
 
 const CORE = "src/raft/core";
@@ -28,10 +30,12 @@ export const MUTANTS: readonly Mutant[] = [
   ...TASK_DELIVERY_MUTANTS,
   ...NETWORK_MUTANTS,
   ...ACCESS_MUTANTS,
+  ...SCHEDULE_MUTANTS,
   ...RECOVERY_MUTANTS,
   ...VOLUME_MUTANTS,
   ...LEASE_MUTANTS,
-  ...inCore("raft.js", [
+  ...TAKEOVER_MUTANTS,
+  ...inCore("roles/voter.js", [
     {
       name: "vote twice",
       bug: "A member grants several votes in one term.",
@@ -45,6 +49,14 @@ export const MUTANTS: readonly Mutant[] = [
       replace: "const granted = canVote;",
     },
     {
+      name: "no response to a stale leader",
+      bug: "A member with a higher term ignores a stale leader and never rejoins.",
+      find: 'if (message.type === "appendRequest" || message.type === "heartbeatRequest") {',
+      replace: "if (false) {",
+    },
+  ]),
+  ...inCore("raft.js", [
+    {
       name: "lease ignored",
       bug: "A follower of a live leader adopts a candidate's term.",
       find: "if (!forced && this.#options.checkQuorum && this.#role.holdsLease) {",
@@ -55,12 +67,6 @@ export const MUTANTS: readonly Mutant[] = [
       bug: "A pre-vote request changes the receiver's term.",
       find: 'if (type === "preVoteRequest" || (type === "preVoteResponse" && message.granted))',
       replace: "if (false)",
-    },
-    {
-      name: "no response to a stale leader",
-      bug: "A member with a higher term ignores a stale leader and never rejoins.",
-      find: 'if (message.type === "appendRequest" || message.type === "heartbeatRequest") {',
-      replace: "if (false) {",
     },
     {
       name: "campaign during a change",

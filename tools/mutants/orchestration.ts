@@ -90,7 +90,7 @@ export const ORCHESTRATION_MUTANTS: readonly Mutant[] = [
       replace: "if (false)",
     },
   ]),
-  ...inModule("manager/orchestrator/replicated", [
+  ...inModule("manager/orchestrator/modes/replicated", [
     {
       name: "scale-down ignores nodes",
       bug: "Scaling down leaves the replicas unevenly spread.",

@@ -17,6 +17,8 @@ const LONG = [
   "services",
   "main-job",
   "networks",
+  "https",
+  "takeover",
   "docker-engine",
   "board",
   "bad-input",
@@ -25,12 +27,11 @@ const LONG = [
 const RELEASE = ["alert-rules", "tools", "restore"];
 
 const STATIC = [
-  check("format", "prettier --check --log-level warn ."),
   check("layers", "depcruise --config .dependency-cruiser.mjs src bin"),
   check("types of the pure layers", "tsc -p tsconfig.pure.json"),
   check("types of the board", "tsc -p src/board"),
 ];
-const LINT = check("lint", "eslint .");
+const STYLE = [check("lint", "eslint ."), check("format", "prettier --check --log-level warn .")];
 
 export interface SuiteOptions {
   readonly cores: number;
@@ -53,7 +54,7 @@ export function stepsOf(suite: string, options: SuiteOptions): readonly Step[] {
     case "unit":
       return unit(options);
     case "full":
-      return [LINT, ...endToEnd(all.filter((file) => !main.includes(file)))];
+      return [...STYLE, ...endToEnd(all.filter((file) => !main.includes(file)))];
     case "release":
       return endToEnd([...testFiles("test/e2e", ".slow"), ...RELEASE.map(endToEndFile)]).map(
         (step) => ({ ...step, cores: Infinity }),

@@ -7,21 +7,32 @@ import { run } from "./shell.ts";
 import { HOME } from "./slots.ts";
 
 /** Pinned, because tests compare Skein with these programs. */
-const VERSIONS = { "docker-compose": "5.5.1", "docker-buildx": "0.34.1" } as const;
+const VERSIONS = {
+  "docker-compose": "5.5.1",
+  "docker-buildx": "0.34.1",
+  caddy: "2.11.2",
+  traefik: "3.7.1",
+  ntfy: "2.17.0",
+} as const;
 
-export type DockerPlugin = keyof typeof VERSIONS;
+export type DockerPlugin = `docker-${string}` & keyof typeof VERSIONS;
 
 /**
  * Returns the path of a plugin of the Docker CLI, which also runs as a program. It comes from
  * conda-forge and is cached. A machine without micromamba gets the older build of Debian 13.
  */
 export async function dockerPlugin(name: DockerPlugin): Promise<string> {
+  return (
+    (await condaProgram(name)) ?? trixieProgram(name, `usr/libexec/docker/cli-plugins/${name}`)
+  );
+}
+
+/** Returns the path of a cached program from conda-forge, or undefined without micromamba. */
+export async function condaProgram(name: keyof typeof VERSIONS): Promise<string | undefined> {
   const directory = join(HOME, "cache", `conda-${name}-${VERSIONS[name]}`);
   const program = join(directory, "bin", name);
   if (existsSync(program)) return program;
-  if (!(await onPath("micromamba"))) {
-    return trixieProgram(name, `usr/libexec/docker/cli-plugins/${name}`);
-  }
+  if (!(await onPath("micromamba"))) return undefined;
   await mkdir(join(HOME, "cache"), { recursive: true });
   const draft = await mkdtemp(`${directory}-`);
   try {

@@ -1,0 +1,27 @@
+import type { Mutant } from "./mutant.ts";
+
+const COMMON = { tests: ["build/test/raft/takeover/takeover.sim.test.js"], profile: "takeover" };
+
+export const TAKEOVER_MUTANTS: readonly Mutant[] = [
+  {
+    name: "old learner entries for Docker",
+    bug: "A leader sends the learner entries of the log's past to Docker's manager.",
+    file: "src/raft/peers/outbox.js",
+    find: "entries.findLast(isUnknownToDocker)",
+    replace: "undefined",
+  },
+  {
+    name: "no request for the leadership",
+    bug: "A Skein member leaves the leadership to Docker.",
+    file: "src/model/node/leadership.js",
+    find: "leader.isDocker && turn >= 0",
+    replace: "false",
+  },
+  {
+    name: "no yield to Docker",
+    bug: "The pilot keeps the leadership at the end of a hand-back.",
+    file: "src/model/node/leadership.js",
+    find: "isEnding ? Infinity : 0",
+    replace: "0",
+  },
+].map((mutant) => ({ ...mutant, ...COMMON }));
