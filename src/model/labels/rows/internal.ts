@@ -1,0 +1,199 @@
+import { internalLabel, label } from "../schema/label.ts";
+import { TEXT, choice } from "../schema/value-types.ts";
+
+/** The rows of `LABELS` that Skein writes itself. */
+export const INTERNAL_LABELS = {
+  createdBecause: internalLabel(
+    "skein.created-because",
+    "task",
+    "Why the leader created the task; absent on a service's initial tasks",
+  ),
+  stoppedBecause: internalLabel("skein.stopped-because", "task", "Why the leader stopped the task"),
+  startFirst: internalLabel(
+    "skein.start-first",
+    "task",
+    "Present if the task may run beside its predecessor",
+  ),
+  pull: internalLabel(
+    "skein.pull",
+    "task",
+    "State, spec version and error of the node's pull of the image that will replace this task's",
+  ),
+  requiredVolumes: internalLabel(
+    "skein.required-volumes",
+    "task",
+    "Volumes that must exist on the task's node, separated by commas",
+  ),
+  hold: label({
+    key: "skein.hold",
+    scopes: ["node"],
+    type: choice("active", "pause", "drain"),
+    description: "Present while a paused node is held; its availability before the hold",
+  }),
+  heldTask: internalLabel(
+    "skein.held",
+    "task",
+    "ID of the task that a hold replaced with this one",
+  ),
+  stackBase: label({
+    key: "skein.stack.base",
+    scopes: ["secret", "config"],
+    type: TEXT,
+    description: "Name before `stack deploy` rotated it; the stack's services may use this name",
+  }),
+  stackDigest: label({
+    key: "skein.stack.digest",
+    scopes: ["secret", "config"],
+    type: TEXT,
+    description: "Digest by which `stack deploy` detects changed content",
+  }),
+  tiedPath: label({
+    key: "skein.path.",
+    suffix: { name: "NAME", pattern: /./ },
+    scopes: ["node"],
+    type: TEXT,
+    description: "Path on this node to which `skein up` has tied services",
+  }),
+  version: internalLabel(
+    "io.skein.version",
+    "engine",
+    "Always `0.1.0` on a Skein node, because constraints compare with it; absent on a Docker Engine",
+  ),
+  release: internalLabel("io.skein.release", "engine", "Version of skeind; absent in 0.1.0"),
+  engineMissing: internalLabel(
+    "io.skein.engine.missing",
+    "engine",
+    "Why the node's engine is unreachable",
+  ),
+  dataPathAddress: internalLabel(
+    "io.skein.networks.address",
+    "engine",
+    "IP address at which the node's tunnels end",
+  ),
+  networksMissing: internalLabel(
+    "io.skein.networks.missing",
+    "engine",
+    "Why the node does not support overlay networks",
+  ),
+  wireGuardKey: internalLabel("io.skein.networks.key", "engine", "WireGuard public key in base64"),
+  encryptionMissing: internalLabel(
+    "io.skein.networks.encryption.missing",
+    "engine",
+    "Why the node does not support encrypted networks",
+  ),
+  meshIpv6: internalLabel(
+    "io.skein.networks.mesh-ipv6",
+    "engine",
+    "`true` if tasks have IPv6 addresses on the ingress network",
+  ),
+  ipv6Only: internalLabel(
+    "io.skein.networks.ipv6-only",
+    "engine",
+    "`true` if the engine can create a bridge without IPv4",
+  ),
+  portAddresses: internalLabel(
+    "io.skein.ports.addresses",
+    "engine",
+    "`true` if the node can publish ports on chosen addresses",
+  ),
+  earlyPulls: internalLabel(
+    "io.skein.pulls.early",
+    "engine",
+    "`true` if the node pulls an update's image before its tasks are replaced",
+  ),
+  canarySupport: internalLabel(
+    "io.skein.updates.canary",
+    "engine",
+    "`true` if the node, as a manager, pauses updates at their canary",
+  ),
+  volumeHomes: internalLabel(
+    "io.skein.volumes.homes",
+    "engine",
+    "`true` if the node lists its volumes and, as a manager, keeps tasks with them",
+  ),
+  leases: internalLabel(
+    "io.skein.tasks.leases",
+    "engine",
+    "`true` if the node runs at-most-one tasks only with a lease and, as a manager, grants leases",
+  ),
+  containerOptions: internalLabel(
+    "io.skein.containers.options",
+    "engine",
+    "`true` if the node applies container options and, as a manager, places their tasks",
+  ),
+  nodeRuntimes: internalLabel(
+    "io.skein.containers.runtimes",
+    "engine",
+    "Runtimes of the engine, separated by commas",
+  ),
+  nodeDevices: internalLabel(
+    "io.skein.containers.devices",
+    "engine",
+    "Entries of the host's /dev, separated by commas",
+  ),
+  imageStore: internalLabel(
+    "io.skein.images.store",
+    "engine",
+    "`true` if the node pulls from the cluster's image store and, as a manager, keeps a copy of it",
+  ),
+  proxySupport: internalLabel(
+    "io.skein.proxy",
+    "engine",
+    "`true` if the node, as a manager, maintains the HTTPS proxy",
+  ),
+  tokenSupport: internalLabel(
+    "io.skein.access.tokens",
+    "engine",
+    "`true` if the node, as a manager, supports API tokens",
+  ),
+  proxyManaged: internalLabel("skein.proxy.managed", "service", "Marks the proxy's own service"),
+  proxyThumbprint: internalLabel(
+    "skein.proxy.thumbprint",
+    "container",
+    "Thumbprint of the ACME account whose challenges the proxy answers",
+  ),
+  proxyRevision: internalLabel(
+    "skein.proxy.revision",
+    "secret",
+    "Digest of the image, constraints and networks that belong to a configuration of the proxy",
+  ),
+  owner: label({
+    key: "io.skein.owner",
+    scopes: ["container", "network"],
+    type: TEXT,
+    description: "ID of the node that created it, because several nodes may share an engine",
+  }),
+  staging: internalLabel(
+    "io.skein.staging",
+    "volume",
+    "Name of the temporary volume that received the data. While that exists, this volume is incomplete",
+  ),
+  nameservers: internalLabel(
+    "io.skein.nameservers",
+    "container",
+    "Nameservers of the task's spec, to which the node forwards queries",
+  ),
+  networkMode: internalLabel(
+    "io.skein.network-mode",
+    "container",
+    "`ID=NAME` if the user gave `NetworkMode` as an ID",
+  ),
+  // The engine rejects labels on a network together with `ConfigFrom`.
+  createdNetwork: label({
+    key: "io.skein.created-network.",
+    suffix: { name: "NAME", pattern: /./ },
+    scopes: ["container"],
+    type: TEXT,
+    description: "Present if Skein created the node-local network NAME",
+  }),
+  swarmNetwork: internalLabel(
+    "io.skein.network",
+    "network",
+    "On an engine's bridge: ID of its swarm network",
+  ),
+  reserved: internalLabel(
+    "io.skein.reserved",
+    "endpointOption",
+    "Marks reserved addresses, and lists the `IPAMConfig` fields that the managers chose",
+  ),
+};
