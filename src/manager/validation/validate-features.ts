@@ -7,12 +7,10 @@ import {
 } from "../../model/generated/types.ts";
 import {
   describeUse,
-  featureUses,
   gateRefusal,
   gatedNode,
   gatesFor,
-  tokenUses,
-  type FeatureUse,
+  storedFeatureUses,
   type Gate,
 } from "../../model/node/feature-gate.ts";
 import { hasFeature } from "../../model/node/features.ts";
@@ -57,12 +55,4 @@ export function managerRefusal(tx: ReadTx, node: Node): string | undefined {
     `${node.description.hostname} cannot become a manager: it does not support ${describeUse(use)}. ` +
     `Run ${use.gate.feature.requirement} on it first`
   );
-}
-
-/** Returns the gated features that services, the cluster's settings and tokens use. */
-export function storedFeatureUses(tx: ReadTx): readonly FeatureUse[] {
-  return [
-    ...featureUses(tx.services.all(), tx.clusters.all()[0]),
-    ...tokenUses(tx.resources.all()),
-  ];
 }

@@ -184,8 +184,19 @@ export function featureUses(
   });
 }
 
-/** Like `featureUses`, for the API tokens among `resources`. */
-export function tokenUses(resources: readonly Resource[]): readonly FeatureUse[] {
+/** Returns the gated features that services, the cluster's settings and tokens use. */
+export function storedFeatureUses(store: {
+  readonly services: { all(): readonly Service[] };
+  readonly clusters: { all(): readonly Cluster[] };
+  readonly resources: { all(): readonly Resource[] };
+}): readonly FeatureUse[] {
+  return [
+    ...featureUses(store.services.all(), store.clusters.all()[0]),
+    ...tokenUses(store.resources.all()),
+  ];
+}
+
+function tokenUses(resources: readonly Resource[]): readonly FeatureUse[] {
   const serviceNames = tokenNames(resources).map((name) => `token ${name}`);
   return serviceNames.length === 0 ? [] : [{ gate: GATES.tokens, serviceNames }];
 }

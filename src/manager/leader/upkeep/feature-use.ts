@@ -1,8 +1,11 @@
 import { TOKEN_KIND } from "../../../model/node/api-token.ts";
-import { featureConflicts, featureUses } from "../../../model/node/feature-gate.ts";
+import {
+  featureConflicts,
+  featureUses,
+  storedFeatureUses,
+} from "../../../model/node/feature-gate.ts";
 import { recordFeaturesInUse } from "../../replicated-store/features-in-use.ts";
 import type { Change, ReadTx } from "../../store/store.ts";
-import { storedFeatureUses } from "../../validation/validate-features.ts";
 import type { LoopDeps } from "../loop-deps.ts";
 import type { Reconciler } from "../reconciler.ts";
 
