@@ -8,6 +8,7 @@ import {
 } from "../../model/generated/types.ts";
 import { stoppedBecause, withTaskLabel } from "../../model/labels/task-cause.ts";
 import { LABELS } from "../../model/labels/table.ts";
+import { attemptOf, isRetriedSuccessor } from "../../model/node/hold.ts";
 import { timestampOf } from "../../model/time.ts";
 import { newId } from "../../system/entropy.ts";
 import { tasksInSlotOf } from "../orchestrator/explain/cluster-view.ts";
@@ -64,15 +65,20 @@ export function createHeldTask(
   held: Task,
   where: "sameNode" | "elsewhere",
   reason: string,
-): void {
+): Task {
   const allocated = tryAllocateService(tx, deps.allocator, service.id) ?? service;
   const asRun = serviceAsRun(allocated, held, tx.nodes.get(held.nodeId));
+  const attempt = String(isRetriedSuccessor(held) ? attemptOf(held) + 1 : 1);
   const task =
     where === "sameNode"
-      ? taskOf(tx, deps, asRun, held, TaskState.READY)
+      ? withTaskLabel(
+          taskOf(tx, deps, asRun, held, TaskState.READY),
+          LABELS.heldAttempt.key,
+          attempt,
+        )
       : taskOf(tx, deps, asRun, { slot: held.slot, nodeId: "" }, TaskState.RUNNING);
   const labelled = withTaskLabel(task, LABELS.heldTask.key, held.id);
-  addTask(tx, deps, allocated, withTaskLabel(labelled, LABELS.createdBecause.key, reason));
+  return addTask(tx, deps, allocated, withTaskLabel(labelled, LABELS.createdBecause.key, reason));
 }
 
 function taskOf(

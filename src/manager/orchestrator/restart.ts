@@ -5,6 +5,7 @@ import {
   type Node,
   type Task,
 } from "../../model/generated/types.ts";
+import { isRetriedSuccessor } from "../../model/node/hold.ts";
 import { writesStorage } from "../../model/task/shared-storage.ts";
 import { startsFirst } from "../../model/task/start-order.ts";
 import { isTerminal } from "../../model/task/task-state.ts";
@@ -38,8 +39,8 @@ const STOP_MARGIN_MS = 30_000;
  */
 export const ENFORCER_MESSAGE = "task rejected by constraint enforcer";
 
-/** "retire" stops the task; "replace" also creates a successor. */
-export type RestartDecision = "nothing" | "retire" | "replace";
+/** "retire" stops the task; "replace" also creates a successor, and "retry" one on the same node. */
+export type RestartDecision = "nothing" | "retire" | "replace" | "retry";
 
 export interface RestartView {
   readonly task: Task;
@@ -63,6 +64,7 @@ export function decideRestart({ task, slotTasks, node, isGlobal }: RestartView):
   // A start-first update may already have created a replacement.
   const replaced = slotTasks.some((other) => isWanted(other) && byAge(other, task) > 0);
   if (replaced || !mayRestart(task, slotTasks)) return "retire";
+  if (isRetriedSuccessor(task) && !displaced) return "retry";
   if (!isGlobal) return "replace";
   const usable = node !== undefined && !displaced;
   return usable && availabilityOf(node) === NodeSpec_Availability.ACTIVE ? "replace" : "retire";
@@ -72,6 +74,7 @@ export function decideRestart({ task, slotTasks, node, isGlobal }: RestartView):
 export function mayRestart(task: Task, slotTasks: readonly Task[]): boolean {
   const policy = task.spec.restart;
   if (isCompletedJobTask(task)) return false;
+  if (isRetriedSuccessor(task)) return true;
   // Swarm's default of endless attempts would block all later runs.
   if (policy === undefined && isScheduledTask(task) && completedOrFailed(task)) return false;
   switch (policy?.condition ?? RestartPolicy_RestartCondition.ANY) {
@@ -100,6 +103,7 @@ export function countRestarts(task: Task, slotTasks: readonly Task[]): number {
       hasSpecVersion(other, task.specVersion) &&
       isOfIteration(other, task.jobIteration) &&
       completedOrFailed(other) &&
+      !isRetriedSuccessor(other) &&
       reachedAtMs(other) > sinceMs,
   ).length;
 }

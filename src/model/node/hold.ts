@@ -13,6 +13,9 @@ import { LABELS } from "../labels/table.ts";
 const { ACTIVE, PAUSE, DRAIN } = NodeSpec_Availability;
 const NAMES = { [ACTIVE]: "active", [PAUSE]: "pause", [DRAIN]: "drain" } as const;
 
+/** A new agent creates all networks and containers at once, and an engine may lose a race there. */
+const MAX_ATTEMPTS = 3;
+
 /** Also true for a drained node, whose tasks leave instead of waiting. */
 export function hasHoldLabel({ spec }: Pick<Node, "spec">): boolean {
   return LABELS.hold.read(spec.annotations.labels) !== undefined;
@@ -44,6 +47,26 @@ export function heldTaskOf({ annotations }: Task): string | undefined {
   return LABELS.heldTask.read(annotations.labels);
 }
 
+/** Counts from 1 for the successors of a hold on their predecessor's node. 0 for other tasks. */
+export function attemptOf({ annotations }: Task): number {
+  return Number(LABELS.heldAttempt.read(annotations.labels) ?? 0);
+}
+
+/**
+ * True if a successor could not start, and gets another attempt on its node. The restart policy would
+ * give it up, or move it away from its volume. Agents keep the message of the state that failed.
+ */
+export function isRetriedSuccessor(task: Task): boolean {
+  const { message } = task.status;
+  const hasNeverRun = message === "accepted" || message === "preparing" || message === "starting";
+  return hasNeverRun && isFailedSuccessor(task) && attemptOf(task) < MAX_ATTEMPTS;
+}
+
+function isFailedSuccessor(task: Task): boolean {
+  const { state } = task.status;
+  return (state === TaskState.FAILED || state === TaskState.REJECTED) && attemptOf(task) > 0;
+}
+
 /** True if a hold has preassigned the task to its predecessor's node, which has not received it yet. */
 export function isWaitingSuccessor(task: Task): boolean {
   return (
@@ -59,6 +82,8 @@ export interface HoldProgress {
   readonly live: readonly Task[];
   /** Successors that do not run yet. */
   readonly waiting: readonly Task[];
+  /** Successors that were left to the restart policy, including those of earlier holds. */
+  readonly failed: readonly Task[];
 }
 
 /** `tasks` are those of one node, including its network attachments. */
@@ -71,7 +96,8 @@ export function holdProgress(tasks: readonly Task[]): HoldProgress {
       (task) =>
         heldTaskOf(task) !== undefined &&
         task.desiredState < TaskState.SHUTDOWN &&
-        task.status.state < TaskState.RUNNING,
+        (task.status.state < TaskState.RUNNING || isRetriedSuccessor(task)),
     ),
+    failed: tasks.filter((task) => isFailedSuccessor(task) && !isRetriedSuccessor(task)),
   };
 }

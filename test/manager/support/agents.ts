@@ -65,7 +65,14 @@ export class Agents {
       const state = task && this.#nextState(task);
       if (!task || state === undefined) return;
       const at = timestampOf(this.#clock.wallMs());
-      const status = makeTaskStatus({ ...task.status, state, timestamp: at, appliedAt: at });
+      const message = state === TaskState.REJECTED ? "preparing" : task.status.message;
+      const status = makeTaskStatus({
+        ...task.status,
+        state,
+        message,
+        timestamp: at,
+        appliedAt: at,
+      });
       tx.update("task", { ...task, status });
     });
   }

@@ -12,7 +12,7 @@ import { tasksInSlotOf } from "../../orchestrator/explain/cluster-view.ts";
 import { updateTask } from "../../store/update-task.ts";
 import type { LoopDeps } from "../loop-deps.ts";
 import type { Reconciler } from "../reconciler.ts";
-import { requestStop, createTask, tryAllocateService } from "../task-writes.ts";
+import { requestStop, createHeldTask, createTask, tryAllocateService } from "../task-writes.ts";
 import { isRebalancing } from "../../orchestrator/moves/rebalance.ts";
 
 /** Applies the restart policy to tasks that ended or whose node is removed or drained. */
@@ -68,7 +68,10 @@ function restart(tx: WriteTx, deps: LoopDeps, task: Task): void {
   if (decision === "retire") return;
   const target = { slot: task.slot, nodeId: isGlobal ? task.nodeId : "" };
   const reason = replacementCause(tx, task, slotTasks);
-  const successor = createTask(tx, deps, service, target, TaskState.READY, reason);
+  const successor =
+    decision === "retry"
+      ? createHeldTask(tx, deps, service, task, "sameNode", reason)
+      : createTask(tx, deps, service, target, TaskState.READY, reason);
   startIfDue(tx, deps, successor);
 }
 

@@ -1,4 +1,5 @@
 import { NodeSpec_Availability, type Task } from "../../../model/generated/types.ts";
+import { isRetriedSuccessor } from "../../../model/node/hold.ts";
 import { createdBecause } from "../../../model/labels/task-cause.ts";
 import { isTerminal, taskStateName } from "../../../model/task/task-state.ts";
 import { nodeName, type ClusterView } from "./cluster-view.ts";
@@ -28,7 +29,7 @@ export function replacementCause(
   }
   const err = task.status.err;
   const summary = `task ${task.id} ended${location} as ${taskStateName(stateOf(task))}${err === "" ? "" : ` (${err})`}`;
-  if (!completedOrFailed(task)) return summary;
+  if (!completedOrFailed(task) || isRetriedSuccessor(task)) return summary;
   const count = countRestarts(task, slotTasks) + 1;
   const maxAttempts = task.spec.restart?.maxAttempts ?? 0;
   return `${summary}: restart ${count}${maxAttempts > 0 ? ` of ${maxAttempts}` : ""}`;

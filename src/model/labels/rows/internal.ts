@@ -35,6 +35,11 @@ export const INTERNAL_LABELS = {
     "task",
     "ID of the task that a hold replaced with this one",
   ),
+  heldAttempt: internalLabel(
+    "skein.held.attempt",
+    "task",
+    "Number of this attempt to start a held task again on its node",
+  ),
   stackBase: label({
     key: "skein.stack.base",
     scopes: ["secret", "config"],

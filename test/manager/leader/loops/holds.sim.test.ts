@@ -2,6 +2,7 @@ import test from "ava";
 import {
   NodeSpec_Availability,
   NodeStatus_State,
+  RestartPolicy_RestartCondition,
   TaskState,
   UpdateStatus_UpdateState,
   makeGlobalJob,
@@ -20,6 +21,7 @@ import {
 import { explainService } from "../../../../src/manager/orchestrator/explain/explain.ts";
 import { countRestarts } from "../../../../src/manager/orchestrator/restart.ts";
 import { isWanted } from "../../../../src/manager/orchestrator/task-order.ts";
+import { attemptOf } from "../../../../src/model/node/hold.ts";
 import { node } from "../../../support/build.ts";
 import { TestCluster, webService, withImage, withReplicas } from "../../support/cluster.ts";
 import {
@@ -80,6 +82,32 @@ test.serial("hold: a task that may not restart waits for its node through an out
   t.deepEqual(specOfN1(cluster), before);
   t.deepEqual(cluster.violations, []);
 });
+
+for (const [name, restart] of [
+  ["may not restart", NEVER_RESTART],
+  [
+    "may restart once",
+    makeRestartPolicy({ condition: RestartPolicy_RestartCondition.ANY, maxAttempts: 1 }),
+  ],
+] as const) {
+  test.serial(`hold: a successor that ${name} gets three attempts on its node`, async (t) => {
+    const cluster = await startOnN1(web(1, { task: appTask({ restart }) }));
+    await hold(cluster, "n1");
+    cluster.agents.shouldReject = (task) => attemptOf(task) < 3;
+    await release(cluster, "n1", 20_000);
+    t.is(cluster.placements("web"), "1@n1");
+    t.is(countRestarts(cluster.running("web")[0]!, cluster.tasks("web")), 0);
+    t.deepEqual(progressOf(cluster, "n1").failed, []);
+
+    await hold(cluster, "n1");
+    cluster.agents.shouldReject = (task) => attemptOf(task) > 0;
+    await release(cluster, "n1", 20_000);
+    t.deepEqual(progressOf(cluster, "n1").failed.map(attemptOf), [3]);
+    await cluster.sim.advance(20_000);
+    t.is(cluster.running("web").length, Number(restart.maxAttempts));
+    t.deepEqual(cluster.violations, []);
+  });
+}
 
 test.serial("hold: it uses no restart attempt", async (t) => {
   const restart = makeRestartPolicy({ maxAttempts: 1 });
