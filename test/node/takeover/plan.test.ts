@@ -38,6 +38,7 @@ function network(spec: Partial<model.NetworkSpec>, ipamDriver = "default"): mode
 }
 
 const ENCRYPTED = network({ driverConfig: model.makeDriver({ options: { encrypted: "" } }) });
+const MACVLAN = network({ driverConfig: model.makeDriver({ name: "macvlan" }) });
 const ATTACHMENT = model.makeTask({
   ...runningOn(service("", 1), "w1")[0]!,
   spec: model.makeTaskSpec({ attachment: model.makeNetworkAttachmentSpec() }),
@@ -204,6 +205,11 @@ const TAKEOVER_CASES: readonly Case[] = [
     },
     /REFUSED Its standalone containers/,
   ],
+  [
+    "a standalone container on a macvlan network",
+    { tasks: [{ ...ATTACHMENT, networks: [model.makeNetworkAttachment({ network: MACVLAN })] }] },
+    /warning Standalone containers lose .*: net\./,
+  ],
   ["an encrypted network", { networks: [ENCRYPTED] }, /warning Encrypted .*: net\. .* port 4790/],
   [
     "an anonymous volume",
@@ -299,8 +305,7 @@ for (const [direction, agent, cases] of [
 }
 
 test("plan: a network of local scope is no plugin", (t) => {
-  const macvlan = network({ driverConfig: model.makeDriver({ name: "macvlan" }) });
-  const networks = [{ ...macvlan, ipam: model.makeIPAMOptions() }];
+  const networks = [{ ...MACVLAN, ipam: model.makeIPAMOptions() }];
   t.deepEqual(planAll(swarm({ networks })).findings, []);
 });
 

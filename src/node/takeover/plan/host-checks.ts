@@ -1,3 +1,4 @@
+import { isNodeLocal } from "../../../manager/allocator/attachments.ts";
 import { counted } from "../../../model/board/text.ts";
 import {
   NodeSpec_Availability,
@@ -10,7 +11,7 @@ import { featuresNeededBy } from "../../../model/node/feature-use.ts";
 import { FEATURES } from "../../../model/node/features.ts";
 import { hasHoldLabel, releasedSpec } from "../../../model/node/hold.ts";
 import { displayName } from "../../../model/node/node-name.ts";
-import type { ClusterFacts } from "./facts.ts";
+import { nameOf, type ClusterFacts } from "./facts.ts";
 import { refuse, warn, type Finding } from "./findings.ts";
 import { serviceNameOf, type Workload } from "./impact.ts";
 
@@ -50,7 +51,11 @@ function removedFilesOf(task: Task, storedIds: ReadonlySet<string>): readonly st
   ].map((name) => `${name} of ${serviceNameOf(task)}`);
 }
 
-export function takeoverNodeChecks({ node: { description } }: Workload): readonly Finding[] {
+export function takeoverNodeChecks({
+  node: { description },
+  attachments,
+}: Workload): readonly Finding[] {
+  const attached = attachments.flatMap(({ networks }) => networks.map(({ network }) => network));
   const os = description?.platform?.os ?? "linux";
   const version = description?.engine?.engineVersion ?? "";
   return [
@@ -63,6 +68,11 @@ export function takeoverNodeChecks({ node: { description } }: Workload): readonl
       Number.parseInt(version, 10) < OLDEST_ENGINE,
       `Docker Engine ${version} is too old`,
       "Upgrade it to 20.10 or newer.",
+    ),
+    ...warn(
+      attached.filter(isNodeLocal).map(nameOf),
+      "Standalone containers lose these networks permanently, because they are not overlays",
+      "Run the containers as services, or on a network without --scope swarm.",
     ),
   ];
 }
