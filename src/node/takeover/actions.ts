@@ -17,6 +17,7 @@ import { changeNode } from "./control-calls.ts";
 import type { EngineSwarm } from "./engine-swarm.ts";
 import { sealed, type Identity } from "./identity.ts";
 import type { Pilot } from "./pilot.ts";
+import { sortedNames } from "./plan/findings.ts";
 import type { Action } from "./plan/next-step.ts";
 import type { MemberView, Observed, SwarmView } from "./plan/observed.ts";
 import type { RecordFile } from "./record.ts";
@@ -76,7 +77,7 @@ export const ACTIONS: Readonly<Record<Exclude<Action, "unlock" | "moveSocket">, 
     await deps.recordFile.write({ ...record, isReconnected: true });
     return lines;
   },
-  finish: ({ recordFile }) => recordFile.remove(),
+  finish,
   yield: (deps) => labelPilot(deps, { [LABELS.yieldToDocker.key]: "true" }),
   removePilot,
 };
@@ -123,7 +124,21 @@ async function saveRecord(deps: ActionDeps): Promise<void> {
   );
   const managers = swarm.members.map(({ address }) => address);
   const identity = sealed({ ...deps.identity, managers }, await unlockKeyOf(deps));
-  await recordFile.write({ identity, attachments: [...present, ...lost], isReconnected: false });
+  await recordFile.write({
+    identity,
+    attachments: [...present, ...lost],
+    isReconnected: false,
+    failedTaskIds: swarm.failed.map(({ taskId }) => taskId),
+  });
+}
+
+/** Returns a line for each service whose task did not come back. */
+async function finish({ recordFile, swarm }: ActionDeps): Promise<readonly string[]> {
+  const { failedTaskIds } = must(await recordFile.read(), "the record was observed");
+  await recordFile.remove();
+  return sortedNames(
+    swarm.failed.flatMap(({ taskId, text }) => (failedTaskIds.includes(taskId) ? [] : text)),
+  );
 }
 
 async function joinSkein(deps: ActionDeps): Promise<void> {

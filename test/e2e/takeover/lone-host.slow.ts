@@ -1,4 +1,6 @@
 // Swarms of one host as people really have them, and standalone containers on their networks.
+import { mkdir, rmdir } from "node:fs/promises";
+import { join } from "node:path";
 import { IMAGE } from "../rig/engine-image.ts";
 import { rigTests } from "../rig/guard.ts";
 import { until } from "../rig/shell.ts";
@@ -85,4 +87,30 @@ rigTest("takeover: a network that Skein cannot attach does not block the others"
     await swarm.cli("run", "-d", "--name", `on-${network}`, "--network", network, IMAGE, ...IDLE);
   t.regex(await swarm.takeover(1), /Cannot connect on-local to local/);
   await untilReaches(swarm, "on-net");
+});
+
+rigTest("takeover: a task that cannot start again is named, and fails the command", async (t) => {
+  await using swarm = await loneHost();
+  const create = "service create -d --no-resolve-image --restart-condition none --restart-delay 1s";
+  for (const command of ["takeover", "handback"] as const) {
+    const folder = join(swarm.rig.host(1).directory, command);
+    await mkdir(folder);
+    const mount = `type=bind,src=${folder},dst=/data`;
+    await swarm.cli(...create.split(" "), "--name", command, "--mount", mount, IMAGE, ...IDLE);
+    await swarm.placement(2);
+    await rmdir(folder);
+    const { code, stderr } = await swarm.daemon(1).skein(command, "host", "--yes");
+    t.is(code, 1);
+    t.regex(stderr, new RegExp(`have failed:\n  ${command}: .*does not exist.*\nTheir`));
+    await swarm[command](1);
+    const errors = await swarm.cli(
+      "service",
+      "ps",
+      "--no-trunc",
+      "--format",
+      "{{.Error}}",
+      command,
+    );
+    t.is(errors.match(/does not exist/g)?.length, 3);
+  }
 });

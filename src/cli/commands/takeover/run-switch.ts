@@ -96,6 +96,7 @@ export async function runSwitch(
   outliveTerminal();
   const progress = new Progress(context);
   let [socketPending, unlockKey] = [movesSocket, ""];
+  let failures: readonly string[] = [];
   for (;;) {
     const query = { goal, pilotPort, socketPending };
     const headers = { "X-Skein-Unlock-Key": unlockKey };
@@ -114,9 +115,20 @@ export async function runSwitch(
       const deps = socketDeps(context, step);
       if ((await checkSocket(deps)).kind !== "stays") await restartSocketUsers(deps);
     }
+    if (step.Name === "finish") failures = step.Notes ?? [];
+    if (step.Kind === "done" && failures.length > 0) refuse(failureText(failures));
     if (step.Kind === "done") return step.EngineCount ?? 0;
     if (step.Kind === "wait") await clock.sleep(POLL_MS, interrupt);
   }
+}
+
+/** The same cause would stop these services on the next host too. */
+function failureText(failures: readonly string[]): string {
+  return [
+    "this host has switched, but some of its tasks have failed:",
+    ...failures.map((line) => `  ${line}`),
+    "Their restart policy applies now. Check 'docker service ps SERVICE' before you switch another host",
+  ].join("\n");
 }
 
 /** A dropped SSH connection must not leave the host held, with its tasks down. */

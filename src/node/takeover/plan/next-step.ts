@@ -27,7 +27,7 @@ export type Action =
   | "joinSkein"
   | "release"
   | "reconnect"
-  /** Deletes the record. */
+  /** Deletes the record, and names the tasks that have failed. */
   | "finish"
   /** Labels the pilot so that Docker's managers lead. */
   | "yield"

@@ -14,7 +14,7 @@ import { serviceNameOf } from "./impact.ts";
 
 export type Program = "docker" | "skein";
 
-/** All that decides the next step on one host. It is read anew before each step. */
+/** All that decides the next step on one host. It is read again before each step. */
 export interface Observed {
   /** The program that runs the host's node. "none" after one has left and before the other joins. */
   readonly agent: Program | "none";
@@ -47,6 +47,8 @@ export interface SwarmView {
   readonly live: readonly string[];
   /** The services that have a successor here which does not run yet. */
   readonly waiting: readonly string[];
+  /** The successors that have failed here, in this switch or since an earlier one. */
+  readonly failed: readonly { readonly taskId: string; readonly text: string }[];
   readonly members: readonly MemberView[];
   readonly pilots: readonly { readonly nodeId: string; readonly isYielding: boolean }[];
   /** The names of the other nodes that are held, or that Skein runs. */
@@ -67,7 +69,7 @@ export interface MemberView {
 
 /** `nodes` are all nodes, as the leader lists them. `tasks` are those of `node`. */
 export function swarmViewOf(node: Node, nodes: readonly Node[], tasks: readonly Task[]): SwarmView {
-  const { live, waiting } = holdProgress(tasks);
+  const { live, waiting, failed } = holdProgress(tasks);
   const namesOf = (some: readonly Task[]): readonly string[] =>
     sortedNames(some.map((task) => serviceNameOf(task) || "a standalone container"));
   const isDependent = (other: Node): boolean =>
@@ -79,6 +81,10 @@ export function swarmViewOf(node: Node, nodes: readonly Node[], tasks: readonly 
     connected: isReady(node) ? programOf(node) : "none",
     live: namesOf(live),
     waiting: namesOf(waiting),
+    failed: failed.map((task) => ({
+      taskId: task.id,
+      text: `${serviceNameOf(task)}: ${task.status.err}`,
+    })),
     members: nodes.flatMap(memberViewOf),
     pilots: nodes
       .filter(isPilot)

@@ -14,7 +14,7 @@ const ACTIONS: Readonly<Record<Action, string>> = {
   joinSkein: "skeind has joined as the same node",
   release: "Released the node",
   reconnect: "Checked the standalone containers",
-  finish: "The node's tasks have started",
+  finish: "Checked the node's tasks",
   yield: "Asked the pilot to let Docker lead",
   removePilot: "Removed the pilot",
 };
