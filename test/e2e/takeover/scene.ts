@@ -1,6 +1,9 @@
+import { copyFile, mkdtemp } from "node:fs/promises";
+import { join } from "node:path";
 import type { EngineName } from "../rig/newer-engine.ts";
 import { Rig } from "../rig/rig.ts";
 import { until } from "../rig/shell.ts";
+import { HOME } from "../rig/slots.ts";
 import type { NodeJson, TaskJson } from "../skein/cluster.ts";
 import { Daemon, UNIT_NICENESS } from "../skein/daemon.ts";
 
@@ -103,16 +106,28 @@ export class DockerSwarm {
         );
         lines.push(name, containers.stdout, (await host.attemptDocker("network", "ls")).stdout);
       }
+      lines.push(`The logs are in ${await this.saveLogs()}`);
       const logs = this.daemons.map((daemon) => daemon.log());
       throw new Error([String(error), ...lines, ...logs].join("\n"), { cause: error });
     }
+  }
+
+  /** Copies the logs of all daemons and engines to a folder that outlives the rig, and returns it. */
+  async saveLogs(): Promise<string> {
+    const folder = await mkdtemp(join(HOME, "takeover-logs-"));
+    for (const { directory, name } of this.rig.hosts) {
+      for (const file of ["skeind.log", "engine.log"])
+        await copyFile(join(directory, file), join(folder, `${name}-${file}`));
+    }
+    return folder;
   }
 
   async #switch(number: number, command: string): Promise<string> {
     const daemon = this.daemon(number);
     const { code, stdout, stderr } = await daemon.skein(command, "host", "--yes");
     if (code === 0) return stdout;
-    throw new Error(`${command} of ${daemon.name}:\n${stdout}${stderr}\n${daemon.log()}`);
+    const logs = `${daemon.log()}\nThe logs are in ${await this.saveLogs()}`;
+    throw new Error(`${command} of ${daemon.name}:\n${stdout}${stderr}\n${logs}`);
   }
 
   async [Symbol.asyncDispose](): Promise<void> {

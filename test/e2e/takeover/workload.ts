@@ -9,16 +9,25 @@ export const TASK_COUNT = 40;
 /** Services with one replica, which write "start" and "stop" into a volume of their name. */
 export const SINGLES = ["by-id", "by-role", "by-label", "once"];
 
-const IDLE = "trap exit TERM; sleep 100000 & wait";
-const WEB = "trap 'sleep 1; exit' TERM; httpd -p 80 -h /etc; sleep 100000 & wait";
+export const IDLE = "trap exit TERM; sleep 100000 & wait";
+export const WEB = "trap 'sleep 1; exit' TERM; httpd -p 80 -h /etc; sleep 100000 & wait";
 /** Needs 2 s to stop, so a killed container writes no "stop". */
 const SINGLE =
   "trap 'sleep 2; echo stop >> /v/log; exit' TERM; echo start >> /v/log; sleep 100000 & wait";
-const CLIENT = `trap exit TERM; while :; do sleep 0.05 &
-  error=$(timeout 5 wget -qO /dev/null http://web/passwd 2>&1) && echo ok || echo "$(date +%T) $error"
-  wait; done >> /v/log`;
+/** Without a health check, an engine announces a task before it listens. */
+export const HEALTH_CHECK = [
+  ...["--health-interval", "2s"],
+  ...["--health-cmd", "wget -qO /dev/null http://127.0.0.1/passwd"],
+];
 
-/** Starts 40 tasks of every kind on five hosts, and finishes a job. */
+/** Requests `web`, and logs "ok" or the error. It finishes its request before it stops. */
+export function clientScript(everyMs: number): string {
+  return `trap exit TERM; while :; do sleep ${everyMs / 1000} &
+    error=$(timeout 5 wget -O /dev/null http://web/passwd 2>&1) && echo ok || echo $(date +%T) $error
+    wait; done >> /v/log`;
+}
+
+/** Starts 40 tasks of every kind, and finishes a job. */
 export async function deployWorkload(swarm: DockerSwarm): Promise<void> {
   const create = (
     name: string,
@@ -34,31 +43,27 @@ export async function deployWorkload(swarm: DockerSwarm): Promise<void> {
     create(name, script, `--mount src=${name},dst=/v ${flags}`);
   const idOf = async (name: string): Promise<string> =>
     (await swarm.cli("node", "inspect", "-f", "{{.ID}}", name)).trim();
+  const hostCount = swarm.daemons.length;
   const file = join(swarm.rig.host(1).directory, "value");
   await writeFile(file, "value");
   for (const kind of ["secret", "config"]) await swarm.cli(kind, "create", kind, file);
   for (const name of ["front", "back"]) await swarm.cli("network", "create", "-d", "overlay", name);
-  await swarm.cli("node", "update", "--label-add", "disk=ssd", "h5");
-  // Without a health check, an engine announces a task before it listens.
-  const health = [
-    "--health-interval",
-    "2s",
-    "--health-cmd",
-    "wget -qO /dev/null http://127.0.0.1/passwd",
-  ];
-  await create("web", WEB, "--replicas 10 --network front", ...health);
+  await swarm.cli("node", "update", "--label-add", "disk=ssd", `h${hostCount}`);
+  await create("web", WEB, "--replicas 10 --network front", ...HEALTH_CHECK);
   const check = `grep value /run/secrets/secret && grep value /config || exit; ${IDLE}`;
-  await create("api", check, "--replicas 12 --network back --secret secret --config config");
+  // The other services have 18 replicas, and two tasks on each host.
+  const rest = TASK_COUNT - 18 - 2 * hostCount;
+  await create("api", check, `--replicas ${rest} --network back --secret secret --config config`);
   await create("edge", WEB, "--mode global --publish mode=host,published=8080,target=80");
   await create("paused", IDLE, "--replicas 4 --update-delay 1h --update-monitor 1h");
-  await logged("by-id", SINGLE, `--constraint node.id==${await idOf("h4")}`);
+  await logged("by-id", SINGLE, `--constraint node.id==${await idOf(`h${hostCount - 1}`)}`);
   await logged("by-role", SINGLE, "--constraint node.role==manager");
   await logged("by-label", SINGLE, "--constraint node.labels.disk==ssd");
   await logged("once", SINGLE, "--restart-condition none");
   await logged("job", "echo ran >> /v/log", "--mode replicated-job");
-  await swarm.placement(TASK_COUNT - swarm.daemons.length);
+  await swarm.placement(TASK_COUNT - hostCount);
   await pauseUpdate(swarm);
-  await logged("client", CLIENT, "--mode global --network front");
+  await logged("client", clientScript(50), "--mode global --network front");
 }
 
 /** Kills the first task of an update, which pauses it. */
