@@ -28,7 +28,8 @@ const { signal } = interrupt;
 
 await runSteps(steps, cores, async (step) => {
   if (signal.aborted) return;
-  await runStep(step, report, step.kind === "end-to-end" ? rigs : undefined, signal);
+  // The shipped Node.js simulates almost twice as fast as release 20. Tests with real I/O cover this one.
+  await runStep(step, report, step.kind === "unit" ? undefined : rigs, signal);
 });
 // A test that was interrupted or timed out has left its rig running.
 if (rigs && !("RIG_UNAVAILABLE" in rigs.env)) await Rig.removeAbandoned();
