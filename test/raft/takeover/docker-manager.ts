@@ -78,7 +78,11 @@ function dockerJoin({ node, entropy }: MembershipServiceOptions): Route {
 }
 
 /** Applies Docker's rules to incoming messages, and reports any that it must never receive. */
-export function receiveLikeDocker(node: RaftNode, fail: (error: unknown) => void): void {
+export function receiveLikeDocker(
+  node: RaftNode,
+  { hasJustJoined }: { readonly hasJustJoined: boolean },
+  fail: (error: unknown) => void,
+): void {
   const step = node.step.bind(node);
   node.step = (message) => {
     try {
@@ -86,8 +90,9 @@ export function receiveLikeDocker(node: RaftNode, fail: (error: unknown) => void
     } catch (error) {
       fail(error);
     }
-    // Docker checks a candidate's health, and so needs its address.
-    if (message.type === "voteRequest" && !node.memberOf(message.from)) return;
+    // Docker checks a candidate's health, and so needs its address. It keeps the members of the
+    // join response, but only in memory.
+    if (message.type === "voteRequest" && !node.memberOf(message.from) && !hasJustJoined) return;
     const isVote = message.type === "voteRequest" || message.type === "preVoteRequest";
     step(isVote ? { ...message, commitIndex: 0 } : message);
   };

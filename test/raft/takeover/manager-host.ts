@@ -1,4 +1,5 @@
 import { must } from "../../../src/base/assert.ts";
+import { messageOf } from "../../../src/base/errors.ts";
 import { followLeadership } from "../../../src/manager/leader/leader.ts";
 import { ReplicatedStore } from "../../../src/manager/replicated-store/replicated-store.ts";
 import { NodeRole } from "../../../src/model/generated/types.ts";
@@ -9,6 +10,7 @@ import { runLearnerPromotion } from "../../../src/raft/learner-promotion.ts";
 import { membershipRoutes } from "../../../src/raft/membership-service.ts";
 import { RaftNode } from "../../../src/raft/node.ts";
 import { FAST_TIMING, type RaftLimits } from "../../../src/raft/options.ts";
+import { retry } from "../../../src/system/async/retry.ts";
 import type { Dialer, Identity, Route } from "../../../src/system/rpc.ts";
 import { SimDisk } from "../../sim/disk.ts";
 import type { SimNetwork } from "../../sim/network.ts";
@@ -51,6 +53,7 @@ export class ManagerHost {
   readonly #deps: HostDeps;
   readonly #identity: Identity;
   #installations = 0;
+  #hasLog = false;
 
   constructor(name: string, deps: HostDeps) {
     this.name = name;
@@ -63,6 +66,7 @@ export class ManagerHost {
   install(program: Program, mode: "join" | "bootstrap" = "join"): void {
     this.uninstall();
     this.program = program;
+    this.#hasLog = false;
     this.disk = new SimDisk(this.#deps.network.sim, `${this.name} ${++this.#installations}`);
     this.start(mode);
   }
@@ -96,12 +100,14 @@ export class ManagerHost {
     const closeHealthPort = listen(isDocker ? [DOCKER_HEALTH] : healthRoutes());
     const { raft, store } = await this.#open(process, dialer, mode);
     if (!process.isAlive) return;
+    const hasJustJoined = mode === "join" && !this.#hasLog;
+    this.#hasLog = true;
     closeHealthPort();
     store.connect(raft, NEVER());
     const { clock, entropy, log } = process;
     const deps = { raft, node: raft, store, dialer, clock, entropy, log, refusal: () => undefined };
     if (isDocker) {
-      receiveLikeDocker(raft, (error) => network.sim.fail(error));
+      receiveLikeDocker(raft, { hasJustJoined }, (error) => network.sim.fail(error));
       listen(dockerRoutes(deps));
       this.manager = { raft, store };
       // Docker deletes its log as soon as it knows of its removal.
@@ -133,6 +139,11 @@ export class ManagerHost {
     }
     const options = { forceNewCluster: mode === "force", saveFormerManagers: () => undefined };
     const state = { nodeId, clusterId: "swarm", advertiseAddress: address };
-    return openRaft({ ...deps, ...options }, state, storage, NEVER());
+    // The leader refuses a manager that it cannot reach. The switch then repeats its step.
+    const backoff = (error: unknown): number | undefined =>
+      messageOf(error).includes("cannot reach it there") ? 1000 : undefined;
+    return retry({ clock, signal: NEVER(), backoff }, () =>
+      openRaft({ ...deps, ...options }, state, storage, NEVER()),
+    );
   }
 }
