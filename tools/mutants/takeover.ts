@@ -11,6 +11,20 @@ export const TAKEOVER_MUTANTS: readonly Mutant[] = [
     replace: "undefined",
   },
   {
+    name: "early commit for Docker",
+    bug: "A leader tells Docker's manager of its removal before that commit is on its own disk.",
+    file: "src/raft/core/role-context.js",
+    find: "this.options.hasDockerMember === true",
+    replace: "false",
+  },
+  {
+    name: "Docker commits its own removal",
+    bug: "The other of two voters elects Docker's manager while its removal is pending.",
+    file: "src/raft/core/roles/voter.js",
+    find: "options.hasDockerMember !== true",
+    replace: "true",
+  },
+  {
     name: "no request for the leadership",
     bug: "A Skein member leaves the leadership to Docker.",
     file: "src/model/node/leadership.js",

@@ -61,6 +61,11 @@ export interface RaftOptions {
    * reads always take a heartbeat round.
    */
   readonly leaseReads?: boolean;
+  /**
+   * Docker's manager deletes its log as soon as it knows of its removal. So it must not learn of an
+   * entry or a commit that this member could lose in a crash.
+   */
+  readonly hasDockerMember?: boolean;
   /** Jitter of the election timeout. */
   readonly prng: Prng;
   /** Receives events for logs, invariant checkers and test transcripts. */
@@ -70,7 +75,7 @@ export interface RaftOptions {
 /** The options that can change while a member runs. */
 export type TimingOptions = Pick<
   RaftOptions,
-  "electionTicks" | "heartbeatTicks" | "preVote" | "snapshotTimeoutTicks"
+  "electionTicks" | "heartbeatTicks" | "preVote" | "snapshotTimeoutTicks" | "hasDockerMember"
 >;
 
 export type TraceRecord =
@@ -180,6 +185,12 @@ export class RoleContext {
 
   sendAfterWrite(message: Message): void {
     this.messagesAfterWrite.push(message);
+  }
+
+  /** Sends a leader's entries or commit index, normally in parallel with its own write. */
+  replicate(message: AppendRequest | HeartbeatRequest): void {
+    if (this.options.hasDockerMember === true) this.sendAfterWrite(message);
+    else this.send(message);
   }
 
   /** Returns a random timeout in [electionTicks, 2 × electionTicks). */

@@ -327,7 +327,7 @@ export class Driver {
   #finishWrite(write: Write): void {
     this.#applier.finishRestore();
     this.raft.written(write);
-    for (const message of write.promises) this.peers.send(message);
+    for (const message of write.promises) this.#outbox.send(message);
   }
 
   #afterApply(): void {
@@ -346,7 +346,7 @@ export class Driver {
   #followMembers(): void {
     this.docker.onApplied();
     if (!this.timing.follow(this.docker.isPresent)) return;
-    this.raft.setTiming(timingOptions(this.timing));
+    this.raft.setTiming({ ...timingOptions(this.timing), hasDockerMember: this.timing.isDockers });
     this.ticker.setTiming(this.timing);
     this.#log.info("raft timing changed", { reason: this.timing.isDockers ? "Docker" : "Skein" });
   }

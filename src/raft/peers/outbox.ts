@@ -1,5 +1,5 @@
 import { isInConf } from "../core/membership.ts";
-import type { AppendRequest, Outgoing } from "../core/messages.ts";
+import type { AppendRequest, Message, Outgoing } from "../core/messages.ts";
 import type { Raft } from "../core/raft.ts";
 import type { Applier } from "../driver/applier.ts";
 import type { SnapshotTraffic } from "../driver/snapshot-traffic.ts";
@@ -25,7 +25,7 @@ export class Outbox {
     this.#deps = deps;
   }
 
-  send(message: Outgoing): void {
+  send(message: Outgoing | Message): void {
     const { raft, peers, applier, snapshots, later } = this.#deps;
     if (message.type !== "snapshotOrder") {
       if (message.type !== "appendRequest" || !this.#withhold(message)) peers.send(message);

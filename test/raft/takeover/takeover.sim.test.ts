@@ -30,6 +30,24 @@ test.serial("takeover: without Docker, a killed leader is replaced within 1 s", 
   await t.notThrowsAsync(group.sim.runUntil(() => group.leader !== undefined, 1000));
 });
 
+test.serial(
+  "takeover: a leader that loses power while it removes Docker's manager leads again",
+  async (t) => {
+    for (let step = 0; step < 24; step++) {
+      const group = new MixedGroup(new Simulation(step));
+      const [docker, skein] = await group.form(["docker", "skein"]);
+      await group.until("Skein leads", () => group.leader === skein);
+      group.sim.schedule(1 + step / 3, () => {
+        skein!.kill();
+        skein!.disk!.losePower();
+        group.sim.schedule(8000, () => skein!.start());
+      });
+      await group.leave(docker!);
+      await t.notThrowsAsync(group.converge());
+    }
+  },
+);
+
 test.serial("ManagerAddresses: lists a former member for as long as it is held", async (t) => {
   const group = new MixedGroup(new Simulation(1));
   const [docker, skein] = await group.form(["docker", "skein"]);

@@ -142,7 +142,7 @@ export class Replicator {
   sendHeartbeats(contextFor: (follower: RaftId, match: LogIndex) => Uint8Array): void {
     const { log } = this.#ctx;
     for (const [follower, progress] of this.#progress) {
-      this.#ctx.send({
+      this.#ctx.replicate({
         type: "heartbeatRequest",
         ...this.#ctx.envelope(follower),
         commitIndex: Math.min(progress.match, log.commitIndex),
@@ -231,7 +231,7 @@ export class Replicator {
     const { maxMessageBytes } = this.#ctx.options;
     const entries = progress.mayCarryEntries ? log.slice(progress.next, maxMessageBytes) : [];
     if (entries.length === 0 && !options.evenEmpty) return false;
-    this.#ctx.send({
+    this.#ctx.replicate({
       type: "appendRequest",
       ...this.#ctx.envelope(follower),
       previous: { term, index },

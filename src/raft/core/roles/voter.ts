@@ -7,6 +7,10 @@ export function answerVoteRequest(
   role: RoleBehaviour,
   request: VoteRequest | PreVoteRequest,
 ): void {
+  if (role.leader === undefined && mayRemoveItself(ctx, request)) {
+    ctx.campaign("timeout");
+    return;
+  }
   const isPreVote = request.type === "preVoteRequest";
   const canVote =
     ctx.vote === request.from ||
@@ -26,6 +30,19 @@ export function answerVoteRequest(
     // Votes that were requested from the old voters must not be counted for the new ones.
     if (role.role !== "follower") ctx.becomeFollower(ctx.term, undefined);
   } else if (isPreVote && isOlder(request.last, ctx.log.last)) campaignInstead(ctx, role);
+}
+
+/**
+ * True if the other of two voters could commit its own removal as the leader, and be gone before this
+ * member learns of the commit. Their logs are equal, so this member can win instead.
+ */
+function mayRemoveItself(
+  { options, configuration, log }: RoleContext,
+  { last }: VoteRequest | PreVoteRequest,
+): boolean {
+  if (options.hasDockerMember !== true || configuration.voters.size !== 2) return false;
+  if (!configuration.voters.has(options.id) || isOlder(log.last, last)) return false;
+  return log.hasMembershipChangeAfter(log.commitIndex, log.lastIndex);
 }
 
 /**
