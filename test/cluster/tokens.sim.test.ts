@@ -58,6 +58,10 @@ test.serial("token: streams survive an election, and end within a second of a re
     network.links.partition([former], others);
     await sim.advance(1000);
     const { tokens } = must(cluster.managerOf(cluster.machine(former)), "no manager");
+    const client = new AbortController();
+    const abandoned = tokens.check("ci", HASH, client.signal);
+    client.abort(new Error("left"));
+    await t.throwsAsync(abandoned, { message: "left" }); // Without advancing the clock.
     await t.throwsAsync(sim.finish(tokens.check("ci", HASH)), { message: /has no leader/ });
     await sim.runUntil(() => !open.has(former), 4500, "the end of the stream that is cut off");
     await sim.advance(5000);

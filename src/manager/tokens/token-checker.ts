@@ -1,6 +1,6 @@
 import { OperationalError } from "../../base/errors.ts";
 import type { ApiRoot, ApiToken } from "../../model/generated/types.ts";
-import { withDeadline } from "../../system/async/deadline.ts";
+import { unlessAborted, withDeadline } from "../../system/async/deadline.ts";
 import type { Clock } from "../../system/clock.ts";
 import type { Store } from "../store/store.ts";
 import { TOKENS, readApiRoot } from "./records.ts";
@@ -44,11 +44,11 @@ export class TokenChecker {
   }
 
   /** Throws `unauthenticated` for an invalid token, and `unavailable` without a leader. */
-  async check(name: string, hash: string): Promise<ApiToken> {
+  async check(name: string, hash: string, signal = NEVER): Promise<ApiToken> {
     const { clock } = this.#deps;
     const arrivedMs = clock.monotonicMs();
     // An unknown token may just have been created through another manager.
-    await this.#confirmSince(this.#find(name, hash) ? arrivedMs - MAX_STALE_MS : arrivedMs);
+    await this.#confirmSince(this.#find(name, hash) ? arrivedMs - MAX_STALE_MS : arrivedMs, signal);
     const token = this.#find(name, hash) ?? refuse(`The token ${name} is unknown or was revoked`);
     if (token.expiresMs <= clock.wallMs())
       refuse(`The token ${name} expired at ${new Date(token.expiresMs).toISOString()}`);
@@ -77,10 +77,10 @@ export class TokenChecker {
     return token?.hash === hash ? token : undefined;
   }
 
-  async #confirmSince(sinceMs: number): Promise<void> {
+  async #confirmSince(sinceMs: number, signal = NEVER): Promise<void> {
     // The barrier in flight may have started too early, but the next one has not.
     for (let attempt = 0; attempt < 2 && this.#confirmedMs < sinceMs; attempt++)
-      await this.#confirm();
+      await unlessAborted(this.#confirm(), signal); // Other callers still need the barrier.
     if (this.#confirmedMs >= sinceMs) return;
     const message = "This manager has no leader and cannot check tokens: try another manager";
     throw new OperationalError("unavailable", message, { reason: "noLeader" });

@@ -1,5 +1,7 @@
 import { createHash } from "node:crypto";
 import type { IncomingMessage } from "node:http";
+import type { Socket } from "node:net";
+import { OperationalError } from "../../../base/errors.ts";
 import type { ApiToken } from "../../../model/generated/types.ts";
 import { TOKEN_PREFIX, parseToken, type TokenParts } from "../../../model/node/api-token.ts";
 import { parseGrant } from "../../../security/access/role.ts";
@@ -26,7 +28,7 @@ export async function withBearer(
   try {
     const { name, secret } = takeToken(request);
     const checker = tokens.checker();
-    token = await checker.check(name, hashOfSecret(secret));
+    token = await checker.check(name, hashOfSecret(secret), closeSignalOf(request.socket));
     unwatch = checker.watch(token, () => request.socket.destroy());
   } catch (error) {
     return serve(() => {
@@ -41,6 +43,20 @@ export async function withBearer(
   } finally {
     unwatch();
   }
+}
+
+const closeSignals = new WeakMap<Socket, AbortSignal>();
+
+/** The requests of a connection share one signal. */
+function closeSignalOf(socket: Socket): AbortSignal {
+  const known = closeSignals.get(socket);
+  if (known) return known;
+  const controller = new AbortController();
+  socket.once("close", () =>
+    controller.abort(new OperationalError("cancelled", "The client disconnected")),
+  );
+  closeSignals.set(socket, controller.signal);
+  return controller.signal;
 }
 
 /** For other listeners. Ignoring a token would give its client the listener's rights instead. */

@@ -4,7 +4,7 @@ import type { ApiToken } from "../../../model/generated/types.ts";
 export interface TokenAccess {
   /** Implemented by the manager's `TokenChecker`. */
   readonly checker: () => {
-    check(name: string, hash: string): Promise<ApiToken>;
+    check(name: string, hash: string, signal: AbortSignal): Promise<ApiToken>;
     watch(token: ApiToken, end: () => void): () => void;
   };
   /** Returns the listener's key and chain in PEM, as the same object until they are renewed. */
