@@ -23,7 +23,8 @@ const LOOKUP_BATCH = 32;
 
 /** Routes of `docker service ps`. Source: moby daemon/cluster/tasks.go. */
 export function taskRoutes(clock: Clock): readonly ApiRoute[] {
-  const texts = new TextCache(task);
+  // Redacted tasks are other objects. In one cache, a dashboard and an admin would evict each other.
+  const [plain, restricted] = [new TextCache(task), new TextCache(task)];
   return [
     {
       method: "GET",
@@ -36,6 +37,7 @@ export function taskRoutes(clock: Clock): readonly ApiRoute[] {
           makeListTasksRequest({ filters }),
           request.signal,
         );
+        const texts = request.caller.role === "admin" ? plain : restricted;
         return { kind: "list", texts: textsOf(tasks, (each) => texts.textOf(each)) };
       },
     },
