@@ -92,6 +92,8 @@ export interface RestoreRequest extends Pick<
 export interface ImagePushRequest {
   /** The image in this node's engine. */
   readonly source: string;
+  /** Streams the output of `docker image save`, which replaces `source`. */
+  readonly archive?: (() => AsyncIterable<Uint8Array>) | undefined;
   readonly name: string;
   readonly tag: string;
   /** Calls the leader on behalf of the client. */

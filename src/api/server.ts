@@ -232,10 +232,10 @@ export class ApiServer {
     }
     writeVersionHeaders(response);
     let body: unknown;
-    const control = bindCaller(caller, this.#control);
+    const control = controlFor(caller, bindCaller(caller, this.#control));
     const apiRequest: ApiRequest = {
       caller,
-      control: controlFor(caller.role, record.isChange ? audited(record, control) : control),
+      control: record.isChange ? audited(record, control) : control,
       version: requestedVersion(match.version),
       url,
       params: match.params,
@@ -273,7 +273,7 @@ export class ApiServer {
     if (this.#deps.board && isBoardPath(path))
       return this.#deps.board(request, response, signal, caller);
     if (isClusterPath(path)) throw new ApiError(404, "page not found", { reason: "unknownRoute" });
-    return this.#proxy.pass(request, response, caller.role, signal);
+    return this.#proxy.pass(request, response, caller, signal);
   }
 
   /** Only engines upgrade. Clients such as `curl --http2` offer h2c with every request. */
@@ -297,8 +297,12 @@ export class ApiServer {
     head: Buffer,
     { entrance, record }: Arrival,
   ): Promise<void> {
+    const controller = new AbortController();
+    const { signal } = controller;
     try {
-      admit(request, engineAccess(request), entrance, record);
+      const caller = admit(request, engineAccess(request), entrance, record);
+      await this.#deps.started;
+      await this.#proxy.confine(request, caller, signal);
       // Now, because the stream may stay open for days.
       record.answered(SWITCHING_PROTOCOLS);
     } catch (error) {
@@ -306,9 +310,6 @@ export class ApiServer {
       refuseUpgrade(socket, error);
       return;
     }
-    const controller = new AbortController();
-    const { signal } = controller;
-    await this.#deps.started;
     this.#streams.add(controller);
     try {
       await this.#proxy.upgrade(request, socket, head, signal);

@@ -9,8 +9,8 @@ export const ENABLE_IPV4_OPTION = "com.docker.network.enable_ipv4";
 /** Source: RFC 7348, section 5. */
 export const DEFAULT_DATA_PATH_PORT = 4789;
 
-const MTU_OPTION = "com.docker.network.driver.mtu";
-const ENCRYPTED_OPTION = "encrypted";
+export const MTU_OPTION = "com.docker.network.driver.mtu";
+export const ENCRYPTED_OPTION = "encrypted";
 
 /** Returns one id per IPv4 subnet, in subnet order, and one for an IPv6-only network. */
 export function vxlanIdsOf(driver: Driver | undefined): readonly number[] {

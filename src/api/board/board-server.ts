@@ -131,7 +131,7 @@ export class BoardServer {
     const result = await match.route.handle({
       caller,
       control: controlFor(
-        caller.role,
+        caller,
         bindCaller(caller, controlOf({ control: () => source().control() }, clock)),
       ),
       version,

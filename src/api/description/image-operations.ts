@@ -26,6 +26,13 @@ const IMAGE = objectOf({
   ManagerCount: COUNT,
 });
 
+const PUSH_ANSWERS = {
+  200: {
+    description: "One JSON object per line: Progress, and finally Pushed or Error.",
+    type: "application/json",
+  },
+};
+
 export const IMAGE_OPERATIONS: Operations = {
   "GET /skein/images": {
     summary: "List the images of the cluster's store. Not part of Docker's API.",
@@ -34,12 +41,13 @@ export const IMAGE_OPERATIONS: Operations = {
   "POST /skein/images": {
     summary: "Push an image of this manager's engine to the store. Not part of Docker's API.",
     query: { image: stringParameter("NAME or NAME:TAG in the engine.") },
-    answers: {
-      200: {
-        description: "One JSON object per line: Progress, and finally Pushed or Error.",
-        type: "application/json",
-      },
-    },
+    answers: PUSH_ANSWERS,
+  },
+  "POST /skein/images/archive": {
+    summary:
+      "Push the body, an archive of `docker image save` with one image, to the store. Not part of Docker's API.",
+    query: { image: stringParameter("NAME or NAME:TAG in the store.") },
+    answers: PUSH_ANSWERS,
   },
   "DELETE /skein/images/{reference*}": {
     summary: "Remove an image that no service needs from the store. Not part of Docker's API.",

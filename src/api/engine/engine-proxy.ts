@@ -2,8 +2,7 @@ import type { IncomingMessage, ServerResponse } from "node:http";
 import type { Duplex } from "node:stream";
 import { textBefore } from "../../base/text.ts";
 import { splitVersion } from "../../rpc/engine-api/version.ts";
-import type { Role } from "../../security/access/role.ts";
-import type { ControlCall } from "../control-client.ts";
+import { bindCaller, type ControlCall } from "../control-client.ts";
 import { requestedVersion } from "../http/api-version.ts";
 import { passForViewer } from "../http/roles/viewer-engine.ts";
 import { writeResponse, writeVersionHeaders } from "../http/write-response.ts";
@@ -15,16 +14,20 @@ import type { ApiDeps } from "../routes.ts";
 import type { LocalEngine } from "./local-engine.ts";
 import { passUpgrade, refuseUpgrade } from "./upgrade.ts";
 import { noEngine, withoutEngine } from "./without-engine.ts";
+import type { Client } from "../http/admit.ts";
+import { confineToOwnTask, type ConfinedRequest } from "../http/roles/deployer-engine.ts";
 
 /** Passes the requests that match none of Skein's routes to the engine of this node or of a task. */
 export class EngineProxy {
   readonly #engine: LocalEngine | undefined;
+  readonly #control: ControlCall;
   readonly #containers: RemoteContainers;
   readonly #networked: AttachingProxy | undefined;
   readonly #networkIds: ContainerNetworkIds | undefined;
 
   constructor(deps: ApiDeps, engine: LocalEngine | undefined, control: ControlCall) {
     this.#engine = engine;
+    this.#control = control;
     this.#containers = new RemoteContainers({ ...deps, engine });
     this.#networked = engine && new AttachingProxy({ ...deps, engine, control });
     this.#networkIds = engine && new ContainerNetworkIds(engine);
@@ -33,10 +36,17 @@ export class EngineProxy {
   async pass(
     request: IncomingMessage,
     response: ServerResponse,
-    role: Role,
+    caller: Client,
     signal: AbortSignal,
   ): Promise<void> {
     const path = textBefore(request.url ?? "/", "?");
+    const { role } = caller;
+    const own = await this.confine(request, caller, signal);
+    if (own) {
+      requestedVersion(splitVersion(path).version);
+      if (await this.#containers.pass(own.route, request, response, signal, own.body)) return;
+      throw noEngine();
+    }
     const route = role === "admin" ? this.#containerRoute(request) : undefined;
     if (route || this.#engine) requestedVersion(splitVersion(path).version);
     if (route && (await this.#containers.pass(route, request, response, signal))) return;
@@ -50,6 +60,17 @@ export class EngineProxy {
     await this.#networkIds.pass(request, response, signal);
   }
 
+  /** Throws unless a deployer's request is for one of its tasks. Returns undefined for other roles. */
+  async confine(
+    request: IncomingMessage,
+    caller: Client,
+    signal: AbortSignal,
+  ): Promise<ConfinedRequest | undefined> {
+    if (caller.role !== "deployer") return undefined;
+    return confineToOwnTask(this.#containers, bindCaller(caller, this.#control), request, signal);
+  }
+
+  /** Call `confine` first. */
   async upgrade(
     request: IncomingMessage,
     socket: Duplex,

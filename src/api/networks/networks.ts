@@ -1,5 +1,6 @@
 import { messageOf, reasonOf } from "../../base/errors.ts";
 import {
+  makeAnnotations,
   makeCheckNetworkRequest,
   makeCreateNetworkRequest,
   makeRemoveNetworkRequest,
@@ -46,6 +47,7 @@ import {
   refuseGlobalPlugin,
   refuseName,
 } from "./create-checks.ts";
+import { checkStack, deny } from "../../security/access/deployer/scope.ts";
 
 interface Deps {
   readonly engine: LocalEngine | undefined;
@@ -102,6 +104,9 @@ async function createNetwork(
   const body = await request.json();
   const options = networkCreateRequest.read(body, "");
   if (options.name === "") badRequest("network name cannot be empty");
+  // Any other request reaches this node's engine without passing the leader.
+  if (request.caller.stacks && (options.driver !== "overlay" || options.configOnly))
+    deny("Driver", "a deployer can create only overlay networks");
   checkAddresses(options.ipam?.configs ?? []);
   if (isSwarmScoped(options)) {
     await checkSwarmNetwork(options, local, signal);
@@ -124,6 +129,10 @@ async function createNetwork(
 async function remove(local: LocalNetworks | undefined, request: ApiRequest): Promise<ApiResponse> {
   const { control, signal } = request;
   const found = await findNetwork(control, local, param(request, "id"), signal);
+  checkStack(
+    request.caller,
+    found.swarm?.spec.annotations ?? makeAnnotations({ name: found.name }),
+  );
   if (found.local && local) {
     await local.request("DELETE", urlOf(request, found.id), signal);
   } else {

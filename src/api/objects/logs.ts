@@ -28,6 +28,7 @@ import {
   type ApiRequest,
   type ApiRoute,
 } from "../http/request.ts";
+import { checkStack } from "../../security/access/deployer/scope.ts";
 
 interface Deps {
   readonly node: Pick<NodeControl, "control">;
@@ -44,6 +45,7 @@ export function logRoutes(deps: Deps): readonly ApiRoute[] {
       handle: async (request) => {
         const options = optionsOf(request);
         const service = await findService(request.control, param(request, "id"), request.signal);
+        checkStack(request.caller, service.spec.annotations);
         const selector = makeLogSelector({ serviceIds: [service.id] });
         return stream(deps, request, { selector, options, task: service.spec.task });
       },
@@ -55,6 +57,7 @@ export function logRoutes(deps: Deps): readonly ApiRoute[] {
       handle: async (request) => {
         const options = optionsOf(request);
         const task = await findTask(request.control, param(request, "id"), request.signal);
+        checkStack(request.caller, task.serviceAnnotations);
         const selector = makeLogSelector({ taskIds: [task.id] });
         return stream(deps, request, { selector, options, task: task.spec });
       },

@@ -46,6 +46,7 @@ import { serviceWarnings, clusterWarnings } from "./service-warnings.ts";
 import { withoutNewerThan } from "./spec-versions.ts";
 import { checkManagerFeatures } from "./manager-features.ts";
 import { withAutoscaledCount } from "../../model/labels/autoscaling.ts";
+import { isSameRegistry } from "../../security/access/deployer/image-rules.ts";
 
 interface Deps {
   readonly entropy: Entropy;
@@ -249,6 +250,7 @@ function preserveRegistryAuth(
   if (input !== "") return withRegistryAuth(spec, input);
   const container = containerToCopyFrom(current, request.query.get("registryAuthFrom") ?? "");
   if (container.pullOptions === undefined || !spec.task?.container) return spec;
+  if (request.caller.stacks && !isSameRegistry(container, spec.task.container)) return spec;
   return withRegistryAuth(spec, container.pullOptions.registryAuth);
 }
 

@@ -42,8 +42,9 @@ export async function newestVersion<Spec extends StoredSpec, T extends Stored<Sp
   reference: string,
 ): Promise<T> {
   const { name, labels } = annotationsOf(stored);
-  if (name !== reference || labels[STACK_LABEL] === undefined) return stored;
-  const versions = await access.withLabels({ [LABELS.stackBase.key]: name });
+  const stack = labels[STACK_LABEL];
+  if (name !== reference || stack === undefined) return stored;
+  const versions = await access.withLabels({ [LABELS.stackBase.key]: name, [STACK_LABEL]: stack });
   return versions.reduce((newest, each) => (isNewer(each, newest) ? each : newest), stored);
 }
 

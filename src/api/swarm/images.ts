@@ -14,10 +14,18 @@ import { Wake } from "../../system/async/wake.ts";
 import type { Clock } from "../../system/clock.ts";
 import { ImagesService } from "../../wire/generated/services.ts";
 import { ApiError, badRequest, withoutRpcPrefix } from "../api-error.ts";
-import { OK, json, param, type ApiRequest, type ApiRoute } from "../http/request.ts";
+import {
+  OK,
+  json,
+  param,
+  type ApiRequest,
+  type ApiResponse,
+  type ApiRoute,
+} from "../http/request.ts";
 import { imageJson, pushedJson, type PushLine } from "./image-json.ts";
-import type { NodeControl, PushProgress } from "../node-control.ts";
+import type { ImagePushRequest, NodeControl, PushProgress } from "../node-control.ts";
 import { adviseUpgrade } from "./old-leader.ts";
+import { checkOwnImage } from "../../security/access/deployer/image-rules.ts";
 
 const PROGRESS_MS = 250;
 
@@ -42,11 +50,14 @@ export function imageRoutes(deps: ImageDeps): readonly ApiRoute[] {
       method: "POST",
       path: "/skein/images",
       access: "create image",
-      handle: async (request) => {
-        const target = pushTarget(request.query.get("image") ?? "");
-        await listImages(request); // Fails early without a leader that has the store.
-        return { kind: "lines", objects: push(deps, request, target) };
-      },
+      handle: (request) => startPush(deps, request),
+    },
+    {
+      method: "POST",
+      path: "/skein/images/archive",
+      access: "create image",
+      handle: (request) =>
+        startPush(deps, request, request.bytes ?? badRequest("the body must be an image archive")),
     },
     {
       method: "DELETE",
@@ -72,6 +83,18 @@ export function imageRoutes(deps: ImageDeps): readonly ApiRoute[] {
   ];
 }
 
+async function startPush(
+  deps: ImageDeps,
+  request: ApiRequest,
+  archive?: PushTarget["archive"],
+): Promise<ApiResponse> {
+  const target = { ...pushTarget(request.query.get("image") ?? ""), archive };
+  // The leader checks this too, but only after the upload.
+  if (request.caller.stacks) checkOwnImage(request.caller.stacks, target.name);
+  await listImages(request); // Fails early without a leader that has the store.
+  return { kind: "lines", objects: push(deps, request, target) };
+}
+
 function listImages({ control, signal }: ApiRequest): Promise<{
   readonly images: readonly ImageSummary[];
   readonly managerCount: number;
@@ -95,11 +118,7 @@ async function findImage(request: ApiRequest): Promise<StoredImage> {
   return match;
 }
 
-interface PushTarget {
-  readonly source: string;
-  readonly name: string;
-  readonly tag: string;
-}
+type PushTarget = Pick<ImagePushRequest, "source" | "archive" | "name" | "tag">;
 
 function pushTarget(source: string): PushTarget {
   const { name, tag: written, digest } = splitReference(source);

@@ -5,7 +5,7 @@ import type { EngineVersions } from "../engine/engine-transport.ts";
 import { info } from "./info.ts";
 import type { NodeControl } from "../node-control.ts";
 import { SKEIN_COMMIT, SKEIN_VERSION } from "../../base/version.ts";
-import { json, type ApiResponse, type ApiRoute } from "../http/request.ts";
+import { type ApiRequest, json, type ApiResponse, type ApiRoute } from "../http/request.ts";
 
 interface Deps {
   readonly node: NodeControl;
@@ -14,7 +14,7 @@ interface Deps {
 }
 
 export function systemRoutes({ node, clock, engine }: Deps): readonly ApiRoute[] {
-  const ping = async (): Promise<ApiResponse> => {
+  const ping = async ({ caller }: ApiRequest): Promise<ApiResponse> => {
     const versions = await engine?.facts();
     return {
       kind: "text",
@@ -27,6 +27,7 @@ export function systemRoutes({ node, clock, engine }: Deps): readonly ApiRoute[]
         "Cache-Control": "no-cache, no-store, must-revalidate",
         Pragma: "no-cache",
         Swarm: swarmHeader(node),
+        ...(caller.role !== "admin" && { "Skein-Role": caller.role }),
       },
     };
   };

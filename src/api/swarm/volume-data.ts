@@ -15,6 +15,8 @@ import { textMap } from "../json/codec/values.ts";
 import type { NodeControl } from "../node-control.ts";
 import { findNode } from "../objects/lookup.ts";
 import { volumeCopy, volumeProgress, volumeSummary } from "./volume-json.ts";
+import { must } from "../../base/assert.ts";
+import { deployerMethod } from "../../wire/deployer-methods.ts";
 
 type Leader = Pick<NodeControl, "control">;
 
@@ -30,7 +32,11 @@ export function volumeDataRoutes(node: Leader): readonly ApiRoute[] {
           ...(await targetOf(request)),
           onlySuperseded: strictFlag(request, "superseded"),
         };
-        const call = node.control().unary(VolumesService.Remove, removal, optionsOf(request));
+        const { Remove } = VolumesService;
+        const method = request.caller.stacks
+          ? must(deployerMethod(Remove), "it is listed")
+          : Remove;
+        const call = node.control().unary(method, removal, optionsOf(request));
         return list(volumeCopy, (await call.catch(rethrow)).copies);
       },
     },

@@ -44,6 +44,7 @@ interface ApiRequest {
 interface ApiResponse {
   readonly status: number;
   readonly apiVersion: string | undefined;
+  readonly isDeployer: boolean;
   readonly reason: Reason | undefined;
   readonly text: string;
 }
@@ -62,6 +63,7 @@ export class EngineClient {
   readonly #newAgent: AgentFactory;
   readonly #authorization: { readonly Authorization: string } | undefined;
   #tunnelAgent: Agent | undefined;
+  #isDeployer = false;
   #version: Promise<string> | undefined;
 
   /** `signal` aborts all requests in flight. `tls` applies only to TCP addresses. With `token`, `newAgent` must provide TLS. */
@@ -94,6 +96,12 @@ export class EngineClient {
   version(): Promise<string> {
     this.#version ??= this.#negotiate();
     return this.#version;
+  }
+
+  /** True if the daemon limits this client to some stacks, without access to its engine. */
+  async isDeployer(): Promise<boolean> {
+    await this.version();
+    return this.#isDeployer;
   }
 
   /** Sends a GET and parses the JSON response. The result is not validated against `T`. */
@@ -192,7 +200,8 @@ export class EngineClient {
   }
 
   async #negotiate(): Promise<string> {
-    const { apiVersion } = await this.#send({ method: "HEAD", path: "/_ping" });
+    const { apiVersion, isDeployer } = await this.#send({ method: "HEAD", path: "/_ping" });
+    this.#isDeployer = isDeployer;
     // Source of the fallback: docker client, NegotiateAPIVersion.
     return olderOf(apiVersion ?? OLDEST, NEWEST_FOR_CLI);
   }
@@ -299,6 +308,7 @@ async function readResponse(incoming: IncomingMessage): Promise<ApiResponse> {
   const version = incoming.headers["api-version"];
   return {
     status: incoming.statusCode ?? 0,
+    isDeployer: incoming.headers["skein-role"] === "deployer",
     apiVersion: typeof version === "string" && /^\d+\.\d+$/.test(version) ? version : undefined,
     reason: parseReason(incoming.headers[REASON_HEADER]),
     text,

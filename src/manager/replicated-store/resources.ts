@@ -35,8 +35,9 @@ export class ResourceKind<T> {
     return value;
   }
 
-  /** Reads the resources of all kinds. */
+  /** Reads the resources of all kinds, unless this kind has never been written. */
   keys(tx: ReadTx): readonly string[] {
+    if (!tx.extensions.byName(this.#kind)) return [];
     const start = this.#idOf("").length;
     return tx.resources
       .all()

@@ -8,7 +8,7 @@ import {
 } from "../../model/generated/types.ts";
 import { withAutoscaledCount } from "../../model/labels/autoscaling.ts";
 import { RevisionIndexCodec, ServiceSpecCodec } from "../../wire/generated/codecs.ts";
-import type { ReadTx, WriteTx } from "../store/store.ts";
+import type { Change, ReadTx, WriteTx } from "../store/store.ts";
 import { ResourceKind } from "./resources.ts";
 
 /** By service id. */
@@ -88,6 +88,10 @@ export function removeRevisions(tx: WriteTx, serviceId: string): void {
   for (const { number } of REVISIONS.get(tx, serviceId)?.revisions ?? [])
     SPECS.remove(tx, `${serviceId}.${number}`);
   REVISIONS.remove(tx, serviceId);
+}
+
+export function changesRevisions(change: Change): boolean {
+  return REVISIONS.isChangedBy(change) || SPECS.isChangedBy(change);
 }
 
 function withoutCredentials(spec: ServiceSpec): ServiceSpec {

@@ -2479,6 +2479,52 @@ export function makeApiRootResponse(fields: Partial<ApiRootResponse> = {}): ApiR
   };
 }
 
+export interface FindOwnTaskRequest {
+  readonly container: string;
+  readonly taskId: string;
+  readonly forExec: boolean;
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a FindOwnTaskRequest. Omitted fields are absent or zero. */
+export function makeFindOwnTaskRequest(fields: Partial<FindOwnTaskRequest> = {}): FindOwnTaskRequest {
+  return {
+    container: "",
+    taskId: "",
+    forExec: false,
+    ...fields,
+  };
+}
+
+export interface FindOwnTaskResponse {
+  readonly containerId: string;
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a FindOwnTaskResponse. Omitted fields are absent or zero. */
+export function makeFindOwnTaskResponse(fields: Partial<FindOwnTaskResponse> = {}): FindOwnTaskResponse {
+  return {
+    containerId: "",
+    ...fields,
+  };
+}
+
+export interface VolumeOwner {
+  readonly stack: string;
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a VolumeOwner. Omitted fields are absent or zero. */
+export function makeVolumeOwner(fields: Partial<VolumeOwner> = {}): VolumeOwner {
+  return {
+    stack: "",
+    ...fields,
+  };
+}
+
 export interface RaftFrame {
   readonly messages: readonly RaftpbMessage[];
   /** Unknown fields from a newer peer, preserved for re-encoding. */

@@ -18,3 +18,9 @@ export function stackVersionName(base: string, digest: string): string {
   const suffix = digest.slice(0, DIGEST_SUFFIX_LENGTH);
   return `${base.slice(0, MAX_NAME - suffix.length - 1)}-${suffix}`;
 }
+
+/** True for the aliases that the deploy commands give `shop_db` on every network: `db` and `shop-db-1`. */
+export function isAutomaticAlias(stack: string, serviceName: string, alias: string): boolean {
+  const key = serviceName.slice(stack.length + 1);
+  return alias === key || alias === `${stack}-${key}-1`;
+}

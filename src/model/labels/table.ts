@@ -12,6 +12,7 @@ import { PROXY_LABELS } from "./rows/proxy.ts";
 import { SCHEDULE_LABELS } from "./rows/schedules.ts";
 import { TAKEOVER_LABELS } from "./rows/takeover.ts";
 import type { Label, Labels, Scope, Setting } from "./schema/label.ts";
+import { ACCESS_LABELS } from "./rows/access.ts";
 
 /** True if a service's labels change its containers. */
 export function usesContainerOptions(labels: Labels | undefined): boolean {
@@ -25,6 +26,7 @@ export const LABELS = {
   ...NETWORKING_LABELS,
   ...CLUSTER_LABELS,
   ...PROXY_LABELS,
+  ...ACCESS_LABELS,
   ...MOUNT_LABELS,
   ...CONTAINER_OPTIONS,
   ...TAKEOVER_LABELS,

@@ -41,7 +41,7 @@ export function supportLabels(runtimes: readonly string[], devices: readonly str
 export function missingForOptions(
   labels: Labels,
 ): ((node: Node) => string | undefined) | undefined {
-  if (!usesContainerOptions(labels)) return undefined;
+  if (!usesContainerOptions(labels) && !LABELS.confined.isSet(labels)) return undefined;
   const runtime = LABELS.runtime.read(labels);
   const paths = (LABELS.devices.read(labels) ?? []).flatMap((device) =>
     "source" in device ? device.source : [],

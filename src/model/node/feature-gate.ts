@@ -86,6 +86,14 @@ export const GATES = {
   },
   // Under an older leader, no token could be revoked.
   tokens: { feature: FEATURES.tokens, includesWorkers: false, isAddedBy: () => false },
+  deployers: {
+    // An older leader would place their tasks on nodes without containers.
+    feature: FEATURES.deployers,
+    includesWorkers: false,
+    isAddedBy: (spec, before) =>
+      LABELS.confined.isSet(spec?.annotations.labels) &&
+      !LABELS.confined.isSet(before?.annotations.labels),
+  },
   proxy: {
     // Under an older leader, routes would stay as they are and certificates would expire.
     feature: FEATURES.proxy,

@@ -3,8 +3,13 @@ import { isEncrypted, isIpv6Only } from "../overlay-options.ts";
 import { FEATURES, type Feature } from "./features.ts";
 import { labelFeatures } from "../labels/schema/effects.ts";
 import { imageKeyOf } from "../images/reference.ts";
+import { LABELS } from "../labels/table.ts";
 
 const TASK_NEEDS: readonly (readonly [Feature, (task: Task) => boolean])[] = [
+  [
+    FEATURES.deployers,
+    ({ serviceAnnotations }) => LABELS.confined.isSet(serviceAnnotations.labels),
+  ],
   [FEATURES.imageStore, ({ spec }) => imageKeyOf(spec) !== undefined],
   [FEATURES.ipv6Only, ({ networks }) => networks.some(({ network }) => isIpv6Only(network))],
   [

@@ -111,6 +111,13 @@ export const FEATURES = {
     dependsOnHost: false,
     inDockerEngine: false,
   },
+  deployers: {
+    title: "services of deployers",
+    label: LABELS.deployerSupport.key,
+    requirement: "skeind 0.2.0 or newer",
+    dependsOnHost: false,
+    inDockerEngine: false,
+  },
   proxy: {
     title: "the HTTPS proxy",
     label: LABELS.proxySupport.key,

@@ -19,7 +19,7 @@ export interface PushDeps extends Pick<Context, "clock" | "entropy"> {
   readonly dialer: Pick<Dialer, "certified">;
 }
 
-/** Has this manager's engine push one of its images to the store. */
+/** Pushes an archive, or an image of this manager's engine, to the store. */
 export async function pushImage(
   deps: PushDeps,
   request: ImagePushRequest,
@@ -31,7 +31,10 @@ export async function pushImage(
   const upload = new Upload(blobs.files, blobs.hold());
   try {
     onProgress(() => ({ step: "upload", bytes: upload.receivedBytes }));
-    await receive(deps, request, upload, signal);
+    if (request.archive) {
+      const { receiveArchive } = await import("./registry/archive.ts");
+      await receiveArchive(upload, request.archive());
+    } else await receive(deps, request, upload, signal);
     const image = makeStoredImage({ ...(await upload.contents()), name, tags: [tag] });
     const totalBytes = image.blobs.reduce((sum, { size }) => sum + size, 0);
     await publishImage(

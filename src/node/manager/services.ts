@@ -49,6 +49,8 @@ import { Autoscaler } from "../../manager/leader/automation/autoscaler.ts";
 import { changeRoutes } from "../board/changes/change-routes.ts";
 import { loadRoutes, rebalanceRoutes } from "../../manager/control-api/services/balancing.ts";
 import { Rebalancer } from "../../manager/leader/automation/rebalancer.ts";
+import { confiningStore } from "../../manager/deployers/confined-tx.ts";
+import { deployerRoutes } from "../../manager/deployers/deployer-routes.ts";
 
 /** All managers have the same weight when an agent picks one. Source: swarmkit remotes. */
 const PEER_WEIGHT = 10;
@@ -97,12 +99,13 @@ export class ManagerServices {
       raft.status().members.map((member) => ({ ...member, reachable: isReplicating(member) }));
     const usage = usageRoutes(deps);
     const control = [
-      ...controlRoutes({ ...deps, members }),
+      ...controlRoutes({ ...deps, members, store: confiningStore(store) }),
       ...changeRoutes({ ...deps, members }),
       ...proxyRoutes(deps),
       ...tokenRoutes(deps),
       ...rebalanceRoutes(deps, this.rebalancer),
     ];
+    control.push(...deployerRoutes(store, [...control, ...this.#volumes.clientRoutes]));
     const self = { nodeId, role: NodeRole.MANAGER, organization: clusterId };
     const clientRoutes = [
       ...usage,

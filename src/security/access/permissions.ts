@@ -20,10 +20,45 @@ const VIEWED = new Set(
 /** Admits no escapes and no `..`, because the engine decodes and cleans a path before it matches it. */
 const VIEWED_CONTAINER = /^\/containers\/(json|\w[\w.-]*\/(json|logs|stats))$/;
 
+/** The leader limits each of these to the deployer's stacks. */
+const DEPLOYER_CHANGES = [
+  /^POST \/(services|secrets|configs|networks)\/create$/,
+  /^POST \/(services|secrets|configs)\/[^/]+\/update$/,
+  /^POST \/services\/[^/]+\/(rollback|promote)$/,
+  /^POST \/(swarm\/(check-stack|plan)|skein\/(jobs\/[^/]+\/run|images\/archive))$/,
+  /^DELETE \/((services|secrets|configs|networks|skein\/volumes)\/[^/]+|skein\/images\/.+)$/,
+];
+
+/** `docker logs` and `docker exec` inspect the container first. */
+const DEPLOYER_ENGINE = [
+  /^GET \/(containers\/\w[\w.-]*\/(json|logs)|exec\/\w[\w.]*\/json)$/,
+  /^POST \/(containers\/\w[\w.-]*\/exec|exec\/\w[\w.]*\/(start|resize))$/,
+];
+
 /** Returns the rule that refuses the attempt. A restricted role may do only what is listed here. */
 export function refusalOf(role: Role, attempt: Attempt): string | undefined {
   if (role === "admin") return undefined;
-  const { method, path, access, isUpgrade } = attempt;
+  return role === "viewer" ? viewerRefusal(attempt) : deployerRefusal(attempt);
+}
+
+function deployerRefusal({ method, path, access, isUpgrade }: Attempt): string | undefined {
+  const isAmong = (patterns: readonly RegExp[]): boolean =>
+    patterns.some((pattern) => pattern.test(`${method} ${path}`));
+  if (path.startsWith("/board")) return "a deployer cannot use the board, which shows all logs";
+  if (access.endsWith(" container") || access.endsWith(" engine")) {
+    // The body of an upgraded request is passed on unchecked.
+    if (isAmong(DEPLOYER_ENGINE) && (!isUpgrade || path.endsWith("/start"))) return undefined;
+    return "of an engine, a deployer can use only inspect, logs and exec, for its own tasks";
+  }
+  if (access === "create volume")
+    return "a deployer cannot import files into a volume: mount a named volume, or the directory with :ro";
+  const isRead = method === "GET" || method === "HEAD";
+  return (isRead ? VIEWED.has(access) : isAmong(DEPLOYER_CHANGES))
+    ? undefined
+    : "this needs the role admin";
+}
+
+function viewerRefusal({ method, path, access, isUpgrade }: Attempt): string | undefined {
   if (access === "exec container") return "a viewer cannot run commands in containers or attach";
   if (method !== "GET" && method !== "HEAD") return "a viewer can only read";
   if (VIEWED.has(access)) return undefined;

@@ -7890,6 +7890,136 @@ export function readApiRootResponse(r: Reader, end: number, depth: number): mode
 
 export const ApiRootResponseCodec: Codec<model.ApiRootResponse> = rt.codec("ApiRootResponse", writeApiRootResponse, readApiRootResponse);
 
+export function writeFindOwnTaskRequest(w: Writer, m: model.FindOwnTaskRequest): Writer {
+  if (m.container !== "") {
+    w.uint32(10);
+    w.string(m.container);
+  }
+  if (m.taskId !== "") {
+    w.uint32(18);
+    w.string(m.taskId);
+  }
+  if (m.forExec) {
+    w.uint32(24);
+    w.bool(m.forExec);
+  }
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readFindOwnTaskRequest(r: Reader, end: number, depth: number): model.FindOwnTaskRequest {
+  rt.checkDepth(depth);
+  let container: model.FindOwnTaskRequest["container"] = "";
+  let taskId: model.FindOwnTaskRequest["taskId"] = "";
+  let forExec: model.FindOwnTaskRequest["forExec"] = false;
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        rt.checkWire(tag, 2);
+        container = r.string();
+        break;
+      }
+      case 2: {
+        rt.checkWire(tag, 2);
+        taskId = r.string();
+        break;
+      }
+      case 3: {
+        rt.checkWire(tag, 0);
+        forExec = r.bool();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+    container,
+    taskId,
+    forExec,
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const FindOwnTaskRequestCodec: Codec<model.FindOwnTaskRequest> = rt.codec("FindOwnTaskRequest", writeFindOwnTaskRequest, readFindOwnTaskRequest);
+
+export function writeFindOwnTaskResponse(w: Writer, m: model.FindOwnTaskResponse): Writer {
+  if (m.containerId !== "") {
+    w.uint32(10);
+    w.string(m.containerId);
+  }
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readFindOwnTaskResponse(r: Reader, end: number, depth: number): model.FindOwnTaskResponse {
+  rt.checkDepth(depth);
+  let containerId: model.FindOwnTaskResponse["containerId"] = "";
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        rt.checkWire(tag, 2);
+        containerId = r.string();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+    containerId,
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const FindOwnTaskResponseCodec: Codec<model.FindOwnTaskResponse> = rt.codec("FindOwnTaskResponse", writeFindOwnTaskResponse, readFindOwnTaskResponse);
+
+export function writeVolumeOwner(w: Writer, m: model.VolumeOwner): Writer {
+  if (m.stack !== "") {
+    w.uint32(10);
+    w.string(m.stack);
+  }
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readVolumeOwner(r: Reader, end: number, depth: number): model.VolumeOwner {
+  rt.checkDepth(depth);
+  let stack: model.VolumeOwner["stack"] = "";
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        rt.checkWire(tag, 2);
+        stack = r.string();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+    stack,
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const VolumeOwnerCodec: Codec<model.VolumeOwner> = rt.codec("VolumeOwner", writeVolumeOwner, readVolumeOwner);
+
 export function writeRaftFrame(w: Writer, m: model.RaftFrame): Writer {
   for (const item of m.messages) {
     w.uint32(10);

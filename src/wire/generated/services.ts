@@ -412,6 +412,16 @@ export const TokensService = {
   } satisfies UnaryMethod<model.ApiRootRequest, model.ApiRootResponse>,
 } as const;
 
+export const DeployersService = {
+  FindOwnTask: {
+    path: "/skein.v1.Deployers/FindOwnTask",
+    kind: "unary",
+    request: codecs.FindOwnTaskRequestCodec,
+    response: codecs.FindOwnTaskResponseCodec,
+    authorized: [NodeRole.MANAGER],
+  } satisfies UnaryMethod<model.FindOwnTaskRequest, model.FindOwnTaskResponse>,
+} as const;
+
 export const RaftTransportService = {
   Carry: {
     path: "/skein.v1.RaftTransport/Carry",

@@ -38,7 +38,7 @@ import { MemoryFiles, type PreferredDirectory } from "./memory-files.ts";
 import { ProcessFiles, type ProcessState, type StopPlan } from "./processes/process-files.ts";
 import { ProcessLogs } from "./processes/process-logs.ts";
 import { launch, planLaunch, signalOf } from "./processes/process-launch.ts";
-import { usesContainerOptions } from "../../model/labels/table.ts";
+import { LABELS, usesContainerOptions } from "../../model/labels/table.ts";
 import { PROCESS_ENGINE_VERSION } from "../../model/node/container-support.ts";
 import { restrictedHostPorts } from "../../model/labels/restricted-ports.ts";
 
@@ -321,6 +321,8 @@ function refuseUnsupported(task: Task, spec: ContainerSpec): void {
       "there are no images, so the service must have a command; or run skeind --engine docker",
     );
   }
+  if (LABELS.confined.isSet(task.serviceAnnotations.labels))
+    refuse("the tasks of a deployer need skeind --engine docker");
   if (spec.mounts.length > 0) refuse("mounts need skeind --engine docker");
   if (usesContainerOptions(task.serviceAnnotations.labels))
     refuse("container options need skeind --engine docker");

@@ -60,19 +60,25 @@ export function isAdmitted(role: Role, { method, path, access }: Route): boolean
   );
 }
 
+function cellOf(role: Role, route: Route): string {
+  if (!isAdmitted(role, route)) return "no";
+  const isOwn = !["GET", "HEAD"].includes(route.method) || / (log|container)$/.test(route.access);
+  return role === "deployer" && isOwn ? "own" : "yes";
+}
+
 export async function routesPage(): Promise<string> {
   const table = (routes: readonly Route[]): string => {
     const rows = routes.map((route) => [
       `\`${route.method} ${route.path}\``,
-      ...ROLES.map((role) => (isAdmitted(role, route) ? "yes" : "no")),
+      ...ROLES.map((role) => cellOf(role, route)),
     ]);
     const lines = [["route", ...ROLES], ["-", ...ROLES.map(() => "-")], ...rows];
     return lines.map((cells) => `| ${cells.join(" | ")} |`).join("\n");
   };
   const page = `# Routes by role
 
-The requests that each [role](access.md) may send; \`npm run docs\` writes this page. Responses to viewers and deployers omit the
-[hidden values](access.md#what-a-viewer-can-do).
+The requests that each [role](access.md) may send; \`npm run docs\` writes this page. "Own" means only for a
+[deployer's stacks](deployers.md). Responses to viewers, and to deployers about other stacks, omit the [hidden values](access.md#what-a-viewer-can-do).
 
 ## Skein's routes
 

@@ -29,6 +29,8 @@ export interface RoleScene {
   readonly log: RecordingLog;
   readonly admin: Send;
   readonly viewer: Send;
+  readonly deployers: Readonly<Record<"shop" | "shop_x", Send>>;
+  readonly machine: Machine;
   readonly viewerSocket: string;
   readonly adminSocket: string;
   readonly tokens: ReturnType<typeof tokenAccess>;
@@ -55,14 +57,19 @@ export function sender(
   };
 }
 
-/** A real manager with an admin's and a viewer's listener, each on a socket and over TLS. */
-export async function openRoleScene(t: ExecutionContext): Promise<RoleScene> {
+async function bootManager(t: ExecutionContext): Promise<Machine> {
   const [machine] = (await Machine.boot(t, 1)) as [Machine];
   await machine.init();
   // Gated features are refused until then.
   await until("the node has announced its features", async () =>
     hasFeature(await machine.node(machine.nodeId), FEATURES.tokens),
   );
+  return machine;
+}
+
+/** A real manager with an admin's and a viewer's listener, each on a socket and over TLS. */
+export async function openRoleScene(t: ExecutionContext): Promise<RoleScene> {
+  const machine = await bootManager(t);
   const { daemon, path } = machine;
   const [log, ca] = [new RecordingLog(), await TestCa.create()];
   const tls = await mutualTls(await ca.issue("server"));
@@ -75,6 +82,9 @@ export async function openRoleScene(t: ExecutionContext): Promise<RoleScene> {
     `tcp://127.0.0.1:${tokenPorts.admin},auth=token`,
     `tcp://127.0.0.1:${tokenPorts.viewer},auth=token,role=viewer`,
     `unix://${path}/admin.sock`,
+    ...["shop", "shop_x"].map(
+      (stack) => `unix://${path}/${stack}.sock,role=deployer,stack=${stack}`,
+    ),
     `unix://${path}/view.sock,role=viewer`,
     `tcp://127.0.0.1:${ports.admin}`,
     `tcp://127.0.0.1:${ports.viewer},role=viewer`,
@@ -90,7 +100,8 @@ export async function openRoleScene(t: ExecutionContext): Promise<RoleScene> {
     ca[Symbol.dispose]();
     await api.close();
   });
-  const admin = sender({ socketPath: `${path}/admin.sock` });
+  const at = (name: string): Send => sender({ socketPath: `${path}/${name}.sock` });
+  const admin = at("admin");
   return {
     log,
     admin,
@@ -102,7 +113,9 @@ export async function openRoleScene(t: ExecutionContext): Promise<RoleScene> {
         ...(await tokenTarget(admin, port)),
         headers: { Authorization: `Bearer ${token}` },
       }),
-    viewer: sender({ socketPath: `${path}/view.sock` }),
+    viewer: at("view"),
+    deployers: { shop: at("shop"), shop_x: at("shop_x") },
+    machine,
     viewerSocket: `${path}/view.sock`,
     certified: async (units, listener) => {
       const files = await ca.issue("anna", units);

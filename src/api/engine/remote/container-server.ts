@@ -16,7 +16,7 @@ import { writeError } from "../../http/write-response.ts";
 import { parseContainerRoute, pathForAudit, type ContainerRoute } from "./endpoints.ts";
 import type { ByteStreams } from "./open-passage.ts";
 import { PassageSocket } from "./passage-socket.ts";
-import { commandText, execCommand, isEngineId } from "./remote-exec.ts";
+import { type ExecJson, commandText, execCommand, isEngineId } from "./remote-exec.ts";
 
 export interface ContainerServerDeps {
   readonly engine: LocalEngine;
@@ -181,13 +181,4 @@ export class ContainerServer {
       this.#log.error("a request failed for an unexpected reason", { path, error });
     }
   }
-}
-
-/** Subset of the engine's exec inspect response. */
-interface ExecJson {
-  readonly ContainerID?: string;
-  readonly ProcessConfig?: {
-    readonly entrypoint?: string;
-    readonly arguments?: readonly string[] | null;
-  };
 }

@@ -19,7 +19,13 @@ import { pathForAudit, urlFor, type ContainerRoute } from "./endpoints.ts";
 import { openPassage } from "./open-passage.ts";
 import { RemoteEngine } from "./remote-engine.ts";
 import { PassageSocket } from "./passage-socket.ts";
-import { execCommand, parseRemoteExecId, remoteExecId, type RemoteExec } from "./remote-exec.ts";
+import {
+  type ExecJson,
+  execCommand,
+  parseRemoteExecId,
+  remoteExecId,
+  type RemoteExec,
+} from "./remote-exec.ts";
 
 export interface RemoteContainersDeps {
   readonly node: Pick<NodeControl, "status" | "control">;
@@ -68,17 +74,18 @@ export class RemoteContainers {
     return this.#deps.node.status().controlAvailable;
   }
 
-  /** Proxies the request. Returns false if no engine can handle it. */
+  /** Proxies the request, with `body` in place of its own. Returns false if no engine can handle it. */
   async pass(
     route: ContainerRoute,
     incoming: IncomingMessage,
     response: ServerResponse,
     signal: AbortSignal,
+    body?: Buffer,
   ): Promise<boolean> {
     const { engine } = this.#deps;
     const exec = route.kind === "exec" ? parseRemoteExecId(route.reference) : undefined;
     if (exec && this.#truncatedExecs.list().includes(route.reference)) throw truncatedExec();
-    const overrides = exec ? {} : await bufferBody(route, incoming);
+    const overrides = body ? { body } : await bufferBody(route, incoming);
     const mayBeLocal = exec === undefined && (await this.#mayBeLocal(route, incoming, signal));
     const localResponse =
       engine && mayBeLocal ? await forwardRequest(engine, incoming, signal, overrides) : undefined;
@@ -97,6 +104,21 @@ export class RemoteContainers {
     const upstream = localResponse ?? (await forwardRequest(engine, incoming, signal, overrides));
     await this.#networkIds?.forward(incoming, upstream, response, signal);
     return true;
+  }
+
+  async inspectExec(
+    target: ContainerRoute,
+    { socket }: IncomingMessage,
+    signal: AbortSignal,
+  ): Promise<ExecJson> {
+    const route = { ...target, method: "GET", action: "json", query: "" };
+    const exec = parseRemoteExecId(route.reference);
+    const remote = await this.#open({ route, client: clientName(socket) }, signal);
+    const engine = exec ? remote?.engine : this.#deps.engine;
+    if (!engine) throw noSuchContainer(route);
+    const url = urlFor(route, exec?.execId ?? route.reference);
+    const call = callEngine(engine, { method: "GET", url, signal });
+    return (await call.finally(() => remote?.engine.close())).value as ExecJson;
   }
 
   async #forwardRemote(

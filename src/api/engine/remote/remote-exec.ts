@@ -45,3 +45,13 @@ export function commandText(parts: readonly unknown[]): string {
   const text = JSON.stringify(parts.map(String));
   return text.length > MAX_COMMAND_CHARS ? `${text.slice(0, MAX_COMMAND_CHARS)}…` : text;
 }
+
+/** Subset of the engine's exec inspect response. */
+export interface ExecJson {
+  readonly ContainerID?: string;
+  readonly ProcessConfig?: {
+    readonly privileged?: boolean;
+    readonly entrypoint?: string;
+    readonly arguments?: readonly string[] | null;
+  };
+}

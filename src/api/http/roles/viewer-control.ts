@@ -1,4 +1,10 @@
-import { makeCluster } from "../../../model/generated/types.ts";
+import {
+  makeCluster,
+  type Config,
+  type Secret,
+  type Service,
+  type Task,
+} from "../../../model/generated/types.ts";
 import { LABELS } from "../../../model/labels/table.ts";
 import {
   redactCluster,
@@ -6,7 +12,7 @@ import {
   redactService,
   redactTask,
 } from "../../../security/access/redact.ts";
-import type { Role } from "../../../security/access/role.ts";
+import type { Grant } from "../../../security/access/role.ts";
 import type { UnaryMethod } from "../../../system/rpc.ts";
 import {
   ChangesService,
@@ -21,8 +27,14 @@ import {
 } from "../../../wire/generated/services.ts";
 import { ApiError } from "../../api-error.ts";
 import type { ControlCall } from "../../control-client.ts";
+import type { Labels } from "../../../model/labels/schema/label.ts";
+import { isInStacks } from "../../../security/access/deployer/scope.ts";
+import { deployerMethod } from "../../../wire/deployer-methods.ts";
+import { asDeployerError, withoutConfinedLabel } from "./deployer-control.ts";
 
-type View = (response: unknown, request: unknown) => unknown;
+/** The stacks whose objects are not redacted. A viewer has none. */
+type Stacks = readonly string[];
+type View = (response: unknown, stacks: Stacks, request: unknown) => unknown;
 
 const { GetService, ListServices, GetTask, ListTasks, ListClusters } = ControlService;
 const { GetSecret, ListSecrets, GetConfig, ListConfigs } = ControlService;
@@ -39,17 +51,19 @@ const PUBLIC = [
 
 const VIEWS = new Map<unknown, View>([
   ...PUBLIC.map((method) => [method, (response: unknown) => response] as const),
-  view(GetService, ({ service }) => ({ service: service && redactService(service) })),
-  view(ListServices, ({ services }) => ({ services: services.map(redactService) })),
-  view(GetTask, ({ task }) => ({ task: task && redactTask(task) })),
-  view(ListTasks, ({ tasks }) => ({ tasks: tasks.map(redactTask) })),
-  view(GetSecret, ({ secret }) => ({ secret: secret && redactData(secret) })),
-  view(GetConfig, ({ config }) => ({ config: config && redactData(config) })),
-  view(ListSecrets, ({ secrets }, { filters }) => ({
-    secrets: asksForDigest(filters?.labels) ? [] : secrets.map(redactData),
+  view(GetService, ({ service }, stacks) => ({ service: service && serviceFor(stacks, service) })),
+  view(ListServices, ({ services }, stacks) => ({
+    services: services.map((each) => serviceFor(stacks, each)),
   })),
-  view(ListConfigs, ({ configs }, { filters }) => ({
-    configs: asksForDigest(filters?.labels) ? [] : configs.map(redactData),
+  view(GetTask, ({ task }, stacks) => ({ task: task && taskFor(stacks, task) })),
+  view(ListTasks, ({ tasks }, stacks) => ({ tasks: tasks.map((each) => taskFor(stacks, each)) })),
+  view(GetSecret, ({ secret }, stacks) => ({ secret: secret && dataFor(stacks, secret) })),
+  view(GetConfig, ({ config }, stacks) => ({ config: config && dataFor(stacks, config) })),
+  view(ListSecrets, ({ secrets }, stacks, { filters }) => ({
+    secrets: dataListFor(stacks, secrets, filters?.labels),
+  })),
+  view(ListConfigs, ({ configs }, stacks, { filters }) => ({
+    configs: dataListFor(stacks, configs, filters?.labels),
   })),
   view(ListClusters, ({ clusters }) => ({
     clusters: clusters.map((cluster) => makeCluster(redactCluster(cluster))),
@@ -58,29 +72,51 @@ const VIEWS = new Map<unknown, View>([
 
 /**
  * Limits the calls that a route makes for a client. A viewer's routes receive only redacted objects,
- * so that no response or error can reveal more, and a call without a view is refused.
+ * so that no response or error can reveal more, and a call without a view is refused. A deployer is a
+ * viewer outside its stacks, and the leader checks its changes.
  */
-export function controlFor(role: Role, control: ControlCall): ControlCall {
+export function controlFor({ role, stacks = [] }: Grant, control: ControlCall): ControlCall {
   if (role === "admin") return control;
   return async <Request, Response>(
     method: UnaryMethod<Request, Response>,
     request: Request,
     signal: AbortSignal,
   ): Promise<Response> => {
+    const change = role === "deployer" && deployerMethod(method);
+    if (change) return control(change, request, signal).catch(asDeployerError);
     const viewOf = VIEWS.get(method);
     if (!viewOf) throw new ApiError(403, "Access denied: this needs the role admin");
-    return viewOf(await control(method, request, signal), request) as Response; // Checked by `view`.
+    return viewOf(await control(method, request, signal), stacks, request) as Response; // Checked by `view`.
   };
 }
 
 function view<Request, Response>(
   method: UnaryMethod<Request, Response>,
-  redact: (response: Response, request: Request) => NoInfer<Response>,
+  redact: (response: Response, stacks: Stacks, request: Request) => NoInfer<Response>,
 ): readonly [unknown, View] {
   return [method, redact as View];
 }
 
+function serviceFor(stacks: Stacks, service: Service): Service {
+  if (!isInStacks(stacks, service.spec.annotations)) return redactService(service);
+  return withoutConfinedLabel(service);
+}
+
+function taskFor(stacks: Stacks, task: Task): Task {
+  return stacks.length > 0 && isInStacks(stacks, task.serviceAnnotations) ? task : redactTask(task);
+}
+
+function dataFor<T extends Secret | Config>(stacks: Stacks, stored: T): T {
+  return isInStacks(stacks, stored.spec.annotations) ? stored : redactData(stored);
+}
+
 /** A filter must not confirm a label that is hidden. */
-function asksForDigest(labels: Readonly<Record<string, string>> = {}): boolean {
-  return LABELS.stackDigest.key in labels;
+function dataListFor<T extends Secret | Config>(
+  stacks: Stacks,
+  all: readonly T[],
+  filter: Labels = {},
+): readonly T[] {
+  if (LABELS.stackDigest.key in filter)
+    return all.filter(({ spec }) => isInStacks(stacks, spec.annotations));
+  return all.map((each) => dataFor(stacks, each));
 }

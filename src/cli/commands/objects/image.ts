@@ -7,6 +7,7 @@ import { printListing, type ListingStyle, type Row } from "../../format/listing.
 import { naturalOrder } from "../../format/natural-order.ts";
 import { formatBytes } from "../../format/quantity.ts";
 import {
+  uploadImage,
   IMAGES_PATH,
   listImages,
   pushImage,
@@ -47,8 +48,9 @@ const push = defineCommand({
   flags: {},
   run: async (context, _flags, [name = ""]) => {
     await listImages(context); // Fails before the transfer if there is no store.
-    await sendLocalImage(context, name);
-    const pushed = await pushImage(context, name);
+    const isDeployer = await context.client.isDeployer();
+    if (!isDeployer) await sendLocalImage(context, name);
+    const pushed = await (isDeployer ? uploadImage : pushImage)(context, name);
     await warnOfOtherPlatforms(
       context,
       [pushed],

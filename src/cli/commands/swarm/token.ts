@@ -42,14 +42,14 @@ const create = defineCommand({
     "A client sets SKEIN_TOKEN to it, and SKEIN_HOST to an address that a manager serves with " +
     "'skeind --host tcp://0.0.0.0:2376,auth=token'. The name is the author of its changes.",
   examples: [
-    ["skein token create --role admin --for 90d ci", "Let a pipeline deploy"],
+    ["skein token create --stack shop --for 90d ci", "Let a pipeline deploy the stack shop"],
     ["skein token create --role viewer grafana", "Let a dashboard read"],
   ],
   seeAlso: ["skein token ca   print the CA that other clients need"],
   arity: { least: 0, most: 1 },
   flags: {
     role: choiceFlag("role", "Role; deployer with --stack", ["viewer", "deployer", "admin"]),
-    stack: listFlag("stack", "Stack of a deployer, which can only read so far", ok<string>, {
+    stack: listFlag("stack", "Stack that a deployer may change", ok<string>, {
       takes: "name",
     }),
     for: valueFlag(

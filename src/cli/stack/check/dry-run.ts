@@ -15,6 +15,7 @@ import { listStackObjects } from "../stack-labels.ts";
 import { networksToCreate } from "../stack-networks.ts";
 import { driversOf, planVersion } from "../stored-versions.ts";
 import type { StackChanges } from "../../engine-api/plan.ts";
+import { STACK_LABEL } from "../../../model/labels/stack-labels.ts";
 
 interface Deployment {
   /** Holds only the external secrets and configs. */
@@ -27,6 +28,7 @@ interface Deployment {
 /** Compose keys and remedy for each field that the daemon reports. */
 const FIELDS: Readonly<Record<string, readonly [keys: readonly string[], remedy: string]>> = {
   name: [["name"], "rename it, or remove the existing one"],
+  role: [[], "change it, or deploy as an admin"],
   size: [[], "move large values into configs"],
   ports: [["ports"], "publish another port, or free this one first"],
   addresses: [["ports"], "or publish the port on all addresses"],
@@ -83,7 +85,8 @@ export async function plannedObjects(
     return data[kind].flatMap((desired) => {
       const { id, name } = planVersion(kind, existing, desired);
       ids[kind].set(desired.key, { id: id ?? name, name });
-      return id === undefined ? [{ Name: name, ...driversOf(desired) }] : [];
+      const Labels = { ...desired.labels, [STACK_LABEL]: stack };
+      return id === undefined ? [{ Name: name, Labels, ...driversOf(desired) }] : [];
     });
   };
   const created = {

@@ -9,6 +9,7 @@ import { stackServiceSpec } from "../service-spec.ts";
 import { IMAGE_LABEL } from "../stack-labels.ts";
 import type { PreparedStack } from "./stack-objects.ts";
 import { effectiveReplicas } from "../../../model/labels/autoscaling.ts";
+import { isAutomaticAlias } from "../../../model/labels/stack-labels.ts";
 
 /** When to ask the registry for an image's digest. */
 export type ResolveImage = "always" | "changed" | "never";
@@ -42,7 +43,22 @@ export async function planService(
   printWarnings(context, spec, pinned.warnings);
   if (!current) return { spec: pinned.spec, current, isSame: false, headers };
   const next = keepTasks(keepAutoscaledCount(pinned.spec, current.Spec), current.Spec);
-  return { spec: next, current, isSame: isSameSpec(next, current.Spec, namesOfNetworks), headers };
+  const isDeployer = await context.client.isDeployer();
+  const compared = (each: ServiceSpec): ServiceSpec =>
+    isDeployer ? withoutAutomaticAliases(stackContext.stack, each) : each;
+  const isSame = isSameSpec(compared(next), compared(current.Spec), namesOfNetworks);
+  return { spec: next, current, isSame, headers };
+}
+
+/** The leader drops them on a deployer's shared networks. */
+function withoutAutomaticAliases(stack: string, spec: ServiceSpec): ServiceSpec {
+  const Networks = (spec.TaskTemplate.Networks ?? []).map((network) => ({
+    ...network,
+    Aliases: (network.Aliases ?? []).filter(
+      (alias) => !isAutomaticAlias(stack, spec.Name ?? "", alias),
+    ),
+  }));
+  return { ...spec, TaskTemplate: { ...spec.TaskTemplate, Networks } };
 }
 
 export async function applyChange(

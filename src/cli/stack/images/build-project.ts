@@ -4,8 +4,16 @@ import { refuse, type CommandContext } from "../../command.ts";
 import type { Image, PushedImage } from "../../engine-api/image.ts";
 import type { Project } from "../project/read-project.ts";
 import { planBuild, type BuildPlan } from "./bake-file.ts";
-import { startDocker, withDockerHost } from "./docker-cli.ts";
-import { listImages, pushImage, sendLocalImage, warnOfOtherPlatforms } from "./push-image.ts";
+import { startDocker, withDockerHost, type DockerCall } from "./docker-cli.ts";
+import {
+  uploadImage,
+  withTag,
+  listImages,
+  pushImage,
+  sendLocalImage,
+  warnOfOtherPlatforms,
+} from "./push-image.ts";
+import { stackImageName, usesOwnEngine } from "./own-engine.ts";
 
 const NO_BUILDER =
   'build: needs Docker\'s CLI with its buildx plugin on this machine, and "docker buildx version" fails. ' +
@@ -27,7 +35,7 @@ export interface BuildOptions {
 }
 
 /**
- * Builds the project's images on the manager's engine and pushes them to the cluster's store, with
+ * Builds the project's images and pushes them to the cluster's store, with
  * the local images that must not be pulled. Returns the project with their pinned references.
  */
 export async function buildProject(
@@ -42,27 +50,34 @@ export async function buildProject(
   const stored = await listImages(context);
   const images = [...new Set(sources.values())];
   const targets = images.flatMap((image) => built.get(image)?.name ?? []);
-  const foreign = await builtElsewhere(
-    context,
-    stored,
-    images.filter((image) => built.has(image)),
-  );
+  const [isOwn, isDeployer] = [await usesOwnEngine(context), await context.client.isDeployer()];
+  const nameOf = (source: string): string =>
+    isDeployer ? stackImageName(project.name, source) : source;
+  const fresh = images.filter((image) => !noBuild && built.has(image));
+  const foreign = await builtElsewhere(context, stored, isOwn ? [] : fresh);
   // Concurrent builds can each run a step that they share. The cache then serves one of the results
   // to both, and the next deployment would replace the tasks of an unchanged service.
   for (const target of noBuild ? [] : targets) await bake(context, project, plan, target);
   if (isPlan) {
-    const fresh = images.filter((image) => !noBuild && built.has(image));
-    return withUnpushed(project, sources, stored, await builtElsewhere(context, stored, fresh));
+    // The digest of an upload is unknown until the manager has read it.
+    const changed = isOwn
+      ? new Set(fresh.map(nameOf))
+      : await builtElsewhere(context, stored, fresh);
+    const names = new Map([...sources].map(([service, source]) => [service, nameOf(source)]));
+    return withUnpushed(project, names, stored, changed);
   }
   const references = new Map<string, string>();
   const pushed: PushedImage[] = [];
   for (const source of images) {
     if (noBuild && built.has(source)) {
-      references.set(source, lastPushed(stored, source));
+      references.set(source, lastPushed(stored, nameOf(source)));
       continue;
     }
-    if (!built.has(source)) await sendLocalImage(context, source);
-    const image = await pushImage(context, source);
+    const isUpload = built.has(source) ? isOwn : isDeployer;
+    if (!isUpload && !built.has(source)) await sendLocalImage(context, source);
+    const image = await (isUpload
+      ? uploadImage(context, source, nameOf(source))
+      : pushImage(context, source));
     if (foreign.has(source) && findStored(stored, source)?.Digest !== image.Digest)
       context.stderr.write(`${source} ${BUILT_ELSEWHERE}\n`);
     pushed.push(image);
@@ -72,11 +87,15 @@ export async function buildProject(
     context,
     pushed,
     (platforms) =>
-      `To include them, set build.platforms to [${platforms.join(", ")}]. The manager's engine then needs the containerd image store and QEMU`,
+      `To include them, set build.platforms to [${platforms.join(", ")}]. The engine that builds then needs the containerd image store and QEMU`,
   );
+  return withImages(project, (service) => references.get(sources.get(service) ?? ""));
+}
+
+function withImages(project: Project, imageOf: (service: string) => string | undefined): Project {
   const services = new Map(project.model.services);
   for (const [name, service] of services) {
-    const image = references.get(sources.get(name) ?? "");
+    const image = imageOf(name);
     if (image !== undefined) services.set(name, { ...service, image });
   }
   return { ...project, model: { ...project.model, services } };
@@ -116,10 +135,6 @@ export function localImages({ model }: Project, plan: BuildPlan): ReadonlyMap<st
   return sources;
 }
 
-export function withTag(image: string): string {
-  return splitReference(image).tag === "" ? `${image}:latest` : image;
-}
-
 function findStored(stored: readonly Image[], source: string): Image | undefined {
   const { name, tag } = splitReference(withTag(source));
   return stored.find(({ Name, Tags }) => Name === name && Tags.includes(tag));
@@ -156,12 +171,15 @@ async function bake(
   target: string,
 ): Promise<void> {
   const args = ["buildx", "bake", "--file", "-", ...allowFlags, "--", target];
-  const exitCode = await withDockerHost(context, (host) => {
-    const call = { host, args, input, folder, env: { ...BAKE_ENV, ...env } };
+  const run = (engine: Partial<DockerCall>): Promise<number | undefined> => {
+    const call = { ...engine, args, input, folder, env: { ...BAKE_ENV, ...env } };
     const { stdout, exitCode } = startDocker(context, call);
     stdout.resume();
     return exitCode.catch(ignoreNotFound);
-  });
+  };
+  const exitCode = (await usesOwnEngine(context))
+    ? await run({ isOwnEngine: true })
+    : await withDockerHost(context, (host) => run({ host }));
   if (exitCode === 0) return;
   await checkBuilder(context);
   refuse("The build failed, so no service was changed");

@@ -16,6 +16,10 @@ export interface DockerCall {
   readonly args: readonly string[];
   /** Without it, the program chooses its engine as usual. */
   readonly host?: string;
+  /** Ignores `DOCKER_HOST` if it names the cluster. */
+  readonly isOwnEngine?: boolean;
+  /** Discards progress and errors. */
+  readonly isQuiet?: boolean;
   readonly input?: string;
   readonly env?: Readonly<Record<string, string>>;
   readonly folder?: string;
@@ -29,18 +33,20 @@ export interface DockerProcess {
 
 /** Starts the `docker` program. Its progress and errors go to stderr. */
 export function startDocker(
-  { env: inherited, stderr, interrupt, folder: cwd }: CommandContext,
-  { args, host, input = "", env, folder = cwd }: DockerCall,
+  { client, env: inherited, stderr, interrupt, folder: cwd }: CommandContext,
+  { args, host, isOwnEngine = false, isQuiet = false, input = "", env, folder = cwd }: DockerCall,
 ): DockerProcess {
+  const isRedirected =
+    host !== undefined || (isOwnEngine && inherited["DOCKER_HOST"] === client.host);
   const kept = Object.entries(inherited).filter(
-    ([name]) => host === undefined || !CONNECTION_VARIABLES.includes(name),
+    ([name]) => !isRedirected || !CONNECTION_VARIABLES.includes(name),
   );
   const child = spawn("docker", [...(host === undefined ? [] : ["--host", host]), ...args], {
     cwd: folder,
     env: { ...Object.fromEntries(kept), ...env },
     signal: interrupt,
     // The builder draws its progress only on the terminal itself.
-    stdio: ["pipe", "pipe", stderr.isTerminal ? "inherit" : "pipe"],
+    stdio: ["pipe", "pipe", isQuiet ? "ignore" : stderr.isTerminal ? "inherit" : "pipe"],
   });
   child.stdin?.on("error", () => undefined).end(input); // The exit code reports the failure.
   child.stderr?.setEncoding("utf8").on("data", (text: string) => stderr.write(text));
@@ -67,7 +73,7 @@ export async function withDockerHost<T>(
   if (client.hasToken) {
     throw new OperationalError(
       "failedPrecondition",
-      'Cannot build with SKEIN_TOKEN, because the builder would not send it: push the image to a registry, and name it in "image"',
+      "Cannot build with SKEIN_TOKEN, because the builder would not send it to the manager",
     );
   }
   if (client.host.startsWith("unix:///")) return work(client.host);

@@ -7,6 +7,8 @@ import type { Node } from "../../engine-api/node.ts";
 import { formatBytes } from "../../format/quantity.ts";
 import { escapeForTerminal } from "../../format/terminal-text.ts";
 import { startDocker } from "./docker-cli.ts";
+import { inspectOwnImage } from "./own-engine.ts";
+import { splitReference } from "../../../model/images/reference.ts";
 
 export const IMAGES_PATH = "/skein/images";
 /** Interval of progress lines where they cannot be overwritten. */
@@ -22,8 +24,31 @@ export async function listImages({ client }: CommandContext): Promise<readonly I
   });
 }
 
-/** Pushes an image of the daemon's engine to the cluster's store, with progress on stderr. */
-export async function pushImage(context: CommandContext, image: string): Promise<PushedImage> {
+/** Pushes an image of this machine's engine to the store as `name`, without the daemon's engine. */
+export async function uploadImage(
+  context: CommandContext,
+  source: string,
+  name = source,
+): Promise<PushedImage> {
+  if (!(await inspectOwnImage(context, source, false)))
+    refuse(`No such image: ${source}. Build or pull it on this machine first`);
+  // Without a tag, the archive would contain all images of that name.
+  const args = ["image", "save", "--", withTag(source)];
+  const { stdout, exitCode } = startDocker(context, { args, isOwnEngine: true });
+  const pushed = pushImage(context, name, stdout).finally(() => stdout.destroy());
+  return (await Promise.all([pushed, exitCode]))[0];
+}
+
+export function withTag(image: string): string {
+  return splitReference(image).tag === "" ? `${image}:latest` : image;
+}
+
+/** Pushes an archive or an image of the daemon's engine to the cluster's store, with progress on stderr. */
+export async function pushImage(
+  context: CommandContext,
+  image: string,
+  archive?: AsyncIterable<Uint8Array>,
+): Promise<PushedImage> {
   const { client, stderr, clock } = context;
   let shownAtMs = clock.monotonicMs();
   const showProgress = (progress: PushProgress): void => {
@@ -32,7 +57,9 @@ export async function pushImage(context: CommandContext, image: string): Promise
     const text = `${image}: ${progressText(progress)}`;
     stderr.write(stderr.isTerminal ? CLEAR_LINE + text.slice(0, stderr.columns - 1) : `${text}\n`);
   };
-  const response = client.download(IMAGES_PATH, { query: { image } });
+  const response = archive
+    ? client.download(`${IMAGES_PATH}/archive`, { query: { image }, upload: archive })
+    : client.download(IMAGES_PATH, { query: { image } });
   for await (const { Progress, Pushed, Error } of jsonLines<PushLine>(response)) {
     if (Progress) showProgress(Progress);
     else if (stderr.isTerminal) stderr.write(CLEAR_LINE);

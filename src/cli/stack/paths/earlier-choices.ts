@@ -131,18 +131,19 @@ function bindSourceOf(container: ContainerSpec | undefined, path: HostPath): str
 }
 
 async function readCluster(client: EngineClient): Promise<PathCluster> {
+  const isDeployer = await client.isDeployer();
   const [info, swarm, nodes, volumes] = await Promise.all([
     client.get<Info>("/info"),
-    client.get<Swarm>("/swarm"),
+    isDeployer ? undefined : client.get<Swarm>("/swarm"),
     client.get<unknown[]>("/nodes"),
     listVolumes(client),
   ]);
   return {
     nodes: nodes.map((each) => nodeJson.read(each, "")),
     connectedId: info.Swarm?.NodeID ?? "",
-    isOnNode: client.host.startsWith("unix://") && isThisMachine(info),
+    isOnNode: !isDeployer && client.host.startsWith("unix://") && isThisMachine(info),
     volumes: new Map(volumes.map((volume) => [volume.Name, nodeIdOf(volume)])),
-    hasHomes: LABELS.volumes.find(swarm.Spec.Labels) === "home",
+    hasHomes: LABELS.volumes.find((swarm ?? info.Swarm?.Cluster)?.Spec.Labels) === "home",
   };
 }
 

@@ -94,6 +94,7 @@ async function checkExternalVolumes(
     if (name.includes("{{") || listed.some(({ Name }) => Name === name)) continue;
     if (services.some((service) => mountsAny(service, new Set([name])))) continue;
     // The list omits volumes with a driver or options.
+    if (await client.isDeployer()) continue;
     if (await client.get<object>(`/volumes/${encodeURIComponent(name)}`).catch(ignoreNotFound))
       continue;
     const message = `external volume ${name} does not exist: check its name, or create it with docker volume create`;

@@ -26,6 +26,7 @@ export async function checkComposeContainers(
   { client, stderr }: CommandContext,
   project: string,
 ): Promise<void> {
+  if (await client.isDeployer()) return;
   const all = await client.get<ContainerSummary[]>("/containers/json", {
     ...projectFilter(project),
     all: true,

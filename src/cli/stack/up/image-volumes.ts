@@ -6,11 +6,13 @@ import type { ProjectService } from "../../compose/project/project-service.ts";
 import { anonymousVolumeName, withAnonymousVolumes } from "../../compose/translate/volumes.ts";
 import type { Service } from "../../engine-api/service.ts";
 import { registryAuthHeader } from "../../spec/registry-auth.ts";
-import { localImages, withTag } from "../images/build-project.ts";
+import { localImages } from "../images/build-project.ts";
 import { planBuild } from "../images/bake-file.ts";
 import type { Project } from "../project/read-project.ts";
 import { listStackObjects } from "../stack-labels.ts";
 import { keyOf } from "./project-services.ts";
+import { withTag } from "../images/push-image.ts";
+import { inspectOwnImage, usesOwnEngine, type ImageInspection } from "../images/own-engine.ts";
 
 export interface ImageVolumeOptions {
   /** The project before its paths and images were replaced. */
@@ -35,7 +37,11 @@ export async function withImageVolumes(
     const image = built.get(key) ?? own.image ?? "";
     if (!pathsByImage.has(image)) {
       const mayPull = !built.has(key) && !isStoredImage(image);
-      pathsByImage.set(image, await declaredPaths(context, image, { mayPull, withRegistryAuth }));
+      const isOwn = await (built.has(key) ? usesOwnEngine(context) : context.client.isDeployer());
+      const found = await (isOwn
+        ? inspectOwnImage(context, image, mayPull)
+        : inspectOnManager(context, image, { mayPull, withRegistryAuth }));
+      pathsByImage.set(image, found && declaredPaths(found));
     }
     const paths = pathsByImage.get(image) ?? (await deployedPaths(context, project.name, key));
     const added = paths
@@ -55,13 +61,13 @@ export async function withImageVolumes(
 }
 
 /** Asks the manager's engine. Returns undefined if that cannot get the image. */
-async function declaredPaths(
+async function inspectOnManager(
   context: CommandContext,
   image: string,
   { mayPull, withRegistryAuth }: { readonly mayPull: boolean; readonly withRegistryAuth: boolean },
-): Promise<readonly string[] | undefined> {
+): Promise<ImageInspection | undefined> {
   const { client, stdout } = context;
-  const inspect = (): Promise<{ Config?: { Volumes?: object | null } | null } | undefined> =>
+  const inspect = (): Promise<ImageInspection | undefined> =>
     client.get<object>(`/images/${encodeURIComponent(image)}/json`).catch(ignoreFailure);
   const pull = async (): Promise<void> => {
     const headers = withRegistryAuth ? await registryAuthHeader(image, context) : {};
@@ -72,9 +78,11 @@ async function declaredPaths(
       hasBegun = true;
     }
   };
-  const found =
-    (await inspect()) ?? (mayPull ? await pull().then(inspect, ignoreFailure) : undefined);
-  return found && [...new Set(Object.keys(found.Config?.Volumes ?? {}).map(cleanPath))].sort();
+  return (await inspect()) ?? (mayPull ? await pull().then(inspect, ignoreFailure) : undefined);
+}
+
+function declaredPaths(found: ImageInspection): readonly string[] {
+  return [...new Set(Object.keys(found.Config?.Volumes ?? {}).map(cleanPath))].sort();
 }
 
 /** A registry that is down must not take a running service's volumes away. */

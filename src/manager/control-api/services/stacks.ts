@@ -153,6 +153,8 @@ function problemsOf<Spec extends { readonly annotations?: Annotations | undefine
     const name = nameOf(spec.annotations);
     const error = errorOf(() => apply(spec, name));
     if (!error) return [];
+    if (error.code === "permissionDenied")
+      return [{ kind, name, field: "role", message: error.message }];
     if (error.reason === "tooLarge") return [{ kind, name, field: "size", message: error.message }];
     return [
       { kind, name, field: error.code === "alreadyExists" ? "name" : "", message: error.message },

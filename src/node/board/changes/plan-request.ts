@@ -29,12 +29,14 @@ import { newId } from "../../../system/entropy.ts";
 import type { ChangeDeps } from "./change-deps.ts";
 import { describeNode, describePlan, describeService } from "./describe-plan.ts";
 import { promoteCanary, restoreRevision } from "../../../manager/control-api/services/rollouts.ts";
+import { confinedTx } from "../../../manager/deployers/confined-tx.ts";
 
 /** Rejects with the error that the real request would get. */
 export async function planRequest(
   deps: ChangeDeps,
   request: PlanRequest,
   signal: AbortSignal,
+  deployerStacks?: readonly string[],
 ): Promise<ChangePlan> {
   const { store, clock } = deps;
   const { nodes, services, stack = makeCheckStackRequest() } = request;
@@ -47,7 +49,8 @@ export async function planRequest(
     await clock.sleep(0, signal); // Templates can be slow to expand.
   }
   let objects: readonly ObjectChange[] = [];
-  const change = (tx: WriteTx): void => {
+  const change = (batch: WriteTx): void => {
+    const tx = deployerStacks ? confinedTx(batch, deployerStacks) : batch;
     objects = [
       ...nodes.flatMap((each) => changeNode(tx, deps, each)),
       ...changeStack(tx, deps, { ...stack, services: [] }),

@@ -6,7 +6,7 @@ import { isDigest } from "../../../model/images/reference.ts";
 /** Applies to manifests and configurations, which are parsed in memory. Source: OCI distribution specification. */
 export const MAX_DOCUMENT_BYTES = 4 << 20;
 
-const OCI_MANIFEST = "application/vnd.oci.image.manifest.v1+json";
+export const OCI_MANIFEST = "application/vnd.oci.image.manifest.v1+json";
 const OCI_INDEX = "application/vnd.oci.image.index.v1+json";
 /** Printable and short, because the catalog stores it and terminals show it. */
 const WORD = /^[\w.+/-]{1,100}$/;

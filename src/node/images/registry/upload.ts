@@ -132,14 +132,38 @@ export class Upload {
 
   async #putManifest(call: RegistryRequest): Promise<void> {
     const bytes = await readDocument(call.request);
+    sendCreated(call, "manifests", await this.addManifest(bytes, !isDigest(call.reference)));
+  }
+
+  /** Returns the digest. */
+  async addManifest(bytes: Buffer, isRoot: boolean): Promise<string> {
     parseManifest(bytes.toString());
     const digest = `sha256:${createHash("sha256").update(bytes).digest("hex")}`;
     if ((await this.#hold.add(digest)) === undefined) {
       await writeBlob(this.#files, digest, [bytes]);
       this.receivedBytes += bytes.length;
     }
-    if (!isDigest(call.reference)) this.#root = digest;
-    sendCreated(call, "manifests", digest);
+    if (isRoot) this.#root = digest;
+    return digest;
+  }
+
+  /** Stores a blob whose digest is not known in advance. */
+  async addBlob(chunks: AsyncIterable<Uint8Array>): Promise<ImageBlob> {
+    const [writer, hash] = [await this.#files.create(), createHash("sha256")];
+    let size = 0;
+    try {
+      for await (const chunk of chunks) {
+        hash.update(chunk);
+        await writer.write(chunk);
+        size += chunk.length;
+        this.receivedBytes += chunk.length;
+      }
+      const digest = `sha256:${hash.digest("hex")}`;
+      if ((await this.#hold.add(digest)) === undefined) await writer.commit(digest);
+      return { digest, size };
+    } finally {
+      await writer.discard();
+    }
   }
 }
 

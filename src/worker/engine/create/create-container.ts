@@ -7,6 +7,7 @@ import { pathOf, type DockerHttp } from "../docker/docker-http.ts";
 import { createdView } from "../docker/docker-views.ts";
 import { describePullFailure, type ImagePulls } from "./image-pulls.ts";
 import { containerSpecOf, isTemporary } from "../engine.ts";
+import { checkConfinedTask } from "./confined-task.ts";
 
 export interface CreateDeps {
   readonly http: DockerHttp;
@@ -76,6 +77,7 @@ async function createOrFind(
   body: object,
   signal: AbortSignal,
 ): Promise<Created> {
+  await checkConfinedTask(http, task, signal);
   const path = pathOf("/containers/create", { name: taskName(task) });
   try {
     const { id } = await containers.remember(task.id, "created", async () => {

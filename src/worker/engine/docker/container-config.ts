@@ -38,6 +38,7 @@ import { LABELS } from "../../../model/labels/table.ts";
 import { listenAddresses, subnetText } from "../../../model/labels/schema/host-subnets.ts";
 import { optionsConfig } from "../create/container-options.ts";
 import { ownAddresses } from "../create/host-ports.ts";
+import { STACK_LABEL } from "../../../model/labels/stack-labels.ts";
 
 const SYSTEM_LABELS = "com.docker.swarm";
 const NANOS_PER_MS = 1_000_000;
@@ -120,8 +121,14 @@ export function graceSeconds(spec: ContainerSpec): number | undefined {
 }
 
 function labelsOf(task: Task, spec: ContainerSpec, owner: string): Record<string, string> {
+  const { labels } = task.serviceAnnotations;
   return {
     ...spec.labels,
+    // A deployer's image must not choose its stack.
+    ...(LABELS.confined.isSet(labels) && {
+      [LABELS.confined.key]: "",
+      [STACK_LABEL]: labels[STACK_LABEL] ?? "",
+    }),
     ...task.annotations.labels,
     [`${SYSTEM_LABELS}.task`]: "",
     [`${SYSTEM_LABELS}.task.id`]: task.id,

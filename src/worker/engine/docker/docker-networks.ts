@@ -221,7 +221,11 @@ export class DockerNetworks implements EngineNetworks {
       { path: pathOf("/containers/json", { filters }) },
       signal,
     );
-    return response.items().map((each) => ({
+    // A deployer can move a tag to an image with the label after `checkConfinedTask`.
+    const allowed = response
+      .items()
+      .filter((each) => !each.at("Labels", LABELS.confined.key).exists);
+    return allowed.map((each) => ({
       id: each.at("Id").text(),
       name: each.at("Names").items()[0]?.text().replace(/^\//, "") ?? "",
       networks: parseRequestedNetworks(each.at("Labels", LABELS.network.key).text()),
