@@ -65,15 +65,20 @@ class MemberAdmission {
         "Joining as a manager needs a node's certificate",
       );
     }
-    node.checkLeader();
     const address = reachableAddress(addr, remoteAddress);
+    const stranded = this.#strandedVoter();
+    if (stranded?.nodeId === caller.nodeId && stranded.address === address)
+      return this.#joinResponse(stranded.raftId);
+    node.checkLeader();
     return this.#queue.run(async () => {
       node.checkLeader();
       const refusal = this.#options.refusal(caller.nodeId);
       if (refusal !== undefined) throw new OperationalError("permissionDenied", refusal);
-      const existing = node.membership().members.find(({ nodeId }) => nodeId === caller.nodeId);
       const joining = { raftId: this.#freshId(), nodeId: caller.nodeId, address };
       const isDocker = await this.#identify(joining, signal);
+      // A new leader may have yet to apply this node's removal.
+      if (!node.leading) await node.readIndex(signal);
+      const existing = node.membership().members.find(({ nodeId }) => nodeId === caller.nodeId);
       const wasDocker = existing && node.docker.confirm(existing.raftId);
       if (existing && (wasDocker ?? isDocker) === isDocker)
         return this.#readmit(existing, address, signal);
@@ -102,6 +107,24 @@ class MemberAdmission {
       await node.removeMember(raftId, signal);
       return {};
     }, signal);
+  }
+
+  /**
+   * Returns Docker's manager if it is the second voter of a group without a leader. If it has missed
+   * the response to its join, no leader can be elected to repeat it. Its empty log does no harm,
+   * because this member has every committed entry.
+   */
+  #strandedVoter(): Member | undefined {
+    const { node } = this.#options;
+    const { members, leaderId, removed } = node.status();
+    if (
+      leaderId !== undefined ||
+      removed ||
+      members.length !== 2 ||
+      node.inspect().hasPendingChange
+    )
+      return undefined;
+    return members.find((member) => node.docker.has(member));
   }
 
   async #admit(member: Member, signal: AbortSignal): Promise<JoinResponse> {

@@ -120,6 +120,7 @@ export class ManagerServices {
       ...raft.routes(),
       ...healthRoutes(),
       ...this.images.routes,
+      ...this.#membershipRoutes(link),
       // Control calls are not forwarded: other managers call the leader directly.
       ...leadersOnly(control, () => raft.leading),
       ...steerToLeader(
@@ -159,10 +160,9 @@ export class ManagerServices {
     ];
   }
 
-  /** The leader's routes that agents and joining managers call. */
+  /** The leader's routes that agents call. */
   #nodeRoutes(): readonly Route[] {
-    const { clock, entropy, log, store, raft, dialer } = this.#deps;
-    const refusal = (id: string): string | undefined => this.#checkAdmission(id);
+    const { clock, entropy, store, raft } = this.#deps;
     return [
       ...this.#dispatcher.routes,
       ...this.#overlays.routes,
@@ -174,8 +174,17 @@ export class ManagerServices {
       ...takeoverRoutes(() => this.local),
       ...leaseRoutes({ store, clock, epoch: () => epochOf(raft.status().term) }),
       ...attachmentRoutes({ store, clock, entropy }),
-      ...membershipRoutes({ node: raft, dialer, clock, entropy, log, refusal }),
     ];
+  }
+
+  /** Docker's manager may have to repeat its join before a leader can be elected. */
+  #membershipRoutes(link: LeaderLink): readonly Route[] {
+    const { raft } = this.#deps;
+    const refusal = (id: string): string | undefined => this.#checkAdmission(id);
+    return forwardToLeader(
+      membershipRoutes({ ...this.#deps, node: raft, refusal }),
+      () => link.address() ?? (raft.docker.isPresent ? "self" : undefined),
+    );
   }
 
   #createDispatcher(): Dispatcher {

@@ -41,6 +41,8 @@ export interface Inspection {
   readonly membership: ConfState;
   /** Index of the entry or snapshot that set the membership. */
   readonly membershipIndex: LogIndex;
+  /** True if the log has a membership change that is not applied. */
+  readonly hasPendingChange: boolean;
   /** Set only on the leader. */
   readonly leadership:
     | {
@@ -73,6 +75,7 @@ export function inspect(ctx: RoleContext, role: RoleBehaviour): Inspection {
       restoring: log.restoring,
     },
     membership: confStateOf(configuration),
+    hasPendingChange: ctx.log.hasMembershipChangeAfter(ctx.log.appliedIndex, ctx.log.lastIndex),
     membershipIndex: configurationIndex,
     leadership: role instanceof Leader ? inspectLeader(ctx, role) : undefined,
   };

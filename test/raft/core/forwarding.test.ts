@@ -53,6 +53,7 @@ test("inspect: reports the role, log, membership and follower progress", (t) => 
     leaderId: 1n,
     membership: { voters: [1n, 2n], learners: [3n] },
     membershipIndex: 3,
+    hasPendingChange: false,
     log: { lastIndex: 4, lastTerm: 2, stableIndex: 4, commitIndex: 3, restoring: false },
     leadership: {
       startIndex: 2,

@@ -6,7 +6,7 @@ import { SimRun } from "../../simulation/run.ts";
 import { MixedGroup } from "./mixed-group.ts";
 import { TakeoverSim } from "./takeover-sim.ts";
 
-for (const seed of [1, 2, 21]) {
+for (const seed of [1, 2, 21, 970]) {
   test.serial(`takeover: seed ${seed} is taken over and handed back under faults`, async (t) => {
     await t.notThrowsAsync(new TakeoverSim(new SimRun({ seed })).run());
   });
@@ -47,6 +47,19 @@ test.serial(
     }
   },
 );
+
+test.serial("takeover: Docker's manager repeats a join whose response it has missed", async (t) => {
+  const group = new MixedGroup(new Simulation(1));
+  await group.form(["skein"]);
+  const docker = group.add("m2");
+  group.sim.logBook.onLine(({ message }) => {
+    if (message !== "manager admitted") return;
+    group.sim.schedule(0, () => docker.kill());
+    group.sim.schedule(30_000, () => docker.start());
+  });
+  await group.join(docker, "docker");
+  await t.notThrowsAsync(group.converge());
+});
 
 test.serial("ManagerAddresses: lists a former member for as long as it is held", async (t) => {
   const group = new MixedGroup(new Simulation(1));
