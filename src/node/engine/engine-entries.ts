@@ -134,7 +134,8 @@ function endpointRecord(tx: ReadTx, endpoint: OverlayEndpoint): LibnetworkEndpoi
     endpointIp: bareAddress(addresses[0] ?? ""),
     ingressPorts: ingressPortsOf(service),
     aliases: service?.aliases ?? aliases,
-    taskAliases: hostname === "" ? [] : [hostname],
+    // An engine reads `aliases` only in the record of a service's task.
+    taskAliases: [hostname || [], serviceId === "" ? aliases : []].flat(),
     serviceDisabled: !serving,
   });
 }

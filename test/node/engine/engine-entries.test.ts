@@ -228,3 +228,11 @@ test.serial(
     );
   },
 );
+
+test.serial("engine entries: a standalone container's names are its task aliases", async (t) => {
+  const aliases = ["cache", "redis"];
+  const networks = [makeNetworkAttachment({ network: BACK, addresses: ["10.0.1.5/24"], aliases })];
+  const standalone = { ...task("t1", "w1", BACK, ""), serviceId: "", networks };
+  const [rows = []] = await entries([SKEIN, ENGINE], [standalone]);
+  t.regex(rows.join("\n"), / cache redis$/m);
+});
