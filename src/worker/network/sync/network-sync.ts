@@ -140,14 +140,14 @@ export function prefersDualStack(plan: NetworkPlan, host: HostState, hasIpv6: bo
   return existing?.subnets.some(isIpv6) ?? hasIpv6;
 }
 
+/** The option only lowers the MTU: networks from Docker name the host's MTU there. */
 export function overlayMtu({ encryption, mtu: configured }: NetworkPlan, host: HostState): number {
-  if (configured > 0) return configured;
   const { underlayMtu, local } = host;
   const mtu =
     encryption === undefined
       ? underlayMtu - overheadBytes(local)
       : wireGuardMtu(host) - overheadBytes(encryption.inside);
-  return Math.max(MIN_MTU, mtu);
+  return Math.min(Math.max(MIN_MTU, mtu), configured > 0 ? configured : Infinity);
 }
 
 function overheadBytes(local: string | undefined): number {

@@ -77,6 +77,13 @@ test("ingress: an MTU below IPv6's minimum leaves the node on IPv4", async (t) =
   await machine.stop();
 });
 
+test("ingress: an MTU option that names the host's MTU leaves room for the tunnel", async (t) => {
+  const machine = await meshOn(true, { ...INGRESS, mtu: 1500 });
+
+  t.is(machine.host.networks.get("net1")?.mtu, 1450);
+  await machine.stop();
+});
+
 test("ingress: a leader that sends no derived subnet does not take the bridge down", async (t) => {
   const machine = await meshOn(true);
 
