@@ -44,5 +44,7 @@ rigTest(
     t.regex((await swarm.daemon(1).skein("handback", "host", "--yes")).stderr, /these hosts: h2/);
     for (const number of [2, 1]) t.regex(await swarm.handback(number), /Docker runs this host/);
     t.deepEqual(await swarm.explained(state), before);
+    // The daemon still knows the address of the removed pilot.
+    t.regex(await swarm.daemon(1).must("takeover", "host", "--plan"), /Possible/);
   },
 );

@@ -51,10 +51,12 @@ export class SwarmLink {
         return answer;
       } catch (error) {
         if (!TRY_ANOTHER.includes(errorCodeOf(error))) throw error;
+        // An old engine lacks some Control calls, and a dead manager's error must not hide that.
+        if (this.#isManager && errorCodeOf(error) === "unimplemented") throw error;
         if (failure === undefined || errorCodeOf(error) !== "unimplemented") failure = error;
       }
     }
-    if (errorCodeOf(failure) !== "unimplemented" || this.#isManager) throw failure;
+    if (errorCodeOf(failure) !== "unimplemented") throw failure;
     throw new OperationalError("failedPrecondition", MANAGER_FIRST);
   };
 
