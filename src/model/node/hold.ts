@@ -57,14 +57,10 @@ export function attemptOf({ annotations }: Task): number {
  * give it up, or move it away from its volume. Agents keep the message of the state that failed.
  */
 export function isRetriedSuccessor(task: Task): boolean {
-  const { message } = task.status;
+  const { state, message } = task.status;
+  if (state !== TaskState.FAILED && state !== TaskState.REJECTED) return false;
   const hasNeverRun = message === "accepted" || message === "preparing" || message === "starting";
-  return hasNeverRun && isFailedSuccessor(task) && attemptOf(task) < MAX_ATTEMPTS;
-}
-
-function isFailedSuccessor(task: Task): boolean {
-  const { state } = task.status;
-  return (state === TaskState.FAILED || state === TaskState.REJECTED) && attemptOf(task) > 0;
+  return hasNeverRun && attemptOf(task) > 0 && attemptOf(task) < MAX_ATTEMPTS;
 }
 
 /** True if a hold has preassigned the task to its predecessor's node, which has not received it yet. */
@@ -82,8 +78,6 @@ export interface HoldProgress {
   readonly live: readonly Task[];
   /** Successors that do not run yet. */
   readonly waiting: readonly Task[];
-  /** Successors that were left to the restart policy, including those of earlier holds. */
-  readonly failed: readonly Task[];
 }
 
 /** `tasks` are those of one node, including its network attachments. */
@@ -98,6 +92,5 @@ export function holdProgress(tasks: readonly Task[]): HoldProgress {
         task.desiredState < TaskState.SHUTDOWN &&
         (task.status.state < TaskState.RUNNING || isRetriedSuccessor(task)),
     ),
-    failed: tasks.filter((task) => isFailedSuccessor(task) && !isRetriedSuccessor(task)),
   };
 }

@@ -17,9 +17,13 @@ import { changeNode } from "./control-calls.ts";
 import type { EngineSwarm } from "./engine-swarm.ts";
 import { sealed, type Identity } from "./identity.ts";
 import type { Pilot } from "./pilot.ts";
-import { sortedNames } from "./plan/findings.ts";
 import type { Action } from "./plan/next-step.ts";
-import type { MemberView, Observed, SwarmView } from "./plan/observed.ts";
+import {
+  missingServices,
+  type MemberView,
+  type Observed,
+  type SwarmView,
+} from "./plan/observed.ts";
 import type { RecordFile } from "./record.ts";
 import { engineConnector, listAttachments, reconnect, type Connector } from "./standalone.ts";
 import type { SwarmLink } from "./swarm-link.ts";
@@ -128,17 +132,15 @@ async function saveRecord(deps: ActionDeps): Promise<void> {
     identity,
     attachments: [...present, ...lost],
     isReconnected: false,
-    failedTaskIds: swarm.failed.map(({ taskId }) => taskId),
+    services: swarm.waiting,
   });
 }
 
 /** Returns a line for each service whose task did not come back. */
 async function finish({ recordFile, swarm }: ActionDeps): Promise<readonly string[]> {
-  const { failedTaskIds } = must(await recordFile.read(), "the record was observed");
+  const { services } = must(await recordFile.read(), "the record was observed");
   await recordFile.remove();
-  return sortedNames(
-    swarm.failed.flatMap(({ taskId, text }) => (failedTaskIds.includes(taskId) ? [] : text)),
-  );
+  return missingServices(swarm, services);
 }
 
 async function joinSkein(deps: ActionDeps): Promise<void> {

@@ -13,8 +13,8 @@ export interface SwitchRecord {
   readonly identity: Identity;
   readonly attachments: readonly Attachment[];
   readonly isReconnected: boolean;
-  /** The tasks whose failure is older than this switch. */
-  readonly failedTaskIds: readonly string[];
+  /** The services whose tasks the hold has stopped. */
+  readonly services: readonly string[];
 }
 
 export class RecordFile {

@@ -101,7 +101,7 @@ rigTest("takeover: a task that cannot start again is named, and fails the comman
     await rmdir(folder);
     const { code, stderr } = await swarm.daemon(1).skein(command, "host", "--yes");
     t.is(code, 1);
-    t.regex(stderr, new RegExp(`have failed:\n  ${command}: .*does not exist.*\nTheir`));
+    t.regex(stderr, new RegExp(`not back:\n  ${command}: .*does not exist.*\nTheir`));
     await swarm[command](1);
     const errors = await swarm.cli(
       "service",

@@ -125,7 +125,7 @@ export async function runSwitch(
 /** The same cause would stop these services on the next host too. */
 function failureText(failures: readonly string[]): string {
   return [
-    "this host has switched, but some of its tasks have failed:",
+    "this host has switched, but some of its tasks are not back:",
     ...failures.map((line) => `  ${line}`),
     "Their restart policy applies now. Check 'docker service ps SERVICE' before you switch another host",
   ].join("\n");

@@ -1,7 +1,10 @@
+import { isCompletedJobTask } from "../../../manager/orchestrator/mode.ts";
+import { byAge } from "../../../manager/orchestrator/task-order.ts";
 import {
   NodeRole,
   NodeStatus_State,
   RaftMemberStatus_Reachability,
+  TaskState,
   type Node,
   type Task,
 } from "../../../model/generated/types.ts";
@@ -47,8 +50,10 @@ export interface SwarmView {
   readonly live: readonly string[];
   /** The services that have a successor here which does not run yet. */
   readonly waiting: readonly string[];
-  /** The successors that have failed here, in this switch or since an earlier one. */
-  readonly failed: readonly { readonly taskId: string; readonly text: string }[];
+  /** The services that have a task here which runs, or has completed its work. */
+  readonly started: readonly string[];
+  /** The newest error of each service here, unless the task history has dropped it. */
+  readonly errors: readonly (readonly [service: string, error: string])[];
   readonly members: readonly MemberView[];
   readonly pilots: readonly { readonly nodeId: string; readonly isYielding: boolean }[];
   /** The names of the other nodes that are held, or that Skein runs. */
@@ -69,7 +74,8 @@ export interface MemberView {
 
 /** `nodes` are all nodes, as the leader lists them. `tasks` are those of `node`. */
 export function swarmViewOf(node: Node, nodes: readonly Node[], tasks: readonly Task[]): SwarmView {
-  const { live, waiting, failed } = holdProgress(tasks);
+  const { live, waiting } = holdProgress(tasks);
+  const failed = tasks.filter(({ status }) => status.err !== "").sort(byAge);
   const namesOf = (some: readonly Task[]): readonly string[] =>
     sortedNames(some.map((task) => serviceNameOf(task) || "a standalone container"));
   const isDependent = (other: Node): boolean =>
@@ -81,10 +87,8 @@ export function swarmViewOf(node: Node, nodes: readonly Node[], tasks: readonly 
     connected: isReady(node) ? programOf(node) : "none",
     live: namesOf(live),
     waiting: namesOf(waiting),
-    failed: failed.map((task) => ({
-      taskId: task.id,
-      text: `${serviceNameOf(task)}: ${task.status.err}`,
-    })),
+    started: namesOf(tasks.filter(hasStarted)),
+    errors: [...new Map(failed.map((task) => [serviceNameOf(task), task.status.err]))],
     members: nodes.flatMap(memberViewOf),
     pilots: nodes
       .filter(isPilot)
@@ -94,6 +98,21 @@ export function swarmViewOf(node: Node, nodes: readonly Node[], tasks: readonly 
       .map(displayName),
     engineCount: nodes.filter(isDockerEngine).length,
   };
+}
+
+function hasStarted(task: Task): boolean {
+  return task.status.state === TaskState.RUNNING || isCompletedJobTask(task);
+}
+
+/** Returns a line for each of the services that has not started on the node. */
+export function missingServices(
+  { started, errors }: SwarmView,
+  expected: readonly string[],
+): readonly string[] {
+  const errorOf = new Map(errors);
+  return expected
+    .filter((name) => !started.includes(name))
+    .map((name) => `${name}: ${errorOf.get(name) ?? "it has no running task here"}`);
 }
 
 function memberViewOf(node: Node): readonly MemberView[] {

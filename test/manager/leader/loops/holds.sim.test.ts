@@ -22,6 +22,7 @@ import { explainService } from "../../../../src/manager/orchestrator/explain/exp
 import { countRestarts } from "../../../../src/manager/orchestrator/restart.ts";
 import { isWanted } from "../../../../src/manager/orchestrator/task-order.ts";
 import { attemptOf } from "../../../../src/model/node/hold.ts";
+import { missingServices, swarmViewOf } from "../../../../src/node/takeover/plan/observed.ts";
 import { node } from "../../../support/build.ts";
 import { TestCluster, webService, withImage, withReplicas } from "../../support/cluster.ts";
 import {
@@ -92,17 +93,20 @@ for (const [name, restart] of [
 ] as const) {
   test.serial(`hold: a successor that ${name} gets three attempts on its node`, async (t) => {
     const cluster = await startOnN1(web(1, { task: appTask({ restart }) }));
+    const missing = () =>
+      missingServices(swarmViewOf(node("n1"), [], tasksOn(cluster, "n1")), ["web"]);
     await hold(cluster, "n1");
     cluster.agents.shouldReject = (task) => attemptOf(task) < 3;
     await release(cluster, "n1", 20_000);
     t.is(cluster.placements("web"), "1@n1");
     t.is(countRestarts(cluster.running("web")[0]!, cluster.tasks("web")), 0);
-    t.deepEqual(progressOf(cluster, "n1").failed, []);
+    t.deepEqual(missing(), []);
 
     await hold(cluster, "n1");
     cluster.agents.shouldReject = (task) => attemptOf(task) > 0;
     await release(cluster, "n1", 20_000);
-    t.deepEqual(progressOf(cluster, "n1").failed.map(attemptOf), [3]);
+    t.is(Math.max(...cluster.tasks("web").map(attemptOf)), 3);
+    t.deepEqual(missing(), ["web: it has no running task here"]);
     await cluster.sim.advance(20_000);
     t.is(cluster.running("web").length, Number(restart.maxAttempts));
     t.deepEqual(cluster.violations, []);
