@@ -19,6 +19,8 @@ import { LABELS } from "../../model/labels/table.ts";
 import { isAnonymousVolume } from "../../model/task/named-volumes.ts";
 import type { UnaryMethod } from "../../system/rpc.ts";
 import { ControlService } from "../../wire/generated/services.ts";
+import { diskVerdict } from "../../worker/diagnosis/diagnose.ts";
+import { probeDisk } from "../../worker/doctor/probe-host.ts";
 import { probeNetwork, probePort } from "../../worker/doctor/probe-network.ts";
 import type { DockerHttp } from "../../worker/engine/docker/docker-http.ts";
 import type { JsonView } from "../../worker/engine/json-view.ts";
@@ -83,6 +85,7 @@ function noneIfUnimplemented(error: unknown): readonly never[] {
 export interface HostProbe {
   readonly engine: DockerHttp;
   readonly run: Run;
+  readonly stateDirectory: string;
   /** Undefined unless a pilot is about to start on this host. */
   readonly pilotPort: number | undefined;
   /** From the plan. */
@@ -95,11 +98,13 @@ export async function gatherHostFacts(probe: HostProbe, signal: AbortSignal): Pr
   const info = await engine.call({ path: "/info" }, signal);
   const list = await engine.call({ path: "/containers/json" }, signal);
   const { programs, kernel, encryption } = await probeNetwork(run, signal);
+  const disk = diskVerdict(await probeDisk(probe.stateDirectory, signal));
   // Source: moby daemon/config, IsSwarmCompatible.
   const hasNftables = info.at("FirewallBackend", "Driver").text().startsWith("nftables");
   return {
     containers: list.requireList("the engine's list of containers").map(containerFactsOf),
     busyPorts: await findBusyPorts(probe, signal),
+    diskProblem: disk.state === "failed" ? disk.detail : undefined,
     overlayProblem: programs ?? kernel,
     encryptionProblem: encryption,
     swarmConflicts: [

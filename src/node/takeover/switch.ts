@@ -96,6 +96,7 @@ export class Switch implements HostSwitch {
     const probe = {
       engine: this.#engine,
       run: realPrograms(this.#deps.clock),
+      stateDirectory: this.#deps.options.stateDirectory,
       pilotPort: needsPort ? request.pilotPort : undefined,
       wireGuardPort: partial.wireGuardPort,
     };

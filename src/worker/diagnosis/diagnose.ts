@@ -188,7 +188,7 @@ function ipv6Findings({ uplink, engine }: HostFacts): readonly Finding[] {
   return [{ check: "ipv6", ...warning(detail) }];
 }
 
-function diskVerdict(disk: DiskFacts): Verdict {
+export function diskVerdict(disk: DiskFacts): Verdict {
   if ("error" in disk) {
     const remedy =
       disk.error === "EACCES" ? "run this command as root" : "choose a writable directory";

@@ -168,7 +168,7 @@ function probeClock(run: Run, signal: AbortSignal): Promise<boolean | undefined>
 }
 
 /** A directory that does not exist yet is measured at its nearest existing ancestor. */
-async function probeDisk(path: string, signal: AbortSignal): Promise<DiskFacts> {
+export async function probeDisk(path: string, signal: AbortSignal): Promise<DiskFacts> {
   const disk = await probe(signal, async () => {
     await access(`${path}/`, constants.W_OK); // The slash rejects a regular file.
     const { bavail, bsize } = await statfs(path);

@@ -70,6 +70,8 @@ test("plan: it prints what restarts, moves and is down on each host", (t) => {
     "  down          db",
     "  ports closed  443/tcp, on this host only",
     "  reconnects    standalone containers on net",
+    "  warning       A prune during the switch would delete the volumes of these services: db.",
+    "                Pause any scheduled clean-up of this host.",
     "",
     "The whole swarm",
     "  warning       Rules in DOCKER-USER that match a published port with --dport no longer apply to the",
@@ -79,7 +81,7 @@ test("plan: it prints what restarts, moves and is down on each host", (t) => {
     "",
     "Only a host itself knows its standalone containers, its busy ports and the volumes of its images.",
     'To see those too, run "skein takeover host --plan" on it.',
-    "Possible, with 1 warning.",
+    "Possible, with 2 warnings.",
   ]);
 });
 
@@ -209,6 +211,22 @@ const TAKEOVER_CASES: readonly Case[] = [
     "a standalone container on a macvlan network",
     { tasks: [{ ...ATTACHMENT, networks: [model.makeNetworkAttachment({ network: MACVLAN })] }] },
     /warning Standalone containers lose .*: net\./,
+  ],
+  [
+    "a standalone container's name",
+    { networks: [network({})], tasks: [ATTACHMENT] },
+    /warning Skein's hosts cannot resolve .*: net\./,
+  ],
+  [
+    "an MTU option",
+    {
+      networks: [
+        network({
+          driverConfig: model.makeDriver({ options: { "com.docker.network.driver.mtu": "1400" } }),
+        }),
+      ],
+    },
+    /warning .* MTU option .*: net\./,
   ],
   ["an encrypted network", { networks: [ENCRYPTED] }, /warning Encrypted .*: net\. .* port 4790/],
   [
@@ -344,6 +362,7 @@ test("plan: a busy port or a missing tool is a refusal only if the host needs it
     t.deepEqual([allows(facts), allows(facts, encrypted)], [true, false]);
   for (const [facts, expected] of [
     [{ busyPorts: [{ ...port, purpose: "pilot" }] }, [false, false]],
+    [{ diskProblem: "only 0 MiB free" }, [false, false]],
     [{ overlayProblem: "no nft" }, [false, true]],
     [{ swarmConflicts: ["live-restore"] }, [true, false]],
   ] as const)

@@ -86,6 +86,7 @@ export function hostFacts(facts: Partial<HostFacts>): HostFacts {
   return {
     containers: [],
     busyPorts: [],
+    diskProblem: undefined,
     overlayProblem: undefined,
     encryptionProblem: undefined,
     swarmConflicts: [],

@@ -10,7 +10,7 @@ import {
 } from "../../../model/generated/types.ts";
 import { isStoredImage } from "../../../model/images/reference.ts";
 import type { Labels } from "../../../model/labels/schema/label.ts";
-import { DEFAULT_DATA_PATH_PORT, isEncrypted } from "../../../model/overlay-options.ts";
+import { DEFAULT_DATA_PATH_PORT, isEncrypted, mtuOf } from "../../../model/overlay-options.ts";
 import { mountsOf } from "../../../model/task/named-volumes.ts";
 import { isScheduledJob } from "../../../model/task/service-mode.ts";
 import { isCurrent, nameOf, type ClusterFacts } from "./facts.ts";
@@ -20,7 +20,13 @@ import { refuse, warn, type Finding } from "./findings.ts";
 const DEFAULT_IPAM = "default";
 
 /** Checks that apply in both directions. */
-export function commonChecks({ cluster, services, networks }: ClusterFacts): readonly Finding[] {
+export function commonChecks(facts: ClusterFacts): readonly Finding[] {
+  const { cluster, nodes, services, networks, tasks } = facts;
+  const attachedIds = new Set(
+    tasks.flatMap((task) =>
+      task.spec.attachment ? task.networks.map(({ network }) => network.id) : [],
+    ),
+  );
   const encrypted = networks.filter(({ driverState }) => isEncrypted(driverState));
   return [
     ...refuse(
@@ -32,6 +38,11 @@ export function commonChecks({ cluster, services, networks }: ClusterFacts): rea
       encrypted.map(nameOf),
       "Encrypted networks are split until all their hosts have switched, because Docker uses IPsec and Skein WireGuard",
       `Switch their hosts in one go. Between hosts, Skein needs UDP port ${wireGuardPort(cluster)} and Docker IP protocol 50 (ESP).`,
+    ),
+    ...warn(
+      networks.filter(({ id }) => nodes.length > 1 && attachedIds.has(id)).map(nameOf),
+      "Skein's hosts cannot resolve the names of standalone containers on Docker's hosts, on these networks",
+      "If other hosts use such a name, switch all hosts in one go.",
     ),
     ...warn(
       services.filter(isUpdating).map(nameOf),
@@ -76,6 +87,11 @@ export function takeoverChecks(facts: ClusterFacts): readonly Finding[] {
     ...warn(
       services.flatMap((service) => rejectionOf(service) ?? []),
       "Skein runs these services, but rejects an update that keeps the invalid part",
+    ),
+    ...warn(
+      networks.filter(({ driverState }) => mtuOf(driverState) > 0).map(nameOf),
+      "Skein does not subtract 50 bytes from the MTU option of these networks",
+      "If the path between hosts takes less than their interfaces, lower the interfaces' MTU to that option first.",
     ),
     ...warn(
       services.some(usesMesh),

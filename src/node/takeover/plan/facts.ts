@@ -36,6 +36,8 @@ export interface HostFacts {
   readonly containers: readonly ContainerFacts[];
   /** The ports that the switch needs and another program has. */
   readonly busyPorts: readonly BusyPort[];
+  /** Why Skein cannot keep its state here, with the fix. */
+  readonly diskProblem: string | undefined;
   /** Why Skein cannot run overlay networks here, with the fix. */
   readonly overlayProblem: string | undefined;
   /** Why Skein cannot encrypt networks here, with the fix. */

@@ -16,7 +16,7 @@ import {
   type Task,
 } from "../../../model/generated/types.ts";
 import { isWaitingSuccessor } from "../../../model/node/hold.ts";
-import { PER_TASK, mountsOf } from "../../../model/task/named-volumes.ts";
+import { PER_TASK, mountsNamedVolume, mountsOf } from "../../../model/task/named-volumes.ts";
 import { PROTOCOL_NAMES } from "../../../model/task/port-key.ts";
 import { isCurrent, nameOf, type ClusterFacts } from "./facts.ts";
 import { sortedNames, warn, type Finding } from "./findings.ts";
@@ -119,6 +119,11 @@ export function restartChecks({ tasks }: Workload): readonly Finding[] {
           .filter(isPerTask)
           .map(({ target }) => volumeText(serviceNameOf(task), target)),
       ),
+    ),
+    ...warn(
+      tasks.filter(({ spec }) => mountsNamedVolume(spec)).map(serviceNameOf),
+      "A prune during the switch would delete the volumes of these services",
+      "Pause any scheduled clean-up of this host.",
     ),
     ...warn(
       tasks.filter(isJobTask).map(serviceNameOf),

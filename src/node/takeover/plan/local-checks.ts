@@ -36,6 +36,7 @@ export function takeoverLocalChecks(host: HostFacts, isEncrypted: boolean): read
   const isRequired = ({ purpose }: BusyPort): boolean =>
     purpose === "pilot" || (purpose === "encryption" && isEncrypted);
   return [
+    ...diskCheck(host),
     ...refuse(overlayProblem !== undefined, `Skein cannot run overlay networks: ${overlayProblem}`),
     ...refuse(
       isEncrypted && encryptionProblem !== undefined,
@@ -47,6 +48,7 @@ export function takeoverLocalChecks(host: HostFacts, isEncrypted: boolean): read
 
 export function handbackLocalChecks(host: HostFacts): readonly Finding[] {
   return [
+    ...diskCheck(host),
     ...refuse(
       host.swarmConflicts,
       "The engine refuses swarm mode with these settings",
@@ -59,6 +61,10 @@ export function handbackLocalChecks(host: HostFacts): readonly Finding[] {
       "Create them with --network in future.",
     ),
   ];
+}
+
+function diskCheck({ diskProblem }: HostFacts): readonly Finding[] {
+  return refuse(diskProblem !== undefined, `The switch cannot save its state: ${diskProblem}`);
 }
 
 function portFinding(busy: BusyPort, isRequired: boolean): readonly Finding[] {
