@@ -12,6 +12,8 @@ import { ChangesService, ControlService } from "../../src/wire/generated/service
 import { webService, withImage } from "../manager/support/cluster.ts";
 import { node } from "../support/build.ts";
 import { ChangeScene } from "./change-scene.ts";
+import { revisionsOf } from "../../src/manager/replicated-store/revision-records.ts";
+import { ServiceCodec } from "../../src/wire/generated/codecs.ts";
 
 async function start() {
   const scene = new ChangeScene(1, [node("n1")]);
@@ -28,6 +30,15 @@ async function start() {
     resourceCount: () => scene.store.view((tx) => tx.resources.size),
   };
 }
+
+test.serial("revisions: a create writes only the service, which carries its author", async (t) => {
+  const { scene, serviceId, resourceCount } = await start();
+  const replica = ServiceCodec.decode(ServiceCodec.encode(scene.service(serviceId)));
+  const [first] = scene.store.view((tx) => revisionsOf(tx, replica));
+
+  t.like(first?.revision, { author: "node:n1", cause: "created", at: replica.meta.createdAt });
+  t.is(resourceCount(), 0);
+});
 
 test.serial("revisions: the last ten are kept, and go with their service", async (t) => {
   const { scene, serviceId, restore, lines, resourceCount } = await start();

@@ -2,13 +2,18 @@ import { deepEqual } from "../../base/object/deep-equal.ts";
 import {
   makeRevision,
   type Revision,
+  type RevisionIndex,
   type Service,
   type ServiceSpec,
   type Timestamp,
 } from "../../model/generated/types.ts";
 import { withAutoscaledCount } from "../../model/labels/autoscaling.ts";
-import { RevisionIndexCodec, ServiceSpecCodec } from "../../wire/generated/codecs.ts";
 import type { Change, ReadTx, WriteTx } from "../store/store.ts";
+import {
+  RevisionIndexCodec,
+  ServiceExtensionCodec,
+  ServiceSpecCodec,
+} from "../../wire/generated/codecs.ts";
 import { ResourceKind } from "./resources.ts";
 
 /** By service id. */
@@ -25,10 +30,32 @@ export interface FullRevision {
   readonly spec: ServiceSpec | undefined;
 }
 
+/** Services of one author share these bytes. */
+let lastCreator: { readonly author: string; readonly bytes: Uint8Array } | undefined;
+
+/** Records the first revision in a new service itself. */
+export function withCreator(service: Service, author: string): Service {
+  if (lastCreator?.author !== author) {
+    // The copy releases the encoder's pooled buffer.
+    lastCreator = {
+      author,
+      bytes: new Uint8Array(ServiceExtensionCodec.encode({ creator: author })),
+    };
+  }
+  return Object.assign({}, service, { unknownFields: lastCreator.bytes });
+}
+
+function firstIndexOf({ unknownFields, meta }: Service): RevisionIndex | undefined {
+  const author = unknownFields ? ServiceExtensionCodec.decode(unknownFields).creator : "";
+  if (author === "") return undefined;
+  const first = makeRevision({ number: 1, at: meta.createdAt, author, cause: "created" });
+  return { specVersion: 0, revisions: [first] };
+}
+
 /** Returns the revisions, oldest first. Fills in those that an older leader did not record. */
 export function revisionsOf(tx: ReadTx, service: Service): readonly FullRevision[] {
   const { id, spec, previousSpec } = service;
-  const index = REVISIONS.get(tx, id);
+  const index = REVISIONS.get(tx, id) ?? firstIndexOf(service);
   const known = (index?.revisions ?? []).map((revision): FullRevision => ({
     revision,
     spec: SPECS.get(tx, `${id}.${revision.number}`),
@@ -48,23 +75,21 @@ export function revisionsOf(tx: ReadTx, service: Service): readonly FullRevision
   return known.slice(-MAX_REVISIONS);
 }
 
-/** Call it after writing the service. `before` is undefined for a new one. */
+/** Call it after updating the service. */
 export function recordRevision(
   tx: WriteTx,
   serviceId: string,
-  before: Service | undefined,
+  before: Service,
   origin: { readonly at: Timestamp; readonly author: string; readonly cause?: string },
 ): void {
   const after = tx.services.get(serviceId);
   if (!after || after === before) return;
-  const all = before ? [...revisionsOf(tx, before)] : [];
-  const isSame =
-    before &&
-    deepEqual(
-      withoutCredentials(withAutoscaledCount(before.spec, after.spec)),
-      withoutCredentials(after.spec),
-    );
-  if (isSame !== true) {
+  const all = [...revisionsOf(tx, before)];
+  const isSame = deepEqual(
+    withoutCredentials(withAutoscaledCount(before.spec, after.spec)),
+    withoutCredentials(after.spec),
+  );
+  if (!isSame) {
     const number = (all.at(-1)?.revision.number ?? 0) + 1;
     all.push({ revision: makeRevision({ ...origin, number }), spec: after.spec });
   }

@@ -951,6 +951,20 @@ export function makeRevisionList(fields: Partial<RevisionList> = {}): RevisionLi
   };
 }
 
+export interface ServiceExtension {
+  readonly creator: string;
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a ServiceExtension. Omitted fields are absent or zero. */
+export function makeServiceExtension(fields: Partial<ServiceExtension> = {}): ServiceExtension {
+  return {
+    creator: "",
+    ...fields,
+  };
+}
+
 export interface RevisionIndex {
   readonly revisions: readonly Revision[];
   readonly specVersion: number;

@@ -2963,6 +2963,42 @@ export function readRevisionList(r: Reader, end: number, depth: number): model.R
 
 export const RevisionListCodec: Codec<model.RevisionList> = rt.codec("RevisionList", writeRevisionList, readRevisionList);
 
+export function writeServiceExtension(w: Writer, m: model.ServiceExtension): Writer {
+  if (m.creator !== "") {
+    w.uint32(8002);
+    w.string(m.creator);
+  }
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readServiceExtension(r: Reader, end: number, depth: number): model.ServiceExtension {
+  rt.checkDepth(depth);
+  let creator: model.ServiceExtension["creator"] = "";
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1000: {
+        rt.checkWire(tag, 2);
+        creator = r.string();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+    creator,
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const ServiceExtensionCodec: Codec<model.ServiceExtension> = rt.codec("ServiceExtension", writeServiceExtension, readServiceExtension);
+
 export function writeRevisionIndex(w: Writer, m: model.RevisionIndex): Writer {
   for (const item of m.revisions) {
     w.uint32(10);

@@ -17,12 +17,13 @@ import {
   type ServiceSpec,
   type UpdateServiceRequest,
 } from "../../../model/generated/types.ts";
+import type { Caller } from "../../../model/node/caller.ts";
 import { isJobSpec, isScheduledJob, modeOf } from "../../../model/task/service-mode.ts";
 import { timestampOf } from "../../../model/time.ts";
 import { newId } from "../../../system/entropy.ts";
 import { serve, type Route, type CallContext } from "../../../system/rpc.ts";
 import { ControlService } from "../../../wire/generated/services.ts";
-import type { WriteTx } from "../../store/store.ts";
+import type { ReadTx, WriteTx } from "../../store/store.ts";
 import { onBehalfOf, type ControlDeps } from "../control-deps.ts";
 import { withDefaults } from "../../validation/defaults.ts";
 import { candidatesByName, labelsOf, matchesCommon, nameOf } from "../../store/filters.ts";
@@ -41,7 +42,11 @@ import { checkProxyRemoval, checkRoutes } from "../../validation/validate-proxy.
 import { withAutoscaledCount } from "../../../model/labels/autoscaling.ts";
 import { checkSchedule } from "./jobs.ts";
 import { withCanary } from "../../orchestrator/update/canary-specs.ts";
-import { recordRevision, removeRevisions } from "../../replicated-store/revision-records.ts";
+import {
+  recordRevision,
+  removeRevisions,
+  withCreator,
+} from "../../replicated-store/revision-records.ts";
 import { shortened } from "../../../base/text.ts";
 import { nodeName } from "../../orchestrator/explain/cluster-view.ts";
 
@@ -103,8 +108,10 @@ function createRoutes(deps: ControlDeps): readonly Route[] {
     serve(ControlService.CreateService, async ({ spec }, context) => {
       validateServiceSpec(spec);
       const service = newService(newId(entropy), spec, deps.clock.wallMs());
-      await changeService(deps, context, service.id, "created", (tx) =>
-        createService(tx, service, spec),
+      const options = onBehalfOf(context);
+      await deps.store.update(
+        (tx) => createService(tx, withCreator(service, authorOf(tx, options.caller)), spec),
+        options,
       );
       return makeCreateServiceResponse({ service: getService(deps, service.id) });
     }),
@@ -121,13 +128,16 @@ export function changeService(
 ): Promise<void> {
   const options = onBehalfOf(context);
   return store.update((tx) => {
-    const before = tx.services.get(serviceId);
+    const before = tx.services.get(serviceId) ?? notFound("service", serviceId);
     change(tx);
-    const { kind, name, via } = options.caller;
-    const host = via === undefined ? "" : ` on ${nodeName(tx, via)}`;
-    const author = `${kind}:${shortened(name, MAX_AUTHOR_LENGTH)}${host}`;
+    const author = authorOf(tx, options.caller);
     recordRevision(tx, serviceId, before, { at: timestampOf(clock.wallMs()), author, cause });
   }, options);
+}
+
+function authorOf(tx: ReadTx, { kind, name, via }: Caller): string {
+  const host = via === undefined ? "" : ` on ${nodeName(tx, via)}`;
+  return `${kind}:${shortened(name, MAX_AUTHOR_LENGTH)}${host}`;
 }
 
 export function newService(id: string, spec: ServiceSpec, nowMs: number): Service {
