@@ -48,3 +48,10 @@ export class ChangeScene extends TestCluster {
     await this.call(ControlService.UpdateService, makeUpdateServiceRequest(request));
   }
 }
+
+export function withLabels(added: Record<string, string>): (spec: ServiceSpec) => ServiceSpec {
+  return ({ annotations, ...spec }) => ({
+    ...spec,
+    annotations: { ...annotations, labels: { ...annotations.labels, ...added } },
+  });
+}

@@ -10,11 +10,10 @@ import { LABELS } from "../../model/labels/table.ts";
 import { TASKS_PER_TURN, forEachInTurns } from "../../system/async/pacing.ts";
 import { Scheduler } from "../../scheduler/scheduler.ts";
 import { AddressAllocator } from "../allocator/address-allocator.ts";
-import { isDirty } from "../orchestrator/dirty.ts";
 import { slotName, tasksInSlotOf } from "../orchestrator/explain/cluster-view.ts";
 import { isPerNode, isJob } from "../orchestrator/mode.ts";
 import { currentUpdateConfig, updatesStartFirst } from "../orchestrator/moves/replacement.ts";
-import { isWanted, newestOf } from "../orchestrator/task-order.ts";
+import { isWanted } from "../orchestrator/task-order.ts";
 import type { Batch } from "../store/batch.ts";
 import type { ReadTx, WriteTx } from "../store/store.ts";
 import { Transaction } from "../store/transaction.ts";
@@ -26,13 +25,7 @@ import { createTask } from "./task-writes.ts";
 import { followVolumes } from "./volume-placement.ts";
 import { counted } from "../../model/board/text.ts";
 import { enforcement } from "./loops/enforcement.ts";
-import { mayUpdateOn } from "../orchestrator/update/update-slots.ts";
-import {
-  canaryCountOf,
-  canaryPhaseOf,
-  hasCanary,
-  isCanaryTask,
-} from "../orchestrator/update/canary-specs.ts";
+import { awaitsPromotion, replacementOrder } from "../orchestrator/update/update-order.ts";
 
 /** The loops run without yielding, so a plan ends after about this many writes. */
 const MAX_PLANNED_WRITES = 2000;
@@ -105,7 +98,7 @@ export async function planChange(
   for (const wave of waves) await placeWave(wave);
   const notes: string[] = [];
   for (const rollout of rollouts) notes.push(...(await placeRollout(rollout, placeWave, outcomes)));
-  const moves = placed.map(({ name, stopped, created }) => ({
+  const moves = withoutInterimTasks(placed).map(({ name, stopped, created }) => ({
     name,
     ...(stopped && { stoppedId: stopped.id }),
     ...(created && (outcomes.get(created.id) ?? { reason: created.status.err })),
@@ -118,6 +111,15 @@ export async function planChange(
       : { name: deps.store.view((view) => planName(view, task)), nodeId };
   });
   return { moves: [...moves, ...unblocked], notes, isPartial };
+}
+
+/** A new slot may get a task of the stable spec, which a canary then replaces. */
+function withoutInterimTasks(changes: Wave): Wave {
+  const createdIds = new Set(changes.map(({ created }) => created?.id));
+  const stoppedIds = new Set(changes.map(({ stopped }) => stopped?.id));
+  return changes
+    .filter(({ created }) => !created || !stoppedIds.has(created.id))
+    .map((each) => (createdIds.has(each.stopped?.id) ? { ...each, stopped: undefined } : each));
 }
 
 function changedIds(tx: Transaction, kind: "service" | "node"): readonly string[] {
@@ -148,7 +150,7 @@ async function placeRollout(
     await placeWave(wave);
     waitingCount += wave.filter(({ created }) => !outcomes.get(created?.id ?? "")?.nodeId).length;
   }
-  return hasCanary(service) && waves.length > 0
+  return awaitsPromotion(service) && waves.length > 0
     ? [`The update of ${name} would pause at its canary.`]
     : [];
 }
@@ -183,38 +185,19 @@ function runLoops(tx: Transaction, deps: LoopDeps, serviceIds: readonly string[]
 /** The update loop waits for reports from agents, so its batches are derived here. */
 function rollOut(tx: WriteTx, deps: LoopDeps, service: Service): readonly Wave[] {
   if (isJob(service)) return [];
-  const isStartFirst = updatesStartFirst(service);
-  const outdated = tx.tasks
-    .ofService(service.id)
-    .filter((task) => isWanted(task) || (task.slot > 0 && task.desiredState < TaskState.REMOVE))
-    .filter((task) => isDirty(service, task, tx.nodes.get(task.nodeId)))
-    .filter((task) => !isPerNode(service) || mayUpdateOn(tx.nodes.get(task.nodeId)))
-    .filter((task) => newestOf(tasksInSlotOf(tx, task)) === task)
-    .sort((left, right) => left.slot - right.slot || (left.nodeId < right.nodeId ? -1 : 1))
-    .slice(0, hasCanary(service) ? missingCanaries(tx, service) : MAX_PLANNED_WRITES);
-  const changes = outdated.map((stopped) => {
+  const tasks = tx.tasks.ofService(service.id);
+  const order = replacementOrder({ service, tasks, findNode: (id) => tx.nodes.get(id) });
+  const changes = order.slice(0, MAX_PLANNED_WRITES).map(({ stopped, spec }) => {
+    const isStartFirst = spec === "current" && updatesStartFirst(service);
     deps.allocator.onTaskChange({ before: stopped, after: undefined });
     const target = { slot: stopped.slot, nodeId: isPerNode(service) ? stopped.nodeId : "" };
-    const created = createTask(
-      tx,
-      deps,
-      service,
-      { ...target, spec: "current" },
-      TaskState.RUNNING,
-    );
+    const created = createTask(tx, deps, service, { ...target, spec }, TaskState.RUNNING);
     return { serviceId: service.id, name: slotName(tx, stopped), stopped, created, isStartFirst };
   });
   const size = Number(currentUpdateConfig(service)?.parallelism ?? 1) || MAX_PLANNED_WRITES;
   return Array.from({ length: Math.ceil(changes.length / size) }, (_, at) =>
     changes.slice(at * size, (at + 1) * size),
   );
-}
-
-function missingCanaries(tx: ReadTx, service: Service): number {
-  if (canaryPhaseOf(service) === "failed") return 0;
-  const tasks = tx.tasks.ofService(service.id).filter(isWanted);
-  const count = tasks.filter((task) => isCanaryTask(service, task)).length;
-  return Math.max(0, canaryCountOf(service) - count);
 }
 
 function schedulerFor(tx: ReadTx): Scheduler {

@@ -22,7 +22,12 @@ import {
   stableService,
 } from "./canary-specs.ts";
 import { cancelPulls, isServing } from "./early-pulls.ts";
-import { START_TOLERANCE_MS, type UpdateSlot, type UpdateSlots } from "./update-slots.ts";
+import {
+  START_TOLERANCE_MS,
+  type SlotsView,
+  type UpdateSlot,
+  type UpdateSlots,
+} from "./update-slots.ts";
 import {
   DEFAULT_MONITOR_MS,
   DEFAULT_UPDATE,
@@ -68,7 +73,7 @@ export function planCanary(view: UpdateView, cache: UpdateSlots): UpdatePlan {
 }
 
 /** Slots with an earlier canary go first, so that at most two specs remain. */
-function chooseSlots(view: UpdateView, slots: readonly UpdateSlot[]): CanarySlots {
+export function chooseSlots(view: SlotsView, slots: readonly UpdateSlot[]): CanarySlots {
   const { service } = view;
   const [count, stable] = [canaryCountOf(service), stableService(service)];
   const isCanary = ({ clean }: UpdateSlot): boolean =>

@@ -17,7 +17,7 @@ import { currentUpdateConfig } from "../moves/replacement.ts";
 import { completedOrFailed } from "../restart.ts";
 import { createdAtMs, isWanted, reachedAtMs, stateOf } from "../task-order.ts";
 import { cancelPulls, planPulls, type PullStep, type PullsView } from "./early-pulls.ts";
-import { isUpdating, type UpdateSlot, type UpdateSlots } from "./update-slots.ts";
+import { isUpdating, type SlotsView, type UpdateSlot, type UpdateSlots } from "./update-slots.ts";
 
 export { isUpdating };
 
@@ -147,7 +147,7 @@ export function planSlots(
 }
 
 /** The slot's new task could not start on the held node, and would leave its volumes behind. */
-export function waitsForRelease({ dirty }: UpdateSlot, { findNode }: UpdateView): boolean {
+export function waitsForRelease({ dirty }: UpdateSlot, { findNode }: SlotsView): boolean {
   return dirty.some((task) => isWaitingSuccessor(task) || isHeld(findNode(task.nodeId)));
 }
 
