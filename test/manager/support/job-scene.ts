@@ -4,6 +4,7 @@ import {
   JobRun_State,
   NodeRole,
   TaskState,
+  UpdateServiceRequest_Rollback,
   makeAnnotations,
   makeCreateServiceRequest,
   makeExplainRequest,
@@ -16,6 +17,7 @@ import {
 import { localChannel } from "../../../src/node/manager/local-channel.ts";
 import type { UnaryMethod } from "../../../src/system/rpc.ts";
 import {
+  ChangesService,
   ControlService,
   ExplanationsService,
   JobsService,
@@ -70,6 +72,16 @@ export class JobScene extends BoardScene {
     const { id: serviceId, spec, meta } = this.service(this.id);
     const request = { serviceId, serviceVersion: meta.version, spec: change(spec) };
     await this.#call(ControlService.UpdateService, makeUpdateServiceRequest(request));
+  }
+
+  /** Returns to the revision, or else to the previous spec. */
+  async rollBack(revision?: number): Promise<void> {
+    const { id: serviceId, spec, meta } = this.service(this.id);
+    const rollback = UpdateServiceRequest_Rollback.PREVIOUS;
+    const request = { serviceId, serviceVersion: meta.version, spec, rollback };
+    if (revision === undefined)
+      await this.#call(ControlService.UpdateService, makeUpdateServiceRequest(request));
+    else await this.#call(ChangesService.Restore, { serviceId, revision });
   }
 
   async request(replace = false): Promise<number> {

@@ -49,6 +49,7 @@ import {
 } from "../../replicated-store/revision-records.ts";
 import { shortened } from "../../../base/text.ts";
 import { nodeName } from "../../orchestrator/explain/cluster-view.ts";
+import { restoredSpec } from "../../../model/labels/restored-spec.ts";
 
 const MAX_AUTHOR_LENGTH = 200;
 
@@ -301,11 +302,12 @@ function withNewSpec(service: Service, spec: ServiceSpec): Service {
 /** Restores the previous spec and its version, so that tasks still running it are not replaced. */
 function rolledBack(service: Service, nowMs: number): Service {
   if (!service.previousSpec) precondition(`service ${service.id} does not have a previous spec`);
-  // A job has no rolling update to track: it runs again with the previous spec.
-  if (isJobSpec(service.previousSpec)) return withNewSpec(service, service.previousSpec);
+  const spec = restoredSpec(service.previousSpec, service.spec);
+  // A job has no rolling update to track.
+  if (isJobSpec(spec)) return withNewSpec(service, spec);
   return {
     ...service,
-    spec: withAutoscaledCount(service.previousSpec, service.spec),
+    spec,
     specVersion: service.previousSpecVersion,
     previousSpec: service.spec,
     previousSpecVersion: service.specVersion,

@@ -260,3 +260,17 @@ test.serial("schedule: invalid labels and an older manager are refused", async (
   }));
   await t.throwsAsync(scene.create(EVERY_MINUTE), { message: /cannot use scheduled jobs/ });
 });
+
+test.serial("schedule: a rollback to a spec without one starts no run", async (t) => {
+  for (const revision of [undefined, 1]) {
+    const scene = new JobScene();
+    await scene.create({});
+    await scene.sim.advance(2000);
+    await scene.edit((spec) => withSchedule(spec, EVERY_MINUTE));
+    await scene.rollBack(revision);
+    await scene.sim.advance(2 * MINUTE);
+
+    t.is(scene.summary(), "0 succeeded");
+    t.regex(await scene.explain(), /runs only on request/);
+  }
+});
