@@ -22,6 +22,10 @@ test("timetable: the next time follows cron's rules", (t) => {
     ["30 2,14 * * *", "Europe/Berlin", "2027-10-31T00:30:00Z", "2027-10-31T13:30:00Z"],
     ["30 2 * * *", "Europe/Berlin", "2027-10-31T01:10:00Z", "2027-11-01T01:30:00Z"],
     ["0 0 * * *", "America/Santiago", "2027-09-04T12:00:00Z", "2027-09-05T04:00:00Z"],
+    ["30 23 * * SAT", "America/Nuuk", "2027-03-22T12:00:00Z", "2027-03-28T01:00:00Z"],
+    ["30 23 * * *", "America/Nuuk", "2027-03-28T01:00:00Z", "2027-03-29T00:30:00Z"],
+    ["30 * * * *", "America/Nuuk", "2027-03-28T00:30:00Z", "2027-03-28T01:30:00Z"],
+    ["30 23 * * *", "Europe/Berlin", "2027-03-27T12:00:00Z", "2027-03-27T22:30:00Z"],
   ] as const) {
     t.is(
       timetableOf(expression, zone)(Date.parse(after)),
