@@ -3,6 +3,8 @@ import { nearest } from "../../../base/notation/nearest.ts";
 import type { Dependency } from "../project/depends-on.ts";
 import type { ProjectModel } from "../project/project-service.ts";
 import type { Report } from "../report.ts";
+import { LABELS } from "../../../model/labels/table.ts";
+import { serviceLabelsOf } from "./service-labels.ts";
 
 export type Services = ProjectModel["services"];
 
@@ -17,12 +19,25 @@ export function dependenciesOn(services: Services, name: string): readonly Depen
   return [...services.values()].flatMap((service) => service.depends_on?.get(name) ?? []);
 }
 
-/** Reports missing dependencies and cycles. */
+/** Reports missing dependencies, conditions that are never met, and cycles. */
 export function checkOrder({ services, disabledServices }: ProjectModel, report: Report): void {
   for (const [name, service] of services) {
-    for (const [other, { at, required }] of service.depends_on ?? []) {
-      if (services.has(other)) continue;
+    for (const [other, { at, required, condition }] of service.depends_on ?? []) {
       const path = `services.${name}.depends_on`;
+      const target = services.get(other);
+      if (
+        target &&
+        condition !== "service_started" &&
+        LABELS.schedule.isSet(serviceLabelsOf(target))
+      ) {
+        const remedy = "depend on a copy without the schedule";
+        report.error(
+          at,
+          path,
+          `${other} is a scheduled job, which a deployment does not run: ${remedy}`,
+        );
+      }
+      if (target) continue;
       if (!disabledServices.has(other)) {
         const closest = nearest(other, [...services.keys()]);
         const remedy = closest === undefined ? "define it" : `did you mean ${closest}?`;

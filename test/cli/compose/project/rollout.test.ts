@@ -17,6 +17,11 @@ const REFUSED: readonly (readonly [string, Record<string, string>, RegExp])[] = 
     { web: "depends_on: [a]", a: "depends_on: [b]", b: "depends_on: [c]", c: "depends_on: [a]" },
     /cycle a -> b \(compose.yaml:3\) -> c \(compose.yaml:4\) -> a \(compose.yaml:5\)/,
   ],
+  [
+    "a service cannot wait for a scheduled job",
+    { web: `depends_on: {sync: ${COMPLETED}}`, sync: "x-skein: {schedule: '@daily'}" },
+    /compose.yaml:2:\d+: .*sync is a scheduled job/,
+  ],
   ["a service cannot depend on itself", { web: "depends_on: [web]" }, /cycle web -> web/],
   [
     "a mistyped dependency gets a suggestion",
