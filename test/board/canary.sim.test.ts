@@ -13,10 +13,10 @@ import {
   type ServiceSpec,
   type Task,
 } from "../../src/model/generated/types.ts";
-import { ChangesService } from "../../src/wire/generated/services.ts";
+import { ChangesService, ControlService } from "../../src/wire/generated/services.ts";
 import { webService, withImage, withReplicas } from "../manager/support/cluster.ts";
 import { node } from "../support/build.ts";
-import { ChangeScene } from "./change-scene.ts";
+import { ChangeScene, withSecret } from "./change-scene.ts";
 
 const NODES = ["n1", "n2", "n3", "n4"];
 const ROLLBACK = { rollback: UpdateServiceRequest_Rollback.PREVIOUS };
@@ -135,4 +135,20 @@ test.serial("canary: a late failure prevents the promotion, or rolls back", asyn
   const scene = await start(1, { update: makeUpdateConfig({ parallelism: 1, failureAction }) });
   await crash(scene, "2");
   t.is(await settled(scene), "11111");
+});
+
+test.serial("canary: the stable spec's secret is in use until the promotion", async (t) => {
+  const scene = await start(1);
+  const remove = () => scene.call(ControlService.RemoveSecret, { secretId: "old" });
+  await scene.createSecret("old", "key");
+  await scene.update("web", withSecret("old"));
+  await settled(scene);
+  await promote(scene);
+  await settled(scene);
+  await scene.update("web", withImage("app:3"));
+  t.is(await settled(scene), "22233");
+
+  await t.throwsAsync(remove(), { message: /'key' is in use by the following service: web/ });
+  await promote(scene);
+  await t.notThrowsAsync(remove());
 });

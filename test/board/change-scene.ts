@@ -1,6 +1,12 @@
-import { serviceRoutes } from "../../src/manager/control-api/services/services.ts";
+import { controlRoutes } from "../../src/manager/control-api/control.ts";
 import {
   NodeRole,
+  makeAnnotations,
+  makeContainerSpec,
+  makeFileTarget,
+  makeSecret,
+  makeSecretReference,
+  makeSecretSpec,
   makeUpdateServiceRequest,
   type Node,
   type ServiceSpec,
@@ -13,7 +19,6 @@ import { ControlService } from "../../src/wire/generated/services.ts";
 import { TestCluster } from "../manager/support/cluster.ts";
 import { SimCertificates } from "../sim/certificates.ts";
 import { never } from "./scene.ts";
-import { rolloutRoutes } from "../../src/manager/control-api/services/rollouts.ts";
 
 /** A simulated cluster with the leader's routes for services and their changes. */
 export class ChangeScene extends TestCluster {
@@ -25,10 +30,7 @@ export class ChangeScene extends TestCluster {
     const certificates = new SimCertificates(clock, entropy);
     const deps = { store: this.store, clock, entropy, log, certificates, members: () => [] };
     const caller = { nodeId: "n1", role: NodeRole.MANAGER, organization: "cluster" };
-    this.#channel = localChannel(
-      [...serviceRoutes(deps), ...rolloutRoutes(deps), ...changeRoutes(deps)],
-      caller,
-    );
+    this.#channel = localChannel([...controlRoutes(deps), ...changeRoutes(deps)], caller);
   }
 
   call<Request, Response>(
@@ -36,6 +38,13 @@ export class ChangeScene extends TestCluster {
     request: Request,
   ): Promise<Response> {
     return this.sim.finish(this.#channel.unary(method, request, { signal: never }));
+  }
+
+  createSecret(id: string, name: string, labels: Record<string, string> = {}): Promise<void> {
+    const spec = makeSecretSpec({ annotations: makeAnnotations({ name, labels }) });
+    return this.sim.finish(
+      this.store.update((tx) => tx.create("secret", makeSecret({ id, spec }))),
+    );
   }
 
   async update(
@@ -53,5 +62,15 @@ export function withLabels(added: Record<string, string>): (spec: ServiceSpec) =
   return ({ annotations, ...spec }) => ({
     ...spec,
     annotations: { ...annotations, labels: { ...annotations.labels, ...added } },
+  });
+}
+
+/** Mounts the secret, by the name "key". */
+export function withSecret(secretId: string): (spec: ServiceSpec) => ServiceSpec {
+  const file = makeFileTarget({ name: "key" });
+  const secrets = [makeSecretReference({ secretId, secretName: "key", file })];
+  return ({ task, ...spec }) => ({
+    ...spec,
+    task: { ...task, container: makeContainerSpec({ ...task.container, secrets }) },
   });
 }

@@ -1,7 +1,8 @@
 import { equalBytes } from "../../base/bytes/bytes.ts";
 import { OperationalError } from "../../base/errors.ts";
 import type { Annotations, Driver } from "../../model/generated/types.ts";
-import type { ReferenceKind } from "../store/schema.ts";
+import { hasCanary, stableService } from "../orchestrator/update/canary-specs.ts";
+import { referenceKey, serviceReferences, type ReferenceKind } from "../store/schema.ts";
 import type { NamedTable, ReadTx } from "../store/store.ts";
 import {
   anyOf,
@@ -45,7 +46,13 @@ export function checkOnlyLabels(old: DataSpec | undefined, requested: DataSpec):
 
 /** Throws if any service references the object. The error lists those services. */
 export function checkUnused(tx: ReadTx, kind: ReferenceKind, object: DataObject): void {
-  const users = tx.services.using(kind, object.id).map(({ spec }) => nameOf(spec.annotations));
+  // Until a canary is promoted, tasks also start from the previous spec.
+  const key = referenceKey(kind, object.id);
+  const stable = tx.services
+    .all()
+    .filter((each) => hasCanary(each) && serviceReferences(stableService(each)).includes(key));
+  const all = new Set([...tx.services.using(kind, object.id), ...stable]);
+  const users = [...all].map(({ spec }) => nameOf(spec.annotations));
   if (users.length === 0) return;
   const services = users.length === 1 ? "service" : "services";
   const list = users.sort().join(", ");

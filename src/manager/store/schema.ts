@@ -96,7 +96,7 @@ function taskReferences({ spec }: Task): readonly string[] {
   return specReferences(spec);
 }
 
-function serviceReferences({ spec }: Service): readonly string[] {
+export function serviceReferences({ spec }: Service): readonly string[] {
   const taskKeys = specReferences(spec.task);
   if (spec.networks.length === 0) return taskKeys;
   const networkKeys = spec.networks.map(({ target }) => referenceKey("network", target));
