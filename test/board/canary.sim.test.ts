@@ -152,3 +152,12 @@ test.serial("canary: the stable spec's secret is in use until the promotion", as
   await promote(scene);
   await t.notThrowsAsync(remove());
 });
+
+test.serial("canary: a return to its own revision does not promote it", async (t) => {
+  const scene = await start(1);
+  await scene.update("web", withReplicas(6));
+  await scene.call(ChangesService.Restore, { serviceId: "web", revision: 2 });
+  t.is(await settled(scene), "11122");
+  await scene.call(ChangesService.Restore, { serviceId: "web", revision: 1 });
+  t.is(await settled(scene), "11111");
+});

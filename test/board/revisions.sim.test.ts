@@ -11,9 +11,10 @@ import { historyOf } from "../../src/node/board/changes/history.ts";
 import { ChangesService, ControlService } from "../../src/wire/generated/services.ts";
 import { webService, withImage } from "../manager/support/cluster.ts";
 import { node } from "../support/build.ts";
-import { ChangeScene } from "./change-scene.ts";
+import { ChangeScene, withSecret } from "./change-scene.ts";
 import { revisionsOf } from "../../src/manager/replicated-store/revision-records.ts";
 import { ServiceCodec } from "../../src/wire/generated/codecs.ts";
+import { LABELS } from "../../src/model/labels/table.ts";
 
 async function start() {
   const scene = new ChangeScene(1, [node("n1")]);
@@ -86,3 +87,18 @@ test.serial("revisions: a rollback names a removed secret, and accepts its names
   await restore(2);
   t.is(scene.service(serviceId).spec.task.container?.secrets[0]?.secretId, "second");
 });
+
+test.serial(
+  "revisions: a rotated secret's first version does not replace a later one",
+  async (t) => {
+    const { scene, serviceId, restore } = await start();
+    await scene.createSecret("first", "key");
+    await scene.sim.advance(1000);
+    await scene.createSecret("second", "key-2", { [LABELS.stackBase.key]: "key" });
+    await scene.update(serviceId, withSecret("second"));
+    await scene.update(serviceId, withImage("app:3"));
+    await scene.call(ControlService.RemoveSecret, { secretId: "second" });
+
+    await t.throwsAsync(restore(2), { message: /removed: a later version of secret key\./ });
+  },
+);

@@ -5,11 +5,16 @@ import {
   type ServiceSpec,
 } from "../../../model/generated/types.ts";
 import { LABELS } from "../../../model/labels/table.ts";
-import { timestampOf } from "../../../model/time.ts";
+import { timestampMs, timestampOf } from "../../../model/time.ts";
 import { serve, type Route } from "../../../system/rpc.ts";
 import { ChangesService } from "../../../wire/generated/services.ts";
 import { isJob } from "../../orchestrator/mode.ts";
-import { canaryPhaseOf, promoted } from "../../orchestrator/update/canary-specs.ts";
+import {
+  canaryPhaseOf,
+  hasCanary,
+  promoted,
+  replacesTasks,
+} from "../../orchestrator/update/canary-specs.ts";
 import { MAX_REVISION_BYTES, revisionsOf } from "../../replicated-store/revision-records.ts";
 import type { ReadTx, WriteTx } from "../../store/store.ts";
 import { invalid, notFound } from "../../validation/refuse.ts";
@@ -77,13 +82,15 @@ export function restoreRevision(
     tx,
     restoredSpec(found.spec, service.spec),
     service.spec,
-    subject,
+    { subject, atMs: timestampMs(found.revision.at) },
   );
   validateServiceSpec(spec, labels, service.spec);
   const request = makeUpdateServiceRequest({ serviceId, serviceVersion: service.meta.version });
   updateService(tx, { ...request, spec }, nowMs);
   const updated = tx.services.get(serviceId);
   if (!updated || isJob(updated)) return;
+  // This revision has the canaries' tasks. Rolling back to it must not promote them.
+  if (hasCanary(service) && hasCanary(updated) && !replacesTasks(service.spec, spec)) return;
   const updateStatus = makeUpdateStatus({
     state: UpdateStatus_UpdateState.ROLLBACK_STARTED,
     message: `manually requested rollback to revision ${number}`,
@@ -97,14 +104,17 @@ function withCurrentObjects(
   tx: ReadTx,
   spec: ServiceSpec,
   current: ServiceSpec,
-  subject: string,
+  { subject, atMs }: { readonly subject: string; readonly atMs: number },
 ): ServiceSpec {
   const { container, networks } = spec.task;
   if (!container) return spec;
   const missing: string[] = [];
   const idOf = (kind: "secret" | "config", id: string, name: string): string => {
-    const found = tx[`${kind}s`].get(id) ?? tx[`${kind}s`].byName(name);
-    if (!found) missing.push(`${kind} ${name}`);
+    // An older namesake is the first version of a stack's rotated secret, with other data.
+    const namesake = tx[`${kind}s`].byName(name);
+    const isNewer = timestampMs(namesake?.meta.createdAt) >= atMs;
+    const found = tx[`${kind}s`].get(id) ?? (isNewer ? namesake : undefined);
+    if (!found) missing.push(`${namesake ? "a later version of " : ""}${kind} ${name}`);
     return found?.id ?? id;
   };
   const secrets = container.secrets.map((each) => ({

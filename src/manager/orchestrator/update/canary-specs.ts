@@ -97,7 +97,7 @@ function updatingSince(startedAt: Timestamp, message: string): UpdateStatus {
 }
 
 /** True if a running task of `from` is outdated under `to`. */
-function replacesTasks(from: ServiceSpec, to: ServiceSpec): boolean {
+export function replacesTasks(from: ServiceSpec, to: ServiceSpec): boolean {
   const task = makeTask({
     spec: from.task,
     serviceAnnotations: from.annotations,
