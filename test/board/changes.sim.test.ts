@@ -19,6 +19,7 @@ import { webService, withImage, withReplicas } from "../manager/support/cluster.
 import { node } from "../support/build.ts";
 import { ChangeScene } from "./change-scene.ts";
 import { GIB, reserving } from "./scene.ts";
+import { scaledService } from "../manager/support/autoscaling.ts";
 
 type Step = (scene: ChangeScene) => readonly [Partial<PlanRequest>, () => Promise<unknown>];
 
@@ -112,4 +113,14 @@ test.serial("plan: an update that does not fit ends at its first batch", async (
   t.is(tasks.length, 1);
   t.regex(tasks[0]!.reason, /insufficient/);
   t.deepEqual(notes, ["The update of web would wait for a node, and not reach 2 other tasks."]);
+});
+
+test.serial("plan: a count that the autoscaler overrides is noted, and is no change", async (t) => {
+  const scene = new ChangeScene(1, []);
+  await scene.createService(scaledService());
+  const [request] = update("web", withReplicas(5))(scene);
+  const { objects, notes } = await scene.call(ChangesService.Plan, makePlanRequest(request));
+
+  t.deepEqual(objects, []);
+  t.regex(notes.join(), /^web: the autoscaler overrides the count of 5 and keeps 2/);
 });

@@ -10,6 +10,7 @@ import {
 import { webService, withReplicas } from "../manager/support/cluster.ts";
 import { node } from "../support/build.ts";
 import { BoardScene, GIB, never, reserving } from "./scene.ts";
+import { scaledService } from "../manager/support/autoscaling.ts";
 
 const CASES: readonly (readonly [string, BoardAction, (scene: BoardScene) => Promise<void>])[] = [
   [
@@ -97,4 +98,13 @@ test.serial("plan: a very large change is previewed in part, and says so", async
   );
 
   t.regex(effect, /covers only the first 2,\d{3} tasks/);
+});
+
+test.serial("plan: the board says that the autoscaler overrides a count", async (t) => {
+  const scene = new BoardScene(1, []);
+  await scene.createService(scaledService());
+  const action = { kind: "scale", id: "web", replicas: 5 } as const;
+  const { effect } = await scene.sim.finish(scene.board.plan(action, never));
+
+  t.regex(effect, /The autoscaler overrides the count of 5 and keeps 2/);
 });

@@ -23,7 +23,7 @@ import { ControlService } from "../../wire/generated/services.ts";
 import type { ControlCall } from "../control-client.ts";
 import { allNetworks } from "../networks/find-network.ts";
 import { targetsOf } from "../networks/predefined-ids.ts";
-import { withAutoscaledCount } from "../../model/labels/autoscaling.ts";
+import { overrideWarnings } from "../../model/labels/autoscaling.ts";
 
 /** Returns the `Warnings` of a create or update response. Docker sends null instead of an empty list. */
 export function serviceWarnings(
@@ -140,13 +140,7 @@ function scalingWarnings(
       ? [`${target.key} has no effect without a range, such as ${LABELS.scale.key}=2..10`]
       : [];
   }
-  const requested = spec.replicated?.replicas;
-  const kept = withAutoscaledCount(spec, before).replicated?.replicas;
-  if (!before || requested === kept || requested === before.replicated?.replicas) return [];
-  return [
-    `the autoscaler overrides the count of ${requested ?? 0} and keeps ${kept ?? 0}. ` +
-      `To change that, set the label ${LABELS.scale.key} to another range than ${range.min}..${range.max}, or remove it`,
-  ];
+  return before ? overrideWarnings(spec, before) : [];
 }
 
 /** Warns if new routes have no effect yet. */

@@ -1,3 +1,4 @@
+import { deepEqual } from "../../base/object/deep-equal.ts";
 import type { Service, ServiceSpec } from "../generated/types.ts";
 import type { Labels } from "./schema/label.ts";
 import type { ReplicaRange, UsageTarget } from "./schema/scaling-types.ts";
@@ -72,6 +73,28 @@ export function withAutoscaledCount(spec: ServiceSpec, current?: ServiceSpec): S
   const replicas = replicaCountOf(spec);
   const count = effectiveReplicas(spec.annotations.labels, replicas, replicaCountOf(current));
   return count === replicas ? spec : withReplicaCount(spec, count);
+}
+
+/** True if the service is autoscaled, and `next` changes at most its count. */
+export function onlyScalesAutoscaled(current: ServiceSpec, next: ServiceSpec): boolean {
+  return (
+    replicaRangeOf(current) !== undefined &&
+    deepEqual(withReplicaCount(next, replicaCountOf(current)), current)
+  );
+}
+
+/** Returns a warning if `spec` asks for another count than it gets. */
+export function overrideWarnings(spec: ServiceSpec, before: ServiceSpec): readonly string[] {
+  const range = replicaRangeOf(spec);
+  const [requested, kept] = [
+    replicaCountOf(spec),
+    replicaCountOf(withAutoscaledCount(spec, before)),
+  ];
+  if (!range || requested === kept || requested === replicaCountOf(before)) return [];
+  return [
+    `the autoscaler overrides the count of ${requested} and keeps ${kept}. ` +
+      `To change that, set the label ${LABELS.scale.key} to another range than ${range.min}..${range.max}, or remove it`,
+  ];
 }
 
 export function replicaCountOf(spec: ServiceSpec | undefined): number {

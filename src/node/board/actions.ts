@@ -21,11 +21,13 @@ import {
 import { ControlService, ChangesService } from "../../wire/generated/services.ts";
 import type { BoardDeps } from "./board-deps.ts";
 import { promoteCanary, restoreRevision } from "../../manager/control-api/services/rollouts.ts";
+import { overrideWarnings } from "../../model/labels/autoscaling.ts";
 
 /** One change in both forms, so that the preview and the real request cannot differ. */
 interface Edit {
   readonly command: string;
   readonly version: number;
+  readonly warnings?: readonly string[];
   readonly preview: (tx: WriteTx, nowMs: number) => void;
   readonly send: (control: ControlCall, signal: AbortSignal) => Promise<unknown>;
 }
@@ -36,14 +38,15 @@ export async function planAction(
   signal: AbortSignal,
 ): Promise<BoardPlan> {
   const { store } = deps.manager;
-  const { command, version, preview } = store.view((tx) => editOf(tx, action));
+  const { command, version, preview, warnings = [] } = store.view((tx) => editOf(tx, action));
   const plan = await planChange(
     { ...deps, store },
     store.beginBatch(),
     (tx) => preview(tx, deps.clock.wallMs()),
     signal,
   );
-  return { command, version, moves: plan.moves, effect: effectOf(plan, action) };
+  const notes = [...plan.notes, ...warnings.map((text) => `${capitalized(text)}.`)];
+  return { command, version, moves: plan.moves, effect: effectOf({ ...plan, notes }, action) };
 }
 
 /** Fails if the object has changed since the plan. Returns the equivalent command. */
@@ -104,6 +107,7 @@ function editOf(tx: ReadTx, action: BoardAction): Edit {
   return {
     command: `skein service ${words[kind]}`,
     version,
+    warnings: overrideWarnings(spec, service.spec),
     preview: (batch, nowMs) => updateService(batch, { ...request, spec }, nowMs),
     send: (control, signal) => control(ControlService.UpdateService, request, signal),
   };

@@ -39,7 +39,11 @@ import { checkSize, checkTaskBytes } from "./validate-size.ts";
 import { checkFeatures } from "../../validation/validate-features.ts";
 import { pinStoredImage } from "../images/image-use.ts";
 import { checkProxyRemoval, checkRoutes } from "../../validation/validate-proxy.ts";
-import { withAutoscaledCount } from "../../../model/labels/autoscaling.ts";
+import {
+  onlyScalesAutoscaled,
+  replicaRangeOf,
+  withAutoscaledCount,
+} from "../../../model/labels/autoscaling.ts";
 import { checkSchedule } from "./jobs.ts";
 import { withCanary } from "../../orchestrator/update/canary-specs.ts";
 import {
@@ -186,10 +190,17 @@ export function updateService(
   const service = tx.services.get(serviceId) ?? notFound("service", serviceId);
   const spec = withAutoscaledCount(request.spec, service.spec);
   checkImmutableFields(service, spec);
-  // A count that the autoscaler overrides must not replace the previous spec.
   const isRollback = request.rollback === UpdateServiceRequest_Rollback.PREVIOUS;
-  if (!isRollback && spec !== request.spec && deepEqual(spec, service.spec)) return;
-  const changed = nextService(service, { ...request, spec }, nowMs);
+  const isManualScale = !isRollback && onlyScalesAutoscaled(service.spec, spec);
+  if (isManualScale && spec !== request.spec && deepEqual(spec, service.spec)) {
+    // Clients would report the earlier rollback as the outcome of this request.
+    if (service.updateStatus?.state === UpdateStatus_UpdateState.ROLLBACK_COMPLETED)
+      tx.update("service", { ...service, updateStatus: undefined });
+    return;
+  }
+  const changed = isManualScale
+    ? withManualCount(service, spec)
+    : nextService(service, { ...request, spec }, nowMs);
   const next = isRollback ? changed : withCanary(tx, service, changed, timestampOf(nowMs));
   if (!deepEqual(next.spec?.endpoint, service.spec?.endpoint)) {
     checkPorts(tx, serviceId, next.spec?.endpoint);
@@ -297,6 +308,23 @@ function withNewSpec(service: Service, spec: ServiceSpec): Service {
     previousSpecVersion: service.specVersion,
     updateStatus: undefined,
   };
+}
+
+/** Stops, resumes or redeploys an autoscaled service, and keeps the spec that a rollback returns to. */
+function withManualCount(service: Service, spec: ServiceSpec): Service {
+  const { previousSpec: previous, previousSpecVersion, updateStatus } = service;
+  const { replicated } = spec;
+  return {
+    ...withNewSpec(service, spec),
+    previousSpec: previous && replicaRangeOf(previous) ? { ...previous, replicated } : previous,
+    previousSpecVersion,
+    // As an update, an unfinished rollback could fail and return to the spec that it abandoned.
+    updateStatus: isRollingBack(updateStatus?.state) ? updateStatus : undefined,
+  };
+}
+
+function isRollingBack(state: UpdateStatus_UpdateState | undefined): boolean {
+  return ROLLBACK_STATES.has(state) && state !== UpdateStatus_UpdateState.ROLLBACK_COMPLETED;
 }
 
 /** Restores the previous spec and its version, so that tasks still running it are not replaced. */

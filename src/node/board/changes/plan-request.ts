@@ -30,6 +30,7 @@ import type { ChangeDeps } from "./change-deps.ts";
 import { describeNode, describePlan, describeService } from "./describe-plan.ts";
 import { promoteCanary, restoreRevision } from "../../../manager/control-api/services/rollouts.ts";
 import { confinedTx } from "../../../manager/deployers/confined-tx.ts";
+import { overrideWarnings } from "../../../model/labels/autoscaling.ts";
 
 /** Rejects with the error that the real request would get. */
 export async function planRequest(
@@ -43,9 +44,14 @@ export async function planRequest(
   const { networks, secrets, configs, removedServiceIds } = stack;
   if ([nodes, services, networks, secrets, configs, removedServiceIds].flat().length > MAX_OBJECTS)
     invalid(`The change is too large: a plan covers at most ${MAX_OBJECTS} objects`, "tooLarge");
+  const warnings: string[] = [];
   for (const { id, spec } of services) {
     const stored = store.view((tx) => tx.services.get(id)?.spec);
     if (spec) validateServiceSpec(spec, stored?.annotations.labels, stored);
+    if (spec && stored)
+      warnings.push(
+        ...overrideWarnings(spec, stored).map((text) => `${stored.annotations.name}: ${text}.`),
+      );
     await clock.sleep(0, signal); // Templates can be slow to expand.
   }
   let objects: readonly ObjectChange[] = [];
@@ -58,7 +64,9 @@ export async function planRequest(
     ];
   };
   const plan = await planChange(deps, store.beginBatch(), change, signal);
-  return store.view((tx) => describePlan(tx, objects, plan));
+  return store.view((tx) =>
+    describePlan(tx, objects, { ...plan, notes: [...plan.notes, ...warnings] }),
+  );
 }
 
 function changeNode(

@@ -141,6 +141,24 @@ test.serial("autoscaler: a service at 0 stays stopped, and resumes within its ra
   t.deepEqual(cluster.counts, [2, 4, 6, 0, 2, 4, 6]);
 });
 
+test.serial("autoscaler: no manual count replaces the spec that a rollback restores", async (t) => {
+  const cluster = await started();
+  const scale = (count: number) =>
+    cluster.request(withReplicas(count)(cluster.service("web").spec));
+  await scale(0);
+  await cluster.request(withImage("app:2")(cluster.service("web").spec));
+  for (const count of [2, 0, 2, 2]) await scale(count);
+  await cluster.request(scaledService().spec, model.UpdateServiceRequest_Rollback.PREVIOUS);
+  await cluster.sim.advance(MINUTE);
+  t.deepEqual(
+    cluster.running("web").map(({ spec }) => spec.container?.image),
+    ["app:1", "app:1"],
+  );
+
+  await scale(9);
+  t.is(cluster.service("web").updateStatus, undefined);
+});
+
 /** One fault, which ends before this returns. */
 async function disturb(cluster: ScalingCluster): Promise<void> {
   const { prng } = cluster.sim;
