@@ -115,8 +115,8 @@ export class Autoscaler {
     }
     const nowMs = this.#deps.clock.monotonicMs();
     const seen = this.#observe(id, replicas, nowMs);
-    const { samples, silent } = this.#samples.loadOf(tx, service, seen.sinceMs);
-    seen.history.add(demandOf(service, samples), nowMs);
+    const { samples, silent, unplacedCount } = this.#samples.loadOf(tx, service, seen.sinceMs);
+    seen.history.add(demandOf(service, samples, unplacedCount), nowMs);
     const step = seen.history.nextStep(service, range);
     if (step) return (writable) => this.#scale(writable, service, step);
 

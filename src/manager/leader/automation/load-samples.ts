@@ -8,7 +8,13 @@ import { LOAD_INTERVAL_MS } from "../../../model/labels/autoscaling.ts";
 import { LABELS } from "../../../model/labels/table.ts";
 import type { Clock } from "../../../system/clock.ts";
 import type { LoadSample } from "../../orchestrator/modes/autoscaling.ts";
-import { isWanted, reachedAtMs, stateOf } from "../../orchestrator/task-order.ts";
+import {
+  isLive,
+  isUnassigned,
+  isWanted,
+  reachedAtMs,
+  stateOf,
+} from "../../orchestrator/task-order.ts";
 import type { ReadTx } from "../../store/store.ts";
 
 /** Tolerates two lost reports. */
@@ -25,6 +31,8 @@ export interface ServiceLoad {
   readonly samples: readonly LoadSample[];
   /** Running tasks whose node has not reported them recently. */
   readonly silent: readonly Task[];
+  /** Slots that wait for a node, and have no earlier task that may still run. */
+  readonly unplacedCount: number;
 }
 
 /** The latest sample of each autoscaled task. Samples never enter the Raft log. */
@@ -64,7 +72,10 @@ export class LoadSamples {
     const warmupMs = LABELS.scaleWarmup.read(spec.annotations.labels);
     const bySlot = new Map<number, LoadSample>();
     const silent: Task[] = [];
+    let unplacedCount = 0;
     for (const task of tx.tasks.ofService(id)) {
+      if (isWanted(task) && isUnassigned(task) && !tx.tasks.inSlot(id, task.slot).some(isLive))
+        unplacedCount++;
       if (!isWanted(task) || stateOf(task) !== TaskState.RUNNING) continue;
       const sample = this.#byTask.get(task.id);
       if (!sample) silent.push(task);
@@ -74,6 +85,6 @@ export class LoadSamples {
       // Two tasks share the requests, but each has its own baseline of memory.
       bySlot.set(task.slot, { cpus: cpus + sample.cpus, memory: Math.max(memory, sample.memory) });
     }
-    return { samples: [...bySlot.values()], silent };
+    return { samples: [...bySlot.values()], silent, unplacedCount };
   }
 }

@@ -9,6 +9,7 @@ import {
 } from "../../../model/labels/autoscaling.ts";
 import type { ReplicaRange } from "../../../model/labels/schema/scaling-types.ts";
 import { LABELS } from "../../../model/labels/table.ts";
+import { canaryPhaseOf } from "../update/canary-specs.ts";
 import { isUpdating } from "../update/update-slots.ts";
 
 /**
@@ -31,15 +32,21 @@ export interface Demand {
 
 /**
  * Returns the replicas that the sampled load needs, regardless of the range. `samples` has at most
- * one entry per slot. A slot without one counts as idle for a step up, and prevents a step down.
+ * one entry per slot. A slot without one counts as idle for a step up, and prevents a step down,
+ * unless it is one of `unplacedCount` slots that wait for a node: those have no load to miss.
  */
-export function demandOf(service: Service, samples: readonly LoadSample[]): Demand {
+export function demandOf(
+  service: Service,
+  samples: readonly LoadSample[],
+  unplacedCount: number,
+): Demand {
   const current = replicaCountOf(service.spec);
   const [highest] = loadTargetsOf(service.spec)
     .filter(({ amount }) => amount > 0 && samples.length > 0)
     .map((target) => demandFor(target, samples, current))
     .sort((left, right) => right.count - left.count);
-  const mayShrink = samples.length >= current && !isUpdating(service);
+  const isRolling = isUpdating(service) && canaryPhaseOf(service) !== "ready";
+  const mayShrink = samples.length + unplacedCount >= current && !isRolling;
   return highest && (mayShrink || highest.count > current)
     ? highest
     : { count: current, reason: "" };
@@ -62,7 +69,7 @@ function demandFor(
   const needed = Math.ceil(total / amount);
   const count = total > current * amount * TOLERANCE ? needed : Math.min(needed, current);
   const isSaturated = metric === "cpus" && limit > 0 && mean >= SATURATION * limit;
-  return isSaturated && 2 * samples.length > Math.max(count, current)
+  return isSaturated && 2 * samples.length > count
     ? { count: 2 * samples.length, reason: `${reason}, and reached the CPU limit` }
     : { count, reason };
 }

@@ -159,6 +159,33 @@ test.serial("autoscaler: no manual count replaces the spec that a rollback resto
   t.is(cluster.service("web").updateStatus, undefined);
 });
 
+test.serial("autoscaler: replicas without a node stay under load, and go with it", async (t) => {
+  const cluster = await started({ "skein.scale.cpu": "80%", "skein.scale.down-after": "30s" });
+  const { spec } = cluster.service("web");
+  const placement = model.makePlacement({ maxReplicas: 1 });
+  await cluster.request({ ...spec, task: { ...spec.task, placement } });
+  cluster.load = 100;
+  await cluster.sim.advance(4 * MINUTE);
+  t.deepEqual(cluster.counts, [2, 4, 6]);
+  cluster.load = 0;
+  await cluster.untilCount(2, 3 * MINUTE);
+});
+
+test.serial("autoscaler: steps both ways beside a canary that waits for its time", async (t) => {
+  const canary = { "skein.update.canary": "1", "skein.update.promote-after": "24h" };
+  const cluster = await started({ ...canary, "skein.scale.down-after": "30s" });
+  await cluster.request(withImage("app:2")(cluster.service("web").spec));
+  for (const [load, count] of [
+    [2.9, 6],
+    [0, 2],
+  ] as const) {
+    cluster.load = load;
+    await cluster.untilCount(count, 3 * MINUTE);
+    await cluster.waitForRunning("web", count);
+    t.is(cluster.running("web").filter(({ spec }) => spec.container?.image === "app:2").length, 1);
+  }
+});
+
 /** One fault, which ends before this returns. */
 async function disturb(cluster: ScalingCluster): Promise<void> {
   const { prng } = cluster.sim;
