@@ -21,7 +21,7 @@ import { invalid, notFound } from "../../validation/refuse.ts";
 import { validateServiceSpec } from "../../validation/validate-service.ts";
 import { onBehalfOf, type ControlDeps } from "../control-deps.ts";
 import { changeService, updateService } from "./services.ts";
-import { restoredSpec } from "../../../model/labels/restored-spec.ts";
+import { restoredSpec } from "./restored-spec.ts";
 
 /** Routes that promote a canary and restore a revision. */
 export function rolloutRoutes(deps: ControlDeps): readonly Route[] {
@@ -78,12 +78,10 @@ export function restoreRevision(
       `the spec of ${subject} was not kept: it exceeded ${MAX_REVISION_BYTES} bytes, or an older leader replaced it`,
     );
   }
-  const spec = withCurrentObjects(
-    tx,
-    restoredSpec(found.spec, service.spec),
-    service.spec,
-    { subject, atMs: timestampMs(found.revision.at) },
-  );
+  const spec = withCurrentObjects(tx, restoredSpec(found.spec, service.spec), service.spec, {
+    subject,
+    atMs: timestampMs(found.revision.at),
+  });
   validateServiceSpec(spec, labels, service.spec);
   const request = makeUpdateServiceRequest({ serviceId, serviceVersion: service.meta.version });
   updateService(tx, { ...request, spec }, nowMs);

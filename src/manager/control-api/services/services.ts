@@ -53,7 +53,7 @@ import {
 } from "../../replicated-store/revision-records.ts";
 import { shortened } from "../../../base/text.ts";
 import { nodeName } from "../../orchestrator/explain/cluster-view.ts";
-import { restoredSpec } from "../../../model/labels/restored-spec.ts";
+import { restoredSpec } from "./restored-spec.ts";
 
 const MAX_AUTHOR_LENGTH = 200;
 

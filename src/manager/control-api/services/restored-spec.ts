@@ -1,8 +1,8 @@
-import type { ServiceSpec } from "../generated/types.ts";
-import { isScheduledJob } from "../task/service-mode.ts";
-import { withAutoscaledCount } from "./autoscaling.ts";
-import { SCHEDULE_OFF } from "./schema/schedule-types.ts";
-import { LABELS } from "./table.ts";
+import type { ServiceSpec } from "../../../model/generated/types.ts";
+import { isScheduledJob } from "../../../model/task/service-mode.ts";
+import { withAutoscaledCount } from "../../../model/labels/autoscaling.ts";
+import { SCHEDULE_OFF } from "../../../model/labels/schema/schedule-types.ts";
+import { LABELS } from "../../../model/labels/table.ts";
 
 /**
  * Returns the spec that a rollback to `earlier` stores. An autoscaled service keeps its count. A job
