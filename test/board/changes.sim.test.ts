@@ -4,6 +4,7 @@ import {
   NodeSpec_Availability,
   ServiceChange_Action,
   makeCheckStackRequest,
+  makeContainerSpec,
   makeGlobalService,
   makeNodeChange,
   makePlacement,
@@ -123,4 +124,20 @@ test.serial("plan: a count that the autoscaler overrides is noted, and is no cha
 
   t.deepEqual(objects, []);
   t.regex(notes.join(), /^web: the autoscaler overrides the count of 5 and keeps 2/);
+});
+
+test.serial("plan: arguments that differ only in their quoting are a change", async (t) => {
+  const withArgs =
+    (...args: string[]) =>
+    (spec: ServiceSpec): ServiceSpec => ({
+      ...spec,
+      task: { ...spec.task, container: makeContainerSpec({ image: "app:1", args }) },
+    });
+  const scene = new ChangeScene(1, []);
+  await scene.createService(webService(0));
+  await scene.update("web", withArgs("echo", "hi"));
+  const [request] = update("web", withArgs("echo hi"))(scene);
+  const { objects } = await scene.call(ChangesService.Plan, makePlanRequest(request));
+
+  t.like(objects[0]?.fields[0], { name: "Args", after: "echo hi" });
 });

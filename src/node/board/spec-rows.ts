@@ -24,6 +24,8 @@ const NAMES = new Map([
   ["ForceUpdate", "Forced restarts"],
 ]);
 const MAX_VALUE_LENGTH = 500;
+/** Shown as a space. With a real one, `["a b"]` would equal `["a", "b"]`. */
+const SEPARATOR = "\0";
 
 /** Lists every field of the spec beside its previous value. */
 export function specRows(tx: ReadTx, { spec, previousSpec = spec }: Service): readonly SpecRow[] {
@@ -56,7 +58,7 @@ function fieldsOf(spec: unknown): ReadonlyMap<string, string> {
       for (const variable of value.map(String))
         fields.set(`${path}.${textBefore(variable, "=")}`, variable);
     } else if (value.some(isRecord)) value.forEach((item, at) => visit(`${path}.${at + 1}`, item));
-    else fields.set(path, value.join(" "));
+    else fields.set(path, value.join(SEPARATOR));
   };
   visit("", spec);
   fields.delete("Name");
@@ -76,5 +78,8 @@ function valueText(tx: ReadTx, path: string, value: string | undefined): string 
   if (path.endsWith("Bytes")) return bytesText(Number(value));
   if (path.endsWith("NanoCPUs")) return cpusText(Number(value) / 1e9);
   if (DURATION.test(path)) return durationText(Number(value) / 1e6);
-  return tx.networks.get(value)?.spec.annotations.name ?? shortened(value, MAX_VALUE_LENGTH);
+  return (
+    tx.networks.get(value)?.spec.annotations.name ??
+    shortened(value.replaceAll(SEPARATOR, " "), MAX_VALUE_LENGTH)
+  );
 }
