@@ -7,7 +7,9 @@ import {
   UpdateConfig_UpdateOrder,
   UpdateServiceRequest_Rollback,
   makeAnnotations,
+  makeEndpointSpec,
   makeGlobalService,
+  makePortConfig,
   makeTaskStatus,
   makeUpdateConfig,
   type ServiceSpec,
@@ -16,7 +18,7 @@ import {
 import { ChangesService, ControlService } from "../../src/wire/generated/services.ts";
 import { webService, withImage, withReplicas } from "../manager/support/cluster.ts";
 import { node } from "../support/build.ts";
-import { ChangeScene, withSecret } from "./change-scene.ts";
+import { ChangeScene, withLabels, withSecret } from "./change-scene.ts";
 
 const NODES = ["n1", "n2", "n3", "n4"];
 const ROLLBACK = { rollback: UpdateServiceRequest_Rollback.PREVIOUS };
@@ -161,3 +163,17 @@ test.serial("canary: a return to its own revision does not promote it", async (t
   await scene.call(ChangesService.Restore, { serviceId: "web", revision: 1 });
   t.is(await settled(scene), "11111");
 });
+
+test.serial(
+  "canary: another target of a published port is refused, except in a rollback",
+  async (t) => {
+    const endpointTo = (targetPort: number) =>
+      makeEndpointSpec({ ports: [makePortConfig({ publishedPort: 8000, targetPort })] });
+    const retarget = (spec: ServiceSpec): ServiceSpec => ({ ...spec, endpoint: endpointTo(81) });
+    const scene = await start(1, { endpoint: endpointTo(80) });
+
+    await t.throwsAsync(scene.update("web", retarget), { message: /port 8000 from 80 to 81/ });
+    await scene.update("web", (spec) => withLabels({ "skein.update.canary": "0" })(retarget(spec)));
+    await t.notThrowsAsync(scene.call(ChangesService.Restore, { serviceId: "web", revision: 1 }));
+  },
+);

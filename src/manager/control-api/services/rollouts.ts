@@ -84,7 +84,7 @@ export function restoreRevision(
   });
   validateServiceSpec(spec, labels, service.spec);
   const request = makeUpdateServiceRequest({ serviceId, serviceVersion: service.meta.version });
-  updateService(tx, { ...request, spec }, nowMs);
+  updateService(tx, { ...request, spec }, nowMs, { isRestore: true });
   const updated = tx.services.get(serviceId);
   if (!updated || isJob(updated)) return;
   // This revision has the canaries' tasks. Rolling back to it must not promote them.

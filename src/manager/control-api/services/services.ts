@@ -54,6 +54,7 @@ import {
 import { shortened } from "../../../base/text.ts";
 import { nodeName } from "../../orchestrator/explain/cluster-view.ts";
 import { restoredSpec } from "./restored-spec.ts";
+import { checkCanaryPorts } from "./validate-canary.ts";
 
 const MAX_AUTHOR_LENGTH = 200;
 
@@ -185,6 +186,7 @@ export function updateService(
   tx: WriteTx,
   request: UpdateServiceRequest & { readonly spec: ServiceSpec },
   nowMs: number,
+  { isRestore = false } = {},
 ): void {
   const { serviceId } = request;
   const service = tx.services.get(serviceId) ?? notFound("service", serviceId);
@@ -205,6 +207,7 @@ export function updateService(
   if (!deepEqual(next.spec?.endpoint, service.spec?.endpoint)) {
     checkPorts(tx, serviceId, next.spec?.endpoint);
   }
+  if (!isRestore) checkCanaryPorts(next);
   checkSchedule(next.spec, service.spec);
   checkFeatures(tx, next.spec, service.spec);
   checkReferences(tx, next.spec?.task);
