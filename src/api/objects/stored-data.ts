@@ -97,7 +97,11 @@ export function storedRoutes<
       handle: async (request) => {
         const spec = kind.spec.read(await request.json(), "");
         const index = objectVersion(request, noun);
-        await updateOrRotate(access(kind, request, index), await find(kind, request), spec);
+        const [found, objects] = [await find(kind, request), access(kind, request, index)];
+        // A client that has read a base name has the newest version's index.
+        const isFound = found.meta?.version?.index === index;
+        const current = isFound ? found : await newestVersion(objects, found, param(request, "id"));
+        await updateOrRotate(objects, current, spec);
         return OK;
       },
     },

@@ -75,6 +75,14 @@ for (const kind of ["secrets", "configs"] as const) {
     t.is((await createServiceUsing(scene, kind, second)).status, 201);
   });
 
+  test(`${kind}: an update by the base name accepts the version that a read returned`, async (t) => {
+    await using scene = await ApiScene.managing();
+    for (const data of ["one", "two"]) await deploy(scene, kind, data);
+    const { Version, Spec } = (await scene.get(`/${kind}/shop_key`)).json() as Stored;
+
+    t.is((await scene.post(`/${kind}/shop_key/update?version=${Version.Index}`, Spec)).status, 200);
+  });
+
   test(`${kind}: reverting to earlier data creates a new version`, async (t) => {
     await using scene = await ApiScene.managing();
     const first = await deploy(scene, kind, "one");
