@@ -3,9 +3,20 @@ import { OperationalError, messageOf } from "../../base/errors.ts";
 import { RingBuffer } from "../../base/object/ring-buffer.ts";
 import type { Log, LogFields } from "../log.ts";
 import { LogWriter } from "./log-writer.ts";
+import { isRecord } from "../../base/object/is-record.ts";
 
-/** Redacted at the top level and one level below. */
-const SECRET_FIELDS = ["token", "key", "joinTokens", "caKey", "unlockKey", "secret", "data", "env"];
+/** Redacted at the top level and one level below. pino's `redact` would take most of a line's time. */
+const SECRET_FIELDS = new Set([
+  "token",
+  "key",
+  "joinTokens",
+  "caKey",
+  "unlockKey",
+  "secret",
+  "data",
+  "env",
+]);
+const REDACTED = "[redacted]";
 
 /** Patterns for secrets embedded in text, such as another program's error message. */
 const SECRET_TEXTS: readonly (readonly [RegExp, string])[] = [
@@ -54,10 +65,6 @@ export function realLog({ descriptor = STANDARD_ERROR, ...initial }: LogOptions)
       base: null,
       timestamp: pino.stdTimeFunctions.isoTime,
       formatters: { level: (label) => ({ level: label }) },
-      redact: {
-        paths: SECRET_FIELDS.flatMap((name) => [name, `*.${name}`]),
-        censor: "[redacted]",
-      },
     },
     destination,
   );
@@ -116,9 +123,16 @@ function serializeFields(fields: LogFields | undefined): Record<string, unknown>
   const line: Record<string, unknown> = {};
   for (const [name, value] of Object.entries(fields ?? {})) {
     if (name === "error") line[name] = scrub(describeError(value));
-    else line[name] = typeof value === "string" ? scrub(value) : value;
+    else if (value !== undefined) line[name] = SECRET_FIELDS.has(name) ? REDACTED : redacted(value);
   }
   return line;
+}
+
+function redacted(value: unknown): unknown {
+  if (typeof value === "string") return scrub(value);
+  if (!isRecord(value)) return value;
+  const names = Object.keys(value).filter((name) => SECRET_FIELDS.has(name));
+  return names.reduce((rest, name) => ({ ...rest, [name]: REDACTED }), value);
 }
 
 function describeError(error: unknown): string {
