@@ -2,6 +2,14 @@ import test from "ava";
 import { listenersOf } from "../../../src/api/http/roles/listener.ts";
 import { callerMetadata, statedCaller } from "../../../src/model/node/caller.ts";
 import { ADMIN, commonGrant, grantOfUnits } from "../../../src/security/access/role.ts";
+import { tasksFor } from "../../../src/api/http/roles/task-views.ts";
+import {
+  makeAnnotations,
+  makeContainerSpec,
+  makeTask,
+  makeTaskSpec,
+} from "../../../src/model/generated/types.ts";
+import { STACK_LABEL } from "../../../src/model/labels/stack-labels.ts";
 
 const deployer = (...stacks: string[]) => ({ role: "deployer", stacks }) as const;
 
@@ -35,4 +43,14 @@ test("deployer: the units of a certificate add stacks, and a listener removes th
 test("deployer: its stacks reach the leader with the caller", (t) => {
   const caller = { kind: "token", name: "ci", stacks: ["blog", "shop"] } as const;
   t.deepEqual(statedCaller(callerMetadata(caller)), caller);
+});
+
+test("deployer: a remembered list of tasks is not shown to another stack or a viewer", (t) => {
+  const serviceAnnotations = makeAnnotations({ labels: { [STACK_LABEL]: "shop" } });
+  const spec = makeTaskSpec({ container: makeContainerSpec({ env: ["A=1"] }) });
+  const tasks = Array.from({ length: 1000 }, () => makeTask({ serviceAnnotations, spec }));
+  const seen = [["shop"], ["shop"], [], ["shop"], ["blog"]].flatMap(
+    (stacks) => tasksFor(stacks, tasks)[0]?.spec.container?.env,
+  );
+  t.deepEqual(seen, ["A=1", "A=1", "A=hidden", "A=1", "A=hidden"]);
 });

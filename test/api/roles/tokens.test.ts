@@ -1,7 +1,7 @@
 import { once } from "node:events";
 import { IncomingMessage } from "node:http";
 import { Socket } from "node:net";
-import { get } from "node:https";
+import { Agent, get } from "node:https";
 import test from "ava";
 import { withBearer } from "../../../src/api/http/roles/bearer.ts";
 import { listenersOf } from "../../../src/api/http/roles/listener.ts";
@@ -74,6 +74,19 @@ test.serial("token: a missing or wrong one is refused, and so is one without TLS
   }
   t.is(log.lines.filter(({ message }) => message === "request refused").length, clients.length * 3);
   t.false(JSON.stringify(log.lines).includes(parts.secret.slice(0, 32)));
+
+  const agent = new Agent({ keepAlive: true, maxSockets: 1 });
+  for (const [secret, status] of [
+    [parts.secret, 200],
+    ["0".repeat(64), 401],
+  ] as const) {
+    const headers = { Authorization: `Bearer ${formatToken({ ...parts, secret })}` };
+    t.is(
+      (await sender({ ...target, agent, headers })("GET /_ping")).status,
+      status,
+      "on one connection",
+    );
+  }
 });
 
 test.serial("token: revocation, expiry and a new CA each end an open stream", async (t) => {

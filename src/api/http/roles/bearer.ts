@@ -1,4 +1,4 @@
-import { createHash } from "node:crypto";
+import { createHash, timingSafeEqual } from "node:crypto";
 import type { IncomingMessage } from "node:http";
 import type { Socket } from "node:net";
 import { OperationalError } from "../../../base/errors.ts";
@@ -26,9 +26,10 @@ export async function withBearer(
   let token: ApiToken;
   let unwatch: () => void;
   try {
-    const { name, secret } = takeToken(request);
+    const connection = connectionOf(request.socket);
+    const { name, hash } = hashedToken(connection, takeHeader(request));
     const checker = tokens.checker();
-    token = await checker.check(name, hashOfSecret(secret), closeSignalOf(request.socket));
+    token = await checker.check(name, hash, connection.signal);
     unwatch = checker.watch(token, () => request.socket.destroy());
   } catch (error) {
     return serve(() => {
@@ -45,18 +46,25 @@ export async function withBearer(
   }
 }
 
-const closeSignals = new WeakMap<Socket, AbortSignal>();
+interface Connection {
+  /** Aborts when the connection closes. */
+  readonly signal: AbortSignal;
+  /** The last token, so that it is not parsed and hashed for every request. */
+  last?: { readonly header: Buffer; readonly name: string; readonly hash: string };
+}
 
-/** The requests of a connection share one signal. */
-function closeSignalOf(socket: Socket): AbortSignal {
-  const known = closeSignals.get(socket);
+const connections = new WeakMap<Socket, Connection>();
+
+function connectionOf(socket: Socket): Connection {
+  const known = connections.get(socket);
   if (known) return known;
   const controller = new AbortController();
   socket.once("close", () =>
     controller.abort(new OperationalError("cancelled", "The client disconnected")),
   );
-  closeSignals.set(socket, controller.signal);
-  return controller.signal;
+  const connection = { signal: controller.signal };
+  connections.set(socket, connection);
+  return connection;
 }
 
 /** For other listeners. Ignoring a token would give its client the listener's rights instead. */
@@ -66,11 +74,24 @@ export function callerWithoutToken({ headers, socket }: IncomingMessage): Identi
 }
 
 /** Removes the header, so that no route or engine receives it. */
-function takeToken({ headers, rawHeaders }: IncomingMessage): TokenParts {
-  const [, text] = /^Bearer +(.*)$/i.exec(headers.authorization ?? "") ?? [];
+function takeHeader({ headers, rawHeaders }: IncomingMessage): Buffer {
+  const header = Buffer.from(headers.authorization ?? "");
   delete headers.authorization;
   for (let at = rawHeaders.length - 2; at >= 0; at -= 2)
     if (rawHeaders[at]?.toLowerCase() === "authorization") rawHeaders.splice(at, 2);
+  return header;
+}
+
+function hashedToken(connection: Connection, header: Buffer): NonNullable<Connection["last"]> {
+  const { last } = connection;
+  // A proxy may send the requests of several clients on one connection.
+  if (last?.header.length === header.length && timingSafeEqual(last.header, header)) return last;
+  const { name, secret } = parseHeader(header.toString());
+  return (connection.last = { header, name, hash: hashOfSecret(secret) });
+}
+
+function parseHeader(header: string): TokenParts {
+  const [, text] = /^Bearer +(.*)$/i.exec(header) ?? [];
   if (text === undefined)
     refuse('This address needs a token: set SKEIN_TOKEN, or send "Authorization: Bearer TOKEN"');
   return (

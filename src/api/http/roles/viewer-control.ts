@@ -3,15 +3,9 @@ import {
   type Config,
   type Secret,
   type Service,
-  type Task,
 } from "../../../model/generated/types.ts";
 import { LABELS } from "../../../model/labels/table.ts";
-import {
-  redactCluster,
-  redactData,
-  redactService,
-  redactTask,
-} from "../../../security/access/redact.ts";
+import { redactCluster, redactData, redactService } from "../../../security/access/redact.ts";
 import type { Grant } from "../../../security/access/role.ts";
 import type { UnaryMethod } from "../../../system/rpc.ts";
 import {
@@ -31,6 +25,7 @@ import type { Labels } from "../../../model/labels/schema/label.ts";
 import { isInStacks } from "../../../security/access/deployer/scope.ts";
 import { deployerMethod } from "../../../wire/deployer-methods.ts";
 import { asDeployerError, withoutConfinedLabel } from "./deployer-control.ts";
+import { taskFor, tasksFor } from "./task-views.ts";
 
 /** The stacks whose objects are not redacted. A viewer has none. */
 type Stacks = readonly string[];
@@ -56,7 +51,7 @@ const VIEWS = new Map<unknown, View>([
     services: services.map((each) => serviceFor(stacks, each)),
   })),
   view(GetTask, ({ task }, stacks) => ({ task: task && taskFor(stacks, task) })),
-  view(ListTasks, ({ tasks }, stacks) => ({ tasks: tasks.map((each) => taskFor(stacks, each)) })),
+  view(ListTasks, ({ tasks }, stacks) => ({ tasks: tasksFor(stacks, tasks) })),
   view(GetSecret, ({ secret }, stacks) => ({ secret: secret && dataFor(stacks, secret) })),
   view(GetConfig, ({ config }, stacks) => ({ config: config && dataFor(stacks, config) })),
   view(ListSecrets, ({ secrets }, stacks, { filters }) => ({
@@ -100,10 +95,6 @@ function view<Request, Response>(
 function serviceFor(stacks: Stacks, service: Service): Service {
   if (!isInStacks(stacks, service.spec.annotations)) return redactService(service);
   return withoutConfinedLabel(service);
-}
-
-function taskFor(stacks: Stacks, task: Task): Task {
-  return stacks.length > 0 && isInStacks(stacks, task.serviceAnnotations) ? task : redactTask(task);
 }
 
 function dataFor<T extends Secret | Config>(stacks: Stacks, stored: T): T {
