@@ -1,6 +1,6 @@
 import { spawn } from "node:child_process";
 import { once } from "node:events";
-import { mkdtempSync, rmSync } from "node:fs";
+import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { Agent, request, type IncomingMessage, type RequestOptions } from "node:http";
 import { Agent as TlsAgent } from "node:https";
 import { readFile } from "node:fs/promises";
@@ -13,14 +13,23 @@ import { until } from "../test/e2e/rig/shell.ts";
 import { call, init, type Skeind } from "../test/node/skeind.ts";
 import { reservePort } from "../test/support/addresses.ts";
 import { exactMedian } from "./swarm/statistics.ts";
+import { Prng } from "../src/base/prng.ts";
 
 const TASKS = Number(process.env["TASKS"] ?? 20_000);
 const REPLICAS = 100;
-const LISTS_PER_ROUND = 4;
-const CREATES_PER_ROUND = 100;
+/** Blocks of four requests per round. */
+const [LIST_BLOCKS, CREATE_BLOCKS] = [20, 150];
+/** Share of further blocks that only fill the caches and warm up the compiler. */
+const WARM_UP = 0.2;
+const ORDERS = [
+  [0, 1, 1, 0],
+  [1, 0, 0, 1],
+] as const;
 const STACK = { "com.docker.stack.namespace": "shop" };
 
-type Clients = Readonly<Record<string, RequestOptions>>;
+type Pair = readonly [base: RequestOptions, other: RequestOptions];
+type Pairs = Readonly<Record<string, Pair>>;
+type Sample = [baseMs: number, otherMs: number];
 
 /**
  * Compares each role with an admin on the same transport, in alternating order. The tasks stay
@@ -76,14 +85,24 @@ export async function benchAccess(rounds: number): Promise<unknown> {
       { withinMs: 120_000 },
     );
     const list = (client: RequestOptions): Promise<void> => send(client, "GET", "/tasks");
-    const [lists, creates] = [rounds * LISTS_PER_ROUND, rounds * CREATES_PER_ROUND];
+    const cpuMs = (): number =>
+      Number.parseInt(readFileSync(`/proc/${child.pid!}/schedstat`, "utf8"), 10) / 1e6;
+    const compareAll = async (pairs: Pairs, blocks: number, work: typeof list): Promise<object> => {
+      const results: Record<string, object> = {};
+      for (const [name, pair] of Object.entries(pairs))
+        results[name] = await compare(pair, rounds * blocks, work, cpuMs);
+      return results;
+    };
+    // The control compares two admins, and so shows the noise.
+    const writers: Pairs = {
+      control: [admin, local("admin")],
+      deployer: [admin, deployer],
+      token: [certificate, token],
+    };
     return {
       tasks: TASKS,
-      list: [
-        await compare({ admin, viewer, deployer }, lists, list),
-        await compare({ certificate, token }, lists, list),
-      ],
-      create: [await compare({ certificate, token }, creates, create)],
+      list: await compareAll({ ...writers, viewer: [admin, viewer] }, LIST_BLOCKS, list),
+      create: await compareAll(writers, CREATE_BLOCKS, create),
     };
   } finally {
     child.kill();
@@ -92,33 +111,47 @@ export async function benchAccess(rounds: number): Promise<unknown> {
   }
 }
 
-/** Returns each client's median time, and the median of its ratios to the first client. */
+/**
+ * Runs blocks in the order ABBA or BAAB, which cancels drift. The choice is random, so that periodic
+ * work such as garbage collection cannot favour one client.
+ */
 async function compare(
-  clients: Clients,
-  count: number,
+  pair: Pair,
+  blocks: number,
   work: (client: RequestOptions) => Promise<void>,
-): Promise<unknown> {
-  const runs = Object.entries(clients).map(([name, client]) => ({
-    name,
-    client,
-    ms: [] as number[],
-  }));
-  for (const { client } of runs) await work(client); // Fills caches and opens the connection.
-  for (let index = 0; index < count; index++) {
-    for (const { client, ms } of index % 2 === 0 ? runs : runs.toReversed()) {
-      const startMs = performance.now();
-      await work(client);
-      ms.push(performance.now() - startMs);
+  cpuMs: () => number,
+): Promise<object> {
+  const prng = new Prng(1);
+  const samples: Record<"wall" | "cpu", Sample[]> = { wall: [], cpu: [] };
+  for (let block = -Math.ceil(blocks * WARM_UP); block < blocks; block++) {
+    const [wall, cpu]: [Sample, Sample] = [
+      [0, 0],
+      [0, 0],
+    ];
+    for (const side of prng.pick(ORDERS)) {
+      const [startCpuMs, startMs] = [cpuMs(), performance.now()];
+      await work(pair[side]);
+      wall[side] += (performance.now() - startMs) / 2;
+      cpu[side] += (cpuMs() - startCpuMs) / 2;
     }
+    if (block < 0) continue;
+    samples.wall.push(wall);
+    samples.cpu.push(cpu);
   }
-  return runs.map(({ name, ms }) => {
-    const ratio = exactMedian(ms.map((each, index) => each / runs[0]!.ms[index]!));
-    return {
-      name,
-      medianMs: Number(exactMedian(ms).toFixed(2)),
-      addedPercent: Number((100 * (ratio - 1)).toFixed(1)),
-    };
-  });
+  return { wall: summaryOf(samples.wall), daemonCpu: summaryOf(samples.cpu) };
+}
+
+/** The median of the blocks' ratios, with its 95 % confidence interval from their ranks. */
+function summaryOf(samples: readonly Sample[]): string {
+  const added = samples
+    .map(([base, other]) => 100 * (other / base - 1))
+    .sort((left, right) => left - right);
+  const rank = Math.max(0, Math.floor(added.length / 2 - Math.sqrt(added.length)));
+  const [median, low, high] = [exactMedian(added), added[rank]!, added.at(-1 - rank)!].map((each) =>
+    each.toFixed(1),
+  );
+  const baseMs = exactMedian(samples.map(([base]) => base)).toFixed(2);
+  return `${median!} % (${low!} to ${high!}) added to ${baseMs} ms`;
 }
 
 function specOf(name: string, replicas: number): object {
