@@ -64,10 +64,11 @@ export async function read<T>(send: Send, path: string): Promise<T> {
 
 /** Replaces the spec, at the object's current version. */
 export async function update(send: Send, path: string, spec: unknown, query = ""): Promise<Answer> {
-  for (;;) {
+  // A rotated secret's base name reads the version of another object, which never fits.
+  for (let attempt = 1; ; attempt++) {
     const { Version } = await read<{ Version?: { Index: number } }>(send, path);
     const answer = await send(`POST ${path}/update?version=${Version?.Index ?? 0}${query}`, spec);
-    if (!answer.text.includes("out of sequence")) return answer;
+    if (attempt === 5 || !answer.text.includes("out of sequence")) return answer;
   }
 }
 

@@ -199,7 +199,8 @@ test.serial(
     await until("the task is pending for its engine", async () => {
       const [first] = await read<{ Status: { State: string; Err?: string } }[]>(shop, "/tasks");
       return (
-        first?.Status.State === "pending" && /unsupported container/.test(first.Status.Err ?? "")
+        first?.Status.State === "pending" &&
+        (first.Status.Err ?? "").includes("unsupported container")
       );
     });
 

@@ -15,7 +15,7 @@ export function onlyFields<T extends object>(
   const names = new Set(allowed.flat());
   return (value) => {
     for (const key in value) {
-      if (names.has(key as keyof T) || isUnset(value[key as keyof T])) continue;
+      if (names.has(key) || isUnset(value[key as keyof T])) continue;
       deny(path + key.charAt(0).toUpperCase() + key.slice(1), "a deployer cannot set this field");
     }
   };
