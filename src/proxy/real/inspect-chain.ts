@@ -5,6 +5,7 @@ import { OperationalError } from "../../base/errors.ts";
 import { splitBundle, withNewline } from "../../security/pem.ts";
 import { x509 } from "../../security/x509.ts";
 import type { KeyedChain } from "../issuance/seams.ts";
+import { rejectedPart } from "./caddy-rules.ts";
 
 const MAX_CHAIN_LENGTH = 32_768;
 const MAX_KEY_LENGTH = MAX_CHAIN_LENGTH;
@@ -22,8 +23,9 @@ export async function inspectChain(pem: string, keyPem: string): Promise<KeyedCh
     refuse("the key belongs to no certificate of the chain");
   if (leaf !== chain[0])
     refuse("the chain must begin with the server's certificate, followed by its issuers");
-  if (leaf.serialNumber.startsWith("-"))
-    refuse("the certificate has a negative serial number, which Caddy rejects");
+  const rejected = await rejectedPart(leaf);
+  if (rejected !== undefined)
+    refuse(`the certificate has ${rejected}, which Caddy rejects: issue it again without that`);
   if (leaf.toLegacyObject().ext_key_usage?.includes(SERVER_AUTH) === false) {
     refuse("the certificate is not for servers: it lacks the extended key usage serverAuth");
   }
@@ -42,7 +44,14 @@ export async function inspectChain(pem: string, keyPem: string): Promise<KeyedCh
     notAfterMs: Date.parse(leaf.validTo),
     renewalId: await renewalIdOf(leaf),
   };
-  return { facts, key: key.export({ type: "pkcs8", format: "pem" }).toString() };
+  // The file may encode the key in a form that Caddy cannot read, even if the certificate does not.
+  const standard = createPrivateKey({ key: key.export({ format: "jwk" }), format: "jwk" });
+  return {
+    facts,
+    key: (key.asymmetricKeyType === "ec" ? standard : key)
+      .export({ type: "pkcs8", format: "pem" })
+      .toString(),
+  };
 }
 
 function parseChain(pem: string): readonly X509Certificate[] {
@@ -80,14 +89,9 @@ function parseKey(pem: string): KeyObject {
 /** Returns "" if the certificate does not identify its issuer's key. Source: RFC 9773, 4.1. */
 async function renewalIdOf(leaf: X509Certificate): Promise<string> {
   const lib = await x509();
-  let keyId: string | undefined;
-  try {
-    keyId = new lib.X509Certificate(leaf.raw).getExtension(
-      lib.AuthorityKeyIdentifierExtension,
-    )?.keyId;
-  } catch {
-    return refuse("the certificate has a damaged extension");
-  }
+  const keyId = new lib.X509Certificate(leaf.raw).getExtension(
+    lib.AuthorityKeyIdentifierExtension,
+  )?.keyId;
   if (keyId === undefined) return "";
   // DER puts a zero before a first byte whose high bit is set.
   const serial = leaf.serialNumber.replace(/^[89A-F]/, "00$&");

@@ -24,7 +24,11 @@ testNeeding("openssl")(
   async (t) => {
     const folder = await mkdtemp(join(tmpdir(), "pem-"));
     t.teardown(() => rm(folder, { recursive: true }));
-    const good = await selfSigned(folder, "DNS:A.test,DNS:*.b.test", "-set_serial 0x87654321");
+    const good = await selfSigned(
+      folder,
+      "DNS:A.test,DNS:*.b.test,URI:spiffe://a.test/web",
+      "-set_serial 0x87654321",
+    );
     const other = await selfSigned(folder, "IP:192.0.2.1");
     const combined = (good.key + good.chain).replaceAll("\n", "\r\n");
 
@@ -40,6 +44,13 @@ testNeeding("openssl")(
       [other, /no DNS name/],
       [await selfSigned(folder, "DNS:a.test", "-newkey rsa:1024"), /at least 2048 bits/],
       [await selfSigned(folder, "DNS:a.test", "-set_serial -5"), /negative serial/],
+      [await selfSigned(folder, "DNS:a.test", "-pkeyopt ec_param_enc:explicit"), /explicit curve/],
+      [await selfSigned(folder, "DNS:a.test,DNS:bücher.test"), /not ASCII/],
+      [await selfSigned(folder, "DNS:a.test,URI:192.0.2.1:80"), /invalid URI/],
+      [
+        await selfSigned(folder, "DNS:a.test", "-addext subjectKeyIdentifier=critical,hash"),
+        /critical subjectKeyIdentifier/,
+      ],
     ] as const) {
       await t.throwsAsync(crypto.inspect(chain, key), { code: "invalidArgument", message });
     }
