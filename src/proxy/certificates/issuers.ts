@@ -1,5 +1,6 @@
 import type { SiteCertificate } from "../../model/generated/types.ts";
 import type { ProxySettings } from "../../model/proxy/settings.ts";
+import { HOUR_MS } from "./failures.ts";
 
 /** The issuers other than ACME directories, which are named by their URLs. */
 export const CLUSTER_CA = "cluster";
@@ -30,12 +31,18 @@ export function covers({ names }: Pick<SiteCertificate, "names">, name: string):
   return names.includes(name) || names.includes(name.replace(/^[^.]+/, "*"));
 }
 
-/** Prefers an exact name to a wildcard, and then the later expiry. */
+export function isSupplied(own: readonly SiteCertificate[], name: string): boolean {
+  return own.some((certificate) => covers(certificate, name));
+}
+
+/** Prefers an exact name to a wildcard until its last hour, and then the later expiry. */
 export function ownCertificateFor(
   own: readonly SiteCertificate[],
   name: string,
+  nowMs: number,
 ): SiteCertificate | undefined {
-  const exactness = ({ names }: SiteCertificate): number => Number(names.includes(name));
+  const exactness = ({ names, notAfterMs }: SiteCertificate): number =>
+    Number(names.includes(name) && notAfterMs > nowMs + HOUR_MS);
   return own
     .filter((certificate) => covers(certificate, name))
     .sort((a, b) => exactness(b) - exactness(a) || b.notAfterMs - a.notAfterMs)[0];

@@ -40,7 +40,7 @@ export interface NameReport {
 }
 
 export function reportName(input: ReportInput, name: string): NameReport {
-  const own = ownCertificateFor(input.own, name);
+  const own = ownCertificateFor(input.own, name, input.nowMs);
   if (own) return reportOwn(own, name, input.nowMs);
   const record = input.managed.get(name);
   const base = validity(record?.current, name, input.nowMs);

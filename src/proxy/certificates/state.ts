@@ -6,7 +6,14 @@ import type {
   SiteCertificate,
 } from "../../model/generated/types.ts";
 import { retryAtMs } from "./failures.ts";
-import { OWN, isDirectory, issuerFor, ownCertificateFor, type IssuerSettings } from "./issuers.ts";
+import {
+  OWN,
+  isDirectory,
+  isSupplied,
+  issuerFor,
+  ownCertificateFor,
+  type IssuerSettings,
+} from "./issuers.ts";
 
 /** The stored records, without keys. */
 export interface StoredCertificates {
@@ -27,14 +34,15 @@ export interface CertificateState extends StoredCertificates {
 export function certificateFor(
   { own, managed }: StoredCertificates,
   name: string,
+  nowMs: number,
 ): SiteCertificate | undefined {
-  return ownCertificateFor(own, name) ?? managed.get(name)?.current;
+  return ownCertificateFor(own, name, nowMs) ?? managed.get(name)?.current;
 }
 
 /** Returns the issuer of each name whose certificates Skein must obtain. */
 export function wantedIssuers(state: CertificateState): ReadonlyMap<string, string> {
   const issuers = state.hosts
-    .filter((name) => !ownCertificateFor(state.own, name))
+    .filter((name) => !isSupplied(state.own, name))
     .map((name) => [name, issuerFor(name, state.settings)] as const);
   return new Map(issuers.filter(([, issuer]) => issuer !== OWN));
 }

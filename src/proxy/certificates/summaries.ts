@@ -1,6 +1,6 @@
 import { makeCertificateSummary, type CertificateSummary } from "../../model/generated/types.ts";
 import { problemText } from "../../model/proxy/status-text.ts";
-import { issuerFor, ownCertificateFor } from "./issuers.ts";
+import { isSupplied, issuerFor, ownCertificateFor } from "./issuers.ts";
 import { renewAtMs } from "./renewal.ts";
 import {
   certificateProblems,
@@ -13,12 +13,12 @@ import {
 /** Lists the stored certificates, and the routes' names that have none yet. */
 export function certificateSummaries(input: ReportInput): readonly CertificateSummary[] {
   const { hosts, own, managed, settings, nowMs } = input;
-  const used = new Set(hosts.map((name) => ownCertificateFor(own, name)));
+  const used = new Set(hosts.map((name) => ownCertificateFor(own, name, nowMs)));
   const supplied = own.map((each) => {
     const summary = summaryOf(reportOwn(each, each.names[0] ?? "", nowMs));
     return used.has(each) ? summary : { ...summary, state: "unused", problem: "" };
   });
-  const names = hosts.filter((name) => !ownCertificateFor(own, name));
+  const names = hosts.filter((name) => !isSupplied(own, name));
   const obtained = names.map((name) => {
     const record = managed.get(name);
     const summary = summaryOf(reportName(input, name));

@@ -16,7 +16,7 @@ import {
 import { proxySettings } from "../../model/proxy/settings.ts";
 import { newId } from "../../system/entropy.ts";
 import { isRateLimit, isWaiting } from "../certificates/failures.ts";
-import { OWN, isDirectory, ownCertificateFor } from "../certificates/issuers.ts";
+import { OWN, isDirectory, isSupplied } from "../certificates/issuers.ts";
 import type { ReportInput } from "../certificates/report.ts";
 import { obstacleOf, wantedIssuers } from "../certificates/state.ts";
 import { certificateSummaries } from "../certificates/summaries.ts";
@@ -105,7 +105,7 @@ export function renewCertificate(
   return deps.store.update((tx) => {
     const input = inputOf(tx, deps);
     const { nowMs, own } = input;
-    if (own.some(({ id }) => id === reference) || ownCertificateFor(own, reference.toLowerCase())) {
+    if (own.some(({ id }) => id === reference) || isSupplied(own, reference.toLowerCase())) {
       precondition(
         `the certificate of ${reference} was supplied: replace it with "skein cert add"`,
       );

@@ -136,11 +136,12 @@ export interface ServedCertificate {
 export function servedCertificates(
   tx: ReadTx,
   hostNames: readonly string[],
+  nowMs: number,
 ): readonly ServedCertificate[] {
   const stored = storedCertificates(tx);
   const served = new Map<SiteCertificate, string[]>();
   for (const name of hostNames) {
-    const certificate = certificateFor(stored, name);
+    const certificate = certificateFor(stored, name, nowMs);
     if (certificate) served.set(certificate, [...(served.get(certificate) ?? []), name]);
   }
   return Array.from(served, ([{ id, chain, keySecretId }, names]) => ({

@@ -18,11 +18,11 @@ import { configSecrets } from "../plan/proxy-state.ts";
 import { planRoutes } from "../plan/route-table.ts";
 import { wantedProxy, type WantedProxy } from "../plan/wanted-proxy.ts";
 
-export function readWanted(tx: ReadTx, settings: ProxySettings): WantedProxy {
+export function readWanted(tx: ReadTx, settings: ProxySettings, nowMs: number): WantedProxy {
   return wantedProxy(
     settings,
     planRoutes(tx, settings.constraints),
-    servedCertificates(tx, routedHosts(tx.services.all())),
+    servedCertificates(tx, routedHosts(tx.services.all()), nowMs),
     accountThumbprint(tx),
   );
 }

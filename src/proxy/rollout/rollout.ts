@@ -63,7 +63,8 @@ function maintain(
   proxy: Service | undefined,
 ): number | undefined {
   if (proxyObstacle(tx) !== undefined) return undefined;
-  const wanted = readWanted(tx, settings);
+  const nowMs = deps.clock.wallMs();
+  const wanted = readWanted(tx, settings, nowMs);
   const secret = findRevision(tx, wanted);
   const surplus = unusedSecrets(tx, proxy).filter((each) => each !== secret);
   if (removeOne(tx, surplus)) return 0;
@@ -78,7 +79,6 @@ function maintain(
   }
   if (secret && deepEqual(withRevision(proxy.spec, wanted, secret.id), proxy.spec))
     return undefined;
-  const nowMs = deps.clock.wallMs();
   const retryMs = retryAtMs(proxy, secret);
   const waitMs = retryMs === undefined ? startWaitMs(tx, proxy, nowMs) : retryMs - nowMs;
   if (waitMs > 0) return waitMs;

@@ -23,7 +23,7 @@ import { brokenRouteKey } from "../../model/proxy/status-text.ts";
 
 /** Reads only the store, so all managers return the same. */
 export function proxyStatus(tx: ReadTx, settings: ProxySettings, nowMs: number): ProxyStatus {
-  const wanted = readWanted(tx, settings);
+  const wanted = readWanted(tx, settings, nowMs);
   const { problem, ...health } = proxyHealth(tx, findRevision(tx, wanted), nowMs);
   const routes = wanted.routes.toSorted((a, b) => (routeName(a) < routeName(b) ? -1 : 1));
   const input = readReportInput(tx, settings, nowMs);

@@ -206,3 +206,20 @@ test("issuance: a supplied wildcard prevents orders, warns before its expiry, an
 
   t.deepEqual(scene.states, ["must be supplied", VALID]);
 });
+
+test("issuance: a supplied wildcard takes over before the certificate of an exact name expires", async (t) => {
+  const scene = await IssuanceScene.start();
+  const { acme, cluster, deps } = scene;
+  const add = (name: string) =>
+    cluster.sim.finish(addCertificate(deps, { chain: acme.chainFor([name]), key: "own" }, {}));
+  const exact = await add(SHOP);
+  await scene.skip(89 * DAY_MS);
+  const wildcard = await add("*.example.org");
+  await scene.route("web", SHOP);
+  t.deepEqual([cluster.serving(exact.id), cluster.serving(wildcard.id)], [3, 0]);
+
+  await scene.skip(DAY_MS - 30 * MINUTE_MS);
+
+  t.deepEqual([cluster.serving(exact.id), cluster.serving(wildcard.id)], [0, 3]);
+  t.deepEqual(cluster.status.problems, []);
+});
