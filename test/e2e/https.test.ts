@@ -94,6 +94,20 @@ rigTest("https: redirects, HTTP/2, streams, WebSockets and large uploads work", 
   t.like(await echo({ ...target, body: Buffer.alloc(bytes), timeoutMs: 120_000 }), { bytes });
 });
 
+rigTest("https: a name may end in a dot, and both ports answer challenges", async (t) => {
+  const target = scene.target(SHOP);
+  const plain = { ...target, ca: undefined };
+  for (const port of ["", ":443"]) {
+    const headers = { host: `${SHOP}.${port}` };
+    t.is((await echo({ ...target, headers })).headers.host, SHOP + port);
+    t.is((await send({ ...plain, headers })).headers.location, `https://${SHOP}/`);
+  }
+  for (const each of [target, plain]) {
+    const { text } = await send({ ...each, path: "/.well-known/acme-challenge/token" });
+    t.regex(text, /^token\.[\w-]{43}$/);
+  }
+});
+
 rigTest("https: updating and scaling fail no request and restart no proxy", async (t) => {
   const [proxies, tasks] = [await scene.containers(), await scene.containers("web")];
 

@@ -66,23 +66,39 @@ const CLIENT_HEADERS = {
   ],
 };
 
+/** `shop.example.org.` is the same name, but Caddy's host matcher treats it as another. */
+const STRIP_FINAL_DOT = {
+  match: [{ header: { Host: ["*.", "*.:*"] } }],
+  handle: [
+    {
+      handler: "headers",
+      request: { replace: { Host: [{ search_regexp: "\\.(:\\d+)?$", replace: "$1" }] } },
+    },
+  ],
+};
+
 const NOT_FOUND = { handle: [respond(404, "No route for this name and path.\n")] };
 
 /** Equal sites give equal text, so that the proxy restarts only for a change. */
 export function renderCaddyConfig({ routes, certificates, thumbprint }: Site): string {
   const sorted = routes.toSorted(bySpecificity);
   const hosts = [...new Set(sorted.map(({ host }) => host))];
+  const common = [
+    CLOSE_WHEN_STOPPING,
+    STRIP_FINAL_DOT,
+    // On both ports, because a CDN may redirect the challenge to HTTPS.
+    ...(thumbprint === undefined ? [] : [challengeRoute(thumbprint)]),
+  ];
   const servers = {
     health: server(`127.0.0.1:${PORTS.health}`, [{ handle: [respond(200, "")] }]),
     http: server(`:${PORTS.http}`, [
-      CLOSE_WHEN_STOPPING,
-      ...(thumbprint === undefined ? [] : [challengeRoute(thumbprint)]),
+      ...common,
       ...(hosts.length === 0 ? [] : [redirectRoute(hosts)]),
       NOT_FOUND,
     ]),
     https: {
       ...server(`:${PORTS.https}`, [
-        CLOSE_WHEN_STOPPING,
+        ...common,
         CLIENT_HEADERS,
         ...sorted.map(proxyRoute),
         NOT_FOUND,
