@@ -168,3 +168,22 @@ test("routes: removing the enabled proxy's service is refused, naming proxy disa
   );
   t.is(scene.proxy?.id, serviceId);
 });
+
+test("routes: a constraint that would stop the proxy on all nodes is refused", async (t) => {
+  const scene = await RolloutScene.start();
+  await scene.killNode("n3");
+  const constrain = (constraint: string): Promise<unknown> => {
+    const { id, meta, spec } = scene.store.view((tx): Cluster => tx.clusters.all()[0]!);
+    const labels = { ...spec.annotations.labels, "skein.proxy.constraints": constraint };
+    const request = makeUpdateClusterRequest({
+      clusterId: id,
+      clusterVersion: meta.version,
+      spec: { ...spec, annotations: { ...spec.annotations, labels } },
+    });
+    return scene.call(ControlService.UpdateCluster, request);
+  };
+
+  for (const constraint of ["node.labels.edge==true", "node.id==n3"])
+    await t.throwsAsync(constrain(constraint), { message: /would stop serving all routes/ });
+  await t.notThrowsAsync(constrain("node.id==n2"));
+});

@@ -1,7 +1,12 @@
 import { deepEqual } from "../../base/object/deep-equal.ts";
+import { satisfiesAll } from "../../model/constraint.ts";
 import {
+  NodeSpec_Availability,
+  NodeStatus_State,
   PortConfig_Protocol,
+  TaskState,
   type Cluster,
+  type Node,
   type ServiceSpec,
 } from "../../model/generated/types.ts";
 import { LABELS } from "../../model/labels/table.ts";
@@ -37,10 +42,27 @@ export function checkRoutes(tx: ReadTx, spec: ServiceSpec, stored?: ServiceSpec)
   }
 }
 
-/** Refuses to enable a proxy that could not be created. */
+/** Refuses to enable a proxy that could not be created, and to leave a running one without a node. */
 export function checkProxySettings(tx: ReadTx, cluster: Cluster, stored: Cluster): void {
   const obstacle = proxySettings(cluster) && !proxySettings(stored) ? proxyObstacle(tx) : undefined;
   if (obstacle !== undefined) precondition(`cannot enable the proxy: ${obstacle}`);
+  const constraints = proxySettings(cluster)?.constraints ?? [];
+  if (!deepEqual(constraints, proxySettings(stored)?.constraints))
+    checkConstraints(tx, constraints);
+}
+
+/** A global service stops at once on the nodes that it excludes, and nothing rolls that back. */
+function checkConstraints(tx: ReadTx, constraints: readonly string[]): void {
+  const tasks = tx.tasks.ofService(findProxy(tx.services)?.id ?? "");
+  const isRunning = tasks.some(({ desiredState }) => desiredState <= TaskState.RUNNING);
+  if (constraints.length === 0 || !isRunning) return;
+  const isUsable = ({ spec, status }: Node): boolean =>
+    spec.availability === NodeSpec_Availability.ACTIVE && status.state !== NodeStatus_State.DOWN;
+  if (tx.nodes.all().some((node) => isUsable(node) && satisfiesAll(node, constraints))) return;
+  precondition(
+    `no node that is up and active has ${constraints.join(" and ")}, so the proxy would stop serving all routes. ` +
+      'Correct the constraint, or label a node first with "skein node update --label-add"',
+  );
 }
 
 /** The leader would create the service again, without the user's changes. */
