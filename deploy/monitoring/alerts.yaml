@@ -110,6 +110,12 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "{{ $labels.host }} needs a new certificate and gets none. Run skein cert ls."
+      - alert: SkeinProxyOutdated
+        expr: skein_proxy_outdated == 1
+        for: 15m
+        labels: { severity: critical }
+        annotations:
+          summary: "The proxy does not serve the current routes and certificates. Run skein proxy ls."
       - alert: SkeinBackupFailing
         expr: skein_backup_failing == 1
         for: 15m

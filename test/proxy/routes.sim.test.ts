@@ -187,3 +187,20 @@ test("routes: a constraint that would stop the proxy on all nodes is refused", a
     await t.throwsAsync(constrain(constraint), { message: /would stop serving all routes/ });
   await t.notThrowsAsync(constrain("node.id==n2"));
 });
+
+test("routes: tasks that a failed update leaves on the old network do not count as healthy", async (t) => {
+  const scene = await RolloutScene.start();
+  await scene.addNetwork("front", "10.0.2.0/24");
+  await scene.route("web", "shop.example.org");
+  await scene.settle();
+  scene.agents.shouldReject = ({ serviceId }) => serviceId === "web";
+
+  await scene.updateService("web", (spec) => ({
+    ...spec,
+    ...routedSpec("web", "shop.example.org", ["front"]),
+  }));
+  await scene.settle();
+
+  t.like(scene.status.routes, [{ healthyTasks: 0 }]);
+  t.regex(explain(scene, "web"), /No healthy task is on the network front.*service rollback web/);
+});

@@ -1,6 +1,7 @@
 import { runReconciler } from "../../manager/leader/reconciler.ts";
 import { runIssuance } from "../../proxy/issuance/issuance.ts";
 import { certificateMetrics } from "../../proxy/issuance/metrics.ts";
+import { rolloutMetrics } from "../../proxy/rollout/metrics.ts";
 import { proxyRollout } from "../../proxy/rollout/rollout.ts";
 import { runConcurrently } from "../../system/async/run-concurrently.ts";
 import type { ProxyDeps } from "./proxy-deps.ts";
@@ -9,7 +10,7 @@ import type { ProxyDeps } from "./proxy-deps.ts";
 export async function runProxy(proxyDeps: ProxyDeps, leaderSignal: AbortSignal): Promise<void> {
   const deps = { ...proxyDeps, log: proxyDeps.log.child("proxy") };
   const seams = await deps.loadIssuance?.();
-  deps.onCollector?.(() => certificateMetrics(deps));
+  deps.onCollector?.(() => [...certificateMetrics(deps), ...rolloutMetrics(deps)]);
   try {
     await runConcurrently(leaderSignal, [
       (signal) => runReconciler(proxyRollout(deps), deps, signal, 0),

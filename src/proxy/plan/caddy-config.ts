@@ -123,6 +123,34 @@ export function renderCaddyConfig({ routes, certificates, thumbprint }: Site): s
   });
 }
 
+export interface ConfigContents {
+  hasRoute(route: ServedRoute): boolean;
+  hasCertificate(id: string): boolean;
+}
+
+/** The fields of a rendered configuration that `readCaddyConfig` needs. */
+interface Rendered {
+  readonly apps: {
+    readonly http: { servers: { https: { routes: { match?: object }[] } } };
+    readonly tls: { certificates: { load_pem: { tags: string[] }[] } };
+  };
+}
+
+/** Takes the output of `renderCaddyConfig`. Routes are compared by name and path. */
+export function readCaddyConfig(config: string): ConfigContents {
+  const { http, tls } = (JSON.parse(config) as Rendered).apps;
+  const matchers = new Set(http.servers.https.routes.map(({ match }) => JSON.stringify(match)));
+  const ids = new Set(tls.certificates.load_pem.flatMap(({ tags }) => tags));
+  return {
+    hasRoute: (route) => matchers.has(JSON.stringify(matcherOf(route))),
+    hasCertificate: (id) => ids.has(id),
+  };
+}
+
+function matcherOf({ host, path }: Route): object {
+  return [{ host: [host], ...(path !== "" && { path: [path, `${path}/*`] }) }];
+}
+
 function server(address: string, routes: readonly object[]): object {
   return {
     listen: [address],
@@ -171,9 +199,10 @@ function isWildcard(host: string): boolean {
 }
 
 /** A broken route answers too, or its requests would reach the service of a shorter path. */
-function proxyRoute({ host, path, port, upstream }: ServedRoute): object {
+function proxyRoute(route: ServedRoute): object {
+  const { port, upstream } = route;
   return {
-    match: [{ host: [host], ...(path !== "" && { path: [path, `${path}/*`] }) }],
+    match: matcherOf(route),
     handle: [upstream ? reverseProxy(upstream, port) : respond(503, "Service unavailable.\n")],
   };
 }

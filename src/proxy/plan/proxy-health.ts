@@ -17,6 +17,7 @@ import {
 import { listOf } from "../../model/node/feature-gate.ts";
 import { displayName } from "../../model/node/node-name.ts";
 import { PROXY_NAME, findProxy } from "../../model/proxy/proxy-service.ts";
+import { proxySettings } from "../../model/proxy/settings.ts";
 import { constraintsOf } from "../../model/task/requirements.ts";
 import { configIdOf } from "./proxy-spec.ts";
 import { isCurrent, retryAtMs, servingTasks } from "./proxy-state.ts";
@@ -51,9 +52,9 @@ export function proxyHealth(tx: ReadTx, secret: Secret | undefined, nowMs: numbe
   return failed({
     title: "The proxy's latest change was rolled back",
     detail:
-      `${failure?.error ?? ""}The earlier routes and certificates keep serving. The next attempt is in ` +
+      `${failure?.error ?? ""}The earlier routes and certificates keep serving, but new routes and renewals wait. The next attempt is in ` +
       `${durationText(Math.max(0, retryMs - nowMs))}, after any other change, or after "skein service update --force ${PROXY_NAME}".`,
-    ...(failure?.remedy ?? SHOW_LOG),
+    ...(imageRemedy(tx, proxy) ?? failure?.remedy ?? SHOW_LOG),
     isUrgent: false,
   });
 }
@@ -89,7 +90,7 @@ function healthOfTasks(tx: ReadTx, proxy: Service): ProxyHealth {
     return failed({
       title: `The proxy does not start on ${listOf(lagging.map(displayName).sort())}`,
       detail: failure.error + effect,
-      ...failure.remedy,
+      ...(imageRemedy(tx, proxy) ?? failure.remedy),
       isUrgent: serving.length === 0,
     });
   }
@@ -98,6 +99,19 @@ function healthOfTasks(tx: ReadTx, proxy: Service): ProxyHealth {
   }
   const summary = `The proxy is up to date on ${nodes.length - lagging.length} of ${counted(nodes.length, "node")}.`;
   return { state: "updating", summary };
+}
+
+/** The setting outlasts a rollback, so an image that does not start fails every later change too. */
+function imageRemedy(tx: ReadTx, proxy: Service): Failure["remedy"] | undefined {
+  const wanted = proxySettings(tx.clusters.all()[0])?.image;
+  const images = servingTasks(tx, proxy).flatMap(({ spec }) => spec.container?.image ?? []);
+  const [working] = images;
+  if (working === undefined || images.some((each) => `${each}@`.startsWith(`${wanted}@`)))
+    return undefined;
+  return {
+    advice: `No proxy has started with ${wanted}. To return to the image that works:`,
+    command: `skein proxy enable --image ${working}`,
+  };
 }
 
 interface Failure {

@@ -9,6 +9,8 @@ import { NetworkChoice } from "./network-choice.ts";
 
 export interface PlannedRoute extends ServedRoute {
   readonly service: Service;
+  /** The network on which the proxy reaches the service. */
+  readonly network: Network | undefined;
   /** False if the route is left out of the configuration. */
   readonly isIncluded: boolean;
   /** A sentence with the cause and one with the fix. */
@@ -38,7 +40,14 @@ export function planRoutes(tx: ReadTx, constraints: readonly string[]): RouteTab
       const exclusion = exclusionOf(owners.get(routeKey(route)), owners.size);
       if (exclusion === undefined) owners.set(routeKey(route), service);
       const problem = exclusion ?? reachProblem ?? (upstream ? undefined : AMBIGUOUS);
-      routes.push({ ...route, service, upstream, isIncluded: exclusion === undefined, problem });
+      routes.push({
+        ...route,
+        service,
+        network: network.ok ? network.value : undefined,
+        upstream,
+        isIncluded: exclusion === undefined,
+        problem,
+      });
     }
   }
   return { routes, networkIds: choice.networkIds() };

@@ -10,11 +10,13 @@ import {
   type Secret,
 } from "../../model/generated/types.ts";
 import { LABELS } from "../../model/labels/table.ts";
+import { findProxy } from "../../model/proxy/proxy-service.ts";
 import { routedHosts } from "../../model/proxy/routes.ts";
 import type { ProxySettings } from "../../model/proxy/settings.ts";
 import { accountThumbprint, servedCertificates } from "../issuance/records.ts";
-import { CONFIG_SECRET_PREFIX } from "../plan/proxy-spec.ts";
-import { configSecrets } from "../plan/proxy-state.ts";
+import { readCaddyConfig, type ConfigContents } from "../plan/caddy-config.ts";
+import { CONFIG_SECRET_PREFIX, configIdOf } from "../plan/proxy-spec.ts";
+import { configSecrets, servingTasks } from "../plan/proxy-state.ts";
 import { planRoutes } from "../plan/route-table.ts";
 import { wantedProxy, type WantedProxy } from "../plan/wanted-proxy.ts";
 
@@ -33,6 +35,14 @@ export function findRevision(tx: ReadTx, wanted: WantedProxy): Secret | undefine
     ({ spec }) =>
       LABELS.proxyRevision.read(spec.annotations.labels) === digest && equalBytes(spec.data, data),
   );
+}
+
+/** Returns each configuration that a serving proxy has loaded. */
+export function loadedConfigs(tx: ReadTx): readonly ConfigContents[] {
+  const ids = new Set(servingTasks(tx, findProxy(tx.services)).map(({ spec }) => configIdOf(spec)));
+  return configSecrets(tx)
+    .filter(({ id }) => ids.has(id))
+    .map(({ spec }) => readCaddyConfig(new TextDecoder().decode(spec.data)));
 }
 
 /** Returns `id`. */

@@ -8,29 +8,35 @@ import {
   type ProxyStatus,
   type RouteStatus,
   type Service,
+  type Task,
 } from "../../model/generated/types.ts";
 import { listOf } from "../../model/node/feature-gate.ts";
+import { PROXY_NAME } from "../../model/proxy/proxy-service.ts";
 import { hasMisplacedRoute, routeName } from "../../model/proxy/routes.ts";
 import type { ProxySettings } from "../../model/proxy/settings.ts";
 import { certificateProblems, reportName, type NameReport } from "../certificates/report.ts";
 import { readReportInput } from "../issuance/read-state.ts";
-import type { Certificate } from "../plan/caddy-config.ts";
+import type { Certificate, ConfigContents } from "../plan/caddy-config.ts";
 import { proxyHealth } from "../plan/proxy-health.ts";
 import { servingTasks } from "../plan/proxy-state.ts";
 import type { PlannedRoute } from "../plan/route-table.ts";
-import { findRevision, readWanted } from "./revisions.ts";
+import { findRevision, loadedConfigs, readWanted } from "./revisions.ts";
 import { brokenRouteKey } from "../../model/proxy/status-text.ts";
 
 /** Reads only the store, so all managers return the same. */
 export function proxyStatus(tx: ReadTx, settings: ProxySettings, nowMs: number): ProxyStatus {
   const wanted = readWanted(tx, settings, nowMs);
   const { problem, ...health } = proxyHealth(tx, findRevision(tx, wanted), nowMs);
-  const routes = wanted.routes.toSorted((a, b) => (routeName(a) < routeName(b) ? -1 : 1));
+  // Without a failure, the proxies are at most seconds behind.
+  const loaded = problem ? loadedConfigs(tx) : [];
+  const routes = wanted.routes
+    .map((route) => ({ ...route, problem: route.problem ?? servingProblem(tx, route, loaded) }))
+    .toSorted((a, b) => (routeName(a) < routeName(b) ? -1 : 1));
   const input = readReportInput(tx, settings, nowMs);
   const reports = new Map(input.hosts.map((name) => [name, reportName(input, name)]));
   return makeProxyStatus({
     ...health,
-    routes: routes.map((route) => routeStatus(tx, route, reports.get(route.host))),
+    routes: routes.map((route) => routeStatus(tx, route, reports.get(route.host), loaded)),
     problems: [
       ...(problem ? [problem] : []),
       ...routes.flatMap((route) => routeProblem(route) ?? []),
@@ -46,9 +52,13 @@ export function proxyStatus(tx: ReadTx, settings: ProxySettings, nowMs: number):
 
 function routeStatus(
   tx: ReadTx,
-  { host, path, port, service }: PlannedRoute,
+  route: PlannedRoute,
   report: NameReport | undefined,
+  loaded: readonly ConfigContents[],
 ): RouteStatus {
+  const { host, path, port, service } = route;
+  const id = report?.certificate?.id;
+  const isPending = id !== undefined && loaded.some((config) => !config.hasCertificate(id));
   const { replicated, annotations } = service.spec;
   return makeRouteStatus({
     host,
@@ -56,13 +66,37 @@ function routeStatus(
     port,
     serviceId: service.id,
     serviceName: annotations.name,
-    certificate: report?.state ?? "",
+    certificate: (report?.state ?? "") + (isPending ? ", not served yet" : ""),
     expiresMs: report?.certificate?.notAfterMs ?? 0,
-    healthyTasks: servingTasks(tx, service).length,
+    healthyTasks: reachableTasks(tx, route).length,
     desiredTasks: Number(
       replicated?.replicas ?? tx.tasks.ofService(service.id).filter(isWanted).length,
     ),
   });
+}
+
+function reachableTasks(tx: ReadTx, { service, network }: PlannedRoute): readonly Task[] {
+  return servingTasks(tx, service).filter(({ networks }) =>
+    networks.some((each) => each.network.id === network?.id),
+  );
+}
+
+/** Explains why a route fails although its plan is sound. */
+function servingProblem(
+  tx: ReadTx,
+  route: PlannedRoute,
+  loaded: readonly ConfigContents[],
+): string | undefined {
+  const { service, network } = route;
+  if (loaded.length > 0 && !loaded.some((config) => config.hasRoute(route))) {
+    return `The proxy cannot load its new configuration. Run "skein explain ${PROXY_NAME}".`;
+  }
+  if (!network || reachableTasks(tx, route).length > 0 || servingTasks(tx, service).length === 0)
+    return undefined;
+  return (
+    `No healthy task is on the network ${network.spec.annotations.name} yet. ` +
+    `Wait for the update, or run "skein service rollback ${service.spec.annotations.name}".`
+  );
 }
 
 function routeProblem(route: PlannedRoute): ProxyProblem | undefined {

@@ -5,6 +5,7 @@ import {
   renewCertificate,
 } from "../../../src/proxy/issuance/commands.ts";
 import { certificateMetrics } from "../../../src/proxy/issuance/metrics.ts";
+import { rolloutMetrics } from "../../../src/proxy/rollout/metrics.ts";
 import { IssuanceScene, SHOP } from "./issuance-scene.ts";
 import { DAY_MS, problem } from "./sim-acme.ts";
 
@@ -222,4 +223,26 @@ test("issuance: a supplied wildcard takes over before the certificate of an exac
 
   t.deepEqual([cluster.serving(exact.id), cluster.serving(wildcard.id)], [0, 3]);
   t.deepEqual(cluster.status.problems, []);
+});
+
+test("issuance: a renewal and a route that a bad image blocks are shown, and raise the alert", async (t) => {
+  const scene = await IssuanceScene.start();
+  const { cluster } = scene;
+  const metric = (): string => JSON.stringify(rolloutMetrics(scene.deps));
+  await scene.route("web", SHOP);
+  cluster.agents.shouldReject = ({ spec }) => spec.container?.image === "bad:1";
+  await cluster.set({ "skein.proxy.image": "bad:1" });
+  await cluster.settle();
+  t.deepEqual(scene.states, [VALID]);
+
+  await scene.skip(61 * DAY_MS);
+  await scene.route("api", `${SHOP}/api`);
+
+  t.regex(scene.explain("web"), /leads to.*not served yet[^]*proxy enable --image caddy:/);
+  t.regex(scene.explain("api"), /api does not work\. The proxy cannot load/);
+  t.regex(metric(), /{},1]/);
+  await cluster.set({ "skein.proxy.image": "good:1" });
+  await cluster.settle();
+  t.deepEqual([scene.states, cluster.status.problems], [[VALID, VALID], []]);
+  t.regex(metric(), /{},0]/);
 });
