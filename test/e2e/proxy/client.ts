@@ -84,9 +84,13 @@ export async function sendHttp2(
     { ":authority": host, ":method": body === undefined ? "GET" : "POST" },
     { endStream: false, signal: AbortSignal.timeout(30_000) },
   );
-  const response = once(stream, "response") as Promise<[{ ":status": number }]>;
-  const [[headers]] = await Promise.all([response, text(stream.end(body))]);
-  return headers[":status"];
+  const response = new Promise<number>((resolve, reject) => {
+    stream.on("response", (headers) => resolve(headers[":status"] ?? 0)).on("error", reject);
+    // A lost connection can close the stream without an error.
+    stream.on("close", () => reject(new Error("the stream closed without a response")));
+  });
+  const [status] = await Promise.all([response, text(stream.end(body))]);
+  return status;
 }
 
 /** Returns the upgraded connection. */
