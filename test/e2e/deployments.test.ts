@@ -57,6 +57,9 @@ rigTest("deployments: a project is planned, tried on a canary and rolled back", 
   t.regex(await plan(...up), /Env TOKEN: changed.*pause at its canary.*1 task to replace/s);
   t.regex(await manager.must(...up), /canary ready/);
   await runs("1001", "1002");
+  write("1009");
+  t.regex(await plan(...up), /remove secret shop_key-\w+\n\n/);
+  write("1002");
   await docker("service", "scale", "--detach", "shop_web=3");
   await runs("1001", "1001", "1002");
   t.regex(await plan("service", "promote", "shop_web"), /2 tasks to replace/);

@@ -51,5 +51,6 @@ rigTest(
     writeFileSync(file, JSON.stringify({ name: "shop", services: { report } }));
     t.regex(await manager.must("up", "--file", file), /report +scheduled/);
     t.regex(await manager.must("job", "ls"), /shop_report +0 0 29 2 \* +UTC +in .* never/);
+    t.is(await manager.must("up", "--file", file, "--force-recreate", "--plan"), "No changes.");
   },
 );

@@ -8,8 +8,7 @@ import {
   type SpecInputs,
 } from "../stack/deploy/service-change.ts";
 import { resolutionOf, type RolloutOptions } from "../stack/up/rollout.ts";
-import { needsRetry } from "../stack/up/service-state.ts";
-import { forced } from "../stack/up/start-service.ts";
+import { forced, needsRestart } from "../stack/up/start-service.ts";
 
 /** Returns the requests that `rollOut` would send, with dependencies first. */
 export async function projectChanges(
@@ -32,8 +31,8 @@ export async function projectChanges(
     // No registry has an image that is yet to be pushed.
     const resolveImage = policy === "never" ? policy : resolutionOf(pull ?? policy);
     const change = await planService(context, inputs, key, { current, resolveImage });
-    force ||= change.isSame && needsRetry(await observe(context.client, name));
-    if (current && force) changes.set(key, forced(change));
+    if (current && needsRestart(change, await observe(context.client, name), force))
+      changes.set(key, forced(change));
     else changes.set(key, change.isSame ? undefined : change);
   };
   for (const key of services.keys()) await visit(key);

@@ -2,7 +2,7 @@ import { deepEqual } from "../../base/object/deep-equal.ts";
 import { LABELS } from "../../model/labels/table.ts";
 import type { CommandContext } from "../command.ts";
 import type { ObjectChange, PlannedNode } from "../engine-api/plan.ts";
-import type { Service } from "../engine-api/service.ts";
+import type { Service, ServiceSpec } from "../engine-api/service.ts";
 import type { Config, Secret } from "../engine-api/stored-data.ts";
 import { plannedObjects } from "../stack/check/dry-run.ts";
 import type { CheckedStack } from "../stack/deploy/check-stack.ts";
@@ -11,6 +11,8 @@ import { listStackObjects } from "../stack/stack-labels.ts";
 import { networkNames } from "../stack/stack-networks.ts";
 import { referencedIds } from "../stack/stored-versions.ts";
 import { showPlan } from "./show-plan.ts";
+import { canaryPhaseIn } from "../../model/board/canary-phase.ts";
+import { hasSameContainer } from "../stack/same-spec.ts";
 
 export interface StackPlanOptions {
   /** Returns the requests that the deployment would send for its services, in order. */
@@ -41,7 +43,7 @@ export async function planStack(
       const spec = changes.find(({ current }) => current?.ID === service.ID)?.spec;
       return !spec || deepEqual(spec, service.Spec)
         ? service
-        : { ...service, Spec: spec, PreviousSpec: service.Spec };
+        : { ...service, Spec: spec, PreviousSpec: nextPreviousSpec(service, spec) };
     });
   const used = new Set(referencedIds(after));
   const removed: ObjectChange[] = [];
@@ -60,4 +62,11 @@ export async function planStack(
     { Nodes: nodes, Stack: stack, Services: services },
     { Objects: [...objects, ...removed] },
   );
+}
+
+/** During a canary, the stable spec stays the previous one, unless the update returns to it. */
+function nextPreviousSpec(service: Service, next: ServiceSpec): ServiceSpec {
+  const { Spec: spec, PreviousSpec: stable = spec, UpdateStatus: status } = service;
+  const hasCanary = canaryPhaseIn(status?.Message) !== undefined;
+  return hasCanary && !hasSameContainer(next, stable) ? stable : spec;
 }

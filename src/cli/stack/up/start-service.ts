@@ -1,6 +1,7 @@
 import { ignoreNotFound } from "../../../base/errors.ts";
 import type { CommandContext } from "../../command.ts";
 import type { Service } from "../../engine-api/service.ts";
+import type { Observation } from "../../progress/stall-detector.ts";
 import { isCurrent } from "../../progress/task-failure.ts";
 import { observe } from "../../progress/wait.ts";
 import {
@@ -48,8 +49,8 @@ export async function deployService(
   }
   const { service } = before;
   // An update does not disturb or start the run of a scheduled job.
-  const runsOnUpdate = isJobService(service) && !isScheduled(service);
-  const restarts = !isScheduled(service) && (force || (change.isSame && needsRetry(before)));
+  const runsOnUpdate = isJobService(service) && !isScheduled({ ...service, Spec: change.spec });
+  const restarts = needsRestart(change, before, force);
   if (change.isSame && !restarts) {
     // Any update would run a job again.
     if (withRegistryAuth && !runsOnUpdate) await applyChange(context, change);
@@ -62,6 +63,11 @@ export async function deployService(
     await applyChange(context, { ...change, current: undefined });
   } else await applyChange(context, restarts ? forced(change) : change);
   return undefined;
+}
+
+/** True if the tasks are replaced whatever the spec. A scheduled job waits for its next run. */
+export function needsRestart(change: ServiceChange, before: Observation, force: boolean): boolean {
+  return !isScheduled(before.service) && (force || (change.isSame && needsRetry(before)));
 }
 
 export function forced(change: ServiceChange): ServiceChange {
