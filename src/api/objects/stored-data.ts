@@ -94,16 +94,7 @@ export function storedRoutes<
       path: `${path}/{id}/update`,
       access: `update ${noun}`,
       body: SPECS,
-      handle: async (request) => {
-        const spec = kind.spec.read(await request.json(), "");
-        const index = objectVersion(request, noun);
-        const [found, objects] = [await find(kind, request), access(kind, request, index)];
-        // A client that has read a base name has the newest version's index.
-        const isFound = found.meta?.version?.index === index;
-        const current = isFound ? found : await newestVersion(objects, found, param(request, "id"));
-        await updateOrRotate(objects, current, spec);
-        return OK;
-      },
+      handle: (request) => update(kind, request),
     },
     {
       method: "DELETE",
@@ -169,4 +160,18 @@ function find<Spec extends StoredSpec, T extends Stored<Spec>>(
     },
     param(request, "id"),
   );
+}
+
+async function update<Spec extends StoredSpec, T extends Stored<Spec>>(
+  kind: StoredKind<Spec, T>,
+  request: ApiRequest,
+): Promise<ApiResponse> {
+  const spec = kind.spec.read(await request.json(), "");
+  const index = objectVersion(request, kind.noun);
+  const [found, objects] = [await find(kind, request), access(kind, request, index)];
+  // A client that has read a base name has the newest version's index.
+  const isFound = found.meta?.version?.index === index;
+  const current = isFound ? found : await newestVersion(objects, found, param(request, "id"));
+  await updateOrRotate(objects, current, spec);
+  return OK;
 }
