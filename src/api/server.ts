@@ -235,7 +235,7 @@ export class ApiServer {
     const control = controlFor(caller, bindCaller(caller, this.#control));
     const apiRequest: ApiRequest = {
       caller,
-      control: record.isChange ? audited(record, control) : control,
+      control: request.method === "GET" ? control : audited(record, control),
       version: requestedVersion(match.version),
       url,
       params: match.params,

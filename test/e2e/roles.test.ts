@@ -1,4 +1,4 @@
-import { mkdir, writeFile } from "node:fs/promises";
+import { mkdir, readFile, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import type { ExecutionContext } from "ava";
 import { TestCa } from "../api/support/tls-files.ts";
@@ -11,13 +11,14 @@ import { Daemon } from "./skein/daemon.ts";
 
 const rigTest = await rigTests();
 
-const ROLES = ["viewer", "admin"] as const;
+const ROLES = ["viewer", "deployer", "admin"] as const;
 const CREDENTIALS = ["socket", "certificate", "token"] as const;
 const [CERTIFICATE_HOST, TOKEN_HOST] = ["tcp://127.0.0.1:2376", "tcp://127.0.0.1:2378"];
 
 /** Whether a role may read, change its own stack, and change another one. */
 const RIGHTS = {
   viewer: [true, false, false],
+  deployer: [true, true, false],
   admin: [true, true, true],
 };
 
@@ -68,19 +69,21 @@ async function clientOf(
     env: { DOCKER_CONFIG: folder, ...env },
   });
   await mkdir(folder, { recursive: true });
-  const web = { image: IMAGE, command: "sleep 999", init: true };
+  const web = { image: IMAGE, command: ["sh", "-c", "echo started; exec sleep 999"], init: true };
   await writeFile(join(folder, "compose.yaml"), JSON.stringify({ services: { web } }));
   if (credential === "socket")
     return clientWith({ DOCKER_HOST: `unix://${daemon.host.directory}/${role}.sock` });
   if (credential === "certificate") {
-    const { directory } = await ca.issue(stack, [`skein:${role}`]);
+    const { directory } = await ca.issue(stack, [
+      role === "deployer" ? `skein:deployer:${stack}` : `skein:${role}`,
+    ]);
     return clientWith({
       DOCKER_HOST: CERTIFICATE_HOST,
       DOCKER_TLS_VERIFY: "1",
       DOCKER_CERT_PATH: directory,
     });
   }
-  const rights = ["--role", role];
+  const rights = role === "deployer" ? ["--stack", stack] : ["--role", role];
   const token = await daemon.must("token", "create", ...rights, "--for", "1d", stack);
   await writeFile(join(folder, "ca.pem"), await daemon.must("token", "ca"));
   const HttpHeaders = { Authorization: `Bearer ${token}` };
@@ -123,18 +126,32 @@ async function checkPrograms(t: ExecutionContext, daemon: Daemon, client: Client
 
 async function checkRevocation(t: ExecutionContext, daemon: Daemon, client: Client): Promise<void> {
   const service = `${client.stack}_web`;
-  t.regex(await daemon.must("service", "history", service), /token:admin-token/);
+  t.regex(await daemon.must("service", "history", service), new RegExp(`token:${client.stack}`));
   const container = (await daemon.host.docker("ps", "-qf", `name=${service}`)).trim();
   const exec = runAs(daemon, client, `docker exec ${container} sleep 998`);
   await until("the exec runs", async () =>
     (await daemon.host.docker("exec", container, "ps")).includes("sleep 998"),
   );
+  const logs = await Promise.all(
+    [`service logs -f ${service}`, `logs -f ${container}`].map(async (line, index) => {
+      const file = join(client.folder, `logs${index}`);
+      await writeFile(file, "");
+      const ended = daemon.host.attempt(["sh", "-c", `exec docker ${line} > ${file}`], {
+        env: client.env,
+      });
+      await until("the logs stream", async () =>
+        (await readFile(file, "utf8")).includes("started"),
+      );
+      return { ended };
+    }),
+  );
 
   await daemon.must("token", "revoke", client.env["SKEIN_TOKEN"]!);
 
+  for (const { ended } of logs) t.regex((await ended).stderr, /unexpected EOF|reset by peer/);
   t.notRegex((await exec).stderr, /SIGKILL/);
   t.regex((await runAs(daemon, client, "docker service ls")).stderr, /was revoked/);
-  t.notRegex(await daemon.must("token", "ls"), /admin-token/);
+  t.notRegex(await daemon.must("token", "ls"), new RegExp(client.stack));
 }
 
 rigTest(
@@ -147,7 +164,10 @@ rigTest(
     const rig = await Rig.up({ hosts: 1 });
     t.teardown(() => rig.down());
     const host = rig.hosts[0]!;
-    const sockets = ROLES.map((role) => `unix://${host.directory}/${role}.sock,role=${role}`);
+    const sockets = ROLES.map(
+      (role) =>
+        `unix://${host.directory}/${role}.sock,role=${role}${role === "deployer" ? ",stack=deployer-socket" : ""}`,
+    );
     const daemon = new Daemon(host, [
       ...[...sockets, CERTIFICATE_HOST, `${TOKEN_HOST},auth=token`].flatMap((each) => ["-H", each]),
       ...[
@@ -178,6 +198,7 @@ rigTest(
       JSON.parse(python.stdout),
       clients.map(({ role }) => RIGHTS[role]),
     );
-    await checkRevocation(t, daemon, clients.at(-1)!);
+    const writers = clients.filter(({ role, env }) => role !== "viewer" && "SKEIN_TOKEN" in env);
+    await Promise.all(writers.map((client) => checkRevocation(t, daemon, client)));
   },
 );

@@ -4,6 +4,7 @@ import { GATES } from "../../model/node/feature-gate.ts";
 import { mountsOf } from "../../model/task/named-volumes.ts";
 import { checkOwnImage } from "../../security/access/deployer/image-rules.ts";
 import {
+  withConfinedLabel,
   checkDataSpec,
   checkNetworkSpec,
   checkUnprivileged,
@@ -95,15 +96,28 @@ function checkedService(
     scope,
     mounts.map(({ source }) => source),
   );
-  return { ...next, spec };
+  return {
+    ...next,
+    spec,
+    previousSpec: next.previousSpec && withConfinedLabel(scope, next.previousSpec),
+  };
 }
 
-function checkRecord(tx: ReadTx, stacks: readonly string[], change: Change): void {
+function checkRecord(tx: WriteTx, stacks: readonly string[], change: Change): void {
   // These accompany the write of a service or an image, which is checked.
   if (changesRevisions(change) || IMAGE_PUSHES.isChangedBy(change)) return;
   const image = IMAGES.keyChangedBy(change);
   const job = tx.services.get(JOB_HISTORIES.keyChangedBy(change) ?? "");
   if (image !== undefined) checkOwnImage(stacks, image);
-  else if (job) checkUnprivileged(scopeOf(tx, stacks, job.spec.annotations), job.spec);
+  else if (job) confineJob(tx, scopeOf(tx, stacks, job.spec.annotations), job);
   else deny(change.object.id, "this needs the role admin");
+}
+
+/** A run writes no spec, but starts tasks. */
+function confineJob(tx: WriteTx, scope: StackScope, job: Service): void {
+  checkUnprivileged(scope, job.spec);
+  const spec = withConfinedLabel(scope, job.spec);
+  if (!GATES.deployers.isAddedBy(spec, job.spec)) return;
+  checkGates(tx, [GATES.deployers]);
+  tx.update("service", { ...job, spec });
 }

@@ -1,13 +1,11 @@
 import { OperationalError } from "../../base/errors.ts";
-import {
-  makeNetworkAttachmentConfig,
-  makeServiceSpec,
-  type CheckStackRequest,
-  type FindOwnTaskRequest,
-  type PlanRequest,
-  type RemoveVolumeCopiesRequest,
+import type {
+  CheckStackRequest,
+  FindOwnTaskRequest,
+  PlanRequest,
+  RemoveVolumeCopiesRequest,
 } from "../../model/generated/types.ts";
-import { checkUnprivileged } from "../../security/access/deployer/object-rules.ts";
+import { checkExecTarget } from "../../security/access/deployer/exec-rules.ts";
 import { deny, ownStackOf, quoted } from "../../security/access/deployer/scope.ts";
 import { volumeProblem } from "../../security/access/deployer/volume-rules.ts";
 import { serve, type CallContext, type Route, type UnaryHandler } from "../../system/rpc.ts";
@@ -23,6 +21,7 @@ import { containerIdOf, findContainer } from "../passages/find-container.ts";
 import type { ReadTx, Store, WriteTx } from "../store/store.ts";
 import { scopeOf } from "./confined-tx.ts";
 import { claimVolumes, factsOf } from "./facts.ts";
+import { VOLUME_INVENTORIES } from "../replicated-store/volume-records.ts";
 
 const OWNED_KINDS = ["service", "network", "secret", "config"] as const;
 
@@ -84,7 +83,6 @@ function claimVolume(tx: WriteTx, stacks: readonly string[], name: string): void
   claimVolumes(tx, scope, [name]);
 }
 
-/** Checks the task's own spec, which may have rights that its service has lost since. */
 function ownContainerId(
   tx: ReadTx,
   stacks: readonly string[],
@@ -94,16 +92,8 @@ function ownContainerId(
   const id = typeof task === "object" ? containerIdOf(task) : undefined;
   if (typeof task !== "object" || id === undefined)
     throw new OperationalError("notFound", `No such container: ${quoted(container || taskId)}`);
-  const { serviceAnnotations: annotations, spec, endpoint } = task;
-  const scope = scopeOf(tx, stacks, annotations);
-  // Includes the networks that an old client has set on the service instead of its task template.
-  const networks = task.networks
-    .filter(({ network }) => !network.spec.ingress)
-    .map(({ network }) => makeNetworkAttachmentConfig({ target: network.id }));
+  const scope = scopeOf(tx, stacks, task.serviceAnnotations);
   if (forExec)
-    checkUnprivileged(
-      scope,
-      makeServiceSpec({ annotations, task: spec, endpoint: endpoint?.spec, networks }),
-    );
+    checkExecTarget(scope, task, VOLUME_INVENTORIES.get(tx, task.nodeId)?.otherNames ?? []);
   return id;
 }

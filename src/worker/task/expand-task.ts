@@ -23,6 +23,9 @@ export function expandTask(
   const { spec } = task;
   const container = spec.container;
   if (container === undefined) return ok(task);
+  // An engine's own error would quote the value, and viewers see a task's errors.
+  const [name] = container.env.find((entry) => entry.includes("\0"))?.split(/[=\0]/) ?? [];
+  if (name !== undefined) return err(`Cannot set variable ${name}: it contains null bytes`);
   if (!mayHaveTemplates(container)) return ok(task);
   try {
     const result = expandContainer(container, templateContext(task, node), budget);

@@ -63,6 +63,13 @@ test.serial(
     for (const [part, field] of [
       ...HOST_ACCESS,
       [container({ mounts: [{ type: "bind", source: "/srv", target: "/host" }] }), "Mounts"],
+      [volume("shop_data", { Subpath: "../x" }), "Subpath"],
+      [
+        container({
+          Mounts: [{ Type: "tmpfs", Target: "/t", TmpfsOptions: { Options: [["dev"]] } }],
+        }),
+        "TmpfsOptions",
+      ],
       [port(22), "PublishedPort"],
       [volume("shop_{{.Service.Name}}"), "Source"],
       [container({ Image: "0123456789ab" }), "Image"],
@@ -112,6 +119,11 @@ test.serial(
     }
     await refused(shop("POST /skein/jobs/shop_root/run"), "Mounts");
     await accepted(shop("POST /skein/jobs/shop_plain/run"));
+    // Runs, canaries and automatic rollbacks start tasks from specs that the admin wrote.
+    t.regex((await admin("GET /services/shop_plain")).text, /skein\.confined/);
+    await accepted(update(admin, path, plain));
+    await accepted(update(shop, path, plain));
+    t.regex((await admin(`GET ${path}`)).text, /PreviousSpec.*skein\.confined/);
   },
 );
 
@@ -239,4 +251,34 @@ test.serial("deployer: a leader without the rules receives none of its changes",
   await t.throwsAsync(control(ControlService.RemoveService, { serviceId: "web" }, never), {
     message: /upgrade all managers/,
   });
+});
+
+test.serial(
+  "deployer: the audit log has its refused checks, its fields and the removed names",
+  async (t) => {
+    const { shop, log } = await open(t);
+    const last = (): string =>
+      JSON.stringify(log.lines.findLast(({ message }) => message.startsWith("request ")));
+    await shop("POST /swarm/check-stack", { Services: [specOf("shop", "web", BIND)] });
+    t.regex(last(), /request refused.*"object":"shop_web".*Mounts\.Type/);
+    const path = `/services/${idOf(await create(shop, "shop", "web"))}`;
+    await update(shop, path, specOf("shop", "web", container({ Image: "app:2" })));
+    t.regex(last(), /"fields":\["TaskTemplate.ContainerSpec.Image"\]/);
+    t.regex((await shop(`GET ${path}/revisions`)).text, /local:socket \(deployer\) on m1/);
+    await shop(`DELETE ${path}`);
+    t.regex(last(), /delete service.*"object":"shop_web"/);
+    await shop("POST /secrets/create", dataOf("shop", "key"));
+    await update(shop, "/secrets/shop_key", dataOf("shop", "key", "eQ=="));
+    t.regex(last(), /"fields":\["Data"\]/);
+  },
+);
+
+test.serial("viewer: the error of an invalid variable does not quote its value", async (t) => {
+  const { admin, viewer } = await open(t);
+  const one = { Mode: { Replicated: { Replicas: 1 } } };
+  await create(admin, "blog", "web", one, container({ Command: ["true"], Env: ["KEY=hunter2\0"] }));
+  await until("the task has failed", async () =>
+    (await viewer("GET /tasks")).text.includes("null bytes"),
+  );
+  t.notRegex((await viewer("GET /tasks")).text, /hunter2/);
 });

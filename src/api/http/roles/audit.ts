@@ -18,6 +18,8 @@ export class AuditRecord {
   caller: Caller | undefined;
   object: string | undefined;
   fields: readonly string[] | undefined;
+  /** A refusal that is reported inside a successful response. */
+  refusal: string | undefined;
 
   /** `listener` stands in for the address of a client that has none. */
   constructor(log: Log, request: IncomingMessage, listener: string) {
@@ -31,7 +33,9 @@ export class AuditRecord {
   }
 
   answered(status: number): void {
-    if (this.isChange)
+    if (this.refusal !== undefined)
+      this.#log.warn("request refused", { ...this.#line(status), reason: this.refusal });
+    else if (this.isChange)
       this.#log.info(status < 400 ? "request accepted" : "request failed", this.#line(status));
   }
 

@@ -141,9 +141,11 @@ export function changeService(
   }, options);
 }
 
-function authorOf(tx: ReadTx, { kind, name, via }: Caller): string {
+function authorOf(tx: ReadTx, { kind, name, via, stacks }: Caller): string {
+  // All sockets have the same name.
+  const role = stacks && kind === "local" ? " (deployer)" : "";
   const host = via === undefined ? "" : ` on ${nodeName(tx, via)}`;
-  return `${kind}:${shortened(name, MAX_AUTHOR_LENGTH)}${host}`;
+  return `${kind}:${shortened(name, MAX_AUTHOR_LENGTH)}${role}${host}`;
 }
 
 export function newService(id: string, spec: ServiceSpec, nowMs: number): Service {

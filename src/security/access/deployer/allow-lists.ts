@@ -7,6 +7,14 @@ const RESERVED_LABEL = /^(skein|io\.skein|com\.docker)\./i;
 /** Other labels need a share, because tools such as Traefik act on them for the whole cluster. */
 const FREE_LABEL = /^(app\.|org\.opencontainers\.|com\.docker\.stack\.image$)/;
 
+/** Other fields only begin with a capital in Docker's JSON. */
+const JSON_NAMES = new Map([
+  ["apparmor", "AppArmor"],
+  ["selinuxContext", "SELinuxContext"],
+  ["generic", "GenericResources"],
+  ["network", "ConfigFrom"],
+]);
+
 /** Returns a check that refuses every other field that is set, including those of later releases. */
 export function onlyFields<T extends object>(
   path: string,
@@ -16,7 +24,8 @@ export function onlyFields<T extends object>(
   return (value) => {
     for (const key in value) {
       if (names.has(key) || isUnset(value[key as keyof T])) continue;
-      deny(path + key.charAt(0).toUpperCase() + key.slice(1), "a deployer cannot set this field");
+      const name = JSON_NAMES.get(key) ?? key.charAt(0).toUpperCase() + key.slice(1);
+      deny(path + name, "a deployer cannot set this field");
     }
   };
 }

@@ -1,5 +1,12 @@
 import { isRecord } from "../../../base/object/is-record.ts";
-import { deny } from "./scope.ts";
+import {
+  makeNetworkAttachmentConfig,
+  makeServiceSpec,
+  type Task,
+} from "../../../model/generated/types.ts";
+import { namedVolumesOf } from "../../../model/task/named-volumes.ts";
+import { checkUnprivileged } from "./object-rules.ts";
+import { deny, requireShare, type StackScope } from "./scope.ts";
 
 const FIELDS = [
   ...["Cmd", "Env", "User", "WorkingDir", "Tty", "ConsoleSize", "Detach", "DetachKeys"],
@@ -18,4 +25,29 @@ export function confinedExec(settings: unknown): object {
     deny(key, "a deployer cannot set this field of an exec");
   }
   return Object.fromEntries(entries.filter(([key]) => FIELDS.includes(key)));
+}
+
+/**
+ * Checks the task's own spec, which may have rights that its service has lost since.
+ * `specialVolumes` are those of its node that have a driver or options.
+ */
+export function checkExecTarget(
+  scope: StackScope,
+  task: Task,
+  specialVolumes: readonly string[],
+): void {
+  const { serviceAnnotations: annotations, spec, endpoint } = task;
+  // Includes the networks that an old client has set on the service instead of its task template.
+  const networks = task.networks
+    .filter(({ network }) => !network.spec.ingress)
+    .map(({ network }) => makeNetworkAttachmentConfig({ target: network.id }));
+  checkUnprivileged(
+    scope,
+    makeServiceSpec({ annotations, task: spec, endpoint: endpoint?.spec, networks }),
+  );
+  // The node has not checked the volumes of a task that an admin deployed.
+  for (const { name, mount } of namedVolumesOf(task)) {
+    if (specialVolumes.includes(name))
+      requireShare(scope, ["volume", mount.source], "Mounts", `${name} has a driver or options`);
+  }
 }

@@ -56,16 +56,21 @@ export function confinedSpec(scope: StackScope, spec: ServiceSpec, stored?: Serv
     checkImage(scope, container.image);
   const confine = (attachment: NetworkAttachmentConfig): NetworkAttachmentConfig =>
     confinedAttachment(scope, spec, attachment);
+  return {
+    ...withConfinedLabel(scope, spec),
+    task: { ...task, container, networks: task.networks.map(confine) },
+    networks: spec.networks.map(confine),
+  };
+}
+
+/** Marks a spec from which a deployer can start tasks, for the scheduler and the nodes. */
+export function withConfinedLabel(scope: StackScope, spec: ServiceSpec): ServiceSpec {
+  const { annotations, task } = spec;
   const shared = mountsOf(task).flatMap(({ source }) =>
     isShared(scope, "volume", source) ? source : [],
   );
   const labels = { ...annotations.labels, [LABELS.confined.key]: shared.join() };
-  return {
-    ...spec,
-    annotations: { ...annotations, labels },
-    task: { ...task, container, networks: task.networks.map(confine) },
-    networks: spec.networks.map(confine),
-  };
+  return { ...spec, annotations: { ...annotations, labels } };
 }
 
 export function checkDataSpec(

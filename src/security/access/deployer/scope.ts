@@ -65,7 +65,7 @@ export function ownStackOf(stacks: readonly string[], annotations: Annotations):
   if (stack !== undefined && stacks.includes(stack)) return stack;
   return deny(
     `Labels[${STACK_LABEL}]`,
-    `${quoted(annotations.name)} is not in this deployer's stacks (${stacks.join(", ")})`,
+    `${quoted(annotations.name)} is not in this deployer's stacks (${stacks.join(", ")}). A new object needs this label`,
   );
 }
 

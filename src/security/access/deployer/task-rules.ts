@@ -15,8 +15,9 @@ import {
 } from "../../../model/generated/types.ts";
 import { ALL_LABELS, LABELS } from "../../../model/labels/table.ts";
 import { checkLabels, checkNames, onlyFields } from "./allow-lists.ts";
-import { deny, requireShare, stackOf, type StackScope } from "./scope.ts";
+import { quoted, deny, requireShare, stackOf, type StackScope } from "./scope.ts";
 import { checkVolume } from "./volume-rules.ts";
+import { tmpfsOptionsOf } from "../../../model/task/tmpfs-options.ts";
 
 export const CONTAINER = "TaskTemplate.ContainerSpec.";
 const MOUNTS = `${CONTAINER}Mounts`;
@@ -33,7 +34,7 @@ const NO_NEW_PRIVILEGES = /^no-new-privileges([:=]true)?$/;
 /** Other drivers connect from the host, to any address or socket. */
 const LOG_DRIVERS = ["json-file", "local", "none"];
 const LOG_OPTIONS = ["max-size", "max-file", "compress", "mode", "max-buffer-size", "tag"];
-const ULIMITS = ["nofile", "nproc", "stack", "memlock"];
+const ULIMITS = ["nofile", "nproc", "stack", "memlock", "core"];
 const SYSCTLS = [
   ...["net.core.somaxconn", "net.ipv4.ip_unprivileged_port_start", "net.ipv4.tcp_syncookies"],
   ...["time", "intvl", "probes"].map((each) => `net.ipv4.tcp_keepalive_${each}`),
@@ -115,7 +116,7 @@ function checkContainer(scope: StackScope, container: ContainerSpec): void {
   checkContainerFields(container);
   checkPrivileges(container.privileges);
   for (const mount of container.mounts) checkMount(scope, mount);
-  checkLabels(scope, `${CONTAINER}Labels`, container.labels, [LABELS.archives]);
+  checkLabels(scope, `${CONTAINER}Labels`, container.labels, [LABELS.archives, LABELS.relabel]);
   checkNames(`${CONTAINER}Sysctls`, Object.keys(container.sysctls), SYSCTLS);
   for (const { name } of container.ulimits) checkNames(`${CONTAINER}Ulimits`, [name], ULIMITS);
   if (container.oomScoreAdj < 0) deny(`${CONTAINER}OomScoreAdj`, "a deployer cannot lower it");
@@ -136,9 +137,13 @@ function checkData(scope: StackScope, kind: "secret" | "config", id: string): vo
 function checkMount(scope: StackScope, mount: Mount): void {
   const { type, source, volumeOptions } = mount;
   if (type !== Mount_Type.VOLUME && type !== Mount_Type.TMPFS)
-    deny(`${MOUNTS}.Type`, "a deployer can mount only volumes and tmpfs, and no path of the host");
+    deny(`${MOUNTS}.Type`, `a deployer can mount only volumes and tmpfs, not ${quoted(source)}`);
   checkMountFields(mount);
   checkVolumeFields(volumeOptions);
+  if (volumeOptions?.subpath.split("/").includes(".."))
+    deny(`${MOUNTS}.VolumeOptions.Subpath`, "it must stay inside the volume");
+  const flags = tmpfsOptionsOf(mount.tmpfsOptions?.options ?? "").flat();
+  checkNames(`${MOUNTS}.TmpfsOptions.Options`, flags, ["exec", "noexec"]);
   const { name = "", options = {} } = volumeOptions?.driverConfig ?? {};
   if (name !== "") checkNames(`${MOUNTS}.VolumeOptions.DriverConfig`, [name], ["local"]);
   checkNames(`${MOUNTS}.VolumeOptions.DriverConfig.Options`, Object.keys(options), []);

@@ -19,8 +19,8 @@ const FREE_PORTS = [
   [8000, 8999],
   [30_000, 32_767],
 ] as const;
-/** Templates that expand to neither a dot nor an underscore. */
-const PLAIN_TEMPLATE = /\{\{\s*\.(Task\.Slot|Task\.ID|Node\.ID|Service\.ID)\s*\}\}/g;
+/** Templates whose values a deployer cannot choose. */
+const PLAIN_TEMPLATE = /\{\{\s*\.(Task\.Slot|Task\.ID|Node\.ID|Node\.Hostname|Service\.ID)\s*\}\}/g;
 
 /** Ports that the service already has may stay. */
 export function checkPorts(scope: StackScope, spec: ServiceSpec, stored?: ServiceSpec): void {
@@ -73,7 +73,10 @@ export function confinedAttachment(
   for (const alias of aliases) check("TaskTemplate.Networks.Aliases", alias);
   const hostname = task.container?.hostname.replace(PLAIN_TEMPLATE, "0") ?? "";
   if (hostname.includes("{{"))
-    deny(`${CONTAINER}Hostname`, "a deployer's template can use only .Task.Slot and IDs");
+    deny(
+      `${CONTAINER}Hostname`,
+      "a deployer's template can use only .Task.Slot, .Node.Hostname and IDs",
+    );
   if (hostname !== "") check(`${CONTAINER}Hostname`, hostname);
   return { ...attachment, aliases };
 }
