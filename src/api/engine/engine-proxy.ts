@@ -16,6 +16,7 @@ import { passUpgrade, refuseUpgrade } from "./upgrade.ts";
 import { noEngine, withoutEngine } from "./without-engine.ts";
 import type { Client } from "../http/admit.ts";
 import { confineToOwnTask, type ConfinedRequest } from "../http/roles/deployer-engine.ts";
+import { isTagLookup } from "../../security/access/permissions.ts";
 
 /** Passes the requests that match none of Skein's routes to the engine of this node or of a task. */
 export class EngineProxy {
@@ -60,13 +61,15 @@ export class EngineProxy {
     await this.#networkIds.pass(request, response, signal);
   }
 
-  /** Throws unless a deployer's request is for one of its tasks. Returns undefined for other roles. */
+  /** Throws unless a deployer's request is for one of its tasks. Returns undefined for other roles and tag lookups. */
   async confine(
     request: IncomingMessage,
     caller: Client,
     signal: AbortSignal,
   ): Promise<ConfinedRequest | undefined> {
     if (caller.role !== "deployer") return undefined;
+    const { method = "", url = "/" } = request;
+    if (isTagLookup(method, splitVersion(textBefore(url, "?")).rest)) return undefined;
     return confineToOwnTask(this.#containers, bindCaller(caller, this.#control), request, signal);
   }
 

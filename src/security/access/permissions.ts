@@ -35,6 +35,13 @@ const DEPLOYER_ENGINE = [
   /^POST \/(containers\/\w[\w.-]*\/exec|exec\/\w[\w.]*\/(start|resize))$/,
 ];
 
+/** Clients pin a tag with this. It asks only the registry, with the client's own login. */
+const TAG_LOOKUP = /^\/distribution(\/\w[\w.:@-]*)+\/json$/;
+
+export function isTagLookup(method: string, path: string): boolean {
+  return method === "GET" && TAG_LOOKUP.test(path);
+}
+
 /** Returns the rule that refuses the attempt. A restricted role may do only what is listed here. */
 export function refusalOf(role: Role, attempt: Attempt): string | undefined {
   if (role === "admin") return undefined;
@@ -44,6 +51,7 @@ export function refusalOf(role: Role, attempt: Attempt): string | undefined {
 function deployerRefusal({ method, path, access, isUpgrade }: Attempt): string | undefined {
   const isAmong = (patterns: readonly RegExp[]): boolean =>
     patterns.some((pattern) => pattern.test(`${method} ${path}`));
+  if (isTagLookup(method, path) && !isUpgrade) return undefined;
   if (path.startsWith("/board")) return "a deployer cannot use the board, which shows all logs";
   if (access.endsWith(" container") || access.endsWith(" engine")) {
     // The body of an upgraded request is passed on unchecked.

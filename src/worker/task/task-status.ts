@@ -65,15 +65,20 @@ function applyOutcome(before: TaskStatus, step: Step, outcome: StepOutcome): Tas
       return { ...before, state, message: MESSAGES.get(state) ?? "", err: warnings.join("; ") };
     }
     case "postponed":
-      return { ...before, err: outcome.error };
+      return { ...before, err: withoutMountData(outcome.error) };
     case "failed": {
       const hasStarted = before.state >= TaskState.STARTING;
       const state = hasStarted ? TaskState.FAILED : TaskState.REJECTED;
-      return { ...before, state, err: [outcome.error, ...warnings].join("; ") };
+      return { ...before, state, err: [withoutMountData(outcome.error), ...warnings].join("; ") };
     }
     default:
       return unreachable(outcome);
   }
+}
+
+/** An engine quotes a volume's mount options, which may hold a password. Viewers see task errors. */
+function withoutMountData(error: string): string {
+  return error.replace(/, data: .*: /, ", data: hidden: ");
 }
 
 function stateAfter(state: TaskState, step: Step): TaskState {

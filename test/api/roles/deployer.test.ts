@@ -137,6 +137,10 @@ test.serial(
     await accepted(
       create(admin, "blog", "web", variable, label("skein.route", "blog.example.org")),
     );
+    const lookup = "GET /v1.41/distribution/registry.invalid:5000/team/app:1/json";
+    t.deepEqual(await shop(lookup), await admin(lookup));
+    for (const up of ["..", "%2e%2e"])
+      await refused(shop(`GET /distribution/${up}/containers/json`), "engine");
     t.notRegex((await shop("GET /services")).text, /hunter2/);
     for (const line of [
       ...["DELETE /services/blog_web", "DELETE /secrets/blog_key", "DELETE /networks/blog_net"],

@@ -10,6 +10,7 @@ import {
   makeTaskSpec,
 } from "../../../src/model/generated/types.ts";
 import { STACK_LABEL } from "../../../src/model/labels/stack-labels.ts";
+import { statusAfter } from "../../../src/worker/task/task-status.ts";
 
 const deployer = (...stacks: string[]) => ({ role: "deployer", stacks }) as const;
 
@@ -53,4 +54,10 @@ test("deployer: a remembered list of tasks is not shown to another stack or a vi
     (stacks) => tasksFor(stacks, tasks)[0]?.spec.container?.env,
   );
   t.deepEqual(seen, ["A=1", "A=1", "A=hidden", "A=1", "A=hidden"]);
+});
+
+test("viewer: a task's error omits the options of a mount that failed", (t) => {
+  const error = "mount //nas/a:/data, data: username=u,pass=hunter2: permission denied";
+  const { err } = statusAfter(makeTask(), { do: "start" }, { kind: "failed", error }, 0);
+  t.is(err, "mount //nas/a:/data, data: hidden: permission denied");
 });

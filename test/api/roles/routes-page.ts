@@ -28,6 +28,7 @@ const ENGINE_ROUTES = [
   ["POST", "/exec/{id}/start"],
   ["POST", "/exec/{id}/resize"],
   ["GET", "/images/json"],
+  ["GET", "/distribution/{name}/json"],
   ["POST", "/build"],
 ] as const;
 

@@ -5,7 +5,7 @@ import type { ContainerNetworkIds } from "../../networks/container-network-ids.t
 
 /**
  * Passes a viewer's request to this node's engine. `admit` has limited it to the containers' list,
- * settings, logs and statistics.
+ * settings, logs and statistics. A deployer's lookups of tags pass here too.
  */
 export function passForViewer(
   containers: ContainerNetworkIds,
