@@ -11,6 +11,11 @@ export interface Remedy {
   readonly fix: string;
 }
 
+export interface NodeAddress {
+  readonly address: string;
+  readonly isDown: boolean;
+}
+
 const POINT_DNS =
   "Point its A record, and its AAAA record if it has one, at a node of the cluster.";
 const RATE_LIMIT: Remedy = {
@@ -61,13 +66,20 @@ const TRIED_ADDRESS = /^([\d.]{7,15}|[\da-f]*:[\da-f:]+): |dial tcp \[?([\da-f.:
 
 export function remedyFor(
   { kind, detail }: IssuanceFailure,
-  nodeAddresses: readonly string[],
+  nodes: readonly NodeAddress[],
 ): Remedy {
   const remedy = ownValue<Remedy>(REMEDIES, kind) ?? REMEDIES.refused;
   const [, first, second] = TRIED_ADDRESS.exec(detail) ?? [];
   const address = first ?? second;
-  if (kind !== "connection" || address === undefined || nodeAddresses.includes(address)) {
-    return remedy;
+  if (kind !== "connection" || address === undefined) return remedy;
+  const owners = nodes.filter((node) => node.address === address);
+  if (owners.some(({ isDown }) => !isDown)) return remedy;
+  if (owners.length > 0) {
+    return {
+      state: "node down",
+      cause: `the name resolves to ${address}, and that node is down`,
+      fix: "Start the node, or point the name at another one.",
+    };
   }
   // Behind NAT, a node does not know its public address, so both causes remain possible.
   return {

@@ -11,7 +11,7 @@ import {
 import { listOf } from "../../model/node/feature-gate.ts";
 import { DAY_MS, isRateLimit, retryAtMs } from "./failures.ts";
 import { OWN, isDirectory, issuerFor, ownCertificateFor } from "./issuers.ts";
-import { remedyFor } from "./remedies.ts";
+import { remedyFor, type NodeAddress } from "./remedies.ts";
 import { obstacleOf, type CertificateState } from "./state.ts";
 
 /** A user's certificate becomes a problem this long before it expires, or in its last third. */
@@ -19,7 +19,7 @@ const OWN_WARNING_MS = 21 * DAY_MS;
 const SUPPLY = { advice: "To supply one:", command: "skein cert add CHAIN-FILE KEY-FILE" };
 
 export interface ReportInput extends CertificateState {
-  readonly nodeAddresses: readonly string[];
+  readonly nodeAddresses: readonly NodeAddress[];
   readonly nowMs: number;
 }
 

@@ -1,4 +1,5 @@
 import type { ReadTx } from "../../manager/store/store.ts";
+import { NodeStatus_State } from "../../model/generated/types.ts";
 import { routedHosts } from "../../model/proxy/routes.ts";
 import type { ProxySettings } from "../../model/proxy/settings.ts";
 import type { ReportInput } from "../certificates/report.ts";
@@ -17,6 +18,11 @@ export function readState(tx: ReadTx, settings: ProxySettings): CertificateState
 }
 
 export function readReportInput(tx: ReadTx, settings: ProxySettings, nowMs: number): ReportInput {
-  const nodeAddresses = tx.nodes.all().map(({ status }) => status.addr);
+  const nodeAddresses = tx.nodes
+    .all()
+    .map((node) => ({
+      address: node.status.addr,
+      isDown: node.status.state === NodeStatus_State.DOWN,
+    }));
   return { ...readState(tx, settings), nodeAddresses, nowMs };
 }

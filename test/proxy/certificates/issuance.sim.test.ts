@@ -246,3 +246,15 @@ test("issuance: a renewal and a route that a bad image blocks are shown, and rai
   t.deepEqual([scene.states, cluster.status.problems], [[VALID, VALID], []]);
   t.regex(metric(), /{},0]/);
 });
+
+test("issuance: a name that resolves to a down node is not blamed on a firewall", async (t) => {
+  const scene = await IssuanceScene.start();
+  const addr = "192.0.2.33";
+  await scene.cluster.killNode("n3");
+  await scene.cluster.setNode("n3", (node) => ({ ...node, status: { ...node.status, addr } }));
+  scene.acme.errors.set(SHOP, { type: "connection", detail: `${addr}: Timeout` });
+
+  await scene.route("web", SHOP);
+
+  t.deepEqual(scene.states, ["node down"]);
+});
