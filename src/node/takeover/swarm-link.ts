@@ -1,7 +1,8 @@
-import { OperationalError, errorCodeOf } from "../../base/errors.ts";
+import { OperationalError, errorCodeOf, messageOf } from "../../base/errors.ts";
 import { NodeRole, makeLeaveRequest, makeRaftMember } from "../../model/generated/types.ts";
 import type { NodeCredentials } from "../../rpc/credentials.ts";
 import { grpcDialer } from "../../rpc/dialer.ts";
+import { NO_LEADER } from "../../rpc/forward.ts";
 import { withDeadline } from "../../system/async/deadline.ts";
 import type { CertificateInfo } from "../../system/certificates.ts";
 import type { Clock } from "../../system/clock.ts";
@@ -15,6 +16,8 @@ import type { Plan, PlanRequest } from "./plan/plan.ts";
 const CALL_MS = 10_000;
 /** Errors of a manager that does not lead, is stopping, or is Docker's. */
 const TRY_ANOTHER = ["unavailable", "deadlineExceeded", "unimplemented", "unknown", "cancelled"];
+/** The texts are those of Go's gRPC server. */
+const UNKNOWN_TO_DOCKER = /unknown (service|method)/;
 
 export const MANAGER_FIRST =
   'No manager runs Skein yet. Run "skein takeover host" on a manager\'s host first';
@@ -51,13 +54,16 @@ export class SwarmLink {
         return answer;
       } catch (error) {
         if (!TRY_ANOTHER.includes(errorCodeOf(error))) throw error;
+        const isDockers = UNKNOWN_TO_DOCKER.test(messageOf(error));
         // An old engine lacks some Control calls, and a dead manager's error must not hide that.
-        if (this.#isManager && errorCodeOf(error) === "unimplemented") throw error;
-        if (failure === undefined || errorCodeOf(error) !== "unimplemented") failure = error;
+        if (isDockers && this.#isManager) throw error;
+        if (!isDockers) failure = error;
       }
     }
-    if (errorCodeOf(failure) !== "unimplemented") throw failure;
-    throw new OperationalError("failedPrecondition", MANAGER_FIRST);
+    if (failure === undefined) throw new OperationalError("failedPrecondition", MANAGER_FIRST);
+    if (errorCodeOf(failure) !== "unimplemented") throw failure as Error;
+    // Until its log is open, a Skein manager serves only health checks.
+    throw new OperationalError("unavailable", NO_LEADER, { reason: "noLeader" });
   };
 
   async view(): Promise<SwarmView> {

@@ -12,7 +12,12 @@ const STEP =
   /^(Started|Labelled|Made|Holding|Removed|The engine has|skeind has|Released|Checked|Asked)/;
 
 /** Kills the command at its first step that is not in `seen`. Returns false if it finished instead. */
-async function killAtNewStep(daemon: Daemon, command: string, seen: Set<string>): Promise<boolean> {
+async function killAtNewStep(
+  swarm: DockerSwarm,
+  daemon: Daemon,
+  command: string,
+  seen: Set<string>,
+): Promise<boolean> {
   const child = await daemon.host.spawn([...daemon.installation.skein, command, "host", "--yes"], {
     stdio: ["ignore", "pipe", "inherit"],
     env: { SKEIN_HOST: `unix://${daemon.socket}` },
@@ -29,7 +34,9 @@ async function killAtNewStep(daemon: Daemon, command: string, seen: Set<string>)
   }
   await exited;
   if (child.exitCode === 0) return false;
-  throw new Error(`${command} of ${daemon.name}:\n${lines.join("\n")}\n${daemon.log()}`);
+  throw new Error(
+    `${command} of ${daemon.name}:\n${lines.join("\n")}\nThe logs are in ${await swarm.saveLogs()}`,
+  );
 }
 
 async function twoHosts(): Promise<DockerSwarm> {
@@ -55,7 +62,7 @@ for (const victim of ["the command", "the command, the pilot and the leader"]) {
     ] as const) {
       for (const number of order) {
         const seen = new Set<string>();
-        while (await killAtNewStep(swarm.daemon(number), command, seen)) {
+        while (await killAtNewStep(swarm, swarm.daemon(number), command, seen)) {
           if (victim === "the command") continue;
           await swarm.daemon(1).kill();
           await swarm.daemon(1).start();
@@ -79,7 +86,7 @@ rigTest("takeover: handback ends a trial, and undoes a half-finished switch", as
 
   for (const last of ["Holding the node", "The engine has left the swarm"]) {
     const seen = new Set<string>();
-    while (!seen.has(last)) t.true(await killAtNewStep(first, "takeover", seen));
+    while (!seen.has(last)) t.true(await killAtNewStep(swarm, first, "takeover", seen));
     await first.must("handback", "--yes");
     t.deepEqual(await stateOf(swarm), before, last);
   }

@@ -53,6 +53,7 @@ rigTest(
       await runLogged(t, system, "skein takeover host --yes");
       await untilRouted("panel");
     });
+    t.log(await system.sh("journalctl -o cat -u skeind | grep 'switch step'"));
     t.log(`The outage lasted ${longestGapMs} ms`);
     t.regex(await system.sh("docker version"), /Skein/);
     t.is(await system.sh(`${LIST_NODES}; ${LIST_SPECS}`), before);
