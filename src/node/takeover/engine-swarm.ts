@@ -1,5 +1,5 @@
 import { join } from "node:path";
-import { OperationalError } from "../../base/errors.ts";
+import { OperationalError, messageOf } from "../../base/errors.ts";
 import {
   exists,
   makeDirectories,
@@ -19,6 +19,9 @@ const PEERS = "state.json";
 const ROOT = "certificates/swarm-root-ca.crt";
 const CERTIFICATE = "certificates/swarm-node.crt";
 const KEY = "certificates/swarm-node.key";
+
+/** The text is Docker's. Source: moby/moby#34140. */
+const STUCK = "context deadline exceeded";
 
 /** The swarm mode of this host's Docker Engine. */
 export class EngineSwarm {
@@ -58,7 +61,13 @@ export class EngineSwarm {
   }
 
   async leave(signal: AbortSignal): Promise<void> {
-    await this.#http.call({ method: "POST", path: "/swarm/leave?force=true" }, signal);
+    try {
+      await this.#http.call({ method: "POST", path: "/swarm/leave?force=true" }, signal);
+    } catch (cause) {
+      if (!messageOf(cause).includes(STUCK)) throw cause;
+      const text = `The engine cannot stop its swarm mode (${STUCK}). If this repeats, run "systemctl restart docker"`;
+      throw new OperationalError("unavailable", text, { cause });
+    }
   }
 
   /** dockerd uses the certificate that it finds, so it needs no token. It seals the key itself. */
