@@ -62,8 +62,8 @@ export function ServiceView({ scene, service }: ServiceProps): VNode {
         <Facts title="Spec" rows={spec.filter(({ name }) => MAIN_FIELDS.test(name))} />
         <details open={innerWidth > PHONE_PX}>
           <summary>More</summary>
-          <Facts title="Other fields" rows={spec.filter(({ name }) => !MAIN_FIELDS.test(name))} />
           <Revisions scene={scene} id={service.id} revisions={details.revisions} />
+          <Facts title="Other fields" rows={spec.filter(({ name }) => !MAIN_FIELDS.test(name))} />
         </details>
       </section>
       <Timeline scene={scene} service={service} details={details} />
