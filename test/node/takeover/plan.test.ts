@@ -112,6 +112,16 @@ test("plan: an unreachable manager is a refusal only if the quorum depends on it
   t.regex(textOf(second), /REFUSED The swarm would lose its quorum.*: m3\./);
 });
 
+test("plan: a pilot that lacks its label is not counted as a lost manager", (t) => {
+  const reachability = model.RaftMemberStatus_Reachability.UNREACHABLE;
+  const pilot = host("m2", "skein", {
+    spec: { ...host("m2").spec, availability: model.NodeSpec_Availability.DRAIN },
+    description: undefined,
+    managerStatus: model.makeManagerStatus({ reachability }),
+  });
+  t.true(isAllowed(planOwn(swarm({ nodes: [host("m1"), pilot] }), "m1")));
+});
+
 test("plan: an unfinished switch may continue, and no other may begin", (t) => {
   const { spec } = host("w1");
   const status = model.makeNodeStatus({ state: model.NodeStatus_State.DOWN });

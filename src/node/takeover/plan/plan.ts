@@ -1,5 +1,5 @@
 import { compareNames } from "../../../model/board/text.ts";
-import { NodeRole, type Node } from "../../../model/generated/types.ts";
+import { NodeRole, NodeSpec_Availability, type Node } from "../../../model/generated/types.ts";
 import { isDockerEngine } from "../../../model/labels/engine-kind.ts";
 import { hasHoldLabel } from "../../../model/node/hold.ts";
 import { displayName } from "../../../model/node/node-name.ts";
@@ -66,7 +66,7 @@ export function planSwitch(facts: ClusterFacts, request: PlanRequest): Plan {
   const { direction, nodeId } = request;
   const seesAll = facts.nodes.some((node) => node.id === nodeId && isManager(node));
   const nodes = nodesToSwitch(facts, request);
-  const managers = facts.nodes.filter((node) => node.managerStatus && !isPilot(node));
+  const managers = facts.nodes.filter((node) => node.managerStatus && !mayBePilot(node));
   const pilotedId = pilotedManager(managers, nodes, request)?.id;
   const workloadOf = workloadsOf(facts);
   const hosts = nodes
@@ -86,6 +86,13 @@ export function planSwitch(facts: ClusterFacts, request: PlanRequest): Plan {
 /** False for the pilot, and for a node that has never connected. */
 function hasAgent({ description }: Node): boolean {
   return description?.engine !== undefined;
+}
+
+/** A run may have stopped between the pilot's start and its label. */
+function mayBePilot(node: Node): boolean {
+  return (
+    isPilot(node) || (!hasAgent(node) && node.spec.availability === NodeSpec_Availability.DRAIN)
+  );
 }
 
 function isManager({ role }: Node): boolean {
