@@ -18,11 +18,9 @@ export function readState(tx: ReadTx, settings: ProxySettings): CertificateState
 }
 
 export function readReportInput(tx: ReadTx, settings: ProxySettings, nowMs: number): ReportInput {
-  const nodeAddresses = tx.nodes
-    .all()
-    .map((node) => ({
-      address: node.status.addr,
-      isDown: node.status.state === NodeStatus_State.DOWN,
-    }));
+  const nodeAddresses = tx.nodes.all().map((node) => ({
+    address: node.status.addr,
+    isDown: node.status.state === NodeStatus_State.DOWN,
+  }));
   return { ...readState(tx, settings), nodeAddresses, nowMs };
 }
