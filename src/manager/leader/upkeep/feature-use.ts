@@ -4,7 +4,7 @@ import {
   featureUses,
   storedFeatureUses,
 } from "../../../model/node/feature-gate.ts";
-import { recordFeaturesInUse } from "../../replicated-store/features-in-use.ts";
+import { featuresInUse, recordFeaturesInUse } from "../../replicated-store/features-in-use.ts";
 import type { Change, ReadTx } from "../../store/store.ts";
 import type { LoopDeps } from "../loop-deps.ts";
 import type { Reconciler } from "../reconciler.ts";
@@ -48,5 +48,8 @@ function isRelevant(change: Change, tx: ReadTx): boolean {
   const isUpdate = change.action === "update";
   if (isUpdate && change.previous.spec === change.object.spec) return false;
   const versions = isUpdate ? [change.object, change.previous] : [change.object];
-  return featureUses(versions, tx.clusters.all()[0]).length > 0;
+  // Another user of a recorded feature changes nothing, and every service of a deployer is one.
+  return featureUses(versions, tx.clusters.all()[0]).some(
+    ({ gate }) => change.action !== "create" || !featuresInUse(tx).includes(gate.feature.label),
+  );
 }
