@@ -37,7 +37,7 @@ test("webhook: an error names the cause and the host, but not the path", async (
   });
 });
 
-test("webhook: a long problem fits Slack's and Discord's formats, and mentions nobody", async (t) => {
+test("webhook: a long problem fits Slack's and Discord's formats, and mentions no user", async (t) => {
   const texts: string[] = [];
   // Both require JSON with a text. Discord's Slack endpoint takes up to 2,000 characters.
   const host = await listen(t, (request, response) => {

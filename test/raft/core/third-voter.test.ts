@@ -42,6 +42,6 @@ test("third voter: the new voter is elected if only the old one knows of the com
   t.deepEqual(leadersOf(loseLeader(2n, 3n)), [3]);
 });
 
-test("third voter: nobody is elected if no survivor knows of the commit", (t) => {
+test("third voter: no leader is elected if no survivor knows of the commit", (t) => {
   t.deepEqual(leadersOf(loseLeader(undefined, 2n)), []);
 });
