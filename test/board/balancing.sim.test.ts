@@ -1,5 +1,5 @@
 import test from "ava";
-import { SCALING_RECORDS } from "../../src/manager/replicated-store/balancing-records.ts";
+import { SCALING_RECORDS } from "../../src/manager/replicated-store/records/balancing-records.ts";
 import { makeScalingRecord } from "../../src/model/generated/types.ts";
 import { node } from "../support/build.ts";
 import { scaledService, withFeature } from "../manager/support/autoscaling.ts";

@@ -1,5 +1,5 @@
 import test from "ava";
-import { IMAGES } from "../../src/manager/replicated-store/image-records.ts";
+import { IMAGES } from "../../src/manager/replicated-store/records/image-records.ts";
 import { imageKey } from "../../src/model/images/reference.ts";
 import { imageOf } from "../cluster/images/scene.ts";
 import { webService, withImage } from "../manager/support/cluster.ts";

@@ -12,7 +12,7 @@ import { ChangesService, ControlService } from "../../src/wire/generated/service
 import { webService, withImage } from "../manager/support/cluster.ts";
 import { node } from "../support/build.ts";
 import { ChangeScene, withSecret } from "./change-scene.ts";
-import { revisionsOf } from "../../src/manager/replicated-store/revision-records.ts";
+import { revisionsOf } from "../../src/manager/replicated-store/records/revision-records.ts";
 import { ServiceCodec } from "../../src/wire/generated/codecs.ts";
 import { LABELS } from "../../src/model/labels/table.ts";
 

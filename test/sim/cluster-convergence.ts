@@ -1,4 +1,4 @@
-import { TASK_LEASES } from "../../src/manager/replicated-store/lease-records.ts";
+import { TASK_LEASES } from "../../src/manager/replicated-store/records/lease-records.ts";
 import { NodeRole } from "../../src/model/generated/types.ts";
 import type { Manager } from "../../src/node/manager/manager.ts";
 import type { RaftStatus } from "../../src/raft/status.ts";

@@ -11,9 +11,9 @@ import {
   confinedSpec,
 } from "../../security/access/deployer/object-rules.ts";
 import { deny, ownStackOf, type StackScope } from "../../security/access/deployer/scope.ts";
-import { IMAGES, IMAGE_PUSHES } from "../replicated-store/image-records.ts";
-import { JOB_HISTORIES } from "../replicated-store/job-histories.ts";
-import { changesRevisions } from "../replicated-store/revision-records.ts";
+import { IMAGES, IMAGE_PUSHES } from "../replicated-store/records/image-records.ts";
+import { JOB_HISTORIES } from "../replicated-store/records/job-histories.ts";
+import { changesRevisions } from "../replicated-store/records/revision-records.ts";
 import type { Change, ObjectKind, ObjectTypes, ReadTx, Store, WriteTx } from "../store/store.ts";
 import { checkGates } from "../validation/validate-features.ts";
 import { claimVolumes, factsOf } from "./facts.ts";

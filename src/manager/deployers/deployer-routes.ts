@@ -21,7 +21,7 @@ import { containerIdOf, findContainer } from "../passages/find-container.ts";
 import type { ReadTx, Store, WriteTx } from "../store/store.ts";
 import { scopeOf } from "./confined-tx.ts";
 import { claimVolumes, factsOf } from "./facts.ts";
-import { VOLUME_INVENTORIES } from "../replicated-store/volume-records.ts";
+import { VOLUME_INVENTORIES } from "../replicated-store/records/volume-records.ts";
 
 const OWNED_KINDS = ["service", "network", "secret", "config"] as const;
 

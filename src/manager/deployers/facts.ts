@@ -5,9 +5,9 @@ import {
   volumeProblem,
 } from "../../security/access/deployer/volume-rules.ts";
 import { VolumeOwnerCodec } from "../../wire/generated/codecs.ts";
-import { storedImages } from "../replicated-store/image-records.ts";
+import { storedImages } from "../replicated-store/records/image-records.ts";
 import { ResourceKind } from "../replicated-store/resources.ts";
-import { VOLUME_HOMES, VOLUME_INVENTORIES } from "../replicated-store/volume-records.ts";
+import { VOLUME_HOMES, VOLUME_INVENTORIES } from "../replicated-store/records/volume-records.ts";
 import type { ReadTx, WriteTx } from "../store/store.ts";
 import { TOKENS } from "../tokens/records.ts";
 

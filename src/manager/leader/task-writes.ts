@@ -17,7 +17,7 @@ import { findFormerLeaseWait } from "../orchestrator/moves/leases.ts";
 import { updatesStartFirst } from "../orchestrator/moves/replacement.ts";
 import { newTask, type TaskSlot } from "../orchestrator/new-task.ts";
 import { isUnassigned, newestOf } from "../orchestrator/task-order.ts";
-import { leasesOf } from "../replicated-store/lease-records.ts";
+import { leasesOf } from "../replicated-store/records/lease-records.ts";
 import type { WriteTx } from "../store/store.ts";
 import type { AddressAllocator } from "../allocator/address-allocator.ts";
 import {

@@ -9,7 +9,7 @@ import {
   VOLUME_HOMES,
   VOLUME_INVENTORIES,
   volumeView,
-} from "../replicated-store/volume-records.ts";
+} from "../replicated-store/records/volume-records.ts";
 import type { Change, Store, WriteTx } from "../store/store.ts";
 
 export function followVolumes(scheduler: Scheduler, store: Store): void {

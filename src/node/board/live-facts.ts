@@ -3,8 +3,8 @@ import { logLines } from "../../api/board/log-lines.ts";
 import { NetworkPool } from "../../manager/allocator/network-pool.ts";
 import type { Capacity, Facts, Validity } from "../../manager/board/situation.ts";
 import { watchAddresses } from "../../manager/leader/watch-addresses.ts";
-import { IMAGES } from "../../manager/replicated-store/image-records.ts";
-import { volumeView } from "../../manager/replicated-store/volume-records.ts";
+import { IMAGES } from "../../manager/replicated-store/records/image-records.ts";
+import { volumeView } from "../../manager/replicated-store/records/volume-records.ts";
 import type { BoardManager } from "../../model/board/messages.ts";
 import {
   NodeStatus_State,
@@ -23,8 +23,8 @@ import type { BoardDeps } from "./board-deps.ts";
 import {
   SCALING_RECORDS,
   rebalanceStateOf,
-} from "../../manager/replicated-store/balancing-records.ts";
-import { JOB_HISTORIES } from "../../manager/replicated-store/job-histories.ts";
+} from "../../manager/replicated-store/records/balancing-records.ts";
+import { JOB_HISTORIES } from "../../manager/replicated-store/records/job-histories.ts";
 
 const OUTPUT_LINES = 3;
 const OUTPUT_REFRESH_MS = 10_000;

@@ -1,7 +1,7 @@
 import type { ClusterChange, TaskChange } from "../../api/node-control.ts";
 import type { Change, ChangeOf, Commit, Store } from "../../manager/store/store.ts";
 import type { RaftStatus } from "../../raft/status.ts";
-import { SCALING_RECORDS } from "../../manager/replicated-store/balancing-records.ts";
+import { SCALING_RECORDS } from "../../manager/replicated-store/records/balancing-records.ts";
 
 interface ChangeSource {
   readonly store: Pick<Store, "onCommit"> & Partial<Pick<Store, "view">>;

@@ -1,5 +1,5 @@
 import { unresolvedRun } from "../../manager/orchestrator/schedules/runs.ts";
-import { JOB_HISTORIES } from "../../manager/replicated-store/job-histories.ts";
+import { JOB_HISTORIES } from "../../manager/replicated-store/records/job-histories.ts";
 import type { ReadTx } from "../../manager/store/store.ts";
 import { JobRun_State } from "../../model/generated/types.ts";
 import { isScheduledJob } from "../../model/task/service-mode.ts";

@@ -1,5 +1,5 @@
 import type { AddressAllocator } from "../../manager/allocator/address-allocator.ts";
-import { TASK_LEASES } from "../../manager/replicated-store/lease-records.ts";
+import { TASK_LEASES } from "../../manager/replicated-store/records/lease-records.ts";
 import { isRestart } from "../../manager/orchestrator/explain/cause.ts";
 import { isDown } from "../../manager/orchestrator/node-fitness.ts";
 import { stateOf } from "../../manager/orchestrator/task-order.ts";
@@ -20,7 +20,7 @@ import { hasHoldLabel } from "../../model/node/hold.ts";
 import {
   SCALING_RECORDS,
   rebalanceStateOf,
-} from "../../manager/replicated-store/balancing-records.ts";
+} from "../../manager/replicated-store/records/balancing-records.ts";
 import { jobMetrics } from "./job-metrics.ts";
 import { CANARY_PHASES, canaryPhaseIn } from "../../model/board/canary-phase.ts";
 

@@ -1,6 +1,6 @@
 import { must } from "../../base/assert.ts";
 import { errorCodeOf } from "../../base/errors.ts";
-import { VOLUME_HOMES } from "../../manager/replicated-store/volume-records.ts";
+import { VOLUME_HOMES } from "../../manager/replicated-store/records/volume-records.ts";
 import {
   TaskState,
   makeListClustersRequest,

@@ -1,6 +1,6 @@
 import test from "ava";
 import { assert, must } from "../../../src/base/assert.ts";
-import { TASK_LEASES } from "../../../src/manager/replicated-store/lease-records.ts";
+import { TASK_LEASES } from "../../../src/manager/replicated-store/records/lease-records.ts";
 import { explainService } from "../../../src/manager/orchestrator/explain/explain.ts";
 import {
   NodeSpec_Availability,

@@ -1,7 +1,7 @@
 import test from "ava";
 import { assert } from "../../../src/base/assert.ts";
 import type { Prng } from "../../../src/base/prng.ts";
-import { storedImages } from "../../../src/manager/replicated-store/image-records.ts";
+import { storedImages } from "../../../src/manager/replicated-store/records/image-records.ts";
 import { imageKey, imageKeyOf } from "../../../src/model/images/reference.ts";
 import { KEEP_PUSH_MS } from "../../../src/model/images/retention.ts";
 import { blobsOf } from "../../sim/blobs.ts";

@@ -1,5 +1,5 @@
 import { controlRoutes } from "../../../src/manager/control-api/control.ts";
-import { JOB_HISTORIES } from "../../../src/manager/replicated-store/job-histories.ts";
+import { JOB_HISTORIES } from "../../../src/manager/replicated-store/records/job-histories.ts";
 import {
   JobRun_State,
   NodeRole,

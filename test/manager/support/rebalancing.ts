@@ -1,7 +1,7 @@
 import { rebalanceRoutes } from "../../../src/manager/control-api/services/balancing.ts";
 import { isDirty } from "../../../src/manager/orchestrator/dirty.ts";
 import { isWanted, stateOf } from "../../../src/manager/orchestrator/task-order.ts";
-import { rebalanceStateOf } from "../../../src/manager/replicated-store/balancing-records.ts";
+import { rebalanceStateOf } from "../../../src/manager/replicated-store/records/balancing-records.ts";
 import type { ChangeOf } from "../../../src/manager/store/store.ts";
 import * as model from "../../../src/model/generated/types.ts";
 import { LABELS } from "../../../src/model/labels/table.ts";

@@ -17,7 +17,11 @@ import { taskName } from "../../../model/task/task-name.ts";
 import { timestampOf } from "../../../model/time.ts";
 import { callerIdOf, serve, type CallContext, type Route } from "../../../system/rpc.ts";
 import { ImagesService } from "../../../wire/generated/services.ts";
-import { IMAGES, IMAGE_PUSHES, storedImages } from "../../replicated-store/image-records.ts";
+import {
+  IMAGES,
+  IMAGE_PUSHES,
+  storedImages,
+} from "../../replicated-store/records/image-records.ts";
 import type { ReadTx, WriteTx } from "../../store/store.ts";
 import { invalid, notFound, precondition } from "../../validation/refuse.ts";
 import { checkGates } from "../../validation/validate-features.ts";

@@ -14,7 +14,7 @@ import { imagesOnlyOn } from "../../../model/images/retention.ts";
 import { listOf } from "../../../model/node/feature-gate.ts";
 import { displayName } from "../../../model/node/node-name.ts";
 import { proxySettings } from "../../../model/proxy/settings.ts";
-import { IMAGES, storedImages } from "../../replicated-store/image-records.ts";
+import { IMAGES, storedImages } from "../../replicated-store/records/image-records.ts";
 import type { ReadTx } from "../../store/store.ts";
 import { precondition } from "../../validation/refuse.ts";
 

@@ -8,7 +8,10 @@ import {
 } from "../../../model/generated/types.ts";
 import { callerIdOf, serve, type Route } from "../../../system/rpc.ts";
 import { AutoscalingService, RebalancingService } from "../../../wire/generated/services.ts";
-import { putRebalanceState, rebalanceStateOf } from "../../replicated-store/balancing-records.ts";
+import {
+  putRebalanceState,
+  rebalanceStateOf,
+} from "../../replicated-store/records/balancing-records.ts";
 import { onBehalfOf, type ControlDeps } from "../control-deps.ts";
 
 /** Passes the agents' samples to the leader's autoscaler. */

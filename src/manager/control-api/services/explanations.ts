@@ -8,14 +8,17 @@ import { invalid, notFound } from "../../validation/refuse.ts";
 import { featureConflicts } from "../../../model/node/feature-gate.ts";
 import { TURN_ON_HOMES, volumeNotes, volumesAtRisk } from "../../../scheduler/volumes/notes.ts";
 import { isBound } from "../../../scheduler/volumes/volume-rule.ts";
-import { volumeView } from "../../replicated-store/volume-records.ts";
+import { volumeView } from "../../replicated-store/records/volume-records.ts";
 import type { ReadTx } from "../../store/store.ts";
 import { explainImage } from "../images/image-use.ts";
 import { explainScaling } from "../../orchestrator/explain/explain-scaling.ts";
-import { SCALING_RECORDS, rebalanceStateOf } from "../../replicated-store/balancing-records.ts";
+import {
+  SCALING_RECORDS,
+  rebalanceStateOf,
+} from "../../replicated-store/records/balancing-records.ts";
 import { explainRebalance } from "../../orchestrator/explain/explain-rebalance.ts";
 import { isScheduledJob } from "../../../model/task/service-mode.ts";
-import { JOB_HISTORIES } from "../../replicated-store/job-histories.ts";
+import { JOB_HISTORIES } from "../../replicated-store/records/job-histories.ts";
 import { explainSchedule } from "../../orchestrator/schedules/run-text.ts";
 
 /** Keeps the explanation short for a service with a volume per slot. */

@@ -12,7 +12,7 @@ import { isJobSpec, isScheduledJob } from "../../../model/task/service-mode.ts";
 import { serve, type Route } from "../../../system/rpc.ts";
 import { JobsService } from "../../../wire/generated/services.ts";
 import { iterationOf, openRun } from "../../orchestrator/schedules/runs.ts";
-import { JOB_HISTORIES } from "../../replicated-store/job-histories.ts";
+import { JOB_HISTORIES } from "../../replicated-store/records/job-histories.ts";
 import type { ReadTx } from "../../store/store.ts";
 import { invalid, notFound, precondition } from "../../validation/refuse.ts";
 import { onBehalfOf, type ControlDeps } from "../control-deps.ts";

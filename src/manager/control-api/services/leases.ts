@@ -22,7 +22,7 @@ import {
   leasesOf,
   putLease,
   removeLease,
-} from "../../replicated-store/lease-records.ts";
+} from "../../replicated-store/records/lease-records.ts";
 import { ResourceKind } from "../../replicated-store/resources.ts";
 import type { ReadTx, Store, WriteTx } from "../../store/store.ts";
 import { invalid, notFound } from "../../validation/refuse.ts";

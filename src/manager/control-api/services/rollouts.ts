@@ -15,7 +15,10 @@ import {
   promoted,
   replacesTasks,
 } from "../../orchestrator/update/canary-specs.ts";
-import { MAX_REVISION_BYTES, revisionsOf } from "../../replicated-store/revision-records.ts";
+import {
+  MAX_REVISION_BYTES,
+  revisionsOf,
+} from "../../replicated-store/records/revision-records.ts";
 import type { ReadTx, WriteTx } from "../../store/store.ts";
 import { invalid, notFound } from "../../validation/refuse.ts";
 import { validateServiceSpec } from "../../validation/validate-service.ts";

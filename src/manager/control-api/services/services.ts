@@ -50,7 +50,7 @@ import {
   recordRevision,
   removeRevisions,
   withCreator,
-} from "../../replicated-store/revision-records.ts";
+} from "../../replicated-store/records/revision-records.ts";
 import { shortened } from "../../../base/text.ts";
 import { nodeName } from "../../orchestrator/explain/cluster-view.ts";
 import { restoredSpec } from "./restored-spec.ts";

@@ -14,7 +14,7 @@ import { sourceOf, stoppableUses } from "../../../scheduler/volumes/move-plan.ts
 import { unreachableProblem } from "../../../scheduler/volumes/problems.ts";
 import { usesByName } from "../../../scheduler/volumes/summaries.ts";
 import { newId } from "../../../system/entropy.ts";
-import { volumeView } from "../../replicated-store/volume-records.ts";
+import { volumeView } from "../../replicated-store/records/volume-records.ts";
 import type { ReadTx, WriteTx } from "../../store/store.ts";
 import { invalid, notFound, precondition } from "../../validation/refuse.ts";
 import { chooseTarget } from "./choose-target.ts";

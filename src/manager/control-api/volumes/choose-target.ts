@@ -5,7 +5,7 @@ import { timestampOf } from "../../../model/time.ts";
 import { memory } from "../../../scheduler/figures.ts";
 import { targetsOf } from "../../../scheduler/volumes/targets.ts";
 import { newTask } from "../../orchestrator/new-task.ts";
-import { volumeView } from "../../replicated-store/volume-records.ts";
+import { volumeView } from "../../replicated-store/records/volume-records.ts";
 import type { CommandCall } from "./command-call.ts";
 import { optionalNode, orPrecondition } from "./records.ts";
 

@@ -5,7 +5,7 @@ import { hasCopy, isMarked } from "../../../scheduler/volumes/volume-view.ts";
 import { withDeadline } from "../../../system/async/deadline.ts";
 import { Wake } from "../../../system/async/wake.ts";
 import type { Context } from "../../../system/context.ts";
-import { volumeView } from "../../replicated-store/volume-records.ts";
+import { volumeView } from "../../replicated-store/records/volume-records.ts";
 import type { ReadTx, Store, WriteTx } from "../../store/store.ts";
 import type { OrderRelay } from "./order-relay.ts";
 import type { VolumeLocks } from "./volume-locks.ts";

@@ -10,7 +10,7 @@ import { planRemoval } from "../../../scheduler/volumes/removal.ts";
 import { isMarked } from "../../../scheduler/volumes/volume-view.ts";
 import { withDeadline } from "../../../system/async/deadline.ts";
 import { Semaphore } from "../../../system/async/semaphore.ts";
-import { VOLUME_HOMES, volumeView } from "../../replicated-store/volume-records.ts";
+import { VOLUME_HOMES, volumeView } from "../../replicated-store/records/volume-records.ts";
 import { precondition } from "../../validation/refuse.ts";
 import { untilListed, type CommandCall } from "./command-call.ts";
 import { changeHome, untilStopped } from "./holds.ts";

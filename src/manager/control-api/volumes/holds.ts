@@ -22,7 +22,7 @@ import { currentHome } from "../../../scheduler/volumes/volume-view.ts";
 import { newId } from "../../../system/entropy.ts";
 import { newTask } from "../../orchestrator/new-task.ts";
 import { isWanted, newestOf } from "../../orchestrator/task-order.ts";
-import { VOLUME_HOMES, volumeView } from "../../replicated-store/volume-records.ts";
+import { VOLUME_HOMES, volumeView } from "../../replicated-store/records/volume-records.ts";
 import type { ReadTx, WriteTx } from "../../store/store.ts";
 import { updateTask } from "../../store/update-task.ts";
 import { checkGates } from "../../validation/validate-features.ts";

@@ -12,7 +12,7 @@ import { displayName } from "../../../model/node/node-name.ts";
 import { planMove, type MovePlan } from "../../../scheduler/volumes/move-plan.ts";
 import { usesByName } from "../../../scheduler/volumes/summaries.ts";
 import { newId } from "../../../system/entropy.ts";
-import { volumeView } from "../../replicated-store/volume-records.ts";
+import { volumeView } from "../../replicated-store/records/volume-records.ts";
 import type { ReadTx, WriteTx } from "../../store/store.ts";
 import { notFound, precondition } from "../../validation/refuse.ts";
 import { chooseTarget } from "./choose-target.ts";

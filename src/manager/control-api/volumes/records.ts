@@ -17,7 +17,7 @@ import {
   VOLUME_HOMES,
   VOLUME_INVENTORIES,
   volumeView,
-} from "../../replicated-store/volume-records.ts";
+} from "../../replicated-store/records/volume-records.ts";
 import type { ReadTx, Store, WriteTx } from "../../store/store.ts";
 import { invalid, notFound, precondition } from "../../validation/refuse.ts";
 

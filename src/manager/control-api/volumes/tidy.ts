@@ -5,7 +5,7 @@ import {
   VOLUME_HOMES,
   VOLUME_INVENTORIES,
   volumeView,
-} from "../../replicated-store/volume-records.ts";
+} from "../../replicated-store/records/volume-records.ts";
 import type { Change, WriteTx } from "../../store/store.ts";
 import type { CommandCall } from "./command-call.ts";
 

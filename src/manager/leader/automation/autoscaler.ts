@@ -18,7 +18,7 @@ import { TimeSlice } from "../../../system/async/pacing.ts";
 import { Wake } from "../../../system/async/wake.ts";
 import { nodeName } from "../../orchestrator/explain/cluster-view.ts";
 import { DemandHistory, demandOf, type Demand } from "../../orchestrator/modes/autoscaling.ts";
-import { SCALING_RECORDS } from "../../replicated-store/balancing-records.ts";
+import { SCALING_RECORDS } from "../../replicated-store/records/balancing-records.ts";
 import type { ReadTx, WriteTx } from "../../store/store.ts";
 import type { LeaderDeps } from "../loop-deps.ts";
 import { LoadSamples } from "./load-samples.ts";

@@ -9,7 +9,10 @@ import {
   type RebalanceStep,
 } from "../../orchestrator/moves/rebalance.ts";
 import { isWanted } from "../../orchestrator/task-order.ts";
-import { putRebalanceState, rebalanceStateOf } from "../../replicated-store/balancing-records.ts";
+import {
+  putRebalanceState,
+  rebalanceStateOf,
+} from "../../replicated-store/records/balancing-records.ts";
 import type { WriteTx } from "../../store/store.ts";
 import { updateTask } from "../../store/update-task.ts";
 import type { LoopDeps } from "../loop-deps.ts";

@@ -13,7 +13,7 @@ import { TASKS_PER_TURN, TimeSlice, forEachInTurns } from "../../../system/async
 import { nodeName, slotName } from "../../orchestrator/explain/cluster-view.ts";
 import { findObstacle, isBlocked, type Obstacle } from "../../orchestrator/moves/rebalance.ts";
 import { isWanted } from "../../orchestrator/task-order.ts";
-import { volumeView } from "../../replicated-store/volume-records.ts";
+import { volumeView } from "../../replicated-store/records/volume-records.ts";
 import type { ReadTx } from "../../store/store.ts";
 import type { LeaderDeps } from "../loop-deps.ts";
 import { STEADY_MS } from "./node-returns.ts";

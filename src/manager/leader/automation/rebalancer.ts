@@ -13,7 +13,7 @@ import {
   REBALANCE_STATE,
   putRebalanceState,
   rebalanceStateOf,
-} from "../../replicated-store/balancing-records.ts";
+} from "../../replicated-store/records/balancing-records.ts";
 import type { Change, ReadTx } from "../../store/store.ts";
 import type { LeaderDeps, LoopDeps } from "../loop-deps.ts";
 import { NodeReturns } from "./node-returns.ts";

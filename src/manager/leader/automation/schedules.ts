@@ -21,7 +21,7 @@ import { nextScheduleStep } from "../../orchestrator/schedules/next-step.ts";
 import { runText } from "../../orchestrator/schedules/run-text.ts";
 import { iterationOf } from "../../orchestrator/schedules/runs.ts";
 import { isWanted, stateOf } from "../../orchestrator/task-order.ts";
-import { JOB_HISTORIES } from "../../replicated-store/job-histories.ts";
+import { JOB_HISTORIES } from "../../replicated-store/records/job-histories.ts";
 import type { Change, ReadTx, WriteTx } from "../../store/store.ts";
 import type { LoopDeps } from "../loop-deps.ts";
 import type { Reconciler } from "../reconciler.ts";

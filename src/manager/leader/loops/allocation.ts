@@ -5,7 +5,7 @@ import { allocateNode, isServiceAllocated } from "../../allocator/allocate.ts";
 import { allocateNetwork } from "../../allocator/allocate-network.ts";
 import { isIngress, isNodeLocal, needsIngress, networksOf } from "../../allocator/attachments.ts";
 import { isWanted, stateOf } from "../../orchestrator/task-order.ts";
-import { LEASE_HOLDERS } from "../../replicated-store/lease-records.ts";
+import { LEASE_HOLDERS } from "../../replicated-store/records/lease-records.ts";
 import type { Change, ChangeOf, ReadTx, WriteTx } from "../../store/store.ts";
 import { updateTask } from "../../store/update-task.ts";
 import { tryAllocateService, tryAllocateTask } from "../task-writes.ts";

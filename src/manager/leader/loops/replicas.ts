@@ -15,7 +15,7 @@ import {
   type Decision,
 } from "../../orchestrator/modes/replicated.ts";
 import { isOfIteration, isWanted } from "../../orchestrator/task-order.ts";
-import { volumeView } from "../../replicated-store/volume-records.ts";
+import { volumeView } from "../../replicated-store/records/volume-records.ts";
 import type { ChangeOf, ReadTx, WriteTx } from "../../store/store.ts";
 import { tasksInSlotOf } from "../../orchestrator/explain/cluster-view.ts";
 import type { LoopDeps } from "../loop-deps.ts";
@@ -23,7 +23,7 @@ import { MAX_WRITES, type Reconciler } from "../reconciler.ts";
 import { TaskLimitReports } from "./task-limit-reports.ts";
 import { requestStop, createTask, tryAllocateService } from "../task-writes.ts";
 import { isScheduledJob } from "../../../model/task/service-mode.ts";
-import { JOB_HISTORIES } from "../../replicated-store/job-histories.ts";
+import { JOB_HISTORIES } from "../../replicated-store/records/job-histories.ts";
 import { startText } from "../../orchestrator/schedules/run-text.ts";
 import { openRun, reconcileScheduledJob } from "../../orchestrator/schedules/runs.ts";
 import { canarySlotsOf, hasCanary } from "../../orchestrator/update/canary-specs.ts";

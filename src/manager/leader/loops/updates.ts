@@ -34,7 +34,7 @@ import { completedOrFailed } from "../../orchestrator/restart.ts";
 import { withAutoscaledCount } from "../../../model/labels/autoscaling.ts";
 import { hasCanary, promoted } from "../../orchestrator/update/canary-specs.ts";
 import { planCanary } from "../../orchestrator/update/canary.ts";
-import { recordRevision } from "../../replicated-store/revision-records.ts";
+import { recordRevision } from "../../replicated-store/records/revision-records.ts";
 
 /** Each step writes the old task and the new one. */
 const MAX_STEPS = MAX_WRITES / 2;

@@ -13,7 +13,7 @@ import {
   IMAGE_PUSHES,
   imagePushes,
   storedImages,
-} from "../../replicated-store/image-records.ts";
+} from "../../replicated-store/records/image-records.ts";
 import type { Change } from "../../store/store.ts";
 import type { LoopDeps } from "../loop-deps.ts";
 import type { Reconciler } from "../reconciler.ts";

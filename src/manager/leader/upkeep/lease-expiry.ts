@@ -1,5 +1,5 @@
 import type { TaskLease } from "../../../model/generated/types.ts";
-import { TASK_LEASES, removeLease } from "../../replicated-store/lease-records.ts";
+import { TASK_LEASES, removeLease } from "../../replicated-store/records/lease-records.ts";
 import type { LoopDeps } from "../loop-deps.ts";
 import type { Reconciler } from "../reconciler.ts";
 

@@ -1,4 +1,4 @@
-import { REVISIONS, removeRevisions } from "../../replicated-store/revision-records.ts";
+import { REVISIONS, removeRevisions } from "../../replicated-store/records/revision-records.ts";
 import type { LoopDeps } from "../loop-deps.ts";
 
 /** An older leader removes a service without its revisions, so one pass per term finds them all. */

@@ -4,7 +4,7 @@ import {
   VOLUME_HOMES,
   VOLUME_INVENTORIES,
   volumeView,
-} from "../../replicated-store/volume-records.ts";
+} from "../../replicated-store/records/volume-records.ts";
 import type { ReadTx } from "../../store/store.ts";
 import type { LoopDeps } from "../loop-deps.ts";
 import { MAX_WRITES, type Reconciler } from "../reconciler.ts";

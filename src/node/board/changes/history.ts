@@ -1,4 +1,4 @@
-import { revisionsOf } from "../../../manager/replicated-store/revision-records.ts";
+import { revisionsOf } from "../../../manager/replicated-store/records/revision-records.ts";
 import type { ReadTx } from "../../../manager/store/store.ts";
 import { notFound } from "../../../manager/validation/refuse.ts";
 import type { BoardRevision } from "../../../model/board/details.ts";

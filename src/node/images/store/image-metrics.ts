@@ -1,4 +1,7 @@
-import { imagePushes, storedImages } from "../../../manager/replicated-store/image-records.ts";
+import {
+  imagePushes,
+  storedImages,
+} from "../../../manager/replicated-store/records/image-records.ts";
 import type { ReadTx } from "../../../manager/store/store.ts";
 import { gauge, type MetricFamily } from "../../../system/metrics.ts";
 

@@ -1,4 +1,7 @@
-import { changesImages, wantedBlobs } from "../../../manager/replicated-store/image-records.ts";
+import {
+  changesImages,
+  wantedBlobs,
+} from "../../../manager/replicated-store/records/image-records.ts";
 import type { Store } from "../../../manager/store/store.ts";
 import type { ImageBlob } from "../../../model/generated/types.ts";
 import { Wake } from "../../../system/async/wake.ts";

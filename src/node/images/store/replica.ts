@@ -4,7 +4,7 @@ import {
   IMAGES,
   IMAGE_PUSHES,
   storedImages,
-} from "../../../manager/replicated-store/image-records.ts";
+} from "../../../manager/replicated-store/records/image-records.ts";
 import type { Store } from "../../../manager/store/store.ts";
 import type {
   BlobChunk,

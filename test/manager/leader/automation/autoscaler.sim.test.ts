@@ -3,7 +3,7 @@ import { eventOf } from "../../../../src/api/events/swarm-event.ts";
 import { assert } from "../../../../src/base/assert.ts";
 import { explainBalancing } from "../../../../src/manager/control-api/services/explanations.ts";
 import { reachedAtMs } from "../../../../src/manager/orchestrator/task-order.ts";
-import { SCALING_RECORDS } from "../../../../src/manager/replicated-store/balancing-records.ts";
+import { SCALING_RECORDS } from "../../../../src/manager/replicated-store/records/balancing-records.ts";
 import * as model from "../../../../src/model/generated/types.ts";
 import { timestampOf } from "../../../../src/model/time.ts";
 import { ChangeFeed } from "../../../../src/node/manager/change-feed.ts";

@@ -1,5 +1,5 @@
 import test from "ava";
-import { JOB_HISTORIES } from "../../../../src/manager/replicated-store/job-histories.ts";
+import { JOB_HISTORIES } from "../../../../src/manager/replicated-store/records/job-histories.ts";
 import {
   NodeRole,
   RestartPolicy_RestartCondition,

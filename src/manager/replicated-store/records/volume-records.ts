@@ -1,7 +1,7 @@
-import type { VolumeView } from "../../scheduler/volumes/volume-view.ts";
-import { VolumeHomeCodec, VolumeInventoryCodec } from "../../wire/generated/codecs.ts";
-import type { ReadTx } from "../store/store.ts";
-import { ResourceKind } from "./resources.ts";
+import type { VolumeView } from "../../../scheduler/volumes/volume-view.ts";
+import { VolumeHomeCodec, VolumeInventoryCodec } from "../../../wire/generated/codecs.ts";
+import type { ReadTx } from "../../store/store.ts";
+import { ResourceKind } from "../resources.ts";
 
 /** By volume name. */
 export const VOLUME_HOMES = new ResourceKind("skein.v1.VolumeHome", VolumeHomeCodec);

@@ -1,7 +1,7 @@
-import { makeRebalanceState, type RebalanceState } from "../../model/generated/types.ts";
-import { RebalanceStateCodec, ScalingRecordCodec } from "../../wire/generated/codecs.ts";
-import type { ReadTx, WriteTx } from "../store/store.ts";
-import { ResourceKind } from "./resources.ts";
+import { makeRebalanceState, type RebalanceState } from "../../../model/generated/types.ts";
+import { RebalanceStateCodec, ScalingRecordCodec } from "../../../wire/generated/codecs.ts";
+import type { ReadTx, WriteTx } from "../../store/store.ts";
+import { ResourceKind } from "../resources.ts";
 
 /** Keyed by service id. */
 export const SCALING_RECORDS = new ResourceKind("skein.v1.ScalingRecord", ScalingRecordCodec);

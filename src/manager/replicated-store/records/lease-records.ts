@@ -1,7 +1,7 @@
-import type { TaskLease } from "../../model/generated/types.ts";
-import { LeaseHoldersCodec, TaskLeaseCodec } from "../../wire/generated/codecs.ts";
-import type { ReadTx, WriteTx } from "../store/store.ts";
-import { ResourceKind } from "./resources.ts";
+import type { TaskLease } from "../../../model/generated/types.ts";
+import { LeaseHoldersCodec, TaskLeaseCodec } from "../../../wire/generated/codecs.ts";
+import type { ReadTx, WriteTx } from "../../store/store.ts";
+import { ResourceKind } from "../resources.ts";
 
 /** By task id. Change them only with `putLease` and `removeLease`. */
 export const TASK_LEASES = new ResourceKind("skein.v1.TaskLease", TaskLeaseCodec);

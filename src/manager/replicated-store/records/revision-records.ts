@@ -1,4 +1,4 @@
-import { deepEqual } from "../../base/object/deep-equal.ts";
+import { deepEqual } from "../../../base/object/deep-equal.ts";
 import {
   makeRevision,
   type Revision,
@@ -6,15 +6,15 @@ import {
   type Service,
   type ServiceSpec,
   type Timestamp,
-} from "../../model/generated/types.ts";
-import { withAutoscaledCount } from "../../model/labels/autoscaling.ts";
-import type { Change, ReadTx, WriteTx } from "../store/store.ts";
+} from "../../../model/generated/types.ts";
+import { withAutoscaledCount } from "../../../model/labels/autoscaling.ts";
+import type { Change, ReadTx, WriteTx } from "../../store/store.ts";
 import {
   RevisionIndexCodec,
   ServiceExtensionCodec,
   ServiceSpecCodec,
-} from "../../wire/generated/codecs.ts";
-import { ResourceKind } from "./resources.ts";
+} from "../../../wire/generated/codecs.ts";
+import { ResourceKind } from "../resources.ts";
 
 /** By service id. */
 export const REVISIONS = new ResourceKind("skein.v1.RevisionIndex", RevisionIndexCodec);

@@ -1,7 +1,7 @@
-import type { ImagePush, StoredImage } from "../../model/generated/types.ts";
-import { ImagePushCodec, StoredImageCodec } from "../../wire/generated/codecs.ts";
-import type { Change, ReadTx } from "../store/store.ts";
-import { ResourceKind } from "./resources.ts";
+import type { ImagePush, StoredImage } from "../../../model/generated/types.ts";
+import { ImagePushCodec, StoredImageCodec } from "../../../wire/generated/codecs.ts";
+import type { Change, ReadTx } from "../../store/store.ts";
+import { ResourceKind } from "../resources.ts";
 
 /** The catalog of the image store, by `name@digest`. */
 export const IMAGES = new ResourceKind("skein.v1.StoredImage", StoredImageCodec);
