@@ -29,7 +29,7 @@ export function bindCaller(caller: Caller, control: ControlCall): ControlCall {
 /** Retries calls during an election, so that clients do not notice a short loss of the leader. */
 export function withElectionRetry(call: ControlCall, clock: Clock): ControlCall {
   let leaderlessSinceMs: number | undefined;
-  // Retrying a write is safe, because `noLeader` is raised before any handler runs.
+  // Retrying a write is safe, because `noLeader` is raised only if its transaction reached no log.
   const backoff = (error: unknown): number | undefined => {
     if (reasonOf(error) !== "noLeader") return undefined;
     leaderlessSinceMs ??= clock.monotonicMs();

@@ -1,12 +1,16 @@
 import { OperationalError } from "../../base/errors.ts";
+import type { Caller } from "../../model/node/caller.ts";
 import type { Action } from "../store/action.ts";
 import type { Batch } from "../store/batch.ts";
 import { Transaction, type Stamp } from "../store/transaction.ts";
 import { encodeActions } from "./entry.ts";
+import { asRepeatable } from "./interrupted-writes.ts";
 
 export interface QueuedTransaction {
   /** Allows splitting an oversized transaction across entries. */
   readonly divisible: boolean;
+  /** Absent for the leader's loops, which end with its leadership. */
+  readonly caller?: Caller | undefined;
   /** Runs the transaction and returns a callback to invoke after the commit. */
   run(tx: Transaction): () => void;
   reject(error: unknown): void;
@@ -23,11 +27,13 @@ const GROUP_ACTIONS = 500;
 const GROUP_TRANSACTIONS = 500;
 
 /** The contents of one log entry and the transactions waiting for its commit. */
-class PendingEntry {
+export class PendingEntry {
   readonly actions: Action[] = [];
   readonly data: Uint8Array[] = [];
   readonly #waiting: { readonly done: () => void; readonly waiting: QueuedTransaction }[] = [];
   bytes = 0;
+  /** Set if the proposal was interrupted. Resolves with true if the entry is committed after all. */
+  lateCommit: Promise<boolean> | undefined;
 
   add(waiting: QueuedTransaction, done: () => void): void {
     this.#waiting.push({ waiting, done });
@@ -36,7 +42,13 @@ class PendingEntry {
   settle(failure: unknown): void {
     for (const { waiting, done } of this.#waiting) {
       if (failure === undefined) done();
-      else waiting.reject(failure);
+      else if (!waiting.caller || waiting.divisible) waiting.reject(failure);
+      else if (!this.lateCommit) waiting.reject(asRepeatable(failure));
+      else
+        this.lateCommit.then(
+          (isCommitted) => (isCommitted ? done() : waiting.reject(failure)),
+          (error: unknown) => waiting.reject(error),
+        );
     }
   }
 }

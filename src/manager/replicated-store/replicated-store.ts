@@ -1,5 +1,5 @@
 import { formatCaller, type Caller } from "../../model/node/caller.ts";
-import { OperationalError } from "../../base/errors.ts";
+import { OperationalError, errorCodeOf } from "../../base/errors.ts";
 import { ok } from "../../base/result.ts";
 import { timestampOf } from "../../model/time.ts";
 import type { Clock } from "../../system/clock.ts";
@@ -12,8 +12,9 @@ import type { Change, Commit, ReadTx, Store, UpdateOptions, WriteTx } from "../s
 import type { Batch } from "../store/batch.ts";
 import { TimeSlice } from "../../system/async/pacing.ts";
 import { decodeEntry, joinEntry } from "./entry.ts";
-import { GroupCommit, type QueuedTransaction } from "./group-commit.ts";
+import { GroupCommit, type PendingEntry, type QueuedTransaction } from "./group-commit.ts";
 import { GroupDelay } from "./group-delay.ts";
+import { LateCommits } from "./interrupted-writes.ts";
 import type { Proposer, RaftMembership } from "./raft-seam.ts";
 import { decodeSnapshot } from "./snapshot-reader.ts";
 import { encodeSnapshot } from "./snapshot.ts";
@@ -48,6 +49,7 @@ export class ReplicatedStore implements Store {
   readonly #state = new StoreState();
   readonly #listeners = new Set<(commit: Commit) => void>();
   readonly #delay: GroupDelay;
+  readonly #lateCommits: LateCommits;
   #appliedIndex = 0;
   #raft: { readonly proposer: Proposer; readonly signal: AbortSignal } | undefined;
   readonly #waiting: QueuedTransaction[] = [];
@@ -64,6 +66,7 @@ export class ReplicatedStore implements Store {
     this.#entropy = deps.entropy;
     this.#log = deps.log;
     this.#delay = new GroupDelay(deps.clock);
+    this.#lateCommits = new LateCommits(deps.clock);
   }
 
   /**
@@ -106,6 +109,7 @@ export class ReplicatedStore implements Store {
       const stopTimer = this.#startTimer("write");
       this.#waiting.push({
         divisible,
+        caller,
         run: (tx) => {
           const result = change(tx);
           return () => {
@@ -155,6 +159,7 @@ export class ReplicatedStore implements Store {
       if (!actions.ok) throw actions.error;
       const changes = exact ? this.#state.commit(actions.value) : this.#state.apply(actions.value);
       this.#publish(index, changes);
+      this.#lateCommits.onApplied(data);
     } catch (error) {
       if (!(error instanceof OperationalError)) throw error;
       // The failure depends only on earlier entries, so every manager rejects this entry.
@@ -265,7 +270,7 @@ export class ReplicatedStore implements Store {
       if (failure === undefined && entry.actions.length > 0) {
         try {
           const startMs = this.#clock.monotonicMs();
-          base = await this.#proposeOne(entry.actions, entry.data, base);
+          base = await this.#proposeOne(entry, base);
           this.#delay.onCommitted(requestCount, startMs);
         } catch (error) {
           failure = error;
@@ -275,11 +280,7 @@ export class ReplicatedStore implements Store {
     }
   }
 
-  async #proposeOne(
-    actions: readonly Action[],
-    data: readonly Uint8Array[],
-    base: number,
-  ): Promise<number> {
+  async #proposeOne(pending: PendingEntry, base: number): Promise<number> {
     if (this.#raft === undefined) {
       throw new OperationalError("unavailable", "This manager has not joined its peers yet");
     }
@@ -288,9 +289,17 @@ export class ReplicatedStore implements Store {
       throw new OperationalError("aborted", "The store changed during the transaction; try again");
     }
     const { proposer, signal } = this.#raft;
-    const entry = new LocalEntry(actions, base);
+    const entry = new LocalEntry(pending.actions, base);
+    const data = joinEntry(newRaftId(this.#entropy), pending.data);
     const stopTimer = this.#startTimer("proposal");
-    const index = await proposer.propose(joinEntry(newRaftId(this.#entropy), data), entry, signal);
+    let index: number;
+    try {
+      index = await proposer.propose(data, entry, signal);
+    } catch (error) {
+      if (errorCodeOf(error) === "aborted")
+        pending.lateCommit = this.#lateCommits.wait(data, signal);
+      throw error;
+    }
     stopTimer?.();
     if (entry.refusal !== undefined) {
       throw new OperationalError("aborted", "The store changed during the transaction; try again", {
