@@ -61,7 +61,8 @@ export async function upSkein(
   { hosts = HOSTS, node = process.execPath } = {},
 ): Promise<Contender> {
   const rig = await Rig.up({ hosts });
-  const daemons = rig.hosts.map((host) => new Daemon(host));
+  // At the priority of Docker's daemons.
+  const daemons = rig.hosts.map((host) => new Daemon(host, [], 0));
   for (const daemon of daemons) {
     const { skein, skeind } = daemon.installation;
     daemon.installation = { skein, skeind: skeind.toSpliced(0, 1, node, ...nodeOptions) };

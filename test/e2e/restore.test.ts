@@ -5,7 +5,7 @@ import { IMAGE } from "./rig/engine-image.ts";
 import { rigTests } from "./rig/guard.ts";
 import { until } from "./rig/shell.ts";
 import { Cluster } from "./skein/cluster.ts";
-import { Daemon, UNIT_NICENESS } from "./skein/daemon.ts";
+import { Daemon } from "./skein/daemon.ts";
 
 const rigTest = await rigTests();
 
@@ -36,7 +36,7 @@ async function nightlyBackup(manager: Daemon, key: string): Promise<readonly [Da
   const config = join(manager.host.directory, "skeind.yaml");
   await writeFile(config, `backup:\n  directory: ${directory}\n  key-file: ${key}\n  keep: 2\n`);
   await manager.kill("SIGTERM");
-  const daemon = new Daemon(manager.host, ["--config", config], UNIT_NICENESS);
+  const daemon = new Daemon(manager.host, ["--config", config]);
   await daemon.start();
   const find = async (): Promise<string | undefined> =>
     (await readdir(directory).catch(() => [])).find((name) => name.endsWith(".backup"));
@@ -49,9 +49,7 @@ async function startSpares(
   cluster: Cluster,
   count: number,
 ): Promise<Daemon[]> {
-  const daemons = cluster.rig.hosts
-    .slice(-count)
-    .map((host) => new Daemon(host, [], UNIT_NICENESS));
+  const daemons = cluster.rig.hosts.slice(-count).map((host) => new Daemon(host));
   t.teardown(() => Promise.all(daemons.map((daemon) => daemon.kill())).then(() => undefined));
   await Promise.all(daemons.map((daemon) => daemon.start()));
   return daemons;

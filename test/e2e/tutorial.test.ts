@@ -7,7 +7,7 @@ import { rigTests } from "./rig/guard.ts";
 import { installPackages, onPath } from "./rig/prerequisites.ts";
 import { Rig } from "./rig/rig.ts";
 import { until } from "./rig/shell.ts";
-import { Daemon, UNIT_NICENESS } from "./skein/daemon.ts";
+import { Daemon } from "./skein/daemon.ts";
 
 const rigTest = await rigTests();
 
@@ -21,7 +21,7 @@ rigTest("tutorial: every command succeeds and prints the output that the page sh
   if (!(await onPath("curl"))) await installPackages(["curl"]);
   await using rig = await Rig.up({ hosts: 3, tags: IMAGES });
   const daemons = rig.hosts.map(
-    (host, index) => new Daemon(host, ["--hostname", `host${index + 1}`], UNIT_NICENESS),
+    (host, index) => new Daemon(host, ["--hostname", `host${index + 1}`]),
   );
   await Promise.all(daemons.map((daemon) => daemon.start()));
   await Promise.all(daemons.map(installCommand));

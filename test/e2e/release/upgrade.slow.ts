@@ -5,7 +5,7 @@ import { IMAGE } from "../rig/engine-image.ts";
 import { rigTests } from "../rig/guard.ts";
 import { run, until } from "../rig/shell.ts";
 import { Cluster } from "../skein/cluster.ts";
-import { UNIT_NICENESS, builtIn, type Daemon } from "../skein/daemon.ts";
+import { builtIn, type Daemon } from "../skein/daemon.ts";
 import { Load } from "../skein/load.ts";
 import { programService, providePrograms } from "../skein/programs.ts";
 import { COMMIT, RELEASED, releaseFile, releasedClone } from "./builds.ts";
@@ -25,17 +25,6 @@ const FROZEN_ENGINES = [3, 5];
 const CALLERS = { "virtual IP": [1, 3, 5], name: [2, 4] };
 
 /**
- * Command prefix that applies the unit's `CPUWeight`. Each daemon of the rig has its own session, and
- * a kernel with autogroups applies `nice` only within a session.
- */
-const UNIT_WEIGHT = [
-  "sh",
-  "-ec",
-  `[ ! -e /proc/self/autogroup ] || echo ${UNIT_NICENESS} >/proc/self/autogroup; exec "$@"`,
-  "sh",
-];
-
-/**
  * Host numbers. h1 to h3 are managers, and the leader h1 is the last of them, as in docs/upgrade.md.
  * Until then each restart must take under 2 s.
  */
@@ -50,8 +39,7 @@ for (const { release, name, order } of UPGRADES) {
     `rolling upgrade from ${release}, ${name}: no request fails and no task moves`,
     async (t) => {
       const archive = await releaseFile("x64.tar.gz");
-      const released = builtIn(await releasedClone(release));
-      const installation = { ...released, skeind: [...UNIT_WEIGHT, ...released.skeind] };
+      const installation = builtIn(await releasedClone(release));
       await using cluster = await Cluster.up(
         { hosts: HOSTS },
         { managers: 3, nodes: NODES, installation },
@@ -68,7 +56,7 @@ for (const { release, name, order } of UPGRADES) {
       for (const number of order) {
         const daemon = cluster.daemon(number);
         daemon.installation = {
-          skeind: [...UNIT_WEIGHT, join(prefix, "bin/skeind")],
+          skeind: [join(prefix, "bin/skeind")],
           skein: [join(prefix, "bin/skein")],
         };
         t.log(await restart(daemon, FROZEN_ENGINES.includes(number)));

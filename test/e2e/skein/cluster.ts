@@ -1,6 +1,6 @@
 import { Rig, type RigSpec } from "../rig/rig.ts";
 import { until } from "../rig/shell.ts";
-import { Daemon, UNIT_NICENESS, type Installation } from "./daemon.ts";
+import { Daemon, type Installation } from "./daemon.ts";
 
 export interface TaskJson {
   readonly ID: string;
@@ -60,9 +60,7 @@ export class Cluster {
   ): Promise<Cluster> {
     const rig = await Rig.up(spec);
     try {
-      const daemons = rig.hosts
-        .slice(0, nodes)
-        .map((host) => new Daemon(host, options, UNIT_NICENESS));
+      const daemons = rig.hosts.slice(0, nodes).map((host) => new Daemon(host, options));
       if (installation) for (const daemon of daemons) daemon.installation = installation;
       const cluster = new Cluster(rig, daemons);
       await Promise.all(daemons.map((daemon) => daemon.start()));
@@ -82,7 +80,7 @@ export class Cluster {
   /** Starts a rig with a daemon on every host, all outside any swarm. */
   static async outside(spec: RigSpec): Promise<Cluster> {
     const rig = await Rig.up(spec);
-    const daemons = rig.hosts.map((host) => new Daemon(host, [], UNIT_NICENESS));
+    const daemons = rig.hosts.map((host) => new Daemon(host));
     try {
       await Promise.all(daemons.map((daemon) => daemon.start()));
       return new Cluster(rig, daemons);
@@ -108,7 +106,7 @@ export class Cluster {
   async add(): Promise<Daemon> {
     const host = this.rig.hosts[this.#daemons.length];
     if (!host) throw new Error("The rig has no host left");
-    const daemon = new Daemon(host, [], UNIT_NICENESS);
+    const daemon = new Daemon(host);
     this.#daemons.push(daemon);
     await daemon.start();
     await this.join(daemon, "worker");

@@ -20,7 +20,14 @@ export function builtIn(checkout: string): Installation {
 }
 
 /** As in deploy/skeind.service. */
-export const UNIT_NICENESS = -10;
+const UNIT_NICENESS = -10;
+
+/**
+ * Applies the unit's `Nice` and `CPUWeight`. Each daemon of the rig has its own session, and a kernel
+ * with autogroups applies `nice` only within a session.
+ */
+const PRIORITY_SCRIPT = `[ ! -e /proc/self/autogroup ] || echo "$1" >/proc/self/autogroup
+exec nice -n "$@"`;
 
 /** A skeind on a rig host. Its state directory and log persist across restarts. */
 export class Daemon {
@@ -34,7 +41,7 @@ export class Daemon {
   readonly #niceness: number;
   #process: ChildProcess | undefined;
 
-  constructor(host: Host, options: readonly string[] = [], niceness = 0) {
+  constructor(host: Host, options: readonly string[] = [], niceness = UNIT_NICENESS) {
     this.host = host;
     this.socket = join(host.directory, "skein.sock");
     this.stateDirectory = join(host.directory, "skein");
@@ -57,8 +64,9 @@ export class Daemon {
     const log = openSync(this.logFile, "a");
     this.#process = await this.host.spawn(
       [
+        ...["sh", "-c", PRIORITY_SCRIPT, "sh", String(this.#niceness)],
         ...wrapper,
-        ...["nice", "-n", String(this.#niceness), ...this.installation.skeind],
+        ...this.installation.skeind,
         ...["--state-dir", this.stateDirectory],
         ...["--host", `unix://${this.socket}`, "--hostname", this.name],
         ...["--engine", "docker", "--docker-socket", this.host.socketPath],

@@ -5,7 +5,7 @@ import { Rig } from "../rig/rig.ts";
 import { until } from "../rig/shell.ts";
 import { HOME } from "../rig/slots.ts";
 import type { NodeJson, TaskJson } from "../skein/cluster.ts";
-import { Daemon, UNIT_NICENESS } from "../skein/daemon.ts";
+import { Daemon } from "../skein/daemon.ts";
 
 /** A Docker swarm whose first hosts are managers, with an idle skeind on every host. */
 export class DockerSwarm {
@@ -16,7 +16,7 @@ export class DockerSwarm {
 
   private constructor(rig: Rig) {
     this.rig = rig;
-    this.daemons = rig.hosts.map((host) => new Daemon(host, [], UNIT_NICENESS));
+    this.daemons = rig.hosts.map((host) => new Daemon(host));
   }
 
   static async up(spec: {
