@@ -45,6 +45,9 @@ export interface LogOptions {
 const RECENT_LINES = 2000;
 const MAX_RECENT_CHARS = 8192;
 
+/** A quieter log must not lose the record of who changed what. */
+const UNFILTERED_COMPONENT = "audit";
+
 const STANDARD_ERROR = 2;
 let standardError: LogWriter | undefined;
 
@@ -114,7 +117,11 @@ function wrap(root: Logger, isOn: (level: string) => boolean, bindings?: object)
       isOn("error") &&
       logger.error({ ...serializeFields(fields), ...stackOf(fields?.error) }, message),
     child: (component, fields) =>
-      wrap(root, isOn, { ...bindings, component, ...serializeFields(fields) }),
+      wrap(root, component === UNFILTERED_COMPONENT ? () => true : isOn, {
+        ...bindings,
+        component,
+        ...serializeFields(fields),
+      }),
   };
 }
 
