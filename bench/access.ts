@@ -12,24 +12,16 @@ import { TestCa } from "../test/api/support/tls-files.ts";
 import { until } from "../test/e2e/rig/shell.ts";
 import { call, init, type Skeind } from "../test/node/skeind.ts";
 import { reservePort } from "../test/support/addresses.ts";
-import { exactMedian } from "./swarm/statistics.ts";
-import { Prng } from "../src/base/prng.ts";
+import { alternate, summaryOf } from "./swarm/paired.ts";
 
 const TASKS = Number(process.env["TASKS"] ?? 20_000);
 const REPLICAS = 100;
 /** Blocks of four requests per round. */
 const [LIST_BLOCKS, CREATE_BLOCKS] = [20, 150];
-/** Share of further blocks that only fill the caches and warm up the compiler. */
-const WARM_UP = 0.2;
-const ORDERS = [
-  [0, 1, 1, 0],
-  [1, 0, 0, 1],
-] as const;
 const STACK = { "com.docker.stack.namespace": "shop" };
 
 type Pair = readonly [base: RequestOptions, other: RequestOptions];
 type Pairs = Readonly<Record<string, Pair>>;
-type Sample = [baseMs: number, otherMs: number];
 
 /**
  * Compares each role with an admin on the same transport, in alternating order. The tasks stay
@@ -89,8 +81,10 @@ export async function benchAccess(rounds: number): Promise<unknown> {
       Number.parseInt(readFileSync(`/proc/${child.pid!}/schedstat`, "utf8"), 10) / 1e6;
     const compareAll = async (pairs: Pairs, blocks: number, work: typeof list): Promise<object> => {
       const results: Record<string, object> = {};
-      for (const [name, pair] of Object.entries(pairs))
-        results[name] = await compare(pair, rounds * blocks, work, cpuMs);
+      for (const [name, pair] of Object.entries(pairs)) {
+        const { wall, cpu } = await alternate(rounds * blocks, (side) => work(pair[side]), cpuMs);
+        results[name] = { wall: summaryOf(wall), daemonCpu: summaryOf(cpu) };
+      }
       return results;
     };
     // The control compares two admins, and so shows the noise.
@@ -109,49 +103,6 @@ export async function benchAccess(rounds: number): Promise<unknown> {
     await exitCode;
     rmSync(folder, { recursive: true });
   }
-}
-
-/**
- * Runs blocks in the order ABBA or BAAB, which cancels drift. The choice is random, so that periodic
- * work such as garbage collection cannot favour one client.
- */
-async function compare(
-  pair: Pair,
-  blocks: number,
-  work: (client: RequestOptions) => Promise<void>,
-  cpuMs: () => number,
-): Promise<object> {
-  const prng = new Prng(1);
-  const samples: Record<"wall" | "cpu", Sample[]> = { wall: [], cpu: [] };
-  for (let block = -Math.ceil(blocks * WARM_UP); block < blocks; block++) {
-    const [wall, cpu]: [Sample, Sample] = [
-      [0, 0],
-      [0, 0],
-    ];
-    for (const side of prng.pick(ORDERS)) {
-      const [startCpuMs, startMs] = [cpuMs(), performance.now()];
-      await work(pair[side]);
-      wall[side] += (performance.now() - startMs) / 2;
-      cpu[side] += (cpuMs() - startCpuMs) / 2;
-    }
-    if (block < 0) continue;
-    samples.wall.push(wall);
-    samples.cpu.push(cpu);
-  }
-  return { wall: summaryOf(samples.wall), daemonCpu: summaryOf(samples.cpu) };
-}
-
-/** The median of the blocks' ratios, with its 95 % confidence interval from their ranks. */
-function summaryOf(samples: readonly Sample[]): string {
-  const added = samples
-    .map(([base, other]) => 100 * (other / base - 1))
-    .sort((left, right) => left - right);
-  const rank = Math.max(0, Math.floor(added.length / 2 - Math.sqrt(added.length)));
-  const [median, low, high] = [exactMedian(added), added[rank]!, added.at(-1 - rank)!].map((each) =>
-    each.toFixed(1),
-  );
-  const baseMs = exactMedian(samples.map(([base]) => base)).toFixed(2);
-  return `${median!} % (${low!} to ${high!}) added to ${baseMs} ms`;
 }
 
 function specOf(name: string, replicas: number): object {

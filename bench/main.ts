@@ -28,6 +28,7 @@ const BENCHES: Readonly<Record<string, Bench>> = {
   pull: async (...args) => (await import("./pull.ts")).benchPull(...args),
   raft: benchRaft,
   "raft-soak": benchRaftSoak,
+  regression: async (...args) => (await import("./regression.ts")).benchRegression(...args),
   scheduler: benchScheduler,
   volume: async (...args) => (await import("./volume.ts")).benchVolume(...args),
 };
