@@ -9,22 +9,23 @@ import {
   makeNodeChange,
   makePlacement,
   makePlanRequest,
+  makeReplicatedJob,
   makeServiceChange,
   type NodeSpec,
   type PlanRequest,
   type ServiceSpec,
 } from "../../src/model/generated/types.ts";
 import "../../src/node/board/changes/plan-request.ts"; // The simulation cannot wait for an import.
-import { ChangesService, ControlService } from "../../src/wire/generated/services.ts";
+import { ChangesService, ControlService, JobsService } from "../../src/wire/generated/services.ts";
 import { webService, withImage, withReplicas } from "../manager/support/cluster.ts";
 import { node } from "../support/build.ts";
-import { ChangeScene } from "./change-scene.ts";
+import { ChangeScene, withLabels } from "./change-scene.ts";
 import { GIB, reserving } from "./scene.ts";
 import { scaledService } from "../manager/support/autoscaling.ts";
 
 type Step = (scene: ChangeScene) => readonly [Partial<PlanRequest>, () => Promise<unknown>];
 
-const { CREATE, UPDATE } = ServiceChange_Action;
+const { CREATE, UPDATE, RUN } = ServiceChange_Action;
 const create =
   (spec: ServiceSpec): Step =>
   (scene) => [
@@ -140,4 +141,22 @@ test.serial("plan: arguments that differ only in their quoting are a change", as
   const { objects } = await scene.call(ChangesService.Plan, makePlanRequest(request));
 
   t.like(objects[0]?.fields[0], { name: "Args", after: "echo hi" });
+});
+
+test.serial("plan: a job's run needs --replace while another is in progress", async (t) => {
+  const scene = new ChangeScene(1, [node("n1")]);
+  const replicatedJob = makeReplicatedJob({ maxConcurrent: 1, totalCompletions: 1 });
+  const job = webService(0, { spec: { replicated: undefined, replicatedJob } });
+  await scene.createService({ ...job, spec: withLabels({ "skein.schedule": "off" })(job.spec) });
+  const plan = async (replace: boolean) => {
+    const services = [makeServiceChange({ action: RUN, id: "web", replace })];
+    return (await scene.call(ChangesService.Plan, makePlanRequest({ services }))).tasks;
+  };
+
+  t.like(await plan(false), [{ name: "web.0", action: "start", to: "host-n1" }]);
+  await scene.call(JobsService.Run, { serviceId: "web", replace: false });
+  await scene.sim.advance(2000);
+
+  await t.throwsAsync(plan(false), { message: /run 1 of web is still in progress/ });
+  t.like(await plan(true), [{ action: "replace", from: "host-n1", to: "host-n1" }]);
 });

@@ -45,5 +45,5 @@ test.serial("board: the plan of a drain does not move a database off its home", 
   const { moves } = await scene.sim.finish(scene.board.plan({ kind: "drain", id: home }, never));
 
   t.is(moves.length, 1);
-  t.regex(moves[0]!.reason!, /^volume data is on host-n\d, which cannot take the task/);
+  t.regex(moves[0]!.reason!, /^volume data is on host-n\d, which is drained/);
 });

@@ -48,7 +48,7 @@ rigTest("deployments: a project is planned, tried on a canary and rolled back", 
     });
 
   write("1001");
-  t.regex(await plan(...up), /create network.*create secret.*create service.*2 tasks to start/s);
+  t.regex(await plan(...up), /create network.*create secret.*create service.*2 tasks to start\./s);
   t.is(await docker("service", "ls", "--quiet"), "");
   await manager.must(...up);
   t.is(await plan(...up), "No changes.\n");

@@ -179,6 +179,9 @@ rigTest("https: a drained host keeps answering through the other proxies", async
 });
 
 rigTest(`https: ${ROUTE_COUNT} routes are served, also by Debian's older Caddy`, async (t) => {
+  const plan = await scene.manager.skein("proxy", "disable", "--plan");
+  t.regex(plan.stdout, /remove service skein-proxy.*tasks to stop/s);
+  t.is(await scene.skein("proxy enable --plan"), "No changes.");
   await importCaddy(scene.hosts, "debian");
   const names = Array.from({ length: ROUTE_COUNT - 4 }, (_, index) => `s${index}.corp.test`);
   await scene.skein(`proxy enable -d --private-domain corp.test --image ${CADDY_IMAGES.debian}`);

@@ -41,6 +41,7 @@ rigTest(
     const failed = await manager.skein("job", "run", "backup");
     t.regex(failed.stderr, /run 1 of backup failed: .*exit \(3\)/);
     await manager.must("service", "update", "--env-add", "CODE=0", "backup");
+    t.regex((await manager.skein("job", "run", "--plan", "backup")).stdout, /backup.0 +start +h1/);
     t.regex(await manager.must("job", "run", "backup"), /run 2 of backup succeeded/);
     t.is((await runsOf("backup")).trim(), "2 succeeded\n1 failed");
     t.is((await manager.must("job", "logs", "--raw", "--run", "1", "backup")).trim(), "code 3");

@@ -45,6 +45,8 @@ rigTest(
     const files = await describeFiles(h1.host, "data");
     t.regex(await h1.must("volume", "ls"), /data +h1 +\d\.\d+MiB +db/);
 
+    const plan = await h1.skein("volume", "move", "--plan", "data", "h2");
+    t.regex(plan.stdout, /Home: h1 -> h2.*db.1 +replace +h1 -> h2/s);
     t.regex(await h1.must("volume", "move", "data", "h2"), /Stopping db\n(.*\n)*Moved data to h2/);
     t.deepEqual(await describeFiles(h2.host, "data"), files);
     t.is((await cluster.containersOn(h2, "db")).length, 1);

@@ -4,7 +4,7 @@ import { DONE, arrayOf, type Operations } from "./operation.ts";
 export const CHANGE_OPERATIONS: Operations = {
   "POST /swarm/plan": {
     summary:
-      "Predict the effect of changes to services and nodes without making them. Not part of Docker's API.",
+      "Predict the effect of changes to services, nodes, volumes and the cluster's labels without making them. Not part of Docker's API.",
     body: changes.schema,
     answers: { 200: { description: "The plan.", json: changePlan.schema } },
   },

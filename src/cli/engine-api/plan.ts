@@ -2,7 +2,8 @@ import type { NodeSpec } from "./node.ts";
 import type { ServiceSpec } from "./service.ts";
 
 export interface PlannedService {
-  readonly Action: "create" | "update" | "rollback" | "promote";
+  readonly Action: "create" | "update" | "rollback" | "promote" | "run";
+  readonly Replace?: boolean;
   readonly Revision?: number;
   readonly ID?: string;
   readonly Spec?: ServiceSpec;
@@ -23,7 +24,15 @@ export interface StackChanges {
   readonly Configs?: readonly object[];
 }
 
+export interface PlannedMove {
+  readonly Name: string;
+  readonly Node?: string | undefined;
+  readonly Replace?: boolean | undefined;
+}
+
 export interface Changes {
+  readonly Cluster?: { readonly Labels: Readonly<Record<string, string>> };
+  readonly Volumes?: readonly PlannedMove[];
   readonly Nodes?: readonly PlannedNode[];
   readonly Stack?: StackChanges;
   readonly Services?: readonly PlannedService[];

@@ -27,6 +27,7 @@ import { labelsOf, matchesCommon, nameOf } from "../store/filters.ts";
 import { invalid, notFound } from "../validation/refuse.ts";
 import { checkGates } from "../validation/validate-features.ts";
 import { SpecVersions } from "./spec-versions.ts";
+import type { ReadTx } from "../store/store.ts";
 import { checkProxySettings } from "../validation/validate-proxy.ts";
 import { checkProxyImage } from "./images/image-use.ts";
 
@@ -73,9 +74,7 @@ export function clusterRoutes(deps: ControlDeps): readonly Route[] {
         isWritten = await store.update((tx) => {
           const cluster = tx.clusters.get(clusterId) ?? notFound("cluster", clusterId);
           specVersions.check(clusterVersion, cluster);
-          checkGates(tx, clusterGatesFor(spec.annotations.labels, cluster.spec.annotations.labels));
-          checkProxySettings(tx, { ...cluster, spec }, cluster);
-          checkProxyImage(tx, { ...cluster, spec }, cluster);
+          checkClusterChange(tx, cluster, spec);
           // Retry if the root changed while the new keys were being generated.
           if (!deepEqual(cluster.rootCa, before.rootCa)) return false;
           const unlockKeys = unlockKeysOf(cluster, spec, rotation, entropy);
@@ -91,6 +90,13 @@ export function clusterRoutes(deps: ControlDeps): readonly Route[] {
       return makeUpdateClusterResponse({ cluster: redacted(getCluster(clusterId)) });
     }),
   ];
+}
+
+/** Checks a new spec against the other objects. */
+export function checkClusterChange(tx: ReadTx, cluster: Cluster, spec: ClusterSpec): void {
+  checkGates(tx, clusterGatesFor(spec.annotations.labels, cluster.spec.annotations.labels));
+  checkProxySettings(tx, { ...cluster, spec }, cluster);
+  checkProxyImage(tx, { ...cluster, spec }, cluster);
 }
 
 /** `storedLabels` are the cluster's labels before an update. */

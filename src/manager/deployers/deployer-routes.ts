@@ -65,7 +65,9 @@ function checkRequest(tx: ReadTx, stacks: readonly string[], path: string, reque
     }
   };
   if (path === ChangesService.Plan.path) {
-    const { nodes, services } = request as PlanRequest;
+    const { cluster, volumes, nodes, services } = request as PlanRequest;
+    if (cluster) deny("Cluster", "this needs the role admin");
+    if (volumes.length > 0) deny("Volumes", "this needs the role admin");
     if (nodes.length > 0) deny("Nodes", "this needs the role admin");
     for (const { id } of services) checkTargets({ serviceId: id });
   } else if (path === StacksService.Check.path) {

@@ -6,12 +6,10 @@ import {
   type Task,
 } from "../../model/generated/types.ts";
 import { timestampOf } from "../../model/time.ts";
-import { LABELS } from "../../model/labels/table.ts";
 import { TASKS_PER_TURN, forEachInTurns } from "../../system/async/pacing.ts";
-import { Scheduler } from "../../scheduler/scheduler.ts";
 import { AddressAllocator } from "../allocator/address-allocator.ts";
 import { slotName, tasksInSlotOf } from "../orchestrator/explain/cluster-view.ts";
-import { isPerNode, isJob } from "../orchestrator/mode.ts";
+import { isCompletedJobTask, isPerNode, isJob } from "../orchestrator/mode.ts";
 import { currentUpdateConfig, updatesStartFirst } from "../orchestrator/moves/replacement.ts";
 import { isWanted } from "../orchestrator/task-order.ts";
 import type { Batch } from "../store/batch.ts";
@@ -22,7 +20,7 @@ import { moves as moveLoop } from "./loops/moves.ts";
 import { replacements } from "./loops/replacements.ts";
 import { replicaCounts } from "./loops/replicas.ts";
 import { createTask } from "./task-writes.ts";
-import { followVolumes } from "./volume-placement.ts";
+import { PlannedPlacements, type SlotChange, type Wave } from "./planning/planned-placements.ts";
 import { counted } from "../../model/board/text.ts";
 import { enforcement } from "./loops/enforcement.ts";
 import { awaitsPromotion, replacementOrder } from "../orchestrator/update/update-order.ts";
@@ -38,17 +36,6 @@ export interface Plan {
   readonly isPartial: boolean;
 }
 
-interface SlotChange {
-  readonly serviceId: string;
-  readonly name: string;
-  readonly stopped?: Task | undefined;
-  readonly created?: Task;
-  readonly isStartFirst?: boolean;
-}
-
-/** Changes that reach the scheduler together. */
-type Wave = readonly SlotChange[];
-
 /**
  * Predicts the effect of a change to services or nodes. Runs the leader's loops and the scheduler on
  * a batch that is never proposed, so any manager can plan. Assumes that every placed task starts.
@@ -62,9 +49,9 @@ export async function planChange(
   const { clock } = deps;
   const nowMs = clock.wallMs();
   const tasks = deps.store.view((view) => view.tasks.all());
-  const loopDeps = { ...deps, allocator: new AddressAllocator(batch.view) };
   const tx = new Transaction(batch, { version: Number.MAX_SAFE_INTEGER, at: timestampOf(nowMs) });
   change(tx);
+  const loopDeps = { ...deps, allocator: new AddressAllocator(tx) };
   const serviceIds = changedIds(tx, "service");
   const slotChanges = runLoops(tx, loopDeps, serviceIds);
   // A client sends one request for each service.
@@ -77,35 +64,28 @@ export async function planChange(
     .map((service) => ({ service, waves: rollOut(tx, loopDeps, service) }));
   const listedIds = new Set(tx.actions.map(({ object }) => object.id));
   const isPartial = tx.actions.length >= MAX_PLANNED_WRITES;
-  const scheduler = schedulerFor(tx);
-  followVolumes(scheduler, deps.store);
+  const placements = new PlannedPlacements(deps.store, tx, nowMs);
   // The batch is outdated after the first yield. Only the captured objects are used from here on.
-  await forEachInTurns(
-    clock,
-    tasks,
-    TASKS_PER_TURN,
-    (task) => scheduler.putTask(task, nowMs),
-    signal,
-  );
-  const outcomes = new Map<string, Omit<Move, "name">>();
+  await forEachInTurns(clock, tasks, TASKS_PER_TURN, (task) => placements.put(task), signal);
   const placed: SlotChange[] = [];
   const placeWave = async (wave: Wave): Promise<void> => {
     signal.throwIfAborted();
-    place(scheduler, wave, outcomes, nowMs);
+    placements.place(wave);
     placed.push(...wave);
     await clock.sleep(0, signal);
   };
   for (const wave of waves) await placeWave(wave);
   const notes: string[] = [];
-  for (const rollout of rollouts) notes.push(...(await placeRollout(rollout, placeWave, outcomes)));
+  for (const rollout of rollouts)
+    notes.push(...(await placeRollout(rollout, placeWave, placements)));
   const moves = withoutInterimTasks(placed).map(({ name, stopped, created }) => ({
     name,
     ...(stopped && { stoppedId: stopped.id }),
-    ...(created && (outcomes.get(created.id) ?? { reason: created.status.err })),
+    ...(created && (placements.outcomeOf(created) ?? { reason: created.status.err })),
   }));
   // The change may make room for tasks that are already waiting.
   const unblocked = tasks.flatMap((task) => {
-    const nodeId = listedIds.has(task.id) ? undefined : outcomes.get(task.id)?.nodeId;
+    const nodeId = listedIds.has(task.id) ? undefined : placements.outcomeOf(task)?.nodeId;
     return nodeId === undefined
       ? []
       : { name: deps.store.view((view) => planName(view, task)), nodeId };
@@ -136,7 +116,7 @@ function planName(tx: ReadTx, task: Task): string {
 async function placeRollout(
   { service, waves }: { readonly service: Service; readonly waves: readonly Wave[] },
   placeWave: (wave: Wave) => Promise<void>,
-  outcomes: ReadonlyMap<string, Omit<Move, "name">>,
+  placements: PlannedPlacements,
 ): Promise<readonly string[]> {
   const { name } = service.spec.annotations;
   const { CONTINUE } = UpdateConfig_FailureAction;
@@ -148,7 +128,7 @@ async function placeRollout(
       return [`The update of ${name} would wait for a node, and not reach ${rest}.`];
     }
     await placeWave(wave);
-    waitingCount += wave.filter(({ created }) => !outcomes.get(created?.id ?? "")?.nodeId).length;
+    waitingCount += wave.filter(({ created }) => !placements.outcomeOf(created)?.nodeId).length;
   }
   return awaitsPromotion(service) && waves.length > 0
     ? [`The update of ${name} would pause at its canary.`]
@@ -167,16 +147,22 @@ function runLoops(tx: Transaction, deps: LoopDeps, serviceIds: readonly string[]
   for (const id of [...serviceIds, ...perNode.map((service) => service.id)]) {
     while (tx.actions.length < MAX_PLANNED_WRITES) if (replicas.reconcile(tx, id) !== 0) break;
   }
+  return slotChangesOf(tx, deps);
+}
+
+function slotChangesOf(tx: Transaction, deps: LeaderDeps): Wave {
+  const isCurrent = (task: Task): boolean => isWanted(task) && !isCompletedJobTask(task);
   const slots = new Map<string, SlotChange>();
   for (const { kind, action, object: task } of tx.actions) {
     if (kind !== "task") continue;
     const { serviceId, slot, nodeId } = task;
     const isNumbered = slot > 0 || tx.services.get(serviceId)?.spec.replicatedJob !== undefined;
     const key = `${serviceId}/${isNumbered ? slot : nodeId}`;
-    const stopped = deps.store.view((view) => tasksInSlotOf(view, task).find(isWanted));
+    const stopped = deps.store.view((view) => tasksInSlotOf(view, task).find(isCurrent));
     const name =
       action === "create" ? planName(tx, task) : deps.store.view((view) => planName(view, task));
-    if (action === "create") slots.set(key, { serviceId, name, stopped, created: task });
+    if (action === "create")
+      slots.set(key, { serviceId, name, stopped, created: tx.tasks.get(task.id) ?? task });
     else if (stopped && !slots.has(key)) slots.set(key, { serviceId, name, stopped });
   }
   return [...slots.values()];
@@ -198,38 +184,4 @@ function rollOut(tx: WriteTx, deps: LoopDeps, service: Service): readonly Wave[]
   return Array.from({ length: Math.ceil(changes.length / size) }, (_, at) =>
     changes.slice(at * size, (at + 1) * size),
   );
-}
-
-function schedulerFor(tx: ReadTx): Scheduler {
-  const scheduler = new Scheduler();
-  const labels = tx.clusters.all()[0]?.spec.annotations.labels;
-  scheduler.setDefaultPlacement(LABELS.placement.read(labels));
-  for (const node of tx.nodes.all()) scheduler.putNode(node);
-  return scheduler;
-}
-
-/** Schedules twice, because old tasks keep their reservations until they have stopped. */
-function place(
-  scheduler: Scheduler,
-  wave: Wave,
-  outcomes: Map<string, Omit<Move, "name">>,
-  nowMs: number,
-): void {
-  const schedule = (): void => {
-    const { placements, unschedulable } = scheduler.scheduleRound(nowMs, Number.MAX_SAFE_INTEGER);
-    for (const { taskId, explanation } of unschedulable)
-      outcomes.set(taskId, { reason: explanation });
-    for (const { taskId, nodeId } of placements) outcomes.set(taskId, { nodeId });
-  };
-  for (const { stopped, created, isStartFirst = false } of wave) {
-    if (stopped && !isStartFirst)
-      scheduler.putTask({ ...stopped, desiredState: TaskState.SHUTDOWN }, nowMs);
-    if (created) scheduler.putTask(created, nowMs);
-  }
-  schedule();
-  for (const { stopped, created, isStartFirst = false } of wave) {
-    const isBlocked = isStartFirst && outcomes.get(created?.id ?? "")?.nodeId === undefined;
-    if (stopped && !isBlocked) scheduler.removeTask(stopped.id);
-  }
-  schedule();
 }

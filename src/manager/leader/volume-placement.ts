@@ -1,10 +1,11 @@
-import type { Node, Task } from "../../model/generated/types.ts";
+import type { Node, Task, VolumeHome } from "../../model/generated/types.ts";
 import { LABELS } from "../../model/labels/table.ts";
 import { withTaskLabel } from "../../model/labels/task-cause.ts";
 import { mountsNamedVolume } from "../../model/task/named-volumes.ts";
 import type { Scheduler } from "../../scheduler/scheduler.ts";
 import { homeOn } from "../../scheduler/volumes/homes.ts";
-import { claims, volumeRuleOf } from "../../scheduler/volumes/volume-rule.ts";
+import { claims, volumeRuleOf, type VolumeRule } from "../../scheduler/volumes/volume-rule.ts";
+import type { VolumeView } from "../../scheduler/volumes/volume-view.ts";
 import {
   VOLUME_HOMES,
   VOLUME_INVENTORIES,
@@ -36,10 +37,17 @@ export function claimVolumes(tx: WriteTx, task: Task, node: Node): Task | undefi
   const rule = volumeRuleOf(view, task);
   if (!rule) return task;
   if (!rule.admits(node.id)) return undefined;
-  for (const use of rule.homeless) {
-    const writer = claims(view, use) ? use : undefined;
-    VOLUME_HOMES.put(tx, use.name, homeOn(view, use.name, node, writer));
-  }
+  for (const home of claimedHomes(view, rule, node)) VOLUME_HOMES.put(tx, home.name, home);
   const required = rule.required.length === 0 ? undefined : rule.required.join(",");
   return withTaskLabel(task, LABELS.requiredVolumes.key, required);
+}
+
+/** Yields the homes that a placement on `node` creates. Store each before taking the next: a task can mount a volume twice. */
+export function* claimedHomes(
+  view: VolumeView,
+  rule: VolumeRule,
+  node: Node,
+): Iterable<VolumeHome> {
+  for (const use of rule.homeless)
+    yield homeOn(view, use.name, node, claims(view, use) ? use : undefined);
 }

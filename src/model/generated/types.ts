@@ -756,6 +756,8 @@ export function makeSiteRootResponse(fields: Partial<SiteRootResponse> = {}): Si
 }
 
 export interface PlanRequest {
+  readonly cluster?: ClusterChange | undefined;
+  readonly volumes: readonly MoveVolumeRequest[];
   readonly nodes: readonly NodeChange[];
   readonly stack?: CheckStackRequest | undefined;
   readonly services: readonly ServiceChange[];
@@ -766,8 +768,23 @@ export interface PlanRequest {
 /** Creates a PlanRequest. Omitted fields are absent or zero. */
 export function makePlanRequest(fields: Partial<PlanRequest> = {}): PlanRequest {
   return {
+    volumes: NOTHING,
     nodes: NOTHING,
     services: NOTHING,
+    ...fields,
+  };
+}
+
+export interface ClusterChange {
+  readonly labels: Readonly<Record<string, string>>;
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a ClusterChange. Omitted fields are absent or zero. */
+export function makeClusterChange(fields: Partial<ClusterChange> = {}): ClusterChange {
+  return {
+    labels: NO_ENTRIES,
     ...fields,
   };
 }
@@ -794,6 +811,7 @@ export interface ServiceChange {
   readonly id: string;
   readonly spec?: ServiceSpec | undefined;
   readonly revision: number;
+  readonly replace: boolean;
   /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
@@ -804,6 +822,7 @@ export function makeServiceChange(fields: Partial<ServiceChange> = {}): ServiceC
     action: 0,
     id: "",
     revision: 0,
+    replace: false,
     ...fields,
   };
 }
@@ -813,6 +832,7 @@ export const ServiceChange_Action = {
   UPDATE: 1,
   ROLLBACK: 2,
   PROMOTE: 3,
+  RUN: 4,
 } as const;
 export type ServiceChange_Action = (typeof ServiceChange_Action)[keyof typeof ServiceChange_Action];
 
@@ -1054,6 +1074,541 @@ export function makeStackProblem(fields: Partial<StackProblem> = {}): StackProbl
     name: "",
     field: "",
     message: "",
+    ...fields,
+  };
+}
+
+export interface ReportVolumesResponse {
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a ReportVolumesResponse. Omitted fields are absent or zero. */
+export function makeReportVolumesResponse(fields: Partial<ReportVolumesResponse> = {}): ReportVolumesResponse {
+  return {
+
+    ...fields,
+  };
+}
+
+export interface ListVolumeSummariesRequest {
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a ListVolumeSummariesRequest. Omitted fields are absent or zero. */
+export function makeListVolumeSummariesRequest(fields: Partial<ListVolumeSummariesRequest> = {}): ListVolumeSummariesRequest {
+  return {
+
+    ...fields,
+  };
+}
+
+export interface ListVolumeSummariesResponse {
+  readonly volumes: readonly VolumeSummary[];
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a ListVolumeSummariesResponse. Omitted fields are absent or zero. */
+export function makeListVolumeSummariesResponse(fields: Partial<ListVolumeSummariesResponse> = {}): ListVolumeSummariesResponse {
+  return {
+    volumes: NOTHING,
+    ...fields,
+  };
+}
+
+export interface SetVolumeHomeRequest {
+  readonly name: string;
+  readonly nodeId: string;
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a SetVolumeHomeRequest. Omitted fields are absent or zero. */
+export function makeSetVolumeHomeRequest(fields: Partial<SetVolumeHomeRequest> = {}): SetVolumeHomeRequest {
+  return {
+    name: "",
+    nodeId: "",
+    ...fields,
+  };
+}
+
+export interface VolumeSummary {
+  readonly name: string;
+  readonly copies: readonly VolumeCopy[];
+  readonly services: readonly string[];
+  readonly problem: string;
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a VolumeSummary. Omitted fields are absent or zero. */
+export function makeVolumeSummary(fields: Partial<VolumeSummary> = {}): VolumeSummary {
+  return {
+    name: "",
+    copies: NOTHING,
+    services: NOTHING,
+    problem: "",
+    ...fields,
+  };
+}
+
+export interface VolumeCopy {
+  readonly nodeId: string;
+  readonly hostname: string;
+  readonly role: string;
+  readonly size?: VolumeSize | undefined;
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a VolumeCopy. Omitted fields are absent or zero. */
+export function makeVolumeCopy(fields: Partial<VolumeCopy> = {}): VolumeCopy {
+  return {
+    nodeId: "",
+    hostname: "",
+    role: "",
+    ...fields,
+  };
+}
+
+export interface VolumeSize {
+  readonly name: string;
+  readonly nodeId: string;
+  readonly bytes: number;
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a VolumeSize. Omitted fields are absent or zero. */
+export function makeVolumeSize(fields: Partial<VolumeSize> = {}): VolumeSize {
+  return {
+    name: "",
+    nodeId: "",
+    bytes: 0,
+    ...fields,
+  };
+}
+
+export interface MeasureVolumesRequest {
+  readonly name: string;
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a MeasureVolumesRequest. Omitted fields are absent or zero. */
+export function makeMeasureVolumesRequest(fields: Partial<MeasureVolumesRequest> = {}): MeasureVolumesRequest {
+  return {
+    name: "",
+    ...fields,
+  };
+}
+
+export interface MeasureVolumesResponse {
+  readonly sizes: readonly VolumeSize[];
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a MeasureVolumesResponse. Omitted fields are absent or zero. */
+export function makeMeasureVolumesResponse(fields: Partial<MeasureVolumesResponse> = {}): MeasureVolumesResponse {
+  return {
+    sizes: NOTHING,
+    ...fields,
+  };
+}
+
+export interface RemoveVolumeCopiesRequest {
+  readonly name: string;
+  readonly nodeId: string;
+  readonly onlySuperseded: boolean;
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a RemoveVolumeCopiesRequest. Omitted fields are absent or zero. */
+export function makeRemoveVolumeCopiesRequest(fields: Partial<RemoveVolumeCopiesRequest> = {}): RemoveVolumeCopiesRequest {
+  return {
+    name: "",
+    nodeId: "",
+    onlySuperseded: false,
+    ...fields,
+  };
+}
+
+export interface RemoveVolumeCopiesResponse {
+  readonly copies: readonly VolumeCopy[];
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a RemoveVolumeCopiesResponse. Omitted fields are absent or zero. */
+export function makeRemoveVolumeCopiesResponse(fields: Partial<RemoveVolumeCopiesResponse> = {}): RemoveVolumeCopiesResponse {
+  return {
+    copies: NOTHING,
+    ...fields,
+  };
+}
+
+export interface MoveVolumeRequest {
+  readonly name: string;
+  readonly nodeId: string;
+  readonly replace: boolean;
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a MoveVolumeRequest. Omitted fields are absent or zero. */
+export function makeMoveVolumeRequest(fields: Partial<MoveVolumeRequest> = {}): MoveVolumeRequest {
+  return {
+    name: "",
+    nodeId: "",
+    replace: false,
+    ...fields,
+  };
+}
+
+export interface VolumeProgress {
+  readonly step: string;
+  readonly volumes: readonly string[];
+  readonly services: readonly string[];
+  readonly source: string;
+  readonly target: string;
+  readonly copiedBytes: number;
+  readonly totalBytes: number;
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a VolumeProgress. Omitted fields are absent or zero. */
+export function makeVolumeProgress(fields: Partial<VolumeProgress> = {}): VolumeProgress {
+  return {
+    step: "",
+    volumes: NOTHING,
+    services: NOTHING,
+    source: "",
+    target: "",
+    copiedBytes: 0,
+    totalBytes: 0,
+    ...fields,
+  };
+}
+
+export interface ExportVolumeRequest {
+  readonly name: string;
+  readonly nodeId: string;
+  readonly stop: boolean;
+  readonly live: boolean;
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a ExportVolumeRequest. Omitted fields are absent or zero. */
+export function makeExportVolumeRequest(fields: Partial<ExportVolumeRequest> = {}): ExportVolumeRequest {
+  return {
+    name: "",
+    nodeId: "",
+    stop: false,
+    live: false,
+    ...fields,
+  };
+}
+
+export interface ImportVolumeRequest {
+  readonly name: string;
+  readonly nodeId: string;
+  readonly replace: boolean;
+  readonly labels: Readonly<Record<string, string>>;
+  readonly chunk?: VolumeChunk | undefined;
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a ImportVolumeRequest. Omitted fields are absent or zero. */
+export function makeImportVolumeRequest(fields: Partial<ImportVolumeRequest> = {}): ImportVolumeRequest {
+  return {
+    name: "",
+    nodeId: "",
+    replace: false,
+    labels: NO_ENTRIES,
+    ...fields,
+  };
+}
+
+export interface VolumeChunk {
+  readonly data: Uint8Array;
+  readonly isEnd: boolean;
+  readonly fingerprint: string;
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a VolumeChunk. Omitted fields are absent or zero. */
+export function makeVolumeChunk(fields: Partial<VolumeChunk> = {}): VolumeChunk {
+  return {
+    data: NO_BYTES,
+    isEnd: false,
+    fingerprint: "",
+    ...fields,
+  };
+}
+
+export interface ListenVolumeOrdersRequest {
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a ListenVolumeOrdersRequest. Omitted fields are absent or zero. */
+export function makeListenVolumeOrdersRequest(fields: Partial<ListenVolumeOrdersRequest> = {}): ListenVolumeOrdersRequest {
+  return {
+
+    ...fields,
+  };
+}
+
+export interface VolumeOrder {
+  readonly id: string;
+  readonly action: string;
+  readonly names: readonly string[];
+  readonly verify: boolean;
+  readonly live: boolean;
+  readonly replace: boolean;
+  readonly labels: Readonly<Record<string, string>>;
+  readonly images: Readonly<Record<string, string>>;
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a VolumeOrder. Omitted fields are absent or zero. */
+export function makeVolumeOrder(fields: Partial<VolumeOrder> = {}): VolumeOrder {
+  return {
+    id: "",
+    action: "",
+    names: NOTHING,
+    verify: false,
+    live: false,
+    replace: false,
+    labels: NO_ENTRIES,
+    images: NO_ENTRIES,
+    ...fields,
+  };
+}
+
+export interface FetchVolumeRequest {
+  readonly orderId: string;
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a FetchVolumeRequest. Omitted fields are absent or zero. */
+export function makeFetchVolumeRequest(fields: Partial<FetchVolumeRequest> = {}): FetchVolumeRequest {
+  return {
+    orderId: "",
+    ...fields,
+  };
+}
+
+export interface VolumeReply {
+  readonly orderId: string;
+  readonly chunk?: VolumeChunk | undefined;
+  readonly facts?: VolumeFacts | undefined;
+  readonly freeBytes: number;
+  readonly isDone: boolean;
+  readonly error: string;
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a VolumeReply. Omitted fields are absent or zero. */
+export function makeVolumeReply(fields: Partial<VolumeReply> = {}): VolumeReply {
+  return {
+    orderId: "",
+    freeBytes: 0,
+    isDone: false,
+    error: "",
+    ...fields,
+  };
+}
+
+export interface VolumeFacts {
+  readonly name: string;
+  readonly bytes: number;
+  readonly labels: Readonly<Record<string, string>>;
+  readonly otherContainers: readonly string[];
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a VolumeFacts. Omitted fields are absent or zero. */
+export function makeVolumeFacts(fields: Partial<VolumeFacts> = {}): VolumeFacts {
+  return {
+    name: "",
+    bytes: 0,
+    labels: NO_ENTRIES,
+    otherContainers: NOTHING,
+    ...fields,
+  };
+}
+
+export interface VolumeReplyEnd {
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a VolumeReplyEnd. Omitted fields are absent or zero. */
+export function makeVolumeReplyEnd(fields: Partial<VolumeReplyEnd> = {}): VolumeReplyEnd {
+  return {
+
+    ...fields,
+  };
+}
+
+export interface FeaturesInUse {
+  readonly labels: readonly string[];
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a FeaturesInUse. Omitted fields are absent or zero. */
+export function makeFeaturesInUse(fields: Partial<FeaturesInUse> = {}): FeaturesInUse {
+  return {
+    labels: NOTHING,
+    ...fields,
+  };
+}
+
+export interface VolumeInventory {
+  readonly names: readonly string[];
+  readonly otherNames: readonly string[];
+  readonly isPartial: boolean;
+  readonly supersededNames: readonly string[];
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a VolumeInventory. Omitted fields are absent or zero. */
+export function makeVolumeInventory(fields: Partial<VolumeInventory> = {}): VolumeInventory {
+  return {
+    names: NOTHING,
+    otherNames: NOTHING,
+    isPartial: false,
+    supersededNames: NOTHING,
+    ...fields,
+  };
+}
+
+export interface VolumeHome {
+  readonly name: string;
+  readonly nodeId: string;
+  readonly hostname: string;
+  readonly isCreated: boolean;
+  readonly supersededNodeIds: readonly string[];
+  readonly rivalNodeIds: readonly string[];
+  readonly writers: readonly VolumeWriter[];
+  readonly hold?: VolumeHold | undefined;
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a VolumeHome. Omitted fields are absent or zero. */
+export function makeVolumeHome(fields: Partial<VolumeHome> = {}): VolumeHome {
+  return {
+    name: "",
+    nodeId: "",
+    hostname: "",
+    isCreated: false,
+    supersededNodeIds: NOTHING,
+    rivalNodeIds: NOTHING,
+    writers: NOTHING,
+    ...fields,
+  };
+}
+
+export interface VolumeHold {
+  readonly id: string;
+  readonly activity: string;
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a VolumeHold. Omitted fields are absent or zero. */
+export function makeVolumeHold(fields: Partial<VolumeHold> = {}): VolumeHold {
+  return {
+    id: "",
+    activity: "",
+    ...fields,
+  };
+}
+
+export interface VolumeWriter {
+  readonly serviceName: string;
+  readonly slot: number;
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a VolumeWriter. Omitted fields are absent or zero. */
+export function makeVolumeWriter(fields: Partial<VolumeWriter> = {}): VolumeWriter {
+  return {
+    serviceName: "",
+    slot: 0,
+    ...fields,
+  };
+}
+
+export interface TaskLease {
+  readonly taskId: string;
+  readonly nodeId: string;
+  readonly serviceName: string;
+  readonly slot: number;
+  readonly leaseMs: number;
+  readonly holdMs: number;
+  readonly hostname: string;
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a TaskLease. Omitted fields are absent or zero. */
+export function makeTaskLease(fields: Partial<TaskLease> = {}): TaskLease {
+  return {
+    taskId: "",
+    nodeId: "",
+    serviceName: "",
+    slot: 0,
+    leaseMs: 0,
+    holdMs: 0,
+    hostname: "",
+    ...fields,
+  };
+}
+
+export interface LeaseHolders {
+  readonly taskIds: readonly string[];
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a LeaseHolders. Omitted fields are absent or zero. */
+export function makeLeaseHolders(fields: Partial<LeaseHolders> = {}): LeaseHolders {
+  return {
+    taskIds: NOTHING,
+    ...fields,
+  };
+}
+
+export interface RecoveryAge {
+  readonly epoch: number;
+  readonly ageMs: number;
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a RecoveryAge. Omitted fields are absent or zero. */
+export function makeRecoveryAge(fields: Partial<RecoveryAge> = {}): RecoveryAge {
+  return {
+    epoch: 0,
+    ageMs: 0,
     ...fields,
   };
 }
@@ -2127,155 +2682,6 @@ export function makeProxyProblem(fields: Partial<ProxyProblem> = {}): ProxyProbl
   };
 }
 
-export interface FeaturesInUse {
-  readonly labels: readonly string[];
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
-}
-
-/** Creates a FeaturesInUse. Omitted fields are absent or zero. */
-export function makeFeaturesInUse(fields: Partial<FeaturesInUse> = {}): FeaturesInUse {
-  return {
-    labels: NOTHING,
-    ...fields,
-  };
-}
-
-export interface VolumeInventory {
-  readonly names: readonly string[];
-  readonly otherNames: readonly string[];
-  readonly isPartial: boolean;
-  readonly supersededNames: readonly string[];
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
-}
-
-/** Creates a VolumeInventory. Omitted fields are absent or zero. */
-export function makeVolumeInventory(fields: Partial<VolumeInventory> = {}): VolumeInventory {
-  return {
-    names: NOTHING,
-    otherNames: NOTHING,
-    isPartial: false,
-    supersededNames: NOTHING,
-    ...fields,
-  };
-}
-
-export interface VolumeHome {
-  readonly name: string;
-  readonly nodeId: string;
-  readonly hostname: string;
-  readonly isCreated: boolean;
-  readonly supersededNodeIds: readonly string[];
-  readonly rivalNodeIds: readonly string[];
-  readonly writers: readonly VolumeWriter[];
-  readonly hold?: VolumeHold | undefined;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
-}
-
-/** Creates a VolumeHome. Omitted fields are absent or zero. */
-export function makeVolumeHome(fields: Partial<VolumeHome> = {}): VolumeHome {
-  return {
-    name: "",
-    nodeId: "",
-    hostname: "",
-    isCreated: false,
-    supersededNodeIds: NOTHING,
-    rivalNodeIds: NOTHING,
-    writers: NOTHING,
-    ...fields,
-  };
-}
-
-export interface VolumeHold {
-  readonly id: string;
-  readonly activity: string;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
-}
-
-/** Creates a VolumeHold. Omitted fields are absent or zero. */
-export function makeVolumeHold(fields: Partial<VolumeHold> = {}): VolumeHold {
-  return {
-    id: "",
-    activity: "",
-    ...fields,
-  };
-}
-
-export interface VolumeWriter {
-  readonly serviceName: string;
-  readonly slot: number;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
-}
-
-/** Creates a VolumeWriter. Omitted fields are absent or zero. */
-export function makeVolumeWriter(fields: Partial<VolumeWriter> = {}): VolumeWriter {
-  return {
-    serviceName: "",
-    slot: 0,
-    ...fields,
-  };
-}
-
-export interface TaskLease {
-  readonly taskId: string;
-  readonly nodeId: string;
-  readonly serviceName: string;
-  readonly slot: number;
-  readonly leaseMs: number;
-  readonly holdMs: number;
-  readonly hostname: string;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
-}
-
-/** Creates a TaskLease. Omitted fields are absent or zero. */
-export function makeTaskLease(fields: Partial<TaskLease> = {}): TaskLease {
-  return {
-    taskId: "",
-    nodeId: "",
-    serviceName: "",
-    slot: 0,
-    leaseMs: 0,
-    holdMs: 0,
-    hostname: "",
-    ...fields,
-  };
-}
-
-export interface LeaseHolders {
-  readonly taskIds: readonly string[];
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
-}
-
-/** Creates a LeaseHolders. Omitted fields are absent or zero. */
-export function makeLeaseHolders(fields: Partial<LeaseHolders> = {}): LeaseHolders {
-  return {
-    taskIds: NOTHING,
-    ...fields,
-  };
-}
-
-export interface RecoveryAge {
-  readonly epoch: number;
-  readonly ageMs: number;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
-}
-
-/** Creates a RecoveryAge. Omitted fields are absent or zero. */
-export function makeRecoveryAge(fields: Partial<RecoveryAge> = {}): RecoveryAge {
-  return {
-    epoch: 0,
-    ageMs: 0,
-    ...fields,
-  };
-}
-
 export interface TakeoverViewRequest {
   /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
@@ -2654,392 +3060,6 @@ export function makeRaftEntryId(fields: Partial<RaftEntryId> = {}): RaftEntryId 
   return {
     term: 0,
     index: 0,
-    ...fields,
-  };
-}
-
-export interface ReportVolumesResponse {
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
-}
-
-/** Creates a ReportVolumesResponse. Omitted fields are absent or zero. */
-export function makeReportVolumesResponse(fields: Partial<ReportVolumesResponse> = {}): ReportVolumesResponse {
-  return {
-
-    ...fields,
-  };
-}
-
-export interface ListVolumeSummariesRequest {
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
-}
-
-/** Creates a ListVolumeSummariesRequest. Omitted fields are absent or zero. */
-export function makeListVolumeSummariesRequest(fields: Partial<ListVolumeSummariesRequest> = {}): ListVolumeSummariesRequest {
-  return {
-
-    ...fields,
-  };
-}
-
-export interface ListVolumeSummariesResponse {
-  readonly volumes: readonly VolumeSummary[];
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
-}
-
-/** Creates a ListVolumeSummariesResponse. Omitted fields are absent or zero. */
-export function makeListVolumeSummariesResponse(fields: Partial<ListVolumeSummariesResponse> = {}): ListVolumeSummariesResponse {
-  return {
-    volumes: NOTHING,
-    ...fields,
-  };
-}
-
-export interface SetVolumeHomeRequest {
-  readonly name: string;
-  readonly nodeId: string;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
-}
-
-/** Creates a SetVolumeHomeRequest. Omitted fields are absent or zero. */
-export function makeSetVolumeHomeRequest(fields: Partial<SetVolumeHomeRequest> = {}): SetVolumeHomeRequest {
-  return {
-    name: "",
-    nodeId: "",
-    ...fields,
-  };
-}
-
-export interface VolumeSummary {
-  readonly name: string;
-  readonly copies: readonly VolumeCopy[];
-  readonly services: readonly string[];
-  readonly problem: string;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
-}
-
-/** Creates a VolumeSummary. Omitted fields are absent or zero. */
-export function makeVolumeSummary(fields: Partial<VolumeSummary> = {}): VolumeSummary {
-  return {
-    name: "",
-    copies: NOTHING,
-    services: NOTHING,
-    problem: "",
-    ...fields,
-  };
-}
-
-export interface VolumeCopy {
-  readonly nodeId: string;
-  readonly hostname: string;
-  readonly role: string;
-  readonly size?: VolumeSize | undefined;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
-}
-
-/** Creates a VolumeCopy. Omitted fields are absent or zero. */
-export function makeVolumeCopy(fields: Partial<VolumeCopy> = {}): VolumeCopy {
-  return {
-    nodeId: "",
-    hostname: "",
-    role: "",
-    ...fields,
-  };
-}
-
-export interface VolumeSize {
-  readonly name: string;
-  readonly nodeId: string;
-  readonly bytes: number;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
-}
-
-/** Creates a VolumeSize. Omitted fields are absent or zero. */
-export function makeVolumeSize(fields: Partial<VolumeSize> = {}): VolumeSize {
-  return {
-    name: "",
-    nodeId: "",
-    bytes: 0,
-    ...fields,
-  };
-}
-
-export interface MeasureVolumesRequest {
-  readonly name: string;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
-}
-
-/** Creates a MeasureVolumesRequest. Omitted fields are absent or zero. */
-export function makeMeasureVolumesRequest(fields: Partial<MeasureVolumesRequest> = {}): MeasureVolumesRequest {
-  return {
-    name: "",
-    ...fields,
-  };
-}
-
-export interface MeasureVolumesResponse {
-  readonly sizes: readonly VolumeSize[];
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
-}
-
-/** Creates a MeasureVolumesResponse. Omitted fields are absent or zero. */
-export function makeMeasureVolumesResponse(fields: Partial<MeasureVolumesResponse> = {}): MeasureVolumesResponse {
-  return {
-    sizes: NOTHING,
-    ...fields,
-  };
-}
-
-export interface RemoveVolumeCopiesRequest {
-  readonly name: string;
-  readonly nodeId: string;
-  readonly onlySuperseded: boolean;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
-}
-
-/** Creates a RemoveVolumeCopiesRequest. Omitted fields are absent or zero. */
-export function makeRemoveVolumeCopiesRequest(fields: Partial<RemoveVolumeCopiesRequest> = {}): RemoveVolumeCopiesRequest {
-  return {
-    name: "",
-    nodeId: "",
-    onlySuperseded: false,
-    ...fields,
-  };
-}
-
-export interface RemoveVolumeCopiesResponse {
-  readonly copies: readonly VolumeCopy[];
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
-}
-
-/** Creates a RemoveVolumeCopiesResponse. Omitted fields are absent or zero. */
-export function makeRemoveVolumeCopiesResponse(fields: Partial<RemoveVolumeCopiesResponse> = {}): RemoveVolumeCopiesResponse {
-  return {
-    copies: NOTHING,
-    ...fields,
-  };
-}
-
-export interface MoveVolumeRequest {
-  readonly name: string;
-  readonly nodeId: string;
-  readonly replace: boolean;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
-}
-
-/** Creates a MoveVolumeRequest. Omitted fields are absent or zero. */
-export function makeMoveVolumeRequest(fields: Partial<MoveVolumeRequest> = {}): MoveVolumeRequest {
-  return {
-    name: "",
-    nodeId: "",
-    replace: false,
-    ...fields,
-  };
-}
-
-export interface VolumeProgress {
-  readonly step: string;
-  readonly volumes: readonly string[];
-  readonly services: readonly string[];
-  readonly source: string;
-  readonly target: string;
-  readonly copiedBytes: number;
-  readonly totalBytes: number;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
-}
-
-/** Creates a VolumeProgress. Omitted fields are absent or zero. */
-export function makeVolumeProgress(fields: Partial<VolumeProgress> = {}): VolumeProgress {
-  return {
-    step: "",
-    volumes: NOTHING,
-    services: NOTHING,
-    source: "",
-    target: "",
-    copiedBytes: 0,
-    totalBytes: 0,
-    ...fields,
-  };
-}
-
-export interface ExportVolumeRequest {
-  readonly name: string;
-  readonly nodeId: string;
-  readonly stop: boolean;
-  readonly live: boolean;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
-}
-
-/** Creates a ExportVolumeRequest. Omitted fields are absent or zero. */
-export function makeExportVolumeRequest(fields: Partial<ExportVolumeRequest> = {}): ExportVolumeRequest {
-  return {
-    name: "",
-    nodeId: "",
-    stop: false,
-    live: false,
-    ...fields,
-  };
-}
-
-export interface ImportVolumeRequest {
-  readonly name: string;
-  readonly nodeId: string;
-  readonly replace: boolean;
-  readonly labels: Readonly<Record<string, string>>;
-  readonly chunk?: VolumeChunk | undefined;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
-}
-
-/** Creates a ImportVolumeRequest. Omitted fields are absent or zero. */
-export function makeImportVolumeRequest(fields: Partial<ImportVolumeRequest> = {}): ImportVolumeRequest {
-  return {
-    name: "",
-    nodeId: "",
-    replace: false,
-    labels: NO_ENTRIES,
-    ...fields,
-  };
-}
-
-export interface VolumeChunk {
-  readonly data: Uint8Array;
-  readonly isEnd: boolean;
-  readonly fingerprint: string;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
-}
-
-/** Creates a VolumeChunk. Omitted fields are absent or zero. */
-export function makeVolumeChunk(fields: Partial<VolumeChunk> = {}): VolumeChunk {
-  return {
-    data: NO_BYTES,
-    isEnd: false,
-    fingerprint: "",
-    ...fields,
-  };
-}
-
-export interface ListenVolumeOrdersRequest {
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
-}
-
-/** Creates a ListenVolumeOrdersRequest. Omitted fields are absent or zero. */
-export function makeListenVolumeOrdersRequest(fields: Partial<ListenVolumeOrdersRequest> = {}): ListenVolumeOrdersRequest {
-  return {
-
-    ...fields,
-  };
-}
-
-export interface VolumeOrder {
-  readonly id: string;
-  readonly action: string;
-  readonly names: readonly string[];
-  readonly verify: boolean;
-  readonly live: boolean;
-  readonly replace: boolean;
-  readonly labels: Readonly<Record<string, string>>;
-  readonly images: Readonly<Record<string, string>>;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
-}
-
-/** Creates a VolumeOrder. Omitted fields are absent or zero. */
-export function makeVolumeOrder(fields: Partial<VolumeOrder> = {}): VolumeOrder {
-  return {
-    id: "",
-    action: "",
-    names: NOTHING,
-    verify: false,
-    live: false,
-    replace: false,
-    labels: NO_ENTRIES,
-    images: NO_ENTRIES,
-    ...fields,
-  };
-}
-
-export interface FetchVolumeRequest {
-  readonly orderId: string;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
-}
-
-/** Creates a FetchVolumeRequest. Omitted fields are absent or zero. */
-export function makeFetchVolumeRequest(fields: Partial<FetchVolumeRequest> = {}): FetchVolumeRequest {
-  return {
-    orderId: "",
-    ...fields,
-  };
-}
-
-export interface VolumeReply {
-  readonly orderId: string;
-  readonly chunk?: VolumeChunk | undefined;
-  readonly facts?: VolumeFacts | undefined;
-  readonly freeBytes: number;
-  readonly isDone: boolean;
-  readonly error: string;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
-}
-
-/** Creates a VolumeReply. Omitted fields are absent or zero. */
-export function makeVolumeReply(fields: Partial<VolumeReply> = {}): VolumeReply {
-  return {
-    orderId: "",
-    freeBytes: 0,
-    isDone: false,
-    error: "",
-    ...fields,
-  };
-}
-
-export interface VolumeFacts {
-  readonly name: string;
-  readonly bytes: number;
-  readonly labels: Readonly<Record<string, string>>;
-  readonly otherContainers: readonly string[];
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
-}
-
-/** Creates a VolumeFacts. Omitted fields are absent or zero. */
-export function makeVolumeFacts(fields: Partial<VolumeFacts> = {}): VolumeFacts {
-  return {
-    name: "",
-    bytes: 0,
-    labels: NO_ENTRIES,
-    otherContainers: NOTHING,
-    ...fields,
-  };
-}
-
-export interface VolumeReplyEnd {
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
-}
-
-/** Creates a VolumeReplyEnd. Omitted fields are absent or zero. */
-export function makeVolumeReplyEnd(fields: Partial<VolumeReplyEnd> = {}): VolumeReplyEnd {
-  return {
-
     ...fields,
   };
 }

@@ -33,6 +33,11 @@ const KEY = "proxy";
 /** Lets the services of one stack share a revision. */
 const BATCH_DELAY_MS = 300;
 
+interface RolloutDeps extends Pick<LeaderDeps, "clock" | "entropy"> {
+  /** Absent in a plan, which logs nothing. */
+  readonly onUpdate?: (text: string) => void;
+}
+
 /** Keeps the proxy's service and its configuration in line with the settings, routes and certificates. */
 export function proxyRollout(deps: LeaderDeps): Reconciler {
   return {
@@ -43,22 +48,24 @@ export function proxyRollout(deps: LeaderDeps): Reconciler {
 
     keysFor: (change) => (changesProxy(change) || changesServedCertificates(change) ? [KEY] : []),
 
-    reconcile(tx) {
-      const settings = proxySettings(tx.clusters.all()[0]);
-      const proxy = findProxy(tx.services);
-      if (settings) return maintain(tx, deps, settings, proxy);
-      // The service goes last, because it makes a new leader run this loop.
-      if (removeOne(tx, configSecrets(tx))) return 0;
-      if (proxy) tx.remove("service", proxy.id);
-      return undefined;
-    },
+    reconcile: (tx) => reconcileProxy(tx, { ...deps, onUpdate: (text) => deps.log.info(text) }),
   };
 }
 
 /** Returns the delay of the next pass. */
+export function reconcileProxy(tx: WriteTx, deps: RolloutDeps): number | undefined {
+  const settings = proxySettings(tx.clusters.all()[0]);
+  const proxy = findProxy(tx.services);
+  if (settings) return maintain(tx, deps, settings, proxy);
+  // The service goes last, because it makes a new leader run this loop.
+  if (removeOne(tx, configSecrets(tx))) return 0;
+  if (proxy) tx.remove("service", proxy.id);
+  return undefined;
+}
+
 function maintain(
   tx: WriteTx,
-  deps: LeaderDeps,
+  deps: RolloutDeps,
   settings: ProxySettings,
   proxy: Service | undefined,
 ): number | undefined {
@@ -84,7 +91,9 @@ function maintain(
   if (waitMs > 0) return waitMs;
   const spec = pinStoredImage(tx, withRevision(proxy.spec, wanted, secretId()));
   tx.update("service", withNextSpec(tx, proxy, spec));
-  deps.log.info(retryMs === undefined ? "updating the proxy" : "retrying the update of the proxy");
+  deps.onUpdate?.(
+    retryMs === undefined ? "updating the proxy" : "retrying the update of the proxy",
+  );
   return undefined;
 }
 

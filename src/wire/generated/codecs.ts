@@ -2366,6 +2366,14 @@ export function readSiteRootResponse(r: Reader, end: number, depth: number): mod
 export const SiteRootResponseCodec: Codec<model.SiteRootResponse> = rt.codec("SiteRootResponse", writeSiteRootResponse, readSiteRootResponse);
 
 export function writePlanRequest(w: Writer, m: model.PlanRequest): Writer {
+  if (m.cluster !== undefined) {
+    w.uint32(34);
+    writeClusterChange(w.fork(), m.cluster).ldelim();
+  }
+  for (const item of m.volumes) {
+    w.uint32(42);
+    writeMoveVolumeRequest(w.fork(), item).ldelim();
+  }
   for (const item of m.nodes) {
     w.uint32(10);
     writeNodeChange(w.fork(), item).ldelim();
@@ -2384,6 +2392,8 @@ export function writePlanRequest(w: Writer, m: model.PlanRequest): Writer {
 
 export function readPlanRequest(r: Reader, end: number, depth: number): model.PlanRequest {
   rt.checkDepth(depth);
+  let cluster: model.PlanRequest["cluster"] = undefined;
+  let volumes: model.PlanRequest["volumes"] = rt.NOTHING;
   let nodes: model.PlanRequest["nodes"] = rt.NOTHING;
   let stack: model.PlanRequest["stack"] = undefined;
   let services: model.PlanRequest["services"] = rt.NOTHING;
@@ -2392,6 +2402,16 @@ export function readPlanRequest(r: Reader, end: number, depth: number): model.Pl
     const start = r.pos;
     const tag = r.uint32();
     switch (tag >>> 3) {
+      case 4: {
+        rt.checkWire(tag, 2);
+        cluster = readClusterChange(r, rt.readEnd(r), depth + 1);
+        break;
+      }
+      case 5: {
+        rt.checkWire(tag, 2);
+        (volumes = rt.grown(volumes)).push(readMoveVolumeRequest(r, rt.readEnd(r), depth + 1));
+        break;
+      }
       case 1: {
         rt.checkWire(tag, 2);
         (nodes = rt.grown(nodes)).push(readNodeChange(r, rt.readEnd(r), depth + 1));
@@ -2414,6 +2434,8 @@ export function readPlanRequest(r: Reader, end: number, depth: number): model.Pl
   }
   rt.checkEnd(r, end);
   return {
+    cluster,
+    volumes,
     nodes,
     stack,
     services,
@@ -2422,6 +2444,45 @@ export function readPlanRequest(r: Reader, end: number, depth: number): model.Pl
 }
 
 export const PlanRequestCodec: Codec<model.PlanRequest> = rt.codec("PlanRequest", writePlanRequest, readPlanRequest);
+
+export function writeClusterChange(w: Writer, m: model.ClusterChange): Writer {
+  for (const key of Object.keys(m.labels).sort()) {
+    const item = m.labels[key];
+    if (item === undefined) continue;
+    w.uint32(10).fork().uint32(10).string(key).uint32(18);
+    w.string(item);
+    w.ldelim();
+  }
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readClusterChange(r: Reader, end: number, depth: number): model.ClusterChange {
+  rt.checkDepth(depth);
+  let labels: model.ClusterChange["labels"] = rt.NO_ENTRIES;
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        rt.checkWire(tag, 2);
+        labels = rt.readEntry(r, labels, () => "", () => r.string());
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+    labels,
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const ClusterChangeCodec: Codec<model.ClusterChange> = rt.codec("ClusterChange", writeClusterChange, readClusterChange);
 
 export function writeNodeChange(w: Writer, m: model.NodeChange): Writer {
   if (m.id !== "") {
@@ -2498,6 +2559,10 @@ export function writeServiceChange(w: Writer, m: model.ServiceChange): Writer {
     w.uint32(32);
     w.uint32(m.revision);
   }
+  if (m.replace) {
+    w.uint32(40);
+    w.bool(m.replace);
+  }
   if (m.unknownFields !== undefined) w.raw(m.unknownFields);
   return w;
 }
@@ -2508,6 +2573,7 @@ export function readServiceChange(r: Reader, end: number, depth: number): model.
   let id: model.ServiceChange["id"] = "";
   let spec: model.ServiceChange["spec"] = undefined;
   let revision: model.ServiceChange["revision"] = 0;
+  let replace: model.ServiceChange["replace"] = false;
   let unknownFields: Uint8Array | undefined;
   while (r.pos < end) {
     const start = r.pos;
@@ -2533,6 +2599,11 @@ export function readServiceChange(r: Reader, end: number, depth: number): model.
         revision = r.uint32();
         break;
       }
+      case 5: {
+        rt.checkWire(tag, 0);
+        replace = r.bool();
+        break;
+      }
       default:
         r.skipType(tag & 7);
         unknownFields = rt.keepUnknown(unknownFields, r, start);
@@ -2544,6 +2615,7 @@ export function readServiceChange(r: Reader, end: number, depth: number): model.
     id,
     spec,
     revision,
+    replace,
     ...(unknownFields === undefined ? undefined : { unknownFields }),
   };
 }
@@ -3310,6 +3382,1752 @@ export function readStackProblem(r: Reader, end: number, depth: number): model.S
 }
 
 export const StackProblemCodec: Codec<model.StackProblem> = rt.codec("StackProblem", writeStackProblem, readStackProblem);
+
+export function writeReportVolumesResponse(w: Writer, m: model.ReportVolumesResponse): Writer {
+
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readReportVolumesResponse(r: Reader, end: number, depth: number): model.ReportVolumesResponse {
+  rt.checkDepth(depth);
+
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const ReportVolumesResponseCodec: Codec<model.ReportVolumesResponse> = rt.codec("ReportVolumesResponse", writeReportVolumesResponse, readReportVolumesResponse);
+
+export function writeListVolumeSummariesRequest(w: Writer, m: model.ListVolumeSummariesRequest): Writer {
+
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readListVolumeSummariesRequest(r: Reader, end: number, depth: number): model.ListVolumeSummariesRequest {
+  rt.checkDepth(depth);
+
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const ListVolumeSummariesRequestCodec: Codec<model.ListVolumeSummariesRequest> = rt.codec("ListVolumeSummariesRequest", writeListVolumeSummariesRequest, readListVolumeSummariesRequest);
+
+export function writeListVolumeSummariesResponse(w: Writer, m: model.ListVolumeSummariesResponse): Writer {
+  for (const item of m.volumes) {
+    w.uint32(10);
+    writeVolumeSummary(w.fork(), item).ldelim();
+  }
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readListVolumeSummariesResponse(r: Reader, end: number, depth: number): model.ListVolumeSummariesResponse {
+  rt.checkDepth(depth);
+  let volumes: model.ListVolumeSummariesResponse["volumes"] = rt.NOTHING;
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        rt.checkWire(tag, 2);
+        (volumes = rt.grown(volumes)).push(readVolumeSummary(r, rt.readEnd(r), depth + 1));
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+    volumes,
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const ListVolumeSummariesResponseCodec: Codec<model.ListVolumeSummariesResponse> = rt.codec("ListVolumeSummariesResponse", writeListVolumeSummariesResponse, readListVolumeSummariesResponse);
+
+export function writeSetVolumeHomeRequest(w: Writer, m: model.SetVolumeHomeRequest): Writer {
+  if (m.name !== "") {
+    w.uint32(10);
+    w.string(m.name);
+  }
+  if (m.nodeId !== "") {
+    w.uint32(18);
+    w.string(m.nodeId);
+  }
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readSetVolumeHomeRequest(r: Reader, end: number, depth: number): model.SetVolumeHomeRequest {
+  rt.checkDepth(depth);
+  let name: model.SetVolumeHomeRequest["name"] = "";
+  let nodeId: model.SetVolumeHomeRequest["nodeId"] = "";
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        rt.checkWire(tag, 2);
+        name = r.string();
+        break;
+      }
+      case 2: {
+        rt.checkWire(tag, 2);
+        nodeId = r.string();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+    name,
+    nodeId,
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const SetVolumeHomeRequestCodec: Codec<model.SetVolumeHomeRequest> = rt.codec("SetVolumeHomeRequest", writeSetVolumeHomeRequest, readSetVolumeHomeRequest);
+
+export function writeVolumeSummary(w: Writer, m: model.VolumeSummary): Writer {
+  if (m.name !== "") {
+    w.uint32(10);
+    w.string(m.name);
+  }
+  for (const item of m.copies) {
+    w.uint32(18);
+    writeVolumeCopy(w.fork(), item).ldelim();
+  }
+  for (const item of m.services) {
+    w.uint32(26);
+    w.string(item);
+  }
+  if (m.problem !== "") {
+    w.uint32(34);
+    w.string(m.problem);
+  }
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readVolumeSummary(r: Reader, end: number, depth: number): model.VolumeSummary {
+  rt.checkDepth(depth);
+  let name: model.VolumeSummary["name"] = "";
+  let copies: model.VolumeSummary["copies"] = rt.NOTHING;
+  let services: model.VolumeSummary["services"] = rt.NOTHING;
+  let problem: model.VolumeSummary["problem"] = "";
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        rt.checkWire(tag, 2);
+        name = r.string();
+        break;
+      }
+      case 2: {
+        rt.checkWire(tag, 2);
+        (copies = rt.grown(copies)).push(readVolumeCopy(r, rt.readEnd(r), depth + 1));
+        break;
+      }
+      case 3: {
+        rt.checkWire(tag, 2);
+        (services = rt.grown(services)).push(r.string());
+        break;
+      }
+      case 4: {
+        rt.checkWire(tag, 2);
+        problem = r.string();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+    name,
+    copies,
+    services,
+    problem,
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const VolumeSummaryCodec: Codec<model.VolumeSummary> = rt.codec("VolumeSummary", writeVolumeSummary, readVolumeSummary);
+
+export function writeVolumeCopy(w: Writer, m: model.VolumeCopy): Writer {
+  if (m.nodeId !== "") {
+    w.uint32(10);
+    w.string(m.nodeId);
+  }
+  if (m.hostname !== "") {
+    w.uint32(18);
+    w.string(m.hostname);
+  }
+  if (m.role !== "") {
+    w.uint32(26);
+    w.string(m.role);
+  }
+  if (m.size !== undefined) {
+    w.uint32(34);
+    writeVolumeSize(w.fork(), m.size).ldelim();
+  }
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readVolumeCopy(r: Reader, end: number, depth: number): model.VolumeCopy {
+  rt.checkDepth(depth);
+  let nodeId: model.VolumeCopy["nodeId"] = "";
+  let hostname: model.VolumeCopy["hostname"] = "";
+  let role: model.VolumeCopy["role"] = "";
+  let size: model.VolumeCopy["size"] = undefined;
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        rt.checkWire(tag, 2);
+        nodeId = r.string();
+        break;
+      }
+      case 2: {
+        rt.checkWire(tag, 2);
+        hostname = r.string();
+        break;
+      }
+      case 3: {
+        rt.checkWire(tag, 2);
+        role = r.string();
+        break;
+      }
+      case 4: {
+        rt.checkWire(tag, 2);
+        size = readVolumeSize(r, rt.readEnd(r), depth + 1);
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+    nodeId,
+    hostname,
+    role,
+    size,
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const VolumeCopyCodec: Codec<model.VolumeCopy> = rt.codec("VolumeCopy", writeVolumeCopy, readVolumeCopy);
+
+export function writeVolumeSize(w: Writer, m: model.VolumeSize): Writer {
+  if (m.name !== "") {
+    w.uint32(10);
+    w.string(m.name);
+  }
+  if (m.nodeId !== "") {
+    w.uint32(18);
+    w.string(m.nodeId);
+  }
+  if (m.bytes !== 0) {
+    w.uint32(24);
+    rt.writeInt64(w, m.bytes);
+  }
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readVolumeSize(r: Reader, end: number, depth: number): model.VolumeSize {
+  rt.checkDepth(depth);
+  let name: model.VolumeSize["name"] = "";
+  let nodeId: model.VolumeSize["nodeId"] = "";
+  let bytes: model.VolumeSize["bytes"] = 0;
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        rt.checkWire(tag, 2);
+        name = r.string();
+        break;
+      }
+      case 2: {
+        rt.checkWire(tag, 2);
+        nodeId = r.string();
+        break;
+      }
+      case 3: {
+        rt.checkWire(tag, 0);
+        bytes = rt.readUint64(r);
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+    name,
+    nodeId,
+    bytes,
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const VolumeSizeCodec: Codec<model.VolumeSize> = rt.codec("VolumeSize", writeVolumeSize, readVolumeSize);
+
+export function writeMeasureVolumesRequest(w: Writer, m: model.MeasureVolumesRequest): Writer {
+  if (m.name !== "") {
+    w.uint32(10);
+    w.string(m.name);
+  }
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readMeasureVolumesRequest(r: Reader, end: number, depth: number): model.MeasureVolumesRequest {
+  rt.checkDepth(depth);
+  let name: model.MeasureVolumesRequest["name"] = "";
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        rt.checkWire(tag, 2);
+        name = r.string();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+    name,
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const MeasureVolumesRequestCodec: Codec<model.MeasureVolumesRequest> = rt.codec("MeasureVolumesRequest", writeMeasureVolumesRequest, readMeasureVolumesRequest);
+
+export function writeMeasureVolumesResponse(w: Writer, m: model.MeasureVolumesResponse): Writer {
+  for (const item of m.sizes) {
+    w.uint32(10);
+    writeVolumeSize(w.fork(), item).ldelim();
+  }
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readMeasureVolumesResponse(r: Reader, end: number, depth: number): model.MeasureVolumesResponse {
+  rt.checkDepth(depth);
+  let sizes: model.MeasureVolumesResponse["sizes"] = rt.NOTHING;
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        rt.checkWire(tag, 2);
+        (sizes = rt.grown(sizes)).push(readVolumeSize(r, rt.readEnd(r), depth + 1));
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+    sizes,
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const MeasureVolumesResponseCodec: Codec<model.MeasureVolumesResponse> = rt.codec("MeasureVolumesResponse", writeMeasureVolumesResponse, readMeasureVolumesResponse);
+
+export function writeRemoveVolumeCopiesRequest(w: Writer, m: model.RemoveVolumeCopiesRequest): Writer {
+  if (m.name !== "") {
+    w.uint32(10);
+    w.string(m.name);
+  }
+  if (m.nodeId !== "") {
+    w.uint32(18);
+    w.string(m.nodeId);
+  }
+  if (m.onlySuperseded) {
+    w.uint32(24);
+    w.bool(m.onlySuperseded);
+  }
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readRemoveVolumeCopiesRequest(r: Reader, end: number, depth: number): model.RemoveVolumeCopiesRequest {
+  rt.checkDepth(depth);
+  let name: model.RemoveVolumeCopiesRequest["name"] = "";
+  let nodeId: model.RemoveVolumeCopiesRequest["nodeId"] = "";
+  let onlySuperseded: model.RemoveVolumeCopiesRequest["onlySuperseded"] = false;
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        rt.checkWire(tag, 2);
+        name = r.string();
+        break;
+      }
+      case 2: {
+        rt.checkWire(tag, 2);
+        nodeId = r.string();
+        break;
+      }
+      case 3: {
+        rt.checkWire(tag, 0);
+        onlySuperseded = r.bool();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+    name,
+    nodeId,
+    onlySuperseded,
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const RemoveVolumeCopiesRequestCodec: Codec<model.RemoveVolumeCopiesRequest> = rt.codec("RemoveVolumeCopiesRequest", writeRemoveVolumeCopiesRequest, readRemoveVolumeCopiesRequest);
+
+export function writeRemoveVolumeCopiesResponse(w: Writer, m: model.RemoveVolumeCopiesResponse): Writer {
+  for (const item of m.copies) {
+    w.uint32(10);
+    writeVolumeCopy(w.fork(), item).ldelim();
+  }
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readRemoveVolumeCopiesResponse(r: Reader, end: number, depth: number): model.RemoveVolumeCopiesResponse {
+  rt.checkDepth(depth);
+  let copies: model.RemoveVolumeCopiesResponse["copies"] = rt.NOTHING;
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        rt.checkWire(tag, 2);
+        (copies = rt.grown(copies)).push(readVolumeCopy(r, rt.readEnd(r), depth + 1));
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+    copies,
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const RemoveVolumeCopiesResponseCodec: Codec<model.RemoveVolumeCopiesResponse> = rt.codec("RemoveVolumeCopiesResponse", writeRemoveVolumeCopiesResponse, readRemoveVolumeCopiesResponse);
+
+export function writeMoveVolumeRequest(w: Writer, m: model.MoveVolumeRequest): Writer {
+  if (m.name !== "") {
+    w.uint32(10);
+    w.string(m.name);
+  }
+  if (m.nodeId !== "") {
+    w.uint32(18);
+    w.string(m.nodeId);
+  }
+  if (m.replace) {
+    w.uint32(24);
+    w.bool(m.replace);
+  }
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readMoveVolumeRequest(r: Reader, end: number, depth: number): model.MoveVolumeRequest {
+  rt.checkDepth(depth);
+  let name: model.MoveVolumeRequest["name"] = "";
+  let nodeId: model.MoveVolumeRequest["nodeId"] = "";
+  let replace: model.MoveVolumeRequest["replace"] = false;
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        rt.checkWire(tag, 2);
+        name = r.string();
+        break;
+      }
+      case 2: {
+        rt.checkWire(tag, 2);
+        nodeId = r.string();
+        break;
+      }
+      case 3: {
+        rt.checkWire(tag, 0);
+        replace = r.bool();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+    name,
+    nodeId,
+    replace,
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const MoveVolumeRequestCodec: Codec<model.MoveVolumeRequest> = rt.codec("MoveVolumeRequest", writeMoveVolumeRequest, readMoveVolumeRequest);
+
+export function writeVolumeProgress(w: Writer, m: model.VolumeProgress): Writer {
+  if (m.step !== "") {
+    w.uint32(10);
+    w.string(m.step);
+  }
+  for (const item of m.volumes) {
+    w.uint32(18);
+    w.string(item);
+  }
+  for (const item of m.services) {
+    w.uint32(26);
+    w.string(item);
+  }
+  if (m.source !== "") {
+    w.uint32(34);
+    w.string(m.source);
+  }
+  if (m.target !== "") {
+    w.uint32(42);
+    w.string(m.target);
+  }
+  if (m.copiedBytes !== 0) {
+    w.uint32(48);
+    rt.writeInt64(w, m.copiedBytes);
+  }
+  if (m.totalBytes !== 0) {
+    w.uint32(56);
+    rt.writeInt64(w, m.totalBytes);
+  }
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readVolumeProgress(r: Reader, end: number, depth: number): model.VolumeProgress {
+  rt.checkDepth(depth);
+  let step: model.VolumeProgress["step"] = "";
+  let volumes: model.VolumeProgress["volumes"] = rt.NOTHING;
+  let services: model.VolumeProgress["services"] = rt.NOTHING;
+  let source: model.VolumeProgress["source"] = "";
+  let target: model.VolumeProgress["target"] = "";
+  let copiedBytes: model.VolumeProgress["copiedBytes"] = 0;
+  let totalBytes: model.VolumeProgress["totalBytes"] = 0;
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        rt.checkWire(tag, 2);
+        step = r.string();
+        break;
+      }
+      case 2: {
+        rt.checkWire(tag, 2);
+        (volumes = rt.grown(volumes)).push(r.string());
+        break;
+      }
+      case 3: {
+        rt.checkWire(tag, 2);
+        (services = rt.grown(services)).push(r.string());
+        break;
+      }
+      case 4: {
+        rt.checkWire(tag, 2);
+        source = r.string();
+        break;
+      }
+      case 5: {
+        rt.checkWire(tag, 2);
+        target = r.string();
+        break;
+      }
+      case 6: {
+        rt.checkWire(tag, 0);
+        copiedBytes = rt.readUint64(r);
+        break;
+      }
+      case 7: {
+        rt.checkWire(tag, 0);
+        totalBytes = rt.readUint64(r);
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+    step,
+    volumes,
+    services,
+    source,
+    target,
+    copiedBytes,
+    totalBytes,
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const VolumeProgressCodec: Codec<model.VolumeProgress> = rt.codec("VolumeProgress", writeVolumeProgress, readVolumeProgress);
+
+export function writeExportVolumeRequest(w: Writer, m: model.ExportVolumeRequest): Writer {
+  if (m.name !== "") {
+    w.uint32(10);
+    w.string(m.name);
+  }
+  if (m.nodeId !== "") {
+    w.uint32(18);
+    w.string(m.nodeId);
+  }
+  if (m.stop) {
+    w.uint32(24);
+    w.bool(m.stop);
+  }
+  if (m.live) {
+    w.uint32(32);
+    w.bool(m.live);
+  }
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readExportVolumeRequest(r: Reader, end: number, depth: number): model.ExportVolumeRequest {
+  rt.checkDepth(depth);
+  let name: model.ExportVolumeRequest["name"] = "";
+  let nodeId: model.ExportVolumeRequest["nodeId"] = "";
+  let stop: model.ExportVolumeRequest["stop"] = false;
+  let live: model.ExportVolumeRequest["live"] = false;
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        rt.checkWire(tag, 2);
+        name = r.string();
+        break;
+      }
+      case 2: {
+        rt.checkWire(tag, 2);
+        nodeId = r.string();
+        break;
+      }
+      case 3: {
+        rt.checkWire(tag, 0);
+        stop = r.bool();
+        break;
+      }
+      case 4: {
+        rt.checkWire(tag, 0);
+        live = r.bool();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+    name,
+    nodeId,
+    stop,
+    live,
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const ExportVolumeRequestCodec: Codec<model.ExportVolumeRequest> = rt.codec("ExportVolumeRequest", writeExportVolumeRequest, readExportVolumeRequest);
+
+export function writeImportVolumeRequest(w: Writer, m: model.ImportVolumeRequest): Writer {
+  if (m.name !== "") {
+    w.uint32(10);
+    w.string(m.name);
+  }
+  if (m.nodeId !== "") {
+    w.uint32(18);
+    w.string(m.nodeId);
+  }
+  if (m.replace) {
+    w.uint32(24);
+    w.bool(m.replace);
+  }
+  for (const key of Object.keys(m.labels).sort()) {
+    const item = m.labels[key];
+    if (item === undefined) continue;
+    w.uint32(34).fork().uint32(10).string(key).uint32(18);
+    w.string(item);
+    w.ldelim();
+  }
+  if (m.chunk !== undefined) {
+    w.uint32(42);
+    writeVolumeChunk(w.fork(), m.chunk).ldelim();
+  }
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readImportVolumeRequest(r: Reader, end: number, depth: number): model.ImportVolumeRequest {
+  rt.checkDepth(depth);
+  let name: model.ImportVolumeRequest["name"] = "";
+  let nodeId: model.ImportVolumeRequest["nodeId"] = "";
+  let replace: model.ImportVolumeRequest["replace"] = false;
+  let labels: model.ImportVolumeRequest["labels"] = rt.NO_ENTRIES;
+  let chunk: model.ImportVolumeRequest["chunk"] = undefined;
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        rt.checkWire(tag, 2);
+        name = r.string();
+        break;
+      }
+      case 2: {
+        rt.checkWire(tag, 2);
+        nodeId = r.string();
+        break;
+      }
+      case 3: {
+        rt.checkWire(tag, 0);
+        replace = r.bool();
+        break;
+      }
+      case 4: {
+        rt.checkWire(tag, 2);
+        labels = rt.readEntry(r, labels, () => "", () => r.string());
+        break;
+      }
+      case 5: {
+        rt.checkWire(tag, 2);
+        chunk = readVolumeChunk(r, rt.readEnd(r), depth + 1);
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+    name,
+    nodeId,
+    replace,
+    labels,
+    chunk,
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const ImportVolumeRequestCodec: Codec<model.ImportVolumeRequest> = rt.codec("ImportVolumeRequest", writeImportVolumeRequest, readImportVolumeRequest);
+
+export function writeVolumeChunk(w: Writer, m: model.VolumeChunk): Writer {
+  if (m.data.length > 0) {
+    w.uint32(10);
+    w.bytes(m.data);
+  }
+  if (m.isEnd) {
+    w.uint32(16);
+    w.bool(m.isEnd);
+  }
+  if (m.fingerprint !== "") {
+    w.uint32(26);
+    w.string(m.fingerprint);
+  }
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readVolumeChunk(r: Reader, end: number, depth: number): model.VolumeChunk {
+  rt.checkDepth(depth);
+  let data: model.VolumeChunk["data"] = rt.NO_BYTES;
+  let isEnd: model.VolumeChunk["isEnd"] = false;
+  let fingerprint: model.VolumeChunk["fingerprint"] = "";
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        rt.checkWire(tag, 2);
+        data = rt.readBytes(r);
+        break;
+      }
+      case 2: {
+        rt.checkWire(tag, 0);
+        isEnd = r.bool();
+        break;
+      }
+      case 3: {
+        rt.checkWire(tag, 2);
+        fingerprint = r.string();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+    data,
+    isEnd,
+    fingerprint,
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const VolumeChunkCodec: Codec<model.VolumeChunk> = rt.codec("VolumeChunk", writeVolumeChunk, readVolumeChunk);
+
+export function writeListenVolumeOrdersRequest(w: Writer, m: model.ListenVolumeOrdersRequest): Writer {
+
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readListenVolumeOrdersRequest(r: Reader, end: number, depth: number): model.ListenVolumeOrdersRequest {
+  rt.checkDepth(depth);
+
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const ListenVolumeOrdersRequestCodec: Codec<model.ListenVolumeOrdersRequest> = rt.codec("ListenVolumeOrdersRequest", writeListenVolumeOrdersRequest, readListenVolumeOrdersRequest);
+
+export function writeVolumeOrder(w: Writer, m: model.VolumeOrder): Writer {
+  if (m.id !== "") {
+    w.uint32(10);
+    w.string(m.id);
+  }
+  if (m.action !== "") {
+    w.uint32(18);
+    w.string(m.action);
+  }
+  for (const item of m.names) {
+    w.uint32(26);
+    w.string(item);
+  }
+  if (m.verify) {
+    w.uint32(32);
+    w.bool(m.verify);
+  }
+  if (m.live) {
+    w.uint32(40);
+    w.bool(m.live);
+  }
+  if (m.replace) {
+    w.uint32(48);
+    w.bool(m.replace);
+  }
+  for (const key of Object.keys(m.labels).sort()) {
+    const item = m.labels[key];
+    if (item === undefined) continue;
+    w.uint32(58).fork().uint32(10).string(key).uint32(18);
+    w.string(item);
+    w.ldelim();
+  }
+  for (const key of Object.keys(m.images).sort()) {
+    const item = m.images[key];
+    if (item === undefined) continue;
+    w.uint32(66).fork().uint32(10).string(key).uint32(18);
+    w.string(item);
+    w.ldelim();
+  }
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readVolumeOrder(r: Reader, end: number, depth: number): model.VolumeOrder {
+  rt.checkDepth(depth);
+  let id: model.VolumeOrder["id"] = "";
+  let action: model.VolumeOrder["action"] = "";
+  let names: model.VolumeOrder["names"] = rt.NOTHING;
+  let verify: model.VolumeOrder["verify"] = false;
+  let live: model.VolumeOrder["live"] = false;
+  let replace: model.VolumeOrder["replace"] = false;
+  let labels: model.VolumeOrder["labels"] = rt.NO_ENTRIES;
+  let images: model.VolumeOrder["images"] = rt.NO_ENTRIES;
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        rt.checkWire(tag, 2);
+        id = r.string();
+        break;
+      }
+      case 2: {
+        rt.checkWire(tag, 2);
+        action = r.string();
+        break;
+      }
+      case 3: {
+        rt.checkWire(tag, 2);
+        (names = rt.grown(names)).push(r.string());
+        break;
+      }
+      case 4: {
+        rt.checkWire(tag, 0);
+        verify = r.bool();
+        break;
+      }
+      case 5: {
+        rt.checkWire(tag, 0);
+        live = r.bool();
+        break;
+      }
+      case 6: {
+        rt.checkWire(tag, 0);
+        replace = r.bool();
+        break;
+      }
+      case 7: {
+        rt.checkWire(tag, 2);
+        labels = rt.readEntry(r, labels, () => "", () => r.string());
+        break;
+      }
+      case 8: {
+        rt.checkWire(tag, 2);
+        images = rt.readEntry(r, images, () => "", () => r.string());
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+    id,
+    action,
+    names,
+    verify,
+    live,
+    replace,
+    labels,
+    images,
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const VolumeOrderCodec: Codec<model.VolumeOrder> = rt.codec("VolumeOrder", writeVolumeOrder, readVolumeOrder);
+
+export function writeFetchVolumeRequest(w: Writer, m: model.FetchVolumeRequest): Writer {
+  if (m.orderId !== "") {
+    w.uint32(10);
+    w.string(m.orderId);
+  }
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readFetchVolumeRequest(r: Reader, end: number, depth: number): model.FetchVolumeRequest {
+  rt.checkDepth(depth);
+  let orderId: model.FetchVolumeRequest["orderId"] = "";
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        rt.checkWire(tag, 2);
+        orderId = r.string();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+    orderId,
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const FetchVolumeRequestCodec: Codec<model.FetchVolumeRequest> = rt.codec("FetchVolumeRequest", writeFetchVolumeRequest, readFetchVolumeRequest);
+
+export function writeVolumeReply(w: Writer, m: model.VolumeReply): Writer {
+  if (m.orderId !== "") {
+    w.uint32(10);
+    w.string(m.orderId);
+  }
+  if (m.chunk !== undefined) {
+    w.uint32(18);
+    writeVolumeChunk(w.fork(), m.chunk).ldelim();
+  }
+  if (m.facts !== undefined) {
+    w.uint32(26);
+    writeVolumeFacts(w.fork(), m.facts).ldelim();
+  }
+  if (m.freeBytes !== 0) {
+    w.uint32(32);
+    rt.writeInt64(w, m.freeBytes);
+  }
+  if (m.isDone) {
+    w.uint32(40);
+    w.bool(m.isDone);
+  }
+  if (m.error !== "") {
+    w.uint32(50);
+    w.string(m.error);
+  }
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readVolumeReply(r: Reader, end: number, depth: number): model.VolumeReply {
+  rt.checkDepth(depth);
+  let orderId: model.VolumeReply["orderId"] = "";
+  let chunk: model.VolumeReply["chunk"] = undefined;
+  let facts: model.VolumeReply["facts"] = undefined;
+  let freeBytes: model.VolumeReply["freeBytes"] = 0;
+  let isDone: model.VolumeReply["isDone"] = false;
+  let error: model.VolumeReply["error"] = "";
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        rt.checkWire(tag, 2);
+        orderId = r.string();
+        break;
+      }
+      case 2: {
+        rt.checkWire(tag, 2);
+        chunk = readVolumeChunk(r, rt.readEnd(r), depth + 1);
+        break;
+      }
+      case 3: {
+        rt.checkWire(tag, 2);
+        facts = readVolumeFacts(r, rt.readEnd(r), depth + 1);
+        break;
+      }
+      case 4: {
+        rt.checkWire(tag, 0);
+        freeBytes = rt.readUint64(r);
+        break;
+      }
+      case 5: {
+        rt.checkWire(tag, 0);
+        isDone = r.bool();
+        break;
+      }
+      case 6: {
+        rt.checkWire(tag, 2);
+        error = r.string();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+    orderId,
+    chunk,
+    facts,
+    freeBytes,
+    isDone,
+    error,
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const VolumeReplyCodec: Codec<model.VolumeReply> = rt.codec("VolumeReply", writeVolumeReply, readVolumeReply);
+
+export function writeVolumeFacts(w: Writer, m: model.VolumeFacts): Writer {
+  if (m.name !== "") {
+    w.uint32(10);
+    w.string(m.name);
+  }
+  if (m.bytes !== 0) {
+    w.uint32(16);
+    rt.writeInt64(w, m.bytes);
+  }
+  for (const key of Object.keys(m.labels).sort()) {
+    const item = m.labels[key];
+    if (item === undefined) continue;
+    w.uint32(26).fork().uint32(10).string(key).uint32(18);
+    w.string(item);
+    w.ldelim();
+  }
+  for (const item of m.otherContainers) {
+    w.uint32(34);
+    w.string(item);
+  }
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readVolumeFacts(r: Reader, end: number, depth: number): model.VolumeFacts {
+  rt.checkDepth(depth);
+  let name: model.VolumeFacts["name"] = "";
+  let bytes: model.VolumeFacts["bytes"] = 0;
+  let labels: model.VolumeFacts["labels"] = rt.NO_ENTRIES;
+  let otherContainers: model.VolumeFacts["otherContainers"] = rt.NOTHING;
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        rt.checkWire(tag, 2);
+        name = r.string();
+        break;
+      }
+      case 2: {
+        rt.checkWire(tag, 0);
+        bytes = rt.readUint64(r);
+        break;
+      }
+      case 3: {
+        rt.checkWire(tag, 2);
+        labels = rt.readEntry(r, labels, () => "", () => r.string());
+        break;
+      }
+      case 4: {
+        rt.checkWire(tag, 2);
+        (otherContainers = rt.grown(otherContainers)).push(r.string());
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+    name,
+    bytes,
+    labels,
+    otherContainers,
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const VolumeFactsCodec: Codec<model.VolumeFacts> = rt.codec("VolumeFacts", writeVolumeFacts, readVolumeFacts);
+
+export function writeVolumeReplyEnd(w: Writer, m: model.VolumeReplyEnd): Writer {
+
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readVolumeReplyEnd(r: Reader, end: number, depth: number): model.VolumeReplyEnd {
+  rt.checkDepth(depth);
+
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const VolumeReplyEndCodec: Codec<model.VolumeReplyEnd> = rt.codec("VolumeReplyEnd", writeVolumeReplyEnd, readVolumeReplyEnd);
+
+export function writeFeaturesInUse(w: Writer, m: model.FeaturesInUse): Writer {
+  for (const item of m.labels) {
+    w.uint32(10);
+    w.string(item);
+  }
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readFeaturesInUse(r: Reader, end: number, depth: number): model.FeaturesInUse {
+  rt.checkDepth(depth);
+  let labels: model.FeaturesInUse["labels"] = rt.NOTHING;
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        rt.checkWire(tag, 2);
+        (labels = rt.grown(labels)).push(r.string());
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+    labels,
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const FeaturesInUseCodec: Codec<model.FeaturesInUse> = rt.codec("FeaturesInUse", writeFeaturesInUse, readFeaturesInUse);
+
+export function writeVolumeInventory(w: Writer, m: model.VolumeInventory): Writer {
+  for (const item of m.names) {
+    w.uint32(10);
+    w.string(item);
+  }
+  for (const item of m.otherNames) {
+    w.uint32(18);
+    w.string(item);
+  }
+  if (m.isPartial) {
+    w.uint32(24);
+    w.bool(m.isPartial);
+  }
+  for (const item of m.supersededNames) {
+    w.uint32(34);
+    w.string(item);
+  }
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readVolumeInventory(r: Reader, end: number, depth: number): model.VolumeInventory {
+  rt.checkDepth(depth);
+  let names: model.VolumeInventory["names"] = rt.NOTHING;
+  let otherNames: model.VolumeInventory["otherNames"] = rt.NOTHING;
+  let isPartial: model.VolumeInventory["isPartial"] = false;
+  let supersededNames: model.VolumeInventory["supersededNames"] = rt.NOTHING;
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        rt.checkWire(tag, 2);
+        (names = rt.grown(names)).push(r.string());
+        break;
+      }
+      case 2: {
+        rt.checkWire(tag, 2);
+        (otherNames = rt.grown(otherNames)).push(r.string());
+        break;
+      }
+      case 3: {
+        rt.checkWire(tag, 0);
+        isPartial = r.bool();
+        break;
+      }
+      case 4: {
+        rt.checkWire(tag, 2);
+        (supersededNames = rt.grown(supersededNames)).push(r.string());
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+    names,
+    otherNames,
+    isPartial,
+    supersededNames,
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const VolumeInventoryCodec: Codec<model.VolumeInventory> = rt.codec("VolumeInventory", writeVolumeInventory, readVolumeInventory);
+
+export function writeVolumeHome(w: Writer, m: model.VolumeHome): Writer {
+  if (m.name !== "") {
+    w.uint32(10);
+    w.string(m.name);
+  }
+  if (m.nodeId !== "") {
+    w.uint32(18);
+    w.string(m.nodeId);
+  }
+  if (m.hostname !== "") {
+    w.uint32(26);
+    w.string(m.hostname);
+  }
+  if (m.isCreated) {
+    w.uint32(48);
+    w.bool(m.isCreated);
+  }
+  for (const item of m.supersededNodeIds) {
+    w.uint32(58);
+    w.string(item);
+  }
+  for (const item of m.rivalNodeIds) {
+    w.uint32(66);
+    w.string(item);
+  }
+  for (const item of m.writers) {
+    w.uint32(74);
+    writeVolumeWriter(w.fork(), item).ldelim();
+  }
+  if (m.hold !== undefined) {
+    w.uint32(82);
+    writeVolumeHold(w.fork(), m.hold).ldelim();
+  }
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readVolumeHome(r: Reader, end: number, depth: number): model.VolumeHome {
+  rt.checkDepth(depth);
+  let name: model.VolumeHome["name"] = "";
+  let nodeId: model.VolumeHome["nodeId"] = "";
+  let hostname: model.VolumeHome["hostname"] = "";
+  let isCreated: model.VolumeHome["isCreated"] = false;
+  let supersededNodeIds: model.VolumeHome["supersededNodeIds"] = rt.NOTHING;
+  let rivalNodeIds: model.VolumeHome["rivalNodeIds"] = rt.NOTHING;
+  let writers: model.VolumeHome["writers"] = rt.NOTHING;
+  let hold: model.VolumeHome["hold"] = undefined;
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        rt.checkWire(tag, 2);
+        name = r.string();
+        break;
+      }
+      case 2: {
+        rt.checkWire(tag, 2);
+        nodeId = r.string();
+        break;
+      }
+      case 3: {
+        rt.checkWire(tag, 2);
+        hostname = r.string();
+        break;
+      }
+      case 6: {
+        rt.checkWire(tag, 0);
+        isCreated = r.bool();
+        break;
+      }
+      case 7: {
+        rt.checkWire(tag, 2);
+        (supersededNodeIds = rt.grown(supersededNodeIds)).push(r.string());
+        break;
+      }
+      case 8: {
+        rt.checkWire(tag, 2);
+        (rivalNodeIds = rt.grown(rivalNodeIds)).push(r.string());
+        break;
+      }
+      case 9: {
+        rt.checkWire(tag, 2);
+        (writers = rt.grown(writers)).push(readVolumeWriter(r, rt.readEnd(r), depth + 1));
+        break;
+      }
+      case 10: {
+        rt.checkWire(tag, 2);
+        hold = readVolumeHold(r, rt.readEnd(r), depth + 1);
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+    name,
+    nodeId,
+    hostname,
+    isCreated,
+    supersededNodeIds,
+    rivalNodeIds,
+    writers,
+    hold,
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const VolumeHomeCodec: Codec<model.VolumeHome> = rt.codec("VolumeHome", writeVolumeHome, readVolumeHome);
+
+export function writeVolumeHold(w: Writer, m: model.VolumeHold): Writer {
+  if (m.id !== "") {
+    w.uint32(10);
+    w.string(m.id);
+  }
+  if (m.activity !== "") {
+    w.uint32(18);
+    w.string(m.activity);
+  }
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readVolumeHold(r: Reader, end: number, depth: number): model.VolumeHold {
+  rt.checkDepth(depth);
+  let id: model.VolumeHold["id"] = "";
+  let activity: model.VolumeHold["activity"] = "";
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        rt.checkWire(tag, 2);
+        id = r.string();
+        break;
+      }
+      case 2: {
+        rt.checkWire(tag, 2);
+        activity = r.string();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+    id,
+    activity,
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const VolumeHoldCodec: Codec<model.VolumeHold> = rt.codec("VolumeHold", writeVolumeHold, readVolumeHold);
+
+export function writeVolumeWriter(w: Writer, m: model.VolumeWriter): Writer {
+  if (m.serviceName !== "") {
+    w.uint32(10);
+    w.string(m.serviceName);
+  }
+  if (m.slot !== 0) {
+    w.uint32(16);
+    rt.writeInt64(w, m.slot);
+  }
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readVolumeWriter(r: Reader, end: number, depth: number): model.VolumeWriter {
+  rt.checkDepth(depth);
+  let serviceName: model.VolumeWriter["serviceName"] = "";
+  let slot: model.VolumeWriter["slot"] = 0;
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        rt.checkWire(tag, 2);
+        serviceName = r.string();
+        break;
+      }
+      case 2: {
+        rt.checkWire(tag, 0);
+        slot = rt.readUint64(r);
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+    serviceName,
+    slot,
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const VolumeWriterCodec: Codec<model.VolumeWriter> = rt.codec("VolumeWriter", writeVolumeWriter, readVolumeWriter);
+
+export function writeTaskLease(w: Writer, m: model.TaskLease): Writer {
+  if (m.taskId !== "") {
+    w.uint32(10);
+    w.string(m.taskId);
+  }
+  if (m.nodeId !== "") {
+    w.uint32(18);
+    w.string(m.nodeId);
+  }
+  if (m.serviceName !== "") {
+    w.uint32(26);
+    w.string(m.serviceName);
+  }
+  if (m.slot !== 0) {
+    w.uint32(32);
+    rt.writeInt64(w, m.slot);
+  }
+  if (m.leaseMs !== 0) {
+    w.uint32(40);
+    rt.writeInt64(w, m.leaseMs);
+  }
+  if (m.holdMs !== 0) {
+    w.uint32(48);
+    rt.writeInt64(w, m.holdMs);
+  }
+  if (m.hostname !== "") {
+    w.uint32(58);
+    w.string(m.hostname);
+  }
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readTaskLease(r: Reader, end: number, depth: number): model.TaskLease {
+  rt.checkDepth(depth);
+  let taskId: model.TaskLease["taskId"] = "";
+  let nodeId: model.TaskLease["nodeId"] = "";
+  let serviceName: model.TaskLease["serviceName"] = "";
+  let slot: model.TaskLease["slot"] = 0;
+  let leaseMs: model.TaskLease["leaseMs"] = 0;
+  let holdMs: model.TaskLease["holdMs"] = 0;
+  let hostname: model.TaskLease["hostname"] = "";
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        rt.checkWire(tag, 2);
+        taskId = r.string();
+        break;
+      }
+      case 2: {
+        rt.checkWire(tag, 2);
+        nodeId = r.string();
+        break;
+      }
+      case 3: {
+        rt.checkWire(tag, 2);
+        serviceName = r.string();
+        break;
+      }
+      case 4: {
+        rt.checkWire(tag, 0);
+        slot = rt.readUint64(r);
+        break;
+      }
+      case 5: {
+        rt.checkWire(tag, 0);
+        leaseMs = rt.readUint64(r);
+        break;
+      }
+      case 6: {
+        rt.checkWire(tag, 0);
+        holdMs = rt.readUint64(r);
+        break;
+      }
+      case 7: {
+        rt.checkWire(tag, 2);
+        hostname = r.string();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+    taskId,
+    nodeId,
+    serviceName,
+    slot,
+    leaseMs,
+    holdMs,
+    hostname,
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const TaskLeaseCodec: Codec<model.TaskLease> = rt.codec("TaskLease", writeTaskLease, readTaskLease);
+
+export function writeLeaseHolders(w: Writer, m: model.LeaseHolders): Writer {
+  for (const item of m.taskIds) {
+    w.uint32(10);
+    w.string(item);
+  }
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readLeaseHolders(r: Reader, end: number, depth: number): model.LeaseHolders {
+  rt.checkDepth(depth);
+  let taskIds: model.LeaseHolders["taskIds"] = rt.NOTHING;
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        rt.checkWire(tag, 2);
+        (taskIds = rt.grown(taskIds)).push(r.string());
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+    taskIds,
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const LeaseHoldersCodec: Codec<model.LeaseHolders> = rt.codec("LeaseHolders", writeLeaseHolders, readLeaseHolders);
+
+export function writeRecoveryAge(w: Writer, m: model.RecoveryAge): Writer {
+  if (m.epoch !== 0) {
+    w.uint32(8);
+    rt.writeInt64(w, m.epoch);
+  }
+  if (m.ageMs !== 0) {
+    w.uint32(16);
+    rt.writeInt64(w, m.ageMs);
+  }
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readRecoveryAge(r: Reader, end: number, depth: number): model.RecoveryAge {
+  rt.checkDepth(depth);
+  let epoch: model.RecoveryAge["epoch"] = 0;
+  let ageMs: model.RecoveryAge["ageMs"] = 0;
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        rt.checkWire(tag, 0);
+        epoch = rt.readUint64(r);
+        break;
+      }
+      case 2: {
+        rt.checkWire(tag, 0);
+        ageMs = rt.readUint64(r);
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+    epoch,
+    ageMs,
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const RecoveryAgeCodec: Codec<model.RecoveryAge> = rt.codec("RecoveryAge", writeRecoveryAge, readRecoveryAge);
 
 export function writeExplainRequest(w: Writer, m: model.ExplainRequest): Writer {
   if (m.taskId !== "") {
@@ -6814,503 +8632,6 @@ export function readProxyProblem(r: Reader, end: number, depth: number): model.P
 
 export const ProxyProblemCodec: Codec<model.ProxyProblem> = rt.codec("ProxyProblem", writeProxyProblem, readProxyProblem);
 
-export function writeFeaturesInUse(w: Writer, m: model.FeaturesInUse): Writer {
-  for (const item of m.labels) {
-    w.uint32(10);
-    w.string(item);
-  }
-  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
-  return w;
-}
-
-export function readFeaturesInUse(r: Reader, end: number, depth: number): model.FeaturesInUse {
-  rt.checkDepth(depth);
-  let labels: model.FeaturesInUse["labels"] = rt.NOTHING;
-  let unknownFields: Uint8Array | undefined;
-  while (r.pos < end) {
-    const start = r.pos;
-    const tag = r.uint32();
-    switch (tag >>> 3) {
-      case 1: {
-        rt.checkWire(tag, 2);
-        (labels = rt.grown(labels)).push(r.string());
-        break;
-      }
-      default:
-        r.skipType(tag & 7);
-        unknownFields = rt.keepUnknown(unknownFields, r, start);
-    }
-  }
-  rt.checkEnd(r, end);
-  return {
-    labels,
-    ...(unknownFields === undefined ? undefined : { unknownFields }),
-  };
-}
-
-export const FeaturesInUseCodec: Codec<model.FeaturesInUse> = rt.codec("FeaturesInUse", writeFeaturesInUse, readFeaturesInUse);
-
-export function writeVolumeInventory(w: Writer, m: model.VolumeInventory): Writer {
-  for (const item of m.names) {
-    w.uint32(10);
-    w.string(item);
-  }
-  for (const item of m.otherNames) {
-    w.uint32(18);
-    w.string(item);
-  }
-  if (m.isPartial) {
-    w.uint32(24);
-    w.bool(m.isPartial);
-  }
-  for (const item of m.supersededNames) {
-    w.uint32(34);
-    w.string(item);
-  }
-  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
-  return w;
-}
-
-export function readVolumeInventory(r: Reader, end: number, depth: number): model.VolumeInventory {
-  rt.checkDepth(depth);
-  let names: model.VolumeInventory["names"] = rt.NOTHING;
-  let otherNames: model.VolumeInventory["otherNames"] = rt.NOTHING;
-  let isPartial: model.VolumeInventory["isPartial"] = false;
-  let supersededNames: model.VolumeInventory["supersededNames"] = rt.NOTHING;
-  let unknownFields: Uint8Array | undefined;
-  while (r.pos < end) {
-    const start = r.pos;
-    const tag = r.uint32();
-    switch (tag >>> 3) {
-      case 1: {
-        rt.checkWire(tag, 2);
-        (names = rt.grown(names)).push(r.string());
-        break;
-      }
-      case 2: {
-        rt.checkWire(tag, 2);
-        (otherNames = rt.grown(otherNames)).push(r.string());
-        break;
-      }
-      case 3: {
-        rt.checkWire(tag, 0);
-        isPartial = r.bool();
-        break;
-      }
-      case 4: {
-        rt.checkWire(tag, 2);
-        (supersededNames = rt.grown(supersededNames)).push(r.string());
-        break;
-      }
-      default:
-        r.skipType(tag & 7);
-        unknownFields = rt.keepUnknown(unknownFields, r, start);
-    }
-  }
-  rt.checkEnd(r, end);
-  return {
-    names,
-    otherNames,
-    isPartial,
-    supersededNames,
-    ...(unknownFields === undefined ? undefined : { unknownFields }),
-  };
-}
-
-export const VolumeInventoryCodec: Codec<model.VolumeInventory> = rt.codec("VolumeInventory", writeVolumeInventory, readVolumeInventory);
-
-export function writeVolumeHome(w: Writer, m: model.VolumeHome): Writer {
-  if (m.name !== "") {
-    w.uint32(10);
-    w.string(m.name);
-  }
-  if (m.nodeId !== "") {
-    w.uint32(18);
-    w.string(m.nodeId);
-  }
-  if (m.hostname !== "") {
-    w.uint32(26);
-    w.string(m.hostname);
-  }
-  if (m.isCreated) {
-    w.uint32(48);
-    w.bool(m.isCreated);
-  }
-  for (const item of m.supersededNodeIds) {
-    w.uint32(58);
-    w.string(item);
-  }
-  for (const item of m.rivalNodeIds) {
-    w.uint32(66);
-    w.string(item);
-  }
-  for (const item of m.writers) {
-    w.uint32(74);
-    writeVolumeWriter(w.fork(), item).ldelim();
-  }
-  if (m.hold !== undefined) {
-    w.uint32(82);
-    writeVolumeHold(w.fork(), m.hold).ldelim();
-  }
-  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
-  return w;
-}
-
-export function readVolumeHome(r: Reader, end: number, depth: number): model.VolumeHome {
-  rt.checkDepth(depth);
-  let name: model.VolumeHome["name"] = "";
-  let nodeId: model.VolumeHome["nodeId"] = "";
-  let hostname: model.VolumeHome["hostname"] = "";
-  let isCreated: model.VolumeHome["isCreated"] = false;
-  let supersededNodeIds: model.VolumeHome["supersededNodeIds"] = rt.NOTHING;
-  let rivalNodeIds: model.VolumeHome["rivalNodeIds"] = rt.NOTHING;
-  let writers: model.VolumeHome["writers"] = rt.NOTHING;
-  let hold: model.VolumeHome["hold"] = undefined;
-  let unknownFields: Uint8Array | undefined;
-  while (r.pos < end) {
-    const start = r.pos;
-    const tag = r.uint32();
-    switch (tag >>> 3) {
-      case 1: {
-        rt.checkWire(tag, 2);
-        name = r.string();
-        break;
-      }
-      case 2: {
-        rt.checkWire(tag, 2);
-        nodeId = r.string();
-        break;
-      }
-      case 3: {
-        rt.checkWire(tag, 2);
-        hostname = r.string();
-        break;
-      }
-      case 6: {
-        rt.checkWire(tag, 0);
-        isCreated = r.bool();
-        break;
-      }
-      case 7: {
-        rt.checkWire(tag, 2);
-        (supersededNodeIds = rt.grown(supersededNodeIds)).push(r.string());
-        break;
-      }
-      case 8: {
-        rt.checkWire(tag, 2);
-        (rivalNodeIds = rt.grown(rivalNodeIds)).push(r.string());
-        break;
-      }
-      case 9: {
-        rt.checkWire(tag, 2);
-        (writers = rt.grown(writers)).push(readVolumeWriter(r, rt.readEnd(r), depth + 1));
-        break;
-      }
-      case 10: {
-        rt.checkWire(tag, 2);
-        hold = readVolumeHold(r, rt.readEnd(r), depth + 1);
-        break;
-      }
-      default:
-        r.skipType(tag & 7);
-        unknownFields = rt.keepUnknown(unknownFields, r, start);
-    }
-  }
-  rt.checkEnd(r, end);
-  return {
-    name,
-    nodeId,
-    hostname,
-    isCreated,
-    supersededNodeIds,
-    rivalNodeIds,
-    writers,
-    hold,
-    ...(unknownFields === undefined ? undefined : { unknownFields }),
-  };
-}
-
-export const VolumeHomeCodec: Codec<model.VolumeHome> = rt.codec("VolumeHome", writeVolumeHome, readVolumeHome);
-
-export function writeVolumeHold(w: Writer, m: model.VolumeHold): Writer {
-  if (m.id !== "") {
-    w.uint32(10);
-    w.string(m.id);
-  }
-  if (m.activity !== "") {
-    w.uint32(18);
-    w.string(m.activity);
-  }
-  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
-  return w;
-}
-
-export function readVolumeHold(r: Reader, end: number, depth: number): model.VolumeHold {
-  rt.checkDepth(depth);
-  let id: model.VolumeHold["id"] = "";
-  let activity: model.VolumeHold["activity"] = "";
-  let unknownFields: Uint8Array | undefined;
-  while (r.pos < end) {
-    const start = r.pos;
-    const tag = r.uint32();
-    switch (tag >>> 3) {
-      case 1: {
-        rt.checkWire(tag, 2);
-        id = r.string();
-        break;
-      }
-      case 2: {
-        rt.checkWire(tag, 2);
-        activity = r.string();
-        break;
-      }
-      default:
-        r.skipType(tag & 7);
-        unknownFields = rt.keepUnknown(unknownFields, r, start);
-    }
-  }
-  rt.checkEnd(r, end);
-  return {
-    id,
-    activity,
-    ...(unknownFields === undefined ? undefined : { unknownFields }),
-  };
-}
-
-export const VolumeHoldCodec: Codec<model.VolumeHold> = rt.codec("VolumeHold", writeVolumeHold, readVolumeHold);
-
-export function writeVolumeWriter(w: Writer, m: model.VolumeWriter): Writer {
-  if (m.serviceName !== "") {
-    w.uint32(10);
-    w.string(m.serviceName);
-  }
-  if (m.slot !== 0) {
-    w.uint32(16);
-    rt.writeInt64(w, m.slot);
-  }
-  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
-  return w;
-}
-
-export function readVolumeWriter(r: Reader, end: number, depth: number): model.VolumeWriter {
-  rt.checkDepth(depth);
-  let serviceName: model.VolumeWriter["serviceName"] = "";
-  let slot: model.VolumeWriter["slot"] = 0;
-  let unknownFields: Uint8Array | undefined;
-  while (r.pos < end) {
-    const start = r.pos;
-    const tag = r.uint32();
-    switch (tag >>> 3) {
-      case 1: {
-        rt.checkWire(tag, 2);
-        serviceName = r.string();
-        break;
-      }
-      case 2: {
-        rt.checkWire(tag, 0);
-        slot = rt.readUint64(r);
-        break;
-      }
-      default:
-        r.skipType(tag & 7);
-        unknownFields = rt.keepUnknown(unknownFields, r, start);
-    }
-  }
-  rt.checkEnd(r, end);
-  return {
-    serviceName,
-    slot,
-    ...(unknownFields === undefined ? undefined : { unknownFields }),
-  };
-}
-
-export const VolumeWriterCodec: Codec<model.VolumeWriter> = rt.codec("VolumeWriter", writeVolumeWriter, readVolumeWriter);
-
-export function writeTaskLease(w: Writer, m: model.TaskLease): Writer {
-  if (m.taskId !== "") {
-    w.uint32(10);
-    w.string(m.taskId);
-  }
-  if (m.nodeId !== "") {
-    w.uint32(18);
-    w.string(m.nodeId);
-  }
-  if (m.serviceName !== "") {
-    w.uint32(26);
-    w.string(m.serviceName);
-  }
-  if (m.slot !== 0) {
-    w.uint32(32);
-    rt.writeInt64(w, m.slot);
-  }
-  if (m.leaseMs !== 0) {
-    w.uint32(40);
-    rt.writeInt64(w, m.leaseMs);
-  }
-  if (m.holdMs !== 0) {
-    w.uint32(48);
-    rt.writeInt64(w, m.holdMs);
-  }
-  if (m.hostname !== "") {
-    w.uint32(58);
-    w.string(m.hostname);
-  }
-  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
-  return w;
-}
-
-export function readTaskLease(r: Reader, end: number, depth: number): model.TaskLease {
-  rt.checkDepth(depth);
-  let taskId: model.TaskLease["taskId"] = "";
-  let nodeId: model.TaskLease["nodeId"] = "";
-  let serviceName: model.TaskLease["serviceName"] = "";
-  let slot: model.TaskLease["slot"] = 0;
-  let leaseMs: model.TaskLease["leaseMs"] = 0;
-  let holdMs: model.TaskLease["holdMs"] = 0;
-  let hostname: model.TaskLease["hostname"] = "";
-  let unknownFields: Uint8Array | undefined;
-  while (r.pos < end) {
-    const start = r.pos;
-    const tag = r.uint32();
-    switch (tag >>> 3) {
-      case 1: {
-        rt.checkWire(tag, 2);
-        taskId = r.string();
-        break;
-      }
-      case 2: {
-        rt.checkWire(tag, 2);
-        nodeId = r.string();
-        break;
-      }
-      case 3: {
-        rt.checkWire(tag, 2);
-        serviceName = r.string();
-        break;
-      }
-      case 4: {
-        rt.checkWire(tag, 0);
-        slot = rt.readUint64(r);
-        break;
-      }
-      case 5: {
-        rt.checkWire(tag, 0);
-        leaseMs = rt.readUint64(r);
-        break;
-      }
-      case 6: {
-        rt.checkWire(tag, 0);
-        holdMs = rt.readUint64(r);
-        break;
-      }
-      case 7: {
-        rt.checkWire(tag, 2);
-        hostname = r.string();
-        break;
-      }
-      default:
-        r.skipType(tag & 7);
-        unknownFields = rt.keepUnknown(unknownFields, r, start);
-    }
-  }
-  rt.checkEnd(r, end);
-  return {
-    taskId,
-    nodeId,
-    serviceName,
-    slot,
-    leaseMs,
-    holdMs,
-    hostname,
-    ...(unknownFields === undefined ? undefined : { unknownFields }),
-  };
-}
-
-export const TaskLeaseCodec: Codec<model.TaskLease> = rt.codec("TaskLease", writeTaskLease, readTaskLease);
-
-export function writeLeaseHolders(w: Writer, m: model.LeaseHolders): Writer {
-  for (const item of m.taskIds) {
-    w.uint32(10);
-    w.string(item);
-  }
-  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
-  return w;
-}
-
-export function readLeaseHolders(r: Reader, end: number, depth: number): model.LeaseHolders {
-  rt.checkDepth(depth);
-  let taskIds: model.LeaseHolders["taskIds"] = rt.NOTHING;
-  let unknownFields: Uint8Array | undefined;
-  while (r.pos < end) {
-    const start = r.pos;
-    const tag = r.uint32();
-    switch (tag >>> 3) {
-      case 1: {
-        rt.checkWire(tag, 2);
-        (taskIds = rt.grown(taskIds)).push(r.string());
-        break;
-      }
-      default:
-        r.skipType(tag & 7);
-        unknownFields = rt.keepUnknown(unknownFields, r, start);
-    }
-  }
-  rt.checkEnd(r, end);
-  return {
-    taskIds,
-    ...(unknownFields === undefined ? undefined : { unknownFields }),
-  };
-}
-
-export const LeaseHoldersCodec: Codec<model.LeaseHolders> = rt.codec("LeaseHolders", writeLeaseHolders, readLeaseHolders);
-
-export function writeRecoveryAge(w: Writer, m: model.RecoveryAge): Writer {
-  if (m.epoch !== 0) {
-    w.uint32(8);
-    rt.writeInt64(w, m.epoch);
-  }
-  if (m.ageMs !== 0) {
-    w.uint32(16);
-    rt.writeInt64(w, m.ageMs);
-  }
-  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
-  return w;
-}
-
-export function readRecoveryAge(r: Reader, end: number, depth: number): model.RecoveryAge {
-  rt.checkDepth(depth);
-  let epoch: model.RecoveryAge["epoch"] = 0;
-  let ageMs: model.RecoveryAge["ageMs"] = 0;
-  let unknownFields: Uint8Array | undefined;
-  while (r.pos < end) {
-    const start = r.pos;
-    const tag = r.uint32();
-    switch (tag >>> 3) {
-      case 1: {
-        rt.checkWire(tag, 0);
-        epoch = rt.readUint64(r);
-        break;
-      }
-      case 2: {
-        rt.checkWire(tag, 0);
-        ageMs = rt.readUint64(r);
-        break;
-      }
-      default:
-        r.skipType(tag & 7);
-        unknownFields = rt.keepUnknown(unknownFields, r, start);
-    }
-  }
-  rt.checkEnd(r, end);
-  return {
-    epoch,
-    ageMs,
-    ...(unknownFields === undefined ? undefined : { unknownFields }),
-  };
-}
-
-export const RecoveryAgeCodec: Codec<model.RecoveryAge> = rt.codec("RecoveryAge", writeRecoveryAge, readRecoveryAge);
-
 export function writeTakeoverViewRequest(w: Writer, m: model.TakeoverViewRequest): Writer {
 
   if (m.unknownFields !== undefined) w.raw(m.unknownFields);
@@ -8391,1255 +9712,6 @@ export function readRaftEntryId(r: Reader, end: number, depth: number): model.Ra
 }
 
 export const RaftEntryIdCodec: Codec<model.RaftEntryId> = rt.codec("RaftEntryId", writeRaftEntryId, readRaftEntryId);
-
-export function writeReportVolumesResponse(w: Writer, m: model.ReportVolumesResponse): Writer {
-
-  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
-  return w;
-}
-
-export function readReportVolumesResponse(r: Reader, end: number, depth: number): model.ReportVolumesResponse {
-  rt.checkDepth(depth);
-
-  let unknownFields: Uint8Array | undefined;
-  while (r.pos < end) {
-    const start = r.pos;
-    const tag = r.uint32();
-    switch (tag >>> 3) {
-
-      default:
-        r.skipType(tag & 7);
-        unknownFields = rt.keepUnknown(unknownFields, r, start);
-    }
-  }
-  rt.checkEnd(r, end);
-  return {
-
-    ...(unknownFields === undefined ? undefined : { unknownFields }),
-  };
-}
-
-export const ReportVolumesResponseCodec: Codec<model.ReportVolumesResponse> = rt.codec("ReportVolumesResponse", writeReportVolumesResponse, readReportVolumesResponse);
-
-export function writeListVolumeSummariesRequest(w: Writer, m: model.ListVolumeSummariesRequest): Writer {
-
-  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
-  return w;
-}
-
-export function readListVolumeSummariesRequest(r: Reader, end: number, depth: number): model.ListVolumeSummariesRequest {
-  rt.checkDepth(depth);
-
-  let unknownFields: Uint8Array | undefined;
-  while (r.pos < end) {
-    const start = r.pos;
-    const tag = r.uint32();
-    switch (tag >>> 3) {
-
-      default:
-        r.skipType(tag & 7);
-        unknownFields = rt.keepUnknown(unknownFields, r, start);
-    }
-  }
-  rt.checkEnd(r, end);
-  return {
-
-    ...(unknownFields === undefined ? undefined : { unknownFields }),
-  };
-}
-
-export const ListVolumeSummariesRequestCodec: Codec<model.ListVolumeSummariesRequest> = rt.codec("ListVolumeSummariesRequest", writeListVolumeSummariesRequest, readListVolumeSummariesRequest);
-
-export function writeListVolumeSummariesResponse(w: Writer, m: model.ListVolumeSummariesResponse): Writer {
-  for (const item of m.volumes) {
-    w.uint32(10);
-    writeVolumeSummary(w.fork(), item).ldelim();
-  }
-  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
-  return w;
-}
-
-export function readListVolumeSummariesResponse(r: Reader, end: number, depth: number): model.ListVolumeSummariesResponse {
-  rt.checkDepth(depth);
-  let volumes: model.ListVolumeSummariesResponse["volumes"] = rt.NOTHING;
-  let unknownFields: Uint8Array | undefined;
-  while (r.pos < end) {
-    const start = r.pos;
-    const tag = r.uint32();
-    switch (tag >>> 3) {
-      case 1: {
-        rt.checkWire(tag, 2);
-        (volumes = rt.grown(volumes)).push(readVolumeSummary(r, rt.readEnd(r), depth + 1));
-        break;
-      }
-      default:
-        r.skipType(tag & 7);
-        unknownFields = rt.keepUnknown(unknownFields, r, start);
-    }
-  }
-  rt.checkEnd(r, end);
-  return {
-    volumes,
-    ...(unknownFields === undefined ? undefined : { unknownFields }),
-  };
-}
-
-export const ListVolumeSummariesResponseCodec: Codec<model.ListVolumeSummariesResponse> = rt.codec("ListVolumeSummariesResponse", writeListVolumeSummariesResponse, readListVolumeSummariesResponse);
-
-export function writeSetVolumeHomeRequest(w: Writer, m: model.SetVolumeHomeRequest): Writer {
-  if (m.name !== "") {
-    w.uint32(10);
-    w.string(m.name);
-  }
-  if (m.nodeId !== "") {
-    w.uint32(18);
-    w.string(m.nodeId);
-  }
-  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
-  return w;
-}
-
-export function readSetVolumeHomeRequest(r: Reader, end: number, depth: number): model.SetVolumeHomeRequest {
-  rt.checkDepth(depth);
-  let name: model.SetVolumeHomeRequest["name"] = "";
-  let nodeId: model.SetVolumeHomeRequest["nodeId"] = "";
-  let unknownFields: Uint8Array | undefined;
-  while (r.pos < end) {
-    const start = r.pos;
-    const tag = r.uint32();
-    switch (tag >>> 3) {
-      case 1: {
-        rt.checkWire(tag, 2);
-        name = r.string();
-        break;
-      }
-      case 2: {
-        rt.checkWire(tag, 2);
-        nodeId = r.string();
-        break;
-      }
-      default:
-        r.skipType(tag & 7);
-        unknownFields = rt.keepUnknown(unknownFields, r, start);
-    }
-  }
-  rt.checkEnd(r, end);
-  return {
-    name,
-    nodeId,
-    ...(unknownFields === undefined ? undefined : { unknownFields }),
-  };
-}
-
-export const SetVolumeHomeRequestCodec: Codec<model.SetVolumeHomeRequest> = rt.codec("SetVolumeHomeRequest", writeSetVolumeHomeRequest, readSetVolumeHomeRequest);
-
-export function writeVolumeSummary(w: Writer, m: model.VolumeSummary): Writer {
-  if (m.name !== "") {
-    w.uint32(10);
-    w.string(m.name);
-  }
-  for (const item of m.copies) {
-    w.uint32(18);
-    writeVolumeCopy(w.fork(), item).ldelim();
-  }
-  for (const item of m.services) {
-    w.uint32(26);
-    w.string(item);
-  }
-  if (m.problem !== "") {
-    w.uint32(34);
-    w.string(m.problem);
-  }
-  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
-  return w;
-}
-
-export function readVolumeSummary(r: Reader, end: number, depth: number): model.VolumeSummary {
-  rt.checkDepth(depth);
-  let name: model.VolumeSummary["name"] = "";
-  let copies: model.VolumeSummary["copies"] = rt.NOTHING;
-  let services: model.VolumeSummary["services"] = rt.NOTHING;
-  let problem: model.VolumeSummary["problem"] = "";
-  let unknownFields: Uint8Array | undefined;
-  while (r.pos < end) {
-    const start = r.pos;
-    const tag = r.uint32();
-    switch (tag >>> 3) {
-      case 1: {
-        rt.checkWire(tag, 2);
-        name = r.string();
-        break;
-      }
-      case 2: {
-        rt.checkWire(tag, 2);
-        (copies = rt.grown(copies)).push(readVolumeCopy(r, rt.readEnd(r), depth + 1));
-        break;
-      }
-      case 3: {
-        rt.checkWire(tag, 2);
-        (services = rt.grown(services)).push(r.string());
-        break;
-      }
-      case 4: {
-        rt.checkWire(tag, 2);
-        problem = r.string();
-        break;
-      }
-      default:
-        r.skipType(tag & 7);
-        unknownFields = rt.keepUnknown(unknownFields, r, start);
-    }
-  }
-  rt.checkEnd(r, end);
-  return {
-    name,
-    copies,
-    services,
-    problem,
-    ...(unknownFields === undefined ? undefined : { unknownFields }),
-  };
-}
-
-export const VolumeSummaryCodec: Codec<model.VolumeSummary> = rt.codec("VolumeSummary", writeVolumeSummary, readVolumeSummary);
-
-export function writeVolumeCopy(w: Writer, m: model.VolumeCopy): Writer {
-  if (m.nodeId !== "") {
-    w.uint32(10);
-    w.string(m.nodeId);
-  }
-  if (m.hostname !== "") {
-    w.uint32(18);
-    w.string(m.hostname);
-  }
-  if (m.role !== "") {
-    w.uint32(26);
-    w.string(m.role);
-  }
-  if (m.size !== undefined) {
-    w.uint32(34);
-    writeVolumeSize(w.fork(), m.size).ldelim();
-  }
-  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
-  return w;
-}
-
-export function readVolumeCopy(r: Reader, end: number, depth: number): model.VolumeCopy {
-  rt.checkDepth(depth);
-  let nodeId: model.VolumeCopy["nodeId"] = "";
-  let hostname: model.VolumeCopy["hostname"] = "";
-  let role: model.VolumeCopy["role"] = "";
-  let size: model.VolumeCopy["size"] = undefined;
-  let unknownFields: Uint8Array | undefined;
-  while (r.pos < end) {
-    const start = r.pos;
-    const tag = r.uint32();
-    switch (tag >>> 3) {
-      case 1: {
-        rt.checkWire(tag, 2);
-        nodeId = r.string();
-        break;
-      }
-      case 2: {
-        rt.checkWire(tag, 2);
-        hostname = r.string();
-        break;
-      }
-      case 3: {
-        rt.checkWire(tag, 2);
-        role = r.string();
-        break;
-      }
-      case 4: {
-        rt.checkWire(tag, 2);
-        size = readVolumeSize(r, rt.readEnd(r), depth + 1);
-        break;
-      }
-      default:
-        r.skipType(tag & 7);
-        unknownFields = rt.keepUnknown(unknownFields, r, start);
-    }
-  }
-  rt.checkEnd(r, end);
-  return {
-    nodeId,
-    hostname,
-    role,
-    size,
-    ...(unknownFields === undefined ? undefined : { unknownFields }),
-  };
-}
-
-export const VolumeCopyCodec: Codec<model.VolumeCopy> = rt.codec("VolumeCopy", writeVolumeCopy, readVolumeCopy);
-
-export function writeVolumeSize(w: Writer, m: model.VolumeSize): Writer {
-  if (m.name !== "") {
-    w.uint32(10);
-    w.string(m.name);
-  }
-  if (m.nodeId !== "") {
-    w.uint32(18);
-    w.string(m.nodeId);
-  }
-  if (m.bytes !== 0) {
-    w.uint32(24);
-    rt.writeInt64(w, m.bytes);
-  }
-  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
-  return w;
-}
-
-export function readVolumeSize(r: Reader, end: number, depth: number): model.VolumeSize {
-  rt.checkDepth(depth);
-  let name: model.VolumeSize["name"] = "";
-  let nodeId: model.VolumeSize["nodeId"] = "";
-  let bytes: model.VolumeSize["bytes"] = 0;
-  let unknownFields: Uint8Array | undefined;
-  while (r.pos < end) {
-    const start = r.pos;
-    const tag = r.uint32();
-    switch (tag >>> 3) {
-      case 1: {
-        rt.checkWire(tag, 2);
-        name = r.string();
-        break;
-      }
-      case 2: {
-        rt.checkWire(tag, 2);
-        nodeId = r.string();
-        break;
-      }
-      case 3: {
-        rt.checkWire(tag, 0);
-        bytes = rt.readUint64(r);
-        break;
-      }
-      default:
-        r.skipType(tag & 7);
-        unknownFields = rt.keepUnknown(unknownFields, r, start);
-    }
-  }
-  rt.checkEnd(r, end);
-  return {
-    name,
-    nodeId,
-    bytes,
-    ...(unknownFields === undefined ? undefined : { unknownFields }),
-  };
-}
-
-export const VolumeSizeCodec: Codec<model.VolumeSize> = rt.codec("VolumeSize", writeVolumeSize, readVolumeSize);
-
-export function writeMeasureVolumesRequest(w: Writer, m: model.MeasureVolumesRequest): Writer {
-  if (m.name !== "") {
-    w.uint32(10);
-    w.string(m.name);
-  }
-  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
-  return w;
-}
-
-export function readMeasureVolumesRequest(r: Reader, end: number, depth: number): model.MeasureVolumesRequest {
-  rt.checkDepth(depth);
-  let name: model.MeasureVolumesRequest["name"] = "";
-  let unknownFields: Uint8Array | undefined;
-  while (r.pos < end) {
-    const start = r.pos;
-    const tag = r.uint32();
-    switch (tag >>> 3) {
-      case 1: {
-        rt.checkWire(tag, 2);
-        name = r.string();
-        break;
-      }
-      default:
-        r.skipType(tag & 7);
-        unknownFields = rt.keepUnknown(unknownFields, r, start);
-    }
-  }
-  rt.checkEnd(r, end);
-  return {
-    name,
-    ...(unknownFields === undefined ? undefined : { unknownFields }),
-  };
-}
-
-export const MeasureVolumesRequestCodec: Codec<model.MeasureVolumesRequest> = rt.codec("MeasureVolumesRequest", writeMeasureVolumesRequest, readMeasureVolumesRequest);
-
-export function writeMeasureVolumesResponse(w: Writer, m: model.MeasureVolumesResponse): Writer {
-  for (const item of m.sizes) {
-    w.uint32(10);
-    writeVolumeSize(w.fork(), item).ldelim();
-  }
-  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
-  return w;
-}
-
-export function readMeasureVolumesResponse(r: Reader, end: number, depth: number): model.MeasureVolumesResponse {
-  rt.checkDepth(depth);
-  let sizes: model.MeasureVolumesResponse["sizes"] = rt.NOTHING;
-  let unknownFields: Uint8Array | undefined;
-  while (r.pos < end) {
-    const start = r.pos;
-    const tag = r.uint32();
-    switch (tag >>> 3) {
-      case 1: {
-        rt.checkWire(tag, 2);
-        (sizes = rt.grown(sizes)).push(readVolumeSize(r, rt.readEnd(r), depth + 1));
-        break;
-      }
-      default:
-        r.skipType(tag & 7);
-        unknownFields = rt.keepUnknown(unknownFields, r, start);
-    }
-  }
-  rt.checkEnd(r, end);
-  return {
-    sizes,
-    ...(unknownFields === undefined ? undefined : { unknownFields }),
-  };
-}
-
-export const MeasureVolumesResponseCodec: Codec<model.MeasureVolumesResponse> = rt.codec("MeasureVolumesResponse", writeMeasureVolumesResponse, readMeasureVolumesResponse);
-
-export function writeRemoveVolumeCopiesRequest(w: Writer, m: model.RemoveVolumeCopiesRequest): Writer {
-  if (m.name !== "") {
-    w.uint32(10);
-    w.string(m.name);
-  }
-  if (m.nodeId !== "") {
-    w.uint32(18);
-    w.string(m.nodeId);
-  }
-  if (m.onlySuperseded) {
-    w.uint32(24);
-    w.bool(m.onlySuperseded);
-  }
-  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
-  return w;
-}
-
-export function readRemoveVolumeCopiesRequest(r: Reader, end: number, depth: number): model.RemoveVolumeCopiesRequest {
-  rt.checkDepth(depth);
-  let name: model.RemoveVolumeCopiesRequest["name"] = "";
-  let nodeId: model.RemoveVolumeCopiesRequest["nodeId"] = "";
-  let onlySuperseded: model.RemoveVolumeCopiesRequest["onlySuperseded"] = false;
-  let unknownFields: Uint8Array | undefined;
-  while (r.pos < end) {
-    const start = r.pos;
-    const tag = r.uint32();
-    switch (tag >>> 3) {
-      case 1: {
-        rt.checkWire(tag, 2);
-        name = r.string();
-        break;
-      }
-      case 2: {
-        rt.checkWire(tag, 2);
-        nodeId = r.string();
-        break;
-      }
-      case 3: {
-        rt.checkWire(tag, 0);
-        onlySuperseded = r.bool();
-        break;
-      }
-      default:
-        r.skipType(tag & 7);
-        unknownFields = rt.keepUnknown(unknownFields, r, start);
-    }
-  }
-  rt.checkEnd(r, end);
-  return {
-    name,
-    nodeId,
-    onlySuperseded,
-    ...(unknownFields === undefined ? undefined : { unknownFields }),
-  };
-}
-
-export const RemoveVolumeCopiesRequestCodec: Codec<model.RemoveVolumeCopiesRequest> = rt.codec("RemoveVolumeCopiesRequest", writeRemoveVolumeCopiesRequest, readRemoveVolumeCopiesRequest);
-
-export function writeRemoveVolumeCopiesResponse(w: Writer, m: model.RemoveVolumeCopiesResponse): Writer {
-  for (const item of m.copies) {
-    w.uint32(10);
-    writeVolumeCopy(w.fork(), item).ldelim();
-  }
-  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
-  return w;
-}
-
-export function readRemoveVolumeCopiesResponse(r: Reader, end: number, depth: number): model.RemoveVolumeCopiesResponse {
-  rt.checkDepth(depth);
-  let copies: model.RemoveVolumeCopiesResponse["copies"] = rt.NOTHING;
-  let unknownFields: Uint8Array | undefined;
-  while (r.pos < end) {
-    const start = r.pos;
-    const tag = r.uint32();
-    switch (tag >>> 3) {
-      case 1: {
-        rt.checkWire(tag, 2);
-        (copies = rt.grown(copies)).push(readVolumeCopy(r, rt.readEnd(r), depth + 1));
-        break;
-      }
-      default:
-        r.skipType(tag & 7);
-        unknownFields = rt.keepUnknown(unknownFields, r, start);
-    }
-  }
-  rt.checkEnd(r, end);
-  return {
-    copies,
-    ...(unknownFields === undefined ? undefined : { unknownFields }),
-  };
-}
-
-export const RemoveVolumeCopiesResponseCodec: Codec<model.RemoveVolumeCopiesResponse> = rt.codec("RemoveVolumeCopiesResponse", writeRemoveVolumeCopiesResponse, readRemoveVolumeCopiesResponse);
-
-export function writeMoveVolumeRequest(w: Writer, m: model.MoveVolumeRequest): Writer {
-  if (m.name !== "") {
-    w.uint32(10);
-    w.string(m.name);
-  }
-  if (m.nodeId !== "") {
-    w.uint32(18);
-    w.string(m.nodeId);
-  }
-  if (m.replace) {
-    w.uint32(24);
-    w.bool(m.replace);
-  }
-  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
-  return w;
-}
-
-export function readMoveVolumeRequest(r: Reader, end: number, depth: number): model.MoveVolumeRequest {
-  rt.checkDepth(depth);
-  let name: model.MoveVolumeRequest["name"] = "";
-  let nodeId: model.MoveVolumeRequest["nodeId"] = "";
-  let replace: model.MoveVolumeRequest["replace"] = false;
-  let unknownFields: Uint8Array | undefined;
-  while (r.pos < end) {
-    const start = r.pos;
-    const tag = r.uint32();
-    switch (tag >>> 3) {
-      case 1: {
-        rt.checkWire(tag, 2);
-        name = r.string();
-        break;
-      }
-      case 2: {
-        rt.checkWire(tag, 2);
-        nodeId = r.string();
-        break;
-      }
-      case 3: {
-        rt.checkWire(tag, 0);
-        replace = r.bool();
-        break;
-      }
-      default:
-        r.skipType(tag & 7);
-        unknownFields = rt.keepUnknown(unknownFields, r, start);
-    }
-  }
-  rt.checkEnd(r, end);
-  return {
-    name,
-    nodeId,
-    replace,
-    ...(unknownFields === undefined ? undefined : { unknownFields }),
-  };
-}
-
-export const MoveVolumeRequestCodec: Codec<model.MoveVolumeRequest> = rt.codec("MoveVolumeRequest", writeMoveVolumeRequest, readMoveVolumeRequest);
-
-export function writeVolumeProgress(w: Writer, m: model.VolumeProgress): Writer {
-  if (m.step !== "") {
-    w.uint32(10);
-    w.string(m.step);
-  }
-  for (const item of m.volumes) {
-    w.uint32(18);
-    w.string(item);
-  }
-  for (const item of m.services) {
-    w.uint32(26);
-    w.string(item);
-  }
-  if (m.source !== "") {
-    w.uint32(34);
-    w.string(m.source);
-  }
-  if (m.target !== "") {
-    w.uint32(42);
-    w.string(m.target);
-  }
-  if (m.copiedBytes !== 0) {
-    w.uint32(48);
-    rt.writeInt64(w, m.copiedBytes);
-  }
-  if (m.totalBytes !== 0) {
-    w.uint32(56);
-    rt.writeInt64(w, m.totalBytes);
-  }
-  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
-  return w;
-}
-
-export function readVolumeProgress(r: Reader, end: number, depth: number): model.VolumeProgress {
-  rt.checkDepth(depth);
-  let step: model.VolumeProgress["step"] = "";
-  let volumes: model.VolumeProgress["volumes"] = rt.NOTHING;
-  let services: model.VolumeProgress["services"] = rt.NOTHING;
-  let source: model.VolumeProgress["source"] = "";
-  let target: model.VolumeProgress["target"] = "";
-  let copiedBytes: model.VolumeProgress["copiedBytes"] = 0;
-  let totalBytes: model.VolumeProgress["totalBytes"] = 0;
-  let unknownFields: Uint8Array | undefined;
-  while (r.pos < end) {
-    const start = r.pos;
-    const tag = r.uint32();
-    switch (tag >>> 3) {
-      case 1: {
-        rt.checkWire(tag, 2);
-        step = r.string();
-        break;
-      }
-      case 2: {
-        rt.checkWire(tag, 2);
-        (volumes = rt.grown(volumes)).push(r.string());
-        break;
-      }
-      case 3: {
-        rt.checkWire(tag, 2);
-        (services = rt.grown(services)).push(r.string());
-        break;
-      }
-      case 4: {
-        rt.checkWire(tag, 2);
-        source = r.string();
-        break;
-      }
-      case 5: {
-        rt.checkWire(tag, 2);
-        target = r.string();
-        break;
-      }
-      case 6: {
-        rt.checkWire(tag, 0);
-        copiedBytes = rt.readUint64(r);
-        break;
-      }
-      case 7: {
-        rt.checkWire(tag, 0);
-        totalBytes = rt.readUint64(r);
-        break;
-      }
-      default:
-        r.skipType(tag & 7);
-        unknownFields = rt.keepUnknown(unknownFields, r, start);
-    }
-  }
-  rt.checkEnd(r, end);
-  return {
-    step,
-    volumes,
-    services,
-    source,
-    target,
-    copiedBytes,
-    totalBytes,
-    ...(unknownFields === undefined ? undefined : { unknownFields }),
-  };
-}
-
-export const VolumeProgressCodec: Codec<model.VolumeProgress> = rt.codec("VolumeProgress", writeVolumeProgress, readVolumeProgress);
-
-export function writeExportVolumeRequest(w: Writer, m: model.ExportVolumeRequest): Writer {
-  if (m.name !== "") {
-    w.uint32(10);
-    w.string(m.name);
-  }
-  if (m.nodeId !== "") {
-    w.uint32(18);
-    w.string(m.nodeId);
-  }
-  if (m.stop) {
-    w.uint32(24);
-    w.bool(m.stop);
-  }
-  if (m.live) {
-    w.uint32(32);
-    w.bool(m.live);
-  }
-  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
-  return w;
-}
-
-export function readExportVolumeRequest(r: Reader, end: number, depth: number): model.ExportVolumeRequest {
-  rt.checkDepth(depth);
-  let name: model.ExportVolumeRequest["name"] = "";
-  let nodeId: model.ExportVolumeRequest["nodeId"] = "";
-  let stop: model.ExportVolumeRequest["stop"] = false;
-  let live: model.ExportVolumeRequest["live"] = false;
-  let unknownFields: Uint8Array | undefined;
-  while (r.pos < end) {
-    const start = r.pos;
-    const tag = r.uint32();
-    switch (tag >>> 3) {
-      case 1: {
-        rt.checkWire(tag, 2);
-        name = r.string();
-        break;
-      }
-      case 2: {
-        rt.checkWire(tag, 2);
-        nodeId = r.string();
-        break;
-      }
-      case 3: {
-        rt.checkWire(tag, 0);
-        stop = r.bool();
-        break;
-      }
-      case 4: {
-        rt.checkWire(tag, 0);
-        live = r.bool();
-        break;
-      }
-      default:
-        r.skipType(tag & 7);
-        unknownFields = rt.keepUnknown(unknownFields, r, start);
-    }
-  }
-  rt.checkEnd(r, end);
-  return {
-    name,
-    nodeId,
-    stop,
-    live,
-    ...(unknownFields === undefined ? undefined : { unknownFields }),
-  };
-}
-
-export const ExportVolumeRequestCodec: Codec<model.ExportVolumeRequest> = rt.codec("ExportVolumeRequest", writeExportVolumeRequest, readExportVolumeRequest);
-
-export function writeImportVolumeRequest(w: Writer, m: model.ImportVolumeRequest): Writer {
-  if (m.name !== "") {
-    w.uint32(10);
-    w.string(m.name);
-  }
-  if (m.nodeId !== "") {
-    w.uint32(18);
-    w.string(m.nodeId);
-  }
-  if (m.replace) {
-    w.uint32(24);
-    w.bool(m.replace);
-  }
-  for (const key of Object.keys(m.labels).sort()) {
-    const item = m.labels[key];
-    if (item === undefined) continue;
-    w.uint32(34).fork().uint32(10).string(key).uint32(18);
-    w.string(item);
-    w.ldelim();
-  }
-  if (m.chunk !== undefined) {
-    w.uint32(42);
-    writeVolumeChunk(w.fork(), m.chunk).ldelim();
-  }
-  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
-  return w;
-}
-
-export function readImportVolumeRequest(r: Reader, end: number, depth: number): model.ImportVolumeRequest {
-  rt.checkDepth(depth);
-  let name: model.ImportVolumeRequest["name"] = "";
-  let nodeId: model.ImportVolumeRequest["nodeId"] = "";
-  let replace: model.ImportVolumeRequest["replace"] = false;
-  let labels: model.ImportVolumeRequest["labels"] = rt.NO_ENTRIES;
-  let chunk: model.ImportVolumeRequest["chunk"] = undefined;
-  let unknownFields: Uint8Array | undefined;
-  while (r.pos < end) {
-    const start = r.pos;
-    const tag = r.uint32();
-    switch (tag >>> 3) {
-      case 1: {
-        rt.checkWire(tag, 2);
-        name = r.string();
-        break;
-      }
-      case 2: {
-        rt.checkWire(tag, 2);
-        nodeId = r.string();
-        break;
-      }
-      case 3: {
-        rt.checkWire(tag, 0);
-        replace = r.bool();
-        break;
-      }
-      case 4: {
-        rt.checkWire(tag, 2);
-        labels = rt.readEntry(r, labels, () => "", () => r.string());
-        break;
-      }
-      case 5: {
-        rt.checkWire(tag, 2);
-        chunk = readVolumeChunk(r, rt.readEnd(r), depth + 1);
-        break;
-      }
-      default:
-        r.skipType(tag & 7);
-        unknownFields = rt.keepUnknown(unknownFields, r, start);
-    }
-  }
-  rt.checkEnd(r, end);
-  return {
-    name,
-    nodeId,
-    replace,
-    labels,
-    chunk,
-    ...(unknownFields === undefined ? undefined : { unknownFields }),
-  };
-}
-
-export const ImportVolumeRequestCodec: Codec<model.ImportVolumeRequest> = rt.codec("ImportVolumeRequest", writeImportVolumeRequest, readImportVolumeRequest);
-
-export function writeVolumeChunk(w: Writer, m: model.VolumeChunk): Writer {
-  if (m.data.length > 0) {
-    w.uint32(10);
-    w.bytes(m.data);
-  }
-  if (m.isEnd) {
-    w.uint32(16);
-    w.bool(m.isEnd);
-  }
-  if (m.fingerprint !== "") {
-    w.uint32(26);
-    w.string(m.fingerprint);
-  }
-  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
-  return w;
-}
-
-export function readVolumeChunk(r: Reader, end: number, depth: number): model.VolumeChunk {
-  rt.checkDepth(depth);
-  let data: model.VolumeChunk["data"] = rt.NO_BYTES;
-  let isEnd: model.VolumeChunk["isEnd"] = false;
-  let fingerprint: model.VolumeChunk["fingerprint"] = "";
-  let unknownFields: Uint8Array | undefined;
-  while (r.pos < end) {
-    const start = r.pos;
-    const tag = r.uint32();
-    switch (tag >>> 3) {
-      case 1: {
-        rt.checkWire(tag, 2);
-        data = rt.readBytes(r);
-        break;
-      }
-      case 2: {
-        rt.checkWire(tag, 0);
-        isEnd = r.bool();
-        break;
-      }
-      case 3: {
-        rt.checkWire(tag, 2);
-        fingerprint = r.string();
-        break;
-      }
-      default:
-        r.skipType(tag & 7);
-        unknownFields = rt.keepUnknown(unknownFields, r, start);
-    }
-  }
-  rt.checkEnd(r, end);
-  return {
-    data,
-    isEnd,
-    fingerprint,
-    ...(unknownFields === undefined ? undefined : { unknownFields }),
-  };
-}
-
-export const VolumeChunkCodec: Codec<model.VolumeChunk> = rt.codec("VolumeChunk", writeVolumeChunk, readVolumeChunk);
-
-export function writeListenVolumeOrdersRequest(w: Writer, m: model.ListenVolumeOrdersRequest): Writer {
-
-  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
-  return w;
-}
-
-export function readListenVolumeOrdersRequest(r: Reader, end: number, depth: number): model.ListenVolumeOrdersRequest {
-  rt.checkDepth(depth);
-
-  let unknownFields: Uint8Array | undefined;
-  while (r.pos < end) {
-    const start = r.pos;
-    const tag = r.uint32();
-    switch (tag >>> 3) {
-
-      default:
-        r.skipType(tag & 7);
-        unknownFields = rt.keepUnknown(unknownFields, r, start);
-    }
-  }
-  rt.checkEnd(r, end);
-  return {
-
-    ...(unknownFields === undefined ? undefined : { unknownFields }),
-  };
-}
-
-export const ListenVolumeOrdersRequestCodec: Codec<model.ListenVolumeOrdersRequest> = rt.codec("ListenVolumeOrdersRequest", writeListenVolumeOrdersRequest, readListenVolumeOrdersRequest);
-
-export function writeVolumeOrder(w: Writer, m: model.VolumeOrder): Writer {
-  if (m.id !== "") {
-    w.uint32(10);
-    w.string(m.id);
-  }
-  if (m.action !== "") {
-    w.uint32(18);
-    w.string(m.action);
-  }
-  for (const item of m.names) {
-    w.uint32(26);
-    w.string(item);
-  }
-  if (m.verify) {
-    w.uint32(32);
-    w.bool(m.verify);
-  }
-  if (m.live) {
-    w.uint32(40);
-    w.bool(m.live);
-  }
-  if (m.replace) {
-    w.uint32(48);
-    w.bool(m.replace);
-  }
-  for (const key of Object.keys(m.labels).sort()) {
-    const item = m.labels[key];
-    if (item === undefined) continue;
-    w.uint32(58).fork().uint32(10).string(key).uint32(18);
-    w.string(item);
-    w.ldelim();
-  }
-  for (const key of Object.keys(m.images).sort()) {
-    const item = m.images[key];
-    if (item === undefined) continue;
-    w.uint32(66).fork().uint32(10).string(key).uint32(18);
-    w.string(item);
-    w.ldelim();
-  }
-  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
-  return w;
-}
-
-export function readVolumeOrder(r: Reader, end: number, depth: number): model.VolumeOrder {
-  rt.checkDepth(depth);
-  let id: model.VolumeOrder["id"] = "";
-  let action: model.VolumeOrder["action"] = "";
-  let names: model.VolumeOrder["names"] = rt.NOTHING;
-  let verify: model.VolumeOrder["verify"] = false;
-  let live: model.VolumeOrder["live"] = false;
-  let replace: model.VolumeOrder["replace"] = false;
-  let labels: model.VolumeOrder["labels"] = rt.NO_ENTRIES;
-  let images: model.VolumeOrder["images"] = rt.NO_ENTRIES;
-  let unknownFields: Uint8Array | undefined;
-  while (r.pos < end) {
-    const start = r.pos;
-    const tag = r.uint32();
-    switch (tag >>> 3) {
-      case 1: {
-        rt.checkWire(tag, 2);
-        id = r.string();
-        break;
-      }
-      case 2: {
-        rt.checkWire(tag, 2);
-        action = r.string();
-        break;
-      }
-      case 3: {
-        rt.checkWire(tag, 2);
-        (names = rt.grown(names)).push(r.string());
-        break;
-      }
-      case 4: {
-        rt.checkWire(tag, 0);
-        verify = r.bool();
-        break;
-      }
-      case 5: {
-        rt.checkWire(tag, 0);
-        live = r.bool();
-        break;
-      }
-      case 6: {
-        rt.checkWire(tag, 0);
-        replace = r.bool();
-        break;
-      }
-      case 7: {
-        rt.checkWire(tag, 2);
-        labels = rt.readEntry(r, labels, () => "", () => r.string());
-        break;
-      }
-      case 8: {
-        rt.checkWire(tag, 2);
-        images = rt.readEntry(r, images, () => "", () => r.string());
-        break;
-      }
-      default:
-        r.skipType(tag & 7);
-        unknownFields = rt.keepUnknown(unknownFields, r, start);
-    }
-  }
-  rt.checkEnd(r, end);
-  return {
-    id,
-    action,
-    names,
-    verify,
-    live,
-    replace,
-    labels,
-    images,
-    ...(unknownFields === undefined ? undefined : { unknownFields }),
-  };
-}
-
-export const VolumeOrderCodec: Codec<model.VolumeOrder> = rt.codec("VolumeOrder", writeVolumeOrder, readVolumeOrder);
-
-export function writeFetchVolumeRequest(w: Writer, m: model.FetchVolumeRequest): Writer {
-  if (m.orderId !== "") {
-    w.uint32(10);
-    w.string(m.orderId);
-  }
-  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
-  return w;
-}
-
-export function readFetchVolumeRequest(r: Reader, end: number, depth: number): model.FetchVolumeRequest {
-  rt.checkDepth(depth);
-  let orderId: model.FetchVolumeRequest["orderId"] = "";
-  let unknownFields: Uint8Array | undefined;
-  while (r.pos < end) {
-    const start = r.pos;
-    const tag = r.uint32();
-    switch (tag >>> 3) {
-      case 1: {
-        rt.checkWire(tag, 2);
-        orderId = r.string();
-        break;
-      }
-      default:
-        r.skipType(tag & 7);
-        unknownFields = rt.keepUnknown(unknownFields, r, start);
-    }
-  }
-  rt.checkEnd(r, end);
-  return {
-    orderId,
-    ...(unknownFields === undefined ? undefined : { unknownFields }),
-  };
-}
-
-export const FetchVolumeRequestCodec: Codec<model.FetchVolumeRequest> = rt.codec("FetchVolumeRequest", writeFetchVolumeRequest, readFetchVolumeRequest);
-
-export function writeVolumeReply(w: Writer, m: model.VolumeReply): Writer {
-  if (m.orderId !== "") {
-    w.uint32(10);
-    w.string(m.orderId);
-  }
-  if (m.chunk !== undefined) {
-    w.uint32(18);
-    writeVolumeChunk(w.fork(), m.chunk).ldelim();
-  }
-  if (m.facts !== undefined) {
-    w.uint32(26);
-    writeVolumeFacts(w.fork(), m.facts).ldelim();
-  }
-  if (m.freeBytes !== 0) {
-    w.uint32(32);
-    rt.writeInt64(w, m.freeBytes);
-  }
-  if (m.isDone) {
-    w.uint32(40);
-    w.bool(m.isDone);
-  }
-  if (m.error !== "") {
-    w.uint32(50);
-    w.string(m.error);
-  }
-  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
-  return w;
-}
-
-export function readVolumeReply(r: Reader, end: number, depth: number): model.VolumeReply {
-  rt.checkDepth(depth);
-  let orderId: model.VolumeReply["orderId"] = "";
-  let chunk: model.VolumeReply["chunk"] = undefined;
-  let facts: model.VolumeReply["facts"] = undefined;
-  let freeBytes: model.VolumeReply["freeBytes"] = 0;
-  let isDone: model.VolumeReply["isDone"] = false;
-  let error: model.VolumeReply["error"] = "";
-  let unknownFields: Uint8Array | undefined;
-  while (r.pos < end) {
-    const start = r.pos;
-    const tag = r.uint32();
-    switch (tag >>> 3) {
-      case 1: {
-        rt.checkWire(tag, 2);
-        orderId = r.string();
-        break;
-      }
-      case 2: {
-        rt.checkWire(tag, 2);
-        chunk = readVolumeChunk(r, rt.readEnd(r), depth + 1);
-        break;
-      }
-      case 3: {
-        rt.checkWire(tag, 2);
-        facts = readVolumeFacts(r, rt.readEnd(r), depth + 1);
-        break;
-      }
-      case 4: {
-        rt.checkWire(tag, 0);
-        freeBytes = rt.readUint64(r);
-        break;
-      }
-      case 5: {
-        rt.checkWire(tag, 0);
-        isDone = r.bool();
-        break;
-      }
-      case 6: {
-        rt.checkWire(tag, 2);
-        error = r.string();
-        break;
-      }
-      default:
-        r.skipType(tag & 7);
-        unknownFields = rt.keepUnknown(unknownFields, r, start);
-    }
-  }
-  rt.checkEnd(r, end);
-  return {
-    orderId,
-    chunk,
-    facts,
-    freeBytes,
-    isDone,
-    error,
-    ...(unknownFields === undefined ? undefined : { unknownFields }),
-  };
-}
-
-export const VolumeReplyCodec: Codec<model.VolumeReply> = rt.codec("VolumeReply", writeVolumeReply, readVolumeReply);
-
-export function writeVolumeFacts(w: Writer, m: model.VolumeFacts): Writer {
-  if (m.name !== "") {
-    w.uint32(10);
-    w.string(m.name);
-  }
-  if (m.bytes !== 0) {
-    w.uint32(16);
-    rt.writeInt64(w, m.bytes);
-  }
-  for (const key of Object.keys(m.labels).sort()) {
-    const item = m.labels[key];
-    if (item === undefined) continue;
-    w.uint32(26).fork().uint32(10).string(key).uint32(18);
-    w.string(item);
-    w.ldelim();
-  }
-  for (const item of m.otherContainers) {
-    w.uint32(34);
-    w.string(item);
-  }
-  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
-  return w;
-}
-
-export function readVolumeFacts(r: Reader, end: number, depth: number): model.VolumeFacts {
-  rt.checkDepth(depth);
-  let name: model.VolumeFacts["name"] = "";
-  let bytes: model.VolumeFacts["bytes"] = 0;
-  let labels: model.VolumeFacts["labels"] = rt.NO_ENTRIES;
-  let otherContainers: model.VolumeFacts["otherContainers"] = rt.NOTHING;
-  let unknownFields: Uint8Array | undefined;
-  while (r.pos < end) {
-    const start = r.pos;
-    const tag = r.uint32();
-    switch (tag >>> 3) {
-      case 1: {
-        rt.checkWire(tag, 2);
-        name = r.string();
-        break;
-      }
-      case 2: {
-        rt.checkWire(tag, 0);
-        bytes = rt.readUint64(r);
-        break;
-      }
-      case 3: {
-        rt.checkWire(tag, 2);
-        labels = rt.readEntry(r, labels, () => "", () => r.string());
-        break;
-      }
-      case 4: {
-        rt.checkWire(tag, 2);
-        (otherContainers = rt.grown(otherContainers)).push(r.string());
-        break;
-      }
-      default:
-        r.skipType(tag & 7);
-        unknownFields = rt.keepUnknown(unknownFields, r, start);
-    }
-  }
-  rt.checkEnd(r, end);
-  return {
-    name,
-    bytes,
-    labels,
-    otherContainers,
-    ...(unknownFields === undefined ? undefined : { unknownFields }),
-  };
-}
-
-export const VolumeFactsCodec: Codec<model.VolumeFacts> = rt.codec("VolumeFacts", writeVolumeFacts, readVolumeFacts);
-
-export function writeVolumeReplyEnd(w: Writer, m: model.VolumeReplyEnd): Writer {
-
-  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
-  return w;
-}
-
-export function readVolumeReplyEnd(r: Reader, end: number, depth: number): model.VolumeReplyEnd {
-  rt.checkDepth(depth);
-
-  let unknownFields: Uint8Array | undefined;
-  while (r.pos < end) {
-    const start = r.pos;
-    const tag = r.uint32();
-    switch (tag >>> 3) {
-
-      default:
-        r.skipType(tag & 7);
-        unknownFields = rt.keepUnknown(unknownFields, r, start);
-    }
-  }
-  rt.checkEnd(r, end);
-  return {
-
-    ...(unknownFields === undefined ? undefined : { unknownFields }),
-  };
-}
-
-export const VolumeReplyEndCodec: Codec<model.VolumeReplyEnd> = rt.codec("VolumeReplyEnd", writeVolumeReplyEnd, readVolumeReplyEnd);
 
 export function writeMeta(w: Writer, m: model.Meta): Writer {
   if (rt.isSet(m.version, model.EMPTY_VERSION)) {

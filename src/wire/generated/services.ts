@@ -175,6 +175,89 @@ export const StacksService = {
   } satisfies UnaryMethod<model.CheckStackRequest, model.CheckStackResponse>,
 } as const;
 
+export const VolumesService = {
+  Report: {
+    path: "/skein.v1.Volumes/Report",
+    kind: "unary",
+    request: codecs.VolumeInventoryCodec,
+    response: codecs.ReportVolumesResponseCodec,
+    authorized: [NodeRole.WORKER, NodeRole.MANAGER],
+  } satisfies UnaryMethod<model.VolumeInventory, model.ReportVolumesResponse>,
+  List: {
+    path: "/skein.v1.Volumes/List",
+    kind: "unary",
+    request: codecs.ListVolumeSummariesRequestCodec,
+    response: codecs.ListVolumeSummariesResponseCodec,
+    authorized: [NodeRole.MANAGER],
+  } satisfies UnaryMethod<model.ListVolumeSummariesRequest, model.ListVolumeSummariesResponse>,
+  SetHome: {
+    path: "/skein.v1.Volumes/SetHome",
+    kind: "unary",
+    request: codecs.SetVolumeHomeRequestCodec,
+    response: codecs.VolumeSummaryCodec,
+    authorized: [NodeRole.MANAGER],
+  } satisfies UnaryMethod<model.SetVolumeHomeRequest, model.VolumeSummary>,
+  Measure: {
+    path: "/skein.v1.Volumes/Measure",
+    kind: "unary",
+    request: codecs.MeasureVolumesRequestCodec,
+    response: codecs.MeasureVolumesResponseCodec,
+    authorized: [NodeRole.MANAGER],
+  } satisfies UnaryMethod<model.MeasureVolumesRequest, model.MeasureVolumesResponse>,
+  Remove: {
+    path: "/skein.v1.Volumes/Remove",
+    kind: "unary",
+    request: codecs.RemoveVolumeCopiesRequestCodec,
+    response: codecs.RemoveVolumeCopiesResponseCodec,
+    authorized: [NodeRole.MANAGER],
+  } satisfies UnaryMethod<model.RemoveVolumeCopiesRequest, model.RemoveVolumeCopiesResponse>,
+  Move: {
+    path: "/skein.v1.Volumes/Move",
+    kind: "serverStream",
+    request: codecs.MoveVolumeRequestCodec,
+    response: codecs.VolumeProgressCodec,
+    authorized: [NodeRole.MANAGER],
+  } satisfies ServerStreamMethod<model.MoveVolumeRequest, model.VolumeProgress>,
+  Export: {
+    path: "/skein.v1.Volumes/Export",
+    kind: "serverStream",
+    request: codecs.ExportVolumeRequestCodec,
+    response: codecs.VolumeChunkCodec,
+    authorized: [NodeRole.MANAGER],
+  } satisfies ServerStreamMethod<model.ExportVolumeRequest, model.VolumeChunk>,
+  Import: {
+    path: "/skein.v1.Volumes/Import",
+    kind: "clientStream",
+    request: codecs.ImportVolumeRequestCodec,
+    response: codecs.VolumeSummaryCodec,
+    authorized: [NodeRole.MANAGER],
+  } satisfies ClientStreamMethod<model.ImportVolumeRequest, model.VolumeSummary>,
+} as const;
+
+export const VolumeOrdersService = {
+  Listen: {
+    path: "/skein.v1.VolumeOrders/Listen",
+    kind: "serverStream",
+    request: codecs.ListenVolumeOrdersRequestCodec,
+    response: codecs.VolumeOrderCodec,
+    authorized: [NodeRole.WORKER, NodeRole.MANAGER],
+  } satisfies ServerStreamMethod<model.ListenVolumeOrdersRequest, model.VolumeOrder>,
+  Fetch: {
+    path: "/skein.v1.VolumeOrders/Fetch",
+    kind: "serverStream",
+    request: codecs.FetchVolumeRequestCodec,
+    response: codecs.VolumeChunkCodec,
+    authorized: [NodeRole.WORKER, NodeRole.MANAGER],
+  } satisfies ServerStreamMethod<model.FetchVolumeRequest, model.VolumeChunk>,
+  Reply: {
+    path: "/skein.v1.VolumeOrders/Reply",
+    kind: "clientStream",
+    request: codecs.VolumeReplyCodec,
+    response: codecs.VolumeReplyEndCodec,
+    authorized: [NodeRole.WORKER, NodeRole.MANAGER],
+  } satisfies ClientStreamMethod<model.VolumeReply, model.VolumeReplyEnd>,
+} as const;
+
 export const ExplanationsService = {
   Explain: {
     path: "/skein.v1.Explanations/Explain",
@@ -451,89 +534,6 @@ export const RaftTransportService = {
     response: codecs.RaftAddressesCodec,
     authorized: [NodeRole.MANAGER],
   } satisfies UnaryMethod<model.RaftAddresses, model.RaftAddresses>,
-} as const;
-
-export const VolumesService = {
-  Report: {
-    path: "/skein.v1.Volumes/Report",
-    kind: "unary",
-    request: codecs.VolumeInventoryCodec,
-    response: codecs.ReportVolumesResponseCodec,
-    authorized: [NodeRole.WORKER, NodeRole.MANAGER],
-  } satisfies UnaryMethod<model.VolumeInventory, model.ReportVolumesResponse>,
-  List: {
-    path: "/skein.v1.Volumes/List",
-    kind: "unary",
-    request: codecs.ListVolumeSummariesRequestCodec,
-    response: codecs.ListVolumeSummariesResponseCodec,
-    authorized: [NodeRole.MANAGER],
-  } satisfies UnaryMethod<model.ListVolumeSummariesRequest, model.ListVolumeSummariesResponse>,
-  SetHome: {
-    path: "/skein.v1.Volumes/SetHome",
-    kind: "unary",
-    request: codecs.SetVolumeHomeRequestCodec,
-    response: codecs.VolumeSummaryCodec,
-    authorized: [NodeRole.MANAGER],
-  } satisfies UnaryMethod<model.SetVolumeHomeRequest, model.VolumeSummary>,
-  Measure: {
-    path: "/skein.v1.Volumes/Measure",
-    kind: "unary",
-    request: codecs.MeasureVolumesRequestCodec,
-    response: codecs.MeasureVolumesResponseCodec,
-    authorized: [NodeRole.MANAGER],
-  } satisfies UnaryMethod<model.MeasureVolumesRequest, model.MeasureVolumesResponse>,
-  Remove: {
-    path: "/skein.v1.Volumes/Remove",
-    kind: "unary",
-    request: codecs.RemoveVolumeCopiesRequestCodec,
-    response: codecs.RemoveVolumeCopiesResponseCodec,
-    authorized: [NodeRole.MANAGER],
-  } satisfies UnaryMethod<model.RemoveVolumeCopiesRequest, model.RemoveVolumeCopiesResponse>,
-  Move: {
-    path: "/skein.v1.Volumes/Move",
-    kind: "serverStream",
-    request: codecs.MoveVolumeRequestCodec,
-    response: codecs.VolumeProgressCodec,
-    authorized: [NodeRole.MANAGER],
-  } satisfies ServerStreamMethod<model.MoveVolumeRequest, model.VolumeProgress>,
-  Export: {
-    path: "/skein.v1.Volumes/Export",
-    kind: "serverStream",
-    request: codecs.ExportVolumeRequestCodec,
-    response: codecs.VolumeChunkCodec,
-    authorized: [NodeRole.MANAGER],
-  } satisfies ServerStreamMethod<model.ExportVolumeRequest, model.VolumeChunk>,
-  Import: {
-    path: "/skein.v1.Volumes/Import",
-    kind: "clientStream",
-    request: codecs.ImportVolumeRequestCodec,
-    response: codecs.VolumeSummaryCodec,
-    authorized: [NodeRole.MANAGER],
-  } satisfies ClientStreamMethod<model.ImportVolumeRequest, model.VolumeSummary>,
-} as const;
-
-export const VolumeOrdersService = {
-  Listen: {
-    path: "/skein.v1.VolumeOrders/Listen",
-    kind: "serverStream",
-    request: codecs.ListenVolumeOrdersRequestCodec,
-    response: codecs.VolumeOrderCodec,
-    authorized: [NodeRole.WORKER, NodeRole.MANAGER],
-  } satisfies ServerStreamMethod<model.ListenVolumeOrdersRequest, model.VolumeOrder>,
-  Fetch: {
-    path: "/skein.v1.VolumeOrders/Fetch",
-    kind: "serverStream",
-    request: codecs.FetchVolumeRequestCodec,
-    response: codecs.VolumeChunkCodec,
-    authorized: [NodeRole.WORKER, NodeRole.MANAGER],
-  } satisfies ServerStreamMethod<model.FetchVolumeRequest, model.VolumeChunk>,
-  Reply: {
-    path: "/skein.v1.VolumeOrders/Reply",
-    kind: "clientStream",
-    request: codecs.VolumeReplyCodec,
-    response: codecs.VolumeReplyEndCodec,
-    authorized: [NodeRole.WORKER, NodeRole.MANAGER],
-  } satisfies ClientStreamMethod<model.VolumeReply, model.VolumeReplyEnd>,
 } as const;
 
 export const CAService = {

@@ -83,6 +83,8 @@ test.serial(
       await refused(shop("POST /swarm/plan", { Services: [{ Action: "create", Spec }] }), field);
       t.regex((await shop("POST /swarm/check-stack", { Services: [Spec] })).text, /Access denied/);
     }
+    await refused(shop("POST /swarm/plan", { Cluster: { Labels: {} } }), "Cluster");
+    await refused(shop("POST /swarm/plan", { Volumes: [{ Name: "blog_data" }] }), "Volumes");
     for (const [part, field] of [
       [{ Driver: "macvlan", Scope: "swarm" }, "Driver"],
       [{ ConfigOnly: true }, "Driver"],

@@ -1,14 +1,18 @@
 import {
   ServiceChange_Action,
   makeChangePlan,
+  makeClusterChange,
   makeFieldChange,
+  makeMoveVolumeRequest,
   makeNodeChange,
   makeObjectChange,
   makeServiceChange,
   makeTaskChange,
   makeRevision,
   type ChangePlan,
+  type ClusterChange,
   type FieldChange,
+  type MoveVolumeRequest,
   type NodeChange,
   type ObjectChange,
   type ServiceChange,
@@ -16,11 +20,21 @@ import {
   type Revision,
 } from "../../../model/generated/types.ts";
 import { always, named, omitEmpty, record } from "../../json/codec/json-codec.ts";
-import { choice, flag, listOf, text, uint32 } from "../../json/codec/values.ts";
+import { choice, flag, listOf, text, textMap, uint32 } from "../../json/codec/values.ts";
 import { nodeSpec } from "../../json/node-json.ts";
 import { serviceSpec } from "../../json/service-spec/service-spec-json.ts";
 import { stackChanges } from "../../json/stack-check-json.ts";
 import { time } from "../../json/time-json.ts";
+
+const clusterChange = record<ClusterChange>(makeClusterChange, {
+  labels: always("Labels", textMap),
+});
+
+const volumeMove = record<MoveVolumeRequest>(makeMoveVolumeRequest, {
+  name: always("Name", text),
+  nodeId: omitEmpty("Node", text),
+  replace: omitEmpty("Replace", flag),
+});
 
 const nodeChange = record<NodeChange>(makeNodeChange, {
   id: always("ID", text),
@@ -28,22 +42,28 @@ const nodeChange = record<NodeChange>(makeNodeChange, {
   force: omitEmpty("Force", flag),
 });
 
-const { CREATE, UPDATE, ROLLBACK, PROMOTE } = ServiceChange_Action;
+const { CREATE, UPDATE, ROLLBACK, PROMOTE, RUN } = ServiceChange_Action;
 
 const serviceChange = record<ServiceChange>(makeServiceChange, {
   action: always(
     "Action",
     choice<ServiceChange_Action>(
-      { create: CREATE, update: UPDATE, rollback: ROLLBACK, promote: PROMOTE },
-      { unknown: (word) => `Action ${word} is invalid: use create, update, rollback or promote` },
+      { create: CREATE, update: UPDATE, rollback: ROLLBACK, promote: PROMOTE, run: RUN },
+      {
+        unknown: (word) =>
+          `Action ${word} is invalid: use create, update, rollback, promote or run`,
+      },
     ),
   ),
   id: omitEmpty("ID", text),
   spec: omitEmpty("Spec", serviceSpec),
   revision: omitEmpty("Revision", uint32),
+  replace: omitEmpty("Replace", flag),
 });
 
 interface Changes {
+  readonly cluster?: ClusterChange | undefined;
+  readonly volumes: readonly MoveVolumeRequest[];
   readonly nodes: readonly NodeChange[];
   readonly stack?: ReturnType<typeof stackChanges.read> | undefined;
   readonly services: readonly ServiceChange[];
@@ -51,7 +71,9 @@ interface Changes {
 
 export const changes = named(
   "Changes",
-  record<Changes>((fields) => ({ nodes: [], services: [], ...fields }), {
+  record<Changes>((fields) => ({ volumes: [], nodes: [], services: [], ...fields }), {
+    cluster: omitEmpty("Cluster", clusterChange),
+    volumes: omitEmpty("Volumes", listOf(volumeMove)),
     nodes: omitEmpty("Nodes", listOf(nodeChange)),
     stack: omitEmpty("Stack", stackChanges),
     services: omitEmpty("Services", listOf(serviceChange)),

@@ -1,5 +1,6 @@
 import {
   ServiceChange_Action,
+  type MoveVolumeRequest,
   type NodeChange,
   type ServiceChange,
   type ServiceSpec,
@@ -39,12 +40,21 @@ export function planRoute(engine: LocalEngine | undefined): ApiRoute {
         const spec = each.spec && (await withIds(each.spec));
         services.push(await resolveService(request, { ...each, spec }));
       }
+      const volumes: MoveVolumeRequest[] = [];
+      for (const each of input.volumes) volumes.push(await resolveMove(request, each));
       const plan = await request
-        .control(ChangesService.Plan, { nodes, stack, services }, request.signal)
+        .control(ChangesService.Plan, { ...input, volumes, nodes, stack, services }, request.signal)
         .catch(adviseUpgrade("plan changes"));
       return json(changePlan.write(plan));
     },
   };
+}
+
+async function resolveMove(
+  { control, signal }: ApiRequest,
+  move: MoveVolumeRequest,
+): Promise<MoveVolumeRequest> {
+  return { ...move, nodeId: move.nodeId && (await findNode(control, move.nodeId, signal)).id };
 }
 
 async function resolveNode(request: ApiRequest, change: NodeChange): Promise<NodeChange> {

@@ -1,9 +1,10 @@
 import { errorCodeOf } from "../../../base/errors.ts";
 import { retry } from "../../../system/async/retry.ts";
-import { defineCommand, type CommandContext } from "../../command.ts";
+import { defineCommand, PLAN_FLAG, type CommandContext } from "../../command.ts";
 import { jobPath, type Job, type JobRun } from "../../engine-api/job.ts";
 import { EXIT, ExitError } from "../../exit.ts";
 import { switchFlag } from "../../flags/flag.ts";
+import { showPlan } from "../../plan/show-plan.ts";
 import { isTransient } from "../../progress/wait.ts";
 import { tasksOfRun } from "./job-logs.ts";
 
@@ -18,6 +19,7 @@ export const run = defineCommand({
   details: "The schedule stays as it is. The exit status is 1 unless the run succeeds.",
   examples: [
     ["skein job run backup", "Try a new job, or make up for a missed run"],
+    ["skein job run --plan backup", "Check that a node can take the job"],
     ["skein job run --replace --detach backup", "Stop a run that hangs, and start another"],
   ],
   seeAlso: ["skein job logs   show the run's output"],
@@ -25,8 +27,11 @@ export const run = defineCommand({
   flags: {
     detach: switchFlag("detach", "Print the run's number and exit without waiting", { short: "d" }),
     replace: switchFlag("replace", "Stop a run that is in progress, instead of failing"),
+    plan: PLAN_FLAG,
   },
-  run: async (context, { detach = false, replace = false }, [name = ""]) => {
+  run: async (context, { detach = false, replace = false, plan = false }, [name = ""]) => {
+    if (plan)
+      return showPlan(context, { Services: [{ Action: "run", ID: name, Replace: replace }] });
     const { client, stdout, program } = context;
     const { Number: number } = await client.post<{ Number: number }>(
       `${jobPath(name)}/run`,

@@ -28,7 +28,7 @@ import { nodeRow, NODE_STYLE, sortNodes } from "../../format/objects/node-rows.t
 import { waitUntilDrained } from "../../progress/wait-drained.ts";
 import { changedLabels } from "../../spec/changed-lists.ts";
 import { volumesAt } from "../../client/volumes.ts";
-import { moveVolumesOff } from "./volume-data.ts";
+import { moveVolumesOff, usedVolumesAt } from "./volume-data.ts";
 import { nameTasks } from "../../client/task-names.ts";
 import { LISTING_FLAGS, printTasks, TASK_LISTING_FLAGS } from "../../format/listing-flags.ts";
 import { showPlan } from "../../plan/show-plan.ts";
@@ -325,13 +325,14 @@ async function planUpdates(
   change: (current: Node) => NodeSpec,
   { moveVolumes = false }: { readonly moveVolumes?: boolean } = {},
 ): Promise<void> {
-  if (moveVolumes) refuse("--plan cannot predict --move-volumes: omit one of them");
+  const volumes: string[] = [];
   const nodes: PlannedNode[] = [];
   for (const name of names) {
     const current = await context.client.get<Node>(nodePath(name));
     nodes.push({ ID: current.ID, Spec: change(current) });
+    if (moveVolumes) volumes.push(...(await usedVolumesAt(context, name)));
   }
-  await showPlan(context, { Nodes: nodes });
+  await showPlan(context, { Volumes: volumes.map((name) => ({ Name: name })), Nodes: nodes });
 }
 
 interface RoleChange {

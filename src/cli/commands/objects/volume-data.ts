@@ -9,13 +9,14 @@ import {
   reasonOf,
 } from "../../../base/errors.ts";
 import { homeOf, importVolume, moveVolume, volumePath, volumesAt } from "../../client/volumes.ts";
-import { defineCommand, refuse, type CommandContext } from "../../command.ts";
+import { defineCommand, refuse, PLAN_FLAG, type CommandContext } from "../../command.ts";
 import type { VolumeProgress } from "../../engine-api/volume.ts";
 import { EXIT, ExitError } from "../../exit.ts";
 import { listFlag, switchFlag, textFlag } from "../../flags/flag.ts";
 import { formatBytes } from "../../format/quantity.ts";
 import { escapeForTerminal } from "../../format/terminal-text.ts";
 import { parseLabel } from "../../notation/key-value.ts";
+import { showPlan } from "../../plan/show-plan.ts";
 import { TransferBar } from "../../progress/transfer-bar.ts";
 import { waitForService } from "../../progress/wait.ts";
 
@@ -36,8 +37,10 @@ export const move = defineCommand({
   flags: {
     replace: switchFlag("replace", "Overwrite a superseded copy on NODE"),
     detach: switchFlag("detach", "Do not wait for the services to start", { short: "d" }),
+    plan: PLAN_FLAG,
   },
-  run: async (context, { replace, detach = false }, [name = "", node]) => {
+  run: async (context, { replace, detach = false, plan = false }, [name = "", node]) => {
+    if (plan) return showPlan(context, { Volumes: [{ Name: name, Node: node, Replace: replace }] });
     const { Services: services } = await moveAndShow(context, name, { node, replace });
     if (!detach) await waitForAll(context, services);
   },
@@ -125,11 +128,20 @@ export const importCommand = defineCommand({
   },
 });
 
+/** Returns the names of the node's volumes that services use. */
+export async function usedVolumesAt(
+  { client }: CommandContext,
+  node: string,
+): Promise<readonly string[]> {
+  const volumes = await volumesAt(client, node);
+  return volumes.flatMap(({ Name: name, Services: users }) => (users.length > 0 ? name : []));
+}
+
 /** Moves the volumes of a node that services use, one after the other. */
 export async function moveVolumesOff(context: CommandContext, node: string): Promise<void> {
   const moved = new Set<string>();
-  for (const { Name: name, Services: users } of await volumesAt(context.client, node)) {
-    if (users.length === 0 || moved.has(name)) continue;
+  for (const name of await usedVolumesAt(context, node)) {
+    if (moved.has(name)) continue;
     const result = await moveAndShow(context, name, {}).catch((error: unknown) => {
       context.stderr.write(`The availability of ${node} was not changed.\n`);
       throw error;

@@ -1,12 +1,13 @@
 import { ok } from "../../../base/result.ts";
 import { labelValue } from "../../../model/labels/schema/value-types.ts";
 import { LABELS, settingsOf } from "../../../model/labels/table.ts";
-import { defineCommand, refuse, type CommandContext } from "../../command.ts";
+import { defineCommand, refuse, PLAN_FLAG, type CommandContext } from "../../command.ts";
 import type { Swarm } from "../../engine-api/swarm.ts";
 import { ExitError } from "../../exit.ts";
 import { durationFlag, switchFlag, valueFlag } from "../../flags/flag.ts";
 import { labelFlag } from "../../flags/label-flags.ts";
 import type { FlagTable } from "../../flags/parse-flags.ts";
+import { showPlan } from "../../plan/show-plan.ts";
 import { updateSwarm } from "../swarm/update-request.ts";
 import { readProxyStatus } from "./proxy-status.ts";
 
@@ -33,6 +34,7 @@ const FLAGS = {
   ),
   detach: switchFlag("detach", "Exit at once instead of waiting for the proxy", { short: "d" }),
   timeout: durationFlag("timeout", "Stop waiting after this time and exit with 1 (default: 10m)"),
+  plan: PLAN_FLAG,
   ...SETTING_FLAGS,
 } as const;
 
@@ -56,13 +58,22 @@ export const enable = defineCommand({
   ],
   arity: { least: 0, most: 0 },
   flags: FLAGS,
-  run: async (context, { acmeCa, detach = false, timeout = DEFAULT_TIMEOUT_NS, ...settings }) => {
+  run: async (context, flags) => {
+    const {
+      acmeCa,
+      detach = false,
+      timeout = DEFAULT_TIMEOUT_NS,
+      plan = false,
+      ...settings
+    } = flags;
     await readProxyStatus(context); // An older manager would store the labels and ignore them.
-    await changeLabels(context, {
+    const changes = {
       ...settings,
       ...(acmeCa !== undefined && { [LABELS.acmeCa.key]: await readRoots(context, acmeCa) }),
       [LABELS.proxy.key]: "on",
-    });
+    };
+    if (plan) return planLabels(context, changes);
+    await changeLabels(context, changes);
     const summary = detach ? "The proxy is enabled." : await untilRunning(context, timeout / 1e6);
     context.stdout.write(`${summary}\n`);
   },
@@ -70,15 +81,17 @@ export const enable = defineCommand({
 
 export const disable = defineCommand({
   name: "disable",
-  usage: "",
+  usage: "[OPTIONS]",
   summary: "Remove the proxy and free ports 80 and 443",
   details: "Routes, settings and certificates are kept for the next 'skein proxy enable'.",
   examples: [["skein proxy disable", "Stop serving all routes"]],
   seeAlso: ["skein service update --route default SERVICE   remove the routes of one service"],
   arity: { least: 0, most: 0 },
-  flags: {},
-  run: async (context) => {
-    await changeLabels(context, { [LABELS.proxy.key]: null });
+  flags: { plan: PLAN_FLAG },
+  run: async (context, { plan = false }) => {
+    const changes = { [LABELS.proxy.key]: null };
+    if (plan) return planLabels(context, changes);
+    await changeLabels(context, changes);
     while ((await readProxyStatus(context)).State === "updating") await pause(context);
     context.stdout.write("The proxy is disabled.\n");
   },
@@ -90,13 +103,22 @@ async function readRoots(context: CommandContext, path: string): Promise<string 
   return roots.ok ? roots.value : refuse(`--acme-ca ${path}: ${roots.error}`);
 }
 
-/** A value other than a string removes the label. */
 async function changeLabels(context: CommandContext, changes: object): Promise<void> {
-  const { Spec: spec, Version: version } = await context.client.get<Swarm>("/swarm");
+  const swarm = await context.client.get<Swarm>("/swarm");
+  await updateSwarm(context, swarm.Version, { ...swarm.Spec, Labels: labelsAfter(swarm, changes) });
+}
+
+async function planLabels(context: CommandContext, changes: object): Promise<void> {
+  const swarm = await context.client.get<Swarm>("/swarm");
+  await showPlan(context, { Cluster: { Labels: labelsAfter(swarm, changes) } });
+}
+
+/** A value other than a string removes the label. */
+function labelsAfter({ Spec: spec }: Swarm, changes: object): Record<string, string> {
   const labels = Object.entries<unknown>({ ...spec.Labels, ...changes }).flatMap(([key, value]) =>
     typeof value === "string" ? [[key, value] as const] : [],
   );
-  await updateSwarm(context, version, { ...spec, Labels: Object.fromEntries(labels) });
+  return Object.fromEntries(labels);
 }
 
 /** Prints the progress, and returns the final summary. */

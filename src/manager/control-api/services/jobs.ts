@@ -1,6 +1,7 @@
 import { isTimeZone, parseTimetable } from "../../../cron/timetable.ts";
 import {
   makeJobHistory,
+  type RunJobRequest,
   type ScheduledJob,
   type Service,
   type ServiceSpec,
@@ -13,7 +14,7 @@ import { serve, type Route } from "../../../system/rpc.ts";
 import { JobsService } from "../../../wire/generated/services.ts";
 import { iterationOf, openRun } from "../../orchestrator/schedules/runs.ts";
 import { JOB_HISTORIES } from "../../replicated-store/records/job-histories.ts";
-import type { ReadTx } from "../../store/store.ts";
+import type { ReadTx, WriteTx } from "../../store/store.ts";
 import { invalid, notFound, precondition } from "../../validation/refuse.ts";
 import { onBehalfOf, type ControlDeps } from "../control-deps.ts";
 
@@ -26,23 +27,30 @@ export function jobRoutes({ store }: ControlDeps): readonly Route[] {
         return { jobs: jobs.map((service) => summaryOf(tx, service)) };
       }),
     ),
-    serve(JobsService.Run, async ({ serviceId, replace }, context) => {
+    serve(JobsService.Run, async (request, context) => {
       const options = onBehalfOf(context);
-      return store.update((tx) => {
-        const service = scheduledJob(tx, serviceId);
-        const history = JOB_HISTORIES.get(tx, serviceId) ?? makeJobHistory();
-        const open = openRun(history);
-        if (open && !replace) {
-          precondition(
-            `run ${open.number} of ${service.spec.annotations.name} is still in progress: wait for it, or use --replace`,
-          );
-        }
-        // The leader's loop starts it. Requests that arrive before then share the run.
-        JOB_HISTORIES.put(tx, serviceId, { ...history, requestedBy: formatCaller(options.caller) });
-        return { number: iterationOf(service) + 1 };
-      }, options);
+      const requestedBy = formatCaller(options.caller);
+      return { number: await store.update((tx) => requestRun(tx, request, requestedBy), options) };
     }),
   ];
+}
+
+/** Returns the run's number. The leader's loop starts it, and requests that arrive before then share it. */
+export function requestRun(
+  tx: WriteTx,
+  { serviceId, replace }: RunJobRequest,
+  requestedBy: string,
+): number {
+  const service = scheduledJob(tx, serviceId);
+  const history = JOB_HISTORIES.get(tx, serviceId) ?? makeJobHistory();
+  const open = openRun(history);
+  if (open && !replace) {
+    precondition(
+      `run ${open.number} of ${service.spec.annotations.name} is still in progress: wait for it, or use --replace`,
+    );
+  }
+  JOB_HISTORIES.put(tx, serviceId, { ...history, requestedBy });
+  return iterationOf(service) + 1;
 }
 
 /** Checks the labels that `spec` sets or changes. The label table has checked their shape. */

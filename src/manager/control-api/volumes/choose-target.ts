@@ -6,6 +6,7 @@ import { memory } from "../../../scheduler/figures.ts";
 import { targetsOf } from "../../../scheduler/volumes/targets.ts";
 import { newTask } from "../../orchestrator/new-task.ts";
 import { volumeView } from "../../replicated-store/records/volume-records.ts";
+import type { ReadTx } from "../../store/store.ts";
 import type { CommandCall } from "./command-call.ts";
 import { optionalNode, orPrecondition } from "./records.ts";
 
@@ -26,20 +27,7 @@ export async function chooseTarget(
   prepare?: (node: Node) => Promise<void>,
 ): Promise<Node> {
   const { store, relay, clock, signal } = call;
-  const origin = {
-    slot: 1,
-    nodeId: "",
-    at: timestampOf(clock.wallMs()),
-    desiredState: TaskState.RUNNING,
-  };
-  const tasks = needs.services.map((service) =>
-    newTask(service, { ...origin, id: service.id, defaultLogDriver: undefined }),
-  );
-  const candidates = store.view((tx) =>
-    orPrecondition(
-      targetsOf(volumeView(tx), { ...needs, tasks, node: optionalNode(tx, needs.nodeId) }),
-    ),
-  );
+  const candidates = store.view((tx) => candidateTargets(tx, needs, clock.wallMs()));
   const failures: unknown[] = [];
   for (const node of candidates) {
     try {
@@ -52,6 +40,20 @@ export async function chooseTarget(
     }
   }
   throw failures[0];
+}
+
+/** Returns at least one node that can run the services, the best first. */
+export function candidateTargets(
+  tx: ReadTx,
+  needs: Omit<TargetNeeds, "bytes">,
+  nowMs: number,
+): readonly Node[] {
+  const origin = { slot: 1, nodeId: "", at: timestampOf(nowMs), desiredState: TaskState.RUNNING };
+  const tasks = needs.services.map((service) =>
+    newTask(service, { ...origin, id: service.id, defaultLogDriver: undefined }),
+  );
+  const node = optionalNode(tx, needs.nodeId);
+  return orPrecondition(targetsOf(volumeView(tx), { ...needs, tasks, node }));
 }
 
 function checkSpace(node: Node, freeBytes: number, { names, bytes }: TargetNeeds): void {

@@ -32,6 +32,8 @@ import { orPrecondition } from "./records.ts";
 // The transactions of the volume commands. No command ends its hold when it fails: `tidy` ends every
 // hold that has no running command, which also covers the loss of the leader.
 
+type TaskDeps = Pick<CommandCall, "clock" | "entropy">;
+
 /** Until the home changes, a copy that appears on `target` counts as superseded. */
 export function putHold(tx: WriteTx, name: string, hold: VolumeHold, target?: Node): void {
   checkGates(tx, [GATES.volumeHomes]);
@@ -62,7 +64,7 @@ export function checkHold(tx: ReadTx, name: string, hold: VolumeHold): void {
 /** Without `node`, gives up the volume's data. */
 export function changeHome(
   tx: WriteTx,
-  call: CommandCall,
+  call: TaskDeps,
   name: string,
   node: Node | undefined,
 ): void {
@@ -77,7 +79,7 @@ export function changeHome(
 /** Stops the tasks. Each gets a successor in its slot, whatever its restart policy says. */
 export function replaceTasks(
   tx: WriteTx,
-  { clock, entropy }: CommandCall,
+  { clock, entropy }: TaskDeps,
   tasks: Iterable<Task>,
   reason: string,
 ): void {

@@ -35,7 +35,7 @@ export async function moveVolume(
   onProgress: (progress: VolumeProgress) => void,
 ): Promise<void> {
   const { store, locks, entropy, log, signal } = call;
-  const plan = store.view((tx) => planOf(tx, request));
+  const plan = store.view((tx) => movePlanOf(tx, request));
   const { names, source } = plan;
   await locks.whileLocked(names, signal, async () => {
     const volumes = await measure(call, plan);
@@ -70,7 +70,7 @@ export async function moveVolume(
   });
 }
 
-function planOf(tx: ReadTx, { name, nodeId }: MoveVolumeRequest): MovePlan {
+export function movePlanOf(tx: ReadTx, { name, nodeId }: MoveVolumeRequest): MovePlan {
   const view = volumeView(tx);
   const uses = usesByName(view);
   if (!uses.has(name)) notFound("volume", name);
@@ -113,7 +113,7 @@ function begin(
   hold: VolumeHold,
   target: Node,
 ): void {
-  const { names, source, running } = planOf(tx, request);
+  const { names, source, running } = movePlanOf(tx, request);
   if (source.id !== planned.source.id || names.some((name) => !planned.names.includes(name)))
     throw new OperationalError(
       "aborted",

@@ -72,6 +72,18 @@ export function schedules({ clock }: LoopDeps): Reconciler {
   };
 }
 
+/** For plans: starts the requested run as if the tasks of earlier runs had already stopped. */
+export function startRequestedRunNow(tx: WriteTx, serviceId: string, nowMs: number): void {
+  const idle = { timetable: () => undefined, tasks: [], nodes: tx.nodes.all(), nowMs };
+  for (;;) {
+    const [service, stored] = [tx.services.get(serviceId), JOB_HISTORIES.get(tx, serviceId)];
+    if (!service || !stored?.requestedBy) return;
+    const { history, run } = nextScheduleStep({ ...idle, service, history: stored });
+    JOB_HISTORIES.put(tx, serviceId, history);
+    publish(tx, service, run, nowMs);
+  }
+}
+
 function affectedJobs(change: Change, tx: ReadTx): readonly string[] {
   if (change.kind === "service") {
     const before = change.action === "update" ? change.previous : change.object;

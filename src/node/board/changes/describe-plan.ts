@@ -7,6 +7,7 @@ import type { Move } from "../../../model/board/details.ts";
 import { counted } from "../../../model/board/text.ts";
 import type {
   ChangePlan,
+  Cluster,
   FieldChange,
   Node,
   NodeSpec,
@@ -68,6 +69,17 @@ export function describeNode(
   if (!spec) return [{ ...object, action: "remove", fields: [] }];
   const fields = changedFields(tx, nodeSpec.write(node.spec), nodeSpec.write(spec));
   return fields.length === 0 ? [] : [{ ...object, action: "update", fields }];
+}
+
+export function describeCluster(
+  tx: ReadTx,
+  { spec: { annotations } }: Cluster,
+  labels: Readonly<Record<string, string>>,
+): readonly ObjectChange[] {
+  const fields = changedFields(tx, { Labels: annotations.labels }, { Labels: labels });
+  return fields.length === 0
+    ? []
+    : [{ kind: "cluster", name: annotations.name, action: "update", fields }];
 }
 
 export function changedSpecFields(

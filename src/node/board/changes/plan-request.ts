@@ -31,6 +31,10 @@ import { describeNode, describePlan, describeService } from "./describe-plan.ts"
 import { promoteCanary, restoreRevision } from "../../../manager/control-api/services/rollouts.ts";
 import { confinedTx } from "../../../manager/deployers/confined-tx.ts";
 import { overrideWarnings } from "../../../model/labels/autoscaling.ts";
+import { requestRun } from "../../../manager/control-api/services/jobs.ts";
+import { startRequestedRunNow } from "../../../manager/leader/automation/schedules.ts";
+import { changeCluster, loadProxyPlanner } from "./plan-proxy.ts";
+import { UNCHECKED_MOVE, moveVolumes } from "./plan-volume-moves.ts";
 
 /** Rejects with the error that the real request would get. */
 export async function planRequest(
@@ -40,11 +44,12 @@ export async function planRequest(
   deployerStacks?: readonly string[],
 ): Promise<ChangePlan> {
   const { store, clock } = deps;
-  const { nodes, services, stack = makeCheckStackRequest() } = request;
+  const { cluster, volumes, nodes, services, stack = makeCheckStackRequest() } = request;
   const { networks, secrets, configs, removedServiceIds } = stack;
-  if ([nodes, services, networks, secrets, configs, removedServiceIds].flat().length > MAX_OBJECTS)
+  const lists = [volumes, nodes, services, networks, secrets, configs, removedServiceIds];
+  if (lists.flat().length > MAX_OBJECTS)
     invalid(`The change is too large: a plan covers at most ${MAX_OBJECTS} objects`, "tooLarge");
-  const warnings: string[] = [];
+  const warnings = volumes.length > 0 ? [UNCHECKED_MOVE] : [];
   for (const { id, spec } of services) {
     const stored = store.view((tx) => tx.services.get(id)?.spec);
     if (spec) validateServiceSpec(spec, stored?.annotations.labels, stored);
@@ -54,14 +59,18 @@ export async function planRequest(
       );
     await clock.sleep(0, signal); // Templates can be slow to expand.
   }
+  const changeProxy = await loadProxyPlanner(deps, cluster);
   let objects: readonly ObjectChange[] = [];
   const change = (batch: WriteTx): void => {
     const tx = deployerStacks ? confinedTx(batch, deployerStacks) : batch;
     objects = [
+      ...(cluster ? changeCluster(tx, cluster) : []),
+      ...moveVolumes(tx, deps, volumes),
       ...nodes.flatMap((each) => changeNode(tx, deps, each)),
       ...changeStack(tx, deps, { ...stack, services: [] }),
       ...services.flatMap((each) => changeService(tx, deps, each)),
     ];
+    if (objects.length > 0) objects = [...objects, ...changeProxy(batch)];
   };
   const plan = await planChange(deps, store.beginBatch(), change, signal);
   return store.view((tx) =>
@@ -105,7 +114,7 @@ function changeStack(
 function changeService(
   tx: WriteTx,
   { clock, entropy }: ChangeDeps,
-  { action, id, spec: written, revision }: ServiceChange,
+  { action, id, spec: written, revision, replace }: ServiceChange,
 ): readonly ObjectChange[] {
   const nowMs = clock.wallMs();
   const spec = written && withNetworkIds(tx, written);
@@ -131,6 +140,10 @@ function changeService(
       return [
         { kind: "service", name: before.spec.annotations.name, action: "promote", fields: [] },
       ];
+    case ServiceChange_Action.RUN:
+      requestRun(tx, { serviceId: id, replace }, "a plan");
+      startRequestedRunNow(tx, id, Math.floor(nowMs));
+      return [{ kind: "job", name: before.spec.annotations.name, action: "run", fields: [] }];
     default:
       unreachable(action);
   }
