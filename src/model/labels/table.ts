@@ -14,9 +14,11 @@ import { TAKEOVER_LABELS } from "./rows/takeover.ts";
 import type { Label, Labels, Scope, Setting } from "./schema/label.ts";
 import { ACCESS_LABELS } from "./rows/access.ts";
 
+const CONTAINER_ROWS = Object.values<Label>(CONTAINER_OPTIONS);
+
 /** True if a service's labels change its containers. */
 export function usesContainerOptions(labels: Labels | undefined): boolean {
-  return Object.values<Label>(CONTAINER_OPTIONS).some((row) => row.isSet(labels));
+  return CONTAINER_ROWS.some((row) => row.isSet(labels));
 }
 
 export const LABELS = {
@@ -37,10 +39,17 @@ export const ALL_LABELS: readonly Label[] = Object.values(LABELS);
 
 export type SettingLabel = Label & { readonly setting: Setting };
 
+/** Every write of a service asks for them. */
+const settingsByScope = new Map<Scope | undefined, readonly SettingLabel[]>();
+
 /** Returns the labels that users set on the scope, or on any scope. */
 export function settingsOf(scope?: Scope): readonly SettingLabel[] {
-  return ALL_LABELS.filter(
-    (row): row is SettingLabel =>
-      row.setting !== undefined && (scope === undefined || row.scopes.includes(scope)),
-  );
+  const settings =
+    settingsByScope.get(scope) ??
+    ALL_LABELS.filter(
+      (row): row is SettingLabel =>
+        row.setting !== undefined && (scope === undefined || row.scopes.includes(scope)),
+    );
+  settingsByScope.set(scope, settings);
+  return settings;
 }

@@ -24,6 +24,9 @@ const SECRET_TEXTS: readonly (readonly [RegExp, string])[] = [
   [/-----BEGIN ([A-Z ]*PRIVATE KEY)-----[\s\S]*?(-----END \1-----|$)/g, "[private key redacted]"],
 ];
 
+/** Matches the start of each. Nearly all texts need only this one search. */
+const ANY_SECRET_TEXT = /SWM|-----BEGIN /;
+
 export type LogFormat = "json" | "text";
 
 export interface RootLog extends Log {
@@ -158,6 +161,7 @@ function stackOf(error: unknown): { readonly stack?: string } {
 }
 
 function scrub(text: string): string {
+  if (!ANY_SECRET_TEXT.test(text)) return text;
   return SECRET_TEXTS.reduce(
     (rest, [pattern, replacement]) => rest.replace(pattern, replacement),
     text,

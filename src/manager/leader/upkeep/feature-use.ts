@@ -1,7 +1,8 @@
 import { TOKEN_KIND } from "../../../model/node/api-token.ts";
 import {
-  featureConflicts,
+  conflictOf,
   featureUses,
+  gatedNode,
   storedFeatureUses,
 } from "../../../model/node/feature-gate.ts";
 import { featuresInUse, recordFeaturesInUse } from "../../replicated-store/features-in-use.ts";
@@ -25,11 +26,14 @@ export function featureUse({ log }: LoopDeps): Reconciler {
     keysFor: (change, tx) => (isRelevant(change, tx) ? [KEY] : []),
 
     reconcile(tx) {
-      const services = tx.services.all();
-      const features = storedFeatureUses(tx).map(({ gate }) => gate.feature);
-      recordFeaturesInUse(tx, features);
-      const conflicts = featureConflicts(services, () => tx.nodes.all(), tx.clusters.all()[0]);
-      const warnings = conflicts.map(({ warning }) => warning);
+      const uses = storedFeatureUses(tx);
+      recordFeaturesInUse(
+        tx,
+        uses.map(({ gate }) => gate.feature),
+      );
+      const warnings = uses.flatMap(
+        (use) => conflictOf(use, tx.nodes.all().map(gatedNode))?.warning ?? [],
+      );
       for (const reason of warnings.filter((each) => !reported.includes(each))) {
         log.warn("a node does not support a feature in use", { reason });
       }

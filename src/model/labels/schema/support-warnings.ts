@@ -13,10 +13,12 @@ export interface SupportCheck {
 
 /** Returns no checks for most labels, so that callers need not list the nodes. */
 export function supportChecks(scope: Scope, labels: Labels): readonly SupportCheck[] {
-  return settingsOf(scope).flatMap((row) => {
+  const checks: SupportCheck[] = [];
+  for (const row of settingsOf(scope)) {
     const text = labels[row.key];
-    return text !== undefined && row.type.parse(text).ok ? checksOf(row, text) : [];
-  });
+    if (text !== undefined && row.type.parse(text).ok) checks.push(...checksOf(row, text));
+  }
+  return checks;
 }
 
 export function supportWarnings(
