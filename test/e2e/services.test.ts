@@ -107,14 +107,14 @@ rigTest(
     // 100 completions, at most ten at a time.
     let peak = 0;
     let done = false;
-    const watching = (async (): Promise<void> => {
-      while (!done) {
-        const all = await Promise.all(
-          cluster.daemons.map((each) => cluster.containersOn(each, "sums")),
-        );
-        peak = Math.max(peak, all.flat().length);
-      }
-    })();
+    const sample = async (): Promise<boolean> => {
+      const all = await Promise.all(
+        cluster.daemons.map((each) => cluster.containersOn(each, "sums")),
+      );
+      peak = Math.max(peak, all.flat().length);
+      return done;
+    };
+    const watching = until("the job has ended", sample, { withinMs: 300_000, everyMs: 100 });
     await first.must(
       ...["service", "create", "--name", "sums", "--mode", "replicated-job"],
       ...["--replicas", "100", "--max-concurrent", "10", IMAGE, "sleep", "0.3"],

@@ -2,7 +2,9 @@ import { spawn, type ChildProcess, type StdioOptions } from "node:child_process"
 import { once } from "node:events";
 import { openSync, closeSync } from "node:fs";
 import { cp, mkdir, readFile, rm, writeFile } from "node:fs/promises";
+import { get, type IncomingMessage } from "node:http";
 import { join } from "node:path";
+import { json } from "node:stream/consumers";
 import { answersPing, importImage } from "./engine-image.ts";
 import { NETWORK } from "./network.ts";
 import { groupOf, joinableDirectory, killAll, startTimeOf } from "./processes.ts";
@@ -162,6 +164,16 @@ export class Host {
     return attempt(["docker", "--host", `unix://${this.socketPath}`, ...args], {
       env: this.#cliEnvironment,
     });
+  }
+
+  /** Like `docker ps --quiet --filter`, but cheap enough for polling. */
+  async containerIds(filters: Readonly<Record<string, readonly string[]>>): Promise<string[]> {
+    const path = `/containers/json?filters=${encodeURIComponent(JSON.stringify(filters))}`;
+    const request = get({ socketPath: this.socketPath, path, agent: false });
+    const [response] = (await once(request, "response")) as [IncomingMessage];
+    const body = await json(response);
+    if (response.statusCode !== 200) throw new Error(`${this.name}: ${JSON.stringify(body)}`);
+    return (body as { Id: string }[]).map(({ Id: id }) => id);
   }
 
   get #cliEnvironment(): Record<string, string> {

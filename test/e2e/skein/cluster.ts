@@ -24,6 +24,9 @@ export interface NodeJson {
   readonly ManagerStatus?: { readonly Leader?: boolean; readonly Reachability: string };
 }
 
+/** Faster polls would take much of the CPU time that the containers need to start. */
+const TASK_POLL_MS = 100;
+
 /** A Skein cluster on a rig. The first hosts are managers, the rest are workers. */
 export class Cluster {
   readonly rig: Rig;
@@ -198,7 +201,7 @@ export class Cluster {
         const running = Object.values(counts).reduce((sum, each) => sum + each, 0);
         return tasks?.length === count && running === count;
       },
-      { withinMs },
+      { withinMs, everyMs: TASK_POLL_MS },
     ).catch(async (error: unknown) => {
       const tasks = await this.wanted(manager, service);
       const states = (tasks ?? []).map(({ Status }) => `${Status.State} ${Status.Err ?? ""}`);
@@ -209,9 +212,7 @@ export class Cluster {
 
   /** Lists a service's running containers according to the host's engine. */
   async containersOn(daemon: Daemon, service: string): Promise<readonly string[]> {
-    const label = `label=com.docker.swarm.service.name=${service}`;
-    const output = await daemon.host.docker("ps", "-q", "--no-trunc", "--filter", label);
-    return output.split("\n").filter((line) => line !== "");
+    return daemon.host.containerIds({ label: [`com.docker.swarm.service.name=${service}`] });
   }
 
   async [Symbol.asyncDispose](): Promise<void> {

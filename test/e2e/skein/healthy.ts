@@ -1,29 +1,11 @@
-import { request } from "node:http";
 import type { Cluster } from "./cluster.ts";
-import type { Daemon } from "./daemon.ts";
 
 const SAMPLE_INTERVAL_MS = 100;
 
-/** Counts a service's healthy containers on one engine. */
-function countOn(daemon: Daemon, service: string): Promise<number> {
-  const filters = { health: ["healthy"], label: [`com.docker.swarm.service.name=${service}`] };
-  const path = `/containers/json?filters=${encodeURIComponent(JSON.stringify(filters))}`;
-  return new Promise((resolve, reject) => {
-    const call = request({ socketPath: daemon.host.socketPath, path }, (response) => {
-      let text = "";
-      response.setEncoding("utf8").on("data", (part: string) => (text += part));
-      response.on("error", reject);
-      // The Engine API returns an array.
-      response.on("end", () => resolve((JSON.parse(text) as readonly unknown[]).length));
-    });
-    call.on("error", reject);
-    call.end();
-  });
-}
-
 export async function countHealthy(cluster: Cluster, service: string): Promise<number> {
-  const counts = await Promise.all(cluster.daemons.map((each) => countOn(each, service)));
-  return counts.reduce((sum, count) => sum + count, 0);
+  const filters = { health: ["healthy"], label: [`com.docker.swarm.service.name=${service}`] };
+  const ids = await Promise.all(cluster.daemons.map(({ host }) => host.containerIds(filters)));
+  return ids.flat().length;
 }
 
 /**
