@@ -1,6 +1,6 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { IMAGE } from "./rig/engine-image.ts";
+import { IMAGE, importImage } from "./rig/engine-image.ts";
 import { rigTests } from "./rig/guard.ts";
 import { run, until } from "./rig/shell.ts";
 import { Cluster } from "./skein/cluster.ts";
@@ -82,4 +82,22 @@ rigTest("deployments: a project is planned, tried on a canary and rolled back", 
   t.regex(await plan("stack", "deploy", "-c", file, "shop"), /update service shop_web/);
   t.regex(await plan("node", "update", "--availability", "drain", "h1"), /2 tasks would not fit/);
   t.regex(await plan("down", "-p", "shop"), /remove service.*remove network.*2 tasks to stop/s);
+});
+
+rigTest("deployments: a plan notices that a local image has changed", async (t) => {
+  await using cluster = await Cluster.up({ hosts: 1 }, { managers: 1, nodes: 1 });
+  const { host, socket, installation } = cluster.daemon(1);
+  const file = join(host.directory, "compose.yaml");
+  const web = { image: "local:1", pull_policy: "never", deploy: { replicas: 0 } };
+  writeFileSync(file, JSON.stringify({ name: "shop", services: { web } }));
+  const env = { SKEIN_HOST: `unix://${socket}`, DOCKER_HOST: `unix://${host.socketPath}` };
+  const up = (flag: string) =>
+    host.attempt([...installation.skein, "up", "-f", file, flag], { env });
+
+  t.regex((await up("--plan")).stderr, /No such image: local:1/);
+  await importImage(host.socketPath, ["local:1"]);
+  t.like(await up("--detach"), { code: 0 });
+  t.like(await up("--plan"), { code: 0 });
+  await importImage(host.socketPath, ["local:1"]);
+  t.regex((await up("--plan")).stdout, /update service shop_web\n +Image/);
 });

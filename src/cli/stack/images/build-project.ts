@@ -9,6 +9,7 @@ import {
   uploadImage,
   withTag,
   listImages,
+  needsSending,
   pushImage,
   sendLocalImage,
   warnOfOtherPlatforms,
@@ -59,10 +60,12 @@ export async function buildProject(
   // to both, and the next deployment would replace the tasks of an unchanged service.
   for (const target of noBuild ? [] : targets) await bake(context, project, plan, target);
   if (isPlan) {
+    const local = images.filter((image) => !built.has(image));
     // The digest of an upload is unknown until the manager has read it.
-    const changed = isOwn
-      ? new Set(fresh.map(nameOf))
-      : await builtElsewhere(context, stored, fresh);
+    const changed = new Set([
+      ...(isOwn ? fresh.map(nameOf) : await builtElsewhere(context, stored, fresh)),
+      ...(isDeployer ? local.map(nameOf) : await changedLocalImages(context, stored, local)),
+    ]);
     const names = new Map([...sources].map(([service, source]) => [service, nameOf(source)]));
     return withUnpushed(project, names, stored, changed);
   }
@@ -162,6 +165,16 @@ async function builtElsewhere(
     if (local?.RepoDigests?.some((each) => each.endsWith(digest)) !== true) foreign.add(source);
   }
   return foreign;
+}
+
+async function changedLocalImages(
+  context: CommandContext,
+  stored: readonly Image[],
+  sources: readonly string[],
+): Promise<ReadonlySet<string>> {
+  const changed = new Set(await builtElsewhere(context, stored, sources));
+  for (const source of sources) if (await needsSending(context, source)) changed.add(source);
+  return changed;
 }
 
 async function bake(

@@ -77,9 +77,9 @@ function progressText({ Step, Bytes, TotalBytes = 0 }: PushProgress): string {
   return `copying to the managers, ${formatBytes(Bytes)} of ${formatBytes(TotalBytes)}`;
 }
 
-/** Copies an image from this machine's engine to the daemon's, unless that already has it. */
-export async function sendLocalImage(context: CommandContext, image: string): Promise<void> {
-  const { client, stderr } = context;
+/** True if this machine's engine has another version than the daemon's. Refuses if neither has the image. */
+export async function needsSending(context: CommandContext, image: string): Promise<boolean> {
+  const { client } = context;
   const [local, remote] = await Promise.all([
     context.runProgram("docker", ["image", "inspect", "--format", "{{.Id}}", "--", image], "").then(
       ({ exitCode, stdout }) => (exitCode === 0 ? stdout.trim() : undefined),
@@ -89,7 +89,13 @@ export async function sendLocalImage(context: CommandContext, image: string): Pr
   ]);
   if (local === undefined && !remote)
     refuse(`No such image: ${image}. Build or pull it on this machine or on the manager first`);
-  if (local === undefined || local === remote?.Id) return;
+  return local !== undefined && local !== remote?.Id;
+}
+
+/** Copies an image from this machine's engine to the daemon's, unless that already has it. */
+export async function sendLocalImage(context: CommandContext, image: string): Promise<void> {
+  const { client, stderr } = context;
+  if (!(await needsSending(context, image))) return;
   stderr.write(`Sending ${image} to ${client.host}\n`);
   const { stdout, exitCode } = startDocker(context, { args: ["image", "save", "--", image] });
   const load = async (): Promise<void> => {
