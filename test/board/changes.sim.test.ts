@@ -160,3 +160,47 @@ test.serial("plan: a job's run needs --replace while another is in progress", as
   await t.throwsAsync(plan(false), { message: /run 1 of web is still in progress/ });
   t.like(await plan(true), [{ action: "replace", from: "host-n1", to: "host-n1" }]);
 });
+
+/** Plans `first`, and then a new service that depends on it and needs most of a node. */
+async function planDependent(scene: ChangeScene, first: Step): Promise<readonly string[]> {
+  const { spec } = webService(1, { id: "app", spec: reserving(5 * GIB) });
+  const services = [...first(scene)[0].services!, makeServiceChange({ spec, dependsOn: ["web"] })];
+  const { tasks, notes } = await scene.call(ChangesService.Plan, makePlanRequest({ services }));
+  return [...tasks.map(({ name, to }) => `${name} ${to || "waits"}`), ...notes];
+}
+
+test.serial(
+  "plan: a job frees its node before the service that depends on it starts",
+  async (t) => {
+    const scene = new ChangeScene(1, [node("n1")]);
+    await scene.sim.advance(1000);
+    const replicatedJob = makeReplicatedJob({ maxConcurrent: 2, totalCompletions: 5 });
+    const job = (bytes: number): Step =>
+      create(
+        webService(0, { spec: { ...reserving(bytes), replicated: undefined, replicatedJob } }).spec,
+      );
+    const more = "web would start 3 more tasks as these complete.";
+
+    t.deepEqual(await planDependent(scene, job(5 * GIB)), [
+      "web.0 host-n1",
+      "web.1 host-n1",
+      "app.1 host-n1",
+      more,
+    ]);
+    t.deepEqual(await planDependent(scene, job(999 * GIB)), [
+      "web.0 waits",
+      "web.1 waits",
+      more,
+      "app would not be deployed, because it waits for web.",
+    ]);
+  },
+);
+
+test.serial("plan: an update ends before the service that depends on it starts", async (t) => {
+  const scene = new ChangeScene(1, [node("n1")]);
+  await scene.createService(webService(1));
+  await scene.waitForRunning("web", 1);
+  const grow = update("web", (spec) => ({ ...spec, ...reserving(5 * GIB) }));
+
+  t.deepEqual(await planDependent(scene, grow), ["web.1 host-n1", "app.1 waits"]);
+});

@@ -1,5 +1,6 @@
 import test from "ava";
 import {
+  makeCheckStackRequest,
   makePlanRequest,
   makeServiceChange,
   type PlanRequest,
@@ -53,4 +54,11 @@ test.serial("plan: shows the tasks that disabling and enabling the proxy affect"
   await scene.set({ "skein.proxy": "off" });
   await scene.settle();
   t.deepEqual(await enable(), ["create", "start", "start", "start"]);
+});
+
+test.serial("plan: the removal of the proxy's service is refused like the real one", async (t) => {
+  const scene = await RolloutScene.start();
+  const stack = makeCheckStackRequest({ removedServiceIds: [scene.proxy!.id] });
+
+  await t.throwsAsync(plan(scene, { stack }), { message: /"skein proxy disable"/ });
 });

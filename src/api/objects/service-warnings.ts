@@ -53,7 +53,10 @@ async function isolationWarnings(
   const { ports } = publicationOf(spec);
   const isOnMesh = ports.some(({ publishMode }) => publishMode === PortConfig_PublishMode.INGRESS);
   if (!isOnMesh || own.length === 0) return [];
-  const open = (await allNetworks(control, signal)).filter((each) => !each.spec.internal);
+  const all = await allNetworks(control, signal);
+  // In a plan, a network may not exist yet.
+  if (!own.every((target) => all.some(({ id }) => id === target))) return [];
+  const open = all.filter((each) => !each.spec.internal);
   if (open.some(({ id }) => own.includes(id)) || !open.some((each) => each.spec.ingress)) return [];
   return [
     "all of its networks are internal, but a port on the routing mesh also connects it to the ingress network, " +
@@ -120,6 +123,18 @@ export async function clusterWarnings(
 ): Promise<readonly string[]> {
   return [
     ...scalingWarnings(spec, before),
+    ...(await environmentWarnings(control, spec, before, signal)),
+  ];
+}
+
+/** Returns those about networks, the proxy and nodes. */
+export async function environmentWarnings(
+  control: ControlCall,
+  spec: ServiceSpec | undefined,
+  before: ServiceSpec | undefined,
+  signal: AbortSignal,
+): Promise<readonly string[]> {
+  return [
     ...(await isolationWarnings(control, spec, signal)),
     ...(await routeWarnings(control, spec, before, signal)),
     ...(await nodeWarnings(control, spec, before, signal)),

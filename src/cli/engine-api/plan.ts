@@ -4,6 +4,7 @@ import type { ServiceSpec } from "./service.ts";
 export interface PlannedService {
   readonly Action: "create" | "update" | "rollback" | "promote" | "run";
   readonly Replace?: boolean;
+  readonly DependsOn?: readonly string[];
   readonly Revision?: number;
   readonly ID?: string;
   readonly Spec?: ServiceSpec;

@@ -1,5 +1,5 @@
 import type { CommandContext } from "../command.ts";
-import { dependenciesOf, type Services } from "../compose/rollout/order.ts";
+import { dependenciesOf, withDependencies, type Services } from "../compose/rollout/order.ts";
 import { observe } from "../progress/wait.ts";
 import type { CheckedStack } from "../stack/deploy/check-stack.ts";
 import {
@@ -9,6 +9,7 @@ import {
 } from "../stack/deploy/service-change.ts";
 import { resolutionOf, type RolloutOptions } from "../stack/up/rollout.ts";
 import { forced, needsRestart } from "../stack/up/start-service.ts";
+import type { OrderedChange } from "./plan-stack.ts";
 
 /** Returns the requests that `rollOut` would send, with dependencies first. */
 export async function projectChanges(
@@ -16,7 +17,8 @@ export async function projectChanges(
   { existing, removed, ...inputs }: SpecInputs & Pick<CheckedStack, "existing" | "removed">,
   services: Services,
   { forceRecreate, pull }: RolloutOptions,
-): Promise<readonly ServiceChange[]> {
+): Promise<readonly OrderedChange[]> {
+  const nameOf = (key: string): string => `${inputs.stackContext.stack}_${key}`;
   const changes = new Map<string, ServiceChange | undefined>();
   const visit = async (key: string): Promise<void> => {
     if (changes.has(key)) return;
@@ -25,7 +27,7 @@ export async function projectChanges(
       await visit(other);
       force ||= restart && changes.get(other) !== undefined;
     }
-    const name = `${inputs.stackContext.stack}_${key}`;
+    const name = nameOf(key);
     const current = existing.find((each) => each.Spec.Name === name && !removed.includes(each));
     const policy = services.get(key)?.pull_policy;
     // No registry has an image that is yet to be pushed.
@@ -36,5 +38,8 @@ export async function projectChanges(
     else changes.set(key, change.isSame ? undefined : change);
   };
   for (const key of services.keys()) await visit(key);
-  return [...changes.values()].filter((change) => change !== undefined);
+  return [...changes].flatMap(([key, change]) => {
+    const dependencies = [...withDependencies(services, [key])].filter((other) => other !== key);
+    return change ? { ...change, dependsOn: dependencies.map(nameOf) } : [];
+  });
 }

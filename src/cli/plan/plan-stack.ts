@@ -14,9 +14,14 @@ import { showPlan } from "./show-plan.ts";
 import { canaryPhaseIn } from "../../model/board/canary-phase.ts";
 import { hasSameContainer } from "../stack/same-spec.ts";
 
+export interface OrderedChange extends ServiceChange {
+  /** The names of the services that the deployment waits for first. */
+  readonly dependsOn?: readonly string[];
+}
+
 export interface StackPlanOptions {
   /** Returns the requests that the deployment would send for its services, in order. */
-  readonly changesOf: (inputs: SpecInputs) => Promise<readonly ServiceChange[]>;
+  readonly changesOf: (inputs: SpecInputs) => Promise<readonly OrderedChange[]>;
   readonly prune: boolean;
   readonly nodes?: readonly PlannedNode[];
   readonly objects?: readonly ObjectChange[];
@@ -32,10 +37,10 @@ export async function planStack(
   const { created, stackContext } = await plannedObjects(client, checked.planned, checked.data);
   const namesOfNetworks = await networkNames(client);
   const changes = await changesOf({ stackContext, logins: checked.logins, namesOfNetworks });
-  const services = changes.map(({ current, spec }) =>
+  const services = changes.map(({ current, spec, dependsOn = [] }) =>
     current
-      ? ({ Action: "update", ID: current.ID, Spec: spec } as const)
-      : ({ Action: "create", Spec: spec } as const),
+      ? ({ Action: "update", ID: current.ID, Spec: spec, DependsOn: dependsOn } as const)
+      : ({ Action: "create", Spec: spec, DependsOn: dependsOn } as const),
   );
   const after = (await client.get<Service[]>("/services"))
     .filter(({ ID: id }) => !checked.removed.some((each) => each.ID === id))

@@ -1,10 +1,5 @@
 import type { Move } from "../../model/board/details.ts";
-import {
-  TaskState,
-  UpdateConfig_FailureAction,
-  type Service,
-  type Task,
-} from "../../model/generated/types.ts";
+import { TaskState, type Service, type Task } from "../../model/generated/types.ts";
 import { timestampOf } from "../../model/time.ts";
 import { TASKS_PER_TURN, forEachInTurns } from "../../system/async/pacing.ts";
 import { AddressAllocator } from "../allocator/address-allocator.ts";
@@ -21,16 +16,16 @@ import { replacements } from "./loops/replacements.ts";
 import { replicaCounts } from "./loops/replicas.ts";
 import { createTask } from "./task-writes.ts";
 import { PlannedPlacements, type SlotChange, type Wave } from "./planning/planned-placements.ts";
-import { counted } from "../../model/board/text.ts";
+import { PlannedRollouts } from "./planning/planned-rollouts.ts";
 import { enforcement } from "./loops/enforcement.ts";
-import { awaitsPromotion, replacementOrder } from "../orchestrator/update/update-order.ts";
+import { replacementOrder } from "../orchestrator/update/update-order.ts";
 
 /** The loops run without yielding, so a plan ends after about this many writes. */
 const MAX_PLANNED_WRITES = 2000;
 
 export interface Plan {
   readonly moves: readonly Move[];
-  /** Sentences on updates that would not reach all their tasks. */
+  /** Sentences on the tasks that `moves` does not reach. */
   readonly notes: readonly string[];
   /** True if the change affects more tasks than the plan lists. */
   readonly isPartial: boolean;
@@ -39,12 +34,14 @@ export interface Plan {
 /**
  * Predicts the effect of a change to services or nodes. Runs the leader's loops and the scheduler on
  * a batch that is never proposed, so any manager can plan. Assumes that every placed task starts.
+ * `dependencies` maps the name of a service to those that the client waits for before changing it.
  */
 export async function planChange(
   deps: LeaderDeps,
   batch: Batch,
   change: (tx: WriteTx) => void,
   signal: AbortSignal,
+  dependencies: ReadonlyMap<string, readonly string[]> = new Map(),
 ): Promise<Plan> {
   const { clock } = deps;
   const nowMs = clock.wallMs();
@@ -54,30 +51,28 @@ export async function planChange(
   const loopDeps = { ...deps, allocator: new AddressAllocator(tx) };
   const serviceIds = changedIds(tx, "service");
   const slotChanges = runLoops(tx, loopDeps, serviceIds);
-  // A client sends one request for each service.
-  const waves: readonly Wave[] = [
-    slotChanges.filter(({ serviceId }) => !serviceIds.includes(serviceId)),
-    ...serviceIds.map((id) => slotChanges.filter(({ serviceId }) => serviceId === id)),
-  ];
   const rollouts = serviceIds
     .flatMap((id) => tx.services.get(id) ?? [])
-    .map((service) => ({ service, waves: rollOut(tx, loopDeps, service) }));
+    .map((service) => ({
+      service,
+      dependencies: dependencies.get(service.spec.annotations.name) ?? [],
+      scaling: slotChanges.filter(({ serviceId }) => serviceId === service.id),
+      batches: rollOut(tx, loopDeps, service),
+    }));
+  const rolloutIds = new Set(rollouts.map(({ service }) => service.id));
   const listedIds = new Set(tx.actions.map(({ object }) => object.id));
   const isPartial = tx.actions.length >= MAX_PLANNED_WRITES;
   const placements = new PlannedPlacements(deps.store, tx, nowMs);
   // The batch is outdated after the first yield. Only the captured objects are used from here on.
   await forEachInTurns(clock, tasks, TASKS_PER_TURN, (task) => placements.put(task), signal);
-  const placed: SlotChange[] = [];
-  const placeWave = async (wave: Wave): Promise<void> => {
-    signal.throwIfAborted();
-    placements.place(wave);
-    placed.push(...wave);
+  const planned = new PlannedRollouts(placements, async () => {
     await clock.sleep(0, signal);
-  };
-  for (const wave of waves) await placeWave(wave);
-  const notes: string[] = [];
-  for (const rollout of rollouts)
-    notes.push(...(await placeRollout(rollout, placeWave, placements)));
+    signal.throwIfAborted();
+  });
+  await planned.place(slotChanges.filter(({ serviceId }) => !rolloutIds.has(serviceId)));
+  await planned.run(rollouts);
+  const { placed, notes } = planned;
+  for (const { stopped } of placed) if (stopped) listedIds.add(stopped.id);
   const moves = withoutInterimTasks(placed).map(({ name, stopped, created }) => ({
     name,
     ...(stopped && { stoppedId: stopped.id }),
@@ -110,29 +105,6 @@ function changedIds(tx: Transaction, kind: "service" | "node"): readonly string[
 function planName(tx: ReadTx, task: Task): string {
   const isNumbered = tx.services.get(task.serviceId)?.spec.replicatedJob !== undefined;
   return isNumbered ? `${task.serviceAnnotations.name}.${task.slot}` : slotName(tx, task);
-}
-
-/** An update waits for its new tasks, so it ends once a batch's worth of them finds no node. */
-async function placeRollout(
-  { service, waves }: { readonly service: Service; readonly waves: readonly Wave[] },
-  placeWave: (wave: Wave) => Promise<void>,
-  placements: PlannedPlacements,
-): Promise<readonly string[]> {
-  const { name } = service.spec.annotations;
-  const { CONTINUE } = UpdateConfig_FailureAction;
-  const mayStall = currentUpdateConfig(service)?.failureAction !== CONTINUE;
-  let waitingCount = 0;
-  for (const [at, wave] of waves.entries()) {
-    if (mayStall && waitingCount >= (waves[0]?.length ?? 0)) {
-      const rest = counted(waves.slice(at).flat().length, "other task");
-      return [`The update of ${name} would wait for a node, and not reach ${rest}.`];
-    }
-    await placeWave(wave);
-    waitingCount += wave.filter(({ created }) => !placements.outcomeOf(created)?.nodeId).length;
-  }
-  return awaitsPromotion(service) && waves.length > 0
-    ? [`The update of ${name} would pause at its canary.`]
-    : [];
 }
 
 function runLoops(tx: Transaction, deps: LoopDeps, serviceIds: readonly string[]): Wave {

@@ -812,6 +812,7 @@ export interface ServiceChange {
   readonly spec?: ServiceSpec | undefined;
   readonly revision: number;
   readonly replace: boolean;
+  readonly dependsOn: readonly string[];
   /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
@@ -823,6 +824,7 @@ export function makeServiceChange(fields: Partial<ServiceChange> = {}): ServiceC
     id: "",
     revision: 0,
     replace: false,
+    dependsOn: NOTHING,
     ...fields,
   };
 }
@@ -940,6 +942,20 @@ export function makeRestoreRevisionRequest(fields: Partial<RestoreRevisionReques
   return {
     serviceId: "",
     revision: 0,
+    ...fields,
+  };
+}
+
+export interface RestoreRevisionResponse {
+  readonly service?: Service | undefined;
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a RestoreRevisionResponse. Omitted fields are absent or zero. */
+export function makeRestoreRevisionResponse(fields: Partial<RestoreRevisionResponse> = {}): RestoreRevisionResponse {
+  return {
+
     ...fields,
   };
 }

@@ -2563,6 +2563,10 @@ export function writeServiceChange(w: Writer, m: model.ServiceChange): Writer {
     w.uint32(40);
     w.bool(m.replace);
   }
+  for (const item of m.dependsOn) {
+    w.uint32(50);
+    w.string(item);
+  }
   if (m.unknownFields !== undefined) w.raw(m.unknownFields);
   return w;
 }
@@ -2574,6 +2578,7 @@ export function readServiceChange(r: Reader, end: number, depth: number): model.
   let spec: model.ServiceChange["spec"] = undefined;
   let revision: model.ServiceChange["revision"] = 0;
   let replace: model.ServiceChange["replace"] = false;
+  let dependsOn: model.ServiceChange["dependsOn"] = rt.NOTHING;
   let unknownFields: Uint8Array | undefined;
   while (r.pos < end) {
     const start = r.pos;
@@ -2604,6 +2609,11 @@ export function readServiceChange(r: Reader, end: number, depth: number): model.
         replace = r.bool();
         break;
       }
+      case 6: {
+        rt.checkWire(tag, 2);
+        (dependsOn = rt.grown(dependsOn)).push(r.string());
+        break;
+      }
       default:
         r.skipType(tag & 7);
         unknownFields = rt.keepUnknown(unknownFields, r, start);
@@ -2616,6 +2626,7 @@ export function readServiceChange(r: Reader, end: number, depth: number): model.
     spec,
     revision,
     replace,
+    dependsOn,
     ...(unknownFields === undefined ? undefined : { unknownFields }),
   };
 }
@@ -2969,6 +2980,42 @@ export function readRestoreRevisionRequest(r: Reader, end: number, depth: number
 }
 
 export const RestoreRevisionRequestCodec: Codec<model.RestoreRevisionRequest> = rt.codec("RestoreRevisionRequest", writeRestoreRevisionRequest, readRestoreRevisionRequest);
+
+export function writeRestoreRevisionResponse(w: Writer, m: model.RestoreRevisionResponse): Writer {
+  if (m.service !== undefined) {
+    w.uint32(10);
+    writeService(w.fork(), m.service).ldelim();
+  }
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readRestoreRevisionResponse(r: Reader, end: number, depth: number): model.RestoreRevisionResponse {
+  rt.checkDepth(depth);
+  let service: model.RestoreRevisionResponse["service"] = undefined;
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        rt.checkWire(tag, 2);
+        service = readService(r, rt.readEnd(r), depth + 1);
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+    service,
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const RestoreRevisionResponseCodec: Codec<model.RestoreRevisionResponse> = rt.codec("RestoreRevisionResponse", writeRestoreRevisionResponse, readRestoreRevisionResponse);
 
 export function writeRolloutResponse(w: Writer, m: model.RolloutResponse): Writer {
 

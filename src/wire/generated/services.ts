@@ -153,9 +153,9 @@ export const ChangesService = {
     path: "/skein.v1.Changes/Restore",
     kind: "unary",
     request: codecs.RestoreRevisionRequestCodec,
-    response: codecs.RolloutResponseCodec,
+    response: codecs.RestoreRevisionResponseCodec,
     authorized: [NodeRole.MANAGER],
-  } satisfies UnaryMethod<model.RestoreRevisionRequest, model.RolloutResponse>,
+  } satisfies UnaryMethod<model.RestoreRevisionRequest, model.RestoreRevisionResponse>,
   Promote: {
     path: "/skein.v1.Changes/Promote",
     kind: "unary",

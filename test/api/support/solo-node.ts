@@ -8,6 +8,7 @@ import type {
   TaskChange,
   ClusterChange,
 } from "../../../src/api/node-control.ts";
+import { changeRoutes } from "../../../src/node/board/changes/change-routes.ts";
 import { controlRoutes } from "../../../src/manager/control-api/control.ts";
 import type { ManagerMember } from "../../../src/manager/control-api/control-deps.ts";
 import { ReplicatedStore } from "../../../src/manager/replicated-store/replicated-store.ts";
@@ -201,7 +202,8 @@ export class SoloNode implements NodeControl {
     const { clock, entropy } = this.#deps;
     const certificates = new SimCertificates(clock, entropy);
     const members = (): readonly ManagerMember[] => [member];
-    const routes = controlRoutes({ store: this.#store, clock, entropy, certificates, members });
+    const deps = { store: this.#store, clock, entropy, certificates, members, log: this.#deps.log };
+    const routes = [...controlRoutes(deps), ...changeRoutes(deps)];
     const caller = {
       nodeId: this.#nodeId,
       role: NodeRole.MANAGER,

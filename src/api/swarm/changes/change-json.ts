@@ -58,6 +58,7 @@ const serviceChange = record<ServiceChange>(makeServiceChange, {
   id: omitEmpty("ID", text),
   spec: omitEmpty("Spec", serviceSpec),
   revision: omitEmpty("Revision", uint32),
+  dependsOn: omitEmpty("DependsOn", listOf(text)),
   replace: omitEmpty("Replace", flag),
 });
 

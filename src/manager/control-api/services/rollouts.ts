@@ -38,7 +38,7 @@ export function rolloutRoutes(deps: ControlDeps): readonly Route[] {
       await changeService(deps, context, serviceId, `rollback to ${revision}`, (tx) =>
         restoreRevision(tx, serviceId, revision, clock.wallMs()),
       );
-      return {};
+      return { service: store.view((tx) => tx.services.get(serviceId)) };
     }),
   ];
 }

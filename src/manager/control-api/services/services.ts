@@ -258,7 +258,7 @@ const ROLLBACK_STATES: ReadonlySet<UpdateStatus_UpdateState | undefined> = new S
 ]);
 
 /** The orchestrator stops and removes the service's tasks afterwards. */
-function removeService(tx: WriteTx, id: string): void {
+export function removeService(tx: WriteTx, id: string): void {
   if (!tx.services.get(id)) notFound("service", id);
   checkProxyRemoval(tx, id);
   tx.remove("service", id);

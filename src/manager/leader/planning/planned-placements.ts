@@ -59,6 +59,20 @@ export class PlannedPlacements {
       if (created) this.#volumes.claim(created, this.outcomeOf(created)?.nodeId ?? "");
   }
 
+  /** Ends each of a job's tasks once it has a node, which may make room for the others. */
+  complete(tasks: readonly Task[]): void {
+    const remaining = new Set(tasks);
+    for (;;) {
+      const running = [...remaining].filter((task) => this.outcomeOf(task)?.nodeId);
+      if (running.length === 0) return;
+      for (const task of running) {
+        remaining.delete(task);
+        this.#scheduler.removeTask(task.id);
+      }
+      this.#schedule();
+    }
+  }
+
   #schedule(): void {
     const round = this.#scheduler.scheduleRound(this.#nowMs, Number.MAX_SAFE_INTEGER);
     for (const { taskId, explanation } of round.unschedulable)

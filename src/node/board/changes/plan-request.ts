@@ -3,6 +3,7 @@ import { applyNodeSpec, removeNodeAtOnce } from "../../../manager/control-api/no
 import {
   createService,
   newService,
+  removeService,
   updateService,
 } from "../../../manager/control-api/services/services.ts";
 import {
@@ -72,7 +73,10 @@ export async function planRequest(
     ];
     if (objects.length > 0) objects = [...objects, ...changeProxy(batch)];
   };
-  const plan = await planChange(deps, store.beginBatch(), change, signal);
+  const dependencies = new Map(
+    services.map(({ spec, dependsOn }) => [spec?.annotations.name ?? "", dependsOn]),
+  );
+  const plan = await planChange(deps, store.beginBatch(), change, signal, dependencies);
   return store.view((tx) =>
     describePlan(tx, objects, { ...plan, notes: [...plan.notes, ...warnings] }),
   );
@@ -98,6 +102,7 @@ function changeStack(
   const removed = stack.removedServiceIds.flatMap((id) =>
     describeService(tx, tx.services.get(id) ?? notFound("service", id), undefined),
   );
+  for (const id of new Set(stack.removedServiceIds)) removeService(tx, id);
   const [problem] = applyStack(tx, stack, clock.wallMs());
   if (problem) invalid(problem.message);
   const created = (["network", "secret", "config"] as const).flatMap((kind) =>
