@@ -271,6 +271,8 @@ test.serial(
     await update(shop, path, specOf("shop", "web", container({ Image: "app:2" })));
     t.regex(last(), /"fields":\["TaskTemplate.ContainerSpec.Image"\]/);
     t.regex((await shop(`GET ${path}/revisions`)).text, /local:socket \(deployer\) on m1/);
+    await shop(`POST ${path}/rollback?revision=1`);
+    t.regex(last(), /rollback".*"fields":\["TaskTemplate.ContainerSpec.Image"\]/);
     await shop(`DELETE ${path}`);
     t.regex(last(), /delete service.*"object":"shop_web"/);
     await shop("POST /secrets/create", dataOf("shop", "key"));

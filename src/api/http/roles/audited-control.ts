@@ -7,10 +7,16 @@ import {
   makeGetServiceRequest,
   makeListClustersRequest,
   type Annotations,
+  type GetServiceResponse,
   type CreateTokenRequest,
 } from "../../../model/generated/types.ts";
 import type { UnaryMethod } from "../../../system/rpc.ts";
-import { StacksService, ControlService, TokensService } from "../../../wire/generated/services.ts";
+import {
+  ChangesService,
+  StacksService,
+  ControlService,
+  TokensService,
+} from "../../../wire/generated/services.ts";
 import type { ControlCall } from "../../control-client.ts";
 import { nodeSpec } from "../../json/node-json.ts";
 import { serviceSpec } from "../../json/service-spec/service-spec-json.ts";
@@ -39,11 +45,14 @@ interface Update<Request, Response> {
 
 const { GetService, GetNode, GetSecret, GetConfig, ListClusters } = ControlService;
 
+const SERVICE: Update<{ readonly serviceId: string }, GetServiceResponse> = {
+  before: ({ serviceId }, read) => read(GetService, makeGetServiceRequest({ serviceId })),
+  json: ({ service }) => service && serviceSpec.write(withoutConfinedLabel(service).spec),
+};
+
 const UPDATES = new Map([
-  update(ControlService.UpdateService, {
-    before: ({ serviceId }, read) => read(GetService, makeGetServiceRequest({ serviceId })),
-    json: ({ service }) => service && serviceSpec.write(withoutConfinedLabel(service).spec),
-  }),
+  update(ControlService.UpdateService, SERVICE),
+  update(ChangesService.Restore, SERVICE),
   update(ControlService.UpdateNode, {
     before: ({ nodeId }, read) => read(GetNode, makeGetNodeRequest({ nodeId })),
     json: ({ node }) => node && nodeSpec.write(node.spec),
