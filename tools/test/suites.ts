@@ -9,20 +9,33 @@ const MAIN_JOB = ["stack-life", "secrets"];
 const ALONE = ["rig", "network-load", "task-maximum"];
 /** These wait for real outages to pass. They start first, so that the linter can use that time. */
 const IDLE = ["quorum-loss", "manager-outages"];
-/** These take longest, so they must not start last. */
-const LONG = [
+/** These keep a core or more busy. Two of them would only slow each other down. */
+const BUSY = [
   "compose-projects",
-  "postgres-outages",
-  "docker-cli",
   "services",
   "main-job",
   "networks",
   "https",
-  "takeover",
-  "docker-engine",
-  "board",
-  "bad-input",
   "ipv6-hosts",
+  "network-leaks",
+  "logs",
+  "restore",
+  "tutorial",
+  "volume-moves",
+  "malformed-requests",
+  "image-builds",
+  "reachability",
+  "roles",
+  "deployer",
+];
+/** These take long and mostly wait, so they run beside the busy ones. */
+const LONG = [
+  "forced-cluster",
+  "at-most-one",
+  "swarm-workers",
+  "docker-engine",
+  "engine-overlay",
+  "docker-cli",
 ];
 const RELEASE = ["alert-rules", "tools", "restore"];
 
@@ -87,7 +100,7 @@ function unit({ cores, groupDirectory }: SuiteOptions): readonly Step[] {
 }
 
 function endToEnd(files: readonly string[]): readonly Step[] {
-  const order = [...IDLE, ...LONG];
+  const order = [...IDLE, ...BUSY, ...LONG];
   const nameOf = (file: string): string => basename(file, ".test.js");
   const rank = (file: string): number => {
     if (ALONE.includes(nameOf(file))) return order.length + 1;
@@ -99,8 +112,13 @@ function endToEnd(files: readonly string[]): readonly Step[] {
       name: file,
       kind: "end-to-end",
       command: ["ava", file],
-      cores: ALONE.includes(nameOf(file)) ? Infinity : 0.5,
+      cores: coresOf(nameOf(file)),
     }));
+}
+
+function coresOf(name: string): number {
+  if (ALONE.includes(name)) return Infinity;
+  return BUSY.includes(name) ? 1.5 : 0.5;
 }
 
 function check(name: string, command: string): Step {
