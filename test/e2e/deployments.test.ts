@@ -99,5 +99,5 @@ rigTest("deployments: a plan notices that a local image has changed", async (t) 
   t.like(await up("--detach"), { code: 0 });
   t.like(await up("--plan"), { code: 0 });
   await importImage(host.socketPath, ["local:1"]);
-  t.regex((await up("--plan")).stdout, /update service shop_web\n +Image/);
+  t.regex((await up("--plan")).stdout, /Image: \S+@sha256:\w+ -> local:1/);
 });
