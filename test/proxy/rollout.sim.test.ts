@@ -1,4 +1,5 @@
 import test from "ava";
+import { WITHDRAWAL_LIMIT_MS } from "../../src/manager/overlays/withdrawals.ts";
 import {
   NodeSpec_Availability,
   TaskState,
@@ -211,4 +212,18 @@ test("rollout: a proxy that fits on no node points to its tasks, not to Caddy's 
   const [problem] = scene.status.problems;
   t.regex(problem?.detail ?? "", /insufficient resources/);
   t.is(problem?.command, "skein service ps --no-trunc skein-proxy");
+});
+
+test.serial("rollout: a new network waits until the replaced proxies are withdrawn", async (t) => {
+  const scene = await RolloutScene.start();
+  await scene.addNetwork("blog", "10.0.2.0/24");
+  await scene.route("web", "shop.example.org:80");
+  await scene.sim.runUntil(() => scene.serving("shop.example.org") === 3, 20_000);
+
+  await scene.route("blog", "blog.example.org:80", ["blog"]);
+  await scene.sim.advance(WITHDRAWAL_LIMIT_MS);
+  t.deepEqual(scene.networkIds, ["shop"]);
+
+  await scene.settle();
+  t.is(scene.serving("blog.example.org"), 3);
 });

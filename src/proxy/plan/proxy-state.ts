@@ -19,6 +19,8 @@ import { CONFIG_SECRET_PREFIX, configIdOf } from "./proxy-spec.ts";
 
 /** A change waits at most this long for the tasks of the previous one, such as for a slow pull. */
 const START_WAIT_MS = 30_000;
+/** Covers the withdrawal of a replaced proxy. */
+const HANDOVER_MS = 3000;
 /** A revision that was rolled back may have failed for a passing reason, so it gets rare retries. */
 const RETRY_MS = { first: 5 * 60_000, max: 60 * 60_000 };
 const { ROLLBACK_STARTED, ROLLBACK_PAUSED, ROLLBACK_COMPLETED } = UpdateStatus_UpdateState;
@@ -133,6 +135,26 @@ export function startWaitMs(tx: ReadTx, proxy: Service, nowMs: number): number {
     return isStarting && isCurrent(task, proxy) && leftMs <= START_WAIT_MS + 1000 ? leftMs : [];
   });
   return waitsMs.reduce((max, each) => Math.max(max, each), 0);
+}
+
+/**
+ * Returns how long a revision with further networks must wait. Nodes set those up one by one, and
+ * would keep sending connections to the proxies that the previous revision has just replaced.
+ */
+export function handoverWaitMs(
+  tx: ReadTx,
+  proxy: Service,
+  networkIds: readonly string[],
+  nowMs: number,
+): number {
+  const { spec, previousSpec } = proxy;
+  const isJoined = (id: string): boolean => spec.task.networks.some(({ target }) => target === id);
+  if (!previousSpec || networkIds.every(isJoined)) return 0;
+  const waitsMs = servingTasks(tx, proxy).map(
+    ({ status }) => timestampMs(status.appliedAt ?? status.timestamp) + HANDOVER_MS - nowMs,
+  );
+  // After the clock was set back, a task seems to come from the future.
+  return Math.max(0, ...waitsMs.filter((ms) => ms <= HANDOVER_MS + 1000));
 }
 
 /**

@@ -21,6 +21,7 @@ import { INITIAL_SPEC, withRevision } from "../plan/proxy-spec.ts";
 import {
   changesProxy,
   configSecrets,
+  handoverWaitMs,
   retryAtMs,
   startWaitMs,
   strandedTasks,
@@ -87,7 +88,10 @@ function maintain(
   if (secret && deepEqual(withRevision(proxy.spec, wanted, secret.id), proxy.spec))
     return undefined;
   const retryMs = retryAtMs(proxy, secret);
-  const waitMs = retryMs === undefined ? startWaitMs(tx, proxy, nowMs) : retryMs - nowMs;
+  const waitMs =
+    retryMs === undefined
+      ? Math.max(startWaitMs(tx, proxy, nowMs), handoverWaitMs(tx, proxy, wanted.networkIds, nowMs))
+      : retryMs - nowMs;
   if (waitMs > 0) return waitMs;
   const spec = pinStoredImage(tx, withRevision(proxy.spec, wanted, secretId()));
   tx.update("service", withNextSpec(tx, proxy, spec));
