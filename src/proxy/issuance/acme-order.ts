@@ -34,8 +34,7 @@ export async function placeOrder(
     return urlOf((await session.post(signer, url, payload)).headers["location"], "order");
   } catch (error) {
     // After a restore, for example, the certificate may have been replaced already.
-    const isRefused = error instanceof IssuanceError && error.failure.kind === "refused";
-    if (!isRefused || replaces === "") throw error;
+    if (!isRefused(error) || replaces === "") throw error;
     return placeOrder(session, signer, name, "");
   }
 }
@@ -72,7 +71,12 @@ export async function completeOrder(
 }
 
 /** Starts the validation unless it has begun. Throws if it has failed. */
-async function authorize(session: AcmeSession, signer: Signer, order: Json): Promise<AcmeResponse> {
+async function authorize(
+  session: AcmeSession,
+  signer: Signer,
+  order: Json,
+  isRepeat = false,
+): Promise<AcmeResponse> {
   const urls: readonly unknown[] = Array.isArray(order["authorizations"])
     ? order["authorizations"]
     : [];
@@ -87,7 +91,17 @@ async function authorize(session: AcmeSession, signer: Signer, order: Json): Pro
     throw new IssuanceError({ kind: "refused", detail: "the server offers no HTTP-01 challenge" });
   }
   if (challenge["status"] !== "pending") return response;
-  return session.post(signer, urlOf(challenge["url"], "challenge"), {});
+  try {
+    return await session.post(signer, urlOf(challenge["url"], "challenge"), {});
+  } catch (error) {
+    // Some servers show a running validation as pending. It may have ended since the read.
+    if (!isRefused(error) || isRepeat) throw error;
+    return authorize(session, signer, order, true);
+  }
+}
+
+function isRefused(error: unknown): boolean {
+  return error instanceof IssuanceError && error.failure.kind === "refused";
 }
 
 function challengeError({ error, validationRecord }: Json): IssuanceError {

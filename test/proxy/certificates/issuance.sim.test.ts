@@ -40,6 +40,20 @@ test("issuance: leaders that each end while they place the order stop after thre
   t.deepEqual([scene.acme.orders.length, scene.states], [3, ["stalled"]]);
 });
 
+test("issuance: a refused challenge fails the order only if it is still pending", async (t) => {
+  const scene = await IssuanceScene.start();
+  scene.acme.intercept = (path) => {
+    // The first validation ends between the read of its state and this request.
+    if (path === "/challenge/0") scene.acme.orders[0]!.validatedAtMs = 0;
+    return path.startsWith("/challenge/") ? problem(400, "malformed") : undefined;
+  };
+
+  await scene.route("web", SHOP);
+  await scene.route("www", "www.example.org");
+
+  t.deepEqual([scene.acme.orders.length, scene.states], [2, [VALID, "refused"]]);
+});
+
 test("issuance: a rate limit holds under new leaders, after a redeployment and against renew", async (t) => {
   const scene = await IssuanceScene.start();
   const { acme, cluster } = scene;
