@@ -146,7 +146,7 @@ test("tidy: src has no copy of a shared helper", (t) => {
 
 test("tidy: the search text of every mutant occurs exactly once", (t) => {
   for (const { name, file, find } of MUTANTS) {
-    const parts = readFileSync(`build/${file}`, "utf8").split(find);
+    const parts = readFileSync(file, "utf8").split(find);
     t.is(parts.length - 1, 1, `${name}: occurrences in ${file}`);
   }
 });

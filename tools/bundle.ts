@@ -1,4 +1,4 @@
-/** Build step: replaces the compiler's `build/bin/*.js` with bundles, which start faster. */
+/** Build step: bundles the programs into `build/bin`, because one file starts faster than many. */
 import { bundlePrograms } from "./release/bundle.ts";
 
 await bundlePrograms();

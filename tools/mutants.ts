@@ -4,12 +4,22 @@
  * `npm run mutants -- NAME…` selects mutants by a part of their name or file. `--seeds N` limits
  * the simulation of a mutant that no test catches.
  */
+import "../bench/without-wrappers.ts";
 import { spawn } from "node:child_process";
-import { cpSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
+import {
+  cpSync,
+  mkdirSync,
+  mkdtempSync,
+  readFileSync,
+  rmSync,
+  symlinkSync,
+  writeFileSync,
+} from "node:fs";
 import { tmpdir } from "node:os";
-import { join } from "node:path";
+import { dirname, join } from "node:path";
 import { createInterface } from "node:readline";
 import { parseArgs } from "node:util";
+import { compile } from "./compile.mjs";
 import { MUTANTS } from "./mutants/list.ts";
 import type { Mutant } from "./mutants/mutant.ts";
 import { readTapLine } from "./test/tap.ts";
@@ -29,7 +39,14 @@ const selected = MUTANTS.filter(
 const workDir = mkdtempSync(join(tmpdir(), "skein-mutants-"));
 process.once("exit", () => rmSync(workDir, { recursive: true, force: true }));
 cpSync("build", join(workDir, "build"), { recursive: true });
-for (const name of ["node_modules", "package.json", "proto", "layers.mjs", "test"]) {
+for (const name of [
+  "node_modules",
+  "package.json",
+  "tsconfig.json",
+  "proto",
+  "layers.mjs",
+  "test",
+]) {
   symlinkSync(join(process.cwd(), name), join(workDir, name));
 }
 writeFileSync(
@@ -56,23 +73,29 @@ process.exitCode = survivors > 0 ? 1 : 0;
 
 /** Returns the test or seed count that catches the mutant, or undefined if it survives. */
 async function testMutant(mutant: Mutant): Promise<string | undefined> {
-  const path = join(workDir, "build", mutant.file);
-  const text = readFileSync(path, "utf8");
+  const text = readFileSync(mutant.file, "utf8");
   const parts = text.split(mutant.find);
   if (parts.length !== 2) {
     throw new Error(
       `"${mutant.name}": the search text occurs ${parts.length - 1} times in ${mutant.file}`,
     );
   }
-  writeFileSync(path, parts.join(mutant.replace));
+  await install(mutant.file, parts.join(mutant.replace));
   try {
     const title = await failingTest(mutant.tests);
     if (title !== undefined) return `test: ${title}`;
     const seeds = await seedsUntilCaught(mutant.profile);
     return seeds === undefined ? undefined : `${seeds} seeds of ${mutant.profile}`;
   } finally {
-    writeFileSync(path, text);
+    await install(mutant.file, text);
   }
+}
+
+/** Compiles `source` into the copy, in place of the module `file`. */
+async function install(file: string, source: string): Promise<void> {
+  mkdirSync(dirname(join(workDir, file)), { recursive: true });
+  writeFileSync(join(workDir, file), source);
+  for (const { path, text } of await compile([file], workDir)) writeFileSync(path, text);
 }
 
 /** Returns the title of the first failing test, if any. */

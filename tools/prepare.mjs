@@ -15,8 +15,7 @@ const isNestedInstall = env._PACOTE_NO_PREPARE_ !== undefined;
 if (env.npm_command !== "ci" && !isNestedInstall) {
   removeLinkToClone();
   if (!existsSync("node_modules/typescript")) npm("ci", "--include=dev", "--no-audit", "--no-fund");
-  run(process.execPath, "node_modules/typescript/bin/tsc", "--noCheck");
-  npm("run", "--silent", "bundle");
+  run(process.execPath, "tools/build.mjs");
 }
 
 /**

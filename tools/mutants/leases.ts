@@ -4,10 +4,10 @@ const LEASES = {
   tests: ["build/test/cluster/at-most-one/leases.sim.test.js"],
   profile: "at-most-one",
 };
-const RULES = { ...LEASES, file: "src/manager/orchestrator/moves/leases.js" };
-const LEADER = { ...LEASES, file: "src/manager/control-api/services/leases.js" };
-const AGENT = { ...LEASES, file: "src/worker/agent/tasks/task-leases.js" };
-const TIMES = { ...LEASES, file: "src/model/node/leases.js" };
+const RULES = { ...LEASES, file: "src/manager/orchestrator/moves/leases.ts" };
+const LEADER = { ...LEASES, file: "src/manager/control-api/services/leases.ts" };
+const AGENT = { ...LEASES, file: "src/worker/agent/tasks/task-leases.ts" };
+const TIMES = { ...LEASES, file: "src/model/node/leases.ts" };
 
 /** Bugs that let two containers of an at-most-one service run at once. */
 export const LEASE_MUTANTS: readonly Mutant[] = [
@@ -77,7 +77,7 @@ export const LEASE_MUTANTS: readonly Mutant[] = [
   {
     name: "lease expiry reported as success",
     bug: "A job that the watchdog stopped counts as complete.",
-    file: "src/worker/agent/tasks/expanding-engine.js",
+    file: "src/worker/agent/tasks/expanding-engine.ts",
     find: "return hasExpired ?",
     replace: "return false ?",
     ...LEASES,

@@ -39,8 +39,8 @@ export const MUTANTS: readonly Mutant[] = [
     {
       name: "vote twice",
       bug: "A member grants several votes in one term.",
-      find: "const canVote = ctx.vote === request.from ||",
-      replace: "const canVote = true || ctx.vote === request.from ||",
+      find: "ctx.vote === request.from ||",
+      replace: "true || ctx.vote === request.from ||",
     },
     {
       name: "vote for a shorter log",
@@ -286,7 +286,7 @@ export const MUTANTS: readonly Mutant[] = [
   {
     name: "no sync at all",
     bug: "The log is written without waiting for the disk.",
-    file: "src/raft/disk/log-store.js",
+    file: "src/raft/disk/log-store.ts",
     find: "{ sync: writes.some(({ mustSync }) => mustSync) }",
     replace: "{ sync: false }",
     tests: DISK_TESTS,
@@ -295,7 +295,7 @@ export const MUTANTS: readonly Mutant[] = [
   {
     name: "no sync on open",
     bug: "Unsynced entries recovered after a failed write are acknowledged.",
-    file: "src/raft/disk/log-store.js",
+    file: "src/raft/disk/log-store.ts",
     find: "if (recovered.hardState !== EMPTY_HARD_STATE) {",
     replace: "if (false) {",
     tests: DISK_TESTS,
@@ -304,7 +304,7 @@ export const MUTANTS: readonly Mutant[] = [
   {
     name: "checksum ignored",
     bug: "A record with a wrong checksum is accepted.",
-    file: "src/raft/disk/records.js",
+    file: "src/raft/disk/records.ts",
     find: "if (stored !== computed) {",
     replace: "if (false) {",
     tests: DISK_TESTS,
@@ -313,7 +313,7 @@ export const MUTANTS: readonly Mutant[] = [
   {
     name: "write after a failure",
     bug: "A store appends batches after the truncated record of a failed write.",
-    file: "src/system/storage/fail-stop.js",
+    file: "src/system/storage/fail-stop.ts",
     find: "if (this.#failure)",
     replace: "if (false)",
     tests: ["build/test/system/storage/encrypted-storage.test.js"],
@@ -322,7 +322,7 @@ export const MUTANTS: readonly Mutant[] = [
   {
     name: "plaintext left on disk",
     bug: "A crash at the end of the initial encryption leaves plaintext on disk.",
-    file: "src/system/storage/encrypted-storage.js",
+    file: "src/system/storage/encrypted-storage.ts",
     find: "let hadPlaintext = progress !== undefined;",
     replace: "let hadPlaintext = false;",
     tests: ["build/test/system/storage/encrypted-storage.test.js"],
@@ -331,7 +331,7 @@ export const MUTANTS: readonly Mutant[] = [
   {
     name: "unsynced deletions",
     bug: "A deleted value may return after its key was removed.",
-    file: "src/system/storage/encrypted-storage.js",
+    file: "src/system/storage/encrypted-storage.ts",
     find: '|| changes.some(({ type }) => type === "del")',
     replace: "",
     tests: ["build/test/system/storage/encrypted-storage.test.js"],

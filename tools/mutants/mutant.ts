@@ -1,9 +1,9 @@
-/** A deliberate bug: a text replacement in the compiled code. */
+/** A deliberate bug: a text replacement in a source. */
 export interface Mutant {
   readonly name: string;
   /** One-sentence description. */
   readonly bug: string;
-  /** Path below build/. It must contain `find` exactly once. */
+  /** Must contain `find` exactly once. */
   readonly file: string;
   readonly find: string;
   readonly replace: string;
@@ -19,7 +19,7 @@ export function inModule(
   tests: readonly string[] = [module],
 ): readonly Mutant[] {
   const common = {
-    file: `src/${module}.js`,
+    file: `src/${module}.ts`,
     tests: tests.map((path) => `build/test/${path}.test.js`),
     profile: "default",
   };

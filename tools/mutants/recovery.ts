@@ -5,7 +5,7 @@ export const RECOVERY_MUTANTS: readonly Mutant[] = [
   {
     name: "vote request before the sync",
     bug: "A candidate requests votes before its term is durable.",
-    file: "src/raft/core/roles/candidate.js",
+    file: "src/raft/core/roles/candidate.ts",
     find: 'ctx.sendAfterWrite({ type: "voteRequest", ...envelope',
     replace: 'ctx.send({ type: "voteRequest", ...envelope',
     tests: ["build/test/raft/core/scenarios.test.js"],
@@ -14,7 +14,7 @@ export const RECOVERY_MUTANTS: readonly Mutant[] = [
   {
     name: "torn batch taken for corruption",
     bug: "A later fragment of a torn batch counts as a later record.",
-    file: "src/system/real/leveldb/level-log.js",
+    file: "src/system/real/leveldb/level-log.ts",
     find: "if (endsRecord ||",
     replace: "if (true ||",
     tests: ["build/test/system/real/leveldb/level-check.test.js"],
@@ -23,7 +23,7 @@ export const RECOVERY_MUTANTS: readonly Mutant[] = [
   {
     name: "handover rejected",
     bug: "Followers reject the messages of a leader that removed itself.",
-    file: "src/raft/peers/raft-service.js",
+    file: "src/raft/peers/raft-service.ts",
     find: "mailbox.follows(from, term)",
     replace: "false",
     tests: ["build/test/raft/failover.sim.test.js"],
@@ -32,7 +32,7 @@ export const RECOVERY_MUTANTS: readonly Mutant[] = [
   {
     name: "stall extends the lease",
     bug: "A follower with a raised election timeout ignores candidates.",
-    file: "src/raft/core/roles/follower.js",
+    file: "src/raft/core/roles/follower.ts",
     find: "this.#leaseElapsed >=",
     replace: "this.#elapsed >=",
     tests: ["build/test/raft/failover.sim.test.js"],
@@ -41,7 +41,7 @@ export const RECOVERY_MUTANTS: readonly Mutant[] = [
   {
     name: "any message counts as replication",
     bug: "A manager that receives nothing is reachable, because it requests votes.",
-    file: "src/raft/driver/status-tracker.js",
+    file: "src/raft/driver/status-tracker.ts",
     find: "RESPONSES.has(type)",
     replace: "true",
     tests: ["build/test/raft/address-change.sim.test.js"],
@@ -50,7 +50,7 @@ export const RECOVERY_MUTANTS: readonly Mutant[] = [
   {
     name: "heartbeats count as replication",
     bug: "A manager whose disk hangs is reachable.",
-    file: "src/raft/driver/status-tracker.js",
+    file: "src/raft/driver/status-tracker.ts",
     find: ">= NO_PROGRESS_MS",
     replace: ">= Infinity",
     tests: ["build/test/raft/address-change.sim.test.js"],
@@ -59,7 +59,7 @@ export const RECOVERY_MUTANTS: readonly Mutant[] = [
   {
     name: "new address waits for its commit",
     bug: "Peers keep calling a manager at its old address.",
-    file: "src/raft/peers/peers.js",
+    file: "src/raft/peers/peers.ts",
     find: "this.#setPeer(member, address);",
     replace: "",
     tests: ["build/test/raft/address-change.sim.test.js"],
@@ -68,7 +68,7 @@ export const RECOVERY_MUTANTS: readonly Mutant[] = [
   {
     name: "last voter abandoned",
     bug: "A removed member stops while the last voter still needs its vote.",
-    file: "src/raft/driver/own-removal.js",
+    file: "src/raft/driver/own-removal.ts",
     find: "this.#otherVoters().length === 1",
     replace: "false",
     tests: ["build/test/raft/driver/own-removal.sim.test.js"],
@@ -77,7 +77,7 @@ export const RECOVERY_MUTANTS: readonly Mutant[] = [
   {
     name: "last voter rejected",
     bug: "A removed member with a longer log never votes for the last voter.",
-    file: "src/raft/core/role-context.js",
+    file: "src/raft/core/role-context.ts",
     find: "voter !== candidate",
     replace: "true",
     tests: ["build/test/raft/driver/own-removal.sim.test.js"],
@@ -86,7 +86,7 @@ export const RECOVERY_MUTANTS: readonly Mutant[] = [
   {
     name: "removal reported before the sync",
     bug: "A member confirms a removal whose commit index a crash can lose.",
-    file: "src/raft/peers/raft-service.js",
+    file: "src/raft/peers/raft-service.ts",
     find: "mailbox.isMembershipDurable",
     replace: "true",
     tests: ["build/test/raft/driver/own-removal.sim.test.js"],
@@ -95,7 +95,7 @@ export const RECOVERY_MUTANTS: readonly Mutant[] = [
   {
     name: "one removal report suffices",
     bug: "A voter accepts its removal from one manager without epochs.",
-    file: "src/raft/driver/own-removal.js",
+    file: "src/raft/driver/own-removal.ts",
     find: "!registry.members.has(raft.id)",
     replace: "true",
     tests: ["build/test/raft/driver/own-removal.sim.test.js"],
@@ -104,7 +104,7 @@ export const RECOVERY_MUTANTS: readonly Mutant[] = [
   {
     name: "removal report from an older log",
     bug: "A member accepts its removal from a manager whose log is behind its own.",
-    file: "src/raft/driver/own-removal.js",
+    file: "src/raft/driver/own-removal.ts",
     find: "isOlder(committed, raft.log.last)",
     replace: "false",
     tests: ["build/test/raft/driver/own-removal.sim.test.js"],
@@ -113,7 +113,7 @@ export const RECOVERY_MUTANTS: readonly Mutant[] = [
   {
     name: "own report releases the vote",
     bug: "A removed member takes its own report for the last voter's confirmation.",
-    file: "src/raft/driver/own-removal.js",
+    file: "src/raft/driver/own-removal.ts",
     find: "isOlder(raft.log.last, committed)",
     replace: "!reporter",
     tests: ["build/test/raft/driver/own-removal.sim.test.js"],
@@ -122,7 +122,7 @@ export const RECOVERY_MUTANTS: readonly Mutant[] = [
   {
     name: "short torn tail taken for corruption",
     bug: "A few unwritten bytes at the end of the log file prevent a start.",
-    file: "src/system/real/leveldb/level-log.js",
+    file: "src/system/real/leveldb/level-log.ts",
     find: " || to === bytes.length",
     replace: "",
     tests: ["build/test/sim/log-image.test.js"],
@@ -131,7 +131,7 @@ export const RECOVERY_MUTANTS: readonly Mutant[] = [
   {
     name: "lease read",
     bug: "A leader with the leaseReads option serves reads without a heartbeat round.",
-    file: "src/raft/core/roles/leader.js",
+    file: "src/raft/core/roles/leader.ts",
     find: "this.#reads.add(read, commitIndex);",
     replace:
       "this.#ctx.options.leaseReads ? this.#answerRead(read, commitIndex) : this.#reads.add(read, commitIndex);",

@@ -117,7 +117,7 @@ export const TASK_DELIVERY_MUTANTS: readonly Mutant[] = [
   {
     name: "starts never wait",
     bug: "Neither the leader nor the agent orders a stop and a start.",
-    file: "src/model/task/start-order.js",
+    file: "src/model/task/start-order.ts",
     find: "if (this.#occupants.size === 0)",
     replace: "if (true)",
     // Left to the simulation, which checks the engines.

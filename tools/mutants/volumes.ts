@@ -8,7 +8,7 @@ export const VOLUME_MUTANTS: readonly Mutant[] = [
   {
     name: "volume rule unchecked at assignment",
     bug: "Two services that share a new volume are assigned to different nodes in one round.",
-    file: "src/manager/leader/volume-placement.js",
+    file: "src/manager/leader/volume-placement.ts",
     find: "!rule.admits(node.id)",
     replace: "false",
     ...HOMES,
@@ -16,7 +16,7 @@ export const VOLUME_MUTANTS: readonly Mutant[] = [
   {
     name: "volume home ignored",
     bug: "A task's successor is placed without regard to its volume.",
-    file: "src/scheduler/volumes/volume-rule.js",
+    file: "src/scheduler/volumes/volume-rule.ts",
     find: "!follows(view, use, home)",
     replace: "true",
     ...HOMES,
@@ -24,7 +24,7 @@ export const VOLUME_MUTANTS: readonly Mutant[] = [
   {
     name: "vanished volume created again",
     bug: "An agent starts an assigned task although its volume is gone.",
-    file: "src/worker/agent/tasks/expanding-engine.js",
+    file: "src/worker/agent/tasks/expanding-engine.ts",
     find: "await checkVolumes(this.#engine.volumes, task, signal);",
     replace: "",
     ...HOMES,
@@ -32,7 +32,7 @@ export const VOLUME_MUTANTS: readonly Mutant[] = [
   {
     name: "volume hold ignored",
     bug: "A task starts on the source while its volume is being moved.",
-    file: "src/manager/control-api/volumes/holds.js",
+    file: "src/manager/control-api/volumes/holds.ts",
     find: "supersededNodeIds, hold }",
     replace: "supersededNodeIds }",
     ...MOVES,
@@ -40,7 +40,7 @@ export const VOLUME_MUTANTS: readonly Mutant[] = [
   {
     name: "volume hold kept",
     bug: "Tasks wait permanently after an interrupted move.",
-    file: "src/manager/control-api/volumes/tidy.js",
+    file: "src/manager/control-api/volumes/tidy.ts",
     find: "endHold(tx, name))",
     replace: "undefined)",
     ...MOVES,
@@ -48,7 +48,7 @@ export const VOLUME_MUTANTS: readonly Mutant[] = [
   {
     name: "volume copy not verified",
     bug: "A damaged copy becomes the home.",
-    file: "src/worker/agent/volumes/carry-out.js",
+    file: "src/worker/agent/volumes/carry-out.ts",
     find: "own !== (await nextChunk(chunks)).fingerprint",
     replace: "false",
     ...MOVES,

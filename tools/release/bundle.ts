@@ -66,7 +66,7 @@ export async function bundlePrograms(): Promise<void> {
 }
 
 function writeOutput(files: readonly OutputFile[]): void {
-  mkdirSync(CHUNKS, { recursive: true });
+  for (const folder of [CHUNKS, "build/bin"]) mkdirSync(folder, { recursive: true });
   const stale = new Set(readdirSync(CHUNKS).map((name) => resolve(CHUNKS, name)));
   for (const { path, text } of files) {
     // Atomic, so that a starting program never reads a partial file.

@@ -10,7 +10,7 @@ const OWN_WORKER_MODULE =
   /^(node:(child_process|dgram|http|net|timers|tls|worker)|@grpc)|\/real\/(clock|files|log|storage)\.js/;
 /** Hooks and snapshots would belong to the group, and ava rejects tests after a top-level await. */
 const OWN_WORKER_SYNTAX = /\btest(\.serial)?\.(before|after)|\bt\.snapshot\(|^(?![ /}]).*\bawait /m;
-const IMPORT = /^(?:import|export) (?:[^"\n]* from )?"([^"]+)";/gm;
+const IMPORT = /^(?:import|export|\}) (?:[^"\n]*from )?"([^"]+)";/gm;
 
 /** True if neither the compiled test file nor its helpers need a worker of their own. */
 export function canShareWorker(file: string): boolean {

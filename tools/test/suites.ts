@@ -40,6 +40,7 @@ const LONG = [
 const RELEASE = ["alert-rules", "tools", "restore"];
 
 const STATIC = [
+  check("types", "tsc -p tsconfig.json --noEmit"),
   check("layers", "depcruise --config .dependency-cruiser.mjs src bin"),
   check("types of the pure layers", "tsc -p tsconfig.pure.json"),
   check("types of the board", "tsc -p src/board"),

@@ -1,0 +1,4 @@
+export function compile(
+  sources: readonly string[],
+  root?: string,
+): Promise<{ readonly path: string; readonly text: string }[]>;
