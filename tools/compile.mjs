@@ -1,11 +1,9 @@
+import { relative } from "node:path";
 import { build } from "esbuild";
-
-/** A relative module specifier in esbuild's output, up to its extension. */
-const SPECIFIER = /(^(?:import|export|\}) (?:[^"\n]*from )?|\bimport\(\s*)("\.[^"\n]*)\.ts"/gm;
 
 /** Compiles each source below `root` to a module in its `build/`. Checks no types, and writes nothing. */
 export async function compile(sources, root = process.cwd()) {
-  const { outputFiles } = await build({
+  const { outputFiles, metafile } = await build({
     absWorkingDir: root,
     entryPoints: sources,
     outbase: ".",
@@ -15,7 +13,18 @@ export async function compile(sources, root = process.cwd()) {
     charset: "utf8",
     sourcemap: true,
     sourcesContent: false,
+    metafile: true,
     write: false,
   });
-  return outputFiles.map(({ path, text }) => ({ path, text: text.replace(SPECIFIER, '$1$2.js"') }));
+  return outputFiles.map(({ path, text }) => {
+    const { imports } = metafile.outputs[relative(root, path).replaceAll("\\", "/")];
+    return { path, text: importingCompiled(text, imports) };
+  });
+}
+
+/** esbuild keeps the extension `.ts` in imports. `.js` is as long, so the source map stays valid. */
+function importingCompiled(text, imports) {
+  return text.replace(/"(\.[\w./-]+)\.ts"/g, (literal, module) =>
+    imports.some(({ path }) => path === `${module}.ts`) ? `"${module}.js"` : literal,
+  );
 }

@@ -35,7 +35,7 @@ export const MUTANTS: readonly Mutant[] = [
   ...VOLUME_MUTANTS,
   ...LEASE_MUTANTS,
   ...TAKEOVER_MUTANTS,
-  ...inCore("roles/voter.js", [
+  ...inCore("roles/voter.ts", [
     {
       name: "vote twice",
       bug: "A member grants several votes in one term.",
@@ -55,7 +55,7 @@ export const MUTANTS: readonly Mutant[] = [
       replace: "if (false) {",
     },
   ]),
-  ...inCore("raft.js", [
+  ...inCore("raft.ts", [
     {
       name: "lease ignored",
       bug: "A follower of a live leader adopts a candidate's term.",
@@ -87,7 +87,7 @@ export const MUTANTS: readonly Mutant[] = [
       replace: "return role instanceof Leader;",
     },
   ]),
-  ...inCore("ready.js", [
+  ...inCore("ready.ts", [
     {
       name: "respond before the sync",
       bug: "Votes and acknowledgements are sent before they are durable.",
@@ -108,7 +108,7 @@ export const MUTANTS: readonly Mutant[] = [
       replace: "if (true) {",
     },
   ]),
-  ...inCore("role-context.js", [
+  ...inCore("role-context.ts", [
     {
       name: "forget the vote",
       bug: "A restart loses the stored vote.",
@@ -116,7 +116,7 @@ export const MUTANTS: readonly Mutant[] = [
       replace: "this.vote = undefined;",
     },
   ]),
-  ...inCore("roles/leader.js", [
+  ...inCore("roles/leader.ts", [
     {
       name: "removal deferred",
       bug: "Replication to a removed member stops before it learns of its removal.",
@@ -161,7 +161,7 @@ export const MUTANTS: readonly Mutant[] = [
       replace: "if (false)",
     },
   ]),
-  ...inCore("reads.js", [
+  ...inCore("reads.ts", [
     {
       name: "a read without a round",
       bug: "A read is confirmed by heartbeats that were sent before it came.",
@@ -169,7 +169,7 @@ export const MUTANTS: readonly Mutant[] = [
       replace: "round: this.#round",
     },
   ]),
-  ...inCore("roles/replicator.js", [
+  ...inCore("roles/replicator.ts", [
     {
       name: "leader counts unstable entries",
       bug: "A leader counts its own entries before they are durable.",
@@ -189,7 +189,7 @@ export const MUTANTS: readonly Mutant[] = [
       replace: "",
     },
   ]),
-  ...inCore("roles/follower.js", [
+  ...inCore("roles/follower.ts", [
     {
       name: "commit beyond the match",
       bug: "A follower commits entries that the append did not match.",
@@ -203,7 +203,7 @@ export const MUTANTS: readonly Mutant[] = [
       replace: "if (false) {",
     },
   ]),
-  ...inCore("log.js", [
+  ...inCore("log.ts", [
     {
       name: "late duplicates shorten the log",
       bug: "A duplicate append truncates later entries.",
@@ -235,7 +235,7 @@ export const MUTANTS: readonly Mutant[] = [
       replace: "",
     },
   ]),
-  ...inCore("progress.js", [
+  ...inCore("progress.ts", [
     {
       name: "a stale rejection while probing",
       bug: "A leader acts on the rejection of an earlier probe.",
@@ -261,7 +261,7 @@ export const MUTANTS: readonly Mutant[] = [
       replace: "if (false)",
     },
   ]),
-  ...inCore("quorum.js", [
+  ...inCore("quorum.ts", [
     {
       name: "half is enough",
       bug: "Half of an even number of voters counts as a majority.",
@@ -275,7 +275,7 @@ export const MUTANTS: readonly Mutant[] = [
       replace: "return index;",
     },
   ]),
-  ...inCore("roles/candidate.js", [
+  ...inCore("roles/candidate.ts", [
     {
       name: "stale votes",
       bug: "A candidate counts votes from an earlier campaign.",
