@@ -7,7 +7,7 @@ const PACKAGES = ["npm", "npm-dev", "npm-peer", "npm-optional", "npm-no-pkg"];
 const filesOf = (layer) => {
   const nested = Object.keys(LAYERS).filter((other) => other.startsWith(`${layer}/`));
   const except = nested.map((other) => `(?!${other.slice(layer.length + 1)}/)`).join("");
-  const members = (MEMBERS[layer] ?? []).map((module) => `|^src/${module}[.]ts$`).join("");
+  const members = (MEMBERS[layer] ?? []).map((member) => `|^src/${member}[./]`).join("");
   const others = Object.values(MEMBERS).flat().join("|");
   return `^src/(?!(?:${others})[.]ts$)${layer}/${except}${members}`;
 };

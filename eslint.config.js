@@ -1,7 +1,7 @@
 import tseslint from "typescript-eslint";
-import { PURE } from "./layers.mjs";
+import { PURE_FOLDERS } from "./layers.mjs";
 
-const pureFiles = Object.keys(PURE).map((layer) => `src/${layer}/**/*.ts`);
+const pureFiles = PURE_FOLDERS.map((folder) => `src/${folder}/**/*.ts`);
 
 const AMBIENT_TIME_AND_RANDOMNESS = [
   { object: "Date", property: "now", message: "Take a Clock." },

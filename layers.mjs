@@ -15,15 +15,31 @@ export const PURE = {
   "manager/assignment": ["base", "model", "manager/store", "manager/allocator"],
   "manager/validation": ["base", "model", "manager/store"],
   "manager/restore": ["base", "model", "manager/orchestrator", "manager/allocator"],
-  "manager/board": ["base", "model", "scheduler", "manager/store", "manager/orchestrator"],
+  "manager/board": [
+    "base",
+    "model",
+    "scheduler",
+    "volumes/core",
+    "manager/store",
+    "manager/orchestrator",
+  ],
+  "volumes/core": ["base", "model", "scheduler"],
+  "plans/core": [
+    "base",
+    "model",
+    "scheduler",
+    "manager/store",
+    "manager/orchestrator",
+    "volumes/core",
+  ],
   "worker/task": ["base", "model"],
   "worker/overlay": ["base", "model"],
   "worker/diagnosis": [],
   "worker/socket/core": ["base"],
   "gossip/core": ["base", "model"],
-  "security/access": ["base", "model"],
+  "access/core": ["base", "model"],
   "proxy/certificates": ["base", "model"],
-  "node/takeover/plan": [
+  "takeover/core": [
     "base",
     "model",
     "manager/orchestrator",
@@ -39,7 +55,7 @@ export const PURE = {
     "manager/validation",
   ],
   "cli/notation": ["base"],
-  "cli/compose": ["base", "model", "cli/notation"],
+  "compose/core": ["base", "model", "cli/notation"],
 };
 
 /** Seams: interfaces to the outside world, and utilities that depend only on them. */
@@ -48,8 +64,24 @@ export const SEAMS = { system: ["base", "model"] };
 /** Codecs: pure except for the protobuf runtime and `Buffer`. */
 export const CODEC = { wire: ["base", "model", "system"], "api/json": ["base", "model"] };
 
-/** Modules that belong to a layer although they are outside its folder. */
-export const MEMBERS = { "api/json": ["api/api-error"] };
+/**
+ * Folders and modules that belong to a layer although they are outside its folder. A subject keeps
+ * its part of a layer in a folder of that layer's name.
+ */
+export const MEMBERS = {
+  model: ["access/model", "images/model"],
+  "api/json": ["api/api-error"],
+  "worker/agent": ["volumes/agent"],
+  "worker/engine": ["volumes/engine"],
+  node: ["images/node", "plans/node", "takeover/node"],
+  api: ["access/api", "images/api", "plans/api", "takeover/api", "volumes/api"],
+  cli: ["access/cli", "compose/cli", "images/cli", "plans/cli", "takeover/cli", "volumes/cli"],
+};
+
+export const PURE_FOLDERS = Object.keys(PURE).flatMap((layer) => [
+  layer,
+  ...(MEMBERS[layer] ?? []),
+]);
 
 /** Shells: own the sockets, disks, timers and loops; the pure layers make the decisions. */
 export const SHELL = {
@@ -60,7 +92,7 @@ export const SHELL = {
   "security/backup": ["base", "system/real"],
   rpc: ["base", "model", "system", "wire", "security"],
   "rpc/engine-api": ["base"],
-  "manager/replicated-store": ["base", "model", "system", "wire", "scheduler", "manager/store"],
+  "manager/replicated-store": ["base", "model", "system", "wire", "manager/store"],
   "manager/leader": [
     "cron",
     "base",
@@ -71,6 +103,9 @@ export const SHELL = {
     "manager/orchestrator",
     "manager/allocator",
     "manager/replicated-store",
+    "volumes/core",
+    "volumes/manager",
+    "images/manager",
   ],
   "manager/dispatcher": [
     "base",
@@ -96,9 +131,11 @@ export const SHELL = {
     "manager/allocator",
     "manager/validation",
     "manager/replicated-store",
-    "scheduler",
+    "volumes/core",
+    "volumes/manager",
+    "images/manager",
   ],
-  "manager/tokens": [
+  "volumes/manager": [
     "base",
     "model",
     "system",
@@ -107,19 +144,46 @@ export const SHELL = {
     "manager/validation",
     "manager/replicated-store",
     "manager/control-api",
+    "manager/leader",
+    "scheduler",
+    "manager/orchestrator",
+    "volumes/core",
   ],
-  "manager/deployers": [
+  "images/manager": [
     "base",
     "model",
     "system",
     "wire",
-    "security/access",
+    "manager/store",
+    "manager/validation",
+    "manager/replicated-store",
+    "manager/control-api",
+    "manager/leader",
+  ],
+  "plans/manager": [
+    "base",
+    "model",
+    "system",
+    "manager/store",
+    "manager/orchestrator",
+    "manager/allocator",
+    "manager/leader",
+    "volumes/manager",
+    "plans/core",
+  ],
+  "access/manager": [
+    "base",
+    "model",
+    "system",
+    "wire",
+    "access/core",
     "manager/store",
     "manager/validation",
     "manager/replicated-store",
     "manager/control-api",
     "manager/passages",
-    "manager/tokens",
+    "volumes/manager",
+    "images/manager",
   ],
   "worker/engine": ["base", "model", "system", "rpc/engine-api", "worker/overlay"],
   "worker/network": [
@@ -181,10 +245,11 @@ export const SHELL = {
     "proxy/plan",
     "proxy/certificates",
     "proxy/issuance",
+    "images/manager",
   ],
   node: ["*"],
   board: ["base", "model"],
-  api: ["base", "model", "system", "wire", "rpc/engine-api", "api/json", "security/access"],
+  api: ["base", "model", "system", "wire", "rpc/engine-api", "api/json", "access/core"],
   cli: [
     "base",
     "model",
@@ -198,7 +263,7 @@ export const SHELL = {
     "worker/socket/core",
     "security/backup",
     "cli/notation",
-    "cli/compose",
+    "compose/core",
   ],
 };
 

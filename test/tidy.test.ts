@@ -1,5 +1,5 @@
 import { execFileSync } from "node:child_process";
-import { existsSync, readFileSync, readdirSync } from "node:fs";
+import { existsSync, readFileSync } from "node:fs";
 import { dirname } from "node:path";
 import test from "ava";
 import { MUTANTS } from "../tools/mutants/list.ts";
@@ -8,9 +8,11 @@ import { projectFiles } from "./support/project-files.ts";
 type Layers = Readonly<Record<string, readonly string[]>>;
 // The table is plain JavaScript at the root, two folders up from the compiled test.
 const table = new URL("../../layers.mjs", import.meta.url).href;
-const { CODEC, PURE, SEAMS, SHELL } = (await import(table)) as Record<string, Layers> as Readonly<
-  Record<"CODEC" | "PURE" | "SEAMS" | "SHELL", Layers>
+const { CODEC, PURE, PURE_FOLDERS, SEAMS, SHELL } = (await import(table)) as Readonly<
+  Record<"CODEC" | "PURE" | "SEAMS" | "SHELL", Layers> & { PURE_FOLDERS: readonly string[] }
 >;
+
+const SUBJECTS = ["access", "compose", "images", "plans", "proxy", "takeover", "volumes"];
 
 const sources = projectFiles().filter(
   (path) =>
@@ -22,12 +24,7 @@ test("tidy: tsconfig.pure.json includes exactly the pure layers", (t) => {
   const config = readFileSync("tsconfig.pure.json", "utf8").replace(/^\s*\/\/.*$/gm, "");
   const { include } = JSON.parse(config) as { include: string[] };
 
-  t.deepEqual(
-    include.sort(),
-    Object.keys(PURE)
-      .map((layer) => `src/${layer}`)
-      .sort(),
-  );
+  t.deepEqual(include.sort(), PURE_FOLDERS.map((folder) => `src/${folder}`).sort());
 });
 
 test("tidy: layers.mjs names only layers and folders that exist", (t) => {
@@ -69,11 +66,13 @@ test("tidy: no file exceeds 400 lines, and the median in src is below 130", (t) 
   t.true((ofSource[Math.floor(ofSource.length / 2)] ?? 0) < 130);
 });
 
-test("tidy: folders in src have at most 15 entries and are at most three levels deep", (t) => {
+test("tidy: a subject has at most eight folders, and src is at most three levels deep", (t) => {
   const folders = [...new Set(sources.filter((path) => path.startsWith("src/")).map(dirname))];
 
   t.deepEqual(
-    folders.filter((folder) => readdirSync(folder).length > 15),
+    SUBJECTS.filter(
+      (name) => folders.filter((folder) => folder.split("/").includes(name)).length > 8,
+    ),
     [],
   );
   t.deepEqual(

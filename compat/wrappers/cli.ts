@@ -6,10 +6,10 @@ import type { currentContext, readContext } from "../../src/cli/client/context.t
 import type { queryCredentialHelper } from "../../src/cli/client/credential-helper.ts";
 import type { parseEnvironmentFile } from "../../src/cli/spec/environment.ts";
 import type { renderListing } from "../../src/cli/format/listing.ts";
-import type { containerSpec } from "../../src/cli/stack/container-spec.ts";
-import type { validateStack } from "../../src/cli/stack/check/validate-stack.ts";
-import { readStackService } from "../../src/cli/stack/files/stack-files.ts";
-import type { applyVersions } from "../../src/cli/stack/stored-versions.ts";
+import type { containerSpec } from "../../src/compose/cli/stack/container-spec.ts";
+import type { validateStack } from "../../src/compose/cli/stack/validate-stack.ts";
+import { readStackService } from "../../src/compose/cli/files/stack-files.ts";
+import type { applyVersions } from "../../src/compose/cli/stack/stored-versions.ts";
 
 /** Without `after`, requests never time out. */
 export function wrapRunSkein(current: typeof runSkein): typeof runSkein {

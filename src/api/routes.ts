@@ -11,7 +11,7 @@ import type { EventRing } from "./events/event-ring.ts";
 import { apiDocument } from "./description/document.ts";
 import { eventRoutes } from "./events/events.ts";
 import { backupRoutes } from "./swarm/backup.ts";
-import { checkStackRoute } from "./swarm/changes/check-stack.ts";
+import { checkStackRoute } from "../plans/api/check-stack.ts";
 import { explainRoutes } from "./swarm/explain.ts";
 import { jobRoutes } from "./automation/jobs.ts";
 import { logRoutes } from "./objects/logs.ts";
@@ -23,18 +23,18 @@ import { serviceRoutes } from "./objects/services.ts";
 import { monitoringRoutes, type NodeMonitor } from "./swarm/monitoring.ts";
 import { swarmRoutes } from "./swarm/swarm.ts";
 import { systemRoutes } from "./swarm/system.ts";
-import { volumeDataRoutes } from "./swarm/volume-data.ts";
-import { volumeRoutes } from "./swarm/volumes.ts";
-import type { TokenAccess } from "./http/roles/token-access.ts";
-import { tokenRoutes } from "./http/roles/token-routes.ts";
+import { volumeDataRoutes } from "../volumes/api/volume-data.ts";
+import { volumeRoutes } from "../volumes/api/volumes.ts";
+import type { TokenAccess } from "../access/api/token-access.ts";
+import { tokenRoutes } from "../access/api/token-routes.ts";
 import { taskRoutes } from "./objects/tasks.ts";
-import { imageRoutes } from "./swarm/images.ts";
-import { switchRoutes, type HostSwitch } from "./engine/switch-routes.ts";
+import { imageRoutes } from "../images/api/images.ts";
+import { switchRoutes, type HostSwitch } from "../takeover/api/switch-routes.ts";
 import { proxyRoutes } from "./swarm/proxy.ts";
-import type { Client } from "./http/admit.ts";
-import { planRoute } from "./swarm/changes/plan.ts";
+import type { Client } from "../access/api/admit.ts";
+import { planRoute } from "../plans/api/plan.ts";
 import { rebalanceRoutes } from "./automation/rebalance.ts";
-import { rolloutRoutes } from "./swarm/changes/rollouts.ts";
+import { rolloutRoutes } from "../plans/api/rollouts.ts";
 
 export type BoardHandler = (
   request: IncomingMessage,

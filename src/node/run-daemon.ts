@@ -28,8 +28,8 @@ import { checkOverlaySupport } from "./engine/host-networks.ts";
 import { captureLibraryLogs } from "./monitor/library-logs.ts";
 import { Monitor } from "./monitor/monitor.ts";
 import { StateDirectory } from "./state/state-directory.ts";
-import { lazyTakeover, type LazyTakeover } from "./takeover/lazy-takeover.ts";
-import { listenersOf } from "../api/http/roles/listener.ts";
+import { lazyTakeover, type LazyTakeover } from "../takeover/node/lazy-takeover.ts";
+import { listenersOf } from "../access/api/listener.ts";
 
 /**
  * Runs a node and its API until `signal` aborts. After a disk failure the daemon stays up in state

@@ -12,7 +12,7 @@ import {
   type ServiceSpec,
   type UpdateServiceRequest,
 } from "../../src/model/generated/types.ts";
-import { changeRoutes } from "../../src/node/board/changes/change-routes.ts";
+import { changeRoutes } from "../../src/plans/node/change-routes.ts";
 import { localChannel } from "../../src/node/manager/local-channel.ts";
 import type { Channel, UnaryMethod } from "../../src/system/rpc.ts";
 import { ControlService } from "../../src/wire/generated/services.ts";

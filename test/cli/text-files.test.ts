@@ -1,7 +1,7 @@
 import test from "ava";
-import { parseDotEnv } from "../../src/cli/compose/dotenv.ts";
+import { parseDotEnv } from "../../src/compose/core/dotenv.ts";
 import { decodeText } from "../../src/cli/format/decode-text.ts";
-import { readYaml } from "../../src/cli/stack/files/read-yaml.ts";
+import { readYaml } from "../../src/compose/cli/files/read-yaml.ts";
 import { parseEnvironmentFile } from "../../src/cli/spec/environment.ts";
 
 // Tests for encodings, line endings and common mistakes in user-edited files.

@@ -1,6 +1,6 @@
 import { join } from "node:path";
 import type { ExecutionContext } from "ava";
-import { sender } from "../api/roles/scene.ts";
+import { sender } from "../access/scene.ts";
 import { installBuildx, writeFolder } from "./images/support.ts";
 import { IMAGE } from "./rig/engine-image.ts";
 import { rigTests } from "./rig/guard.ts";

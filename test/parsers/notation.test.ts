@@ -1,6 +1,6 @@
 import { isIP } from "node:net";
 import fc from "fast-check";
-import { interpolate } from "../../src/cli/compose/interpolate.ts";
+import { interpolate } from "../../src/compose/core/interpolate.ts";
 import { formatCpus } from "../../src/cli/format/quantity.ts";
 import { parseDuration, formatDuration } from "../../src/base/notation/duration.ts";
 import {

@@ -5,7 +5,7 @@ import {
   makeServiceChange,
   type PlanRequest,
 } from "../../src/model/generated/types.ts";
-import { planRequest } from "../../src/node/board/changes/plan-request.ts";
+import { planRequest } from "../../src/plans/node/plan-request.ts";
 import { realClock } from "../../src/system/real/clock.ts";
 import { webService } from "../manager/support/cluster.ts";
 import { RolloutScene, routedSpec } from "./rollout-scene.ts";

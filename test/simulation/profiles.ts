@@ -4,7 +4,7 @@ import { forcedBack } from "../cluster/forced-back.ts";
 import { forcedClusters } from "../cluster/forced.ts";
 import { CoreSim } from "../raft/support/core-sim.ts";
 import { NodeSim } from "../raft/support/node-sim.ts";
-import { TakeoverSim } from "../raft/takeover/takeover-sim.ts";
+import { TakeoverSim } from "../takeover/takeover-sim.ts";
 import type { SimRun } from "./run.ts";
 import { DATABASES } from "./databases-workload.ts";
 import { HOMES, watchHomes } from "./homes-workload.ts";

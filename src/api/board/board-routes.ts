@@ -1,7 +1,7 @@
 import { isRecord } from "../../base/object/is-record.ts";
 import type { BoardLink } from "../../model/board/details.ts";
 import { ACTION_KINDS, type BoardAction } from "../../model/board/messages.ts";
-import type { Access } from "../http/access.ts";
+import type { Access } from "../../access/api/access.ts";
 import { badRequest } from "../api-error.ts";
 import { OK, json, param, type ApiRequest, type ApiRoute } from "../http/request.ts";
 import type { BoardApiDeps } from "./board-source.ts";

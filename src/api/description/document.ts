@@ -4,11 +4,11 @@ import { BACKUP_OPERATIONS } from "./backup-operations.ts";
 import { BOARD_OPERATIONS } from "./board-operations.ts";
 import { CLUSTER_OPERATIONS } from "./cluster-operations.ts";
 import { MONITORING_OPERATIONS } from "./monitoring-operations.ts";
-import { IMAGE_OPERATIONS } from "./image-operations.ts";
+import { IMAGE_OPERATIONS } from "../../images/api/image-operations.ts";
 import { JOB_OPERATIONS } from "./job-operations.ts";
 import { OBJECT_OPERATIONS } from "./object-operations.ts";
-import { TOKEN_OPERATIONS } from "./token-operations.ts";
-import { VOLUME_OPERATIONS } from "./volume-operations.ts";
+import { TOKEN_OPERATIONS } from "../../access/api/token-operations.ts";
+import { VOLUME_OPERATIONS } from "../../volumes/api/volume-operations.ts";
 import {
   TEXT,
   objectOf,
@@ -16,9 +16,9 @@ import {
   type Operation,
   type Operations,
 } from "./operation.ts";
-import { SWITCH_OPERATIONS } from "./switch-operations.ts";
+import { SWITCH_OPERATIONS } from "../../takeover/api/switch-operations.ts";
 import { PROXY_OPERATIONS } from "./proxy-operations.ts";
-import { CHANGE_OPERATIONS } from "./change-operations.ts";
+import { CHANGE_OPERATIONS } from "../../plans/api/change-operations.ts";
 import { REBALANCE_OPERATIONS } from "./rebalance-operations.ts";
 
 /** Routes that the daemon serves itself. Routes forwarded to the engine are not described. */

@@ -47,7 +47,7 @@ import {
   refuseGlobalPlugin,
   refuseName,
 } from "./create-checks.ts";
-import { checkStack, deny } from "../../security/access/deployer/scope.ts";
+import { checkStack, deny } from "../../access/core/scope.ts";
 
 interface Deps {
   readonly engine: LocalEngine | undefined;

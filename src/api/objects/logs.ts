@@ -28,7 +28,7 @@ import {
   type ApiRequest,
   type ApiRoute,
 } from "../http/request.ts";
-import { checkStack } from "../../security/access/deployer/scope.ts";
+import { checkStack } from "../../access/core/scope.ts";
 
 interface Deps {
   readonly node: Pick<NodeControl, "control">;

@@ -46,7 +46,7 @@ import { serviceWarnings, clusterWarnings } from "./service-warnings.ts";
 import { withoutNewerThan } from "./spec-versions.ts";
 import { checkManagerFeatures } from "./manager-features.ts";
 import { withAutoscaledCount } from "../../model/labels/autoscaling.ts";
-import { isSameRegistry } from "../../security/access/deployer/image-rules.ts";
+import { isSameRegistry } from "../../access/core/image-rules.ts";
 
 interface Deps {
   readonly entropy: Entropy;

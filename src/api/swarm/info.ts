@@ -21,8 +21,8 @@ import { RELEASE_FEATURES, hasFeature } from "../../model/node/features.ts";
 import { labelWarnings, nodeLabelWarnings } from "../../model/labels/schema/checks.ts";
 import { supportChecks, supportWarnings } from "../../model/labels/schema/support-warnings.ts";
 import { displayName } from "../../model/node/node-name.ts";
-import { redactSettings } from "../../security/access/redact.ts";
-import type { Role } from "../../security/access/role.ts";
+import { redactSettings } from "../../access/core/redact.ts";
+import type { Role } from "../../access/core/role.ts";
 
 type JsonObject = Readonly<Record<string, unknown>>;
 

@@ -42,7 +42,7 @@ export const ENTRIES: readonly Entry[] = [
     name: "token",
     summary: "Give pipelines and dashboards limited access to the API",
     heading: START,
-    load: async () => (await import("./swarm/token.ts")).token,
+    load: async () => (await import("../../access/cli/token.ts")).token,
   },
   {
     name: "leave",
@@ -60,13 +60,13 @@ export const ENTRIES: readonly Entry[] = [
     name: "up",
     summary: "Build and deploy the Compose project in this directory",
     heading: RUN,
-    load: async () => (await import("./compose/compose-up.ts")).up,
+    load: async () => (await import("../../compose/cli/compose-up.ts")).up,
   },
   {
     name: "down",
     summary: "Remove the Compose project in this directory",
     heading: RUN,
-    load: async () => (await import("./compose/compose-down.ts")).down,
+    load: async () => (await import("../../compose/cli/compose-down.ts")).down,
   },
   {
     name: "service",
@@ -84,13 +84,13 @@ export const ENTRIES: readonly Entry[] = [
     name: "compose",
     summary: "Run a Compose project as it is",
     heading: RUN,
-    load: async () => (await import("./compose/compose.ts")).compose,
+    load: async () => (await import("../../compose/cli/compose.ts")).compose,
   },
   {
     name: "stack",
     summary: "Deploy services together from Compose files",
     heading: RUN,
-    load: async () => (await import("./stack/stack.ts")).stack,
+    load: async () => (await import("../../compose/cli/stack.ts")).stack,
   },
   {
     name: "explain",
@@ -150,13 +150,13 @@ export const ENTRIES: readonly Entry[] = [
     name: "image",
     summary: "Store images in the cluster, without a registry",
     heading: RUN,
-    load: async () => (await import("./objects/image.ts")).image,
+    load: async () => (await import("../../images/cli/image.ts")).image,
   },
   {
     name: "volume",
     summary: "Find, move, back up and remove the services' data",
     heading: RUN,
-    load: async () => (await import("./objects/volume.ts")).volume,
+    load: async () => (await import("../../volumes/cli/volume.ts")).volume,
   },
   {
     name: "node",
@@ -180,13 +180,13 @@ export const ENTRIES: readonly Entry[] = [
     name: "takeover",
     summary: "Take over a running Docker swarm, host by host",
     heading: NODES,
-    load: async () => (await import("./takeover/takeover.ts")).takeover,
+    load: async () => (await import("../../takeover/cli/takeover.ts")).takeover,
   },
   {
     name: "handback",
     summary: "Hand a swarm back to Docker, host by host",
     heading: NODES,
-    load: async () => (await import("./takeover/takeover.ts")).handback,
+    load: async () => (await import("../../takeover/cli/takeover.ts")).handback,
   },
   {
     name: "backup",

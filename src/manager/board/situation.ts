@@ -8,7 +8,7 @@ import type {
   Service,
   StoredImage,
 } from "../../model/generated/types.ts";
-import type { VolumeView } from "../../scheduler/volumes/volume-view.ts";
+import type { VolumeView } from "../../volumes/core/volume-view.ts";
 import type { ReadTx } from "../store/store.ts";
 import type { Projection } from "./projection.ts";
 

@@ -1,4 +1,4 @@
-import { statedCaller, type Caller } from "../../model/node/caller.ts";
+import { statedCaller, type Caller } from "../../access/model/caller.ts";
 import { NodeRole } from "../../model/generated/types.ts";
 import type { Certificates, ExternalSigner } from "../../system/certificates.ts";
 import type { Clock } from "../../system/clock.ts";

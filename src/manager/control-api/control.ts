@@ -10,8 +10,8 @@ import { secretRoutes } from "./secrets.ts";
 import { serviceRoutes } from "./services/services.ts";
 import { stackRoutes } from "./services/stacks.ts";
 import { taskRoutes } from "./services/tasks.ts";
-import { imageRoutes } from "./images/catalog.ts";
-import { volumeListRoutes } from "./volumes/records.ts";
+import { imageRoutes } from "../../images/manager/catalog.ts";
+import { volumeListRoutes } from "../../volumes/manager/record-routes.ts";
 import { jobRoutes } from "./services/jobs.ts";
 import { rolloutRoutes } from "./services/rollouts.ts";
 

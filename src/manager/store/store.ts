@@ -1,4 +1,4 @@
-import type { Caller } from "../../model/node/caller.ts";
+import type { Caller } from "../../access/model/caller.ts";
 import type {
   Cluster,
   Config,

@@ -2,7 +2,7 @@ import type { Task } from "../generated/types.ts";
 import { isEncrypted, isIpv6Only } from "../overlay-options.ts";
 import { FEATURES, type Feature } from "./features.ts";
 import { labelFeatures } from "../labels/schema/effects.ts";
-import { imageKeyOf } from "../images/reference.ts";
+import { imageKeyOf } from "../../images/model/reference.ts";
 import { LABELS } from "../labels/table.ts";
 
 const TASK_NEEDS: readonly (readonly [Feature, (task: Task) => boolean])[] = [

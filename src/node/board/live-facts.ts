@@ -3,8 +3,8 @@ import { logLines } from "../../api/board/log-lines.ts";
 import { NetworkPool } from "../../manager/allocator/network-pool.ts";
 import type { Capacity, Facts, Validity } from "../../manager/board/situation.ts";
 import { watchAddresses } from "../../manager/leader/watch-addresses.ts";
-import { IMAGES } from "../../manager/replicated-store/records/image-records.ts";
-import { volumeView } from "../../manager/replicated-store/records/volume-records.ts";
+import { IMAGES } from "../../images/manager/image-records.ts";
+import { volumeView } from "../../volumes/manager/volume-records.ts";
 import type { BoardManager } from "../../model/board/messages.ts";
 import {
   NodeStatus_State,

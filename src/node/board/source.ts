@@ -18,7 +18,7 @@ import { Feed } from "./feed.ts";
 import { validityOf } from "./live-facts.ts";
 import { specRows } from "./spec-rows.ts";
 import { explainBalancing } from "../../manager/control-api/services/explanations.ts";
-import { boardHistory } from "./changes/history.ts";
+import { boardHistory } from "../../plans/node/history.ts";
 
 const USAGE_TIMEOUT_MS = 2000;
 

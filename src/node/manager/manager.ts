@@ -1,8 +1,8 @@
 import { Demotions } from "../../manager/ca/demotions.ts";
 import { followLeadership, runLeader } from "../../manager/leader/leader.ts";
 import type { ReplicatedStore } from "../../manager/replicated-store/replicated-store.ts";
-import { tokenMetrics } from "../../manager/tokens/records.ts";
-import { TokenChecker } from "../../manager/tokens/token-checker.ts";
+import { tokenMetrics } from "../../access/manager/token-records.ts";
+import { TokenChecker } from "../../access/manager/token-checker.ts";
 import type { RunOutcome } from "../../raft/driver/driver.ts";
 import type { NewerCluster } from "../../raft/peers/epoch-watch.ts";
 import type { RaftStatus } from "../../raft/status.ts";
@@ -30,8 +30,8 @@ import type { ManagerContext, ManagerDeps, ManagerOptions } from "./manager-deps
 import { openRaft } from "./open-raft.ts";
 import { ManagerServices } from "./services.ts";
 import { isBlacklisted } from "../../model/node/blacklist.ts";
-import { imageMetrics } from "../images/store/image-metrics.ts";
-import type { ImageReplica } from "../images/store/replica.ts";
+import { imageMetrics } from "../../images/node/store/image-metrics.ts";
+import type { ImageReplica } from "../../images/node/store/replica.ts";
 
 /** With more nodes, a follower lists them from its own store. */
 const MAX_FORWARDED_NODES = 100;

@@ -9,14 +9,14 @@ import { runRootRotation } from "../../manager/ca/root-rotation.ts";
 import { attachmentRoutes } from "../../manager/control-api/attachments.ts";
 import { controlRoutes } from "../../manager/control-api/control.ts";
 import { leaseRoutes } from "../../manager/control-api/services/leases.ts";
-import { inventoryRoutes } from "../../manager/control-api/volumes/records.ts";
-import { VolumeCommands } from "../../manager/control-api/volumes/volume-commands.ts";
+import { inventoryRoutes } from "../../volumes/manager/record-routes.ts";
+import { VolumeCommands } from "../../volumes/manager/volume-commands.ts";
 import { createDispatcher, type Dispatcher } from "../../manager/dispatcher/dispatcher.ts";
 import { LeaderOutage } from "../../manager/dispatcher/leader-outage.ts";
 import { createLogBroker, type LogBroker } from "../../manager/logbroker/log-broker.ts";
 import { createOverlays, type Overlays } from "../../manager/overlays/overlays.ts";
 import { createPassages, type Passages } from "../../manager/passages/passages.ts";
-import { tokenRoutes } from "../../manager/tokens/token-routes.ts";
+import { tokenRoutes } from "../../access/manager/token-routes.ts";
 import { managerRefusal } from "../../manager/validation/validate-features.ts";
 import {
   NodeRole,
@@ -38,19 +38,19 @@ import { steerToLeader } from "../../manager/dispatcher/steer-to-leader.ts";
 import { ManagerAddresses } from "../lifecycle/manager-addresses.ts";
 import { Leadership } from "../lifecycle/leadership.ts";
 import { proxyRoutes, runLazyProxy } from "../proxy/lazy-proxy.ts";
-import { takeoverRoutes } from "../takeover/worker-routes.ts";
+import { takeoverRoutes } from "../../takeover/node/worker-routes.ts";
 import { runDeadManagers } from "./dead-managers.ts";
 import { healthRoutes } from "./health.ts";
 import type { LeaderLink } from "./leader-link.ts";
 import { localChannel } from "./local-channel.ts";
 import type { ManagerDeps } from "./manager-deps.ts";
-import { ImageReplica } from "../images/store/replica.ts";
+import { ImageReplica } from "../../images/node/store/replica.ts";
 import { Autoscaler } from "../../manager/leader/automation/autoscaler.ts";
-import { changeRoutes } from "../board/changes/change-routes.ts";
+import { changeRoutes } from "../../plans/node/change-routes.ts";
 import { loadRoutes, rebalanceRoutes } from "../../manager/control-api/services/balancing.ts";
 import { Rebalancer } from "../../manager/leader/automation/rebalancer.ts";
-import { confiningStore } from "../../manager/deployers/confined-tx.ts";
-import { deployerRoutes } from "../../manager/deployers/deployer-routes.ts";
+import { confiningStore } from "../../access/manager/confined-tx.ts";
+import { deployerRoutes } from "../../access/manager/deployer-routes.ts";
 
 /** All managers have the same weight when an agent picks one. Source: swarmkit remotes. */
 const PEER_WEIGHT = 10;

@@ -18,7 +18,7 @@ import { reportUsage, type UsageDeps } from "../../worker/usage/report-usage.ts"
 import type { MemberDeps, MemberOptions } from "./member-deps.ts";
 import { Member } from "./member.ts";
 import { runMember } from "./run-member.ts";
-import { NodeImages } from "../images/node-images.ts";
+import { NodeImages } from "../../images/node/node-images.ts";
 
 export interface DaemonDeps extends Context {
   readonly options: DaemonOptions;

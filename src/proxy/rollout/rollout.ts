@@ -1,5 +1,5 @@
 import { deepEqual } from "../../base/object/deep-equal.ts";
-import { pinStoredImage } from "../../manager/control-api/images/image-use.ts";
+import { pinStoredImage } from "../../images/manager/image-use.ts";
 import { createService } from "../../manager/control-api/services/services.ts";
 import type { LeaderDeps } from "../../manager/leader/loop-deps.ts";
 import type { Reconciler } from "../../manager/leader/reconciler.ts";

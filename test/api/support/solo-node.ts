@@ -8,7 +8,7 @@ import type {
   TaskChange,
   ClusterChange,
 } from "../../../src/api/node-control.ts";
-import { changeRoutes } from "../../../src/node/board/changes/change-routes.ts";
+import { changeRoutes } from "../../../src/plans/node/change-routes.ts";
 import { controlRoutes } from "../../../src/manager/control-api/control.ts";
 import type { ManagerMember } from "../../../src/manager/control-api/control-deps.ts";
 import { ReplicatedStore } from "../../../src/manager/replicated-store/replicated-store.ts";

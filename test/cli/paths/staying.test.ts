@@ -1,6 +1,6 @@
 import { existsSync, renameSync } from "node:fs";
 import test from "ava";
-import { constraintsOf } from "../../../src/cli/compose/rollout/volume-groups.ts";
+import { constraintsOf } from "../../../src/compose/core/up/volume-groups.ts";
 import type { Swarm } from "../../../src/cli/engine-api/swarm.ts";
 import { TaskState } from "../../../src/model/generated/types.ts";
 import { task } from "../../support/build.ts";

@@ -1,10 +1,10 @@
 import test from "ava";
-import { hashOfSecret } from "../../../src/api/http/roles/bearer.ts";
-import { parseToken } from "../../../src/model/node/api-token.ts";
+import { hashOfSecret } from "../../../src/access/api/bearer.ts";
+import { parseToken } from "../../../src/access/model/api-token.ts";
 import { tokenAccess } from "../../../src/node/config/token-access.ts";
 import { realClock } from "../../../src/system/real/clock.ts";
 import { TokensService } from "../../../src/wire/generated/services.ts";
-import { createToken, openRoleScene } from "../../api/roles/scene.ts";
+import { createToken, openRoleScene } from "../../access/scene.ts";
 import { Machine, never } from "../machines.ts";
 import { backUp, restore } from "./support.ts";
 

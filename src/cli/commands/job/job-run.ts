@@ -4,7 +4,7 @@ import { defineCommand, PLAN_FLAG, type CommandContext } from "../../command.ts"
 import { jobPath, type Job, type JobRun } from "../../engine-api/job.ts";
 import { EXIT, ExitError } from "../../exit.ts";
 import { switchFlag } from "../../flags/flag.ts";
-import { showPlan } from "../../plan/show-plan.ts";
+import { showPlan } from "../../../plans/cli/show-plan.ts";
 import { isTransient } from "../../progress/wait.ts";
 import { tasksOfRun } from "./job-logs.ts";
 

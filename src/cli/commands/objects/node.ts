@@ -27,12 +27,12 @@ import { nodePretty } from "../../format/objects/node-pretty.ts";
 import { nodeRow, NODE_STYLE, sortNodes } from "../../format/objects/node-rows.ts";
 import { waitUntilDrained } from "../../progress/wait-drained.ts";
 import { changedLabels } from "../../spec/changed-lists.ts";
-import { volumesAt } from "../../client/volumes.ts";
-import { moveVolumesOff, usedVolumesAt } from "./volume-data.ts";
+import { volumesAt } from "../../../volumes/cli/volume-client.ts";
+import { moveVolumesOff, usedVolumesAt } from "../../../volumes/cli/volume-data.ts";
 import { nameTasks } from "../../client/task-names.ts";
 import { LISTING_FLAGS, printTasks, TASK_LISTING_FLAGS } from "../../format/listing-flags.ts";
-import { showPlan } from "../../plan/show-plan.ts";
-import type { PlannedNode } from "../../engine-api/plan.ts";
+import { showPlan } from "../../../plans/cli/show-plan.ts";
+import type { PlannedNode } from "../../../plans/cli/plan-types.ts";
 
 const ANY_NUMBER = Infinity;
 const ROLES = ["worker", "manager"] as const;

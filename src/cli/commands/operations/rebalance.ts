@@ -3,7 +3,7 @@ import { counted } from "../../../model/board/text.ts";
 import { defineCommand, refuse, type CommandContext } from "../../command.ts";
 import { EXIT, ExitError } from "../../exit.ts";
 import { switchFlag } from "../../flags/flag.ts";
-import { printPlan } from "../../plan/print-plan.ts";
+import { printPlan } from "../../../plans/cli/print-plan.ts";
 import { escapeForTerminal } from "../../format/terminal-text.ts";
 import { isTransient } from "../../progress/wait.ts";
 

@@ -7,7 +7,7 @@ import { ExitError } from "../../exit.ts";
 import { durationFlag, switchFlag, valueFlag } from "../../flags/flag.ts";
 import { labelFlag } from "../../flags/label-flags.ts";
 import type { FlagTable } from "../../flags/parse-flags.ts";
-import { showPlan } from "../../plan/show-plan.ts";
+import { showPlan } from "../../../plans/cli/show-plan.ts";
 import { updateSwarm } from "../swarm/update-request.ts";
 import { readProxyStatus } from "./proxy-status.ts";
 

@@ -10,8 +10,8 @@ import { scaledMode } from "../../spec/mode.ts";
 import { switchFlag } from "../../flags/flag.ts";
 import { confirm } from "../advice/confirm.ts";
 import { effectiveReplicas } from "../../../model/labels/autoscaling.ts";
-import { showPlan } from "../../plan/show-plan.ts";
-import type { PlannedService } from "../../engine-api/plan.ts";
+import { showPlan } from "../../../plans/cli/show-plan.ts";
+import type { PlannedService } from "../../../plans/cli/plan-types.ts";
 
 /** Adding this many tasks is often a typing mistake, and can overload the nodes. */
 const CONFIRMED_GROWTH = 1000;

@@ -2,7 +2,7 @@ import { OperationalError } from "../../../base/errors.ts";
 import { defineCommand, orRefuse } from "../../command.ts";
 import { InvalidTextError } from "../../format/decode-text.ts";
 import { CREATE_FLAGS } from "../../flags/service-create-flags.ts";
-import { pinImage } from "../../client/image-digest.ts";
+import { pinImage } from "../../../images/cli/image-digest.ts";
 import { waitForService } from "../../progress/wait.ts";
 import { addReferences } from "../../spec/references.ts";
 import { withCredentialSpec } from "../../spec/credential-spec.ts";
@@ -11,7 +11,7 @@ import { newServiceSpec } from "../../spec/create-spec.ts";
 import { newEnvironment, parseEnvironmentFile } from "../../spec/environment.ts";
 import type { CliEnvironment } from "../../cli-environment.ts";
 import { checkFeatureSupport } from "../../spec/feature-support.ts";
-import { showPlan } from "../../plan/show-plan.ts";
+import { showPlan } from "../../../plans/cli/show-plan.ts";
 
 export const create = defineCommand({
   name: "create",

@@ -1,11 +1,11 @@
 import { fieldText } from "../../../model/board/text.ts";
 import { servicePath } from "../../client/services.ts";
 import { PLAN_FLAG, defineCommand } from "../../command.ts";
-import type { Revision } from "../../engine-api/plan.ts";
+import type { Revision } from "../../../plans/cli/plan-types.ts";
 import { WAIT_FLAGS } from "../../flags/service-create-flags.ts";
 import { ago } from "../../format/ago.ts";
 import { printListing, type ListingStyle } from "../../format/listing.ts";
-import { showPlan } from "../../plan/show-plan.ts";
+import { showPlan } from "../../../plans/cli/show-plan.ts";
 import { waitForService } from "../../progress/wait.ts";
 import { LISTING_FLAGS } from "../../format/listing-flags.ts";
 

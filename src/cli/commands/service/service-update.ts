@@ -4,7 +4,7 @@ import type { FlagValues } from "../../flags/parse-flags.ts";
 import { WAIT_FLAGS } from "../../flags/service-create-flags.ts";
 import { UPDATE_FLAGS } from "../../flags/service-update-flags.ts";
 import { labelExamples } from "../../flags/label-flags.ts";
-import { pinImage } from "../../client/image-digest.ts";
+import { pinImage } from "../../../images/cli/image-digest.ts";
 import { waitForService } from "../../progress/wait.ts";
 import { changeReferences } from "../../spec/references.ts";
 import { withCredentialSpec } from "../../spec/credential-spec.ts";
@@ -12,7 +12,7 @@ import { registryAuthHeader } from "../../spec/registry-auth.ts";
 import { servicePath, updateService } from "../../client/services.ts";
 import { changedServiceSpec, type UpdateFlags } from "../../spec/update-spec.ts";
 import { checkFeatureSupport } from "../../spec/feature-support.ts";
-import { showPlan } from "../../plan/show-plan.ts";
+import { showPlan } from "../../../plans/cli/show-plan.ts";
 import { countFlag } from "../../flags/flag.ts";
 
 const CHANGE_FLAGS = { plan: PLAN_FLAG, ...WAIT_FLAGS } as const;

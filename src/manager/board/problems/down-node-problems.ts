@@ -4,7 +4,7 @@ import { durationText } from "../../../model/duration-text.ts";
 import type { Service } from "../../../model/generated/types.ts";
 import { writesStorage } from "../../../model/task/shared-storage.ts";
 import { patienceMs } from "../../../model/labels/service-options.ts";
-import { isBound } from "../../../scheduler/volumes/volume-rule.ts";
+import { isBound } from "../../../volumes/core/volume-rule.ts";
 import { nodeName } from "../../orchestrator/explain/cluster-view.ts";
 import { isPerNode } from "../../orchestrator/mode.ts";
 import { isPinned } from "../../orchestrator/moves/down-node.ts";

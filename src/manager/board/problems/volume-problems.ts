@@ -1,7 +1,7 @@
 import type { BoardService, Problem } from "../../../model/board/messages.ts";
 import { counted } from "../../../model/board/text.ts";
 import type { Service } from "../../../model/generated/types.ts";
-import { TURN_ON_HOMES, volumeNotes, volumesAtRisk } from "../../../scheduler/volumes/notes.ts";
+import { TURN_ON_HOMES, volumeNotes, volumesAtRisk } from "../../../volumes/core/notes.ts";
 import { serviceName } from "../rows.ts";
 import type { Situation } from "../situation.ts";
 

@@ -6,11 +6,11 @@ import { explainService, explainTask } from "../../orchestrator/explain/explain.
 import type { ControlDeps } from "../control-deps.ts";
 import { invalid, notFound } from "../../validation/refuse.ts";
 import { featureConflicts } from "../../../model/node/feature-gate.ts";
-import { TURN_ON_HOMES, volumeNotes, volumesAtRisk } from "../../../scheduler/volumes/notes.ts";
-import { isBound } from "../../../scheduler/volumes/volume-rule.ts";
-import { volumeView } from "../../replicated-store/records/volume-records.ts";
+import { TURN_ON_HOMES, volumeNotes, volumesAtRisk } from "../../../volumes/core/notes.ts";
+import { isBound } from "../../../volumes/core/volume-rule.ts";
+import { volumeView } from "../../../volumes/manager/volume-records.ts";
 import type { ReadTx } from "../../store/store.ts";
-import { explainImage } from "../images/image-use.ts";
+import { explainImage } from "../../../images/manager/image-use.ts";
 import { explainScaling } from "../../orchestrator/explain/explain-scaling.ts";
 import {
   SCALING_RECORDS,

@@ -17,7 +17,7 @@ import {
   type ServiceSpec,
   type UpdateServiceRequest,
 } from "../../../model/generated/types.ts";
-import type { Caller } from "../../../model/node/caller.ts";
+import type { Caller } from "../../../access/model/caller.ts";
 import { isJobSpec, isScheduledJob, modeOf } from "../../../model/task/service-mode.ts";
 import { timestampOf } from "../../../model/time.ts";
 import { newId } from "../../../system/entropy.ts";
@@ -37,7 +37,7 @@ import { checkPorts, validateServiceSpec } from "../../validation/validate-servi
 import { TimeSlice } from "../../../system/async/pacing.ts";
 import { checkSize, checkTaskBytes } from "./validate-size.ts";
 import { checkFeatures } from "../../validation/validate-features.ts";
-import { pinStoredImage } from "../images/image-use.ts";
+import { pinStoredImage } from "../../../images/manager/image-use.ts";
 import { checkProxyRemoval, checkRoutes } from "../../validation/validate-proxy.ts";
 import {
   onlyScalesAutoscaled,

@@ -12,7 +12,11 @@ import type { Change, ReadTx, WriteTx } from "../../store/store.ts";
 import { updateTask } from "../../store/update-task.ts";
 import type { LeaderDeps } from "../loop-deps.ts";
 import { MAX_WRITES } from "../reconciler.ts";
-import { affectsVolumes, claimVolumes, followVolumes } from "../volume-placement.ts";
+import {
+  affectsVolumes,
+  claimVolumes,
+  followVolumes,
+} from "../../../volumes/manager/volume-placement.ts";
 
 /** Minimum gap between rounds, so that a burst of tasks is scheduled together. */
 const COALESCE_MS = 25;

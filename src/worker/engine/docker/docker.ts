@@ -38,13 +38,13 @@ import { withSupportLabels } from "../create/container-options.ts";
 import { memoryFilesOf } from "../create/mounted-files.ts";
 import { needsPromptExit } from "../container-process.ts";
 import { ContainerStarts } from "../create/container-starts.ts";
-import { DockerVolumes } from "../volumes/docker-volumes.ts";
+import { DockerVolumes } from "../../../volumes/engine/docker-volumes.ts";
 import { checkNoForeignWriter } from "../create/foreign-writers.ts";
 import { Interruptions } from "./interruptions.ts";
 import { MemoryFiles, type PreferredDirectory } from "../memory-files.ts";
 import { ContainerWatch } from "./container-watch.ts";
 import { createContainer, pullEarly, type CreateDeps } from "../create/create-container.ts";
-import { volumeWarnings } from "./volume-warnings.ts";
+import { volumeWarnings } from "../../../volumes/engine/volume-warnings.ts";
 import { LoopbackGuard, type RunRules } from "../create/host-ports.ts";
 
 export interface DockerOptions {

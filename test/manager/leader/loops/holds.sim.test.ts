@@ -22,7 +22,7 @@ import { explainService } from "../../../../src/manager/orchestrator/explain/exp
 import { countRestarts } from "../../../../src/manager/orchestrator/restart.ts";
 import { isWanted } from "../../../../src/manager/orchestrator/task-order.ts";
 import { attemptOf } from "../../../../src/model/node/hold.ts";
-import { missingServices, swarmViewOf } from "../../../../src/node/takeover/plan/observed.ts";
+import { missingServices, swarmViewOf } from "../../../../src/takeover/core/observed.ts";
 import { node } from "../../../support/build.ts";
 import { TestCluster, webService, withImage, withReplicas } from "../../support/cluster.ts";
 import {

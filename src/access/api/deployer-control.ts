@@ -1,0 +1,22 @@
+import { errorCodeOf, messageOf } from "../../base/errors.ts";
+import type { Service } from "../../model/generated/types.ts";
+import { LABELS } from "../../model/labels/table.ts";
+import { ApiError, withoutRpcPrefix } from "../../api/api-error.ts";
+
+/** Throws a leader's error in the words of the API's own refusals. */
+export function asDeployerError(error: unknown): never {
+  if (!(error instanceof ApiError)) throw error;
+  const code = errorCodeOf(error.cause);
+  // Routes use this code too, but only a missing method is reported with its path.
+  if (code === "unimplemented" && error.message.includes("skein.v1."))
+    throw new ApiError(503, "The leader cannot check a deployer's requests: upgrade all managers");
+  if (code !== "permissionDenied" && code !== "notFound") throw error;
+  throw new ApiError(error.status, withoutRpcPrefix(messageOf(error)), { cause: error.cause });
+}
+
+/** Hides the label that the leader adds, so that a client finds an unchanged service unchanged. */
+export function withoutConfinedLabel(service: Service): Service {
+  const { spec } = service;
+  const { [LABELS.confined.key]: _confined, ...labels } = spec.annotations.labels;
+  return { ...service, spec: { ...spec, annotations: { ...spec.annotations, labels } } };
+}

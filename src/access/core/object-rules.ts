@@ -1,0 +1,105 @@
+import { OperationalError } from "../../base/errors.ts";
+import type {
+  Annotations,
+  ConfigSpec,
+  NetworkAttachmentConfig,
+  NetworkSpec,
+  SecretSpec,
+  Service,
+  ServiceSpec,
+} from "../../model/generated/types.ts";
+import { LABELS } from "../../model/labels/table.ts";
+import { ENABLE_IPV4_OPTION, ENCRYPTED_OPTION, MTU_OPTION } from "../../model/overlay-options.ts";
+import { mountsOf } from "../../model/task/named-volumes.ts";
+import { checkLabels, checkNames, onlyFields } from "./allow-lists.ts";
+import { checkImage, withoutForeignLogin } from "./image-rules.ts";
+import { deny, isShared, nameProblem, type StackScope } from "./scope.ts";
+import { checkRights } from "./task-rules.ts";
+import { checkPorts, checkRoutes, confinedAttachment } from "./traffic-rules.ts";
+
+const NETWORK_OPTIONS = [ENCRYPTED_OPTION, MTU_OPTION, ENABLE_IPV4_OPTION];
+
+const checkDataFields = onlyFields<ConfigSpec>("", ["annotations", "data", "templating"]);
+const checkNetworkFields = onlyFields<NetworkSpec>(
+  "",
+  ["annotations", "driverConfig", "ipam"],
+  ["ipv6Enabled", "internal", "attachable"],
+);
+
+/** Refuses a service or task to which an admin has given more rights than a deployer can. */
+export function checkUnprivileged(scope: StackScope, spec: ServiceSpec): void {
+  try {
+    checkRights(scope, spec);
+  } catch (error) {
+    if (!(error instanceof OperationalError)) throw error;
+    const message = `${error.message}. ${spec.annotations.name} already has this setting, so it needs the role admin`;
+    throw new OperationalError(error.code, message);
+  }
+}
+
+/** Checks a new or changed spec, and returns the spec to store. */
+export function confinedSpec(scope: StackScope, spec: ServiceSpec, stored?: Service): ServiceSpec {
+  const { annotations, task } = spec;
+  if (!stored) checkName(scope, "Name", annotations.name);
+  checkRights(scope, spec);
+  checkPorts(scope, spec, stored?.spec);
+  checkRoutes(scope, spec, stored?.spec);
+  const earlier = [stored?.spec, stored?.previousSpec].flatMap(
+    (each) => each?.task.container ?? [],
+  );
+  const container = task.container && withoutForeignLogin(task.container, earlier);
+  if (container && !earlier.some(({ image }) => image === container.image))
+    checkImage(scope, container.image);
+  const confine = (attachment: NetworkAttachmentConfig): NetworkAttachmentConfig =>
+    confinedAttachment(scope, spec, attachment);
+  return {
+    ...withConfinedLabel(scope, spec),
+    task: { ...task, container, networks: task.networks.map(confine) },
+    networks: spec.networks.map(confine),
+  };
+}
+
+/** Marks a spec from which a deployer can start tasks, for the scheduler and the nodes. */
+export function withConfinedLabel(scope: StackScope, spec: ServiceSpec): ServiceSpec {
+  const { annotations, task } = spec;
+  const shared = mountsOf(task).flatMap(({ source }) =>
+    isShared(scope, "volume", source) ? source : [],
+  );
+  const labels = { ...annotations.labels, [LABELS.confined.key]: shared.join() };
+  return { ...spec, annotations: { ...annotations, labels } };
+}
+
+export function checkDataSpec(
+  scope: StackScope,
+  spec: SecretSpec | ConfigSpec,
+  stored?: Annotations,
+): void {
+  const { name, labels } = spec.annotations;
+  const { stackBase, stackDigest } = LABELS;
+  if (!stored) checkName(scope, "Name", name);
+  checkDataFields(spec);
+  checkLabels(scope, "Labels", labels, [stackBase, stackDigest]);
+  // Lookups of the base name return its newest version.
+  const base = stackBase.read(labels) ?? name;
+  if (base !== name && base !== stackBase.read(stored?.labels))
+    checkName(scope, `Labels[${stackBase.key}]`, base);
+}
+
+export function checkNetworkSpec(scope: StackScope, spec: NetworkSpec): void {
+  const { annotations, driverConfig: driver, ipam } = spec;
+  checkName(scope, "Name", annotations.name);
+  checkNetworkFields(spec);
+  checkLabels(scope, "Labels", annotations.labels);
+  checkNames("Driver", [driver?.name ?? "overlay"], ["overlay"]);
+  checkNames("Options", Object.keys(driver?.options ?? {}), NETWORK_OPTIONS);
+  const { name = "", options = {} } = ipam?.driver ?? {};
+  if (name !== "") checkNames("IPAM.Driver", [name], ["default"]);
+  checkNames("IPAM.Options", Object.keys(options), []);
+  // A subnet could cover addresses that the hosts or the proxy need.
+  if (ipam?.configs.length) deny("IPAM.Config", "a deployer cannot choose subnets");
+}
+
+function checkName(scope: StackScope, field: string, name: string): void {
+  const problem = nameProblem(scope, name);
+  if (problem !== undefined) deny(field, problem);
+}

@@ -1,0 +1,87 @@
+import { defineCommand, PLAN_FLAG } from "../../cli/command.ts";
+import { choiceFlag, countFlag, switchFlag } from "../../cli/flags/flag.ts";
+import { readProject } from "./files/read-project.ts";
+import { upProject } from "./up/up-project.ts";
+import { PROJECT_FLAGS } from "./project-flags.ts";
+
+const NS_PER_S = 1e9;
+const ACCEPTED = { heading: "Accepted for docker compose's command lines, and always in effect" };
+
+export const up = defineCommand({
+  name: "up",
+  usage: "[OPTIONS] [SERVICE...]",
+  summary: "Build and deploy the Compose project in this directory",
+  details:
+    "Deploys the services in the order of depends_on, and returns when all are ready. Unchanged " +
+    "services keep running. A failed job or service stops the deployment, and its output is " +
+    "printed. The result is a stack with the project's name.",
+  examples: [
+    ["skein compose up", "Deploy the project, or update it"],
+    ["skein compose up -f compose.yaml -f production.yaml", "Override settings with a second file"],
+    ["skein compose up --plan", "See what would change"],
+    ["skein compose up --no-deps web", "Deploy one service"],
+    [
+      "skein compose up --remove-orphans --wait-timeout 300",
+      "For a pipeline: exits with 1 if it fails",
+    ],
+  ],
+  seeAlso: [
+    "skein compose ps     see where the tasks run",
+    "skein compose logs   read their output",
+    "skein compose down   remove the project",
+  ],
+  arity: { least: 0, most: Infinity },
+  flags: {
+    ...PROJECT_FLAGS,
+    forceRecreate: switchFlag(
+      "force-recreate",
+      "Replace the tasks of unchanged services, and run jobs again",
+    ),
+    noBuild: switchFlag("no-build", "Deploy the images that were built last"),
+    noDeps: switchFlag("no-deps", "Do not deploy the dependencies of the named services"),
+    plan: PLAN_FLAG,
+    pull: choiceFlag("pull", "When to look up an image's tag again; overrides pull_policy", [
+      "always",
+      "missing",
+    ]),
+    removeOrphans: switchFlag("remove-orphans", "Remove services that are no longer in the files"),
+    renewAnonVolumes: switchFlag(
+      "renew-anon-volumes",
+      "Stop the services that have anonymous volumes, and start them on empty ones",
+      { short: "V" },
+    ),
+    waitTimeout: countFlag(
+      "wait-timeout",
+      "Stop waiting after this many seconds and exit with 1 (default: wait while there is progress)",
+      { takes: "seconds" },
+    ),
+    withRegistryAuth: switchFlag(
+      "with-registry-auth",
+      "Send the registry's credentials from docker's config.json to the nodes",
+    ),
+    build: switchFlag("build", "Build images first", ACCEPTED),
+    detach: switchFlag("detach", "Leave the services running", { short: "d", ...ACCEPTED }),
+    wait: switchFlag("wait", "Wait until the services are ready", ACCEPTED),
+  },
+  run: async (context, flags, services) => {
+    const {
+      forceRecreate = false,
+      noDeps = false,
+      removeOrphans = false,
+      withRegistryAuth = false,
+    } = flags;
+    const { waitTimeout: seconds = 0 } = flags;
+    await upProject(context, await readProject(context, flags, services), {
+      services,
+      forceRecreate,
+      noBuild: flags.noBuild ?? false,
+      noDeps,
+      removeOrphans,
+      withRegistryAuth,
+      renewAnonVolumes: flags.renewAnonVolumes === true,
+      plan: flags.plan === true,
+      pull: flags.pull,
+      timeout: seconds === 0 ? undefined : seconds * NS_PER_S,
+    });
+  },
+});

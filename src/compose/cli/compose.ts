@@ -1,0 +1,36 @@
+import type { CommandGroup } from "../../cli/command.ts";
+import { PROJECT_FLAGS } from "./project-flags.ts";
+
+/** Commands on Compose projects. They follow `docker compose`. */
+export const compose: CommandGroup = {
+  name: "compose",
+  summary: "Run a Compose project as it is",
+  sharedFlags: PROJECT_FLAGS,
+  commands: [
+    {
+      name: "up",
+      summary: "Build and deploy the Compose project in this directory",
+      load: async () => (await import("./compose-up.ts")).up,
+    },
+    {
+      name: "down",
+      summary: "Remove the Compose project in this directory",
+      load: async () => (await import("./compose-down.ts")).down,
+    },
+    {
+      name: "ps",
+      summary: "List the tasks of the project",
+      load: async () => (await import("./compose-inspect.ts")).ps,
+    },
+    {
+      name: "logs",
+      summary: "Fetch the logs of the project's services",
+      load: async () => (await import("./compose-inspect.ts")).logs,
+    },
+    {
+      name: "config",
+      summary: "Check the project and print it as one file",
+      load: async () => (await import("./compose-config.ts")).config,
+    },
+  ],
+};

@@ -1,0 +1,40 @@
+import { defineCommand, PLAN_FLAG } from "../../cli/command.ts";
+import { forEachItem } from "../../cli/exit.ts";
+import { WAIT_FLAGS } from "../../cli/flags/service-create-flags.ts";
+import { removeStack } from "./stack/remove-stack.ts";
+import { checkStackName } from "./stack-flags.ts";
+import { planRemoval } from "../../plans/cli/plan-removal.ts";
+import type { Service } from "../../cli/engine-api/service.ts";
+import { listStackObjects } from "./stack/stack-labels.ts";
+
+export const remove = defineCommand({
+  name: "rm",
+  aliases: ["remove", "down"],
+  usage: "[OPTIONS] STACK [STACK...]",
+  summary: "Remove one or more stacks",
+  details:
+    "Removes the services, waits for their tasks to stop, then removes configs, secrets and " +
+    "networks. Volumes are kept. There is no confirmation prompt.",
+  examples: [
+    ["skein stack rm shop", "Remove a stack and wait until it is gone"],
+    ["skein stack rm --detach shop blog", "Remove two stacks without waiting"],
+  ],
+  seeAlso: ["skein stack ls   list all stacks"],
+  arity: { least: 1, most: Infinity },
+  flags: { detach: WAIT_FLAGS.detach, timeout: WAIT_FLAGS.timeout, plan: PLAN_FLAG },
+  run: async (context, { detach = false, timeout, plan = false }, stacks) => {
+    if (plan) {
+      const services: Service[] = [];
+      for (const stack of new Set(stacks)) {
+        checkStackName(stack);
+        services.push(...(await listStackObjects<Service>(context.client, "services", stack)));
+      }
+      return planRemoval(context, { services, stacks, volumes: [] });
+    }
+    await forEachItem(stacks, async (stack) => {
+      checkStackName(stack);
+      if (await removeStack(context, stack, { detach, timeout })) return;
+      context.stderr.write(`Nothing found in stack: ${stack}\n`);
+    });
+  },
+});

@@ -1,0 +1,186 @@
+import { errorCodeOf } from "../../../base/errors.ts";
+import { formatDuration } from "../../../base/notation/duration.ts";
+import type { CommandContext } from "../../../cli/command.ts";
+import type { NetworkSummary } from "../../../cli/engine-api/network.ts";
+import type { Node } from "../../../cli/engine-api/node.ts";
+import type { Service } from "../../../cli/engine-api/service.ts";
+import type { Config, Secret } from "../../../cli/engine-api/stored-data.ts";
+import type { Task } from "../../../cli/engine-api/task.ts";
+import { ExitError, EXIT, gather, throwFailures } from "../../../cli/exit.ts";
+import { isTransient } from "../../../cli/progress/wait.ts";
+import { servicePath } from "../../../cli/client/services.ts";
+import { listStackObjects } from "./stack-labels.ts";
+import { isNetworkApiMissing } from "./stack-networks.ts";
+
+const POLL_MS = 200;
+const MAX_OUTAGE_MS = 15_000;
+const NS_PER_MS = 1e6;
+const TERMINAL_STATES = new Set([
+  "complete",
+  "shutdown",
+  "failed",
+  "rejected",
+  "remove",
+  "orphaned",
+]);
+
+export interface RemoveOptions {
+  /** Do not wait for the tasks to stop. */
+  readonly detach: boolean;
+  /** In nanoseconds. Undefined means no timeout. */
+  readonly timeout: number | undefined;
+}
+
+/**
+ * Removes the services, waits for their tasks, then removes configs, secrets and networks. Returns
+ * false if the stack does not exist.
+ */
+export async function removeStack(
+  context: CommandContext,
+  stack: string,
+  options: RemoveOptions,
+): Promise<boolean> {
+  const { client, stdout } = context;
+  const services = [...(await listStackObjects<Service>(client, "services", stack))];
+  const secrets = await listStackObjects<Secret>(client, "secrets", stack);
+  const configs = await listStackObjects<Config>(client, "configs", stack);
+  const networks = await networksOf(context, stack);
+  if (services.length + secrets.length + configs.length + networks.length === 0) return false;
+
+  const tasks = await listStackObjects<Task>(client, "tasks", stack);
+  services.sort((a, b) => (a.CreatedAt < b.CreatedAt ? 1 : -1));
+  const removed = await gather(
+    services.map(({ ID: id, Spec: { Name: name = id } }) => name),
+    async (name) => {
+      stdout.write(`Removing service ${name}\n`);
+      await client.delete(servicePath(name));
+    },
+  );
+  if (!options.detach) await waitForTasks(context, stack, tasks, options.timeout);
+  const objects = [
+    ...configs.map(({ ID: id, Spec: { Name: name } }) => ({ kind: "config", id, name })),
+    ...secrets.map(({ ID: id, Spec: { Name: name } }) => ({ kind: "secret", id, name })),
+    ...networks.map(({ Id: id, Name: name }) => ({ kind: "network", id, name })),
+  ];
+  const rest = await gather(
+    objects.map(({ id }) => id),
+    async (id) => {
+      const { kind = "", name = id } = objects.find((object) => object.id === id) ?? {};
+      stdout.write(`Removing ${kind} ${name}\n`);
+      await client.delete(`/${kind}s/${id}`);
+    },
+  );
+  throwFailures(removed.failure, rest.failure);
+  return true;
+}
+
+/** Removes some of a stack's services, and waits for their tasks. */
+export async function removeServices(
+  context: CommandContext,
+  stack: string,
+  services: readonly Service[],
+): Promise<void> {
+  if (services.length === 0) return;
+  const { client, stdout } = context;
+  const filters = services.map(({ ID: id }) => ["service", id] as const);
+  const tasks = await listStackObjects<Task>(client, "tasks", stack, { filters });
+  for (const { ID: id, Spec: spec } of services) {
+    stdout.write(`Removing service ${spec.Name ?? id}\n`);
+    await client.delete(servicePath(id));
+  }
+  await waitForTasks(context, stack, tasks, undefined);
+}
+
+export async function networksOf(
+  { client }: CommandContext,
+  stack: string,
+): Promise<readonly NetworkSummary[]> {
+  try {
+    return await listStackObjects<NetworkSummary>(client, "networks", stack);
+  } catch (error) {
+    if (isNetworkApiMissing(error)) return [];
+    throw error;
+  }
+}
+
+/** Waits until all tasks in `before` have terminated, have been deleted, or are on a down node. */
+async function waitForTasks(
+  context: CommandContext,
+  stack: string,
+  before: readonly Task[],
+  timeout: number | undefined,
+): Promise<void> {
+  const { client, clock, interrupt, stdout, program } = context;
+  const startMs = clock.monotonicMs();
+  let lastResponseMs = startMs;
+  let waiting: readonly Task[] = before.filter(
+    ({ Status: status }) => !TERMINAL_STATES.has(status.State),
+  );
+  let lastCount = 0;
+  while (waiting.length > 0) {
+    if (interrupt.aborted) {
+      const message = `Operation continuing in background.\nUse '${program} stack rm ${stack}' to finish it.`;
+      throw new ExitError(message, EXIT.interrupted);
+    }
+    if (waiting.length !== lastCount)
+      stdout.write(`Waiting for ${tasksText(waiting.length)} to stop\n`);
+    lastCount = waiting.length;
+    if (timeout !== undefined && clock.monotonicMs() - startMs >= timeout / NS_PER_MS) {
+      throw new ExitError(
+        `${tasksText(lastCount)} of stack ${stack} still running after ${formatDuration(timeout)}: ` +
+          `its networks, secrets and configs were not removed; run '${program} stack rm ${stack}' again later`,
+      );
+    }
+    await clock.sleep(POLL_MS, interrupt);
+    const remaining = await remainingTasks(client, waiting)
+      .then((tasks) => withoutDownNodes(context, tasks))
+      .catch((error: unknown) => {
+        if (!isTransient(error) || clock.monotonicMs() - lastResponseMs > MAX_OUTAGE_MS)
+          throw error;
+        return undefined; // Probably a leader election: retry.
+      });
+    if (remaining) [lastResponseMs, waiting] = [clock.monotonicMs(), remaining];
+  }
+}
+
+function tasksText(count: number): string {
+  return `${count} task${count === 1 ? "" : "s"}`;
+}
+
+/** Fetches tasks by ID, because the label filter does not match tasks of removed services. */
+async function remainingTasks(
+  client: CommandContext["client"],
+  waiting: readonly Task[],
+): Promise<Task[]> {
+  const remaining: Task[] = [];
+  for (const task of waiting) {
+    try {
+      const now = await client.get<Task>(`/tasks/${task.ID}`);
+      if (!TERMINAL_STATES.has(now.Status.State)) remaining.push(now);
+    } catch (error) {
+      if (errorCodeOf(error) !== "notFound") throw error;
+    }
+  }
+  return remaining;
+}
+
+/** A down node cannot report that its tasks have stopped. Warns about these tasks and omits them. */
+async function withoutDownNodes(
+  { client, stderr }: CommandContext,
+  tasks: readonly Task[],
+): Promise<readonly Task[]> {
+  if (tasks.every(({ NodeID: nodeId }) => nodeId === undefined)) return tasks;
+  // The list only shortens the wait, so a failure must not leave the stack half removed.
+  const nodes = await client.get<readonly Node[]>("/nodes").catch(() => []);
+  let rest = tasks;
+  for (const { ID: id, Description: description, Status: status } of nodes) {
+    const count = rest.filter(({ NodeID: nodeId }) => nodeId === id).length;
+    if (status.State !== "down" || count === 0) continue;
+    stderr.write(
+      `Not waiting for ${tasksText(count)} on node ${description.Hostname ?? id}, which is down. ` +
+        "Its containers may keep running until it reconnects.\n",
+    );
+    rest = rest.filter(({ NodeID: nodeId }) => nodeId !== id);
+  }
+  return rest;
+}

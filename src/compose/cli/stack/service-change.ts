@@ -1,0 +1,124 @@
+import { must } from "../../../base/assert.ts";
+import { labelWarnings } from "../../../model/labels/schema/checks.ts";
+import { pinImage } from "../../../images/cli/image-digest.ts";
+import { updateService } from "../../../cli/client/services.ts";
+import type { CommandContext } from "../../../cli/command.ts";
+import type { Service, ServiceSpec } from "../../../cli/engine-api/service.ts";
+import { hasSameContainer, isSameSpec } from "./same-spec.ts";
+import { stackServiceSpec } from "./service-spec.ts";
+import { IMAGE_LABEL } from "./stack-labels.ts";
+import type { PreparedStack } from "./stack-objects.ts";
+import { effectiveReplicas } from "../../../model/labels/autoscaling.ts";
+import { isAutomaticAlias } from "../../../model/labels/stack-labels.ts";
+
+/** When to ask the registry for an image's digest. */
+export type ResolveImage = "always" | "changed" | "never";
+
+/** The request that creates or updates one service of a stack. */
+export interface ServiceChange {
+  readonly spec: ServiceSpec;
+  readonly current: Service | undefined;
+  readonly isSame: boolean;
+  readonly headers: Readonly<Record<string, string>>;
+}
+
+export type SpecInputs = Pick<PreparedStack, "stackContext" | "logins" | "namesOfNetworks">;
+
+/** Builds the spec of the service with this Compose key, and compares it with `current`. */
+export async function planService(
+  context: CommandContext,
+  { stackContext, logins, namesOfNetworks }: SpecInputs,
+  key: string,
+  { current, resolveImage }: { current: Service | undefined; resolveImage: ResolveImage },
+): Promise<ServiceChange> {
+  const service = must(stackContext.model.services.get(key), "the stack has this service");
+  const spec = stackServiceSpec(key, service, stackContext);
+  const headers = logins.get(key) ?? {};
+  const isImageUnchanged = current?.Spec.Labels?.[IMAGE_LABEL] === spec.Labels?.[IMAGE_LABEL];
+  const shouldResolve =
+    resolveImage === "always" || (resolveImage === "changed" && !isImageUnchanged);
+  const pinned = shouldResolve
+    ? await pinImage(context, spec, headers)
+    : { spec: current && isImageUnchanged ? withImageOf(spec, current.Spec) : spec, warnings: [] };
+  printWarnings(context, spec, pinned.warnings);
+  if (!current) return { spec: pinned.spec, current, isSame: false, headers };
+  const next = keepTasks(keepAutoscaledCount(pinned.spec, current.Spec), current.Spec);
+  const isDeployer = await context.client.isDeployer();
+  const compared = (each: ServiceSpec): ServiceSpec =>
+    isDeployer ? withoutAutomaticAliases(stackContext.stack, each) : each;
+  const isSame = isSameSpec(compared(next), compared(current.Spec), namesOfNetworks);
+  return { spec: next, current, isSame, headers };
+}
+
+/** The leader drops them on a deployer's shared networks. */
+function withoutAutomaticAliases(stack: string, spec: ServiceSpec): ServiceSpec {
+  const Networks = (spec.TaskTemplate.Networks ?? []).map((network) => ({
+    ...network,
+    Aliases: (network.Aliases ?? []).filter(
+      (alias) => !isAutomaticAlias(stack, spec.Name ?? "", alias),
+    ),
+  }));
+  return { ...spec, TaskTemplate: { ...spec.TaskTemplate, Networks } };
+}
+
+export async function applyChange(
+  context: CommandContext,
+  { spec, current, headers }: ServiceChange,
+): Promise<void> {
+  const { client } = context;
+  const warnings = current
+    ? await updateService(client, current, spec, { query: { registryAuthFrom: "spec" }, headers })
+    : (await client.post<CreateResponse>("/services/create", spec, { headers })).Warnings;
+  printWarnings(context, spec, warnings ?? []);
+}
+
+function printWarnings(
+  { stderr }: CommandContext,
+  spec: ServiceSpec,
+  warnings: readonly string[],
+): void {
+  // Reading the files has already warned about the labels, with their positions.
+  const known = [
+    ...labelWarnings("service", spec.Labels),
+    ...labelWarnings("container", spec.TaskTemplate.ContainerSpec?.Labels),
+  ];
+  const others = warnings.filter((warning) => !known.some((each) => warning.endsWith(each)));
+  for (const warning of others) stderr.write(`${warning}\n`);
+}
+
+interface CreateResponse {
+  readonly Warnings?: readonly string[] | null;
+}
+
+/** Reuses the digest and platforms that an earlier deployment resolved for the same image. */
+function withImageOf(spec: ServiceSpec, current: ServiceSpec): ServiceSpec {
+  const { TaskTemplate: task } = spec;
+  const { ContainerSpec: container, Placement: placement } = current.TaskTemplate;
+  return {
+    ...spec,
+    TaskTemplate: {
+      ...task,
+      ContainerSpec: { ...task.ContainerSpec, Image: container?.Image ?? "" },
+      Placement: {
+        ...task.Placement,
+        ...(placement?.Platforms && { Platforms: placement.Platforms }),
+      },
+    },
+  };
+}
+
+/** Avoids restarts: keeps the ForceUpdate counter, and the stored spelling of an unchanged container. */
+function keepTasks(spec: ServiceSpec, current: ServiceSpec): ServiceSpec {
+  const { ForceUpdate: force = 0, ContainerSpec: container } = current.TaskTemplate;
+  const unchanged = container && hasSameContainer(spec, current) && { ContainerSpec: container };
+  return { ...spec, TaskTemplate: { ...spec.TaskTemplate, ...unchanged, ForceUpdate: force } };
+}
+
+/** The leader would keep the count too, but the service would seem to have changed. */
+function keepAutoscaledCount(spec: ServiceSpec, current: ServiceSpec): ServiceSpec {
+  if (!spec.Mode?.Replicated) return spec;
+  const requested = Number(spec.Mode.Replicated.Replicas ?? 1);
+  const running = Number(current.Mode?.Replicated?.Replicas ?? 0);
+  const count = effectiveReplicas(spec.Labels, requested, running);
+  return count === requested ? spec : { ...spec, Mode: { Replicated: { Replicas: count } } };
+}

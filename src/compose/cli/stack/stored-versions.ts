@@ -1,0 +1,250 @@
+import { createHash, scryptSync } from "node:crypto";
+import { reasonOf } from "../../../base/errors.ts";
+import type { EngineClient } from "../../../cli/client/client.ts";
+import type { Service } from "../../../cli/engine-api/service.ts";
+import type { Config, Secret } from "../../../cli/engine-api/stored-data.ts";
+import {
+  STACK_DIGEST_BYTES,
+  STACK_LABEL,
+  stackDigestSalt,
+  stackVersionName,
+} from "../../../model/labels/stack-labels.ts";
+import { LABELS } from "../../../model/labels/table.ts";
+import type { StoredId } from "./container-spec.ts";
+import type { DataSpec } from "../files/stack-data.ts";
+import { listStackObjects } from "./stack-labels.ts";
+
+type SecretOrConfig = Secret | Config;
+type Kind = "secrets" | "configs";
+
+/** A secret or config that has been superseded or removed from the Compose files. */
+export interface OldVersion extends StoredId {
+  /** Name without the version suffix. */
+  readonly base: string;
+}
+
+export interface AppliedVersions {
+  readonly byKey: ReadonlyMap<string, StoredId>;
+  /** Versions in the stack that this deployment does not use. */
+  readonly old: readonly OldVersion[];
+}
+
+/**
+ * Creates a stack's secrets or configs, reusing unchanged ones. Stored data is immutable, so
+ * changed data becomes a new object named NAME-DIGEST. Running tasks keep the old version until
+ * they are replaced.
+ */
+export async function applyVersions(
+  client: EngineClient,
+  kind: Kind,
+  stack: string,
+  options: { readonly specs: readonly DataSpec[]; readonly say: (line: string) => void },
+): Promise<AppliedVersions> {
+  const existing = await listStackObjects<SecretOrConfig>(client, kind, stack);
+  const byKey = new Map<string, StoredId>();
+  for (const desired of options.specs) {
+    const versions = versionsOf(existing, desired);
+    const same =
+      versions.find((version) => hasSameContent(kind, version, desired)) ??
+      (kind === "secrets" ? await compareOnDaemon(client, stack, versions[0], desired) : undefined);
+    const applied = same
+      ? await updateLabels(client, kind, stack, same, desired)
+      : await create(client, kind, stack, {
+          desired,
+          isFirst: versions.length === 0,
+          say: options.say,
+        });
+    byKey.set(desired.key, applied);
+  }
+  const used = new Set([...byKey.values()].map(({ id }) => id));
+  const old = existing
+    .filter(({ ID: id }) => !used.has(id))
+    .map(({ ID: id, Spec: { Name: name, Labels: labels } }) => ({
+      id,
+      name,
+      base: LABELS.stackBase.read(labels) ?? name,
+    }));
+  return { byKey, old };
+}
+
+/** Returns the versions of a secret or config, newest first. */
+function versionsOf(
+  existing: readonly SecretOrConfig[],
+  { base }: DataSpec,
+): readonly SecretOrConfig[] {
+  return existing
+    .filter(({ Spec: spec }) => [spec.Name, LABELS.stackBase.read(spec.Labels)].includes(base))
+    .sort((a, b) => Date.parse(b.CreatedAt) - Date.parse(a.CreatedAt));
+}
+
+/** Predicts the name that `applyVersions` will use. Returns the ID too if that version exists. */
+export function planVersion(
+  kind: Kind,
+  existing: readonly SecretOrConfig[],
+  desired: DataSpec,
+): { readonly name: string; readonly id?: string } {
+  const versions = versionsOf(existing, desired);
+  if (versions.length === 0) return { name: desired.base };
+  const same =
+    versions.find((version) => hasSameContent(kind, version, desired)) ??
+    (kind === "secrets" && lacksDigest(versions[0], desired) ? versions[0] : undefined);
+  if (same) return { name: same.Spec.Name, id: same.ID };
+  return { name: stackVersionName(desired.base, digestOf(kind, desired)) };
+}
+
+function lacksDigest(secret: Secret | undefined, desired: DataSpec): secret is Secret {
+  if (!secret || secret.Spec.Templating?.Name !== desired.templateDriver) return false;
+  return LABELS.stackDigest.read(secret.Spec.Labels) === undefined;
+}
+
+/**
+ * Returns the version with the desired data if `secret` came from Docker's CLI, which adds no digest.
+ * An update with the same data succeeds. With other data, Docker rejects it and Skein creates a version.
+ */
+async function compareOnDaemon(
+  client: EngineClient,
+  stack: string,
+  secret: Secret | undefined,
+  desired: DataSpec,
+): Promise<Secret | undefined> {
+  if (!desired.data || !lacksDigest(secret, desired)) return undefined;
+  const { ID: id, Version: version, Spec: spec } = secret;
+  try {
+    const update = { ...spec, Data: Buffer.from(desired.data).toString("base64") };
+    await client.post(`/secrets/${id}/update`, update, { query: { version: version.Index } });
+  } catch (error) {
+    if (reasonOf(error) === "labelsOnly") return undefined;
+    throw error;
+  }
+  const versions = versionsOf(await listStackObjects<Secret>(client, "secrets", stack), desired);
+  return (
+    versions.find((each) => hasSameContent("secrets", each, desired)) ??
+    versions.find((each) => each.ID === id && each.Version.Index !== version.Index)
+  );
+}
+
+async function create(
+  client: EngineClient,
+  kind: Kind,
+  stack: string,
+  { desired, isFirst, say }: { desired: DataSpec; isFirst: boolean; say: (line: string) => void },
+): Promise<StoredId> {
+  const digest = digestOf(kind, desired);
+  const name = isFirst ? desired.base : stackVersionName(desired.base, digest);
+  say(`Creating ${kind.slice(0, -1)} ${name}`);
+  const { ID: id } = await client.post<{ readonly ID: string }>(`/${kind}/create`, {
+    Name: name,
+    Labels: {
+      ...labelsOf(kind, stack, desired, digest),
+      ...(!isFirst && { [LABELS.stackBase.key]: desired.base }),
+    },
+    ...(desired.data && { Data: Buffer.from(desired.data).toString("base64") }),
+    ...driversOf(desired),
+  });
+  return { id, name };
+}
+
+/** Returns the `Driver` and `Templating` fields of a create request. */
+export function driversOf({ driver, templateDriver }: DataSpec): object {
+  return {
+    ...(driver && { Driver: driver }),
+    ...(templateDriver !== undefined && { Templating: { Name: templateDriver } }),
+  };
+}
+
+function labelsOf(
+  kind: Kind,
+  stack: string,
+  desired: DataSpec,
+  digest: string,
+): Readonly<Record<string, string>> {
+  return {
+    ...desired.labels,
+    [STACK_LABEL]: stack,
+    ...(kind === "secrets" && { [LABELS.stackDigest.key]: digest }),
+  };
+}
+
+/** Labels are the only mutable part of a secret or config. */
+async function updateLabels(
+  client: EngineClient,
+  kind: Kind,
+  stack: string,
+  { ID: id, Version: version, Spec: spec }: SecretOrConfig,
+  desired: DataSpec,
+): Promise<StoredId> {
+  const { Labels: labels = {}, Name: name } = spec;
+  const base = LABELS.stackBase.read(labels);
+  const desiredLabels = {
+    ...labelsOf(kind, stack, desired, LABELS.stackDigest.read(labels) ?? digestOf(kind, desired)),
+    ...(base !== undefined && { [LABELS.stackBase.key]: base }),
+  };
+  if (sortedText(desiredLabels) !== sortedText(labels)) {
+    const update = { ...spec, Labels: desiredLabels };
+    await client.post(`/${kind}/${id}/update`, update, { query: { version: version.Index } });
+  }
+  return { id, name };
+}
+
+function sortedText(labels: Readonly<Record<string, string>>): string {
+  return JSON.stringify(Object.entries(labels).sort(([a], [b]) => (a < b ? -1 : 1)));
+}
+
+function hasSameContent(kind: Kind, { Spec: spec }: SecretOrConfig, desired: DataSpec): boolean {
+  if (spec.Templating?.Name !== desired.templateDriver) return false;
+  if (kind === "secrets") {
+    if (!desired.data) return "Driver" in spec && spec.Driver.Name === desired.driver?.Name;
+    return LABELS.stackDigest.read(spec.Labels) === digestOf(kind, desired);
+  }
+  return (spec.Data ?? "") === Buffer.from(desired.data ?? []).toString("base64");
+}
+
+/** Cached because scrypt is slow, and each digest is compared with every version. */
+const DIGESTS = new WeakMap<DataSpec, string>();
+
+function digestOf(kind: Kind, desired: DataSpec): string {
+  const digest = DIGESTS.get(desired) ?? computeDigest(kind, desired);
+  DIGESTS.set(desired, digest);
+  return digest;
+}
+
+/**
+ * A secret's digest is stored in a label, which users without access to the data can read. It uses
+ * scrypt, salted with the name, to slow down the guessing of weak passwords.
+ */
+function computeDigest(kind: Kind, { base, data, driver }: DataSpec): string {
+  const bytes = data ?? new TextEncoder().encode(JSON.stringify(driver ?? {}));
+  if (kind === "secrets") {
+    return scryptSync(bytes, stackDigestSalt(base), STACK_DIGEST_BYTES).toString("hex");
+  }
+  return createHash("sha256").update(bytes).digest("hex");
+}
+
+/**
+ * Removes old secrets or configs that no current or previous service spec refers to. Returns their
+ * names.
+ */
+export async function removeUnused(
+  client: EngineClient,
+  kind: Kind,
+  old: readonly StoredId[],
+): Promise<readonly string[]> {
+  if (old.length === 0) return [];
+  const used = referencedIds(await client.get<Service[]>("/services"));
+  const unused = old.filter(({ id }) => !used.has(id));
+  for (const { id } of unused) await client.delete(`/${kind}/${id}`);
+  return unused.map(({ name }) => name);
+}
+
+export function referencedIds(services: readonly Service[]): ReadonlySet<string> {
+  const ids = new Set<string>();
+  for (const { Spec: spec, PreviousSpec: previous } of services) {
+    for (const each of [spec, previous]) {
+      // Engines return null for empty lists.
+      const container = each?.TaskTemplate.ContainerSpec;
+      for (const { SecretID: id } of container?.Secrets ?? []) ids.add(id);
+      for (const { ConfigID: id } of container?.Configs ?? []) ids.add(id);
+    }
+  }
+  return ids;
+}

@@ -1,0 +1,72 @@
+import { STACK_LABEL } from "../../../model/labels/stack-labels.ts";
+import { isAnonymousVolume } from "../../../model/task/named-volumes.ts";
+import { refuse, type CommandContext } from "../../../cli/command.ts";
+import type { Labels } from "../../../cli/engine-api/common.ts";
+import type { NetworkResource } from "../../../cli/engine-api/network.ts";
+import { filterQuery } from "../../../cli/flags/filter-flag.ts";
+import type { StackContext } from "../stack/container-spec.ts";
+import { networksToCreate } from "../stack/stack-networks.ts";
+
+interface ContainerSummary {
+  readonly Names: readonly string[];
+  readonly Labels: Labels;
+  readonly State: string;
+  readonly Mounts?: readonly { readonly Name?: string; readonly Destination: string }[] | null;
+}
+
+function projectFilter(project: string): { readonly filters: string | undefined } {
+  return { filters: filterQuery([["label", `com.docker.compose.project=${project}`]]) };
+}
+
+/**
+ * Refuses while the project runs under `docker compose`, because both would write to its volumes,
+ * and warns of data that does not carry over. Only the engine of the connected node can be asked.
+ */
+export async function checkComposeContainers(
+  { client, stderr }: CommandContext,
+  project: string,
+): Promise<void> {
+  if (await client.isDeployer()) return;
+  const all = await client.get<ContainerSummary[]>("/containers/json", {
+    ...projectFilter(project),
+    all: true,
+  });
+  // A task inherits the project's label from an image that docker compose has built.
+  const containers = all.filter(({ Labels: labels }) => labels[STACK_LABEL] === undefined);
+  for (const container of containers) {
+    for (const { Name: volume = "", Destination: path } of container.Mounts ?? []) {
+      if (!isAnonymousVolume(volume)) continue;
+      stderr.write(
+        `WARNING: ${path} of container ${nameOf(container)} does not carry over. ` +
+          `To keep its data, copy the anonymous volume ${volume} to a named one, and mount that\n`,
+      );
+    }
+  }
+  const running = containers.filter(({ State: state }) =>
+    ["running", "paused", "restarting"].includes(state),
+  );
+  if (running.length === 0) return;
+  refuse(
+    `project ${project} is running under docker compose (${running.map(nameOf).sort().join(", ")}): ` +
+      "run 'docker compose stop', and its named volumes will be used",
+  );
+}
+
+function nameOf({ Names: [name = ""] }: ContainerSummary): string {
+  return name.replace(/^\//, "");
+}
+
+/** `docker compose stop` leaves local networks with the names that the stack's overlays need. */
+export async function removeComposeNetworks(
+  { client, stdout }: CommandContext,
+  { stack, model }: StackContext,
+): Promise<void> {
+  const networks = await client.get<NetworkResource[]>("/networks", projectFilter(stack));
+  if (networks.length === 0) return;
+  const needed = await networksToCreate(client, stack, model);
+  for (const { Id: id, Name: name, Scope: scope } of networks) {
+    if (scope !== "local" || !needed.has(name)) continue;
+    stdout.write(`Removing network ${name} of docker compose\n`);
+    await client.delete(`/networks/${id}`);
+  }
+}

@@ -1,0 +1,64 @@
+import { spawn } from "node:child_process";
+import { once } from "node:events";
+import { existsSync } from "node:fs";
+import { text } from "node:stream/consumers";
+import { messageOf } from "../../../base/errors.ts";
+import { importVolume } from "../../../volumes/cli/volume-client.ts";
+import { refuse, type CommandContext } from "../../../cli/command.ts";
+import type { HostPath } from "../../core/up/host-path.ts";
+import { TransferBar } from "../../../cli/progress/transfer-bar.ts";
+
+/** Two blocks of zeros end a tar archive. */
+const EMPTY_ARCHIVE = new Uint8Array(1024);
+
+/** Creates a volume with the contents of a directory. A failure leaves no volume. */
+export async function fillVolume(
+  context: CommandContext,
+  path: HostPath,
+  { name, nodeId }: { readonly name: string; readonly nodeId: string },
+): Promise<void> {
+  const bar = new TransferBar(context.stderr, context.clock);
+  // A failed upload reaches the caller only as a lost connection.
+  let readError: unknown;
+  async function* upload(): AsyncGenerator<Uint8Array> {
+    try {
+      yield* bar.follow(archiveOf(context, path));
+    } catch (error) {
+      readError = error;
+      throw error;
+    }
+  }
+  try {
+    await importVolume(context.client, name, upload(), { node: nodeId });
+  } catch (error) {
+    if (context.interrupt.aborted) throw error;
+    refuse(`cannot fill volume ${name} from ${path.source}: ${messageOf(readError ?? error)}`);
+  } finally {
+    bar.erase();
+  }
+}
+
+async function* archiveOf(
+  { env, interrupt: signal }: CommandContext,
+  { source }: HostPath,
+): AsyncGenerator<Uint8Array> {
+  if (!existsSync(source)) {
+    yield EMPTY_ARCHIVE;
+    return;
+  }
+  // Without the variable, the tar of macOS adds a `._` file beside each file.
+  const options = { env: { ...env, COPYFILE_DISABLE: "1" }, signal };
+  const tar = spawn("tar", ["--numeric-owner", "-C", source, "-cf", "-", "."], options);
+  const problem = Promise.all([once(tar, "close"), text(tar.stderr)]).then(
+    ([[status], message]) => (status === 0 ? undefined : message.trim()),
+    messageOf,
+  );
+  try {
+    yield* tar.stdout as AsyncIterable<Buffer>;
+    // `tar` skips a file that it cannot read, and still completes the archive.
+    const message = await problem;
+    if (message !== undefined) refuse(message);
+  } finally {
+    tar.kill();
+  }
+}

@@ -1,0 +1,93 @@
+import { createHash } from "node:crypto";
+import { open, stat } from "node:fs/promises";
+import { basename, dirname, relative, resolve } from "node:path";
+import { errnoOf } from "../../../base/errors.ts";
+import type { CliEnvironment } from "../../../cli/cli-environment.ts";
+import { hostSourceOf, isInside, type Ancestor, type HostPath } from "../../core/up/host-path.ts";
+import { expandHome } from "../files/stack-data.ts";
+import type { Project } from "../files/read-project.ts";
+
+const SQLITE_HEADER = "SQLite format 3\0";
+
+/** Lists the sources of the project's bind mounts. */
+export async function hostPathsOf(
+  cli: Pick<CliEnvironment, "env">,
+  { name: project, folder, model }: Project,
+  isOnNode: boolean,
+): Promise<readonly HostPath[]> {
+  const paths: HostPath[] = [];
+  for (const [service, { volumes = [] }] of model.services) {
+    for (const use of volumes) {
+      const written = hostSourceOf(use, model);
+      // Windows paths and templates have a meaning only on the node.
+      if (written === undefined || /^(?:\\|[A-Za-z]:[\\/])|\{\{/.test(written)) continue;
+      const source = resolve(folder, expandHome(written, cli));
+      // `${PWD}/data` is the same as `./data`.
+      const isBeside = !/^[/~]/.test(written) || (folder !== "/" && isInside(source, folder));
+      paths.push({
+        service,
+        use,
+        source,
+        relative: isBeside ? relative(folder, source) : undefined,
+        kind: isBeside ? await kindOf(source) : await absoluteKindOf(source, isOnNode),
+        ancestry: ancestryOf(project, source, isBeside ? folder : undefined),
+      });
+    }
+  }
+  return paths;
+}
+
+async function kindOf(source: string): Promise<HostPath["kind"]> {
+  try {
+    const stats = await stat(source);
+    if (!stats.isFile()) return stats.isDirectory() ? "directory" : "special";
+    return stats.size === 0 || (await isDatabase(source)) ? "stateFile" : "file";
+  } catch (error) {
+    // A path that this user cannot examine may still be usable for the engine.
+    return errnoOf(error) === "ENOENT" ? "missing" : "special";
+  }
+}
+
+/** Only a node can examine its own path. Nothing here is copied, so a file counts as a directory. */
+async function absoluteKindOf(source: string, isOnNode: boolean): Promise<HostPath["kind"]> {
+  const stats = isOnNode ? await stat(source).catch(() => undefined) : undefined;
+  if (!stats) return "missing";
+  return stats.isFile() || stats.isDirectory() ? "directory" : "special";
+}
+
+async function isDatabase(source: string): Promise<boolean> {
+  const file = await open(source);
+  try {
+    const { buffer } = await file.read(Buffer.alloc(SQLITE_HEADER.length));
+    return buffer.toString() === SQLITE_HEADER;
+  } finally {
+    await file.close();
+  }
+}
+
+function ancestryOf(
+  project: string,
+  source: string,
+  folder: string | undefined,
+): HostPath["ancestry"] {
+  const ancestor = (directory: string): Ancestor => ({
+    name: clusterName(project, folder === undefined ? directory : relative(folder, directory)),
+    subpath: relative(directory, source),
+  });
+  const above: Ancestor[] = [];
+  for (let path = source; dirname(path) !== path; path = dirname(path)) {
+    above.push(ancestor(dirname(path)));
+  }
+  return [ancestor(source), ...above];
+}
+
+/** Volumes and node labels keep these names, so the rule must never change. */
+function clusterName(project: string, path: string): string {
+  // macOS and Linux spell the same accented name differently.
+  const key = path.normalize("NFC");
+  const hash = createHash("sha256").update(`${project}\0${key}`).digest("hex").slice(0, 8);
+  const hint = basename(key)
+    .replace(/[^A-Za-z0-9]+/g, "-")
+    .replace(/^-|-$/g, "");
+  return `${project.slice(0, 20)}_${hint.slice(0, 16) || "dir"}-${hash}`;
+}

@@ -1,0 +1,101 @@
+import { messageOf, OperationalError } from "../../../base/errors.ts";
+import { isAnonymousVolume } from "../../../model/task/named-volumes.ts";
+import { listVolumes, removeVolume } from "../../../volumes/cli/volume-client.ts";
+import type { CommandContext } from "../../../cli/command.ts";
+import type { Services } from "../../core/up/order.ts";
+import type { Service } from "../../../cli/engine-api/service.ts";
+import type { Task } from "../../../cli/engine-api/task.ts";
+import { forEachItem } from "../../../cli/exit.ts";
+
+const SLOT = "{{.Task.Slot}}";
+/** After this, the container that uses a volume is assumed not to belong to the project. */
+const IN_USE_TIMEOUT_MS = 30_000;
+const POLL_MS = 500;
+
+/** A name in `names` can end with the template of the slot. */
+function isAmong(names: ReadonlySet<string>, name: string): boolean {
+  return names.has(name) || names.has(name.replace(/\d+$/, SLOT));
+}
+
+export function mountsAny({ Spec: spec }: Service, names: ReadonlySet<string>): boolean {
+  const mounts = spec.TaskTemplate.ContainerSpec?.Mounts ?? [];
+  return mounts.some(({ Source: source = "" }) => isAmong(names, source));
+}
+
+/** Returns the names of the volumes that stand for anonymous ones. The key of a declared volume has no braces. */
+export function anonymousVolumesOf(services: Services): ReadonlySet<string> {
+  const uses = [...services.values()].flatMap(({ volumes = [] }) => volumes);
+  return new Set(
+    uses.flatMap(({ type, source = "" }) =>
+      type === "volume" && source.endsWith(SLOT) ? source : [],
+    ),
+  );
+}
+
+export async function existingVolumes(
+  { client }: CommandContext,
+  names: ReadonlySet<string>,
+): Promise<readonly string[]> {
+  if (names.size === 0) return [];
+  const existing = (await listVolumes(client)).map(({ Name: name }) => name);
+  return existing.filter((name) => isAmong(names, name));
+}
+
+/** Deletes the volumes on all nodes. */
+export async function removeVolumes(
+  context: CommandContext,
+  names: ReadonlySet<string>,
+): Promise<void> {
+  const { stdout } = context;
+  await forEachItem(await existingVolumes(context, names), async (name) => {
+    stdout.write(`Removing volume ${name}\n`);
+    await removeWhenUnused(context, name);
+  });
+}
+
+/** A node reports a task as stopped before it has removed the task's container. */
+async function removeWhenUnused(
+  { client, clock, interrupt }: CommandContext,
+  name: string,
+): Promise<void> {
+  const deadlineMs = clock.monotonicMs() + IN_USE_TIMEOUT_MS;
+  for (;;) {
+    try {
+      await removeVolume(client, name);
+      return;
+    } catch (error) {
+      // The text is Docker's.
+      const isInUse = messageOf(error).includes("volume is in use");
+      if (!isInUse || clock.monotonicMs() >= deadlineMs) throw error;
+    }
+    await clock.sleep(POLL_MS, interrupt);
+  }
+}
+
+interface Container {
+  readonly Mounts?: readonly { readonly Name?: string; readonly Destination: string }[];
+}
+
+/** For an image that only its node has: `withImageVolumes` could not read it. */
+export async function warnOfImageVolumes(
+  { client, stderr }: CommandContext,
+  service: string,
+  tasks: readonly Task[],
+): Promise<void> {
+  const id = tasks.find(({ Status: status }) => status.State === "running")?.Status.ContainerStatus
+    ?.ContainerID;
+  if (id === undefined) return;
+  const container = await client
+    .get<Container>(`/containers/${id}/json`)
+    .catch((error: unknown) => {
+      // A Docker Engine worker does not show its containers to the managers.
+      if (!(error instanceof OperationalError) || error.code === "cancelled") throw error;
+    });
+  for (const { Name: name = "", Destination: path } of container?.Mounts ?? []) {
+    if (!isAnonymousVolume(name)) continue;
+    stderr.write(
+      `WARNING: the image of ${service} keeps data in ${path}, which starts empty after every update or restart. ` +
+        `To keep it, add ${path} to the service's volumes\n`,
+    );
+  }
+}

@@ -1,0 +1,102 @@
+import { entriesOf, fieldOf } from "../edit.ts";
+import { configs, networks, secrets, volumes } from "../fields/read-resources.ts";
+import { mapOf, record, text } from "../fields/read.ts";
+import { serviceNameProblem } from "../load.ts";
+import { positionOf, type Located, type LocatedMap } from "../located.ts";
+import { checkReferences } from "../references.ts";
+import { Report } from "../report.ts";
+import { checkOrder } from "../up/order.ts";
+import { checkPreStart } from "../up/pre-start-jobs.ts";
+import { translateNetworks } from "./networks.ts";
+import { withAnonymousVolumes } from "./volumes.ts";
+import { checkNameLengths } from "./name-lengths.ts";
+import { projectService, type ProjectModel, type ProjectService } from "./project-service.ts";
+import { translateService } from "./translate.ts";
+import { UNSUPPORTED_KEYS } from "./unsupported-keys.ts";
+
+export interface ProjectOptions {
+  readonly name: string;
+  /** Services that `normalize` removed, because no profile enables them. */
+  readonly disabledServices: ReadonlySet<string>;
+  readonly report: Report;
+}
+
+export interface LoadedProject {
+  /** The services are translated, so this is also the model of a stack. */
+  readonly model: ProjectModel;
+  /** Reads and translates a variant of one service, without reporting errors. */
+  readonly readService: (name: string, node: Located) => ProjectService | undefined;
+}
+
+const file = record(
+  {
+    name: text,
+    services: mapOf(projectService, serviceNameProblem),
+    networks,
+    volumes,
+    secrets,
+    configs,
+  },
+  { refused: { models: UNSUPPORTED_KEYS.models } },
+);
+
+/** Reads a normalized document, and translates it to a stack. */
+export function loadProject(merged: LocatedMap, options: ProjectOptions): LoadedProject {
+  const { name: project, report } = options;
+  const written = readModel(merged, options);
+  const translate = (name: string, service: ProjectService, into: Report): ProjectService =>
+    translateService(service, {
+      project,
+      name,
+      model: written,
+      path: `services.${name}`,
+      report: into,
+    });
+  const services = new Map(
+    [...written.services].map(([name, service]) => [name, translate(name, service, report)]),
+  );
+  const model: ProjectModel = {
+    ...written,
+    services,
+    networks: translateNetworks(project, written, report),
+    volumes: withAnonymousVolumes({ ...written, services }),
+  };
+  if (report.errors.length === 0) checkReferences(model, report);
+  checkNameLengths(project, model, report);
+  checkOrder(model, report);
+  checkPreStart(model, report);
+  return {
+    model,
+    readService: (name, node) => {
+      const service = projectService(node, { path: "", report: new Report() });
+      return service && translate(name, service, new Report());
+    },
+  };
+}
+
+function readModel(merged: LocatedMap, { disabledServices, report }: ProjectOptions): ProjectModel {
+  const document = file(merged, { path: "", report });
+  if (entriesOf(fieldOf(merged, "services")).size === 0 && report.errors.length === 0) {
+    const remedy =
+      disabledServices.size > 0 ? "enable a profile with --profile" : "define at least one service";
+    report.error(positionOf(merged, ["services"]), "services", `is empty: ${remedy}`);
+  }
+  const services = document?.services ?? new Map<string, ProjectService>();
+  for (const [name, { at, image, build }] of services) {
+    if (image === undefined && !build)
+      report.error(at, `services.${name}`, "has no image: set image or build");
+  }
+  const secretsOf = (uses: readonly { readonly source?: string }[]): ProjectModel["secrets"] =>
+    new Map(
+      [...(document?.secrets ?? [])].filter(([key]) => uses.some(({ source }) => source === key)),
+    );
+  return {
+    services,
+    disabledServices,
+    networks: document?.networks ?? new Map(),
+    volumes: document?.volumes ?? new Map(),
+    secrets: secretsOf([...services.values()].flatMap((service) => service.secrets ?? [])),
+    buildSecrets: secretsOf([...services.values()].flatMap(({ build }) => build?.secrets ?? [])),
+    configs: document?.configs ?? new Map(),
+  };
+}

@@ -1,0 +1,25 @@
+import { translateBuild } from "./image.ts";
+import { translateAliases, translateNetworkMode } from "./networks.ts";
+import { escapeTemplates, translateEntrypoint, translateHealthcheck } from "./process.ts";
+import { translatePlatform, translateResources, translateSwap } from "./resources.ts";
+import { translateAnonymousVolumes } from "./volumes.ts";
+import { translateContainerOptions, translateRelabels } from "./option-labels.ts";
+import type { Translation } from "./translation.ts";
+
+const TRANSLATIONS: readonly Translation[] = [
+  translateBuild,
+  translateContainerOptions,
+  translateRelabels,
+  translateResources,
+  translateSwap,
+  translatePlatform,
+  translateNetworkMode,
+  translateAliases,
+  translateAnonymousVolumes,
+  translateEntrypoint,
+  translateHealthcheck,
+  escapeTemplates,
+];
+
+export const translateService: Translation = (service, context) =>
+  TRANSLATIONS.reduce((translated, translate) => translate(translated, context), service);

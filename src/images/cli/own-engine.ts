@@ -1,0 +1,38 @@
+import { text } from "node:stream/consumers";
+import { ignoreNotFound } from "../../base/errors.ts";
+import { splitReference } from "../model/reference.ts";
+import type { CommandContext } from "../../cli/command.ts";
+import { startDocker } from "./docker-cli.ts";
+
+export interface ImageInspection {
+  readonly Config?: { readonly Volumes?: object | null } | null;
+}
+
+/** A deployer may not use the manager's engine, and Docker's builder would not send a token. */
+export async function usesOwnEngine({ client }: CommandContext): Promise<boolean> {
+  return client.hasToken || (await client.isDeployer());
+}
+
+/** Returns the name under which a deployer of `stack` may store an image. */
+export function stackImageName(stack: string, image: string): string {
+  const { name, tag } = splitReference(image);
+  return `${name.startsWith(`${stack}/`) ? "" : `${stack}/`}${name}${tag === "" ? "" : `:${tag}`}`;
+}
+
+/** Returns undefined if this machine has no engine, or that cannot get the image. */
+export async function inspectOwnImage(
+  context: CommandContext,
+  image: string,
+  mayPull: boolean,
+): Promise<ImageInspection | undefined> {
+  const run = async (command: string): Promise<string | undefined> => {
+    const call = { args: ["image", command, "--", image], isOwnEngine: true, isQuiet: true };
+    const { stdout, exitCode } = startDocker(context, call);
+    const [code, output] = await Promise.all([exitCode.catch(ignoreNotFound), text(stdout)]);
+    return code === 0 ? output : undefined;
+  };
+  let json = await run("inspect");
+  if (json === undefined && mayPull && (await run("pull")) !== undefined)
+    json = await run("inspect");
+  return json === undefined ? undefined : (JSON.parse(json) as ImageInspection[])[0];
+}

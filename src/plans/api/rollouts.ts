@@ -1,0 +1,53 @@
+import { ChangesService } from "../../wire/generated/services.ts";
+import { badRequest } from "../../api/api-error.ts";
+import { OK, list, param, type ApiRequest, type ApiRoute } from "../../api/http/request.ts";
+import { findService } from "../../api/objects/lookup.ts";
+import { adviseUpgrade } from "../../api/swarm/old-leader.ts";
+import { revision } from "./change-json.ts";
+
+/** Routes for revisions and canaries. Not part of Docker's API. */
+export function rolloutRoutes(): readonly ApiRoute[] {
+  return [
+    {
+      method: "GET",
+      path: "/services/{id}/revisions",
+      access: "read service",
+      handle: async (request) => {
+        const { revisions } = await request
+          .control(ChangesService.ListRevisions, await serviceOf(request), request.signal)
+          .catch(adviseUpgrade("list revisions"));
+        return list(revision, revisions);
+      },
+    },
+    {
+      method: "POST",
+      path: "/services/{id}/rollback",
+      access: "update service",
+      handle: async (request) => {
+        const text = request.query.get("revision") ?? "";
+        if (!/^[1-9]\d{0,8}$/.test(text)) badRequest("revision must be a number from 1");
+        const call = { ...(await serviceOf(request)), revision: Number(text) };
+        await request
+          .control(ChangesService.Restore, call, request.signal)
+          .catch(adviseUpgrade("restore revisions"));
+        return OK;
+      },
+    },
+    {
+      method: "POST",
+      path: "/services/{id}/promote",
+      access: "update service",
+      handle: async (request) => {
+        await request
+          .control(ChangesService.Promote, await serviceOf(request), request.signal)
+          .catch(adviseUpgrade("promote canaries"));
+        return OK;
+      },
+    },
+  ];
+}
+
+async function serviceOf(request: ApiRequest): Promise<{ readonly serviceId: string }> {
+  const { id } = await findService(request.control, param(request, "id"), request.signal);
+  return { serviceId: id };
+}

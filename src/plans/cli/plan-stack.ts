@@ -1,0 +1,77 @@
+import { deepEqual } from "../../base/object/deep-equal.ts";
+import { LABELS } from "../../model/labels/table.ts";
+import type { CommandContext } from "../../cli/command.ts";
+import type { ObjectChange, PlannedNode } from "./plan-types.ts";
+import type { Service, ServiceSpec } from "../../cli/engine-api/service.ts";
+import type { Config, Secret } from "../../cli/engine-api/stored-data.ts";
+import { plannedObjects } from "../../compose/cli/stack/dry-run.ts";
+import type { CheckedStack } from "../../compose/cli/stack/check-stack.ts";
+import type { ServiceChange, SpecInputs } from "../../compose/cli/stack/service-change.ts";
+import { listStackObjects } from "../../compose/cli/stack/stack-labels.ts";
+import { networkNames } from "../../compose/cli/stack/stack-networks.ts";
+import { referencedIds } from "../../compose/cli/stack/stored-versions.ts";
+import { showPlan } from "./show-plan.ts";
+import { canaryPhaseIn } from "../../model/board/canary-phase.ts";
+import { hasSameContainer } from "../../compose/cli/stack/same-spec.ts";
+
+export interface OrderedChange extends ServiceChange {
+  /** The names of the services that the deployment waits for first. */
+  readonly dependsOn?: readonly string[];
+}
+
+export interface StackPlanOptions {
+  /** Returns the requests that the deployment would send for its services, in order. */
+  readonly changesOf: (inputs: SpecInputs) => Promise<readonly OrderedChange[]>;
+  readonly prune: boolean;
+  readonly nodes?: readonly PlannedNode[];
+  readonly objects?: readonly ObjectChange[];
+}
+
+/** Prints the plan of a deployment. The data of secrets and configs is not sent. */
+export async function planStack(
+  context: CommandContext,
+  checked: CheckedStack,
+  { changesOf, prune, nodes = [], objects = [] }: StackPlanOptions,
+): Promise<void> {
+  const { client } = context;
+  const { created, stackContext } = await plannedObjects(client, checked.planned, checked.data);
+  const namesOfNetworks = await networkNames(client);
+  const changes = await changesOf({ stackContext, logins: checked.logins, namesOfNetworks });
+  const services = changes.map(({ current, spec, dependsOn = [] }) =>
+    current
+      ? ({ Action: "update", ID: current.ID, Spec: spec, DependsOn: dependsOn } as const)
+      : ({ Action: "create", Spec: spec, DependsOn: dependsOn } as const),
+  );
+  const after = (await client.get<Service[]>("/services"))
+    .filter(({ ID: id }) => !checked.removed.some((each) => each.ID === id))
+    .map((service) => {
+      const spec = changes.find(({ current }) => current?.ID === service.ID)?.spec;
+      return !spec || deepEqual(spec, service.Spec)
+        ? service
+        : { ...service, Spec: spec, PreviousSpec: nextPreviousSpec(service, spec) };
+    });
+  const used = new Set(referencedIds(after));
+  const removed: ObjectChange[] = [];
+  for (const kind of ["secrets", "configs"] as const) {
+    for (const { id } of stackContext[kind].values()) used.add(id);
+    const stored = await listStackObjects<Secret | Config>(client, kind, stackContext.stack);
+    for (const { ID: id, Spec: spec } of stored) {
+      const base = LABELS.stackBase.read(spec.Labels) ?? spec.Name;
+      if (!used.has(id) && (prune || checked.data[kind].some((each) => each.base === base)))
+        removed.push({ Kind: kind.slice(0, -1), Name: spec.Name, Action: "remove" });
+    }
+  }
+  const stack = { RemovedServiceIDs: checked.removed.map(({ ID: id }) => id), ...created };
+  await showPlan(
+    context,
+    { Nodes: nodes, Stack: stack, Services: services },
+    { Objects: [...objects, ...removed] },
+  );
+}
+
+/** During a canary, the stable spec stays the previous one, unless the update returns to it. */
+function nextPreviousSpec(service: Service, next: ServiceSpec): ServiceSpec {
+  const { Spec: spec, PreviousSpec: stable = spec, UpdateStatus: status } = service;
+  const hasCanary = canaryPhaseIn(status?.Message) !== undefined;
+  return hasCanary && !hasSameContainer(next, stable) ? stable : spec;
+}

@@ -1,0 +1,99 @@
+import { OperationalError } from "../../base/errors.ts";
+import {
+  makeImagePull,
+  makeVolumeChunk,
+  type VolumeChunk,
+  type VolumeOrder,
+  type VolumeReply,
+} from "../../model/generated/types.ts";
+import type { Engine, EngineVolumes } from "../../worker/engine/engine.ts";
+
+export interface OrderCall {
+  readonly volumes: EngineVolumes;
+  readonly engine: Pick<Engine, "pull">;
+  readonly mayRead: boolean;
+  readonly order: VolumeOrder;
+  /** Name of the volume that receives the data of a `write`. */
+  readonly staging: string;
+  readonly input: () => AsyncIterable<VolumeChunk>;
+  readonly signal: AbortSignal;
+}
+
+type Replies = AsyncGenerator<Partial<VolumeReply>, void, undefined>;
+
+/** Yields the output of one order. An error's text follows the node's name in the user's message. */
+export async function* carryOut(call: OrderCall): Replies {
+  const { volumes, order, signal } = call;
+  const [name = ""] = order.names;
+  switch (order.action) {
+    case "measure":
+      if (order.verify) checkReadable(call);
+      for (const each of order.names) yield { facts: await volumes.measure(each, signal) };
+      return;
+    case "space":
+      yield { freeBytes: await volumes.freeBytes(signal) };
+      return;
+    case "pull":
+      for (const [image, registryAuth] of Object.entries(order.images))
+        await call.engine.pull?.(makeImagePull({ image, registryAuth }), signal);
+      return;
+    case "read":
+      yield* read(call, name);
+      return;
+    case "write":
+      return write(call, name);
+    case "mark":
+    case "unmark":
+      return volumes.mark(name, order.action === "mark", signal);
+    case "remove":
+      return volumes.remove(name, signal);
+    default:
+      throw new OperationalError("unimplemented", `it cannot ${order.action} volumes: upgrade it`);
+  }
+}
+
+function checkReadable({ mayRead }: OrderCall): void {
+  if (!mayRead)
+    throw new OperationalError("permissionDenied", "its daemon runs with --no-remote-containers");
+}
+
+async function* read(call: OrderCall, name: string): Replies {
+  const { volumes, order, signal } = call;
+  checkReadable(call);
+  if (!order.live) await volumes.checkUnused(name, signal);
+  for await (const data of volumes.read(name, order.live, signal))
+    yield { chunk: makeVolumeChunk({ data }) };
+  yield { chunk: makeVolumeChunk({ isEnd: true }) };
+  // Read after the archive, so that it differs from the copy's if anything has changed since.
+  const fingerprint = order.verify ? await volumes.fingerprint(name, signal) : "";
+  if (!order.live) await volumes.checkUnused(name, signal);
+  if (order.verify) yield { chunk: makeVolumeChunk({ fingerprint }) };
+}
+
+async function write(call: OrderCall, name: string): Promise<void> {
+  const { volumes, order, staging, input, signal } = call;
+  const chunks = input()[Symbol.asyncIterator]();
+  await volumes.stage(staging, archiveIn(chunks), signal);
+  if (order.verify) {
+    const own = await volumes.fingerprint(staging, signal);
+    if (own !== (await nextChunk(chunks)).fingerprint) {
+      throw new OperationalError(
+        "dataLoss",
+        "the copy differs from the source: stop whatever writes to the volume, and check both disks",
+      );
+    }
+  }
+  if (order.replace) await volumes.remove(name, signal);
+  await volumes.publish(staging, name, order.labels, signal);
+}
+
+async function* archiveIn(chunks: AsyncIterator<VolumeChunk>): AsyncGenerator<Uint8Array> {
+  for (let chunk = await nextChunk(chunks); !chunk.isEnd; chunk = await nextChunk(chunks))
+    yield chunk.data;
+}
+
+async function nextChunk(chunks: AsyncIterator<VolumeChunk>): Promise<VolumeChunk> {
+  const next = await chunks.next();
+  if (next.done === true) throw new OperationalError("unavailable", "the data ended early");
+  return next.value;
+}

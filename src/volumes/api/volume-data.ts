@@ -1,0 +1,165 @@
+import { OperationalError, errorCodeOf, messageOf, reasonOf } from "../../base/errors.ts";
+import { parseJson } from "../../base/json.ts";
+import {
+  makeImportVolumeRequest,
+  makeVolumeChunk,
+  type ImportVolumeRequest,
+  type VolumeProgress,
+} from "../../model/generated/types.ts";
+import { callerMetadata } from "../../access/model/caller.ts";
+import type { CallOptions } from "../../system/rpc.ts";
+import { VolumesService } from "../../wire/generated/services.ts";
+import { ApiError, badRequest } from "../../api/api-error.ts";
+import { list, param, strictFlag, type ApiRequest, type ApiRoute } from "../../api/http/request.ts";
+import { textMap } from "../../api/json/codec/values.ts";
+import type { NodeControl } from "../../api/node-control.ts";
+import { findNode } from "../../api/objects/lookup.ts";
+import { volumeCopy, volumeProgress, volumeSummary } from "./volume-json.ts";
+import { must } from "../../base/assert.ts";
+import { deployerMethod } from "../../wire/deployer-methods.ts";
+
+type Leader = Pick<NodeControl, "control">;
+
+/** The routes that reach a volume's files. They take as long as those need, without a deadline. */
+export function volumeDataRoutes(node: Leader): readonly ApiRoute[] {
+  return [
+    {
+      method: "DELETE",
+      path: "/skein/volumes/{name}",
+      access: "delete volume",
+      handle: async (request) => {
+        const removal = {
+          ...(await targetOf(request)),
+          onlySuperseded: strictFlag(request, "superseded"),
+        };
+        const { Remove } = VolumesService;
+        const method = request.caller.stacks
+          ? must(deployerMethod(Remove), "it is listed")
+          : Remove;
+        const call = node.control().unary(method, removal, optionsOf(request));
+        return list(volumeCopy, (await call.catch(rethrow)).copies);
+      },
+    },
+    {
+      method: "POST",
+      path: "/skein/volumes/{name}/move",
+      access: "update volume",
+      handle: async (request) => {
+        const move = { ...(await targetOf(request)), replace: strictFlag(request, "replace") };
+        const call = node.control().serverStream(VolumesService.Move, move, optionsOf(request));
+        return { kind: "lines", objects: progressLines(await started(call), move.name) };
+      },
+    },
+    {
+      method: "POST",
+      path: "/skein/volumes/{name}/export",
+      // The files are as private as those in a container.
+      access: "exec volume",
+      handle: async (request) => {
+        const [stop, live] = [strictFlag(request, "stop"), strictFlag(request, "live")];
+        const source = { ...(await targetOf(request)), stop, live };
+        const call = node.control().serverStream(VolumesService.Export, source, optionsOf(request));
+        return {
+          kind: "bytes",
+          contentType: "application/x-tar",
+          chunks: dataOf(await started(call)),
+        };
+      },
+    },
+    {
+      method: "POST",
+      path: "/skein/volumes/{name}/import",
+      access: "create volume",
+      handle: async (request) => ({ kind: "lines", objects: importLines(node, request) }),
+    },
+  ];
+}
+
+async function targetOf(request: ApiRequest): Promise<{ name: string; nodeId: string }> {
+  const { query, control, signal } = request;
+  const node = query.get("node");
+  if (node === "") badRequest("node: give the name or ID of a node");
+  const nodeId = node === null ? "" : (await findNode(control, node, signal)).id;
+  return { name: param(request, "name"), nodeId };
+}
+
+function optionsOf({ signal, caller }: ApiRequest): CallOptions {
+  return { signal, metadata: callerMetadata(caller) };
+}
+
+/** Waits for the first message, so that a refusal gets its own HTTP status. */
+async function started<T>(messages: AsyncIterable<T>): Promise<AsyncIterable<T>> {
+  const iterator = messages[Symbol.asyncIterator]();
+  const first = await iterator.next().catch(rethrow);
+  return (async function* (): AsyncGenerator<T> {
+    try {
+      for (let next = first; next.done !== true; next = await iterator.next()) yield next.value;
+    } finally {
+      await iterator.return?.();
+    }
+  })();
+}
+
+async function* progressLines(steps: AsyncIterable<VolumeProgress>, name: string): AsyncGenerator {
+  try {
+    for await (const step of steps) yield volumeProgress.write(step);
+  } catch (error) {
+    yield errorLine(error, `No data is lost: "skein volume ls" shows where ${name} is now`);
+  }
+}
+
+async function* dataOf(
+  chunks: AsyncIterable<{ readonly data: Uint8Array }>,
+): AsyncGenerator<Uint8Array> {
+  for await (const { data } of chunks) if (data.length > 0) yield data;
+}
+
+/** Reports a failure at once, and then reads on: a client that still sends would get a broken pipe. */
+async function* importLines(node: Leader, request: ApiRequest): AsyncGenerator {
+  const body = request.bytes ?? badRequest("the request body must contain a tar archive");
+  try {
+    const labels = labelsOf(request);
+    const first = { ...(await targetOf(request)), replace: strictFlag(request, "replace"), labels };
+    const call = node.control().clientStream(VolumesService.Import, optionsOf(request));
+    const send = (fields: Partial<ImportVolumeRequest>): Promise<void> =>
+      call.send(makeImportVolumeRequest(fields));
+    await send(first);
+    for await (const data of body()) await send({ chunk: makeVolumeChunk({ data }) });
+    await send({ chunk: makeVolumeChunk({ isEnd: true }) });
+    yield volumeSummary.write(await call.finish());
+  } catch (error) {
+    if (request.signal.aborted) return;
+    yield errorLine(error);
+    for await (const _chunk of body()) continue;
+  }
+}
+
+function labelsOf({ query }: ApiRequest): Readonly<Record<string, string>> {
+  let labels: unknown;
+  try {
+    labels = parseJson(query.get("labels") ?? "{}");
+  } catch {
+    badRequest("labels: give a JSON object of strings");
+  }
+  return textMap.read(labels, "labels");
+}
+
+function errorLine(error: unknown, advice?: string): { readonly Error: string } {
+  if (!(error instanceof OperationalError || error instanceof ApiError)) throw error;
+  const message = messageOf(translate(error));
+  return { Error: advice === undefined ? message : `${message.replace(/\.$/, "")}. ${advice}` };
+}
+
+function rethrow(error: unknown): never {
+  throw translate(error);
+}
+
+function translate(error: unknown): unknown {
+  if (errorCodeOf(error) === "unimplemented")
+    return new ApiError(404, "the leader cannot reach volumes: upgrade it", {
+      reason: "unknownRoute",
+    });
+  if (reasonOf(error) === "notLeader")
+    return new ApiError(503, "the leader has changed: try again");
+  return error;
+}

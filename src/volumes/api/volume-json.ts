@@ -1,0 +1,52 @@
+import {
+  makeVolumeCopy,
+  makeVolumeProgress,
+  makeVolumeSize,
+  makeVolumeSummary,
+  type VolumeCopy,
+  type VolumeProgress,
+  type VolumeSize,
+  type VolumeSummary,
+} from "../../model/generated/types.ts";
+import {
+  HIDDEN,
+  always,
+  named,
+  omitEmpty,
+  record,
+  type JsonCodec,
+} from "../../api/json/codec/json-codec.ts";
+import { count, listOf, text } from "../../api/json/codec/values.ts";
+
+const volumeSize = record<VolumeSize>(makeVolumeSize, {
+  name: HIDDEN,
+  nodeId: HIDDEN,
+  bytes: always("Size", count),
+});
+
+export const volumeCopy = record<VolumeCopy>(makeVolumeCopy, {
+  nodeId: always("NodeID", text),
+  hostname: always("Hostname", text),
+  role: always("Role", text),
+  size: omitEmpty("UsageData", volumeSize),
+});
+
+export const volumeSummary: JsonCodec<VolumeSummary> = named(
+  "VolumeSummary",
+  record<VolumeSummary>(makeVolumeSummary, {
+    name: always("Name", text),
+    copies: always("Copies", listOf(volumeCopy)),
+    services: always("Services", listOf(text)),
+    problem: always("Problem", text),
+  }),
+);
+
+export const volumeProgress = record<VolumeProgress>(makeVolumeProgress, {
+  step: always("Step", text),
+  volumes: always("Volumes", listOf(text)),
+  services: always("Services", listOf(text)),
+  source: always("Source", text),
+  target: always("Target", text),
+  copiedBytes: always("Copied", count),
+  totalBytes: always("Total", count),
+});

@@ -1,0 +1,87 @@
+import { ignoreNotFound, OperationalError } from "../../base/errors.ts";
+import { parseJson } from "../../base/json.ts";
+import type { Node } from "../../cli/engine-api/node.ts";
+import type { Volume, VolumeCopy, VolumeProgress } from "./volume-types.ts";
+import type { EngineClient } from "../../cli/client/client.ts";
+
+export const VOLUMES_PATH = "/skein/volumes";
+
+export function volumePath(name: string): string {
+  return `${VOLUMES_PATH}/${encodeURIComponent(name)}`;
+}
+
+export function homeOf({ Copies: copies }: Volume): VolumeCopy | undefined {
+  return copies.find(({ Role: role }) => role === "home" || role === "missing");
+}
+
+/** Returns no volumes if the daemon lacks the route, as Docker and earlier releases do. */
+export async function listVolumes(client: EngineClient): Promise<readonly Volume[]> {
+  return (await client.get<Volume[]>(VOLUMES_PATH).catch(ignoreNotFound)) ?? [];
+}
+
+/**
+ * Returns the volumes whose home is the node with this name or id. They serve only for warnings,
+ * so a failure counts as none: Docker and earlier releases do not have the route.
+ */
+export async function volumesAt(client: EngineClient, node: string): Promise<readonly Volume[]> {
+  const volumes = await client.get<Volume[]>(VOLUMES_PATH).catch((error: unknown) => {
+    if (!(error instanceof OperationalError) || error.code === "cancelled") throw error;
+    return [];
+  });
+  if (volumes.length === 0) return [];
+  const found = await client.get<Node>(`/nodes/${encodeURIComponent(node)}`).catch(ignoreNotFound);
+  return volumes.filter((each) => found !== undefined && homeOf(each)?.NodeID === found.ID);
+}
+
+/** Deletes copies with their data. */
+export async function removeVolume(
+  client: EngineClient,
+  name: string,
+  query: { readonly node?: string | undefined; readonly superseded?: boolean | undefined } = {},
+): Promise<void> {
+  await client.delete(volumePath(name), query);
+}
+
+/** Yields the progress of a move, which ends when the caller stops reading. */
+export function moveVolume(
+  client: EngineClient,
+  name: string,
+  query: { readonly node?: string | undefined; readonly replace?: boolean | undefined },
+): AsyncGenerator<VolumeProgress> {
+  return resultLines(client.download(`${volumePath(name)}/move`, { query }));
+}
+
+export interface ImportOptions {
+  /** If undefined, the leader chooses. */
+  readonly node?: string | undefined;
+  readonly replace?: boolean | undefined;
+  readonly labels?: Readonly<Record<string, string>>;
+}
+
+/** Creates a volume from a tar archive. It appears only when it is complete. */
+export async function importVolume(
+  client: EngineClient,
+  name: string,
+  upload: AsyncIterable<Uint8Array>,
+  { labels = {}, ...rest }: ImportOptions,
+): Promise<Volume> {
+  const query = { ...rest, labels: JSON.stringify(labels) };
+  const response = client.download(`${volumePath(name)}/import`, { query, upload });
+  for await (const volume of resultLines<Volume>(response)) return volume;
+  throw new OperationalError("unavailable", "The daemon ended its response early: is it stopping?");
+}
+
+/** Parses JSON lines, and throws the first that has an `Error`. */
+async function* resultLines<T>(body: AsyncIterable<Uint8Array>): AsyncGenerator<T> {
+  const decoder = new TextDecoder();
+  let rest = "";
+  for await (const chunk of body) {
+    const lines = (rest + decoder.decode(chunk, { stream: true })).split("\n");
+    rest = lines.pop() ?? "";
+    for (const line of lines) {
+      const value = parseJson(line) as { readonly Error?: string };
+      if (value.Error !== undefined) throw new OperationalError("aborted", value.Error);
+      yield value as T; // The type that the API documents for this path.
+    }
+  }
+}

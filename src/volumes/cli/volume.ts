@@ -1,0 +1,195 @@
+import { VOLUMES_PATH, homeOf, removeVolume, volumePath } from "./volume-client.ts";
+import {
+  defineCommand,
+  entryOf,
+  orRefuse,
+  refuse,
+  type CommandContext,
+  type CommandGroup,
+} from "../../cli/command.ts";
+import type { Volume } from "./volume-types.ts";
+import { gather } from "../../cli/exit.ts";
+import { switchFlag, textFlag } from "../../cli/flags/flag.ts";
+import { renderInspection } from "../../cli/format/inspect.ts";
+import { printListing, type ListingStyle, type Row } from "../../cli/format/listing.ts";
+import { formatBytes } from "../../cli/format/quantity.ts";
+import { escapeForTerminal } from "../../cli/format/terminal-text.ts";
+import { confirm } from "../../cli/commands/advice/confirm.ts";
+import { LISTING_FLAGS } from "../../cli/format/listing-flags.ts";
+import { exportCommand, importCommand, move } from "./volume-data.ts";
+
+const STYLE: ListingStyle = {
+  table: "{{.Name}}\t{{.Home}}\t{{.Size}}\t{{.Copies}}\t{{.Services}}",
+  headings: {
+    Name: "NAME",
+    Home: "HOME",
+    Size: "SIZE",
+    Copies: "OTHER COPIES",
+    Services: "SERVICES",
+    Problem: "PROBLEM",
+  },
+};
+
+const YES_FLAG = switchFlag("yes", "Do not ask", { short: "y" });
+
+const list = defineCommand({
+  name: "ls",
+  aliases: ["list"],
+  usage: "[OPTIONS]",
+  summary: "List the named local volumes of all nodes",
+  details:
+    "A volume's home is the node on which its tasks run. A node that is down is listed with " +
+    "the volumes that it had. Docker Engine workers do not list theirs.",
+  examples: [
+    ["skein volume ls", "All volumes, and why tasks wait for any of them"],
+    ["skein volume ls --format '{{.Name}} {{.Home}}'", "Two columns, for a script"],
+  ],
+  seeAlso: ["skein volume inspect   show the node IDs of a volume's copies"],
+  arity: { least: 0, most: 0 },
+  flags: { ...LISTING_FLAGS, quiet: switchFlag("quiet", "Print only names", { short: "q" }) },
+  run: async ({ client, stdout, stderr }, { quiet = false, format }) => {
+    const volumes = await client.get<Volume[]>(VOLUMES_PATH, { size: !quiet });
+    printListing(stdout, volumes.map(volumeRow), STYLE, quiet ? "{{.Name}}" : format);
+    if (quiet || format !== undefined) return;
+    for (const { Problem: problem } of escapeForTerminal(stderr, volumes))
+      if (problem !== "") stderr.write(`WARNING: ${problem}\n`);
+  },
+});
+
+const inspect = defineCommand({
+  name: "inspect",
+  usage: "[OPTIONS] VOLUME [VOLUME...]",
+  summary: "Display the copies and users of one or more volumes",
+  examples: [["skein volume inspect db", "The home, other copies and services of a volume"]],
+  seeAlso: ["skein volume ls   list all volumes"],
+  arity: { least: 1, most: Infinity },
+  flags: { format: textFlag("format", "Print with a Go template, json or yaml", { short: "f" }) },
+  run: async ({ client, stdout }, { format }, names) => {
+    const { found, failure } = await gather(names, (name) =>
+      client.get<Volume>(volumePath(name), { size: true }),
+    );
+    stdout.write(orRefuse(renderInspection(found, format, stdout)));
+    if (failure) throw failure;
+  },
+});
+
+const choose = defineCommand({
+  name: "choose",
+  usage: "[OPTIONS] VOLUME NODE",
+  summary: "Make a node's copy of a volume its home",
+  details:
+    "No data is copied or deleted. All other copies become superseded, and tasks that use them " +
+    "restart on NODE. If the volume already has a home, the command asks first.",
+  examples: [["skein volume choose db host2", "Use the copy on host2"]],
+  seeAlso: ["skein volume forget   start with an empty volume instead"],
+  arity: { least: 2, most: 2 },
+  flags: { yes: YES_FLAG },
+  run: async (context, { yes = false }, [name = "", node = ""]) => {
+    const { client, stdout } = context;
+    const home = homeOf(await client.get<Volume>(volumePath(name)));
+    if (!yes && home && home.Hostname !== node && home.NodeID !== node)
+      await requireConsent(
+        context,
+        `Use the data of ${name} on ${node} instead of that on ${home.Hostname}?`,
+      );
+    await client.post(`${volumePath(name)}/home`, undefined, { query: { node } });
+    stdout.write(`${name}\n`);
+  },
+});
+
+const forget = defineCommand({
+  name: "forget",
+  usage: "[OPTIONS] VOLUME",
+  summary: "Give up a volume's data, so that its next task starts empty",
+  details:
+    "Use this when the volume or its node is permanently lost. No data is deleted: all copies " +
+    "become superseded, and 'volume choose' can return to one. The command asks first.",
+  examples: [["skein volume forget db", "Let a database start empty, to restore a dump into it"]],
+  seeAlso: ["skein volume choose   use another node's copy instead"],
+  arity: { least: 1, most: 1 },
+  flags: { yes: YES_FLAG },
+  run: async (context, { yes = false }, [name = ""]) => {
+    const { client, stdout } = context;
+    const { Copies: copies } = await client.get<Volume>(volumePath(name));
+    const where =
+      copies.length === 0 ? "" : ` on ${copies.map((each) => each.Hostname).join(", ")}`;
+    if (!yes)
+      await requireConsent(
+        context,
+        `Give up the data of ${name}${where}, and start with an empty volume?`,
+      );
+    await client.delete(`${volumePath(name)}/home`);
+    stdout.write(`${name}\n`);
+  },
+});
+
+const remove = defineCommand({
+  name: "rm",
+  aliases: ["remove"],
+  usage: "[OPTIONS] VOLUME [VOLUME...]",
+  summary: "Delete one or more volumes and their data on all nodes",
+  details:
+    "A volume that a service mounts is not deleted, but its other copies can be. The stopped " +
+    "containers of tasks that mounted a copy are deleted with it. The command asks first.",
+  examples: [
+    ["skein volume rm --superseded db", "Free the space of the old copies after a move"],
+    ["skein volume rm --yes shop_db", "Delete the data of a removed stack"],
+  ],
+  seeAlso: ["skein volume export   save the data first"],
+  arity: { least: 1, most: Infinity },
+  flags: {
+    node: textFlag("node", "Delete only the copy on this node"),
+    superseded: switchFlag("superseded", "Delete only superseded copies"),
+    yes: YES_FLAG,
+  },
+  run: async (context, { node, superseded = false, yes = false }, names) => {
+    const { client, stdout } = context;
+    if (node === "") refuse("--node: give the name or ID of a node");
+    const what = superseded ? "the superseded copies" : "all data";
+    const question = `Delete ${what} of ${names.join(", ")} on ${node ?? "all nodes"}?`;
+    if (!yes) await requireConsent(context, question);
+    const { failure } = await gather(names, async (name) => {
+      await removeVolume(client, name, { node, superseded });
+      stdout.write(`${name}\n`);
+    });
+    if (failure) throw failure;
+  },
+});
+
+export const volume: CommandGroup = {
+  name: "volume",
+  summary: "Find, move, back up and remove the services' data",
+  commands: [list, inspect, move, exportCommand, importCommand, choose, forget, remove].map(
+    entryOf,
+  ),
+};
+
+function volumeRow(each: Volume): Row {
+  const home = homeOf(each);
+  const texts = new Map(
+    each.Copies.map((copy) => {
+      const isMarked = copy.Role === "missing" || copy.Role === "superseded";
+      return [copy, isMarked ? `${copy.Hostname} (${copy.Role})` : copy.Hostname];
+    }),
+  );
+  const size = (home ?? each.Copies[0])?.UsageData?.Size;
+  return {
+    Name: each.Name,
+    Home: (home && texts.get(home)) ?? "",
+    Size: size === undefined ? "N/A" : formatBytes(size),
+    Copies: [...texts]
+      .flatMap(([copy, text]) => (copy === home ? [] : text))
+      .sort()
+      .join(", "),
+    Services: each.Services.join(", "),
+    Problem: each.Problem,
+  };
+}
+
+/** Without a terminal, only `--yes` counts as consent. */
+async function requireConsent(context: CommandContext, question: string): Promise<void> {
+  const text = escapeForTerminal(context.stdout, question);
+  const isConfirmed = await confirm(context, text);
+  if (isConfirmed === undefined) refuse(`${text} To confirm, add --yes`);
+  if (!isConfirmed) refuse("Nothing was changed");
+}

@@ -1,0 +1,117 @@
+import { err, ok, type Result } from "../../base/result.ts";
+import type { Node, Service } from "../../model/generated/types.ts";
+import { LABELS } from "../../model/labels/table.ts";
+import { displayName } from "../../model/node/node-name.ts";
+import { namedVolumesOf, plainVolumeNamesOf } from "../../model/task/named-volumes.ts";
+import { isActive } from "../../scheduler/node-info.ts";
+import { isInUse, nodesWithCopy, type VolumeUse } from "./copies.ts";
+import { homeOn } from "./homes.ts";
+import { choiceProblem, dataProblem, unreachableProblem } from "./problems.ts";
+import { follows } from "./volume-rule.ts";
+import {
+  currentHome,
+  hasCopy,
+  settingOf,
+  supersededIdsOf,
+  type VolumeView,
+} from "./volume-view.ts";
+
+export type UsesByName = ReadonlyMap<string, readonly VolumeUse[]>;
+
+export interface MovePlan {
+  /** The volume, and all that share a task with it. Such a task could not run if they were apart. */
+  readonly names: readonly string[];
+  readonly source: Node;
+  /** The uses on the source, whose tasks must stop. */
+  readonly running: readonly VolumeUse[];
+  /** The services that will follow, including those without tasks. */
+  readonly services: readonly Service[];
+}
+
+export function planMove(
+  view: VolumeView,
+  uses: UsesByName,
+  name: string,
+): Result<MovePlan, string> {
+  const source = sourceOf(view, name, uses.get(name) ?? []);
+  if (!source.ok) return source;
+  const names = new Set([name]);
+  const services = new Set<Service>();
+  const running: VolumeUse[] = [];
+  for (const each of names) {
+    const own = sourceOf(view, each, uses.get(each) ?? []);
+    const stopped = own.ok ? stoppableUses(view, each, own.value, uses.get(each) ?? []) : own;
+    if (!stopped.ok) return stopped;
+    running.push(...stopped.value);
+    for (const [service, mounted] of mountsBeside(view, each, uses.get(each) ?? [])) {
+      services.add(service);
+      for (const other of mounted)
+        if (isAt(view, other, source.value, uses.get(other) ?? [])) names.add(other);
+    }
+  }
+  return ok({ names: [...names], source: source.value, running, services: [...services] });
+}
+
+/** Returns the node with the volume's current data, if it can be read. */
+export function sourceOf(
+  view: VolumeView,
+  name: string,
+  uses: readonly VolumeUse[],
+): Result<Node, string> {
+  const home = currentHome(view, name);
+  const superseded = supersededIdsOf(view, name);
+  const copies = nodesWithCopy(view, name, uses).filter((id) => !superseded.includes(id));
+  if (!home && copies.length > 1) return err(choiceProblem(view, name, copies));
+  const node = view.nodes.get(home?.nodeId ?? copies[0] ?? "");
+  const problem = (home && dataProblem(view, home)) ?? (node && unreachableProblem(view, node));
+  if (problem !== undefined) return err(problem);
+  if (node && hasCopy(view, node.id, name) === true) return ok(node);
+  return err(`no node has a current copy of volume ${name}: see "skein volume ls"`);
+}
+
+/** Returns the uses on `node`, unless one of them would not wait for the volume. */
+export function stoppableUses(
+  view: VolumeView,
+  name: string,
+  node: Node,
+  uses: readonly VolumeUse[],
+): Result<readonly VolumeUse[], string> {
+  const home = currentHome(view, name) ?? homeOn(view, name, node);
+  const running = uses.filter((use) => isInUse(use) && use.task.nodeId === node.id);
+  for (const use of running) {
+    const { annotations, replicated, replicatedJob, globalJob } = use.service.spec;
+    const start = `${annotations.name} uses volume ${name} on ${displayName(node)}`;
+    if (replicatedJob ?? globalJob) return err(`${start}: wait until that job has ended`);
+    if (follows(view, use, home)) continue;
+    const fix = replicated
+      ? `skein service scale ${annotations.name}=0`
+      : `skein service rm ${annotations.name}`;
+    return err(
+      `${start} and does not follow it, because it is global, has several replicas or ${LABELS.volumes.key}=any: run "${fix}" first`,
+    );
+  }
+  return ok(running);
+}
+
+/** Returns each service that follows the volume, with the volumes that it mounts beside it. */
+function mountsBeside(
+  view: VolumeView,
+  name: string,
+  uses: readonly VolumeUse[],
+): readonly (readonly [Service, readonly string[]])[] {
+  const ofTasks = uses
+    .filter(({ task }) => isActive(task))
+    .map(({ service, task }) => [service, namedVolumesOf(task).map((each) => each.name)] as const);
+  const ofSpecs = view.services
+    .all()
+    .map((service) => [service, plainVolumeNamesOf(service.spec.task)] as const)
+    .filter(([, names]) => names.includes(name));
+  return [...ofTasks, ...ofSpecs].filter(
+    ([service]) => service.spec.replicated !== undefined && settingOf(view, service) !== "any",
+  );
+}
+
+function isAt(view: VolumeView, name: string, node: Node, uses: readonly VolumeUse[]): boolean {
+  const home = currentHome(view, name);
+  return home ? home.nodeId === node.id : nodesWithCopy(view, name, uses).includes(node.id);
+}

@@ -1,0 +1,247 @@
+import { must } from "../../base/assert.ts";
+import {
+  makeVolumeHome,
+  type Node,
+  type Service,
+  type Task,
+  type VolumeHome,
+  type VolumeWriter,
+} from "../../model/generated/types.ts";
+import { LABELS } from "../../model/labels/table.ts";
+import { displayName } from "../../model/node/node-name.ts";
+import {
+  acceptsAnyCopy,
+  needsHome,
+  mountsNeedingHome,
+  usesOneCopy,
+} from "../../model/task/named-volumes.ts";
+import { isWaitingSuccessor } from "../../model/node/hold.ts";
+import type { Restriction } from "../../scheduler/filter.ts";
+import { nodesWithCopy, usesBy, usesLike, type VolumeUse } from "./copies.ts";
+import {
+  choiceProblem,
+  dataProblem,
+  holdProblem,
+  homeProblem,
+  inventoryProblem,
+  mixedProblem,
+  nodeProblem,
+  supersededProblem,
+} from "./problems.ts";
+import { homeOn } from "./homes.ts";
+import {
+  currentHome,
+  hasCopy,
+  isExternal,
+  isExternalOn,
+  settingOf,
+  supersededIdsOf,
+  type VolumeView,
+} from "./volume-view.ts";
+
+/** Where a task's volumes let it run. */
+export interface VolumeRule extends Restriction {
+  /** Volumes whose home becomes the node that gets the task. */
+  readonly homeless: readonly VolumeUse[];
+  /** Volumes that the node must have, so that its engine does not create an empty one. */
+  readonly required: readonly string[];
+}
+
+/** What one volume demands. Without a node or a problem, it can be created on any other node. */
+interface Demand {
+  readonly use: VolumeUse;
+  readonly hasHome: boolean;
+  readonly nodeId?: string;
+  readonly isCreated?: boolean;
+  readonly problem?: string | undefined;
+  readonly supersededIds?: readonly string[];
+  /** The home, if another replica writes there. */
+  readonly takenId?: string | undefined;
+  /** Nodes that do not have the external volume. */
+  readonly lackingIds?: readonly string[];
+}
+
+/** Returns undefined if the task may run on any node and records no home. */
+export function volumeRuleOf(view: VolumeView, task: Task): VolumeRule | undefined {
+  const service = view.services.get(task.serviceId);
+  const demands = service
+    ? usesBy(service, [task]).flatMap((use) => demandOf(view, use) ?? [])
+    : [];
+  if (demands.length === 0) return undefined;
+  const bound = demands.find(({ nodeId }) => nodeId !== undefined);
+  const problem =
+    demands.find((each) => each.problem !== undefined)?.problem ??
+    (bound && conflictOf(view, bound, demands));
+  return {
+    homeless: demands.filter(({ hasHome }) => !hasHome).map(({ use }) => use),
+    required: demands.filter(({ isCreated }) => isCreated).map(({ use }) => use.name),
+    admits: (nodeId) => problem === undefined && demands.every((each) => admits(each, nodeId)),
+    explain: (unfit) => problem ?? explainUnfit(view, demands, unfit),
+  };
+}
+
+/** True if the task's volumes rule out every other node. */
+export function isBound(view: VolumeView, task: Task): boolean {
+  const rule = volumeRuleOf(view, task);
+  return (
+    rule !== undefined && !view.nodes.all().some(({ id }) => id !== task.nodeId && rule.admits(id))
+  );
+}
+
+/** True if the task must run on the volume's home. */
+export function follows(view: VolumeView, use: VolumeUse, home: VolumeHome): boolean {
+  const { service, task, mount } = use;
+  const { replicated, replicatedJob } = service.spec;
+  if ((!replicated && !replicatedJob) || settingOf(view, service) === "any") return false;
+  if (usesOneCopy(service.spec, mount)) return true;
+  // A database that was scaled up by mistake must not get a second writer on its files.
+  const writer = writerOf(home, service);
+  return writer === undefined || writer.slot === task.slot;
+}
+
+export function writerOf({ writers }: VolumeHome, { spec }: Service): VolumeWriter | undefined {
+  return writers.find(({ serviceName }) => serviceName === spec.annotations.name);
+}
+
+/** True if the task's node becomes the home of a volume that has none. */
+export function claims(view: VolumeView, use: VolumeUse): boolean {
+  return isProtected(view, use) && !isExternal(view, use.name);
+}
+
+function isProtected(view: VolumeView, { service, mount }: VolumeUse): boolean {
+  return settingOf(view, service) === "home" && needsHome(service.spec, mount);
+}
+
+/** True if the volume is about to get a home from another service. A copy elsewhere would compete with it. */
+function awaitsClaim(view: VolumeView, use: VolumeUse): boolean {
+  const { name, service } = use;
+  if (!follows(view, use, makeVolumeHome({ name })) || isExternal(view, name)) return false;
+  return view.services
+    .all()
+    .some(
+      (other) =>
+        other.id !== service.id &&
+        mountsNeedingHome(other.spec).some(({ source }) => source === name) &&
+        settingOf(view, other) === "home",
+    );
+}
+
+function demandOf(view: VolumeView, use: VolumeUse): Demand | undefined {
+  const record = view.homes.get(use.name);
+  const home = currentHome(view, use.name);
+  if (!home && isProtected(view, use) && isExternal(view, use.name))
+    return externalDemandOf(view, use);
+  if (home ? !follows(view, use, home) : !claims(view, use) && !awaitsClaim(view, use)) {
+    return record && !acceptsAnyCopy(use.task) ? avoidanceOf(view, use, home) : undefined;
+  }
+  if (record?.hold) return { use, hasHome: true, problem: holdProblem(use.name, record.hold) };
+  if (!home) return firstDemandOf(view, use);
+  const { nodeId, isCreated } = home;
+  // A successor may return to a paused node. The filters check that node.
+  const problem = (isWaitingSuccessor(use.task) ? dataProblem : homeProblem)(view, home);
+  return { use, hasHome: true, nodeId, isCreated, problem };
+}
+
+/** A task that does not follow the home keeps off stale copies, and off the files of its service's writer. */
+function avoidanceOf(
+  view: VolumeView,
+  use: VolumeUse,
+  home: VolumeHome | undefined,
+): Demand | undefined {
+  const supersededIds = supersededIdsOf(view, use.name);
+  const takenId =
+    home && writerOf(home, use.service) && isProtectedReplica(view, use) ? home.nodeId : undefined;
+  if (supersededIds.length === 0 && takenId === undefined) return undefined;
+  return { use, hasHome: true, supersededIds, takenId };
+}
+
+function isProtectedReplica(view: VolumeView, { service, mount }: VolumeUse): boolean {
+  return (
+    service.spec.replicated !== undefined && !mount.readonly && settingOf(view, service) !== "any"
+  );
+}
+
+/** The volume was created by hand with a driver or options. A node without it would create an empty one. */
+function externalDemandOf(view: VolumeView, use: VolumeUse): Demand {
+  const { name } = use;
+  const nodeIds = view.nodes.all().map(({ id }) => id);
+  const lackingIds = nodeIds.filter((id) => view.inventoryOf(id) && !isExternalOn(view, id, name));
+  return { use, hasHome: true, lackingIds, problem: mixedProblem(view, name) };
+}
+
+function firstDemandOf(view: VolumeView, use: VolumeUse): Demand {
+  const { name } = use;
+  const supersededIds = supersededIdsOf(view, name);
+  const copies = nodesWithCopy(view, name, usesLike(view, use)).filter(
+    (id) => !supersededIds.includes(id),
+  );
+  const problem =
+    copies.length > 1
+      ? choiceProblem(view, name, copies)
+      : (inventoryProblem(view, name) ?? lostSuccessorProblem(view, name, copies, supersededIds));
+  const [nodeId] = copies;
+  if (problem !== undefined || nodeId === undefined)
+    return { use, hasHome: false, problem, supersededIds };
+  const node = must(view.nodes.get(nodeId), "a copy is on a member");
+  const isCreated = hasCopy(view, nodeId, name) === true;
+  return { use, hasHome: false, nodeId, isCreated, problem: nodeProblem(view, name, node) };
+}
+
+/** Without a record, the data was not given up: a backup from before its first task was restored. */
+function lostSuccessorProblem(
+  view: VolumeView,
+  name: string,
+  copies: readonly string[],
+  [nodeId]: readonly string[],
+): string | undefined {
+  if (copies.length > 0 || nodeId === undefined || view.homes.get(name)) return undefined;
+  return supersededProblem(view, name, nodeId);
+}
+
+function admits(
+  { nodeId, supersededIds = [], lackingIds = [], takenId }: Demand,
+  candidate: string,
+): boolean {
+  if (nodeId !== undefined) return nodeId === candidate;
+  return ![...supersededIds, ...lackingIds, takenId].includes(candidate);
+}
+
+function conflictOf(view: VolumeView, bound: Demand, all: readonly Demand[]): string | undefined {
+  const other = all.find((each) => !admits(each, bound.nodeId ?? ""));
+  if (!other) return undefined;
+  const { name } = other.use;
+  return (
+    `${location(view, bound)}, but volume ${name} is not: ` +
+    `bring them together with "skein volume move", or remove one of the mounts`
+  );
+}
+
+function explainUnfit(view: VolumeView, demands: readonly Demand[], unfit: string): string {
+  const bound = demands.find(({ nodeId }) => nodeId !== undefined);
+  if (bound)
+    return `${location(view, bound)}, which cannot take the task: ${unfit}. If an empty volume will do, set ${LABELS.volumes.key}=any on the service`;
+  const taken = demands.find(({ takenId }) => takenId !== undefined)?.use.name;
+  if (taken !== undefined)
+    return `volume ${taken} has one writer on its home, and no other node can take this replica: ${unfit}. If replicas may share the files, set ${LABELS.sharedVolumes.key}=true on the service`;
+  const external = demands.find(({ lackingIds = [] }) => lackingIds.length > 0)?.use.name;
+  if (external !== undefined)
+    return `volume ${external} has a driver or options, and no node that has it can take the task: ${unfit}. Create it in the same way on another node, or remove it where it is left over`;
+  const name = demands.find(({ supersededIds = [] }) => supersededIds.length > 0)?.use.name;
+  if (name === undefined) return unfit;
+  return `volume ${name} needs a node without a superseded copy: ${unfit}. To use such a node, run "skein volume rm --superseded ${name}"`;
+}
+
+function location(view: VolumeView, { use, nodeId = "" }: Demand): string {
+  const node = view.nodes.get(nodeId);
+  return `volume ${use.name} is on ${node ? displayName(node) : nodeId}`;
+}
+
+/** Yields the homes that a placement on `node` creates. Store each before taking the next: a task can mount a volume twice. */
+export function* claimedHomes(
+  view: VolumeView,
+  rule: VolumeRule,
+  node: Node,
+): Iterable<VolumeHome> {
+  for (const use of rule.homeless)
+    yield homeOn(view, use.name, node, claims(view, use) ? use : undefined);
+}

@@ -1,0 +1,64 @@
+import type { ChildProcess } from "node:child_process";
+import { text } from "node:stream/consumers";
+import { must } from "../../base/assert.ts";
+import { startProgram } from "../../worker/engine/start-program.ts";
+
+/** Keeps the first lines, which have the cause. `tar` may complain about every file. */
+const MAX_MESSAGE_CHARS = 400;
+
+export interface ProgramEnd {
+  /** Null after a signal. */
+  readonly status: number | null;
+  readonly message: string;
+}
+
+export interface RunningProgram {
+  readonly input: NonNullable<ChildProcess["stdin"]>;
+  readonly output: AsyncIterable<Buffer>;
+  /** Reads the output of a program that prints little. */
+  printed(): Promise<string>;
+  readonly ended: Promise<ProgramEnd>;
+  /** Kills the program if it still runs, and waits for its end. */
+  stop(): Promise<void>;
+}
+
+/** Starts one of the host's programs with pipes. It is killed when `signal` aborts. */
+export async function startPiped(
+  program: string,
+  args: readonly string[],
+  signal: AbortSignal,
+): Promise<RunningProgram> {
+  // Callers match on English messages.
+  const command = ["-u", "TAR_OPTIONS", "LC_ALL=C", program, ...args];
+  const child = await startProgram("env", command, { signal, killSignal: "SIGKILL" });
+  const input = must(child.stdin, "a pipe").on("error", () => undefined); // The status tells why.
+  const output = must(child.stdout, "a pipe");
+  let message = "";
+  child.stderr?.setEncoding("utf8").on("data", (part: string) => {
+    message = (message + part).slice(0, MAX_MESSAGE_CHARS);
+  });
+  const ended = new Promise<ProgramEnd>((resolve) => {
+    child.once("close", (status) =>
+      resolve({ status, message: message.trim().replaceAll("\n", "; ") }),
+    );
+  });
+  const stop = async (): Promise<void> => {
+    child.kill("SIGKILL");
+    output.destroy();
+    await ended;
+  };
+  return { input, output, printed: () => text(output), ended, stop };
+}
+
+/** Runs a program that prints little. */
+export async function runToEnd(
+  program: string,
+  args: readonly string[],
+  signal: AbortSignal,
+): Promise<ProgramEnd & { readonly printed: string }> {
+  const running = await startPiped(program, args, signal);
+  const printed = await running.printed();
+  const end = await running.ended;
+  signal.throwIfAborted();
+  return { ...end, printed };
+}

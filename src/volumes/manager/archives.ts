@@ -1,0 +1,144 @@
+import {
+  NodeStatus_State,
+  type ExportVolumeRequest,
+  type ImportVolumeRequest,
+  type Node,
+  type VolumeChunk,
+  type VolumeHold,
+} from "../../model/generated/types.ts";
+import { LABELS } from "../../model/labels/table.ts";
+import { displayName } from "../../model/node/node-name.ts";
+import { plainVolumeNamesOf, volumeNameProblem } from "../../model/task/named-volumes.ts";
+import { isInUse } from "../core/copies.ts";
+import { sourceOf, stoppableUses } from "../core/move-plan.ts";
+import { unreachableProblem } from "../core/problems.ts";
+import { usesByName } from "../core/summaries.ts";
+import { newId } from "../../system/entropy.ts";
+import { volumeView } from "./volume-records.ts";
+import type { ReadTx, WriteTx } from "../../manager/store/store.ts";
+import { invalid, notFound, precondition } from "../../manager/validation/refuse.ts";
+import { chooseTarget } from "./choose-target.ts";
+import { untilListed, type CommandCall } from "./command-call.ts";
+import { changeHome, checkHold, putHold, recordHome, replaceTasks, untilStopped } from "./holds.ts";
+import { optionalNode, orPrecondition, summaryIn, usesOf } from "./record-routes.ts";
+
+export async function* exportVolume(
+  call: CommandCall,
+  request: ExportVolumeRequest,
+): AsyncGenerator<VolumeChunk> {
+  const { store, locks, relay, entropy, signal } = call;
+  const { name, live } = request;
+  if (live && request.stop) invalid("use only one of --stop and --live");
+  const unlock = await locks.lock([name], signal);
+  try {
+    const node = store.view((tx) => exportedNode(tx, request));
+    if (!live) {
+      await call.update((tx) =>
+        beginExport(tx, call, request, { id: newId(entropy), activity: "exported" }),
+      );
+      await untilStopped(call, node, [name]);
+    }
+    for await (const { chunk } of relay.stream(
+      node,
+      { action: "read", names: [name], live },
+      signal,
+    ))
+      if (chunk) yield chunk;
+  } finally {
+    unlock();
+  }
+}
+
+function exportedNode(tx: ReadTx, { name, nodeId }: ExportVolumeRequest): Node {
+  if (LABELS.remoteContainers.read(tx.clusters.all()[0]?.spec.annotations.labels) === "off")
+    precondition(
+      'this swarm forbids reading volumes: "skein swarm update --remote-containers on" allows it',
+    );
+  const [view, uses, node] = [volumeView(tx), usesOf(tx, name), optionalNode(tx, nodeId)];
+  if (!node) return orPrecondition(sourceOf(view, name, uses));
+  const problem = unreachableProblem(view, node);
+  return problem === undefined ? node : precondition(problem);
+}
+
+function beginExport(
+  tx: WriteTx,
+  call: CommandCall,
+  request: ExportVolumeRequest,
+  hold: VolumeHold,
+): void {
+  const { name, stop } = request;
+  const [view, uses, node] = [volumeView(tx), usesOf(tx, name), exportedNode(tx, request)];
+  const user = uses.find((use) => isInUse(use) && use.task.nodeId === node.id);
+  if (user && !stop) {
+    precondition(
+      `volume ${name} is in use by ${user.service.spec.annotations.name}: add --stop to stop it during the export, ` +
+        "or --live if files that change while they are read will do",
+    );
+  }
+  const current = sourceOf(view, name, uses);
+  // Tasks do not start on the other copies, so they need not wait.
+  if (!current.ok || current.value.id !== node.id) return;
+  const running = orPrecondition(stoppableUses(view, name, node, uses));
+  if (running.length > 0) recordHome(tx, name, node, running);
+  putHold(tx, name, hold);
+  replaceTasks(
+    tx,
+    call,
+    running.map(({ task }) => task),
+    `volume ${name} is being exported`,
+  );
+}
+
+/** Unpacks an archive into a new copy, which becomes the home. */
+export async function importVolume(
+  call: CommandCall,
+  request: ImportVolumeRequest,
+  chunks: AsyncIterable<VolumeChunk>,
+): Promise<void> {
+  const { store, locks, relay, entropy, log, signal } = call;
+  const { name, labels } = request;
+  const replace = request.replace && request.nodeId !== "";
+  const problem = volumeNameProblem(name);
+  if (problem !== undefined) invalid(problem);
+  await locks.whileLocked([name], signal, async () => {
+    store.view((tx) => checkImport(tx, request));
+    const services = store
+      .view((tx) => tx.services.all())
+      .filter(({ spec }) => spec.replicated && plainVolumeNamesOf(spec.task).includes(name));
+    const target = await chooseTarget(call, {
+      ...request,
+      names: [name],
+      services,
+      sourceId: "",
+      bytes: 0,
+    });
+    const hold = { id: newId(entropy), activity: `imported on ${displayName(target)}` };
+    await call.update((tx) => {
+      checkImport(tx, request);
+      putHold(tx, name, hold, target);
+    });
+    await relay.call(target, { action: "write", names: [name], labels, replace }, signal, chunks);
+    await untilListed(call, target, [name], "usable");
+    await call.update((tx) => {
+      checkHold(tx, name, hold);
+      changeHome(tx, call, name, tx.nodes.get(target.id) ?? notFound("node", target.id));
+    });
+    log.info("imported a volume", { volume: name, nodeId: target.id });
+  });
+}
+
+function checkImport(tx: ReadTx, { name, replace }: ImportVolumeRequest): void {
+  const user = usesByName(volumeView(tx))
+    .get(name)
+    ?.find(
+      (use) =>
+        isInUse(use) && tx.nodes.get(use.task.nodeId)?.status.state === NodeStatus_State.READY,
+    )?.service.spec.annotations.name;
+  if (user !== undefined)
+    precondition(`volume ${name} is in use by ${user}: run "skein service scale ${user}=0" first`);
+  const copy = summaryIn(tx, name).copies.find(({ role }) => role === "home" || role === "other");
+  if (copy && !replace)
+    precondition(
+      `volume ${name} exists on ${copy.hostname}: use another name, or add --replace to supersede it`,
+    );
+}

@@ -1,0 +1,64 @@
+import { OperationalError, errorCodeOf } from "../../base/errors.ts";
+import type { Node } from "../../model/generated/types.ts";
+import { displayName } from "../../model/node/node-name.ts";
+import { hasCopy, isMarked } from "../core/volume-view.ts";
+import { withDeadline } from "../../system/async/deadline.ts";
+import { Wake } from "../../system/async/wake.ts";
+import type { Context } from "../../system/context.ts";
+import { volumeView } from "./volume-records.ts";
+import type { ReadTx, Store, WriteTx } from "../../manager/store/store.ts";
+import type { OrderRelay } from "./order-relay.ts";
+import type { VolumeLocks } from "./volume-locks.ts";
+
+/** The leader's parts that one `skein volume` command works with. */
+export interface CommandCall extends Pick<Context, "clock" | "entropy" | "log"> {
+  readonly store: Pick<Store, "view" | "onCommit">;
+  /** Runs a transaction on behalf of the command's client. */
+  readonly update: <T>(change: (tx: WriteTx) => T) => Promise<T>;
+  readonly relay: OrderRelay;
+  readonly locks: VolumeLocks;
+  /** Aborts when the client disconnects or the leadership ends. */
+  readonly signal: AbortSignal;
+}
+
+const INVENTORY_MS = 15_000;
+
+/** Waits until `isTrue` holds in the store. It may throw to end the wait. */
+export async function untilStored(
+  store: CommandCall["store"],
+  isTrue: (tx: ReadTx) => boolean,
+  signal: AbortSignal,
+): Promise<void> {
+  const changed = new Wake();
+  const unsubscribe = store.onCommit(() => changed.set());
+  try {
+    while (!store.view(isTrue)) {
+      await changed.wait(signal);
+      signal.throwIfAborted();
+    }
+  } finally {
+    unsubscribe();
+  }
+}
+
+/** Waits until the node's inventory shows usable copies, or none, so that the next decision sees that. */
+export async function untilListed(
+  { store, clock, signal }: CommandCall,
+  node: Node,
+  names: readonly string[],
+  state: "usable" | "gone",
+): Promise<void> {
+  const isListed = (tx: ReadTx): boolean =>
+    names.every((name) => {
+      const view = volumeView(tx);
+      const exists = hasCopy(view, node.id, name) === true;
+      return state === "gone" ? !exists : exists && !isMarked(view, node.id, name);
+    });
+  await withDeadline(clock, INVENTORY_MS, signal, (inner) =>
+    untilStored(store, isListed, inner),
+  ).catch((error: unknown) => {
+    if (errorCodeOf(error) !== "deadlineExceeded") throw error;
+    const message = `${displayName(node)} has not listed its volumes: check its daemon, and try again`;
+    throw new OperationalError("unavailable", message);
+  });
+}

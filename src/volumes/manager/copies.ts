@@ -1,0 +1,113 @@
+import type {
+  Node,
+  RemoveVolumeCopiesRequest,
+  SetVolumeHomeRequest,
+  VolumeCopy,
+  VolumeSize,
+} from "../../model/generated/types.ts";
+import { unreachableProblem } from "../core/problems.ts";
+import { planRemoval } from "../core/removal.ts";
+import { isMarked } from "../core/volume-view.ts";
+import { withDeadline } from "../../system/async/deadline.ts";
+import { Semaphore } from "../../system/async/semaphore.ts";
+import { VOLUME_HOMES, volumeView } from "./volume-records.ts";
+import { precondition } from "../../manager/validation/refuse.ts";
+import { untilListed, type CommandCall } from "./command-call.ts";
+import { changeHome, untilStopped } from "./holds.ts";
+import { optionalNode, orPrecondition, usesOf } from "./record-routes.ts";
+import { markCopies } from "./tidy.ts";
+
+/** Time for the sizes of all volumes, and for those of one. Counting many files is slow. */
+const MEASURE_ALL_MS = 3_000;
+const MEASURE_ONE_MS = 15_000;
+const MEASURED_NODES = 64;
+
+/** Runs `volume choose`, or `volume forget` if the request names no node. */
+export function setHome(call: CommandCall, { name, nodeId }: SetVolumeHomeRequest): Promise<void> {
+  const { store, locks, relay, signal } = call;
+  return locks.whileLocked([name], signal, async () => {
+    const marked = store.view((tx) => {
+      usesOf(tx, name);
+      const [view, node] = [volumeView(tx), optionalNode(tx, nodeId)];
+      if (!node) return undefined;
+      const problem = unreachableProblem(view, node);
+      if (problem !== undefined && isMarked(view, nodeId, name)) precondition(problem);
+      // The inventory may not show a new mark yet.
+      const mayBeMarked = view.homes.get(name)?.supersededNodeIds.includes(nodeId) === true;
+      return problem === undefined && (mayBeMarked || isMarked(view, nodeId, name))
+        ? node
+        : undefined;
+    });
+    if (marked) await relay.call(marked, { action: "unmark", names: [name] }, signal);
+    await call.update((tx) => changeHome(tx, call, name, optionalNode(tx, nodeId)));
+    // If this fails, `tidy` repeats it.
+    await markCopies(call, name).catch(() => undefined);
+  });
+}
+
+export function removeCopies(
+  call: CommandCall,
+  request: RemoveVolumeCopiesRequest,
+): Promise<readonly VolumeCopy[]> {
+  const { store, locks, relay, log, signal } = call;
+  const { name } = request;
+  const plan = () =>
+    store.view((tx) => orPrecondition(planRemoval(volumeView(tx), request, usesOf(tx, name))));
+  return locks.whileLocked([name], signal, async () => {
+    const { copies, isComplete } = plan();
+    for (const { nodeId } of copies) {
+      const node = store.view((tx) => optionalNode(tx, nodeId));
+      if (!node) continue;
+      await untilStopped(call, node, [name]);
+      plan(); // A new service may mount the volume by now.
+      await relay.call(node, { action: "remove", names: [name] }, signal);
+      log.info("removed a volume", { volume: name, nodeId });
+      await untilListed(call, node, [name], "gone");
+    }
+    await call.update((tx) => {
+      const home = VOLUME_HOMES.get(tx, name);
+      if (isComplete) return VOLUME_HOMES.remove(tx, name);
+      const isLeft = (id: string): boolean => !copies.some(({ nodeId }) => nodeId === id);
+      if (home)
+        VOLUME_HOMES.put(tx, name, {
+          ...home,
+          supersededNodeIds: home.supersededNodeIds.filter(isLeft),
+        });
+    });
+    return copies;
+  });
+}
+
+export async function measureCopies(
+  call: CommandCall,
+  name: string,
+): Promise<readonly VolumeSize[]> {
+  const { store, relay, clock, signal } = call;
+  const sizes: VolumeSize[] = [];
+  const permits = new Semaphore(MEASURED_NODES);
+  const measure = async (
+    node: Node,
+    names: readonly string[],
+    deadline: AbortSignal,
+  ): Promise<void> => {
+    for await (const { facts } of relay.stream(node, { action: "measure", names }, deadline))
+      if (facts && names.includes(facts.name))
+        sizes.push({ name: facts.name, nodeId: node.id, bytes: facts.bytes });
+  };
+  const work = store.view((tx) => {
+    const view = volumeView(tx);
+    return tx.nodes.all().flatMap((node) => {
+      const names =
+        view.inventoryOf(node.id)?.names.filter((each) => name === "" || each === name) ?? [];
+      return names.length === 0 || unreachableProblem(view, node) !== undefined
+        ? []
+        : { node, names };
+    });
+  });
+  await withDeadline(clock, name === "" ? MEASURE_ALL_MS : MEASURE_ONE_MS, signal, (deadline) =>
+    Promise.allSettled(
+      work.map(({ node, names }) => permits.run(deadline, () => measure(node, names, deadline))),
+    ),
+  );
+  return sizes;
+}

@@ -1,0 +1,125 @@
+import { OperationalError } from "../../base/errors.ts";
+import {
+  NodeStatus_State,
+  TaskState,
+  makeVolumeHome,
+  type Node,
+  type Task,
+  type VolumeHold,
+} from "../../model/generated/types.ts";
+import { LABELS } from "../../model/labels/table.ts";
+import { withTaskLabel } from "../../model/labels/task-cause.ts";
+import { GATES } from "../../model/node/feature-gate.ts";
+import { displayName } from "../../model/node/node-name.ts";
+import { needsHome, namedVolumesOf } from "../../model/task/named-volumes.ts";
+import { isTerminal } from "../../model/task/task-state.ts";
+import { timestampOf } from "../../model/time.ts";
+import type { VolumeUse } from "../core/copies.ts";
+import { planHomeChange } from "../core/home-change.ts";
+import { homeOn } from "../core/homes.ts";
+import { usesByName } from "../core/summaries.ts";
+import { currentHome } from "../core/volume-view.ts";
+import { newId } from "../../system/entropy.ts";
+import { newTask } from "../../manager/orchestrator/new-task.ts";
+import { isWanted, newestOf } from "../../manager/orchestrator/task-order.ts";
+import { VOLUME_HOMES, volumeView } from "./volume-records.ts";
+import type { ReadTx, WriteTx } from "../../manager/store/store.ts";
+import { updateTask } from "../../manager/store/update-task.ts";
+import { checkGates } from "../../manager/validation/validate-features.ts";
+import { untilStored, type CommandCall } from "./command-call.ts";
+import { orPrecondition } from "./record-routes.ts";
+
+// The transactions of the volume commands. No command ends its hold when it fails: `tidy` ends every
+// hold that has no running command, which also covers the loss of the leader.
+
+type TaskDeps = Pick<CommandCall, "clock" | "entropy">;
+
+/** Until the home changes, a copy that appears on `target` counts as superseded. */
+export function putHold(tx: WriteTx, name: string, hold: VolumeHold, target?: Node): void {
+  checkGates(tx, [GATES.volumeHomes]);
+  const home = VOLUME_HOMES.get(tx, name) ?? makeVolumeHome({ name });
+  const added = target && target.id !== home.nodeId ? [target.id] : [];
+  const supersededNodeIds = [...new Set([...home.supersededNodeIds, ...added])];
+  VOLUME_HOMES.put(tx, name, { ...home, supersededNodeIds, hold });
+}
+
+/** In a cluster without homes, tasks wait only for a volume that has one. */
+export function recordHome(
+  tx: WriteTx,
+  name: string,
+  node: Node,
+  uses: readonly VolumeUse[],
+): void {
+  const view = volumeView(tx);
+  const writer = uses.find((use) => use.name === name && needsHome(use.service.spec, use.mount));
+  if (!currentHome(view, name)) VOLUME_HOMES.put(tx, name, homeOn(view, name, node, writer));
+}
+
+/** If another leader has ended the hold, a task may have written to the volume since. */
+export function checkHold(tx: ReadTx, name: string, hold: VolumeHold): void {
+  if (VOLUME_HOMES.get(tx, name)?.hold?.id !== hold.id)
+    throw new OperationalError("aborted", "the leader has changed: try again");
+}
+
+/** Without `node`, gives up the volume's data. */
+export function changeHome(
+  tx: WriteTx,
+  call: TaskDeps,
+  name: string,
+  node: Node | undefined,
+): void {
+  checkGates(tx, [GATES.volumeHomes]);
+  const view = volumeView(tx);
+  const uses = usesByName(view).get(name) ?? [];
+  const { home, displaced } = orPrecondition(planHomeChange(view, name, node, uses));
+  VOLUME_HOMES.put(tx, name, home);
+  replaceTasks(tx, call, displaced, `the home of volume ${name} changed`);
+}
+
+/** Stops the tasks. Each gets a successor in its slot, whatever its restart policy says. */
+export function replaceTasks(
+  tx: WriteTx,
+  { clock, entropy }: TaskDeps,
+  tasks: Iterable<Task>,
+  reason: string,
+): void {
+  for (const task of new Set(tasks)) {
+    const service = tx.services.get(task.serviceId);
+    // A job replaces a removed task itself.
+    const desiredState = service?.spec.replicated ? TaskState.SHUTDOWN : TaskState.REMOVE;
+    updateTask(tx, withTaskLabel({ ...task, desiredState }, LABELS.stoppedBecause.key, reason));
+    const slotTasks = tx.tasks.inSlot(task.serviceId, task.slot);
+    if (!service?.spec.replicated || slotTasks.some(isWanted)) continue;
+    const successor = newTask(service, {
+      id: newId(entropy),
+      slot: task.slot,
+      nodeId: "",
+      at: timestampOf(clock.wallMs()),
+      desiredState: TaskState.READY,
+      defaultLogDriver: tx.clusters.all()[0]?.spec.taskDefaults?.logDriver,
+    });
+    const labelled = withTaskLabel(successor, LABELS.createdBecause.key, reason);
+    tx.create("task", labelled, newestOf(slotTasks)?.meta.createdAt);
+  }
+}
+
+/** Waits until the node has stopped every task that mounts one of the volumes and is meant to stop. */
+export function untilStopped(
+  { store, signal }: CommandCall,
+  node: Node,
+  names: readonly string[],
+): Promise<void> {
+  const isStopping = (task: Task): boolean =>
+    !isWanted(task) &&
+    !isTerminal(task.status.state) &&
+    namedVolumesOf(task).some(({ name }) => names.includes(name));
+  const isStopped = (tx: ReadTx): boolean => {
+    if (!tx.tasks.onNode(node.id).some(isStopping)) return true;
+    if (tx.nodes.get(node.id)?.status.state === NodeStatus_State.READY) return false;
+    throw new OperationalError(
+      "unavailable",
+      `${displayName(node)} is down: start it, and try again`,
+    );
+  };
+  return untilStored(store, isStopped, signal);
+}

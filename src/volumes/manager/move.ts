@@ -1,0 +1,169 @@
+import { OperationalError } from "../../base/errors.ts";
+import {
+  makeVolumeProgress,
+  type MoveVolumeRequest,
+  type Node,
+  type VolumeChunk,
+  type VolumeFacts,
+  type VolumeHold,
+  type VolumeProgress,
+} from "../../model/generated/types.ts";
+import { displayName } from "../../model/node/node-name.ts";
+import { planMove, type MovePlan } from "../core/move-plan.ts";
+import { usesByName } from "../core/summaries.ts";
+import { newId } from "../../system/entropy.ts";
+import { volumeView } from "./volume-records.ts";
+import type { ReadTx, WriteTx } from "../../manager/store/store.ts";
+import { notFound, precondition } from "../../manager/validation/refuse.ts";
+import { chooseTarget } from "./choose-target.ts";
+import { untilListed, type CommandCall } from "./command-call.ts";
+import { changeHome, checkHold, putHold, recordHome, replaceTasks, untilStopped } from "./holds.ts";
+import { orPrecondition } from "./record-routes.ts";
+import { markCopies } from "./tidy.ts";
+
+const PROGRESS_MS = 250;
+
+type Report = (step: string, addedBytes?: number) => void;
+
+/**
+ * Stops the users of a volume, copies and verifies it, and changes its home. Only the last
+ * transaction changes anything that lasts. Nothing stops before all checks have passed.
+ */
+export async function moveVolume(
+  call: CommandCall,
+  request: MoveVolumeRequest,
+  onProgress: (progress: VolumeProgress) => void,
+): Promise<void> {
+  const { store, locks, entropy, log, signal } = call;
+  const plan = store.view((tx) => movePlanOf(tx, request));
+  const { names, source } = plan;
+  await locks.whileLocked(names, signal, async () => {
+    const volumes = await measure(call, plan);
+    const bytes = volumes.reduce((sum, each) => sum + each.bytes, 0);
+    const needs = { ...request, ...plan, sourceId: source.id, bytes };
+    const target = await chooseTarget(call, needs, async (node) => {
+      reporter(call, plan, node, bytes, onProgress)("pulling");
+      await call.relay.call(node, { action: "pull", images: imagesOf(plan) }, signal);
+    });
+    const replace = request.replace && request.nodeId !== "";
+    const report = reporter(call, plan, target, bytes, onProgress);
+    const hold = { id: newId(entropy), activity: `moved to ${displayName(target)}` };
+    await call.update((tx) => begin(tx, call, request, plan, hold, target));
+    report("stopping");
+    await untilStopped(call, source, names);
+    for (const { name, labels } of volumes) {
+      const order = { action: "write", names: [name], labels, verify: true };
+      const input = read(call, source, name, report);
+      await call.relay.call(target, { ...order, replace }, signal, input);
+    }
+    await untilListed(call, target, names, "usable");
+    await call.update((tx) => {
+      for (const name of names) {
+        checkHold(tx, name, hold);
+        changeHome(tx, call, name, tx.nodes.get(target.id) ?? notFound("node", target.id));
+      }
+    });
+    log.info("moved volumes", { volume: names.join(", "), nodeId: target.id, bytes });
+    // If this fails, `tidy` repeats it.
+    for (const name of names) await markCopies(call, name).catch(() => undefined);
+    report("moved");
+  });
+}
+
+export function movePlanOf(tx: ReadTx, { name, nodeId }: MoveVolumeRequest): MovePlan {
+  const view = volumeView(tx);
+  const uses = usesByName(view);
+  if (!uses.has(name)) notFound("volume", name);
+  const plan = orPrecondition(planMove(view, uses, name));
+  if (plan.source.id === nodeId)
+    precondition(`volume ${name} is already on ${displayName(plan.source)}`);
+  return plan;
+}
+
+async function measure(
+  { relay, signal }: CommandCall,
+  plan: MovePlan,
+): Promise<readonly VolumeFacts[]> {
+  const { source, names } = plan;
+  const replies = await relay.call(source, { action: "measure", names, verify: true }, signal);
+  return names.map((name) => {
+    const facts = replies.find((reply) => reply.facts?.name === name)?.facts;
+    if (!facts)
+      throw new OperationalError("internal", `${displayName(source)} did not measure ${name}`);
+    const [container] = facts.otherContainers;
+    if (container !== undefined)
+      precondition(`${displayName(source)}: container ${container} uses volume ${name}: stop it`);
+    return facts;
+  });
+}
+
+/** A target that cannot get the images would leave the services down after the move. */
+function imagesOf({ services }: MovePlan): Readonly<Record<string, string>> {
+  const containers = services.flatMap(({ spec }) => spec.task.container ?? []);
+  return Object.fromEntries(
+    containers.map(({ image, pullOptions }) => [image, pullOptions?.registryAuth ?? ""]),
+  );
+}
+
+function begin(
+  tx: WriteTx,
+  call: CommandCall,
+  request: MoveVolumeRequest,
+  planned: MovePlan,
+  hold: VolumeHold,
+  target: Node,
+): void {
+  const { names, source, running } = movePlanOf(tx, request);
+  if (source.id !== planned.source.id || names.some((name) => !planned.names.includes(name)))
+    throw new OperationalError(
+      "aborted",
+      `the users of volume ${request.name} have changed: try again`,
+    );
+  for (const name of planned.names) {
+    recordHome(tx, name, source, running);
+    putHold(tx, name, hold, target);
+  }
+  const tasks = running.map(({ task }) => task);
+  replaceTasks(tx, call, tasks, `volume ${request.name} is being ${hold.activity}`);
+}
+
+async function* read(
+  { relay, signal }: CommandCall,
+  source: Node,
+  name: string,
+  report: Report,
+): AsyncGenerator<VolumeChunk> {
+  const order = { action: "read", names: [name], verify: true };
+  for await (const reply of relay.stream(source, order, signal)) {
+    if (!reply.chunk) continue;
+    const { data } = reply.chunk;
+    report(data.length > 0 ? "copying" : "verifying", data.length);
+    yield reply.chunk;
+  }
+}
+
+/** Reports each new step at once, and its progress a few times a second. */
+function reporter(
+  { clock }: CommandCall,
+  { names, services, source }: MovePlan,
+  target: Node,
+  totalBytes: number,
+  onProgress: (progress: VolumeProgress) => void,
+): Report {
+  const fixed = {
+    volumes: names,
+    services: services.map(({ spec }) => spec.annotations.name),
+    source: displayName(source),
+    target: displayName(target),
+    totalBytes,
+  };
+  let copiedBytes = 0;
+  let last = { step: "", atMs: 0 };
+  return (step, addedBytes = 0) => {
+    copiedBytes += addedBytes;
+    const atMs = clock.monotonicMs();
+    if (step === last.step && atMs - last.atMs < PROGRESS_MS) return;
+    last = { step, atMs };
+    onProgress(makeVolumeProgress({ ...fixed, step, copiedBytes }));
+  };
+}

@@ -1,0 +1,90 @@
+import { deepEqual } from "../../base/object/deep-equal.ts";
+import type { Result } from "../../base/result.ts";
+import {
+  makeListVolumeSummariesResponse,
+  makeReportVolumesResponse,
+  type Node,
+  type VolumeInventory,
+  type VolumeSummary,
+} from "../../model/generated/types.ts";
+import { MAX_INVENTORY_NAMES, MAX_VOLUME_NAME_CHARS } from "../../model/task/named-volumes.ts";
+import type { VolumeUse } from "../core/copies.ts";
+import { withoutLostMark } from "../core/home-change.ts";
+import { summaryOf, usesByName } from "../core/summaries.ts";
+import { callerIdOf, serve, type Route } from "../../system/rpc.ts";
+import { VolumesService } from "../../wire/generated/services.ts";
+import { VOLUME_HOMES, VOLUME_INVENTORIES, volumeView } from "./volume-records.ts";
+import type { ReadTx, Store, WriteTx } from "../../manager/store/store.ts";
+import { invalid, notFound, precondition } from "../../manager/validation/refuse.ts";
+
+export function volumeListRoutes({
+  store,
+}: {
+  readonly store: Pick<Store, "view">;
+}): readonly Route[] {
+  return [
+    serve(VolumesService.List, async () =>
+      store.view((tx) => {
+        const view = volumeView(tx);
+        const volumes = [...usesByName(view)].map(([name, uses]) => summaryOf(view, name, uses));
+        return makeListVolumeSummariesResponse({ volumes });
+      }),
+    ),
+  ];
+}
+
+/** The routes that agents call, which followers forward. */
+export function inventoryRoutes({ store }: { readonly store: Store }): readonly Route[] {
+  return [
+    serve(VolumesService.Report, async (inventory, context) => {
+      for (const names of [inventory.names, inventory.otherNames, inventory.supersededNames]) {
+        if (
+          names.length > MAX_INVENTORY_NAMES ||
+          names.some((each) => each.length > MAX_VOLUME_NAME_CHARS)
+        )
+          invalid(
+            `names: at most ${MAX_INVENTORY_NAMES} names of ${MAX_VOLUME_NAME_CHARS} characters`,
+          );
+      }
+      await store.update((tx) => putInventory(tx, callerIdOf(context), inventory), {
+        divisible: true,
+      });
+      return makeReportVolumesResponse();
+    }),
+  ];
+}
+
+function putInventory(tx: WriteTx, nodeId: string, inventory: VolumeInventory): void {
+  if (!tx.nodes.get(nodeId)) notFound("node", nodeId);
+  for (const name of inventory.names) {
+    const home = VOLUME_HOMES.get(tx, name);
+    if (home?.nodeId === nodeId && !home.isCreated)
+      VOLUME_HOMES.put(tx, name, { ...home, isCreated: true });
+  }
+  for (const name of VOLUME_INVENTORIES.get(tx, nodeId)?.supersededNames ?? []) {
+    const home = VOLUME_HOMES.get(tx, name);
+    const changed = home && withoutLostMark(home, nodeId, inventory);
+    if (changed) VOLUME_HOMES.put(tx, name, changed);
+  }
+  if (!deepEqual(VOLUME_INVENTORIES.get(tx, nodeId), inventory))
+    VOLUME_INVENTORIES.put(tx, nodeId, inventory);
+}
+
+/** Throws `notFound` for a volume that no node has, no service mounts and no record names. */
+export function usesOf(tx: ReadTx, name: string): readonly VolumeUse[] {
+  return usesByName(volumeView(tx)).get(name) ?? notFound("volume", name);
+}
+
+export function summaryIn(tx: ReadTx, name: string): VolumeSummary {
+  const view = volumeView(tx);
+  return summaryOf(view, name, usesByName(view).get(name) ?? []);
+}
+
+/** An empty id means that the request names no node. */
+export function optionalNode(tx: ReadTx, nodeId: string): Node | undefined {
+  return nodeId === "" ? undefined : (tx.nodes.get(nodeId) ?? notFound("node", nodeId));
+}
+
+export function orPrecondition<T>(result: Result<T, string>): T {
+  return result.ok ? result.value : precondition(result.error);
+}

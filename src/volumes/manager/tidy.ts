@@ -1,0 +1,67 @@
+import { messageOf } from "../../base/errors.ts";
+import { unmarkedCopies, withoutHold } from "../core/home-change.ts";
+import type { Wake } from "../../system/async/wake.ts";
+import { VOLUME_HOMES, VOLUME_INVENTORIES, volumeView } from "./volume-records.ts";
+import type { Change, WriteTx } from "../../manager/store/store.ts";
+import type { CommandCall } from "./command-call.ts";
+
+/** Limits how often all homes are read. */
+const PAUSE_MS = 500;
+const RETRY_MS = 15_000;
+
+/**
+ * Ends the holds of commands that no longer run, and marks superseded copies on their nodes. Runs
+ * for one term of leadership. `changed` must be set when a command ends.
+ */
+export async function tidy(call: CommandCall, changed: Wake): Promise<void> {
+  const { store, clock, signal } = call;
+  const unsubscribe = store.onCommit(({ changes }) => {
+    if (changes.some(mayNeedMarks)) changed.set();
+  });
+  try {
+    while (!signal.aborted) {
+      const isDone = await tidyOnce(call);
+      await clock.sleep(PAUSE_MS, signal);
+      await changed.wait(signal, isDone ? undefined : { clock, ms: RETRY_MS });
+    }
+  } finally {
+    unsubscribe();
+  }
+}
+
+function mayNeedMarks(change: Change): boolean {
+  if (change.kind !== "node") return VOLUME_INVENTORIES.isChangedBy(change);
+  return change.action === "update" && change.previous.status.state !== change.object.status.state;
+}
+
+/** Returns false if work remains. Holds come first, because tasks wait for them. */
+async function tidyOnce(call: CommandCall): Promise<boolean> {
+  const { store, locks, log, signal } = call;
+  let isDone = true;
+  const attempt = (name: string, work: () => Promise<void>): Promise<void> =>
+    locks.ifIdle(name, work).catch((error: unknown) => {
+      isDone = false;
+      if (!signal.aborted)
+        log.debug("a volume was not tidied", { volume: name, reason: messageOf(error) });
+    });
+  const homes = store.view((tx) => volumeView(tx).homes.all());
+  for (const { name } of homes.filter(({ hold }) => hold))
+    await attempt(name, () => call.update((tx) => endHold(tx, name)));
+  for (const { name } of homes.filter(({ supersededNodeIds }) => supersededNodeIds.length > 0))
+    await attempt(name, () => markCopies(call, name));
+  return isDone;
+}
+
+function endHold(tx: WriteTx, name: string): void {
+  const home = VOLUME_HOMES.get(tx, name);
+  if (home?.hold) VOLUME_HOMES.put(tx, name, withoutHold(volumeView(tx), home));
+}
+
+/** The caller must have the volume's lock, so that no copy becomes the home in between. */
+export async function markCopies(
+  { store, relay, signal }: CommandCall,
+  name: string,
+): Promise<void> {
+  for (const node of store.view((tx) => unmarkedCopies(volumeView(tx), name)))
+    await relay.call(node, { action: "mark", names: [name] }, signal);
+}

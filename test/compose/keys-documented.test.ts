@@ -1,0 +1,17 @@
+import { readFileSync } from "node:fs";
+import test from "ava";
+import { deploy } from "../../src/compose/core/fields/read-deploy.ts";
+import { keysOf } from "../../src/compose/core/fields/read.ts";
+import { service } from "../../src/compose/core/fields/read-service.ts";
+
+const tables = readFileSync("docs/stacks.md", "utf8");
+
+for (const [section, reader] of Object.entries({ service, deploy })) {
+  test(`docs/stacks.md: documents every ${section} key`, (t) => {
+    const keys = keysOf(reader);
+    const missing = keys.filter((key) => !tables.includes(`\`${key}\``));
+
+    t.true(keys.length > 5);
+    t.deepEqual(missing, []);
+  });
+}

@@ -1,0 +1,59 @@
+import { Readable } from "node:stream";
+import { buffer } from "node:stream/consumers";
+import { gzipSync } from "node:zlib";
+import test, { type ExecutionContext } from "ava";
+import { pack } from "tar-stream";
+import { receiveArchive } from "../../src/images/node/archive.ts";
+import { readDocument } from "../../src/images/node/manifest.ts";
+import { Upload } from "../../src/images/node/upload.ts";
+import { LocalBlobs } from "../../src/images/node/store/local-blobs.ts";
+import { BlobDirectory } from "../../src/system/real/blob-directory.ts";
+import { testStore } from "../manager/support/test-store.ts";
+import { temporaryFolder } from "../node/backup/support.ts";
+
+const IMAGE = { Config: "config.json", Layers: ["a/layer.tar", "b/layer.tar", "c/layer.tar"] };
+
+function archiveOf(index: unknown): Promise<Buffer> {
+  const archive = pack();
+  archive.entry({ name: "a/layer.tar" }, Buffer.alloc(2048));
+  archive.entry({ name: "b/layer.tar", type: "symlink", linkname: "../a/layer.tar" });
+  archive.entry({ name: "c/layer.tar" }, gzipSync("layer"));
+  archive.entry({ name: "config.json" }, '{"os":"linux","architecture":"arm64"}');
+  archive.entry({ name: "manifest.json" }, JSON.stringify(index));
+  archive.finalize();
+  return buffer(archive as AsyncIterable<Buffer>);
+}
+
+/** Returns the stored manifest. */
+async function receive(t: ExecutionContext, chunks: AsyncIterable<Buffer>): Promise<unknown> {
+  const files = new BlobDirectory(temporaryFolder(t));
+  const upload = new Upload(files, new LocalBlobs(files, testStore().store).hold());
+  await receiveArchive(upload, chunks);
+  const { digest } = await upload.contents();
+  return JSON.parse(String(await readDocument(files.read(digest, 0))));
+}
+
+test("image archive: plain, repeated and compressed layers get their media types", async (t) => {
+  const mediaType = "application/vnd.oci.image.layer.v1.tar";
+  const plain = { mediaType, size: 2048 };
+  t.like(await receive(t, Readable.from([await archiveOf([IMAGE])])), {
+    layers: [plain, plain, { mediaType: `${mediaType}+gzip` }],
+  });
+});
+
+test("image archive: a malformed, truncated or interrupted one is refused", async (t) => {
+  const start = (await archiveOf([IMAGE])).subarray(0, 1000);
+  const indexes = [{}, [IMAGE, IMAGE], [{ ...IMAGE, Layers: ["../other"] }], [{ Layers: 1 }]];
+  const bodies = [
+    Buffer.alloc(0),
+    Buffer.alloc(2000, "x"),
+    start,
+    ...(await Promise.all(indexes.map(archiveOf))),
+  ];
+  async function* interrupted(): AsyncGenerator<Buffer> {
+    yield start;
+    throw new Error("aborted");
+  }
+  for (const chunks of [...bodies.map((each) => Readable.from([each])), interrupted()])
+    await t.throwsAsync(receive(t, chunks), { code: "invalidArgument" });
+});
