@@ -32,7 +32,7 @@ const READ_PAUSE_MS = 1000;
 /** Figures by step, then by name. */
 type Figures = Record<string, Record<string, number>>;
 
-/** docs/performance.md describes the options. */
+/** docs/internals/performance.md describes the options. */
 export async function benchLarge(print: (text: string) => void): Promise<unknown> {
   const { values } = parseArgs({
     allowPositionals: true,

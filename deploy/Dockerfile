@@ -3,8 +3,8 @@
 #   docker run -d --name skeind --network host --restart always \
 #     -v /var/run/docker.sock:/var/run/docker.sock -v skein:/var/lib/skein -v /run/skein:/run/skein \
 #     -v /run/skein-tasks:/run/skein-tasks -v /run/skein-view:/run/skein-view -v /dev/shm/skein:/dev/shm/skein skein
-# The last two hold the tasks' secrets (docs/skeind.md). The host's engine must see them at the same paths.
-# This node cannot create overlay networks. For those, install skeind on the host (docs/install.md).
+# The last two hold the tasks' secrets (docs/reference/skeind.md). The host's engine must see them at the same paths.
+# This node cannot create overlay networks. For those, install skeind on the host (docs/start/install.md).
 ARG NODE_IMAGE=node:24-trixie-slim
 
 FROM $NODE_IMAGE AS build

@@ -39,6 +39,25 @@ test("docs: every link points to an existing file and heading", (t) => {
   t.deepEqual(broken, []);
 });
 
+test("docs: the index links to every page of the manual", (t) => {
+  const linked = ["README.md", ...findInProse("docs/README.md", /\]\(([^)#]+)/g)];
+  const manual = pages.filter((page) => page.startsWith("docs/"));
+
+  t.deepEqual(
+    manual.filter((page) => !linked.includes(posix.relative("docs", page))),
+    [],
+  );
+});
+
+test("docs: every page that a message or comment cites exists", (t) => {
+  const missing = files
+    .filter((path) => /^(src|deploy)\//.test(path))
+    .flatMap((path) => read(path).match(/\bdocs\/[\w/-]+\.md/g) ?? [])
+    .filter((page) => !existsSync(page));
+
+  t.deepEqual(missing, []);
+});
+
 test("docs: every source path that a page names exists", (t) => {
   const sourcePath = /`((?:src|test|tools|bench|proto|deploy)\/[\w./-]*|\w[\w./-]*\.ts)`/g;
   const missing = pages.flatMap((page) =>
@@ -62,9 +81,9 @@ test("docs: each mechanism of the tour is defined in the first file named for it
   }
 });
 
-test("docs: docs/skeind.md lists exactly the options of the daemon", (t) => {
+test("docs: docs/reference/skeind.md lists exactly the options of the daemon", (t) => {
   const { options } = daemonCommand("0", () => Promise.resolve());
-  const firstCells = findInProse("docs/skeind.md", /^\| (`--[^|]+)/gm).join();
+  const firstCells = findInProse("docs/reference/skeind.md", /^\| (`--[^|]+)/gm).join();
 
   t.deepEqual(firstCells.match(/--[\w-]+/g)?.sort(), options.map(({ long }) => long).sort());
 });

@@ -3,7 +3,7 @@ import { existsSync, readFileSync } from "node:fs";
 import { promisify } from "node:util";
 import test from "ava";
 
-const page = readFileSync("docs/parity.md", "utf8");
+const page = readFileSync("docs/internals/parity.md", "utf8");
 const SPECS = [
   "ServiceSpec",
   "TaskSpec",
@@ -72,7 +72,10 @@ test("parity: no field of a service's spec is missing", (t) => {
     const fields = fieldsOf(text, spec);
     t.true(fields.length > 0, `no message ${spec}`);
     for (const field of fields) {
-      t.true(page.includes(`\`${spec}.${field}\``), `docs/parity.md lacks ${spec}.${field}`);
+      t.true(
+        page.includes(`\`${spec}.${field}\``),
+        `docs/internals/parity.md lacks ${spec}.${field}`,
+      );
     }
   }
 });

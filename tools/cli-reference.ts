@@ -1,6 +1,5 @@
-/** Generates docs/cli.md from the command definitions. A test fails if it is stale. */
-import { mkdirSync, writeFileSync } from "node:fs";
+/** Generates docs/reference/cli.md from the command definitions. A test fails if it is stale. */
+import { writeFileSync } from "node:fs";
 import { cliReference } from "./cli-reference/render.ts";
 
-mkdirSync("docs", { recursive: true });
-writeFileSync("docs/cli.md", await cliReference());
+writeFileSync("docs/reference/cli.md", await cliReference());

@@ -1,4 +1,4 @@
-/** Generates the tables of docs/labels.md from the table of labels. A test fails if they are stale. */
+/** Generates the tables of docs/reference/labels.md from the table of labels. A test fails if they are stale. */
 import { writeFileSync } from "node:fs";
 import { PAGE, labelsPage } from "./labels-page/render.ts";
 

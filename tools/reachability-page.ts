@@ -1,4 +1,4 @@
-/** Generates docs/reachability.md from the reachability table. A test fails if it is stale. */
+/** Generates docs/network/reachability.md from the reachability table. A test fails if it is stale. */
 import { writeFileSync } from "node:fs";
 import { PAGE, reachabilityPage } from "../test/e2e/reachability/page.ts";
 

@@ -1,4 +1,4 @@
-/** `npm run release [-- TARGET…]`: builds the packages of docs/install.md into `dist/`. */
+/** `npm run release [-- TARGET…]`: builds the packages of docs/start/install.md into `dist/`. */
 import { mkdirSync, readdirSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { messageOf } from "../src/base/errors.ts";
 import { buildImage, buildLinuxPackages, buildNpmPackage } from "./release/packages.ts";

@@ -1,4 +1,4 @@
-/** Generates docs/role-routes.md. A test fails if it is stale. */
+/** Generates docs/reference/role-routes.md. A test fails if it is stale. */
 import { writeFileSync } from "node:fs";
 import { PAGE, routesPage } from "../test/access/routes-page.ts";
 

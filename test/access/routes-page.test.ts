@@ -10,11 +10,11 @@ import {
 } from "./routes-page.ts";
 import { createToken, openRoleScene } from "./scene.ts";
 
-test("docs/role-routes.md: is up to date (regenerate with npm run docs)", async (t) => {
+test("docs/reference/role-routes.md: is up to date (regenerate with npm run docs)", async (t) => {
   t.is(readFileSync(PAGE, "utf8"), await routesPage());
 });
 
-test("docs/role-routes.md: a daemon refuses every request that the page refuses", async (t) => {
+test("docs/reference/role-routes.md: a daemon refuses every request that the page refuses", async (t) => {
   const { admin, bearer } = await openRoleScene(t);
   for (const [Role, Stacks] of [
     ["viewer", []],

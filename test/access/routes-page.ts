@@ -13,7 +13,7 @@ import { realEntropy } from "../../src/system/real/entropy.ts";
 import { SILENT_LOG } from "../manager/support/test-store.ts";
 import { SoloNode } from "../api/support/solo-node.ts";
 
-export const PAGE = "docs/role-routes.md";
+export const PAGE = "docs/reference/role-routes.md";
 
 type Route = Pick<ApiRoute, "method" | "path" | "access">;
 
@@ -78,8 +78,8 @@ export async function routesPage(): Promise<string> {
   };
   const page = `# Routes by role
 
-The requests that each [role](access.md) may send; \`npm run docs\` writes this page. "Own" means only for a
-[deployer's stacks](deployers.md). Responses to viewers, and to deployers about other stacks, omit the [hidden values](access.md#what-a-viewer-can-do).
+The requests that each [role](../operate/access.md) may send; \`npm run docs\` writes this page. "Own" means only for a
+[deployer's stacks](../deploy/deployers.md). Responses to viewers, and to deployers about other stacks, omit the [hidden values](../operate/access.md#what-a-viewer-can-do).
 
 ## Skein's routes
 

@@ -24,8 +24,11 @@ test("OpenAPI: describes exactly the registered routes", (t) => {
   t.deepEqual([...new Set(routes.map(keyOf))].sort(), Object.keys(OPERATIONS).sort());
 });
 
-test("docs/openapi.json: is up to date (regenerate with npm run docs)", (t) => {
-  t.is(readFileSync("docs/openapi.json", "utf8"), `${JSON.stringify(apiDocument(), null, 2)}\n`);
+test("docs/reference/openapi.json: is up to date (regenerate with npm run docs)", (t) => {
+  t.is(
+    readFileSync("docs/reference/openapi.json", "utf8"),
+    `${JSON.stringify(apiDocument(), null, 2)}\n`,
+  );
 });
 
 test("OpenAPI: the daemon serves the document, and all references resolve", async (t) => {

@@ -4,10 +4,10 @@ import { deploy } from "../../src/compose/core/fields/read-deploy.ts";
 import { keysOf } from "../../src/compose/core/fields/read.ts";
 import { service } from "../../src/compose/core/fields/read-service.ts";
 
-const tables = readFileSync("docs/stacks.md", "utf8");
+const tables = readFileSync("docs/deploy/stacks.md", "utf8");
 
 for (const [section, reader] of Object.entries({ service, deploy })) {
-  test(`docs/stacks.md: documents every ${section} key`, (t) => {
+  test(`docs/deploy/stacks.md: documents every ${section} key`, (t) => {
     const keys = keysOf(reader);
     const missing = keys.filter((key) => !tables.includes(`\`${key}\``));
 

@@ -10,7 +10,7 @@ import { until } from "./rig/shell.ts";
 import { Daemon } from "./skein/daemon.ts";
 
 const rigTest = await rigTests();
-const TABLE = "docs/api-errors.md";
+const TABLE = "docs/internals/api-errors.md";
 
 rigTest("api: errors for bad requests match those of a Docker Engine in swarm mode", async (t) => {
   await using rig = await Rig.up({ hosts: [{ engine: "newer" }, { engine: "newer" }] });

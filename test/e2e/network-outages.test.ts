@@ -11,7 +11,7 @@ import type { Daemon } from "./skein/daemon.ts";
 const rigTest = await rigTests();
 
 const CLIENT = resolve("build/test/e2e/skein/idle-client.js");
-/** Accepts the ports of docs/ports.md and nothing else, not even from the overlays' bridges. */
+/** Accepts the ports of docs/network/ports.md and nothing else, not even from the overlays' bridges. */
 const FIREWALL = `table inet strict { chain input {
   type filter hook input priority 0; policy drop;
   ct state established,related accept; iif lo accept; udp dport 4789 accept;

@@ -7,7 +7,7 @@ import { MAX_CLUSTER_TASKS, MAX_UNASSIGNED_TASKS } from "../../src/model/task/ta
 import { call, init, start, type Skeind } from "../node/skeind.ts";
 import { until } from "./rig/shell.ts";
 
-/** The heap size that docs/limits.md promises to be sufficient. */
+/** The heap size that docs/reference/limits.md promises to be sufficient. */
 const HEAP_LIMIT = "export NODE_OPTIONS=--max-old-space-size=1024; ";
 /** Each poll reads all tasks of a service, so frequent polls would slow the leader down. */
 const POLL_MS = 500;

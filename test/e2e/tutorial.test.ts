@@ -11,7 +11,7 @@ import { Daemon } from "./skein/daemon.ts";
 
 const rigTest = await rigTests();
 
-const PAGE = readFileSync("docs/tutorial.md", "utf8");
+const PAGE = readFileSync("docs/start/tutorial.md", "utf8");
 /** Step 1 installs the Debian package, which `release/install.slow.ts` covers. */
 const BLOCKS = [...PAGE.slice(PAGE.indexOf("\n## 2.")).matchAll(/^```(\w*)\n([^]*?)^```/gm)];
 /** The rig's BusyBox is imported under these names, so no registry is needed. */

@@ -5,11 +5,11 @@ import { DOCKER_DIFFERENCES } from "../e2e/reachability/docker-differences.ts";
 import { PAGE, reachabilityPage } from "../e2e/reachability/page.ts";
 import { EXCEPTIONS } from "../e2e/reachability/table.ts";
 
-test("docs/reachability.md: matches the table (regenerate with npm run docs)", async (t) => {
+test("docs/network/reachability.md: matches the table (regenerate with npm run docs)", async (t) => {
   t.is(readFileSync(PAGE, "utf8"), await reachabilityPage());
 });
 
-test("docs/reachability.md: every exception and difference changes some cell", (t) => {
+test("docs/network/reachability.md: every exception and difference changes some cell", (t) => {
   const cells = SOURCE_NAMES.flatMap(cellsOf);
   const all = [...EXCEPTIONS, ...DOCKER_DIFFERENCES];
 

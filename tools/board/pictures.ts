@@ -1,5 +1,5 @@
 /**
- * `npm run board:pictures [-- FOLDER]`: writes docs/board.png from a real cluster of five daemons.
+ * `npm run board:pictures [-- FOLDER]`: writes docs/operate/board.png from a real cluster of five daemons.
  * With a folder, also saves every view there in two widths, including large simulated clusters.
  */
 import { existsSync } from "node:fs";
@@ -42,7 +42,7 @@ async function realCluster(page: Page): Promise<void> {
   for (const text of ["thumbnails", "would fit", "47 tasks run"])
     await page.getByText(text).waitFor();
   await page.setViewportSize({ width: 1400, height: 750 });
-  await page.screenshot({ path: "docs/board.png" });
+  await page.screenshot({ path: "docs/operate/board.png" });
   if (folder === undefined) return;
   await saveLenses(page, "real");
   await find(page, "w1");

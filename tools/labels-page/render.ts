@@ -3,7 +3,7 @@ import { format, resolveConfig } from "prettier";
 import type { Label, Support } from "../../src/model/labels/schema/label.ts";
 import { ALL_LABELS, settingsOf, type SettingLabel } from "../../src/model/labels/table.ts";
 
-export const PAGE = "docs/labels.md";
+export const PAGE = "docs/reference/labels.md";
 
 /** A generated table lies between its two comments. The rest of the page is prose. */
 const TABLE = /(<!-- generated: (\w+) -->)[^]*?(<!-- end -->)/g;
@@ -60,7 +60,7 @@ function usageOf(row: SettingLabel): readonly string[] {
 
 function supportText(support: Support): string {
   if (support === "managers" || (support !== "skein" && support.onlyManagers)) return "managers";
-  return support === "skein" ? "Skein nodes" : "nodes with the [feature](upgrade.md)";
+  return support === "skein" ? "Skein nodes" : "nodes with the [feature](../operate/upgrade.md)";
 }
 
 function nameOf({ key, suffix }: Label): string {

@@ -104,11 +104,11 @@ function replacedWarning(path: string): string {
   if (path.endsWith(REMOVED_SUFFIX)) {
     return (
       `this node was removed from the managers while it was out of contact. Its log, with the swarm's secrets, is kept in ${path}. ` +
-      'To return, run "skein node promote" on a manager. Remove that directory unless you need to restore it: see docs/troubleshooting-managers.md'
+      'To return, run "skein node promote" on a manager. Remove that directory unless you need to restore it: see docs/troubleshoot/managers.md'
     );
   }
   return (
     "a new cluster was forced while this node was a manager of the old one. Writes that only the old one had are kept " +
-    `in ${path}: docs/troubleshooting-managers.md explains how to restore them. Otherwise remove that directory`
+    `in ${path}: docs/troubleshoot/managers.md explains how to restore them. Otherwise remove that directory`
   );
 }

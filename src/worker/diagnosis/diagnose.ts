@@ -75,7 +75,7 @@ function noSessionText({ role, managers = [] }: DaemonFacts): string {
   const otherwise =
     role === "worker"
       ? "If they have new addresses, run 'skein rejoin HOST:PORT'"
-      : "If most are lost, see docs/troubleshooting-managers.md";
+      : "If most are lost, see docs/troubleshoot/managers.md";
   return `running as a ${role ?? "node"}, but no leader answers; containers keep running. Start the managers${known}, or test the connection with 'skein doctor HOST:PORT'. ${otherwise}`;
 }
 
@@ -98,7 +98,7 @@ function engineVerdict({ engine, daemon }: HostFacts): Verdict {
   if (!engine.isInSwarm) return ok(name);
   return failed(
     `${name} is in swarm mode. To keep its services, run 'skein takeover --plan' on a manager ` +
-      "(docs/moving-from-swarm.md). To join another cluster, drain this node, then run 'docker swarm leave'",
+      "(docs/start/moving-from-swarm.md). To join another cluster, drain this node, then run 'docker swarm leave'",
   );
 }
 

@@ -40,7 +40,7 @@ export function socketAdvice(cause: string): string {
   return (
     `${DOCKER_SOCKET} stays the engine's socket, because ${cause}. It cannot manage a Skein cluster. ` +
     "In containers that need the cluster, mount the directory /run/skein and use " +
-    "unix:///run/skein/skein.sock; on the host, set DOCKER_HOST to that address. See docs/tools.md"
+    "unix:///run/skein/skein.sock; on the host, set DOCKER_HOST to that address. See docs/operate/tools.md"
   );
 }
 

@@ -2,7 +2,7 @@ import type { ScriptedRequest } from "./scripted-requests.ts";
 
 /** A request that must fail, or a setup step if `what` is missing. */
 export interface ErrorCase extends ScriptedRequest {
-  /** Description for the table in docs/api-errors.md. */
+  /** Description for the table in docs/internals/api-errors.md. */
   readonly what?: string;
   /** Justifies a response that differs from Docker's. */
   readonly better?: string;

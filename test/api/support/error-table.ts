@@ -18,10 +18,10 @@ const HEAD = `# Errors of the HTTP API
 These tables compare how Skein and Docker Engine 26.1 in swarm mode respond to invalid requests.
 Identical responses are shown once. \`<…>\` marks values that vary between swarms.
 Details of JSON errors depend on the parser and are omitted. Some errors also carry a reason code
-in the Skein-Reason header; [errors.ts](../src/base/errors.ts) lists the codes.
+in the Skein-Reason header; [errors.ts](../../src/base/errors.ts) lists the codes.
 `;
 
-/** Renders docs/api-errors.md. */
+/** Renders docs/internals/api-errors.md. */
 export function errorTable(sections: readonly Section[]): string {
   const all = sections.flatMap(({ rows }) => rows);
   const others = all.filter(({ ours, theirs }) => ours !== theirs);

@@ -202,8 +202,8 @@ for (const [file, message] of REFUSALS) {
   });
 }
 
-test("docs/compose-keys.md: documents every service key", (t) => {
-  const page = readFileSync("docs/compose-keys.md", "utf8");
+test("docs/reference/compose-keys.md: documents every service key", (t) => {
+  const page = readFileSync("docs/reference/compose-keys.md", "utf8");
 
   t.deepEqual(
     keysOf(projectService).filter((key) => !new RegExp(`\`${key}[\`:]`).test(page)),

@@ -3,7 +3,7 @@ import { reachOf, SOURCE_NAMES, TARGET_NAMES } from "./cells.ts";
 import { DOCKER_DIFFERENCES } from "./docker-differences.ts";
 import { EXCEPTIONS, SOURCES, TARGETS, type Reach } from "./table.ts";
 
-export const PAGE = "docs/reachability.md";
+export const PAGE = "docs/network/reachability.md";
 
 const MARKS: Record<Reach, string> = { yes: "yes", no: "no", local: "same node", "n/a": "" };
 
@@ -48,7 +48,7 @@ npm run e2e -- build/test/e2e/reachability.test.js   # Skein, on Engines 20.10 a
 npm run e2e:reachability:docker                      # Docker's swarm mode, in a virtual machine
 \`\`\`
 
-Both [probe every cell](../test/e2e/README.md#reachability) from two nodes.
+Both [probe every cell](../../test/e2e/README.md#reachability) from two nodes.
 `;
   return format(page, { parser: "markdown" });
 }

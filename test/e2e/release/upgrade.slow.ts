@@ -25,7 +25,7 @@ const FROZEN_ENGINES = [3, 5];
 const CALLERS = { "virtual IP": [1, 3, 5], name: [2, 4] };
 
 /**
- * Host numbers. h1 to h3 are managers, and the leader h1 is the last of them, as in docs/upgrade.md.
+ * Host numbers. h1 to h3 are managers, and the leader h1 is the last of them, as in docs/operate/upgrade.md.
  * Until then each restart must take under 2 s.
  */
 const ORDERS = { "managers first": [2, 3, 1, 4, 5], "workers first": [5, 4, 3, 2, 1] };
@@ -93,7 +93,7 @@ async function restart(daemon: Daemon, isEngineFrozen: boolean): Promise<string>
       .split("\n")
       .filter((line) => line.endsWith('"session opened"}'))
       .map((line) => Date.parse((JSON.parse(line) as { time: string }).time));
-  const preparation = manualCommands("Lookups during a restart", "docs/upgrade.md");
+  const preparation = manualCommands("Lookups during a restart", "docs/operate/upgrade.md");
   await daemon.host.exec(["sh", "-ec", preparation]);
   const stopMs = Date.now();
   await daemon.kill("SIGTERM");

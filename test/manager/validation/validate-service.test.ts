@@ -288,7 +288,7 @@ const INVALID_SPECS: readonly (readonly [text: string, spec: ServiceSpec])[] = [
 ];
 
 for (const [index, [text, invalidSpec]] of INVALID_SPECS.entries()) {
-  // Only repeated texts are numbered, so that a new row leaves the titles in docs/parity.md valid.
+  // Only repeated texts are numbered, so that a new row leaves the titles in docs/internals/parity.md valid.
   const count = INVALID_SPECS.slice(0, index + 1).filter(([other]) => other === text).length;
   test(`CreateService: refusal: ${text}${count > 1 ? ` (${count})` : ""}`, async (t) => {
     const scene = new ControlScene();

@@ -149,7 +149,7 @@ for (const scope of ["service", "container"] as const) {
   }
 }
 
-test("docs/labels.md: matches the table of labels (regenerate with npm run docs)", async (t) => {
+test("docs/reference/labels.md: matches the table of labels (regenerate with npm run docs)", async (t) => {
   const page = readFileSync(PAGE, "utf8");
 
   t.is(page, await labelsPage());

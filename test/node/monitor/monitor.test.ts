@@ -121,7 +121,7 @@ test.serial("monitoring: metrics and events report failing and pending tasks", a
   for (const file of [
     "deploy/monitoring/alerts.yaml",
     "deploy/monitoring/dashboard.json",
-    "docs/monitoring.md",
+    "docs/operate/monitoring.md",
   ]) {
     const names = readFileSync(file, "utf8").match(/\b(skein|swarm|process)_\w+_\w+/g) ?? [];
     t.deepEqual(

@@ -40,7 +40,7 @@ interface Choices {
   readonly obstacles: ReadonlyMap<HostPath, string>;
 }
 
-/** Decides how each bind mount reaches its tasks (docs/compose-paths.md). Changes nothing. */
+/** Decides how each bind mount reaches its tasks (docs/deploy/compose-paths.md). Changes nothing. */
 export async function planPaths(context: CommandContext, project: Project): Promise<PathPlan> {
   const uses = [...project.model.services.values()].flatMap(({ volumes = [] }) => volumes);
   if (!uses.some((use) => hostSourceOf(use, project.model) !== undefined))

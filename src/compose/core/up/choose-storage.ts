@@ -84,7 +84,7 @@ function nodeOf(group: readonly HostPath[], input: StorageInput): Result<Node, s
   if (!node || others.length + 1 < dataIds.size) {
     return err(
       "has its data on a node that has left the swarm: restore the data on another node, or start " +
-        'afresh, as docs/compose-paths.md describes under "Change the node"',
+        'afresh, as docs/deploy/compose-paths.md describes under "Change the node"',
     );
   }
   if (others.length > 0) {

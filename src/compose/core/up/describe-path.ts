@@ -25,7 +25,7 @@ export function describeStorage(
   }
   const volume = `${storage.subpath === "" ? "" : "a part of "}volume ${storage.source} on ${host}`;
   if (!isNew)
-    return `is ${volume}; local changes are not copied to it (see "Send a directory again" in docs/compose-paths.md)`;
+    return `is ${volume}; local changes are not copied to it (see "Send a directory again" in docs/deploy/compose-paths.md)`;
   return `becomes ${volume}, which ${path.kind === "missing" ? "starts empty" : "is filled once from here; a directory with :ro would travel each time"}`;
 }
 

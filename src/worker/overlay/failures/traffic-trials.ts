@@ -32,7 +32,7 @@ export interface Trial {
 const MAX_NODES = 8;
 /** One task may have a firewall of its own. */
 const TASKS_PER_NODE = 2;
-const MANUAL = 'see "Firewall commands" in docs/ports.md';
+const MANUAL = 'see "Firewall commands" in docs/network/ports.md';
 
 /**
  * A path probe and a connection to the same node share only the tunnel. If both fail, the path
