@@ -14,6 +14,14 @@ export const PURE = {
   "manager/dispatcher/core": ["base", "model"],
   "manager/assignment": ["base", "model", "manager/store", "manager/allocator"],
   "manager/validation": ["base", "model", "manager/store"],
+  "manager/specs": [
+    "base",
+    "model",
+    "manager/store",
+    "manager/orchestrator",
+    "manager/allocator",
+    "manager/validation",
+  ],
   "manager/restore": ["base", "model", "manager/orchestrator", "manager/allocator"],
   "manager/board": [
     "base",
@@ -102,6 +110,7 @@ export const SHELL = {
     "manager/store",
     "manager/orchestrator",
     "manager/allocator",
+    "manager/specs",
     "manager/replicated-store",
     "volumes/core",
     "volumes/manager",
@@ -130,6 +139,7 @@ export const SHELL = {
     "manager/orchestrator",
     "manager/allocator",
     "manager/validation",
+    "manager/specs",
     "manager/replicated-store",
     "volumes/core",
     "volumes/manager",
@@ -147,6 +157,7 @@ export const SHELL = {
     "manager/leader",
     "scheduler",
     "manager/orchestrator",
+    "manager/specs",
     "volumes/core",
   ],
   "images/manager": [

@@ -1,4 +1,4 @@
-import { must, assert } from "../../base/assert.ts";
+import { must } from "../../base/assert.ts";
 import {
   TaskState,
   makeTaskStatus,
@@ -12,10 +12,8 @@ import { attemptOf, isRetriedSuccessor } from "../../model/node/hold.ts";
 import { timestampOf } from "../../model/time.ts";
 import { newId } from "../../system/entropy.ts";
 import { tasksInSlotOf } from "../orchestrator/explain/cluster-view.ts";
-import { serviceAsRun } from "../orchestrator/moves/hold.ts";
 import { findFormerLeaseWait } from "../orchestrator/moves/leases.ts";
 import { updatesStartFirst } from "../orchestrator/moves/replacement.ts";
-import { newTask, type TaskSlot } from "../orchestrator/new-task.ts";
 import { isUnassigned, newestOf } from "../orchestrator/task-order.ts";
 import { leasesOf } from "../replicated-store/records/lease-records.ts";
 import type { WriteTx } from "../store/store.ts";
@@ -28,18 +26,7 @@ import {
 } from "../allocator/allocate.ts";
 import { updateTask } from "../store/update-task.ts";
 import type { LoopDeps } from "./loop-deps.ts";
-import { hasCanary, serviceOfSlot, stableService } from "../orchestrator/update/canary-specs.ts";
-
-export interface TaskTarget extends TaskSlot {
-  /** Chooses the spec while an update has a canary. By default, the slot keeps the one it has. */
-  readonly spec?: "current" | "stable";
-}
-
-function serviceFor(tx: WriteTx, service: Service, { spec, slot, nodeId }: TaskTarget): Service {
-  if (spec === "current" || !hasCanary(service)) return service;
-  if (spec === "stable") return stableService(service);
-  return serviceOfSlot(service, tasksInSlotOf(tx, { serviceId: service.id, slot, nodeId }));
-}
+import { successorTask, type TaskOrigin, type TaskTarget } from "../specs/successor.ts";
 
 /** Creates a task and allocates it in the same transaction, which saves one log entry. */
 export function createTask(
@@ -50,8 +37,8 @@ export function createTask(
   desiredState: TaskState,
   reason?: string,
 ): Task {
-  const task = taskOf(tx, deps, serviceFor(tx, service, target), target, desiredState);
-  return addTask(tx, deps, service, withTaskLabel(task, LABELS.createdBecause.key, reason));
+  const origin = originOf(deps, desiredState);
+  return addTask(tx, deps, service, successorTask(tx, service, target, origin, reason));
 }
 
 /**
@@ -67,37 +54,17 @@ export function createHeldTask(
   reason: string,
 ): Task {
   const allocated = tryAllocateService(tx, deps.allocator, service.id) ?? service;
-  const asRun = serviceAsRun(allocated, held, tx.nodes.get(held.nodeId));
+  const stays = where === "sameNode";
+  const target = { slot: held.slot, nodeId: stays ? held.nodeId : "", spec: held };
+  const origin = originOf(deps, stays ? TaskState.READY : TaskState.RUNNING);
+  const task = successorTask(tx, allocated, target, origin, reason);
   const attempt = String(isRetriedSuccessor(held) ? attemptOf(held) + 1 : 1);
-  const task =
-    where === "sameNode"
-      ? withTaskLabel(
-          taskOf(tx, deps, asRun, held, TaskState.READY),
-          LABELS.heldAttempt.key,
-          attempt,
-        )
-      : taskOf(tx, deps, asRun, { slot: held.slot, nodeId: "" }, TaskState.RUNNING);
-  const labelled = withTaskLabel(task, LABELS.heldTask.key, held.id);
-  return addTask(tx, deps, allocated, withTaskLabel(labelled, LABELS.createdBecause.key, reason));
+  const counted = withTaskLabel(task, LABELS.heldAttempt.key, stays ? attempt : undefined);
+  return addTask(tx, deps, allocated, withTaskLabel(counted, LABELS.heldTask.key, held.id));
 }
 
-function taskOf(
-  tx: WriteTx,
-  { clock, entropy }: LoopDeps,
-  service: Service,
-  target: TaskSlot,
-  desiredState: TaskState,
-): Task {
-  assert(desiredState < TaskState.SHUTDOWN, "a new task is meant to run");
-  const [cluster] = tx.clusters.all();
-  return newTask(service, {
-    slot: target.slot,
-    nodeId: target.nodeId,
-    id: newId(entropy),
-    at: timestampOf(clock.wallMs()),
-    desiredState,
-    defaultLogDriver: cluster?.spec.taskDefaults?.logDriver,
-  });
+function originOf({ clock, entropy }: LoopDeps, desiredState: TaskState): TaskOrigin {
+  return { id: newId(entropy), at: timestampOf(clock.wallMs()), desiredState };
 }
 
 function addTask(tx: WriteTx, { clock, allocator }: LoopDeps, service: Service, task: Task): Task {

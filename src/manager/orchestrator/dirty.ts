@@ -22,6 +22,18 @@ export function isDirty(service: Service, task: Task, node: Node | undefined): b
   return !hasSpecVersion(task, service.specVersion) && specDiffers(service, task, node);
 }
 
+/** Returns the service with the spec that the task runs. */
+export function serviceAsRun(service: Service, task: Task, node: Node | undefined): Service {
+  if (!isDirty(service, task, node)) return service;
+  const spec = {
+    ...service.spec,
+    annotations: task.serviceAnnotations,
+    task: task.spec,
+    endpoint: task.endpoint?.spec,
+  };
+  return { ...service, spec, specVersion: task.specVersion };
+}
+
 /** False if `isDirty` ignores its node. */
 export function dependsOnNode({ spec, specVersion }: Service, task: Task): boolean {
   if (hasSpecVersion(task, specVersion)) return false;

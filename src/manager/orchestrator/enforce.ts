@@ -12,7 +12,7 @@ import { isWaitingSuccessor } from "../../model/node/hold.ts";
 import { availabilityOf } from "./node-fitness.ts";
 import { isUpdating } from "./update/update.ts";
 import { byAge, isLive, isWanted } from "./task-order.ts";
-import { hasCanary } from "./update/canary-specs.ts";
+import { isHalted } from "./update/canary-specs.ts";
 
 /**
  * Returns the tasks whose constraints or reservations the node no longer satisfies. If resources
@@ -33,7 +33,7 @@ export function findNoncompliantTasks(
   return [...candidates].sort(byAge).filter((task) => {
     const service = findService(task.serviceId);
     // During an update, use the task's own constraints: the updater will replace it.
-    const updating = service !== undefined && (isUpdating(service) || hasCanary(service));
+    const updating = service !== undefined && (isUpdating(service) || isHalted(service));
     const spec = updating ? task.spec : (service?.spec.task ?? task.spec);
     if (!satisfiesAll(node, constraintsOf(spec))) return true;
     return remaining !== undefined && !remaining.take(task);

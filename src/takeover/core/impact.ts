@@ -3,7 +3,6 @@ import { isJobTask } from "../../manager/orchestrator/mode.ts";
 import {
   findReplicaToMove,
   runsElsewhere,
-  serviceAsRun,
   type HoldView,
 } from "../../manager/orchestrator/moves/hold.ts";
 import { isLive } from "../../manager/orchestrator/task-order.ts";
@@ -20,6 +19,7 @@ import { PER_TASK, mountsNamedVolume, mountsOf } from "../../model/task/named-vo
 import { PROTOCOL_NAMES } from "../../model/task/port-key.ts";
 import { isCurrent, nameOf, type ClusterFacts } from "./facts.ts";
 import { sortedNames, warn, type Finding } from "./findings.ts";
+import { serviceAsRun } from "../../manager/orchestrator/dirty.ts";
 
 /** The visible effects of one host's switch. */
 export interface Impact {

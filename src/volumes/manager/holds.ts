@@ -20,7 +20,6 @@ import { homeOn } from "../core/homes.ts";
 import { usesByName } from "../core/summaries.ts";
 import { currentHome } from "../core/volume-view.ts";
 import { newId } from "../../system/entropy.ts";
-import { newTask } from "../../manager/orchestrator/new-task.ts";
 import { isWanted, newestOf } from "../../manager/orchestrator/task-order.ts";
 import { VOLUME_HOMES, volumeView } from "./volume-records.ts";
 import type { ReadTx, WriteTx } from "../../manager/store/store.ts";
@@ -28,6 +27,7 @@ import { updateTask } from "../../manager/store/update-task.ts";
 import { checkGates } from "../../manager/validation/validate-features.ts";
 import { untilStored, type CommandCall } from "./command-call.ts";
 import { orPrecondition } from "./record-routes.ts";
+import { isSucceeded, successorTask } from "../../manager/specs/successor.ts";
 
 // The transactions of the volume commands. No command ends its hold when it fails: `tidy` ends every
 // hold that has no running command, which also covers the loss of the leader.
@@ -76,7 +76,7 @@ export function changeHome(
   replaceTasks(tx, call, displaced, `the home of volume ${name} changed`);
 }
 
-/** Stops the tasks. Each gets a successor in its slot, whatever its restart policy says. */
+/** Stops the tasks. Each gets a successor with its slot and spec, whatever its restart policy says. */
 export function replaceTasks(
   tx: WriteTx,
   { clock, entropy }: TaskDeps,
@@ -89,17 +89,12 @@ export function replaceTasks(
     const desiredState = service?.spec.replicated ? TaskState.SHUTDOWN : TaskState.REMOVE;
     updateTask(tx, withTaskLabel({ ...task, desiredState }, LABELS.stoppedBecause.key, reason));
     const slotTasks = tx.tasks.inSlot(task.serviceId, task.slot);
-    if (!service?.spec.replicated || slotTasks.some(isWanted)) continue;
-    const successor = newTask(service, {
-      id: newId(entropy),
-      slot: task.slot,
-      nodeId: "",
-      at: timestampOf(clock.wallMs()),
-      desiredState: TaskState.READY,
-      defaultLogDriver: tx.clusters.all()[0]?.spec.taskDefaults?.logDriver,
-    });
-    const labelled = withTaskLabel(successor, LABELS.createdBecause.key, reason);
-    tx.create("task", labelled, newestOf(slotTasks)?.meta.createdAt);
+    if (!service?.spec.replicated || isSucceeded(service, task, slotTasks)) continue;
+    const target = { slot: task.slot, nodeId: "", spec: task };
+    const at = timestampOf(clock.wallMs());
+    const origin = { id: newId(entropy), at, desiredState: TaskState.READY };
+    const successor = successorTask(tx, service, target, origin, reason);
+    tx.create("task", successor, newestOf(slotTasks)?.meta.createdAt);
   }
 }
 

@@ -20,6 +20,7 @@ import { untilListed, type CommandCall } from "./command-call.ts";
 import { changeHome, checkHold, putHold, recordHome, replaceTasks, untilStopped } from "./holds.ts";
 import { orPrecondition } from "./record-routes.ts";
 import { markCopies } from "./tidy.ts";
+import { inheritedService } from "../../manager/specs/successor.ts";
 
 const PROGRESS_MS = 250;
 
@@ -77,7 +78,12 @@ export function movePlanOf(tx: ReadTx, { name, nodeId }: MoveVolumeRequest): Mov
   const plan = orPrecondition(planMove(view, uses, name));
   if (plan.source.id === nodeId)
     precondition(`volume ${name} is already on ${displayName(plan.source)}`);
-  return plan;
+  // The target must suit the specs that the successors get.
+  const services = plan.services.map((service) => {
+    const use = plan.running.find(({ task }) => task.serviceId === service.id);
+    return use ? inheritedService(tx, service, use.task) : service;
+  });
+  return { ...plan, services };
 }
 
 async function measure(

@@ -7,6 +7,7 @@ import { isDown, isVacated } from "../node-fitness.ts";
 import { mayRestart } from "../restart.ts";
 import { byAge, isWanted, newestOf, stateOf } from "../task-order.ts";
 import type { MoveStep, MoveView } from "./replacement.ts";
+import { isHalted } from "../update/canary-specs.ts";
 
 export interface DownNodeView extends MoveView {
   /** Time since this leader first saw the node down. */
@@ -24,7 +25,7 @@ export function awaitsNode(task: Task, node: Node | undefined): boolean {
 /** True if no other node could take the task, even if all nodes were available. */
 export function isPinned(service: Service, task: Task, nodes: readonly Node[]): boolean {
   if (isPerNode(service)) return true;
-  const constraints = constraintsOf(service.spec.task);
+  const constraints = constraintsOf(isHalted(service) ? task.spec : service.spec.task);
   return !nodes.some((node) => node.id !== task.nodeId && satisfiesAll(node, constraints));
 }
 

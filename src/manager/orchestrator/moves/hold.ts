@@ -8,7 +8,7 @@ import { mountsNamedVolume } from "../../../model/task/named-volumes.ts";
 import { constraintsOf } from "../../../model/task/requirements.ts";
 import { sharedStorageOf } from "../../../model/task/shared-storage.ts";
 import { isTerminal } from "../../../model/task/task-state.ts";
-import { isDirty } from "../dirty.ts";
+import { serviceAsRun } from "../dirty.ts";
 import type { ClusterView } from "../explain/cluster-view.ts";
 import { acceptsNewTasks } from "../modes/global.ts";
 import { isInvalidNode } from "../node-fitness.ts";
@@ -113,21 +113,6 @@ export function planHeldStop(view: MoveView): HeldStop {
   const replacements = replacementsOf(view);
   const replacement = replacements.find(isRunning);
   return { replacement, cancelled: replacement ? [] : replacements };
-}
-
-/**
- * Returns the service with the spec that the task runs. A hold must not carry out an update that is
- * paused or has not reached the task.
- */
-export function serviceAsRun(service: Service, task: Task, node: Node | undefined): Service {
-  if (!isDirty(service, task, node)) return service;
-  const spec = {
-    ...service.spec,
-    annotations: task.serviceAnnotations,
-    task: task.spec,
-    endpoint: task.endpoint?.spec,
-  };
-  return { ...service, spec, specVersion: task.specVersion };
 }
 
 function isRunning(task: Task): boolean {

@@ -20,8 +20,7 @@ import {
 import { isDirty, specDiffers } from "../dirty.ts";
 import type { ClusterView } from "../explain/cluster-view.ts";
 import { isJob } from "../mode.ts";
-import { serviceAsRun } from "../moves/hold.ts";
-import { isWanted, newestOf } from "../task-order.ts";
+import { isWanted } from "../task-order.ts";
 
 // Until its promotion, an update has two specs: the canaries run the service's spec, and all other
 // tasks the stable one, which is the previous spec.
@@ -48,10 +47,11 @@ export function stableService(service: Service): Service {
   return { ...service, spec, specVersion };
 }
 
-/** A task that restarts or moves keeps its spec, so that the number of canaries stays the same. */
-export function serviceOfSlot(service: Service, slotTasks: readonly Task[]): Service {
-  const last = newestOf(slotTasks.filter(({ desiredState }) => desiredState < TaskState.REMOVE));
-  return last ? serviceAsRun(service, last, undefined) : stableService(service);
+/** True if the update is paused or not promoted. Tasks that restart or move then keep their specs. */
+export function isHalted(service: Service): boolean {
+  const { state, startedAt } = service.updateStatus ?? {};
+  // Without a start time, the status is an `Outcome`.
+  return (state === UpdateStatus_UpdateState.PAUSED && !!startedAt) || hasCanary(service);
 }
 
 /** Returns the slots that scaling down must keep. */

@@ -1,0 +1,67 @@
+import { assert } from "../../base/assert.ts";
+import { TaskState, type Service, type Task } from "../../model/generated/types.ts";
+import { LABELS } from "../../model/labels/table.ts";
+import { withTaskLabel } from "../../model/labels/task-cause.ts";
+import { networksOf } from "../allocator/attachments.ts";
+import { serviceAsRun, isDirty } from "../orchestrator/dirty.ts";
+import { tasksInSlotOf } from "../orchestrator/explain/cluster-view.ts";
+import { newTask, type NewTask, type TaskSlot } from "../orchestrator/new-task.ts";
+import { newestOf, isWanted, stateOf } from "../orchestrator/task-order.ts";
+import { hasCanary, isHalted, stableService } from "../orchestrator/update/canary-specs.ts";
+import type { ReadTx } from "../store/store.ts";
+
+export interface TaskTarget extends TaskSlot {
+  /**
+   * "current" carries out the update, and "stable" adds no canary. A task passes on its own spec.
+   * By default, the slot keeps its spec while the update is halted, and otherwise gets the current one.
+   */
+  readonly spec?: "current" | "stable" | Task;
+}
+
+export type TaskOrigin = Pick<NewTask, "id" | "at" | "desiredState">;
+
+/** Builds the next task of a slot. Control and the leader's loops create every service task here. */
+export function successorTask(
+  tx: ReadTx,
+  service: Service,
+  target: TaskTarget,
+  { id, at, desiredState }: TaskOrigin,
+  reason: string | undefined,
+): Task {
+  assert(desiredState < TaskState.SHUTDOWN, "a new task is meant to run");
+  const { slot, nodeId } = target;
+  const defaultLogDriver = tx.clusters.all()[0]?.spec.taskDefaults?.logDriver;
+  const options = { id, at, desiredState, slot, nodeId, defaultLogDriver };
+  const task = newTask(serviceFor(tx, service, target), options);
+  return withTaskLabel(task, LABELS.createdBecause.key, reason);
+}
+
+function serviceFor(tx: ReadTx, service: Service, { spec, slot, nodeId }: TaskTarget): Service {
+  if (typeof spec === "object") return inheritedService(tx, service, spec);
+  if (spec === "current" || !isHalted(service)) return service;
+  const tasks = spec === "stable" ? [] : tasksInSlotOf(tx, { serviceId: service.id, slot, nodeId });
+  const last = newestOf(tasks.filter(({ desiredState }) => desiredState < TaskState.REMOVE));
+  if (last) return inheritedService(tx, service, last);
+  return hasCanary(service) ? stableService(service) : service;
+}
+
+/** Returns the service with the task's spec, unless that needs an object which has been removed. */
+export function inheritedService(tx: ReadTx, service: Service, task: Task): Service {
+  // An old task is no canary, even if its node satisfies the new constraints.
+  const node = hasCanary(service) ? undefined : tx.nodes.get(task.nodeId);
+  const asRun = serviceAsRun(service, task, node);
+  const { secrets = [], configs = [] } = asRun.spec.task.container ?? {};
+  const canStart =
+    secrets.every(({ secretId }) => tx.secrets.get(secretId)) &&
+    configs.every(({ configId }) => tx.configs.get(configId)) &&
+    networksOf(asRun.spec).every(({ target }) => tx.networks.get(target));
+  return canStart ? asRun : service;
+}
+
+/** True if another task takes the slot. The new task of a halted start-first update may never run. */
+export function isSucceeded(service: Service, task: Task, slotTasks: readonly Task[]): boolean {
+  const isOld = (each: Task): boolean => isDirty(service, each, undefined);
+  const others = slotTasks.filter((other) => other.id !== task.id && isWanted(other));
+  if (!isHalted(service) || !isOld(task)) return others.length > 0;
+  return others.some((other) => isOld(other) || stateOf(other) === TaskState.RUNNING);
+}

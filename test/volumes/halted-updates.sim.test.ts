@@ -1,0 +1,89 @@
+import test from "ava";
+import {
+  NodeSpec_Availability,
+  UpdateConfig_UpdateOrder,
+  UpdateStatus_UpdateState,
+  makeContainerSpec,
+  makeExportVolumeRequest,
+  makeUpdateConfig,
+} from "../../src/model/generated/types.ts";
+import { VolumesService } from "../../src/wire/generated/services.ts";
+import { VolumeScene } from "./scene.ts";
+
+type Order = keyof typeof UpdateConfig_UpdateOrder;
+
+/** Updates db, and waits until the update pauses. */
+async function halt(scene: VolumeScene, image: string, order: Order = "STOP_FIRST"): Promise<void> {
+  const { cluster } = scene;
+  for (const { engine } of cluster.machines)
+    engine.registry = (name) => (name.includes("typo") ? "manifest unknown" : 10);
+  await scene.do(() =>
+    cluster.operator.alter("db", (spec) => ({
+      ...spec,
+      update: makeUpdateConfig({ parallelism: 1, order: UpdateConfig_UpdateOrder[order] }),
+      task: { ...spec.task, container: makeContainerSpec({ ...spec.task.container, image }) },
+    })),
+  );
+  const state = (): unknown => cluster.view((tx) => tx.services.byName("db")?.updateStatus?.state);
+  await cluster.sim.runUntil(() => state() === UpdateStatus_UpdateState.PAUSED, 90_000);
+}
+
+function images({ cluster }: VolumeScene): readonly (string | undefined)[] {
+  return cluster.machines.flatMap(({ engine }) =>
+    engine.running.map(({ task }) => task.spec.container?.image),
+  );
+}
+
+function exportStopped(scene: VolumeScene, name: string): Promise<void> {
+  const request = makeExportVolumeRequest({ name, stop: true });
+  const { operator } = scene.cluster;
+  return scene.do(() => operator.read(VolumesService.Export, request, 60_000, () => undefined));
+}
+
+for (const order of ["STOP_FIRST", "START_FIRST"] as const) {
+  test.serial(`paused ${order} update: export --stop starts the old image again`, async (t) => {
+    const scene = await VolumeScene.up();
+    await scene.create("db", ["data"]);
+    await halt(scene, "busybox:typo", order);
+
+    await exportStopped(scene, "data");
+    await scene.cluster.sim.advance(20_000);
+
+    t.deepEqual(images(scene), ["busybox"]);
+  });
+}
+
+test.serial("paused update: a volume moves with the old image", async (t) => {
+  const scene = await VolumeScene.up();
+  await scene.create("db", ["data"]);
+  await halt(scene, "busybox:typo");
+
+  t.is(await scene.move("data", undefined), "");
+  t.deepEqual(images(scene), ["busybox"]);
+});
+
+test.serial("paused update: a task keeps its image through a drain and a power loss", async (t) => {
+  const scene = await VolumeScene.up();
+  await scene.create("db", []);
+  await halt(scene, "busybox:typo");
+
+  await scene.setAvailability(scene.hostOf("db"), NodeSpec_Availability.DRAIN);
+  t.deepEqual(images(scene), ["busybox"]);
+  await scene.lose(scene.hostOf("db"));
+  t.deepEqual(images(scene), ["busybox"]);
+});
+
+test.serial("canary: export --stop never gives a stable slot the new image", async (t) => {
+  const scene = await VolumeScene.up();
+  const labels = { "skein.update.canary": "1" };
+  await scene.create("db", ["data-{{.Task.Slot}}"], { replicas: 2, labels });
+  await halt(scene, "busybox:2");
+
+  await exportStopped(scene, "data-2");
+
+  const tasks = scene.cluster.view((tx) => tx.tasks.all().filter(({ slot }) => slot === 2));
+  t.deepEqual(
+    tasks.map(({ spec }) => spec.container?.image),
+    ["busybox", "busybox"],
+  );
+});
