@@ -1,4 +1,4 @@
-import { modeOf } from "../../model/task/service-mode.ts";
+import { modeOf, isJobSpec } from "../../model/task/service-mode.ts";
 import type { Entropy } from "../../system/entropy.ts";
 import { parseConstraints } from "../../model/constraint.ts";
 import {
@@ -47,6 +47,7 @@ import { withoutNewerThan } from "./spec-versions.ts";
 import { checkManagerFeatures } from "./manager-features.ts";
 import { withAutoscaledCount } from "../../model/labels/autoscaling.ts";
 import { isSameRegistry } from "../../access/core/image-rules.ts";
+import { deepEqual } from "../../base/object/deep-equal.ts";
 
 interface Deps {
   readonly entropy: Entropy;
@@ -206,14 +207,14 @@ async function updateService(
       : spec;
   await checkManagerFeatures(control, next, current.spec, request.signal);
   const warnings = await clusterWarnings(control, next, current.spec, request.signal);
+  const [updated, rollback] = [updatedSpec(spec, current, request), rollbackOf(request)];
+  // The leader would take an unchanged login as a request to run the job again.
+  const isLogin = registryAuth(request) !== "" && rollback === UpdateServiceRequest_Rollback.NONE;
+  if (isLogin && isJobSpec(updated) && deepEqual(updated, current.spec))
+    return json({ Warnings: null });
   const { service } = await control(
     ControlService.UpdateService,
-    makeUpdateServiceRequest({
-      serviceId: current.id,
-      serviceVersion,
-      spec: updatedSpec(spec, current, request),
-      rollback: rollbackOf(request),
-    }),
+    makeUpdateServiceRequest({ serviceId: current.id, serviceVersion, spec: updated, rollback }),
     request.signal,
   );
   return json({ Warnings: serviceWarnings(service?.spec, current.spec, warnings) });

@@ -9,16 +9,14 @@ import {
   makeRemoveNetworkResponse,
   type IPAMOptions,
   type Network,
-  type NetworkAttachmentConfig,
   type NetworkSpec,
-  type ServiceSpec,
 } from "../../model/generated/types.ts";
 import { NETWORK_STATUS_TYPE } from "../../model/network-status.ts";
 import { newId } from "../../system/entropy.ts";
 import { serve, type Route } from "../../system/rpc.ts";
 import { ControlService } from "../../wire/generated/services.ts";
 import { allocateNetwork } from "../allocator/allocate-network.ts";
-import { isIngress, needsIngress, networksOf } from "../allocator/attachments.ts";
+import { isIngress, needsIngress } from "../allocator/attachments.ts";
 import { networkStatus } from "../allocator/network-status.ts";
 import type { ReadTx, WriteTx } from "../store/store.ts";
 import { onBehalfOf, type ControlDeps } from "./control-deps.ts";
@@ -77,33 +75,6 @@ export function networkRoutes(deps: ControlDeps): readonly Route[] {
       return makeRemoveNetworkResponse();
     }),
   ];
-}
-
-/** Rejects a service spec with missing or duplicate networks, or an explicit ingress attachment. */
-export function checkNetworks(tx: ReadTx, spec: ServiceSpec): void {
-  const targets = networksOf(spec).map(({ target }) => target);
-  for (const target of targets) {
-    const network = tx.networks.get(target);
-    if (!network) invalid(`network ${target} not found`);
-    if (isIngress(network)) {
-      const name = nameOf(network.spec.annotations);
-      invalid(`Service cannot be explicitly attached to the ingress network "${name}"`);
-    }
-  }
-  if (new Set(targets).size !== targets.length) {
-    invalid("TaskSpec: a network is given twice");
-  }
-  if (needsIngress(spec.endpoint) && !tx.networks.all().some(isIngress)) {
-    precondition("service needs ingress network, but no ingress network is present");
-  }
-}
-
-/** True if the update changes the service's networks or starts using the routing mesh. */
-export function changesNetworks(old: ServiceSpec | undefined, spec: ServiceSpec): boolean {
-  const text = (networks: readonly NetworkAttachmentConfig[]): string =>
-    networks.map(({ target }) => target).join(" ");
-  const same = text(networksOf(old)) === text(networksOf(spec));
-  return !same || (needsIngress(spec.endpoint) && !needsIngress(old?.endpoint));
 }
 
 export function createNetwork(tx: WriteTx, id: string, spec: NetworkSpec): void {

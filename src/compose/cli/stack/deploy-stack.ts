@@ -3,6 +3,7 @@ import { checkStack } from "./check-stack.ts";
 import {
   applyChange,
   planService,
+  sendLogin,
   type ResolveImage,
   type ServiceChange,
   type SpecInputs,
@@ -45,7 +46,7 @@ export async function deployStack(
     const changesOf = async (inputs: SpecInputs): Promise<readonly ServiceChange[]> => {
       const changes: ServiceChange[] = [];
       for (const key of keys) changes.push(await changeOf(inputs, key));
-      return changes.filter(({ isSame }) => !isSame || withRegistryAuth);
+      return changes.filter(({ isSame }) => !isSame);
     };
     return planStack(context, checked, { changesOf, prune });
   }
@@ -54,7 +55,8 @@ export async function deployStack(
     const name = `${stack}_${key}`;
     const change = await changeOf(prepared, key);
     const { current } = change;
-    if (change.isSame && !withRegistryAuth) {
+    if (change.isSame) {
+      await sendLogin(context, change);
       stdout.write(`Service ${name} is up to date\n`);
       continue;
     }

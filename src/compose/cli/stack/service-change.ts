@@ -72,6 +72,12 @@ export async function applyChange(
   printWarnings(context, spec, warnings ?? []);
 }
 
+/** Replaces only the registry credentials of an unchanged service, if there are any to send. */
+export async function sendLogin(context: CommandContext, change: ServiceChange): Promise<void> {
+  if (change.current && Object.keys(change.headers).length > 0)
+    await applyChange(context, { ...change, spec: change.current.Spec });
+}
+
 function printWarnings(
   { stderr }: CommandContext,
   spec: ServiceSpec,

@@ -1,20 +1,9 @@
-import {
-  UpdateStatus_UpdateState,
-  makeUpdateServiceRequest,
-  makeUpdateStatus,
-  type ServiceSpec,
-} from "../../../model/generated/types.ts";
+import type { ServiceSpec } from "../../../model/generated/types.ts";
 import { LABELS } from "../../../model/labels/table.ts";
 import { timestampMs, timestampOf } from "../../../model/time.ts";
 import { serve, type Route } from "../../../system/rpc.ts";
 import { ChangesService } from "../../../wire/generated/services.ts";
-import { isJob } from "../../orchestrator/mode.ts";
-import {
-  canaryPhaseOf,
-  hasCanary,
-  promoted,
-  replacesTasks,
-} from "../../orchestrator/update/canary-specs.ts";
+import { canaryPhaseOf, promoted } from "../../orchestrator/update/canary-specs.ts";
 import {
   MAX_REVISION_BYTES,
   revisionsOf,
@@ -23,8 +12,8 @@ import type { ReadTx, WriteTx } from "../../store/store.ts";
 import { invalid, notFound } from "../../validation/refuse.ts";
 import { validateServiceSpec } from "../../validation/validate-service.ts";
 import { onBehalfOf, type ControlDeps } from "../control-deps.ts";
-import { changeService, updateService } from "./services.ts";
-import { restoredSpec } from "./restored-spec.ts";
+import { changeService, storeService } from "./services.ts";
+import { changeSpec } from "../../specs/change-spec.ts";
 
 /** Routes that promote a canary and restore a revision. */
 export function rolloutRoutes(deps: ControlDeps): readonly Route[] {
@@ -81,23 +70,13 @@ export function restoreRevision(
       `the spec of ${subject} was not kept: it exceeded ${MAX_REVISION_BYTES} bytes, or an older leader replaced it`,
     );
   }
-  const spec = withCurrentObjects(tx, restoredSpec(found.spec, service.spec), service.spec, {
+  const spec = withCurrentObjects(tx, found.spec, service.spec, {
     subject,
     atMs: timestampMs(found.revision.at),
   });
   validateServiceSpec(spec, labels, service.spec);
-  const request = makeUpdateServiceRequest({ serviceId, serviceVersion: service.meta.version });
-  updateService(tx, { ...request, spec }, nowMs, { isRestore: true });
-  const updated = tx.services.get(serviceId);
-  if (!updated || isJob(updated)) return;
-  // This revision has the canaries' tasks. Rolling back to it must not promote them.
-  if (hasCanary(service) && hasCanary(updated) && !replacesTasks(service.spec, spec)) return;
-  const updateStatus = makeUpdateStatus({
-    state: UpdateStatus_UpdateState.ROLLBACK_STARTED,
-    message: `manually requested rollback to revision ${number}`,
-    startedAt: timestampOf(nowMs),
-  });
-  tx.update("service", { ...updated, updateStatus });
+  const change = { kind: "restore", spec, revision: number } as const;
+  storeService(tx, service, changeSpec(tx, service, change, timestampOf(nowMs)));
 }
 
 /** A secret or config that was created again under its name takes the place of the removed one. */

@@ -11,14 +11,13 @@ import {
   makeRemoveServiceResponse,
   makeService,
   makeUpdateServiceResponse,
-  makeUpdateStatus,
   makeVersion,
   type Service,
   type ServiceSpec,
   type UpdateServiceRequest,
 } from "../../../model/generated/types.ts";
 import type { Caller } from "../../../access/model/caller.ts";
-import { isJobSpec, isScheduledJob, modeOf } from "../../../model/task/service-mode.ts";
+import { isJobSpec, modeOf } from "../../../model/task/service-mode.ts";
 import { timestampOf } from "../../../model/time.ts";
 import { newId } from "../../../system/entropy.ts";
 import { serve, type Route, type CallContext } from "../../../system/rpc.ts";
@@ -27,25 +26,15 @@ import type { ReadTx, WriteTx } from "../../store/store.ts";
 import { onBehalfOf, type ControlDeps } from "../control-deps.ts";
 import { withDefaults } from "../../validation/defaults.ts";
 import { candidatesByName, labelsOf, matchesCommon, nameOf } from "../../store/filters.ts";
-import { changesNetworks, checkNetworks } from "../networks.ts";
-import { checkVersion, notFound, precondition, unimplemented } from "../../validation/refuse.ts";
+import { checkVersion, notFound, unimplemented } from "../../validation/refuse.ts";
 import { serviceStatus } from "./service-status.ts";
-import { checkAddresses } from "../../validation/validate-addresses.ts";
-import { checkReferences } from "../../validation/validate-references.ts";
-import { checkTaskCount } from "../../validation/validate-task-count.ts";
-import { checkPorts, validateServiceSpec } from "../../validation/validate-service.ts";
+import { validateServiceSpec } from "../../validation/validate-service.ts";
 import { TimeSlice } from "../../../system/async/pacing.ts";
 import { checkSize, checkTaskBytes } from "./validate-size.ts";
-import { checkFeatures } from "../../validation/validate-features.ts";
 import { pinStoredImage } from "../../../images/manager/image-use.ts";
-import { checkProxyRemoval, checkRoutes } from "../../validation/validate-proxy.ts";
-import {
-  onlyScalesAutoscaled,
-  replicaRangeOf,
-  withAutoscaledCount,
-} from "../../../model/labels/autoscaling.ts";
+import { checkProxyRemoval } from "../../validation/validate-proxy.ts";
+import { withAutoscaledCount } from "../../../model/labels/autoscaling.ts";
 import { checkSchedule } from "./jobs.ts";
-import { withCanary } from "../../orchestrator/update/canary-specs.ts";
 import {
   recordRevision,
   removeRevisions,
@@ -53,8 +42,8 @@ import {
 } from "../../replicated-store/records/revision-records.ts";
 import { shortened } from "../../../base/text.ts";
 import { nodeName } from "../../orchestrator/explain/cluster-view.ts";
-import { restoredSpec } from "./restored-spec.ts";
-import { checkCanaryPorts } from "./validate-canary.ts";
+import { changeSpec, type SpecChange } from "../../specs/change-spec.ts";
+import { checkSpec } from "../../specs/check-spec.ts";
 
 const MAX_AUTHOR_LENGTH = 200;
 
@@ -165,14 +154,8 @@ export function newService(id: string, spec: ServiceSpec, nowMs: number): Servic
 }
 
 export function createService(tx: WriteTx, service: Service, spec: ServiceSpec): void {
-  checkPorts(tx, service.id, spec.endpoint);
   checkSchedule(spec);
-  checkFeatures(tx, spec);
-  checkReferences(tx, spec.task);
-  checkAddresses(spec);
-  checkRoutes(tx, spec);
-  checkNetworks(tx, spec);
-  checkTaskCount(tx, spec, undefined);
+  checkSpec(tx, service.id, spec);
   checkTaskBytes(tx, spec);
   const name = nameOf(spec.annotations);
   if (tx.services.byName(name)) {
@@ -188,40 +171,23 @@ export function updateService(
   tx: WriteTx,
   request: UpdateServiceRequest & { readonly spec: ServiceSpec },
   nowMs: number,
-  { isRestore = false } = {},
 ): void {
-  const { serviceId } = request;
+  const { serviceId, serviceVersion, spec, rollback } = request;
   const service = tx.services.get(serviceId) ?? notFound("service", serviceId);
-  const spec = withAutoscaledCount(request.spec, service.spec);
   checkImmutableFields(service, spec);
-  const isRollback = request.rollback === UpdateServiceRequest_Rollback.PREVIOUS;
-  const isManualScale = !isRollback && onlyScalesAutoscaled(service.spec, spec);
-  if (isManualScale && spec !== request.spec && deepEqual(spec, service.spec)) {
-    // Clients would report the earlier rollback as the outcome of this request.
-    if (service.updateStatus?.state === UpdateStatus_UpdateState.ROLLBACK_COMPLETED)
-      tx.update("service", { ...service, updateStatus: undefined });
-    return;
-  }
-  const changed = isManualScale
-    ? withManualCount(service, spec)
-    : nextService(service, { ...request, spec }, nowMs);
-  const next = isRollback ? changed : withCanary(tx, service, changed, timestampOf(nowMs));
-  if (!deepEqual(next.spec?.endpoint, service.spec?.endpoint)) {
-    checkPorts(tx, serviceId, next.spec?.endpoint);
-  }
-  if (!isRestore) checkCanaryPorts(next);
-  checkSchedule(next.spec, service.spec);
-  checkFeatures(tx, next.spec, service.spec);
-  checkReferences(tx, next.spec?.task);
-  checkAddresses(next.spec, service);
-  checkRoutes(tx, next.spec, service.spec);
-  if (next.spec) checkTaskCount(tx, next.spec, service.spec);
-  if (next.spec && changesNetworks(service.spec, next.spec)) checkNetworks(tx, next.spec);
-  if (!hasSeenCurrentSpec(service, request.serviceVersion)) {
-    checkVersion(request.serviceVersion, service.meta);
-  }
+  const isRollback = rollback === UpdateServiceRequest_Rollback.PREVIOUS;
+  const change: SpecChange = isRollback ? { kind: "rollback" } : { kind: "update", spec };
+  const next = changeSpec(tx, service, change, timestampOf(nowMs));
+  if (next === service) return;
+  if (!hasSeenCurrentSpec(service, serviceVersion)) checkVersion(serviceVersion, service.meta);
+  storeService(tx, service, next);
+}
+
+/** Stores a result of `changeSpec`, after the checks of a client's input that need codecs or cron. */
+export function storeService(tx: WriteTx, before: Service, next: Service): void {
+  checkSchedule(next.spec, before.spec);
   checkSize(next);
-  if (next.spec) checkTaskBytes(tx, next.spec, service.spec);
+  checkTaskBytes(tx, next.spec, before.spec);
   tx.update("service", { ...next, spec: pinStoredImage(tx, next.spec) });
 }
 
@@ -276,78 +242,4 @@ export function checkImmutableFields({ spec: old }: Service, spec: ServiceSpec):
   if (nameOf(old.annotations) !== nameOf(spec.annotations)) {
     unimplemented("renaming services is not supported");
   }
-}
-
-/** Applies an update or rollback. Any update of a job without a schedule starts a new iteration. */
-function nextService(
-  service: Service,
-  { spec, rollback }: { readonly spec: ServiceSpec; readonly rollback: number },
-  nowMs: number,
-): Service {
-  const { jobStatus } = service;
-  const next =
-    rollback === UpdateServiceRequest_Rollback.PREVIOUS
-      ? rolledBack(service, nowMs)
-      : withNewSpec(service, spec);
-  if (!jobStatus || isScheduledJob(next.spec)) return next;
-  const iteration = (jobStatus.jobIteration?.index ?? 0) + 1;
-  return {
-    ...next,
-    jobStatus: makeJobStatus({
-      jobIteration: makeVersion({ index: iteration }),
-      lastExecution: timestampOf(nowMs),
-    }),
-  };
-}
-
-/**
- * The service's current version becomes the new spec version. The updater checks all tasks with a
- * different spec version. Source: swarmkit manager/controlapi.
- */
-function withNewSpec(service: Service, spec: ServiceSpec): Service {
-  return {
-    ...service,
-    spec,
-    specVersion: service.meta?.version,
-    previousSpec: service.spec,
-    previousSpecVersion: service.specVersion,
-    updateStatus: undefined,
-  };
-}
-
-/** Stops, resumes or redeploys an autoscaled service, and keeps the spec that a rollback returns to. */
-function withManualCount(service: Service, spec: ServiceSpec): Service {
-  const { previousSpec: previous, previousSpecVersion, updateStatus } = service;
-  const { replicated } = spec;
-  return {
-    ...withNewSpec(service, spec),
-    previousSpec: previous && replicaRangeOf(previous) ? { ...previous, replicated } : previous,
-    previousSpecVersion,
-    // As an update, an unfinished rollback could fail and return to the spec that it abandoned.
-    updateStatus: isRollingBack(updateStatus?.state) ? updateStatus : undefined,
-  };
-}
-
-function isRollingBack(state: UpdateStatus_UpdateState | undefined): boolean {
-  return ROLLBACK_STATES.has(state) && state !== UpdateStatus_UpdateState.ROLLBACK_COMPLETED;
-}
-
-/** Restores the previous spec and its version, so that tasks still running it are not replaced. */
-function rolledBack(service: Service, nowMs: number): Service {
-  if (!service.previousSpec) precondition(`service ${service.id} does not have a previous spec`);
-  const spec = restoredSpec(service.previousSpec, service.spec);
-  // A job has no rolling update to track.
-  if (isJobSpec(spec)) return withNewSpec(service, spec);
-  return {
-    ...service,
-    spec,
-    specVersion: service.previousSpecVersion,
-    previousSpec: service.spec,
-    previousSpecVersion: service.specVersion,
-    updateStatus: makeUpdateStatus({
-      state: UpdateStatus_UpdateState.ROLLBACK_STARTED,
-      message: "manually requested rollback",
-      startedAt: timestampOf(nowMs),
-    }),
-  };
 }

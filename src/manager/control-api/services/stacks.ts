@@ -21,11 +21,12 @@ import { validateConfigSpec, validateSecretSpec } from "../../validation/validat
 import { checkPorts, validateServiceSpec } from "../../validation/validate-service.ts";
 import { checkTaskCount } from "../../validation/validate-task-count.ts";
 import { onBehalfOf, type ControlDeps } from "../control-deps.ts";
-import { checkNetworks, createNetwork, validateNetworkSpec } from "../networks.ts";
+import { createNetwork, validateNetworkSpec } from "../networks.ts";
 import { nameTaken } from "../stored-data.ts";
 import { checkImmutableFields, createService, updateService } from "./services.ts";
 import { checkSize } from "./validate-size.ts";
 import { checkFeatures } from "../../validation/validate-features.ts";
+import { checkNetworks } from "../../specs/check-spec.ts";
 
 /** The transaction blocks the leader's event loop. Larger requests fail with `tooLarge`. */
 export const MAX_OBJECTS = 500;

@@ -11,7 +11,6 @@ import {
   autoscaledIds,
   replicaCountOf,
   replicaRangeOf,
-  withReplicaCount,
 } from "../../../model/labels/autoscaling.ts";
 import { listOf } from "../../../model/node/feature-gate.ts";
 import { TimeSlice } from "../../../system/async/pacing.ts";
@@ -22,6 +21,8 @@ import { SCALING_RECORDS } from "../../replicated-store/records/balancing-record
 import type { ReadTx, WriteTx } from "../../store/store.ts";
 import type { LeaderDeps } from "../loop-deps.ts";
 import { LoadSamples } from "./load-samples.ts";
+import { changeSpec } from "../../specs/change-spec.ts";
+import { timestampOf } from "../../../model/time.ts";
 
 const KEPT_CHANGES = 10;
 /** An obstacle is recorded, and cleared, after this long. An agent may take 60 s to start sampling. */
@@ -140,12 +141,13 @@ export class Autoscaler {
     return seen;
   }
 
-  /** Leaves the spec's version alone, so that updates, rollbacks and revisions do not notice. */
   #scale(tx: WriteTx, decided: Service, { count, reason }: Demand): void {
     const service = tx.services.get(decided.id);
     if (service?.spec !== decided.spec) return;
+    const atMs = Math.floor(this.#deps.clock.wallMs());
+    const scaled = changeSpec(tx, service, { kind: "autoscale", count }, timestampOf(atMs));
     const change = makeScalingChange({
-      atMs: Math.floor(this.#deps.clock.wallMs()),
+      atMs,
       from: replicaCountOf(service.spec),
       to: count,
       reason,
@@ -153,7 +155,7 @@ export class Autoscaler {
     const earlier = SCALING_RECORDS.get(tx, service.id)?.changes ?? [];
     const changes = [...earlier, change].slice(-KEPT_CHANGES);
     SCALING_RECORDS.put(tx, service.id, makeScalingRecord({ changes }));
-    tx.update("service", { ...service, spec: withReplicaCount(service.spec, count) });
+    tx.update("service", scaled);
   }
 }
 

@@ -31,10 +31,11 @@ import { storedAges } from "../stored-ages.ts";
 import { startIfDue } from "./replacements.ts";
 import { requestStop, createTask, tryAllocateService } from "../task-writes.ts";
 import { completedOrFailed } from "../../orchestrator/restart.ts";
-import { withAutoscaledCount } from "../../../model/labels/autoscaling.ts";
 import { hasCanary, promoted } from "../../orchestrator/update/canary-specs.ts";
-import { planCanary } from "../../orchestrator/update/canary.ts";
+import { planCanary, refusedRollback } from "../../orchestrator/update/canary.ts";
 import { recordRevision } from "../../replicated-store/records/revision-records.ts";
+import { changeSpec } from "../../specs/change-spec.ts";
+import { OperationalError } from "../../../base/errors.ts";
 
 /** Each step writes the old task and the new one. */
 const MAX_STEPS = MAX_WRITES / 2;
@@ -258,10 +259,11 @@ function updateCause(service: Service): string {
 /** The status messages are Swarm's: clients match on them. */
 function writeUpdateStatus(
   tx: WriteTx,
-  { clock, log }: LoopDeps,
+  deps: LoopDeps,
   service: Service,
   verdict: UpdateVerdict,
 ): void {
+  const { clock, log } = deps;
   const now = timestampOf(clock.wallMs());
   const status = service.updateStatus;
   const { ROLLBACK_STARTED, UPDATING } = UpdateStatus_UpdateState;
@@ -297,21 +299,26 @@ function writeUpdateStatus(
       });
       break;
     case "rollBack":
-      log.warn("update rolled back", { serviceId: service.id, reason: verdict.message });
-      write(tx, toPreviousSpec(service), {
-        state: ROLLBACK_STARTED,
-        startedAt: now,
-        message: verdict.message,
-      });
-      recordRevision(tx, service.id, service, {
-        at: now,
-        author: "leader",
-        cause: "automatic rollback",
-      });
+      rollBack(tx, deps, service, verdict.message);
       break;
     default:
       unreachable(verdict);
   }
+}
+
+/** Pauses the update instead if the previous spec is no longer valid, as after a secret's removal. */
+function rollBack(tx: WriteTx, deps: LoopDeps, service: Service, message: string): void {
+  const at = timestampOf(deps.clock.wallMs());
+  let next: Service;
+  try {
+    next = changeSpec(tx, service, { kind: "automaticRollback", message }, at);
+  } catch (error) {
+    if (!(error instanceof OperationalError)) throw error;
+    return writeUpdateStatus(tx, deps, service, refusedRollback(service, message, error.message));
+  }
+  deps.log.warn("update rolled back", { serviceId: service.id, reason: message });
+  tx.update("service", next);
+  recordRevision(tx, service.id, service, { at, author: "leader", cause: "automatic rollback" });
 }
 
 /** A failed pull leaves no failed task behind, so only this message can show the cause. */
@@ -326,17 +333,4 @@ function write(
   status: Parameters<typeof makeUpdateStatus>[0],
 ): void {
   tx.update("service", { ...service, updateStatus: makeUpdateStatus(status) });
-}
-
-function toPreviousSpec(service: Service): Service {
-  return {
-    ...service,
-    spec: withAutoscaledCount(
-      must(service.previousSpec, "a rollback needs a previous spec"),
-      service.spec,
-    ),
-    specVersion: service.previousSpecVersion,
-    previousSpec: undefined,
-    previousSpecVersion: undefined,
-  };
 }

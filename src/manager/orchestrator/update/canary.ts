@@ -20,6 +20,7 @@ import {
   canaryPhaseOf,
   isCanaryTask,
   stableService,
+  hasCanary,
 } from "./canary-specs.ts";
 import { cancelPulls, isServing } from "./early-pulls.ts";
 import {
@@ -121,6 +122,14 @@ function failure({ spec }: Service, { id }: Task): UpdateVerdict {
   return spec.update?.failureAction === UpdateConfig_FailureAction.ROLLBACK
     ? { kind: "rollBack", message: `update rolled back due to ${cause}` }
     : status(PAUSED, canaryMessage("failed", `update paused due to ${cause}`));
+}
+
+/** Returns the pause that takes the place of a rollback with this message. */
+export function refusedRollback(service: Service, planned: string, refusal: string): UpdateVerdict {
+  const message = `${planned.replace("rolled back", "paused")}; it cannot be rolled back: ${refusal}`;
+  return hasCanary(service)
+    ? status(PAUSED, canaryMessage("failed", message))
+    : { kind: "pause", message };
 }
 
 /** The canaries are ready once all have run for the monitoring period. */

@@ -15,6 +15,7 @@ import {
   ServiceSpecCodec,
 } from "../../../wire/generated/codecs.ts";
 import { ResourceKind } from "../resources.ts";
+import { withoutCredentials } from "../../../model/task/registry-credentials.ts";
 
 /** By service id. */
 export const REVISIONS = new ResourceKind("skein.v1.RevisionIndex", RevisionIndexCodec);
@@ -117,10 +118,4 @@ export function removeRevisions(tx: WriteTx, serviceId: string): void {
 
 export function changesRevisions(change: Change): boolean {
   return REVISIONS.isChangedBy(change) || SPECS.isChangedBy(change);
-}
-
-function withoutCredentials(spec: ServiceSpec): ServiceSpec {
-  const { container } = spec.task;
-  if (!container?.pullOptions) return spec;
-  return { ...spec, task: { ...spec.task, container: { ...container, pullOptions: undefined } } };
 }

@@ -1,0 +1,168 @@
+import {
+  TaskState,
+  UpdateStatus_UpdateState,
+  makeJobStatus,
+  makeUpdateStatus,
+  makeVersion,
+  type ServiceSpec,
+  type Service,
+  type Task,
+  type Timestamp,
+} from "../../model/generated/types.ts";
+import { isScheduledJob } from "../../model/task/service-mode.ts";
+import {
+  withAutoscaledCount,
+  onlyScalesAutoscaled,
+  replicaRangeOf,
+  withReplicaCount,
+} from "../../model/labels/autoscaling.ts";
+import { SCHEDULE_OFF } from "../../model/labels/schema/schedule-types.ts";
+import { LABELS } from "../../model/labels/table.ts";
+import { unreachable } from "../../base/assert.ts";
+import { deepEqual } from "../../base/object/deep-equal.ts";
+import { withoutCredentials } from "../../model/task/registry-credentials.ts";
+import { tasksInSlotOf } from "../orchestrator/explain/cluster-view.ts";
+import { isJob } from "../orchestrator/mode.ts";
+import { iterationOf } from "../orchestrator/schedules/runs.ts";
+import { isWanted } from "../orchestrator/task-order.ts";
+import { hasCanary, replacesTasks, withCanary } from "../orchestrator/update/canary-specs.ts";
+import type { ReadTx } from "../store/store.ts";
+import { precondition } from "../validation/refuse.ts";
+import { checkCanaryPorts, checkSpec } from "./check-spec.ts";
+
+const { PAUSED, ROLLBACK_STARTED, ROLLBACK_PAUSED, ROLLBACK_COMPLETED } = UpdateStatus_UpdateState;
+
+export type SpecChange =
+  | { readonly kind: "update"; readonly spec: ServiceSpec }
+  | { readonly kind: "restore"; readonly spec: ServiceSpec; readonly revision: number }
+  | { readonly kind: "rollback" }
+  | { readonly kind: "automaticRollback"; readonly message: string }
+  | { readonly kind: "autoscale"; readonly count: number };
+
+/**
+ * Returns the service after a change by Control or by one of the leader's loops. Throws if the
+ * resulting spec conflicts with the cluster's other objects.
+ */
+export function changeSpec(
+  tx: ReadTx,
+  service: Service,
+  change: SpecChange,
+  now: Timestamp,
+): Service {
+  const next = applyChange(tx, service, change, now);
+  checkSpec(tx, service.id, next.spec, service);
+  if (change.kind === "update") checkCanaryPorts(next);
+  return next;
+}
+
+function applyChange(tx: ReadTx, service: Service, change: SpecChange, now: Timestamp): Service {
+  switch (change.kind) {
+    case "update":
+      return updated(tx, service, change.spec, now);
+    case "restore": {
+      const next = updated(tx, service, restoredSpec(change.spec, service.spec), now);
+      // Returning to the canaries' own revision must not promote them.
+      const waits =
+        hasCanary(service) && hasCanary(next) && !replacesTasks(service.spec, next.spec);
+      if (isJob(next) || waits) return next;
+      return rollingBack(next, `manually requested rollback to revision ${change.revision}`, now);
+    }
+    case "rollback":
+      return rolledBack(service, "manually requested rollback", now);
+    case "automaticRollback": {
+      const next = rolledBack(service, change.message, now);
+      return { ...next, previousSpec: undefined, previousSpecVersion: undefined };
+    }
+    case "autoscale":
+      // The spec's version stays, so that updates, rollbacks and revisions do not notice.
+      return { ...service, spec: withReplicaCount(service.spec, change.count) };
+    default:
+      return unreachable(change);
+  }
+}
+
+function updated(tx: ReadTx, service: Service, requested: ServiceSpec, now: Timestamp): Service {
+  const spec = withAutoscaledCount(requested, service.spec);
+  const isSame = deepEqual(spec, service.spec);
+  if (isSame && spec !== requested) return withoutOldRollback(service);
+  const isRepeated =
+    isSame || deepEqual(withoutCredentials(spec), withoutCredentials(service.spec));
+  // New credentials start no update: its failure would roll back an update that had succeeded.
+  if (isRepeated && !isSame && !needsRetry(tx, service))
+    return { ...withoutOldRollback(service), spec };
+  const next = withNewSpec(service, spec, now);
+  const keepsPrevious =
+    (isRepeated && service.previousSpec) || onlyScalesAutoscaled(service.spec, spec);
+  return withCanary(tx, service, keepsPrevious ? withPreviousOf(service, next, now) : next, now);
+}
+
+/** Clients would report a completed rollback as the outcome of their request. */
+function withoutOldRollback(service: Service): Service {
+  const isOld = service.updateStatus?.state === ROLLBACK_COMPLETED;
+  return isOld ? { ...service, updateStatus: undefined } : service;
+}
+
+/** True if the update or a slot has given up, possibly because of the old credentials. */
+function needsRetry(tx: ReadTx, service: Service): boolean {
+  if (isJob(service)) return false;
+  const state = service.updateStatus?.state;
+  const isGivenUp = (task: Task): boolean =>
+    task.status.state === TaskState.REJECTED && !tasksInSlotOf(tx, task).some(isWanted);
+  return (
+    state === PAUSED || state === ROLLBACK_PAUSED || tx.tasks.ofService(service.id).some(isGivenUp)
+  );
+}
+
+/**
+ * The service's current version becomes the new spec version. The updater checks all tasks with a
+ * different one, and a job without a schedule runs again. Source: swarmkit manager/controlapi.
+ */
+function withNewSpec(service: Service, spec: ServiceSpec, now: Timestamp): Service {
+  const next = {
+    ...service,
+    spec,
+    specVersion: service.meta.version,
+    previousSpec: service.spec,
+    previousSpecVersion: service.specVersion,
+    updateStatus: undefined,
+  };
+  if (!service.jobStatus || isScheduledJob(spec)) return next;
+  const jobIteration = makeVersion({ index: iterationOf(service) + 1 });
+  return { ...next, jobStatus: makeJobStatus({ jobIteration, lastExecution: now }) };
+}
+
+/** Keeps the spec that a rollback returns to. */
+function withPreviousOf(before: Service, next: Service, now: Timestamp): Service {
+  const { previousSpec: previous, previousSpecVersion, updateStatus } = before;
+  const isAutoscaled = previous && replicaRangeOf(previous) && replicaRangeOf(next.spec);
+  const previousSpec = isAutoscaled ? { ...previous, replicated: next.spec.replicated } : previous;
+  const kept = { ...next, previousSpec, previousSpecVersion };
+  // As an update, an unfinished rollback could fail and return to the spec that it abandoned.
+  if (updateStatus?.state === ROLLBACK_PAUSED) return rollingBack(kept, "rollback resumed", now);
+  return updateStatus?.state === ROLLBACK_STARTED ? { ...kept, updateStatus } : kept;
+}
+
+/** Restores the previous spec and its version, so that tasks still running it are not replaced. */
+function rolledBack(service: Service, message: string, now: Timestamp): Service {
+  if (!service.previousSpec) precondition(`service ${service.id} does not have a previous spec`);
+  const next = withNewSpec(service, restoredSpec(service.previousSpec, service.spec), now);
+  // A job has no rolling update to track.
+  if (isJob(next)) return next;
+  return rollingBack({ ...next, specVersion: service.previousSpecVersion }, message, now);
+}
+
+function rollingBack(service: Service, message: string, startedAt: Timestamp): Service {
+  const updateStatus = makeUpdateStatus({ state: ROLLBACK_STARTED, message, startedAt });
+  return { ...service, updateStatus };
+}
+
+/**
+ * Returns the spec that a rollback to `earlier` stores. An autoscaled service keeps its count. A job
+ * that would lose its schedule gets `off`, because an ordinary job would run at once.
+ */
+function restoredSpec(earlier: ServiceSpec, current: ServiceSpec): ServiceSpec {
+  if (!isScheduledJob(current) || isScheduledJob(earlier))
+    return withAutoscaledCount(earlier, current);
+  const labels = { ...earlier.annotations.labels, [LABELS.schedule.key]: SCHEDULE_OFF };
+  return { ...earlier, annotations: { ...earlier.annotations, labels } };
+}

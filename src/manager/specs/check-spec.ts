@@ -1,0 +1,83 @@
+import {
+  PortConfig_PublishMode,
+  type PortConfig,
+  type Service,
+  type ServiceSpec,
+  type NetworkAttachmentConfig,
+} from "../../model/generated/types.ts";
+import { LABELS } from "../../model/labels/table.ts";
+import { hasCanary } from "../orchestrator/update/canary-specs.ts";
+import { invalid, precondition } from "../validation/refuse.ts";
+import { deepEqual } from "../../base/object/deep-equal.ts";
+import { isIngress, needsIngress, networksOf } from "../allocator/attachments.ts";
+import { nameOf } from "../store/filters.ts";
+import type { ReadTx } from "../store/store.ts";
+import { checkAddresses } from "../validation/validate-addresses.ts";
+import { checkFeatures } from "../validation/validate-features.ts";
+import { checkRoutes } from "../validation/validate-proxy.ts";
+import { checkReferences } from "../validation/validate-references.ts";
+import { checkPorts } from "../validation/validate-service.ts";
+import { checkTaskCount } from "../validation/validate-task-count.ts";
+
+/** Checks a spec against the cluster's other objects. `stored` is the service before a change. */
+export function checkSpec(tx: ReadTx, id: string, spec: ServiceSpec, stored?: Service): void {
+  const old = stored?.spec;
+  if (!deepEqual(spec.endpoint, old?.endpoint)) checkPorts(tx, id, spec.endpoint);
+  checkFeatures(tx, spec, old);
+  checkReferences(tx, spec.task);
+  checkAddresses(spec, stored);
+  checkRoutes(tx, spec, old);
+  if (!old || changesNetworks(old, spec)) checkNetworks(tx, spec);
+  checkTaskCount(tx, spec, old);
+}
+
+/** The routing mesh has one target per port, so the stable tasks would fail for the whole pause. */
+export function checkCanaryPorts(service: Service): void {
+  if (!hasCanary(service)) return;
+  const keyOf = ({ publishedPort, protocol }: PortConfig): string => `${publishedPort}/${protocol}`;
+  const targets = new Map(
+    meshPortsOf(service.previousSpec).map((port) => [keyOf(port), port.targetPort]),
+  );
+  for (const port of meshPortsOf(service.spec)) {
+    const before = targets.get(keyOf(port)) ?? port.targetPort;
+    if (before === port.targetPort) continue;
+    invalid(
+      `a canary cannot change the target of port ${port.publishedPort} from ${before} to ${port.targetPort}, ` +
+        `because that applies to all tasks at once. Set ${LABELS.canary.key}=0 for this update`,
+    );
+  }
+}
+
+function meshPortsOf(spec: ServiceSpec | undefined): readonly PortConfig[] {
+  return (spec?.endpoint?.ports ?? []).filter(
+    ({ publishMode, publishedPort }) =>
+      publishMode === PortConfig_PublishMode.INGRESS && publishedPort !== 0,
+  );
+}
+
+/** Rejects a service spec with missing or duplicate networks, or an explicit ingress attachment. */
+export function checkNetworks(tx: ReadTx, spec: ServiceSpec): void {
+  const targets = networksOf(spec).map(({ target }) => target);
+  for (const target of targets) {
+    const network = tx.networks.get(target);
+    if (!network) invalid(`network ${target} not found`);
+    if (isIngress(network)) {
+      const name = nameOf(network.spec.annotations);
+      invalid(`Service cannot be explicitly attached to the ingress network "${name}"`);
+    }
+  }
+  if (new Set(targets).size !== targets.length) {
+    invalid("TaskSpec: a network is given twice");
+  }
+  if (needsIngress(spec.endpoint) && !tx.networks.all().some(isIngress)) {
+    precondition("service needs ingress network, but no ingress network is present");
+  }
+}
+
+/** True if the update changes the service's networks or starts using the routing mesh. */
+export function changesNetworks(old: ServiceSpec | undefined, spec: ServiceSpec): boolean {
+  const text = (networks: readonly NetworkAttachmentConfig[]): string =>
+    networks.map(({ target }) => target).join(" ");
+  const same = text(networksOf(old)) === text(networksOf(spec));
+  return !same || (needsIngress(spec.endpoint) && !needsIngress(old?.endpoint));
+}
