@@ -156,6 +156,7 @@ rigTest("https: a Compose project adds its routes under load, and ends WebSocket
 
 rigTest("https: a renewal under load reaches every host", async (t) => {
   const before = (await send(scene.target(SHOP))).serial;
+  await scene.skein("proxy enable --detach --email new@example.org");
 
   const load = await underLoad(scene.targets(SHOP), async () => {
     await scene.skein(`cert renew ${SHOP}`);
@@ -166,6 +167,7 @@ rigTest("https: a renewal under load reaches every host", async (t) => {
 
   checkFailures(t, load);
   for (const target of scene.targets(SHOP)) t.not((await send(target)).serial, before);
+  t.is(scene.pebble.count("accounts in memory"), 1, "a new email keeps the account");
 });
 
 rigTest("https: a drained host keeps answering through the other proxies", async (t) => {

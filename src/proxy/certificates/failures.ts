@@ -75,6 +75,7 @@ export function responseFailureKind(status: number, { type, detail }: AcmeProble
   // An internal error may concern only this name, so it must not delay the others.
   if (status === 500 || type === "badNonce" || type === "orderNotReady") return "stalled";
   if (type === "accountDoesNotExist" || type === "userActionRequired") return "account";
+  if (status === 404) return "stalled";
   return type === "caa" ? "caa" : "refused";
 }
 

@@ -54,8 +54,9 @@ export async function register(deps: IssuanceDeps, _: string, signal: AbortSigna
     log.info("registered the ACME account", { address: url });
   } catch (error) {
     if (!(error instanceof IssuanceError) || signal.aborted) throw error;
-    const isTemporary = error.failure.kind === "unavailable" || isRateLimit(error.failure);
-    const cause = isTemporary ? error.failure : ({ ...error.failure, kind: "account" } as const);
+    const cause = isTemporary(error)
+      ? error.failure
+      : ({ ...error.failure, kind: "account" } as const);
     await store.update((tx) =>
       changeAccount(tx, view, ({ failure }) => ({
         failure: nextFailure(failure, cause, clock.wallMs()),
@@ -65,17 +66,24 @@ export async function register(deps: IssuanceDeps, _: string, signal: AbortSigna
   }
 }
 
+function isTemporary({ failure }: IssuanceError): boolean {
+  return failure.kind === "unavailable" || isRateLimit(failure);
+}
+
 /** Source: RFC 8555, 7.3. */
 async function requestAccount(session: AcmeSession, view: AccountView): Promise<string> {
   const { key, acme } = view;
   const { jwk } = await session.deps.crypto.describeKey(key);
   const endpoint = await session.endpoint("newAccount");
   const contact = acme.email === undefined ? undefined : [`mailto:${acme.email}`];
-  const { status, headers } = await session.post({ key, identity: { jwk } }, endpoint, {
-    contact,
-    termsOfServiceAgreed: true,
-    externalAccountBinding: await bindingOf(session.deps, acme, endpoint, jwk),
-  });
+  const post = (payload: object) => session.post({ key, identity: { jwk } }, endpoint, payload);
+  const create = async (error: unknown) => {
+    if (!(error instanceof IssuanceError) || isTemporary(error)) throw error;
+    const externalAccountBinding = await bindingOf(session.deps, acme, endpoint, jwk);
+    return post({ contact, termsOfServiceAgreed: true, externalAccountBinding });
+  };
+  // The lookup comes first, because a binding may expire or work only once.
+  const { status, headers } = await post({ onlyReturnExisting: true }).catch(create);
   const kid = urlOf(headers["location"], "account");
   // An existing account has kept its contact. Not every server can change it.
   if (status === 200) {

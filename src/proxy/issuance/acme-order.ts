@@ -20,6 +20,9 @@ const MAX_POLL_MS = 30_000;
 /** A slower order gives up its turn, and is continued later. */
 const ORDER_MS = 90_000;
 
+/** The order can no longer succeed. After any other error, it is continued. */
+export class DeadOrderError extends IssuanceError {}
+
 /** Returns the order's URL. `renewalId` names the certificate that it replaces, or is "". */
 export async function placeOrder(
   session: AcmeSession,
@@ -34,7 +37,8 @@ export async function placeOrder(
     return urlOf((await session.post(signer, url, payload)).headers["location"], "order");
   } catch (error) {
     // After a restore, for example, the certificate may have been replaced already.
-    if (!isRefused(error) || replaces === "") throw error;
+    const isUnknown = error instanceof IssuanceError && error.type === "malformed";
+    if (!(isRefused(error) || isUnknown) || replaces === "") throw error;
     return placeOrder(session, signer, name, "");
   }
 }
@@ -82,13 +86,13 @@ async function authorize(
     : [];
   const response = await session.post(signer, urlOf(urls[0], "authorization"));
   const { status, challenges } = response.json;
-  if (status === "valid") return response;
+  if (status === "valid" || status === undefined) return response;
   const challenge = objectsOf(challenges).find(({ type }) => type === "http-01");
   // Some servers keep a failed challenge open and try it again.
   if (challenge?.["error"]) throw challengeError(challenge);
   if (status !== "pending" || order["status"] !== "pending") throw orderError(order);
   if (!challenge) {
-    throw new IssuanceError({ kind: "refused", detail: "the server offers no HTTP-01 challenge" });
+    throw new DeadOrderError({ kind: "refused", detail: "the server offers no HTTP-01 challenge" });
   }
   if (challenge["status"] !== "pending") return response;
   try {
@@ -108,7 +112,7 @@ function challengeError({ error, validationRecord }: Json): IssuanceError {
   const problem = problemOf(error);
   const address = textOf(objectsOf(validationRecord)[0]?.["addressUsed"]);
   const prefix = address === "" || problem.detail.startsWith(address) ? "" : `${address}: `;
-  return new IssuanceError({
+  return new DeadOrderError({
     kind: challengeFailureKind(problem),
     detail: prefix + problem.detail,
   });
@@ -117,5 +121,5 @@ function challengeError({ error, validationRecord }: Json): IssuanceError {
 function orderError({ error }: Json): IssuanceError {
   const problem = problemOf(error);
   const detail = problem.detail || "the order has expired or is invalid";
-  return new IssuanceError({ kind: responseFailureKind(400, problem), detail });
+  return new DeadOrderError({ kind: responseFailureKind(400, problem), detail });
 }

@@ -10,6 +10,8 @@ import type { IssuanceDeps, WebRequest, WebResponse } from "./seams.ts";
 
 const REQUEST_MS = 20_000;
 const MAX_NONCE_ATTEMPTS = 8;
+/** Let's Encrypt reads from replicas, which may not have a new object yet. */
+const NOT_FOUND_WAITS_MS = [1000, 2000, 4000];
 const MAX_URL_LENGTH = 2048;
 
 export type Json = Readonly<Record<string, unknown>>;
@@ -74,12 +76,15 @@ export class AcmeSession {
   /** Without a payload, it reads the resource. */
   async post({ key, identity }: Signer, url: string, payload?: object): Promise<AcmeResponse> {
     const text = payload ? JSON.stringify(payload) : "";
+    const waitsMs = [...NOT_FOUND_WAITS_MS];
     for (let attempt = 1; ; attempt++) {
       const header = { ...identity, url, nonce: await this.#takeNonce() };
       const body = JSON.stringify(await this.deps.crypto.signJws(key, header, text));
       const response = await this.#send({ method: "POST", url, body });
       const isBadNonce = problemOf(response.json).type === "badNonce";
-      if (!isBadNonce || attempt === MAX_NONCE_ATTEMPTS) return successOf(response);
+      const waitMs = response.status === 404 ? waitsMs.shift() : undefined;
+      if (waitMs !== undefined) await this.deps.clock.sleep(waitMs, this.signal);
+      else if (!isBadNonce || attempt >= MAX_NONCE_ATTEMPTS) return successOf(response);
     }
   }
 

@@ -10,14 +10,14 @@ import {
 import { newId } from "../../system/entropy.ts";
 import { HOUR_MS, MINUTE_MS, isWaiting, nextFailure } from "../certificates/failures.ts";
 import { changeAccount, viewAccount, type AccountView } from "./account.ts";
-import { completeOrder, placeOrder } from "./acme-order.ts";
+import { DeadOrderError, completeOrder, placeOrder } from "./acme-order.ts";
 import { AcmeSession, IssuanceError } from "./acme-session.ts";
 import { MANAGED_NAMES, changeName, readKey, readManagedName, storeKey } from "./records.ts";
 import type { IssuanceDeps, KeyedChain } from "./seams.ts";
 
 /** Leaders that each end before they store the order's URL must not place orders without end. */
 const MAX_ATTEMPTS = 3;
-/** An order that stalls for longer is replaced. */
+/** An order that fails for longer is replaced. */
 const MAX_ORDER_AGE_MS = 6 * HOUR_MS;
 
 export async function orderCertificate(
@@ -108,8 +108,8 @@ async function obtain(
     await saveUrl(url);
   }
   const chain = await completeOrder(session, signer, url, await crypto.createRequest(key, name));
-  const refuse = (problem: string): never => {
-    throw new IssuanceError({
+  const refuse = (problem: string, ErrorClass = IssuanceError): never => {
+    throw new ErrorClass({
       kind: "refused",
       detail: `the issued certificate is unusable: ${problem}`,
     });
@@ -121,7 +121,7 @@ async function obtain(
   if (!issued.facts.names.includes(name)) refuse("it is for another name");
   // It would be due for renewal at once.
   if (issued.facts.notAfterMs < clock.wallMs() + MINUTE_MS)
-    refuse("it has expired by the leader's clock");
+    refuse("it has expired by the leader's clock", DeadOrderError);
   return issued;
 }
 
@@ -130,10 +130,11 @@ function recordFailure(
   tx: WriteTx,
   view: AccountView,
   record: ManagedName,
-  { failure, type }: IssuanceError,
+  error: IssuanceError,
   nowMs: number,
 ): Partial<ManagedName> {
-  const placed = record.order?.url ? record.order : undefined;
+  const { failure, type } = error;
+  const placed = record.order?.url && !(error instanceof DeadOrderError) ? record.order : undefined;
   switch (failure.kind) {
     case "orderLimit":
       changeAccount(tx, view, ({ orderLimit }) => ({
@@ -150,9 +151,11 @@ function recordFailure(
     default: {
       endAccountFailures(tx, view, nowMs);
       const mayFinish =
-        failure.kind === "stalled" && nowMs < (placed?.startedMs ?? 0) + MAX_ORDER_AGE_MS;
+        failure.kind === "rateLimit" || nowMs < (placed?.startedMs ?? 0) + MAX_ORDER_AGE_MS;
+      // Continuing uses up no quota, so a limit without a stated end gets the short backoff.
+      const cause = placed ? { ...failure, retryAfterMs: failure.retryAfterMs ?? 0 } : failure;
       const order = mayFinish ? placed : undefined;
-      return { order, failure: nextFailure(record.failure, failure, nowMs) };
+      return { order, failure: nextFailure(record.failure, cause, nowMs) };
     }
   }
 }

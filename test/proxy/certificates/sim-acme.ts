@@ -48,6 +48,7 @@ export class SimAcme implements IssuanceSeams {
   readonly #nonces = new Set<string>();
   readonly #clock: Clock;
   #serial = 0;
+  #registered: string | undefined;
 
   constructor(clock: Clock) {
     this.#clock = clock;
@@ -103,8 +104,14 @@ export class SimAcme implements IssuanceSeams {
           renewalInfo: at("advice"),
         });
       case "nonce":
-      case "account":
-        return this.#ok({}, this.account);
+        return this.#ok({});
+      case "account": {
+        const isNew = this.#registered !== this.account;
+        if (isNew && jws!.payload.includes("onlyReturnExisting"))
+          return problem(400, "accountDoesNotExist");
+        this.#registered = this.account;
+        return { ...this.#ok({}, this.account), status: isNew ? 201 : 200 };
+      }
       case "advice": {
         const startMs = this.advisedMs ?? this.#clock.wallMs() + 80 * DAY_MS;
         const [start, end] = [startMs, startMs + 1000].map((ms) => new Date(ms).toISOString());
