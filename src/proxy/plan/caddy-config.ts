@@ -77,6 +77,37 @@ const STRIP_FINAL_DOT = {
   ],
 };
 
+const HAS_BODY = [
+  { header_regexp: { "Content-Length": { pattern: "[1-9]" } } },
+  { header: { "Transfer-Encoding": ["chunked"] } },
+];
+
+/** Marks the requests that Go's HTTP client sends again if a reused connection breaks. */
+const MARK_REPEATABLE = {
+  match: [
+    { method: ["GET", "HEAD", "OPTIONS", "TRACE"], not: HAS_BODY },
+    ...["Idempotency-Key", "X-Idempotency-Key"].flatMap((name) => [
+      { header: { [name]: [], "Content-Length": ["0"] } },
+      { header: { [name]: [] }, method: ["DELETE"], not: HAS_BODY },
+    ]),
+  ],
+  handle: [{ handler: "vars", repeatable: "yes" }],
+};
+
+/** Caddy always retries a failed connect. `retry_match` selects other retries, and matches nothing. */
+const REDIAL = { try_duration: "10s", try_interval: "500ms", retry_match: [{ method: [] }] };
+/** Without a duration, a failed connect closes the body, which even a GET can have in HTTP/2. */
+const ONCE = { try_duration: "1ns" };
+/** Idle connections close before common servers close them, which would fail a POST. */
+const POOLED = { idle_timeout: "1500ms", max_idle_conns_per_host: 128 };
+
+/** Viewers can read the log, and any header, path or query may contain a credential. */
+const LOG_ENCODER = {
+  format: "filter",
+  wrap: { format: "json" },
+  fields: { "request>headers": { filter: "delete" }, "request>uri": { filter: "delete" } },
+};
+
 const NOT_FOUND = { handle: [respond(404, "No route for this name and path.\n")] };
 
 /** Equal sites give equal text, so that the proxy restarts only for a change. */
@@ -100,6 +131,7 @@ export function renderCaddyConfig({ routes, certificates, thumbprint }: Site): s
       ...server(`:${PORTS.https}`, [
         ...common,
         CLIENT_HEADERS,
+        MARK_REPEATABLE,
         ...sorted.map(proxyRoute),
         NOT_FOUND,
       ]),
@@ -110,6 +142,7 @@ export function renderCaddyConfig({ routes, certificates, thumbprint }: Site): s
   return JSON.stringify({
     // The endpoint would hand out the private keys, and a saved copy would put them on the disk.
     admin: { disabled: true, config: { persist: false } },
+    logging: { logs: { default: { encoder: LOG_ENCODER } } },
     apps: {
       http: {
         http_port: PORTS.http,
@@ -203,11 +236,26 @@ function proxyRoute(route: ServedRoute): object {
   const { port, upstream } = route;
   return {
     match: matcherOf(route),
-    handle: [upstream ? reverseProxy(upstream, port) : respond(503, "Service unavailable.\n")],
+    handle: [upstream ? forward(upstream, port) : respond(503, "Service unavailable.\n")],
   };
 }
 
-function reverseProxy({ dnsName, virtualAddress, isDualStack }: Upstream, port: number): object {
+/**
+ * A request may crash its task, so it reaches at most two. On a reused connection, Go's own repeat
+ * makes that crash look like a failed connect. So a repeatable request redials only without the pool.
+ */
+function forward(upstream: Upstream, port: number): object {
+  const attempt = (keepAlive: object, retries: object): object => ({
+    handle: [{ ...reverseProxy(upstream, port, keepAlive), load_balancing: retries }],
+  });
+  const errors = { routes: [attempt({ enabled: false }, REDIAL)] };
+  const twice = { handler: "subroute", routes: [attempt(POOLED, ONCE)], errors };
+  const repeatable = { match: [{ vars: { repeatable: ["yes"] } }], handle: [twice] };
+  return { handler: "subroute", routes: [repeatable, attempt(POOLED, REDIAL)] };
+}
+
+function reverseProxy(upstream: Upstream, port: number, keepAlive: object): object {
+  const { dnsName, virtualAddress, isDualStack } = upstream;
   return {
     handler: "reverse_proxy",
     dynamic_upstreams: dnsName && {
@@ -220,14 +268,11 @@ function reverseProxy({ dnsName, virtualAddress, isDualStack }: Upstream, port: 
       ...(isDualStack && { versions: { ipv4: true, ipv6: false } }),
     },
     upstreams: virtualAddress && [{ dial: `${virtualAddress}:${port}` }],
-    // Caddy repeats a request if it could not connect, and a GET also after a later failure.
-    load_balancing: { try_duration: "10s", try_interval: "500ms" },
     transport: {
       protocol: "http",
       // Leaves time for one retransmitted SYN.
       dial_timeout: "1500ms",
-      // Idle connections close before common servers close them, which would fail a POST.
-      keep_alive: { idle_timeout: "1500ms", max_idle_conns_per_host: 128 },
+      keep_alive: keepAlive,
       // Otherwise Caddy asks for gzip on the client's behalf, and decompresses.
       compression: false,
     },

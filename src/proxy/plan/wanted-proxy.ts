@@ -3,7 +3,8 @@ import { renderCaddyConfig, type Certificate } from "./caddy-config.ts";
 import type { Revision } from "./proxy-spec.ts";
 import type { RouteTable } from "./route-table.ts";
 
-/** With the routes, the secret stays below the 1.5 MiB of a transaction. */
+/** Keeps the secret below the 1.5 MiB of a transaction. */
+const MAX_CONFIG_BYTES = 1_500_000;
 const MAX_CERTIFICATE_BYTES = 1_200_000;
 /** Field names, the id, and escaped line breaks. */
 const BYTES_PER_ENTRY = 300;
@@ -20,25 +21,29 @@ export function wantedProxy(
   certificates: readonly Certificate[],
   thumbprint: string | undefined,
 ): WantedProxy {
-  const fitting = fittingCertificates(certificates);
+  const site = { routes: routes.filter(({ isIncluded }) => isIncluded), thumbprint };
+  const freeBytes = MAX_CONFIG_BYTES - renderCaddyConfig({ ...site, certificates: [] }).length;
+  const fitting = fittingCertificates(certificates, Math.min(freeBytes, MAX_CERTIFICATE_BYTES));
   const config = renderCaddyConfig({
-    routes: routes.filter(({ isIncluded }) => isIncluded),
+    ...site,
     certificates: certificates.filter((each) => fitting.has(each)),
-    thumbprint,
   });
   const omitted = certificates.filter((each) => !fitting.has(each));
   return { image, constraints, routes, networkIds, thumbprint, config, omitted };
 }
 
 /** Leaves out the largest certificates until the others fit. */
-function fittingCertificates(certificates: readonly Certificate[]): ReadonlySet<Certificate> {
+function fittingCertificates(
+  certificates: readonly Certificate[],
+  maxBytes: number,
+): ReadonlySet<Certificate> {
   const sizeOf = ({ chain, key }: Certificate): number =>
     chain.length + key.length + BYTES_PER_ENTRY;
   const fitting = new Set<Certificate>();
   let bytes = 0;
   for (const certificate of certificates.toSorted((left, right) => sizeOf(left) - sizeOf(right))) {
     bytes += sizeOf(certificate);
-    if (bytes <= MAX_CERTIFICATE_BYTES) fitting.add(certificate);
+    if (bytes <= maxBytes) fitting.add(certificate);
   }
   return fitting;
 }

@@ -13,7 +13,7 @@ export const CADDY_IMAGES = {
   current: "skein/caddy:current",
   debian: "skein/caddy:debian",
 } as const;
-type Release = keyof typeof CADDY_IMAGES;
+export type Release = keyof typeof CADDY_IMAGES;
 
 /** Turns busybox.tar and the program $1 into image.tar. conda-forge's build needs only the loader. */
 const BUILD_SCRIPT = `umask 022
@@ -27,24 +27,29 @@ tar -cf image.tar -C root .`;
 export async function importCaddy(hosts: readonly Host[], release: Release): Promise<void> {
   const current = release === "current" ? await condaProgram("caddy") : undefined;
   const path = join(HOME, "cache", `caddy-${current ? "current" : "debian"}.tar`);
-  if (!existsSync(path)) await build(path, current);
+  if (!existsSync(path)) await build(path, release);
   const archive = await readFile(path);
   await Promise.all(
     hosts.map(({ socketPath }) => importArchive(socketPath, CADDY_IMAGES[release], archive)),
   );
 }
 
-/** Debian's package is only unpacked, because it would start a server. */
-async function build(path: string, program: string | undefined): Promise<void> {
+/** Unpacks the program into `cwd` unless it is cached. Installing Debian's would start a server. */
+export async function caddyProgram(release: Release, cwd: string): Promise<string> {
+  const current = release === "current" ? await condaProgram("caddy") : undefined;
+  if (current) return current;
+  await aptGet(["download", "caddy"], cwd);
+  await run(["sh", "-ec", "dpkg --extract ./*.deb package"], { cwd });
+  return join(cwd, "package/usr/bin/caddy");
+}
+
+async function build(path: string, release: Release): Promise<void> {
   await mkdir(join(HOME, "cache"), { recursive: true });
   const cwd = await mkdtemp(`${path}-`);
   try {
-    if (program === undefined) {
-      await aptGet(["download", "caddy"], cwd);
-      await run(["sh", "-ec", "dpkg --extract ./*.deb package"], { cwd });
-    }
+    const program = await caddyProgram(release, cwd);
     await writeFile(join(cwd, "busybox.tar"), await imageArchive());
-    await run(["sh", "-ec", BUILD_SCRIPT, "image", program ?? "package/usr/bin/caddy"], { cwd });
+    await run(["sh", "-ec", BUILD_SCRIPT, "image", program], { cwd });
     await rename(join(cwd, "image.tar"), path);
   } finally {
     await rm(cwd, { recursive: true });

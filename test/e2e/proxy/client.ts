@@ -12,6 +12,7 @@ export interface Target {
   /** The only trusted root. Without it, the request is plain HTTP. */
   readonly ca?: string | undefined;
   readonly port?: number;
+  readonly method?: string;
   readonly path?: string;
   readonly headers?: Readonly<Record<string, string>>;
   readonly body?: string | Buffer | undefined;
@@ -43,7 +44,7 @@ export function optionsOf(target: Target): RequestOptions {
     port,
     path,
     ca,
-    method: body === undefined ? "GET" : "POST",
+    method: target.method ?? (body === undefined ? "GET" : "POST"),
     headers: { host, ...headers },
     agent: agent ?? false,
     signal: AbortSignal.timeout(timeoutMs),
@@ -71,8 +72,11 @@ export async function echo(target: Target): Promise<Echo> {
   return JSON.parse(answer.text) as Echo;
 }
 
-export function connectHttp2({ address, host, ca }: Target): ClientHttp2Session {
-  return connect(`https://${address}`, { servername: host, ca }).on("error", () => undefined);
+export function connectHttp2({ address, port = 443, host, ca }: Target): ClientHttp2Session {
+  return connect(`https://${address}:${port}`, { servername: host, ca }).on(
+    "error",
+    () => undefined,
+  );
 }
 
 /** Returns the status. */
