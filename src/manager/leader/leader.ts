@@ -1,10 +1,9 @@
-import { backoffMs } from "../../base/backoff.ts";
 import { Condition } from "../../system/async/condition.ts";
 import { childController } from "../../system/async/deadline.ts";
 import type { Context } from "../../system/context.ts";
 import { schedules } from "./automation/schedules.ts";
 import { leaseExpiry } from "./upkeep/lease-expiry.ts";
-import type { LeaderDeps, LoopDeps } from "./loop-deps.ts";
+import type { LeaderDeps, LoopDeps, ControlLoop } from "./loop-deps.ts";
 import { allocation } from "./loops/allocation.ts";
 import { delayedStarts } from "./loops/delayed-starts.ts";
 import { enforcement } from "./loops/enforcement.ts";
@@ -21,10 +20,10 @@ import { runScheduling } from "./loops/scheduling.ts";
 import { updates } from "./loops/updates.ts";
 import { volumeHomes } from "../../volumes/manager/volume-homes.ts";
 import { runReconciler, type Reconciler } from "./reconciler.ts";
+import { supervised } from "./supervise.ts";
 import { loadAddresses } from "./watch-addresses.ts";
 import { removeOrphanedRevisions } from "./upkeep/orphaned-revisions.ts";
 
-const BACKOFF = { firstMs: 200, maxMs: 5000 };
 /** Delay before `lead` restarts after a failure. */
 const RESTART_MS = 500;
 /** Difference between the loops' resync intervals, so that their scans start in different turns. */
@@ -78,10 +77,7 @@ export async function followLeadership(
   }
 }
 
-/**
- * Runs the control loops until `signal` aborts. A failed loop restarts with backoff, which is safe
- * because every loop rebuilds its state from the store.
- */
+/** Runs the control loops until `signal` aborts. A failed loop restarts alone. */
 export async function runLeader(leaderDeps: LeaderDeps, signal: AbortSignal): Promise<void> {
   const reconcilers: readonly ((deps: LoopDeps) => Reconciler)[] = [
     replicaCounts,
@@ -113,8 +109,8 @@ export async function runLeader(leaderDeps: LeaderDeps, signal: AbortSignal): Pr
   const { allocator, stop } = addresses;
   leaderDeps.onAllocator?.(allocator);
   const deps: LoopDeps = { ...leaderDeps, allocator };
-  const supervise = (name: string, run: (loopDeps: LoopDeps) => Promise<void>): Promise<void> =>
-    keepRunning(name, run, deps, signal);
+  const supervise = (name: string, run: ControlLoop): Promise<void> =>
+    supervised(deps, name, (inner) => run({ ...deps, log: deps.log.child(name) }, inner))(signal);
   try {
     const running: Promise<void>[] = [];
     for (const [index, createReconciler] of reconcilers.entries()) {
@@ -122,16 +118,15 @@ export async function runLeader(leaderDeps: LeaderDeps, signal: AbortSignal): Pr
       await deps.clock.sleep(0, signal);
       const { name } = createReconciler(deps);
       running.push(
-        supervise(name, (loopDeps) =>
-          runReconciler(createReconciler(loopDeps), loopDeps, signal, index * RESYNC_OFFSET_MS),
+        supervise(name, (loopDeps, inner) =>
+          runReconciler(createReconciler(loopDeps), loopDeps, inner, index * RESYNC_OFFSET_MS),
         ),
       );
     }
     await deps.clock.sleep(0, signal);
-    running.push(supervise("scheduling", (loopDeps) => runScheduling(loopDeps, signal)));
+    running.push(supervise("scheduling", runScheduling));
     const { rebalance } = leaderDeps;
-    if (rebalance)
-      running.push(supervise("rebalancing", (loopDeps) => rebalance(loopDeps, signal)));
+    if (rebalance) running.push(supervise("rebalancing", rebalance));
     running.push(
       removeOrphanedRevisions(deps).catch((error: unknown) => {
         if (!signal.aborted) deps.log.warn("removing orphaned revisions failed", { error });
@@ -141,26 +136,5 @@ export async function runLeader(leaderDeps: LeaderDeps, signal: AbortSignal): Pr
   } finally {
     leaderDeps.onAllocator?.(undefined);
     stop();
-  }
-}
-
-async function keepRunning(
-  name: string,
-  run: (deps: LoopDeps) => Promise<void>,
-  deps: LoopDeps,
-  signal: AbortSignal,
-): Promise<void> {
-  const log = deps.log.child(name);
-  let failures = 0;
-  while (!signal.aborted) {
-    const startedMs = deps.clock.monotonicMs();
-    try {
-      await run({ ...deps, log });
-    } catch (error) {
-      if (deps.clock.monotonicMs() - startedMs > BACKOFF.maxMs) failures = 0;
-      const retryInMs = backoffMs(BACKOFF, ++failures);
-      log.error("control loop failed, restarting", { retryInMs, error });
-      await deps.clock.sleep(retryInMs, signal);
-    }
   }
 }

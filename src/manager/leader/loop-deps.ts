@@ -10,7 +10,7 @@ export interface LeaderDeps {
   readonly entropy: Entropy;
   readonly log: Log;
   /** A further loop that creates tasks, and whose owner outlives the term. */
-  readonly rebalance?: (deps: LoopDeps, signal: AbortSignal) => Promise<void>;
+  readonly rebalance?: ControlLoop;
   /** Called with the allocator when the loops start, and with undefined when they end. */
   readonly onAllocator?: (allocator: AddressAllocator | undefined) => void;
 }
@@ -19,3 +19,5 @@ export interface LoopDeps extends LeaderDeps {
   /** Shared by all loops during one leadership term. */
   readonly allocator: AddressAllocator;
 }
+
+export type ControlLoop = (deps: LoopDeps, signal: AbortSignal) => Promise<void>;

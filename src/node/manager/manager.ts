@@ -32,6 +32,8 @@ import { ManagerServices } from "./services.ts";
 import { isBlacklisted } from "../../model/node/blacklist.ts";
 import { imageMetrics } from "../../images/node/store/image-metrics.ts";
 import type { ImageReplica } from "../../images/node/store/replica.ts";
+import type { LeaderDeps } from "../../manager/leader/loop-deps.ts";
+import { supervised } from "../../manager/leader/supervise.ts";
 
 /** With more nodes, a follower lists them from its own store. */
 const MAX_FORWARDED_NODES = 100;
@@ -249,18 +251,14 @@ export class Manager {
     if (this.#mustDemoteOthers) await demoteOthers(store, nodeId);
     this.#mustDemoteOthers = false;
     this.#deps.onStatusChange?.();
+    const leaderDeps: LeaderDeps = {
+      ...this.#deps,
+      rebalance: (deps, signal) => this.#services.rebalancer.run(deps, signal),
+      onAllocator: (each) => (this.#storeMetrics.allocator = each),
+    };
     await runConcurrently(leaderSignal, [
       ...this.#services.leaderLoops(),
-      (signal) => this.#services.stalls.run(signal),
-      (signal) =>
-        runLeader(
-          {
-            ...this.#deps,
-            rebalance: (deps, inner) => this.#services.rebalancer.run(deps, inner),
-            onAllocator: (each) => (this.#storeMetrics.allocator = each),
-          },
-          signal,
-        ),
+      supervised(this.#deps, "orchestration", (signal) => runLeader(leaderDeps, signal)),
     ]);
   }
 

@@ -51,6 +51,7 @@ import { loadRoutes, rebalanceRoutes } from "../../manager/control-api/services/
 import { Rebalancer } from "../../manager/leader/automation/rebalancer.ts";
 import { confiningStore } from "../../access/manager/confined-tx.ts";
 import { deployerRoutes } from "../../access/manager/deployer-routes.ts";
+import { supervised, type Loop } from "../../manager/leader/supervise.ts";
 
 /** All managers have the same weight when an agent picks one. Source: swarmkit remotes. */
 const PEER_WEIGHT = 10;
@@ -137,26 +138,35 @@ export class ManagerServices {
   }
 
   /** Returns the service loops that run only on the leader, in start order. */
-  leaderLoops(): readonly ((signal: AbortSignal) => Promise<void>)[] {
+  leaderLoops(): readonly Loop[] {
+    const deps = this.#deps;
+    const loop = (name: string, ...parts: readonly Loop[]): Loop =>
+      supervised(deps, name, ...parts);
     return [
-      // Must subscribe first, to defer task stops before the dispatcher sees the commit.
-      (signal) => this.#overlays.run(signal),
-      (signal) => this.#dispatcher.run(signal),
-      (signal) => this.#logs.run(signal),
-      (signal) => this.#passages.run(signal),
-      (signal) => this.#volumes.run(signal),
-      (signal) => this.#authority.run(signal),
-      (signal) => this.#autoscaler.run(signal),
-      (signal) => runRootRotation({ ...this.#deps, log: this.#deps.log.child("ca") }, signal),
-      (signal) => runRoleReconciliation({ ...this.#deps, membership: this.#membership() }, signal),
-      (signal) =>
-        runLearnerPromotion({ ...this.#deps, refusal: (id) => this.#checkManagerRole(id) }, signal),
-      (signal) => runDeadManagers(this.#deps, signal),
-      (signal) =>
-        runLazyProxy(
-          { ...this.#deps, onCollector: (collect) => (this.proxyMetrics = collect) },
-          signal,
-        ),
+      // These restart together: the overlays must subscribe first, to defer task stops before the
+      // dispatcher sees the commit.
+      loop(
+        "dispatcher",
+        (signal) => this.#overlays.run(signal),
+        (signal) => this.#dispatcher.run(signal),
+      ),
+      loop("logs", (signal) => this.#logs.run(signal)),
+      loop("passages", (signal) => this.#passages.run(signal)),
+      loop("volumes", (signal) => this.#volumes.run(signal)),
+      loop("ca", (signal) => this.#authority.run(signal)),
+      loop("autoscaling", (signal) => this.#autoscaler.run(signal)),
+      loop("ca", (signal) => runRootRotation({ ...deps, log: deps.log.child("ca") }, signal)),
+      loop("roles", (signal) =>
+        runRoleReconciliation({ ...deps, membership: this.#membership() }, signal),
+      ),
+      loop("learners", (signal) =>
+        runLearnerPromotion({ ...deps, refusal: (id) => this.#checkManagerRole(id) }, signal),
+      ),
+      loop("dead-managers", (signal) => runDeadManagers(deps, signal)),
+      loop("proxy", (signal) =>
+        runLazyProxy({ ...deps, onCollector: (collect) => (this.proxyMetrics = collect) }, signal),
+      ),
+      loop("stalls", (signal) => this.stalls.run(signal)),
     ];
   }
 
