@@ -1,12 +1,11 @@
-import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { mkdtemp, rm } from "node:fs/promises";
 import { createServer } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { Duplex, Readable } from "node:stream";
-import { must } from "../../base/assert.ts";
 import { OperationalError } from "../../base/errors.ts";
+import { startProgram } from "../../cli/client/run-program.ts";
 import type { CommandContext } from "../../cli/command.ts";
 
 /** They would override `--host`, or make the program speak TLS to a plain socket. */
@@ -41,17 +40,18 @@ export function startDocker(
   const kept = Object.entries(inherited).filter(
     ([name]) => !isRedirected || !CONNECTION_VARIABLES.includes(name),
   );
-  const child = spawn("docker", [...(host === undefined ? [] : ["--host", host]), ...args], {
+  const hostArgs = host === undefined ? [] : ["--host", host];
+  const child = startProgram("docker", [...hostArgs, ...args], {
     cwd: folder,
     env: { ...Object.fromEntries(kept), ...env },
     signal: interrupt,
     // The builder draws its progress only on the terminal itself.
-    stdio: ["pipe", "pipe", isQuiet ? "ignore" : stderr.isTerminal ? "inherit" : "pipe"],
+    stderr: isQuiet ? "ignore" : stderr.isTerminal ? "inherit" : "pipe",
   });
-  child.stdin?.on("error", () => undefined).end(input); // The exit code reports the failure.
-  child.stderr?.setEncoding("utf8").on("data", (text: string) => stderr.write(text));
-  const exitCode = once(child, "close").then(
-    ([code]) => (code as number | null) ?? 1,
+  child.stdin.end(input);
+  child.stderr.setEncoding("utf8").on("data", (text: string) => stderr.write(text));
+  const exitCode = child.ended.then(
+    (end) => end.exitCode,
     (cause: unknown) => {
       if (interrupt.aborted) throw new OperationalError("cancelled", "Interrupted", { cause });
       throw new OperationalError("notFound", 'Cannot run "docker": install Docker\'s CLI', {
@@ -59,7 +59,7 @@ export function startDocker(
       });
     },
   );
-  return { stdout: must(child.stdout ?? undefined, "stdout is a pipe"), exitCode };
+  return { stdout: child.stdout, exitCode };
 }
 
 /**

@@ -1,9 +1,8 @@
-import { spawn } from "node:child_process";
-import { once } from "node:events";
 import { createInterface } from "node:readline";
 import { messageOf } from "../../base/errors.ts";
 import { err, ok, type Result } from "../../base/result.ts";
 import { parseSshLogin } from "../../cli/client/remote/ssh.ts";
+import { startProgram } from "../../cli/client/run-program.ts";
 import { refuse, type CommandContext } from "../../cli/command.ts";
 import { EXIT, ExitError } from "../../cli/exit.ts";
 
@@ -96,17 +95,13 @@ export class HostPrograms {
     variables: Readonly<Record<string, string>> = {},
   ): Promise<void> {
     const { env, interrupt: signal, stdout, stderr } = this.#context;
-    const child = spawn(program, args, {
-      env: { ...env, ...variables },
-      signal,
-      stdio: ["ignore", "pipe", "pipe"],
-    });
+    const child = startProgram(program, args, { env: { ...env, ...variables }, signal });
+    child.stdin.end();
     createInterface(child.stdout).on("line", (line) => stdout.write(`${Hostname} | ${line}\n`));
     createInterface(child.stderr).on("line", (line) => stderr.write(`${Hostname} | ${line}\n`));
-    const [code, endSignal] = (await once(child, "close").catch((error: unknown) =>
-      this.#cannotStart(program, error),
-    )) as [number | null, string | null];
-    if (code !== 0) refuse(`${Hostname}: ${what} ended with ${endSignal ?? `status ${code}`}`);
+    const end = await child.ended.catch((error: unknown) => this.#cannotStart(program, error));
+    if (end.exitCode !== 0)
+      refuse(`${Hostname}: ${what} ended with ${end.signal ?? `status ${end.exitCode}`}`);
   }
 
   #cannotStart(program: string, error: unknown): never {

@@ -1,10 +1,10 @@
-import { spawn } from "node:child_process";
 import { Agent, type ClientRequest } from "node:http";
 import { Duplex } from "node:stream";
-import { OperationalError } from "../../../base/errors.ts";
+import { OperationalError, messageOf } from "../../../base/errors.ts";
 import { err, ok, type Result } from "../../../base/result.ts";
 import type { CliEnvironment } from "../../cli-environment.ts";
 import { DEFAULT_HOST } from "../host.ts";
+import { startProgram } from "../run-program.ts";
 
 /** No part may look like an option of ssh, or mean anything to the remote shell. */
 const SSH_HOST =
@@ -62,7 +62,7 @@ export class SshAgent extends Agent {
   }
 
   override createConnection(): Duplex {
-    const child = spawn("ssh", this.#args, { env: this.#env, stdio: "pipe" });
+    const child = startProgram("ssh", this.#args, { env: this.#env });
     const connection = new Duplex({
       allowHalfOpen: false,
       read: () => void child.stdout.resume(),
@@ -70,7 +70,7 @@ export class SshAgent extends Agent {
       final: (done) => void child.stdin.end(() => done()),
       destroy: (error, done) => {
         child.kill();
-        for (const pipe of child.stdio) pipe?.destroy();
+        for (const pipe of [child.stdin, child.stdout, child.stderr]) pipe.destroy();
         done(error);
       },
     });
@@ -82,15 +82,16 @@ export class SshAgent extends Agent {
     child.stderr.setEncoding("utf8").on("data", (text: string) => {
       stderr = (stderr + text).slice(-MAX_STDERR_LENGTH);
     });
-    child.stdin.on("error", () => undefined); // The exit status reports the failure.
     child.stdout.on("data", (chunk: Buffer) => {
       if (!connection.push(chunk)) child.stdout.pause();
     });
-    child.on("error", ({ message }) => fail(`${message}. Is an SSH client installed?`));
-    child.on("close", (code) => {
-      if (code === 0) connection.push(null);
-      else fail(stderr.trim() || "ssh ended without a message");
-    });
+    child.ended.then(
+      ({ exitCode }) => {
+        if (exitCode === 0) connection.push(null);
+        else fail(stderr.trim() || "ssh ended without a message");
+      },
+      (error: unknown) => fail(`${messageOf(error)}. Is an SSH client installed?`),
+    );
     return connection;
   }
 

@@ -1,8 +1,7 @@
-import { spawn } from "node:child_process";
-import { once } from "node:events";
 import { existsSync } from "node:fs";
 import { text } from "node:stream/consumers";
 import { messageOf } from "../../../base/errors.ts";
+import { startProgram } from "../../../cli/client/run-program.ts";
 import { importVolume } from "../../../volumes/cli/volume-client.ts";
 import { refuse, type CommandContext } from "../../../cli/command.ts";
 import type { HostPath } from "../../core/up/host-path.ts";
@@ -48,9 +47,9 @@ async function* archiveOf(
   }
   // Without the variable, the tar of macOS adds a `._` file beside each file.
   const options = { env: { ...env, COPYFILE_DISABLE: "1" }, signal };
-  const tar = spawn("tar", ["--numeric-owner", "-C", source, "-cf", "-", "."], options);
-  const problem = Promise.all([once(tar, "close"), text(tar.stderr)]).then(
-    ([[status], message]) => (status === 0 ? undefined : message.trim()),
+  const tar = startProgram("tar", ["--numeric-owner", "-C", source, "-cf", "-", "."], options);
+  const problem = Promise.all([tar.ended, text(tar.stderr)]).then(
+    ([{ exitCode }, message]) => (exitCode === 0 ? undefined : message.trim()),
     messageOf,
   );
   try {
