@@ -1,4 +1,3 @@
-import { notLeading } from "../../base/errors.ts";
 import { hostOf } from "../../base/notation/host-port.ts";
 import {
   makeAnnounceStopResponse,
@@ -7,6 +6,7 @@ import {
   makeUpdateTaskStatusResponse,
   makeUpdateVolumeStatusResponse,
 } from "../../model/generated/types.ts";
+import { TermState } from "../../system/async/term-state.ts";
 import { callerIdOf, serve } from "../../system/rpc.ts";
 import type { CallContext, Route } from "../../system/rpc.ts";
 import { AgentsService, DispatcherService } from "../../wire/generated/services.ts";
@@ -32,22 +32,11 @@ export function createDispatcher(
   overrides: Partial<DispatcherOptions> = {},
 ): Dispatcher {
   const options = { ...DISPATCHER_DEFAULTS, ...overrides };
-  let leading: LeadingDispatcher | undefined;
-  const current = (): LeadingDispatcher => {
-    if (leading === undefined) throw notLeading();
-    return leading;
-  };
+  const term = new TermState<LeadingDispatcher>();
   return {
-    routes: sessionRoutes(deps, options, current),
-    sessionCount: () => leading?.sessionCount ?? 0,
-    run: async (signal) => {
-      leading = new LeadingDispatcher(deps, options);
-      try {
-        await leading.run(signal);
-      } finally {
-        leading = undefined;
-      }
-    },
+    routes: sessionRoutes(deps, options, () => term.current()),
+    sessionCount: () => term.state?.sessionCount ?? 0,
+    run: (signal) => term.run(new LeadingDispatcher(deps, options), signal),
   };
 }
 

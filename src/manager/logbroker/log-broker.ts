@@ -1,5 +1,5 @@
-import { notLeading } from "../../base/errors.ts";
 import { makePublishLogsResponse } from "../../model/generated/types.ts";
+import { TermState } from "../../system/async/term-state.ts";
 import { callerIdOf, serve } from "../../system/rpc.ts";
 import type { Route } from "../../system/rpc.ts";
 import { LogBrokerService, LogsService } from "../../wire/generated/services.ts";
@@ -15,33 +15,22 @@ export interface LogBroker {
 
 /** Source of the protocol: swarmkit manager/logbroker. */
 export function createLogBroker(deps: LogBrokerDeps): LogBroker {
-  let leading: LeadingBroker | undefined;
-  const current = (): LeadingBroker => {
-    if (leading === undefined) throw notLeading();
-    return leading;
-  };
+  const term = new TermState<LeadingBroker>();
   return {
     readerRoutes: [
       serve(LogsService.SubscribeLogs, (request, { signal }) =>
-        current().subscribe(request, signal),
+        term.current().subscribe(request, signal),
       ),
     ],
     agentRoutes: [
       serve(LogBrokerService.ListenSubscriptions, (_request, context) =>
-        current().listen(callerIdOf(context), context.signal),
+        term.current().listen(callerIdOf(context), context.signal),
       ),
       serve(LogBrokerService.PublishLogs, async (messages, context) => {
-        await current().publish(callerIdOf(context), messages, context.signal);
+        await term.current().publish(callerIdOf(context), messages, context.signal);
         return makePublishLogsResponse();
       }),
     ],
-    run: async (signal) => {
-      leading = new LeadingBroker(deps, signal);
-      try {
-        await leading.run();
-      } finally {
-        leading = undefined;
-      }
-    },
+    run: (signal) => term.run(new LeadingBroker(deps, signal), signal),
   };
 }

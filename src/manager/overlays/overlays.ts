@@ -1,8 +1,8 @@
-import { notLeading } from "../../base/errors.ts";
 import {
   makeNetworkCheckedResponse,
   makeOverlaysAppliedResponse,
 } from "../../model/generated/types.ts";
+import { TermState } from "../../system/async/term-state.ts";
 import type { Clock } from "../../system/clock.ts";
 import { callerIdOf, serve, type Route } from "../../system/rpc.ts";
 import { OverlaysService } from "../../wire/generated/services.ts";
@@ -37,50 +37,39 @@ export interface OverlaysDeps {
  * networks.
  */
 export function createOverlays(deps: OverlaysDeps): Overlays {
-  let leading: LeadingOverlays | undefined;
+  const term = new TermState<LeadingOverlays>();
   const listeners = new Set<(taskId: string) => void>();
   const onRelease = (taskId: string): void => {
     for (const listener of [...listeners]) listener(taskId);
   };
-  const current = (): LeadingOverlays => {
-    if (leading === undefined) {
-      throw notLeading();
-    }
-    return leading;
-  };
   const readerRoutes = [
-    serve(OverlaysService.Check, ({ networkId }, { signal }) => current().check(networkId, signal)),
+    serve(OverlaysService.Check, ({ networkId }, { signal }) =>
+      term.current().check(networkId, signal),
+    ),
   ];
   return {
     readerRoutes,
     routes: [
       ...readerRoutes,
       serve(OverlaysService.Watch, (_request, context) =>
-        current().watch(callerIdOf(context), context.signal),
+        term.current().watch(callerIdOf(context), context.signal),
       ),
       serve(OverlaysService.Applied, async ({ version }, context) => {
-        current().onApplied(callerIdOf(context), version);
+        term.current().onApplied(callerIdOf(context), version);
         return makeOverlaysAppliedResponse();
       }),
       serve(OverlaysService.Checked, async ({ checkId, findings }, context) => {
-        current().onChecked(callerIdOf(context), checkId, findings);
+        term.current().onChecked(callerIdOf(context), checkId, findings);
         return makeNetworkCheckedResponse();
       }),
     ],
     stops: {
-      isHeld: (taskId) => leading?.isHeld(taskId) === true,
+      isHeld: (taskId) => term.state?.isHeld(taskId) === true,
       onRelease: (listener) => {
         listeners.add(listener);
         return () => listeners.delete(listener);
       },
     },
-    run: async (signal) => {
-      leading = new LeadingOverlays(deps, onRelease);
-      try {
-        await leading.run(signal);
-      } finally {
-        leading = undefined;
-      }
-    },
+    run: (signal) => term.run(new LeadingOverlays(deps, onRelease), signal),
   };
 }

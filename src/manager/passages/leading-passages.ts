@@ -10,12 +10,11 @@ import {
 } from "../../model/generated/types.ts";
 import { taskName } from "../../model/task/task-name.ts";
 import type { Clock } from "../../system/clock.ts";
-import { childController, untilAborted, withDeadline } from "../../system/async/deadline.ts";
+import { untilAborted, withDeadline } from "../../system/async/deadline.ts";
+import { NodeCalls } from "../../system/async/node-calls.ts";
 import { newId, type Entropy } from "../../system/entropy.ts";
 import { callerIdOf, type CallContext } from "../../system/rpc.ts";
-import { Wake } from "../../system/async/wake.ts";
 import type { Store } from "../store/store.ts";
-import { STREAMS_PER_TURN, forEachInTurns } from "../../system/async/pacing.ts";
 import { containerIdOf, findContainer, isKnownToEngine } from "./find-container.ts";
 import { Passage } from "./passage.ts";
 import { checkAllowed, notListeningError } from "./refusals.ts";
@@ -32,18 +31,10 @@ export const MAX_PASSAGES_PER_NODE = 128;
 /** Opening a passage fails with `unavailable` if the node does not accept it in time. */
 export const ACCEPT_TIMEOUT_MS = 10_000;
 
-/** A node's open Listen stream. */
-interface Listener {
-  readonly calls: PassageCall[];
-  readonly wake: Wake;
-  /** Ends the node's stream. */
-  readonly controller: AbortController;
-}
-
 /** Listening nodes and open passages during one leadership term. */
 export class LeadingPassages {
   readonly #deps: PassagesDeps;
-  readonly #listeners = new Map<string, Listener>();
+  readonly #calls = new NodeCalls<PassageCall>((nodeId) => this.#onDisconnect(nodeId));
   readonly #passages = new Map<string, Passage>();
 
   constructor(deps: PassagesDeps) {
@@ -51,35 +42,13 @@ export class LeadingPassages {
   }
 
   async run(signal: AbortSignal): Promise<void> {
-    try {
-      await untilAborted(signal);
-    } finally {
-      for (const passage of [...this.#passages.values()]) passage.fail(notLeading());
-      const listeners = this.#listeners.values();
-      void forEachInTurns(this.#deps.clock, listeners, STREAMS_PER_TURN, ({ controller }) =>
-        controller.abort(notLeading()),
-      );
-    }
+    await untilAborted(signal);
+    for (const passage of [...this.#passages.values()]) passage.fail(notLeading());
+    this.#calls.close(this.#deps.clock);
   }
 
-  /** Streams passage requests to the node. A new call ends the node's previous stream. */
-  async *listen(nodeId: string, caller: AbortSignal): AsyncGenerator<PassageCall> {
-    this.#closeListener(nodeId);
-    const { controller, release } = childController(caller);
-    const listener: Listener = { calls: [], wake: new Wake(), controller };
-    this.#listeners.set(nodeId, listener);
-    try {
-      for (;;) {
-        controller.signal.throwIfAborted();
-        const call = listener.calls.shift();
-        if (call === undefined) await listener.wake.wait(controller.signal);
-        else yield call;
-      }
-    } finally {
-      release();
-      // The node's open passages used the same session, so they fail too.
-      if (this.#listeners.get(nodeId) === listener) this.#closeListener(nodeId);
-    }
+  listen(nodeId: string, caller: AbortSignal): AsyncGenerator<PassageCall> {
+    return this.#calls.listen(nodeId, caller);
   }
 
   /** Opens a passage for a manager. Yields a description of the target, then the node's data. */
@@ -94,9 +63,7 @@ export class LeadingPassages {
       managerId,
       client: request.client,
     });
-    const listener = this.#listeners.get(task.nodeId);
-    listener?.calls.push(call);
-    listener?.wake.set();
+    this.#calls.send(task.nodeId, call);
     const opened = makePassageOpened({
       passageId: passage.id,
       nodeId: task.nodeId,
@@ -114,6 +81,7 @@ export class LeadingPassages {
       }
       isComplete = true;
     } finally {
+      this.#calls.withdraw(task.nodeId, call);
       if (!isComplete) passage.fail(passageNotFound(passage.id));
     }
   }
@@ -152,7 +120,7 @@ export class LeadingPassages {
         throw new OperationalError("notFound", `No such container: ${container || taskId}`);
       }
       const node = tx.nodes.get(task.nodeId);
-      if (!this.#listeners.has(task.nodeId)) throw notListeningError(task, containerId, node);
+      if (!this.#calls.isListening(task.nodeId)) throw notListeningError(task, containerId, node);
       return { task, containerId, hostname: node?.description?.hostname ?? task.nodeId };
     });
   }
@@ -188,11 +156,8 @@ export class LeadingPassages {
     }
   }
 
-  #closeListener(nodeId: string): void {
-    const listener = this.#listeners.get(nodeId);
-    if (listener === undefined) return;
-    this.#listeners.delete(nodeId);
-    listener.controller.abort(new OperationalError("cancelled", "The node opened a newer stream"));
+  /** The node's open passages used the same session, so they fail too. */
+  #onDisconnect(nodeId: string): void {
     const lost = new OperationalError("unavailable", "The node's session with its manager ended");
     for (const passage of [...this.#passages.values()]) {
       if (passage.nodeId === nodeId) passage.fail(lost);

@@ -3,6 +3,7 @@ import type { PassageBytes } from "../../model/generated/types.ts";
 import { BoundedQueue } from "../../system/async/bounded-queue.ts";
 import { Wake } from "../../system/async/wake.ts";
 import { BYTE_STREAM_LIMITS } from "../../system/async/queue-limits.ts";
+import { dataOf } from "../../system/async/streams.ts";
 
 /** The four RPC streams of a passage: two from the manager and two from the node. */
 export type PassageStream = "open" | "send" | "receive" | "answer";
@@ -83,7 +84,7 @@ export class Passage implements PassageIdentity {
   ): Promise<void> {
     const pipe = stream === "send" ? this.#toNode : this.#toManager;
     try {
-      for await (const { data } of messages) if (data.length > 0) await pipe.write(data, signal);
+      for await (const data of dataOf(messages)) await pipe.write(data, signal);
       signal.throwIfAborted();
       pipe.end();
       this.#finish(stream);

@@ -1,10 +1,12 @@
-import { OperationalError, notLeading } from "../../base/errors.ts";
+import { OperationalError } from "../../base/errors.ts";
 import {
   makePassageBytes,
   makePassageEnd,
   type PassageBytes,
   type PassageEnd,
 } from "../../model/generated/types.ts";
+import { splitFirst } from "../../system/async/streams.ts";
+import { TermState } from "../../system/async/term-state.ts";
 import { callerIdOf, serve, type CallContext, type Route } from "../../system/rpc.ts";
 import { PassagesService } from "../../wire/generated/services.ts";
 import { LeadingPassages, type PassagesDeps } from "./leading-passages.ts";
@@ -21,41 +23,30 @@ export interface Passages {
 }
 
 export function createPassages(deps: PassagesDeps): Passages {
-  let leading: LeadingPassages | undefined;
-  const current = (): LeadingPassages => {
-    if (leading === undefined) throw notLeading();
-    return leading;
-  };
+  const term = new TermState<LeadingPassages>();
   return {
     openerRoutes: [
-      serve(PassagesService.Open, (request, context) => current().open(request, context)),
+      serve(PassagesService.Open, (request, context) => term.current().open(request, context)),
       serve(PassagesService.Send, (messages, context) =>
-        write("send", messages, context, (id) => current().ofManager(id, callerIdOf(context))),
+        write("send", messages, context, (id) => term.current().ofManager(id, callerIdOf(context))),
       ),
     ],
     agentRoutes: [
       serve(PassagesService.Listen, (_request, context) =>
-        current().listen(callerIdOf(context), context.signal),
+        term.current().listen(callerIdOf(context), context.signal),
       ),
       serve(PassagesService.Receive, async function* ({ passageId, refusal }, context) {
-        const passage = current().ofNode(passageId, callerIdOf(context));
+        const passage = term.current().ofNode(passageId, callerIdOf(context));
         if (refusal !== "") passage.fail(new OperationalError("permissionDenied", refusal));
         for await (const data of passage.read("receive", context.signal)) {
           yield makePassageBytes({ data });
         }
       }),
       serve(PassagesService.Answer, (messages, context) =>
-        write("answer", messages, context, (id) => current().ofNode(id, callerIdOf(context))),
+        write("answer", messages, context, (id) => term.current().ofNode(id, callerIdOf(context))),
       ),
     ],
-    run: async (signal) => {
-      leading = new LeadingPassages(deps);
-      try {
-        await leading.run(signal);
-      } finally {
-        leading = undefined;
-      }
-    },
+    run: (signal) => term.run(new LeadingPassages(deps), signal),
   };
 }
 
@@ -66,12 +57,10 @@ async function write(
   context: CallContext,
   find: (passageId: string) => Passage,
 ): Promise<PassageEnd> {
-  const all = messages[Symbol.asyncIterator]();
-  const first = await all.next();
-  if (first.done === true) {
+  const [first, rest] = await splitFirst(messages);
+  if (!first) {
     throw new OperationalError("invalidArgument", "The first message must name its passage");
   }
-  const rest: AsyncIterable<PassageBytes> = { [Symbol.asyncIterator]: () => all };
-  await find(first.value.passageId).write(end, rest, context.signal);
+  await find(first.passageId).write(end, rest, context.signal);
   return makePassageEnd();
 }

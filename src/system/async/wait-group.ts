@@ -14,6 +14,11 @@ export class WaitGroup {
     this.#onError = onError;
   }
 
+  /** Number of unfinished pieces of background work. */
+  get size(): number {
+    return this.#background.size;
+  }
+
   get aborted(): boolean {
     return this.#aborted;
   }

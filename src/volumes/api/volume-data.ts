@@ -16,6 +16,7 @@ import type { NodeControl } from "../../api/node-control.ts";
 import { findNode } from "../../api/objects/lookup.ts";
 import { volumeCopy, volumeProgress, volumeSummary } from "./volume-json.ts";
 import { must } from "../../base/assert.ts";
+import { dataOf } from "../../system/async/streams.ts";
 import { deployerMethod } from "../../wire/deployer-methods.ts";
 
 type Leader = Pick<NodeControl, "control">;
@@ -106,12 +107,6 @@ async function* progressLines(steps: AsyncIterable<VolumeProgress>, name: string
   } catch (error) {
     yield errorLine(error, `No data is lost: "skein volume ls" shows where ${name} is now`);
   }
-}
-
-async function* dataOf(
-  chunks: AsyncIterable<{ readonly data: Uint8Array }>,
-): AsyncGenerator<Uint8Array> {
-  for await (const { data } of chunks) if (data.length > 0) yield data;
 }
 
 /** Reports a failure at once, and then reads on: a client that still sends would get a broken pipe. */

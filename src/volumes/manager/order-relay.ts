@@ -8,8 +8,8 @@ import {
 } from "../../model/generated/types.ts";
 import { displayName } from "../../model/node/node-name.ts";
 import { BoundedQueue, type QueueLimits } from "../../system/async/bounded-queue.ts";
-import { STALL_TOLERANT, childController, startTimeout } from "../../system/async/deadline.ts";
-import { Wake } from "../../system/async/wake.ts";
+import { STALL_TOLERANT, withDeadline } from "../../system/async/deadline.ts";
+import { NodeCalls } from "../../system/async/node-calls.ts";
 import type { Context } from "../../system/context.ts";
 import { newId } from "../../system/entropy.ts";
 
@@ -24,10 +24,8 @@ const REPLY_LIMITS: QueueLimits<VolumeReply> = {
 export type OrderRequest = Partial<Omit<VolumeOrder, "id">>;
 
 interface OpenOrder {
-  readonly order: VolumeOrder;
   readonly replies: BoundedQueue<VolumeReply>;
   input: AsyncIterable<VolumeChunk> | undefined;
-  isSent: boolean;
 }
 
 /** Passes orders to the nodes and their replies back, during one term of leadership. */
@@ -35,7 +33,7 @@ export class OrderRelay {
   readonly #deps: Pick<Context, "clock" | "entropy">;
   /** By node id, then by order id. */
   readonly #orders = new Map<string, Map<string, OpenOrder>>();
-  readonly #listeners = new Map<string, Wake>();
+  readonly calls = new NodeCalls<VolumeOrder>();
 
   constructor(deps: Pick<Context, "clock" | "entropy">) {
     this.#deps = deps;
@@ -57,8 +55,8 @@ export class OrderRelay {
       );
     const order = makeVolumeOrder({ ...request, id: newId(this.#deps.entropy) });
     const replies = new BoundedQueue(REPLY_LIMITS);
-    this.#orders.set(node.id, orders.set(order.id, { order, replies, input, isSent: false }));
-    this.#listeners.get(node.id)?.set();
+    this.#orders.set(node.id, orders.set(order.id, { replies, input }));
+    this.calls.send(node.id, order);
     try {
       for (;;) {
         for (const reply of await this.#take(replies, host, signal)) {
@@ -70,6 +68,7 @@ export class OrderRelay {
       }
     } finally {
       replies.fail(new OperationalError("cancelled", "The command has ended"));
+      this.calls.withdraw(node.id, order);
       orders.delete(order.id);
       if (orders.size === 0) this.#orders.delete(node.id);
     }
@@ -81,30 +80,6 @@ export class OrderRelay {
     for await (const reply of this.stream(...call))
       if (replies.push(reply) > (call[1].names?.length ?? 1)) break;
     return replies;
-  }
-
-  async *listen(nodeId: string, signal: AbortSignal): AsyncGenerator<VolumeOrder> {
-    const wake = new Wake();
-    this.#listeners.get(nodeId)?.set();
-    this.#listeners.set(nodeId, wake);
-    try {
-      while (!signal.aborted && this.#listeners.get(nodeId) === wake) {
-        const open = [...(this.#orders.get(nodeId)?.values() ?? [])].find(({ isSent }) => !isSent);
-        if (open) {
-          open.isSent = true;
-          yield open.order;
-        } else await wake.wait(signal);
-      }
-    } finally {
-      if (this.#listeners.get(nodeId) === wake) this.#listeners.delete(nodeId);
-    }
-  }
-
-  /** Ends the nodes' streams, so that they listen to the next leader. */
-  close(): void {
-    const wakes = [...this.#listeners.values()];
-    this.#listeners.clear();
-    for (const wake of wakes) wake.set();
   }
 
   async *fetch(nodeId: string, orderId: string): AsyncGenerator<VolumeChunk> {
@@ -151,17 +126,8 @@ export class OrderRelay {
     host: string,
     parent: AbortSignal,
   ): Promise<readonly VolumeReply[]> {
-    const { controller, release } = childController(parent);
-    const cancel = startTimeout(
-      this.#deps.clock,
-      SILENCE_MS,
-      () => controller.abort(),
-      STALL_TOLERANT,
-    );
-    const batch = await replies.take(controller.signal).finally(() => {
-      cancel();
-      release();
-    });
+    const take = (signal: AbortSignal) => replies.take(signal);
+    const batch = await withDeadline(this.#deps.clock, SILENCE_MS, parent, take, STALL_TOLERANT);
     parent.throwIfAborted();
     if (batch) return batch;
     const cause = replies.ended

@@ -69,7 +69,7 @@ export class VolumeCommands {
 
   readonly agentRoutes: readonly Route[] = [
     serve(VolumeOrdersService.Listen, (_request, context) =>
-      this.#leading().relay.listen(callerIdOf(context), context.signal),
+      this.#leading().relay.calls.listen(callerIdOf(context), context.signal),
     ),
     serve(VolumeOrdersService.Fetch, ({ orderId }, context) =>
       this.#leading().relay.fetch(callerIdOf(context), orderId),
@@ -101,7 +101,7 @@ export class VolumeCommands {
     } finally {
       this.#term = undefined;
       lifetime.abort(notLeading());
-      relay.close();
+      relay.calls.close(clock);
     }
   }
 

@@ -24,6 +24,7 @@ import { runConcurrently } from "../../system/async/run-concurrently.ts";
 import { LogBrokerService } from "../../wire/generated/services.ts";
 import { Semaphore } from "../../system/async/semaphore.ts";
 import { LOG_QUEUE_LIMITS } from "../../system/async/queue-limits.ts";
+import { WaitGroup } from "../../system/async/wait-group.ts";
 import { isTemporary, type Engine } from "../engine/engine.ts";
 
 /** Tasks whose logs this node can publish. */
@@ -62,20 +63,19 @@ export class LogPublisher {
     const { log } = this.#deps;
     const { controller, release } = childController(signal);
     const subscriptions = new Map<string, AbortController>();
-    const publications = new Set<Promise<void>>();
+    const publications = new WaitGroup();
     const begin = (subscription: SubscriptionMessage): void => {
       const { controller: child, release: releaseChild } = childController(controller.signal);
       subscriptions.set(subscription.id, child);
-      const publication: Promise<void> = this.#publish(subscription, channel, child.signal)
+      const publication = this.#publish(subscription, channel, child.signal)
         .catch((error: unknown) => {
           if (!child.signal.aborted) log.info("logs not sent", { reason: messageOf(error) });
         })
         .finally(() => {
           releaseChild();
           if (subscriptions.get(subscription.id) === child) subscriptions.delete(subscription.id);
-          publications.delete(publication);
         });
-      publications.add(publication);
+      publications.start(publication);
     };
     try {
       const request = makeListenSubscriptionsRequest();
@@ -91,7 +91,7 @@ export class LogPublisher {
     } finally {
       controller.abort();
       release();
-      await Promise.all(publications);
+      await publications.settled();
     }
   }
 

@@ -8,6 +8,8 @@ import {
 } from "../../model/generated/types.ts";
 import type { Clock } from "../../system/clock.ts";
 import { childController } from "../../system/async/deadline.ts";
+import { dataOf, splitFirst } from "../../system/async/streams.ts";
+import { WaitGroup } from "../../system/async/wait-group.ts";
 import type { Log } from "../../system/log.ts";
 import type { Channel } from "../../system/rpc.ts";
 import { PassagesService } from "../../wire/generated/services.ts";
@@ -76,7 +78,10 @@ export class PassageAcceptor {
   async #listen(channel: Channel, signal: AbortSignal): Promise<void> {
     const { log } = this.#deps;
     const { controller, release } = childController(signal);
-    const handlers = new Set<Promise<void>>();
+    const handlers = new WaitGroup((error: unknown) => {
+      if (controller.signal.aborted) return;
+      log.debug("container request interrupted", { reason: messageOf(error) });
+    });
     try {
       const request = makeListenPassagesRequest();
       for await (const call of channel.serverStream(PassagesService.Listen, request, { signal })) {
@@ -85,18 +90,12 @@ export class PassageAcceptor {
           refusal === undefined
             ? this.#accept(call, channel, controller.signal)
             : this.#refuse(call, refusal, channel, controller.signal);
-        const handler: Promise<void> = answer
-          .catch((error: unknown) => {
-            if (controller.signal.aborted) return;
-            log.debug("container request interrupted", { reason: messageOf(error) });
-          })
-          .finally(() => handlers.delete(handler));
-        handlers.add(handler);
+        handlers.start(answer);
       }
     } finally {
       controller.abort(new OperationalError("cancelled", "The session with the manager ended"));
       release();
-      await Promise.all(handlers);
+      await handlers.settled();
     }
   }
 
@@ -181,19 +180,12 @@ export class PassageAcceptor {
  * passage.
  */
 function startEagerly<T>(messages: AsyncIterable<T>): AsyncIterable<T> {
-  const iterator = messages[Symbol.asyncIterator]();
-  const first = iterator.next();
-  first.catch(() => undefined); // The generator rethrows the error.
+  const started = splitFirst(messages);
+  started.catch(() => undefined); // The generator rethrows the error.
   return (async function* (): AsyncGenerator<T> {
-    const head = await first;
-    if (head.done === true) return;
-    yield head.value;
-    yield* { [Symbol.asyncIterator]: () => iterator };
+    const [first, rest] = await started;
+    if (first === undefined) return;
+    yield first;
+    yield* rest;
   })();
-}
-
-async function* dataOf(
-  messages: AsyncIterable<{ readonly data: Uint8Array }>,
-): AsyncGenerator<Uint8Array> {
-  for await (const { data } of messages) if (data.length > 0) yield data;
 }

@@ -3,11 +3,11 @@ import {
   makeOpenPassageRequest,
   makePassageBytes,
   type OpenPassageRequest,
-  type PassageBytes,
   type PassageOpened,
 } from "../../../model/generated/types.ts";
 import type { Clock } from "../../../system/clock.ts";
 import { childController } from "../../../system/async/deadline.ts";
+import { dataOf, splitFirst } from "../../../system/async/streams.ts";
 import type { Channel } from "../../../system/rpc.ts";
 import { PassagesService } from "../../../wire/generated/services.ts";
 
@@ -51,15 +51,14 @@ export async function openPassage(
   try {
     const openRequest = makeOpenPassageRequest(request);
     const messages = channel.serverStream(PassagesService.Open, openRequest, { signal });
-    const iterator = messages[Symbol.asyncIterator]();
-    const first = await iterator.next();
-    const opened = first.done === true ? undefined : first.value.opened;
+    const [first, rest] = await splitFirst(messages);
+    const opened = first?.opened;
     if (opened === undefined) throw timeoutError;
     const outgoing = channel.clientStream(PassagesService.Send, { signal });
     await outgoing.send(makePassageBytes({ passageId: opened.passageId }));
     return {
       opened,
-      received: dataOf({ [Symbol.asyncIterator]: () => iterator }),
+      received: dataOf(rest),
       send: (data) => outgoing.send(makePassageBytes({ data })),
       finish: () => outgoing.finish(),
       giveUp,
@@ -70,8 +69,4 @@ export async function openPassage(
   } finally {
     cancel();
   }
-}
-
-async function* dataOf(messages: AsyncIterable<PassageBytes>): AsyncGenerator<Uint8Array> {
-  for await (const { data } of messages) if (data.length > 0) yield data;
 }

@@ -16,6 +16,7 @@ import { isIntermediate } from "../../task/task-status.ts";
 import type { EarlierTasks } from "./earlier-tasks.ts";
 import type { DependencyStore } from "./dependency-store.ts";
 import { Semaphore } from "../../../system/async/semaphore.ts";
+import { WaitGroup } from "../../../system/async/wait-group.ts";
 import type { Reporter } from "./reporter.ts";
 import { awaitsCredentials, type TaskJournal } from "./task-journal.ts";
 import { TaskLeases } from "./task-leases.ts";
@@ -153,22 +154,17 @@ export class TaskSet {
 
   async #runAll(signal: AbortSignal): Promise<void> {
     const { controller, release } = childController(signal);
-    const runs = new Set<Promise<void>>();
     const failures: unknown[] = [];
-    const begin = (runner: TaskRunner): void => {
-      const run: Promise<void> = this.#runUntilRemoved(runner, controller.signal)
-        .catch((error: unknown) => {
-          failures.push(error);
-          controller.abort(error);
-        })
-        .finally(() => runs.delete(run));
-      runs.add(run);
-    };
+    const runs = new WaitGroup((error) => {
+      failures.push(error);
+      controller.abort(error);
+    });
     while (!controller.signal.aborted) {
-      for (const runner of this.#unstarted.splice(0)) begin(runner);
+      for (const runner of this.#unstarted.splice(0))
+        runs.start(this.#runUntilRemoved(runner, controller.signal));
       await this.#wake.wait(controller.signal);
     }
-    await Promise.all(runs);
+    await runs.settled();
     release();
     if (failures.length > 0) throw failures[0];
   }
