@@ -1,5 +1,6 @@
 import { err, ok, type Result } from "../../base/result.ts";
-import { scalarAt, type Located, type LocatedEntry } from "./located.ts";
+import { mapValues } from "./edit.ts";
+import { scalarAt, type Located } from "./located.ts";
 import type { Report } from "./report.ts";
 
 /** The value of a variable, or undefined when it is not set. */
@@ -210,15 +211,9 @@ function interpolateNode(
       );
       return { ...node, items };
     }
-    case "map": {
-      const entries = [...node.entries].map(([key, { keyAt, value }]): [string, LocatedEntry] => [
-        key,
-        {
-          keyAt,
-          value: interpolateNode(value, path === "" ? key : `${path}.${key}`, options),
-        },
-      ]);
-      return { ...node, entries: new Map(entries) };
-    }
+    case "map":
+      return mapValues(node, (value, key) =>
+        interpolateNode(value, path === "" ? key : `${path}.${key}`, options),
+      );
   }
 }

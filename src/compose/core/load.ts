@@ -1,5 +1,6 @@
+import { mapValues } from "./edit.ts";
 import { interpolateAll, type Lookup } from "./interpolate.ts";
-import { valueOf, type Located, type LocatedEntry, type LocatedMap } from "./located.ts";
+import { valueOf, type Located, type LocatedMap } from "./located.ts";
 import { mergeFiles, withoutResets } from "./merge.ts";
 import { MISPLACED_SETTINGS, mapOf, record, text, type ReadResult } from "./fields/read.ts";
 import type { ComposeModel } from "./model.ts";
@@ -34,16 +35,13 @@ export function serviceNameProblem(name: string): string | undefined {
   return "is not a valid service name: use letters, digits, dots, dashes and underscores, and begin with a letter or digit";
 }
 
+export const NOT_COMPOSE = 'is not a Compose file: it must be a map with the key "services"';
+
+/** Top-level keys that stacks and projects read alike. */
+export const COMMON_KEYS = { networks, volumes, secrets, configs };
+
 const file = record(
-  {
-    version: text,
-    name: text,
-    services: mapOf(readService, serviceNameProblem),
-    networks,
-    volumes,
-    secrets,
-    configs,
-  },
+  { version: text, name: text, services: mapOf(readService, serviceNameProblem), ...COMMON_KEYS },
   {
     refused: {
       include: "pass each file with -c",
@@ -58,7 +56,7 @@ export function loadCompose(files: readonly Located[], options: LoadOptions): Lo
   let merged: LocatedMap | undefined;
   for (const each of files) {
     if (each.kind !== "map") {
-      report.error(each.at, "", 'is not a Compose file: it must be a map with the key "services"');
+      report.error(each.at, "", NOT_COMPOSE);
       continue;
     }
     const replaced = options.lookup ? interpolateSections(each, options.lookup, report) : each;
@@ -105,13 +103,9 @@ function checkTopLevelSettings(
 }
 
 function interpolateSections(node: LocatedMap, lookup: Lookup, report: Report): LocatedMap {
-  const entries = [...node.entries].map(([key, entry]): [string, LocatedEntry] => [
-    key,
-    SECTIONS.has(key)
-      ? { ...entry, value: interpolateAll(entry.value, key, lookup, report) }
-      : entry,
-  ]);
-  return { ...node, entries: new Map(entries) };
+  return mapValues(node, (value, key) =>
+    SECTIONS.has(key) ? interpolateAll(value, key, lookup, report) : value,
+  );
 }
 
 function activeModel(

@@ -1,4 +1,6 @@
 import { textBefore } from "../../base/text.ts";
+import { cut } from "../../cli/notation/key-value.ts";
+import { mapValues, nodeAt } from "./edit.ts";
 import {
   isNull,
   plainOf,
@@ -195,12 +197,10 @@ function isKeyed(node: Located): boolean {
 
 /** Removes `!reset` values that had no earlier value to remove. */
 export function withoutResets(node: LocatedMap): LocatedMap {
-  const entries = new Map<string, LocatedEntry>();
-  for (const [key, { keyAt, value }] of node.entries) {
-    if (value.mark === "reset") continue;
-    entries.set(key, { keyAt, value: value.kind === "map" ? withoutResets(value) : value });
-  }
-  return { ...node, entries };
+  return mapValues(node, (value) => {
+    if (value.mark === "reset") return undefined;
+    return value.kind === "map" ? withoutResets(value) : value;
+  });
 }
 
 function toList(node: Located): LocatedList {
@@ -213,13 +213,8 @@ function toMap(node: Located, separator: string): LocatedMap {
   if (node.kind === "map") return node;
   const items = toList(node).items.flatMap((item): [string, LocatedEntry][] => {
     if (item.kind !== "scalar") return [];
-    const at = item.text.indexOf(separator);
-    const key = at === -1 ? item.text : item.text.slice(0, at);
-    const value: Located =
-      at === -1
-        ? { kind: "scalar", at: item.at, value: null, text: "" }
-        : scalarAt(item.at, item.text.slice(at + separator.length));
-    return [[key, { keyAt: item.at, value }]];
+    const [key, value = null] = cut(item.text, separator);
+    return [[key, { keyAt: item.at, value: nodeAt(item.at, value) }]];
   });
   return { kind: "map", at: node.at, entries: new Map(items) };
 }

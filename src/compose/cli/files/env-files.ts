@@ -7,11 +7,11 @@ import { SERVICE_FIELDS } from "../../core/fields/read-service.ts";
 import type { FieldContext } from "../../core/fields/read.ts";
 import type { Located, LocatedEntry, LocatedMap } from "../../core/located.ts";
 import type { Report } from "../../core/report.ts";
-import { InvalidTextError } from "../../../cli/format/decode-text.ts";
 import { cut } from "../../../cli/notation/key-value.ts";
 import { parseEnvironmentFile } from "../../../cli/spec/environment.ts";
-import { expandHome } from "./stack-data.ts";
+import { expandHome, reportMissing } from "./stack-data.ts";
 import type { Scope } from "./project-loader.ts";
+import { readOptional } from "./read-files.ts";
 
 /** The key that names files, and the key that receives their contents. */
 const FILE_KEYS = [
@@ -65,12 +65,9 @@ async function readFiles(
     files,
     context,
   ) ?? []) {
-    const text = await cli
-      .readTextFile(resolve(folder, expandHome(path, cli)))
-      .catch(ignoreUnreadable);
+    const text = await readOptional(cli, resolve(folder, expandHome(path, cli)));
     if (text === undefined) {
-      const message = `cannot read ${path}: check that it exists, or set required: false`;
-      if (required) report.error(at, context.path, message);
+      if (required) reportMissing(report, at, context.path, path);
       continue;
     }
     const warn = (message: string): void => report.warn(at, context.path, `${path}: ${message}`);
@@ -85,9 +82,4 @@ async function readFiles(
     }
   }
   return entries;
-}
-
-function ignoreUnreadable(error: unknown): undefined {
-  if (error instanceof InvalidTextError) throw error;
-  return undefined;
 }

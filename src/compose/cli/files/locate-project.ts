@@ -2,7 +2,7 @@ import { delimiter, dirname, join, resolve } from "node:path";
 import { ownValue } from "../../../base/object/own-value.ts";
 import type { CliEnvironment } from "../../../cli/cli-environment.ts";
 import type { Lookup } from "../../core/interpolate.ts";
-import { readVariables } from "./stack-files.ts";
+import { readVariables } from "./read-files.ts";
 
 /** In the order in which `docker compose` tries them. */
 const DEFAULT_FILES = ["compose.yaml", "compose.yml", "docker-compose.yml", "docker-compose.yaml"];

@@ -10,10 +10,10 @@ import { interpolateProject, type Lookup } from "../../core/interpolate.ts";
 import type { Located, LocatedMap, Position } from "../../core/located.ts";
 import { mergeProjectMaps, withoutResets } from "../../core/merge.ts";
 import { findingText, type Report } from "../../core/report.ts";
-import { decodeText, InvalidTextError } from "../../../cli/format/decode-text.ts";
+import { NOT_COMPOSE } from "../../core/load.ts";
 import { readYamlDocuments } from "./read-yaml.ts";
 import { expandHome } from "./stack-data.ts";
-import { readVariables } from "./stack-files.ts";
+import { readVariables, readComposeFile } from "./read-files.ts";
 
 /** Ends cycles of `include`, and files that include each other many times over. */
 const MAX_INCLUDES = 256;
@@ -55,14 +55,10 @@ export class ProjectLoader {
     const known = this.#parsed.get(path);
     if (known) return known;
     const name = this.#nameOf(path);
-    const source = await this.#read(path, name, reference);
+    const onFailure = reference && ((message: string) => fail(reference, message));
+    const source = await readComposeFile(this.#cli, path, name, onFailure);
     const documents = orRefuse(readYamlDocuments(source, name)).map((document) =>
-      document.kind === "map"
-        ? document
-        : fail(
-            { at: document.at, path: "" },
-            'is not a Compose file: it must be a map with the key "services"',
-          ),
+      document.kind === "map" ? document : fail({ at: document.at, path: "" }, NOT_COMPOSE),
     );
     this.#parsed.set(path, documents);
     return documents;
@@ -93,17 +89,6 @@ export class ProjectLoader {
     if (path === "-") return "stdin";
     const name = relative(this.#cli.folder, path);
     return name.length < path.length ? name : path;
-  }
-
-  async #read(path: string, name: string, reference: Reference | undefined): Promise<string> {
-    if (path === "-") return decodeText(await this.#cli.readInput(), name);
-    try {
-      return await this.#cli.readTextFile(path);
-    } catch (error) {
-      if (error instanceof InvalidTextError) throw error;
-      const message = `cannot read the Compose file ${name}: check that it exists and is readable`;
-      return reference ? fail(reference, message) : refuse(message);
-    }
   }
 
   #prepare(written: LocatedMap, { folder, lookup }: Scope): LocatedMap {

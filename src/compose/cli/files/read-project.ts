@@ -18,6 +18,7 @@ import {
   type ProjectLocation,
 } from "./locate-project.ts";
 import { ProjectLoader } from "./project-loader.ts";
+import { printFindings } from "./read-files.ts";
 
 export type { ProjectFlags };
 
@@ -48,9 +49,7 @@ export async function readProject(
   const { document, disabledServices } = normalize(loaded, { name, profiles, targets });
   const merged = await withEnvFiles(cli, document, scope, report);
   const project = loadProject(merged, { name, disabledServices, report });
-  for (const warning of report.warnings) cli.stderr.write(`${findingText(warning)}\n`);
-  // A file that several services extend is read for each of them.
-  if (report.errors.length > 0) refuse([...new Set(report.errors.map(findingText))].join("\n"));
+  printFindings(cli, report);
   const model = await withEmptyData(cli, project.model, scope);
   return { ...project, model, name, merged, ...scope, typedValues: report.typedValues };
 }

@@ -3,13 +3,12 @@ import type { Position } from "../../core/located.ts";
 import { keyAt } from "../../core/fields/read.ts";
 import { isExternal, type ComposeSecretOrConfig } from "../../core/fields/read-resources.ts";
 import type { ComposeService } from "../../core/fields/read-service.ts";
-import { findingText, Report } from "../../core/report.ts";
+import { Report } from "../../core/report.ts";
 import { scopedName } from "../../core/model.ts";
-import { InvalidTextError } from "../../../cli/format/decode-text.ts";
-import { ExitError } from "../../../cli/exit.ts";
 import { cut } from "../../../cli/notation/key-value.ts";
 import { parseEnvironmentFile } from "../../../cli/spec/environment.ts";
 import type { CliEnvironment } from "../../../cli/cli-environment.ts";
+import { printFindings, readOptional } from "./read-files.ts";
 import type { StackFiles } from "./stack-files.ts";
 
 /** Desired state of a stack's secret or config. */
@@ -59,8 +58,7 @@ export async function readStackData(
     configs: await readSpecs("configs"),
     environments,
   };
-  for (const warning of report.warnings) cli.stderr.write(`${findingText(warning)}\n`);
-  if (report.errors.length > 0) throw new ExitError(report.errors.map(findingText).join("\n"));
+  printFindings(cli, report);
   return data;
 }
 
@@ -149,15 +147,6 @@ async function environmentOf(
   return [...byName].map(([key, value]) => (value === null ? key : `${key}=${value}`)).sort();
 }
 
-function reportMissing(report: Report, at: Position, field: string, path: string): void {
+export function reportMissing(report: Report, at: Position, field: string, path: string): void {
   report.error(at, field, `cannot read ${path}: check that it exists, or set required: false`);
-}
-
-async function readOptional(cli: CliEnvironment, path: string): Promise<string | undefined> {
-  try {
-    return await cli.readTextFile(path);
-  } catch (error) {
-    if (error instanceof InvalidTextError) throw error;
-    return undefined;
-  }
 }

@@ -1,7 +1,6 @@
 import { entriesOf, fieldOf } from "../edit.ts";
-import { configs, networks, secrets, volumes } from "../fields/read-resources.ts";
 import { mapOf, record, text } from "../fields/read.ts";
-import { serviceNameProblem } from "../load.ts";
+import { serviceNameProblem, COMMON_KEYS } from "../load.ts";
 import { positionOf, type Located, type LocatedMap } from "../located.ts";
 import { checkReferences } from "../references.ts";
 import { Report } from "../report.ts";
@@ -29,14 +28,7 @@ export interface LoadedProject {
 }
 
 const file = record(
-  {
-    name: text,
-    services: mapOf(projectService, serviceNameProblem),
-    networks,
-    volumes,
-    secrets,
-    configs,
-  },
+  { name: text, services: mapOf(projectService, serviceNameProblem), ...COMMON_KEYS },
   { refused: { models: UNSUPPORTED_KEYS.models } },
 );
 
