@@ -14,7 +14,7 @@ import { newId } from "../../system/entropy.ts";
 import { tasksInSlotOf } from "../orchestrator/explain/cluster-view.ts";
 import { findFormerLeaseWait } from "../orchestrator/moves/leases.ts";
 import { updatesStartFirst } from "../orchestrator/moves/replacement.ts";
-import { isUnassigned, newestOf } from "../orchestrator/task-order.ts";
+import { isUnassigned, newestOf, isWanted } from "../orchestrator/task-order.ts";
 import { leasesOf } from "../replicated-store/records/lease-records.ts";
 import type { WriteTx } from "../store/store.ts";
 import type { AddressAllocator } from "../allocator/address-allocator.ts";
@@ -24,21 +24,62 @@ import {
   isServiceAllocated,
   waitingTask,
 } from "../allocator/allocate.ts";
+import { finalState } from "../orchestrator/mode.ts";
 import { updateTask } from "../store/update-task.ts";
 import type { LoopDeps } from "./loop-deps.ts";
-import { successorTask, type TaskOrigin, type TaskTarget } from "../specs/successor.ts";
+import { successorTask, type TaskTarget } from "../specs/successor.ts";
+
+interface LabelledTarget extends TaskTarget {
+  /** Task labels that tie a replacement to the task that it replaces. */
+  readonly labels?: Readonly<Record<string, string | undefined>>;
+}
 
 /** Creates a task and allocates it in the same transaction, which saves one log entry. */
 export function createTask(
   tx: WriteTx,
-  deps: LoopDeps,
+  { clock, entropy, allocator }: LoopDeps,
   service: Service,
-  target: TaskTarget,
+  target: LabelledTarget,
   desiredState: TaskState,
   reason?: string,
 ): Task {
-  const origin = originOf(deps, desiredState);
-  return addTask(tx, deps, service, successorTask(tx, service, target, origin, reason));
+  const at = timestampOf(clock.wallMs());
+  let task = successorTask(tx, service, target, { id: newId(entropy), at, desiredState }, reason);
+  // Tasks in a slot are ordered by creation time, so the new task must be the newest.
+  const predecessor = newestOf(tasksInSlotOf(tx, task));
+  const mayOverlap = predecessor !== undefined && updatesStartFirst(service);
+  const labels = { ...target.labels, [LABELS.startFirst.key]: mayOverlap ? "true" : undefined };
+  for (const [key, value] of Object.entries(labels)) task = withTaskLabel(task, key, value);
+  tx.create("task", tryAllocateTask(tx, allocator, task, service, at), predecessor?.meta.createdAt);
+  return must(tx.tasks.get(task.id), "a transaction reads its own writes");
+}
+
+/** Starts a task in the slot of `old`, which stays wanted until `endMove`. */
+export function startMove(
+  tx: WriteTx,
+  deps: LoopDeps,
+  old: Task,
+  target: Partial<LabelledTarget>,
+  reason: string,
+  desiredState = finalState(old),
+): Task {
+  const service = must(tryAllocateService(tx, deps.allocator, old.serviceId), "it has a service");
+  const slot = { slot: old.slot, nodeId: "", ...target };
+  return createTask(tx, deps, service, slot, desiredState, reason);
+}
+
+/** Completes the move of task `oldId` by stopping it, or cancels the move by stopping a replacement. */
+export function endMove(
+  tx: WriteTx,
+  deps: LoopDeps,
+  oldId: string,
+  stoppedId: string,
+  reason: string,
+): void {
+  const task = tx.tasks.get(stoppedId);
+  // A cancelled replacement leaves no history: the restart policy goes by a slot's newest task.
+  const desiredState = stoppedId === oldId ? TaskState.SHUTDOWN : TaskState.REMOVE;
+  if (task && isWanted(task)) requestStop(tx, deps, task, desiredState, reason);
 }
 
 /**
@@ -48,33 +89,15 @@ export function createTask(
 export function createHeldTask(
   tx: WriteTx,
   deps: LoopDeps,
-  service: Service,
   held: Task,
   where: "sameNode" | "elsewhere",
   reason: string,
 ): Task {
-  const allocated = tryAllocateService(tx, deps.allocator, service.id) ?? service;
   const stays = where === "sameNode";
-  const target = { slot: held.slot, nodeId: stays ? held.nodeId : "", spec: held };
-  const origin = originOf(deps, stays ? TaskState.READY : TaskState.RUNNING);
-  const task = successorTask(tx, allocated, target, origin, reason);
-  const attempt = String(isRetriedSuccessor(held) ? attemptOf(held) + 1 : 1);
-  const counted = withTaskLabel(task, LABELS.heldAttempt.key, stays ? attempt : undefined);
-  return addTask(tx, deps, allocated, withTaskLabel(counted, LABELS.heldTask.key, held.id));
-}
-
-function originOf({ clock, entropy }: LoopDeps, desiredState: TaskState): TaskOrigin {
-  return { id: newId(entropy), at: timestampOf(clock.wallMs()), desiredState };
-}
-
-function addTask(tx: WriteTx, { clock, allocator }: LoopDeps, service: Service, task: Task): Task {
-  // Tasks in a slot are ordered by creation time, so the new task must be the newest.
-  const predecessor = newestOf(tasksInSlotOf(tx, task));
-  const allocated = tryAllocateTask(tx, allocator, task, service, timestampOf(clock.wallMs()));
-  const mayOverlap = predecessor !== undefined && updatesStartFirst(service);
-  const labelled = withTaskLabel(allocated, LABELS.startFirst.key, mayOverlap ? "true" : undefined);
-  tx.create("task", labelled, predecessor?.meta.createdAt);
-  return must(tx.tasks.get(task.id), "a transaction reads its own writes");
+  const attempt = stays ? String(isRetriedSuccessor(held) ? attemptOf(held) + 1 : 1) : undefined;
+  const labels = { [LABELS.heldAttempt.key]: attempt, [LABELS.heldTask.key]: held.id };
+  const target = { nodeId: stays ? held.nodeId : "", spec: held, labels };
+  return startMove(tx, deps, held, target, reason, stays ? TaskState.READY : TaskState.RUNNING);
 }
 
 /**

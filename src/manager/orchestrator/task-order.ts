@@ -59,3 +59,7 @@ export function hasSpecVersion(task: Task, version: Task["specVersion"]): boolea
 export function isOfIteration(task: Task, iteration: Task["jobIteration"]): boolean {
   return (task.jobIteration?.index ?? 0) === (iteration?.index ?? 0);
 }
+
+export function isServing(task: Task): boolean {
+  return isWanted(task) && stateOf(task) === TaskState.RUNNING;
+}

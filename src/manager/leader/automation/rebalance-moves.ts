@@ -1,7 +1,6 @@
 import { unreachable } from "../../../base/assert.ts";
-import { TaskState, type TaskMove } from "../../../model/generated/types.ts";
+import type { TaskMove } from "../../../model/generated/types.ts";
 import { LABELS } from "../../../model/labels/table.ts";
-import { withTaskLabel } from "../../../model/labels/task-cause.ts";
 import { isReady } from "../../../scheduler/filters.ts";
 import {
   nextRebalanceStep,
@@ -14,9 +13,8 @@ import {
   rebalanceStateOf,
 } from "../../replicated-store/records/balancing-records.ts";
 import type { WriteTx } from "../../store/store.ts";
-import { updateTask } from "../../store/update-task.ts";
 import type { LoopDeps } from "../loop-deps.ts";
-import { createTask, requestStop } from "../task-writes.ts";
+import { endMove, startMove } from "../task-writes.ts";
 import { obstacleOf } from "./rebalance-plan.ts";
 
 /** Twice the largest batch, so that a client that polls sees how each move ended. */
@@ -33,19 +31,12 @@ export function startMoves(tx: WriteTx, deps: LoopDeps, planned: readonly TaskMo
     const node = tx.nodes.get(move.toNodeId);
     const isValid =
       service && old && node && isWanted(old) && isReady(node) && !obstacleOf(tx, service);
-    return isValid ? { move, service, slot: old.slot } : [];
+    return isValid ? { move, old } : [];
   });
-  const started = valid.map(({ move, service, slot }) => {
+  const started = valid.map(({ move, old }) => {
     const reason = `rebalancing moves task ${move.taskId} from ${move.from}: ${move.reason}`;
-    const task = createTask(
-      tx,
-      deps,
-      service,
-      { slot, nodeId: move.toNodeId },
-      TaskState.RUNNING,
-      reason,
-    );
-    updateTask(tx, withTaskLabel(task, LABELS.rebalancedTask.key, move.taskId));
+    const labels = { [LABELS.rebalancedTask.key]: old.id };
+    const task = startMove(tx, deps, old, { nodeId: move.toNodeId, labels }, reason);
     return { ...move, newTaskId: task.id, state: "moving", atMs: Math.floor(deps.clock.wallMs()) };
   });
   if (started.length === 0) return;
@@ -81,22 +72,18 @@ export function advanceMoves(tx: WriteTx, deps: LoopDeps, firstSeenMs: Map<strin
 
 function apply(tx: WriteTx, deps: LoopDeps, move: TaskMove, step: RebalanceStep): TaskMove {
   const atMs = Math.floor(deps.clock.wallMs());
-  const stop = (taskId: string, desired: TaskState, reason: string): void => {
-    const task = tx.tasks.get(taskId);
-    if (task && isWanted(task)) requestStop(tx, deps, task, desired, reason);
-  };
+  const stop = (id: string, reason: string): void => endMove(tx, deps, move.taskId, id, reason);
   switch (step.kind) {
     case "wait":
       return move;
     case "stopOld":
-      stop(move.taskId, TaskState.SHUTDOWN, `rebalancing moved it to ${move.to}: ${move.reason}`);
+      stop(move.taskId, `rebalancing moved it to ${move.to}: ${move.reason}`);
       return move;
     case "finish":
       return { ...move, state: "moved", atMs };
     case "cancel":
     case "fail": {
-      // A cancelled task leaves no history: the restart policy goes by a slot's newest task.
-      stop(move.newTaskId, TaskState.REMOVE, `its move was given up: ${step.because}`);
+      stop(move.newTaskId, `its move was given up: ${step.because}`);
       return {
         ...move,
         state: step.kind === "fail" ? "failed" : "cancelled",

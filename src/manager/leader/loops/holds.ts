@@ -21,7 +21,7 @@ import type { WriteTx } from "../../store/store.ts";
 import type { LoopDeps } from "../loop-deps.ts";
 import { MAX_WRITES, type Reconciler } from "../reconciler.ts";
 import { storedAges } from "../stored-ages.ts";
-import { createHeldTask, requestStop } from "../task-writes.ts";
+import { createHeldTask, requestStop, endMove } from "../task-writes.ts";
 
 /** Each stop writes the old task and its successor. */
 const MAX_STOPS = MAX_WRITES / 2;
@@ -72,7 +72,7 @@ function startStandIns(tx: WriteTx, deps: LoopDeps, node: Node, ageMs: AgeOf): n
     waitsMs.push(step.kind === "wait" ? step.inMs : 0);
     if (step.kind === "wait" || createdCount++ >= MAX_WRITES) continue;
     const reason = `all replicas run on ${displayName(node)}, which is held`;
-    createHeldTask(tx, deps, view.service, step.task, "elsewhere", reason);
+    createHeldTask(tx, deps, step.task, "elsewhere", reason);
   }
   return waitsMs.length > 0 ? Math.min(...waitsMs) : undefined;
 }
@@ -97,10 +97,10 @@ function stop(tx: WriteTx, deps: LoopDeps, service: Service, task: Task, node: N
   const { cancelled, replacement } = planHeldStop({ service, task, node, slotTasks });
   const held = `${displayName(node)} was held`;
   for (const other of cancelled)
-    requestStop(tx, deps, other, TaskState.REMOVE, `it did not run in time when ${held}`);
-  requestStop(tx, deps, task, TaskState.SHUTDOWN, held);
+    endMove(tx, deps, task.id, other.id, `it did not run in time when ${held}`);
+  endMove(tx, deps, task.id, task.id, held);
   if (!replacement)
-    createHeldTask(tx, deps, service, task, "sameNode", `task ${task.id} stopped when ${held}`);
+    createHeldTask(tx, deps, task, "sameNode", `task ${task.id} stopped when ${held}`);
 }
 
 /**

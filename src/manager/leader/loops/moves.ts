@@ -1,9 +1,7 @@
-import { unreachable } from "../../../base/assert.ts";
-import { TaskState, type Service, type Task } from "../../../model/generated/types.ts";
+import type { Task } from "../../../model/generated/types.ts";
 import { patienceMs } from "../../../model/labels/service-options.ts";
 import { isHeld } from "../../../model/node/hold.ts";
 import { departureCause } from "../../orchestrator/explain/cause.ts";
-import { finalState } from "../../orchestrator/mode.ts";
 import { awaitsNode, nextDownNodeStep } from "../../orchestrator/moves/down-node.ts";
 import { nextDrainStep } from "../../orchestrator/moves/drain.ts";
 import type { MoveStep } from "../../orchestrator/moves/replacement.ts";
@@ -12,7 +10,7 @@ import { byAge, isOfIteration, isWanted } from "../../orchestrator/task-order.ts
 import type { ChangeOf, ReadTx, WriteTx } from "../../store/store.ts";
 import type { LoopDeps } from "../loop-deps.ts";
 import type { Reconciler } from "../reconciler.ts";
-import { createTask, requestStop, tryAllocateService } from "../task-writes.ts";
+import { endMove, startMove } from "../task-writes.ts";
 import { storedAges } from "../stored-ages.ts";
 import { WaitingKeys } from "../waiting-keys.ts";
 import { isRebalancing } from "../../orchestrator/moves/rebalance.ts";
@@ -61,8 +59,7 @@ export function moves(deps: LoopDeps): Reconciler {
       const node = tx.nodes.get(task.nodeId);
       if (isHeld(node) || isRebalancing(tx, task)) return undefined; // See `holds` and `Rebalancer`.
       const view = { service, task, node, slotTasks: tx.tasks.inSlot(task.serviceId, task.slot) };
-      if (!awaitsNode(task, node))
-        return apply(tx, deps, service, task, nextDrainStep({ ...view, ageMs }));
+      if (!awaitsNode(task, node)) return apply(tx, deps, task, nextDrainStep({ ...view, ageMs }));
       undecided.add(taskId, [service.id, CLUSTER]);
       const step = nextDownNodeStep({
         ...view,
@@ -70,7 +67,7 @@ export function moves(deps: LoopDeps): Reconciler {
         patienceMs: patienceMs(service, tx.clusters.all()[0]),
         allNodes: () => tx.nodes.all(),
       });
-      return apply(tx, deps, service, task, step);
+      return apply(tx, deps, task, step);
     },
   };
 }
@@ -144,32 +141,10 @@ function mayFitOthers(change: ChangeOf<"node">): boolean {
   );
 }
 
-function apply(
-  tx: WriteTx,
-  deps: LoopDeps,
-  service: Service,
-  task: Task,
-  step: MoveStep,
-): number | undefined {
-  switch (step.kind) {
-    case "none":
-      return undefined;
-    case "wait":
-      return step.inMs;
-    case "createReplacement": {
-      const allocated = tryAllocateService(tx, deps.allocator, service.id) ?? service;
-      const reason = `task ${task.id} has to move: ${departureCause(tx, task)}`;
-      createTask(tx, deps, allocated, { slot: task.slot, nodeId: "" }, finalState(task), reason);
-      return undefined; // Creating the task requeues this key.
-    }
-    case "stop": {
-      const surplus = tx.tasks.get(step.taskId);
-      // A cancelled replacement leaves no history: the restart policy goes by a slot's newest task.
-      const desired = step.taskId === task.id ? TaskState.SHUTDOWN : TaskState.REMOVE;
-      if (surplus) requestStop(tx, deps, surplus, desired, step.because);
-      return undefined;
-    }
-    default:
-      return unreachable(step);
-  }
+/** Returns the delay until the next step. A write requeues the task. */
+function apply(tx: WriteTx, deps: LoopDeps, task: Task, step: MoveStep): number | undefined {
+  if (step.kind === "createReplacement")
+    startMove(tx, deps, task, {}, `task ${task.id} has to move: ${departureCause(tx, task)}`);
+  if (step.kind === "stop") endMove(tx, deps, task.id, step.taskId, step.because);
+  return step.kind === "wait" ? step.inMs : undefined;
 }

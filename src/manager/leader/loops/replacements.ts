@@ -70,7 +70,7 @@ function restart(tx: WriteTx, deps: LoopDeps, task: Task): void {
   const reason = replacementCause(tx, task, slotTasks);
   const successor =
     decision === "retry"
-      ? createHeldTask(tx, deps, service, task, "sameNode", reason)
+      ? createHeldTask(tx, deps, task, "sameNode", reason)
       : createTask(tx, deps, service, target, TaskState.READY, reason);
   startIfDue(tx, deps, successor);
 }

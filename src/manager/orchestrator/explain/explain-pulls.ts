@@ -2,7 +2,8 @@ import { counted } from "../../../model/board/text.ts";
 import type { Service, Task } from "../../../model/generated/types.ts";
 import { hasOtherImage } from "../../../model/labels/early-pull.ts";
 import { displayName } from "../../../model/node/node-name.ts";
-import { isServing, nodePulls, type NodePull } from "../update/early-pulls.ts";
+import { isServing } from "../task-order.ts";
+import { nodePulls, type NodePull } from "../update/early-pulls.ts";
 import { isUpdating } from "../update/update-slots.ts";
 import type { ClusterView } from "./cluster-view.ts";
 

@@ -5,7 +5,7 @@ import { isTerminal } from "../../../model/task/task-state.ts";
 import { isJob, isPerNode } from "../mode.ts";
 import { isDown, isVacated } from "../node-fitness.ts";
 import { mayRestart } from "../restart.ts";
-import { byAge, isWanted, newestOf, stateOf } from "../task-order.ts";
+import { byAge, isWanted, newestOf, stateOf, isServing } from "../task-order.ts";
 import type { MoveStep, MoveView } from "./replacement.ts";
 import { isHalted } from "../update/canary-specs.ts";
 
@@ -60,6 +60,5 @@ export function exhaustedReplacementOf(task: Task, slotTasks: readonly Task[]): 
 
 /** A short task may be reported as complete without having been reported as running. */
 function hasRun(task: Task): boolean {
-  const state = stateOf(task);
-  return state === TaskState.COMPLETE || (state === TaskState.RUNNING && isWanted(task));
+  return stateOf(task) === TaskState.COMPLETE || isServing(task);
 }

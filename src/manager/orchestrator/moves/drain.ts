@@ -1,6 +1,5 @@
 import {
   NodeSpec_Availability,
-  TaskState,
   type Node,
   type Service,
   type Task,
@@ -8,10 +7,8 @@ import {
 import { drainLimitMs, drainsStartFirst } from "../../../model/labels/service-options.ts";
 import { durationText } from "../../../model/duration-text.ts";
 import { availabilityOf, isDown, isInvalidNode } from "../node-fitness.ts";
-import { byAge, createdAtMs, isWanted, stateOf, type AgeOf } from "../task-order.ts";
+import { byAge, createdAtMs, isWanted, isServing, type AgeOf } from "../task-order.ts";
 import { resolveCancelledMove, type MoveStep, type MoveView } from "./replacement.ts";
-
-export type DrainStep = MoveStep;
 
 export interface DrainView extends MoveView {
   readonly ageMs: AgeOf;
@@ -24,8 +21,7 @@ export interface DrainView extends MoveView {
 export function leavesGracefully(service: Service, task: Task, node: Node | undefined): boolean {
   return (
     service.spec.replicated !== undefined &&
-    isWanted(task) &&
-    stateOf(task) === TaskState.RUNNING &&
+    isServing(task) &&
     node !== undefined &&
     !isDown(node) &&
     availabilityOf(node) === NodeSpec_Availability.DRAIN &&
@@ -38,15 +34,14 @@ export function leavesGracefully(service: Service, task: Task, node: Node | unde
  * expires, so that a full cluster cannot block a drain. If the drain is cancelled first, stops the
  * replacement instead.
  */
-export function nextDrainStep(view: DrainView): DrainStep {
+export function nextDrainStep(view: DrainView): MoveStep {
   const { service, task, slotTasks, node } = view;
   if (!isWanted(task)) return { kind: "none" };
   if (!isInvalidNode(node)) return resolveCancelledMove(view);
   if (!leavesGracefully(service, task, node)) return { kind: "none" };
 
   const newer = slotTasks.filter((other) => byAge(other, task) > 0);
-  const replacements = newer.filter(isWanted);
-  const running = replacements.find((other) => stateOf(other) === TaskState.RUNNING);
+  const running = newer.find(isServing);
   if (running) {
     const because = `its node is drained and task ${running.id} runs in its place`;
     return { kind: "stop", taskId: task.id, because };

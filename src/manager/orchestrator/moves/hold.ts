@@ -19,6 +19,7 @@ import {
   isUnassigned,
   isWanted,
   stateOf,
+  isServing,
   type AgeOf,
 } from "../task-order.ts";
 import { replacementsOf, type MoveView } from "./replacement.ts";
@@ -66,7 +67,7 @@ export function holdViewsOf(view: ClusterView, node: Node): readonly HoldView[] 
 
 /** True if the task keeps its service available while the node is held. */
 export function runsElsewhere({ node, nodes }: HoldView, task: Task): boolean {
-  return task.nodeId !== node.id && isRunning(task) && !isInvalidNode(nodes.get(task.nodeId));
+  return task.nodeId !== node.id && isServing(task) && !isInvalidNode(nodes.get(task.nodeId));
 }
 
 /**
@@ -79,7 +80,7 @@ export function findReplicaToMove(view: HoldView): Task | undefined {
   const hasStopped = (task: Task): boolean => task.nodeId === node.id && isWaitingSuccessor(task);
   if (tasks.some((task) => runsElsewhere(view, task) || hasStopped(task))) return undefined;
   const [task] = tasks
-    .filter((each) => each.nodeId === node.id && isRunning(each))
+    .filter((each) => each.nodeId === node.id && isServing(each))
     .sort((left, right) => left.slot - right.slot);
   if (!task || needsLease(task)) return undefined;
   if (mountsNamedVolume(task.spec) || sharedStorageOf(task.spec).length > 0) return undefined;
@@ -111,10 +112,6 @@ export function nextStandInStep(view: HoldView, ageMs: AgeOf): StandInStep {
 
 export function planHeldStop(view: MoveView): HeldStop {
   const replacements = replacementsOf(view);
-  const replacement = replacements.find(isRunning);
+  const replacement = replacements.find(isServing);
   return { replacement, cancelled: replacement ? [] : replacements };
-}
-
-function isRunning(task: Task): boolean {
-  return isWanted(task) && stateOf(task) === TaskState.RUNNING;
 }

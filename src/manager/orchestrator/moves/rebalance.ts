@@ -20,11 +20,10 @@ import type { ClusterView } from "../explain/cluster-view.ts";
 import { acceptsNewTasks } from "../modes/global.ts";
 import { isLive, isUnassigned, isWanted, stateOf } from "../task-order.ts";
 import { isUpdating } from "../update/update-slots.ts";
+import { DEFAULT_MONITOR_MS } from "../update/update.ts";
 
 /** The new task is preassigned, so it would wait indefinitely for a node that has filled up. */
 const SCHEDULING_LIMIT_MS = 15_000;
-/** As for an update. */
-const DEFAULT_MONITOR_MS = 5000;
 /** Longest wait for the old task's resources. Its grace period may be hours. */
 const STOP_LIMIT_MS = 60_000;
 const FAILURE_MEMORY_MS = 3_600_000;

@@ -10,7 +10,7 @@ import {
 import { heldTaskOf } from "../../../model/node/hold.ts";
 import { isDirty } from "../dirty.ts";
 import type { ClusterView } from "../explain/cluster-view.ts";
-import { byAge, hasSpecVersion, isLive, isWanted, stateOf } from "../task-order.ts";
+import { byAge, hasSpecVersion, isLive, isWanted, stateOf, isServing } from "../task-order.ts";
 import { LABELS } from "../../../model/labels/table.ts";
 
 // A task on a drained or down node stays wanted while its replacement starts, because a desired
@@ -74,7 +74,7 @@ export function resolveCancelledMove(view: MoveView): MoveStep {
   );
   const [first] = replacements;
   if (first === undefined || stateOf(task) > TaskState.RUNNING) return { kind: "none" };
-  const running = replacements.find((other) => stateOf(other) === TaskState.RUNNING);
+  const running = replacements.find(isServing);
   return running
     ? { kind: "stop", taskId: task.id, because: `task ${running.id} runs in its place` }
     : { kind: "stop", taskId: first.id, because: `task ${task.id} can stay on its node` };

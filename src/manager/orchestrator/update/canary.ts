@@ -13,7 +13,7 @@ import { durationMs, timestampMs } from "../../../model/time.ts";
 import { isDirty } from "../dirty.ts";
 import { isInvalidNode } from "../node-fitness.ts";
 import { completedOrFailed } from "../restart.ts";
-import { createdAtMs, isWanted, reachedAtMs } from "../task-order.ts";
+import { createdAtMs, isWanted, reachedAtMs, isServing } from "../task-order.ts";
 import {
   STARTING,
   canaryCountOf,
@@ -22,7 +22,7 @@ import {
   stableService,
   hasCanary,
 } from "./canary-specs.ts";
-import { cancelPulls, isServing } from "./early-pulls.ts";
+import { cancelPulls } from "./early-pulls.ts";
 import {
   START_TOLERANCE_MS,
   type SlotsView,

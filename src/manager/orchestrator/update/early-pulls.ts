@@ -1,12 +1,6 @@
 import { satisfiesAll } from "../../../model/constraint.ts";
 import { durationText } from "../../../model/duration-text.ts";
-import {
-  NodeRole,
-  TaskState,
-  type Node,
-  type Service,
-  type Task,
-} from "../../../model/generated/types.ts";
+import { NodeRole, type Node, type Service, type Task } from "../../../model/generated/types.ts";
 import { earlyPullOf, hasOtherImage, specVersionOf } from "../../../model/labels/early-pull.ts";
 import { updateLimitMs } from "../../../model/labels/service-options.ts";
 import { FEATURES, hasFeature } from "../../../model/node/features.ts";
@@ -16,7 +10,7 @@ import { timestampMs } from "../../../model/time.ts";
 import { acceptsNewTasks } from "../modes/global.ts";
 import { updatesStartFirst } from "../moves/replacement.ts";
 import { isInvalidNode } from "../node-fitness.ts";
-import { isWanted, stateOf, type AgeOf } from "../task-order.ts";
+import { isWanted, isServing, type AgeOf } from "../task-order.ts";
 import type { SlotsView, UpdateSlot } from "./update-slots.ts";
 
 /** Nodes that pull at a time, unless the update's parallelism is higher. Protects the registry. */
@@ -187,8 +181,4 @@ function pullTasksOf(slots: readonly UpdateSlot[]): readonly Task[] {
 
 function needsImage(task: Task, service: Service): boolean {
   return isServing(task) && hasOtherImage(task, service);
-}
-
-export function isServing(task: Task): boolean {
-  return isWanted(task) && stateOf(task) === TaskState.RUNNING;
 }
