@@ -73,3 +73,5 @@ export interface Task extends Meta {
   }[];
   readonly JobIteration?: { readonly Index?: number };
 }
+
+export const ENDED_STATES = ["complete", "shutdown", "failed", "rejected", "remove", "orphaned"];

@@ -1,4 +1,4 @@
-import type { Task } from "../engine-api/task.ts";
+import { ENDED_STATES, type Task } from "../engine-api/task.ts";
 import { timeOrder } from "../format/ago.ts";
 
 /** Only the tasks of a job are meant to exit, so for other tasks exit code 0 is a failure too. */
@@ -31,11 +31,10 @@ export function describeCauses(tasks: readonly Task[]): readonly string[] {
 }
 
 const MAX_CAUSES = 3;
-const ENDED = new Set(["complete", "shutdown", "failed", "rejected", "remove", "orphaned"]);
 
 /** True if the task should run and has not ended. */
 export function isCurrent({ DesiredState: desired, Status: status }: Task): boolean {
-  return desired !== "shutdown" && desired !== "remove" && !ENDED.has(status.State);
+  return desired !== "shutdown" && desired !== "remove" && !ENDED_STATES.includes(status.State);
 }
 
 /** True if the task waits for a node or an address that is not available. */

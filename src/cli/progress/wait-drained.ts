@@ -1,25 +1,15 @@
-import { OperationalError, errorCodeOf } from "../../base/errors.ts";
 import { formatDuration } from "../../base/notation/duration.ts";
 import type { CommandContext } from "../command.ts";
 import type { Node } from "../engine-api/node.ts";
-import type { Task } from "../engine-api/task.ts";
-import { EXIT, ExitError } from "../exit.ts";
+import { ENDED_STATES, type Task } from "../engine-api/task.ts";
+import { ExitError } from "../exit.ts";
 import { filterQuery } from "../flags/filter-flag.ts";
 import { nameTasks } from "../client/task-names.ts";
-import { isTransient } from "./wait.ts";
+import { inBackground, poll } from "./poll.ts";
 
 const POLL_MS = 500;
-const MAX_OUTAGE_MS = 15_000;
 const NS_PER_MS = 1e6;
 const MAX_LISTED_TASKS = 5;
-const TERMINAL_STATES = new Set([
-  "complete",
-  "shutdown",
-  "failed",
-  "rejected",
-  "remove",
-  "orphaned",
-]);
 
 /**
  * Waits until a drained node has no tasks left, printing the remaining count. Rejects after
@@ -30,39 +20,26 @@ export async function waitUntilDrained(
   node: Node,
   timeout: number | undefined,
 ): Promise<void> {
-  const { clock, interrupt, stdout } = context;
+  const { clock, program, stdout } = context;
   const name = node.Description.Hostname ?? node.ID;
-  const startMs = clock.monotonicMs();
-  let lastResponseMs = startMs;
+  const endMs = clock.monotonicMs() + (timeout ?? Infinity) / NS_PER_MS;
+  const options = { intervalMs: POLL_MS, interrupted: inBackground(`${program} node ps ${name}`) };
+  const read = () => tasksLeft(context, node.ID);
   let lastLine = "";
-  for (;;) {
-    const remaining = await tasksLeft(context, node.ID).catch((error: unknown) => {
-      if (errorCodeOf(error) === "cancelled") throw interruptedError(context, name, error);
-      if (!isTransient(error) || clock.monotonicMs() - lastResponseMs > MAX_OUTAGE_MS) throw error;
-      return undefined; // Probably a leader election: retry.
-    });
-    if (remaining) {
-      lastResponseMs = clock.monotonicMs();
-      const line =
-        remaining.length === 0 ? `${name} is empty` : `${name}: ${countOf(remaining)} left`;
-      if (line !== lastLine) stdout.write(`${line}\n`);
-      lastLine = line;
-      if (remaining.length === 0) return;
-      if (timeout !== undefined && lastResponseMs - startMs >= timeout / NS_PER_MS) {
-        throw await timeoutError(context, name, remaining, timeout);
-      }
-    }
-    await clock.sleep(POLL_MS, interrupt);
-    if (interrupt.aborted) {
-      throw interruptedError(context, name, new OperationalError("cancelled", "Interrupted"));
-    }
-  }
+  const remaining = await poll(context, options, read, (tasks) => {
+    const line = tasks.length === 0 ? `${name} is empty` : `${name}: ${countOf(tasks)} left`;
+    if (line !== lastLine) stdout.write(`${line}\n`);
+    lastLine = line;
+    return tasks.length === 0 || clock.monotonicMs() >= endMs;
+  });
+  if (timeout !== undefined && remaining.length > 0)
+    throw await timeoutError(context, name, remaining, timeout);
 }
 
 async function tasksLeft({ client }: CommandContext, nodeId: string): Promise<readonly Task[]> {
   const filters = filterQuery([["node", nodeId]]);
   const tasks = await client.get<Task[]>("/tasks", { filters });
-  return tasks.filter(({ Status: status }) => !TERMINAL_STATES.has(status.State));
+  return tasks.filter(({ Status: status }) => !ENDED_STATES.includes(status.State));
 }
 
 function countOf(tasks: readonly Task[]): string {
@@ -84,13 +61,5 @@ async function timeoutError(
   return new ExitError(
     `${name} still has ${countOf(remaining)} after ${formatDuration(timeout)}: ${descriptions.join(", ")}${more}\n` +
       `The operation continues in background: use '${program} node ps ${name}' to check progress.`,
-  );
-}
-
-function interruptedError({ program }: CommandContext, name: string, cause: unknown): ExitError {
-  return new ExitError(
-    `Operation continuing in background.\nUse '${program} node ps ${name}' to check progress.`,
-    EXIT.interrupted,
-    { cause },
   );
 }

@@ -1,13 +1,10 @@
-import { OperationalError, errorCodeOf } from "../../base/errors.ts";
 import type { CommandContext } from "../command.ts";
 import type { TlsInfo } from "../engine-api/common.ts";
 import type { Node } from "../engine-api/node.ts";
 import type { Swarm } from "../engine-api/swarm.ts";
-import { EXIT, ExitError } from "../exit.ts";
-import { isTransient } from "./wait.ts";
+import { inBackground, poll } from "./poll.ts";
 
 const POLL_MS = 500;
-const MAX_OUTAGE_MS = 15_000;
 const MAX_LISTED_NODES = 5;
 
 /**
@@ -18,27 +15,19 @@ export async function waitForRoot(
   context: CommandContext,
   print: (line: string) => void,
 ): Promise<Swarm> {
-  const { client, clock, interrupt } = context;
-  let lastResponseMs = clock.monotonicMs();
+  const { client, program } = context;
+  const purpose = "check progress: TLS STATUS is Ready for rotated nodes";
+  const options = { intervalMs: POLL_MS, interrupted: inBackground(`${program} node ls`, purpose) };
+  const read = async () =>
+    [await client.get<Swarm>("/swarm"), await client.get<Node[]>("/nodes")] as const;
   let lastLine = "";
-  for (;;) {
-    try {
-      const swarm = await client.get<Swarm>("/swarm");
-      const nodes = await client.get<Node[]>("/nodes");
-      lastResponseMs = clock.monotonicMs();
-      const { line, isDone } = assess(swarm, nodes);
-      if (line !== lastLine) print(line);
-      lastLine = line;
-      if (isDone) return swarm;
-    } catch (error) {
-      if (errorCodeOf(error) === "cancelled") throw interruptedError(context, error);
-      // Connections are re-established during the rotation.
-      if (!isTransient(error) || clock.monotonicMs() - lastResponseMs > MAX_OUTAGE_MS) throw error;
-    }
-    await clock.sleep(POLL_MS, interrupt);
-    if (interrupt.aborted)
-      throw interruptedError(context, new OperationalError("cancelled", "Interrupted"));
-  }
+  const [swarm] = await poll(context, options, read, (state) => {
+    const { line, isDone } = assess(...state);
+    if (line !== lastLine) print(line);
+    lastLine = line;
+    return isDone;
+  });
+  return swarm;
 }
 
 function assess(
@@ -68,12 +57,4 @@ function namesOf(nodes: readonly Node[]): string {
     );
   const more = nodes.length > MAX_LISTED_NODES ? [`${nodes.length - MAX_LISTED_NODES} more`] : [];
   return [...names, ...more].join("; ");
-}
-
-function interruptedError({ program }: CommandContext, cause: unknown): ExitError {
-  return new ExitError(
-    `Operation continuing in background.\nUse '${program} node ls' to check progress: TLS STATUS is Ready for rotated nodes.`,
-    EXIT.interrupted,
-    { cause },
-  );
 }

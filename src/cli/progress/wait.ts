@@ -1,4 +1,4 @@
-import { errorCodeOf, OperationalError, reasonOf } from "../../base/errors.ts";
+import { errorCodeOf, OperationalError } from "../../base/errors.ts";
 import { formatDuration } from "../../base/notation/duration.ts";
 import { deepEqual } from "../../base/object/deep-equal.ts";
 import { LABELS } from "../../model/labels/table.ts";
@@ -22,12 +22,11 @@ import { ProgressDisplay } from "./progress-display.ts";
 import { SERVICE_STALL_MS, StallDetector, type Observation } from "./stall-detector.ts";
 import { pausedError, stalledError } from "./wait-errors.ts";
 import { canaryPhaseIn } from "../../model/board/canary-phase.ts";
+import { inBackground, outageTolerance, type OutageTolerance } from "./poll.ts";
 
 /** Source: docker, cli/command/service/progress/progress.go. */
 const POLL_MS = 200;
 const DEFAULT_MONITOR_MS = 5000;
-/** Give up if the daemon is unavailable for this long. Long enough for a leader election. */
-const MAX_OUTAGE_MS = 15_000;
 /** A job with no active task for this long has failed. Shorter gaps between tasks are normal. */
 const STUCK_MS = 5000;
 const NS_PER_MS = 1e6;
@@ -62,12 +61,8 @@ export async function waitForService(
     while (!(await watch.poll())) await context.clock.sleep(POLL_MS, context.interrupt);
   } catch (error) {
     if (errorCodeOf(error) !== "cancelled") throw error;
-    throw new ExitError(
-      "Operation continuing in background.\n" +
-        `Use '${context.program} service ps ${watch.name}' to check progress.`,
-      EXIT.interrupted,
-      { cause: error },
-    );
+    const message = inBackground(`${context.program} service ps ${watch.name}`);
+    throw new ExitError(message, EXIT.interrupted, { cause: error });
   }
 }
 
@@ -78,7 +73,7 @@ class ServiceWatcher {
   readonly #display: ProgressDisplay;
   readonly #stalls: StallDetector;
   readonly #startMs: number;
-  #lastResponseMs: number;
+  readonly #tolerate: OutageTolerance;
   #convergedMs: number | undefined;
   #hasConverged = false;
   #stuckMs: number | undefined;
@@ -95,8 +90,8 @@ class ServiceWatcher {
     this.#options = options;
     this.#display = new ProgressDisplay(options.quiet ? NULL_OUTPUT : context.stdout);
     this.#stalls = options.stalls ?? new StallDetector(SERVICE_STALL_MS);
-    this.#lastResponseMs = context.clock.monotonicMs();
-    this.#startMs = options.startMs ?? this.#lastResponseMs;
+    this.#tolerate = outageTolerance(context.clock);
+    this.#startMs = options.startMs ?? context.clock.monotonicMs();
   }
 
   /** Service name for use in messages. */
@@ -108,7 +103,7 @@ class ServiceWatcher {
   async poll(): Promise<boolean> {
     if (this.#context.interrupt.aborted) throw new OperationalError("cancelled", "Interrupted");
     this.#checkTimeout();
-    const observation = await this.#tryObserve();
+    const observation = await this.#tolerate(observe(this.#context.client, this.#reference));
     if (observation === undefined) return false;
     const { service, assessment } = observation;
     this.#last = assessment;
@@ -181,19 +176,6 @@ class ServiceWatcher {
     return true;
   }
 
-  /** Returns undefined on a transient failure, such as a leader election. */
-  async #tryObserve(): Promise<Observation | undefined> {
-    try {
-      const observation = await observe(this.#context.client, this.#reference);
-      this.#lastResponseMs = this.#context.clock.monotonicMs();
-      return observation;
-    } catch (error) {
-      const outageMs = this.#context.clock.monotonicMs() - this.#lastResponseMs;
-      if (!isTransient(error) || outageMs > MAX_OUTAGE_MS) throw error;
-      return undefined;
-    }
-  }
-
   /** Fails the wait if a job's tasks have failed permanently. */
   #checkStuck(assessment: Assessment, nowMs: number): void {
     if (!assessment.isStuck) this.#stuckMs = undefined;
@@ -244,11 +226,6 @@ export async function observe(client: EngineClient, reference: string): Promise<
 function monitorMs({ Spec: { UpdateConfig: policy } }: Service): number {
   const monitor = Number(policy?.Monitor ?? 0);
   return monitor === 0 ? DEFAULT_MONITOR_MS : monitor / NS_PER_MS;
-}
-
-/** True for errors caused by a leader election or a daemon restart. */
-export function isTransient(error: unknown): boolean {
-  return errorCodeOf(error) === "unavailable" || reasonOf(error) === "noLeader";
 }
 
 function describeShortfall(assessment: Assessment | undefined): string {

@@ -1,16 +1,13 @@
-import { errorCodeOf } from "../../../base/errors.ts";
-import { retry } from "../../../system/async/retry.ts";
+import { must } from "../../../base/assert.ts";
 import { defineCommand, PLAN_FLAG, type CommandContext } from "../../command.ts";
 import { jobPath, type Job, type JobRun } from "../../engine-api/job.ts";
-import { EXIT, ExitError } from "../../exit.ts";
+import { ExitError } from "../../exit.ts";
 import { switchFlag } from "../../flags/flag.ts";
 import { showPlan } from "../../../plans/cli/show-plan.ts";
-import { isTransient } from "../../progress/wait.ts";
+import { poll } from "../../progress/poll.ts";
 import { tasksOfRun } from "./job-logs.ts";
 
 const POLL_MS = 250;
-/** Long enough for a leader election. */
-const MAX_OUTAGE_MS = 15_000;
 
 export const run = defineCommand({
   name: "run",
@@ -42,13 +39,7 @@ export const run = defineCommand({
       stdout.write(`${number}\n`);
       return;
     }
-    const { State: state, Reason: reason } = await waitForRun(context, name, number).catch(
-      (error: unknown) => {
-        if (errorCodeOf(error) !== "cancelled") throw error;
-        const advice = `The run continues in the background. Use '${program} job ls ${name}' to check it.`;
-        throw new ExitError(advice, EXIT.interrupted, { cause: error });
-      },
-    );
+    const { State: state, Reason: reason } = await waitForRun(context, name, number);
     if (state !== "succeeded") {
       throw new ExitError(
         `run ${number} of ${name} ${state === "failed" ? state : "was stopped"}: ${reason}\n` +
@@ -61,18 +52,17 @@ export const run = defineCommand({
 
 /** Prints each new state of the run's tasks. */
 async function waitForRun(context: CommandContext, name: string, number: number): Promise<JobRun> {
-  const { client, clock, stdout, interrupt: signal } = context;
-  let printed = "";
-  for (;;) {
-    const startMs = clock.monotonicMs();
-    const backoff = (error: unknown): number | undefined =>
-      isTransient(error) && clock.monotonicMs() - startMs < MAX_OUTAGE_MS ? POLL_MS : undefined;
-    const [job, tasks] = await retry({ clock, signal, backoff }, async () => {
-      const read = await client.get<Job>(jobPath(name));
-      return [read, await tasksOfRun(context, read, number)] as const;
-    });
+  const { client, program, stdout } = context;
+  const interrupted = `The run continues in the background. Use '${program} job ls ${name}' to check it.`;
+  const options = { intervalMs: POLL_MS, interrupted };
+  const read = async () => {
+    const job = await client.get<Job>(jobPath(name));
     const found = job.Runs.find((each) => each.Number === number);
-    if (found && found.State !== "running") return found;
+    return { job, found, tasks: await tasksOfRun(context, job, number) };
+  };
+  let printed = "";
+  const last = await poll(context, options, read, ({ job, found, tasks }) => {
+    if (found && found.State !== "running") return true;
     if (!found && job.Runs.some((each) => (each.Number ?? 0) > number))
       throw new ExitError(`run ${number} of ${name} has ended, and its result is no longer kept`);
     const states = tasks.map(({ Status: { State: state, Err: error } }) =>
@@ -81,6 +71,7 @@ async function waitForRun(context: CommandContext, name: string, number: number)
     const line = `run ${number}: ${[...new Set(states)].join(", ") || "waiting to start"}\n`;
     if (line !== printed) stdout.write(line);
     printed = line;
-    await clock.sleep(POLL_MS, signal);
-  }
+    return false;
+  });
+  return must(last.found, "the run has ended");
 }

@@ -1,11 +1,10 @@
-import { errorCodeOf } from "../../../base/errors.ts";
 import { counted } from "../../../model/board/text.ts";
 import { defineCommand, refuse, type CommandContext } from "../../command.ts";
-import { EXIT, ExitError } from "../../exit.ts";
+import { ExitError } from "../../exit.ts";
 import { switchFlag } from "../../flags/flag.ts";
 import { printPlan } from "../../../plans/cli/print-plan.ts";
 import { escapeForTerminal } from "../../format/terminal-text.ts";
-import { isTransient } from "../../progress/wait.ts";
+import { inBackground, poll } from "../../progress/poll.ts";
 
 const PATH = "/skein/rebalance";
 const POLL_MS = 500;
@@ -68,41 +67,25 @@ export const rebalance = defineCommand({
 });
 
 async function follow(context: CommandContext): Promise<void> {
-  const { clock, interrupt, stdout } = context;
+  const { client, program, stdout } = context;
   const printed = new Set<string>();
   const print = (line: string, key = ""): void => {
     if (line !== "" && !printed.has(key + line))
       stdout.write(`${escapeForTerminal(stdout, line)}\n`);
     printed.add(key + line);
   };
-  for (;;) {
-    const status = await readStatus(context);
-    for (const move of status.Moves) print(lineOf(move), move.NewTaskID);
-    print(status.Wait);
-    if (status.Requested) {
-      await clock.sleep(POLL_MS, interrupt);
-      continue;
-    }
-    for (const note of status.Notes) print(note);
-    print(status.Moved === 0 ? "No task was moved." : `Moved ${counted(status.Moved, "task")}.`);
-    if (status.Failed === 0) return;
-    throw new ExitError(`${counted(status.Failed, "move")} failed. The old tasks keep running`);
-  }
-}
-
-async function readStatus({ client, clock, interrupt, program }: CommandContext): Promise<Status> {
-  const endMs = clock.monotonicMs() + MAX_OUTAGE_MS;
-  while (!interrupt.aborted) {
-    try {
-      return await client.get<Status>(PATH);
-    } catch (error) {
-      if (errorCodeOf(error) === "cancelled") break;
-      if (!isTransient(error) || clock.monotonicMs() > endMs) throw error;
-    }
-    await clock.sleep(POLL_MS, interrupt);
-  }
-  const message = `Operation continuing in background.\nUse '${program} rebalance --stop' to end it.`;
-  throw new ExitError(message, EXIT.interrupted);
+  const interrupted = inBackground(`${program} rebalance --stop`, "end it");
+  const options = { intervalMs: POLL_MS, maxOutageMs: MAX_OUTAGE_MS, interrupted };
+  const read = () => client.get<Status>(PATH);
+  const status = await poll(context, options, read, ({ Moves, Wait, Requested }) => {
+    for (const move of Moves) print(lineOf(move), move.NewTaskID);
+    print(Wait);
+    return !Requested;
+  });
+  for (const note of status.Notes) print(note);
+  print(status.Moved === 0 ? "No task was moved." : `Moved ${counted(status.Moved, "task")}.`);
+  if (status.Failed === 0) return;
+  throw new ExitError(`${counted(status.Failed, "move")} failed. The old tasks keep running`);
 }
 
 function lineOf({ Name, From, To, Reason, State, Error: error }: Move): string {

@@ -5,24 +5,15 @@ import type { NetworkSummary } from "../../../cli/engine-api/network.ts";
 import type { Node } from "../../../cli/engine-api/node.ts";
 import type { Service } from "../../../cli/engine-api/service.ts";
 import type { Config, Secret } from "../../../cli/engine-api/stored-data.ts";
-import type { Task } from "../../../cli/engine-api/task.ts";
+import { ENDED_STATES, type Task } from "../../../cli/engine-api/task.ts";
 import { ExitError, EXIT, gather, throwFailures } from "../../../cli/exit.ts";
-import { isTransient } from "../../../cli/progress/wait.ts";
 import { servicePath } from "../../../cli/client/services.ts";
+import { inBackground, outageTolerance } from "../../../cli/progress/poll.ts";
 import { listStackObjects } from "./stack-labels.ts";
 import { isNetworkApiMissing } from "./stack-networks.ts";
 
 const POLL_MS = 200;
-const MAX_OUTAGE_MS = 15_000;
 const NS_PER_MS = 1e6;
-const TERMINAL_STATES = new Set([
-  "complete",
-  "shutdown",
-  "failed",
-  "rejected",
-  "remove",
-  "orphaned",
-]);
 
 export interface RemoveOptions {
   /** Do not wait for the tasks to stop. */
@@ -112,14 +103,14 @@ async function waitForTasks(
 ): Promise<void> {
   const { client, clock, interrupt, stdout, program } = context;
   const startMs = clock.monotonicMs();
-  let lastResponseMs = startMs;
+  const tolerate = outageTolerance(clock);
   let waiting: readonly Task[] = before.filter(
-    ({ Status: status }) => !TERMINAL_STATES.has(status.State),
+    ({ Status: status }) => !ENDED_STATES.includes(status.State),
   );
   let lastCount = 0;
   while (waiting.length > 0) {
     if (interrupt.aborted) {
-      const message = `Operation continuing in background.\nUse '${program} stack rm ${stack}' to finish it.`;
+      const message = inBackground(`${program} stack rm ${stack}`, "finish it");
       throw new ExitError(message, EXIT.interrupted);
     }
     if (waiting.length !== lastCount)
@@ -132,14 +123,8 @@ async function waitForTasks(
       );
     }
     await clock.sleep(POLL_MS, interrupt);
-    const remaining = await remainingTasks(client, waiting)
-      .then((tasks) => withoutDownNodes(context, tasks))
-      .catch((error: unknown) => {
-        if (!isTransient(error) || clock.monotonicMs() - lastResponseMs > MAX_OUTAGE_MS)
-          throw error;
-        return undefined; // Probably a leader election: retry.
-      });
-    if (remaining) [lastResponseMs, waiting] = [clock.monotonicMs(), remaining];
+    const remaining = await tolerate(remainingTasks(client, waiting));
+    if (remaining) waiting = await withoutDownNodes(context, remaining);
   }
 }
 
@@ -156,7 +141,7 @@ async function remainingTasks(
   for (const task of waiting) {
     try {
       const now = await client.get<Task>(`/tasks/${task.ID}`);
-      if (!TERMINAL_STATES.has(now.Status.State)) remaining.push(now);
+      if (!ENDED_STATES.includes(now.Status.State)) remaining.push(now);
     } catch (error) {
       if (errorCodeOf(error) !== "notFound") throw error;
     }

@@ -3,6 +3,7 @@ import type { CommandContext } from "../../../cli/command.ts";
 import { EXIT, ExitError, exitCodeOf } from "../../../cli/exit.ts";
 import { waitForService } from "../../../cli/progress/wait.ts";
 import type { TextOutput } from "../../../cli/cli-environment.ts";
+import { inBackground } from "../../../cli/progress/poll.ts";
 import { STACK_STALL_MS, StallDetector } from "../../../cli/progress/stall-detector.ts";
 
 /**
@@ -27,12 +28,8 @@ export async function waitForStack(
   );
   if (failures.length === 0) return;
   if (failures.some((failure) => exitCodeOf(failure) === EXIT.interrupted)) {
-    throw new ExitError(
-      "Operation continuing in background.\n" +
-        `Use '${context.program} stack ps ${stack}' to check progress.`,
-      EXIT.interrupted,
-      { cause: failures[0] },
-    );
+    const message = inBackground(`${context.program} stack ps ${stack}`);
+    throw new ExitError(message, EXIT.interrupted, { cause: failures[0] });
   }
   throw new ExitError(failures.map(messageOf).join("\n"), EXIT.failed, { cause: failures[0] });
 }
