@@ -2,7 +2,6 @@ import { VOLUMES_PATH, homeOf, removeVolume, volumePath } from "./volume-client.
 import {
   defineCommand,
   entryOf,
-  orRefuse,
   refuse,
   type CommandContext,
   type CommandGroup,
@@ -10,11 +9,11 @@ import {
 import type { Volume } from "./volume-types.ts";
 import { gather } from "../../cli/exit.ts";
 import { switchFlag, textFlag } from "../../cli/flags/flag.ts";
-import { renderInspection } from "../../cli/format/inspect.ts";
 import { printListing, type ListingStyle, type Row } from "../../cli/format/listing.ts";
 import { formatBytes } from "../../cli/format/quantity.ts";
 import { escapeForTerminal } from "../../cli/format/terminal-text.ts";
 import { confirm } from "../../cli/commands/advice/confirm.ts";
+import { INSPECT_FLAGS, inspection } from "../../cli/commands/objects/inspection.ts";
 import { LISTING_FLAGS } from "../../cli/format/listing-flags.ts";
 import { exportCommand, importCommand, move } from "./volume-data.ts";
 
@@ -63,14 +62,8 @@ const inspect = defineCommand({
   examples: [["skein volume inspect db", "The home, other copies and services of a volume"]],
   seeAlso: ["skein volume ls   list all volumes"],
   arity: { least: 1, most: Infinity },
-  flags: { format: textFlag("format", "Print with a Go template, json or yaml", { short: "f" }) },
-  run: async ({ client, stdout }, { format }, names) => {
-    const { found, failure } = await gather(names, (name) =>
-      client.get<Volume>(volumePath(name), { size: true }),
-    );
-    stdout.write(orRefuse(renderInspection(found, format, stdout)));
-    if (failure) throw failure;
-  },
+  flags: { format: INSPECT_FLAGS.format },
+  run: inspection((client, name) => client.get<Volume>(volumePath(name), { size: true })),
 });
 
 const choose = defineCommand({

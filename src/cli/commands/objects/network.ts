@@ -1,15 +1,15 @@
 import { isIP } from "node:net";
 import { err, ok, type Result } from "../../../base/result.ts";
-import { defineCommand, entryOf, orRefuse, refuse, type CommandGroup } from "../../command.ts";
+import { defineCommand, entryOf, refuse, type CommandGroup } from "../../command.ts";
 import type { NetworkResource, NetworkSummary } from "../../engine-api/network.ts";
-import { forEachItem, gather } from "../../exit.ts";
+import { forEachItem } from "../../exit.ts";
 import { filterFlag, filterQuery } from "../../flags/filter-flag.ts";
 import { listFlag, switchFlag, textFlag } from "../../flags/flag.ts";
 import { cut, parseLabel } from "../../notation/key-value.ts";
-import { renderInspection } from "../../format/inspect.ts";
 import { printListing } from "../../format/listing.ts";
 import { NETWORK_STYLE, networkRow, sortNetworks } from "../../format/objects/network-rows.ts";
 import { LISTING_FLAGS } from "../../format/listing-flags.ts";
+import { INSPECT_FLAGS, inspection } from "./inspection.ts";
 import { check } from "./network-check.ts";
 
 const list = defineCommand({
@@ -108,14 +108,8 @@ const inspect = defineCommand({
   ],
   seeAlso: ["skein network ls   list all networks"],
   arity: { least: 1, most: Infinity },
-  flags: { format: textFlag("format", "Print with a Go template, json or yaml", { short: "f" }) },
-  run: async ({ client, stdout }, { format }, names) => {
-    const { found, failure } = await gather(names, async (each) =>
-      client.get<NetworkResource>(pathOf(each)),
-    );
-    stdout.write(orRefuse(renderInspection(found, format, stdout)));
-    if (failure) throw failure;
-  },
+  flags: { format: INSPECT_FLAGS.format },
+  run: inspection((client, name) => client.get<NetworkResource>(pathOf(name))),
 });
 
 const remove = defineCommand({

@@ -4,7 +4,6 @@ import type { EngineClient } from "../../client/client.ts";
 import {
   defineCommand,
   entryOf,
-  orRefuse,
   refuse,
   PLAN_FLAG,
   type CommandContext,
@@ -16,11 +15,10 @@ import type { Info } from "../../engine-api/system.ts";
 import type { Task } from "../../engine-api/task.ts";
 import { forEachItem, gather } from "../../exit.ts";
 import { filterFlag, filterQuery } from "../../flags/filter-flag.ts";
-import { choiceFlag, durationFlag, listFlag, switchFlag, textFlag } from "../../flags/flag.ts";
+import { choiceFlag, durationFlag, listFlag, switchFlag } from "../../flags/flag.ts";
 import { parseLabel } from "../../notation/key-value.ts";
 import { AVAILABILITIES } from "../../flags/swarm-flags.ts";
 import { warnAboutLabels } from "../../flags/label-flags.ts";
-import { renderInspection } from "../../format/inspect.ts";
 import { printListing } from "../../format/listing.ts";
 import { escapeForTerminal } from "../../format/terminal-text.ts";
 import { nodePretty } from "../../format/objects/node-pretty.ts";
@@ -33,6 +31,7 @@ import { nameTasks } from "../../client/task-names.ts";
 import { LISTING_FLAGS, printTasks, TASK_LISTING_FLAGS } from "../../format/listing-flags.ts";
 import { showPlan } from "../../../plans/cli/show-plan.ts";
 import type { PlannedNode } from "../../../plans/cli/plan-types.ts";
+import { INSPECT_FLAGS, inspection } from "./inspection.ts";
 
 const ANY_NUMBER = Infinity;
 const ROLES = ["worker", "manager"] as const;
@@ -79,21 +78,8 @@ const inspect = defineCommand({
   ],
   seeAlso: ["skein node update   change labels, role or availability"],
   arity: { least: 1, most: ANY_NUMBER },
-  flags: {
-    format: textFlag("format", "Print with a Go template, json or yaml", { short: "f" }),
-    pretty: switchFlag("pretty", "Print in a human-readable format"),
-  },
-  run: async ({ client, stdout }, { format, pretty = false }, names) => {
-    if (pretty && format !== undefined)
-      refuse("--format is incompatible with human friendly format");
-    const { found, failure } = await gather(names, async (name) => findNode(client, name));
-    stdout.write(
-      pretty
-        ? escapeForTerminal(stdout, found).map(nodePretty).join("\n")
-        : orRefuse(renderInspection(found, format, stdout)),
-    );
-    if (failure) throw failure;
-  },
+  flags: INSPECT_FLAGS,
+  run: inspection(findNode, (nodes) => nodes.map(nodePretty).join("\n")),
 });
 
 const update = defineCommand({

@@ -1,19 +1,16 @@
-import { escapeForTerminal } from "../../format/terminal-text.ts";
 import type { EngineClient } from "../../client/client.ts";
 import {
   defineCommand,
-  orRefuse,
   refuse,
   type CommandContext,
   type CommandDefinition,
 } from "../../command.ts";
 import type { Labels } from "../../engine-api/common.ts";
-import { forEachItem, gather } from "../../exit.ts";
+import { forEachItem } from "../../exit.ts";
 import { filterFlag, filterQuery } from "../../flags/filter-flag.ts";
-import { switchFlag, textFlag } from "../../flags/flag.ts";
-import { renderInspection } from "../../format/inspect.ts";
 import { printListing, type ListingStyle, type Row } from "../../format/listing.ts";
 import { LISTING_FLAGS } from "../../format/listing-flags.ts";
+import { INSPECT_FLAGS, inspection } from "./inspection.ts";
 
 /** Parameters of the commands that secrets and configs share. */
 export interface DataKind<T> {
@@ -67,26 +64,11 @@ export function inspectCommand<T extends HasId>(kind: DataKind<T>): CommandDefin
     ],
     seeAlso: [`skein ${name} ls   list all ${name}s`],
     arity: { least: 1, most: Infinity },
-    flags: {
-      format: textFlag("format", "Print with a Go template, json or yaml", { short: "f" }),
-      pretty: switchFlag("pretty", "Print in a human-readable format"),
-    },
-    run: async ({ client, stdout }, { format, pretty = false }, names) => {
-      if (pretty && format !== undefined) {
-        refuse(
-          "--format is incompatible with human friendly format: use one of --format and --pretty",
-        );
-      }
-      const { found, failure } = await gather(names, async (each) =>
-        client.get<T>(dataPath(kind, each)),
-      );
-      stdout.write(
-        pretty
-          ? escapeForTerminal(stdout, found).map(kind.pretty).join("\n")
-          : orRefuse(renderInspection(found, format, stdout)),
-      );
-      if (failure) throw failure;
-    },
+    flags: INSPECT_FLAGS,
+    run: inspection(
+      (client, each) => client.get<T>(dataPath(kind, each)),
+      (found) => found.map(kind.pretty).join("\n"),
+    ),
   });
 }
 

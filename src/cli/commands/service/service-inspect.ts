@@ -1,14 +1,12 @@
-import { escapeForTerminal } from "../../format/terminal-text.ts";
 import { errorCodeOf } from "../../../base/errors.ts";
 import type { EngineClient } from "../../client/client.ts";
-import { defineCommand, orRefuse, refuse } from "../../command.ts";
+import { defineCommand } from "../../command.ts";
 import type { NetworkSummary } from "../../engine-api/network.ts";
 import type { Service } from "../../engine-api/service.ts";
-import { ExitError, gather } from "../../exit.ts";
-import { switchFlag, textFlag } from "../../flags/flag.ts";
-import { renderInspection } from "../../format/inspect.ts";
+import { ExitError } from "../../exit.ts";
 import { servicePretty } from "../../format/objects/service-pretty.ts";
 import { servicePath } from "../../client/services.ts";
+import { INSPECT_FLAGS, inspection } from "../objects/inspection.ts";
 
 export const inspect = defineCommand({
   name: "inspect",
@@ -27,27 +25,11 @@ export const inspect = defineCommand({
     "skein service update   change the specification",
   ],
   arity: { least: 1, most: Infinity },
-  flags: {
-    format: textFlag("format", "Print with a Go template, json or yaml", { short: "f" }),
-    pretty: switchFlag("pretty", "Print in a human-readable format"),
-  },
-  run: async ({ client, stdout, clock }, { format, pretty = false }, names) => {
-    if (pretty && format !== undefined) {
-      refuse(
-        "--format is incompatible with human friendly format: use one of --format and --pretty",
-      );
-    }
-    const { found, failure } = await gather(names, async (name) => findService(client, name));
-    if (pretty) {
-      const networkNames = await namesOfNetworks(client, found);
-      const context = { nowMs: clock.wallMs(), networkNames };
-      const escaped = escapeForTerminal(stdout, found);
-      stdout.write(escaped.map((service) => servicePretty(service, context)).join(""));
-    } else {
-      stdout.write(orRefuse(renderInspection(found, format, stdout)));
-    }
-    if (failure) throw failure;
-  },
+  flags: INSPECT_FLAGS,
+  run: inspection(findService, async (found, { client, clock }) => {
+    const context = { networkNames: await namesOfNetworks(client, found), nowMs: clock.wallMs() };
+    return found.map((service) => servicePretty(service, context)).join("");
+  }),
 });
 
 async function findService(client: EngineClient, name: string): Promise<Service> {
