@@ -1,4 +1,5 @@
 import { findLargeIntegers, type JsonLimits, type Span } from "./json-scan.ts";
+import { isRecord } from "./object/is-record.ts";
 
 /**
  * Prefix of the placeholder strings for large integers. A lone surrogate cannot occur in UTF-8
@@ -63,4 +64,19 @@ const ESCAPE =
 function withoutLoneSurrogates(json: string): string {
   if (!/\\u[dD][89a-fA-F]/.test(json)) return json;
   return json.replace(ESCAPE, (escape) => (escape.length === 6 ? "\\ufffd" : escape));
+}
+
+/** Returns undefined for invalid JSON. The parser's message is dropped: it may quote a secret. */
+export function tryParseJson(text: string): unknown {
+  try {
+    return JSON.parse(text);
+  } catch {
+    return undefined;
+  }
+}
+
+/** Returns undefined unless `text` is a JSON object. */
+export function objectIn(text: string): Readonly<Record<string, unknown>> | undefined {
+  const value = tryParseJson(text);
+  return isRecord(value) ? value : undefined;
 }

@@ -2,6 +2,7 @@ import { once } from "node:events";
 import type { IncomingMessage } from "node:http";
 import { request, type RequestOptions } from "node:https";
 import { OperationalError } from "../base/errors.ts";
+import { objectIn } from "../base/json.ts";
 
 /** A certificate takes about 1 kB. */
 const MAX_RESPONSE_BYTES = 1024 * 1024;
@@ -43,9 +44,5 @@ interface SignResponse {
 }
 
 function parseResponse(text: string): SignResponse {
-  try {
-    return (JSON.parse(text) as SignResponse | null) ?? {};
-  } catch {
-    return {}; // For example the error page of a proxy.
-  }
+  return objectIn(text) ?? {}; // A proxy may send an error page.
 }

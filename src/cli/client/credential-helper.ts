@@ -1,5 +1,5 @@
 import { messageOf } from "../../base/errors.ts";
-import { isRecord } from "../../base/object/is-record.ts";
+import { objectIn } from "../../base/json.ts";
 import type { CliEnvironment } from "../cli-environment.ts";
 
 /** Registry credentials. Field names match the X-Registry-Auth header. */
@@ -43,11 +43,7 @@ export async function queryCredentialHelper(
 
 /** The output contains the secret, so errors must not quote it. */
 function parseHelperOutput(program: string, stdout: string): Readonly<Record<string, unknown>> {
-  try {
-    const output: unknown = JSON.parse(stdout);
-    if (isRecord(output)) return output;
-  } catch {
-    // Reported below.
-  }
+  const output = objectIn(stdout);
+  if (output) return output;
   throw new Error(`${program} failed: its output is not a JSON object`);
 }

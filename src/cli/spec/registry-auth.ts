@@ -1,4 +1,5 @@
 import { messageOf } from "../../base/errors.ts";
+import { tryParseJson } from "../../base/json.ts";
 import { refuse } from "../command.ts";
 import { queryCredentialHelper, type Credentials } from "../client/credential-helper.ts";
 import { configFolder } from "../client/docker-config.ts";
@@ -130,12 +131,9 @@ async function readConfig(cli: CliEnvironment): Promise<JsonObject> {
 
 /** The text contains secrets, so errors must not quote it. */
 function parseConfig(text: string, source: string): JsonObject {
-  try {
-    const config: unknown = JSON.parse(text);
-    return isRecord(config) ? config : {};
-  } catch {
-    return refuse(`cannot read ${source}: it is not JSON`);
-  }
+  const config = tryParseJson(text);
+  if (config === undefined) refuse(`cannot read ${source}: it is not JSON`);
+  return isRecord(config) ? config : {};
 }
 
 /** Keeps the padding, because engines ignore the header without it. */

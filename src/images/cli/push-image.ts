@@ -1,4 +1,5 @@
 import { OperationalError, ignoreNotFound, reasonOf } from "../../base/errors.ts";
+import { jsonLines } from "../../cli/client/json-lines.ts";
 import { listOf } from "../../model/node/feature-gate.ts";
 import { goArchitecture } from "../../model/task/requirements.ts";
 import { refuse, type CommandContext } from "../../cli/command.ts";
@@ -125,15 +126,5 @@ export async function warnOfOtherPlatforms(
     const all = [...new Set(nodes.map(({ platform }) => platform))].sort();
     const text = `${Name} is for ${Platforms.join(", ")}, so it gets no tasks on ${names}. ${remedy(all)}`;
     stderr.write(`WARNING: ${escapeForTerminal(stderr, text)}\n`);
-  }
-}
-
-async function* jsonLines<T>(chunks: AsyncIterable<Uint8Array>): AsyncGenerator<T> {
-  const decoder = new TextDecoder();
-  let rest = "";
-  for await (const chunk of chunks) {
-    const lines = (rest + decoder.decode(chunk, { stream: true })).split("\n");
-    rest = lines.pop() ?? "";
-    for (const line of lines) if (line.trim() !== "") yield JSON.parse(line) as T;
   }
 }

@@ -1,4 +1,5 @@
 import { OperationalError } from "../../base/errors.ts";
+import { objectIn } from "../../base/json.ts";
 import { isRecord } from "../../base/object/is-record.ts";
 import type { ImageBlob, Platform } from "../../model/generated/types.ts";
 import { isDigest } from "../model/reference.ts";
@@ -65,12 +66,8 @@ function descriptor(value: unknown): ImageBlob {
 }
 
 function parseObject(text: string, kind: string): Readonly<Record<string, unknown>> {
-  try {
-    const value: unknown = JSON.parse(text);
-    if (isRecord(value)) return value;
-  } catch {
-    // The parser's message quotes the text, and a configuration may contain passwords.
-  }
+  const value = objectIn(text);
+  if (value) return value;
   throw malformed(kind, "it is not a JSON object");
 }
 

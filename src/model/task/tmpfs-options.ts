@@ -1,3 +1,5 @@
+import { tryParseJson } from "../../base/json.ts";
+
 /** An option name, optionally followed by a value. */
 export type TmpfsOption = readonly string[];
 
@@ -20,12 +22,8 @@ export function tmpfsOptionsOf(text: string): readonly TmpfsOption[] {
 }
 
 function parseJsonList(text: string): readonly TmpfsOption[] | undefined {
-  try {
-    const list: unknown = JSON.parse(text);
-    const isOption = (option: unknown): option is TmpfsOption =>
-      Array.isArray(option) && option.every((part) => typeof part === "string");
-    return Array.isArray(list) && list.every(isOption) ? list : undefined;
-  } catch {
-    return undefined;
-  }
+  const list = tryParseJson(text);
+  const isOption = (option: unknown): option is TmpfsOption =>
+    Array.isArray(option) && option.every((part) => typeof part === "string");
+  return Array.isArray(list) && list.every(isOption) ? list : undefined;
 }

@@ -1,4 +1,5 @@
-import { objectIn, readText, send, transportTo } from "../../rpc/engine-api/http-client.ts";
+import { objectIn } from "../../base/json.ts";
+import { readText, send, transportTo } from "../../rpc/engine-api/http-client.ts";
 
 const TIMEOUT_MS = 5_000;
 

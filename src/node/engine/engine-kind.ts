@@ -1,5 +1,6 @@
 import { join } from "node:path";
 import { OperationalError } from "../../base/errors.ts";
+import { objectIn } from "../../base/json.ts";
 import type { Log } from "../../system/log.ts";
 import { exists, readFileIfExists, writeFileAtomically } from "../../system/real/files.ts";
 
@@ -61,7 +62,7 @@ async function readEngine(stateDirectory: string): Promise<NodeEngine | undefine
   const path = join(stateDirectory, FILE);
   const text = await readFileIfExists(path);
   if (text === undefined) return undefined;
-  const { kind, isChanged } = parse(text);
+  const { kind, isChanged } = objectIn(text) ?? {};
   if ((kind === "docker" || kind === "process") && typeof isChanged === "boolean") {
     return { kind, isChanged };
   }
@@ -74,14 +75,4 @@ async function readEngine(stateDirectory: string): Promise<NodeEngine | undefine
 export async function writeEngine(stateDirectory: string, engine: NodeEngine): Promise<void> {
   const text = `${JSON.stringify({ version: 1, ...engine }, undefined, 2)}\n`;
   await writeFileAtomically(join(stateDirectory, FILE), text, "secret");
-}
-
-function parse(text: string): Readonly<Record<string, unknown>> {
-  try {
-    const value: unknown = JSON.parse(text);
-    // The caller validates the fields.
-    return typeof value === "object" && value !== null ? (value as Record<string, unknown>) : {};
-  } catch {
-    return {};
-  }
 }

@@ -1,4 +1,5 @@
 import { OperationalError } from "../../base/errors.ts";
+import { tryParseJson } from "../../base/json.ts";
 import { LOG_REMEDY } from "../../raft/disk/records.ts";
 import { DATA_KEY_BYTES, aesCipher } from "../../security/value-cipher.ts";
 import { SerialQueue } from "../../system/async/serial-queue.ts";
@@ -152,12 +153,8 @@ function parse(text: string, { path, store, vault }: DataKeysOptions): readonly 
       "dataLoss",
       `The file ${path} with the keys of ${store.name} ${problem}. Restore it from a backup`,
     );
-  let value: unknown;
-  try {
-    value = JSON.parse(text);
-  } catch {
-    throw damagedFile("is not valid JSON"); // Omit the parser's message, which may quote a key.
-  }
+  const value = tryParseJson(text);
+  if (value === undefined) throw damagedFile("is not valid JSON");
   const { version, sealed, ...plain } = (value ?? {}) as Readonly<Record<string, unknown>>;
   if (version !== 1)
     throw damagedFile(`has version ${String(version)}, but only version 1 is supported`);

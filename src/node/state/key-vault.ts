@@ -1,4 +1,5 @@
 import { OperationalError } from "../../base/errors.ts";
+import { tryParseJson } from "../../base/json.ts";
 import { DATA_KEY_BYTES, aesCipher } from "../../security/value-cipher.ts";
 import type { ValueCipher } from "../../system/storage/value-cipher.ts";
 import { REAL_KEY_FILES, type KeyFiles } from "./key-files.ts";
@@ -150,12 +151,8 @@ function parse(
 ): { readonly key?: Uint8Array; readonly sealed?: Uint8Array } {
   const damagedFile = (problem: string): OperationalError =>
     new OperationalError("dataLoss", `The key vault ${path} ${problem}. Restore it from a backup`);
-  let value: unknown;
-  try {
-    value = JSON.parse(text);
-  } catch {
-    throw damagedFile("is not valid JSON"); // Omit the parser's message, which may quote a key.
-  }
+  const value = tryParseJson(text);
+  if (value === undefined) throw damagedFile("is not valid JSON");
   const { version, key, sealed } = (value ?? {}) as Readonly<Record<string, unknown>>;
   if (version !== 1)
     throw damagedFile(`has version ${String(version)}, but only version 1 is supported`);

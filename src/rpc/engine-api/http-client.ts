@@ -1,8 +1,7 @@
 import { request, type ClientRequest, type IncomingMessage, type RequestOptions } from "node:http";
 import { Readable, addAbortSignal } from "node:stream";
 import { OperationalError } from "../../base/errors.ts";
-import { stringifyJson } from "../../base/json.ts";
-import { isRecord } from "../../base/object/is-record.ts";
+import { stringifyJson, objectIn } from "../../base/json.ts";
 
 /** Opens requests to one server of the Engine API: a Docker Engine or a Skein daemon. */
 export interface HttpTransport {
@@ -83,16 +82,6 @@ export async function readText(response: IncomingMessage, maxBytes = Infinity): 
     chunks.push(chunk);
   }
   return Buffer.concat(chunks).toString("utf8");
-}
-
-/** Returns undefined unless `text` is a JSON object. */
-export function objectIn(text: string): Readonly<Record<string, unknown>> | undefined {
-  try {
-    const value: unknown = JSON.parse(text);
-    return isRecord(value) ? value : undefined;
-  } catch {
-    return undefined;
-  }
 }
 
 /** Reads the body of an error response. Old engines and proxies respond in plain text. */

@@ -1,3 +1,4 @@
+import { tryParseJson } from "../../base/json.ts";
 import { isRecord } from "../../base/object/is-record.ts";
 import { damagedBackup } from "./records.ts";
 
@@ -17,18 +18,11 @@ export interface Manifest {
 /** Consumes the first record. The remaining records are the snapshot. */
 export async function readManifest(records: AsyncIterator<Uint8Array>): Promise<Manifest> {
   const first = await records.next();
-  const value = first.done === true ? undefined : parse(first.value);
+  const value =
+    first.done === true ? undefined : tryParseJson(new TextDecoder().decode(first.value));
   if (isManifest(value)) return value;
   await records.return?.();
   throw damagedBackup("its manifest is invalid");
-}
-
-function parse(bytes: Uint8Array): unknown {
-  try {
-    return JSON.parse(new TextDecoder().decode(bytes));
-  } catch {
-    return undefined;
-  }
 }
 
 function isManifest(value: unknown): value is Manifest {

@@ -1,8 +1,8 @@
 import { ignoreNotFound, OperationalError } from "../../base/errors.ts";
-import { parseJson } from "../../base/json.ts";
 import type { Node } from "../../cli/engine-api/node.ts";
 import type { Volume, VolumeCopy, VolumeProgress } from "./volume-types.ts";
 import type { EngineClient } from "../../cli/client/client.ts";
+import { jsonLines } from "../../cli/client/json-lines.ts";
 
 export const VOLUMES_PATH = "/skein/volumes";
 
@@ -73,15 +73,8 @@ export async function importVolume(
 
 /** Parses JSON lines, and throws the first that has an `Error`. */
 async function* resultLines<T>(body: AsyncIterable<Uint8Array>): AsyncGenerator<T> {
-  const decoder = new TextDecoder();
-  let rest = "";
-  for await (const chunk of body) {
-    const lines = (rest + decoder.decode(chunk, { stream: true })).split("\n");
-    rest = lines.pop() ?? "";
-    for (const line of lines) {
-      const value = parseJson(line) as { readonly Error?: string };
-      if (value.Error !== undefined) throw new OperationalError("aborted", value.Error);
-      yield value as T; // The type that the API documents for this path.
-    }
+  for await (const value of jsonLines<{ readonly Error?: string }>(body)) {
+    if (value.Error !== undefined) throw new OperationalError("aborted", value.Error);
+    yield value as T; // The type that the API documents for this path.
   }
 }

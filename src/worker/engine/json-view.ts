@@ -1,4 +1,5 @@
 import { OperationalError } from "../../base/errors.ts";
+import { tryParseJson } from "../../base/json.ts";
 import { isRecord } from "../../base/object/is-record.ts";
 
 /**
@@ -14,11 +15,7 @@ export class JsonView {
 
   /** Invalid JSON yields an empty view. Never use this for state that the caller acts on. */
   static parse(text: string): JsonView {
-    try {
-      return new JsonView(JSON.parse(text));
-    } catch {
-      return new JsonView(undefined); // For example, a proxy's error page.
-    }
+    return new JsonView(tryParseJson(text));
   }
 
   /** Throws on invalid JSON. The error names `source`, but not the text, which may hold secrets. */

@@ -1,5 +1,5 @@
 import { errorCodeOf } from "../../../base/errors.ts";
-import { parseJson } from "../../../base/json.ts";
+import { jsonLines } from "../../client/json-lines.ts";
 import { defineCommand, orRefuse, refuse } from "../../command.ts";
 import { EXIT, ExitError } from "../../exit.ts";
 import { filterFlag, filterQuery } from "../../flags/filter-flag.ts";
@@ -59,7 +59,7 @@ export const events = defineCommand({
       filters: filterQuery(filter),
     };
     try {
-      for await (const event of eventsOf(client.stream("/events", query))) {
+      for await (const event of jsonLines<Event>(client.stream("/events", query))) {
         if (stdout.isTerminal) stdout.write(render(event));
         else await stdout.writeBytes(Buffer.from(render(event)));
       }
@@ -70,16 +70,6 @@ export const events = defineCommand({
     if (until === undefined) refuse("The daemon closed the event stream: resume it with --since");
   },
 });
-
-async function* eventsOf(chunks: AsyncIterable<Uint8Array>): AsyncGenerator<Event> {
-  const decoder = new TextDecoder();
-  let partial = "";
-  for await (const chunk of chunks) {
-    const lines = (partial + decoder.decode(chunk, { stream: true })).split("\n");
-    partial = lines.pop() ?? "";
-    for (const line of lines) if (line !== "") yield parseJson(line) as Event;
-  }
-}
 
 /** Same layout as `docker events`. */
 function plainLine({ Type, Action, Actor, timeNano }: Event): string {

@@ -59,11 +59,7 @@ async function settingsOf(process: string): Promise<EngineSettings> {
 /** The file is optional, and may have been edited since the engine read it. */
 async function readConfig(path: string): Promise<JsonView> {
   const text = await readText(path);
-  try {
-    return new JsonView(JSON.parse(text.trim()));
-  } catch {
-    return new JsonView(undefined);
-  }
+  return JsonView.parse(text.trim());
 }
 
 function readText(path: string): Promise<string> {

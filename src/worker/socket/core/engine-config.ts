@@ -1,4 +1,4 @@
-import { isRecord } from "../../../base/object/is-record.ts";
+import { objectIn } from "../../../base/json.ts";
 import { err, ok, type Result } from "../../../base/result.ts";
 import { MOVED_SOCKET, isDockerSocket } from "./paths.ts";
 import { RELINK_DROP_IN, commandDropIn, listenDropIn, type TextFile } from "./units.ts";
@@ -131,11 +131,6 @@ function flagValues(argv: readonly string[], name: RegExp): readonly string[] {
 }
 
 function hostsIn(daemonJson = "{}"): readonly string[] {
-  try {
-    const parsed: unknown = JSON.parse(daemonJson);
-    const hosts = isRecord(parsed) ? parsed["hosts"] : undefined;
-    return Array.isArray(hosts) ? hosts.filter((host) => typeof host === "string") : [];
-  } catch {
-    return []; // dockerd accepts an empty file.
-  }
+  const hosts = objectIn(daemonJson)?.["hosts"]; // dockerd accepts an empty file.
+  return Array.isArray(hosts) ? hosts.filter((host) => typeof host === "string") : [];
 }
