@@ -158,7 +158,7 @@ export const TASK_DELIVERY_MUTANTS: readonly Mutant[] = [
     {
       name: "foreign container adopted",
       bug: "A container is matched by its name alone.",
-      find: "container.taskId === task.id",
+      find: "container?.taskId === task.id",
       replace: "true",
     },
   ]),

@@ -10,6 +10,7 @@ import { valuesOf, type Filters } from "../http/filters.ts";
 import type { NodeControl } from "../node-control.ts";
 import { backedNetwork } from "./backed-network.ts";
 import { membersJson, withLocalTasks } from "./network-members.ts";
+import { textOf } from "./networked-container.ts";
 
 /** Keeps an unresponsive engine from blocking service requests. */
 const ID_LOOKUP_TIMEOUT_MS = 2_000;
@@ -144,8 +145,4 @@ export function networkOf(value: unknown): LocalNetwork {
     carries: carries === undefined ? undefined : textOf(carries),
     json,
   };
-}
-
-function textOf(value: unknown): string {
-  return typeof value === "string" ? value : "";
 }

@@ -1,4 +1,4 @@
-import { errorCodeOf } from "../../base/errors.ts";
+import { ignoreNotFound } from "../../base/errors.ts";
 import type { EngineClient } from "./client.ts";
 import type { Node } from "../engine-api/node.ts";
 import type { Service } from "../engine-api/service.ts";
@@ -43,10 +43,5 @@ export async function nameTasks(
 
 /** Returns undefined if the object has been removed. */
 async function findObject<T>(client: EngineClient, path: string): Promise<T | undefined> {
-  try {
-    return await client.get<T>(path);
-  } catch (error) {
-    if (errorCodeOf(error) === "notFound") return undefined;
-    throw error;
-  }
+  return client.get<T>(path).catch(ignoreNotFound);
 }

@@ -1,4 +1,4 @@
-import { errorCodeOf } from "../../../base/errors.ts";
+import { errorCodeOf, ignoreNotFound } from "../../../base/errors.ts";
 import type { EngineClient } from "../../client/client.ts";
 import { defineCommand } from "../../command.ts";
 import type { NetworkSummary } from "../../engine-api/network.ts";
@@ -49,12 +49,10 @@ async function namesOfNetworks(
   const networks = services.flatMap(({ Spec: spec }) => spec.TaskTemplate.Networks ?? []);
   const names = new Map<string, string>();
   for (const id of new Set(networks.map(({ Target: target }) => target))) {
-    try {
-      const network = await client.get<NetworkSummary>(`/networks/${id}`, { scope: "swarm" });
-      names.set(id, network.Name);
-    } catch (error) {
-      if (errorCodeOf(error) !== "notFound") throw error;
-    }
+    const network = await client
+      .get<NetworkSummary>(`/networks/${id}`, { scope: "swarm" })
+      .catch(ignoreNotFound);
+    if (network) names.set(id, network.Name);
   }
   return names;
 }

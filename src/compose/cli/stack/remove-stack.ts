@@ -1,4 +1,4 @@
-import { errorCodeOf } from "../../../base/errors.ts";
+import { ignoreNotFound } from "../../../base/errors.ts";
 import { formatDuration } from "../../../base/notation/duration.ts";
 import type { CommandContext } from "../../../cli/command.ts";
 import type { NetworkSummary } from "../../../cli/engine-api/network.ts";
@@ -139,12 +139,8 @@ async function remainingTasks(
 ): Promise<Task[]> {
   const remaining: Task[] = [];
   for (const task of waiting) {
-    try {
-      const now = await client.get<Task>(`/tasks/${task.ID}`);
-      if (!ENDED_STATES.includes(now.Status.State)) remaining.push(now);
-    } catch (error) {
-      if (errorCodeOf(error) !== "notFound") throw error;
-    }
+    const now = await client.get<Task>(`/tasks/${task.ID}`).catch(ignoreNotFound);
+    if (now && !ENDED_STATES.includes(now.Status.State)) remaining.push(now);
   }
   return remaining;
 }

@@ -1,4 +1,4 @@
-import { OperationalError, errorCodeOf } from "../../../base/errors.ts";
+import { OperationalError, errorCodeOf, ignoreNotFound } from "../../../base/errors.ts";
 import {
   TaskState,
   makeAttachNetworkRequest,
@@ -122,9 +122,7 @@ export class Reservations {
       const request = makeDetachNetworkRequest({ attachmentId });
       await this.#call(signal, (channel, options) =>
         channel.unary(ResourceAllocatorService.DetachNetwork, request, options),
-      ).catch((error: unknown) => {
-        if (errorCodeOf(error) !== "notFound") throw error;
-      });
+      ).catch(ignoreNotFound);
       const assigned = new Set(this.#deps.tasks.tasks.map(({ id }) => id));
       for (const id of this.#released) if (!assigned.has(id)) this.#released.delete(id);
       this.#released.add(attachmentId);

@@ -1,4 +1,4 @@
-import { OperationalError, errorCodeOf, messageOf } from "../../../base/errors.ts";
+import { OperationalError, errorCodeOf, messageOf, ignoreNotFound } from "../../../base/errors.ts";
 import type { ImagePull, Task } from "../../../model/generated/types.ts";
 import { pullIdOf } from "../../../model/labels/early-pull.ts";
 import type { Clock } from "../../../system/clock.ts";
@@ -92,13 +92,8 @@ export class ImagePulls {
 
   /** Returns undefined if the engine does not have the image. */
   async localId(image: string, signal: AbortSignal): Promise<string | undefined> {
-    try {
-      const path = `/images/${encodeURIComponent(image)}/json`;
-      return (await this.#http.call({ path }, signal)).at("Id").text();
-    } catch (error) {
-      if (errorCodeOf(error) === "notFound") return undefined;
-      throw error;
-    }
+    const path = `/images/${encodeURIComponent(image)}/json`;
+    return (await this.#http.call({ path }, signal).catch(ignoreNotFound))?.at("Id").text();
   }
 
   /** True if `image` always names the same content. Only a short id needs a request. */

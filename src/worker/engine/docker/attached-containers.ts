@@ -1,5 +1,5 @@
 import { writeFile } from "node:fs/promises";
-import { OperationalError, errorCodeOf } from "../../../base/errors.ts";
+import { OperationalError, errorCodeOf, ignoreNotFound } from "../../../base/errors.ts";
 import type { Task } from "../../../model/generated/types.ts";
 import type { DockerHttp } from "./docker-http.ts";
 import type { DockerNetworks } from "./docker-networks.ts";
@@ -98,12 +98,7 @@ export class AttachedContainers {
   }
 
   async #inspect(id: string, signal: AbortSignal): Promise<JsonView | undefined> {
-    try {
-      return await this.#http.call({ path: `/containers/${id}/json` }, signal);
-    } catch (error) {
-      if (errorCodeOf(error) === "notFound") return undefined;
-      throw error;
-    }
+    return this.#http.call({ path: `/containers/${id}/json` }, signal).catch(ignoreNotFound);
   }
 
   /**

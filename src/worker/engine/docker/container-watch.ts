@@ -1,4 +1,4 @@
-import { OperationalError, errorCodeOf } from "../../../base/errors.ts";
+import { OperationalError, ignoreNotFound } from "../../../base/errors.ts";
 import type { Task } from "../../../model/generated/types.ts";
 import { taskName } from "../../../model/task/task-name.ts";
 import { LABELS } from "../../../model/labels/table.ts";
@@ -76,14 +76,10 @@ export class ContainerWatch {
   }
 
   async find(task: Task, signal: AbortSignal): Promise<ContainerView | undefined> {
-    try {
-      const path = `/containers/${encodeURIComponent(taskName(task))}/json`;
-      const container = containerView(await this.#deps.http.call({ path }, signal), TASK_ID_LABEL);
-      return container.taskId === task.id ? container : undefined;
-    } catch (error) {
-      if (errorCodeOf(error) === "notFound") return undefined;
-      throw error;
-    }
+    const path = `/containers/${encodeURIComponent(taskName(task))}/json`;
+    const json = await this.#deps.http.call({ path }, signal).catch(ignoreNotFound);
+    const container = json && containerView(json, TASK_ID_LABEL);
+    return container?.taskId === task.id ? container : undefined;
   }
 
   async get(task: Task, signal: AbortSignal): Promise<ContainerView> {

@@ -1,4 +1,4 @@
-import { OperationalError, errorCodeOf } from "../../../base/errors.ts";
+import { OperationalError, ignoreNotFound } from "../../../base/errors.ts";
 import type { Task } from "../../../model/generated/types.ts";
 import { parseRequestedNetworks } from "../../../model/labels/requested-networks.ts";
 import { isIpv6 } from "../../overlay/addresses.ts";
@@ -142,7 +142,7 @@ export class DockerNetworks implements EngineNetworks {
       const text = `containers of another node ID still use network ${name}: run "docker stop ${names}" on this node`;
       throw new OperationalError("unavailable", text);
     }
-    await this.#http.change({ method: "DELETE", path }, signal).catch(ignoreMissing);
+    await this.#http.change({ method: "DELETE", path }, signal).catch(ignoreNotFound);
     this.#freedNames.add(name);
   }
 
@@ -150,11 +150,9 @@ export class DockerNetworks implements EngineNetworks {
     this.#maintained.delete(networkId);
     const id = (await this.ids(signal)).get(networkId);
     if (id === undefined) return;
-    try {
-      await this.#http.change({ method: "DELETE", path: `/networks/${id}` }, signal);
-    } catch (error) {
-      if (errorCodeOf(error) !== "notFound") throw error;
-    }
+    await this.#http
+      .change({ method: "DELETE", path: `/networks/${id}` }, signal)
+      .catch(ignoreNotFound);
   }
 
   async disconnectAll(networkId: string, signal: AbortSignal): Promise<void> {
@@ -329,7 +327,7 @@ export class DockerNetworks implements EngineNetworks {
       if (id === "" || overlayIds.has(id)) continue;
       const network = await this.#http
         .call({ path: `/networks/${id}` }, signal)
-        .catch(ignoreMissing);
+        .catch(ignoreNotFound);
       if (network?.at("Internal").isTrue() === false) return true;
     }
     return false;
@@ -343,10 +341,6 @@ export class DockerNetworks implements EngineNetworks {
       throw error;
     }));
   }
-}
-
-function ignoreMissing(error: unknown): undefined {
-  if (errorCodeOf(error) !== "notFound") throw error;
 }
 
 function gatewaysOf(json: JsonView): readonly string[] {

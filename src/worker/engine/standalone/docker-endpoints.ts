@@ -1,7 +1,7 @@
 import type { FSWatcher } from "node:fs";
 import { readFile } from "node:fs/promises";
 import { join } from "node:path";
-import { OperationalError, errorCodeOf, messageOf } from "../../../base/errors.ts";
+import { OperationalError, messageOf, ignoreNotFound } from "../../../base/errors.ts";
 import { parseRequestedNetworks } from "../../../model/labels/requested-networks.ts";
 import { configuredAddresses, usesReservation } from "../../../model/labels/reservation.ts";
 import { LABELS } from "../../../model/labels/table.ts";
@@ -173,12 +173,8 @@ export async function findContainer(
   reference: string,
   signal: AbortSignal,
 ): Promise<JsonView | undefined> {
-  try {
-    return await http.call({ path: `/containers/${encodeURIComponent(reference)}/json` }, signal);
-  } catch (error) {
-    if (errorCodeOf(error) === "notFound") return undefined;
-    throw error;
-  }
+  const path = `/containers/${encodeURIComponent(reference)}/json`;
+  return http.call({ path }, signal).catch(ignoreNotFound);
 }
 
 /** Returns the nameservers from `--dns`, or those of the host that a container can reach. */
