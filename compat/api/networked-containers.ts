@@ -10,13 +10,10 @@ import { findNetwork } from "../../src/api/networks/find-network.ts";
 import { readBody } from "../../src/api/http/request-body.ts";
 import type { LocalEngine } from "../../src/api/engine/local-engine.ts";
 import { LocalNetworks, type TaskSource } from "../../src/api/networks/local-networks.ts";
-import {
-  referencedNetworks,
-  withClusterNetworks,
-  jsonIn,
-} from "../../src/api/networks/networked-container.ts";
+import { referencedNetworks, jsonIn } from "../../src/api/networks/networked-container.ts";
 import { forwardResponse, forwardRequest } from "../../src/api/engine/pass-through.ts";
 import { waitUntilAttached } from "../../src/api/networks/await-attachment.ts";
+import { withClusterNetworks } from "./cluster-networks.ts";
 
 export interface NetworkedContainersDeps {
   readonly engine: LocalEngine;

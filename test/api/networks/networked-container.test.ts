@@ -1,8 +1,6 @@
 import test from "ava";
-import {
-  referencedNetworks,
-  withClusterNetworks,
-} from "../../../src/api/networks/networked-container.ts";
+import { withClusterNetworks } from "../../../compat/api/cluster-networks.ts";
+import { referencedNetworks } from "../../../src/api/networks/networked-container.ts";
 import {
   makeAnnotations,
   makeNetwork,
