@@ -1,8 +1,5 @@
 import type { IncomingMessage, ServerResponse } from "node:http";
 import { splitVersion } from "../rpc/engine-api/version.ts";
-import type { Clock } from "../system/clock.ts";
-import type { Entropy } from "../system/entropy.ts";
-import type { Log } from "../system/log.ts";
 import type { Metrics } from "../system/metrics.ts";
 import type { NodeControl } from "./node-control.ts";
 import { configRoutes } from "./objects/configs.ts";
@@ -35,6 +32,7 @@ import type { Client } from "../access/api/admit.ts";
 import { planRoute } from "../plans/api/plan.ts";
 import { rebalanceRoutes } from "./automation/rebalance.ts";
 import { rolloutRoutes } from "../plans/api/rollouts.ts";
+import type { Context } from "../system/context.ts";
 
 export type BoardHandler = (
   request: IncomingMessage,
@@ -43,11 +41,8 @@ export type BoardHandler = (
   client: Client,
 ) => Promise<void>;
 
-export interface ApiDeps {
+export interface ApiDeps extends Pick<Context, "clock" | "entropy" | "log"> {
   readonly node: NodeControl;
-  readonly clock: Clock;
-  readonly entropy: Entropy;
-  readonly log: Log;
   readonly metrics?: Metrics | undefined;
   readonly monitor?: NodeMonitor;
   /** Absent without a Docker Engine. */

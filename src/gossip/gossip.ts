@@ -8,14 +8,12 @@ import {
   type NetworkdbNetworkEvent,
   type NetworkdbTableEvent,
 } from "../model/generated/types.ts";
-import type { Clock } from "../system/clock.ts";
 import { withDeadline } from "../system/async/deadline.ts";
-import type { Entropy } from "../system/entropy.ts";
 import type { GossipAddress, GossipListener, GossipPort } from "../system/gossip-port.ts";
-import type { Log } from "../system/log.ts";
 import { runConcurrently } from "../system/async/run-concurrently.ts";
 import { WaitGroup } from "../system/async/wait-group.ts";
 import { Wake } from "../system/async/wake.ts";
+import type { Context } from "../system/context.ts";
 import {
   NetworkdbBulkSyncMessageCodec,
   NetworkdbNetworkEventCodec,
@@ -34,10 +32,7 @@ import type { Envelope } from "./envelope.ts";
 import { decodeNetworkState, partsOf, tableEventsOf } from "./networkdb-messages.ts";
 import { Publisher, wrap, type PublishedState } from "./publisher.ts";
 
-export interface GossipDeps {
-  readonly clock: Clock;
-  readonly entropy: Entropy;
-  readonly log: Log;
+export interface GossipDeps extends Pick<Context, "clock" | "entropy" | "log"> {
   readonly envelope: Envelope;
   /** Address advertised to peers. */
   readonly address: GossipAddress;

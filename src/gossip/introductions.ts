@@ -5,9 +5,8 @@ import {
   type NetworkdbNetworkPushPull,
 } from "../model/generated/types.ts";
 import { withDeadline } from "../system/async/deadline.ts";
-import type { Clock } from "../system/clock.ts";
+import type { Context } from "../system/context.ts";
 import type { GossipAddress, GossipPort } from "../system/gossip-port.ts";
-import type { Log } from "../system/log.ts";
 import {
   NetworkdbBulkSyncMessageCodec,
   NetworkdbNetworkPushPullCodec,
@@ -19,9 +18,7 @@ import type { Envelope } from "./envelope.ts";
 import { decodeNetworkState } from "./networkdb-messages.ts";
 import { wrap } from "./publisher.ts";
 
-interface IntroductionsDeps {
-  readonly clock: Clock;
-  readonly log: Log;
+interface IntroductionsDeps extends Pick<Context, "clock" | "log"> {
   readonly envelope: Envelope;
   /** Used only for outgoing connections. */
   readonly port: GossipPort;

@@ -1,15 +1,12 @@
-import type { Clock } from "../system/clock.ts";
-import type { Log } from "../system/log.ts";
 import { Wake } from "../system/async/wake.ts";
+import type { Context } from "../system/context.ts";
 import type { LogIndex, RaftId } from "./core/messages.ts";
 import { majorityOf } from "./core/quorum.ts";
 import type { RaftNode } from "./node.ts";
 import { isReplicating, type MemberStatus, type RaftStatus } from "./status.ts";
 
-export interface LearnerPromotionDeps {
+export interface LearnerPromotionDeps extends Pick<Context, "clock" | "log"> {
   readonly raft: Pick<RaftNode, "status" | "observe" | "promoteLearner">;
-  readonly clock: Clock;
-  readonly log: Log;
   /** Returns a reason not to promote a node, such as a demotion since it joined. */
   readonly refusal: (nodeId: string) => string | undefined;
 }

@@ -5,27 +5,23 @@ import {
   type JoinResponse,
   type LeaveRequest,
 } from "../model/generated/types.ts";
-import type { Clock } from "../system/clock.ts";
 import { withDeadline } from "../system/async/deadline.ts";
-import { newRaftId, type Entropy } from "../system/entropy.ts";
-import type { Log } from "../system/log.ts";
+import { newRaftId } from "../system/entropy.ts";
 import { serve, type CallContext, type Dialer, type Route } from "../system/rpc.ts";
 import { HealthService, RaftMembershipService } from "../wire/generated/services.ts";
 import { reachableAddress } from "./address.ts";
 import { memberToWire } from "./wire/member-wire.ts";
 import type { RaftNode } from "./node.ts";
 import { SerialQueue } from "../system/async/serial-queue.ts";
+import type { Context } from "../system/context.ts";
 import type { Member } from "./state-machine.ts";
 
 /** Further join and leave requests fail with `resourceExhausted`. */
 const MAX_QUEUED_CHANGES = 64;
 
-export interface MembershipServiceOptions {
+export interface MembershipServiceOptions extends Pick<Context, "clock" | "entropy" | "log"> {
   readonly node: RaftNode;
   readonly dialer: Dialer;
-  readonly clock: Clock;
-  readonly entropy: Entropy;
-  readonly log: Log;
   /** Returns a reason to reject a node despite its manager certificate. */
   readonly refusal: (nodeId: string) => string | undefined;
 }

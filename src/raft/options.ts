@@ -1,6 +1,4 @@
-import type { Clock } from "../system/clock.ts";
-import type { Entropy } from "../system/entropy.ts";
-import type { Log } from "../system/log.ts";
+import type { Context } from "../system/context.ts";
 import type { Dialer } from "../system/rpc.ts";
 import type { Storage } from "../system/storage/storage.ts";
 import type { CompactionLimits } from "./disk/compaction.ts";
@@ -117,12 +115,9 @@ export interface EpochOptions {
   readonly address: string;
 }
 
-export interface RaftNodeOptions {
+export interface RaftNodeOptions extends Pick<Context, "clock" | "entropy" | "log"> {
   /** Keys that begin with "raft/" are reserved for raft. The caller closes the storage. */
   readonly storage: Storage;
-  readonly clock: Clock;
-  readonly entropy: Entropy;
-  readonly log: Log;
   readonly dialer: Dialer;
   readonly stateMachine: StateMachine;
   /** Applies while no member is Docker's. */

@@ -1,8 +1,7 @@
 import { IssuanceStatus_State, NodeRole, makeIssuanceStatus } from "../../model/generated/types.ts";
 import type { Certificate, Node } from "../../model/generated/types.ts";
-import type { Clock } from "../../system/clock.ts";
-import type { Log } from "../../system/log.ts";
 import { Wake } from "../../system/async/wake.ts";
+import type { Context } from "../../system/context.ts";
 import type { Change, Store } from "../store/store.ts";
 
 /** The Raft membership operations needed to change roles. */
@@ -16,10 +15,8 @@ export interface Membership {
   transferLeadership(signal: AbortSignal): Promise<void>;
 }
 
-export interface RoleReconciliationDeps {
+export interface RoleReconciliationDeps extends Pick<Context, "clock" | "log"> {
   readonly store: Store;
-  readonly clock: Clock;
-  readonly log: Log;
   /** This manager's node id. */
   readonly nodeId: string;
   readonly membership: Membership;

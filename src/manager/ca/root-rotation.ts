@@ -7,18 +7,13 @@ import {
 } from "../../model/generated/types.ts";
 import type { Cluster, Node, RootRotation } from "../../model/generated/types.ts";
 import { newRootRecord, type Certificates, type RootInfo } from "../../system/certificates.ts";
-import type { Clock } from "../../system/clock.ts";
-import type { Entropy } from "../../system/entropy.ts";
-import type { Log } from "../../system/log.ts";
 import { Wake } from "../../system/async/wake.ts";
+import type { Context } from "../../system/context.ts";
 import type { Change, Store } from "../store/store.ts";
 import { requireCluster } from "./admission.ts";
 
-export interface RootRotationDeps {
+export interface RootRotationDeps extends Pick<Context, "clock" | "entropy" | "log"> {
   readonly store: Store;
-  readonly clock: Clock;
-  readonly entropy: Entropy;
-  readonly log: Log;
   readonly certificates: Pick<Certificates, "inspectRoot" | "rootDigest">;
 }
 

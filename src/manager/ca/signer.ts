@@ -16,16 +16,13 @@ import {
   type SigningRoot,
   externalCaUrls,
 } from "../../system/certificates.ts";
-import type { Clock } from "../../system/clock.ts";
-import type { Log } from "../../system/log.ts";
 import { Wake } from "../../system/async/wake.ts";
+import type { Context } from "../../system/context.ts";
 import type { Change, Store } from "../store/store.ts";
 import { crossSignedRoot } from "./cross-signed-root.ts";
 
-export interface SignerDeps {
+export interface SignerDeps extends Pick<Context, "clock" | "log"> {
   readonly store: Store;
-  readonly clock: Clock;
-  readonly log: Log;
   readonly certificates: Pick<Certificates, "sign" | "inspect">;
   readonly externalSigner?: ExternalSigner | undefined;
 }

@@ -1,8 +1,7 @@
 import { statedCaller, type Caller } from "../../access/model/caller.ts";
 import { NodeRole } from "../../model/generated/types.ts";
 import type { Certificates, ExternalSigner } from "../../system/certificates.ts";
-import type { Clock } from "../../system/clock.ts";
-import type { Entropy } from "../../system/entropy.ts";
+import type { Context } from "../../system/context.ts";
 import type { CallContext } from "../../system/rpc.ts";
 import type { Store, UpdateOptions, WriteTx } from "../store/store.ts";
 
@@ -24,10 +23,8 @@ interface ControlStore extends Store {
   update<T>(change: (tx: WriteTx) => T, options: CallerOptions): Promise<T>;
 }
 
-export interface ControlDeps {
+export interface ControlDeps extends Pick<Context, "clock" | "entropy"> {
   readonly store: ControlStore;
-  readonly clock: Clock;
-  readonly entropy: Entropy;
   /** Used for root rotation. */
   readonly certificates: Pick<Certificates, "createRoot" | "crossSign" | "inspectRoot">;
   readonly externalSigner?: ExternalSigner | undefined;

@@ -1,14 +1,9 @@
 import type { WeightedPeer } from "../../model/generated/types.ts";
-import type { Clock } from "../../system/clock.ts";
-import type { Entropy } from "../../system/entropy.ts";
-import type { Log } from "../../system/log.ts";
+import type { Context } from "../../system/context.ts";
 import type { Store } from "../store/store.ts";
 
-export interface DispatcherDeps {
+export interface DispatcherDeps extends Pick<Context, "clock" | "entropy" | "log"> {
   readonly store: Store;
-  readonly clock: Clock;
-  readonly entropy: Entropy;
-  readonly log: Log;
   /** This manager's node id. */
   readonly nodeId: string;
   /** The managers that agents may connect to, with their selection weights. */

@@ -2,11 +2,10 @@ import { NodeStatus_State } from "../../model/generated/types.ts";
 import type { Node, WeightedPeer } from "../../model/generated/types.ts";
 import { timestampMs } from "../../model/time.ts";
 import { LABELS } from "../../model/labels/table.ts";
-import type { Clock } from "../../system/clock.ts";
-import type { Log } from "../../system/log.ts";
 import { TASKS_PER_TURN, forEachInTurns } from "../../system/async/pacing.ts";
 import { runConcurrently } from "../../system/async/run-concurrently.ts";
 import { Wake } from "../../system/async/wake.ts";
+import type { Context } from "../../system/context.ts";
 import type { Store } from "../store/store.ts";
 import { NodeStates, type NodeEvent, type Phase } from "./core/node-states.ts";
 import type { DispatcherOptions } from "./core/options.ts";
@@ -14,10 +13,8 @@ import type { ClusterFacts } from "./core/timeouts.ts";
 import { Liveness } from "./liveness.ts";
 import { orphanTasks, writeState } from "./node-writes.ts";
 
-export interface FailureDetectorDeps {
+export interface FailureDetectorDeps extends Pick<Context, "clock" | "log"> {
   readonly store: Store;
-  readonly clock: Clock;
-  readonly log: Log;
   /** This manager's node id, recorded in `appliedBy`. */
   readonly nodeId: string;
   readonly stallMs: () => number;

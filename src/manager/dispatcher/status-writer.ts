@@ -2,16 +2,13 @@ import { deepEqual } from "../../base/object/deep-equal.ts";
 import { OperationalError } from "../../base/errors.ts";
 import type { Task, TaskStatus } from "../../model/generated/types.ts";
 import { timestampOf } from "../../model/time.ts";
-import type { Clock } from "../../system/clock.ts";
-import type { Log } from "../../system/log.ts";
 import { Wake } from "../../system/async/wake.ts";
+import type { Context } from "../../system/context.ts";
 import type { Store, WriteTx } from "../store/store.ts";
 import { updateTask } from "../store/update-task.ts";
 
-export interface StatusWriterDeps {
+export interface StatusWriterDeps extends Pick<Context, "clock" | "log"> {
   readonly store: Store;
-  readonly clock: Clock;
-  readonly log: Log;
   /** This manager's node id, recorded in `appliedBy`. */
   readonly managerId: string;
   readonly flushMs: number;

@@ -1,14 +1,9 @@
-import type { Clock } from "../../system/clock.ts";
-import type { Entropy } from "../../system/entropy.ts";
-import type { Log } from "../../system/log.ts";
+import type { Context } from "../../system/context.ts";
 import type { AddressAllocator } from "../allocator/address-allocator.ts";
 import type { Store } from "../store/store.ts";
 
-export interface LeaderDeps {
+export interface LeaderDeps extends Pick<Context, "clock" | "entropy" | "log"> {
   readonly store: Store;
-  readonly clock: Clock;
-  readonly entropy: Entropy;
-  readonly log: Log;
   /** A further loop that creates tasks, and whose owner outlives the term. */
   readonly rebalance?: ControlLoop;
   /** Called with the allocator when the loops start, and with undefined when they end. */

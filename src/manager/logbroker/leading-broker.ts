@@ -7,19 +7,17 @@ import type {
   SubscribeLogsRequest,
   SubscriptionMessage,
 } from "../../model/generated/types.ts";
-import type { Clock } from "../../system/clock.ts";
 import { childController, untilAborted } from "../../system/async/deadline.ts";
-import { newId, type Entropy } from "../../system/entropy.ts";
+import { newId } from "../../system/entropy.ts";
 import type { Change, Store } from "../store/store.ts";
 import { STREAMS_PER_TURN, forEachInTurns } from "../../system/async/pacing.ts";
+import type { Context } from "../../system/context.ts";
 import { Listener } from "./listener.ts";
 import { checkSelector } from "./selection.ts";
 import { Subscription, type SubscriptionDeps } from "./subscription.ts";
 
-export interface LogBrokerDeps {
+export interface LogBrokerDeps extends Pick<Context, "clock" | "entropy"> {
   readonly store: Store;
-  readonly clock: Clock;
-  readonly entropy: Entropy;
 }
 
 /** Bounds memory, since each subscription has its own queue. More fail with `resourceExhausted`. */

@@ -9,20 +9,18 @@ import {
   type Task,
 } from "../../model/generated/types.ts";
 import { taskName } from "../../model/task/task-name.ts";
-import type { Clock } from "../../system/clock.ts";
 import { untilAborted, withDeadline } from "../../system/async/deadline.ts";
 import { NodeCalls } from "../../system/async/node-calls.ts";
-import { newId, type Entropy } from "../../system/entropy.ts";
+import type { Context } from "../../system/context.ts";
+import { newId } from "../../system/entropy.ts";
 import { callerIdOf, type CallContext } from "../../system/rpc.ts";
 import type { Store } from "../store/store.ts";
 import { containerIdOf, findContainer, isKnownToEngine } from "./find-container.ts";
 import { Passage } from "./passage.ts";
 import { checkAllowed, notListeningError } from "./refusals.ts";
 
-export interface PassagesDeps {
+export interface PassagesDeps extends Pick<Context, "clock" | "entropy"> {
   readonly store: Store;
-  readonly clock: Clock;
-  readonly entropy: Entropy;
 }
 
 /** Limits of open passages, well above normal use. More fail with `resourceExhausted`. */

@@ -9,14 +9,12 @@ import type { ReplicatedStore } from "../../manager/replicated-store/replicated-
 import { NetworkUsage } from "../../manager/assignment/network-usage.ts";
 import { NodeStatus_State, type Node } from "../../model/generated/types.ts";
 import { hasHoldLabel } from "../../model/node/hold.ts";
-import type { Clock } from "../../system/clock.ts";
 import { childController } from "../../system/async/deadline.ts";
-import type { Entropy } from "../../system/entropy.ts";
 import type { GossipAddress, GossipCipher, GossipNetwork } from "../../system/gossip-port.ts";
-import type { Log } from "../../system/log.ts";
 import { Wake } from "../../system/async/wake.ts";
 import { entriesForEngines } from "./engine-entries.ts";
 import { isDockerEngine } from "../../model/labels/engine-kind.ts";
+import type { Context } from "../../system/context.ts";
 
 export interface GossipSeams {
   readonly network: GossipNetwork;
@@ -25,11 +23,8 @@ export interface GossipSeams {
   readonly introducesOnly?: boolean;
 }
 
-interface EngineGossipDeps {
+interface EngineGossipDeps extends Pick<Context, "clock" | "entropy" | "log"> {
   readonly store: ReplicatedStore;
-  readonly clock: Clock;
-  readonly entropy: Entropy;
-  readonly log: Log;
   readonly seams: GossipSeams;
   /** The manager's listen and advertise addresses, as `host:port`. */
   readonly listenAddress: string;

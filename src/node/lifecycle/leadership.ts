@@ -11,14 +11,11 @@ import type { RaftNode } from "../../raft/node.ts";
 import { isReplicating, type MemberStatus, type RaftStatus } from "../../raft/status.ts";
 import { withDeadline } from "../../system/async/deadline.ts";
 import { Wake } from "../../system/async/wake.ts";
-import type { Clock } from "../../system/clock.ts";
-import type { Log } from "../../system/log.ts";
+import type { Context } from "../../system/context.ts";
 
-export interface LeadershipDeps {
+export interface LeadershipDeps extends Pick<Context, "clock" | "log"> {
   readonly raft: RaftNode;
   readonly store: Store;
-  readonly clock: Clock;
-  readonly log: Log;
 }
 
 const POLL_MS = 500;

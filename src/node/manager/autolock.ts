@@ -1,14 +1,11 @@
 import { managerUnlockKey } from "../../model/unlock-key.ts";
 import type { Store } from "../../manager/store/store.ts";
-import type { Clock } from "../../system/clock.ts";
-import type { Log } from "../../system/log.ts";
 import { StorageFailure } from "../../system/storage/storage.ts";
 import { Wake } from "../../system/async/wake.ts";
+import type { Context } from "../../system/context.ts";
 import type { MemberFiles } from "../state/member-files.ts";
 
-export interface AutolockDeps {
-  readonly clock: Clock;
-  readonly log: Log;
+export interface AutolockDeps extends Pick<Context, "clock" | "log"> {
   readonly store: Store;
   readonly clusterId: string;
   readonly files: Pick<MemberFiles, "setUnlockKey" | "rotateDataKeys">;

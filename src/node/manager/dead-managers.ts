@@ -3,14 +3,11 @@ import { NodeRole } from "../../model/generated/types.ts";
 import type { RaftId } from "../../raft/core/messages.ts";
 import { explainUnsafeRemoval } from "../../raft/removal.ts";
 import { isReplicating, type RaftStatus } from "../../raft/status.ts";
-import type { Clock } from "../../system/clock.ts";
-import type { Log } from "../../system/log.ts";
+import type { Context } from "../../system/context.ts";
 
-export interface DeadManagersDeps {
+export interface DeadManagersDeps extends Pick<Context, "clock" | "log"> {
   readonly raft: { status(): RaftStatus };
   readonly store: Store;
-  readonly clock: Clock;
-  readonly log: Log;
   /** Managers that are unreachable for this long are demoted. Default: never. */
   readonly deadManagerMs?: number | undefined;
 }

@@ -1,6 +1,5 @@
 import { assert } from "../../base/assert.ts";
-import type { Clock } from "../../system/clock.ts";
-import type { Log } from "../../system/log.ts";
+import type { Context } from "../../system/context.ts";
 import { decodeMembershipChange, type EncodedChange } from "../wire/membership-codec.ts";
 import type { Compaction } from "../disk/compaction.ts";
 import {
@@ -21,7 +20,7 @@ import type { Proposals } from "./proposals.ts";
 import type { SnapshotTraffic } from "./snapshot-traffic.ts";
 import type { Membership, StateMachine } from "../state-machine.ts";
 
-export interface ApplierDeps {
+export interface ApplierDeps extends Pick<Context, "clock" | "log"> {
   readonly raft: Raft;
   readonly stateMachine: StateMachine;
   readonly store: LogStore;
@@ -30,8 +29,6 @@ export interface ApplierDeps {
   readonly compaction: Compaction;
   readonly snapshots: SnapshotTraffic;
   readonly peers: Peers;
-  readonly clock: Clock;
-  readonly log: Log;
   /** Schedules a driver turn. */
   readonly wake: () => void;
 }

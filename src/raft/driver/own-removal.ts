@@ -1,5 +1,4 @@
-import type { Clock } from "../../system/clock.ts";
-import type { Log } from "../../system/log.ts";
+import type { Context } from "../../system/context.ts";
 import { isVoter } from "../core/membership.ts";
 import { isOlder, type EntryId, type RaftId } from "../core/messages.ts";
 import { majorityOf } from "../core/quorum.ts";
@@ -9,12 +8,10 @@ import { isMemberOrNodeRemovedError } from "../peers/removal-inquiry.ts";
 import type { Member } from "../state-machine.ts";
 import type { MemberRegistry } from "./member-registry.ts";
 
-export interface OwnRemovalDeps {
+export interface OwnRemovalDeps extends Pick<Context, "clock" | "log"> {
   readonly raft: Raft;
   readonly registry: MemberRegistry;
   readonly peers: Peers;
-  readonly clock: Clock;
-  readonly log: Log;
 }
 
 /** Decides whether this member was removed, and when it may stop. */

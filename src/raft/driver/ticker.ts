@@ -1,9 +1,6 @@
-import type { Clock } from "../../system/clock.ts";
-import type { Log } from "../../system/log.ts";
+import type { Context } from "../../system/context.ts";
 
-export interface TickerOptions {
-  readonly clock: Clock;
-  readonly log: Log;
+export interface TickerOptions extends Pick<Context, "clock" | "log"> {
   readonly tickMs: number;
   readonly electionTicks: number;
   /** See `RaftNodeOptions`. */

@@ -1,10 +1,9 @@
 import { OperationalError, errorCodeOf } from "../../base/errors.ts";
 import { NodeRole, makeRaftEpoch, type RaftEpoch } from "../../model/generated/types.ts";
-import type { Clock } from "../../system/clock.ts";
-import type { Log } from "../../system/log.ts";
 import { serve, type Channel, type Dialer, type Identity, type Route } from "../../system/rpc.ts";
 import { RaftTransportService } from "../../wire/generated/services.ts";
 import { WaitGroup } from "../../system/async/wait-group.ts";
+import type { Context } from "../../system/context.ts";
 import { FormerManagers } from "./former-managers.ts";
 import type { EpochOptions } from "../options.ts";
 import { compareEpochs, epochOf, type Epoch, type EpochOrder } from "../core/epoch.ts";
@@ -17,10 +16,8 @@ export interface NewerCluster {
   readonly address: string;
 }
 
-export interface EpochWatchOptions {
+export interface EpochWatchOptions extends Pick<Context, "clock" | "log"> {
   readonly dialer: Dialer;
-  readonly clock: Clock;
-  readonly log: Log;
   /** Term from the hard state. 0 until the first contact with a leader. */
   readonly term: Term;
   readonly epochs: Partial<EpochOptions>;

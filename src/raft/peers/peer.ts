@@ -1,14 +1,13 @@
 import { backoffMs } from "../../base/backoff.ts";
 import type { Prng } from "../../base/prng.ts";
 import type { RaftpbMessage } from "../../model/generated/types.ts";
-import type { Clock } from "../../system/clock.ts";
-import type { Log } from "../../system/log.ts";
 import type { Channel, Dialer } from "../../system/rpc.ts";
 import { RaftService } from "../../wire/generated/services.ts";
 import { messageToWire } from "../wire/message-codec.ts";
 import { splitMessage } from "../wire/chunks.ts";
 import type { Message, RaftId, SnapshotRequest } from "../core/messages.ts";
 import { WaitGroup } from "../../system/async/wait-group.ts";
+import type { Context } from "../../system/context.ts";
 import { PeerConnection } from "./peer-connection.ts";
 import { isMemberRemovedError } from "./removal-inquiry.ts";
 import type { SnapshotData } from "../disk/snapshot-store.ts";
@@ -24,11 +23,9 @@ export interface PeerReports {
   formerManagers(addresses: readonly string[]): void;
 }
 
-export interface PeerDeps {
+export interface PeerDeps extends Pick<Context, "clock" | "log"> {
   readonly self: RaftId;
   readonly dialer: Dialer;
-  readonly clock: Clock;
-  readonly log: Log;
   readonly prng: Prng;
   readonly reports: PeerReports;
   readonly jobs: WaitGroup;

@@ -1,22 +1,19 @@
 import type { Prng } from "../../base/prng.ts";
-import type { Clock } from "../../system/clock.ts";
-import type { Log } from "../../system/log.ts";
 import type { Dialer } from "../../system/rpc.ts";
 import { RaftService } from "../../wire/generated/services.ts";
 import type { Message, RaftId, SnapshotRequest } from "../core/messages.ts";
 import { WaitGroup } from "../../system/async/wait-group.ts";
+import type { Context } from "../../system/context.ts";
 import { Peer, type PeerReports } from "./peer.ts";
 import { isKnownAsRemoved } from "./removal-inquiry.ts";
 import type { SnapshotData } from "../disk/snapshot-store.ts";
 import type { Member } from "../state-machine.ts";
 
-export interface PeersOptions {
+export interface PeersOptions extends Pick<Context, "clock" | "log"> {
   readonly self: RaftId;
   /** See `RaftNodeOptions`. */
   readonly address?: string | undefined;
   readonly dialer: Dialer;
-  readonly clock: Clock;
-  readonly log: Log;
   readonly prng: Prng;
   readonly reports: PeerReports;
   readonly maxMessageBytes: number;

@@ -1,11 +1,9 @@
 import type { NodeDescription, SessionMessage, Task } from "../../model/generated/types.ts";
 import { attemptTimeoutMs } from "../../model/node/reconnect.ts";
-import type { Clock } from "../../system/clock.ts";
-import type { Entropy } from "../../system/entropy.ts";
-import type { Log } from "../../system/log.ts";
 import type { Channel, Dialer } from "../../system/rpc.ts";
 import type { Storage } from "../../system/storage/storage.ts";
 import type { Wake } from "../../system/async/wake.ts";
+import type { Context } from "../../system/context.ts";
 import type { Engine } from "../engine/engine.ts";
 import type { AgentNetworks } from "./agent-networks.ts";
 import type { DependencyStore } from "./tasks/dependency-store.ts";
@@ -30,7 +28,7 @@ export const AGENT_DEFAULTS: AgentOptions = {
   describeEveryMs: 20_000,
 };
 
-export interface AgentDeps {
+export interface AgentDeps extends Pick<Context, "clock" | "entropy" | "log"> {
   readonly dialer: Pick<Dialer, "certified">;
   /** True if Docker's manager answered the latest call of `dialer` to `address`. */
   readonly isDockerManager?: (address: string) => boolean;
@@ -58,9 +56,6 @@ export interface AgentDeps {
   /** Reports resource usage for the duration of a session. */
   readonly reportUsage?: (channel: Channel, signal: AbortSignal) => Promise<void>;
   readonly dependencies: DependencyStore;
-  readonly clock: Clock;
-  readonly entropy: Entropy;
-  readonly log: Log;
   /** Returns the node description to send to the managers. */
   readonly describe: (signal: AbortSignal) => Promise<NodeDescription>;
   /**

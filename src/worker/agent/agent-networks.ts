@@ -9,12 +9,11 @@ import {
   type OverlayCheck,
   type Task,
 } from "../../model/generated/types.ts";
-import type { Clock } from "../../system/clock.ts";
 import { withDeadline } from "../../system/async/deadline.ts";
-import type { Log } from "../../system/log.ts";
 import type { Channel } from "../../system/rpc.ts";
 import { runConcurrently } from "../../system/async/run-concurrently.ts";
 import { Wake } from "../../system/async/wake.ts";
+import type { Context } from "../../system/context.ts";
 import { OverlaysService } from "../../wire/generated/services.ts";
 import type { StandaloneContainers } from "../engine/engine-networks.ts";
 import { overlaysOf } from "../engine/docker/joined-networks.ts";
@@ -60,12 +59,10 @@ export interface AppliedVersion {
   readonly failed: Readonly<Record<string, string>>;
 }
 
-export interface OverlayCall {
+export interface OverlayCall extends Pick<Context, "clock" | "log"> {
   readonly channel: Channel;
   readonly networks: AgentNetworks;
   readonly sessionId: string;
-  readonly clock: Clock;
-  readonly log: Log;
   readonly rpcTimeoutMs: number;
 }
 

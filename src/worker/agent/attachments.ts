@@ -4,20 +4,17 @@ import {
   makeNetworkAttachmentConfig,
 } from "../../model/generated/types.ts";
 import type { RequestedNetwork } from "../../model/labels/requested-networks.ts";
-import type { Clock } from "../../system/clock.ts";
 import { withDeadline } from "../../system/async/deadline.ts";
-import type { Log } from "../../system/log.ts";
 import type { Channel } from "../../system/rpc.ts";
 import { runConcurrently } from "../../system/async/run-concurrently.ts";
 import { Wake } from "../../system/async/wake.ts";
+import type { Context } from "../../system/context.ts";
 import { ResourceAllocatorService } from "../../wire/generated/services.ts";
 import type { StandaloneContainer, StandaloneContainers } from "../engine/engine-networks.ts";
 
-export interface AttachmentCall {
+export interface AttachmentCall extends Pick<Context, "clock" | "log"> {
   readonly channel: Channel;
   readonly containers: StandaloneContainers;
-  readonly clock: Clock;
-  readonly log: Log;
   readonly rpcTimeoutMs: number;
 }
 

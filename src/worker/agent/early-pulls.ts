@@ -11,16 +11,13 @@ import { untilAborted, withDeadline } from "../../system/async/deadline.ts";
 import { retry, stepRetryMs } from "../../system/async/retry.ts";
 import { WaitGroup } from "../../system/async/wait-group.ts";
 import { Wake } from "../../system/async/wake.ts";
-import type { Clock } from "../../system/clock.ts";
-import type { Log } from "../../system/log.ts";
+import type { Context } from "../../system/context.ts";
 import type { Channel } from "../../system/rpc.ts";
 import { AgentsService } from "../../wire/generated/services.ts";
 import { isTemporary, type Engine } from "../engine/engine.ts";
 
-export interface EarlyPullsDeps {
+export interface EarlyPullsDeps extends Pick<Context, "clock" | "log"> {
   readonly engine: Engine;
-  readonly clock: Clock;
-  readonly log: Log;
   readonly rpcTimeoutMs: number;
 }
 

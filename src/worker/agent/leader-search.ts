@@ -11,20 +11,18 @@ import { attemptTimeoutMs, retryDelayLimitMs } from "../../model/node/reconnect.
 import type { Clock } from "../../system/clock.ts";
 import { STALL_TOLERANT, childController, withDeadline } from "../../system/async/deadline.ts";
 import { runConcurrently } from "../../system/async/run-concurrently.ts";
-import type { Log } from "../../system/log.ts";
 import type { Channel, Dialer } from "../../system/rpc.ts";
 import { Wake } from "../../system/async/wake.ts";
+import type { Context } from "../../system/context.ts";
 import { DispatcherService } from "../../wire/generated/services.ts";
 import type { KnownManagers } from "./known-managers.ts";
 
-export interface LeaderSearchDeps {
+export interface LeaderSearchDeps extends Pick<Context, "clock" | "log"> {
   readonly dialer: Pick<Dialer, "certified">;
   readonly ownManager?: (() => Channel | undefined) | undefined;
   readonly isDockerManager?: ((address: string) => boolean) | undefined;
   readonly managers: KnownManagers;
-  readonly clock: Clock;
   readonly prng: Prng;
-  readonly log: Log;
   readonly onNoSession?: ((error: unknown) => void) | undefined;
 }
 

@@ -15,9 +15,7 @@ import type {
 } from "../../model/generated/types.ts";
 import { LogPosition } from "../../model/log-position.ts";
 import { timestampOf } from "../../model/time.ts";
-import type { Clock } from "../../system/clock.ts";
 import { childController, untilAborted } from "../../system/async/deadline.ts";
-import type { Log } from "../../system/log.ts";
 import { BoundedQueue } from "../../system/async/bounded-queue.ts";
 import type { Channel } from "../../system/rpc.ts";
 import { runConcurrently } from "../../system/async/run-concurrently.ts";
@@ -25,6 +23,7 @@ import { LogBrokerService } from "../../wire/generated/services.ts";
 import { Semaphore } from "../../system/async/semaphore.ts";
 import { LOG_QUEUE_LIMITS } from "../../system/async/queue-limits.ts";
 import { WaitGroup } from "../../system/async/wait-group.ts";
+import type { Context } from "../../system/context.ts";
 import { isTemporary, type Engine } from "../engine/engine.ts";
 
 /** Tasks whose logs this node can publish. */
@@ -34,10 +33,8 @@ export interface LoggedTasks {
   onAssigned(listener: (task: Task) => void): () => void;
 }
 
-export interface LogPublisherDeps {
+export interface LogPublisherDeps extends Pick<Context, "clock" | "log"> {
   readonly engine: Engine;
-  readonly clock: Clock;
-  readonly log: Log;
   readonly tasks: LoggedTasks;
 }
 

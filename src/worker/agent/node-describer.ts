@@ -1,12 +1,9 @@
 import { messageOf } from "../../base/errors.ts";
 import type { NodeDescription } from "../../model/generated/types.ts";
-import type { Clock } from "../../system/clock.ts";
-import type { Log } from "../../system/log.ts";
 import type { Wake } from "../../system/async/wake.ts";
+import type { Context } from "../../system/context.ts";
 
-export interface NodeDescriberDeps {
-  readonly clock: Clock;
-  readonly log: Log;
+export interface NodeDescriberDeps extends Pick<Context, "clock" | "log"> {
   /** Reads the description from the engine. Rejects while the engine is unreachable. */
   readonly describe: (signal: AbortSignal) => Promise<NodeDescription>;
   /** Describes a node that cannot run tasks. Absent if the engine runs in this process. */

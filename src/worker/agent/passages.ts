@@ -6,11 +6,10 @@ import {
   type PassageCall,
   type Task,
 } from "../../model/generated/types.ts";
-import type { Clock } from "../../system/clock.ts";
 import { childController } from "../../system/async/deadline.ts";
 import { dataOf, splitFirst } from "../../system/async/streams.ts";
 import { WaitGroup } from "../../system/async/wait-group.ts";
-import type { Log } from "../../system/log.ts";
+import type { Context } from "../../system/context.ts";
 import type { Channel } from "../../system/rpc.ts";
 import { PassagesService } from "../../wire/generated/services.ts";
 
@@ -34,10 +33,8 @@ export interface PassageServer {
   serve(passage: IncomingPassage, signal: AbortSignal): Promise<void>;
 }
 
-export interface PassagesDeps {
+export interface PassagesDeps extends Pick<Context, "clock" | "log"> {
   readonly server: PassageServer;
-  readonly clock: Clock;
-  readonly log: Log;
   readonly tasks: { readonly tasks: readonly Task[] };
 }
 

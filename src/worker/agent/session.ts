@@ -12,7 +12,6 @@ import type {
   SessionMessage,
 } from "../../model/generated/types.ts";
 import { durationMs } from "../../model/time.ts";
-import type { Clock } from "../../system/clock.ts";
 import {
   STALL_TOLERANT,
   childController,
@@ -20,18 +19,16 @@ import {
   timeoutError,
   withDeadline,
 } from "../../system/async/deadline.ts";
-import type { Log } from "../../system/log.ts";
 import type { Channel } from "../../system/rpc.ts";
 import type { Wake } from "../../system/async/wake.ts";
 import { runConcurrently } from "../../system/async/run-concurrently.ts";
+import type { Context } from "../../system/context.ts";
 import { DispatcherService } from "../../wire/generated/services.ts";
 import type { AgentOptions } from "./agent-deps.ts";
 
 /** Parameters of one session with one manager. */
-export interface SessionCall {
+export interface SessionCall extends Pick<Context, "clock" | "log"> {
   readonly channel: Channel;
-  readonly clock: Clock;
-  readonly log: Log;
   readonly options: AgentOptions;
   /** Id of the previous session, which the leader resumes if it still exists. */
   readonly sessionId: string;

@@ -3,7 +3,7 @@ import type { Duplex } from "node:stream";
 import { errorCodeOf, messageOf } from "../../../base/errors.ts";
 import { RingBuffer } from "../../../base/object/ring-buffer.ts";
 import type { PassageOpened } from "../../../model/generated/types.ts";
-import type { Clock } from "../../../system/clock.ts";
+import type { Context } from "../../../system/context.ts";
 import type { Log } from "../../../system/log.ts";
 import type { Channel } from "../../../system/rpc.ts";
 import { ApiError, errorResponseOf } from "../../api-error.ts";
@@ -27,10 +27,8 @@ import {
   type RemoteExec,
 } from "./remote-exec.ts";
 
-export interface RemoteContainersDeps {
+export interface RemoteContainersDeps extends Pick<Context, "clock" | "log"> {
   readonly node: Pick<NodeControl, "status" | "control">;
-  readonly clock: Clock;
-  readonly log: Log;
   /** Local engine, which is tried first. */
   readonly engine: EngineTransport | undefined;
 }

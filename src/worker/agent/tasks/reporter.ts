@@ -2,16 +2,13 @@ import { OperationalError, errorCodeOf } from "../../../base/errors.ts";
 import { makeUpdateTaskStatusRequest } from "../../../model/generated/types.ts";
 import type { TaskStatus } from "../../../model/generated/types.ts";
 import { withShortTexts } from "../../../model/task/task-status.ts";
-import type { Clock } from "../../../system/clock.ts";
 import { withDeadline } from "../../../system/async/deadline.ts";
-import type { Log } from "../../../system/log.ts";
 import type { Channel } from "../../../system/rpc.ts";
 import { Wake } from "../../../system/async/wake.ts";
+import type { Context } from "../../../system/context.ts";
 import { DispatcherService } from "../../../wire/generated/services.ts";
 
-export interface ReporterDeps {
-  readonly clock: Clock;
-  readonly log: Log;
+export interface ReporterDeps extends Pick<Context, "clock" | "log"> {
   readonly rpcTimeoutMs: number;
 }
 

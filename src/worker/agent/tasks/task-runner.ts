@@ -2,7 +2,6 @@ import { assert, InvariantError } from "../../../base/assert.ts";
 import { messageOf } from "../../../base/errors.ts";
 import { isTerminal, taskStateName } from "../../../model/task/task-state.ts";
 import { TaskState, type Task, type TaskStatus } from "../../../model/generated/types.ts";
-import type { Clock } from "../../../system/clock.ts";
 import { childController } from "../../../system/async/deadline.ts";
 import type { Log } from "../../../system/log.ts";
 import { Wake } from "../../../system/async/wake.ts";
@@ -14,11 +13,10 @@ import { statusAfter } from "../../task/task-status.ts";
 import type { Observation, StepOutcome } from "../../task/task-status.ts";
 import { stepRetryMs } from "../../../system/async/retry.ts";
 import type { Semaphore } from "../../../system/async/semaphore.ts";
+import type { Context } from "../../../system/context.ts";
 
-export interface TaskRunnerDeps {
+export interface TaskRunnerDeps extends Pick<Context, "clock" | "log"> {
   readonly engine: Engine;
-  readonly clock: Clock;
-  readonly log: Log;
   readonly permits: Semaphore;
   /** Throws if the task must not start on this node. */
   readonly checkStart: (task: Task) => void;

@@ -2,9 +2,7 @@ import { OperationalError, messageOf } from "../../../base/errors.ts";
 import { AssignmentsMessage_Type, TaskState } from "../../../model/generated/types.ts";
 import type { AssignmentsMessage, NodeDescription, Task } from "../../../model/generated/types.ts";
 import { isTerminal } from "../../../model/task/task-state.ts";
-import type { Clock } from "../../../system/clock.ts";
 import { childController } from "../../../system/async/deadline.ts";
-import type { Log } from "../../../system/log.ts";
 import { RepeatedWarning } from "../../../system/repeated-warning.ts";
 import { runConcurrently } from "../../../system/async/run-concurrently.ts";
 import { Wake } from "../../../system/async/wake.ts";
@@ -17,16 +15,15 @@ import type { EarlierTasks } from "./earlier-tasks.ts";
 import type { DependencyStore } from "./dependency-store.ts";
 import { Semaphore } from "../../../system/async/semaphore.ts";
 import { WaitGroup } from "../../../system/async/wait-group.ts";
+import type { Context } from "../../../system/context.ts";
 import type { Reporter } from "./reporter.ts";
 import { awaitsCredentials, type TaskJournal } from "./task-journal.ts";
 import { TaskLeases } from "./task-leases.ts";
 import { TaskRunner } from "./task-runner.ts";
 import type { TaskRunnerDeps } from "./task-runner.ts";
 
-export interface TaskSetDeps {
+export interface TaskSetDeps extends Pick<Context, "clock" | "log"> {
   readonly engine: Engine;
-  readonly clock: Clock;
-  readonly log: Log;
   readonly journal: TaskJournal;
   readonly reporter: Reporter;
   readonly dependencies: DependencyStore;

@@ -5,6 +5,7 @@ import type { Clock } from "../../../system/clock.ts";
 import type { Log } from "../../../system/log.ts";
 import { RepeatedWarning } from "../../../system/repeated-warning.ts";
 import { Wake } from "../../../system/async/wake.ts";
+import type { Context } from "../../../system/context.ts";
 import type { StartListener } from "../engine.ts";
 import { pathOf, type DockerHttp } from "./docker-http.ts";
 
@@ -25,12 +26,10 @@ export interface ContainerEvent {
   readonly action: string;
 }
 
-interface EventsDeps {
+interface EventsDeps extends Pick<Context, "clock" | "log"> {
   readonly http: DockerHttp;
   /** Value of `LABELS.owner` on this daemon's containers. */
   readonly owner: string;
-  readonly clock: Clock;
-  readonly log: Log;
   /** Called when the event stream breaks, which may mean that the engine has stopped. */
   readonly onLost: () => void;
   /** Called before watchers are woken. The event is undefined if events may have been missed. */

@@ -8,7 +8,7 @@ import type {
   Task,
 } from "../../../model/generated/types.ts";
 import { mountedPaths, type TaskFile } from "../../../model/task/task-file.ts";
-import type { Clock } from "../../../system/clock.ts";
+import type { Context } from "../../../system/context.ts";
 import type { Log } from "../../../system/log.ts";
 import { AttachedContainers } from "./attached-containers.ts";
 import { containerConfig, graceSeconds } from "./container-config.ts";
@@ -47,7 +47,7 @@ import { createContainer, pullEarly, type CreateDeps } from "../create/create-co
 import { volumeWarnings } from "../../../volumes/engine/volume-warnings.ts";
 import { LoopbackGuard, type RunRules } from "../create/host-ports.ts";
 
-export interface DockerOptions {
+export interface DockerOptions extends Pick<Context, "clock" | "log"> {
   readonly socketPath: string;
   /**
    * Identifies this daemon's containers. Must be stable across restarts and unique among the
@@ -57,8 +57,6 @@ export interface DockerOptions {
   /** Private tmpfs directory for secrets and configs. The engine must see it at the same path. */
   readonly memoryDirectory: string;
   readonly preferredMemoryDirectory?: PreferredDirectory | undefined;
-  readonly clock: Clock;
-  readonly log: Log;
   /** Awaited after the start of a container on an overlay, so that its networks are usable. */
   readonly onStarted?: ((containerId: string, signal: AbortSignal) => Promise<void>) | undefined;
   /** Runs an nftables script on the host, to protect ports on 127.0.0.1. */

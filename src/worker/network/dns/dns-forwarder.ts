@@ -2,9 +2,8 @@ import type { Socket as UdpSocket } from "node:dgram";
 import { connect, type Socket } from "node:net";
 import { addAbortSignal } from "node:stream";
 import { OperationalError } from "../../../base/errors.ts";
-import type { Clock } from "../../../system/clock.ts";
 import { withDeadline } from "../../../system/async/deadline.ts";
-import type { Entropy } from "../../../system/entropy.ts";
+import type { Context } from "../../../system/context.ts";
 import { isServerFailure } from "../../overlay/dns/dns-message.ts";
 import { DNS_PORT } from "../../overlay/dns/dns-redirect.ts";
 import { upstreamOrigin, upstreamTimeoutMs } from "../../overlay/dns/upstreams.ts";
@@ -12,9 +11,7 @@ import { ContainerSockets, type ContainerProcess, type SocketPool } from "./cont
 import { readNameservers } from "./nameservers.ts";
 import { exchangeOn, withHostUdp } from "./udp-exchange.ts";
 
-export interface ForwarderDeps {
-  readonly clock: Clock;
-  readonly entropy: Entropy;
+export interface ForwarderDeps extends Pick<Context, "clock" | "entropy"> {
   /** Path of the host's resolv.conf. */
   readonly resolvConf: string;
   /** Port of the upstream nameservers. Defaults to 53. */

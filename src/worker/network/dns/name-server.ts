@@ -3,7 +3,7 @@ import { once } from "node:events";
 import { createServer, type Server, type Socket } from "node:net";
 import { OperationalError, errnoOf, messageOf } from "../../../base/errors.ts";
 import { Prng } from "../../../base/prng.ts";
-import type { Clock } from "../../../system/clock.ts";
+import type { Context } from "../../../system/context.ts";
 import type { Log } from "../../../system/log.ts";
 import { isIpv6 } from "../../overlay/addresses.ts";
 import { addressRecords, isOverlayPointer } from "../../overlay/dns/dns-answers.ts";
@@ -30,7 +30,7 @@ import { UpstreamResolver, type CacheStats, type Transport } from "./upstream-re
 /** The container that sent a query. */
 export interface DnsClient extends NameScope, UpstreamView {}
 
-export interface NameServerDeps {
+export interface NameServerDeps extends Pick<Context, "clock" | "log"> {
   readonly names: () => OverlayNames;
   /** Returns the client if its rules are applied. */
   readonly knownClient: (networkId: string, address: string) => DnsClient | undefined;
@@ -51,8 +51,6 @@ export interface NameServerDeps {
     signal: AbortSignal,
   ) => Promise<readonly string[] | undefined>;
   readonly forwarder: DnsForwarder;
-  readonly clock: Clock;
-  readonly log: Log;
   readonly port?: number;
   /** Alternatives to `port`. Each address uses the first that is free. */
   readonly ports?: readonly number[];

@@ -1,15 +1,12 @@
 import { messageOf } from "../../../base/errors.ts";
-import type { Clock } from "../../../system/clock.ts";
-import type { Log } from "../../../system/log.ts";
 import { runConcurrently } from "../../../system/async/run-concurrently.ts";
 import type { AttachedContainer, EngineNetworks } from "../../engine/engine-networks.ts";
 import type { RulesSync } from "./rules-sync.ts";
 import { Condition } from "../../../system/async/condition.ts";
+import type { Context } from "../../../system/context.ts";
 
-export interface FinderDeps {
+export interface FinderDeps extends Pick<Context, "clock" | "log"> {
   readonly engine: EngineNetworks;
-  readonly clock: Clock;
-  readonly log: Log;
   /** Called when `drainInto` has new results. */
   readonly onFound: () => void;
 }

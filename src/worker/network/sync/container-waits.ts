@@ -1,6 +1,5 @@
 import type { Condition } from "../../../system/async/condition.ts";
-import type { Clock } from "../../../system/clock.ts";
-import type { Log } from "../../../system/log.ts";
+import type { Context } from "../../../system/context.ts";
 import type { AttachedContainer, EngineNetworks } from "../../engine/engine-networks.ts";
 import { macTranslation } from "../../overlay/container-rules.ts";
 import type { OverlayNames } from "../../overlay/dns/overlay-names.ts";
@@ -9,9 +8,7 @@ import type { Kernel } from "../kernel/kernel.ts";
 import type { ContainerFinder } from "./container-finder.ts";
 import type { RulesSync } from "./rules-sync.ts";
 
-interface Deps {
-  readonly clock: Clock;
-  readonly log: Log;
+interface Deps extends Pick<Context, "clock" | "log"> {
   readonly kernel: Kernel;
   readonly engine: Pick<EngineNetworks, "localNames" | "endpoints">;
   /** Notified after each sync pass. */

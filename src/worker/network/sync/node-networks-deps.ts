@@ -1,18 +1,13 @@
-import type { Clock } from "../../../system/clock.ts";
-import type { Entropy } from "../../../system/entropy.ts";
-import type { Log } from "../../../system/log.ts";
+import type { Context } from "../../../system/context.ts";
 import type { EngineNetworks } from "../../engine/engine-networks.ts";
 import type { ProxiedPort } from "../../overlay/balancers.ts";
 import type { DnsListener, ServedNetwork } from "../../overlay/dns/dns-redirect.ts";
 import type { Kernel } from "../kernel/kernel.ts";
 import type { Probe } from "../network-probe.ts";
 
-export interface NodeNetworksDeps {
+export interface NodeNetworksDeps extends Pick<Context, "clock" | "entropy" | "log"> {
   readonly kernel: Kernel;
   readonly engine: EngineNetworks;
-  readonly clock: Clock;
-  readonly entropy: Entropy;
-  readonly log: Log;
   readonly nodeId: string;
   /** Returns this node's address as seen by the managers, once it is known. */
   readonly nodeAddress: () => string | undefined;

@@ -1,7 +1,6 @@
 import { deepEqual } from "../../../base/object/deep-equal.ts";
 import { OperationalError, messageOf } from "../../../base/errors.ts";
-import type { Entropy } from "../../../system/entropy.ts";
-import type { Log } from "../../../system/log.ts";
+import type { Context } from "../../../system/context.ts";
 import { isIpv6 } from "../../overlay/addresses.ts";
 import {
   INSIDE_PREFIX_LENGTH,
@@ -18,11 +17,9 @@ import { newPrivateKey, publicKeyOf } from "../kernel/wireguard-key.ts";
 /** WireGuard encapsulation overhead per packet. Source: the WireGuard paper, section 5.4.6. */
 const OVERHEAD_BYTES = { ipv4: 60, ipv6: 80 };
 
-export interface WireGuardDeps {
+export interface WireGuardDeps extends Pick<Context, "entropy" | "log"> {
   readonly kernel: Kernel;
   readonly repairs: Repairs;
-  readonly entropy: Entropy;
-  readonly log: Log;
   readonly nodeId: string;
   readonly alias: string;
 }
