@@ -35,7 +35,7 @@ export class Pebble {
     const [config, key] = [join(host.directory, "pebble.json"), join(host.directory, "pebble.key")];
     await run([
       ..."openssl req -x509 -nodes -newkey ec -pkeyopt ec_paramgen_curve:P-256".split(" "),
-      ...["-subj", "/CN=pebble", "-addext", `subjectAltName=IP:${host.address}`],
+      ...["-subj", "/CN=pebble", "-addext", `subjectAltName=IP:${host.address},IP:127.0.0.1`],
       ...["-keyout", key, "-out", pebble.serverCa],
     ]);
     const settings = {

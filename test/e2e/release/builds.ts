@@ -1,31 +1,39 @@
 import { existsSync, readdirSync } from "node:fs";
 import { mkdir, rename, rm } from "node:fs/promises";
 import { dirname, join } from "node:path";
-import { run } from "../rig/shell.ts";
+import { attempt, run } from "../rig/shell.ts";
 import { HOME } from "../rig/slots.ts";
 import { BUILD_TIMEOUT } from "./fresh-root.ts";
 
-/** Build commands of the released commits. */
+/** The released commits and their build commands, which check no types. */
 const RELEASES = {
-  "1659a7a": "npm ci; npx tsc --noCheck",
-  "9667c15": "npm ci --ignore-scripts; npx tsc --noCheck; npm run bundle",
-};
+  "1659a7a": ["1659a7a9120730c910fdd109610da2810bc8b16e", "npm ci; npx tsc --noCheck"],
+  "9667c15": [
+    "9667c15dea1cf0497a1b592cf014d84711bad786",
+    "npm ci --ignore-scripts; npx tsc --noCheck; npm run bundle",
+  ],
+  // Only the programs, with that release's own bundler. Unchanged dependencies are linked.
+  "25dc23c": [
+    "25dc23c8793f67680b1a7efa782e418cdaa23e8c",
+    `{ cmp package-lock.json "$CHECKOUT/package-lock.json" && cp -al "$CHECKOUT/node_modules/." node_modules; } ||
+      npm ci --ignore-scripts --prefer-offline --no-audit
+    npx esbuild tools/bundle.ts --bundle --packages=external --platform=node --format=esm --outdir=build/tools
+    mkdir build/bin; node build/tools/bundle.js`,
+  ],
+} as const;
 export type Release = keyof typeof RELEASES;
 export const RELEASED = Object.keys(RELEASES) as readonly Release[];
 
 /** Commit under test. Uncommitted changes are not packaged. */
-export const COMMIT = await run([
-  "git",
-  "rev-parse",
-  "--short=8",
-  process.env["RELEASE_COMMIT"] ?? "HEAD",
-]);
+export function testedCommit(): Promise<string> {
+  return run(["git", "rev-parse", "--short=8", process.env["RELEASE_COMMIT"] ?? "HEAD"]);
+}
 
-/** Returns a clean clone of `COMMIT` with its packages in `dist/`. */
-export function releaseClone(): Promise<string> {
+/** Returns a clean clone of the tested commit with its packages in `dist/`. */
+export async function releaseClone(): Promise<string> {
   // `npm pack` comes first, to show that it needs no other step.
   return builtClone(
-    COMMIT,
+    await testedCommit(),
     "mkdir dist; npm pack --pack-destination dist; npm run release -- x64 arm64",
   );
 }
@@ -38,19 +46,39 @@ export async function releaseFile(suffix: string): Promise<string> {
 }
 
 export function releasedClone(release: Release): Promise<string> {
-  return builtClone(release, RELEASES[release]);
+  const [commit, script] = RELEASES[release];
+  return builtClone(commit, script);
+}
+
+/** False for an unpacked archive, and for a shallow clone that cannot reach its origin. */
+export async function isAvailable(release: Release): Promise<boolean> {
+  const [commit] = RELEASES[release];
+  if (existsSync(cloneOf(commit))) return true;
+  const script = 'git cat-file -e "$1" || git fetch --no-tags --depth=1 origin "$1"';
+  const options = { env: { GIT_TERMINAL_PROMPT: "0" } };
+  return (
+    existsSync(".git") && (await attempt(["sh", "-c", script, "sh", commit], options)).code === 0
+  );
+}
+
+function cloneOf(commit: string): string {
+  return join(HOME, "cache", `skein-${commit.slice(0, 8)}`);
 }
 
 /** Runs `script` in a clone at `commit`, and caches the result. */
 async function builtClone(commit: string, script: string): Promise<string> {
-  const clone = join(HOME, "cache", `skein-${commit}`);
+  const clone = cloneOf(commit);
   if (existsSync(clone)) return clone;
   const draft = `${clone}.${process.pid}`;
   await mkdir(dirname(clone), { recursive: true });
   try {
-    await run(["git", "clone", "--no-checkout", ".", draft]);
+    // Unlike `git clone`, this also finds a commit that a shallow clone has fetched.
+    const hash = await run(["git", "rev-parse", commit]);
+    await run(["git", "init", draft]);
+    await run(["git", "-C", draft, "fetch", "--update-shallow", process.cwd(), hash]);
     await run(["sh", "-ec", `git checkout -B tested ${commit}; ${script}`], {
       cwd: draft,
+      env: { CHECKOUT: process.cwd() },
       ...BUILD_TIMEOUT,
     });
     await rename(draft, clone);

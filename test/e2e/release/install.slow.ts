@@ -5,11 +5,12 @@ import { SKEIN_VERSION } from "../../../src/base/version.ts";
 import { IMAGE } from "../rig/engine-image.ts";
 import { rigTests } from "../rig/guard.ts";
 import { run, until } from "../rig/shell.ts";
-import { COMMIT, releaseClone, releaseFile } from "./builds.ts";
+import { releaseClone, releaseFile, testedCommit } from "./builds.ts";
 import { checkFirstService, commitsIn } from "./first-service.ts";
 import { BUILD_TIMEOUT, FreshRoot } from "./fresh-root.ts";
 
 const rigTest = await rigTests();
+const COMMIT = await testedCommit();
 
 const DEBIAN_UNIT = "/usr/lib/systemd/system/skeind.service";
 const ENABLED_UNIT = "/etc/systemd/system/multi-user.target.wants/skeind.service";

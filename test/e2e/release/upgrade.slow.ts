@@ -8,10 +8,11 @@ import { Cluster } from "../skein/cluster.ts";
 import { builtIn, type Daemon } from "../skein/daemon.ts";
 import { Load } from "../skein/load.ts";
 import { programService, providePrograms } from "../skein/programs.ts";
-import { COMMIT, RELEASED, releaseFile, releasedClone } from "./builds.ts";
+import { RELEASED, releaseFile, releasedClone, testedCommit } from "./builds.ts";
 import { commitsIn } from "./first-service.ts";
 
 const rigTest = await rigTests();
+const COMMIT = await testedCommit();
 
 const RATE = 100;
 /** Rate of each load that a task sends. */
@@ -29,6 +30,8 @@ const CALLERS = { "virtual IP": [1, 3, 5], name: [2, 4] };
  * Until then each restart must take under 2 s.
  */
 const ORDERS = { "managers first": [2, 3, 1, 4, 5], "workers first": [5, 4, 3, 2, 1] };
+
+const VERSION_0_1 = ["1659a7a", "9667c15"];
 
 const UPGRADES = RELEASED.flatMap((release) =>
   Object.entries(ORDERS).map(([name, order]) => ({ release, name, order })),
@@ -49,7 +52,8 @@ for (const { release, name, order } of UPGRADES) {
       const targets = await startWebService(cluster);
       const before = await placement(cluster);
 
-      t.is((await meshAccepts(cluster)).length, NODES);
+      const isFirstVersion = VERSION_0_1.includes(release);
+      t.is((await meshAccepts(cluster)).length, isFirstVersion ? NODES : 0);
 
       using load = Load.begin({ rate: RATE, targets });
       using taskLoads = await startTaskLoads(cluster);
@@ -59,6 +63,8 @@ for (const { release, name, order } of UPGRADES) {
           skeind: [join(prefix, "bin/skeind")],
           skein: [join(prefix, "bin/skein")],
         };
+        const preparation = manualCommands("Lookups during a restart", "docs/operate/upgrade.md");
+        if (isFirstVersion) await daemon.host.exec(["sh", "-ec", preparation]);
         t.log(await restart(daemon, FROZEN_ENGINES.includes(number)));
         t.deepEqual(commitsIn(await daemon.must("version")), [COMMIT, COMMIT]);
         await runOnEveryNode(cluster, cluster.daemon(1 + (number % 3)), `after-${daemon.name}`);
@@ -93,8 +99,6 @@ async function restart(daemon: Daemon, isEngineFrozen: boolean): Promise<string>
       .split("\n")
       .filter((line) => line.endsWith('"session opened"}'))
       .map((line) => Date.parse((JSON.parse(line) as { time: string }).time));
-  const preparation = manualCommands("Lookups during a restart", "docs/operate/upgrade.md");
-  await daemon.host.exec(["sh", "-ec", preparation]);
   const stopMs = Date.now();
   await daemon.kill("SIGTERM");
   if (isEngineFrozen) await daemon.host.pauseEngine();

@@ -1,0 +1,43 @@
+import { Agent } from "node:https";
+import { skeinIn } from "../images/support.ts";
+import { send } from "../proxy/client.ts";
+import type { Host } from "../rig/host.ts";
+import { staticBusybox } from "../rig/prerequisites.ts";
+import type { Daemon } from "../skein/daemon.ts";
+
+export const FIXTURE = "test/fixtures/state/third-release.tar.gz";
+export const PROJECT = "/srv/shop";
+export const MANAGER_ADDRESS = "192.0.2.1";
+
+/** The contents of `facts.json` in the fixture. */
+export interface Facts {
+  readonly tokens: Readonly<Record<"deployer" | "expired", string>>;
+  readonly clusterRoot: string;
+  /** Of the served certificates, by host name. */
+  readonly serials: Readonly<Record<string, string | undefined>>;
+  /** The arguments of `docker run` for each container of the service with the canary. */
+  readonly containers: readonly (readonly string[])[];
+}
+
+/** Gives a host the same address and paths in every rig. The stored images mount their program. */
+export async function prepareHost(host: Host, address = MANAGER_ADDRESS): Promise<void> {
+  const script = `ip address add ${address}/24 dev eth0
+    mkdir -p "$1/srv/shop"; cp "$2" "$1/srv/busybox"; mount --bind "$1/srv" /srv`;
+  await host.exec(["sh", "-ec", script, "sh", host.directory, (await staticBusybox())!]);
+}
+
+/** Runs a command line in the project's folder, and throws if it fails. */
+export async function skeinOn(daemon: Daemon, line: string, env = {}): Promise<string> {
+  const { code, stdout, stderr } = await skeinIn(daemon, PROJECT, line.split(" "), env);
+  if (code !== 0) throw new Error(`skein ${line}: exit ${code}: ${stdout}${stderr}`);
+  return stdout.trimEnd();
+}
+
+/** Accepts an expired certificate. Returns undefined unless the project answers. */
+export async function servedSerial({ address }: Host, host: string): Promise<string | undefined> {
+  const agent = new Agent({ rejectUnauthorized: false });
+  const answer = await send({ address, host, agent, ca: "", path: "/page", timeoutMs: 5000 }).catch(
+    () => undefined,
+  );
+  return answer?.text === "page" ? answer.serial : undefined;
+}
