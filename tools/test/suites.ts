@@ -27,6 +27,7 @@ const BUSY = [
   "reachability",
   "roles",
   "deployer",
+  "upgrade",
 ];
 /** These take long and mostly wait, so they run beside the busy ones. */
 const LONG = [
