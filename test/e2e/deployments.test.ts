@@ -58,7 +58,7 @@ rigTest("deployments: a project is planned, tried on a canary and rolled back", 
   t.regex(await manager.must(...up), /canary ready/);
   await runs("1001", "1002");
   write("1009");
-  t.regex(await plan(...up), /remove secret shop_key-\w+\n\n/);
+  t.notRegex(await plan(...up), /remove secret/, "the canary's revision needs it");
   write("1002");
   await docker("service", "scale", "--detach", "shop_web=3");
   await runs("1001", "1001", "1002");

@@ -15,7 +15,13 @@ const UNUSED = makeStoredImage({ holderIds: ["m1", "w1"], unusedSince: timestamp
 
 function after(ms: number, image: StoredImage, facts: Partial<RetentionFacts> = {}) {
   const isManager = (id: string): boolean => id.startsWith("m");
-  const defaults = { nowMs: SINCE_MS + ms, isInSpec: false, isInTask: () => false, isManager };
+  const defaults = {
+    nowMs: SINCE_MS + ms,
+    isInSpec: false,
+    isInRevision: false,
+    isInTask: () => false,
+    isManager,
+  };
   return retainImage(image, { ...defaults, ...facts });
 }
 

@@ -2,6 +2,7 @@ import test from "ava";
 import { FEATURES, RELEASE_FEATURES } from "../../src/model/node/features.ts";
 import { blobsOf, digestOf } from "../sim/blobs.ts";
 import { ImageScene, imageOf } from "./scene.ts";
+import { historyOf } from "../../src/plans/node/history.ts";
 
 const WEB = imageOf("web:1", "base", "one");
 const ALL = ["m1", "m2", "m3"];
@@ -145,6 +146,37 @@ test.serial("image deletion: an image stays while a spec or its rollback has it"
 
   t.deepEqual(scene.blobCounts(), [5, 5, 5, 0], "the shared layer stays");
   t.deepEqual((await scene.list()).map(({ image }) => image?.tags.join()).sort(), ["", "1"]);
+});
+
+test.serial("image deletion: a revision keeps its image until a disk is full", async (t) => {
+  const scene = await withImage({ managers: 1, workers: 0 });
+  const { cluster } = scene;
+  const { operator, sim } = cluster;
+  await scene.deploy("web", WEB.reference);
+  for (const image of [imageOf("web:1", "two"), imageOf("web:1", "three")]) {
+    await scene.push("m1", image);
+    await scene.do(
+      operator.alter("web", ({ task, ...spec }) => ({
+        ...spec,
+        task: { ...task, container: { ...task.container!, image: image.reference } },
+      })),
+    );
+  }
+  const serviceId = cluster.view((tx) => tx.services.byName("web")?.id) ?? "";
+  const missing = (): unknown => {
+    return cluster.view((tx) => historyOf(tx, serviceId).map((each) => each.missing.join()));
+  };
+  await sim.advance(35_000);
+  cluster.machine("m1").process?.clock.stepWall(2 * 3_600_000);
+  await sim.advance(65_000);
+  t.is((await scene.list()).length, 3);
+  t.deepEqual(missing(), ["", "", ""]);
+
+  blobsOf(cluster.machine("m1")).isFull = true;
+  await sim.advance(600_000);
+
+  t.deepEqual(missing(), [`image web@${WEB.record.digest}`, "", ""]);
+  t.deepEqual(scene.hostsWith(WEB.record), []);
 });
 
 test.serial("image deletion: an image that has lost its tag goes after an hour", async (t) => {

@@ -37,6 +37,7 @@ export class SimBlobs {
           yield bytes.subarray(position, position + CHUNK_BYTES);
         }
       },
+      isShortOfSpace: async () => this.isFull,
       create: async () => this.#writer(delay),
       remove: async (digest) => {
         await delay();

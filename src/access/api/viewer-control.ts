@@ -41,7 +41,7 @@ const PUBLIC = [
   ...[VolumesService.List, VolumesService.Measure, JobsService.List],
   ...[RebalancingService.GetStatus, RebalancingService.Plan],
   ...[SiteCertificatesService.List, SiteCertificatesService.Root],
-  ChangesService.ListRevisions,
+  ...[ChangesService.ListRevisions, ChangesService.ListDataUses],
 ];
 
 const VIEWS = new Map<unknown, View>([

@@ -1,4 +1,4 @@
-import type { Driver } from "../../model/generated/types.ts";
+import type { Driver, DataUseList } from "../../model/generated/types.ts";
 import type { ControlCall } from "../control-client.ts";
 import { SPECS } from "../http/body-limits.ts";
 import { labelsIn, readFilters, valuesOf } from "../http/filters.ts";
@@ -23,6 +23,8 @@ import {
   type StoredAccess,
   type StoredSpec,
 } from "./stack-rotation.ts";
+import { ChangesService } from "../../wire/generated/services.ts";
+import { ignoreUnimplemented } from "../swarm/old-leader.ts";
 
 export interface StoredFilters {
   readonly names?: readonly string[];
@@ -134,13 +136,17 @@ function access<Spec extends StoredSpec, T extends Stored<Spec>>(
   index = 0,
 ): StoredAccess<Spec, T> {
   const { list, create, update, remove } = calls(signal, control);
+  let needed: DataUseList | undefined;
   return {
     withLabels: (labels) => list({ labels }),
     create: async (spec) => {
       await create(spec);
     },
     update: ({ id }, spec) => update(id, index, spec),
-    remove,
+    remove: async (id) => {
+      needed ??= await control(ChangesService.ListDataUses, {}, signal).catch(ignoreUnimplemented);
+      if (!needed?.uses.some((use) => use.id === id)) await remove(id);
+    },
     withSpec,
     annotated,
   };

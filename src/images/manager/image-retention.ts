@@ -7,12 +7,16 @@ import { IMAGES, IMAGE_PUSHES, imagePushes, storedImages } from "./image-records
 import type { Change } from "../../manager/store/store.ts";
 import type { LoopDeps } from "../../manager/leader/loop-deps.ts";
 import type { Reconciler } from "../../manager/leader/reconciler.ts";
+import { neededSpecs } from "../../manager/replicated-store/records/needed-specs.ts";
+import { MAX_IMAGES } from "./catalog.ts";
 
 const KEY = "catalog";
 /** Each pass reads all services. */
 const BATCH_DELAY_MS = 500;
 /** Lower than `MAX_WRITES`, because a record lists all blobs of its image. */
 const MAX_IMAGE_WRITES = 8;
+/** Beyond this, old revisions lose their images, so that they never block a push. */
+const CROWDED_IMAGES = 0.9 * MAX_IMAGES;
 
 /** Removes unused images and abandoned pushes from the catalog. Each manager then deletes its files. */
 export function imageRetention({ clock, log }: LoopDeps): Reconciler {
@@ -29,12 +33,16 @@ export function imageRetention({ clock, log }: LoopDeps): Reconciler {
       for (const { id, image } of imagePushes(tx))
         if (nowMs - timestampMs(image?.pushedAt) >= KEEP_PUSH_MS) IMAGE_PUSHES.remove(tx, id);
       const users = servicesByImage(tx.services.all());
+      const images = storedImages(tx);
+      const services = images.length > CROWDED_IMAGES ? [] : tx.services.all();
+      const needed = new Set(services.flatMap((each) => neededSpecs(tx, each).map(imageKeyOf)));
       let writeCount = 0;
-      for (const image of storedImages(tx)) {
+      for (const image of images) {
         const key = imageKey(image);
         const next = retainImage(image, {
           nowMs,
           isInSpec: users.has(key),
+          isInRevision: needed.has(key),
           isInTask: () => tx.tasks.all().some((task) => needsImage(task, key)),
           isManager: (id) => tx.nodes.get(id)?.role === NodeRole.MANAGER,
         });

@@ -36,18 +36,26 @@ export function needsImage({ spec, status, desiredState }: Task, key: string): b
 export interface RetentionFacts {
   readonly nowMs: number;
   readonly isInSpec: boolean;
+  /** Keeps an expired image, until a manager is short of space. */
+  readonly isInRevision: boolean;
   /** Reads all tasks, so it is called only before a deletion. */
   readonly isInTask: () => boolean;
   readonly isManager: (nodeId: string) => boolean;
+}
+
+/** True if the image has been out of the services' last two specs for longer than it is kept. */
+export function isExpired(image: StoredImage | undefined, nowMs: number): boolean {
+  if (!image?.unusedSince) return false;
+  const keepMs = image.tags.length > 0 ? KEEP_TAGGED_MS : KEEP_UNTAGGED_MS;
+  return nowMs - timestampMs(image.unusedSince) >= keepMs;
 }
 
 /** Returns the image's next record, or undefined to delete it. */
 export function retainImage(image: StoredImage, facts: RetentionFacts): StoredImage | undefined {
   const kept = { ...image, holderIds: image.holderIds.filter(facts.isManager) };
   if (facts.isInSpec) return { ...kept, unusedSince: undefined };
-  const unusedMs = facts.nowMs - timestampMs(image.unusedSince);
-  if (image.unusedSince !== undefined && unusedMs >= 0) {
-    if (unusedMs < (image.tags.length > 0 ? KEEP_TAGGED_MS : KEEP_UNTAGGED_MS)) return kept;
+  if (image.unusedSince !== undefined && facts.nowMs >= timestampMs(image.unusedSince)) {
+    if (!isExpired(image, facts.nowMs) || facts.isInRevision) return kept;
     if (!facts.isInTask()) return undefined;
   }
   return { ...kept, unusedSince: timestampOf(facts.nowMs) };

@@ -65,3 +65,8 @@ export function fieldText({
   if (before === after) return `${name}: changed`;
   return `${name}: ${before === "not set" ? after : `${before} -> ${after}`}`;
 }
+
+/** Returns the note for a revision that needs removed objects, if it does. */
+export function missingText(missing: readonly string[] = []): readonly string[] {
+  return missing.length === 0 ? [] : [`cannot be restored without ${missing.join(", ")}`];
+}

@@ -1023,6 +1023,7 @@ export interface Revision {
   readonly author: string;
   readonly cause: string;
   readonly fields: readonly FieldChange[];
+  readonly missing: readonly string[];
   /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
@@ -1034,6 +1035,52 @@ export function makeRevision(fields: Partial<Revision> = {}): Revision {
     author: "",
     cause: "",
     fields: NOTHING,
+    missing: NOTHING,
+    ...fields,
+  };
+}
+
+export interface DataUsesRequest {
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a DataUsesRequest. Omitted fields are absent or zero. */
+export function makeDataUsesRequest(fields: Partial<DataUsesRequest> = {}): DataUsesRequest {
+  return {
+
+    ...fields,
+  };
+}
+
+export interface DataUseList {
+  readonly uses: readonly DataUse[];
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a DataUseList. Omitted fields are absent or zero. */
+export function makeDataUseList(fields: Partial<DataUseList> = {}): DataUseList {
+  return {
+    uses: NOTHING,
+    ...fields,
+  };
+}
+
+export interface DataUse {
+  readonly id: string;
+  readonly serviceId: string;
+  readonly endsWithUpdate: boolean;
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a DataUse. Omitted fields are absent or zero. */
+export function makeDataUse(fields: Partial<DataUse> = {}): DataUse {
+  return {
+    id: "",
+    serviceId: "",
+    endsWithUpdate: false,
     ...fields,
   };
 }

@@ -9,6 +9,7 @@ import {
   makeServiceChange,
   makeTaskChange,
   makeRevision,
+  makeDataUse,
   type ChangePlan,
   type ClusterChange,
   type FieldChange,
@@ -18,6 +19,7 @@ import {
   type ServiceChange,
   type TaskChange,
   type Revision,
+  type DataUse,
 } from "../../model/generated/types.ts";
 import { always, named, omitEmpty, record } from "../../api/json/codec/json-codec.ts";
 import { choice, flag, listOf, text, textMap, uint32 } from "../../api/json/codec/values.ts";
@@ -121,6 +123,13 @@ export const revision = named(
     at: omitEmpty("CreatedAt", time),
     author: omitEmpty("Author", text),
     cause: omitEmpty("Cause", text),
+    missing: omitEmpty("Missing", listOf(text)),
     fields: always("Fields", listOf(fieldChange)),
   }),
 );
+
+export const dataUse = record<DataUse>(makeDataUse, {
+  id: always("ID", text),
+  serviceId: always("ServiceID", text),
+  endsWithUpdate: omitEmpty("EndsWithUpdate", flag),
+});

@@ -1,4 +1,4 @@
-import { changePlan, changes, revision } from "./change-json.ts";
+import { changePlan, changes, revision, dataUse } from "./change-json.ts";
 import { DONE, arrayOf, type Operations } from "../../api/description/operation.ts";
 
 export const CHANGE_OPERATIONS: Operations = {
@@ -11,6 +11,10 @@ export const CHANGE_OPERATIONS: Operations = {
   "GET /services/{id}/revisions": {
     summary: "List the last ten revisions of a service. Not part of Docker's API.",
     answers: { 200: { description: "Oldest first.", json: arrayOf(revision.schema) } },
+  },
+  "GET /swarm/data-uses": {
+    summary: "List the secrets and configs that tasks or revisions need. Not part of Docker's API.",
+    answers: { 200: { description: "One for each service.", json: arrayOf(dataUse.schema) } },
   },
   "POST /services/{id}/rollback": {
     summary: "Roll a service back to a revision. Not part of Docker's API.",

@@ -3,7 +3,7 @@ import { badRequest } from "../../api/api-error.ts";
 import { OK, list, param, type ApiRequest, type ApiRoute } from "../../api/http/request.ts";
 import { findService } from "../../api/objects/lookup.ts";
 import { adviseUpgrade } from "../../api/swarm/old-leader.ts";
-import { revision } from "./change-json.ts";
+import { revision, dataUse } from "./change-json.ts";
 
 /** Routes for revisions and canaries. Not part of Docker's API. */
 export function rolloutRoutes(): readonly ApiRoute[] {
@@ -17,6 +17,15 @@ export function rolloutRoutes(): readonly ApiRoute[] {
           .control(ChangesService.ListRevisions, await serviceOf(request), request.signal)
           .catch(adviseUpgrade("list revisions"));
         return list(revision, revisions);
+      },
+    },
+    {
+      method: "GET",
+      path: "/swarm/data-uses",
+      access: "read service",
+      handle: async ({ control, signal }) => {
+        const call = control(ChangesService.ListDataUses, {}, signal);
+        return list(dataUse, (await call.catch(adviseUpgrade("list uses"))).uses);
       },
     },
     {

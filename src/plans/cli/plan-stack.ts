@@ -2,17 +2,14 @@ import { deepEqual } from "../../base/object/deep-equal.ts";
 import { LABELS } from "../../model/labels/table.ts";
 import type { CommandContext } from "../../cli/command.ts";
 import type { ObjectChange, PlannedNode } from "./plan-types.ts";
-import type { Service, ServiceSpec } from "../../cli/engine-api/service.ts";
 import type { Config, Secret } from "../../cli/engine-api/stored-data.ts";
 import { plannedObjects } from "../../compose/cli/stack/dry-run.ts";
 import type { CheckedStack } from "../../compose/cli/stack/check-stack.ts";
 import type { ServiceChange, SpecInputs } from "../../compose/cli/stack/service-change.ts";
 import { listStackObjects } from "../../compose/cli/stack/stack-labels.ts";
 import { networkNames } from "../../compose/cli/stack/stack-networks.ts";
-import { referencedIds } from "../../compose/cli/stack/stored-versions.ts";
+import { listDataUses } from "../../compose/cli/stack/stored-versions.ts";
 import { showPlan } from "./show-plan.ts";
-import { canaryPhaseIn } from "../../model/board/canary-phase.ts";
-import { hasSameContainer } from "../../compose/cli/stack/same-spec.ts";
 
 export interface OrderedChange extends ServiceChange {
   /** The names of the services that the deployment waits for first. */
@@ -42,15 +39,13 @@ export async function planStack(
       ? ({ Action: "update", ID: current.ID, Spec: spec, DependsOn: dependsOn } as const)
       : ({ Action: "create", Spec: spec, DependsOn: dependsOn } as const),
   );
-  const after = (await client.get<Service[]>("/services"))
-    .filter(({ ID: id }) => !checked.removed.some((each) => each.ID === id))
-    .map((service) => {
-      const spec = changes.find(({ current }) => current?.ID === service.ID)?.spec;
-      return !spec || deepEqual(spec, service.Spec)
-        ? service
-        : { ...service, Spec: spec, PreviousSpec: nextPreviousSpec(service, spec) };
-    });
-  const used = new Set(referencedIds(after));
+  const updatedIds = changes.flatMap(({ current, spec }) =>
+    deepEqual(spec, current?.Spec) ? [] : current?.ID,
+  );
+  const lasting = (await listDataUses(client))
+    .filter((use) => !checked.removed.some(({ ID: id }) => id === use.ServiceID))
+    .filter((use) => !(use.EndsWithUpdate === true && updatedIds.includes(use.ServiceID)));
+  const used = new Set(lasting.map(({ ID: id }) => id));
   const removed: ObjectChange[] = [];
   for (const kind of ["secrets", "configs"] as const) {
     for (const { id } of stackContext[kind].values()) used.add(id);
@@ -67,11 +62,4 @@ export async function planStack(
     { Nodes: nodes, Stack: stack, Services: services },
     { Objects: [...objects, ...removed] },
   );
-}
-
-/** During a canary, the stable spec stays the previous one, unless the update returns to it. */
-function nextPreviousSpec(service: Service, next: ServiceSpec): ServiceSpec {
-  const { Spec: spec, PreviousSpec: stable = spec, UpdateStatus: status } = service;
-  const hasCanary = canaryPhaseIn(status?.Message) !== undefined;
-  return hasCanary && !hasSameContainer(next, stable) ? stable : spec;
 }

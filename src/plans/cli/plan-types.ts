@@ -73,5 +73,6 @@ export interface Revision {
   readonly CreatedAt?: string;
   readonly Author?: string;
   readonly Cause?: string;
+  readonly Missing?: readonly string[];
   readonly Fields: readonly FieldChange[];
 }

@@ -2,7 +2,7 @@ import { createHash, randomUUID } from "node:crypto";
 import { setMaxListeners } from "node:events";
 import { open, readdir, rename, rm, stat, statfs, type FileHandle } from "node:fs/promises";
 import { dirname, join } from "node:path";
-import { OperationalError, errnoOf, messageOf } from "../../base/errors.ts";
+import { OperationalError, errnoOf, messageOf, errorCodeOf } from "../../base/errors.ts";
 import { isDigest } from "../../images/model/reference.ts";
 import { Semaphore } from "../async/semaphore.ts";
 import type { BlobFiles, BlobWriter } from "../storage/blob-files.ts";
@@ -28,6 +28,7 @@ export class BlobDirectory implements BlobFiles {
   readonly #unlimited = new AbortController().signal;
   /** Files that are being written. Other partial files were left by a crash. */
   readonly #writing = new Set<string>();
+  #wasFull = false;
 
   constructor(path: string) {
     this.#path = path;
@@ -72,6 +73,13 @@ export class BlobDirectory implements BlobFiles {
     }
   }
 
+  async isShortOfSpace(): Promise<boolean> {
+    await this.#run(() => checkSpace(this.#path, 2)).catch(() => undefined); // Sets `#wasFull`.
+    const wasFull = this.#wasFull;
+    this.#wasFull = false;
+    return wasFull;
+  }
+
   async create(): Promise<BlobWriter> {
     const name = PARTIAL_PREFIX + randomUUID();
     const path = join(this.#path, name);
@@ -104,8 +112,10 @@ export class BlobDirectory implements BlobFiles {
     try {
       return await this.#operations.run(this.#unlimited, operation);
     } catch (cause) {
+      const isFull = ["ENOSPC", "EDQUOT"].includes(errnoOf(cause));
+      this.#wasFull ||= isFull || errorCodeOf(cause) === "resourceExhausted";
       if (errnoOf(cause) === "" || cause instanceof OperationalError) throw cause;
-      const code = ["ENOSPC", "EDQUOT"].includes(errnoOf(cause)) ? "resourceExhausted" : "internal";
+      const code = isFull ? "resourceExhausted" : "internal";
       const message = `Cannot use ${this.#path}: ${messageOf(cause)}. Check the disk`;
       throw new OperationalError(code, message, { cause });
     }
@@ -164,10 +174,10 @@ class FileWriter implements BlobWriter {
   }
 }
 
-async function checkSpace(directory: string): Promise<void> {
+async function checkSpace(directory: string, reserveCount = 1): Promise<void> {
   const { bavail, blocks, bsize } = await statfs(directory);
   const reserve = Math.min(Math.max((blocks * bsize) / 10, RESERVE.minBytes), RESERVE.maxBytes);
-  if (bavail * bsize >= reserve) return;
+  if (bavail * bsize >= reserveCount * reserve) return;
   throw new OperationalError(
     "resourceExhausted",
     `The disk of ${directory} is full: images must leave ${Math.round(reserve / MIB)} MiB free. ` +

@@ -12,6 +12,8 @@ export interface BlobFiles {
    * deletes a damaged blob and throws `dataLoss` instead of yielding the last chunk.
    */
   read(digest: string, offset: number): AsyncIterable<Uint8Array>;
+  /** True if writes will soon be refused, or if one has been since the last call. */
+  isShortOfSpace(): Promise<boolean>;
   create(): Promise<BlobWriter>;
   /** Succeeds if the blob does not exist. */
   remove(digest: string): Promise<void>;

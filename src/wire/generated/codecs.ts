@@ -3186,6 +3186,10 @@ export function writeRevision(w: Writer, m: model.Revision): Writer {
     w.uint32(42);
     writeFieldChange(w.fork(), item).ldelim();
   }
+  for (const item of m.missing) {
+    w.uint32(50);
+    w.string(item);
+  }
   if (m.unknownFields !== undefined) w.raw(m.unknownFields);
   return w;
 }
@@ -3197,6 +3201,7 @@ export function readRevision(r: Reader, end: number, depth: number): model.Revis
   let author: model.Revision["author"] = "";
   let cause: model.Revision["cause"] = "";
   let fields: model.Revision["fields"] = rt.NOTHING;
+  let missing: model.Revision["missing"] = rt.NOTHING;
   let unknownFields: Uint8Array | undefined;
   while (r.pos < end) {
     const start = r.pos;
@@ -3227,6 +3232,11 @@ export function readRevision(r: Reader, end: number, depth: number): model.Revis
         (fields = rt.grown(fields)).push(readFieldChange(r, rt.readEnd(r), depth + 1));
         break;
       }
+      case 6: {
+        rt.checkWire(tag, 2);
+        (missing = rt.grown(missing)).push(r.string());
+        break;
+      }
       default:
         r.skipType(tag & 7);
         unknownFields = rt.keepUnknown(unknownFields, r, start);
@@ -3239,11 +3249,135 @@ export function readRevision(r: Reader, end: number, depth: number): model.Revis
     author,
     cause,
     fields,
+    missing,
     ...(unknownFields === undefined ? undefined : { unknownFields }),
   };
 }
 
 export const RevisionCodec: Codec<model.Revision> = rt.codec("Revision", writeRevision, readRevision);
+
+export function writeDataUsesRequest(w: Writer, m: model.DataUsesRequest): Writer {
+
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readDataUsesRequest(r: Reader, end: number, depth: number): model.DataUsesRequest {
+  rt.checkDepth(depth);
+
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const DataUsesRequestCodec: Codec<model.DataUsesRequest> = rt.codec("DataUsesRequest", writeDataUsesRequest, readDataUsesRequest);
+
+export function writeDataUseList(w: Writer, m: model.DataUseList): Writer {
+  for (const item of m.uses) {
+    w.uint32(10);
+    writeDataUse(w.fork(), item).ldelim();
+  }
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readDataUseList(r: Reader, end: number, depth: number): model.DataUseList {
+  rt.checkDepth(depth);
+  let uses: model.DataUseList["uses"] = rt.NOTHING;
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        rt.checkWire(tag, 2);
+        (uses = rt.grown(uses)).push(readDataUse(r, rt.readEnd(r), depth + 1));
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+    uses,
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const DataUseListCodec: Codec<model.DataUseList> = rt.codec("DataUseList", writeDataUseList, readDataUseList);
+
+export function writeDataUse(w: Writer, m: model.DataUse): Writer {
+  if (m.id !== "") {
+    w.uint32(10);
+    w.string(m.id);
+  }
+  if (m.serviceId !== "") {
+    w.uint32(18);
+    w.string(m.serviceId);
+  }
+  if (m.endsWithUpdate) {
+    w.uint32(24);
+    w.bool(m.endsWithUpdate);
+  }
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readDataUse(r: Reader, end: number, depth: number): model.DataUse {
+  rt.checkDepth(depth);
+  let id: model.DataUse["id"] = "";
+  let serviceId: model.DataUse["serviceId"] = "";
+  let endsWithUpdate: model.DataUse["endsWithUpdate"] = false;
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        rt.checkWire(tag, 2);
+        id = r.string();
+        break;
+      }
+      case 2: {
+        rt.checkWire(tag, 2);
+        serviceId = r.string();
+        break;
+      }
+      case 3: {
+        rt.checkWire(tag, 0);
+        endsWithUpdate = r.bool();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+    id,
+    serviceId,
+    endsWithUpdate,
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const DataUseCodec: Codec<model.DataUse> = rt.codec("DataUse", writeDataUse, readDataUse);
 
 export function writeCheckStackRequest(w: Writer, m: model.CheckStackRequest): Writer {
   for (const item of m.removedServiceIds) {

@@ -149,6 +149,13 @@ export const ChangesService = {
     response: codecs.RevisionListCodec,
     authorized: [NodeRole.MANAGER],
   } satisfies UnaryMethod<model.RolloutRequest, model.RevisionList>,
+  ListDataUses: {
+    path: "/skein.v1.Changes/ListDataUses",
+    kind: "unary",
+    request: codecs.DataUsesRequestCodec,
+    response: codecs.DataUseListCodec,
+    authorized: [NodeRole.MANAGER],
+  } satisfies UnaryMethod<model.DataUsesRequest, model.DataUseList>,
   Restore: {
     path: "/skein.v1.Changes/Restore",
     kind: "unary",

@@ -116,3 +116,11 @@ test("stack deploy: applies a false or zero value that differs from the default"
     t.regex((await swarm.deploy(changed)).stdout, /up to date/, changed);
   }
 });
+
+dockerTest("docker stack deploy: keeps the secrets and configs of all revisions", async (t) => {
+  await using swarm = await SwarmFixture.open();
+  const tools = toolsOf(t, swarm);
+  for (const key of ["one", "two", "three", "four"]) await tools.docker(key);
+
+  t.like(await swarm.run(["service", "rollback", "-d", "--to", "2", "zz_web"]), { code: 0 });
+});

@@ -31,3 +31,28 @@ test("stack deploy: --with-registry-auth runs no unchanged job again", async (t)
 
   t.is(runs.size, 1);
 });
+
+const withPage = (version: number): string =>
+  `services: {web: {image: a, configs: [page]}}\nconfigs: {page: {content: "${version}"}}`;
+
+test("stack deploy: a config stays until its revision leaves the history", async (t) => {
+  await using swarm = await SwarmFixture.open();
+  for (let version = 1; version <= 10; version++) {
+    t.notRegex((await swarm.deploy(withPage(version), {}, "--plan")).stdout, /remove config/);
+    t.notRegex((await swarm.deploy(withPage(version))).stdout, /Removing/);
+  }
+
+  t.regex((await swarm.deploy(withPage(11), {}, "--plan")).stdout, /remove config zz_page\n/);
+  t.regex((await swarm.deploy(withPage(11))).stdout, /Removing config zz_page\n/);
+  t.like(await swarm.run(["service", "rollback", "-d", "--to", "2", "zz_web"]), { code: 0 });
+});
+
+test("service history: names a config that was removed explicitly", async (t) => {
+  await using swarm = await SwarmFixture.open();
+  for (const version of [1, 2]) await swarm.deploy(withPage(version));
+
+  t.like(await swarm.run(["config", "rm", "zz_page"]), { code: 0 });
+
+  const { stdout } = await swarm.run(["service", "history", "zz_web"]);
+  t.regex(stdout, /^1 .*created; cannot be restored without config zz_page$/m);
+});

@@ -166,8 +166,8 @@ test("stack deploy: a changed secret gets a new name, and its service is updated
   const third = await fixture.secretOf("shop_web");
 
   t.not(third, second);
-  t.true(more.includes("Removing secret shop_password"), "nothing rolls back to the first one");
-  t.deepEqual([...(await fixture.names("secret"))].sort(), [second, third].sort());
+  t.false(more.includes("Removing secret shop_password"), "revision 1 needs it");
+  t.deepEqual([...(await fixture.names("secret"))].sort(), ["shop_password", second, third].sort());
 });
 
 test("stack deploy: reverting a secret reuses the earlier version", async (t) => {

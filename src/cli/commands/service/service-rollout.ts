@@ -1,4 +1,4 @@
-import { fieldText } from "../../../model/board/text.ts";
+import { fieldText, missingText } from "../../../model/board/text.ts";
 import { servicePath } from "../../client/services.ts";
 import { PLAN_FLAG, defineCommand } from "../../command.ts";
 import type { Revision } from "../../../plans/cli/plan-types.ts";
@@ -25,20 +25,23 @@ export const history = defineCommand({
   flags: { format: LISTING_FLAGS.format },
   run: async ({ client, stdout, clock }, { format }, [name = ""]) => {
     const revisions = await client.get<Revision[]>(`${servicePath(name)}/revisions`);
-    const rows = revisions.map(({ Number: number, CreatedAt: time, Author, Cause, Fields }) => ({
-      Revision: String(number),
-      CreatedAt: time === undefined ? "unknown" : ago(time, clock.wallMs()),
-      CreatedTime: time ?? "",
-      Author: Author ?? "unknown",
-      Changes: [
-        Cause ?? [],
-        Fields.map(({ Name, Before, After }) =>
-          fieldText({ name: Name, before: Before, after: After }),
-        ),
-      ]
-        .flat()
-        .join("; "),
-    }));
+    const rows = revisions.map(
+      ({ Number: number, CreatedAt: time, Author, Cause, Fields, Missing }) => ({
+        Revision: String(number),
+        CreatedAt: time === undefined ? "unknown" : ago(time, clock.wallMs()),
+        CreatedTime: time ?? "",
+        Author: Author ?? "unknown",
+        Changes: [
+          Cause ?? [],
+          Fields.map(({ Name, Before, After }) =>
+            fieldText({ name: Name, before: Before, after: After }),
+          ),
+          missingText(Missing),
+        ]
+          .flat()
+          .join("; "),
+      }),
+    );
     printListing(stdout, rows, STYLE, format);
   },
 });

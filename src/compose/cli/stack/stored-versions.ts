@@ -1,5 +1,5 @@
 import { createHash, scryptSync } from "node:crypto";
-import { reasonOf } from "../../../base/errors.ts";
+import { reasonOf, ignoreNotFound } from "../../../base/errors.ts";
 import type { EngineClient } from "../../../cli/client/client.ts";
 import type { Service } from "../../../cli/engine-api/service.ts";
 import type { Config, Secret } from "../../../cli/engine-api/stored-data.ts";
@@ -220,31 +220,36 @@ function computeDigest(kind: Kind, { base, data, driver }: DataSpec): string {
   return createHash("sha256").update(bytes).digest("hex");
 }
 
-/**
- * Removes old secrets or configs that no current or previous service spec refers to. Returns their
- * names.
- */
+/** Removes the old secrets or configs that no service needs, and returns their names. */
 export async function removeUnused(
   client: EngineClient,
   kind: Kind,
   old: readonly StoredId[],
 ): Promise<readonly string[]> {
   if (old.length === 0) return [];
-  const used = referencedIds(await client.get<Service[]>("/services"));
+  const used = new Set((await listDataUses(client)).map(({ ID: id }) => id));
   const unused = old.filter(({ id }) => !used.has(id));
   for (const { id } of unused) await client.delete(`/${kind}/${id}`);
   return unused.map(({ name }) => name);
 }
 
-export function referencedIds(services: readonly Service[]): ReadonlySet<string> {
-  const ids = new Set<string>();
-  for (const { Spec: spec, PreviousSpec: previous } of services) {
-    for (const each of [spec, previous]) {
-      // Engines return null for empty lists.
-      const container = each?.TaskTemplate.ContainerSpec;
-      for (const { SecretID: id } of container?.Secrets ?? []) ids.add(id);
-      for (const { ConfigID: id } of container?.Configs ?? []) ids.add(id);
-    }
-  }
-  return ids;
+interface DataUse {
+  readonly ID: string;
+  readonly ServiceID: string;
+  readonly EndsWithUpdate?: boolean;
+}
+
+/** Docker and older leaders lack the route, and reveal only the last two specs. */
+export async function listDataUses(client: EngineClient): Promise<readonly DataUse[]> {
+  const uses = await client.get<DataUse[]>("/swarm/data-uses").catch(ignoreNotFound);
+  if (uses) return uses;
+  return (await client.get<Service[]>("/services")).flatMap((service) =>
+    [service.Spec, service.PreviousSpec].flatMap((spec) => {
+      const container = spec?.TaskTemplate.ContainerSpec;
+      return [
+        ...(container?.Secrets ?? []).map(({ SecretID }) => SecretID),
+        ...(container?.Configs ?? []).map(({ ConfigID }) => ConfigID),
+      ].map((ID) => ({ ID, ServiceID: service.ID, EndsWithUpdate: spec !== service.Spec }));
+    }),
+  );
 }

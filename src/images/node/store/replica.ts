@@ -19,6 +19,7 @@ import type { BlobFiles } from "../../../system/storage/blob-files.ts";
 import { BlobsService, ImagesService } from "../../../wire/generated/services.ts";
 import { BlobClient } from "./blob-client.ts";
 import { LocalBlobs } from "./local-blobs.ts";
+import { isExpired } from "../../model/retention.ts";
 
 const RETRY = { firstMs: 500, maxMs: 60_000 };
 /** Finds files that were deleted or added by hand. */
@@ -62,7 +63,9 @@ export class ImageReplica {
       serve(BlobsService.Replicate, ({ id }, { signal }) => this.#replicate(id, signal)),
       serve(BlobsService.Known, async ({ keys }, { signal }) => {
         await this.#barrier(signal);
-        return { keys: deps.store.view((tx) => keys.filter((key) => IMAGES.get(tx, key))) };
+        const stored = deps.store.view((tx) => keys.filter((key) => IMAGES.get(tx, key)));
+        // Engines drop the images of old revisions, and pull them again for a rollback.
+        return { keys: stored.filter((key) => !this.#isExpired(key)) };
       }),
     ];
   }
@@ -100,6 +103,7 @@ export class ImageReplica {
     const digests = await files.list();
     if (digests.length === 0 && store.view(storedImages).length === 0) return undefined;
     await this.#barrier(signal);
+    if (await files.isShortOfSpace()) await this.#removeExpired(signal);
     await this.blobs.deleteUnused(digests);
     const images = store.view(storedImages);
     const present = new Set(await files.list());
@@ -126,6 +130,25 @@ export class ImageReplica {
     }
     if (failures.length > 0) throw failures[0];
     return RESYNC_INTERVAL_MS;
+  }
+
+  /** Gives up the images that only old revisions have. The leader refuses one that is in use. */
+  async #removeExpired(signal: AbortSignal): Promise<void> {
+    const { store, clock, log, leader } = this.#deps;
+    for (const key of store.view(storedImages).map(imageKey)) {
+      if (!this.#isExpired(key)) continue;
+      await withDeadline(clock, LEADER_TIMEOUT_MS, signal, async (inner) => {
+        await leader().unary(ImagesService.Remove, { key }, { signal: inner });
+        log.warn("disk is nearly full, deleted an old revision's image", { image: key });
+      }).catch((error: unknown) => {
+        if (!["notFound", "failedPrecondition"].includes(errorCodeOf(error))) throw error;
+      });
+    }
+  }
+
+  #isExpired(key: string): boolean {
+    const { store, clock } = this.#deps;
+    return store.view((tx) => isExpired(IMAGES.get(tx, key), clock.wallMs()));
   }
 
   async #report(

@@ -1,4 +1,4 @@
-import type { ServiceSpec } from "../../../model/generated/types.ts";
+import type { ServiceSpec, Revision } from "../../../model/generated/types.ts";
 import { LABELS } from "../../../model/labels/table.ts";
 import { timestampMs, timestampOf } from "../../../model/time.ts";
 import { serve, type Route } from "../../../system/rpc.ts";
@@ -14,8 +14,11 @@ import { validateServiceSpec } from "../../validation/validate-service.ts";
 import { onBehalfOf, type ControlDeps } from "../control-deps.ts";
 import { changeService, storeService } from "./services.ts";
 import { changeSpec } from "../../specs/change-spec.ts";
+import { dataUses } from "../../replicated-store/records/needed-specs.ts";
+import { imageKeyOf } from "../../../images/model/reference.ts";
+import { IMAGES } from "../../../images/manager/image-records.ts";
 
-/** Routes that promote a canary and restore a revision. */
+/** Routes for canaries and revisions. */
 export function rolloutRoutes(deps: ControlDeps): readonly Route[] {
   const { store, clock } = deps;
   return [
@@ -23,6 +26,7 @@ export function rolloutRoutes(deps: ControlDeps): readonly Route[] {
       await store.update((tx) => promoteCanary(tx, serviceId, clock.wallMs()), onBehalfOf(context));
       return {};
     }),
+    serve(ChangesService.ListDataUses, async () => ({ uses: store.view(dataUses) })),
     serve(ChangesService.Restore, async ({ serviceId, revision }, context) => {
       await changeService(deps, context, serviceId, `rollback to ${revision}`, (tx) =>
         restoreRevision(tx, serviceId, revision, clock.wallMs()),
@@ -70,29 +74,32 @@ export function restoreRevision(
       `the spec of ${subject} was not kept: it exceeded ${MAX_REVISION_BYTES} bytes, or an older leader replaced it`,
     );
   }
-  const spec = withCurrentObjects(tx, found.spec, service.spec, {
-    subject,
-    atMs: timestampMs(found.revision.at),
-  });
+  const { spec, missing } = withCurrentObjects(tx, found.spec, service.spec, found.revision);
+  if (missing.length > 0) {
+    invalid(
+      `${subject} needs what was removed: ${missing.join(", ")}. ` +
+        "Create secrets and configs again under their names, push the image, or choose another revision",
+    );
+  }
   validateServiceSpec(spec, labels, service.spec);
   const change = { kind: "restore", spec, revision: number } as const;
   storeService(tx, service, changeSpec(tx, service, change, timestampOf(nowMs)));
 }
 
 /** A secret or config that was created again under its name takes the place of the removed one. */
-function withCurrentObjects(
+export function withCurrentObjects(
   tx: ReadTx,
   spec: ServiceSpec,
   current: ServiceSpec,
-  { subject, atMs }: { readonly subject: string; readonly atMs: number },
-): ServiceSpec {
+  { at }: Revision,
+): { readonly spec: ServiceSpec; readonly missing: readonly string[] } {
   const { container, networks } = spec.task;
-  if (!container) return spec;
+  if (!container) return { spec, missing: [] };
   const missing: string[] = [];
   const idOf = (kind: "secret" | "config", id: string, name: string): string => {
     // An older namesake is the first version of a stack's rotated secret, with other data.
     const namesake = tx[`${kind}s`].byName(name);
-    const isNewer = timestampMs(namesake?.meta.createdAt) >= atMs;
+    const isNewer = timestampMs(namesake?.meta.createdAt) >= timestampMs(at);
     const found = tx[`${kind}s`].get(id) ?? (isNewer ? namesake : undefined);
     if (!found) missing.push(`${namesake ? "a later version of " : ""}${kind} ${name}`);
     return found?.id ?? id;
@@ -107,15 +114,9 @@ function withCurrentObjects(
   }));
   for (const { target } of networks)
     if (!tx.networks.get(target)) missing.push(`network ${target}`);
-  if (missing.length > 0) {
-    invalid(
-      `${subject} needs what was removed: ${missing.join(", ")}. ` +
-        "Create secrets and configs again under their names, or choose another revision",
-    );
-  }
+  const key = imageKeyOf(spec.task);
+  if (key !== undefined && !IMAGES.get(tx, key)) missing.push(`image ${key}`);
   const pullOptions = current.task.container?.pullOptions;
-  return {
-    ...spec,
-    task: { ...spec.task, container: { ...container, secrets, configs, pullOptions } },
-  };
+  const task = { ...spec.task, container: { ...container, secrets, configs, pullOptions } };
+  return { spec: { ...spec, task }, missing };
 }
