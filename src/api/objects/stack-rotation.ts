@@ -5,10 +5,15 @@ import {
   STACK_DIGEST_BYTES,
   STACK_LABEL,
   stackDigestSalt,
-  stackVersionName,
 } from "../../model/labels/stack-labels.ts";
 import { LABELS } from "../../model/labels/table.ts";
 import { ApiError } from "../api-error.ts";
+import {
+  baseNameOf,
+  nextVersion,
+  versionLabelsIn,
+  type StackVersion,
+} from "../../model/labels/stack-versions.ts";
 
 /** Fields common to secret and config specs. */
 export interface StoredSpec {
@@ -79,52 +84,26 @@ export async function updateOrRotate<Spec extends StoredSpec, T extends Stored<S
   spec: Spec,
 ): Promise<void> {
   const { name, labels } = annotationsOf(current);
-  const base = LABELS.stackBase.read(labels) ?? name;
-  const newAnnotations = spec.annotations ?? makeAnnotations();
-  // Clients that use the base name are unaware of versions, so preserve the version's name and
-  // labels.
-  const isBase = newAnnotations.name === base;
-  const versionLabels = Object.entries(labels).filter(([key]) =>
-    [LABELS.stackBase.key, LABELS.stackDigest.key].includes(key),
-  );
-  const annotations = isBase
-    ? {
-        ...newAnnotations,
-        name,
-        labels: { ...newAnnotations.labels, ...Object.fromEntries(versionLabels) },
-      }
-    : newAnnotations;
+  const base = baseNameOf(name, labels);
+  const asked = spec.annotations ?? makeAnnotations();
+  if (asked.name !== base) return access.update(current, spec);
+  // Clients that use the base name are unaware of versions.
+  const specOf = (version: StackVersion): Spec =>
+    access.annotated(spec, {
+      ...asked,
+      ...version,
+      labels: { ...asked.labels, ...version.labels },
+    });
   try {
-    await access.update(current, access.annotated(spec, annotations));
+    return await access.update(current, specOf({ name, labels: versionLabelsIn(labels) }));
   } catch (error) {
-    const belongsToStack = isBase && labels[STACK_LABEL] !== undefined;
-    if (!belongsToStack || !isDataChange(error)) throw error;
-    await rotate(access, current, spec);
+    if (labels[STACK_LABEL] === undefined || reasonOf(error) !== "labelsOnly") throw error;
   }
-}
-
-function isDataChange(error: unknown): boolean {
-  return reasonOf(error) === "labelsOnly";
-}
-
-async function rotate<Spec extends StoredSpec, T extends Stored<Spec>>(
-  access: StoredAccess<Spec, T>,
-  current: T,
-  spec: Spec,
-): Promise<void> {
-  const own = annotationsOf(current);
-  const base = LABELS.stackBase.read(own.labels) ?? own.name;
-  // Salt with the previous id, so that reverting to earlier data yields a new name.
-  const digest = await slowDigest(spec.data, `${base} ${current.id}`);
-  const labels = {
-    ...spec.annotations?.labels,
-    [LABELS.stackBase.key]: base,
-    [LABELS.stackDigest.key]: await slowDigest(spec.data, stackDigestSalt(base)),
-  };
-  const name = stackVersionName(base, digest);
-  await access.create(access.annotated(spec, makeAnnotations({ name, labels })));
+  const digest = await slowDigest(spec.data, stackDigestSalt(base));
   const versions = await access.withLabels({ [LABELS.stackBase.key]: base });
-  const older = versions.filter((each) => each.id !== current.id && isNewer(current, each));
+  const taken = versions.map((each) => annotationsOf(each).name);
+  await access.create(specOf(nextVersion(base, digest, taken)));
+  const older = versions.filter((each) => isNewer(current, each));
   for (const { id } of older) {
     await access.remove(id).catch((error: unknown) => {
       if (!(error instanceof ApiError)) throw error; // Skip versions that a service still uses.

@@ -1,5 +1,4 @@
 import { deepEqual } from "../../base/object/deep-equal.ts";
-import { LABELS } from "../../model/labels/table.ts";
 import type { CommandContext } from "../../cli/command.ts";
 import type { ObjectChange, PlannedNode } from "./plan-types.ts";
 import type { Config, Secret } from "../../cli/engine-api/stored-data.ts";
@@ -10,6 +9,7 @@ import { listStackObjects } from "../../compose/cli/stack/stack-labels.ts";
 import { networkNames } from "../../compose/cli/stack/stack-networks.ts";
 import { listDataUses } from "../../compose/cli/stack/stored-versions.ts";
 import { showPlan } from "./show-plan.ts";
+import { baseNameOf } from "../../model/labels/stack-versions.ts";
 
 export interface OrderedChange extends ServiceChange {
   /** The names of the services that the deployment waits for first. */
@@ -51,7 +51,7 @@ export async function planStack(
     for (const { id } of stackContext[kind].values()) used.add(id);
     const stored = await listStackObjects<Secret | Config>(client, kind, stackContext.stack);
     for (const { ID: id, Spec: spec } of stored) {
-      const base = LABELS.stackBase.read(spec.Labels) ?? spec.Name;
+      const base = baseNameOf(spec.Name, spec.Labels);
       if (!used.has(id) && (prune || checked.data[kind].some((each) => each.base === base)))
         removed.push({ Kind: kind.slice(0, -1), Name: spec.Name, Action: "remove" });
     }

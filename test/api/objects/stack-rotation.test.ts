@@ -90,6 +90,7 @@ for (const kind of ["secrets", "configs"] as const) {
     const third = await deploy(scene, kind, "one");
 
     t.is(new Set([first?.ID, second?.ID, third?.ID]).size, 3);
+    t.not((await deploy(scene, kind, "two"))?.ID, second?.ID, "although its name is taken");
   });
 
   test(`${kind}: unused versions are removed, except for the previous one`, async (t) => {

@@ -124,3 +124,15 @@ dockerTest("docker stack deploy: keeps the secrets and configs of all revisions"
 
   t.like(await swarm.run(["service", "rollback", "-d", "--to", "2", "zz_web"]), { code: 0 });
 });
+
+dockerTest("stack deploy: both tools give a new version the same name", async (t) => {
+  const names = [];
+  for (const tool of ["docker", "skein"] as const) {
+    await using swarm = await SwarmFixture.open();
+    for (const key of ["one", "two"]) await toolsOf(t, swarm)[tool](key);
+    names.push(JSON.stringify((await swarm.objects()).slice(2)).match(/zz_\w+-[0-9a-f]{8}/g));
+  }
+
+  t.is(names[0]?.length, 2);
+  t.deepEqual(names[0], names[1]);
+});

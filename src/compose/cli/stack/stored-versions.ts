@@ -1,4 +1,4 @@
-import { createHash, scryptSync } from "node:crypto";
+import { scryptSync } from "node:crypto";
 import { reasonOf, ignoreNotFound } from "../../../base/errors.ts";
 import type { EngineClient } from "../../../cli/client/client.ts";
 import type { Service } from "../../../cli/engine-api/service.ts";
@@ -7,12 +7,19 @@ import {
   STACK_DIGEST_BYTES,
   STACK_LABEL,
   stackDigestSalt,
-  stackVersionName,
 } from "../../../model/labels/stack-labels.ts";
 import { LABELS } from "../../../model/labels/table.ts";
 import type { StoredId } from "./container-spec.ts";
 import type { DataSpec } from "../files/stack-data.ts";
 import { listStackObjects } from "./stack-labels.ts";
+import {
+  baseNameOf,
+  nextVersion,
+  versionLabelsIn,
+  type StackVersion,
+} from "../../../model/labels/stack-versions.ts";
+import { deepEqual } from "../../../base/object/deep-equal.ts";
+import type { Labels } from "../../../model/labels/schema/label.ts";
 
 type SecretOrConfig = Secret | Config;
 type Kind = "secrets" | "configs";
@@ -47,13 +54,16 @@ export async function applyVersions(
     const same =
       versions.find((version) => hasSameContent(kind, version, desired)) ??
       (kind === "secrets" ? await compareOnDaemon(client, stack, versions[0], desired) : undefined);
+    const labels = labelsOf(kind, stack, desired);
     const applied = same
-      ? await updateLabels(client, kind, stack, same, desired)
-      : await create(client, kind, stack, {
-          desired,
-          isFirst: versions.length === 0,
-          say: options.say,
-        });
+      ? await updateLabels(client, kind, same, labels)
+      : await create(
+          client,
+          kind,
+          { ...desired, labels },
+          newVersion(versions, desired),
+          options.say,
+        );
     byKey.set(desired.key, applied);
   }
   const used = new Set([...byKey.values()].map(({ id }) => id));
@@ -62,7 +72,7 @@ export async function applyVersions(
     .map(({ ID: id, Spec: { Name: name, Labels: labels } }) => ({
       id,
       name,
-      base: LABELS.stackBase.read(labels) ?? name,
+      base: baseNameOf(name, labels),
     }));
   return { byKey, old };
 }
@@ -84,12 +94,18 @@ export function planVersion(
   desired: DataSpec,
 ): { readonly name: string; readonly id?: string } {
   const versions = versionsOf(existing, desired);
-  if (versions.length === 0) return { name: desired.base };
   const same =
     versions.find((version) => hasSameContent(kind, version, desired)) ??
     (kind === "secrets" && lacksDigest(versions[0], desired) ? versions[0] : undefined);
-  if (same) return { name: same.Spec.Name, id: same.ID };
-  return { name: stackVersionName(desired.base, digestOf(kind, desired)) };
+  return same
+    ? { name: same.Spec.Name, id: same.ID }
+    : { name: newVersion(versions, desired).name };
+}
+
+function newVersion(versions: readonly SecretOrConfig[], desired: DataSpec): StackVersion {
+  if (versions.length === 0) return { name: desired.base, labels: {} };
+  const taken = versions.map(({ Spec: spec }) => spec.Name);
+  return nextVersion(desired.base, digestOf(desired), taken);
 }
 
 function lacksDigest(secret: Secret | undefined, desired: DataSpec): secret is Secret {
@@ -126,18 +142,14 @@ async function compareOnDaemon(
 async function create(
   client: EngineClient,
   kind: Kind,
-  stack: string,
-  { desired, isFirst, say }: { desired: DataSpec; isFirst: boolean; say: (line: string) => void },
+  desired: DataSpec,
+  { name, labels }: StackVersion,
+  say: (line: string) => void,
 ): Promise<StoredId> {
-  const digest = digestOf(kind, desired);
-  const name = isFirst ? desired.base : stackVersionName(desired.base, digest);
   say(`Creating ${kind.slice(0, -1)} ${name}`);
   const { ID: id } = await client.post<{ readonly ID: string }>(`/${kind}/create`, {
     Name: name,
-    Labels: {
-      ...labelsOf(kind, stack, desired, digest),
-      ...(!isFirst && { [LABELS.stackBase.key]: desired.base }),
-    },
+    Labels: { ...desired.labels, ...labels },
     ...(desired.data && { Data: Buffer.from(desired.data).toString("base64") }),
     ...driversOf(desired),
   });
@@ -152,49 +164,29 @@ export function driversOf({ driver, templateDriver }: DataSpec): object {
   };
 }
 
-function labelsOf(
-  kind: Kind,
-  stack: string,
-  desired: DataSpec,
-  digest: string,
-): Readonly<Record<string, string>> {
-  return {
-    ...desired.labels,
-    [STACK_LABEL]: stack,
-    ...(kind === "secrets" && { [LABELS.stackDigest.key]: digest }),
-  };
+function labelsOf(kind: Kind, stack: string, desired: DataSpec): Labels {
+  const digest = kind === "secrets" && { [LABELS.stackDigest.key]: digestOf(desired) };
+  return { ...desired.labels, [STACK_LABEL]: stack, ...digest };
 }
 
 /** Labels are the only mutable part of a secret or config. */
 async function updateLabels(
   client: EngineClient,
   kind: Kind,
-  stack: string,
   { ID: id, Version: version, Spec: spec }: SecretOrConfig,
-  desired: DataSpec,
+  labels: Labels,
 ): Promise<StoredId> {
-  const { Labels: labels = {}, Name: name } = spec;
-  const base = LABELS.stackBase.read(labels);
-  const desiredLabels = {
-    ...labelsOf(kind, stack, desired, LABELS.stackDigest.read(labels) ?? digestOf(kind, desired)),
-    ...(base !== undefined && { [LABELS.stackBase.key]: base }),
-  };
-  if (sortedText(desiredLabels) !== sortedText(labels)) {
-    const update = { ...spec, Labels: desiredLabels };
+  const update = { ...spec, Labels: { ...labels, ...versionLabelsIn(spec.Labels ?? {}) } };
+  if (!deepEqual(update, spec))
     await client.post(`/${kind}/${id}/update`, update, { query: { version: version.Index } });
-  }
-  return { id, name };
-}
-
-function sortedText(labels: Readonly<Record<string, string>>): string {
-  return JSON.stringify(Object.entries(labels).sort(([a], [b]) => (a < b ? -1 : 1)));
+  return { id, name: spec.Name };
 }
 
 function hasSameContent(kind: Kind, { Spec: spec }: SecretOrConfig, desired: DataSpec): boolean {
   if (spec.Templating?.Name !== desired.templateDriver) return false;
   if (kind === "secrets") {
     if (!desired.data) return "Driver" in spec && spec.Driver.Name === desired.driver?.Name;
-    return LABELS.stackDigest.read(spec.Labels) === digestOf(kind, desired);
+    return LABELS.stackDigest.read(spec.Labels) === digestOf(desired);
   }
   return (spec.Data ?? "") === Buffer.from(desired.data ?? []).toString("base64");
 }
@@ -202,22 +194,13 @@ function hasSameContent(kind: Kind, { Spec: spec }: SecretOrConfig, desired: Dat
 /** Cached because scrypt is slow, and each digest is compared with every version. */
 const DIGESTS = new WeakMap<DataSpec, string>();
 
-function digestOf(kind: Kind, desired: DataSpec): string {
-  const digest = DIGESTS.get(desired) ?? computeDigest(kind, desired);
+function digestOf(desired: DataSpec): string {
+  const { base, driver, data = JSON.stringify(driver ?? {}) } = desired;
+  const digest =
+    DIGESTS.get(desired) ??
+    scryptSync(data, stackDigestSalt(base), STACK_DIGEST_BYTES).toString("hex");
   DIGESTS.set(desired, digest);
   return digest;
-}
-
-/**
- * A secret's digest is stored in a label, which users without access to the data can read. It uses
- * scrypt, salted with the name, to slow down the guessing of weak passwords.
- */
-function computeDigest(kind: Kind, { base, data, driver }: DataSpec): string {
-  const bytes = data ?? new TextEncoder().encode(JSON.stringify(driver ?? {}));
-  if (kind === "secrets") {
-    return scryptSync(bytes, stackDigestSalt(base), STACK_DIGEST_BYTES).toString("hex");
-  }
-  return createHash("sha256").update(bytes).digest("hex");
 }
 
 /** Removes the old secrets or configs that no service needs, and returns their names. */
