@@ -1,5 +1,5 @@
 import { scryptSync } from "node:crypto";
-import { reasonOf, ignoreNotFound } from "../../../base/errors.ts";
+import { reasonOf, errorCodeOf } from "../../../base/errors.ts";
 import type { EngineClient } from "../../../cli/client/client.ts";
 import type { Service } from "../../../cli/engine-api/service.ts";
 import type { Config, Secret } from "../../../cli/engine-api/stored-data.ts";
@@ -224,7 +224,11 @@ interface DataUse {
 
 /** Docker and older leaders lack the route, and reveal only the last two specs. */
 export async function listDataUses(client: EngineClient): Promise<readonly DataUse[]> {
-  const uses = await client.get<DataUse[]>("/swarm/data-uses").catch(ignoreNotFound);
+  const uses = await client.get<DataUse[]>("/swarm/data-uses").catch((error: unknown) => {
+    // An older daemon takes it for a request to the engine, which a deployer may not make.
+    if (!["notFound", "permissionDenied"].includes(errorCodeOf(error))) throw error;
+    return undefined;
+  });
   if (uses) return uses;
   return (await client.get<Service[]>("/services")).flatMap((service) =>
     [service.Spec, service.PreviousSpec].flatMap((spec) => {
