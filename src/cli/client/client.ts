@@ -21,10 +21,13 @@ import {
   type HttpTransport,
 } from "../../rpc/engine-api/http-client.ts";
 import { NEWEST_FOR_CLI, OLDEST, olderOf } from "../../rpc/engine-api/version.ts";
+import { Semaphore } from "../../system/async/semaphore.ts";
 import type { DaemonAddress } from "./host.ts";
 import type { ClientTls } from "./tls.ts";
 
 const MAX_RESPONSE_BYTES = 512 * 1024 * 1024;
+/** With the pool's 4 connections, this stays below the 10 pending logins that sshd accepts. */
+const MAX_OPENING_STREAMS = 4;
 
 export type Query = Readonly<Record<string, string | number | boolean | undefined>>;
 
@@ -62,7 +65,9 @@ export class EngineClient {
   readonly #agent: Agent;
   readonly #newAgent: AgentFactory;
   readonly #authorization: { readonly Authorization: string } | undefined;
-  #tunnelAgent: Agent | undefined;
+  /** Unlimited: a stream keeps its connection, and would block the requests that queue behind it. */
+  readonly #streamAgent: Agent;
+  readonly #openingStreams = new Semaphore(MAX_OPENING_STREAMS);
   #isDeployer = false;
   #version: Promise<string> | undefined;
 
@@ -80,6 +85,7 @@ export class EngineClient {
     this.#tls = address.kind === "tcp" ? tls : undefined;
     this.#newAgent = newAgent ?? ((keepAlive) => socketAgent(keepAlive, this.#tls));
     this.#agent = this.#newAgent(true);
+    this.#streamAgent = Object.assign(this.#newAgent(true), { maxSockets: Infinity });
   }
 
   /** The address as the user wrote it. */
@@ -141,8 +147,10 @@ export class EngineClient {
   }
 
   async *#stream(call: ApiRequest): AsyncGenerator<Uint8Array> {
-    const version = await this.version();
-    const incoming = await this.#open({ ...call, path: `/v${version}${call.path}` });
+    const path = `/v${await this.version()}${call.path}`;
+    const incoming = await this.#openingStreams
+      .run(call.signal ?? this.#signal, () => this.#open({ ...call, path }, this.#streamAgent))
+      .catch((cause: unknown) => Promise.reject(this.#connectionError(cause)));
     try {
       if ((incoming.statusCode ?? 0) >= 400)
         throw responseError(await readResponse(incoming), call);
@@ -154,10 +162,9 @@ export class EngineClient {
     }
   }
 
-  /** Returns the raw response. Connections are reused and unlimited, because many carry streams. */
+  /** Returns the raw response. */
   forward(call: ApiRequest): Promise<IncomingMessage> {
-    this.#tunnelAgent ??= Object.assign(this.#newAgent(true), { maxSockets: Infinity });
-    return this.#openOn(this.#tunnelAgent, call);
+    return this.#openOn(this.#streamAgent, call);
   }
 
   /** Opens a raw connection to the daemon, for a program that has its own client. */
@@ -175,7 +182,7 @@ export class EngineClient {
   /** Closes idle connections so that the process can exit. */
   close(): void {
     this.#agent.destroy();
-    this.#tunnelAgent?.destroy();
+    this.#streamAgent.destroy();
   }
 
   async #json<T>(call: ApiRequest): Promise<T> {
@@ -207,7 +214,7 @@ export class EngineClient {
   }
 
   async #send(call: ApiRequest): Promise<ApiResponse> {
-    const incoming = await this.#open(call);
+    const incoming = await this.#open(call, this.#agent);
     return readResponse(incoming).catch((cause: unknown) => {
       throw this.#connectionError(cause);
     });
@@ -218,10 +225,10 @@ export class EngineClient {
    * connection just as it is reused, so reads are retried once and writes always use a new
    * connection.
    */
-  #open(call: ApiRequest): Promise<IncomingMessage> {
+  #open(call: ApiRequest, pool: Agent): Promise<IncomingMessage> {
     const unpooled = this.#newAgent(false);
     const isRead = call.method === "GET" || call.method === "HEAD";
-    return isRead ? this.#openOn(this.#agent, call, unpooled) : this.#openOn(unpooled, call);
+    return isRead ? this.#openOn(pool, call, unpooled) : this.#openOn(unpooled, call);
   }
 
   async #openOn(agent: Agent, call: ApiRequest, retryAgent?: Agent): Promise<IncomingMessage> {

@@ -1,5 +1,6 @@
 import { createServer } from "node:http";
 import { mkdtempSync, rmSync } from "node:fs";
+import type { AddressInfo } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import test from "ava";
@@ -54,4 +55,23 @@ test("EngineClient: requests succeed when the daemon closes reused connections",
     "POST /v1.51/services/create",
     "DELETE /v1.51/services/x",
   ]);
+});
+
+test("EngineClient: open streams block neither requests nor further streams", async (t) => {
+  const server = createServer(({ url = "" }, outgoing) => {
+    if (url.endsWith("/logs")) outgoing.write("line");
+    else outgoing.end("{}");
+  });
+  await new Promise<void>((resolve) => server.listen(0, "127.0.0.1", resolve));
+  const { port } = server.address() as AddressInfo;
+  const address = { kind: "tcp", hostname: "127.0.0.1", port, text: "test" } as const;
+  const client = new EngineClient(address, AbortSignal.timeout(30_000));
+  t.teardown(() => {
+    client.close();
+    server.close();
+  });
+
+  await Promise.all(Array.from({ length: 30 }, () => client.stream("/logs").next()));
+
+  t.deepEqual(await client.get("/nodes"), {});
 });
