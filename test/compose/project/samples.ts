@@ -116,6 +116,10 @@ export const FILE_RULES: Readonly<Record<string, Sample & { tag: string; name?: 
     env: { COMPOSE_PROFILES: "b, a" },
     tag: "a",
   },
+  "enables the empty profile if no other is given": {
+    files: { "compose.yaml": "services: {web: {image: 'web:a', profiles: ['', a]}}" },
+    tag: "a",
+  },
   "prefers --profile to COMPOSE_PROFILES, and reads no file of a disabled service": {
     files: {
       "compose.yaml":

@@ -65,7 +65,7 @@ export async function locateProject(
 }
 
 /** Returns undefined for an unset or empty variable. */
-export function listOf(text: string | undefined, separator: string): readonly string[] | undefined {
+function listOf(text: string | undefined, separator: string): readonly string[] | undefined {
   const items = (text ?? "").split(separator || delimiter).map((item) => item.trim());
   return items.some((item) => item !== "") ? items.filter((item) => item !== "") : undefined;
 }

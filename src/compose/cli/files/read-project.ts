@@ -11,12 +11,7 @@ import { findingText, ProjectReport, Report } from "../../core/report.ts";
 import type { StackFiles } from "./stack-files.ts";
 import { withEmptyData } from "./empty-data.ts";
 import { withEnvFiles } from "./env-files.ts";
-import {
-  listOf,
-  locateProject,
-  type ProjectFlags,
-  type ProjectLocation,
-} from "./locate-project.ts";
+import { locateProject, type ProjectFlags, type ProjectLocation } from "./locate-project.ts";
 import { ProjectLoader } from "./project-loader.ts";
 import { printFindings } from "./read-files.ts";
 
@@ -44,7 +39,9 @@ export async function readProject(
   const name = await nameOf(flags, location, loader);
   const lookup: Lookup = (key) => (key === "COMPOSE_PROJECT_NAME" ? name : location.lookup(key));
   const scope = { folder, lookup };
-  const profiles = flags.profile ?? listOf(lookup("COMPOSE_PROFILES"), ",") ?? [];
+  // As in Compose, an unset variable enables the profile "".
+  const profiles =
+    flags.profile ?? (lookup("COMPOSE_PROFILES") ?? "").split(",").map((each) => each.trim());
   const loaded = await loader.load(requirePaths(location), scope);
   const { document, disabledServices } = normalize(loaded, { name, profiles, targets });
   const merged = await withEnvFiles(cli, document, scope, report);
