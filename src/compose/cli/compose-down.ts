@@ -28,9 +28,13 @@ export const down = defineCommand({
   flags: {
     ...PROJECT_FLAGS,
     removeOrphans: switchFlag("remove-orphans", "Also remove services that are not in the files"),
-    volumes: switchFlag("volumes", "Also delete the project's volumes, on all nodes", {
-      short: "v",
-    }),
+    volumes: switchFlag(
+      "volumes",
+      "Also delete the volumes of the enabled services, on all nodes",
+      {
+        short: "v",
+      },
+    ),
     plan: PLAN_FLAG,
   },
   run: async (context, flags) => {

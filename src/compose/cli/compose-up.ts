@@ -35,7 +35,7 @@ export const up = defineCommand({
     ...PROJECT_FLAGS,
     forceRecreate: switchFlag(
       "force-recreate",
-      "Replace the tasks of unchanged services, and run jobs again",
+      "Replace the tasks of the named services, or of all, and run such jobs again",
     ),
     noBuild: switchFlag("no-build", "Deploy the images that were built last"),
     noDeps: switchFlag("no-deps", "Do not deploy the dependencies of the named services"),
@@ -47,7 +47,7 @@ export const up = defineCommand({
     removeOrphans: switchFlag("remove-orphans", "Remove services that are no longer in the files"),
     renewAnonVolumes: switchFlag(
       "renew-anon-volumes",
-      "Stop the services that have anonymous volumes, and start them on empty ones",
+      "Restart the named services, or all, on empty anonymous volumes",
       { short: "V" },
     ),
     waitTimeout: countFlag(

@@ -14,21 +14,23 @@ import type { OrderedChange } from "./plan-stack.ts";
 /** Returns the requests that `rollOut` would send, with dependencies first. */
 export async function projectChanges(
   context: CommandContext,
-  { existing, removed, ...inputs }: SpecInputs & Pick<CheckedStack, "existing" | "removed">,
+  { removed, ...inputs }: SpecInputs & Pick<CheckedStack, "removed">,
   services: Services,
-  { forceRecreate, pull }: RolloutOptions,
+  { recreated, pull }: RolloutOptions,
 ): Promise<readonly OrderedChange[]> {
   const nameOf = (key: string): string => `${inputs.stackContext.stack}_${key}`;
   const changes = new Map<string, ServiceChange | undefined>();
   const visit = async (key: string): Promise<void> => {
     if (changes.has(key)) return;
-    let force = forceRecreate;
+    let force = recreated.has(key);
     for (const [other, { restart }] of dependenciesOf(services, key)) {
       await visit(other);
       force ||= restart && changes.get(other) !== undefined;
     }
     const name = nameOf(key);
-    const current = existing.find((each) => each.Spec.Name === name && !removed.includes(each));
+    const current = inputs.existing.find(
+      (each) => each.Spec.Name === name && !removed.includes(each),
+    );
     const policy = services.get(key)?.pull_policy;
     // No registry has an image that is yet to be pushed.
     const resolveImage = policy === "never" ? policy : resolutionOf(pull ?? policy);

@@ -33,7 +33,7 @@ export async function planStack(
   const { client } = context;
   const { created, stackContext } = await plannedObjects(client, checked.planned, checked.data);
   const namesOfNetworks = await networkNames(client);
-  const changes = await changesOf({ stackContext, logins: checked.logins, namesOfNetworks });
+  const changes = await changesOf({ ...checked, stackContext, namesOfNetworks });
   const services = changes.map(({ current, spec, dependsOn = [] }) =>
     current
       ? ({ Action: "update", ID: current.ID, Spec: spec, DependsOn: dependsOn } as const)

@@ -170,7 +170,9 @@ function privilegesOf(
   };
 }
 
-function mountOf(use: VolumeUse, context: StackContext): Mount {
+type MountContext = Pick<StackContext, "stack" | "model" | "folder" | "cli">;
+
+export function mountOf(use: VolumeUse, context: MountContext): Mount {
   const { type, source, target, read_only: readOnly, consistency } = use;
   const base = {
     Type: type,
@@ -212,7 +214,7 @@ function tmpfsVolume(target: string, options: string): Mount {
 }
 
 /** Resolves relative paths against the Compose file's directory. */
-function bindSource(path: string, { folder, cli }: StackContext): string {
+function bindSource(path: string, { folder, cli }: MountContext): string {
   const isWindows = /^([A-Za-z]:[\\/]|\\\\)/.test(path);
   return isWindows ? path : resolve(folder, expandHome(path, cli));
 }
@@ -220,7 +222,7 @@ function bindSource(path: string, { folder, cli }: StackContext): string {
 function volumeMount(
   use: VolumeUse,
   source: string,
-  { stack, model }: StackContext,
+  { stack, model }: MountContext,
 ): Pick<Mount, "Source" | "VolumeOptions"> {
   const volume = model.volumes.get(source);
   const name = volume ? scopedName(stack, source, volume) : source;

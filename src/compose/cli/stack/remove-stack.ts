@@ -8,7 +8,7 @@ import type { Config, Secret } from "../../../cli/engine-api/stored-data.ts";
 import { ENDED_STATES, type Task } from "../../../cli/engine-api/task.ts";
 import { ExitError, EXIT, gather, throwFailures } from "../../../cli/exit.ts";
 import { servicePath } from "../../../cli/client/services.ts";
-import { inBackground, outageTolerance } from "../../../cli/progress/poll.ts";
+import { outageTolerance } from "../../../cli/progress/poll.ts";
 import { listStackObjects } from "./stack-labels.ts";
 import { isNetworkApiMissing } from "./stack-networks.ts";
 
@@ -47,7 +47,8 @@ export async function removeStack(
       await client.delete(servicePath(name));
     },
   );
-  if (!options.detach) await waitForTasks(context, stack, tasks, options.timeout);
+  const command = `'${context.program} stack rm ${stack}'`;
+  if (!options.detach) await waitForTasks(context, stack, tasks, { ...options, command });
   const objects = [
     ...configs.map(({ ID: id, Spec: { Name: name } }) => ({ kind: "config", id, name })),
     ...secrets.map(({ ID: id, Spec: { Name: name } }) => ({ kind: "secret", id, name })),
@@ -70,6 +71,7 @@ export async function removeServices(
   context: CommandContext,
   stack: string,
   services: readonly Service[],
+  timeout?: number,
 ): Promise<void> {
   if (services.length === 0) return;
   const { client, stdout } = context;
@@ -79,7 +81,11 @@ export async function removeServices(
     stdout.write(`Removing service ${spec.Name ?? id}\n`);
     await client.delete(servicePath(id));
   }
-  await waitForTasks(context, stack, tasks, undefined);
+  await waitForTasks(context, stack, tasks, { timeout, command: "the same command" });
+}
+
+export function isLive({ Status: status }: Task): boolean {
+  return !ENDED_STATES.includes(status.State);
 }
 
 export async function networksOf(
@@ -99,18 +105,16 @@ async function waitForTasks(
   context: CommandContext,
   stack: string,
   before: readonly Task[],
-  timeout: number | undefined,
+  { timeout, command }: { readonly timeout: number | undefined; readonly command: string },
 ): Promise<void> {
-  const { client, clock, interrupt, stdout, program } = context;
+  const { client, clock, interrupt, stdout } = context;
   const startMs = clock.monotonicMs();
   const tolerate = outageTolerance(clock);
-  let waiting: readonly Task[] = before.filter(
-    ({ Status: status }) => !ENDED_STATES.includes(status.State),
-  );
+  let waiting: readonly Task[] = before.filter(isLive);
   let lastCount = 0;
   while (waiting.length > 0) {
     if (interrupt.aborted) {
-      const message = inBackground(`${program} stack rm ${stack}`, "finish it");
+      const message = `Operation continuing in background.\nUse ${command} to finish it.`;
       throw new ExitError(message, EXIT.interrupted);
     }
     if (waiting.length !== lastCount)
@@ -119,7 +123,7 @@ async function waitForTasks(
     if (timeout !== undefined && clock.monotonicMs() - startMs >= timeout / NS_PER_MS) {
       throw new ExitError(
         `${tasksText(lastCount)} of stack ${stack} still running after ${formatDuration(timeout)}: ` +
-          `its networks, secrets and configs were not removed; run '${program} stack rm ${stack}' again later`,
+          `its networks, secrets and configs were not removed; run ${command} again later`,
       );
     }
     await clock.sleep(POLL_MS, interrupt);
@@ -140,7 +144,7 @@ async function remainingTasks(
   const remaining: Task[] = [];
   for (const task of waiting) {
     const now = await client.get<Task>(`/tasks/${task.ID}`).catch(ignoreNotFound);
-    if (now && !ENDED_STATES.includes(now.Status.State)) remaining.push(now);
+    if (now && isLive(now)) remaining.push(now);
   }
   return remaining;
 }

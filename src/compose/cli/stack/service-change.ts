@@ -22,24 +22,29 @@ export interface ServiceChange {
   readonly headers: Readonly<Record<string, string>>;
 }
 
-export type SpecInputs = Pick<PreparedStack, "stackContext" | "logins" | "namesOfNetworks">;
+export type SpecInputs = Pick<
+  PreparedStack,
+  "stackContext" | "existing" | "logins" | "namesOfNetworks"
+>;
 
 /** Builds the spec of the service with this Compose key, and compares it with `current`. */
 export async function planService(
   context: CommandContext,
-  { stackContext, logins, namesOfNetworks }: SpecInputs,
+  { stackContext, existing, logins, namesOfNetworks }: SpecInputs,
   key: string,
   { current, resolveImage }: { current: Service | undefined; resolveImage: ResolveImage },
 ): Promise<ServiceChange> {
   const service = must(stackContext.model.services.get(key), "the stack has this service");
   const spec = stackServiceSpec(key, service, stackContext);
   const headers = logins.get(key) ?? {};
-  const isImageUnchanged = current?.Spec.Labels?.[IMAGE_LABEL] === spec.Labels?.[IMAGE_LABEL];
+  // A service that is removed and created again keeps its digest.
+  const former = current ?? existing.find((each) => each.Spec.Name === spec.Name);
+  const isImageUnchanged = former?.Spec.Labels?.[IMAGE_LABEL] === spec.Labels?.[IMAGE_LABEL];
   const shouldResolve =
     resolveImage === "always" || (resolveImage === "changed" && !isImageUnchanged);
   const pinned = shouldResolve
     ? await pinImage(context, spec, headers)
-    : { spec: current && isImageUnchanged ? withImageOf(spec, current.Spec) : spec, warnings: [] };
+    : { spec: former && isImageUnchanged ? withImageOf(spec, former.Spec) : spec, warnings: [] };
   printWarnings(context, spec, pinned.warnings);
   if (!current) return { spec: pinned.spec, current, isSame: false, headers };
   const next = keepTasks(keepAutoscaledCount(pinned.spec, current.Spec), current.Spec);

@@ -2,13 +2,21 @@ import { STACK_LABEL } from "../../../model/labels/stack-labels.ts";
 import type { CommandContext } from "../../../cli/command.ts";
 import { isExternal } from "../../core/fields/read-resources.ts";
 import { scopedName } from "../../core/model.ts";
+import { anonymousVolumeName } from "../../core/project/volumes.ts";
+import type { Volume } from "../../../volumes/cli/volume-types.ts";
 import { stopOrder } from "../../core/up/order.ts";
 import type { Service } from "../../../cli/engine-api/service.ts";
 import type { Project } from "../files/read-project.ts";
 import { removeServices, removeStack } from "../stack/remove-stack.ts";
 import { listStackObjects } from "../stack/stack-labels.ts";
-import { isOrphan, keyOf, warnOfOrphans } from "./project-services.ts";
-import { removeVolumes, existingVolumes } from "./project-volumes.ts";
+import { isDisabled, isOrphan, keyOf, warnOfOrphans } from "./project-services.ts";
+import {
+  existingVolumes,
+  isAmong,
+  mountsAny,
+  otherUserOf,
+  removeVolumes,
+} from "./project-volumes.ts";
 import { planRemoval } from "../../../plans/cli/plan-removal.ts";
 
 export interface DownOptions {
@@ -29,16 +37,21 @@ export async function downProject(
   options: DownOptions,
 ): Promise<void> {
   const existing = await listStackObjects<Service>(context.client, "services", stack);
-  const kept =
-    project && !options.removeOrphans ? existing.filter((each) => isOrphan(project, each)) : [];
-  const removed = existing.filter((each) => !kept.includes(each));
+  const declared = declaredVolumes(project, false);
+  // As in Compose, a service of another profile protects the volumes that it shares.
+  const isKept = (service: Service): boolean =>
+    project !== undefined &&
+    (isOrphan(project, service)
+      ? !options.removeOrphans
+      : options.volumes && isDisabled(project, service) && mountsAny(service, declared));
+  const kept = existing.filter(isKept);
+  const removed = existing.filter((each) => !isKept(each));
   if (options.plan === true) {
-    const own = options.volumes ? ownVolumes(stack, project, removed) : new Set<string>();
-    const volumes = await existingVolumes(context, own);
+    const volumes = options.volumes ? await chooseVolumes(context, stack, project, removed) : [];
     return planRemoval(context, {
       services: removed,
       stacks: kept.length > 0 ? [] : [stack],
-      volumes,
+      volumes: volumes.map(({ Name: name }) => name),
     });
   }
   const groups = project ? stopOrder(project.model.services) : [];
@@ -59,24 +72,48 @@ export async function downProject(
   ) {
     context.stderr.write(`Nothing found in project: ${stack}\n`);
   }
-  if (options.volumes) await removeVolumes(context, ownVolumes(stack, project, removed));
+  if (options.volumes)
+    await removeVolumes(context, await chooseVolumes(context, stack, project, removed));
 }
 
-/** Returns the names of the volumes that the files declare, or that the stack created for `services`. */
-function ownVolumes(
+function declaredVolumes(project: Project | undefined, external: boolean): Set<string> {
+  if (!project) return new Set();
+  const volumes = [...project.model.volumes].filter(([, each]) => isExternal(each) === external);
+  return new Set(volumes.map(([key, volume]) => scopedName(project.name, key, volume)));
+}
+
+/**
+ * Returns the volumes that the files give the enabled services, and the anonymous ones of those and
+ * of removed orphans. Prints the project's other volumes.
+ */
+async function chooseVolumes(
+  context: CommandContext,
   stack: string,
   project: Project | undefined,
-  services: readonly Service[],
-): ReadonlySet<string> {
-  const names = new Set(
-    services
-      .flatMap(({ Spec: spec }) => spec.TaskTemplate.ContainerSpec?.Mounts ?? [])
-      .filter(({ VolumeOptions: options }) => options?.Labels?.[STACK_LABEL] === stack)
-      .flatMap(({ Source: source }) => source ?? []),
-  );
-  for (const [key, volume] of project?.model.volumes ?? []) {
-    if (isExternal(volume)) names.delete(scopedName(stack, key, volume));
-    else names.add(scopedName(stack, key, volume));
+  removed: readonly Service[],
+): Promise<readonly Volume[]> {
+  const own = declaredVolumes(project, false);
+  const candidates = new Set(own);
+  for (const service of removed) {
+    for (const mount of service.Spec.TaskTemplate.ContainerSpec?.Mounts ?? []) {
+      const { Source: name = "", Target: target = "", VolumeOptions: options } = mount;
+      if (options?.Labels?.[STACK_LABEL] !== stack) continue;
+      candidates.add(name);
+      const isAnonymous = name === anonymousVolumeName(stack, keyOf(stack, service), target);
+      // Without files, only the prefix shows that no other project has created the volume.
+      if (project ? isAnonymous && !isDisabled(project, service) : name.startsWith(`${stack}_`))
+        own.add(name);
+    }
   }
-  return names;
+  const external = declaredVolumes(project, true);
+  return (await existingVolumes(context, candidates)).filter((volume) => {
+    const [{ Name: name }, user] = [volume, otherUserOf(volume, removed)];
+    if (isAmong(external, name)) return false;
+    if (user === undefined && isAmong(own, name)) return true;
+    const first = user === undefined ? "" : `remove service ${user} and `;
+    context.stderr.write(
+      `Keeping volume ${name}: to delete it, ${first}run 'skein volume rm ${name}'\n`,
+    );
+    return false;
+  });
 }

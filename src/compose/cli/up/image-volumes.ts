@@ -1,7 +1,7 @@
 import { posix } from "node:path";
 import { OperationalError } from "../../../base/errors.ts";
 import { isStoredImage } from "../../../images/model/reference.ts";
-import type { CommandContext } from "../../../cli/command.ts";
+import { refuse, type CommandContext } from "../../../cli/command.ts";
 import type { ProjectService } from "../../core/project/project-service.ts";
 import { anonymousVolumeName, withAnonymousVolumes } from "../../core/project/volumes.ts";
 import type { Service } from "../../../cli/engine-api/service.ts";
@@ -9,7 +9,7 @@ import { registryAuthHeader } from "../../../cli/spec/registry-auth.ts";
 import { localImages } from "../../../images/cli/build-project.ts";
 import { planBuild } from "../../../images/cli/bake-file.ts";
 import type { Project } from "../files/read-project.ts";
-import { listStackObjects } from "../stack/stack-labels.ts";
+import { IMAGE_LABEL, listStackObjects } from "../stack/stack-labels.ts";
 import { keyOf } from "./project-services.ts";
 import { withTag } from "../../../images/cli/push-image.ts";
 import {
@@ -22,6 +22,8 @@ export interface ImageVolumeOptions {
   /** The project before its paths and images were replaced. */
   readonly written: Project;
   readonly selected: ReadonlySet<string>;
+  /** Services whose anonymous volumes are about to be deleted. */
+  readonly renewing: ReadonlySet<string>;
   readonly withRegistryAuth: boolean;
 }
 
@@ -32,22 +34,24 @@ export interface ImageVolumeOptions {
 export async function withImageVolumes(
   context: CommandContext,
   project: Project,
-  { written, selected, withRegistryAuth }: ImageVolumeOptions,
+  { written, selected, renewing, withRegistryAuth }: ImageVolumeOptions,
 ): Promise<Project> {
   const built = localImages(written, planBuild(written));
   const services = new Map(project.model.services);
   const pathsByImage = new Map<string, readonly string[] | undefined>();
   for (const [key, own] of [...written.model.services].filter(([each]) => selected.has(each))) {
     const image = built.get(key) ?? own.image ?? "";
+    const mayPull = !built.has(key) && !isStoredImage(image);
     if (!pathsByImage.has(image)) {
-      const mayPull = !built.has(key) && !isStoredImage(image);
       const isOwn = await (built.has(key) ? usesOwnEngine(context) : context.client.isDeployer());
       const found = await (isOwn
         ? inspectOwnImage(context, image, mayPull)
         : inspectOnManager(context, image, { mayPull, withRegistryAuth }));
       pathsByImage.set(image, found && declaredPaths(found));
     }
-    const paths = pathsByImage.get(image) ?? (await deployedPaths(context, project.name, key));
+    const required = mayPull && renewing.has(key) ? image : undefined;
+    const paths =
+      pathsByImage.get(image) ?? (await deployedPaths(context, project.name, key, required));
     const added = paths
       .filter((path) => !isMounted(own, path))
       .map((target) => ({
@@ -89,17 +93,28 @@ function declaredPaths(found: ImageInspection): readonly string[] {
   return [...new Set(Object.keys(found.Config?.Volumes ?? {}).map(cleanPath))].sort();
 }
 
-/** A registry that is down must not take a running service's volumes away. */
+/**
+ * A registry that is down must not take a running service's volumes away. Nor must `-V` with a
+ * mistyped tag, so a service with such volumes must already have `requiredImage`.
+ */
 async function deployedPaths(
   { client }: CommandContext,
   stack: string,
   key: string,
+  requiredImage: string | undefined,
 ): Promise<readonly string[]> {
   const services = await listStackObjects<Service>(client, "services", stack);
   const current = services.find((each) => keyOf(stack, each) === key);
-  return (current?.Spec.TaskTemplate.ContainerSpec?.Mounts ?? []).flatMap(
+  const paths = (current?.Spec.TaskTemplate.ContainerSpec?.Mounts ?? []).flatMap(
     ({ Source: source, Target: target = "" }) =>
       source === anonymousVolumeName(stack, key, target) ? target : [],
+  );
+  const hasImage =
+    current?.Spec.Labels?.[IMAGE_LABEL] === requiredImage &&
+    current?.UpdateStatus?.State !== "paused";
+  if (requiredImage === undefined || hasImage || paths.length === 0) return paths;
+  return refuse(
+    `services.${key}.image: cannot pull ${requiredImage}: correct it, or deploy it without -V first`,
   );
 }
 

@@ -20,6 +20,10 @@ export function isOrphan({ name, model }: Project, service: Service): boolean {
   );
 }
 
+export function isDisabled({ name, model }: Project, service: Service): boolean {
+  return model.disabledServices.has(ownerOf(keyOf(name, service)));
+}
+
 export function warnOfOrphans(
   { stderr }: CommandContext,
   project: Project,

@@ -1,6 +1,7 @@
 import { messageOf, OperationalError } from "../../../base/errors.ts";
 import { isAnonymousVolume } from "../../../model/task/named-volumes.ts";
 import { listVolumes, removeVolume } from "../../../volumes/cli/volume-client.ts";
+import type { Volume } from "../../../volumes/cli/volume-types.ts";
 import type { CommandContext } from "../../../cli/command.ts";
 import type { Services } from "../../core/up/order.ts";
 import type { Service } from "../../../cli/engine-api/service.ts";
@@ -13,7 +14,7 @@ const IN_USE_TIMEOUT_MS = 30_000;
 const POLL_MS = 500;
 
 /** A name in `names` can end with the template of the slot. */
-function isAmong(names: ReadonlySet<string>, name: string): boolean {
+export function isAmong(names: ReadonlySet<string>, name: string): boolean {
   return names.has(name) || names.has(name.replace(/\d+$/, SLOT));
 }
 
@@ -35,20 +36,27 @@ export function anonymousVolumesOf(services: Services): ReadonlySet<string> {
 export async function existingVolumes(
   { client }: CommandContext,
   names: ReadonlySet<string>,
-): Promise<readonly string[]> {
+): Promise<readonly Volume[]> {
   if (names.size === 0) return [];
-  const existing = (await listVolumes(client)).map(({ Name: name }) => name);
-  return existing.filter((name) => isAmong(names, name));
+  return (await listVolumes(client)).filter(({ Name: name }) => isAmong(names, name));
+}
+
+/** Returns a service of any stack that still mounts the volume once `removed` are gone. */
+export function otherUserOf(
+  { Services: users = [] }: Partial<Volume>,
+  removed: readonly Service[],
+): string | undefined {
+  return users.find((name) => !removed.some(({ Spec: spec }) => spec.Name === name));
 }
 
 /** Deletes the volumes on all nodes. */
 export async function removeVolumes(
   context: CommandContext,
-  names: ReadonlySet<string>,
+  volumes: readonly Volume[],
 ): Promise<void> {
-  const { stdout } = context;
-  await forEachItem(await existingVolumes(context, names), async (name) => {
-    stdout.write(`Removing volume ${name}\n`);
+  const names = volumes.map(({ Name: name }) => name);
+  await forEachItem(names, async (name) => {
+    context.stdout.write(`Removing volume ${name}\n`);
     await removeWhenUnused(context, name);
   });
 }

@@ -14,7 +14,8 @@ import { deployService } from "./start-service.ts";
 import { EXITED, waitUntilReady } from "./wait-ready.ts";
 
 export interface RolloutOptions {
-  readonly forceRecreate: boolean;
+  /** Services whose tasks are replaced even if they are unchanged. */
+  readonly recreated: ReadonlySet<string>;
   /** Overrides each service's `pull_policy`. */
   readonly pull: string | undefined;
   readonly withRegistryAuth: boolean;
@@ -122,10 +123,10 @@ class Rollout {
   }
 
   async #deploy(key: string, restarts: boolean, context: CommandContext): Promise<void> {
-    const { forceRecreate, timeout, pull, withRegistryAuth } = this.#options;
+    const { recreated, timeout, pull, withRegistryAuth } = this.#options;
     const resolveImage = resolutionOf(pull ?? this.#services.get(key)?.pull_policy);
     const say = (text: string): void => this.#say(key, text);
-    const force = forceRecreate || restarts;
+    const force = recreated.has(key) || restarts;
     const unchanged = await deployService(context, this.#prepared, {
       key,
       force,

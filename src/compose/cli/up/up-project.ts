@@ -11,12 +11,15 @@ import { planPaths } from "./plan-paths.ts";
 import type { Project } from "../files/read-project.ts";
 import { withSeccompProfiles } from "../files/seccomp-profiles.ts";
 import { checkExisting } from "./check-existing.ts";
+import { checkOrphans } from "./check-orphans.ts";
+import { removeServices } from "../stack/remove-stack.ts";
 import { checkComposeContainers, removeComposeNetworks } from "./docker-compose.ts";
 import { withImageVolumes } from "./image-volumes.ts";
 import { isJobService, isOrphan, keyOf, warnOfOrphans } from "./project-services.ts";
 import {
   anonymousVolumesOf,
   mountsAny,
+  otherUserOf,
   removeVolumes,
   existingVolumes,
 } from "./project-volumes.ts";
@@ -26,9 +29,10 @@ import { removalOf } from "../../../plans/cli/plan-removal.ts";
 import { planStack } from "../../../plans/cli/plan-stack.ts";
 import { projectChanges } from "../../../plans/cli/plan-project.ts";
 
-export interface UpOptions extends RolloutOptions {
+export interface UpOptions extends Omit<RolloutOptions, "recreated"> {
   /** Names of the services to deploy. Empty for all. */
   readonly services: readonly string[];
+  readonly forceRecreate: boolean;
   readonly noBuild: boolean;
   readonly noDeps: boolean;
   readonly removeOrphans: boolean;
@@ -44,23 +48,27 @@ export async function upProject(
   options: UpOptions,
 ): Promise<void> {
   const selected = selectServices(written, options);
+  // Destructive flags do not reach the dependencies.
+  const targets = options.services.length > 0 ? new Set(options.services) : selected;
+  const renewing = new Set(options.renewAnonVolumes ? targets : []);
   await checkComposeContainers(context, written.name);
   await checkExisting(context.client, written, selected);
 
   // These steps see all services, so that a spec does not depend on which of them are selected.
   const paths = await planPaths(context, await withSeccompProfiles(context, written));
+  await checkOrphans(context, paths.project, selected, options.removeOrphans);
   let project = await buildProject(context, paths.project, { ...options, selected });
-  project = await withImageVolumes(context, project, { ...options, written, selected });
+  project = await withImageVolumes(context, project, { ...options, written, selected, renewing });
   project = withServices(project, withLifecycles(withPreStartJobs(project.model.services)));
   project = await colocateVolumeUsers(context, project);
 
-  const deployed = new Map(
-    [...project.model.services].filter(([key]) => selected.has(ownerOf(key)) || selected.has(key)),
-  );
-  const renewed = options.renewAnonVolumes ? anonymousVolumesOf(deployed) : new Set<string>();
+  const deployed = withSteps(project, selected);
+  const named = withSteps(project, targets);
+  const rollout = { ...options, recreated: new Set(options.forceRecreate ? named.keys() : []) };
+  const renewed = anonymousVolumesOf(withSteps(project, renewing));
   const isReplaced = (service: Service): boolean => {
-    if (mountsAny(service, renewed)) return true;
     const key = keyOf(written.name, service);
+    if (named.has(key) && mountsAny(service, renewed)) return true;
     const next = deployed.get(key);
     // A service cannot become a job, or the reverse. A step can have left the files.
     return next ? isJob(next) !== isJobService(service) : selected.has(ownerOf(key));
@@ -70,20 +78,33 @@ export async function upProject(
     withRegistryAuth: options.withRegistryAuth,
   });
   if (!options.removeOrphans) warnOfOrphans(context, written, checked.existing);
+  const volumes = await existingVolumes(context, renewed);
+  for (const volume of volumes) {
+    const user = otherUserOf(volume, checked.removed);
+    if (user !== undefined)
+      refuse(`-V cannot renew volume ${volume.Name}: remove it from service ${user} first`);
+  }
   if (options.plan === true) {
     return planStack(context, checked, {
-      changesOf: (inputs) => projectChanges(context, { ...checked, ...inputs }, deployed, options),
+      changesOf: (inputs) => projectChanges(context, { ...checked, ...inputs }, deployed, rollout),
       prune: options.removeOrphans,
       nodes: await paths.nodeChanges(),
-      objects: (await existingVolumes(context, renewed)).map((name) => removalOf("volume", name)),
+      objects: volumes.map(({ Name: name }) => removalOf("volume", name)),
     });
   }
   await paths.apply();
   await removeComposeNetworks(context, checked.planned);
-  const prepared = await prepareStack(context, checked);
-  await removeVolumes(context, renewed);
-  await rollOut(context, prepared, deployed, options);
+  // A successor on another node would not wait for these tasks to leave shared storage.
+  await removeServices(context, written.name, checked.removed, options.timeout);
+  const prepared = await prepareStack(context, { ...checked, removed: [] });
+  await removeVolumes(context, await existingVolumes(context, renewed));
+  await rollOut(context, prepared, deployed, rollout);
   await removeOldVersions(context, prepared, options.removeOrphans);
+}
+
+/** Returns these services and their `pre_start` jobs. */
+function withSteps({ model }: Project, keys: ReadonlySet<string>): Services {
+  return new Map([...model.services].filter(([key]) => keys.has(ownerOf(key)) || keys.has(key)));
 }
 
 function withServices(project: Project, services: Services): Project {

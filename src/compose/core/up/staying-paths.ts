@@ -3,7 +3,7 @@ import type { ProjectModel, ProjectService } from "../project/project-service.ts
 import { isInside, type HostPath } from "./host-path.ts";
 
 /** Every node has its own of these, and they hold no data of a service. */
-const SYSTEM_PATH =
+export const SYSTEM_PATH =
   /^\/(?:(?:dev|proc|sys|run|var\/run|lib\/modules|tmp\/\.X11-unix)(?:\/|$)|(?:etc\/(?:localtime|timezone)|tmp)?$)|\.sock$/;
 
 /**
