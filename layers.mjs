@@ -248,6 +248,7 @@ export const SHELL = {
     "base",
     "model",
     "system",
+    "manager/specs",
     "manager/store",
     "manager/orchestrator",
     "manager/validation",

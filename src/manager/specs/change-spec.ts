@@ -35,6 +35,7 @@ const { PAUSED, ROLLBACK_STARTED, ROLLBACK_PAUSED, ROLLBACK_COMPLETED } = Update
 export type SpecChange =
   | { readonly kind: "update"; readonly spec: ServiceSpec }
   | { readonly kind: "restore"; readonly spec: ServiceSpec; readonly revision: number }
+  | { readonly kind: "reconfigureProxy"; readonly spec: ServiceSpec; readonly hasServed: boolean }
   | { readonly kind: "rollback" }
   | { readonly kind: "automaticRollback"; readonly message: string }
   | { readonly kind: "autoscale"; readonly count: number };
@@ -66,6 +67,14 @@ function applyChange(tx: ReadTx, service: Service, change: SpecChange, now: Time
         hasCanary(service) && hasCanary(next) && !replacesTasks(service.spec, next.spec);
       if (isJob(next) || waits) return next;
       return rollingBack(next, `manually requested rollback to revision ${change.revision}`, now);
+    }
+    case "reconfigureProxy": {
+      // Only a spec that has served becomes the target of a rollback. A canary would delay renewals.
+      const { previousSpec, previousSpecVersion } = service;
+      const next = withNewSpec(service, change.spec, now);
+      return change.hasServed || !previousSpec
+        ? next
+        : { ...next, previousSpec, previousSpecVersion };
     }
     case "rollback":
       return rolledBack(service, "manually requested rollback", now);

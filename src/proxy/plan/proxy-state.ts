@@ -9,7 +9,6 @@ import {
   UpdateStatus_UpdateState,
   type Secret,
   type Service,
-  type ServiceSpec,
   type Task,
 } from "../../model/generated/types.ts";
 import { LABELS } from "../../model/labels/table.ts";
@@ -109,17 +108,8 @@ export function retryAtMs(
   return failedMs + Math.min(Math.max(ageMs, RETRY_MS.first), RETRY_MS.max);
 }
 
-/** Starts an update. Only a spec that has served becomes the target of its rollback. */
-export function withNextSpec(tx: ReadTx, proxy: Service, spec: ServiceSpec): Service {
-  const hasServed = servingTasks(tx, proxy).some((task) => isCurrent(task, proxy));
-  const previous = { previousSpec: proxy.spec, previousSpecVersion: proxy.specVersion };
-  return {
-    ...proxy,
-    ...((hasServed || !proxy.previousSpec) && previous),
-    spec,
-    specVersion: proxy.meta.version,
-    updateStatus: undefined,
-  };
+export function servesCurrentSpec(tx: ReadTx, proxy: Service): boolean {
+  return servingTasks(tx, proxy).some((task) => isCurrent(task, proxy));
 }
 
 /** Returns how long the next revision must wait. Changes that arrive in that time share it. */

@@ -4,6 +4,7 @@ import { createService } from "../../manager/control-api/services/services.ts";
 import type { LeaderDeps } from "../../manager/leader/loop-deps.ts";
 import type { Reconciler } from "../../manager/leader/reconciler.ts";
 import { requestStop } from "../../manager/leader/task-writes.ts";
+import { changeSpec } from "../../manager/specs/change-spec.ts";
 import type { WriteTx } from "../../manager/store/store.ts";
 import { proxyObstacle } from "../../manager/validation/validate-proxy.ts";
 import {
@@ -15,6 +16,7 @@ import {
 } from "../../model/generated/types.ts";
 import { findProxy } from "../../model/proxy/proxy-service.ts";
 import { proxySettings, type ProxySettings } from "../../model/proxy/settings.ts";
+import { timestampOf } from "../../model/time.ts";
 import { newId } from "../../system/entropy.ts";
 import { changesServedCertificates } from "../issuance/records.ts";
 import { INITIAL_SPEC, withRevision } from "../plan/proxy-spec.ts";
@@ -23,10 +25,10 @@ import {
   configSecrets,
   handoverWaitMs,
   retryAtMs,
+  servesCurrentSpec,
   startWaitMs,
   strandedTasks,
   unusedSecrets,
-  withNextSpec,
 } from "../plan/proxy-state.ts";
 import { findRevision, readWanted, storeRevision } from "./revisions.ts";
 
@@ -94,7 +96,12 @@ function maintain(
       : retryMs - nowMs;
   if (waitMs > 0) return waitMs;
   const spec = pinStoredImage(tx, withRevision(proxy.spec, wanted, secretId()));
-  tx.update("service", withNextSpec(tx, proxy, spec));
+  const change = {
+    kind: "reconfigureProxy",
+    spec,
+    hasServed: servesCurrentSpec(tx, proxy),
+  } as const;
+  tx.update("service", changeSpec(tx, proxy, change, timestampOf(nowMs)));
   deps.onUpdate?.(
     retryMs === undefined ? "updating the proxy" : "retrying the update of the proxy",
   );
