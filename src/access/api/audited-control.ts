@@ -1,11 +1,7 @@
 import { changedPaths } from "../../base/object/changed-paths.ts";
 import {
   type CheckStackResponse,
-  makeGetConfigRequest,
-  makeGetNodeRequest,
-  makeGetSecretRequest,
   makeGetServiceRequest,
-  makeListClustersRequest,
   type Annotations,
   type GetServiceResponse,
   type CreateTokenRequest,
@@ -54,20 +50,20 @@ const UPDATES = new Map([
   update(ControlService.UpdateService, SERVICE),
   update(ChangesService.Restore, SERVICE),
   update(ControlService.UpdateNode, {
-    before: ({ nodeId }, read) => read(GetNode, makeGetNodeRequest({ nodeId })),
+    before: ({ nodeId }, read) => read(GetNode, { nodeId }),
     json: ({ node }) => node && nodeSpec.write(node.spec),
   }),
   update(ControlService.UpdateSecret, {
-    before: ({ secretId }, read) => read(GetSecret, makeGetSecretRequest({ secretId })),
+    before: ({ secretId }, read) => read(GetSecret, { secretId }),
     json: ({ secret }) => secret && secretSpec.write(secret.spec),
   }),
   update(ControlService.UpdateConfig, {
-    before: ({ configId }, read) => read(GetConfig, makeGetConfigRequest({ configId })),
+    before: ({ configId }, read) => read(GetConfig, { configId }),
     json: ({ config }) => config && configSpec.write(config.spec),
   }),
   update(ControlService.UpdateCluster, {
     before: async (_, read) => ({
-      cluster: (await read(ListClusters, makeListClustersRequest())).clusters[0],
+      cluster: (await read(ListClusters, {})).clusters[0],
     }),
     json: ({ cluster }) => cluster && clusterInfo(cluster)["Spec"],
   }),

@@ -1,9 +1,7 @@
 import {
   makeCreateConfigRequest,
-  makeGetConfigRequest,
   makeListConfigsRequest,
   makeListConfigsRequest_Filters,
-  makeRemoveConfigRequest,
   makeUpdateConfigRequest,
   makeVersion,
   type Config,
@@ -32,8 +30,7 @@ export function configRoutes(): readonly ApiRoute[] {
 
 function callsOf(signal: AbortSignal, control: ControlCall): StoredCalls<ConfigSpec, Config> {
   return {
-    get: async (configId) =>
-      (await control(ControlService.GetConfig, makeGetConfigRequest({ configId }), signal)).config,
+    get: async (configId) => (await control(ControlService.GetConfig, { configId }, signal)).config,
     list: async (filters) => {
       const request = makeListConfigsRequest({ filters: makeListConfigsRequest_Filters(filters) });
       return (await control(ControlService.ListConfigs, request, signal)).configs;
@@ -48,7 +45,7 @@ function callsOf(signal: AbortSignal, control: ControlCall): StoredCalls<ConfigS
       await control(ControlService.UpdateConfig, request, signal);
     },
     remove: async (configId) => {
-      await control(ControlService.RemoveConfig, makeRemoveConfigRequest({ configId }), signal);
+      await control(ControlService.RemoveConfig, { configId }, signal);
     },
   };
 }

@@ -1,7 +1,6 @@
 import { OperationalError, messageOf } from "../../base/errors.ts";
 import {
   LogStream,
-  makeListTasksRequest,
   makeListTasksRequest_Filters,
   makeLogContext,
   makeLogSelector,
@@ -135,11 +134,7 @@ async function asLine(
 ): Promise<LogMessage | undefined> {
   const nodeId = message.context?.nodeId ?? "";
   const filters = makeListTasksRequest_Filters({ serviceIds, nodeIds: nodeId ? [nodeId] : [] });
-  const { tasks } = await control(
-    ControlService.ListTasks,
-    makeListTasksRequest({ filters }),
-    signal,
-  );
+  const { tasks } = await control(ControlService.ListTasks, { filters }, signal);
   const task = tasks.find(({ id }) => taskIds.length === 0 || taskIds.includes(id));
   if (!task) return undefined;
   const context = makeLogContext({ nodeId, taskId: task.id, serviceId: task.serviceId });

@@ -1,13 +1,8 @@
 import {
   NodeStatus_State,
-  makeGetNodeRequest,
   makeGetServiceRequest,
-  makeGetTaskRequest,
-  makeListNodesRequest,
   makeListNodesRequest_Filters,
-  makeListServicesRequest,
   makeListServicesRequest_Filters,
-  makeListTasksRequest,
   makeListTasksRequest_Filters,
   type Node,
   type Service,
@@ -73,11 +68,9 @@ export function findService(
   const list = (
     filters: Parameters<typeof makeListServicesRequest_Filters>[0],
   ): Promise<readonly Service[]> =>
-    control(
-      ListServices,
-      makeListServicesRequest({ filters: makeListServicesRequest_Filters(filters) }),
-      signal,
-    ).then(({ services }) => services);
+    control(ListServices, { filters: makeListServicesRequest_Filters(filters) }, signal).then(
+      ({ services }) => services,
+    );
   // Only GetService inserts defaults, so fetch a listed service again.
   const withDefaults = async (services: readonly Service[]): Promise<readonly Service[]> => {
     const [only] = services;
@@ -101,20 +94,16 @@ export function findNode(control: ControlCall, input: string, signal: AbortSigna
   const list = (
     filters: Parameters<typeof makeListNodesRequest_Filters>[0],
   ): Promise<readonly Node[]> =>
-    control(
-      ListNodes,
-      makeListNodesRequest({ filters: makeListNodesRequest_Filters(filters) }),
-      signal,
-    ).then(({ nodes }) => nodes);
+    control(ListNodes, { filters: makeListNodesRequest_Filters(filters) }, signal).then(
+      ({ nodes }) => nodes,
+    );
   return lookUp(
     {
       kind: "node",
       describe: ({ id, status }) =>
         `${id} (${status.state === NodeStatus_State.DOWN ? "down" : "not down"})`,
       byId: (nodeId) =>
-        ignoreNotFound(
-          control(GetNode, makeGetNodeRequest({ nodeId }), signal).then(({ node }) => node),
-        ),
+        ignoreNotFound(control(GetNode, { nodeId }, signal).then(({ node }) => node)),
       byName: (name) => list({ names: [name] }),
       byPrefix: (prefix) => list({ idPrefixes: [prefix] }),
     },
@@ -127,18 +116,14 @@ export function findTask(control: ControlCall, input: string, signal: AbortSigna
   const list = (
     filters: Parameters<typeof makeListTasksRequest_Filters>[0],
   ): Promise<readonly Task[]> =>
-    control(
-      ListTasks,
-      makeListTasksRequest({ filters: makeListTasksRequest_Filters(filters) }),
-      signal,
-    ).then(({ tasks }) => tasks);
+    control(ListTasks, { filters: makeListTasksRequest_Filters(filters) }, signal).then(
+      ({ tasks }) => tasks,
+    );
   return lookUp(
     {
       kind: "task",
       byId: (taskId) =>
-        ignoreNotFound(
-          control(GetTask, makeGetTaskRequest({ taskId }), signal).then(({ task }) => task),
-        ),
+        ignoreNotFound(control(GetTask, { taskId }, signal).then(({ task }) => task)),
       byName: (name) => list({ names: [name] }),
       byPrefix: (prefix) => list({ idPrefixes: [prefix] }),
     },

@@ -1,10 +1,8 @@
 import {
   NodeRole,
   NodeSpec_Membership,
-  makeListNodesRequest,
   makeListNodesRequest_Filters,
   makeRemoveNodeRequest,
-  makeUpdateNodeRequest,
   makeVersion,
 } from "../../model/generated/types.ts";
 import { ControlService } from "../../wire/generated/services.ts";
@@ -81,7 +79,7 @@ async function listNodes(request: ApiRequest): Promise<ApiResponse> {
     });
   const { nodes } = await control(
     ControlService.ListNodes,
-    makeListNodesRequest({
+    {
       filters: makeListNodesRequest_Filters({
         namePrefixes: valuesOf(filters, "name"),
         idPrefixes: valuesOf(filters, "id"),
@@ -90,7 +88,7 @@ async function listNodes(request: ApiRequest): Promise<ApiResponse> {
         roles: parseFilter("role", ROLES),
         memberships: parseFilter("membership", MEMBERSHIPS),
       }),
-    }),
+    },
     request.signal,
   );
   return { kind: "list", texts: textsOf(nodes, (each) => texts.textOf(each)) };
@@ -105,7 +103,7 @@ async function updateNode(request: ApiRequest): Promise<ApiResponse> {
   const membership = current.spec.membership;
   await control(
     ControlService.UpdateNode,
-    makeUpdateNodeRequest({ nodeId: current.id, nodeVersion, spec: { ...spec, membership } }),
+    { nodeId: current.id, nodeVersion, spec: { ...spec, membership } },
     request.signal,
   );
   return OK;

@@ -1,9 +1,7 @@
 import {
   makeCreateSecretRequest,
-  makeGetSecretRequest,
   makeListSecretsRequest,
   makeListSecretsRequest_Filters,
-  makeRemoveSecretRequest,
   makeUpdateSecretRequest,
   makeVersion,
   type Secret,
@@ -32,8 +30,7 @@ export function secretRoutes(): readonly ApiRoute[] {
 
 function callsOf(signal: AbortSignal, control: ControlCall): StoredCalls<SecretSpec, Secret> {
   return {
-    get: async (secretId) =>
-      (await control(ControlService.GetSecret, makeGetSecretRequest({ secretId }), signal)).secret,
+    get: async (secretId) => (await control(ControlService.GetSecret, { secretId }, signal)).secret,
     list: async (filters) => {
       const request = makeListSecretsRequest({ filters: makeListSecretsRequest_Filters(filters) });
       return (await control(ControlService.ListSecrets, request, signal)).secrets;
@@ -48,7 +45,7 @@ function callsOf(signal: AbortSignal, control: ControlCall): StoredCalls<SecretS
       await control(ControlService.UpdateSecret, request, signal);
     },
     remove: async (secretId) => {
-      await control(ControlService.RemoveSecret, makeRemoveSecretRequest({ secretId }), signal);
+      await control(ControlService.RemoveSecret, { secretId }, signal);
     },
   };
 }

@@ -2,8 +2,6 @@ import {
   PortConfig_PublishMode,
   UpdateConfig_UpdateOrder,
   type ServiceSpec,
-  makeListClustersRequest,
-  makeListNodesRequest,
 } from "../../model/generated/types.ts";
 import { PER_SLOT, PER_TASK } from "../../model/task/named-volumes.ts";
 import { labelsSetBy, serviceLabelWarnings } from "../../model/labels/schema/checks.ts";
@@ -172,11 +170,7 @@ async function routeWarnings(
     ];
   }
   if (routesOf(before).length > 0) return [];
-  const { clusters } = await control(
-    ControlService.ListClusters,
-    makeListClustersRequest(),
-    signal,
-  );
+  const { clusters } = await control(ControlService.ListClusters, {}, signal);
   return proxySettings(clusters[0]) ? [] : ['its routes take effect after "skein proxy enable"'];
 }
 
@@ -190,6 +184,6 @@ async function nodeWarnings(
   const changed = labelsSetBy(spec?.annotations.labels ?? {}, before?.annotations.labels ?? {});
   const checks = supportChecks("service", changed);
   if (checks.length === 0) return [];
-  const { nodes } = await control(ControlService.ListNodes, makeListNodesRequest(), signal);
+  const { nodes } = await control(ControlService.ListNodes, {}, signal);
   return supportWarnings(checks, nodes.map(gatedNode));
 }

@@ -4,12 +4,8 @@ import { parseConstraints } from "../../model/constraint.ts";
 import {
   UpdateServiceRequest_Rollback,
   makeContainerSpec_PullOptions,
-  makeCreateServiceRequest,
-  makeListServiceStatusesRequest,
-  makeListServicesRequest,
   makeListServicesRequest_Filters,
   makeRemoveServiceRequest,
-  makeUpdateServiceRequest,
   makeVersion,
   type ContainerSpec,
   type Service,
@@ -117,14 +113,14 @@ async function listServices(
   const runtimes = valuesOf(filters, "runtime");
   const response = await control(
     ControlService.ListServices,
-    makeListServicesRequest({
+    {
       filters: makeListServicesRequest_Filters({
         namePrefixes: valuesOf(filters, "name"),
         idPrefixes: valuesOf(filters, "id"),
         labels: labelsIn(filters, "label"),
         runtimes: runtimes.length > 0 ? runtimes : ["container"],
       }),
-    }),
+    },
     request.signal,
   );
   const modes = valuesOf(filters, "mode");
@@ -145,7 +141,7 @@ async function withStatus(
 ): Promise<readonly ServiceView[]> {
   const { statuses } = await control(
     ControlService.ListServiceStatuses,
-    makeListServiceStatusesRequest({ services: services.map(({ id }) => id) }),
+    { services: services.map(({ id }) => id) },
     signal,
   );
   const byService = new Map(statuses.map((status) => [status.serviceId, status]));
@@ -175,7 +171,7 @@ async function createService(
     try {
       const { service } = await control(
         ControlService.CreateService,
-        makeCreateServiceRequest({ spec: prng ? withName(spec, randomName(prng)) : spec }),
+        { spec: prng ? withName(spec, randomName(prng)) : spec },
         request.signal,
       );
       return json(
@@ -214,7 +210,7 @@ async function updateService(
     return json({ Warnings: null });
   const { service } = await control(
     ControlService.UpdateService,
-    makeUpdateServiceRequest({ serviceId: current.id, serviceVersion, spec: updated, rollback }),
+    { serviceId: current.id, serviceVersion, spec: updated, rollback },
     request.signal,
   );
   return json({ Warnings: serviceWarnings(service?.spec, current.spec, warnings) });

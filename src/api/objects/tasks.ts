@@ -1,5 +1,4 @@
 import {
-  makeListTasksRequest,
   makeListTasksRequest_Filters,
   type ListTasksRequest_Filters,
   type TaskState,
@@ -34,7 +33,7 @@ export function taskRoutes(clock: Clock): readonly ApiRoute[] {
         const filters = await readTaskFilters(request, clock);
         const { tasks } = await request.control(
           ControlService.ListTasks,
-          makeListTasksRequest({ filters }),
+          { filters },
           request.signal,
         );
         const texts = request.caller.role === "admin" ? plain : restricted;

@@ -1,6 +1,5 @@
 import {
   makeExplainRequest,
-  makeListTasksRequest,
   makeListTasksRequest_Filters,
   type Task,
 } from "../../model/generated/types.ts";
@@ -66,11 +65,7 @@ async function taskInSlot(
   const service = await ignoreNotFound(findService(control, name, signal));
   if (!service) return undefined;
   const filters = makeListTasksRequest_Filters({ serviceIds: [service.id] });
-  const { tasks } = await control(
-    ControlService.ListTasks,
-    makeListTasksRequest({ filters }),
-    signal,
-  );
+  const { tasks } = await control(ControlService.ListTasks, { filters }, signal);
   const slotTasks = tasks.filter(
     ({ slot, nodeId }) => String(slot) === slotOrNode || nodeId === slotOrNode,
   );

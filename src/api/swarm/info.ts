@@ -1,11 +1,5 @@
 import { messageOf } from "../../base/errors.ts";
-import {
-  makeListNodesRequest,
-  makeListServicesRequest,
-  NodeStatus_State,
-  type Cluster,
-  type Node,
-} from "../../model/generated/types.ts";
+import { NodeStatus_State, type Cluster, type Node } from "../../model/generated/types.ts";
 import { dataPathAddressOf } from "../../model/labels/data-path.ts";
 import type { Clock } from "../../system/clock.ts";
 import { ControlService } from "../../wire/generated/services.ts";
@@ -91,7 +85,7 @@ async function clusterSection(
   try {
     const [cluster, { nodes }] = await Promise.all([
       getCluster(control, signal),
-      control(ControlService.ListNodes, makeListNodesRequest(), signal),
+      control(ControlService.ListNodes, {}, signal),
     ]);
     const managers = nodes.filter(({ managerStatus }) => managerStatus !== undefined).length;
     const { labels } = cluster.spec.annotations;
@@ -125,11 +119,7 @@ async function featureWarnings(
   signal: AbortSignal,
 ): Promise<readonly string[]> {
   if (RELEASE_FEATURES.every((each) => nodes.every((node) => hasFeature(node, each)))) return [];
-  const { services } = await control(
-    ControlService.ListServices,
-    makeListServicesRequest(),
-    signal,
-  );
+  const { services } = await control(ControlService.ListServices, {}, signal);
   return featureConflicts(services, () => nodes, cluster).map(
     ({ warning }) => `WARNING: ${warning}`,
   );

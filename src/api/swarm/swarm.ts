@@ -1,11 +1,4 @@
-import {
-  makeGetUnlockKeyRequest,
-  makeKeyRotation,
-  makeListClustersRequest,
-  makeUpdateClusterRequest,
-  makeVersion,
-  type Cluster,
-} from "../../model/generated/types.ts";
+import { makeKeyRotation, makeVersion, type Cluster } from "../../model/generated/types.ts";
 import { clusterGatesFor } from "../../model/node/feature-gate.ts";
 import { checkManagerGates } from "../objects/manager-features.ts";
 import { errorCodeOf, messageOf, reasonOf } from "../../base/errors.ts";
@@ -72,11 +65,7 @@ export function swarmRoutes({ node }: Deps): readonly ApiRoute[] {
       handle: async ({ control, signal }) => {
         const { spec } = await getCluster(control, signal);
         if (spec.encryptionConfig?.autoLockManagers !== true) return json({ UnlockKey: "" });
-        const { unlockKey } = await control(
-          CAService.GetUnlockKey,
-          makeGetUnlockKeyRequest(),
-          signal,
-        );
+        const { unlockKey } = await control(CAService.GetUnlockKey, {}, signal);
         return json({ UnlockKey: formatUnlockKey(unlockKey) });
       },
     },
@@ -90,11 +79,7 @@ export function swarmRoutes({ node }: Deps): readonly ApiRoute[] {
 }
 
 export async function getCluster(control: ControlCall, signal: AbortSignal): Promise<Cluster> {
-  const { clusters } = await control(
-    ControlService.ListClusters,
-    makeListClustersRequest(),
-    signal,
-  );
+  const { clusters } = await control(ControlService.ListClusters, {}, signal);
   const [cluster] = clusters;
   if (cluster) return cluster;
   throw new ApiError(
@@ -146,7 +131,7 @@ async function update(request: ApiRequest): Promise<ApiResponse> {
   await checkManagerGates(control, gates, request.signal);
   await control(
     ControlService.UpdateCluster,
-    makeUpdateClusterRequest({ clusterId: cluster.id, clusterVersion, spec, rotation }),
+    { clusterId: cluster.id, clusterVersion, spec, rotation },
     request.signal,
   );
   return OK;
