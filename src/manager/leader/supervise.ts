@@ -20,7 +20,8 @@ export function supervised(
     while (!signal.aborted) {
       const startedMs = clock.monotonicMs();
       try {
-        return await runConcurrently(signal, parts);
+        await runConcurrently(signal, parts);
+        return;
       } catch (error) {
         if (signal.aborted) return;
         if (clock.monotonicMs() - startedMs > BACKOFF.maxMs) failures = 0;
