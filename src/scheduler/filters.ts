@@ -7,6 +7,7 @@ import {
   type Resources,
   type Task,
 } from "../model/generated/types.ts";
+import { LABELS } from "../model/labels/table.ts";
 import { missingForOptions } from "../model/node/container-support.ts";
 import { constraintsOf, supportsPlatform } from "../model/task/requirements.ts";
 import { isHeld, isWaitingSuccessor } from "../model/node/hold.ts";
@@ -23,10 +24,12 @@ export function isReady({ status, spec }: Node): boolean {
   );
 }
 
-/** A node that was paused before its hold takes its own tasks back. */
+/** A paused node takes back the tasks that its hold or a volume command has stopped. */
 export function isReadyFor(node: Node, task: Task): boolean {
   if (node.spec.availability !== NodeSpec_Availability.PAUSE) return isReady(node);
-  return node.status.state === NodeStatus_State.READY && isWaitingSuccessor(task) && !isHeld(node);
+  const returns =
+    isWaitingSuccessor(task) || LABELS.returnsTo.read(task.annotations.labels) === node.id;
+  return node.status.state === NodeStatus_State.READY && returns && !isHeld(node);
 }
 
 const ready: Filter = (task) => ({

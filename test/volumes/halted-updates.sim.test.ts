@@ -5,9 +5,13 @@ import {
   UpdateStatus_UpdateState,
   makeContainerSpec,
   makeExportVolumeRequest,
+  makeAnnotations,
+  makeFileTarget,
+  makeSecretReference,
+  makeSecretSpec,
   makeUpdateConfig,
 } from "../../src/model/generated/types.ts";
-import { VolumesService } from "../../src/wire/generated/services.ts";
+import { ControlService, VolumesService } from "../../src/wire/generated/services.ts";
 import { VolumeScene } from "./scene.ts";
 
 type Order = keyof typeof UpdateConfig_UpdateOrder;
@@ -21,7 +25,10 @@ async function halt(scene: VolumeScene, image: string, order: Order = "STOP_FIRS
     cluster.operator.alter("db", (spec) => ({
       ...spec,
       update: makeUpdateConfig({ parallelism: 1, order: UpdateConfig_UpdateOrder[order] }),
-      task: { ...spec.task, container: makeContainerSpec({ ...spec.task.container, image }) },
+      task: {
+        ...spec.task,
+        container: makeContainerSpec({ ...spec.task.container, image, secrets: [] }),
+      },
     })),
   );
   const state = (): unknown => cluster.view((tx) => tx.services.byName("db")?.updateStatus?.state);
@@ -87,3 +94,51 @@ test.serial("canary: export --stop never gives a stable slot the new image", asy
     ["busybox", "busybox"],
   );
 });
+
+test.serial(
+  "paused update: a task whose secret was removed is not stopped for a copy",
+  async (t) => {
+    const scene = await VolumeScene.up();
+    const { sim, operator } = scene.cluster;
+    const spec = makeSecretSpec({
+      annotations: makeAnnotations({ name: "key" }),
+      data: Buffer.from("1"),
+    });
+    const { secret } = await sim.finish(operator.call(ControlService.CreateSecret, { spec }));
+    const secretId = secret?.id ?? "";
+    const secrets = [
+      makeSecretReference({ secretId, secretName: "key", file: makeFileTarget({ name: "key" }) }),
+    ];
+    await scene.create("db", ["data"]);
+    await scene.do(() =>
+      operator.alter("db", ({ task, ...rest }) => ({
+        ...rest,
+        task: { ...task, container: makeContainerSpec({ ...task.container, secrets }) },
+      })),
+    );
+    await halt(scene, "busybox:typo");
+    await scene.do(() => operator.call(ControlService.RemoveSecret, { secretId }));
+
+    await t.throwsAsync(exportStopped(scene, "data"), { message: /db could not start again/ });
+    t.not(await scene.move("data", undefined), "");
+    t.deepEqual(images(scene), ["busybox"]);
+  },
+);
+
+test.serial(
+  "paused node: takes a task back after export --stop and after a failed move",
+  async (t) => {
+    const scene = await VolumeScene.up();
+    await scene.create("db", ["data"]);
+    const home = scene.hostOf("db");
+    scene.volumesOn(home).write("data", "rows");
+    await scene.setAvailability(home, NodeSpec_Availability.PAUSE);
+
+    await exportStopped(scene, "data");
+    t.deepEqual(scene.hostsOf("db"), [home]);
+
+    for (const { engine } of scene.cluster.machines) engine.volumes.corrupt = () => "x";
+    t.not(await scene.move("data", undefined), "");
+    t.deepEqual(scene.hostsOf("db"), [home]);
+  },
+);

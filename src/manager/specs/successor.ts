@@ -50,12 +50,17 @@ export function inheritedService(tx: ReadTx, service: Service, task: Task): Serv
   // An old task is no canary, even if its node satisfies the new constraints.
   const node = hasCanary(service) ? undefined : tx.nodes.get(task.nodeId);
   const asRun = serviceAsRun(service, task, node);
-  const { secrets = [], configs = [] } = asRun.spec.task.container ?? {};
-  const canStart =
+  return hasAllObjects(tx, asRun.spec) ? asRun : service;
+}
+
+/** True if the secrets, configs and networks of the spec exist. */
+export function hasAllObjects(tx: ReadTx, spec: Service["spec"]): boolean {
+  const { secrets = [], configs = [] } = spec.task.container ?? {};
+  return (
     secrets.every(({ secretId }) => tx.secrets.get(secretId)) &&
     configs.every(({ configId }) => tx.configs.get(configId)) &&
-    networksOf(asRun.spec).every(({ target }) => tx.networks.get(target));
-  return canStart ? asRun : service;
+    networksOf(spec).every(({ target }) => tx.networks.get(target))
+  );
 }
 
 /** True if another task takes the slot. The new task of a halted start-first update may never run. */

@@ -17,6 +17,7 @@ import {
 } from "../../model/task/named-volumes.ts";
 import { isWaitingSuccessor } from "../../model/node/hold.ts";
 import type { Restriction } from "../../scheduler/filter.ts";
+import { isReadyFor } from "../../scheduler/filters.ts";
 import { nodesWithCopy, usesBy, usesLike, type VolumeUse } from "./copies.ts";
 import {
   choiceProblem,
@@ -138,7 +139,9 @@ function demandOf(view: VolumeView, use: VolumeUse): Demand | undefined {
   if (!home) return firstDemandOf(view, use);
   const { nodeId, isCreated } = home;
   // A successor may return to a paused node. The filters check that node.
-  const problem = (isWaitingSuccessor(use.task) ? dataProblem : homeProblem)(view, home);
+  const node = view.nodes.get(nodeId);
+  const mayReturn = isWaitingSuccessor(use.task) || (node && isReadyFor(node, use.task));
+  const problem = (mayReturn === true ? dataProblem : homeProblem)(view, home);
   return { use, hasHome: true, nodeId, isCreated, problem };
 }
 

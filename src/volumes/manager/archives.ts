@@ -19,7 +19,14 @@ import type { ReadTx, WriteTx } from "../../manager/store/store.ts";
 import { invalid, notFound, precondition } from "../../manager/validation/refuse.ts";
 import { chooseTarget } from "./choose-target.ts";
 import { untilListed, type CommandCall } from "./command-call.ts";
-import { changeHome, checkHold, putHold, recordHome, replaceTasks, untilStopped } from "./holds.ts";
+import {
+  changeHome,
+  checkHold,
+  putHold,
+  recordHome,
+  interruptUses,
+  untilStopped,
+} from "./holds.ts";
 import { optionalNode, orPrecondition, summaryIn, usesOf } from "./record-routes.ts";
 
 export async function* exportVolume(
@@ -81,12 +88,7 @@ function beginExport(
   const running = orPrecondition(stoppableUses(view, name, node, uses));
   if (running.length > 0) recordHome(tx, name, node, running);
   putHold(tx, name, hold);
-  replaceTasks(
-    tx,
-    call,
-    running.map(({ task }) => task),
-    `volume ${name} is being exported`,
-  );
+  interruptUses(tx, call, running, `volume ${name} is being exported`);
 }
 
 /** Unpacks an archive into a new copy, which becomes the home. */

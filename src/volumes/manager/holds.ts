@@ -24,10 +24,11 @@ import { isWanted, newestOf } from "../../manager/orchestrator/task-order.ts";
 import { VOLUME_HOMES, volumeView } from "./volume-records.ts";
 import type { ReadTx, WriteTx } from "../../manager/store/store.ts";
 import { updateTask } from "../../manager/store/update-task.ts";
+import { precondition } from "../../manager/validation/refuse.ts";
 import { checkGates } from "../../manager/validation/validate-features.ts";
 import { untilStored, type CommandCall } from "./command-call.ts";
 import { orPrecondition } from "./record-routes.ts";
-import { isSucceeded, successorTask } from "../../manager/specs/successor.ts";
+import { hasAllObjects, isSucceeded, successorTask } from "../../manager/specs/successor.ts";
 
 // The transactions of the volume commands. No command ends its hold when it fails: `tidy` ends every
 // hold that has no running command, which also covers the loss of the leader.
@@ -76,6 +77,28 @@ export function changeHome(
   replaceTasks(tx, call, displaced, `the home of volume ${name} changed`);
 }
 
+/** Stops the users for the duration of a command, unless one of them could not start again. */
+export function interruptUses(
+  tx: WriteTx,
+  deps: TaskDeps,
+  uses: readonly VolumeUse[],
+  reason: string,
+): void {
+  for (const { service, task } of uses) {
+    if (hasAllObjects(tx, { ...service.spec, task: task.spec })) continue;
+    const { name } = service.spec.annotations;
+    precondition(
+      `${name} could not start again, because its task uses a secret, config or network that was removed: complete the update of ${name} first`,
+    );
+  }
+  replaceTasks(
+    tx,
+    deps,
+    uses.map(({ task }) => task),
+    reason,
+  );
+}
+
 /** Stops the tasks. Each gets a successor with its slot and spec, whatever its restart policy says. */
 export function replaceTasks(
   tx: WriteTx,
@@ -94,7 +117,8 @@ export function replaceTasks(
     const at = timestampOf(clock.wallMs());
     const origin = { id: newId(entropy), at, desiredState: TaskState.READY };
     const successor = successorTask(tx, service, target, origin, reason);
-    tx.create("task", successor, newestOf(slotTasks)?.meta.createdAt);
+    const returning = withTaskLabel(successor, LABELS.returnsTo.key, task.nodeId);
+    tx.create("task", returning, newestOf(slotTasks)?.meta.createdAt);
   }
 }
 

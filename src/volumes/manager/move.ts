@@ -17,7 +17,14 @@ import type { ReadTx, WriteTx } from "../../manager/store/store.ts";
 import { notFound, precondition } from "../../manager/validation/refuse.ts";
 import { chooseTarget } from "./choose-target.ts";
 import { untilListed, type CommandCall } from "./command-call.ts";
-import { changeHome, checkHold, putHold, recordHome, replaceTasks, untilStopped } from "./holds.ts";
+import {
+  changeHome,
+  checkHold,
+  putHold,
+  recordHome,
+  interruptUses,
+  untilStopped,
+} from "./holds.ts";
 import { orPrecondition } from "./record-routes.ts";
 import { markCopies } from "./tidy.ts";
 import { inheritedService } from "../../manager/specs/successor.ts";
@@ -129,8 +136,7 @@ function begin(
     recordHome(tx, name, source, running);
     putHold(tx, name, hold, target);
   }
-  const tasks = running.map(({ task }) => task);
-  replaceTasks(tx, call, tasks, `volume ${request.name} is being ${hold.activity}`);
+  interruptUses(tx, call, running, `volume ${request.name} is being ${hold.activity}`);
 }
 
 async function* read(

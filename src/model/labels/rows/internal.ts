@@ -19,6 +19,11 @@ export const INTERNAL_LABELS = {
     "task",
     "State, spec version and error of the node's pull of the image that will replace this task's",
   ),
+  returnsTo: internalLabel(
+    "skein.returns-to",
+    "task",
+    "ID of the node on which a volume command stopped the predecessor; it takes this task even while paused",
+  ),
   requiredVolumes: internalLabel(
     "skein.required-volumes",
     "task",
