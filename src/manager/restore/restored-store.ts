@@ -12,6 +12,7 @@ import { isTerminal } from "../../model/task/task-state.ts";
 import { releasedSpec } from "../../model/node/hold.ts";
 import { isDown } from "../orchestrator/node-fitness.ts";
 import { stateOf } from "../orchestrator/task-order.ts";
+import { adoptGateways, type WorkerSurvey } from "./adopt-gateways.ts";
 import { adoptTasks, byId, slotKey, type RejectedTask } from "./adopt-tasks.ts";
 
 export interface RestoredStore {
@@ -50,13 +51,14 @@ export function copiedStore(
 export function adoptingStore(
   backup: StoreSnapshot,
   manager: Node,
-  surveys: ReadonlyMap<string, { readonly tasks: readonly Task[] }>,
+  surveys: ReadonlyMap<string, WorkerSurvey>,
 ): RestoredStore {
   const running = [...surveys].flatMap(([id, { tasks }]) =>
     tasks.filter(({ nodeId }) => nodeId === id),
   );
-  const { tasks, rejected } = adoptTasks(backup, running);
-  const workers = backup.nodes.map((node) => ({
+  const current = adoptGateways(backup, surveys);
+  const { tasks, rejected } = adoptTasks(current, running);
+  const workers = current.nodes.map((node) => ({
     ...node,
     role: NodeRole.WORKER,
     // Nothing would end a hold from the time of the backup.
@@ -64,7 +66,7 @@ export function adoptingStore(
     managerStatus: undefined,
     status: makeNodeStatus({ ...node.status, ...statusOf(node, surveys) }),
   }));
-  return { store: { ...backup, nodes: [...workers, manager], tasks }, rejected };
+  return { store: { ...current, nodes: [...workers, manager], tasks }, rejected };
 }
 
 function statusOf(node: Node, surveys: ReadonlyMap<string, unknown>): Partial<Node["status"]> {

@@ -173,6 +173,7 @@ export function makeSurveyRequest(fields: Partial<SurveyRequest> = {}): SurveyRe
 export interface SurveyResponse {
   readonly seenEpoch: number;
   readonly tasks: readonly Task[];
+  readonly bridges: readonly SurveyedBridge[];
   /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
@@ -182,6 +183,23 @@ export function makeSurveyResponse(fields: Partial<SurveyResponse> = {}): Survey
   return {
     seenEpoch: 0,
     tasks: NOTHING,
+    bridges: NOTHING,
+    ...fields,
+  };
+}
+
+export interface SurveyedBridge {
+  readonly networkId: string;
+  readonly gateways: readonly string[];
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a SurveyedBridge. Omitted fields are absent or zero. */
+export function makeSurveyedBridge(fields: Partial<SurveyedBridge> = {}): SurveyedBridge {
+  return {
+    networkId: "",
+    gateways: NOTHING,
     ...fields,
   };
 }

@@ -6,10 +6,12 @@ import {
   makeInviteRequest,
   makeSurveyResponse,
   type Node,
+  type SurveyResponse,
 } from "../../model/generated/types.ts";
 import { AWAITING_ADOPTION } from "../../model/node/reconnect.ts";
 import { epochOf } from "../../raft/core/epoch.ts";
 import { grpcTransport } from "../../rpc/rpc-transport.ts";
+import { withDeadline } from "../../system/async/deadline.ts";
 import { Semaphore } from "../../system/async/semaphore.ts";
 import type { Context } from "../../system/context.ts";
 import { serve, type Route } from "../../system/rpc.ts";
@@ -17,7 +19,7 @@ import { AdoptionService } from "../../wire/generated/services.ts";
 import { hasChangedAddress } from "../addresses/address-change.ts";
 import { sourceAddressFor } from "../addresses/resolve.ts";
 import type { Member } from "../membership/member.ts";
-import { MAX_CALLS, callWorker, canCall } from "./call-worker.ts";
+import { CALL_MS, MAX_CALLS, callWorker, canCall } from "./call-worker.ts";
 import { inviteRoute } from "./invite-route.ts";
 
 /** Two polls without a session open a worker's port, so an election does not. */
@@ -67,7 +69,7 @@ async function awaitInvitation(
   const server = await grpcTransport.listen(listenAddress, {
     credentials: member.credentials,
     organization: clusterId,
-    routes: adoptionRoutes(member),
+    routes: adoptionRoutes(member, clock),
     isRemoved: () => false, // Only managers have the lists of removed and demoted nodes.
     isDemoted: () => false,
     log: log.child("rpc"),
@@ -91,19 +93,25 @@ export async function isPortOfManager(
   return false;
 }
 
-function adoptionRoutes(member: Member): readonly Route[] {
+function adoptionRoutes(member: Member, clock: Context["clock"]): readonly Route[] {
   return [
-    serve(AdoptionService.Survey, async () =>
-      makeSurveyResponse({
-        seenEpoch: member.state.seenEpoch ?? 0,
-        tasks: member
-          .assignedTasks()
-          .filter((task) => task.serviceId !== "" && isWanted(task) && isLive(task))
-          .map((task) => ({ ...task, spec: withoutPullOptions(task.spec) })),
-      }),
-    ),
+    serve(AdoptionService.Survey, async (_request, { signal }) => {
+      const bridges = member.bridges && withDeadline(clock, CALL_MS / 2, signal, member.bridges);
+      return surveyOf(member, (await bridges?.catch(() => undefined)) ?? []);
+    }),
     inviteRoute((address) => member.addManager?.(address)),
   ];
+}
+
+export function surveyOf(member: Member, bridges: SurveyResponse["bridges"]): SurveyResponse {
+  return makeSurveyResponse({
+    bridges,
+    seenEpoch: member.state.seenEpoch ?? 0,
+    tasks: member
+      .assignedTasks()
+      .filter((task) => task.serviceId !== "" && isWanted(task) && isLive(task))
+      .map((task) => ({ ...task, spec: withoutPullOptions(task.spec) })),
+  });
 }
 
 async function inviteMissing(

@@ -25,7 +25,7 @@ import { readBackup, type Backup } from "./read-backup.ts";
 import { checkManagersLost, surveyWorkers, type Survey } from "./survey.ts";
 
 /** Object versions are raft indexes. The gap avoids reusing those issued after the backup. */
-const INDEX_GAP = 100_000_000;
+export const INDEX_GAP = 100_000_000;
 
 export interface PreparedRestore {
   /** In phase `joining`, so that a crash before the commit leaves the node outside any swarm. */

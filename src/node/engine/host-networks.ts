@@ -21,6 +21,7 @@ const PROCESS_ENGINE_REASON =
 /** The overlay networks of one membership, with their DNS server and proxies. */
 export interface HostNetworks {
   readonly networks: NodeNetworks;
+  readonly bridges: DockerEngine["networks"]["list"];
   dnsCacheStats(): CacheStats;
   /** Stops the DNS server and proxies. Leaves the networks in place. */
   close(): Promise<void>;
@@ -75,6 +76,7 @@ export function openNetworks(
   });
   return {
     networks,
+    bridges: (signal) => engine.networks.list(signal),
     dnsCacheStats: () => names.cacheStats(),
     close: async () => {
       await names.close();

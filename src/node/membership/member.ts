@@ -1,6 +1,11 @@
 import { OperationalError, errorCodeOf, reasonOf } from "../../base/errors.ts";
 import type { Prng } from "../../base/prng.ts";
-import { NodeRole, type SessionMessage, type Task } from "../../model/generated/types.ts";
+import {
+  NodeRole,
+  type SessionMessage,
+  type SurveyedBridge,
+  type Task,
+} from "../../model/generated/types.ts";
 import { dataPathAddressOf } from "../../model/labels/data-path.ts";
 import type { NewerCluster } from "../../raft/peers/epoch-watch.ts";
 import type { NodeCredentials } from "../../rpc/credentials.ts";
@@ -58,6 +63,8 @@ export class Member implements ManagerHost {
   addManager: ((address: string) => void) | undefined;
   attachments: ContainerAttachments | undefined;
   networkMembers: (networkId: string) => NetworkMembers | undefined = () => undefined;
+  /** Lists the overlay networks on the engine. */
+  bridges: ((signal: AbortSignal) => Promise<readonly SurveyedBridge[]>) | undefined;
   readonly #deps: Deps;
   /** Set on the node that ran `init`, until its raft log is removed or archived. */
   #initialObjects: InitialObjects | undefined;

@@ -97,6 +97,7 @@ export function startMember(
     }),
   };
   const member: Member = new Member(memberDeps, memberOptions);
+  member.bridges = hostNetworks?.bridges;
   const controller = new AbortController();
   const run = async (): Promise<unknown> => {
     try {

@@ -465,6 +465,10 @@ export function writeSurveyResponse(w: Writer, m: model.SurveyResponse): Writer 
     w.uint32(18);
     writeTask(w.fork(), item).ldelim();
   }
+  for (const item of m.bridges) {
+    w.uint32(26);
+    writeSurveyedBridge(w.fork(), item).ldelim();
+  }
   if (m.unknownFields !== undefined) w.raw(m.unknownFields);
   return w;
 }
@@ -473,6 +477,7 @@ export function readSurveyResponse(r: Reader, end: number, depth: number): model
   rt.checkDepth(depth);
   let seenEpoch: model.SurveyResponse["seenEpoch"] = 0;
   let tasks: model.SurveyResponse["tasks"] = rt.NOTHING;
+  let bridges: model.SurveyResponse["bridges"] = rt.NOTHING;
   let unknownFields: Uint8Array | undefined;
   while (r.pos < end) {
     const start = r.pos;
@@ -488,6 +493,11 @@ export function readSurveyResponse(r: Reader, end: number, depth: number): model
         (tasks = rt.grown(tasks)).push(readTask(r, rt.readEnd(r), depth + 1));
         break;
       }
+      case 3: {
+        rt.checkWire(tag, 2);
+        (bridges = rt.grown(bridges)).push(readSurveyedBridge(r, rt.readEnd(r), depth + 1));
+        break;
+      }
       default:
         r.skipType(tag & 7);
         unknownFields = rt.keepUnknown(unknownFields, r, start);
@@ -497,11 +507,59 @@ export function readSurveyResponse(r: Reader, end: number, depth: number): model
   return {
     seenEpoch,
     tasks,
+    bridges,
     ...(unknownFields === undefined ? undefined : { unknownFields }),
   };
 }
 
 export const SurveyResponseCodec: Codec<model.SurveyResponse> = rt.codec("SurveyResponse", writeSurveyResponse, readSurveyResponse);
+
+export function writeSurveyedBridge(w: Writer, m: model.SurveyedBridge): Writer {
+  if (m.networkId !== "") {
+    w.uint32(10);
+    w.string(m.networkId);
+  }
+  for (const item of m.gateways) {
+    w.uint32(18);
+    w.string(item);
+  }
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readSurveyedBridge(r: Reader, end: number, depth: number): model.SurveyedBridge {
+  rt.checkDepth(depth);
+  let networkId: model.SurveyedBridge["networkId"] = "";
+  let gateways: model.SurveyedBridge["gateways"] = rt.NOTHING;
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        rt.checkWire(tag, 2);
+        networkId = r.string();
+        break;
+      }
+      case 2: {
+        rt.checkWire(tag, 2);
+        (gateways = rt.grown(gateways)).push(r.string());
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+    networkId,
+    gateways,
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const SurveyedBridgeCodec: Codec<model.SurveyedBridge> = rt.codec("SurveyedBridge", writeSurveyedBridge, readSurveyedBridge);
 
 export function writeInviteRequest(w: Writer, m: model.InviteRequest): Writer {
   if (m.address !== "") {

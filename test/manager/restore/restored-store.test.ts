@@ -3,6 +3,8 @@ import { adoptingStore, copiedStore } from "../../../src/manager/restore/restore
 import {
   TaskState,
   makeEndpoint,
+  makeIPAMConfig,
+  makeIPAMOptions,
   makeNetwork,
   makeNetworkAttachment,
   makeNetworkAttachmentConfig,
@@ -125,3 +127,34 @@ test("adoptingStore: ends a hold from the time of the backup", (t) => {
   const { store } = adoptingStore({ ...backup, nodes }, node("m"), new Map());
   t.deepEqual(store.nodes[0]?.spec, before);
 });
+
+for (const [owner, host, expected] of [
+  ["no object", 30, { w: "10.0.0.30/24", lost: "10.0.0.4/24", tasks: "a,b,c", virtualIps: 1 }],
+  ["a task", 12, { w: "10.0.0.12/24", lost: "10.0.0.4/24", tasks: "a,c", virtualIps: 1 }],
+  ["another node", 4, { w: "10.0.0.4/24", lost: "", tasks: "a,b,c", virtualIps: 1 }],
+  ["a service", 2, { w: "10.0.0.2/24", lost: "10.0.0.4/24", tasks: "a,b,c", virtualIps: 0 }],
+] as const) {
+  test(`adoptingStore: a worker keeps a gateway that ${owner} has in the backup`, (t) => {
+    const ipam = makeIPAMOptions({ configs: [makeIPAMConfig({ subnet: "10.0.0.0/24" })] });
+    const nodes = ["w", "lost"].map((id, at) => ({
+      ...node(id),
+      attachments: running("", 0, 3 + at).networks,
+    }));
+    const bridges = [{ networkId: "net", gateways: ["fd00::1", `10.0.0.${host}`] }];
+
+    const { store } = adoptingStore(
+      { ...backup, nodes, networks: [{ ...network, ipam }] },
+      node("m"),
+      new Map([["w", { tasks: [kept], bridges }]]),
+    );
+
+    const [w, lost] = store.nodes.map((each) =>
+      each.attachments.flatMap(({ addresses }) => addresses).join(),
+    );
+    const tasks = store.tasks.map(({ id }) => id).join();
+    t.deepEqual(
+      { w, lost, tasks, virtualIps: store.services[0]?.endpoint?.virtualIps.length },
+      expected,
+    );
+  });
+}
