@@ -100,6 +100,7 @@ async function install(file: string, source: string): Promise<void> {
 
 /** Returns the title of the first failing test, if any. */
 async function failingTest(tests: readonly string[]): Promise<string | undefined> {
+  if (tests.length === 0) return undefined;
   let title: string | undefined;
   const code = await run(["node_modules/ava/entrypoints/cli.mjs", "--tap", ...tests], (line) => {
     const { text, counts } = readTapLine(line);

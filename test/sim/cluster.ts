@@ -1,11 +1,6 @@
 import { assert, must } from "../../src/base/assert.ts";
 import { OperationalError } from "../../src/base/errors.ts";
-import {
-  type NodeRole,
-  NodeStatus_State,
-  type Task,
-  type JoinTokens,
-} from "../../src/model/generated/types.ts";
+import { NodeStatus_State, type Task, type JoinTokens } from "../../src/model/generated/types.ts";
 import type { ReadTx } from "../../src/manager/store/store.ts";
 import { forcedClusterState } from "../../src/node/manager/force-new-cluster.ts";
 import type { Manager } from "../../src/node/manager/manager.ts";
@@ -16,7 +11,7 @@ import type { RaftLimits } from "../../src/raft/options.ts";
 import type { Channel } from "../../src/system/rpc.ts";
 import { ContainerChecker } from "./checkers/containers.ts";
 import { DataChecker } from "./checkers/data.ts";
-import { HistoryChecker } from "./checkers/history.ts";
+import { HistoryChecker, type CommitListener } from "./checkers/history.ts";
 import { JobChecker } from "./checkers/jobs.ts";
 import { LeaderChecker } from "./checkers/leaders.ts";
 import { TaskChecker } from "./checkers/tasks.ts";
@@ -68,11 +63,9 @@ export class SimCluster implements FaultTarget {
   /** Keyed by epoch: each forced cluster has a separate history. */
   readonly #histories = new Map<number, HistoryChecker>();
   readonly tasks = new TaskChecker();
-  readonly jobs = new JobChecker((taskId) =>
-    this.machines.some(({ engine }) => engine.completed.has(taskId)),
-  );
   readonly #containers = new ContainerChecker();
   readonly data = new DataChecker();
+  readonly #witnesses = [this.tasks.onCommit, this.data.onCommit, this.#containers.onCommit];
   readonly leaders = new LeaderChecker();
   readonly #bootstraps = new Map<SimMachine, Bootstrap>();
   readonly #daemons = new Map<SimMachine, RunningDaemon>();
@@ -135,14 +128,19 @@ export class SimCluster implements FaultTarget {
     return this.#historyOf(Math.max(0, ...this.#histories.keys()));
   }
 
+  /** Also receives the commits of clusters that are forced or restored later. */
+  witness(listener: CommitListener): void {
+    this.#witnesses.push(listener);
+  }
+
   #historyOf(epoch: number): HistoryChecker {
     let history = this.#histories.get(epoch);
     if (history === undefined) {
       history = new HistoryChecker({ isForced: epoch > 0 });
-      history.witness(this.tasks.onCommit);
-      history.witness(this.jobs.onCommit);
-      history.witness(this.data.onCommit);
-      history.witness(this.#containers.onCommit);
+      // A recovered cluster may not know the latest completions.
+      const jobs = new JobChecker((id) => this.machines.some((m) => m.engine.completed.has(id)));
+      history.witness(jobs.onCommit);
+      history.witness((commit, tx) => this.#witnesses.forEach((witness) => witness(commit, tx)));
       this.#histories.set(epoch, history);
     }
     return history;
@@ -394,6 +392,6 @@ function controlOf(manager: Manager): Channel | undefined {
 }
 
 /** Returns the role in the member's certificate. */
-export function roleOf(member: Member): NodeRole {
+export function roleOf(member: Member): Member["facts"]["role"] {
   return member.facts.role;
 }

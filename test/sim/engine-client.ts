@@ -53,12 +53,13 @@ export class SimEngine implements Engine {
 
   async describe(signal: AbortSignal): Promise<NodeDescription> {
     const { name, options } = this.#host;
+    const plugins = (options.networkDrivers ?? []).map((name) => ({ type: "Network", name }));
     return this.#request(0, signal, () =>
       makeNodeDescription({
         hostname: name,
         platform: makePlatform({ architecture: "x86_64", os: "linux" }),
         resources: makeResources({ nanoCpus: options.nanoCpus, memoryBytes: options.memoryBytes }),
-        engine: makeEngineDescription({ engineVersion: "29.0.0", labels: options.labels }),
+        engine: makeEngineDescription({ engineVersion: "29.0.0", labels: options.labels, plugins }),
       }),
     );
   }

@@ -21,6 +21,9 @@ export interface EngineOptions {
   readonly nanoCpus: number;
   readonly memoryBytes: number;
   readonly labels: Readonly<Record<string, string>>;
+  readonly networkDrivers?: readonly string[];
+  /** CPU usage of a running task. Without it, the node reports no load. */
+  readonly cpusOf?: (task: Task) => number;
 }
 
 const DEFAULTS: EngineOptions = {

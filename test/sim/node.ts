@@ -24,6 +24,7 @@ import { FAST_TIMING, type RaftLimits } from "../../src/raft/options.ts";
 import type { NodeCredentials } from "../../src/rpc/credentials.ts";
 import { digestText, parseJoinToken } from "../../src/system/join-token.ts";
 import { SimCertificates } from "./certificates.ts";
+import { loadReporting } from "./load.ts";
 import type { SimMachine } from "./machine.ts";
 import type { SimNetwork } from "./network.ts";
 import { SimFiles } from "./node-files.ts";
@@ -92,6 +93,7 @@ export async function runNode(
     timing: FAST_TIMING,
     limits,
     openManager,
+    ...loadReporting(machine.engine, clock),
     describe: async (signal) => describeSkein(await engine.describe(signal), machine),
   };
   const member = new Member(deps, { ...membership, facts });
@@ -169,7 +171,7 @@ async function initOrJoin(setup: NodeSetup): Promise<Membership> {
   return { ...membership, state };
 }
 
-function initialState(machine: SimMachine): Pick<NodeState, "version" | "phase"> & {
+export function initialState(machine: SimMachine): Pick<NodeState, "version" | "phase"> & {
   readonly listenAddress: string;
   readonly advertiseAddress: string;
 } {

@@ -69,7 +69,7 @@ function replaceAll(): () => void {
     construct: (target, args: unknown[]) => {
       if (args.length > 0) return Reflect.construct(target, args) as Date;
       // The cron library reads the time as a default that it does not use. A constant would expose a use.
-      return new Error().stack?.includes("/croner/") === true ? new target(0) : trip("new Date()");
+      return isCalledByCron() ? new target(0) : trip("new Date()");
     },
     apply: () => trip("Date()"),
   });
@@ -77,6 +77,15 @@ function replaceAll(): () => void {
     globalThis.Date = realDate;
   });
   return () => restores.forEach((restore) => restore());
+}
+
+/** Sweeps run without stack traces. */
+function isCalledByCron(): boolean {
+  const { stackTraceLimit } = Error;
+  Error.stackTraceLimit = 4;
+  const { stack = "" } = new Error();
+  Error.stackTraceLimit = stackTraceLimit;
+  return stack.includes("/croner/");
 }
 
 function wiresOn(target: object, prefix: string, properties: readonly string[]): readonly Wire[] {

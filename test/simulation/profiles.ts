@@ -10,6 +10,7 @@ import { DATABASES } from "./databases-workload.ts";
 import { HOMES, watchHomes } from "./homes-workload.ts";
 import { JOBS } from "./jobs-workload.ts";
 import { KeyRenewalSim } from "./key-renewal.ts";
+import { mixed } from "./mixed/mixed.ts";
 import { ROOTS, watchRoots } from "./roots-workload.ts";
 import { SECRETS, watchSecrets } from "./secrets-workload.ts";
 import { CHURN, DRAINS, ROLES, UPDATES } from "./workloads.ts";
@@ -25,8 +26,13 @@ export interface Profile {
 export const PROFILES: readonly Profile[] = [
   {
     name: "default",
-    about: "three managers and three workers, all faults, a mixed workload",
+    about: "three managers and three workers, all faults, basic service commands",
     run: (run) => chaos(run),
+  },
+  {
+    name: "mixed",
+    about: "all features on the same services, under faults and through a restore",
+    run: mixed,
   },
   {
     name: "network",

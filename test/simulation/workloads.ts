@@ -101,7 +101,10 @@ export const GLOBAL = makeServiceSpec({
 });
 
 /** Picks a random action by weight. */
-export function drawAction(workload: Workload, prng: Prng): Action {
+export function drawAction<T extends Pick<Action, "weight">>(
+  workload: readonly T[],
+  prng: Prng,
+): T {
   const total = workload.reduce((sum, { weight }) => sum + weight, 0);
   let left = prng.unit() * total;
   for (const action of workload) {

@@ -1,6 +1,7 @@
 import { ACCESS_MUTANTS } from "./access.ts";
 import type { Mutant } from "./mutant.ts";
 import { LEASE_MUTANTS } from "./leases.ts";
+import { MIXED_MUTANTS } from "./mixed.ts";
 import { NETWORK_MUTANTS } from "./networks.ts";
 import { ORCHESTRATION_MUTANTS } from "./orchestration.ts";
 import { RECOVERY_MUTANTS } from "./recovery.ts";
@@ -33,6 +34,7 @@ export const MUTANTS: readonly Mutant[] = [
   ...SCHEDULE_MUTANTS,
   ...RECOVERY_MUTANTS,
   ...VOLUME_MUTANTS,
+  ...MIXED_MUTANTS,
   ...LEASE_MUTANTS,
   ...TAKEOVER_MUTANTS,
   ...inCore("roles/voter.ts", [

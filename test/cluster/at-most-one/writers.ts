@@ -42,13 +42,13 @@ export function withLabel(spec: ServiceSpec, key: string, value: string): Servic
 }
 
 /** Fails the run if any engine starts a container while one that it must follow runs on any engine. */
-export function watchWriters({ machines }: SimCluster): void {
+export function watchWriters({ machines }: SimCluster, areRivals = excludes): void {
   for (const { name: host, engine } of machines) {
     const { onStart } = engine;
     engine.onStart = (task): void => {
       onStart(task);
       for (const machine of machines) {
-        const rival = machine.engine.running.find((other) => excludes(other.task, task));
+        const rival = machine.engine.running.find((other) => areRivals(other.task, task));
         assert(!rival, `${host} starts ${task.id} while ${rival?.task.id} runs on ${machine.name}`);
       }
     };

@@ -5,8 +5,9 @@ import {
   type Node,
   type Task,
 } from "../../../src/model/generated/types.ts";
+import { LABELS } from "../../../src/model/labels/table.ts";
 
-/** Tracks the only tasks that may share a slot in a stop-first service: replacements for tasks on down nodes. */
+/** Tracks the only tasks that may share a slot in a stop-first service: replacements for tasks on down nodes, and for rebalanced ones. */
 export class MoveTracker {
   /** Ids of the tasks that a task was created beside, by the id of that task. */
   readonly #originals = new Map<string, readonly string[]>();
@@ -20,6 +21,8 @@ export class MoveTracker {
       const inherited = slotTasks.flatMap(({ id }) => this.#originals.get(id) ?? []);
       const silent = slotTasks.filter((other) => wasDown(other.nodeId, changes, tx));
       const ids = new Set([...inherited, ...silent.map(({ id }) => id)]);
+      const rebalanced = LABELS.rebalancedTask.read(task.annotations.labels);
+      if (rebalanced !== undefined) ids.add(rebalanced);
       if (ids.size > 0) this.#originals.set(task.id, [...ids]);
     }
   }

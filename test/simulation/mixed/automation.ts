@@ -1,0 +1,144 @@
+import {
+  SCALING_RECORDS,
+  rebalanceStateOf,
+} from "../../../src/manager/replicated-store/records/balancing-records.ts";
+import { TaskState, makeServiceSpec } from "../../../src/model/generated/types.ts";
+import { LABELS } from "../../../src/model/labels/table.ts";
+import { PROXY_NAME } from "../../../src/model/proxy/proxy-service.ts";
+// The leader imports this on demand, and a simulation cannot wait for the disk.
+import "../../../src/node/proxy/run-proxy.ts";
+import { JobsService, RebalancingService } from "../../../src/wire/generated/services.ts";
+import { between } from "../../support/random.ts";
+import { mounting } from "../../support/volumes.ts";
+import type { Feature } from "./feature.ts";
+import { labelled, withContainer } from "./scene.ts";
+
+const JOB = "report";
+
+export const REBALANCING: Feature = {
+  name: "rebalancing",
+  setUp: (scene, prng) =>
+    scene.labelCluster({
+      [LABELS.rebalance.key]: prng.pick(["auto", "manual"]),
+      [LABELS.rebalanceAfter.key]: "1s",
+    }),
+  commands: [
+    {
+      name: "rebalance",
+      weight: 1.5,
+      keepsReplicas: true,
+      run: ({ operator }) => operator.call(RebalancingService.SetRequested, { isRequested: true }),
+    },
+  ],
+  effects: {
+    moves: ({ kind, action, object }) =>
+      kind === "task" &&
+      action === "create" &&
+      LABELS.rebalancedTask.key in object.annotations.labels,
+  },
+  pending: (tx) =>
+    rebalanceStateOf(tx).moves.some(({ state }) => state === "moving")
+      ? "a task is being rebalanced"
+      : undefined,
+};
+
+export const AUTOSCALING: Feature = {
+  name: "autoscaling",
+  share: 0.5,
+  setUp(scene, prng) {
+    scene.load = between(prng, 1, 4);
+    scene.configure(
+      "web",
+      labelled({
+        [LABELS.scale.key]: "1..4",
+        [LABELS.scaleCpu.key]: "1",
+        [LABELS.scaleWarmup.key]: "0s",
+        [LABELS.scaleDownAfter.key]: "6s",
+      }),
+    );
+  },
+  commands: [
+    {
+      name: "change the load",
+      weight: 1,
+      run: async (scene, prng) => (scene.load = between(prng, 1, 4)),
+    },
+  ],
+  effects: { steps: (change) => SCALING_RECORDS.isChangedBy(change) },
+};
+
+export const SCHEDULES: Feature = {
+  name: "schedules",
+  share: 0.5,
+  setUp({ specs }, prng) {
+    const labels = {
+      [LABELS.schedule.key]: "*/15 * * * * *",
+      [LABELS.scheduleOverlap.key]: prng.pick(["skip", "wait", "replace"]),
+      [LABELS.scheduleHistory.key]: "1",
+    };
+    const { annotations, task } = mounting(JOB, [], { labels });
+    const spec = makeServiceSpec({
+      annotations,
+      task: { ...task, networks: specs.get("db")?.task.networks ?? [] },
+      replicatedJob: { maxConcurrent: 1, totalCompletions: 1 },
+    });
+    specs.set(JOB, withContainer({ command: ["sleep", "2000"] })(spec));
+  },
+  commands: [
+    {
+      name: "job run",
+      weight: 0.5,
+      keepsReplicas: true,
+      run: (scene, prng) =>
+        scene.operator.call(JobsService.Run, {
+          serviceId: scene.service(JOB).id,
+          replace: prng.pick([true, false]),
+        }),
+    },
+  ],
+  effects: {
+    completions: (change) =>
+      change.kind === "task" &&
+      change.action === "update" &&
+      change.object.jobIteration !== undefined &&
+      change.object.status.state === TaskState.COMPLETE &&
+      change.previous.status.state !== TaskState.COMPLETE,
+  },
+};
+
+export const ROUTES: Feature = {
+  name: "routes",
+  share: 0.5,
+  async setUp(scene) {
+    await scene.labelCluster({ [LABELS.proxy.key]: "on" });
+    scene.configure("web", labelled({ [LABELS.route.key]: "shop.example.org:80" }));
+  },
+  commands: [
+    {
+      name: "change a route",
+      weight: 1,
+      run: (scene) =>
+        scene.update(
+          "web",
+          labelled({ [LABELS.route.key]: `${scene.unique("shop")}.example.org:80` }),
+        ),
+    },
+  ],
+  effects: {
+    configurations: ({ kind, action, object }) =>
+      kind === "secret" &&
+      action === "create" &&
+      object.spec.annotations.name.startsWith(PROXY_NAME),
+  },
+  /** Reads the files that the proxies' containers have. */
+  finalProblem(scene) {
+    const [host = ""] = (
+      scene.service("web").spec.annotations.labels[LABELS.route.key] ?? ""
+    ).split(":");
+    const stale = scene.cluster.members.find(
+      ({ engine }) =>
+        ![...engine.files.values()].flat().some(({ data }) => Buffer.from(data).includes(host)),
+    );
+    return stale && `the proxy on ${stale.name} lacks the route ${host}`;
+  },
+};

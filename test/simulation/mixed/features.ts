@@ -1,0 +1,21 @@
+import { AUTOSCALING, REBALANCING, ROUTES, SCHEDULES } from "./automation.ts";
+import { CANARIES, ROLLBACKS, SECRETS, SERVICE_BASICS, UPDATES } from "./deployments.ts";
+import type { Feature } from "./feature.ts";
+import { AT_MOST_ONE, DRAINS, RESTORE, VOLUMES } from "./placement.ts";
+
+/** Every feature has a row here. They are set up and repaired in this order. */
+export const FEATURES: readonly Feature[] = [
+  SERVICE_BASICS,
+  RESTORE,
+  DRAINS,
+  VOLUMES,
+  AT_MOST_ONE,
+  SECRETS,
+  CANARIES,
+  ROLLBACKS,
+  UPDATES,
+  REBALANCING,
+  AUTOSCALING,
+  SCHEDULES,
+  ROUTES,
+];
