@@ -71,7 +71,6 @@ export function startMember(
   const hostNetworks: HostNetworks | undefined =
     networkLack === undefined ? openNetworks(engine, { ...deps, nodeId, nodeAddress }) : undefined;
   const containers = openContainers(engineKind, options, deps);
-  const { deadManagerMinutes } = options;
   const memberDeps: MemberDeps = {
     ...deps,
     ...listeners,
@@ -79,7 +78,7 @@ export function startMember(
     engine,
     transport: grpcTransport,
     timing: { ...FAST_TIMING, ...options.raft },
-    deadManagerMs: deadManagerMinutes === undefined ? undefined : deadManagerMinutes * 60_000,
+    deadManagerMs: options.deadManagerMinutes && options.deadManagerMinutes * 60_000,
     networks: hostNetworks?.networks,
     passages: containers?.server,
     keepsVolumesPrivate: options.remoteContainers === false,

@@ -79,7 +79,7 @@ export const SERVICE_BASICS: Feature = {
     {
       name: "remove a network in use",
       weight: 0.3,
-      run(scene) {
+      run(scene: Scene): Promise<unknown> {
         const networkId = scene.view((tx) => tx.networks.byName("shop")?.id);
         return scene.operator.call(
           ControlService.RemoveNetwork,
@@ -144,7 +144,7 @@ export const CANARIES: Feature = {
     {
       name: "promote",
       weight: 1.5,
-      run(scene) {
+      run(scene: Scene): Promise<unknown> {
         const services = SERVICES.map((name) => scene.service(name));
         const { id } =
           services.find((each) => canaryPhaseOf(each) === "ready") ?? scene.service("web");
@@ -179,7 +179,7 @@ export const ROLLBACKS: Feature = {
     {
       name: "rollback --to",
       weight: 1,
-      run(scene, prng) {
+      run(scene: Scene, prng: Prng): Promise<unknown> {
         const service = scene.service(prng.pick(SERVICES));
         const { revision } = prng.pick(scene.view((tx) => revisionsOf(tx, service)));
         return scene.operator.call(ChangesService.Restore, {
@@ -202,7 +202,7 @@ export const SECRETS: Feature = {
     {
       name: "replace a secret",
       weight: 1.5,
-      async run(scene, prng) {
+      async run(scene: Scene, prng: Prng): Promise<void> {
         const image = scene.unique(prng.pick([GOOD, MISTYPED, BROKEN]));
         const secrets = [await createSecret(scene)];
         await scene.update(prng.pick(SERVICES), withContainer({ image, secrets }));
@@ -235,9 +235,9 @@ async function createSecret(scene: Scene): Promise<SecretReference> {
 async function removeSecrets(scene: Scene): Promise<void> {
   const { operator } = scene;
   for (const { id } of scene.view((tx) => tx.secrets.all()))
-    await operator.attempt(
-      async () => void (await operator.call(ControlService.RemoveSecret, { secretId: id })),
-    );
+    await operator.attempt(async () => {
+      await operator.call(ControlService.RemoveSecret, { secretId: id });
+    });
 }
 
 function entersState(state: UpdateStatus_UpdateState): (change: Change) => boolean {

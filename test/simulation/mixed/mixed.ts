@@ -102,7 +102,9 @@ async function runUnderFaults(
   };
   const workload = commands.map((command) => ({
     ...command,
-    act: async (_operator: unknown, prng: Prng) => void (await attempt(scene, command, prng)),
+    act: async (_operator: unknown, prng: Prng) => {
+      await attempt(scene, command, prng);
+    },
   }));
   const phase = new AbortController();
   const clients = Array.from({ length: CLIENTS }, (_, index) =>
@@ -117,7 +119,9 @@ async function runUnderFaults(
 
 async function attempt(scene: Scene, { name, run }: Command, prng: Prng): Promise<boolean> {
   scene.cluster.sim.note(`command: ${name}`);
-  const isDone = await scene.operator.attempt(async () => void (await run(scene, prng)));
+  const isDone = await scene.operator.attempt(async () => {
+    await run(scene, prng);
+  });
   scene.run.count(`commands ${isDone ? "done" : "failed"}: ${name}`);
   return isDone;
 }
@@ -161,7 +165,9 @@ async function checkCommand(
 async function repair(scene: Scene, { name, repair }: Feature): Promise<void> {
   const { sim, operator } = scene.cluster;
   const prng = sim.fork(`${name} repair`);
-  const work = async (): Promise<void> => void (await repair?.(scene, prng));
+  const work = async (): Promise<void> => {
+    await repair?.(scene, prng);
+  };
   for (let count = 1; !(await sim.finish(operator.attempt(work))); count++) {
     if (count === REPAIR_ATTEMPTS) sim.fail(new Error(`Cannot repair ${name}`));
     await sim.advance(500);

@@ -54,7 +54,7 @@ export const VOLUMES: Feature = {
       weight: 2,
       keepsReplicas: true,
       mayFailHalfway: true,
-      async run({ operator }, prng) {
+      async run({ operator }: Scene, prng: Prng): Promise<void> {
         const nodeId = prng.pick(["", ...(await operator.nodeIds())]);
         await operator.read(
           VolumesService.Move,
@@ -124,7 +124,7 @@ export const RESTORE: Feature = {
       name: "backup",
       weight: 4,
       keepsReplicas: true,
-      async run(scene) {
+      async run(scene: Scene): Promise<void> {
         const { cluster } = scene;
         scene.backup ??= await backUp(
           scene.view(() => cluster.leader && cluster.managerOf(cluster.leader)),
