@@ -95,7 +95,8 @@ export async function updateOrRotate<Spec extends StoredSpec, T extends Stored<S
       labels: { ...asked.labels, ...version.labels },
     });
   try {
-    return await access.update(current, specOf({ name, labels: versionLabelsIn(labels) }));
+    await access.update(current, specOf({ name, labels: versionLabelsIn(labels) }));
+    return;
   } catch (error) {
     if (labels[STACK_LABEL] === undefined || reasonOf(error) !== "labelsOnly") throw error;
   }

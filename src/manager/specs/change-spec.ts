@@ -101,7 +101,7 @@ function updated(tx: ReadTx, service: Service, requested: ServiceSpec, now: Time
     return { ...withoutOldRollback(service), spec };
   const next = withNewSpec(service, spec, now);
   const keepsPrevious =
-    (isRepeated && service.previousSpec) || onlyScalesAutoscaled(service.spec, spec);
+    (isRepeated && service.previousSpec !== undefined) || onlyScalesAutoscaled(service.spec, spec);
   return withCanary(tx, service, keepsPrevious ? withPreviousOf(service, next, now) : next, now);
 }
 
