@@ -1,4 +1,4 @@
-import { access, mkdir, rename, rm, stat } from "node:fs/promises";
+import { access, mkdir, rename, rm, stat, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { installPackages, onPath } from "./prerequisites.ts";
 import { run, until } from "./shell.ts";
@@ -30,7 +30,7 @@ export async function engineTree(engine: EngineName | "none"): Promise<string | 
   return (newestTree ??= newestInstallable(debianTree, console.warn));
 }
 
-/** Falls back to Debian 13, because unstable is not installable on every day. */
+/** Falls back to Debian 13, because the packages of unstable may be missing or need a newer C library. */
 export function newestInstallable(
   install: (release: string) => Promise<string>,
   warn: (text: string) => void,
@@ -48,7 +48,6 @@ export function newestInstallable(
 async function debianTree(release: string): Promise<string> {
   const tree = join(HOME, "cache", `${release}-docker`);
   if (await exists(tree)) return tree;
-  if (!(await onPath("mmdebstrap"))) await installPackages(["mmdebstrap"]);
   const lock = `${tree}.lock`;
   await mkdir(join(HOME, "cache"), { recursive: true });
   await until(`another process has built ${tree}`, () => tryLock(lock), {
@@ -79,25 +78,53 @@ export async function trixieProgram(name: string, path: string): Promise<string>
   const tree = await debianTree("trixie");
   const cwd = `${directory}-${process.pid}`;
   await mkdir(cwd, { recursive: true });
-  const options = [
-    `Etc::sourcelist=${tree}/etc/apt/sources.list`,
-    "Etc::sourceparts=-",
-    `State::lists=${tree}/var/lib/apt/lists`,
-    `Cache=${cwd}`,
-  ];
-  await run(
-    ["apt-get", "-qq", ...options.flatMap((each) => ["-o", `Dir::${each}`]), "download", name],
-    { cwd },
-  );
+  const apt = aptWith(`${tree}/etc/apt/sources.list`, `${tree}/var/lib/apt/lists`, cwd);
+  await run([...apt, "download", name], { cwd });
   await run(["sh", "-c", "dpkg -x *.deb . && rm -f *.deb *.bin"], { cwd });
   // If another process finished first, keep its copy.
   await rename(cwd, directory).catch(() => rm(cwd, { recursive: true, force: true }));
   return program;
 }
 
+/** Returns an apt-get command that leaves this machine's sources, lists and cache alone. */
+function aptWith(sources: string, lists: string, cache: string): readonly string[] {
+  const options = [
+    `Etc::sourcelist=${sources}`,
+    "Etc::sourceparts=-",
+    `State::lists=${lists}`,
+    `Cache=${cache}`,
+  ];
+  return ["apt-get", "-qq", ...options.flatMap((each) => ["-o", `Dir::${each}`])];
+}
+
 async function build(release: string, tree: string): Promise<void> {
   const draft = `${tree}.draft`;
   await rm(draft, { recursive: true, force: true });
+  await (release === "sid" ? unpackEngine : bootstrap)(release, draft);
+  await rename(draft, tree);
+}
+
+/** Unpacks the release's engine over a copy of Debian 13, because a bootstrap of unstable often fails. */
+async function unpackEngine(release: string, draft: string): Promise<void> {
+  const cwd = join(draft, "tmp/packages");
+  const options = { cwd, timeoutMs: 600_000 };
+  await run(["cp", "-a", await debianTree("trixie"), draft], { ...options, cwd: "/" });
+  await mkdir(join(cwd, "lists/partial"), { recursive: true });
+  const keyring = "/usr/share/keyrings/debian-archive-keyring.gpg";
+  const source = `deb [signed-by=${keyring}] ${await debianMirror()} ${release} main\n`;
+  await writeFile(join(cwd, "sources.list"), source);
+  const apt = aptWith(join(cwd, "sources.list"), join(cwd, "lists"), cwd);
+  await run([...apt, "update"], options);
+  // Without the release, apt would prefer a newer version that is installed on this machine.
+  await run([...apt, "download", `docker.io/${release}`, `containerd/${release}`], options);
+  await run(["sh", "-ec", 'for each in *.deb; do dpkg -x "$each" "$0"; done', draft], options);
+  await rm(cwd, { recursive: true });
+  for (const program of ["dockerd", "containerd"])
+    await run(["chroot", draft, program, "--version"]);
+}
+
+async function bootstrap(release: string, draft: string): Promise<void> {
+  if (!(await onPath("mmdebstrap"))) await installPackages(["mmdebstrap"]);
   const packages = "docker.io,iptables,ca-certificates,iproute2,nftables";
   const mirror = await debianMirror();
   const options = [
@@ -106,7 +133,6 @@ async function build(release: string, tree: string): Promise<void> {
     "--skip=cleanup/apt/lists",
   ];
   await run(["mmdebstrap", ...options, release, draft, mirror], { timeoutMs: 600_000 });
-  await rename(draft, tree);
 }
 
 /** Returns this machine's configured mirror, since others may be unreachable. */
