@@ -48,6 +48,16 @@ const STATES: readonly [label: string, state: object, expected: object][] = [
     { phase: "running", health: "starting" },
   ],
   [
+    "is paused, which stops its health checks",
+    { Running: true, Paused: true, Health: { Status: "unhealthy", FailingStreak: 0 } },
+    { phase: "running", health: "starting" },
+  ],
+  [
+    "has failed one check since a pause",
+    { Running: true, Health: { Status: "unhealthy", FailingStreak: 1 } },
+    { phase: "running", health: "starting" },
+  ],
+  [
     "has exited",
     { StartedAt: "2026-01-01T00:00:00Z", ExitCode: 3, Error: "broken" },
     { phase: "ended", exitCode: 3, cause: "broken" },

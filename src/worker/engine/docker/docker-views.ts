@@ -32,6 +32,7 @@ export interface ContainerView {
   readonly exitCode: number;
   /** Reason for the exit, if known. */
   readonly cause: string | undefined;
+  /** "starting" until the checks have a result, also after a pause. */
   readonly health: "none" | "starting" | "healthy" | "unhealthy";
   readonly status: RunStatus;
   /** Unix time of the last start. */
@@ -44,13 +45,13 @@ export interface ContainerView {
 export function containerView(json: JsonView, taskIdLabel: string): ContainerView {
   const state = json.at("State");
   const exitCode = state.at("ExitCode").number();
-  const health = healthOf(state.at("Health", "Status").text());
+  const health = healthOf(json);
   return {
     id: json.at("Id").text(),
     taskId: json.at("Config", "Labels", taskIdLabel).text(),
     phase: phaseOf(state),
     exitCode,
-    cause: causeOf(state, isFailing(json)),
+    cause: causeOf(state, health === "unhealthy"),
     health,
     startedAtMs: parseIsoTime(state.at("StartedAt").text()),
     mountSources: json
@@ -82,12 +83,17 @@ function causeOf(state: JsonView, isUnhealthy: boolean): string | undefined {
   return error === "" ? undefined : error;
 }
 
-/** The engine reports every exited container as unhealthy, so count the failed checks instead. */
-function isFailing(json: JsonView): boolean {
+/**
+ * The engine reports "unhealthy" whenever it stops checking: at an exit, and from a pause until the
+ * next check passes. So the failed checks decide.
+ */
+function healthOf(json: JsonView): ContainerView["health"] {
   const health = json.at("State", "Health");
-  if (health.at("Status").text() !== "unhealthy") return false;
+  const status = health.at("Status").text();
+  if (status !== "unhealthy")
+    return status === "starting" || status === "healthy" ? status : "none";
   const retries = json.at("Config", "Healthcheck", "Retries").number() || DEFAULT_RETRIES;
-  return health.at("FailingStreak").number() >= retries;
+  return health.at("FailingStreak").number() >= retries ? "unhealthy" : "starting";
 }
 
 function phaseOf(state: JsonView): ContainerView["phase"] {
@@ -96,10 +102,6 @@ function phaseOf(state: JsonView): ContainerView["phase"] {
   // A container that never started has Go's zero time.
   const startedAt = state.at("StartedAt").text();
   return startedAt === "" || startedAt.startsWith("0001-") ? "created" : "ended";
-}
-
-function healthOf(text: string): ContainerView["health"] {
-  return text === "starting" || text === "healthy" || text === "unhealthy" ? text : "none";
 }
 
 const PROTOCOLS: ReadonlyMap<string, PortConfig_Protocol> = new Map([
