@@ -45,6 +45,8 @@ export interface LogFields {
   readonly command?: string | undefined;
   /** Daemon option, by its long flag name. */
   readonly option?: string | undefined;
+  /** Step of a takeover or hand-back. */
+  readonly step?: string | undefined;
   readonly reason?: string | undefined;
   readonly hint?: string | undefined;
   readonly reconciler?: string | undefined;

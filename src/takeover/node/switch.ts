@@ -141,7 +141,7 @@ export class Switch implements HostSwitch {
       pilotPort: request.pilotPort,
       signal: this.#lifetime.signal,
     });
-    this.#deps.log.info("switch step done", { reason: step.action });
+    this.#deps.log.info("switch step done", { step: step.action });
     return { ...acted, Notes: notes ?? [] };
   }
 
