@@ -1,6 +1,8 @@
 import { readFile } from "node:fs/promises";
+import type { ExecutionContext } from "ava";
 import { IMAGE } from "./rig/engine-image.ts";
 import { rigTests } from "./rig/guard.ts";
+import { DEFAULT_ENGINE } from "./rig/newer-engine.ts";
 import { until } from "./rig/shell.ts";
 import { DockerSwarm } from "./takeover/scene.ts";
 
@@ -8,16 +10,46 @@ const rigTest = await rigTests();
 
 const SERVER = ["sh", "-c", "trap exit TERM; httpd -p 80 -h /etc; sleep 100000 & wait"];
 
+/** Switches a host, and checks that the data in web's anonymous volume survives that and a prune. */
+async function switchWithData(
+  t: ExecutionContext,
+  swarm: DockerSwarm,
+  direction: "takeover" | "handback",
+  number: number,
+): Promise<string> {
+  const host = swarm.rig.host(number);
+  const task = await host.docker("ps", "--filter", "name=web", "--format", "{{.Names}}");
+  await host.docker("exec", task, "sh", "-c", `echo row of ${direction} > /data/row`);
+  const volume = await host.docker(
+    "inspect",
+    "--format",
+    '{{range .Mounts}}{{if eq .Destination "/data"}}{{.Name}}{{end}}{{end}}',
+    task,
+  );
+  const output = await swarm[direction](number);
+  await host.docker("volume", "prune", "--force");
+  t.regex(
+    await host.docker("cp", `skein-kept-${task}:/data/row`, "-"),
+    new RegExp(`row of ${direction}`),
+  );
+  t.true(output.includes(`skein-kept-${task}:/data (volume ${volume})`), output);
+  return output;
+}
+
 rigTest(
   "takeover: a swarm with autolock keeps its nodes and placement, there and back",
   async (t) => {
-    const spec = { engines: ["local", "local"], managers: 1, init: ["--autolock"] } as const;
+    const spec = {
+      engines: [DEFAULT_ENGINE, DEFAULT_ENGINE],
+      managers: 1,
+      init: ["--autolock"],
+    } as const;
     await using swarm = await DockerSwarm.up(spec);
     await swarm.cli("network", "create", "-d", "overlay", "--attachable", "net");
     const create = ["service", "create", "-d", "--no-resolve-image", "--network", "net"];
     const service = (name: string, ...flags: string[]): Promise<string> =>
       swarm.cli(...create, "--endpoint-mode", "dnsrr", "--name", name, ...flags, IMAGE, ...SERVER);
-    await service("web", "--mode", "global");
+    await service("web", "--mode", "global", "--mount", "dst=/data");
     await service("db", "--restart-condition", "none", "--constraint", "node.role==manager");
     await swarm.cli("run", "-d", "--name", "alone", "--network", "net", IMAGE, "sleep", "100000");
     const state = async (): Promise<unknown> => {
@@ -36,13 +68,15 @@ rigTest(
       (await swarm.daemon(2).skein("takeover", "host", "--yes")).stderr,
       /manager's host first/,
     );
-    for (const number of [1, 2]) t.regex(await swarm.takeover(number), /Skein runs this host/);
+    for (const number of [1, 2])
+      t.regex(await switchWithData(t, swarm, "takeover", number), /Skein runs this host/);
     // A manager logs this if it has stored its keys in plaintext first.
     t.notRegex(await readFile(swarm.daemon(1).logFile, "utf8"), /this manager's keys are locked/);
     t.deepEqual(await swarm.explained(state), before);
 
     t.regex((await swarm.daemon(1).skein("handback", "host", "--yes")).stderr, /these hosts: h2/);
-    for (const number of [2, 1]) t.regex(await swarm.handback(number), /Docker runs this host/);
+    for (const number of [2, 1])
+      t.regex(await switchWithData(t, swarm, "handback", number), /Docker runs this host/);
     t.deepEqual(await swarm.explained(state), before);
     // The daemon still knows the address of the removed pilot.
     t.regex(await swarm.daemon(1).must("takeover", "host", "--plan"), /Possible/);

@@ -242,7 +242,7 @@ const TAKEOVER_CASES: readonly Case[] = [
   [
     "an anonymous volume",
     onW1(service("db", 1, mounting(VOLUME, ""))),
-    /warning .* lost.*: \/data of db\./,
+    /warning .* start empty.*: \/data of db\./,
   ],
   [
     "an image without a digest",

@@ -137,11 +137,14 @@ export function restartChecks({ tasks }: Workload): readonly Finding[] {
   ];
 }
 
-export const ANONYMOUS_VOLUMES =
-  "The data in anonymous volumes is lost, as at any restart of a task";
+export const ANONYMOUS_VOLUMES = "Anonymous volumes start empty, as at any restart of a task";
 
 export function anonymousVolumeWarning(names: readonly string[]): readonly Finding[] {
-  return warn(names, ANONYMOUS_VOLUMES, "To keep it, copy it to a named volume and mount that.");
+  return warn(
+    names,
+    ANONYMOUS_VOLUMES,
+    "The old ones stay on the host. If a service needs their data, first copy it to a named volume and mount that.",
+  );
 }
 
 export function volumeText(serviceName: string, target: string): string {

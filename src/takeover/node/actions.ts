@@ -16,6 +16,7 @@ import type { Daemon } from "../../node/daemon.ts";
 import { changeNode } from "./control-calls.ts";
 import type { EngineSwarm } from "./engine-swarm.ts";
 import { sealed, type Identity } from "./identity.ts";
+import { keepVolumes, keptVolumeLines } from "./kept-volumes.ts";
 import type { Pilot } from "./pilot.ts";
 import type { Action } from "../core/next-step.ts";
 import {
@@ -55,7 +56,7 @@ export const ACTIONS: Readonly<Record<Exclude<Action, "unlock" | "moveSocket">, 
     await deps.pilot.saveBackup(deps.direction, await unlockKeyOf(deps), deps.signal),
   ],
   hold: async (deps) => {
-    await saveRecord(deps);
+    await preserve(deps);
     await deps.link.setHold(true);
   },
   removeMember: async ({ link, swarm }) => {
@@ -64,11 +65,11 @@ export const ACTIONS: Readonly<Record<Exclude<Action, "unlock" | "moveSocket">, 
   },
   // The record is saved again, because the certificate may have been renewed during a long hold.
   leaveDocker: async (deps) => {
-    await saveRecord(deps);
+    await preserve(deps);
     await deps.engineSwarm.leave(deps.signal);
   },
   leaveSkein: async (deps) => {
-    await saveRecord(deps);
+    await preserve(deps);
     await deps.daemon.leave({ force: true }, deps.signal);
   },
   joinDocker: ({ engineSwarm, identity, swarm, signal }) =>
@@ -78,8 +79,9 @@ export const ACTIONS: Readonly<Record<Exclude<Action, "unlock" | "moveSocket">, 
   reconnect: async (deps) => {
     const record = must(await deps.recordFile.read(), "the record was observed");
     const lines = await reconnect(record.attachments, await connectorOf(deps));
+    const kept = await keptVolumeLines(deps.engine, deps.signal);
     await deps.recordFile.write({ ...record, isReconnected: true });
-    return lines;
+    return [...lines, ...kept];
   },
   finish,
   yield: (deps) => labelPilot(deps, { [LABELS.yieldToDocker.key]: "true" }),
@@ -118,8 +120,10 @@ function labelPilot({ link, observed }: ActionDeps, more: Record<string, string>
   return changeNode(link.call, must(observed.pilot, "the pilot was observed").nodeId, label);
 }
 
-async function saveRecord(deps: ActionDeps): Promise<void> {
+/** Saves what the switch would lose: anonymous volumes, attachments and the identity. */
+async function preserve(deps: ActionDeps): Promise<void> {
   const { recordFile, engine, swarm, signal } = deps;
+  await keepVolumes(engine, signal);
   const earlier = await recordFile.read();
   const present = await listAttachments(engine, signal);
   const lost = (earlier?.isReconnected === false ? earlier.attachments : []).filter(

@@ -16,7 +16,6 @@ import {
 } from "../../model/generated/types.ts";
 import { STORE_PORT } from "../../images/model/reference.ts";
 import { LABELS } from "../../model/labels/table.ts";
-import { isAnonymousVolume } from "../../model/task/named-volumes.ts";
 import type { UnaryMethod } from "../../system/rpc.ts";
 import { ControlService } from "../../wire/generated/services.ts";
 import { diskVerdict } from "../../worker/diagnosis/diagnose.ts";
@@ -33,6 +32,7 @@ import type {
   HostFacts,
   NeededPort,
 } from "../core/facts.ts";
+import { anonymousMountsOf, containerNameOf } from "./kept-volumes.ts";
 
 /** Calls a manager of Docker or Skein with a manager's rights. */
 export type ControlCall = <Request, Response>(
@@ -117,11 +117,9 @@ export async function gatherHostFacts(probe: HostProbe, signal: AbortSignal): Pr
 function containerFactsOf(container: JsonView): ContainerFacts {
   const mounts = container.at("Mounts").items();
   return {
-    name: container.at("Names").items()[0]?.text().slice(1) ?? container.at("Id").text(),
+    name: containerNameOf(container),
     serviceName: container.at("Labels", SERVICE_NAME_LABEL).text(),
-    anonymousVolumes: mounts
-      .filter((mount) => isAnonymousVolume(mount.at("Name").text()))
-      .map((mount) => mount.at("Destination").text()),
+    anonymousVolumes: anonymousMountsOf(container).map(({ Target }) => Target),
     mountsSocket: mounts.some((mount) => isDockerSocket(mount.at("Source").text())),
     joinsByLabel: container.at("Labels", LABELS.network.key).exists,
   };
