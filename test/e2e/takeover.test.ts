@@ -50,7 +50,15 @@ rigTest(
     const service = (name: string, ...flags: string[]): Promise<string> =>
       swarm.cli(...create, "--endpoint-mode", "dnsrr", "--name", name, ...flags, IMAGE, ...SERVER);
     await service("web", "--mode", "global", "--mount", "dst=/data");
-    await service("db", "--restart-condition", "none", "--constraint", "node.role==manager");
+    const volume = ["--mount", "src=db,dst=/db"];
+    await service(
+      "db",
+      ...volume,
+      "--restart-condition",
+      "none",
+      "--constraint",
+      "node.role==manager",
+    );
     await swarm.cli("run", "-d", "--name", "alone", "--network", "net", IMAGE, "sleep", "100000");
     const state = async (): Promise<unknown> => {
       const fetch = ["exec", "alone", "timeout", "2", "wget", "-qO-", "http://db/passwd"];
@@ -74,6 +82,7 @@ rigTest(
     t.notRegex(await readFile(swarm.daemon(1).logFile, "utf8"), /this manager's keys are locked/);
     t.deepEqual(await swarm.explained(state), before);
 
+    await swarm.cli("swarm", "update", "--volumes", "home");
     t.regex((await swarm.daemon(1).skein("handback", "host", "--yes")).stderr, /these hosts: h2/);
     for (const number of [2, 1])
       t.regex(await switchWithData(t, swarm, "handback", number), /Docker runs this host/);

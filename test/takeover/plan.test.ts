@@ -302,6 +302,16 @@ const HANDBACK_CASES: readonly Case[] = [
     },
     /REFUSED Docker ignores schedules.*: dump\./,
   ],
+  ["a token", { tokenNames: ["ci"] }, /REFUSED .* API tokens: ci\./],
+  [
+    "a gated feature of a service without tasks",
+    {
+      services: [
+        service("db", 0, {}, { annotations: named("db", { "skein.at-most-one": "true" }) }),
+      ],
+    },
+    /REFUSED Docker's managers .* at-most-one tasks \(used by db\)/,
+  ],
   [
     "a dual-stack network",
     { networks: [network({ ipv6Enabled: true })] },

@@ -78,6 +78,7 @@ export function swarm(facts: Partial<ClusterFacts>, agent: Agent = "docker"): Cl
     configIds: [],
     csiVolumeNames: [],
     homes: [],
+    tokenNames: [],
     ...facts,
   };
 }

@@ -14,6 +14,8 @@ import {
   type Gate,
 } from "../../model/node/feature-gate.ts";
 import { hasFeature } from "../../model/node/features.ts";
+import { hasHoldLabel } from "../../model/node/hold.ts";
+import { isPilot } from "../../model/node/leadership.ts";
 import type { ReadTx } from "../store/store.ts";
 import { precondition } from "./refuse.ts";
 
@@ -37,7 +39,7 @@ export function checkGates(tx: ReadTx, gates: readonly Gate[]): void {
 export function checkPromotion(tx: ReadTx, node: Node, spec: NodeSpec): void {
   const isPromotion =
     spec.desiredRole === NodeRole.MANAGER && node.spec.desiredRole !== NodeRole.MANAGER;
-  const refusal = isPromotion && node.description?.engine ? managerRefusal(tx, node) : undefined;
+  const refusal = isPromotion && node.description?.engine ? featureRefusal(tx, node) : undefined;
   if (refusal !== undefined) precondition(refusal);
 }
 
@@ -46,6 +48,12 @@ export function checkPromotion(tx: ReadTx, node: Node, spec: NodeSpec): void {
  * the node ask again, until its agent has announced its features.
  */
 export function managerRefusal(tx: ReadTx, node: Node): string | undefined {
+  // The plan of a takeover or hand-back has checked the features. Its pilot has no agent to announce
+  // any, and its host must be able to return, with either program.
+  return isPilot(node) || hasHoldLabel(node) ? undefined : featureRefusal(tx, node);
+}
+
+function featureRefusal(tx: ReadTx, node: Node): string | undefined {
   const use = storedFeatureUses(tx).find(({ gate }) => !hasFeature(node, gate.feature));
   if (!use) return undefined;
   if (!node.description?.engine) {

@@ -10,6 +10,7 @@ import {
 } from "../../model/generated/types.ts";
 import { isStoredImage } from "../../images/model/reference.ts";
 import type { Labels } from "../../model/labels/schema/label.ts";
+import { GATES, describeUse, featureUses, type Gate } from "../../model/node/feature-gate.ts";
 import { DEFAULT_DATA_PATH_PORT, isEncrypted, mtuOf } from "../../model/overlay-options.ts";
 import { mountsOf } from "../../model/task/named-volumes.ts";
 import { isScheduledJob } from "../../model/task/service-mode.ts";
@@ -18,6 +19,16 @@ import { refuse, warn, type Finding } from "./findings.ts";
 
 /** Source: swarmkit manager/allocator/cnmallocator. */
 const DEFAULT_IPAM = "default";
+
+const FIXES = new Map<Gate, string>([
+  [GATES.proxy, 'Serve its routes with another proxy, and run "skein proxy disable".'],
+  [
+    GATES.portAddresses,
+    "Docker would open them on all addresses. Remove the ports or their addresses.",
+  ],
+  [GATES.containerOptions, "Deploy them without those options, and without files from a project."],
+  [GATES.deployers, "Deploy them again as an admin."],
+]);
 
 /** Checks that apply in both directions. */
 export function commonChecks(facts: ClusterFacts): readonly Finding[] {
@@ -163,6 +174,30 @@ export function handbackChecks(facts: ClusterFacts): readonly Finding[] {
       true,
       "Docker needs TCP and UDP port 7946 between all hosts, and IPVS in their kernels",
       "Check this if the hosts never ran Docker's swarm mode, or their firewall has changed.",
+    ),
+  ];
+}
+
+/** Refuses every gated feature for which `handbackChecks` has no rule, so also each future one. */
+export function dockerManagerChecks({
+  cluster,
+  services,
+  tokenNames,
+}: ClusterFacts): readonly Finding[] {
+  const checked: readonly Gate[] = [GATES.imageStore, GATES.schedules, GATES.volumeHomes];
+  const uses = featureUses(services, cluster).filter(({ gate }) => !checked.includes(gate));
+  return [
+    ...uses.flatMap((use) =>
+      refuse(
+        true,
+        `Docker's managers do not support ${describeUse(use)}`,
+        FIXES.get(use.gate) ?? 'Remove its labels with "skein service update --label-rm".',
+      ),
+    ),
+    ...refuse(
+      tokenNames,
+      "Docker's managers can neither check nor revoke these API tokens",
+      'Run "skein token revoke NAME".',
     ),
   ];
 }

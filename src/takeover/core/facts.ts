@@ -21,6 +21,7 @@ export interface ClusterFacts {
   readonly configIds: readonly string[];
   readonly csiVolumeNames: readonly string[];
   readonly homes: readonly VolumeHome[];
+  readonly tokenNames: readonly string[];
 }
 
 export interface SecretFacts {
@@ -93,6 +94,7 @@ export function visibleTo(facts: ClusterFacts, nodeId: string): ClusterFacts {
     secrets: facts.secrets.filter(({ id }) => usedIds.has(id)),
     tasks: own,
     csiVolumeNames: [],
+    tokenNames: [],
     homes: facts.homes.filter((home) => home.nodeId === nodeId),
   };
 }

@@ -5,7 +5,13 @@ import { hasHoldLabel } from "../../model/node/hold.ts";
 import { displayName } from "../../model/node/node-name.ts";
 import { isEncrypted } from "../../model/overlay-options.ts";
 import { isPilot } from "../../model/node/leadership.ts";
-import { commonChecks, handbackChecks, takeoverChecks, wireGuardPort } from "./cluster-checks.ts";
+import {
+  commonChecks,
+  dockerManagerChecks,
+  handbackChecks,
+  takeoverChecks,
+  wireGuardPort,
+} from "./cluster-checks.ts";
 import { visibleTo, type ClusterFacts, type HostFacts } from "./facts.ts";
 import { hasRefusal, sortedNames, type Finding } from "./findings.ts";
 import {
@@ -76,10 +82,12 @@ export function planSwitch(facts: ClusterFacts, request: PlanRequest): Plan {
       const quorum = isManager(node) ? quorumWithout(others, node.id === pilotedId) : undefined;
       return planHost(facts, request, workloadOf(node), quorum);
     });
-  const checks = direction === "takeover" ? takeoverChecks : handbackChecks;
+  const checks = [direction === "takeover" ? takeoverChecks : handbackChecks, commonChecks];
+  if (direction === "handback" && hosts.some(({ role }) => role === "manager"))
+    checks.push(dockerManagerChecks);
   const visible = seesAll ? facts : visibleTo(facts, nodeId);
   const isBegun = hosts.every(({ isUnfinished }) => isUnfinished);
-  const findings = isBegun ? [] : [...checks(visible), ...commonChecks(visible)];
+  const findings = isBegun ? [] : checks.flatMap((check) => check(visible));
   return { direction, findings, hosts, wireGuardPort: wireGuardPort(facts.cluster) };
 }
 

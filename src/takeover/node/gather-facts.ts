@@ -1,3 +1,4 @@
+import { tokenNames } from "../../access/model/api-token.ts";
 import { must } from "../../base/assert.ts";
 import { errorCodeOf } from "../../base/errors.ts";
 import { VOLUME_HOMES } from "../../volumes/manager/volume-records.ts";
@@ -68,6 +69,7 @@ export async function gatherClusterFacts(call: ControlCall): Promise<ClusterFact
     configIds: configs.map(({ id }) => id),
     csiVolumeNames: await listCsiVolumes(call).catch(noneIfUnimplemented),
     homes: VOLUME_HOMES.valuesIn(resources),
+    tokenNames: tokenNames(resources),
   };
 }
 

@@ -1,0 +1,88 @@
+import { join } from "node:path";
+import { GATES } from "../../../src/model/node/feature-gate.ts";
+import { IMAGE } from "../rig/engine-image.ts";
+import { rigTests } from "../rig/guard.ts";
+import { DEFAULT_ENGINE } from "../rig/newer-engine.ts";
+import { Rig } from "../rig/rig.ts";
+import { until } from "../rig/shell.ts";
+import { Daemon } from "../skein/daemon.ts";
+import { DockerSwarm } from "./scene.ts";
+import { IDLE } from "./workload.ts";
+
+const rigTest = await rigTests();
+
+const CREATE = "service create -d --no-resolve-image --stop-signal KILL";
+const create = (flags: string, image = IMAGE): string =>
+  `${CREATE} --name shop_app ${flags} ${image} sleep 9999`;
+const REMOVE = "service rm shop_app";
+
+type Use = readonly [begin: string, end: string, refusal?: string];
+
+/** The type makes each new gate need a row. A refusal names the feature's title by default. */
+function usesOf(
+  deployer: string,
+  stored: string,
+): Record<Exclude<keyof typeof GATES, "volumeHomes">, Use> {
+  return {
+    portAddresses: [create("--publish 127.0.0.1:8080:80"), REMOVE],
+    canaries: [create("--update-canary 1"), REMOVE],
+    atMostOne: [create("--at-most-one"), REMOVE],
+    autoscaling: [create("--autoscale 1..2 --autoscale-cpu 0.5"), REMOVE],
+    containerOptions: [create("--shm-size 8M"), REMOVE],
+    schedules: [create("--mode replicated-job --schedule @yearly"), REMOVE, "schedules"],
+    imageStore: [create("", stored), REMOVE, "image store"],
+    tokens: ["token create --role viewer ci", "token revoke ci"],
+    deployers: [`-H ${deployer} ${create("--label com.docker.stack.namespace=shop")}`, REMOVE],
+    proxy: [`proxy enable --detach --image ${stored}`, "proxy disable"],
+  };
+}
+
+rigTest(
+  "hand-back: each gated feature is refused while in use, and no longer afterwards",
+  async (t) => {
+    await using rig = await Rig.up({ hosts: 1 });
+    const host = rig.host(1);
+    const deployer = `unix://${join(host.directory, "deployer.sock")}`;
+    const daemon = new Daemon(host, ["-H", `${deployer},role=deployer,stack=shop`]);
+    const skein = (line: string): Promise<string> => daemon.must(...line.split(/ +/));
+    await daemon.start();
+    await skein(`init --advertise-addr ${host.address}`);
+    await until("the node is ready", async () => (await skein("node ls")).includes("Ready"));
+    const [stored] = /127\.0\.0\.1:2378\S+/.exec(await skein(`image push ${IMAGE}`))!;
+
+    for (const [name, [begin, end, refusal]] of Object.entries(usesOf(deployer, stored))) {
+      await skein(begin);
+      const { stdout, stderr } = await daemon.skein("handback", "host", "--plan");
+      t.regex(
+        stdout,
+        new RegExp(`REFUSED .*${refusal ?? GATES[name as keyof typeof GATES].feature.title}`),
+      );
+      t.regex(stderr, /nothing was changed/);
+      await skein(end);
+    }
+
+    await until(
+      "the plan has no refusal",
+      async () => (await daemon.skein("handback", "host", "--plan")).code === 0,
+    );
+    t.regex(await skein("handback host --yes"), /Docker runs this host/);
+  },
+);
+
+rigTest(
+  "hand-back: two managers and a worker with homes finish, and can be taken over again",
+  async (t) => {
+    const engines = [DEFAULT_ENGINE, "newer", DEFAULT_ENGINE] as const;
+    await using swarm = await DockerSwarm.up({ engines, managers: 2 });
+    const flags = "--name db --replicas 3 --mount src=db{{.Task.Slot}},dst=/db --mount dst=/cache";
+    await swarm.cli(...`${CREATE} ${flags}`.split(" "), IMAGE, "sh", "-c", IDLE);
+    const before = await swarm.placement(3);
+    for (const number of [1, 2, 3]) await swarm.takeover(number);
+    await swarm.cli("swarm", "update", "--volumes", "home");
+
+    for (const number of [3, 2, 1]) t.regex(await swarm.handback(number), /homes of volumes/);
+    t.deepEqual(await swarm.placement(3), before);
+    for (const number of [1, 2, 3]) await swarm.takeover(number);
+    t.deepEqual(await swarm.placement(3), before);
+  },
+);
