@@ -76,8 +76,11 @@ rigTest(
       (await swarm.daemon(2).skein("takeover", "host", "--yes")).stderr,
       /manager's host first/,
     );
-    for (const number of [1, 2])
-      t.regex(await switchWithData(t, swarm, "takeover", number), /Skein runs this host/);
+    t.regex(await switchWithData(t, swarm, "takeover", 1), /Skein runs this host/);
+    t.regex(
+      await switchWithData(t, swarm, "takeover", 2),
+      /Skein runs this host[^]*--volumes home/,
+    );
     // A manager logs this if it has stored its keys in plaintext first.
     t.notRegex(await readFile(swarm.daemon(1).logFile, "utf8"), /this manager's keys are locked/);
     t.deepEqual(await swarm.explained(state), before);

@@ -1,10 +1,11 @@
 import process from "node:process";
 import { errorCodeOf, messageOf, reasonOf } from "../../base/errors.ts";
+import { LABELS } from "../../model/labels/table.ts";
 import { retry } from "../../system/async/retry.ts";
 import { checkSocket, returnSocket, takeSocket } from "../../worker/socket/socket-move.ts";
 import { restartSocketUsers } from "../../worker/socket/socket-users.ts";
 import { refuse, type CommandContext } from "../../cli/command.ts";
-import type { Swarm } from "../../cli/engine-api/swarm.ts";
+import type { Swarm, SwarmSpec } from "../../cli/engine-api/swarm.ts";
 import { confirm } from "../../cli/commands/advice/confirm.ts";
 import { updateSwarm } from "../../cli/commands/swarm/update-request.ts";
 
@@ -189,18 +190,40 @@ class Progress {
   }
 }
 
-/** Docker's heartbeat of 5 s stays unless the operator agrees. Only a manager can change it. */
-export async function offerHeartbeat(
+interface Offer {
+  readonly text: string;
+  /** For `swarm update`. */
+  readonly flag: string;
+  readonly isChosen: (spec: SwarmSpec) => boolean;
+  readonly change: (spec: SwarmSpec) => SwarmSpec;
+}
+
+const OFFERS: readonly Offer[] = [
+  {
+    text: "With volume homes, a task waits for the host with its data instead of starting on an empty volume.",
+    flag: "--volumes home",
+    isChosen: ({ Labels }) => LABELS.volumes.isSet(Labels),
+    change: (spec) => ({ ...spec, Labels: { ...spec.Labels, [LABELS.volumes.key]: "home" } }),
+  },
+  {
+    text: "With Skein's heartbeat of 1 s, a failed host is noticed sooner.",
+    flag: "--dispatcher-heartbeat 1s",
+    isChosen: ({ Dispatcher }) => (Dispatcher?.HeartbeatPeriod ?? 0) <= HEARTBEAT_NS,
+    change: (spec) => ({ ...spec, Dispatcher: { HeartbeatPeriod: HEARTBEAT_NS } }),
+  },
+];
+
+/** Docker's settings stay unless the operator agrees to Skein's. Only a manager can change them. */
+export async function offerDefaults(
   context: CommandContext,
   { yes = false }: { readonly yes?: boolean | undefined },
 ): Promise<void> {
   const { client, stdout, program } = context;
-  const swarm = await client.get<Swarm>("/swarm").catch(() => undefined);
-  if (swarm && (swarm.Spec?.Dispatcher?.HeartbeatPeriod ?? 0) <= HEARTBEAT_NS) return;
-  const offer = "With Skein's heartbeat of 1 s, a failed host is noticed sooner.";
-  if (swarm && !yes && (await confirm(context, `${offer} Use it?`))) {
-    const Dispatcher = { HeartbeatPeriod: HEARTBEAT_NS };
-    return updateSwarm(context, swarm.Version, { ...swarm.Spec, Dispatcher });
+  for (const { text, flag, isChosen, change } of OFFERS) {
+    const swarm = await client.get<Swarm>("/swarm").catch(() => undefined);
+    if (swarm && isChosen(swarm.Spec)) continue;
+    if (swarm && !yes && (await confirm(context, `${text} Turn that on?`)))
+      await updateSwarm(context, swarm.Version, change(swarm.Spec));
+    else stdout.write(`${text} On a manager, run: ${program} swarm update ${flag}\n`);
   }
-  stdout.write(`${offer} On a manager, run: ${program} swarm update --dispatcher-heartbeat 1s\n`);
 }

@@ -3,14 +3,7 @@ import type { Info } from "../../cli/engine-api/system.ts";
 import { countFlag, switchFlag } from "../../cli/flags/flag.ts";
 import type { FlagValues } from "../../cli/flags/parse-flags.ts";
 import { ALL_FLAGS, checkAllFlags, switchAllHosts } from "./all-hosts.ts";
-import {
-  approve,
-  fetchPlan,
-  offerHeartbeat,
-  runSwitch,
-  showPlan,
-  type Goal,
-} from "./run-switch.ts";
+import { approve, fetchPlan, offerDefaults, runSwitch, showPlan, type Goal } from "./run-switch.ts";
 
 const FLAGS = {
   plan: switchFlag("plan", "Show what would restart and what is refused, and change nothing"),
@@ -96,7 +89,7 @@ async function run(
   await approve(context, { ...plan, Lines, IsAllowed: plan.IsAllowed || goal === "undo" }, flags);
   const engineCount = await runSwitch(context, goal, flags);
   context.stdout.write(`${RESULTS[goal]}\n`);
-  if (goal === "skein" && engineCount === 0) await offerHeartbeat(context, flags);
+  if (goal === "skein" && engineCount === 0) await offerDefaults(context, flags);
 }
 
 async function runAll(
@@ -133,5 +126,5 @@ async function runAll(
   if ((await fetchPlan(context, goal, { hosts: "all" })).Hosts.length > 0)
     refuse("Docker still runs some hosts. Run this command again to continue");
   context.stdout.write("Skein runs all hosts.\n");
-  await offerHeartbeat(context, flags);
+  await offerDefaults(context, flags);
 }
