@@ -26,9 +26,9 @@ export interface BatchResult<T> {
 }
 
 /** Runs `work` on each item in order. Continues after failures, but stops on Ctrl-C. */
-export async function gather<T>(
-  items: readonly string[],
-  work: (item: string) => Promise<T>,
+export async function gather<T, Item>(
+  items: readonly Item[],
+  work: (item: Item) => Promise<T>,
 ): Promise<BatchResult<T>> {
   const found: T[] = [];
   const failures: unknown[] = [];
@@ -46,9 +46,9 @@ export async function gather<T>(
 }
 
 /** Like `gather`, but rejects at the end if any item failed. */
-export async function forEachItem(
-  items: readonly string[],
-  work: (item: string) => Promise<void>,
+export async function forEachItem<Item>(
+  items: readonly Item[],
+  work: (item: Item) => Promise<void>,
 ): Promise<void> {
   const { failure } = await gather(items, work);
   throwFailures(failure);

@@ -72,6 +72,7 @@ rigTest(
     };
     const before = await state();
 
+    t.regex(await swarm.daemon(2).must("takeover", "host", "--plan"), /\/data of web/);
     t.regex(
       (await swarm.daemon(2).skein("takeover", "host", "--yes")).stderr,
       /manager's host first/,

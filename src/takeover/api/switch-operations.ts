@@ -14,6 +14,7 @@ const query = {
   goal: stringParameter(`One of ${GOALS.join(", ")}. Required.`),
   pilotPort: stringParameter("The port of a new pilot. Default: 2381."),
   all: booleanParameter("Plan for all hosts. Only on a manager."),
+  preview: booleanParameter("Plan for a worker although no manager runs Skein yet."),
   socketPending: booleanParameter("The client has yet to move Docker's socket."),
 };
 

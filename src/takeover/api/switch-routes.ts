@@ -11,6 +11,8 @@ const PILOT_PORT = 2381;
 export interface SwitchRequest {
   readonly goal: (typeof GOALS)[number];
   readonly hosts: "all" | "own";
+  /** True if the client only shows the plan. */
+  readonly isPreview: boolean;
   readonly pilotPort: number;
   readonly isSocketPending: boolean;
   /** Empty unless the client has one. */
@@ -64,6 +66,7 @@ function switchRequestOf(request: ApiRequest): SwitchRequest {
   return {
     goal: goal ?? badRequest(`goal must be one of ${GOALS.join(", ")}`),
     hosts: strictFlag(request, "all") ? "all" : "own",
+    isPreview: strictFlag(request, "preview"),
     pilotPort,
     isSocketPending: strictFlag(request, "socketPending"),
     unlockKey: String(headers[UNLOCK_KEY_HEADER.toLowerCase()] ?? ""),

@@ -51,12 +51,15 @@ export async function switchAllHosts(context: CommandContext, run: AllHosts): Pr
   const hosts = isLeftOver ? [last, ...run.hosts] : run.hosts;
   await checkHosts(context, programs, hosts, isLeftOver ? file : undefined);
   const remote = [run.command, "host", ...run.remoteFlags];
+  // An unfinished switch ends first: its tasks are down, and the other hosts' plans refuse until then.
+  const fresh = hosts.filter((host) => host !== last && host.IsUnfinished !== true);
   for (const [index, host] of hosts.entries()) {
+    if (host === fresh[0]) await readPlans(context, programs, run, fresh);
     context.stdout.write(`\nHost ${index + 1} of ${hosts.length}: ${host.Hostname}\n`);
     try {
       if (host !== last) {
         if (!host.IsLocal) await programs.skein(host, [...remote, "--plan"]);
-        if (!host.IsLocal && run.flags.yes !== true) await askFor(context, host);
+        if (!host.IsLocal && run.flags.yes !== true) await ask(context, `Switch ${host.Hostname}?`);
         await mkdir(dirname(file), { recursive: true });
         await writeFile(file, JSON.stringify(host), { flush: true });
         await programs.hook(host, "--before", run.flags.before);
@@ -72,9 +75,35 @@ export async function switchAllHosts(context: CommandContext, run: AllHosts): Pr
   }
 }
 
-/** A host's own plan may have more warnings than the plan that the operator has approved. */
-async function askFor(context: CommandContext, { Hostname }: SwarmHost): Promise<void> {
-  if ((await confirm(context, `Switch ${Hostname}?`)) !== true) refuse("Not confirmed.");
+/** A host's own plan may have more warnings and refusals than the plan that the operator has approved. */
+async function readPlans(
+  context: CommandContext,
+  programs: HostPrograms,
+  { command, remoteFlags, flags }: AllHosts,
+  hosts: readonly SwarmHost[],
+): Promise<void> {
+  const others = hosts.filter(({ IsLocal }) => !IsLocal);
+  const names = hosts.map(({ Hostname }) => Hostname).join(", ");
+  await checkEach(others, [`Nothing was changed on ${names}.`], (host) =>
+    programs.skein(host, [command, "host", ...remoteFlags, "--plan"]),
+  );
+  if (others.length > 0 && flags.yes !== true) await ask(context, "Continue with these plans?");
+}
+
+async function ask(context: CommandContext, question: string): Promise<void> {
+  if ((await confirm(context, question)) !== true) refuse("Not confirmed.");
+}
+
+/** Reports the failures of all hosts together, followed by `advice`. */
+async function checkEach(
+  hosts: readonly SwarmHost[],
+  advice: readonly string[],
+  check: (host: SwarmHost) => Promise<void>,
+): Promise<void> {
+  await forEachItem(hosts, check).catch((cause: unknown) => {
+    if (exitCodeOf(cause) === EXIT.interrupted) throw cause;
+    refuse([messageOf(cause), ...advice].join("\n"));
+  });
 }
 
 /** Fails unless each login leads to its node. `leftOverFile` is set if the first host is from that file. */
@@ -84,28 +113,20 @@ async function checkHosts(
   hosts: readonly SwarmHost[],
   leftOverFile: string | undefined,
 ): Promise<void> {
-  const check = async (nodeId: string): Promise<void> => {
-    const host = hosts.find(({ NodeID }) => NodeID === nodeId);
-    if (!host || host.IsLocal) return;
+  const advice = [
+    "This run has changed nothing. Each host needs a running skeind, and a login as root or with sudo: see --ssh.",
+    ...(leftOverFile
+      ? [`If ${hosts[0]?.Hostname} has left the swarm, delete ${leftOverFile}.`]
+      : []),
+  ];
+  await checkEach(hosts, advice, async (host) => {
+    if (host.IsLocal) return;
     stdout.write(`Checking SSH to ${host.Hostname}\n`);
     const ids = await programs.nodeIds(host);
     // An unfinished switch comes first, and its host may be between two memberships.
     const isBetween = ids.length === 0 && host === hosts[0] && leftOverFile === undefined;
-    if (!ids.includes(nodeId) && !isBetween)
-      refuse(`${host.Hostname}: the login leads to a host that is not node ${nodeId}`);
-  };
-  await forEachItem(
-    hosts.map(({ NodeID }) => NodeID),
-    check,
-  ).catch((cause: unknown) => {
-    if (exitCodeOf(cause) === EXIT.interrupted) throw cause;
-    const advice = [
-      "This run has changed nothing. Each host needs a running skeind, and a login as root or with sudo: see --ssh.",
-      ...(leftOverFile
-        ? [`If ${hosts[0]?.Hostname} has left the swarm, delete ${leftOverFile}.`]
-        : []),
-    ];
-    refuse([messageOf(cause), ...advice].join("\n"));
+    if (!ids.includes(host.NodeID) && !isBetween)
+      refuse(`${host.Hostname}: the login leads to a host that is not node ${host.NodeID}`);
   });
 }
 

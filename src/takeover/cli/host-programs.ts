@@ -16,6 +16,7 @@ export interface SwarmHost {
   readonly Address: string;
   readonly Role: string;
   readonly IsLocal: boolean;
+  readonly IsUnfinished?: boolean;
 }
 
 /** Checks the value of `--ssh`. */

@@ -8,22 +8,15 @@ import { refuse, type CommandContext } from "../../cli/command.ts";
 import type { Swarm, SwarmSpec } from "../../cli/engine-api/swarm.ts";
 import { confirm } from "../../cli/commands/advice/confirm.ts";
 import { updateSwarm } from "../../cli/commands/swarm/update-request.ts";
+import type { SwarmHost } from "./host-programs.ts";
 
 export type Goal = "trial" | "skein" | "docker" | "undo";
-
-export interface PlannedHost {
-  readonly NodeID: string;
-  readonly Hostname: string;
-  readonly Address: string;
-  readonly Role: "manager" | "worker";
-  readonly IsLocal: boolean;
-}
 
 export interface SwitchPlan {
   readonly Lines: readonly string[];
   readonly IsAllowed: boolean;
   /** In the order of their switches. */
-  readonly Hosts: readonly PlannedHost[];
+  readonly Hosts: readonly SwarmHost[];
 }
 
 interface Step {
@@ -38,6 +31,7 @@ interface Step {
 }
 
 interface SwitchOptions {
+  readonly plan?: boolean | undefined;
   readonly pilotPort?: number | undefined;
   readonly keepSocket?: boolean | undefined;
 }
@@ -54,9 +48,9 @@ const HEARTBEAT_NS = 1e9;
 export function fetchPlan(
   { client, clock, interrupt: signal }: CommandContext,
   goal: Goal,
-  { hosts, pilotPort }: SwitchOptions & { readonly hosts: "all" | "own" },
+  { hosts, pilotPort, plan }: SwitchOptions & { readonly hosts: "all" | "own" },
 ): Promise<SwitchPlan> {
-  const query = { goal, pilotPort, all: hosts === "all" };
+  const query = { goal, pilotPort, all: hosts === "all", preview: plan };
   const backoff = (error: unknown, failureCount: number): number | undefined => {
     const isElection = reasonOf(error) === "noLeader" || reasonOf(error) === "notLeader";
     return isElection && failureCount * RETRY_MS < STALL_MS ? RETRY_MS : undefined;

@@ -46,6 +46,17 @@ export function takeoverLocalChecks(host: HostFacts, isEncrypted: boolean): read
   ];
 }
 
+/** The checks that a worker can make without a Skein manager. */
+export function earlyChecks(host: HostFacts, isEncrypted: boolean): readonly Finding[] {
+  return [
+    ...withEngineVolumes(takeoverLocalChecks(host, isEncrypted), host),
+    ...warn(
+      standaloneNames(host, ({ mountsSocket }) => mountsSocket),
+      "These containers restart, because they mount Docker's socket",
+    ),
+  ];
+}
+
 export function handbackLocalChecks(host: HostFacts): readonly Finding[] {
   return [
     ...diskCheck(host),

@@ -1,6 +1,6 @@
 import { counted } from "../../model/board/text.ts";
 import type { Finding } from "./findings.ts";
-import { isAllowed, type HostPlan, type Plan } from "./plan.ts";
+import type { HostPlan, Plan } from "./plan.ts";
 
 /** Longer lists end with the number of the others. */
 const MAX_NAMES = 50;
@@ -22,9 +22,20 @@ export function planLines(plan: Plan): readonly string[] {
     [`${title}: ${counted(hosts.length, "host")} from ${from} to ${to}${order}.`],
     ...hosts.map(hostLines),
     findings.length > 0 ? ["The whole swarm", ...findingLines(findings)] : [],
-    [...uninspectedLines(plan), verdictOf(plan)],
+    [
+      ...uninspectedLines(plan),
+      verdictOf([...findings, ...hosts.flatMap((host) => host.findings)]),
+    ],
   ];
   return sections.flatMap((lines, at) => (at > 0 && lines.length > 0 ? ["", ...lines] : lines));
+}
+
+export function earlyPlanLines(findings: readonly Finding[]): readonly string[] {
+  return [
+    'No Skein manager answers yet, so this worker checks only itself. "skein takeover --plan" on a manager shows the rest.',
+    ...findingLines(findings),
+    verdictOf(findings),
+  ];
 }
 
 function hostLines(host: HostPlan): readonly string[] {
@@ -66,9 +77,8 @@ function uninspectedLines({ direction, hosts }: Plan): readonly string[] {
   ];
 }
 
-function verdictOf(plan: Plan): string {
-  const findings = [...plan.findings, ...plan.hosts.flatMap((host) => host.findings)];
-  if (!isAllowed(plan))
+function verdictOf(findings: readonly Finding[]): string {
+  if (findings.some(isRefusal))
     return `Not possible yet: ${counted(findings.filter(isRefusal).length, "refusal")} above.`;
   const warned = findings.length > 0 ? `, with ${counted(findings.length, "warning")}` : "";
   return `Possible${warned}.`;

@@ -17,6 +17,7 @@ import {
 } from "../../model/generated/types.ts";
 import { STORE_PORT } from "../../images/model/reference.ts";
 import { LABELS } from "../../model/labels/table.ts";
+import { ENCRYPTED_OPTION } from "../../model/overlay-options.ts";
 import type { UnaryMethod } from "../../system/rpc.ts";
 import { ControlService } from "../../wire/generated/services.ts";
 import { diskVerdict } from "../../worker/diagnosis/diagnose.ts";
@@ -89,9 +90,9 @@ export interface HostProbe {
   readonly run: Run;
   readonly stateDirectory: string;
   /** Undefined unless a pilot is about to start on this host. */
-  readonly pilotPort: number | undefined;
-  /** From the plan. */
-  readonly wireGuardPort: number;
+  readonly pilotPort?: number | undefined;
+  /** Follows the swarm's data path port, which only managers know. */
+  readonly wireGuardPort?: number;
 }
 
 /** Changes nothing in the engine. The kernel is probed as by `skein doctor`. */
@@ -116,6 +117,16 @@ export async function gatherHostFacts(probe: HostProbe, signal: AbortSignal): Pr
   };
 }
 
+/** A worker's engine has only the overlays that its containers use. */
+export async function hasEncryptedOverlay(
+  engine: DockerHttp,
+  signal: AbortSignal,
+): Promise<boolean> {
+  const networks = (await engine.call({ path: "/networks" }, signal)).items();
+  const options = networks.map((each) => each.at("Options", ENCRYPTED_OPTION));
+  return options.some((option) => option.exists && option.text() !== "false");
+}
+
 function containerFactsOf(container: JsonView): ContainerFacts {
   const mounts = container.at("Mounts").items();
   return {
@@ -131,10 +142,9 @@ async function findBusyPorts(
   { run, pilotPort, wireGuardPort }: HostProbe,
   signal: AbortSignal,
 ): Promise<readonly BusyPort[]> {
-  const needed: NeededPort[] = [
-    { purpose: "encryption", protocol: "udp", port: wireGuardPort },
-    { purpose: "images", protocol: "tcp", port: STORE_PORT },
-  ];
+  const needed: NeededPort[] = [{ purpose: "images", protocol: "tcp", port: STORE_PORT }];
+  if (wireGuardPort !== undefined)
+    needed.push({ purpose: "encryption", protocol: "udp", port: wireGuardPort });
   if (pilotPort !== undefined) needed.push({ purpose: "pilot", protocol: "tcp", port: pilotPort });
   const busy: BusyPort[] = [];
   for (const port of needed) {

@@ -11,12 +11,15 @@ import type { Daemon } from "../../node/daemon.ts";
 import type { DaemonDeps } from "../../node/membership/start-member.ts";
 import { ACTIONS, unlockKeyOf, type ActionDeps } from "./actions.ts";
 import { EngineSwarm } from "./engine-swarm.ts";
-import { gatherHostFacts } from "./gather-facts.ts";
+import { gatherHostFacts, hasEncryptedOverlay, type HostProbe } from "./gather-facts.ts";
 import { isSealed, unsealed, type Identity } from "./identity.ts";
 import { Pilot } from "./pilot.ts";
+import type { HostFacts } from "../core/facts.ts";
+import { hasRefusal } from "../core/findings.ts";
+import { earlyChecks } from "../core/local-checks.ts";
 import { nextStep } from "../core/next-step.ts";
 import type { Observed } from "../core/observed.ts";
-import { planLines } from "../core/plan-lines.ts";
+import { earlyPlanLines, planLines } from "../core/plan-lines.ts";
 import { isAllowed, withHostFacts, type Direction } from "../core/plan.ts";
 import { stepText, waitAdvice } from "../core/step-text.ts";
 import { RecordFile } from "./record.ts";
@@ -77,6 +80,17 @@ export class Switch implements HostSwitch {
     using look = await this.#look(request);
     const { observed, contact } = look;
     const step = nextStep(request.goal, observed);
+    // Only a Skein manager gives a worker its plan.
+    const isEarly =
+      contact?.facts.role === NodeRole.WORKER &&
+      observed.agent === "docker" &&
+      observed.record === "none" &&
+      observed.swarm?.members.some(({ kind }) => kind === "skein") !== true;
+    if (isEarly && request.isPreview && request.goal === "skein" && request.hosts === "own") {
+      const isEncrypted = await hasEncryptedOverlay(this.#engine, this.#lifetime.signal);
+      const findings = earlyChecks(await this.#hostFacts({}), isEncrypted);
+      return { Lines: earlyPlanLines(findings), IsAllowed: !hasRefusal(findings), Hosts: [] };
+    }
     const isForAll = request.hosts === "all" && observed.swarm?.isManager === true;
     if (step.kind === "refuse" && !isForAll)
       throw new OperationalError("failedPrecondition", stepText(step));
@@ -88,26 +102,24 @@ export class Switch implements HostSwitch {
     const direction = directionOf(request);
     const partial = await contact.link.plan({ direction, nodeId, hosts: request.hosts });
     const needsPort = !observed.pilot && observed.swarm?.isManager === true;
-    const probe = {
-      engine: this.#engine,
-      run: realPrograms(this.#deps.clock),
-      stateDirectory: this.#deps.options.stateDirectory,
-      pilotPort: needsPort ? request.pilotPort : undefined,
-      wireGuardPort: partial.wireGuardPort,
-    };
-    const plan = withHostFacts(
-      partial,
-      nodeId,
-      await gatherHostFacts(probe, this.#lifetime.signal),
-    );
+    const pilotPort = needsPort ? request.pilotPort : undefined;
+    const facts = await this.#hostFacts({ pilotPort, wireGuardPort: partial.wireGuardPort });
+    const plan = withHostFacts(partial, nodeId, facts);
     const Hosts = plan.hosts.map((host) => ({
       NodeID: host.nodeId,
       Hostname: host.hostname,
       Address: host.address,
       Role: host.role,
       IsLocal: host.nodeId === nodeId,
+      IsUnfinished: host.isUnfinished,
     }));
     return { Lines: planLines(plan), IsAllowed: isAllowed(plan), Hosts };
+  }
+
+  #hostFacts(ports: Pick<HostProbe, "pilotPort" | "wireGuardPort">): Promise<HostFacts> {
+    const { stateDirectory } = this.#deps.options;
+    const probe = { engine: this.#engine, run: realPrograms(this.#deps.clock), stateDirectory };
+    return gatherHostFacts({ ...probe, ...ports }, this.#lifetime.signal);
   }
 
   async #step(request: SwitchRequest): Promise<StepJson> {

@@ -52,6 +52,13 @@ rigTest(
     t.regex(refused.stderr, /h3: .*Connection refused[^]*changed nothing/);
     await serveSsh(workers[1], manager);
 
+    await workers[1].sh("mv /usr/sbin/nft /root");
+    const unfit = await manager.attempt(`skein takeover ${ALL}`);
+    t.regex(unfit.stdout, /h3 \| +REFUSED +Skein cannot run overlay networks/);
+    t.regex(unfit.stderr, /Nothing was changed on h1, h2, h3/);
+    t.notRegex(await manager.sh("docker version"), /Skein/);
+    await workers[1].sh("mv /root/nft /usr/sbin");
+
     const stopped = await manager.attempt(`skein takeover ${ALL}`);
     t.log(stopped.stdout);
     t.regex(stopped.stderr, /--after ended with status 3\nStopped at host h2/);

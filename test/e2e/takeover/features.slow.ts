@@ -33,7 +33,10 @@ function usesOf(
     imageStore: [create("", stored), REMOVE, "image store"],
     tokens: ["token create --role viewer ci", "token revoke ci"],
     deployers: [`-H ${deployer} ${create("--label com.docker.stack.namespace=shop")}`, REMOVE],
-    proxy: [`proxy enable --detach --image ${stored}`, "proxy disable"],
+    proxy: [
+      `proxy enable --detach --acme-directory https://127.0.0.1/unused --image ${stored}`,
+      "proxy disable",
+    ],
   };
 }
 
