@@ -2,7 +2,9 @@ import { join } from "node:path";
 import { GATES } from "../../../src/model/node/feature-gate.ts";
 import { IMAGE } from "../rig/engine-image.ts";
 import { rigTests } from "../rig/guard.ts";
+import type { Host } from "../rig/host.ts";
 import { DEFAULT_ENGINE } from "../rig/newer-engine.ts";
+import { startRegistry } from "../rig/registry.ts";
 import { Rig } from "../rig/rig.ts";
 import { until } from "../rig/shell.ts";
 import { Daemon } from "../skein/daemon.ts";
@@ -12,17 +14,26 @@ import { IDLE } from "./workload.ts";
 const rigTest = await rigTests();
 
 const CREATE = "service create -d --no-resolve-image --stop-signal KILL";
-const create = (flags: string, image = IMAGE): string =>
-  `${CREATE} --name shop_app ${flags} ${image} sleep 9999`;
+const STACK = "com.docker.stack.namespace=shop";
 const REMOVE = "service rm shop_app";
 
 type Use = readonly [begin: string, end: string, refusal?: string];
 
+async function pushImage(host: Host): Promise<string> {
+  const image = `${await startRegistry(host)}/app:1`;
+  await host.docker("tag", IMAGE, image);
+  await host.docker("push", image);
+  return image;
+}
+
 /** The type makes each new gate need a row. A refusal names the feature's title by default. */
 function usesOf(
   deployer: string,
+  pushed: string,
   stored: string,
 ): Record<Exclude<keyof typeof GATES, "volumeHomes">, Use> {
+  const create = (flags: string, image = pushed): string =>
+    `${CREATE} --name shop_app ${flags} ${image} sleep 9999`;
   return {
     portAddresses: [create("--publish 127.0.0.1:8080:80"), REMOVE],
     canaries: [create("--update-canary 1"), REMOVE],
@@ -32,7 +43,7 @@ function usesOf(
     schedules: [create("--mode replicated-job --schedule @yearly"), REMOVE, "schedules"],
     imageStore: [create("", stored), REMOVE, "image store"],
     tokens: ["token create --role viewer ci", "token revoke ci"],
-    deployers: [`-H ${deployer} ${create("--label com.docker.stack.namespace=shop")}`, REMOVE],
+    deployers: [`-H ${deployer} ${create(`--label ${STACK} --container-label ${STACK}`)}`, REMOVE],
     proxy: [
       `proxy enable --detach --acme-directory https://127.0.0.1/unused --image ${stored}`,
       "proxy disable",
@@ -53,7 +64,8 @@ rigTest(
     await until("the node is ready", async () => (await skein("node ls")).includes("Ready"));
     const [stored] = /127\.0\.0\.1:2378\S+/.exec(await skein(`image push ${IMAGE}`))!;
 
-    for (const [name, [begin, end, refusal]] of Object.entries(usesOf(deployer, stored))) {
+    const uses = usesOf(deployer, await pushImage(host), stored);
+    for (const [name, [begin, end, refusal]] of Object.entries(uses)) {
       await skein(begin);
       const { stdout, stderr } = await daemon.skein("handback", "host", "--plan");
       t.regex(
@@ -78,7 +90,8 @@ rigTest(
     const engines = [DEFAULT_ENGINE, "newer", DEFAULT_ENGINE] as const;
     await using swarm = await DockerSwarm.up({ engines, managers: 2 });
     const flags = "--name db --replicas 3 --mount src=db{{.Task.Slot}},dst=/db --mount dst=/cache";
-    await swarm.cli(...`${CREATE} ${flags}`.split(" "), IMAGE, "sh", "-c", IDLE);
+    const image = await pushImage(swarm.rig.host(1));
+    await swarm.cli(...`${CREATE} ${flags}`.split(" "), image, "sh", "-c", IDLE);
     const before = await swarm.placement(3);
     for (const number of [1, 2, 3]) await swarm.takeover(number);
     await swarm.cli("swarm", "update", "--volumes", "home");
