@@ -3,7 +3,7 @@ import { GATES } from "../../../src/model/node/feature-gate.ts";
 import { IMAGE } from "../rig/engine-image.ts";
 import { rigTests } from "../rig/guard.ts";
 import type { Host } from "../rig/host.ts";
-import { DEFAULT_ENGINE } from "../rig/newer-engine.ts";
+import { DEFAULT_ENGINE, RECENT_ENGINE } from "../rig/newer-engine.ts";
 import { startRegistry } from "../rig/registry.ts";
 import { Rig } from "../rig/rig.ts";
 import { until } from "../rig/shell.ts";
@@ -87,7 +87,8 @@ rigTest(
 rigTest(
   "hand-back: two managers and a worker with homes finish, and can be taken over again",
   async (t) => {
-    const engines = [DEFAULT_ENGINE, "newer", DEFAULT_ENGINE] as const;
+    // Under a leader on 20.10, the second pilot would wait for a snapshot: a known limit in the manual.
+    const engines = [RECENT_ENGINE, "newer", DEFAULT_ENGINE] as const;
     await using swarm = await DockerSwarm.up({ engines, managers: 2 });
     const flags = "--name db --replicas 3 --mount src=db{{.Task.Slot}},dst=/db --mount dst=/cache";
     const image = await pushImage(swarm.rig.host(1));
