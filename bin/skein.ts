@@ -1,5 +1,5 @@
 #!/usr/bin/env node
-import { once } from "node:events";
+import { once, setMaxListeners } from "node:events";
 import { existsSync } from "node:fs";
 import { readFile } from "node:fs/promises";
 import { Writable } from "node:stream";
@@ -9,6 +9,9 @@ import { decodeText } from "../src/cli/format/decode-text.ts";
 import { runSkein } from "../src/cli/program.ts";
 import type { TextOutput, CliEnvironment } from "../src/cli/cli-environment.ts";
 import { realClock } from "../src/system/real/clock.ts";
+
+// Many requests and streams share one abort signal, which would trigger Node's leak warning.
+setMaxListeners(0);
 
 const interrupt = new AbortController();
 process.once("SIGINT", () => interrupt.abort());

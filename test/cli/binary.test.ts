@@ -54,3 +54,21 @@ test("build/bin/skein.js: SIGINT aborts a hanging request and exits with 130", a
 
   t.is(code, 130);
 });
+
+test("build/bin/skein.js: follows the logs of many services without a warning", async (t) => {
+  const TaskTemplate = { ContainerSpec: { TTY: true } };
+  const Labels = { "com.docker.stack.namespace": "shop" };
+  const services = Array.from({ length: 20 }, (_, index) => ({
+    ID: `s${index}`,
+    Spec: { Name: `shop_s${index}`, Labels, TaskTemplate },
+  }));
+  const routes: Record<string, Routes[string]> = { "GET /services": { json: services } };
+  for (const service of services) {
+    routes[`GET /services/${service.ID}`] = { json: service };
+    routes[`GET /services/${service.ID}/logs`] = { text: "." };
+  }
+
+  const result = await run(["compose", "-p", "shop", "logs", "-f"], routes);
+
+  t.deepEqual(result, { code: 0, stdout: ".".repeat(20), stderr: "" });
+});

@@ -1,4 +1,4 @@
-import { once, setMaxListeners } from "node:events";
+import { once } from "node:events";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { platform, tmpdir } from "node:os";
 import { join } from "node:path";
@@ -39,7 +39,6 @@ export const board = defineCommand({
       return;
     }
     await buffer(client.stream("/board")); // Fails here rather than in the browser.
-    setMaxListeners(0, interrupt); // Each forwarded request adds one.
     using tunnel = await openBoardTunnel(client, port);
     stdout.write(`${tunnel.url}\n`);
     stderr.write("The board is available at this address until Ctrl-C.\n");
