@@ -1,4 +1,4 @@
-import { mkdir, readdir, rename, rm } from "node:fs/promises";
+import { mkdir, readdir, rename, rm, rmdir } from "node:fs/promises";
 import { join } from "node:path";
 import { OperationalError } from "../../base/errors.ts";
 import { NodeRole } from "../../model/generated/types.ts";
@@ -178,7 +178,8 @@ export class StateDirectory {
       // On a full disk, or with a damaged file, a node that is interrupted here has to leave again.
       if (!(error instanceof OperationalError)) throw error;
     }
-    for (const name of [...MEMBERSHIP_FOLDERS, IMAGES]) {
+    await this.#removeBlobs();
+    for (const name of MEMBERSHIP_FOLDERS) {
       await rm(join(this.path, name), { recursive: true, force: true });
     }
     await rm(path, { force: true });
@@ -278,7 +279,14 @@ export class StateDirectory {
     await rm(join(this.path, CERTIFICATES, LOG_KEYS), { force: true });
     await this.#removeManagerCredentials();
     await rm(trash, { recursive: true, force: true });
-    await rm(join(this.path, IMAGES), { recursive: true, force: true });
+    await this.#removeBlobs();
+  }
+
+  /** The folder may be older than the node, and hold the user's files. */
+  async #removeBlobs(): Promise<void> {
+    const blobs = this.openBlobs();
+    for (const digest of await blobs.list()) await blobs.remove(digest);
+    await rmdir(join(this.path, IMAGES)).catch(() => undefined);
   }
 
   openBlobs(): BlobFiles {

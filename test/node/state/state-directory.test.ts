@@ -1,5 +1,13 @@
 import { execFile } from "node:child_process";
-import { mkdirSync, mkdtempSync, readdirSync, rmSync, truncateSync, writeFileSync } from "node:fs";
+import {
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  rmSync,
+  truncateSync,
+  writeFileSync,
+} from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { promisify } from "node:util";
@@ -8,6 +16,7 @@ import { OperationalError } from "../../../src/base/errors.ts";
 import { NodeRole } from "../../../src/model/generated/types.ts";
 import { StateDirectory } from "../../../src/node/state/state-directory.ts";
 import type { NodeState } from "../../../src/node/state/state-file.ts";
+import { Pilot } from "../../../src/takeover/node/pilot.ts";
 import { x509Certificates } from "../../../src/security/certificates.ts";
 import { realClock } from "../../../src/system/real/clock.ts";
 import { realLog } from "../../../src/system/real/log.ts";
@@ -176,4 +185,35 @@ test("state directory: loads a state file that an editor saved in another encodi
       t.deepEqual(await directory.load(), STATE);
     }
   }
+});
+
+for (const removal of ["removeMembership", "removeRaftLog"] as const) {
+  test(`state directory: ${removal} keeps backups and the user's files`, async (t) => {
+    const path = folder(t);
+    const directory = await open(t, path);
+    await directory.save(STATE);
+    const kept = ["images/vm.qcow2", "raft.copy/CURRENT", "takeover.backup"];
+    const files = [...kept, "raft/CURRENT", `images/${"a".repeat(64)}`];
+    for (const name of ["images", "raft", "raft.copy"]) mkdirSync(join(path, name));
+    for (const name of files) writeFileSync(join(path, name), "");
+
+    await directory[removal]();
+
+    t.deepEqual(
+      files.filter((name) => existsSync(join(path, name))),
+      kept,
+    );
+  });
+}
+
+test("state directory: erasing a pilot keeps its backup and the node's log", async (t) => {
+  const stateDirectory = folder(t);
+  for (const name of ["pilot", "raft"]) mkdirSync(join(stateDirectory, name));
+  writeFileSync(join(stateDirectory, "takeover.backup"), "");
+
+  await new Pilot({ options: { stateDirectory } } as ConstructorParameters<
+    typeof Pilot
+  >[0]).erase();
+
+  t.deepEqual(readdirSync(stateDirectory), ["raft", "takeover.backup"]);
 });
