@@ -8,13 +8,13 @@ const VOLUMES = `volumes:
   alias: {name: zz_pg}
   nfs: &nfs {driver_opts: {type: nfs, o: addr=nas, device: ":/pg"}}
   nfs2: *nfs`;
-/** The fixture runs no tasks, so an accepted deployment times out. */
+/** The fixture runs no tasks, so an accepted deployment with replicas times out. */
 const ACCEPTED = /has not converged/;
 
 /** Returns stderr. */
 async function up(swarm: SwarmFixture, services: string, ...flags: string[]): Promise<string> {
   const files = { "/zz/compose.yaml": `services: {${services}}\n${VOLUMES}` };
-  const args = ["up", "--wait-timeout", "60", ...flags];
+  const args = ["up", "--wait-timeout", services.includes(IDLE) ? "600" : "1", ...flags];
   return (await swarm.run(args, { files, folder: "/zz" })).stderr;
 }
 
@@ -22,7 +22,7 @@ async function service(swarm: SwarmFixture, key: string): Promise<Service> {
   return (await swarm.scene.get(`/services/zz_${key}`)).json() as Service;
 }
 
-const IDLE = "image: a, scale: 0, volumes: [/data]";
+const IDLE = "image: a, scale: 0, volumes: [/data], deploy: {update_config: {monitor: 1ms}}";
 
 for (const flag of ["-V", "--force-recreate"]) {
   test(`compose up: ${flag} SERVICE leaves its dependencies alone`, async (t) => {

@@ -96,7 +96,7 @@ async function chooseVolumes(
   const candidates = new Set(own);
   for (const service of removed) {
     for (const mount of service.Spec.TaskTemplate.ContainerSpec?.Mounts ?? []) {
-      const { Source: name = "", Target: target = "", VolumeOptions: options } = mount;
+      const { Source: name = "", Target: target, VolumeOptions: options } = mount;
       if (options?.Labels?.[STACK_LABEL] !== stack) continue;
       candidates.add(name);
       const isAnonymous = name === anonymousVolumeName(stack, keyOf(stack, service), target);
