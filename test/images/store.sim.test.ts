@@ -220,3 +220,16 @@ test.serial("image pull: a damaged blob is replaced from another manager", async
 
   t.is(digestOf(await cluster.sim.finish(scene.startPull("w1", digest))), digest);
 });
+
+test.serial("image deletion: a similar name keeps its tag and the same blobs", async (t) => {
+  const scene = await withImage({ managers: 1, workers: 0 });
+  const neighbour = imageOf("web2:1", "base", "one");
+  await scene.push("m1", neighbour);
+
+  await scene.push("m1", imageOf("web:1", "base", "two"));
+  await scene.do(scene.startRemove(WEB));
+
+  const names = (await scene.list()).map(({ image }) => `${image!.name}:${image!.tags.join()}`);
+  t.deepEqual(names.sort(), ["web2:1", "web:1"]);
+  t.deepEqual(scene.hostsWith(neighbour.record), ["m1"]);
+});

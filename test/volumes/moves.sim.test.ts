@@ -282,3 +282,17 @@ test.serial(
     t.deepEqual(scene.hostsWith("data"), ["w1", "w2"]);
   },
 );
+
+test.serial("volume rm and move --replace: volumes with similar names survive", async (t) => {
+  const scene = await withDatabase();
+  const neighbours = ["data.1", "data2", "shop_data"];
+  for (const host of ["w1", "w2"]) for (const name of neighbours) await scene.addCopy(name, host);
+
+  await scene.move("data", "w2");
+  t.is(await scene.move("data", "w1", { replace: true }), "");
+  t.is(await scene.removeVolume("data", { onlySuperseded: true }), "");
+  await scene.remove("db");
+  t.is(await scene.removeVolume("data"), "");
+
+  for (const host of ["w1", "w2"]) t.deepEqual(scene.volumesOn(host).names.toSorted(), neighbours);
+});

@@ -116,3 +116,14 @@ test("MemoryFiles: provide restores a deleted file", async (t) => {
     t.is(await readFile(files.pathOf("t1", "0"), "utf8"), "sesame");
   });
 });
+
+test("MemoryFiles: withdrawing a task keeps the files of one with a similar ID", async (t) => {
+  await inMemory(async (directory) => {
+    const files = new MemoryFiles(join(directory, "n1"));
+    for (const id of ["t10", "t1"]) await files.provide(id, [FILE]);
+
+    await files.withdraw("t1");
+
+    t.is(await readFile(files.pathOf("t10", "0"), "utf8"), "sesame");
+  });
+});

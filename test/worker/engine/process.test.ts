@@ -378,3 +378,20 @@ async function hasEnded(pid: string): Promise<boolean> {
   }
   return !(await isRunning(pid));
 }
+
+test("process engine: removing a task keeps another's directory, also through a link", async (t) => {
+  await withEngine(async (engine, directory) => {
+    const other = engineTask(shell("echo rows > table"));
+    const work = join(directory, other.id, "work");
+    const task = engineTask(shell(`ln -s ${work} link`));
+    for (const each of [other, task]) {
+      await engine.prepare(each);
+      await engine.start(each, NEVER);
+      await engine.wait(each, NEVER);
+    }
+
+    await engine.remove(task.id, NEVER);
+
+    t.is(await readFile(join(work, "table"), "utf8"), "rows\n");
+  });
+});
