@@ -1,6 +1,6 @@
 /** Defaults for arguments that released callers omit. */
 import type { runReconciler } from "../../src/manager/leader/reconciler.ts";
-import { mapArguments, withDefaults, addMethods } from "../wrap.ts";
+import { renamed, withMembers, mapArguments, withDefaults, addMethods } from "../wrap.ts";
 import type { rootFor } from "../../src/manager/control-api/root-change.ts";
 import type { loadAddresses } from "../../src/manager/leader/watch-addresses.ts";
 import type { GenericPool } from "../../src/scheduler/generic-resources.ts";
@@ -11,6 +11,7 @@ import type { DispatcherDeps } from "../../src/manager/dispatcher/dispatcher-dep
 import type { Scheduler } from "../../src/scheduler/scheduler.ts";
 import type { GroupCommit } from "../../src/manager/replicated-store/group-commit.ts";
 import type { assignmentMessages } from "../../src/manager/dispatcher/streams.ts";
+import type { createOverlays } from "../../src/manager/overlays/overlays.ts";
 import { TurnLimit } from "../../src/system/async/pacing.ts";
 
 export function wrapRunReconciler(current: typeof runReconciler): typeof runReconciler {
@@ -98,11 +99,22 @@ export function wrapAssignmentMessages(
   return mapArguments(
     current,
     (deps, options, session, signal, sendLimit = new TurnLimit(deps.clock, Infinity)) => [
-      deps,
+      deps.stops
+        ? withMembers(deps, { stops: renamed(deps.stops, "isHeld", "isStopDeferred") })
+        : deps,
       options,
       session,
       signal,
       sendLimit,
     ],
   );
+}
+
+export function wrapCreateOverlays(current: typeof createOverlays): typeof createOverlays {
+  return (deps) => {
+    const overlays = current(deps);
+    const { stops } = overlays;
+    Object.assign(stops, { isHeld: (taskId: string) => stops.isStopDeferred(taskId) });
+    return overlays;
+  };
 }

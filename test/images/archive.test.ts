@@ -27,7 +27,7 @@ function archiveOf(index: unknown): Promise<Buffer> {
 /** Returns the stored manifest. */
 async function receive(t: ExecutionContext, chunks: AsyncIterable<Buffer>): Promise<unknown> {
   const files = new BlobDirectory(temporaryFolder(t));
-  const upload = new Upload(files, new LocalBlobs(files, testStore().store).hold());
+  const upload = new Upload(files, new LocalBlobs(files, testStore().store).pin());
   await receiveArchive(upload, chunks);
   const { digest } = await upload.contents();
   return JSON.parse(String(await readDocument(files.read(digest, 0))));

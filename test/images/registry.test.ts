@@ -44,7 +44,7 @@ async function open(t: ExecutionContext) {
     organization: "",
   });
   const client = new BlobClient({ ...peers, clock, local: () => local });
-  const upload = new Upload(files, replica.blobs.hold());
+  const upload = new Upload(files, replica.blobs.pin());
   const port = await reservePort();
   const registry = new LoopbackRegistry(port, log);
   const sender = async (handler: RegistryHandler): Promise<Send> => {

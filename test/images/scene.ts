@@ -58,10 +58,10 @@ export class ImageScene {
     const member = must(this.cluster.memberOf(machine), `${machine.name} is down`);
     const manager = must(member.manager, `${machine.name} is no manager`);
     const { clock, entropy } = must(machine.process, `${machine.name} is down`);
-    const hold = manager.images.blobs.hold();
+    const pin = manager.images.blobs.pin();
     try {
       for (const bytes of blobs) {
-        if ((await hold.add(digestOf(bytes))) === undefined)
+        if ((await pin.add(digestOf(bytes))) === undefined)
           await writeBlob(manager.images.blobs.files, digestOf(bytes), [bytes]);
       }
       const deps: Parameters<typeof publishImage>[0] = {
@@ -80,7 +80,7 @@ export class ImageScene {
     } catch (error) {
       return messageOf(error);
     } finally {
-      hold.release();
+      pin.release();
     }
   }
 

@@ -28,7 +28,7 @@ export async function pushImage(
   const { manager, dialer } = deps;
   const { name, tag, control, onProgress } = request;
   const { blobs } = manager.images;
-  const upload = new Upload(blobs.files, blobs.hold());
+  const upload = new Upload(blobs.files, blobs.pin());
   try {
     onProgress(() => ({ step: "upload", bytes: upload.receivedBytes }));
     if (request.archive) {

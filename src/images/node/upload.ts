@@ -4,7 +4,7 @@ import { OperationalError } from "../../base/errors.ts";
 import type { ImageBlob, Platform, StoredImage } from "../../model/generated/types.ts";
 import { isDigest } from "../model/reference.ts";
 import { writeBlob, type BlobFiles, type BlobWriter } from "../../system/storage/blob-files.ts";
-import type { BlobHold } from "./store/local-blobs.ts";
+import type { BlobPin } from "./store/local-blobs.ts";
 import { parseManifest, parsePlatform, readDocument } from "./manifest.ts";
 import type { RegistryRequest } from "./registry.ts";
 
@@ -19,15 +19,15 @@ interface OpenBlob {
 export class Upload {
   receivedBytes = 0;
   readonly #files: BlobFiles;
-  readonly #hold: BlobHold;
+  readonly #pin: BlobPin;
   readonly #open = new Map<string, OpenBlob>();
   /** Digest of the manifest or index that the engine has tagged. */
   #root: string | undefined;
   #isClosed = false;
 
-  constructor(files: BlobFiles, hold: BlobHold) {
+  constructor(files: BlobFiles, pin: BlobPin) {
     this.#files = files;
-    this.#hold = hold;
+    this.#pin = pin;
   }
 
   async serve(call: RegistryRequest): Promise<void> {
@@ -55,7 +55,7 @@ export class Upload {
     const blobs = new Map<string, ImageBlob>();
     const platforms = new Map<string, Platform>();
     const add = async (each: string): Promise<void> => {
-      const size = await this.#hold.add(each);
+      const size = await this.#pin.add(each);
       if (size === undefined)
         throw new OperationalError("invalidArgument", `The engine did not send blob ${each}`);
       blobs.set(each, { digest: each, size });
@@ -79,18 +79,18 @@ export class Upload {
   async close(): Promise<void> {
     this.#isClosed = true;
     for (const { writer } of this.#open.values()) await writer.discard();
-    this.#hold.release();
+    this.#pin.release();
   }
 
   async #statBlob({ reference: digest, response }: RegistryRequest): Promise<void> {
-    const size = isDigest(digest) ? await this.#hold.add(digest) : undefined;
+    const size = isDigest(digest) ? await this.#pin.add(digest) : undefined;
     if (size === undefined) throw new ApiError(404, "blob not found");
     response.writeHead(200, { "Content-Length": size, "Docker-Content-Digest": digest }).end();
   }
 
   async #beginBlob(call: RegistryRequest): Promise<void> {
     const mounted = call.query.get("mount") ?? "";
-    if (isDigest(mounted) && (await this.#hold.add(mounted)) !== undefined) {
+    if (isDigest(mounted) && (await this.#pin.add(mounted)) !== undefined) {
       sendCreated(call, "blobs", mounted);
       return;
     }
@@ -116,7 +116,7 @@ export class Upload {
         this.receivedBytes += bytes.length;
       }
       if (digest !== null) {
-        if (isDigest(digest)) await this.#hold.add(digest);
+        if (isDigest(digest)) await this.#pin.add(digest);
         await blob.writer.commit(digest);
         sendCreated(call, "blobs", digest);
         return;
@@ -139,7 +139,7 @@ export class Upload {
   async addManifest(bytes: Buffer, isRoot: boolean): Promise<string> {
     parseManifest(bytes.toString());
     const digest = `sha256:${createHash("sha256").update(bytes).digest("hex")}`;
-    if ((await this.#hold.add(digest)) === undefined) {
+    if ((await this.#pin.add(digest)) === undefined) {
       await writeBlob(this.#files, digest, [bytes]);
       this.receivedBytes += bytes.length;
     }
@@ -159,7 +159,7 @@ export class Upload {
         this.receivedBytes += chunk.length;
       }
       const digest = `sha256:${hash.digest("hex")}`;
-      if ((await this.#hold.add(digest)) === undefined) await writer.commit(digest);
+      if ((await this.#pin.add(digest)) === undefined) await writer.commit(digest);
       return { digest, size };
     } finally {
       await writer.discard();

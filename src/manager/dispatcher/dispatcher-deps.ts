@@ -28,7 +28,7 @@ export interface DispatcherDeps extends Pick<Context, "clock" | "entropy" | "log
 
 /** Defers stopping a task until no node routes connections to it. */
 export interface StopGate {
-  isHeld(taskId: string): boolean;
+  isStopDeferred(taskId: string): boolean;
   /** Calls `listener` when a task may stop. Returns a function that unsubscribes. */
   onRelease(listener: (taskId: string) => void): () => void;
 }

@@ -157,13 +157,14 @@ function applyTaskChanges(
   for (const taskId of changedIds.concat(releasedIds)) {
     const task = find(taskId);
     if (task === undefined) assignments.remove(taskId);
-    else assignments.put(withHeldState(starts.apply(task, assignments.get(taskId)), stops), lookup);
+    else
+      assignments.put(withDeferredStop(starts.apply(task, assignments.get(taskId)), stops), lookup);
   }
 }
 
 /** Hides a stop or start from the agent until the other nodes have updated their routes. */
-function withHeldState(task: Task, stops: StopGate | undefined): Task {
-  if (stops?.isHeld(task.id) !== true) return task;
+function withDeferredStop(task: Task, stops: StopGate | undefined): Task {
+  if (stops?.isStopDeferred(task.id) !== true) return task;
   const { READY, RUNNING, COMPLETE } = TaskState;
   if (task.spec.attachment && task.status.state <= READY) return { ...task, desiredState: READY };
   return { ...task, desiredState: task.jobIteration ? COMPLETE : RUNNING };

@@ -32,12 +32,12 @@ import { Withdrawals } from "./withdrawals.ts";
 const BATCH_DELAY_MS = 5;
 /**
  * Stands for the HTTPS proxies among the nodes that a withdrawal waits for. They cache a task's
- * address and never acknowledge, so a task with a route is held until the limit.
+ * address and never acknowledge, so a routed task stops only at the limit.
  */
 const PROXIES = "proxies";
 
 /** Tasks of one commit that wait for the same nodes. */
-interface Hold {
+interface Deferral {
   readonly networkIds: readonly string[];
   readonly awaitsEngines: boolean;
   readonly awaitsProxies: boolean;
@@ -84,8 +84,8 @@ export class LeadingOverlays {
     this.#unsubscribe = store.onCommit((commit) => this.#onCommit(commit));
   }
 
-  isHeld(taskId: string): boolean {
-    return this.#withdrawals.isHeld(taskId);
+  isStopDeferred(taskId: string): boolean {
+    return this.#withdrawals.isStopDeferred(taskId);
   }
 
   async run(signal: AbortSignal): Promise<void> {
@@ -181,7 +181,7 @@ export class LeadingOverlays {
     );
     if (entries.length > 0) this.#version++;
     for (const entry of entries) this.#notifyWatchers(entry);
-    this.#hold(changes);
+    this.#deferStops(changes);
     for (const change of changes) {
       if (change.kind === "network" && change.action === "remove")
         this.#sentNetworkIds.delete(change.object.id);
@@ -206,8 +206,8 @@ export class LeadingOverlays {
    * Defers stopping tasks until the nodes on their networks no longer route to them, and starting
    * standalone containers until those nodes can route replies to them.
    */
-  #hold(changes: readonly Change[]): void {
-    const groups = new Map<string, Hold>();
+  #deferStops(changes: readonly Change[]): void {
+    const groups = new Map<string, Deferral>();
     for (const change of changes) {
       if (change.kind !== "task" || !(isStopRequest(change) || isNewReservation(change))) continue;
       const { id, nodeId, networks } = change.object;
@@ -223,11 +223,11 @@ export class LeadingOverlays {
     for (const { networkIds, awaitsEngines, awaitsProxies, taskIds } of groups.values()) {
       const nodeIds = networkIds.flatMap((id) => this.#awaitedNodeIds(id, awaitsEngines));
       if (awaitsProxies) nodeIds.push(PROXIES);
-      this.#withdrawals.hold(taskIds, nodeIds, this.#version);
+      this.#withdrawals.deferStops(taskIds, nodeIds, this.#version);
     }
   }
 
-  /** Engines acknowledge nothing, so a hold that awaits one lasts until its time limit. */
+  /** Engines acknowledge nothing, so a deferral that awaits one lasts until its time limit. */
   #awaitedNodeIds(networkId: string, awaitsEngines: boolean): readonly string[] {
     return [...this.#usage.on(networkId).nodes].filter(
       (nodeId) =>

@@ -10,9 +10,9 @@ import type { Store } from "../store/store.ts";
 import { LeadingOverlays } from "./leading-overlays.ts";
 
 /** Tasks whose stop request must not be sent to the agent yet. */
-export interface HeldStops {
+export interface DeferredStops {
   /** True while some node still routes connections to the task. */
-  isHeld(taskId: string): boolean;
+  isStopDeferred(taskId: string): boolean;
   /** Calls `listener` when a task may stop. Returns a function that unsubscribes. */
   onRelease(listener: (taskId: string) => void): () => void;
 }
@@ -22,7 +22,7 @@ export interface Overlays {
   readonly routes: readonly Route[];
   /** The subset of `routes` called on behalf of API users. */
   readonly readerRoutes: readonly Route[];
-  readonly stops: HeldStops;
+  readonly stops: DeferredStops;
   /** Runs until `signal` aborts. Must not be called concurrently. */
   run(signal: AbortSignal): Promise<void>;
 }
@@ -64,7 +64,7 @@ export function createOverlays(deps: OverlaysDeps): Overlays {
       }),
     ],
     stops: {
-      isHeld: (taskId) => term.state?.isHeld(taskId) === true,
+      isStopDeferred: (taskId) => term.state?.isStopDeferred(taskId) === true,
       onRelease: (listener) => {
         listeners.add(listener);
         return () => listeners.delete(listener);

@@ -26,12 +26,12 @@ export class Withdrawals {
     this.#onRelease = onRelease;
   }
 
-  isHeld(taskId: string): boolean {
+  isStopDeferred(taskId: string): boolean {
     return this.#deferred.has(taskId);
   }
 
-  /** Holds the tasks until all of the nodes have applied `version`. */
-  hold(taskIds: readonly string[], nodeIds: Iterable<string>, version: number): void {
+  /** Defers the stops until all of the nodes have applied `version`. */
+  deferStops(taskIds: readonly string[], nodeIds: Iterable<string>, version: number): void {
     const pendingNodeIds = new Set(nodeIds);
     if (pendingNodeIds.size === 0 || taskIds.length === 0) return;
     const cancel = this.#clock.after(WITHDRAWAL_LIMIT_MS, () => this.#release(withdrawal));
@@ -54,7 +54,7 @@ export class Withdrawals {
     this.onApplied(nodeId, Infinity);
   }
 
-  /** Drops all holds without calling `onRelease`. */
+  /** Drops all deferrals without calling `onRelease`. */
   close(): void {
     for (const { cancel } of this.#deferred.values()) cancel();
     this.#deferred.clear();

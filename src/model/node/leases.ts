@@ -37,7 +37,7 @@ export function deadlineOf(task: Task, stopAtMs: number): Deadline {
 }
 
 /** Returns how long after a renewal the managers assume that the task may still run. */
-export function holdMsOf(task: Task, leaseMs: number): number {
+export function leaseLifetimeMs(task: Task, leaseMs: number): number {
   return Math.ceil((leaseMs + graceMsOf(task)) * MAX_CLOCK_RATIO) + KILL_MARGIN_MS;
 }
 

@@ -64,7 +64,7 @@ export class StartGate {
     this.#blocked.delete(taskId);
     this.#dropStray(taskId);
     this.#vacate(taskId);
-    this.#releaseHeld();
+    this.#releaseWaiting();
   }
 
   /** Replaces the strays with those of the engine's latest list. Unknown tasks are undefined. */
@@ -82,7 +82,7 @@ export class StartGate {
     }
     assert(this.#unknownCount <= this.#strays.size, "every unknown container is a stray");
     this.#hasListed = true;
-    this.#releaseHeld();
+    this.#releaseWaiting();
   }
 
   #dropStray(taskId: string): void {
@@ -95,7 +95,7 @@ export class StartGate {
     for (const waitingId of this.#order.vacate(taskId)) this.#wake(waitingId);
   }
 
-  #releaseHeld(): void {
+  #releaseWaiting(): void {
     if (!this.#hasListed || this.#unknownCount > 0) return;
     for (const taskId of this.#blocked) this.#wake(taskId);
     this.#blocked.clear();

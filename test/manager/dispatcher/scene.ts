@@ -67,7 +67,7 @@ export class ManagerHost {
         leaderlessMs: () => scene.leaderlessMs,
         tookOver: () => scene.tookOver,
         stops: {
-          isHeld: (taskId) => scene.held.has(taskId),
+          isStopDeferred: (taskId) => scene.held.has(taskId),
           onRelease: (listener) => {
             scene.release = listener;
             return () => undefined;

@@ -236,10 +236,10 @@ test.serial(
     await cluster.updateService("a", withReplicas(2));
     await cluster.sim.advance(50);
     const stoppingTask = cluster.tasks("a").find(({ desiredState }) => desiredState > 512)!;
-    t.true(overlays.isHeld(stoppingTask.id));
+    t.true(overlays.isStopDeferred(stoppingTask.id));
     t.is(first.serving.length, 2);
     overlays.onApplied("n2", second.changes.at(-1)!.version);
-    t.false(overlays.isHeld(stoppingTask.id));
+    t.false(overlays.isStopDeferred(stoppingTask.id));
     t.deepEqual(released, [stoppingTask.id]);
 
     await cluster.updateService("a", withReplicas(1));
@@ -268,7 +268,7 @@ test.serial("overlays: only a Skein node's task waits for a Docker Engine", asyn
     await cluster.setNode(id, (current) => ({ ...current, description }));
   }
   const waiting = (): string[] =>
-    cluster.tasks("a").flatMap(({ id, nodeId }) => (overlays.isHeld(id) ? nodeId : []));
+    cluster.tasks("a").flatMap(({ id, nodeId }) => (overlays.isStopDeferred(id) ? nodeId : []));
 
   await cluster.updateService("a", withReplicas(0));
   await cluster.sim.advance(1900);
@@ -326,7 +326,7 @@ test.serial(
     for (const id of ["plain", "netted"]) await cluster.updateService(id, withReplicas(0));
     await cluster.sim.advance(20);
     for (const id of ["plain", "netted"]) {
-      for (const task of cluster.tasks(id)) t.false(overlays.isHeld(task.id));
+      for (const task of cluster.tasks(id)) t.false(overlays.isStopDeferred(task.id));
     }
   },
 );
@@ -378,6 +378,6 @@ test.serial("overlays: incremental changes produce the same state as a full sync
       await cluster.sim.advance(50);
       t.deepEqual(incremental, fresh.snapshot, `${id} of seed ${seed}`);
     }
-    t.false(cluster.tasks("s0").some(({ id }) => overlays.isHeld(id)));
+    t.false(cluster.tasks("s0").some(({ id }) => overlays.isStopDeferred(id)));
   });
 });

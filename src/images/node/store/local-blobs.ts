@@ -6,7 +6,7 @@ import { writeBlob, type BlobFiles } from "../../../system/storage/blob-files.ts
 import type { BlobClient } from "./blob-client.ts";
 
 /** Keeps the blobs of an upload, which the catalog does not name yet. */
-export interface BlobHold {
+export interface BlobPin {
   /** Keeps the blob, also if it is written later. Returns its size if it exists. */
   add(digest: string): Promise<number | undefined>;
   release(): void;
@@ -18,7 +18,7 @@ interface Download {
 }
 
 /**
- * A manager's blobs. A blob is deleted only if neither the catalog nor a hold names it. So once one
+ * A manager's blobs. A blob is deleted only if neither the catalog nor a pin names it. So once one
  * of them does, and `sizeOf` has found the blob, it stays.
  */
 export class LocalBlobs {
@@ -26,7 +26,7 @@ export class LocalBlobs {
   /** Set when a blob may have become missing or unused. */
   readonly changed = new Wake();
   readonly #store: Store;
-  readonly #holds = new Set<ReadonlySet<string>>();
+  readonly #pins = new Set<ReadonlySet<string>>();
   readonly #downloads = new Map<string, Download>();
   #wanted: ReadonlySet<string> | undefined;
   #deletion: Promise<unknown> | undefined;
@@ -51,16 +51,16 @@ export class LocalBlobs {
     return this.files.sizeOf(digest);
   }
 
-  hold(): BlobHold {
+  pin(): BlobPin {
     const digests = new Set<string>();
-    this.#holds.add(digests);
+    this.#pins.add(digests);
     return {
       add: (digest) => {
         digests.add(digest);
         return this.sizeOf(digest);
       },
       release: () => {
-        this.#holds.delete(digests);
+        this.#pins.delete(digests);
         this.changed.set();
       },
     };
@@ -70,7 +70,7 @@ export class LocalBlobs {
   async deleteUnused(digests: readonly string[]): Promise<void> {
     for (const digest of digests) {
       this.#wanted ??= this.#store.view(wantedBlobs);
-      if (this.#wanted.has(digest) || [...this.#holds].some((hold) => hold.has(digest))) continue;
+      if (this.#wanted.has(digest) || [...this.#pins].some((pin) => pin.has(digest))) continue;
       const deletion = this.files.remove(digest);
       this.#deletion = deletion.catch(() => undefined);
       await deletion;

@@ -1,7 +1,12 @@
 import { durationText } from "../../../model/duration-text.ts";
 import type { Service, Task, TaskLease } from "../../../model/generated/types.ts";
 import { patienceMs } from "../../../model/labels/service-options.ts";
-import { LEASE_WAIT, MIN_LEASE_MS, holdMsOf, needsLease } from "../../../model/node/leases.ts";
+import {
+  LEASE_WAIT,
+  MIN_LEASE_MS,
+  leaseLifetimeMs,
+  needsLease,
+} from "../../../model/node/leases.ts";
 import { nodeName, type ClusterView } from "../explain/cluster-view.ts";
 import { isLive, isWanted } from "../task-order.ts";
 import { updatesStartFirst } from "./replacement.ts";
@@ -33,7 +38,7 @@ export function newLease(view: ClusterView, task: Task, service: Service): TaskL
     serviceName: service.spec.annotations.name.toLowerCase(),
     slot: task.slot,
     leaseMs,
-    holdMs: holdMsOf(task, leaseMs),
+    holdMs: leaseLifetimeMs(task, leaseMs),
   };
 }
 

@@ -262,8 +262,8 @@ test("reservation: the leader holds it until the nodes on its network have appli
   await sim.finish(scene.start("c2"));
 
   const { id } = scene.stored.find(({ annotations }) => annotations?.name === "c2")!;
-  t.true(overlays.isHeld(id));
+  t.true(overlays.isStopDeferred(id));
   const next = await sim.finish(changes.next());
   if (next.done !== true) overlays.onApplied("n1", next.value.version);
-  t.false(overlays.isHeld(id));
+  t.false(overlays.isStopDeferred(id));
 });
