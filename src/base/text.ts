@@ -9,6 +9,12 @@ export function textBefore(text: string, separator: string): string {
   return at < 0 ? text : text.slice(0, at);
 }
 
+/** Formats `a, b and 3 more`. */
+export function listNames(names: readonly string[], max = 5): string {
+  const rest = names.length > max ? ` and ${names.length - max} more` : "";
+  return names.slice(0, max).join(", ") + rest;
+}
+
 const ELLIPSIS = " … ";
 
 /**

@@ -3,8 +3,7 @@ import type { Task } from "../engine-api/task.ts";
 import { filterQuery } from "../flags/filter-flag.ts";
 import type { EngineClient } from "./client.ts";
 import { LABELS } from "../../model/labels/table.ts";
-
-const MAX_NAMES = 5;
+import { listNames } from "../../base/text.ts";
 
 /**
  * Returns a warning if the nodes of overlay tasks use different IP versions for their tunnels.
@@ -43,7 +42,5 @@ function addressOf({ Description, Status }: Node): string {
 }
 
 function namesOf(nodes: readonly Node[]): string {
-  const names = [...new Set(nodes.map((node) => node.Description.Hostname ?? node.ID))].sort();
-  const rest = names.length > MAX_NAMES ? ` and ${names.length - MAX_NAMES} more` : "";
-  return names.slice(0, MAX_NAMES).join(", ") + rest;
+  return listNames([...new Set(nodes.map((node) => node.Description.Hostname ?? node.ID))].sort());
 }

@@ -5,6 +5,7 @@ import type { Service } from "../engine-api/service.ts";
 import type { Task } from "../engine-api/task.ts";
 import { timeOrder } from "../format/ago.ts";
 import { isCurrent } from "./task-failure.ts";
+import { listNames } from "../../base/text.ts";
 
 /** Longest list of node names in a message. */
 const MAX_NAMES = 3;
@@ -145,7 +146,7 @@ function lostTasks(
 export function describeDownNodes({ lost = [] }: Assessment): string | undefined {
   const names = [...new Set(lost.flatMap(({ node, isAwaited }) => (isAwaited ? node : [])))];
   if (names.length === 0) return undefined;
-  return `${listNames(names)} ${names.length === 1 ? "is" : "are"} down`;
+  return `${listNames(names, MAX_NAMES)} ${names.length === 1 ? "is" : "are"} down`;
 }
 
 /** Names the nodes that pull an update's image. `tasks` are the old tasks, which have the label. */
@@ -159,12 +160,7 @@ export function describePulls(
   const names = nodes
     .filter(({ ID: id }) => nodeIds.has(id))
     .map((node) => node.Description.Hostname ?? node.ID);
-  return names.length === 0 ? undefined : `pulling on ${listNames(names.sort())}`;
-}
-
-function listNames(names: readonly string[]): string {
-  const more = names.length > MAX_NAMES ? ` and ${names.length - MAX_NAMES} more` : "";
-  return `${names.slice(0, MAX_NAMES).join(", ")}${more}`;
+  return names.length === 0 ? undefined : `pulling on ${listNames(names.sort(), MAX_NAMES)}`;
 }
 
 /** Picks one task per slot: lowest desired state first, then lowest actual state. */

@@ -6,6 +6,7 @@ import { ExitError } from "../exit.ts";
 import { filterQuery } from "../flags/filter-flag.ts";
 import { nameTasks } from "../client/task-names.ts";
 import { inBackground, poll } from "./poll.ts";
+import { counted } from "../../model/board/text.ts";
 
 const POLL_MS = 500;
 const NS_PER_MS = 1e6;
@@ -27,7 +28,8 @@ export async function waitUntilDrained(
   const read = () => tasksLeft(context, node.ID);
   let lastLine = "";
   const remaining = await poll(context, options, read, (tasks) => {
-    const line = tasks.length === 0 ? `${name} is empty` : `${name}: ${countOf(tasks)} left`;
+    const line =
+      tasks.length === 0 ? `${name} is empty` : `${name}: ${counted(tasks.length, "task")} left`;
     if (line !== lastLine) stdout.write(`${line}\n`);
     lastLine = line;
     return tasks.length === 0 || clock.monotonicMs() >= endMs;
@@ -40,10 +42,6 @@ async function tasksLeft({ client }: CommandContext, nodeId: string): Promise<re
   const filters = filterQuery([["node", nodeId]]);
   const tasks = await client.get<Task[]>("/tasks", { filters });
   return tasks.filter(({ Status: status }) => !ENDED_STATES.includes(status.State));
-}
-
-function countOf(tasks: readonly Task[]): string {
-  return `${tasks.length} task${tasks.length === 1 ? "" : "s"}`;
 }
 
 async function timeoutError(
@@ -59,7 +57,7 @@ async function timeoutError(
   const more =
     remaining.length > MAX_LISTED_TASKS ? `, and ${remaining.length - MAX_LISTED_TASKS} more` : "";
   return new ExitError(
-    `${name} still has ${countOf(remaining)} after ${formatDuration(timeout)}: ${descriptions.join(", ")}${more}\n` +
+    `${name} still has ${counted(remaining.length, "task")} after ${formatDuration(timeout)}: ${descriptions.join(", ")}${more}\n` +
       `The operation continues in background: use '${program} node ps ${name}' to check progress.`,
   );
 }

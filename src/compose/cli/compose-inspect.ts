@@ -9,7 +9,7 @@ import { sortServices } from "../../cli/format/objects/service-rows.ts";
 import { isCurrent } from "../../cli/progress/task-failure.ts";
 import { readProjectName, type ProjectFlags } from "./files/read-project.ts";
 import { listStackObjects } from "./stack/stack-labels.ts";
-import { keyOf } from "./up/project-services.ts";
+import { composeNameOf } from "./up/project-services.ts";
 import { listTasks, TASK_LISTING_FLAGS } from "../../cli/format/listing-flags.ts";
 import { LOG_FLAGS, printLogs } from "../../cli/commands/service/service-logs.ts";
 import { PROJECT_FLAGS } from "./project-flags.ts";
@@ -94,7 +94,7 @@ async function findServices(
   const stack = await readProjectName(context, flags);
   const all = sortServices(await listStackObjects<Service>(context.client, "services", stack));
   const isNamed = (service: Service, key: string): boolean =>
-    [keyOf(stack, service), ownerOf(keyOf(stack, service))].includes(key);
+    [composeNameOf(stack, service), ownerOf(composeNameOf(stack, service))].includes(key);
   for (const key of keys.filter((each) => !all.some((service) => isNamed(service, each)))) {
     refuse(
       `project ${stack} has no deployed service ${key}: list them with 'skein stack services ${stack}'`,

@@ -14,7 +14,7 @@ import {
   sendLocalImage,
   warnOfOtherPlatforms,
 } from "./push-image.ts";
-import { stackImageName, usesOwnEngine } from "./own-engine.ts";
+import { stackImageName, buildsOnClient } from "./own-engine.ts";
 
 const NO_BUILDER =
   'build: needs Docker\'s CLI with its buildx plugin on this machine, and "docker buildx version" fails. ' +
@@ -51,7 +51,7 @@ export async function buildProject(
   const stored = await listImages(context);
   const images = [...new Set(sources.values())];
   const targets = images.flatMap((image) => built.get(image)?.name ?? []);
-  const [isOwn, isDeployer] = [await usesOwnEngine(context), await context.client.isDeployer()];
+  const [isOwn, isDeployer] = [await buildsOnClient(context), await context.client.isDeployer()];
   const nameOf = (source: string): string =>
     isDeployer ? stackImageName(project.name, source) : source;
   const fresh = images.filter((image) => !noBuild && built.has(image));
@@ -190,7 +190,7 @@ async function bake(
     stdout.resume();
     return exitCode.catch(ignoreNotFound);
   };
-  const exitCode = (await usesOwnEngine(context))
+  const exitCode = (await buildsOnClient(context))
     ? await run({ isOwnEngine: true })
     : await withDockerHost(context, (host) => run({ host }));
   if (exitCode === 0) return;

@@ -9,7 +9,7 @@ export interface ImageInspection {
 }
 
 /** A deployer may not use the manager's engine, and Docker's builder would not send a token. */
-export async function usesOwnEngine({ client }: CommandContext): Promise<boolean> {
+export async function buildsOnClient({ client }: CommandContext): Promise<boolean> {
   return client.hasToken || (await client.isDeployer());
 }
 

@@ -1,6 +1,5 @@
 import { OperationalError, ignoreNotFound, reasonOf } from "../../base/errors.ts";
 import { jsonLines } from "../../cli/client/json-lines.ts";
-import { listOf } from "../../model/node/feature-gate.ts";
 import { goArchitecture } from "../../model/task/requirements.ts";
 import { refuse, type CommandContext } from "../../cli/command.ts";
 import type { Image, PushLine, PushProgress, PushedImage } from "./image-types.ts";
@@ -10,6 +9,7 @@ import { escapeForTerminal } from "../../cli/format/terminal-text.ts";
 import { startDocker } from "./docker-cli.ts";
 import { inspectOwnImage } from "./own-engine.ts";
 import { splitReference } from "../model/reference.ts";
+import { listNames } from "../../base/text.ts";
 
 export const IMAGES_PATH = "/skein/images";
 /** Interval of progress lines where they cannot be overwritten. */
@@ -122,7 +122,7 @@ export async function warnOfOtherPlatforms(
   for (const { Name, Platforms } of images) {
     const others = nodes.filter(({ platform }) => !Platforms.includes(platform));
     if (others.length === 0 || Platforms.length === 0) continue;
-    const names = listOf(others.map(({ name, platform }) => `${name} (${platform})`).sort());
+    const names = listNames(others.map(({ name, platform }) => `${name} (${platform})`).sort());
     const all = [...new Set(nodes.map(({ platform }) => platform))].sort();
     const text = `${Name} is for ${Platforms.join(", ")}, so it gets no tasks on ${names}. ${remedy(all)}`;
     stderr.write(`WARNING: ${escapeForTerminal(stderr, text)}\n`);

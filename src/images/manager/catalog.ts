@@ -11,7 +11,7 @@ import {
 import { holdersOf } from "../model/availability.ts";
 import { imageKey, isDigest, isImageName, isTag } from "../model/reference.ts";
 import { needsImage, servicesByImage } from "../model/retention.ts";
-import { GATES, listOf } from "../../model/node/feature-gate.ts";
+import { GATES } from "../../model/node/feature-gate.ts";
 import { displayName } from "../../model/node/node-name.ts";
 import { taskName } from "../../model/task/task-name.ts";
 import { timestampOf } from "../../model/time.ts";
@@ -26,6 +26,7 @@ import {
   type ControlDeps,
   type ManagerMember,
 } from "../../manager/control-api/control-deps.ts";
+import { listNames } from "../../base/text.ts";
 
 /** Bounds the catalog, which every manager keeps in memory. Pushes in progress count too. */
 export const MAX_IMAGES = 2000;
@@ -132,7 +133,7 @@ function removeImage(tx: WriteTx, key: string): void {
   const services = servicesByImage(tx.services.all()).get(key);
   if (services) {
     precondition(
-      `image ${key} is needed by service ${listOf(services.toSorted())}, now or for a rollback`,
+      `image ${key} is needed by service ${listNames(services.toSorted())}, now or for a rollback`,
     );
   }
   const task = tx.tasks.all().find((each) => needsImage(each, key));

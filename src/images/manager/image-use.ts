@@ -11,12 +11,12 @@ import {
 import { availabilityOf } from "../model/availability.ts";
 import { imageKey, imageKeyOf, refersTo, splitReference } from "../model/reference.ts";
 import { imagesOnlyOn } from "../model/retention.ts";
-import { listOf } from "../../model/node/feature-gate.ts";
 import { displayName } from "../../model/node/node-name.ts";
 import { proxySettings } from "../../model/proxy/settings.ts";
 import { IMAGES, storedImages } from "./image-records.ts";
 import type { ReadTx } from "../../manager/store/store.ts";
 import { precondition } from "../../manager/validation/refuse.ts";
+import { listNames } from "../../base/text.ts";
 
 /**
  * Checks that the store has the spec's image, and adds the digest and platforms to a tag. Call it in
@@ -61,7 +61,7 @@ export function checkImagesKept(tx: ReadTx, node: Node): void {
   );
   if (lost.length === 0) return;
   precondition(
-    `${displayName(node)} has the only copy of ${listOf(lost.map(imageKey))}: ` +
+    `${displayName(node)} has the only copy of ${listNames(lost.map(imageKey))}: ` +
       'try again when "skein image ls" shows a second one, or remove the image',
   );
 }

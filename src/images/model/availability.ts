@@ -4,8 +4,8 @@ import {
   type Node,
   type StoredImage,
 } from "../../model/generated/types.ts";
-import { listOf } from "../../model/node/feature-gate.ts";
 import { displayName } from "../../model/node/node-name.ts";
+import { listNames } from "../../base/text.ts";
 
 export interface Availability {
   /** False if no node can pull the image now. */
@@ -29,7 +29,7 @@ export function availabilityOf(
   nodeOf: (id: string) => Node | undefined,
 ): Availability {
   const holders = holdersOf(image, nodeOf);
-  const names = listOf(holders.map(displayName).sort());
+  const names = listNames(holders.map(displayName).sort());
   const subject = `Image ${image.name}`;
   if (holders.some(({ status }) => status.state !== NodeStatus_State.DOWN))
     return { isAvailable: true, sentence: `${subject} is stored on ${names}.` };

@@ -30,7 +30,7 @@ export interface ObjectTypes {
 
 export type ObjectKind = keyof ObjectTypes;
 
-/** One object created, updated or removed in a commit. Objects are frozen. */
+/** One object created, updated or removed in a commit. */
 export type ChangeOf<K extends ObjectKind> = {
   readonly kind: K;
   /** The new version, or the last version of a removed object. */
@@ -122,7 +122,7 @@ export interface UpdateOptions {
 
 /** The client interface of the replicated store. */
 export interface Store {
-  /** Reads committed state. Stored objects are frozen, so callers may keep references to them. */
+  /** Reads committed state. Stored objects never change, so callers may keep references to them. */
   view<T>(read: (tx: ReadTx) => T): T;
   /**
    * Runs `change` on the latest state and resolves with its result once the writes are committed

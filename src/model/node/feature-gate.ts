@@ -16,6 +16,7 @@ import { recordsHomes } from "../task/named-volumes.ts";
 import { tokenNames } from "../../access/model/api-token.ts";
 import { FEATURES, announces, type Feature } from "./features.ts";
 import { isScheduledJob } from "../task/service-mode.ts";
+import { listNames } from "../../base/text.ts";
 
 /** Refuses a feature while a node would ignore or misread it. Released features are never gated. */
 export interface Gate {
@@ -117,9 +118,6 @@ function asksForHomes(labels: Labels | undefined): boolean {
   return LABELS.volumes.find(labels) === "home";
 }
 
-/** Keeps messages short. */
-const MAX_NAMES = 5;
-
 /** The parts of a node that a gate reads. The CLI builds them from Docker's JSON. */
 export interface GatedNode {
   readonly id: string;
@@ -210,7 +208,7 @@ function tokenUses(resources: readonly Resource[]): readonly FeatureUse[] {
 }
 
 export function describeUse({ gate, serviceNames }: FeatureUse): string {
-  return `${gate.feature.title} (used by ${listOf(serviceNames.toSorted())})`;
+  return `${gate.feature.title} (used by ${listNames(serviceNames.toSorted())})`;
 }
 
 /** Nodes that joined, or were downgraded, after a feature came into use. */
@@ -253,10 +251,5 @@ function listOfNodes(nodes: readonly GatedNode[]): string {
     const state = labels === undefined ? " (not connected yet)" : isDown ? " (down)" : "";
     return `${isManager ? "manager" : "worker"} ${hostname === "" ? id : hostname}${state}`;
   });
-  return listOf(names.sort());
-}
-
-export function listOf(names: readonly string[]): string {
-  const rest = names.length > MAX_NAMES ? ` and ${names.length - MAX_NAMES} more` : "";
-  return names.slice(0, MAX_NAMES).join(", ") + rest;
+  return listNames(names.sort());
 }

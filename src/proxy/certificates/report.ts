@@ -8,11 +8,11 @@ import {
   type ProxyProblem,
   type SiteCertificate,
 } from "../../model/generated/types.ts";
-import { listOf } from "../../model/node/feature-gate.ts";
 import { DAY_MS, isRateLimit, retryAtMs } from "./failures.ts";
 import { OWN, isDirectory, issuerFor, ownCertificateFor } from "./issuers.ts";
 import { remedyFor, type NodeAddress } from "./remedies.ts";
 import { obstacleOf, type CertificateState } from "./state.ts";
+import { listNames } from "../../base/text.ts";
 
 /** A user's certificate becomes a problem this long before it expires, or in its last third. */
 const OWN_WARNING_MS = 21 * DAY_MS;
@@ -135,7 +135,7 @@ export function certificateProblems(
   return Array.from(groups.values(), ({ trouble, isUrgent, names }) =>
     makeProxyProblem({
       ...trouble,
-      title: trouble.title(listOf(names)),
+      title: trouble.title(listNames(names)),
       serviceIds: serviceIdsOf(names),
       isUrgent,
     }),

@@ -6,12 +6,12 @@ import { isWanted, stateOf } from "../../manager/orchestrator/task-order.ts";
 import type { ReadTx } from "../../manager/store/store.ts";
 import { satisfiesAll } from "../../model/constraint.ts";
 import { TaskState, type Network, type Node, type Service } from "../../model/generated/types.ts";
-import { listOf } from "../../model/node/feature-gate.ts";
 import { FEATURES, hasFeature } from "../../model/node/features.ts";
 import { displayName } from "../../model/node/node-name.ts";
 import { isEncrypted, isIpv6Only } from "../../model/overlay-options.ts";
 import { findProxy } from "../../model/proxy/proxy-service.ts";
 import { timestampMs } from "../../model/time.ts";
+import { listNames } from "../../base/text.ts";
 
 /**
  * Chooses the one network on which the proxy reaches each service. It avoids networks that would
@@ -97,7 +97,7 @@ export class NetworkChoice {
       const names = this.#nodes.filter((node) => !hasFeature(node, feature)).map(displayName);
       if (names.length === 0) continue;
       return (
-        `The network ${network.spec.annotations.name} needs ${feature.title}, which is missing on ${listOf(names.sort())}. ` +
+        `The network ${network.spec.annotations.name} needs ${feature.title}, which is missing on ${listNames(names.sort())}. ` +
         "Add another network to the service, or keep the proxy off those nodes with --constraint."
       );
     }

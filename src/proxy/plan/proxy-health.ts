@@ -2,7 +2,7 @@ import { isWanted, newestOf, stateOf } from "../../manager/orchestrator/task-ord
 import { acceptsNewTasks } from "../../manager/orchestrator/modes/global.ts";
 import type { ReadTx } from "../../manager/store/store.ts";
 import { proxyObstacle } from "../../manager/validation/validate-proxy.ts";
-import { shortened } from "../../base/text.ts";
+import { listNames, shortened } from "../../base/text.ts";
 import { capitalized, counted } from "../../model/board/text.ts";
 import { satisfiesAll } from "../../model/constraint.ts";
 import { durationText } from "../../model/duration-text.ts";
@@ -14,7 +14,6 @@ import {
   type Service,
   type Task,
 } from "../../model/generated/types.ts";
-import { listOf } from "../../model/node/feature-gate.ts";
 import { displayName } from "../../model/node/node-name.ts";
 import { PROXY_NAME, findProxy } from "../../model/proxy/proxy-service.ts";
 import { proxySettings } from "../../model/proxy/settings.ts";
@@ -88,7 +87,7 @@ function healthOfTasks(tx: ReadTx, proxy: Service): ProxyHealth {
         ? "No route is served."
         : "Such a node keeps its earlier routes, or forwards to another node's proxy.";
     return failed({
-      title: `The proxy does not start on ${listOf(lagging.map(displayName).sort())}`,
+      title: `The proxy does not start on ${listNames(lagging.map(displayName).sort())}`,
       detail: failure.error + effect,
       ...(imageRemedy(tx, proxy) ?? failure.remedy),
       isUrgent: serving.length === 0,
@@ -115,7 +114,7 @@ function imageRemedy(tx: ReadTx, proxy: Service): Failure["remedy"] | undefined 
 }
 
 interface Failure {
-  /** A sentence and a space. */
+  /** Quotes the task's error. It ends with a space, so that another sentence can follow. */
   readonly error: string;
   readonly remedy: Pick<ProxyProblem, "advice" | "command">;
 }

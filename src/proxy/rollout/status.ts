@@ -10,7 +10,6 @@ import {
   type Service,
   type Task,
 } from "../../model/generated/types.ts";
-import { listOf } from "../../model/node/feature-gate.ts";
 import { PROXY_NAME } from "../../model/proxy/proxy-service.ts";
 import { hasMisplacedRoute, routeName } from "../../model/proxy/routes.ts";
 import type { ProxySettings } from "../../model/proxy/settings.ts";
@@ -22,6 +21,7 @@ import { servingTasks } from "../plan/proxy-state.ts";
 import type { PlannedRoute } from "../plan/route-table.ts";
 import { findRevision, loadedConfigs, readWanted } from "./revisions.ts";
 import { brokenRouteKey } from "../../model/proxy/status-text.ts";
+import { listNames } from "../../base/text.ts";
 
 /** Reads only the store, so all managers return the same. */
 export function proxyStatus(tx: ReadTx, settings: ProxySettings, nowMs: number): ProxyStatus {
@@ -128,7 +128,7 @@ function sizeProblem(
   return makeProxyProblem({
     key: `certificate-size/${id}`,
     serviceIds: serviceIdsOf(routes, hostNames),
-    title: `The certificate of ${listOf(hostNames)} does not fit into the proxy's configuration`,
+    title: `The certificate of ${listNames(hostNames)} does not fit into the proxy's configuration`,
     detail: "Use a wildcard for several names, a shorter chain, or fewer names.",
     isUrgent: true,
   });

@@ -6,11 +6,11 @@ import {
   type VolumeHome,
 } from "../../model/generated/types.ts";
 import { LABELS } from "../../model/labels/table.ts";
-import { listOf } from "../../model/node/feature-gate.ts";
 import { FEATURES, hasFeature } from "../../model/node/features.ts";
 import { displayName, nodeArgument } from "../../model/node/node-name.ts";
 import { isHeld } from "../../model/node/hold.ts";
 import { hasCopy, isExternalOn, isMarked, type VolumeView } from "./volume-view.ts";
+import { listNames } from "../../base/text.ts";
 
 // Each text says why a volume's tasks wait and, after a colon, the ways out.
 
@@ -86,7 +86,7 @@ export function unreachableProblem(view: VolumeView, node: Node): string | undef
 }
 
 export function choiceProblem(view: VolumeView, name: string, nodeIds: readonly string[]): string {
-  const nodes = listOf(nodeIds.map((id) => nodeArgument(view, id)).sort());
+  const nodes = listNames(nodeIds.map((id) => nodeArgument(view, id)).sort());
   return (
     `volume ${name} is on several nodes (${nodes}): run "skein volume choose ${name} NODE", ` +
     `or set ${LABELS.volumes.key}=any on the service if every copy will do`
@@ -99,7 +99,7 @@ export function mixedProblem(view: VolumeView, name: string): string | undefined
   if (local.length === 0) return undefined;
   const external = nodeIds.filter((id) => isExternalOn(view, id, name));
   const names = (ids: readonly string[]): string =>
-    listOf(ids.map((id) => nodeArgument(view, id)).sort());
+    listNames(ids.map((id) => nodeArgument(view, id)).sort());
   return (
     `volume ${name} is local on ${names(local)}, but has a driver or options on ${names(external)}: ` +
     `run "skein volume choose ${name} NODE" to use a local copy, or "skein volume rm --node NODE ${name}" for each`
@@ -148,5 +148,5 @@ function otherNodesWithCopy(
 function chooseCommand(view: VolumeView, name: string, nodes: readonly Node[]): string {
   const names = nodes.map(({ id }) => nodeArgument(view, id)).sort();
   if (names.length === 1) return `"skein volume choose ${name} ${names.join()}"`;
-  return `"skein volume choose ${name} NODE" with one of ${listOf(names)}`;
+  return `"skein volume choose ${name} NODE" with one of ${listNames(names)}`;
 }

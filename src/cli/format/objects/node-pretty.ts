@@ -1,7 +1,7 @@
 import type { Node } from "../../engine-api/node.ts";
-import { capitalise } from "./node-rows.ts";
 import { formatBytes, formatCpus } from "../quantity.ts";
 import { prettyTime } from "./stored-data.ts";
+import { capitalized } from "../../../model/board/text.ts";
 
 /** Source of the layout: docker, cli/command/node/formatter.go. */
 export function nodePretty(node: Node): string {
@@ -11,9 +11,9 @@ export function nodePretty(node: Node): string {
   lines.push(...labelLines("Labels:", spec.Labels));
   lines.push(`Hostname:              \t${description.Hostname ?? ""}`);
   lines.push(`Joined at:             \t${prettyTime(node.CreatedAt)}`);
-  lines.push("Status:", ` State:\t\t\t${capitalise(status.State ?? "")}`);
-  if (status.Message) lines.push(` Message:              \t${capitalise(status.Message)}`);
-  lines.push(` Availability:         \t${capitalise(spec.Availability ?? "")}`);
+  lines.push("Status:", ` State:\t\t\t${capitalized(status.State ?? "")}`);
+  if (status.Message) lines.push(` Message:              \t${capitalized(status.Message)}`);
+  lines.push(` Availability:         \t${capitalized(spec.Availability ?? "")}`);
   if (status.Addr) lines.push(` Address:\t\t${status.Addr}`);
   lines.push(...managerLines(node));
   lines.push(
@@ -33,7 +33,7 @@ function managerLines({ ManagerStatus: manager }: Node): string[] {
   return [
     "Manager Status:",
     ` Address:\t\t${manager.Addr ?? ""}`,
-    ` Raft Status:\t\t${capitalise(manager.Reachability ?? "")}`,
+    ` Raft Status:\t\t${capitalized(manager.Reachability ?? "")}`,
     ` Leader:\t\t${manager.Leader === true ? "Yes" : "No"}`,
   ];
 }

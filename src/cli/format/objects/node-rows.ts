@@ -3,6 +3,7 @@ import type { Node } from "../../engine-api/node.ts";
 import type { Info } from "../../engine-api/system.ts";
 import type { ListingStyle, Row } from "../listing.ts";
 import { naturalOrder } from "../natural-order.ts";
+import { capitalized } from "../../../model/board/text.ts";
 
 /** Source: docker, cli/command/node/formatter.go. */
 export const NODE_STYLE: ListingStyle = {
@@ -33,16 +34,12 @@ export function nodeRow(node: Node, info: Info): Row {
     ID: node.ID,
     Self: node.ID === info.Swarm?.NodeID,
     Hostname: description.Hostname ?? "",
-    Status: capitalise(node.Status.State ?? ""),
-    Availability: capitalise(spec.Availability ?? ""),
-    ManagerStatus: manager?.Leader === true ? "Leader" : capitalise(manager?.Reachability ?? ""),
+    Status: capitalized(node.Status.State ?? ""),
+    Availability: capitalized(spec.Availability ?? ""),
+    ManagerStatus: manager?.Leader === true ? "Leader" : capitalized(manager?.Reachability ?? ""),
     TLSStatus: tlsStatus(description.TLSInfo, info.Swarm?.Cluster?.TLSInfo),
     EngineVersion: description.Engine?.EngineVersion ?? "",
   };
-}
-
-export function capitalise(text: string): string {
-  return text.charAt(0).toUpperCase() + text.slice(1);
 }
 
 function tlsStatus(node: TlsInfo | undefined, cluster: TlsInfo | undefined): string {

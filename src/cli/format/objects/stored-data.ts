@@ -2,8 +2,8 @@ import type { Config, Secret } from "../../engine-api/stored-data.ts";
 import { ago } from "../ago.ts";
 import { LABEL_HEADING, labelField } from "../label-field.ts";
 import type { ListingStyle, Row } from "../listing.ts";
-import { capitalise } from "./node-rows.ts";
 import { naturalOrder } from "../natural-order.ts";
+import { capitalized } from "../../../model/board/text.ts";
 
 const HEADINGS = {
   ID: "ID",
@@ -36,8 +36,8 @@ export function configRow({ ID, Spec, CreatedAt, UpdatedAt }: Config, nowMs: num
   return {
     ID,
     Name: Spec.Name,
-    CreatedAt: capitalise(ago(CreatedAt, nowMs)),
-    UpdatedAt: capitalise(ago(UpdatedAt, nowMs)),
+    CreatedAt: capitalized(ago(CreatedAt, nowMs)),
+    UpdatedAt: capitalized(ago(UpdatedAt, nowMs)),
     CreatedTime: CreatedAt,
     UpdatedTime: UpdatedAt,
     Labels: sortedLabels(Spec)

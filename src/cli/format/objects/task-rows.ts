@@ -5,7 +5,7 @@ import { ago, timeOrder } from "../ago.ts";
 import { familiarImage } from "../image-name.ts";
 import type { ListingStyle, Row } from "../listing.ts";
 import { naturalOrder } from "../natural-order.ts";
-import { capitalise } from "./node-rows.ts";
+import { capitalized } from "../../../model/board/text.ts";
 
 const SHORT_ID = 12;
 const MAX_ERROR = 30;
@@ -70,8 +70,8 @@ function taskRow(named: NamedTask, { nowMs, truncate }: TaskRowOptions): Row {
     Name: name,
     Image: truncate ? familiarImage(image) : image,
     Node: node,
-    DesiredState: capitalise(task.DesiredState),
-    CurrentState: `${capitalise(status.State)} ${ago(status.Timestamp, nowMs)}`,
+    DesiredState: capitalized(task.DesiredState),
+    CurrentState: `${capitalized(status.State)} ${ago(status.Timestamp, nowMs)}`,
     CreatedTime: task.CreatedAt,
     StateTime: status.Timestamp ?? "",
     Error: errorText(isStale ? "node is down" : (status.Err ?? ""), truncate),

@@ -41,7 +41,9 @@ export async function locateProject(
     const first = paths.find((path) => path !== "-") ?? "compose.yaml";
     return absolute(flags.projectDirectory ?? dirname(first));
   };
-  const envFiles = (flags.envFile ?? listOf(environment("COMPOSE_ENV_FILES"), ","))?.map(absolute);
+  const envFiles = (flags.envFile ?? splitList(environment("COMPOSE_ENV_FILES"), ","))?.map(
+    absolute,
+  );
   const isDotEnvDisabled = /^(?:1|t|true)$/i.test(environment("COMPOSE_DISABLE_ENV_FILE") ?? "");
   // This `.env` can set COMPOSE_FILE, so it is read before the project's directory is known.
   const start = folderOf(flags.file);
@@ -53,7 +55,7 @@ export async function locateProject(
     envFiles ?? (isDotEnvDisabled ? [] : undefined),
   );
   const named =
-    flags.file ?? listOf(early("COMPOSE_FILE"), early("COMPOSE_PATH_SEPARATOR") ?? delimiter);
+    flags.file ?? splitList(early("COMPOSE_FILE"), early("COMPOSE_PATH_SEPARATOR") ?? delimiter);
   const paths = named?.map(absolute) ?? findDefaultFiles(cli, start);
   const folder = folderOf(paths);
   const isComplete = folder === start || envFiles !== undefined || isDotEnvDisabled;
@@ -65,7 +67,7 @@ export async function locateProject(
 }
 
 /** Returns undefined for an unset or empty variable. */
-function listOf(text: string | undefined, separator: string): readonly string[] | undefined {
+function splitList(text: string | undefined, separator: string): readonly string[] | undefined {
   const items = (text ?? "").split(separator || delimiter).map((item) => item.trim());
   return items.some((item) => item !== "") ? items.filter((item) => item !== "") : undefined;
 }

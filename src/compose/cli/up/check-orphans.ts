@@ -9,7 +9,7 @@ import type { Project } from "../files/read-project.ts";
 import { mountOf } from "../stack/container-spec.ts";
 import { isLive } from "../stack/remove-stack.ts";
 import { listStackObjects } from "../stack/stack-labels.ts";
-import { isDisabled, isOrphan, keyOf } from "./project-services.ts";
+import { isDisabled, isOrphan, composeNameOf } from "./project-services.ts";
 
 /** A renamed service stays as an orphan, and two databases on the same files corrupt them. */
 export async function checkOrphans(
@@ -27,7 +27,7 @@ export async function checkOrphans(
   const problems: string[] = [];
   for (const key of selected) {
     const { volumes = [], container_name: name = "" } = model.services.get(key) ?? {};
-    const current = existing.find((each) => keyOf(stack, each) === key);
+    const current = existing.find((each) => composeNameOf(stack, each) === key);
     // A service may go on sharing what it shares now.
     const own = current && claimsOf(current, tasks);
     const added = volumes
@@ -37,8 +37,8 @@ export async function checkOrphans(
       const { storage, aliases } = claimsOf(rival, tasks);
       const shared = added.find((a) => storage.some((b) => isInside(a, b) || isInside(b, a)));
       const other = orphans.includes(rival)
-        ? `${keyOf(stack, rival)}, which is not in the files: add --remove-orphans to remove it first, or put it back into the files`
-        : `${keyOf(stack, rival)}, whose profile is not enabled: run 'skein service rm ${rival.Spec.Name ?? ""}' first`;
+        ? `${composeNameOf(stack, rival)}, which is not in the files: add --remove-orphans to remove it first, or put it back into the files`
+        : `${composeNameOf(stack, rival)}, whose profile is not enabled: run 'skein service rm ${rival.Spec.Name ?? ""}' first`;
       if (shared !== undefined && orphans.includes(rival))
         problems.push(`services.${key}.volumes: ${shared} is written by service ${other}`);
       else if (aliases.includes(name) && own?.aliases.includes(name) !== true)

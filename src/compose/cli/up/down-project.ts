@@ -9,7 +9,7 @@ import type { Service } from "../../../cli/engine-api/service.ts";
 import type { Project } from "../files/read-project.ts";
 import { removeServices, removeStack } from "../stack/remove-stack.ts";
 import { listStackObjects } from "../stack/stack-labels.ts";
-import { isDisabled, isOrphan, keyOf, warnOfOrphans } from "./project-services.ts";
+import { isDisabled, isOrphan, composeNameOf, warnOfOrphans } from "./project-services.ts";
 import {
   existingVolumes,
   isAmong,
@@ -57,7 +57,7 @@ export async function downProject(
   const groups = project ? stopOrder(project.model.services) : [];
   // Services outside the order go first: they can depend on those in it, but not the reverse.
   const turnOf = (service: Service): number =>
-    groups.findIndex((keys) => keys.includes(keyOf(stack, service)));
+    groups.findIndex((keys) => keys.includes(composeNameOf(stack, service)));
   for (let turn = -1; turn < groups.length; turn++) {
     await removeServices(
       context,
@@ -99,7 +99,8 @@ async function chooseVolumes(
       const { Source: name = "", Target: target, VolumeOptions: options } = mount;
       if (options?.Labels?.[STACK_LABEL] !== stack) continue;
       candidates.add(name);
-      const isAnonymous = name === anonymousVolumeName(stack, keyOf(stack, service), target);
+      const isAnonymous =
+        name === anonymousVolumeName(stack, composeNameOf(stack, service), target);
       // Without files, only the prefix shows that no other project has created the volume.
       if (project ? isAnonymous && !isDisabled(project, service) : name.startsWith(`${stack}_`))
         own.add(name);

@@ -10,11 +10,11 @@ import { localImages } from "../../../images/cli/build-project.ts";
 import { planBuild } from "../../../images/cli/bake-file.ts";
 import type { Project } from "../files/read-project.ts";
 import { IMAGE_LABEL, listStackObjects } from "../stack/stack-labels.ts";
-import { keyOf } from "./project-services.ts";
+import { composeNameOf } from "./project-services.ts";
 import { withTag } from "../../../images/cli/push-image.ts";
 import {
   inspectOwnImage,
-  usesOwnEngine,
+  buildsOnClient,
   type ImageInspection,
 } from "../../../images/cli/own-engine.ts";
 
@@ -43,7 +43,7 @@ export async function withImageVolumes(
     const image = built.get(key) ?? own.image ?? "";
     const mayPull = !built.has(key) && !isStoredImage(image);
     if (!pathsByImage.has(image)) {
-      const isOwn = await (built.has(key) ? usesOwnEngine(context) : context.client.isDeployer());
+      const isOwn = await (built.has(key) ? buildsOnClient(context) : context.client.isDeployer());
       const found = await (isOwn
         ? inspectOwnImage(context, image, mayPull)
         : inspectOnManager(context, image, { mayPull, withRegistryAuth }));
@@ -104,7 +104,7 @@ async function deployedPaths(
   requiredImage: string | undefined,
 ): Promise<readonly string[]> {
   const services = await listStackObjects<Service>(client, "services", stack);
-  const current = services.find((each) => keyOf(stack, each) === key);
+  const current = services.find((each) => composeNameOf(stack, each) === key);
   const paths = (current?.Spec.TaskTemplate.ContainerSpec?.Mounts ?? []).flatMap(
     ({ Source: source, Target: target = "" }) =>
       source === anonymousVolumeName(stack, key, target) ? target : [],

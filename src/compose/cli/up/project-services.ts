@@ -4,7 +4,7 @@ import type { Service } from "../../../cli/engine-api/service.ts";
 import type { Project } from "../files/read-project.ts";
 
 /** Returns the name that a stack's service has in the Compose files. */
-export function keyOf(stack: string, { Spec: { Name: name = "" } }: Service): string {
+export function composeNameOf(stack: string, { Spec: { Name: name = "" } }: Service): string {
   return name.startsWith(`${stack}_`) ? name.slice(stack.length + 1) : name;
 }
 
@@ -14,14 +14,14 @@ export function isJobService({ Spec: { Mode: mode } }: Service): boolean {
 
 /** True if the files do not define the service. One that a profile disables is no orphan. */
 export function isOrphan({ name, model }: Project, service: Service): boolean {
-  const key = keyOf(name, service);
+  const key = composeNameOf(name, service);
   return ![key, ownerOf(key)].some(
     (each) => model.services.has(each) || model.disabledServices.has(each),
   );
 }
 
 export function isDisabled({ name, model }: Project, service: Service): boolean {
-  return model.disabledServices.has(ownerOf(keyOf(name, service)));
+  return model.disabledServices.has(ownerOf(composeNameOf(name, service)));
 }
 
 export function warnOfOrphans(
@@ -31,7 +31,7 @@ export function warnOfOrphans(
 ): void {
   const keys = existing
     .filter((each) => isOrphan(project, each))
-    .map((each) => keyOf(project.name, each));
+    .map((each) => composeNameOf(project.name, each));
   if (keys.length === 0) return;
   stderr.write(
     `Keeping services that are not in the files (${keys.sort().join(", ")}): ` +

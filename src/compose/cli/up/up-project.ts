@@ -15,7 +15,7 @@ import { checkOrphans } from "./check-orphans.ts";
 import { removeServices } from "../stack/remove-stack.ts";
 import { checkComposeContainers, removeComposeNetworks } from "./docker-compose.ts";
 import { withImageVolumes } from "./image-volumes.ts";
-import { isJobService, isOrphan, keyOf, warnOfOrphans } from "./project-services.ts";
+import { isJobService, isOrphan, composeNameOf, warnOfOrphans } from "./project-services.ts";
 import {
   anonymousVolumesOf,
   mountsAny,
@@ -67,7 +67,7 @@ export async function upProject(
   const rollout = { ...options, recreated: new Set(options.forceRecreate ? named.keys() : []) };
   const renewed = anonymousVolumesOf(withSteps(project, renewing));
   const isReplaced = (service: Service): boolean => {
-    const key = keyOf(written.name, service);
+    const key = composeNameOf(written.name, service);
     if (named.has(key) && mountsAny(service, renewed)) return true;
     const next = deployed.get(key);
     // A service cannot become a job, or the reverse. A step can have left the files.

@@ -47,7 +47,7 @@ export const translateContainerOptions: Translation = (service, { path, report }
 };
 
 /** Converts the options `z` and `Z` of bind mounts to a label of the container. */
-export const translateRelabels: Translation = (service) => {
+export const translateSelinuxOptions: Translation = (service) => {
   const mounts = (service.volumes ?? []).flatMap(({ type, target, selinux }) =>
     type === "bind" && selinux !== undefined ? `${target}:${selinux}` : [],
   );

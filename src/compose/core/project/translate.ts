@@ -3,13 +3,13 @@ import { translateAliases, translateNetworkMode } from "./networks.ts";
 import { escapeTemplates, translateEntrypoint, translateHealthcheck } from "./process.ts";
 import { translatePlatform, translateResources, translateSwap } from "./resources.ts";
 import { translateAnonymousVolumes } from "./volumes.ts";
-import { translateContainerOptions, translateRelabels } from "./option-labels.ts";
+import { translateContainerOptions, translateSelinuxOptions } from "./option-labels.ts";
 import type { Translation } from "./translation.ts";
 
 const TRANSLATIONS: readonly Translation[] = [
   translateBuild,
   translateContainerOptions,
-  translateRelabels,
+  translateSelinuxOptions,
   translateResources,
   translateSwap,
   translatePlatform,

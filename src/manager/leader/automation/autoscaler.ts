@@ -12,7 +12,6 @@ import {
   replicaCountOf,
   replicaRangeOf,
 } from "../../../model/labels/autoscaling.ts";
-import { listOf } from "../../../model/node/feature-gate.ts";
 import { TimeSlice } from "../../../system/async/pacing.ts";
 import { Wake } from "../../../system/async/wake.ts";
 import { nodeName } from "../../orchestrator/explain/cluster-view.ts";
@@ -23,6 +22,7 @@ import type { LeaderDeps } from "../loop-deps.ts";
 import { LoadSamples } from "./load-samples.ts";
 import { changeSpec } from "../../specs/change-spec.ts";
 import { timestampOf } from "../../../model/time.ts";
+import { listNames } from "../../../base/text.ts";
 
 const KEPT_CHANGES = 10;
 /** An obstacle is recorded, and cleared, after this long. An agent may take 60 s to start sampling. */
@@ -170,6 +170,6 @@ function obstacleOf(
   }
   if (silent.length === 0) return NO_OBSTACLE;
   const names = [...new Set(silent.map(({ nodeId }) => nodeName(tx, nodeId)))].sort();
-  const obstacleDetail = `no samples arrive from ${listOf(names)}, so those tasks count as idle and the service is not scaled down`;
+  const obstacleDetail = `no samples arrive from ${listNames(names)}, so those tasks count as idle and the service is not scaled down`;
   return { obstacle: "samples", obstacleDetail };
 }

@@ -1,5 +1,5 @@
-import { shortened } from "../../../base/text.ts";
-import { listOf, type GatedNode } from "../../node/feature-gate.ts";
+import { listNames, shortened } from "../../../base/text.ts";
+import { type GatedNode } from "../../node/feature-gate.ts";
 import { LABELS, settingsOf, type SettingLabel } from "../table.ts";
 import type { Labels, Scope } from "./label.ts";
 
@@ -27,7 +27,7 @@ export function supportWarnings(
 ): readonly string[] {
   return checks.flatMap(({ affects, warning }) => {
     const hostnames = nodes.filter(affects).map(({ hostname }) => hostname);
-    return hostnames.length === 0 ? [] : warning(listOf(hostnames.sort()));
+    return hostnames.length === 0 ? [] : warning(listNames(hostnames.sort()));
   });
 }
 
