@@ -1,7 +1,7 @@
 import test from "ava";
 import fc from "fast-check";
 import { parseContainerRoute, urlFor } from "../../src/api/engine/remote/endpoints.ts";
-import { familiarImage } from "../../src/cli/format/image-name.ts";
+import { displayedImage } from "../../src/cli/format/image-name.ts";
 import {
   formatRequestedNetworks,
   parseRequestedNetworks,
@@ -23,7 +23,7 @@ test("image names: the familiar form refers to the same image", (t) => {
     t,
     fc.property(image, ({ registry, path, name, tag }) => {
       const tagged = `${registry}${path}${name}${tag === undefined ? "" : `:${tag}`}`;
-      const short = familiarImage(`${tagged}@${digest}`);
+      const short = displayedImage(`${tagged}@${digest}`);
       t.is(
         normalized(short),
         normalized(tag === undefined ? `${tagged}@${digest}` : tagged),

@@ -1,11 +1,7 @@
-/**
- * Shortens an image reference: drops the default registry, `library/`, and the digest if there is a
- * tag. Source: distribution/reference, FamiliarString.
- */
-export function familiarImage(image: string): string {
-  const [name = "", digest] = image.split("@");
-  const tagged = /:[^/]+$/.test(name);
-  const short = name.replace(/^(index\.)?docker\.io\//, "").replace(/^library\//, "");
-  if (tagged || digest === undefined) return short;
-  return `${short}@${digest}`;
+import { familiarImage } from "../../model/task/equivalent-container.ts";
+
+/** Returns the familiar name, without the digest if there is a tag. */
+export function displayedImage(image: string): string {
+  const [name = ""] = image.split("@");
+  return familiarImage(/:[^/]+$/.test(name) ? name : image);
 }

@@ -1,7 +1,7 @@
 import test from "ava";
 import fc from "fast-check";
 import { ago, humanDuration, timeOrder } from "../../../src/cli/format/ago.ts";
-import { familiarImage } from "../../../src/cli/format/image-name.ts";
+import { displayedImage } from "../../../src/cli/format/image-name.ts";
 import { renderListing } from "../../../src/cli/format/listing.ts";
 import { naturalOrder } from "../../../src/cli/format/natural-order.ts";
 import { formatBytes, formatCpus } from "../../../src/cli/format/quantity.ts";
@@ -53,7 +53,7 @@ test("timeOrder: compares with nanosecond precision", (t) => {
   t.is(timeOrder("2026-01-01T00:00:01Z", "2026-01-01T00:00:01Z"), 0);
 });
 
-test("familiarImage: omits the default registry and the digest of a tagged image", (t) => {
+test("displayedImage: omits the default registry and the digest of a tagged image", (t) => {
   const names: Readonly<Record<string, string>> = {
     "nginx:1": "nginx:1",
     "docker.io/library/nginx:1@sha256:0": "nginx:1",
@@ -61,9 +61,10 @@ test("familiarImage: omits the default registry and the digest of a tagged image
     "localhost:5000/app": "localhost:5000/app",
     "localhost:5000/app:1@sha256:0": "localhost:5000/app:1",
     "nginx@sha256:0": "nginx@sha256:0",
+    "docker.io/library/team/app:1": "library/team/app:1",
   };
 
-  for (const [image, familiar] of Object.entries(names)) t.is(familiarImage(image), familiar);
+  for (const [image, familiar] of Object.entries(names)) t.is(displayedImage(image), familiar);
 });
 
 test("naturalOrder: compares digits numerically", (t) => {

@@ -1,6 +1,6 @@
 import type { PortConfig } from "../../engine-api/network.ts";
 import type { Service, ServiceMode, ServiceSpec } from "../../engine-api/service.ts";
-import { familiarImage } from "../image-name.ts";
+import { displayedImage } from "../image-name.ts";
 import type { ListingStyle, Row } from "../listing.ts";
 import { naturalOrder } from "../natural-order.ts";
 import { hostSubnetsOf, type RequestedPort } from "../../../model/labels/port-addresses.ts";
@@ -33,7 +33,7 @@ export function serviceRow(service: Service): Row {
     Name: spec.Name ?? "",
     Mode: modeName(spec.Mode ?? {}),
     Replicas: replicasText(service),
-    Image: familiarImage(spec.TaskTemplate.ContainerSpec?.Image ?? ""),
+    Image: displayedImage(spec.TaskTemplate.ContainerSpec?.Image ?? ""),
     Ports: portsText(endpoint?.Ports ?? [], spec),
   };
 }

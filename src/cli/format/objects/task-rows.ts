@@ -2,7 +2,7 @@ import type { PortConfig } from "../../engine-api/network.ts";
 import type { Task } from "../../engine-api/task.ts";
 import { isCurrent } from "../../progress/task-failure.ts";
 import { ago, timeOrder } from "../ago.ts";
-import { familiarImage } from "../image-name.ts";
+import { displayedImage } from "../image-name.ts";
 import type { ListingStyle, Row } from "../listing.ts";
 import { naturalOrder } from "../natural-order.ts";
 import { capitalized } from "../../../model/board/text.ts";
@@ -68,7 +68,7 @@ function taskRow(named: NamedTask, { nowMs, truncate }: TaskRowOptions): Row {
   return {
     ID: truncate ? task.ID.slice(0, SHORT_ID) : task.ID,
     Name: name,
-    Image: truncate ? familiarImage(image) : image,
+    Image: truncate ? displayedImage(image) : image,
     Node: node,
     DesiredState: capitalized(task.DesiredState),
     CurrentState: `${capitalized(status.State)} ${ago(status.Timestamp, nowMs)}`,
