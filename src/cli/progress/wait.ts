@@ -23,10 +23,10 @@ import { SERVICE_STALL_MS, StallDetector, type Observation } from "./stall-detec
 import { pausedError, stalledError } from "./wait-errors.ts";
 import { canaryPhaseIn } from "../../model/board/canary-phase.ts";
 import { inBackground, outageTolerance, type OutageTolerance } from "./poll.ts";
+import { DEFAULT_MONITOR_MS } from "../../model/task/update-defaults.ts";
 
 /** Source: docker, cli/command/service/progress/progress.go. */
 const POLL_MS = 200;
-const DEFAULT_MONITOR_MS = 5000;
 /** A job with no active task for this long has failed. Shorter gaps between tasks are normal. */
 const STUCK_MS = 5000;
 const NS_PER_MS = 1e6;

@@ -3,20 +3,19 @@ import {
   makePlacement,
   makeResourceRequirements,
   makeRestartPolicy,
-  makeUpdateConfig,
   type ContainerSpec,
   type ServiceSpec,
   type TaskSpec,
   type UpdateConfig,
 } from "../../model/generated/types.ts";
 import { durationOf } from "../../model/time.ts";
+import { DEFAULT_UPDATE } from "../../model/task/update-defaults.ts";
 
 // Source of the values: swarmkit api/defaults.
 const RESTART = makeRestartPolicy({
   condition: RestartPolicy_RestartCondition.ANY,
   delay: durationOf(5_000),
 });
-const UPDATE = makeUpdateConfig({ parallelism: 1, monitor: durationOf(5_000) });
 const STOP_GRACE = durationOf(10_000);
 
 /** Returns the effective spec, with defaults for omitted fields. */
@@ -49,5 +48,5 @@ function containerWithDefaults(container: ContainerSpec): ContainerSpec {
 }
 
 function updateWithDefaults(update: UpdateConfig | undefined): UpdateConfig {
-  return update ? { ...update, monitor: update.monitor ?? UPDATE.monitor } : UPDATE;
+  return update ? { ...update, monitor: update.monitor ?? DEFAULT_UPDATE.monitor } : DEFAULT_UPDATE;
 }

@@ -20,7 +20,7 @@ import type { ClusterView } from "../explain/cluster-view.ts";
 import { acceptsNewTasks } from "../modes/global.ts";
 import { isLive, isUnassigned, isWanted, stateOf } from "../task-order.ts";
 import { isUpdating } from "../update/update-slots.ts";
-import { DEFAULT_MONITOR_MS } from "../update/update.ts";
+import { DEFAULT_MONITOR_MS } from "../../../model/task/update-defaults.ts";
 
 /** The new task is preassigned, so it would wait indefinitely for a node that has filled up. */
 const SCHEDULING_LIMIT_MS = 15_000;

@@ -30,8 +30,6 @@ import {
   type UpdateSlots,
 } from "./update-slots.ts";
 import {
-  DEFAULT_MONITOR_MS,
-  DEFAULT_UPDATE,
   planSlots,
   waitsForRelease,
   type UpdatePlan,
@@ -39,6 +37,7 @@ import {
   type UpdateVerdict,
   type UpdateView,
 } from "./update.ts";
+import { DEFAULT_MONITOR_MS, DEFAULT_UPDATE } from "../../../model/task/update-defaults.ts";
 
 const { UPDATING, PAUSED } = UpdateStatus_UpdateState;
 

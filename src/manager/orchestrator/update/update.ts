@@ -3,7 +3,6 @@ import {
   UpdateConfig_FailureAction,
   UpdateConfig_UpdateOrder,
   UpdateStatus_UpdateState,
-  makeUpdateConfig,
   type Service,
   type Task,
   type UpdateConfig,
@@ -11,22 +10,16 @@ import {
 import { updateLimitMs } from "../../../model/labels/service-options.ts";
 import { durationText } from "../../../model/duration-text.ts";
 import { taskStateName } from "../../../model/task/task-state.ts";
-import { durationMs, durationOf } from "../../../model/time.ts";
+import { durationMs } from "../../../model/time.ts";
 import { isHeld, isWaitingSuccessor } from "../../../model/node/hold.ts";
 import { currentUpdateConfig } from "../moves/replacement.ts";
 import { completedOrFailed } from "../restart.ts";
 import { createdAtMs, isWanted, reachedAtMs, stateOf } from "../task-order.ts";
 import { cancelPulls, planPulls, type PullStep, type PullsView } from "./early-pulls.ts";
 import { isUpdating, type SlotsView, type UpdateSlot, type UpdateSlots } from "./update-slots.ts";
+import { DEFAULT_MONITOR_MS, DEFAULT_UPDATE } from "../../../model/task/update-defaults.ts";
 
 export { isUpdating };
-
-/** Source: swarmkit api/defaults/service.go. */
-export const DEFAULT_MONITOR_MS = 5000;
-export const DEFAULT_UPDATE: UpdateConfig = makeUpdateConfig({
-  parallelism: 1,
-  monitor: durationOf(DEFAULT_MONITOR_MS),
-});
 
 /**
  * Recheck interval while a scale-down is pending. Scaling first avoids updating surplus replicas.
