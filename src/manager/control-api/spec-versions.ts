@@ -1,14 +1,33 @@
+// Version checks that ignore writes outside the spec, such as a node's or an update's status. Swarm
+// treats those as conflicts, so its clients fail at random.
 import { deepEqual } from "../../base/object/deep-equal.ts";
-import type { Cluster, Node, Version } from "../../model/generated/types.ts";
+import {
+  UpdateStatus_UpdateState,
+  type Cluster,
+  type Node,
+  type Service,
+  type Version,
+} from "../../model/generated/types.ts";
 import type { Store } from "../store/store.ts";
 import { checkVersion } from "../validation/refuse.ts";
 
-type VersionedObject = Pick<Node | Cluster, "id" | "meta" | "spec">;
+type VersionedObject = Pick<Node | Cluster | Service, "id" | "meta" | "spec">;
+
+const { ROLLBACK_STARTED, ROLLBACK_PAUSED, ROLLBACK_COMPLETED } = UpdateStatus_UpdateState;
+const ROLLBACK_STATES = new Set<unknown>([ROLLBACK_STARTED, ROLLBACK_PAUSED, ROLLBACK_COMPLETED]);
+
+/** A service stores its spec's version. A rollback restores an older one, so it gets the strict check. */
+export function checkServiceVersion(callerVersion: Version | undefined, service: Service): void {
+  const { specVersion, previousSpecVersion, updateStatus } = service;
+  const spec = specVersion?.index ?? 0;
+  const isRolledBack =
+    spec < (previousSpecVersion?.index ?? 0) || ROLLBACK_STATES.has(updateStatus?.state);
+  checkSince(isRolledBack ? undefined : spec + 1, callerVersion, service);
+}
 
 /**
- * Version check for nodes and the cluster that ignores writes outside the spec, such as node
- * status. Swarm treats those as conflicts, so its clients fail at random. The history is in memory:
- * versions from before this manager started get the strict check.
+ * Nodes and the cluster store no spec version, so this keeps it in memory. Versions from before this
+ * manager started get the strict check.
  */
 export class SpecVersions {
   readonly #store: Store;
@@ -28,7 +47,8 @@ export class SpecVersions {
         const { id, spec } = change.object;
         const previous = change.action === "update" ? change.previous : undefined;
         if (!previous || !deepEqual(previous.spec, spec)) this.#firstVersions.delete(id);
-        else if (!this.#firstVersions.has(id)) this.#firstVersions.set(id, versionOf(previous));
+        else if (!this.#firstVersions.has(id))
+          this.#firstVersions.set(id, previous.meta.version.index);
       }
     });
   }
@@ -38,22 +58,22 @@ export class SpecVersions {
    * transaction.
    */
   check(callerVersion: Version | undefined, object: VersionedObject): void {
-    const { id, meta, spec } = object;
+    const { id, spec } = object;
     const committed = this.#store.view((tx): VersionedObject | undefined =>
       (this.#kind === "node" ? tx.nodes : tx.clusters).get(id),
     );
-    const firstVersion = this.#firstVersions.get(id);
-    const hasSeenSpec =
-      callerVersion !== undefined &&
-      firstVersion !== undefined &&
-      firstVersion <= callerVersion.index &&
-      callerVersion.index <= versionOf(object) &&
-      // An earlier transaction in the same log entry may have changed the spec.
-      deepEqual(committed?.spec, spec);
-    if (!hasSeenSpec) checkVersion(callerVersion, meta);
+    // An earlier transaction in the same log entry may have changed the spec.
+    const first = deepEqual(committed?.spec, spec) ? this.#firstVersions.get(id) : undefined;
+    checkSince(first, callerVersion, object);
   }
 }
 
-function versionOf({ meta }: VersionedObject): number {
-  return meta.version.index;
+/** Accepts the object's versions from `first` on, or only its latest if `first` is unknown. */
+function checkSince(
+  first: number | undefined,
+  seen: Version | undefined,
+  { meta }: VersionedObject,
+): void {
+  const index = seen?.index ?? -1;
+  if (first === undefined || index < first || index > meta.version.index) checkVersion(seen, meta);
 }

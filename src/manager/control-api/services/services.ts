@@ -2,7 +2,6 @@ import { OperationalError } from "../../../base/errors.ts";
 import { deepEqual } from "../../../base/object/deep-equal.ts";
 import {
   UpdateServiceRequest_Rollback,
-  UpdateStatus_UpdateState,
   makeCreateServiceResponse,
   makeGetServiceResponse,
   makeJobStatus,
@@ -26,7 +25,7 @@ import type { ReadTx, WriteTx } from "../../store/store.ts";
 import { onBehalfOf, type ControlDeps } from "../control-deps.ts";
 import { withDefaults } from "../../validation/defaults.ts";
 import { candidatesByName, labelsOf, matchesCommon, nameOf } from "../../store/filters.ts";
-import { checkVersion, notFound, unimplemented } from "../../validation/refuse.ts";
+import { notFound, unimplemented } from "../../validation/refuse.ts";
 import { serviceStatus } from "./service-status.ts";
 import { validateServiceSpec } from "../../validation/validate-service.ts";
 import { TimeSlice } from "../../../system/async/pacing.ts";
@@ -44,6 +43,7 @@ import { shortened } from "../../../base/text.ts";
 import { nodeName } from "../../orchestrator/explain/cluster-view.ts";
 import { changeSpec, type SpecChange } from "../../specs/change-spec.ts";
 import { checkSpec } from "../../specs/check-spec.ts";
+import { checkServiceVersion } from "../spec-versions.ts";
 
 const MAX_AUTHOR_LENGTH = 200;
 
@@ -179,7 +179,7 @@ export function updateService(
   const change: SpecChange = isRollback ? { kind: "rollback" } : { kind: "update", spec };
   const next = changeSpec(tx, service, change, timestampOf(nowMs));
   if (next === service) return;
-  if (!hasSeenCurrentSpec(service, serviceVersion)) checkVersion(serviceVersion, service.meta);
+  checkServiceVersion(serviceVersion, service);
   storeService(tx, service, next);
 }
 
@@ -199,29 +199,6 @@ function runtimeOf(spec: ServiceSpec | undefined): string {
   if (spec?.task?.attachment) return "attachment";
   return spec?.task?.generic?.kind ?? "container";
 }
-
-/**
- * True if the caller's version already had the current spec. Only the update status has changed
- * since then, so there is no real conflict. Swarm rejects this case, which makes updates fail while
- * another is rolling out. Always false after a rollback, because a rollback restores an older spec
- * version.
- */
-function hasSeenCurrentSpec(
-  { meta, specVersion, previousSpecVersion, updateStatus }: Service,
-  version: { readonly index: number } | undefined,
-): boolean {
-  const [callerIndex, last] = [version?.index ?? 0, meta?.version?.index ?? 0];
-  const spec = specVersion?.index ?? 0;
-  const isRolledBack =
-    spec < (previousSpecVersion?.index ?? 0) || ROLLBACK_STATES.has(updateStatus?.state);
-  return !isRolledBack && spec < callerIndex && callerIndex <= last;
-}
-
-const ROLLBACK_STATES: ReadonlySet<UpdateStatus_UpdateState | undefined> = new Set([
-  UpdateStatus_UpdateState.ROLLBACK_STARTED,
-  UpdateStatus_UpdateState.ROLLBACK_PAUSED,
-  UpdateStatus_UpdateState.ROLLBACK_COMPLETED,
-]);
 
 /** The orchestrator stops and removes the service's tasks afterwards. */
 export function removeService(tx: WriteTx, id: string): void {
