@@ -1,4 +1,4 @@
-import { nameKey, referenceKey, slotKey } from "./schema.ts";
+import { nameKey, publishedPortKey, referenceKey, slotKey } from "./schema.ts";
 import type {
   NamedTable,
   NodeTable,
@@ -10,7 +10,6 @@ import type {
   TaskTable,
 } from "./store.ts";
 import type { TableReader } from "./table.ts";
-import { portKey } from "../../model/task/port-key.ts";
 
 export type Readers = { readonly [K in ObjectKind]: TableReader<ObjectTypes[K]> };
 
@@ -59,7 +58,7 @@ class ServiceView extends NamedView<ObjectTypes["service"]> implements ServiceTa
   readonly using: ServiceTable["using"] = (kind, id) =>
     this.reader.list("uses", referenceKey(kind, id));
   readonly publishing: ServiceTable["publishing"] = (protocol, publishedPort) =>
-    this.reader.list("port", portKey(protocol, publishedPort));
+    this.reader.list("port", publishedPortKey(protocol, publishedPort));
 }
 
 class TaskView extends View<ObjectTypes["task"]> implements TaskTable {

@@ -1,7 +1,12 @@
-import type { Annotations, Service, Task, TaskSpec } from "../../model/generated/types.ts";
+import type {
+  Annotations,
+  PortConfig_Protocol,
+  Service,
+  Task,
+  TaskSpec,
+} from "../../model/generated/types.ts";
 import { wireGuardKeyOf } from "../../model/node/wireguard-keys.ts";
 import type { ObjectKind, ObjectTypes } from "./store.ts";
-import { portKey } from "../../model/task/port-key.ts";
 
 /** Names of the secondary indexes. */
 export type IndexName = "name" | "hostname" | "key" | "service" | "slot" | "node" | "uses" | "port";
@@ -21,6 +26,11 @@ const NO_KEYS: readonly string[] = [];
 
 export function slotKey(serviceId: string, slot: number): string {
   return `${serviceId}/${slot}`;
+}
+
+/** Unlike `portKey`, it has the number of the protocol: released callers read the index by it. */
+export function publishedPortKey(protocol: PortConfig_Protocol, publishedPort: number): string {
+  return `${protocol}/${publishedPort}`;
 }
 
 export function referenceKey(kind: ReferenceKind, id: string): string {
@@ -80,7 +90,7 @@ function publishedPorts({ spec, endpoint }: Service): readonly string[] {
   const ports = [...(spec.endpoint?.ports ?? []), ...(endpoint?.ports ?? [])];
   if (ports.length === 0) return NO_KEYS;
   const numbered = ports.filter(({ publishedPort }) => publishedPort !== 0);
-  return [...new Set(numbered.map((port) => portKey(port.protocol, port.publishedPort)))];
+  return [...new Set(numbered.map((port) => publishedPortKey(port.protocol, port.publishedPort)))];
 }
 
 function taskReferences({ spec }: Task): readonly string[] {
