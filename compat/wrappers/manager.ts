@@ -12,6 +12,7 @@ import type { Scheduler } from "../../src/scheduler/scheduler.ts";
 import type { GroupCommit } from "../../src/manager/replicated-store/group-commit.ts";
 import type { assignmentMessages } from "../../src/manager/dispatcher/streams.ts";
 import type { createOverlays } from "../../src/manager/overlays/overlays.ts";
+import type { waitingTask } from "../../src/manager/allocator/allocate.ts";
 import { TurnLimit } from "../../src/system/async/pacing.ts";
 
 export function wrapRunReconciler(current: typeof runReconciler): typeof runReconciler {
@@ -117,4 +118,8 @@ export function wrapCreateOverlays(current: typeof createOverlays): typeof creat
     Object.assign(stops, { isHeld: (taskId: string) => stops.isStopDeferred(taskId) });
     return overlays;
   };
+}
+
+export function wrapWaitingTask(current: typeof waitingTask): typeof waitingTask {
+  return mapArguments(current, (task, error, at, reason = "network") => [task, error, at, reason]);
 }

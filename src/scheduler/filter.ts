@@ -1,8 +1,10 @@
 import type { Task } from "../model/generated/types.ts";
 import type { NodeInfo } from "./node-info.ts";
+import type { WaitReason } from "../model/status/stored-texts.ts";
 
 /** One requirement of a task, prepared once and evaluated for each node. */
 export interface Check {
+  readonly reason?: WaitReason;
   admits(node: NodeInfo): boolean;
   /** Returns Swarm's rejection message. Tools match on its text. */
   explain(nodeCount: number): string;

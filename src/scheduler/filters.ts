@@ -61,6 +61,7 @@ const resources: Filter = ({ spec }) => {
       required.nanoCpus <= node.nanoCpus &&
       required.memoryBytes <= node.memoryBytes &&
       node.generic.covers(required.generic),
+    reason: "resources",
     explain: (count) => `insufficient resources on ${countOf(count, "node")}`,
     detail: (nodes) => nearestByResources(required, nodes),
   };
@@ -76,6 +77,7 @@ const plugins: Filter = (task) => {
     missing && {
       changesWithTasks: false,
       admits: ({ node }) => missing(node) === undefined,
+      reason: "plugin",
       explain: (count) => `missing plugin on ${countOf(count, "node")}`,
       detail: (nodes) =>
         describeMissingPlugins(
@@ -108,6 +110,7 @@ const constraints: Filter = ({ spec }) => {
   return {
     changesWithTasks: false,
     admits: ({ node }) => parsed.ok && parsed.value.every((one) => satisfies(node, one)),
+    reason: "constraints",
     explain: (count) => `scheduling constraints not satisfied on ${countOf(count, "node")}`,
     detail: (nodes) => (parsed.ok ? describeUnsatisfied(parsed.value, nodes) : parsed.error),
   };
@@ -134,6 +137,7 @@ const platforms: Filter = ({ spec }) => {
   return {
     changesWithTasks: false,
     admits: ({ node }) => supportsPlatform(node, required),
+    reason: "platform",
     explain: (count) => `unsupported platform on ${countOf(count, "node")}`,
     detail: () =>
       `image runs on ${required.map(({ os, architecture }) => `${os}/${architecture}`).join(", ")}`,
@@ -146,6 +150,7 @@ const ports: Filter = (task) => {
   return {
     changesWithTasks: true,
     admits: (node) => !required.some((port) => node.usesPort(port)),
+    reason: "host_port",
     explain: (count) => `host-mode port already in use on ${countOf(count, "node")}`,
     detail: (nodes) =>
       required
@@ -163,6 +168,7 @@ const maxReplicas: Filter = ({ spec, serviceId }) => {
   return {
     changesWithTasks: true,
     admits: (node) => node.activeOf(serviceId) < limit,
+    reason: "max_replicas",
     explain: () => "max replicas per node limit exceed",
     detail: (nodes) => `${limit} on each of ${countOf(nodes.length, "node")}`,
   };

@@ -2,6 +2,7 @@ import type { Task } from "../model/generated/types.ts";
 import type { Check } from "./filter.ts";
 import { FILTERS } from "./filters.ts";
 import type { NodeInfo } from "./node-info.ts";
+import type { WaitReason } from "../model/status/stored-texts.ts";
 
 export function checksOf(task: Task): readonly Check[] {
   return FILTERS.flatMap((filter) => filter(task) ?? []);
@@ -20,6 +21,8 @@ export interface Explanation {
   readonly text: string;
   /** Detail added by Skein, such as `worker2 lacks 512 MiB of memory`. */
   readonly detail: string;
+  /** From the last check that failed: it rejected the nodes that came closest. */
+  readonly reason: WaitReason;
 }
 
 /** Groups nodes by their first failed check and lists the reasons, most frequent first. */
@@ -28,12 +31,13 @@ export function explain(checks: readonly Check[], nodes: readonly NodeInfo[]): E
   for (const node of nodes) {
     rejected.find(({ check }) => !check.admits(node))?.nodes.push(node);
   }
-  const reasons = rejected
-    .filter((one) => one.nodes.length > 0)
-    .sort((left, right) => right.nodes.length - left.nodes.length);
+  const failed = rejected.filter((one) => one.nodes.length > 0);
+  const reason = failed.flatMap(({ check }) => check.reason ?? []).at(-1) ?? "no_node";
+  failed.sort((left, right) => right.nodes.length - left.nodes.length);
   return {
-    text: reasons.map((one) => one.check.explain(one.nodes.length)).join("; "),
-    detail: reasons.flatMap((one) => one.check.detail?.(one.nodes) ?? []).join("; "),
+    reason,
+    text: failed.map((one) => one.check.explain(one.nodes.length)).join("; "),
+    detail: failed.flatMap((one) => one.check.detail?.(one.nodes) ?? []).join("; "),
   };
 }
 

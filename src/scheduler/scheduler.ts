@@ -9,6 +9,7 @@ import { admitsAll, checksOf, explain, noSuitableNode } from "./fit.ts";
 import { groupKey, isActive, NodeInfo } from "./node-info.ts";
 import { spreadTree } from "./spread.ts";
 import { WaitingTasks } from "./waiting-tasks.ts";
+import type { WaitReason } from "../model/status/stored-texts.ts";
 
 export interface Placement {
   readonly taskId: string;
@@ -21,6 +22,7 @@ export interface Placement {
 export interface UnschedulableTask {
   readonly taskId: string;
   readonly explanation: string;
+  readonly reason: WaitReason;
 }
 
 export interface Round {
@@ -146,15 +148,15 @@ export class Scheduler {
     const node = this.#nodes.get(task.nodeId);
     const checks = checksOf(task);
     if (!node || !admitsAll(checks, node)) {
-      const { text, detail } = explain(checks, node ? [node] : []);
+      const { text, detail, reason } = explain(checks, node ? [node] : []);
       const explanation = detail === "" ? text : `${text}: ${detail}`;
-      unschedulable.push({ taskId: task.id, explanation });
+      unschedulable.push({ taskId: task.id, explanation, reason });
       return;
     }
     const restriction = this.#restrictionOf(task);
     if (restriction?.admits(node.id) === false) {
       const explanation = restriction.explain("it is assigned to another node");
-      unschedulable.push({ taskId: task.id, explanation });
+      unschedulable.push({ taskId: task.id, explanation, reason: "volume" });
     } else placements.push(this.#place(task, node, { preassigned: true }));
   }
 
@@ -197,10 +199,12 @@ export class Scheduler {
       this.#waiting.retryGroup(first); // The round's limit may have left tasks in the group.
       return;
     }
-    const unfit = noSuitableNode(explain(checks, nodes));
+    const rejection = explain(checks, nodes);
+    const unfit = noSuitableNode(rejection);
     const explanation = restriction?.explain(unfit) ?? unfit;
+    const reason = explanation === unfit ? rejection.reason : "volume";
     for (const { id } of this.#waiting.alike(next.id)) {
-      round.unschedulable.push({ taskId: id, explanation });
+      round.unschedulable.push({ taskId: id, explanation, reason });
     }
   }
 

@@ -12,11 +12,11 @@ import {
 } from "../../src/model/generated/types.ts";
 import { timestampOf } from "../../src/model/time.ts";
 import { LABELS } from "../../src/model/labels/table.ts";
-import { LEASE_WAIT } from "../../src/model/node/leases.ts";
 import { webService } from "../manager/support/cluster.ts";
 import { node } from "../support/build.ts";
 import { BoardScene, GIB, reserving } from "./scene.ts";
 import { hold } from "../manager/support/holds.ts";
+import { LEASE_WAIT } from "../../src/model/status/stored-texts.ts";
 
 const VOLUME = makeMount({ type: Mount_Type.VOLUME, source: "data", target: "/data" });
 

@@ -11,7 +11,7 @@ import {
 } from "../../model/generated/types.ts";
 import { hasHoldLabel } from "../../model/node/hold.ts";
 import { isScheduledJob } from "../../model/task/service-mode.ts";
-import { canaryPhaseIn } from "../../model/board/canary-phase.ts";
+import { canaryPhase } from "../../model/status/reasons.ts";
 
 /** An event as `docker events` shows it. */
 export interface SwarmEvent {
@@ -68,8 +68,7 @@ function serviceDifferences(before: Service, now: Service): Readonly<Record<stri
   const replicas = ({ spec }: Service): string | undefined =>
     spec.replicated && String(spec.replicated.replicas);
   const image = ({ spec }: Service): string | undefined => spec.task.container?.image;
-  const canary = ({ updateStatus }: Service): string =>
-    canaryPhaseIn(updateStatus?.message) ?? "none";
+  const canary = ({ updateStatus }: Service): string => canaryPhase(updateStatus) ?? "none";
   const [old, current] = [state(before), state(now)];
   const message = now.updateStatus?.message;
   return {

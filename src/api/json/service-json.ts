@@ -36,6 +36,7 @@ import { endpointSpec, portConfig } from "./service-spec/port-json.ts";
 import { serviceSpec } from "./service-spec/service-spec-json.ts";
 import { NO_TIME, time } from "./time-json.ts";
 import { choice, listOf, text, count } from "./codec/values.ts";
+import { canaryPhase } from "../../model/status/reasons.ts";
 
 type ServiceStatus = ListServiceStatusesResponse_ServiceStatus;
 
@@ -91,12 +92,17 @@ const optionalTime: JsonCodec<Timestamp> = { ...time, isEmpty: ({ seconds }) => 
 
 const updateStatus: JsonCodec<UpdateStatus> = named(
   "UpdateStatus",
-  record<UpdateStatus>(makeUpdateStatus, {
-    state: omitEmpty("State", updateState),
-    startedAt: omitEmpty("StartedAt", optionalTime),
-    completedAt: omitEmpty("CompletedAt", optionalTime),
-    message: omitEmpty("Message", text),
-  }),
+  mapped(
+    record<UpdateStatus & { readonly canary?: string | undefined }>(makeUpdateStatus, {
+      state: omitEmpty("State", updateState),
+      startedAt: omitEmpty("StartedAt", optionalTime),
+      completedAt: omitEmpty("CompletedAt", optionalTime),
+      message: omitEmpty("Message", text),
+      canary: omitEmpty("Canary", text),
+    }),
+    makeUpdateStatus,
+    (status) => ({ canary: canaryPhase(status), ...status }),
+  ),
 );
 
 const serviceStatus: JsonCodec<ServiceStatus> = record<ServiceStatus>(

@@ -2,6 +2,7 @@ import type { Integer } from "../../base/integer.ts";
 import type { Labels, Meta } from "./common.ts";
 import type { PortConfig } from "./network.ts";
 import type { TaskSpec } from "./task.ts";
+import { type CanaryPhase, canaryPhaseIn } from "../../model/status/stored-texts.ts";
 
 export interface ServiceMode {
   readonly Replicated?: { readonly Replicas?: Integer };
@@ -43,6 +44,7 @@ export interface UpdateStatus {
   readonly StartedAt?: string;
   readonly CompletedAt?: string;
   readonly Message?: string;
+  readonly Canary?: CanaryPhase;
 }
 
 export interface ServiceStatus {
@@ -64,4 +66,9 @@ export interface Service extends Meta {
     readonly JobIteration?: { readonly Index?: number };
     readonly LastExecution?: string;
   };
+}
+
+/** An older daemon sends only the message. */
+export function canaryOf(status: Service["UpdateStatus"]): CanaryPhase | undefined {
+  return status?.Canary ?? canaryPhaseIn(status?.Message);
 }

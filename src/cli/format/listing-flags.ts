@@ -5,9 +5,9 @@ import type { NamedTask } from "./objects/task-rows.ts";
 import { sortTasks, taskRows, TASK_STYLE } from "./objects/task-rows.ts";
 import { mixedFamiliesWarning } from "../client/mixed-families.ts";
 import { nameTasks } from "../client/task-names.ts";
-import { isVolumeWait } from "../../model/task/named-volumes.ts";
 import type { Node } from "../engine-api/node.ts";
 import type { Task } from "../engine-api/task.ts";
+import { waitReasonIn, namesMissingPlugin } from "../../model/status/stored-texts.ts";
 
 export const LISTING_FLAGS = {
   quiet: switchFlag("quiet", "Print only IDs", { short: "q" }),
@@ -64,10 +64,13 @@ export function printTasks(
   for (const error of errorsWithFix(sorted)) stderr.write(`Pending: ${error}\n`);
 }
 
-/** The ERROR column truncates these before the fix. "missing plugin" is SwarmKit's text. */
+/** The ERROR column truncates these before the fix. */
 function errorsWithFix(tasks: readonly NamedTask[]): ReadonlySet<string> {
   const errors = tasks
     .filter(({ task }) => task.Status.State === "pending" && task.DesiredState !== "shutdown")
-    .map(({ task }) => task.Status.Err ?? "");
-  return new Set(errors.filter((error) => error.includes("missing plugin") || isVolumeWait(error)));
+    .flatMap(({ task }) => {
+      const { Err: error = "", WaitReason: reason = waitReasonIn(error) } = task.Status;
+      return reason === "volume" || namesMissingPlugin(error) ? error : [];
+    });
+  return new Set(errors);
 }

@@ -5,7 +5,7 @@ import { LABELS } from "../../model/labels/table.ts";
 import type { EngineClient } from "../client/client.ts";
 import type { CommandContext } from "../command.ts";
 import type { Node } from "../engine-api/node.ts";
-import type { Service } from "../engine-api/service.ts";
+import { canaryOf, type Service } from "../engine-api/service.ts";
 import type { Task } from "../engine-api/task.ts";
 import { EXIT, ExitError } from "../exit.ts";
 import { filterQuery } from "../flags/filter-flag.ts";
@@ -21,7 +21,6 @@ import {
 import { ProgressDisplay } from "./progress-display.ts";
 import { SERVICE_STALL_MS, StallDetector, type Observation } from "./stall-detector.ts";
 import { pausedError, stalledError } from "./wait-errors.ts";
-import { canaryPhaseIn } from "../../model/board/canary-phase.ts";
 import { inBackground, outageTolerance, type OutageTolerance } from "./poll.ts";
 import { DEFAULT_MONITOR_MS } from "../../model/task/update-defaults.ts";
 
@@ -115,7 +114,7 @@ class ServiceWatcher {
     }
     if (this.#options.isDone?.(observation) === true) return true;
     const { State: actual, Message: canary = "" } = service.UpdateStatus ?? {};
-    if (canaryPhaseIn(canary) === "ready") {
+    if (canaryOf(service.UpdateStatus) === "ready") {
       if (canary !== this.#canary) this.#display.end(canary);
       this.#canary = canary;
       return actual === "paused";
@@ -132,7 +131,7 @@ class ServiceWatcher {
 
   /** Ignores the outcome of an earlier command's update. */
   #updateStatus({ UpdateStatus: status }: Service): Service["UpdateStatus"] {
-    if (canaryPhaseIn(status?.Message) !== undefined) return status;
+    if (canaryOf(status) !== undefined) return status;
     const isOver = !["updating", "rollback_started"].includes(status?.State ?? "");
     return isOver && deepEqual(status, this.#options.unchanged?.UpdateStatus) ? undefined : status;
   }

@@ -22,6 +22,8 @@ import {
 import type { AddressAllocator, OwnerLookup } from "./address-allocator.ts";
 import { isNodeLocal, needsIngress, networksOf } from "./attachments.ts";
 import { allocatePorts, arePortsAllocated, resolvePorts } from "./ports.ts";
+import { encodeReason } from "../../model/status/reasons.ts";
+import type { WaitReason } from "../../model/status/stored-texts.ts";
 
 /** The subset of a transaction that allocation reads. */
 export interface AllocationView extends OwnerLookup {
@@ -116,18 +118,11 @@ function taskEndpointOf(spec: Endpoint["spec"], service: Service | undefined): E
   return endpoint;
 }
 
-/** Records why a task is still NEW. Returns the same object if the reason is unchanged. */
-export function waitingTask(task: Task, reason: string, at: Timestamp): Task {
-  if (task.status.err === reason) return task;
-  return {
-    ...task,
-    status: makeTaskStatus({
-      state: TaskState.NEW,
-      timestamp: at,
-      message: WAITING_MESSAGE,
-      err: reason,
-    }),
-  };
+/** Records why a task is still NEW. Returns the same object if the error is unchanged. */
+export function waitingTask(task: Task, err: string, at: Timestamp, reason: WaitReason): Task {
+  if (task.status.err === err) return task;
+  const texts = { message: WAITING_MESSAGE, err, unknownFields: encodeReason(reason, err) };
+  return { ...task, status: makeTaskStatus({ state: TaskState.NEW, timestamp: at, ...texts }) };
 }
 
 /**

@@ -96,6 +96,7 @@ export function createHeldTask(
   const stays = where === "sameNode";
   const attempt = stays ? String(isRetriedSuccessor(held) ? attemptOf(held) + 1 : 1) : undefined;
   const labels = { [LABELS.heldAttempt.key]: attempt, [LABELS.heldTask.key]: held.id };
+  if (isRetriedSuccessor(held)) labels[LABELS.restartOf.key] = held.id;
   const target = { nodeId: stays ? held.nodeId : "", spec: held, labels };
   return startMove(tx, deps, held, target, reason, stays ? TaskState.READY : TaskState.RUNNING);
 }
@@ -156,11 +157,11 @@ export function tryAllocateTask(
 ): Task {
   if (service && !isServiceAllocated(service, allocator)) {
     const result = allocateService(service, allocator, tx);
-    return waitingTask(task, result.ok ? SERVICE_UNALLOCATED : result.error, at);
+    return waitingTask(task, result.ok ? SERVICE_UNALLOCATED : result.error, at, "network");
   }
   const wait =
     service && findFormerLeaseWait(task, service, leasesOf(tx, service.spec.annotations.name));
-  if (wait !== undefined) return waitingTask(task, wait, at);
+  if (wait !== undefined) return waitingTask(task, wait, at, "lease");
   const result = allocateTask(task, service, allocator, tx, at);
-  return result.ok ? result.value : waitingTask(task, result.error, at);
+  return result.ok ? result.value : waitingTask(task, result.error, at, "network");
 }

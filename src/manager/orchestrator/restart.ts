@@ -25,6 +25,7 @@ import {
   reachedAtMs,
   stateOf,
 } from "./task-order.ts";
+import { wasEvicted } from "../../model/status/stored-texts.ts";
 
 /** Source of the defaults: swarmkit api/defaults/service.go. */
 export const DEFAULT_RESTART_DELAY_MS = 5000;
@@ -33,11 +34,6 @@ export const DEFAULT_RESTART_DELAY_MS = 5000;
 const OLD_TASK_TIMEOUT_MS = 60_000;
 /** Added to the old task's grace period, for delivering the stop and killing the container. */
 const STOP_MARGIN_MS = 30_000;
-
-/**
- * Status message of tasks evicted by the constraint enforcer. Evictions do not count as failures.
- */
-export const ENFORCER_MESSAGE = "task rejected by constraint enforcer";
 
 /** "retire" stops the task; "replace" also creates a successor, and "retry" one on the same node. */
 export type RestartDecision = "nothing" | "retire" | "replace" | "retry";
@@ -119,7 +115,7 @@ export function endedEarly(task: Task): boolean {
 /** False for tasks that were stopped, evicted or orphaned. */
 export function completedOrFailed(task: Task): boolean {
   const state = stateOf(task);
-  if (state === TaskState.REJECTED) return task.status.message !== ENFORCER_MESSAGE;
+  if (state === TaskState.REJECTED) return !wasEvicted(task.status);
   return state === TaskState.COMPLETE || state === TaskState.FAILED;
 }
 

@@ -7,13 +7,13 @@ import {
   type Task,
 } from "../../model/generated/types.ts";
 import { isDockerEngine } from "../../model/labels/engine-kind.ts";
-import { AWAITING_ADOPTION } from "../../model/node/reconnect.ts";
 import { isTerminal } from "../../model/task/task-state.ts";
 import { releasedSpec } from "../../model/node/hold.ts";
 import { isDown } from "../orchestrator/node-fitness.ts";
 import { stateOf } from "../orchestrator/task-order.ts";
 import { adoptGateways, type WorkerSurvey } from "./adopt-gateways.ts";
 import { adoptTasks, byId, slotKey, type RejectedTask } from "./adopt-tasks.ts";
+import { AWAITING_ADOPTION } from "../../model/status/stored-texts.ts";
 
 export interface RestoredStore {
   readonly store: StoreSnapshot;

@@ -1019,6 +1019,20 @@ export function makeServiceExtension(fields: Partial<ServiceExtension> = {}): Se
   };
 }
 
+export interface StatusExtension {
+  readonly reason: string;
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a StatusExtension. Omitted fields are absent or zero. */
+export function makeStatusExtension(fields: Partial<StatusExtension> = {}): StatusExtension {
+  return {
+    reason: "",
+    ...fields,
+  };
+}
+
 export interface RevisionIndex {
   readonly revisions: readonly Revision[];
   readonly specVersion: number;

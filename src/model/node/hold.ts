@@ -9,6 +9,7 @@ import {
   type Task,
 } from "../generated/types.ts";
 import { LABELS } from "../labels/table.ts";
+import { failedBeforeRunning } from "../status/stored-texts.ts";
 
 const { ACTIVE, PAUSE, DRAIN } = NodeSpec_Availability;
 const NAMES = { [ACTIVE]: "active", [PAUSE]: "pause", [DRAIN]: "drain" } as const;
@@ -54,13 +55,12 @@ export function attemptOf({ annotations }: Task): number {
 
 /**
  * True if a successor could not start, and gets another attempt on its node. The restart policy would
- * give it up, or move it away from its volume. Agents keep the message of the state that failed.
+ * give it up, or move it away from its volume.
  */
 export function isRetriedSuccessor(task: Task): boolean {
-  const { state, message } = task.status;
+  const { state } = task.status;
   if (state !== TaskState.FAILED && state !== TaskState.REJECTED) return false;
-  const hasNeverRun = message === "accepted" || message === "preparing" || message === "starting";
-  return hasNeverRun && attemptOf(task) > 0 && attemptOf(task) < MAX_ATTEMPTS;
+  return failedBeforeRunning(task.status) && attemptOf(task) > 0 && attemptOf(task) < MAX_ATTEMPTS;
 }
 
 /** True if a hold has preassigned the task to its predecessor's node, which has not received it yet. */

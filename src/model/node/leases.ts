@@ -18,9 +18,6 @@ const MAX_CLOCK_RATIO = 1.1;
 /** Time for the watchdog to notice the deadline, and for SIGKILL to take effect. */
 const KILL_MARGIN_MS = 5_000;
 
-/** Starts the error of a task that waits for its lease. */
-export const LEASE_WAIT = "at most one may run";
-
 /** The times at which a node stops a task, on the watchdog's clock. */
 export interface Deadline {
   /** End of the lease: the task gets its stop signal. */

@@ -39,7 +39,5 @@ export function engineReconnectLimitMs(deadManagers: number): number {
   return failures * (ENGINE_ATTEMPT_MS + ENGINE_DELAY_MS) + ENGINE_ATTEMPT_MS;
 }
 
-/** Status message of a node that a restored cluster expects to reconnect. */
-export const AWAITING_ADOPTION = "waiting for the node after a restore";
 /** Time that such a node has. It suffices for a Docker Engine that knows three dead managers. */
 export const ADOPTION_LIMIT_MS = engineReconnectLimitMs(3);

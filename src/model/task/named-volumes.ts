@@ -118,8 +118,3 @@ function isNamedVolume({ type, source, volumeOptions }: Mount): boolean {
     !driver || (["", "local"].includes(driver.name) && Object.keys(driver.options).length === 0)
   );
 }
-
-/** True if a pending task's error says that it waits because of a volume. */
-export function isVolumeWait(error: string): boolean {
-  return error.startsWith("volume ");
-}

@@ -7,9 +7,6 @@ import type { TaskStatus } from "../generated/types.ts";
  */
 const MAX_TEXT_LENGTH = 4096;
 
-/** Fails a task even if it exits with 0, because the program had not finished its work. */
-export const INTERRUPTED = "interrupted by a shutdown of the engine or host";
-
 export function withShortTexts(status: TaskStatus): TaskStatus {
   const { message, err } = status;
   if (message.length <= MAX_TEXT_LENGTH && err.length <= MAX_TEXT_LENGTH) return status;

@@ -8,7 +8,6 @@ import {
   type Node,
   type SurveyResponse,
 } from "../../model/generated/types.ts";
-import { AWAITING_ADOPTION } from "../../model/node/reconnect.ts";
 import { epochOf } from "../../raft/core/epoch.ts";
 import { grpcTransport } from "../../rpc/rpc-transport.ts";
 import { withDeadline } from "../../system/async/deadline.ts";
@@ -21,6 +20,7 @@ import { sourceAddressFor } from "../addresses/resolve.ts";
 import type { Member } from "../membership/member.ts";
 import { CALL_MS, MAX_CALLS, callWorker, canCall } from "./call-worker.ts";
 import { inviteRoute } from "./invite-route.ts";
+import { awaitsAdoption } from "../../model/status/stored-texts.ts";
 
 /** Two polls without a session open a worker's port, so an election does not. */
 const POLL_MS = 2000;
@@ -135,5 +135,5 @@ async function inviteMissing(
 }
 
 function isMissing({ status }: Node): boolean {
-  return status.state !== NodeStatus_State.READY || status.message === AWAITING_ADOPTION;
+  return status.state !== NodeStatus_State.READY || awaitsAdoption(status);
 }

@@ -22,7 +22,8 @@ import {
   rebalanceStateOf,
 } from "../../manager/replicated-store/records/balancing-records.ts";
 import { jobMetrics } from "./job-metrics.ts";
-import { CANARY_PHASES, canaryPhaseIn } from "../../model/board/canary-phase.ts";
+import { canaryPhase } from "../../model/status/reasons.ts";
+import { CANARY_PHASES } from "../../model/status/stored-texts.ts";
 
 /** Limit of series per metric with a service or network label. The most alarming are kept. */
 const MAX_SERIES = 1000;
@@ -154,7 +155,7 @@ export class StoreMetrics {
 }
 
 function canariesByPhase(tx: ReadTx): readonly Sample[] {
-  const phases = tx.services.all().map(({ updateStatus }) => canaryPhaseIn(updateStatus?.message));
+  const phases = tx.services.all().map(({ updateStatus }) => canaryPhase(updateStatus));
   return CANARY_PHASES.map((phase) => [{ phase }, phases.filter((each) => each === phase).length]);
 }
 

@@ -3176,6 +3176,42 @@ export function readServiceExtension(r: Reader, end: number, depth: number): mod
 
 export const ServiceExtensionCodec: Codec<model.ServiceExtension> = rt.codec("ServiceExtension", writeServiceExtension, readServiceExtension);
 
+export function writeStatusExtension(w: Writer, m: model.StatusExtension): Writer {
+  if (m.reason !== "") {
+    w.uint32(8002);
+    w.string(m.reason);
+  }
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readStatusExtension(r: Reader, end: number, depth: number): model.StatusExtension {
+  rt.checkDepth(depth);
+  let reason: model.StatusExtension["reason"] = "";
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1000: {
+        rt.checkWire(tag, 2);
+        reason = r.string();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+    reason,
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const StatusExtensionCodec: Codec<model.StatusExtension> = rt.codec("StatusExtension", writeStatusExtension, readStatusExtension);
+
 export function writeRevisionIndex(w: Writer, m: model.RevisionIndex): Writer {
   for (const item of m.revisions) {
     w.uint32(10);

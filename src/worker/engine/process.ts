@@ -4,7 +4,6 @@ import os from "node:os";
 import { join } from "node:path";
 import { kill } from "node:process";
 import { OperationalError, errorCodeOf, messageOf } from "../../base/errors.ts";
-import { INTERRUPTED } from "../../model/task/task-status.ts";
 import {
   makeContainerStatus,
   makeEngineDescription,
@@ -41,6 +40,7 @@ import { launch, planLaunch, signalOf } from "./processes/process-launch.ts";
 import { LABELS, usesContainerOptions } from "../../model/labels/table.ts";
 import { PROCESS_ENGINE_VERSION } from "../../model/node/container-support.ts";
 import { restrictedHostPorts } from "../../model/labels/restricted-ports.ts";
+import { INTERRUPTED } from "../../model/status/stored-texts.ts";
 
 export interface ProcessOptions {
   /** Parent of the task directories. Private to this daemon and stable across restarts. */

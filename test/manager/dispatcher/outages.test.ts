@@ -6,12 +6,12 @@ import {
 } from "../../../src/model/generated/types.ts";
 import {
   ADOPTION_LIMIT_MS,
-  AWAITING_ADOPTION,
   engineReconnectLimitMs,
   reconnectLimitMs,
 } from "../../../src/model/node/reconnect.ts";
 import { LABELS } from "../../../src/model/labels/table.ts";
 import { Scene, identity, type WireAgent } from "./scene.ts";
+import { AWAITING_ADOPTION } from "../../../src/model/status/stored-texts.ts";
 
 test.serial(
   "dispatcher: after a long outage a new leader allows the maximum reconnect time",

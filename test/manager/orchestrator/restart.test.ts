@@ -8,14 +8,10 @@ import {
   type Task,
 } from "../../../src/model/generated/types.ts";
 import { durationOf } from "../../../src/model/time.ts";
-import {
-  ENFORCER_MESSAGE,
-  decideRestart,
-  mayRestart,
-  startInMs,
-} from "../../../src/manager/orchestrator/restart.ts";
+import { decideRestart, mayRestart, startInMs } from "../../../src/manager/orchestrator/restart.ts";
 import { node } from "../../support/build.ts";
 import { task } from "./tasks.ts";
+import { ENFORCER_MESSAGE } from "../../../src/model/status/stored-texts.ts";
 
 const { NONE, ON_FAILURE, ANY } = RestartPolicy_RestartCondition;
 const { COMPLETE, FAILED, REJECTED, RUNNING, SHUTDOWN, ORPHANED } = TaskState;

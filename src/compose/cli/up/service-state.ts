@@ -1,8 +1,7 @@
-import type { Service } from "../../../cli/engine-api/service.ts";
+import { canaryOf, type Service } from "../../../cli/engine-api/service.ts";
 import { describeDownNodes } from "../../../cli/progress/assess.ts";
 import type { Observation } from "../../../cli/progress/stall-detector.ts";
 import { isCurrent } from "../../../cli/progress/task-failure.ts";
-import { canaryPhaseIn } from "../../../model/board/canary-phase.ts";
 
 /** How long dependents with `service_started` wait for the health of a started container. */
 const HEALTH_GRACE_MS = 10_000;
@@ -40,7 +39,7 @@ export function needsRetry({ service, tasks, assessment }: Observation): boolean
   const { converged, isJob, done, wanted = 0 } = assessment;
   const state = service.UpdateStatus?.State ?? "";
   if (converged || state === "updating" || state === "rollback_started") return false;
-  if (canaryPhaseIn(service.UpdateStatus?.Message) === "ready") return false;
+  if (canaryOf(service.UpdateStatus) === "ready") return false;
   const live = tasks.filter(isCurrent).length;
   if (isJob) return state === "paused" || (live === 0 && tasks.length > done);
   return (

@@ -7,7 +7,8 @@ import { describeCauses, hasFailed } from "../../../cli/progress/task-failure.ts
 import { waitForService, type WaitOptions } from "../../../cli/progress/wait.ts";
 import { warnOfImageVolumes } from "./project-volumes.ts";
 import { hasExited } from "./service-state.ts";
-import { canaryPhaseIn } from "../../../model/board/canary-phase.ts";
+import { canaryOf } from "../../../cli/engine-api/service.ts";
+import { failureIn } from "../../../model/status/stored-texts.ts";
 
 /** Enough for a stack trace and the message above it. */
 const OUTPUT_LINES = 50;
@@ -43,7 +44,9 @@ export async function waitUntilReady(
     if ((assessment.isJob && isPaused) || failures.isHopeless(observation, options.mayRecover())) {
       const headline = assessment.isJob ? `job ${name} failed` : `service ${name} keeps failing`;
       const causes = describeCauses(tasks);
-      const advice = causes.some((cause) => cause.includes("No such image")) ? [MISSING_IMAGE] : [];
+      const advice = causes.some((cause) => failureIn(cause) === "missingImage")
+        ? [MISSING_IMAGE]
+        : [];
       throw new ExitError([headline, ...causes, ...advice].join("\n"));
     }
     options.onProgress(observation);
@@ -112,7 +115,7 @@ async function outputOf(
 function finalState(name: string, observation: Observation): string {
   if (hasExited(observation)) return EXITED;
   const message = observation.service.UpdateStatus?.Message ?? "";
-  if (canaryPhaseIn(message) === "ready") return message;
+  if (canaryOf(observation.service.UpdateStatus) === "ready") return message;
   const { converged, isJob } = observation.assessment;
   // An update with `failure_action: continue` completes although its tasks fail.
   if (!converged) {

@@ -26,6 +26,7 @@ import { scalingProblems } from "./balancing-problems.ts";
 import { isScheduledJob } from "../../../model/task/service-mode.ts";
 import { jobProblems } from "./job-problems.ts";
 import { canaryPhaseOf } from "../../orchestrator/update/canary-specs.ts";
+import { failureIn, exitCodeIn } from "../../../model/status/stored-texts.ts";
 
 /** A restart loop is over after twice its period without a failure, within these limits. */
 const MIN_QUIET_MS = 60_000;
@@ -131,14 +132,13 @@ function diagnose(
   const error = shortened(task.status.err, MAX_ERROR_LENGTH);
   const code = task.status.container?.exitCode ?? 0;
   const limit = Number(task.spec.resources?.limits?.memoryBytes ?? 0);
-  // A task status has no field for the cause of an exit.
-  if (limit > 0 && error.endsWith("out of memory")) {
+  if (limit > 0 && failureIn(task.status.err) === "outOfMemory") {
     return {
       cause: `was killed at its memory limit of ${bytesText(limit)} (exit ${code})`,
       command: `skein service update --limit-memory ${Math.ceil((2 * limit) / 2 ** 20)}M ${name}`,
     };
   }
-  const isPlainExit = error === "" || error.endsWith(`(${code})`);
+  const isPlainExit = error === "" || exitCodeIn(error) === code;
   const cause = isPlainExit ? `exited with code ${code}` : `failed: ${error}`;
   if (!isRestarting) return { cause, ...restart({ id, name }) };
   return {

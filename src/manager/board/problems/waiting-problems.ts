@@ -15,9 +15,7 @@ import {
   type Task,
   type TaskSpec,
 } from "../../../model/generated/types.ts";
-import { LEASE_WAIT } from "../../../model/node/leases.ts";
 import { nodeArgument } from "../../../model/node/node-name.ts";
-import { isVolumeWait } from "../../../model/task/named-volumes.ts";
 import { reservedBy, constraintsOf, supportsPlatform } from "../../../model/task/requirements.ts";
 import { writesStorage } from "../../../model/task/shared-storage.ts";
 import { isHeld } from "../../../model/node/hold.ts";
@@ -29,6 +27,7 @@ import { recoverNode } from "./down-node-problems.ts";
 import { isAttached, networkRemedy } from "./network-remedy.ts";
 import { serviceName } from "../rows.ts";
 import { isLow, type Remedy, type Situation } from "../situation.ts";
+import { waitReason } from "../../../model/status/reasons.ts";
 
 /** A constraint that no new node could satisfy. */
 const NAMES_NODE = /^\s*node\.(?:id|hostname)\s*==/i;
@@ -41,8 +40,8 @@ export function waitingProblems(
 ): readonly Problem[] {
   const { tx, projection, nowMs } = situation;
   const waiting = projection.suspectsOf(row.id).filter(({ id, health }) => {
-    const reason = tx.tasks.get(id)?.status.err ?? "";
-    return health === "waiting" && reason !== "" && !reason.startsWith(LEASE_WAIT);
+    const status = tx.tasks.get(id)?.status;
+    return health === "waiting" && status && status.err !== "" && waitReason(status) !== "lease";
   });
   if (waiting.length === 0) return [];
   const oldest = waiting.reduce((left, right) => (right.sinceMs < left.sinceMs ? right : left));
@@ -58,7 +57,7 @@ export function waitingProblems(
   if (isHeld(tx.nodes.get(task.nodeId)))
     return [{ ...problem, detail: `${waited} for ${nodeName(tx, task.nodeId)}, which is held.` }];
   const isUnallocated = stateOf(task) === TaskState.NEW;
-  const awaitsVolume = isVolumeWait(task.status.err);
+  const awaitsVolume = waitReason(task.status) === "volume";
   const closest =
     isUnallocated || awaitsVolume
       ? undefined
@@ -85,9 +84,9 @@ export function leaseProblems(
   row: BoardService,
 ): readonly Problem[] {
   for (const tile of projection.suspectsOf(row.id)) {
-    const reason = tx.tasks.get(tile.id)?.status.err ?? "";
-    if (tile.health === "lost" || !reason.startsWith(LEASE_WAIT)) continue;
-    const detail = `${taskLabel(tile)} has not started, because ${reason}.`;
+    const status = tx.tasks.get(tile.id)?.status;
+    if (tile.health === "lost" || !status || waitReason(status) !== "lease") continue;
+    const detail = `${taskLabel(tile)} has not started, because ${status.err}.`;
     const title = serviceHeadline(row);
     const command = `skein explain ${row.name}`;
     return [{ key: `lease/${row.id}`, tone: "waiting", title, detail, command, serviceId: row.id }];

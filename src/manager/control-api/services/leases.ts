@@ -5,7 +5,7 @@ import {
   type RenewLeasesRequest,
   type TaskLease,
 } from "../../../model/generated/types.ts";
-import { LEASE_WAIT, MAX_LEASES_PER_CALL } from "../../../model/node/leases.ts";
+import { MAX_LEASES_PER_CALL } from "../../../model/node/leases.ts";
 import type { Clock } from "../../../system/clock.ts";
 import { callerIdOf, serve, type Route } from "../../../system/rpc.ts";
 import { RecoveryAgeCodec } from "../../../wire/generated/codecs.ts";
@@ -26,6 +26,7 @@ import {
 import { ResourceKind } from "../../replicated-store/resources.ts";
 import type { ReadTx, Store, WriteTx } from "../../store/store.ts";
 import { invalid, notFound } from "../../validation/refuse.ts";
+import { LEASE_WAIT } from "../../../model/status/stored-texts.ts";
 
 const RECOVERY_AGE = new ResourceKind("skein.v1.RecoveryAge", RecoveryAgeCodec);
 const RECOVERY_KEY = "cluster";

@@ -2,11 +2,11 @@ import { NodeStatus_State, type Node } from "../../../model/generated/types.ts";
 import { isDockerEngine } from "../../../model/labels/engine-kind.ts";
 import {
   ADOPTION_LIMIT_MS,
-  AWAITING_ADOPTION,
   engineReconnectLimitMs,
   reconnectLimitMs,
 } from "../../../model/node/reconnect.ts";
 import type { DispatcherOptions } from "./options.ts";
+import { awaitsAdoption } from "../../../model/status/stored-texts.ts";
 
 /** What the failure detector reads about the cluster. Times are monotonic. */
 export interface ClusterFacts {
@@ -59,7 +59,7 @@ export function failoverTimeoutMs(facts: ClusterFacts, node: Node): number {
 export function registrationTimeoutMs(facts: ClusterFacts, node: Node): number {
   const timeoutMs = heartbeatTimeoutMs(facts);
   const minMs = timeoutMs * facts.options.unknownGraceFactor;
-  if (node.status.message === AWAITING_ADOPTION) return Math.max(minMs, ADOPTION_LIMIT_MS);
+  if (awaitsAdoption(node.status)) return Math.max(minMs, ADOPTION_LIMIT_MS);
   if (isDockerEngine(node))
     return Math.max(minMs, engineReconnectLimitMs(facts.lostManagerCount()));
   // An UNKNOWN node never reached the previous leader either, so its outage has no known length.

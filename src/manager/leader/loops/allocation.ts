@@ -1,5 +1,4 @@
 import { TaskState, type Network, type Node, type Task } from "../../../model/generated/types.ts";
-import { LEASE_WAIT } from "../../../model/node/leases.ts";
 import { timestampOf } from "../../../model/time.ts";
 import { allocateNode, isServiceAllocated } from "../../allocator/allocate.ts";
 import { allocateNetwork } from "../../allocator/allocate-network.ts";
@@ -12,6 +11,7 @@ import { tryAllocateService, tryAllocateTask } from "../task-writes.ts";
 import type { LoopDeps } from "../loop-deps.ts";
 import type { Reconciler } from "../reconciler.ts";
 import { WaitingKeys } from "../waiting-keys.ts";
+import { waitReason } from "../../../model/status/reasons.ts";
 
 /** How long a node keeps its address on a network after its last task there has ended. */
 const IDLE_MS = 5000;
@@ -206,7 +206,7 @@ function reconcileTask(
   );
   waiting.add(key, [
     keyOf("service", { id: task.serviceId }),
-    ...(next.status.err.startsWith(LEASE_WAIT) ? [LEASES_RESOURCE] : []),
+    ...(waitReason(next.status) === "lease" ? [LEASES_RESOURCE] : []),
     allocator.ingressId ?? "",
     ...targets,
   ]);

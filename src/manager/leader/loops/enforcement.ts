@@ -1,10 +1,10 @@
 import { TaskState, makeTaskStatus } from "../../../model/generated/types.ts";
 import { timestampOf } from "../../../model/time.ts";
 import { findNoncompliantTasks } from "../../orchestrator/enforce.ts";
-import { ENFORCER_MESSAGE } from "../../orchestrator/restart.ts";
 import { updateTask } from "../../store/update-task.ts";
 import type { LoopDeps } from "../loop-deps.ts";
 import { MAX_WRITES, type Reconciler } from "../reconciler.ts";
+import { ENFORCER_MESSAGE } from "../../../model/status/stored-texts.ts";
 
 /**
  * Marks tasks REJECTED when their node no longer satisfies their constraints or reservations. The

@@ -14,6 +14,7 @@ import type { LoopDeps } from "../loop-deps.ts";
 import type { Reconciler } from "../reconciler.ts";
 import { requestStop, createHeldTask, createTask, tryAllocateService } from "../task-writes.ts";
 import { isRebalancing } from "../../orchestrator/moves/rebalance.ts";
+import { LABELS } from "../../../model/labels/table.ts";
 
 /** Applies the restart policy to tasks that ended or whose node is removed or drained. */
 export function replacements(deps: LoopDeps): Reconciler {
@@ -66,7 +67,8 @@ function restart(tx: WriteTx, deps: LoopDeps, task: Task): void {
   const ended = isTerminal(stateOf(task));
   requestStop(tx, deps, task, TaskState.SHUTDOWN, ended ? undefined : departureCause(tx, task));
   if (decision === "retire") return;
-  const target = { slot: task.slot, nodeId: isGlobal ? task.nodeId : "" };
+  const labels = { [LABELS.restartOf.key]: ended ? task.id : undefined };
+  const target = { slot: task.slot, nodeId: isGlobal ? task.nodeId : "", labels };
   const reason = replacementCause(tx, task, slotTasks);
   const successor =
     decision === "retry"

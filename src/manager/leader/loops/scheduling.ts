@@ -1,5 +1,4 @@
 import { OperationalError } from "../../../base/errors.ts";
-import { textBefore } from "../../../base/text.ts";
 import { TaskState, makeTaskStatus, type Task } from "../../../model/generated/types.ts";
 import { timestampMs, timestampOf } from "../../../model/time.ts";
 import { LABELS } from "../../../model/labels/table.ts";
@@ -17,6 +16,8 @@ import {
   claimVolumes,
   followVolumes,
 } from "../../../volumes/manager/volume-placement.ts";
+import { encodeReason } from "../../../model/status/reasons.ts";
+import { differsOnlyInDetail } from "../../../model/status/stored-texts.ts";
 
 /** Minimum gap between rounds, so that a burst of tasks is scheduled together. */
 const COALESCE_MS = 25;
@@ -225,22 +226,15 @@ function needsRewrite(
   const status = tx.tasks.get(taskId)?.status;
   if (status === undefined || status.err === explanation) return false;
   const fresh = nowMs - timestampMs(status.timestamp) < REFRESH_MS;
-  return !fresh || reasonOf(status.err) !== reasonOf(explanation);
+  return !fresh || !differsOnlyInDetail(status.err, explanation);
 }
 
-/** Strips the details after the first colon. */
-function reasonOf(explanation: string): string {
-  return textBefore(explanation, ": ");
-}
-
-function explain(tx: WriteTx, { taskId, explanation }: UnschedulableTask, nowMs: number): void {
+function explain(tx: WriteTx, unschedulable: UnschedulableTask, nowMs: number): void {
+  const { taskId, explanation: err, reason } = unschedulable;
   const task = tx.tasks.get(taskId);
   if (!task || !isPending(task)) return;
-  const timestamp = timestampOf(nowMs);
-  updateTask(tx, {
-    ...task,
-    status: makeTaskStatus({ ...task.status, timestamp, err: explanation }),
-  });
+  const fields = { timestamp: timestampOf(nowMs), err, unknownFields: encodeReason(reason, err) };
+  updateTask(tx, { ...task, status: { ...task.status, ...fields } });
 }
 
 function chunksOf<T>(items: readonly T[]): readonly (readonly T[])[] {

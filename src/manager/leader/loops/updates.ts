@@ -14,7 +14,6 @@ import { mayHaveOutcome, outcomeOf } from "../../orchestrator/explain/outcome.ts
 import { acceptsNewTasks } from "../../orchestrator/modes/global.ts";
 import { isJob } from "../../orchestrator/mode.ts";
 import { hasSpecVersion, isWanted, reachedAtMs, stateOf } from "../../orchestrator/task-order.ts";
-import { pullFailureIn } from "../../orchestrator/update/early-pulls.ts";
 import {
   isUpdating,
   planUpdate,
@@ -36,6 +35,7 @@ import { planCanary, refusedRollback } from "../../orchestrator/update/canary.ts
 import { recordRevision } from "../../replicated-store/records/revision-records.ts";
 import { changeSpec } from "../../specs/change-spec.ts";
 import { OperationalError } from "../../../base/errors.ts";
+import { pullFailureIn } from "../../../model/status/stored-texts.ts";
 
 /** Each step writes the old task and the new one. */
 const MAX_STEPS = MAX_WRITES / 2;
@@ -276,8 +276,8 @@ function writeUpdateStatus(
       write(tx, service, { state: UPDATING, startedAt: now, message: "update in progress" });
       break;
     case "canary":
-      if (verdict.message !== status?.message)
-        write(tx, service, { ...status, state: verdict.state, message: verdict.message });
+      if (verdict.status.message !== status?.message)
+        write(tx, service, { ...status, ...verdict.status });
       break;
     case "promote":
       tx.update("service", promoted(service, now));
@@ -299,7 +299,7 @@ function writeUpdateStatus(
       });
       break;
     case "rollBack":
-      rollBack(tx, deps, service, verdict.message);
+      rollBack(tx, deps, service, verdict);
       break;
     default:
       unreachable(verdict);
@@ -307,14 +307,19 @@ function writeUpdateStatus(
 }
 
 /** Pauses the update instead if the previous spec is no longer valid, as after a secret's removal. */
-function rollBack(tx: WriteTx, deps: LoopDeps, service: Service, message: string): void {
+function rollBack(
+  tx: WriteTx,
+  deps: LoopDeps,
+  service: Service,
+  { message, cause }: Extract<UpdateVerdict, { kind: "rollBack" }>,
+): void {
   const at = timestampOf(deps.clock.wallMs());
   let next: Service;
   try {
     next = changeSpec(tx, service, { kind: "automaticRollback", message }, at);
   } catch (error) {
     if (!(error instanceof OperationalError)) throw error;
-    return writeUpdateStatus(tx, deps, service, refusedRollback(service, message, error.message));
+    return writeUpdateStatus(tx, deps, service, refusedRollback(service, cause, error.message));
   }
   deps.log.warn("update rolled back", { serviceId: service.id, reason: message });
   tx.update("service", next);

@@ -6,6 +6,8 @@ import { nodeName, type ClusterView } from "./cluster-view.ts";
 import { availabilityOf, isDown } from "../node-fitness.ts";
 import { completedOrFailed, countRestarts } from "../restart.ts";
 import { stateOf } from "../task-order.ts";
+import { LABELS } from "../../../model/labels/table.ts";
+import { describesRestart } from "../../../model/status/stored-texts.ts";
 
 /** Describes why the task must leave its node, e.g. `host1 is drained`. */
 export function departureCause(view: ClusterView, task: Task): string {
@@ -35,7 +37,7 @@ export function replacementCause(
   return `${summary}: restart ${count}${maxAttempts > 0 ? ` of ${maxAttempts}` : ""}`;
 }
 
-/** True if `replacementCause` recorded that the task's predecessor ended, as opposed to moved. */
+/** True if the task's predecessor ended, as opposed to moved. */
 export function isRestart(task: Task): boolean {
-  return /^task \S+ ended/.test(createdBecause(task) ?? "");
+  return LABELS.restartOf.key in task.annotations.labels || describesRestart(createdBecause(task));
 }

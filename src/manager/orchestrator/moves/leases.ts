@@ -1,15 +1,11 @@
 import { durationText } from "../../../model/duration-text.ts";
 import type { Service, Task, TaskLease } from "../../../model/generated/types.ts";
 import { patienceMs } from "../../../model/labels/service-options.ts";
-import {
-  LEASE_WAIT,
-  MIN_LEASE_MS,
-  leaseLifetimeMs,
-  needsLease,
-} from "../../../model/node/leases.ts";
+import { MIN_LEASE_MS, leaseLifetimeMs, needsLease } from "../../../model/node/leases.ts";
 import { nodeName, type ClusterView } from "../explain/cluster-view.ts";
 import { isLive, isWanted } from "../task-order.ts";
 import { updatesStartFirst } from "./replacement.ts";
+import { LEASE_WAIT } from "../../../model/status/stored-texts.ts";
 
 export interface TimedLease {
   readonly lease: TaskLease;

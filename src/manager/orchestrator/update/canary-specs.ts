@@ -12,21 +12,18 @@ import {
   type UpdateStatus,
 } from "../../../model/generated/types.ts";
 import { LABELS } from "../../../model/labels/table.ts";
-import {
-  canaryMessage,
-  canaryPhaseIn,
-  type CanaryPhase,
-} from "../../../model/board/canary-phase.ts";
 import { isDirty, specDiffers } from "../dirty.ts";
 import type { ClusterView } from "../explain/cluster-view.ts";
 import { isJob } from "../mode.ts";
 import { isWanted } from "../task-order.ts";
+import { canaryFields, canaryPhase } from "../../../model/status/reasons.ts";
+import type { CanaryPhase } from "../../../model/status/stored-texts.ts";
 
 // Until its promotion, an update has two specs: the canaries run the service's spec, and all other
 // tasks the stable one, which is the previous spec.
 
 export function canaryPhaseOf({ updateStatus }: Service): CanaryPhase | undefined {
-  return canaryPhaseIn(updateStatus?.message);
+  return canaryPhase(updateStatus);
 }
 
 export function hasCanary(service: Service): boolean {
@@ -60,7 +57,7 @@ export function canarySlotsOf(service: Service, tasks: readonly Task[]): Readonl
   return new Set(canaries.map(({ slot }) => slot));
 }
 
-export const STARTING = canaryMessage("starting", "update in progress");
+export const IN_PROGRESS = "update in progress";
 
 /** Begins or continues the canary of an update from `before` to `next`, which is no rollback. */
 export function withCanary(
@@ -84,16 +81,18 @@ export function withCanary(
   const isOutdated = (task: Task): boolean =>
     isWanted(task) && isDirty(next, task, view.nodes.get(task.nodeId));
   if (!view.tasks.ofService(next.id).some(isOutdated)) return kept;
-  return { ...kept, updateStatus: updatingSince(now, STARTING) };
+  const updateStatus = { ...updatingSince(now), ...canaryFields("starting", IN_PROGRESS) };
+  return { ...kept, updateStatus };
 }
 
 /** The new start time keeps the canaries out of the update's monitoring. */
 export function promoted(service: Service, now: Timestamp): Service {
-  return { ...service, updateStatus: updatingSince(now, "update in progress") };
+  return { ...service, updateStatus: updatingSince(now) };
 }
 
-function updatingSince(startedAt: Timestamp, message: string): UpdateStatus {
-  return makeUpdateStatus({ state: UpdateStatus_UpdateState.UPDATING, startedAt, message });
+function updatingSince(startedAt: Timestamp): UpdateStatus {
+  const state = UpdateStatus_UpdateState.UPDATING;
+  return makeUpdateStatus({ state, startedAt, message: IN_PROGRESS });
 }
 
 /** True if a running task of `from` is outdated under `to`. */

@@ -1,5 +1,6 @@
 import { durationText } from "../../../model/duration-text.ts";
 import {
+  type UpdateStatus,
   TaskState,
   UpdateConfig_FailureAction,
   UpdateStatus_UpdateState,
@@ -8,14 +9,13 @@ import {
   type Task,
 } from "../../../model/generated/types.ts";
 import { LABELS } from "../../../model/labels/table.ts";
-import { canaryMessage } from "../../../model/board/canary-phase.ts";
 import { durationMs, timestampMs } from "../../../model/time.ts";
 import { isDirty } from "../dirty.ts";
 import { isInvalidNode } from "../node-fitness.ts";
 import { completedOrFailed } from "../restart.ts";
 import { createdAtMs, isWanted, reachedAtMs, isServing } from "../task-order.ts";
 import {
-  STARTING,
+  IN_PROGRESS,
   canaryCountOf,
   canaryPhaseOf,
   isCanaryTask,
@@ -38,6 +38,8 @@ import {
   type UpdateView,
 } from "./update.ts";
 import { DEFAULT_MONITOR_MS, DEFAULT_UPDATE } from "../../../model/task/update-defaults.ts";
+import { canaryFields } from "../../../model/status/reasons.ts";
+import type { CanaryPhase } from "../../../model/status/stored-texts.ts";
 
 const { UPDATING, PAUSED } = UpdateStatus_UpdateState;
 
@@ -62,7 +64,7 @@ export function planCanary(view: UpdateView, cache: UpdateSlots): UpdatePlan {
   const { verdict } = plan;
   if (verdict.kind === "rollBack") return plan;
   if (verdict.kind === "pause")
-    return { ...plan, verdict: status(PAUSED, canaryMessage("failed", verdict.message)) };
+    return { ...plan, verdict: status(PAUSED, "failed", verdict.message) };
   const { waitMs = Infinity, ...health } = judge(view, chosen);
   const inMs = Math.min(waitMs, plan.lookAgainInMs ?? Infinity);
   return {
@@ -119,16 +121,14 @@ function failedCanary({ service, tasks }: UpdateView): Task | undefined {
 function failure({ spec }: Service, { id }: Task): UpdateVerdict {
   const cause = `failure or early termination of task ${id}`;
   return spec.update?.failureAction === UpdateConfig_FailureAction.ROLLBACK
-    ? { kind: "rollBack", message: `update rolled back due to ${cause}` }
-    : status(PAUSED, canaryMessage("failed", `update paused due to ${cause}`));
+    ? { kind: "rollBack", message: `update rolled back due to ${cause}`, cause }
+    : status(PAUSED, "failed", `update paused due to ${cause}`);
 }
 
-/** Returns the pause that takes the place of a rollback with this message. */
-export function refusedRollback(service: Service, planned: string, refusal: string): UpdateVerdict {
-  const message = `${planned.replace("rolled back", "paused")}; it cannot be rolled back: ${refusal}`;
-  return hasCanary(service)
-    ? status(PAUSED, canaryMessage("failed", message))
-    : { kind: "pause", message };
+/** Returns the pause that takes the place of a rollback. */
+export function refusedRollback(service: Service, cause: string, refusal: string): UpdateVerdict {
+  const message = `update paused due to ${cause}; it cannot be rolled back: ${refusal}`;
+  return hasCanary(service) ? status(PAUSED, "failed", message) : { kind: "pause", message };
 }
 
 /** The canaries are ready once all have run for the monitoring period. */
@@ -145,18 +145,18 @@ function judge(
     return task && dirty.length === 0 ? view.ageMs(task, reachedAtMs(task)) : -1;
   });
   const ageMs = Math.min(...agesMs);
-  if (next.length > 0 || ageMs < 0) return { verdict: status(UPDATING, STARTING) };
+  if (next.length > 0 || ageMs < 0) return { verdict: status(UPDATING, "starting", IN_PROGRESS) };
   const monitorMs = durationMs(update?.monitor, DEFAULT_MONITOR_MS);
   if (ageMs < monitorMs && canaryPhaseOf(service) !== "ready")
-    return { verdict: status(UPDATING, STARTING), waitMs: monitorMs - ageMs };
+    return { verdict: status(UPDATING, "starting", IN_PROGRESS), waitMs: monitorMs - ageMs };
   const periodMs = LABELS.promoteAfter.read(annotations.labels);
   if (periodMs === undefined || canaries.length === 0) {
     const advice = `continue with "skein service promote ${annotations.name}", or roll back`;
-    return { verdict: status(PAUSED, canaryMessage("ready", advice)) };
+    return { verdict: status(PAUSED, "ready", advice) };
   }
   if (ageMs >= periodMs) return { verdict: { kind: "promote" } };
   const detail = `the update continues once it has run for ${durationText(periodMs)}`;
-  return { verdict: status(UPDATING, canaryMessage("ready", detail)), waitMs: periodMs - ageMs };
+  return { verdict: status(UPDATING, "ready", detail), waitMs: periodMs - ageMs };
 }
 
 /** Stops a task only while all others run. */
@@ -172,6 +172,6 @@ function revertOne(slots: readonly UpdateSlot[], { surplus }: CanarySlots): read
   return [{ kind: "replace", slot, nodeId, stopTaskIds, desiredState, spec: "stable" }];
 }
 
-function status(state: UpdateStatus_UpdateState, message: string): UpdateVerdict {
-  return { kind: "canary", state, message };
+function status(state: UpdateStatus["state"], phase: CanaryPhase, detail: string): UpdateVerdict {
+  return { kind: "canary", status: { state, ...canaryFields(phase, detail) } };
 }

@@ -12,12 +12,12 @@ import { updatesStartFirst } from "../moves/replacement.ts";
 import { isInvalidNode } from "../node-fitness.ts";
 import { isWanted, isServing, type AgeOf } from "../task-order.ts";
 import type { SlotsView, UpdateSlot } from "./update-slots.ts";
+import { PULL_FAILURE } from "../../../model/status/stored-texts.ts";
 
 /** Nodes that pull at a time, unless the update's parallelism is higher. Protects the registry. */
 const MAX_PULLS = 5;
 /** An older pull does not count towards the limit, so that a hanging one cannot block the rest. */
 const SLOW_PULL_MS = 60_000;
-const PULL_FAILURE = "failure to pull the image on";
 
 export interface PullsView extends SlotsView {
   readonly allNodes: () => readonly Node[];
@@ -161,12 +161,6 @@ function canPull(node: Node, { spec }: Service): boolean {
 
 function failureText({ node, error }: NodePull): string {
   return `${PULL_FAILURE} ${displayName(node)}: ${error}`;
-}
-
-/** Returns the failed pull that an update's status message names, if any. */
-export function pullFailureIn(message: string): string | undefined {
-  const at = message.indexOf(PULL_FAILURE);
-  return at < 0 ? undefined : message.slice(at);
 }
 
 function forgetPulls(tasks: readonly Task[]): readonly PullStep[] {

@@ -1,4 +1,5 @@
 import {
+  type UpdateStatus,
   TaskState,
   UpdateConfig_FailureAction,
   UpdateConfig_UpdateOrder,
@@ -45,8 +46,9 @@ export type UpdateStep =
 /** The state transition of the overall update. */
 export type UpdateVerdict =
   | { readonly kind: "goOn" | "start" | "complete" | "promote" }
-  | { readonly kind: "canary"; readonly state: UpdateStatus_UpdateState; readonly message: string }
-  | { readonly kind: "pause" | "rollBack"; readonly message: string };
+  | { readonly kind: "canary"; readonly status: Partial<UpdateStatus> }
+  | { readonly kind: "pause"; readonly message: string }
+  | { readonly kind: "rollBack"; readonly message: string; readonly cause: string };
 
 export interface UpdatePlan {
   readonly verdict: UpdateVerdict;
@@ -184,7 +186,7 @@ function failureOf(
   // A failed rollback is never rolled back again.
   const mayRollBack = service.previousSpec !== undefined && !isRollback(service);
   return config.failureAction === ROLLBACK && mayRollBack
-    ? { kind: "rollBack", message: `update rolled back due to ${cause}` }
+    ? { kind: "rollBack", message: `update rolled back due to ${cause}`, cause }
     : pause(service, cause);
 }
 

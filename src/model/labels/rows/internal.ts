@@ -8,6 +8,7 @@ export const INTERNAL_LABELS = {
     "task",
     "Why the leader created the task; absent on a service's initial tasks",
   ),
+  restartOf: internalLabel("skein.restart-of", "task", "ID of the ended task that it replaces"),
   stoppedBecause: internalLabel("skein.stopped-because", "task", "Why the leader stopped the task"),
   startFirst: internalLabel(
     "skein.start-first",

@@ -19,6 +19,7 @@ import type {
 } from "../../../model/generated/types.ts";
 import type { RunStatus } from "../engine.ts";
 import type { JsonView } from "../json-view.ts";
+import { OUT_OF_MEMORY } from "../../../model/status/stored-texts.ts";
 
 const NANOS_PER_CPU = 1_000_000_000;
 /** Number of failed checks after which a container is unhealthy. Source: moby daemon/health.go. */
@@ -77,7 +78,7 @@ export function createdView(id: string, taskId: string): ContainerView {
 
 /** A container that failed its health checks was stopped because of them. */
 function causeOf(state: JsonView, isUnhealthy: boolean): string | undefined {
-  if (state.at("OOMKilled").isTrue()) return "out of memory";
+  if (state.at("OOMKilled").isTrue()) return OUT_OF_MEMORY;
   if (isUnhealthy) return "dockerexec: unhealthy container"; // The text is Docker's.
   const error = state.at("Error").text();
   return error === "" ? undefined : error;

@@ -1,5 +1,4 @@
 import { OperationalError, errorCodeOf, ignoreNotFound } from "../../../base/errors.ts";
-import { INTERRUPTED } from "../../../model/task/task-status.ts";
 import { TaskState } from "../../../model/generated/types.ts";
 import type {
   ImagePull,
@@ -46,6 +45,7 @@ import { ContainerWatch } from "./container-watch.ts";
 import { createContainer, pullEarly, type CreateDeps } from "../create/create-container.ts";
 import { volumeWarnings } from "../../../volumes/engine/volume-warnings.ts";
 import { LoopbackGuard, type RunRules } from "../create/host-ports.ts";
+import { INTERRUPTED } from "../../../model/status/stored-texts.ts";
 
 export interface DockerOptions extends Pick<Context, "clock" | "log"> {
   readonly socketPath: string;

@@ -1,11 +1,11 @@
 import type { ServerResponse } from "node:http";
 import test, { type ExecutionContext } from "ava";
-import { INTERRUPTED } from "../../../../src/model/task/task-status.ts";
 import { TASK_ID_LABEL } from "../../../../src/worker/engine/docker/docker-events.ts";
 import { isTemporary } from "../../../../src/worker/engine/engine.ts";
 import { StandInEngine } from "../../../api/support/stand-in-engine.ts";
 import { engineTask } from "../../../conformance/engine-fixture.ts";
 import { connectedEngine } from "./connected-engine.ts";
+import { INTERRUPTED } from "../../../../src/model/status/stored-texts.ts";
 
 const NEVER = new AbortController().signal;
 const TASK = engineTask({ image: "web" });

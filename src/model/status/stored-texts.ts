@@ -1,0 +1,82 @@
+// Only this module reads state out of a stored sentence: one of Docker, of an earlier release, or of
+// an agent. Earlier releases match the same words, so writers must keep them.
+import { textBefore } from "../../base/text.ts";
+import { TaskState, type NodeStatus, type TaskStatus } from "../generated/types.ts";
+
+/** Starts the error of a task that waits for its lease. */
+export const LEASE_WAIT = "at most one may run";
+/** Fails a task even if it exits with 0, because the program had not finished its work. */
+export const INTERRUPTED = "interrupted by a shutdown of the engine or host";
+export const OUT_OF_MEMORY = "out of memory";
+export const PULL_FAILURE = "failure to pull the image on";
+/** Swarm's status message of an evicted task. Evictions do not count as failures. */
+export const ENFORCER_MESSAGE = "task rejected by constraint enforcer";
+/** Status message of a node that a restored cluster expects to reconnect. */
+export const AWAITING_ADOPTION = "waiting for the node after a restore";
+
+/** The latest scheduler filter comes first: it rejected the nodes that came closest. */
+const FILTER_TEXTS = [
+  ["max_replicas", "max replicas per node"],
+  ["host_port", "host-mode port already in use"],
+  ["platform", "unsupported platform"],
+  ["constraints", "scheduling constraints not satisfied"],
+  ["plugin", "missing plugin"],
+  ["resources", "insufficient resources"],
+] as const;
+const FILTER_REASONS = FILTER_TEXTS.map(([reason]) => reason);
+
+export const WAIT_REASONS = ["lease", "network", "volume", "no_node", ...FILTER_REASONS] as const;
+export type WaitReason = (typeof WAIT_REASONS)[number];
+export const CANARY_PHASES = ["starting", "ready", "failed"] as const;
+export type CanaryPhase = (typeof CANARY_PHASES)[number];
+
+export function canaryPhaseIn(message = ""): CanaryPhase | undefined {
+  if (!message.startsWith("canary ")) return undefined;
+  return CANARY_PHASES.find((phase) => message.startsWith(`canary ${phase}: `));
+}
+
+export function waitReasonIn(
+  error: string,
+  state: TaskState = TaskState.PENDING,
+): WaitReason | undefined {
+  if (error === "" || state >= TaskState.RUNNING) return undefined;
+  if (error.startsWith(LEASE_WAIT)) return "lease";
+  if (state !== TaskState.PENDING) return state === TaskState.NEW ? "network" : undefined;
+  if (error.startsWith("volume ")) return "volume";
+  return FILTER_TEXTS.find(([, text]) => error.includes(text))?.[0] ?? "no_node";
+}
+
+export function differsOnlyInDetail(error: string, other: string): boolean {
+  return textBefore(error, ": ") === textBefore(other, ": ");
+}
+
+type Failure = "interrupted" | "outOfMemory" | "missingImage";
+
+/** "interrupted" includes a removed container. Warnings follow the first semicolon. */
+export function failureIn(error = ""): Failure | undefined {
+  if (error.includes(INTERRUPTED) || error.startsWith("No such container")) return "interrupted";
+  if (error.includes("No such image")) return "missingImage";
+  return textBefore(error, ";").endsWith(OUT_OF_MEMORY) ? "outOfMemory" : undefined;
+}
+
+/** Returns the exit code of an error that names no other cause. */
+export function exitCodeIn(error: string): number | undefined {
+  const [, code] = /^task: non-zero exit \((-?\d+)\)(?:$|;)/.exec(error) ?? [];
+  return code === undefined ? undefined : Number(code);
+}
+
+/** Returns the failed pull that an update's status message names, if any. */
+export function pullFailureIn(message: string): string | undefined {
+  const at = message.indexOf(PULL_FAILURE);
+  return at < 0 ? undefined : message.slice(at);
+}
+
+export const describesRestart = (cause = ""): boolean => /^task \S+ ended/.test(cause);
+export const namesMissingPlugin = (error: string): boolean => error.includes("missing plugin");
+export const wasEvicted = ({ message }: TaskStatus): boolean => message === ENFORCER_MESSAGE;
+export const awaitsAdoption = ({ message }: NodeStatus): boolean => message === AWAITING_ADOPTION;
+
+/** Agents keep the message of the state that failed. */
+export function failedBeforeRunning({ message }: TaskStatus): boolean {
+  return message === "accepted" || message === "preparing" || message === "starting";
+}
