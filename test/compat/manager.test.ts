@@ -6,6 +6,7 @@ import { replication } from "../../compat/manager/control/replication.ts";
 import { createTask } from "../../compat/manager/control/task-writes.ts";
 import { decideDrain } from "../../compat/manager/orchestrator/drain.ts";
 import {
+  makeTask,
   NodeSpec_Availability,
   TaskState,
   UpdateConfig_UpdateOrder,
@@ -15,7 +16,11 @@ import { nextDrainStep } from "../../src/manager/orchestrator/moves/drain.ts";
 import { task } from "../manager/orchestrator/tasks.ts";
 import { TestCluster, webService, withReplicas } from "../manager/support/cluster.ts";
 import { node } from "../support/build.ts";
-import { released } from "./released.ts";
+import { callMethod, released } from "./released.ts";
+import { createOverlays } from "../../src/manager/overlays/overlays.ts";
+import { waitingTask } from "../../src/manager/allocator/allocate.ts";
+import { timestampOf } from "../../src/model/time.ts";
+import { encodeReason } from "../../src/model/status/reasons.ts";
 
 test.serial("compat: leader loops and createTask accept the released interfaces", async (t) => {
   const cluster = new TestCluster(1, []);
@@ -68,4 +73,12 @@ test("compat: nextDrainStep measures the drain limit against a view's nowMs", (t
   };
   t.like(released(nextDrainStep)({ ...view, nowMs: 3000 }), { kind: "wait" });
   t.like(released(nextDrainStep)({ ...view, nowMs: 1e9 }), { kind: "stop" });
+});
+
+test.serial("compat: overlays still offer stops.isHeld, and waitingTask needs no reason", (t) => {
+  const { store, process } = new TestCluster(1, []);
+  t.false(callMethod(createOverlays({ store, clock: process.clock }).stops, "isHeld", "t1"));
+
+  const { status } = released(waitingTask)(makeTask(), "no address", timestampOf(0));
+  t.deepEqual(status.unknownFields, encodeReason("network", "no address"));
 });

@@ -122,6 +122,7 @@ test("plugins: a volume driver must be on the node, with or without its tag", (t
     [
       {
         taskId: "t1",
+        reason: "plugin",
         explanation: "no suitable node (missing plugin on 1 node): volume nfs",
       },
     ],
@@ -165,6 +166,7 @@ test("plugins: an encrypted network requires a WireGuard key or a Docker Engine 
   t.deepEqual(schedule([without, withInvalidKey], [encrypted]).unschedulable, [
     {
       taskId: "t1",
+      reason: "plugin",
       explanation: "no suitable node (missing plugin on 2 nodes): network encryption",
     },
   ]);

@@ -69,6 +69,7 @@ test("schedule: a task that exceeds the unreserved resources stays pending with 
   t.deepEqual(round.unschedulable, [
     {
       taskId: "s004",
+      reason: "resources",
       explanation:
         "no suitable node (insufficient resources on 2 nodes): host-n1 lacks 1 GiB of memory",
     },

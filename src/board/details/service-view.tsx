@@ -2,7 +2,7 @@ import type { VNode } from "preact";
 import { useState } from "preact/hooks";
 import type { ServiceDetails } from "../../model/board/details.ts";
 import type { BoardService } from "../../model/board/messages.ts";
-import { bytesText, cpusText, figure, serviceHeadline } from "../../model/board/text.ts";
+import { NOT_SET, bytesText, cpusText, figure, serviceHeadline } from "../../model/board/text.ts";
 import { PHONE_PX } from "../cluster/layout.ts";
 import { usePolled } from "../data/hooks.ts";
 import { NO_TASKS, type ViewProps } from "../data/scene.ts";
@@ -36,7 +36,7 @@ export function ServiceView({ scene, service }: ServiceProps): VNode {
     `services/${service.id}`,
     POLL_MS + service.desired,
   );
-  const spec = details.spec.filter(({ value }) => value !== "not set");
+  const spec = details.spec.filter(({ value }) => value !== NOT_SET);
   const changes = details.spec.filter(({ previous }) => previous !== undefined);
   const problems = scene.state.summary.problems
     .filter(({ serviceId }) => serviceId === service.id)

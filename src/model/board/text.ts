@@ -1,5 +1,6 @@
 import type { BoardService, BoardTask } from "./messages.ts";
 
+export const NOT_SET = "not set";
 const NUMBER_WORDS = ["no", "one", "two", "three", "four", "five", "six", "seven", "eight", "nine"];
 const BYTE_UNITS = ["B", "KiB", "MiB", "GiB", "TiB"];
 
@@ -63,7 +64,7 @@ export function fieldText({
   after,
 }: Record<"name" | "before" | "after", string>): string {
   if (before === after) return `${name}: changed`;
-  return `${name}: ${before === "not set" ? after : `${before} -> ${after}`}`;
+  return `${name}: ${before === NOT_SET ? after : `${before} -> ${after}`}`;
 }
 
 /** Returns the note for a revision that needs removed objects, if it does. */

@@ -1,6 +1,6 @@
 // A status has a text for people and a reason for programs. An earlier release keeps the reason when
 // it rewrites the text, so a reason counts only beside the text that it was stored with.
-import type { TaskStatus, UpdateStatus } from "../generated/types.ts";
+import { TaskState, type TaskStatus, type UpdateStatus } from "../generated/types.ts";
 import {
   CANARY_PHASES,
   WAIT_REASONS,
@@ -26,11 +26,9 @@ export function canaryPhase(status: UpdateStatus | undefined): CanaryPhase | und
 }
 
 /** Returns undefined unless an error keeps the task from starting. */
-export function waitReason(status: TaskStatus): WaitReason | undefined {
-  return (
-    decodeReason(WAIT_REASONS, status.unknownFields, status.err) ??
-    waitReasonIn(status.err, status.state)
-  );
+export function waitReason({ state, err, unknownFields }: TaskStatus): WaitReason | undefined {
+  if (err === "" || state >= TaskState.RUNNING) return undefined;
+  return decodeReason(WAIT_REASONS, unknownFields, err) ?? waitReasonIn(err, state);
 }
 
 /** Returns the `unknownFields` of a status with this text. */

@@ -39,7 +39,6 @@ export function waitReasonIn(
   error: string,
   state: TaskState = TaskState.PENDING,
 ): WaitReason | undefined {
-  if (error === "" || state >= TaskState.RUNNING) return undefined;
   if (error.startsWith(LEASE_WAIT)) return "lease";
   if (state !== TaskState.PENDING) return state === TaskState.NEW ? "network" : undefined;
   if (error.startsWith("volume ")) return "volume";

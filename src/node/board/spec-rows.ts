@@ -3,7 +3,7 @@ import { isRecord } from "../../base/object/is-record.ts";
 import { textBefore, shortened } from "../../base/text.ts";
 import type { ReadTx } from "../../manager/store/store.ts";
 import type { SpecRow } from "../../model/board/details.ts";
-import { bytesText, capitalized, cpusText } from "../../model/board/text.ts";
+import { NOT_SET, bytesText, capitalized, cpusText } from "../../model/board/text.ts";
 import { durationText } from "../../model/duration-text.ts";
 import type { Service } from "../../model/generated/types.ts";
 import { withAutoscaledCount } from "../../model/labels/autoscaling.ts";
@@ -72,7 +72,7 @@ function nameOf(path: string): string {
 }
 
 function valueText(tx: ReadTx, path: string, value: string | undefined): string {
-  if (value === undefined) return "not set";
+  if (value === undefined) return NOT_SET;
   if (SENSITIVE.test(path)) return "hidden";
   if (USER_KEY.test(path)) return shortened(value, MAX_VALUE_LENGTH);
   if (path.endsWith("Bytes")) return bytesText(Number(value));
