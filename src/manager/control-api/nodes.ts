@@ -17,7 +17,6 @@ import {
   type Node,
   type NodeSpec,
 } from "../../model/generated/types.ts";
-import { displayName } from "../../model/node/node-name.ts";
 import { durationMs, timestampOf } from "../../model/time.ts";
 import { serve, type CallContext, type Route } from "../../system/rpc.ts";
 import { ControlService } from "../../wire/generated/services.ts";
@@ -29,6 +28,7 @@ import { invalid, notFound, precondition } from "../validation/refuse.ts";
 import { SpecVersions } from "./spec-versions.ts";
 import { checkPromotion } from "../validation/validate-features.ts";
 import { checkImagesKept } from "../../images/manager/image-use.ts";
+import { nodeName } from "../orchestrator/explain/cluster-view.ts";
 
 /** Keeps log entries small when a node with many tasks is removed. */
 const TASKS_PER_WRITE = 200;
@@ -148,18 +148,12 @@ function checkDemotion(tx: ReadTx, node: Node, members: readonly ManagerMember[]
   const reachable = rest.length - unreachable.length;
   const needed = Math.floor(rest.length / 2) + 1;
   if (reachable >= needed) return;
-  const missing = unreachable.map(({ nodeId }) => nameOf(tx, nodeId)).join(", ");
+  const missing = unreachable.map(({ nodeId }) => nodeName(tx, nodeId)).join(", ");
   precondition(
     "can't remove member from the raft: this would result in a loss of quorum " +
       `(of the ${rest.length} managers that would remain ${reachable} can be reached and ${needed} ` +
       `are needed; not reachable: ${missing}. Start them again, or demote those first)`,
   );
-}
-
-/** The hostname, or the id if the hostname is unknown. */
-function nameOf(tx: ReadTx, nodeId: string): string {
-  const node = tx.nodes.get(nodeId);
-  return node ? displayName(node) : nodeId;
 }
 
 /**

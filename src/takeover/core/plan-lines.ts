@@ -1,6 +1,7 @@
 import { counted } from "../../model/board/text.ts";
 import type { Finding } from "./findings.ts";
 import type { HostPlan, Plan } from "./plan.ts";
+import { listNames } from "../../base/text.ts";
 
 /** Longer lists end with the number of the others. */
 const MAX_NAMES = 50;
@@ -89,9 +90,7 @@ function isRefusal({ level }: Finding): boolean {
 }
 
 function listed(names: readonly string[], before = "", after = ""): string {
-  if (names.length === 0) return "";
-  const rest = names.length > MAX_NAMES ? ` and ${names.length - MAX_NAMES} more` : "";
-  return `${before}${names.slice(0, MAX_NAMES).join(", ")}${rest}${after}`;
+  return names.length === 0 ? "" : before + listNames(names, MAX_NAMES) + after;
 }
 
 /** Breaks `text` between words, except in a quoted command. Returns no line for an empty text. */

@@ -11,6 +11,7 @@ import { servicePath } from "../../../cli/client/services.ts";
 import { outageTolerance } from "../../../cli/progress/poll.ts";
 import { listStackObjects } from "./stack-labels.ts";
 import { isNetworkApiMissing } from "./stack-networks.ts";
+import { counted } from "../../../model/board/text.ts";
 
 const POLL_MS = 200;
 const NS_PER_MS = 1e6;
@@ -118,11 +119,11 @@ async function waitForTasks(
       throw new ExitError(message, EXIT.interrupted);
     }
     if (waiting.length !== lastCount)
-      stdout.write(`Waiting for ${tasksText(waiting.length)} to stop\n`);
+      stdout.write(`Waiting for ${counted(waiting.length, "task")} to stop\n`);
     lastCount = waiting.length;
     if (timeout !== undefined && clock.monotonicMs() - startMs >= timeout / NS_PER_MS) {
       throw new ExitError(
-        `${tasksText(lastCount)} of stack ${stack} still running after ${formatDuration(timeout)}: ` +
+        `${counted(lastCount, "task")} of stack ${stack} still running after ${formatDuration(timeout)}: ` +
           `its networks, secrets and configs were not removed; run ${command} again later`,
       );
     }
@@ -130,10 +131,6 @@ async function waitForTasks(
     const remaining = await tolerate(remainingTasks(client, waiting));
     if (remaining) waiting = await withoutDownNodes(context, remaining);
   }
-}
-
-function tasksText(count: number): string {
-  return `${count} task${count === 1 ? "" : "s"}`;
 }
 
 /** Fetches tasks by ID, because the label filter does not match tasks of removed services. */
@@ -162,7 +159,7 @@ async function withoutDownNodes(
     const count = rest.filter(({ NodeID: nodeId }) => nodeId === id).length;
     if (status.State !== "down" || count === 0) continue;
     stderr.write(
-      `Not waiting for ${tasksText(count)} on node ${description.Hostname ?? id}, which is down. ` +
+      `Not waiting for ${counted(count, "task")} on node ${description.Hostname ?? id}, which is down. ` +
         "Its containers may keep running until it reconnects.\n",
     );
     rest = rest.filter(({ NodeID: nodeId }) => nodeId !== id);
