@@ -2,7 +2,6 @@ import test from "ava";
 import { canaryOf } from "../../src/cli/engine-api/service.ts";
 import {
   makeService,
-  makeTask,
   TaskState,
   makeTaskStatus,
   makeUpdateStatus,
@@ -15,8 +14,7 @@ import {
 } from "../../src/model/status/reasons.ts";
 import * as texts from "../../src/model/status/stored-texts.ts";
 import { StatusExtensionCodec, UpdateStatusCodec } from "../../src/wire/generated/codecs.ts";
-import { service } from "../../src/api/json/service-json.ts";
-import { task } from "../../src/api/json/task-json.ts";
+import { serviceView } from "../../src/api/json/service-json.ts";
 
 const { NEW, PENDING, READY, ORPHANED } = TaskState;
 
@@ -82,16 +80,10 @@ test("status reasons: a warning after an exit does not hide its cause", (t) => {
   t.is(texts.exitCodeIn("task: non-zero exit (137): out of memory"), undefined);
 });
 
-test("status reasons: the API returns them beside the texts", (t) => {
+test("status reasons: the API returns a canary's phase", (t) => {
   const updateStatus = makeUpdateStatus(canaryFields("ready", "x"));
-  const status = makeTaskStatus({
-    state: PENDING,
-    err: "x",
-    unknownFields: encodeReason("volume", "x"),
-  });
 
-  t.like(service.write({ service: makeService({ updateStatus }) }), {
+  t.like(serviceView.write({ service: makeService({ updateStatus }) }), {
     UpdateStatus: { Canary: "ready" },
   });
-  t.like(task.write(makeTask({ status })), { Status: { Err: "x", WaitReason: "volume" } });
 });

@@ -158,7 +158,7 @@ export const ORCHESTRATION_MUTANTS: readonly Mutant[] = [
       {
         name: "pending reason throttled",
         bug: "A different pending reason is not written at once.",
-        find: "reasonOf(status.err) !== reasonOf(explanation)",
+        find: "!differsOnlyInDetail(status.err, explanation)",
         replace: "false",
       },
     ],

@@ -48,7 +48,6 @@ import { genericResources } from "./service-spec/resources-json.ts";
 import { taskSpec } from "./service-spec/task-spec-json.ts";
 import { NO_TIME, time } from "./time-json.ts";
 import { choice, int32, listOf, text, count } from "./codec/values.ts";
-import { waitReason } from "../../model/status/reasons.ts";
 
 const taskState: JsonCodec<TaskState> = choice(
   {
@@ -75,7 +74,6 @@ interface TaskStatusShape {
   readonly state: TaskState;
   readonly message: string;
   readonly err: string;
-  readonly waitReason?: string | undefined;
   readonly container?: ContainerStatus | undefined;
   readonly portStatus: PortStatus;
 }
@@ -97,7 +95,6 @@ const taskStatus: JsonCodec<TaskStatus> = named(
         state: omitEmpty("State", taskState),
         message: omitEmpty("Message", text),
         err: omitEmpty("Err", text),
-        waitReason: omitEmpty("WaitReason", text),
         container: omitEmpty(
           "ContainerStatus",
           record<ContainerStatus>(makeContainerStatus, {
@@ -113,14 +110,13 @@ const taskStatus: JsonCodec<TaskStatus> = named(
       },
     ),
     (shape) => makeTaskStatus(shape),
-    (status) => ({
-      timestamp: status.timestamp ?? NO_TIME,
-      state: status.state,
-      message: status.message,
-      err: status.err,
-      waitReason: waitReason(status),
-      container: status.container,
-      portStatus: status.portStatus ?? makePortStatus(),
+    ({ timestamp = NO_TIME, portStatus = makePortStatus(), state, message, err, container }) => ({
+      timestamp,
+      state,
+      message,
+      err,
+      container,
+      portStatus,
     }),
   ),
 );

@@ -2,7 +2,6 @@ import type { Integer } from "../../base/integer.ts";
 import type { Labels, Meta } from "./common.ts";
 import type { ContainerSpec } from "./container.ts";
 import type { NetworkAttachment, PortConfig } from "./network.ts";
-import type { WaitReason } from "../../model/status/stored-texts.ts";
 
 export interface GenericResource {
   readonly DiscreteResourceSpec?: { readonly Kind: string; readonly Value: Integer };
@@ -65,7 +64,6 @@ export interface Task extends Meta {
     readonly State: string;
     readonly Message?: string;
     readonly Err?: string;
-    readonly WaitReason?: WaitReason;
     readonly ContainerStatus?: { readonly ContainerID?: string; readonly ExitCode?: number };
     readonly PortStatus?: { readonly Ports?: readonly PortConfig[] };
   };

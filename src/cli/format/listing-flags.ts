@@ -7,7 +7,7 @@ import { mixedFamiliesWarning } from "../client/mixed-families.ts";
 import { nameTasks } from "../client/task-names.ts";
 import type { Node } from "../engine-api/node.ts";
 import type { Task } from "../engine-api/task.ts";
-import { waitReasonIn, namesMissingPlugin } from "../../model/status/stored-texts.ts";
+import { endsWithFix } from "../../model/status/stored-texts.ts";
 
 export const LISTING_FLAGS = {
   quiet: switchFlag("quiet", "Print only IDs", { short: "q" }),
@@ -68,9 +68,6 @@ export function printTasks(
 function errorsWithFix(tasks: readonly NamedTask[]): ReadonlySet<string> {
   const errors = tasks
     .filter(({ task }) => task.Status.State === "pending" && task.DesiredState !== "shutdown")
-    .flatMap(({ task }) => {
-      const { Err: error = "", WaitReason: reason = waitReasonIn(error) } = task.Status;
-      return reason === "volume" || namesMissingPlugin(error) ? error : [];
-    });
-  return new Set(errors);
+    .map(({ task }) => task.Status.Err ?? "");
+  return new Set(errors.filter(endsWithFix));
 }

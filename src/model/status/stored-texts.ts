@@ -35,14 +35,16 @@ export function canaryPhaseIn(message = ""): CanaryPhase | undefined {
   return CANARY_PHASES.find((phase) => message.startsWith(`canary ${phase}: `));
 }
 
-export function waitReasonIn(
-  error: string,
-  state: TaskState = TaskState.PENDING,
-): WaitReason | undefined {
+export function waitReasonIn(error: string, state: TaskState): WaitReason | undefined {
   if (error.startsWith(LEASE_WAIT)) return "lease";
   if (state !== TaskState.PENDING) return state === TaskState.NEW ? "network" : undefined;
   if (error.startsWith("volume ")) return "volume";
   return FILTER_TEXTS.find(([, text]) => error.includes(text))?.[0] ?? "no_node";
+}
+
+/** For the CLI: a task's JSON has only Docker's fields. */
+export function endsWithFix(error: string): boolean {
+  return error.startsWith("volume ") || error.includes("missing plugin");
 }
 
 export function differsOnlyInDetail(error: string, other: string): boolean {
@@ -71,7 +73,6 @@ export function pullFailureIn(message: string): string | undefined {
 }
 
 export const describesRestart = (cause = ""): boolean => /^task \S+ ended/.test(cause);
-export const namesMissingPlugin = (error: string): boolean => error.includes("missing plugin");
 export const wasEvicted = ({ message }: TaskStatus): boolean => message === ENFORCER_MESSAGE;
 export const awaitsAdoption = ({ message }: NodeStatus): boolean => message === AWAITING_ADOPTION;
 
