@@ -21,7 +21,6 @@ import { refuse, warn, type Finding } from "./findings.ts";
 const DEFAULT_IPAM = "default";
 
 const FIXES = new Map<Gate, string>([
-  [GATES.proxy, 'Serve its routes with another proxy, and run "skein proxy disable".'],
   [
     GATES.portAddresses,
     "Docker would open them on all addresses. Remove the ports or their addresses.",
@@ -178,13 +177,18 @@ export function handbackChecks(facts: ClusterFacts): readonly Finding[] {
   ];
 }
 
-/** Refuses every gated feature for which `handbackChecks` has no rule, so also each future one. */
+/** Refuses every gated feature without a rule of its own, so also each future one. */
 export function dockerManagerChecks({
   cluster,
   services,
   tokenNames,
 }: ClusterFacts): readonly Finding[] {
-  const checked: readonly Gate[] = [GATES.imageStore, GATES.schedules, GATES.volumeHomes];
+  const checked: readonly Gate[] = [
+    GATES.imageStore,
+    GATES.schedules,
+    GATES.volumeHomes,
+    GATES.proxy,
+  ];
   const uses = featureUses(services, cluster).filter(({ gate }) => !checked.includes(gate));
   return [
     ...uses.flatMap((use) =>
@@ -193,6 +197,12 @@ export function dockerManagerChecks({
         `Docker's managers do not support ${describeUse(use)}`,
         FIXES.get(use.gate) ?? 'Remove its labels with "skein service update --label-rm".',
       ),
+    ),
+    // The setting decides, because the leader creates the proxy's service later.
+    ...refuse(
+      GATES.proxy.cluster.isOn(cluster.spec.annotations.labels),
+      "Docker's managers do not support the HTTPS proxy",
+      'Serve its routes with another proxy, and run "skein proxy disable".',
     ),
     ...refuse(
       tokenNames,
