@@ -1,6 +1,6 @@
 import { must } from "../../base/assert.ts";
 import { candidateTargets } from "../../volumes/manager/choose-target.ts";
-import { changeHome, recordHome } from "../../volumes/manager/holds.ts";
+import { changeHome, recordHome } from "../../volumes/manager/locks.ts";
 import { movePlanOf } from "../../volumes/manager/move.ts";
 import { isWanted } from "../../manager/orchestrator/task-order.ts";
 import { VOLUME_INVENTORIES } from "../../volumes/manager/volume-records.ts";

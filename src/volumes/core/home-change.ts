@@ -51,7 +51,7 @@ export function planHomeChange(
     (id) => id !== home.nodeId && view.nodes.get(id) !== undefined,
   );
   const tasks = new Set(displaced.map(({ task }) => task));
-  return ok({ home: withoutHold(view, { ...home, supersededNodeIds }), displaced: [...tasks] });
+  return ok({ home: withoutLock(view, { ...home, supersededNodeIds }), displaced: [...tasks] });
 }
 
 function inUseText(view: VolumeView, { name, service, task }: VolumeUse): string | undefined {
@@ -93,8 +93,8 @@ export function withoutLostMark(
   };
 }
 
-/** Returns the record without its hold, and without the target of a copy that did not arrive. */
-export function withoutHold(view: VolumeView, home: VolumeHome): VolumeHome {
+/** Returns the record without its lock, and without the target of a copy that did not arrive. */
+export function withoutLock(view: VolumeView, home: VolumeHome): VolumeHome {
   const supersededNodeIds = home.supersededNodeIds.filter((id) => !lacksCopy(view, id, home.name));
   return { ...home, supersededNodeIds, hold: undefined };
 }

@@ -20,12 +20,12 @@ const FORGET = (name: string): string =>
   `run "skein volume import --replace ${name}" with an archive, or "skein volume forget ${name}" to start with an empty volume`;
 
 export function homeProblem(view: VolumeView, home: VolumeHome): string | undefined {
-  if (home.hold) return holdProblem(home.name, home.hold);
+  if (home.hold) return lockProblem(home.name, home.hold);
   const node = view.nodes.get(home.nodeId);
   return dataProblem(view, home) ?? (node && nodeProblem(view, home.name, node));
 }
 
-export function holdProblem(name: string, { activity }: VolumeHold): string {
+export function lockProblem(name: string, { activity }: VolumeHold): string {
   return `volume ${name} is being ${activity}: wait until that command ends, or interrupt it`;
 }
 

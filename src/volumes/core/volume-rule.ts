@@ -22,7 +22,7 @@ import { nodesWithCopy, usesBy, usesLike, type VolumeUse } from "./copies.ts";
 import {
   choiceProblem,
   dataProblem,
-  holdProblem,
+  lockProblem,
   homeProblem,
   inventoryProblem,
   mixedProblem,
@@ -135,7 +135,7 @@ function demandOf(view: VolumeView, use: VolumeUse): Demand | undefined {
   if (home ? !follows(view, use, home) : !claims(view, use) && !awaitsClaim(view, use)) {
     return record && !acceptsAnyCopy(use.task) ? avoidanceOf(view, use, home) : undefined;
   }
-  if (record?.hold) return { use, hasHome: true, problem: holdProblem(use.name, record.hold) };
+  if (record?.hold) return { use, hasHome: true, problem: lockProblem(use.name, record.hold) };
   if (!home) return firstDemandOf(view, use);
   const { nodeId, isCreated } = home;
   // A successor may return to a paused node. The filters check that node.

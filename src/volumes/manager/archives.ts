@@ -21,12 +21,12 @@ import { chooseTarget } from "./choose-target.ts";
 import { untilListed, type CommandCall } from "./command-call.ts";
 import {
   changeHome,
-  checkHold,
-  putHold,
+  checkLock,
+  putLock,
   recordHome,
   interruptUses,
   untilStopped,
-} from "./holds.ts";
+} from "./locks.ts";
 import { optionalNode, orPrecondition, summaryIn, usesOf } from "./record-routes.ts";
 
 export async function* exportVolume(
@@ -71,7 +71,7 @@ function beginExport(
   tx: WriteTx,
   call: CommandCall,
   request: ExportVolumeRequest,
-  hold: VolumeHold,
+  lock: VolumeHold,
 ): void {
   const { name, stop } = request;
   const [view, uses, node] = [volumeView(tx), usesOf(tx, name), exportedNode(tx, request)];
@@ -87,7 +87,7 @@ function beginExport(
   if (!current.ok || current.value.id !== node.id) return;
   const running = orPrecondition(stoppableUses(view, name, node, uses));
   if (running.length > 0) recordHome(tx, name, node, running);
-  putHold(tx, name, hold);
+  putLock(tx, name, lock);
   interruptUses(tx, call, running, `volume ${name} is being exported`);
 }
 
@@ -114,15 +114,15 @@ export async function importVolume(
       sourceId: "",
       bytes: 0,
     });
-    const hold = { id: newId(entropy), activity: `imported on ${displayName(target)}` };
+    const lock = { id: newId(entropy), activity: `imported on ${displayName(target)}` };
     await call.update((tx) => {
       checkImport(tx, request);
-      putHold(tx, name, hold, target);
+      putLock(tx, name, lock, target);
     });
     await relay.call(target, { action: "write", names: [name], labels, replace }, signal, chunks);
     await untilListed(call, target, [name], "usable");
     await call.update((tx) => {
-      checkHold(tx, name, hold);
+      checkLock(tx, name, lock);
       changeHome(tx, call, name, tx.nodes.get(target.id) ?? notFound("node", target.id));
     });
     log.info("imported a volume", { volume: name, nodeId: target.id });

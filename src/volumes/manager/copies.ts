@@ -13,7 +13,7 @@ import { Semaphore } from "../../system/async/semaphore.ts";
 import { VOLUME_HOMES, volumeView } from "./volume-records.ts";
 import { precondition } from "../../manager/validation/refuse.ts";
 import { untilListed, type CommandCall } from "./command-call.ts";
-import { changeHome, untilStopped } from "./holds.ts";
+import { changeHome, untilStopped } from "./locks.ts";
 import { optionalNode, orPrecondition, usesOf } from "./record-routes.ts";
 import { markCopies } from "./tidy.ts";
 

@@ -19,12 +19,12 @@ import { chooseTarget } from "./choose-target.ts";
 import { untilListed, type CommandCall } from "./command-call.ts";
 import {
   changeHome,
-  checkHold,
-  putHold,
+  checkLock,
+  putLock,
   recordHome,
   interruptUses,
   untilStopped,
-} from "./holds.ts";
+} from "./locks.ts";
 import { orPrecondition } from "./record-routes.ts";
 import { markCopies } from "./tidy.ts";
 import { inheritedService } from "../../manager/specs/successor.ts";
@@ -55,8 +55,8 @@ export async function moveVolume(
     });
     const replace = request.replace && request.nodeId !== "";
     const report = reporter(call, plan, target, bytes, onProgress);
-    const hold = { id: newId(entropy), activity: `moved to ${displayName(target)}` };
-    await call.update((tx) => begin(tx, call, request, plan, hold, target));
+    const lock = { id: newId(entropy), activity: `moved to ${displayName(target)}` };
+    await call.update((tx) => begin(tx, call, request, plan, lock, target));
     report("stopping");
     await untilStopped(call, source, names);
     for (const { name, labels } of volumes) {
@@ -67,7 +67,7 @@ export async function moveVolume(
     await untilListed(call, target, names, "usable");
     await call.update((tx) => {
       for (const name of names) {
-        checkHold(tx, name, hold);
+        checkLock(tx, name, lock);
         changeHome(tx, call, name, tx.nodes.get(target.id) ?? notFound("node", target.id));
       }
     });
@@ -123,7 +123,7 @@ function begin(
   call: CommandCall,
   request: MoveVolumeRequest,
   planned: MovePlan,
-  hold: VolumeHold,
+  lock: VolumeHold,
   target: Node,
 ): void {
   const { names, source, running } = movePlanOf(tx, request);
@@ -134,9 +134,9 @@ function begin(
     );
   for (const name of planned.names) {
     recordHome(tx, name, source, running);
-    putHold(tx, name, hold, target);
+    putLock(tx, name, lock, target);
   }
-  interruptUses(tx, call, running, `volume ${request.name} is being ${hold.activity}`);
+  interruptUses(tx, call, running, `volume ${request.name} is being ${lock.activity}`);
 }
 
 async function* read(

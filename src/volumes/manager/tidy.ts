@@ -1,5 +1,5 @@
 import { messageOf } from "../../base/errors.ts";
-import { unmarkedCopies, withoutHold } from "../core/home-change.ts";
+import { unmarkedCopies, withoutLock } from "../core/home-change.ts";
 import type { Wake } from "../../system/async/wake.ts";
 import { VOLUME_HOMES, VOLUME_INVENTORIES, volumeView } from "./volume-records.ts";
 import type { Change, WriteTx } from "../../manager/store/store.ts";
@@ -10,7 +10,7 @@ const PAUSE_MS = 500;
 const RETRY_MS = 15_000;
 
 /**
- * Ends the holds of commands that no longer run, and marks superseded copies on their nodes. Runs
+ * Ends the locks of commands that no longer run, and marks superseded copies on their nodes. Runs
  * for one term of leadership. `changed` must be set when a command ends.
  */
 export async function tidy(call: CommandCall, changed: Wake): Promise<void> {
@@ -34,7 +34,7 @@ function mayNeedMarks(change: Change): boolean {
   return change.action === "update" && change.previous.status.state !== change.object.status.state;
 }
 
-/** Returns false if work remains. Holds come first, because tasks wait for them. */
+/** Returns false if work remains. Locks come first, because tasks wait for them. */
 async function tidyOnce(call: CommandCall): Promise<boolean> {
   const { store, locks, log, signal } = call;
   let isDone = true;
@@ -46,15 +46,15 @@ async function tidyOnce(call: CommandCall): Promise<boolean> {
     });
   const homes = store.view((tx) => volumeView(tx).homes.all());
   for (const { name } of homes.filter(({ hold }) => hold))
-    await attempt(name, () => call.update((tx) => endHold(tx, name)));
+    await attempt(name, () => call.update((tx) => unlock(tx, name)));
   for (const { name } of homes.filter(({ supersededNodeIds }) => supersededNodeIds.length > 0))
     await attempt(name, () => markCopies(call, name));
   return isDone;
 }
 
-function endHold(tx: WriteTx, name: string): void {
+function unlock(tx: WriteTx, name: string): void {
   const home = VOLUME_HOMES.get(tx, name);
-  if (home?.hold) VOLUME_HOMES.put(tx, name, withoutHold(volumeView(tx), home));
+  if (home?.hold) VOLUME_HOMES.put(tx, name, withoutLock(volumeView(tx), home));
 }
 
 /** The caller must have the volume's lock, so that no copy becomes the home in between. */

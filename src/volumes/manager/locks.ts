@@ -30,18 +30,18 @@ import { untilStored, type CommandCall } from "./command-call.ts";
 import { orPrecondition } from "./record-routes.ts";
 import { hasAllObjects, isSucceeded, successorTask } from "../../manager/specs/successor.ts";
 
-// The transactions of the volume commands. No command ends its hold when it fails: `tidy` ends every
-// hold that has no running command, which also covers the loss of the leader.
+// The transactions of the volume commands. No command ends its lock when it fails: `tidy` ends every
+// lock that has no running command, which also covers the loss of the leader. Its stored name is `hold`.
 
 type TaskDeps = Pick<CommandCall, "clock" | "entropy">;
 
 /** Until the home changes, a copy that appears on `target` counts as superseded. */
-export function putHold(tx: WriteTx, name: string, hold: VolumeHold, target?: Node): void {
+export function putLock(tx: WriteTx, name: string, lock: VolumeHold, target?: Node): void {
   checkGates(tx, [GATES.volumeHomes]);
   const home = VOLUME_HOMES.get(tx, name) ?? makeVolumeHome({ name });
   const added = target && target.id !== home.nodeId ? [target.id] : [];
   const supersededNodeIds = [...new Set([...home.supersededNodeIds, ...added])];
-  VOLUME_HOMES.put(tx, name, { ...home, supersededNodeIds, hold });
+  VOLUME_HOMES.put(tx, name, { ...home, supersededNodeIds, hold: lock });
 }
 
 /** In a cluster without homes, tasks wait only for a volume that has one. */
@@ -56,9 +56,9 @@ export function recordHome(
   if (!currentHome(view, name)) VOLUME_HOMES.put(tx, name, homeOn(view, name, node, writer));
 }
 
-/** If another leader has ended the hold, a task may have written to the volume since. */
-export function checkHold(tx: ReadTx, name: string, hold: VolumeHold): void {
-  if (VOLUME_HOMES.get(tx, name)?.hold?.id !== hold.id)
+/** If another leader has ended the lock, a task may have written to the volume since. */
+export function checkLock(tx: ReadTx, name: string, lock: VolumeHold): void {
+  if (VOLUME_HOMES.get(tx, name)?.hold?.id !== lock.id)
     throw new OperationalError("aborted", "the leader has changed: try again");
 }
 
