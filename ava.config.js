@@ -41,7 +41,7 @@ function eventForwarding() {
 export default {
   ...suite(),
   ...eventForwarding(),
-  require: ["./build/test/support/environment.js", "./build/test/support/listeners.js"],
+  require: ["environment", "listeners", "wrappers"].map((name) => `./build/test/support/${name}.js`),
   // Otherwise ava runs only a share of the files on a CI service with parallel jobs.
   utilizeParallelBuilds: false,
 };

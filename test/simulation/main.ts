@@ -1,4 +1,5 @@
 /** `npm run sim`: runs one seed in detail, or many seeds on all cores. See test/sim/README.md. */
+import "../../bench/without-wrappers.ts";
 import { availableParallelism } from "node:os";
 import { Command, InvalidArgumentError } from "commander";
 import { attempt } from "./attempt.ts";

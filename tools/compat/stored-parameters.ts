@@ -1,7 +1,8 @@
-/** Finds the exported functions and methods of `src/` that take a stored object. */
+/** Finds the released functions and methods of `src/` that take a stored object. */
 import { readdirSync, readFileSync } from "node:fs";
 import ts from "typescript";
 import { STORED_TYPES } from "../../compat/model/stored-objects.ts";
+import { releasedNames } from "./released-names.ts";
 
 export interface StoredParameters {
   readonly module: string;
@@ -12,23 +13,26 @@ export interface StoredParameters {
 }
 
 const TYPES_IMPORT = /import (?:type )?\{([^}]*)\} from "[./\w]*\/generated\/types\.ts"/g;
+const EXPORTED_NAME = /(?<=^export [a-z ]*(?:function\*?|class) )\w+/gm;
 /** Matches `Task`, `readonly Task[]` and either with `| undefined`. */
 const ANNOTATION = /^(?:readonly )?(\w+)(?:\[\])?(?: \| undefined)?$/;
 
 export function findStoredParameters(): readonly StoredParameters[] {
+  const released = releasedNames();
   return readdirSync("src", { recursive: true, encoding: "utf8" })
     .map((path) => `src/${path.replaceAll("\\", "/")}`)
     .filter((path) => path.endsWith(".ts") && !/^src\/board\/|\/generated\//.test(path))
     .sort()
-    .flatMap(findInFile);
+    .flatMap((path) => findInFile(path, released));
 }
 
-function findInFile(path: string): readonly StoredParameters[] {
+function findInFile(path: string, released: ReadonlySet<string>): readonly StoredParameters[] {
   const text = readFileSync(path, "utf8");
   // The command line has types of the same names for Docker's JSON.
   const imported = [...text.matchAll(TYPES_IMPORT)].flatMap(([, names = ""]) => names.split(/\W+/));
   const stored = STORED_TYPES.filter((type) => imported.includes(type));
-  if (stored.length === 0) return [];
+  const exported = text.match(EXPORTED_NAME) ?? [];
+  if (stored.length === 0 || !exported.some((name) => released.has(name))) return [];
   const file = ts.createSourceFile(path, text, ts.ScriptTarget.Latest);
   const typeOf = ({ type, dotDotDotToken }: ts.ParameterDeclaration): string | null => {
     const [, name = ""] = ANNOTATION.exec(type?.getText(file) ?? "") ?? [];
@@ -37,6 +41,7 @@ function findInFile(path: string): readonly StoredParameters[] {
   const module = path.replace(/\.ts$/, "");
   return file.statements
     .flatMap(exportedCallables)
+.filter(({ name, member = name }) => released.has(name) && released.has(member))
     .map(({ parameters, ...names }) => ({ module, ...names, types: parameters.map(typeOf) }))
     .filter(({ types }) => types.some((type) => type !== null));
 }
