@@ -2,7 +2,7 @@ import { mkdtemp, readFile, readdir, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import test from "ava";
-import { ClassicLevel } from "classic-level";
+import { Level } from "level";
 import { assert } from "../../src/base/assert.ts";
 import { Prng } from "../../src/base/prng.ts";
 import { logsOf } from "../../src/system/real/leveldb/level-check.ts";
@@ -22,7 +22,7 @@ function batchOf(bytes: number): StorageChange[] {
 test("LogImage: equals the file that LevelDB writes for the same batches", async (t) => {
   const directory = await mkdtemp(join(tmpdir(), "skein-log-image-"));
   t.teardown(() => rm(directory, { recursive: true }));
-  const level = new ClassicLevel<string, Uint8Array>(directory, { valueEncoding: "view" });
+  const level = new Level<string, Uint8Array>(directory, { valueEncoding: "view" });
   const image = new LogImage();
 
   // The first two leave 3 and 7 bytes of their blocks: padding, and an empty fragment.

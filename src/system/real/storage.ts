@@ -1,6 +1,6 @@
 import { access } from "node:fs/promises";
 import { dirname, join } from "node:path";
-import { ClassicLevel } from "classic-level";
+import { Level } from "level";
 import { OperationalError, errnoOf, messageOf } from "../../base/errors.ts";
 import { FailStop } from "../storage/fail-stop.ts";
 import {
@@ -44,7 +44,7 @@ export async function openLevelStorage(
   { create, onTorn, remedy = DEFAULT_REMEDY, incompressible = false }: OpenOptions,
 ): Promise<Storage> {
   if (onTorn) await check(directory, create, onTorn, remedy);
-  const level = new ClassicLevel<string, Uint8Array>(directory, {
+  const level = new Level<string, Uint8Array>(directory, {
     keyEncoding: "utf8",
     valueEncoding: "view",
     createIfMissing: create,
@@ -72,7 +72,7 @@ export async function openLevelStorage(
     return writes.run(() => failStop.write(() => commit(snapshot, sync)));
   };
   const compact = (): Promise<void> =>
-    level.compactRange(FIRST_KEY, LAST_KEY).catch(failOn("write"));
+    compactable(level).compactRange(FIRST_KEY, LAST_KEY).catch(failOn("write"));
   return {
     get: async (key) => {
       const value = await level.get(key).catch(failOn("read"));
@@ -97,7 +97,7 @@ export async function openLevelStorage(
 
 /** Uses a chained batch, which is twice as fast as an array batch. */
 async function write(
-  level: ClassicLevel<string, Uint8Array>,
+  level: Level<string, Uint8Array>,
   changes: readonly StorageChange[],
   sync: boolean,
 ): Promise<void> {
@@ -106,11 +106,21 @@ async function write(
     if (change.type === "put") batch.put(change.key, change.value);
     else batch.del(change.key);
   }
-  await batch.write({ sync });
+  // The generic Level types omit the `sync` option.
+  await batch.write({ sync } as object);
+}
+
+interface Compactable {
+  compactRange(start: string, end: string): Promise<void>;
+}
+
+function compactable(level: Level<string, Uint8Array>): Compactable {
+  // On Node.js, Level is ClassicLevel. Its type omits methods that browsers do not support.
+  return level as unknown as Compactable;
 }
 
 async function* scan(
-  level: ClassicLevel<string, Uint8Array>,
+  level: Level<string, Uint8Array>,
   range: StorageRange,
   fail: (error: unknown) => never,
 ): AsyncGenerator<readonly [string, Uint8Array]> {

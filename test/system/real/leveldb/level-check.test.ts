@@ -9,7 +9,7 @@ import {
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import test, { type ExecutionContext } from "ava";
-import { ClassicLevel } from "classic-level";
+import { Level } from "level";
 import {
   DamagedFiles,
   checkLevelFiles,
@@ -306,7 +306,7 @@ test("LevelDB check: an unwritten sector that ends inside a header is a torn tai
 test.serial("LevelDB check: a checked database syncs every batch", async (t) => {
   const { path } = await withRecords(t, []);
   // A sync leaves no trace in the files, so record the options that reach LevelDB.
-  const level = new ClassicLevel(path);
+  const level = new Level(path);
   await level.open();
   const batches = Object.getPrototypeOf(level.batch()) as {
     write: (options: object) => Promise<void>;
