@@ -1,5 +1,6 @@
 import type { Node, Task, VolumeHome } from "../../model/generated/types.ts";
-import { claimedHomes, volumeRuleOf, type VolumeRule } from "../../volumes/core/volume-rule.ts";
+import { claimedHomes } from "../../volumes/core/homes.ts";
+import { volumeRuleOf, type VolumeRule } from "../../volumes/core/volume-rule.ts";
 import type { VolumeView } from "../../volumes/core/volume-view.ts";
 import type { ReadTx, Store } from "../../manager/store/store.ts";
 

@@ -12,7 +12,7 @@ import {
   mountsNeedingHome,
 } from "../../model/task/named-volumes.ts";
 import { isInUse, usesBy, usesLike, type VolumeUse } from "./copies.ts";
-import { claims, follows, writerOf } from "./volume-rule.ts";
+import { claims, follows, writerOf, type VolumeRule } from "./volume-rule.ts";
 import { currentHome, hasCopy, settingOf, type VolumeView } from "./volume-view.ts";
 
 /** Returns the record that makes `node` the volume's home. It keeps the marks of other copies. */
@@ -90,4 +90,14 @@ function adoptedHome(view: VolumeView, use: VolumeUse): VolumeHome | undefined {
 function withRival(home: VolumeHome, { service, task }: VolumeUse): VolumeHome | undefined {
   if (home.rivalNodeIds.includes(task.nodeId) || !writerOf(home, service)) return undefined;
   return { ...home, rivalNodeIds: [...home.rivalNodeIds, task.nodeId] };
+}
+
+/** Yields the homes that a placement on `node` creates. Store each before taking the next: a task can mount a volume twice. */
+export function* claimedHomes(
+  view: VolumeView,
+  rule: VolumeRule,
+  node: Node,
+): Iterable<VolumeHome> {
+  for (const use of rule.homeless)
+    yield homeOn(view, use.name, node, claims(view, use) ? use : undefined);
 }

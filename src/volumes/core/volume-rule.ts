@@ -1,7 +1,6 @@
 import { must } from "../../base/assert.ts";
 import {
   makeVolumeHome,
-  type Node,
   type Service,
   type Task,
   type VolumeHome,
@@ -29,7 +28,6 @@ import {
   nodeProblem,
   supersededProblem,
 } from "./problems.ts";
-import { homeOn } from "./homes.ts";
 import {
   currentHome,
   hasCopy,
@@ -237,14 +235,4 @@ function explainUnfit(view: VolumeView, demands: readonly Demand[], unfit: strin
 function location(view: VolumeView, { use, nodeId = "" }: Demand): string {
   const node = view.nodes.get(nodeId);
   return `volume ${use.name} is on ${node ? displayName(node) : nodeId}`;
-}
-
-/** Yields the homes that a placement on `node` creates. Store each before taking the next: a task can mount a volume twice. */
-export function* claimedHomes(
-  view: VolumeView,
-  rule: VolumeRule,
-  node: Node,
-): Iterable<VolumeHome> {
-  for (const use of rule.homeless)
-    yield homeOn(view, use.name, node, claims(view, use) ? use : undefined);
 }

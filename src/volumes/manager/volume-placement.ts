@@ -3,7 +3,8 @@ import { LABELS } from "../../model/labels/table.ts";
 import { withTaskLabel } from "../../model/labels/task-cause.ts";
 import { mountsNamedVolume } from "../../model/task/named-volumes.ts";
 import type { Scheduler } from "../../scheduler/scheduler.ts";
-import { claimedHomes, volumeRuleOf } from "../core/volume-rule.ts";
+import { claimedHomes } from "../core/homes.ts";
+import { volumeRuleOf } from "../core/volume-rule.ts";
 import { VOLUME_HOMES, VOLUME_INVENTORIES, volumeView } from "./volume-records.ts";
 import type { Change, Store, WriteTx } from "../../manager/store/store.ts";
 
