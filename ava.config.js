@@ -41,7 +41,9 @@ function eventForwarding() {
 export default {
   ...suite(),
   ...eventForwarding(),
-  require: ["environment", "listeners", "wrappers"].map((name) => `./build/test/support/${name}.js`),
+  require: ["environment", "listeners", "wrappers"].map(
+    (name) => `./build/test/support/${name}.js`,
+  ),
   // Otherwise ava runs only a share of the files on a CI service with parallel jobs.
   utilizeParallelBuilds: false,
 };

@@ -108,11 +108,11 @@ test("admit: every HTTP server of the daemon is one that these tests cover", (t)
     );
 
   t.deepEqual(servers.sort(), [
+    "access/api/token-server.ts", // In test/access/tokens.test.ts.
     "api/board/board-server.ts",
     "api/engine/remote/container-server.ts",
-    "api/http/roles/token-server.ts", // In test/access/tokens.test.ts.
     "api/server.ts",
-    "node/images/registry/registry.ts",
+    "images/node/registry.ts",
     "node/monitor/metrics-server.ts",
   ]);
 });

@@ -8,9 +8,9 @@ const urlOf = (path: string): string => JSON.stringify(new URL(path, import.meta
 async function wrapped(firstLine: string): Promise<string> {
   const script = `${firstLine}
     import { types } from "node:util";
-    import { displayName } from ${urlOf("../../src/model/node/node-name.js")};
+    import { isJob } from ${urlOf("../../src/manager/orchestrator/mode.js")};
     import { admit } from ${urlOf("../../src/rpc/authorize.js")};
-    console.log([displayName, admit].map(types.isProxy).join());`;
+    console.log([isJob, admit].map(types.isProxy).join());`;
   const args = ["--input-type=module", "-e", script];
   return (await promisify(execFile)(process.execPath, args)).stdout.trim();
 }

@@ -1,8 +1,8 @@
 import { types } from "node:util";
 import test from "ava";
-import { displayName } from "../../src/model/node/node-name.ts";
+import { isJob } from "../../src/manager/orchestrator/mode.ts";
 import { admit } from "../../src/rpc/authorize.ts";
 
 test("wrappers: a test outside test/compat gets neither kind", (t) => {
-  t.deepEqual([displayName, admit].map(types.isProxy), [false, false]);
+  t.deepEqual([isJob, admit].map(types.isProxy), [false, false]);
 });

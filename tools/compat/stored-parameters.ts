@@ -41,7 +41,7 @@ function findInFile(path: string, released: ReadonlySet<string>): readonly Store
   const module = path.replace(/\.ts$/, "");
   return file.statements
     .flatMap(exportedCallables)
-.filter(({ name, member = name }) => released.has(name) && released.has(member))
+    .filter(({ name, member = name }) => released.has(name) && released.has(member))
     .map(({ parameters, ...names }) => ({ module, ...names, types: parameters.map(typeOf) }))
     .filter(({ types }) => types.some((type) => type !== null));
 }
