@@ -1,10 +1,32 @@
 import { readdirSync } from "node:fs";
-import { basename } from "node:path";
+import { basename, join } from "node:path";
 import { canShareWorker, writeGroups } from "./groups.ts";
 import type { Step } from "./step.ts";
 
 /** The end-to-end tests of `npm test`. They use only this machine's engine. */
-const MAIN_JOB = ["stack-life", "secrets"];
+const MAIN_JOB = ["stack-life", "project-life", "secrets"];
+/** Slow files and folders below `test/` that need no rig. `npm test` leaves them to the full suite. */
+const SLOW = [
+  "simulation/simulation.sim",
+  "compat/released-modules",
+  "node/force-new-cluster",
+  "node/backup/",
+  "node/monitor/monitor",
+  "node/roles",
+  "node/root-rotation",
+  "node/disk-trouble",
+  "node/manager/autolock",
+  "node/swarm-requests",
+  "node/membership/leave",
+  "system/real/leveldb/level-check",
+  "system/real/log-writer",
+  "access/admit",
+  "access/deployer-property",
+  "access/routes-page",
+  "access/tokens.test",
+  "board/access",
+  "tools/runner",
+];
 /** These inspect other rigs or need every core. */
 const ALONE = ["rig", "network-load", "task-maximum"];
 /** These wait for real outages to pass. They start first, so that the linter can use that time. */
@@ -63,13 +85,19 @@ export function stepsOf(suite: string, options: SuiteOptions): readonly Step[] {
   const main = MAIN_JOB.map(endToEndFile);
   if (suite === "e2e") return endToEnd(files.length > 0 ? files : all);
   if (files.length > 0) throw new Error(`Only the suite e2e takes files: use npx ava ${files[0]}`);
+  const units = testFiles("test").filter((file) => !all.includes(file));
+  const slow = units.filter((file) => SLOW.some((name) => file.startsWith(`build/test/${name}`)));
+  const quick = units.filter((file) => !slow.includes(file));
   switch (suite) {
     case "default":
-      return [...endToEnd(main), ...unit(options)];
+      return [...endToEnd(main), ...unit(quick, STATIC, options)];
     case "unit":
-      return unit(options);
+      return unit(units, STATIC, options);
     case "full":
-      return [...STYLE, ...endToEnd(all.filter((file) => !main.includes(file)))];
+      return [
+        ...unit(slow, STYLE, { ...options, groupDirectory: join(options.groupDirectory, "slow") }),
+        ...endToEnd(all.filter((file) => !main.includes(file))),
+      ];
     case "release":
       return endToEnd([...testFiles("test/e2e", ".slow"), ...RELEASE.map(endToEndFile)]).map(
         (step) => ({ ...step, cores: Infinity }),
@@ -79,8 +107,11 @@ export function stepsOf(suite: string, options: SuiteOptions): readonly Step[] {
   }
 }
 
-function unit({ cores, groupDirectory }: SuiteOptions): readonly Step[] {
-  const files = testFiles("test").filter((file) => !file.startsWith("build/test/e2e/"));
+function unit(
+  files: readonly string[],
+  checks: readonly Step[],
+  { cores, groupDirectory }: SuiteOptions,
+): readonly Step[] {
   const shared = files.filter(canShareWorker);
   const separate = files.filter((file) => !shared.includes(file));
   return [
@@ -91,7 +122,7 @@ function unit({ cores, groupDirectory }: SuiteOptions): readonly Step[] {
       command: ["ava", `--concurrency=${cores}`, ...separate],
       cores: cores / 2,
     },
-    ...STATIC,
+    ...checks,
     ...writeGroups(shared, groupDirectory).map((path): Step => ({
       name: path,
       kind: "group",
