@@ -53,6 +53,19 @@ test("compose up: -V with a new image that cannot be pulled removes nothing", as
   t.is((await service(swarm, "db")).ID, id);
 });
 
+test("compose up: --remove-orphans keeps the old service if the new one has no image", async (t) => {
+  await using swarm = await SwarmFixture.open();
+  const renamed = "postgres: {image: typo}";
+  await up(swarm, `db: {${IDLE}}`);
+  const objects = await swarm.objects();
+
+  t.regex(await up(swarm, renamed, "--remove-orphans"), /postgres.image: .*service rm zz_db/);
+  t.deepEqual(await swarm.objects(), objects);
+
+  await swarm.run(["service", "rm", "zz_db"]);
+  t.regex(await up(swarm, renamed, "--remove-orphans"), ACCEPTED);
+});
+
 test("compose up: -V keeps the digest that a tag was resolved to", async (t) => {
   await using swarm = await SwarmFixture.open();
   const image = `a:latest@sha256:${"1".repeat(64)}`;

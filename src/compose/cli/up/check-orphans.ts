@@ -8,7 +8,7 @@ import { SYSTEM_PATH } from "../../core/up/staying-paths.ts";
 import type { Project } from "../files/read-project.ts";
 import { mountOf } from "../stack/container-spec.ts";
 import { isLive } from "../stack/remove-stack.ts";
-import { listStackObjects } from "../stack/stack-labels.ts";
+import { IMAGE_LABEL, listStackObjects } from "../stack/stack-labels.ts";
 import { isDisabled, isOrphan, composeNameOf } from "./project-services.ts";
 
 /** A renamed service stays as an orphan, and two databases on the same files corrupt them. */
@@ -46,6 +46,23 @@ export async function checkOrphans(
     }
   }
   if (problems.length > 0) refuse(problems.join("\n"));
+}
+
+/** Orphans must not make way for a new service whose image neither can be pulled nor is deployed. */
+export async function checkMissingImage(
+  { client }: CommandContext,
+  project: Project,
+  key: string,
+  image: string,
+): Promise<void> {
+  const existing = await listStackObjects<Service>(client, "services", project.name);
+  const orphans = existing.filter((each) => isOrphan(project, each)).map(({ Spec }) => Spec.Name);
+  const isKnown = (each: Service): boolean =>
+    composeNameOf(project.name, each) === key || each.Spec.Labels?.[IMAGE_LABEL] === image;
+  if (orphans.length === 0 || existing.some(isKnown)) return;
+  refuse(
+    `services.${key}.image: cannot pull ${image}: correct it, or if only other nodes have it, run 'skein service rm ${orphans.join(" ")}' first`,
+  );
 }
 
 /** Includes the older specs of live tasks. A service that has ended or has no replicas claims nothing. */

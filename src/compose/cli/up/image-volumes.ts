@@ -10,6 +10,7 @@ import { localImages } from "../../../images/cli/build-project.ts";
 import { planBuild } from "../../../images/cli/bake-file.ts";
 import type { Project } from "../files/read-project.ts";
 import { IMAGE_LABEL, listStackObjects } from "../stack/stack-labels.ts";
+import { checkMissingImage } from "./check-orphans.ts";
 import { composeNameOf } from "./project-services.ts";
 import { withTag } from "../../../images/cli/push-image.ts";
 import {
@@ -24,6 +25,7 @@ export interface ImageVolumeOptions {
   readonly selected: ReadonlySet<string>;
   /** Services whose anonymous volumes are about to be deleted. */
   readonly renewing: ReadonlySet<string>;
+  readonly removeOrphans: boolean;
   readonly withRegistryAuth: boolean;
 }
 
@@ -34,7 +36,7 @@ export interface ImageVolumeOptions {
 export async function withImageVolumes(
   context: CommandContext,
   project: Project,
-  { written, selected, renewing, withRegistryAuth }: ImageVolumeOptions,
+  { written, selected, renewing, removeOrphans, withRegistryAuth }: ImageVolumeOptions,
 ): Promise<Project> {
   const built = localImages(written, planBuild(written));
   const services = new Map(project.model.services);
@@ -47,6 +49,8 @@ export async function withImageVolumes(
       const found = await (isOwn
         ? inspectOwnImage(context, image, mayPull)
         : inspectOnManager(context, image, { mayPull, withRegistryAuth }));
+      if (!found && !isOwn && mayPull && removeOrphans)
+        await checkMissingImage(context, written, key, image);
       pathsByImage.set(image, found && declaredPaths(found));
     }
     const required = mayPull && renewing.has(key) ? image : undefined;
