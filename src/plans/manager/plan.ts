@@ -19,7 +19,7 @@ import { replacements } from "../../manager/leader/loops/replacements.ts";
 import { replicaCounts } from "../../manager/leader/loops/replicas.ts";
 import { createTask } from "../../manager/leader/task-writes.ts";
 import { PlannedPlacements, type SlotChange, type Wave } from "../core/planned-placements.ts";
-import { PlannedRollouts } from "../core/planned-rollouts.ts";
+import { PlannedRollouts } from "./planned-rollouts.ts";
 import { PlannedVolumes } from "../core/planned-volumes.ts";
 import { volumeView } from "../../volumes/manager/volume-records.ts";
 import { enforcement } from "../../manager/leader/loops/enforcement.ts";

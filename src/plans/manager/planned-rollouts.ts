@@ -3,7 +3,7 @@ import { UpdateConfig_FailureAction, type Service } from "../../model/generated/
 import { isJob } from "../../manager/orchestrator/mode.ts";
 import { currentUpdateConfig } from "../../manager/orchestrator/moves/replacement.ts";
 import { awaitsPromotion } from "../../manager/orchestrator/update/update-order.ts";
-import type { PlannedPlacements, SlotChange, Wave } from "./planned-placements.ts";
+import type { PlannedPlacements, SlotChange, Wave } from "../core/planned-placements.ts";
 
 /** The work that one request for a service causes. */
 export interface Rollout {
