@@ -66,6 +66,21 @@ test("compose up: --remove-orphans keeps the old service if the new one has no i
   t.regex(await up(swarm, renamed, "--remove-orphans"), ACCEPTED);
 });
 
+for (const [flag, key] of [
+  ["-V", "web"],
+  ["--remove-orphans", "app"],
+] as const) {
+  test(`compose up: ${flag} removes nothing if a dependency's image is mistyped`, async (t) => {
+    await using swarm = await SwarmFixture.open();
+    await up(swarm, `db: {${IDLE}}, web: {${IDLE}}`);
+    const { ID: id } = await service(swarm, "web");
+    const changed = `db: {image: typo}, ${key}: {image: a, volumes: [/data], depends_on: [db]}`;
+
+    t.regex(await up(swarm, changed, flag, key), /db.image: cannot pull typo/);
+    t.is((await service(swarm, "web")).ID, id);
+  });
+}
+
 test("compose up: -V keeps the digest that a tag was resolved to", async (t) => {
   await using swarm = await SwarmFixture.open();
   const image = `a:latest@sha256:${"1".repeat(64)}`;
@@ -138,4 +153,13 @@ test("compose up: the container_name of another profile's service is refused", a
   await up(swarm, services, "a");
 
   t.regex(await up(swarm, services, "b"), /db is taken .*skein service rm zz_a/);
+});
+
+test("compose up: a renamed project cannot take both a container_name and its data", async (t) => {
+  await using swarm = await SwarmFixture.open();
+  const db = (path: string): string => `db: {image: a, container_name: pg, ${mounts(path)}}`;
+  await up(swarm, db("/srv/pg"));
+
+  t.regex(await up(swarm, db("/srv/pg"), "-p", "yy"), /pg is taken .*skein service rm zz_db/);
+  t.regex(await up(swarm, db("/srv/other"), "-p", "yy"), ACCEPTED);
 });

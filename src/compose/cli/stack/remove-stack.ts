@@ -72,7 +72,6 @@ export async function removeServices(
   context: CommandContext,
   stack: string,
   services: readonly Service[],
-  timeout?: number,
 ): Promise<void> {
   if (services.length === 0) return;
   const { client, stdout } = context;
@@ -82,7 +81,7 @@ export async function removeServices(
     stdout.write(`Removing service ${spec.Name ?? id}\n`);
     await client.delete(servicePath(id));
   }
-  await waitForTasks(context, stack, tasks, { timeout, command: "the same command" });
+  await waitForTasks(context, stack, tasks, { timeout: undefined, command: "the same command" });
 }
 
 export function isLive({ Status: status }: Task): boolean {

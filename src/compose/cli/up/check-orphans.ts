@@ -3,6 +3,7 @@ import type { Mount } from "../../../cli/engine-api/container.ts";
 import type { Service } from "../../../cli/engine-api/service.ts";
 import type { Task, TaskSpec } from "../../../cli/engine-api/task.ts";
 import { isScheduled } from "../../../cli/progress/assess.ts";
+import { STACK_LABEL } from "../../../model/labels/stack-labels.ts";
 import { isInside } from "../../core/up/host-path.ts";
 import { SYSTEM_PATH } from "../../core/up/staying-paths.ts";
 import type { Project } from "../files/read-project.ts";
@@ -35,7 +36,7 @@ export async function checkOrphans(
       .filter((each) => own?.storage.includes(each) !== true);
     for (const rival of rivals) {
       const { storage, aliases } = claimsOf(rival, tasks);
-      const shared = added.find((a) => storage.some((b) => isInside(a, b) || isInside(b, a)));
+      const shared = findOverlap(added, storage);
       const other = orphans.includes(rival)
         ? `${composeNameOf(stack, rival)}, which is not in the files: add --remove-orphans to remove it first, or put it back into the files`
         : `${composeNameOf(stack, rival)}, whose profile is not enabled: run 'skein service rm ${rival.Spec.Name ?? ""}' first`;
@@ -48,21 +49,55 @@ export async function checkOrphans(
   if (problems.length > 0) refuse(problems.join("\n"));
 }
 
-/** Orphans must not make way for a new service whose image neither can be pulled nor is deployed. */
-export async function checkMissingImage(
-  { client }: CommandContext,
+/** A renamed project leaves its services in another stack. Compose stops at their `container_name`. */
+export async function checkOtherStacks(
+  cli: CommandContext,
   project: Project,
-  key: string,
-  image: string,
+  selected: ReadonlySet<string>,
 ): Promise<void> {
-  const existing = await listStackObjects<Service>(client, "services", project.name);
-  const orphans = existing.filter((each) => isOrphan(project, each)).map(({ Spec }) => Spec.Name);
-  const isKnown = (each: Service): boolean =>
-    composeNameOf(project.name, each) === key || each.Spec.Labels?.[IMAGE_LABEL] === image;
-  if (orphans.length === 0 || existing.some(isKnown)) return;
-  refuse(
-    `services.${key}.image: cannot pull ${image}: correct it, or if only other nodes have it, run 'skein service rm ${orphans.join(" ")}' first`,
-  );
+  const { name: stack, model, folder } = project;
+  let all: readonly Service[] | undefined;
+  for (const key of selected) {
+    const { volumes = [], container_name: name } = model.services.get(key) ?? {};
+    if (name === undefined || volumes.length === 0) continue;
+    all ??= await cli.client.get<readonly Service[]>("/services");
+    if (all.some(({ Spec: spec }) => spec.Name === `${stack}_${key}`)) continue;
+    const written = volumes.flatMap((use) =>
+      writtenBy(mountOf(use, { stack, model, folder, cli })),
+    );
+    for (const rival of all.filter(({ Spec: spec }) => spec.Labels?.[STACK_LABEL] !== stack)) {
+      const { storage, aliases } = claimsOf(rival, []);
+      const [shared, other = ""] = [findOverlap(written, storage), rival.Spec.Name];
+      if (shared === undefined || !aliases.includes(name)) continue;
+      refuse(
+        `services.${key}.container_name: ${name} is taken by service ${other}, which also writes ${shared}: ` +
+          `run 'skein service rm ${other}' first, or choose another name if both may write there`,
+      );
+    }
+  }
+}
+
+/** Refuses to remove services for a deployment that would stop at an image, as with a mistyped tag. */
+export function checkUnpulled(
+  unpulled: ReadonlyMap<string, string>,
+  { existing, removed }: Readonly<Record<"existing" | "removed", readonly Service[]>>,
+  flag: string,
+): void {
+  const names = removed.map(({ Spec: spec }) => spec.Name).join(" ");
+  const deployed = [...existing, ...removed]
+    .filter(({ UpdateStatus: status }) => status?.State !== "paused")
+    .map(({ Spec: spec }) => spec.Labels?.[IMAGE_LABEL]);
+  for (const [key, image] of unpulled) {
+    if (removed.length === 0 || deployed.includes(image)) continue;
+    refuse(
+      `services.${key}.image: cannot pull ${image}: correct it. If only other nodes have it, ` +
+        `first deploy it without ${flag}, or run 'skein service rm ${names}'`,
+    );
+  }
+}
+
+function findOverlap(some: readonly string[], others: readonly string[]): string | undefined {
+  return some.find((a) => others.some((b) => isInside(a, b) || isInside(b, a)));
 }
 
 /** Includes the older specs of live tasks. A service that has ended or has no replicas claims nothing. */

@@ -1,4 +1,6 @@
 import { STACK_LABEL } from "../../../model/labels/stack-labels.ts";
+import { LABELS } from "../../../model/labels/table.ts";
+import type { Info } from "../../../cli/engine-api/system.ts";
 import type { CommandContext } from "../../../cli/command.ts";
 import { isExternal } from "../../core/fields/read-resources.ts";
 import { scopedName } from "../../core/model.ts";
@@ -107,7 +109,12 @@ async function chooseVolumes(
     }
   }
   const external = declaredVolumes(project, true);
-  return (await existingVolumes(context, candidates)).filter((volume) => {
+  const volumes = await existingVolumes(context, candidates);
+  for (const volume of volumes) {
+    const isMounted = removed.some((each) => mountsAny(each, new Set([volume.Name])));
+    if (!isMounted && (await mayBeForeign(context, volume))) own.delete(volume.Name);
+  }
+  return volumes.filter((volume) => {
     const [{ Name: name }, user] = [volume, otherUserOf(volume, removed)];
     if (isAmong(external, name)) return false;
     if (user === undefined && isAmong(own, name)) return true;
@@ -117,4 +124,15 @@ async function chooseVolumes(
     );
     return false;
   });
+}
+
+/** Without a home, a copy on another host may belong to a Compose project of the same name there. */
+async function mayBeForeign(
+  { client }: CommandContext,
+  { Copies: copies = [] }: Partial<Volume>,
+): Promise<boolean> {
+  if (copies.length === 0 || copies.some(({ Role: role }) => role !== "other")) return false;
+  const { Swarm: swarm } = await client.get<Info>("/info");
+  const hasHomes = LABELS.volumes.find(swarm?.Cluster?.Spec.Labels) === "home";
+  return hasHomes && copies.some(({ NodeID: id }) => id !== swarm?.NodeID);
 }

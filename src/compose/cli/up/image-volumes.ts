@@ -1,7 +1,7 @@
 import { posix } from "node:path";
 import { OperationalError } from "../../../base/errors.ts";
 import { isStoredImage } from "../../../images/model/reference.ts";
-import { refuse, type CommandContext } from "../../../cli/command.ts";
+import type { CommandContext } from "../../../cli/command.ts";
 import type { ProjectService } from "../../core/project/project-service.ts";
 import { anonymousVolumeName, withAnonymousVolumes } from "../../core/project/volumes.ts";
 import type { Service } from "../../../cli/engine-api/service.ts";
@@ -9,8 +9,7 @@ import { registryAuthHeader } from "../../../cli/spec/registry-auth.ts";
 import { localImages } from "../../../images/cli/build-project.ts";
 import { planBuild } from "../../../images/cli/bake-file.ts";
 import type { Project } from "../files/read-project.ts";
-import { IMAGE_LABEL, listStackObjects } from "../stack/stack-labels.ts";
-import { checkMissingImage } from "./check-orphans.ts";
+import { listStackObjects } from "../stack/stack-labels.ts";
 import { composeNameOf } from "./project-services.ts";
 import { withTag } from "../../../images/cli/push-image.ts";
 import {
@@ -23,21 +22,20 @@ export interface ImageVolumeOptions {
   /** The project before its paths and images were replaced. */
   readonly written: Project;
   readonly selected: ReadonlySet<string>;
-  /** Services whose anonymous volumes are about to be deleted. */
-  readonly renewing: ReadonlySet<string>;
-  readonly removeOrphans: boolean;
   readonly withRegistryAuth: boolean;
 }
 
 /**
  * Compose passes the volumes that an image declares on to the next container, but a task gets new
  * ones. So they become named volumes, like the anonymous volumes in the files.
+ * Also returns each service's image that could not be pulled.
  */
 export async function withImageVolumes(
   context: CommandContext,
   project: Project,
-  { written, selected, renewing, removeOrphans, withRegistryAuth }: ImageVolumeOptions,
-): Promise<Project> {
+  { written, selected, withRegistryAuth }: ImageVolumeOptions,
+): Promise<{ readonly project: Project; readonly unpulled: ReadonlyMap<string, string> }> {
+  const unpulled = new Map<string, string>();
   const built = localImages(written, planBuild(written));
   const services = new Map(project.model.services);
   const pathsByImage = new Map<string, readonly string[] | undefined>();
@@ -49,13 +47,10 @@ export async function withImageVolumes(
       const found = await (isOwn
         ? inspectOwnImage(context, image, mayPull)
         : inspectOnManager(context, image, { mayPull, withRegistryAuth }));
-      if (!found && !isOwn && mayPull && removeOrphans)
-        await checkMissingImage(context, written, key, image);
       pathsByImage.set(image, found && declaredPaths(found));
     }
-    const required = mayPull && renewing.has(key) ? image : undefined;
-    const paths =
-      pathsByImage.get(image) ?? (await deployedPaths(context, project.name, key, required));
+    if (mayPull && !pathsByImage.get(image)) unpulled.set(key, image);
+    const paths = pathsByImage.get(image) ?? (await deployedPaths(context, project.name, key));
     const added = paths
       .filter((path) => !isMounted(own, path))
       .map((target) => ({
@@ -69,7 +64,8 @@ export async function withImageVolumes(
       services.set(key, { ...service, volumes: [...(service.volumes ?? []), ...added] });
   }
   const model = { ...project.model, services };
-  return { ...project, model: { ...model, volumes: withAnonymousVolumes(model) } };
+  const volumes = withAnonymousVolumes(model);
+  return { project: { ...project, model: { ...model, volumes } }, unpulled };
 }
 
 /** Asks the manager's engine. Returns undefined if that cannot get the image. */
@@ -97,28 +93,17 @@ function declaredPaths(found: ImageInspection): readonly string[] {
   return [...new Set(Object.keys(found.Config?.Volumes ?? {}).map(cleanPath))].sort();
 }
 
-/**
- * A registry that is down must not take a running service's volumes away. Nor must `-V` with a
- * mistyped tag, so a service with such volumes must already have `requiredImage`.
- */
+/** A registry that is down must not take a running service's volumes away. */
 async function deployedPaths(
   { client }: CommandContext,
   stack: string,
   key: string,
-  requiredImage: string | undefined,
 ): Promise<readonly string[]> {
   const services = await listStackObjects<Service>(client, "services", stack);
   const current = services.find((each) => composeNameOf(stack, each) === key);
-  const paths = (current?.Spec.TaskTemplate.ContainerSpec?.Mounts ?? []).flatMap(
+  return (current?.Spec.TaskTemplate.ContainerSpec?.Mounts ?? []).flatMap(
     ({ Source: source, Target: target = "" }) =>
       source === anonymousVolumeName(stack, key, target) ? target : [],
-  );
-  const hasImage =
-    current?.Spec.Labels?.[IMAGE_LABEL] === requiredImage &&
-    current?.UpdateStatus?.State !== "paused";
-  if (requiredImage === undefined || hasImage || paths.length === 0) return paths;
-  return refuse(
-    `services.${key}.image: cannot pull ${requiredImage}: correct it, or deploy it without -V first`,
   );
 }
 

@@ -11,7 +11,7 @@ import { planPaths } from "./plan-paths.ts";
 import type { Project } from "../files/read-project.ts";
 import { withSeccompProfiles } from "../files/seccomp-profiles.ts";
 import { checkExisting } from "./check-existing.ts";
-import { checkOrphans } from "./check-orphans.ts";
+import { checkOrphans, checkOtherStacks, checkUnpulled } from "./check-orphans.ts";
 import { removeServices } from "../stack/remove-stack.ts";
 import { checkComposeContainers, removeComposeNetworks } from "./docker-compose.ts";
 import { withImageVolumes } from "./image-volumes.ts";
@@ -57,8 +57,10 @@ export async function upProject(
   // These steps see all services, so that a spec does not depend on which of them are selected.
   const paths = await planPaths(context, await withSeccompProfiles(context, written));
   await checkOrphans(context, paths.project, selected, options.removeOrphans);
-  let project = await buildProject(context, paths.project, { ...options, selected });
-  project = await withImageVolumes(context, project, { ...options, written, selected, renewing });
+  await checkOtherStacks(context, paths.project, selected);
+  const built = await buildProject(context, paths.project, { ...options, selected });
+  const images = await withImageVolumes(context, built, { ...options, written, selected });
+  let { project } = images;
   project = withServices(project, withLifecycles(withPreStartJobs(project.model.services)));
   project = await colocateVolumeUsers(context, project);
 
@@ -77,7 +79,9 @@ export async function upProject(
     isRemoved: (each) => isReplaced(each) || (options.removeOrphans && isOrphan(written, each)),
     withRegistryAuth: options.withRegistryAuth,
   });
-  if (!options.removeOrphans) warnOfOrphans(context, written, checked.existing);
+  if (options.renewAnonVolumes) checkUnpulled(images.unpulled, checked, "-V");
+  if (options.removeOrphans) checkUnpulled(images.unpulled, checked, "--remove-orphans");
+  else warnOfOrphans(context, written, checked.existing);
   const volumes = await existingVolumes(context, renewed);
   for (const volume of volumes) {
     const user = otherUserOf(volume, checked.removed);
@@ -95,7 +99,8 @@ export async function upProject(
   await paths.apply();
   await removeComposeNetworks(context, checked.planned);
   // A successor on another node would not wait for these tasks to leave shared storage.
-  await removeServices(context, written.name, checked.removed, options.timeout);
+  // A timeout here would leave the services removed.
+  await removeServices(context, written.name, checked.removed);
   const prepared = await prepareStack(context, { ...checked, removed: [] });
   await removeVolumes(context, await existingVolumes(context, renewed));
   await rollOut(context, prepared, deployed, rollout);
