@@ -1,5 +1,5 @@
 import { existsSync } from "node:fs";
-import { mkdir, mkdtemp, rename, rm } from "node:fs/promises";
+import { mkdir, mkdtemp, readFile, rename, rm } from "node:fs/promises";
 import { join } from "node:path";
 import { aptGet } from "../rig/apt.ts";
 import type { Host } from "../rig/host.ts";
@@ -26,6 +26,8 @@ for top in usr etc; do
 done
 cp --remove-destination "$2/resolv.conf" /etc/resolv.conf
 cp /usr/share/ufw/iptables/*.rules /usr/share/ufw/ufw.conf /etc/ufw
+policy=/usr/share/polkit-1/actions/org.fedoraproject.FirewallD1
+ln -sf $policy.server.policy.choice $policy.policy
 getent passwd messagebus || useradd --system --no-log-init messagebus`;
 
 /** Gives a host private copies of Debian's ufw and firewalld. Neither is enabled. */
@@ -40,9 +42,13 @@ export async function startFirewalld(host: Host): Promise<void> {
   const log = join(host.directory, "firewalld.log");
   const options = ["--nofork", "--nopid", "--log-target", "file", "--log-file", log];
   (await host.spawn(["firewalld", ...options])).unref();
-  await until(
-    `firewalld runs on ${host.name} (see ${log})`,
-    async () => (await host.attempt(["firewall-cmd", "--state"])).code === 0,
+  const state = (): ReturnType<Host["attempt"]> => host.attempt(["firewall-cmd", "--state"]);
+  await until(`firewalld runs on ${host.name}`, async () => (await state()).code === 0).catch(
+    async (error: unknown) => {
+      // The log is removed with the rig.
+      const logged = await readFile(log, "utf8").catch(String);
+      throw new Error([String(error), JSON.stringify(await state()), logged].join("\n"));
+    },
   );
 }
 
