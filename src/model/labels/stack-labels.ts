@@ -1,3 +1,7 @@
+import { fnv1a } from "../../base/bytes/fnv.ts";
+import type { Labels } from "./schema/label.ts";
+import { LABELS } from "./table.ts";
+
 /** Name of the stack that owns the object. Source: docker, cli/compose/convert. */
 export const STACK_LABEL = "com.docker.stack.namespace";
 
@@ -17,6 +21,28 @@ const MAX_NAME = 64;
 export function stackVersionName(base: string, digest: string): string {
   const suffix = digest.slice(0, DIGEST_SUFFIX_LENGTH);
   return `${base.slice(0, MAX_NAME - suffix.length - 1)}-${suffix}`;
+}
+
+/** Services and networks have the same limit. Source: swarmkit, manager/controlapi. */
+const MAX_DNS_NAME = 63;
+
+/** Replaces a name that Swarm refuses for a service or network. A hash keeps the results distinct. */
+export function clusterNameOf(name: string): string {
+  if (name.length <= MAX_DNS_NAME && !/\.|[-_]$/.test(name)) return name;
+  const suffix = fnv1a(name).toString(16).slice(-DIGEST_SUFFIX_LENGTH);
+  return `${name.replaceAll(".", "-").slice(0, MAX_DNS_NAME - suffix.length - 1)}-${suffix}`;
+}
+
+/** Returns the cluster's name for the service `key` of a project. */
+export function serviceNameOf(stack: string, key: string): string {
+  return clusterNameOf(`${stack}_${key}`);
+}
+
+/** Returns the name that a service has in the Compose files. */
+export function serviceKeyOf(stack: string, name: string, labels: Labels | undefined): string {
+  const key = LABELS.composeService.read(labels);
+  if (key !== undefined && serviceNameOf(stack, key) === name) return key;
+  return name.startsWith(`${stack}_`) ? name.slice(stack.length + 1) : name;
 }
 
 /** True for the aliases that the deploy commands give `shop_db` on every network: `db` and `shop-db-1`. */

@@ -2,10 +2,11 @@ import type { CommandContext } from "../../../cli/command.ts";
 import { ownerOf } from "../../core/up/pre-start-jobs.ts";
 import type { Service } from "../../../cli/engine-api/service.ts";
 import type { Project } from "../files/read-project.ts";
+import { serviceKeyOf } from "../../../model/labels/stack-labels.ts";
 
 /** Returns the name that a stack's service has in the Compose files. */
-export function composeNameOf(stack: string, { Spec: { Name: name = "" } }: Service): string {
-  return name.startsWith(`${stack}_`) ? name.slice(stack.length + 1) : name;
+export function composeNameOf(stack: string, { Spec: spec }: Service): string {
+  return serviceKeyOf(stack, spec.Name ?? "", spec.Labels);
 }
 
 export function isJobService({ Spec: { Mode: mode } }: Service): boolean {

@@ -58,6 +58,12 @@ export const INTERNAL_LABELS = {
     type: TEXT,
     description: "Digest by which `stack deploy` detects changed content",
   }),
+  // Earlier leaders warn of an unknown label with Skein's prefix, and refuse it from a deployer.
+  composeService: internalLabel(
+    "app.skein-compose.service",
+    "service",
+    "Name in the Compose files, on a service of `skein up`; its tasks behave as under Compose",
+  ),
   tiedPath: label({
     key: "skein.path.",
     suffix: { name: "NAME", pattern: /./ },
