@@ -77,13 +77,22 @@ export const CODEC = { wire: ["base", "model", "system"], "api/json": ["base", "
  * its part of a layer in a folder of that layer's name.
  */
 export const MEMBERS = {
-  model: ["access/model", "images/model"],
-  "api/json": ["api/api-error"],
+  model: ["access/model", "images/model", "projects/model"],
+  "api/json": ["api/api-error", "projects/json"],
+  "manager/control-api": ["projects/manager"],
   "worker/agent": ["volumes/agent"],
   "worker/engine": ["volumes/engine"],
   node: ["images/node", "plans/node", "takeover/node"],
-  api: ["access/api", "images/api", "plans/api", "takeover/api", "volumes/api"],
-  cli: ["access/cli", "compose/cli", "images/cli", "plans/cli", "takeover/cli", "volumes/cli"],
+  api: ["access/api", "images/api", "plans/api", "projects/api", "takeover/api", "volumes/api"],
+  cli: [
+    "access/cli",
+    "compose/cli",
+    "images/cli",
+    "plans/cli",
+    "projects/cli",
+    "takeover/cli",
+    "volumes/cli",
+  ],
 };
 
 export const PURE_FOLDERS = Object.keys(PURE).flatMap((layer) => [

@@ -33,6 +33,7 @@ import { planRoute } from "../plans/api/plan.ts";
 import { rebalanceRoutes } from "./automation/rebalance.ts";
 import { rolloutRoutes } from "../plans/api/rollouts.ts";
 import type { Context } from "../system/context.ts";
+import { projectRoutes } from "../projects/api/projects.ts";
 
 export type BoardHandler = (
   request: IncomingMessage,
@@ -91,6 +92,7 @@ export function apiRoutes(
     checkStackRoute(),
     planRoute(engine),
     ...rolloutRoutes(),
+    ...projectRoutes(clock),
     ...explainRoutes(),
     ...volumeRoutes(),
     ...imageRoutes({ node, clock }),

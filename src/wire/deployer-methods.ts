@@ -4,6 +4,7 @@ import {
   ControlService,
   ImagesService,
   JobsService,
+  ProjectsService,
   StacksService,
   VolumesService,
 } from "./generated/services.ts";
@@ -20,6 +21,7 @@ const METHODS = new Map<string, unknown>(
     ...[ChangesService.Plan, ChangesService.Promote, ChangesService.Restore],
     ...[StacksService.Check, JobsService.Run, VolumesService.Remove, ImagesService.Remove],
     ...[ImagesService.BeginPush, ImagesService.CommitPush, ImagesService.AbortPush],
+    ...[ProjectsService.Lock, ProjectsService.Update],
   ].map((method) => [
     method.path,
     { ...method, path: method.path.replace(/^.*\./, "/skein.v1.deployer.") },

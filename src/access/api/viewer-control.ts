@@ -1,5 +1,6 @@
 import {
   makeCluster,
+  makeService,
   type Config,
   type Secret,
   type Service,
@@ -14,6 +15,7 @@ import {
   ExplanationsService,
   ImagesService,
   JobsService,
+  ProjectsService,
   ProxyService,
   RebalancingService,
   SiteCertificatesService,
@@ -59,6 +61,16 @@ const VIEWS = new Map<unknown, View>([
   })),
   view(ListConfigs, ({ configs }, stacks, { filters }) => ({
     configs: dataListFor(stacks, configs, filters?.labels),
+  })),
+  // The fingerprint of a pending change would confirm a guess of a variable's value.
+  view(ProjectsService.List, ({ projects }, stacks) => ({
+    projects: projects.map((each) =>
+      stacks.includes(each.name) ? each : { ...each, state: undefined },
+    ),
+  })),
+  view(ProjectsService.GetRelease, (release, stacks) => ({
+    ...release,
+    specs: release.specs.map((spec) => serviceFor(stacks, makeService({ spec })).spec),
   })),
   view(ListClusters, ({ clusters }) => ({
     clusters: clusters.map((cluster) => makeCluster(redactCluster(cluster))),

@@ -26,6 +26,7 @@ const DEPLOYER_CHANGES = [
   /^POST \/(services|secrets|configs)\/[^/]+\/update$/,
   /^POST \/services\/[^/]+\/(rollback|promote)$/,
   /^POST \/(swarm\/(check-stack|plan)|skein\/(jobs\/[^/]+\/run|images\/archive))$/,
+  /^POST \/skein\/projects\/[^/]+\/(lock|update)$/,
   /^DELETE \/((services|secrets|configs|networks|skein\/volumes)\/[^/]+|skein\/images\/.+)$/,
 ];
 

@@ -69,6 +69,11 @@ export function ownStackOf(stacks: readonly string[], annotations: Annotations):
   );
 }
 
+export function checkOwnProject(stacks: readonly string[], name: string): void {
+  if (!stacks.includes(name))
+    deny("name", `${quoted(name)} is not in this deployer's stacks (${stacks.join(", ")})`);
+}
+
 /** Refuses an object outside a deployer's stacks. Other roles have no stacks. */
 export function checkStack({ stacks }: Grant, annotations: Annotations): void {
   if (stacks) ownStackOf(stacks, annotations);

@@ -10,7 +10,7 @@ import {
   checkUnprivileged,
   confinedSpec,
 } from "../core/object-rules.ts";
-import { deny, ownStackOf, type StackScope } from "../core/scope.ts";
+import { checkOwnProject, deny, ownStackOf, type StackScope } from "../core/scope.ts";
 import { IMAGES, IMAGE_PUSHES } from "../../images/manager/image-records.ts";
 import { JOB_HISTORIES } from "../../manager/replicated-store/records/job-histories.ts";
 import { changesRevisions } from "../../manager/replicated-store/records/revision-records.ts";
@@ -24,6 +24,7 @@ import type {
 } from "../../manager/store/store.ts";
 import { checkGates } from "../../manager/validation/validate-features.ts";
 import { claimVolumes, factsOf } from "./deployer-facts.ts";
+import { projectChangedBy } from "../../manager/replicated-store/records/project-records.ts";
 
 /** Returns a store that confines the transactions of deployers. */
 export function confiningStore(store: Store): Store {
@@ -115,7 +116,9 @@ function checkRecord(tx: WriteTx, stacks: readonly string[], change: Change): vo
   if (changesRevisions(change) || IMAGE_PUSHES.isChangedBy(change)) return;
   const image = IMAGES.keyChangedBy(change);
   const job = tx.services.get(JOB_HISTORIES.keyChangedBy(change) ?? "");
+  const project = projectChangedBy(change);
   if (image !== undefined) checkOwnImage(stacks, image);
+  else if (project !== undefined) checkOwnProject(stacks, project);
   else if (job) confineJob(tx, scopeOf(tx, stacks, job.spec.annotations), job);
   else deny(change.object.id, "this needs the role admin");
 }

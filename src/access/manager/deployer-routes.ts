@@ -6,13 +6,14 @@ import type {
   RemoveVolumeCopiesRequest,
 } from "../../model/generated/types.ts";
 import { checkExecTarget } from "../core/exec-rules.ts";
-import { deny, ownStackOf, quoted } from "../core/scope.ts";
+import { checkOwnProject, deny, ownStackOf, quoted } from "../core/scope.ts";
 import { volumeProblem } from "../core/volume-rules.ts";
 import { serve, type CallContext, type Route, type UnaryHandler } from "../../system/rpc.ts";
 import { deployerMethod } from "../../wire/deployer-methods.ts";
 import {
   ChangesService,
   DeployersService,
+  ProjectsService,
   StacksService,
   VolumesService,
 } from "../../wire/generated/services.ts";
@@ -73,6 +74,8 @@ function checkRequest(tx: ReadTx, stacks: readonly string[], path: string, reque
   } else if (path === StacksService.Check.path) {
     for (const spec of (request as CheckStackRequest).services)
       ownStackOf(stacks, spec.annotations);
+  } else if (path === ProjectsService.Lock.path || path === ProjectsService.Update.path) {
+    checkOwnProject(stacks, (request as { readonly name: string }).name);
   } else checkTargets(request as Targets);
 }
 

@@ -20,12 +20,14 @@ import { SWITCH_OPERATIONS } from "../../takeover/api/switch-operations.ts";
 import { PROXY_OPERATIONS } from "./proxy-operations.ts";
 import { CHANGE_OPERATIONS } from "../../plans/api/change-operations.ts";
 import { REBALANCE_OPERATIONS } from "./rebalance-operations.ts";
+import { PROJECT_OPERATIONS } from "../../projects/api/project-operations.ts";
 
 /** Routes that the daemon serves itself. Routes forwarded to the engine are not described. */
 export const OPERATIONS: Operations = {
   ...CLUSTER_OPERATIONS,
   ...OBJECT_OPERATIONS,
   ...CHANGE_OPERATIONS,
+  ...PROJECT_OPERATIONS,
   ...VOLUME_OPERATIONS,
   ...IMAGE_OPERATIONS,
   ...REBALANCE_OPERATIONS,

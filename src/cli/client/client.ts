@@ -141,7 +141,7 @@ export class EngineClient {
   /** Sends a POST and streams the response body. */
   download(
     path: string,
-    options: Pick<ApiRequest, "query" | "headers" | "upload">,
+    options: Pick<ApiRequest, "query" | "headers" | "upload" | "body">,
   ): AsyncGenerator<Uint8Array> {
     return this.#stream({ method: "POST", path, ...options });
   }

@@ -34,8 +34,7 @@ export function imageRetention({ clock, log }: LoopDeps): Reconciler {
         if (nowMs - timestampMs(image?.pushedAt) >= KEEP_PUSH_MS) IMAGE_PUSHES.remove(tx, id);
       const users = servicesByImage(tx.services.all());
       const images = storedImages(tx);
-      const services = images.length > CROWDED_IMAGES ? [] : tx.services.all();
-      const needed = new Set(services.flatMap((each) => neededSpecs(tx, each).map(imageKeyOf)));
+      const needed = new Set(images.length > CROWDED_IMAGES ? [] : neededSpecs(tx).map(imageKeyOf));
       let writeCount = 0;
       for (const image of images) {
         const key = imageKey(image);

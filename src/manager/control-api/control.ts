@@ -14,6 +14,7 @@ import { imageRoutes } from "../../images/manager/catalog.ts";
 import { volumeListRoutes } from "../../volumes/manager/record-routes.ts";
 import { jobRoutes } from "./services/jobs.ts";
 import { rolloutRoutes } from "./services/rollouts.ts";
+import { projectRoutes } from "../../projects/manager/project-routes.ts";
 
 /**
  * All routes of the Control service. Writes succeed only on the leader. Source of the behaviour:
@@ -31,6 +32,7 @@ export function controlRoutes(deps: ControlDeps): readonly Route[] {
     ...secretRoutes(deps),
     ...configRoutes(deps),
     ...stackRoutes(deps),
+    ...projectRoutes(deps),
     ...imageRoutes(deps),
     ...volumeListRoutes(deps),
     ...explanationRoutes(deps),

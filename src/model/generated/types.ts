@@ -2688,6 +2688,343 @@ export function makePassageEnd(fields: Partial<PassageEnd> = {}): PassageEnd {
   };
 }
 
+export interface ProjectRecord {
+  readonly name: string;
+  readonly state?: ProjectState | undefined;
+  readonly releases: readonly Release[];
+  readonly lock?: ProjectLock | undefined;
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a ProjectRecord. Omitted fields are absent or zero. */
+export function makeProjectRecord(fields: Partial<ProjectRecord> = {}): ProjectRecord {
+  return {
+    name: "",
+    releases: NOTHING,
+    ...fields,
+  };
+}
+
+export interface ProjectState {
+  readonly images: readonly ProjectImage[];
+  readonly volumes: readonly ProjectVolume[];
+  readonly paths: Readonly<Record<string, string>>;
+  readonly pending: readonly PendingChange[];
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a ProjectState. Omitted fields are absent or zero. */
+export function makeProjectState(fields: Partial<ProjectState> = {}): ProjectState {
+  return {
+    images: NOTHING,
+    volumes: NOTHING,
+    paths: NO_ENTRIES,
+    pending: NOTHING,
+    ...fields,
+  };
+}
+
+export interface ProjectImage {
+  readonly name: string;
+  readonly reference: string;
+  readonly platforms: readonly string[];
+  readonly replaces: readonly string[];
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a ProjectImage. Omitted fields are absent or zero. */
+export function makeProjectImage(fields: Partial<ProjectImage> = {}): ProjectImage {
+  return {
+    name: "",
+    reference: "",
+    platforms: NOTHING,
+    replaces: NOTHING,
+    ...fields,
+  };
+}
+
+export interface ProjectVolume {
+  readonly name: string;
+  readonly service: string;
+  readonly nodeIds: readonly string[];
+  readonly isAdopted: boolean;
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a ProjectVolume. Omitted fields are absent or zero. */
+export function makeProjectVolume(fields: Partial<ProjectVolume> = {}): ProjectVolume {
+  return {
+    name: "",
+    service: "",
+    nodeIds: NOTHING,
+    isAdopted: false,
+    ...fields,
+  };
+}
+
+export interface PendingChange {
+  readonly service: string;
+  readonly fingerprint: string;
+  readonly staleGeneration: string;
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a PendingChange. Omitted fields are absent or zero. */
+export function makePendingChange(fields: Partial<PendingChange> = {}): PendingChange {
+  return {
+    service: "",
+    fingerprint: "",
+    staleGeneration: "",
+    ...fields,
+  };
+}
+
+export interface ProjectLock {
+  readonly id: string;
+  readonly command: string;
+  readonly author: string;
+  readonly caller: string;
+  readonly at?: Timestamp | undefined;
+  readonly renewals: number;
+  readonly isReleased: boolean;
+  readonly release: number;
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a ProjectLock. Omitted fields are absent or zero. */
+export function makeProjectLock(fields: Partial<ProjectLock> = {}): ProjectLock {
+  return {
+    id: "",
+    command: "",
+    author: "",
+    caller: "",
+    renewals: 0,
+    isReleased: false,
+    release: 0,
+    ...fields,
+  };
+}
+
+export interface Release {
+  readonly number: number;
+  readonly at?: Timestamp | undefined;
+  readonly author: string;
+  readonly caller: string;
+  readonly commit: string;
+  readonly result: Release_Result;
+  readonly restored: number;
+  readonly changed: readonly string[];
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a Release. Omitted fields are absent or zero. */
+export function makeRelease(fields: Partial<Release> = {}): Release {
+  return {
+    number: 0,
+    author: "",
+    caller: "",
+    commit: "",
+    result: 0,
+    restored: 0,
+    changed: NOTHING,
+    ...fields,
+  };
+}
+
+export const Release_Result = {
+  INTERRUPTED: 0,
+  SUCCEEDED: 1,
+  FAILED: 2,
+  CANARY: 3,
+  RUNNING: 4,
+} as const;
+export type Release_Result = (typeof Release_Result)[keyof typeof Release_Result];
+
+export interface ReleaseSnapshot {
+  readonly specKeys: Readonly<Record<string, string>>;
+  readonly contents: Readonly<Record<string, string>>;
+  readonly images: readonly ProjectImage[];
+  readonly dependencies: readonly ReleaseDependency[];
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a ReleaseSnapshot. Omitted fields are absent or zero. */
+export function makeReleaseSnapshot(fields: Partial<ReleaseSnapshot> = {}): ReleaseSnapshot {
+  return {
+    specKeys: NO_ENTRIES,
+    contents: NO_ENTRIES,
+    images: NOTHING,
+    dependencies: NOTHING,
+    ...fields,
+  };
+}
+
+export interface ReleaseDependency {
+  readonly service: string;
+  readonly on: string;
+  readonly condition: string;
+  readonly required: boolean;
+  readonly restart: boolean;
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a ReleaseDependency. Omitted fields are absent or zero. */
+export function makeReleaseDependency(fields: Partial<ReleaseDependency> = {}): ReleaseDependency {
+  return {
+    service: "",
+    on: "",
+    condition: "",
+    required: false,
+    restart: false,
+    ...fields,
+  };
+}
+
+export interface ListProjectsRequest {
+  readonly name: string;
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a ListProjectsRequest. Omitted fields are absent or zero. */
+export function makeListProjectsRequest(fields: Partial<ListProjectsRequest> = {}): ListProjectsRequest {
+  return {
+    name: "",
+    ...fields,
+  };
+}
+
+export interface ListProjectsResponse {
+  readonly projects: readonly ProjectRecord[];
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a ListProjectsResponse. Omitted fields are absent or zero. */
+export function makeListProjectsResponse(fields: Partial<ListProjectsResponse> = {}): ListProjectsResponse {
+  return {
+    projects: NOTHING,
+    ...fields,
+  };
+}
+
+export interface LockProjectRequest {
+  readonly name: string;
+  readonly lockId: string;
+  readonly command: string;
+  readonly author: string;
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a LockProjectRequest. Omitted fields are absent or zero. */
+export function makeLockProjectRequest(fields: Partial<LockProjectRequest> = {}): LockProjectRequest {
+  return {
+    name: "",
+    lockId: "",
+    command: "",
+    author: "",
+    ...fields,
+  };
+}
+
+export interface LockProjectResponse {
+  readonly isGranted: boolean;
+  readonly project?: ProjectRecord | undefined;
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a LockProjectResponse. Omitted fields are absent or zero. */
+export function makeLockProjectResponse(fields: Partial<LockProjectResponse> = {}): LockProjectResponse {
+  return {
+    isGranted: false,
+    ...fields,
+  };
+}
+
+export interface UpdateProjectRequest {
+  readonly name: string;
+  readonly lockId: string;
+  readonly state?: ProjectState | undefined;
+  readonly release?: Release | undefined;
+  readonly dependencies: readonly ReleaseDependency[];
+  readonly clear: boolean;
+  readonly unlock: boolean;
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a UpdateProjectRequest. Omitted fields are absent or zero. */
+export function makeUpdateProjectRequest(fields: Partial<UpdateProjectRequest> = {}): UpdateProjectRequest {
+  return {
+    name: "",
+    lockId: "",
+    dependencies: NOTHING,
+    clear: false,
+    unlock: false,
+    ...fields,
+  };
+}
+
+export interface UpdateProjectResponse {
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a UpdateProjectResponse. Omitted fields are absent or zero. */
+export function makeUpdateProjectResponse(fields: Partial<UpdateProjectResponse> = {}): UpdateProjectResponse {
+  return {
+
+    ...fields,
+  };
+}
+
+export interface GetReleaseRequest {
+  readonly name: string;
+  readonly number: number;
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a GetReleaseRequest. Omitted fields are absent or zero. */
+export function makeGetReleaseRequest(fields: Partial<GetReleaseRequest> = {}): GetReleaseRequest {
+  return {
+    name: "",
+    number: 0,
+    ...fields,
+  };
+}
+
+export interface ReleaseContents {
+  readonly specs: readonly ServiceSpec[];
+  readonly images: readonly ProjectImage[];
+  readonly dependencies: readonly ReleaseDependency[];
+  readonly missing: readonly string[];
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a ReleaseContents. Omitted fields are absent or zero. */
+export function makeReleaseContents(fields: Partial<ReleaseContents> = {}): ReleaseContents {
+  return {
+    specs: NOTHING,
+    images: NOTHING,
+    dependencies: NOTHING,
+    missing: NOTHING,
+    ...fields,
+  };
+}
+
 export interface ProxyStatusRequest {
   /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;

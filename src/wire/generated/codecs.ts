@@ -8583,6 +8583,1159 @@ export function readPassageEnd(r: Reader, end: number, depth: number): model.Pas
 
 export const PassageEndCodec: Codec<model.PassageEnd> = rt.codec("PassageEnd", writePassageEnd, readPassageEnd);
 
+export function writeProjectRecord(w: Writer, m: model.ProjectRecord): Writer {
+  if (m.name !== "") {
+    w.uint32(10);
+    w.string(m.name);
+  }
+  if (m.state !== undefined) {
+    w.uint32(18);
+    writeProjectState(w.fork(), m.state).ldelim();
+  }
+  for (const item of m.releases) {
+    w.uint32(26);
+    writeRelease(w.fork(), item).ldelim();
+  }
+  if (m.lock !== undefined) {
+    w.uint32(34);
+    writeProjectLock(w.fork(), m.lock).ldelim();
+  }
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readProjectRecord(r: Reader, end: number, depth: number): model.ProjectRecord {
+  rt.checkDepth(depth);
+  let name: model.ProjectRecord["name"] = "";
+  let state: model.ProjectRecord["state"] = undefined;
+  let releases: model.ProjectRecord["releases"] = rt.NOTHING;
+  let lock: model.ProjectRecord["lock"] = undefined;
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        rt.checkWire(tag, 2);
+        name = r.string();
+        break;
+      }
+      case 2: {
+        rt.checkWire(tag, 2);
+        state = readProjectState(r, rt.readEnd(r), depth + 1);
+        break;
+      }
+      case 3: {
+        rt.checkWire(tag, 2);
+        (releases = rt.grown(releases)).push(readRelease(r, rt.readEnd(r), depth + 1));
+        break;
+      }
+      case 4: {
+        rt.checkWire(tag, 2);
+        lock = readProjectLock(r, rt.readEnd(r), depth + 1);
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+    name,
+    state,
+    releases,
+    lock,
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const ProjectRecordCodec: Codec<model.ProjectRecord> = rt.codec("ProjectRecord", writeProjectRecord, readProjectRecord);
+
+export function writeProjectState(w: Writer, m: model.ProjectState): Writer {
+  for (const item of m.images) {
+    w.uint32(10);
+    writeProjectImage(w.fork(), item).ldelim();
+  }
+  for (const item of m.volumes) {
+    w.uint32(18);
+    writeProjectVolume(w.fork(), item).ldelim();
+  }
+  for (const key of Object.keys(m.paths).sort()) {
+    const item = m.paths[key];
+    if (item === undefined) continue;
+    w.uint32(26).fork().uint32(10).string(key).uint32(18);
+    w.string(item);
+    w.ldelim();
+  }
+  for (const item of m.pending) {
+    w.uint32(34);
+    writePendingChange(w.fork(), item).ldelim();
+  }
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readProjectState(r: Reader, end: number, depth: number): model.ProjectState {
+  rt.checkDepth(depth);
+  let images: model.ProjectState["images"] = rt.NOTHING;
+  let volumes: model.ProjectState["volumes"] = rt.NOTHING;
+  let paths: model.ProjectState["paths"] = rt.NO_ENTRIES;
+  let pending: model.ProjectState["pending"] = rt.NOTHING;
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        rt.checkWire(tag, 2);
+        (images = rt.grown(images)).push(readProjectImage(r, rt.readEnd(r), depth + 1));
+        break;
+      }
+      case 2: {
+        rt.checkWire(tag, 2);
+        (volumes = rt.grown(volumes)).push(readProjectVolume(r, rt.readEnd(r), depth + 1));
+        break;
+      }
+      case 3: {
+        rt.checkWire(tag, 2);
+        paths = rt.readEntry(r, paths, () => "", () => r.string());
+        break;
+      }
+      case 4: {
+        rt.checkWire(tag, 2);
+        (pending = rt.grown(pending)).push(readPendingChange(r, rt.readEnd(r), depth + 1));
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+    images,
+    volumes,
+    paths,
+    pending,
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const ProjectStateCodec: Codec<model.ProjectState> = rt.codec("ProjectState", writeProjectState, readProjectState);
+
+export function writeProjectImage(w: Writer, m: model.ProjectImage): Writer {
+  if (m.name !== "") {
+    w.uint32(10);
+    w.string(m.name);
+  }
+  if (m.reference !== "") {
+    w.uint32(18);
+    w.string(m.reference);
+  }
+  for (const item of m.platforms) {
+    w.uint32(26);
+    w.string(item);
+  }
+  for (const item of m.replaces) {
+    w.uint32(34);
+    w.string(item);
+  }
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readProjectImage(r: Reader, end: number, depth: number): model.ProjectImage {
+  rt.checkDepth(depth);
+  let name: model.ProjectImage["name"] = "";
+  let reference: model.ProjectImage["reference"] = "";
+  let platforms: model.ProjectImage["platforms"] = rt.NOTHING;
+  let replaces: model.ProjectImage["replaces"] = rt.NOTHING;
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        rt.checkWire(tag, 2);
+        name = r.string();
+        break;
+      }
+      case 2: {
+        rt.checkWire(tag, 2);
+        reference = r.string();
+        break;
+      }
+      case 3: {
+        rt.checkWire(tag, 2);
+        (platforms = rt.grown(platforms)).push(r.string());
+        break;
+      }
+      case 4: {
+        rt.checkWire(tag, 2);
+        (replaces = rt.grown(replaces)).push(r.string());
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+    name,
+    reference,
+    platforms,
+    replaces,
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const ProjectImageCodec: Codec<model.ProjectImage> = rt.codec("ProjectImage", writeProjectImage, readProjectImage);
+
+export function writeProjectVolume(w: Writer, m: model.ProjectVolume): Writer {
+  if (m.name !== "") {
+    w.uint32(10);
+    w.string(m.name);
+  }
+  if (m.service !== "") {
+    w.uint32(18);
+    w.string(m.service);
+  }
+  for (const item of m.nodeIds) {
+    w.uint32(26);
+    w.string(item);
+  }
+  if (m.isAdopted) {
+    w.uint32(32);
+    w.bool(m.isAdopted);
+  }
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readProjectVolume(r: Reader, end: number, depth: number): model.ProjectVolume {
+  rt.checkDepth(depth);
+  let name: model.ProjectVolume["name"] = "";
+  let service: model.ProjectVolume["service"] = "";
+  let nodeIds: model.ProjectVolume["nodeIds"] = rt.NOTHING;
+  let isAdopted: model.ProjectVolume["isAdopted"] = false;
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        rt.checkWire(tag, 2);
+        name = r.string();
+        break;
+      }
+      case 2: {
+        rt.checkWire(tag, 2);
+        service = r.string();
+        break;
+      }
+      case 3: {
+        rt.checkWire(tag, 2);
+        (nodeIds = rt.grown(nodeIds)).push(r.string());
+        break;
+      }
+      case 4: {
+        rt.checkWire(tag, 0);
+        isAdopted = r.bool();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+    name,
+    service,
+    nodeIds,
+    isAdopted,
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const ProjectVolumeCodec: Codec<model.ProjectVolume> = rt.codec("ProjectVolume", writeProjectVolume, readProjectVolume);
+
+export function writePendingChange(w: Writer, m: model.PendingChange): Writer {
+  if (m.service !== "") {
+    w.uint32(10);
+    w.string(m.service);
+  }
+  if (m.fingerprint !== "") {
+    w.uint32(18);
+    w.string(m.fingerprint);
+  }
+  if (m.staleGeneration !== "") {
+    w.uint32(26);
+    w.string(m.staleGeneration);
+  }
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readPendingChange(r: Reader, end: number, depth: number): model.PendingChange {
+  rt.checkDepth(depth);
+  let service: model.PendingChange["service"] = "";
+  let fingerprint: model.PendingChange["fingerprint"] = "";
+  let staleGeneration: model.PendingChange["staleGeneration"] = "";
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        rt.checkWire(tag, 2);
+        service = r.string();
+        break;
+      }
+      case 2: {
+        rt.checkWire(tag, 2);
+        fingerprint = r.string();
+        break;
+      }
+      case 3: {
+        rt.checkWire(tag, 2);
+        staleGeneration = r.string();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+    service,
+    fingerprint,
+    staleGeneration,
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const PendingChangeCodec: Codec<model.PendingChange> = rt.codec("PendingChange", writePendingChange, readPendingChange);
+
+export function writeProjectLock(w: Writer, m: model.ProjectLock): Writer {
+  if (m.id !== "") {
+    w.uint32(10);
+    w.string(m.id);
+  }
+  if (m.command !== "") {
+    w.uint32(18);
+    w.string(m.command);
+  }
+  if (m.author !== "") {
+    w.uint32(26);
+    w.string(m.author);
+  }
+  if (m.caller !== "") {
+    w.uint32(34);
+    w.string(m.caller);
+  }
+  if (m.at !== undefined) {
+    w.uint32(42);
+    writeTimestamp(w.fork(), m.at).ldelim();
+  }
+  if (m.renewals !== 0) {
+    w.uint32(48);
+    rt.writeInt64(w, m.renewals);
+  }
+  if (m.isReleased) {
+    w.uint32(56);
+    w.bool(m.isReleased);
+  }
+  if (m.release !== 0) {
+    w.uint32(64);
+    w.uint32(m.release);
+  }
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readProjectLock(r: Reader, end: number, depth: number): model.ProjectLock {
+  rt.checkDepth(depth);
+  let id: model.ProjectLock["id"] = "";
+  let command: model.ProjectLock["command"] = "";
+  let author: model.ProjectLock["author"] = "";
+  let caller: model.ProjectLock["caller"] = "";
+  let at: model.ProjectLock["at"] = undefined;
+  let renewals: model.ProjectLock["renewals"] = 0;
+  let isReleased: model.ProjectLock["isReleased"] = false;
+  let release: model.ProjectLock["release"] = 0;
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        rt.checkWire(tag, 2);
+        id = r.string();
+        break;
+      }
+      case 2: {
+        rt.checkWire(tag, 2);
+        command = r.string();
+        break;
+      }
+      case 3: {
+        rt.checkWire(tag, 2);
+        author = r.string();
+        break;
+      }
+      case 4: {
+        rt.checkWire(tag, 2);
+        caller = r.string();
+        break;
+      }
+      case 5: {
+        rt.checkWire(tag, 2);
+        at = readTimestamp(r, rt.readEnd(r), depth + 1);
+        break;
+      }
+      case 6: {
+        rt.checkWire(tag, 0);
+        renewals = rt.readUint64(r);
+        break;
+      }
+      case 7: {
+        rt.checkWire(tag, 0);
+        isReleased = r.bool();
+        break;
+      }
+      case 8: {
+        rt.checkWire(tag, 0);
+        release = r.uint32();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+    id,
+    command,
+    author,
+    caller,
+    at,
+    renewals,
+    isReleased,
+    release,
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const ProjectLockCodec: Codec<model.ProjectLock> = rt.codec("ProjectLock", writeProjectLock, readProjectLock);
+
+export function writeRelease(w: Writer, m: model.Release): Writer {
+  if (m.number !== 0) {
+    w.uint32(8);
+    w.uint32(m.number);
+  }
+  if (m.at !== undefined) {
+    w.uint32(18);
+    writeTimestamp(w.fork(), m.at).ldelim();
+  }
+  if (m.author !== "") {
+    w.uint32(26);
+    w.string(m.author);
+  }
+  if (m.caller !== "") {
+    w.uint32(34);
+    w.string(m.caller);
+  }
+  if (m.commit !== "") {
+    w.uint32(42);
+    w.string(m.commit);
+  }
+  if (m.result !== 0) {
+    w.uint32(48);
+    w.int32(m.result);
+  }
+  if (m.restored !== 0) {
+    w.uint32(56);
+    w.uint32(m.restored);
+  }
+  for (const item of m.changed) {
+    w.uint32(66);
+    w.string(item);
+  }
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readRelease(r: Reader, end: number, depth: number): model.Release {
+  rt.checkDepth(depth);
+  let number: model.Release["number"] = 0;
+  let at: model.Release["at"] = undefined;
+  let author: model.Release["author"] = "";
+  let caller: model.Release["caller"] = "";
+  let commit: model.Release["commit"] = "";
+  let result: model.Release["result"] = 0;
+  let restored: model.Release["restored"] = 0;
+  let changed: model.Release["changed"] = rt.NOTHING;
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        rt.checkWire(tag, 0);
+        number = r.uint32();
+        break;
+      }
+      case 2: {
+        rt.checkWire(tag, 2);
+        at = readTimestamp(r, rt.readEnd(r), depth + 1);
+        break;
+      }
+      case 3: {
+        rt.checkWire(tag, 2);
+        author = r.string();
+        break;
+      }
+      case 4: {
+        rt.checkWire(tag, 2);
+        caller = r.string();
+        break;
+      }
+      case 5: {
+        rt.checkWire(tag, 2);
+        commit = r.string();
+        break;
+      }
+      case 6: {
+        rt.checkWire(tag, 0);
+        result = r.int32() as model.Release_Result;
+        break;
+      }
+      case 7: {
+        rt.checkWire(tag, 0);
+        restored = r.uint32();
+        break;
+      }
+      case 8: {
+        rt.checkWire(tag, 2);
+        (changed = rt.grown(changed)).push(r.string());
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+    number,
+    at,
+    author,
+    caller,
+    commit,
+    result,
+    restored,
+    changed,
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const ReleaseCodec: Codec<model.Release> = rt.codec("Release", writeRelease, readRelease);
+
+export function writeReleaseSnapshot(w: Writer, m: model.ReleaseSnapshot): Writer {
+  for (const key of Object.keys(m.specKeys).sort()) {
+    const item = m.specKeys[key];
+    if (item === undefined) continue;
+    w.uint32(10).fork().uint32(10).string(key).uint32(18);
+    w.string(item);
+    w.ldelim();
+  }
+  for (const key of Object.keys(m.contents).sort()) {
+    const item = m.contents[key];
+    if (item === undefined) continue;
+    w.uint32(18).fork().uint32(10).string(key).uint32(18);
+    w.string(item);
+    w.ldelim();
+  }
+  for (const item of m.images) {
+    w.uint32(26);
+    writeProjectImage(w.fork(), item).ldelim();
+  }
+  for (const item of m.dependencies) {
+    w.uint32(34);
+    writeReleaseDependency(w.fork(), item).ldelim();
+  }
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readReleaseSnapshot(r: Reader, end: number, depth: number): model.ReleaseSnapshot {
+  rt.checkDepth(depth);
+  let specKeys: model.ReleaseSnapshot["specKeys"] = rt.NO_ENTRIES;
+  let contents: model.ReleaseSnapshot["contents"] = rt.NO_ENTRIES;
+  let images: model.ReleaseSnapshot["images"] = rt.NOTHING;
+  let dependencies: model.ReleaseSnapshot["dependencies"] = rt.NOTHING;
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        rt.checkWire(tag, 2);
+        specKeys = rt.readEntry(r, specKeys, () => "", () => r.string());
+        break;
+      }
+      case 2: {
+        rt.checkWire(tag, 2);
+        contents = rt.readEntry(r, contents, () => "", () => r.string());
+        break;
+      }
+      case 3: {
+        rt.checkWire(tag, 2);
+        (images = rt.grown(images)).push(readProjectImage(r, rt.readEnd(r), depth + 1));
+        break;
+      }
+      case 4: {
+        rt.checkWire(tag, 2);
+        (dependencies = rt.grown(dependencies)).push(readReleaseDependency(r, rt.readEnd(r), depth + 1));
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+    specKeys,
+    contents,
+    images,
+    dependencies,
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const ReleaseSnapshotCodec: Codec<model.ReleaseSnapshot> = rt.codec("ReleaseSnapshot", writeReleaseSnapshot, readReleaseSnapshot);
+
+export function writeReleaseDependency(w: Writer, m: model.ReleaseDependency): Writer {
+  if (m.service !== "") {
+    w.uint32(10);
+    w.string(m.service);
+  }
+  if (m.on !== "") {
+    w.uint32(18);
+    w.string(m.on);
+  }
+  if (m.condition !== "") {
+    w.uint32(26);
+    w.string(m.condition);
+  }
+  if (m.required) {
+    w.uint32(32);
+    w.bool(m.required);
+  }
+  if (m.restart) {
+    w.uint32(40);
+    w.bool(m.restart);
+  }
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readReleaseDependency(r: Reader, end: number, depth: number): model.ReleaseDependency {
+  rt.checkDepth(depth);
+  let service: model.ReleaseDependency["service"] = "";
+  let on: model.ReleaseDependency["on"] = "";
+  let condition: model.ReleaseDependency["condition"] = "";
+  let required: model.ReleaseDependency["required"] = false;
+  let restart: model.ReleaseDependency["restart"] = false;
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        rt.checkWire(tag, 2);
+        service = r.string();
+        break;
+      }
+      case 2: {
+        rt.checkWire(tag, 2);
+        on = r.string();
+        break;
+      }
+      case 3: {
+        rt.checkWire(tag, 2);
+        condition = r.string();
+        break;
+      }
+      case 4: {
+        rt.checkWire(tag, 0);
+        required = r.bool();
+        break;
+      }
+      case 5: {
+        rt.checkWire(tag, 0);
+        restart = r.bool();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+    service,
+    on,
+    condition,
+    required,
+    restart,
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const ReleaseDependencyCodec: Codec<model.ReleaseDependency> = rt.codec("ReleaseDependency", writeReleaseDependency, readReleaseDependency);
+
+export function writeListProjectsRequest(w: Writer, m: model.ListProjectsRequest): Writer {
+  if (m.name !== "") {
+    w.uint32(10);
+    w.string(m.name);
+  }
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readListProjectsRequest(r: Reader, end: number, depth: number): model.ListProjectsRequest {
+  rt.checkDepth(depth);
+  let name: model.ListProjectsRequest["name"] = "";
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        rt.checkWire(tag, 2);
+        name = r.string();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+    name,
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const ListProjectsRequestCodec: Codec<model.ListProjectsRequest> = rt.codec("ListProjectsRequest", writeListProjectsRequest, readListProjectsRequest);
+
+export function writeListProjectsResponse(w: Writer, m: model.ListProjectsResponse): Writer {
+  for (const item of m.projects) {
+    w.uint32(10);
+    writeProjectRecord(w.fork(), item).ldelim();
+  }
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readListProjectsResponse(r: Reader, end: number, depth: number): model.ListProjectsResponse {
+  rt.checkDepth(depth);
+  let projects: model.ListProjectsResponse["projects"] = rt.NOTHING;
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        rt.checkWire(tag, 2);
+        (projects = rt.grown(projects)).push(readProjectRecord(r, rt.readEnd(r), depth + 1));
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+    projects,
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const ListProjectsResponseCodec: Codec<model.ListProjectsResponse> = rt.codec("ListProjectsResponse", writeListProjectsResponse, readListProjectsResponse);
+
+export function writeLockProjectRequest(w: Writer, m: model.LockProjectRequest): Writer {
+  if (m.name !== "") {
+    w.uint32(10);
+    w.string(m.name);
+  }
+  if (m.lockId !== "") {
+    w.uint32(18);
+    w.string(m.lockId);
+  }
+  if (m.command !== "") {
+    w.uint32(26);
+    w.string(m.command);
+  }
+  if (m.author !== "") {
+    w.uint32(34);
+    w.string(m.author);
+  }
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readLockProjectRequest(r: Reader, end: number, depth: number): model.LockProjectRequest {
+  rt.checkDepth(depth);
+  let name: model.LockProjectRequest["name"] = "";
+  let lockId: model.LockProjectRequest["lockId"] = "";
+  let command: model.LockProjectRequest["command"] = "";
+  let author: model.LockProjectRequest["author"] = "";
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        rt.checkWire(tag, 2);
+        name = r.string();
+        break;
+      }
+      case 2: {
+        rt.checkWire(tag, 2);
+        lockId = r.string();
+        break;
+      }
+      case 3: {
+        rt.checkWire(tag, 2);
+        command = r.string();
+        break;
+      }
+      case 4: {
+        rt.checkWire(tag, 2);
+        author = r.string();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+    name,
+    lockId,
+    command,
+    author,
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const LockProjectRequestCodec: Codec<model.LockProjectRequest> = rt.codec("LockProjectRequest", writeLockProjectRequest, readLockProjectRequest);
+
+export function writeLockProjectResponse(w: Writer, m: model.LockProjectResponse): Writer {
+  if (m.isGranted) {
+    w.uint32(8);
+    w.bool(m.isGranted);
+  }
+  if (m.project !== undefined) {
+    w.uint32(18);
+    writeProjectRecord(w.fork(), m.project).ldelim();
+  }
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readLockProjectResponse(r: Reader, end: number, depth: number): model.LockProjectResponse {
+  rt.checkDepth(depth);
+  let isGranted: model.LockProjectResponse["isGranted"] = false;
+  let project: model.LockProjectResponse["project"] = undefined;
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        rt.checkWire(tag, 0);
+        isGranted = r.bool();
+        break;
+      }
+      case 2: {
+        rt.checkWire(tag, 2);
+        project = readProjectRecord(r, rt.readEnd(r), depth + 1);
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+    isGranted,
+    project,
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const LockProjectResponseCodec: Codec<model.LockProjectResponse> = rt.codec("LockProjectResponse", writeLockProjectResponse, readLockProjectResponse);
+
+export function writeUpdateProjectRequest(w: Writer, m: model.UpdateProjectRequest): Writer {
+  if (m.name !== "") {
+    w.uint32(10);
+    w.string(m.name);
+  }
+  if (m.lockId !== "") {
+    w.uint32(18);
+    w.string(m.lockId);
+  }
+  if (m.state !== undefined) {
+    w.uint32(26);
+    writeProjectState(w.fork(), m.state).ldelim();
+  }
+  if (m.release !== undefined) {
+    w.uint32(34);
+    writeRelease(w.fork(), m.release).ldelim();
+  }
+  for (const item of m.dependencies) {
+    w.uint32(42);
+    writeReleaseDependency(w.fork(), item).ldelim();
+  }
+  if (m.clear) {
+    w.uint32(48);
+    w.bool(m.clear);
+  }
+  if (m.unlock) {
+    w.uint32(56);
+    w.bool(m.unlock);
+  }
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readUpdateProjectRequest(r: Reader, end: number, depth: number): model.UpdateProjectRequest {
+  rt.checkDepth(depth);
+  let name: model.UpdateProjectRequest["name"] = "";
+  let lockId: model.UpdateProjectRequest["lockId"] = "";
+  let state: model.UpdateProjectRequest["state"] = undefined;
+  let release: model.UpdateProjectRequest["release"] = undefined;
+  let dependencies: model.UpdateProjectRequest["dependencies"] = rt.NOTHING;
+  let clear: model.UpdateProjectRequest["clear"] = false;
+  let unlock: model.UpdateProjectRequest["unlock"] = false;
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        rt.checkWire(tag, 2);
+        name = r.string();
+        break;
+      }
+      case 2: {
+        rt.checkWire(tag, 2);
+        lockId = r.string();
+        break;
+      }
+      case 3: {
+        rt.checkWire(tag, 2);
+        state = readProjectState(r, rt.readEnd(r), depth + 1);
+        break;
+      }
+      case 4: {
+        rt.checkWire(tag, 2);
+        release = readRelease(r, rt.readEnd(r), depth + 1);
+        break;
+      }
+      case 5: {
+        rt.checkWire(tag, 2);
+        (dependencies = rt.grown(dependencies)).push(readReleaseDependency(r, rt.readEnd(r), depth + 1));
+        break;
+      }
+      case 6: {
+        rt.checkWire(tag, 0);
+        clear = r.bool();
+        break;
+      }
+      case 7: {
+        rt.checkWire(tag, 0);
+        unlock = r.bool();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+    name,
+    lockId,
+    state,
+    release,
+    dependencies,
+    clear,
+    unlock,
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const UpdateProjectRequestCodec: Codec<model.UpdateProjectRequest> = rt.codec("UpdateProjectRequest", writeUpdateProjectRequest, readUpdateProjectRequest);
+
+export function writeUpdateProjectResponse(w: Writer, m: model.UpdateProjectResponse): Writer {
+
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readUpdateProjectResponse(r: Reader, end: number, depth: number): model.UpdateProjectResponse {
+  rt.checkDepth(depth);
+
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const UpdateProjectResponseCodec: Codec<model.UpdateProjectResponse> = rt.codec("UpdateProjectResponse", writeUpdateProjectResponse, readUpdateProjectResponse);
+
+export function writeGetReleaseRequest(w: Writer, m: model.GetReleaseRequest): Writer {
+  if (m.name !== "") {
+    w.uint32(10);
+    w.string(m.name);
+  }
+  if (m.number !== 0) {
+    w.uint32(16);
+    w.uint32(m.number);
+  }
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readGetReleaseRequest(r: Reader, end: number, depth: number): model.GetReleaseRequest {
+  rt.checkDepth(depth);
+  let name: model.GetReleaseRequest["name"] = "";
+  let number: model.GetReleaseRequest["number"] = 0;
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        rt.checkWire(tag, 2);
+        name = r.string();
+        break;
+      }
+      case 2: {
+        rt.checkWire(tag, 0);
+        number = r.uint32();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+    name,
+    number,
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const GetReleaseRequestCodec: Codec<model.GetReleaseRequest> = rt.codec("GetReleaseRequest", writeGetReleaseRequest, readGetReleaseRequest);
+
+export function writeReleaseContents(w: Writer, m: model.ReleaseContents): Writer {
+  for (const item of m.specs) {
+    w.uint32(10);
+    writeServiceSpec(w.fork(), item).ldelim();
+  }
+  for (const item of m.images) {
+    w.uint32(18);
+    writeProjectImage(w.fork(), item).ldelim();
+  }
+  for (const item of m.dependencies) {
+    w.uint32(26);
+    writeReleaseDependency(w.fork(), item).ldelim();
+  }
+  for (const item of m.missing) {
+    w.uint32(34);
+    w.string(item);
+  }
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readReleaseContents(r: Reader, end: number, depth: number): model.ReleaseContents {
+  rt.checkDepth(depth);
+  let specs: model.ReleaseContents["specs"] = rt.NOTHING;
+  let images: model.ReleaseContents["images"] = rt.NOTHING;
+  let dependencies: model.ReleaseContents["dependencies"] = rt.NOTHING;
+  let missing: model.ReleaseContents["missing"] = rt.NOTHING;
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        rt.checkWire(tag, 2);
+        (specs = rt.grown(specs)).push(readServiceSpec(r, rt.readEnd(r), depth + 1));
+        break;
+      }
+      case 2: {
+        rt.checkWire(tag, 2);
+        (images = rt.grown(images)).push(readProjectImage(r, rt.readEnd(r), depth + 1));
+        break;
+      }
+      case 3: {
+        rt.checkWire(tag, 2);
+        (dependencies = rt.grown(dependencies)).push(readReleaseDependency(r, rt.readEnd(r), depth + 1));
+        break;
+      }
+      case 4: {
+        rt.checkWire(tag, 2);
+        (missing = rt.grown(missing)).push(r.string());
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+    specs,
+    images,
+    dependencies,
+    missing,
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const ReleaseContentsCodec: Codec<model.ReleaseContents> = rt.codec("ReleaseContents", writeReleaseContents, readReleaseContents);
+
 export function writeProxyStatusRequest(w: Writer, m: model.ProxyStatusRequest): Writer {
 
   if (m.unknownFields !== undefined) w.raw(m.unknownFields);

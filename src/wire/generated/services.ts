@@ -437,6 +437,37 @@ export const PassagesService = {
   } satisfies ClientStreamMethod<model.PassageBytes, model.PassageEnd>,
 } as const;
 
+export const ProjectsService = {
+  List: {
+    path: "/skein.v1.Projects/List",
+    kind: "unary",
+    request: codecs.ListProjectsRequestCodec,
+    response: codecs.ListProjectsResponseCodec,
+    authorized: [NodeRole.MANAGER],
+  } satisfies UnaryMethod<model.ListProjectsRequest, model.ListProjectsResponse>,
+  Lock: {
+    path: "/skein.v1.Projects/Lock",
+    kind: "unary",
+    request: codecs.LockProjectRequestCodec,
+    response: codecs.LockProjectResponseCodec,
+    authorized: [NodeRole.MANAGER],
+  } satisfies UnaryMethod<model.LockProjectRequest, model.LockProjectResponse>,
+  Update: {
+    path: "/skein.v1.Projects/Update",
+    kind: "unary",
+    request: codecs.UpdateProjectRequestCodec,
+    response: codecs.UpdateProjectResponseCodec,
+    authorized: [NodeRole.MANAGER],
+  } satisfies UnaryMethod<model.UpdateProjectRequest, model.UpdateProjectResponse>,
+  GetRelease: {
+    path: "/skein.v1.Projects/GetRelease",
+    kind: "unary",
+    request: codecs.GetReleaseRequestCodec,
+    response: codecs.ReleaseContentsCodec,
+    authorized: [NodeRole.MANAGER],
+  } satisfies UnaryMethod<model.GetReleaseRequest, model.ReleaseContents>,
+} as const;
+
 export const ProxyService = {
   GetStatus: {
     path: "/skein.v1.Proxy/GetStatus",

@@ -28,6 +28,11 @@ import { colocateVolumeUsers } from "./shared-volumes.ts";
 import { removalOf } from "../../../plans/cli/plan-removal.ts";
 import { planStack } from "../../../plans/cli/plan-stack.ts";
 import { projectChanges } from "../../../plans/cli/plan-project.ts";
+import type { HeldProject } from "../../../projects/cli/held-project.ts";
+import { withProject } from "../../../projects/cli/project-lock.ts";
+
+const NO_RECORD =
+  "The managers keep no record of projects, so this deployment has no lock and no history: upgrade them\n";
 
 export interface UpOptions extends Omit<RolloutOptions, "recreated"> {
   /** Names of the services to deploy. Empty for all. */
@@ -47,6 +52,18 @@ export async function upProject(
   written: Project,
   options: UpOptions,
 ): Promise<void> {
+  await withProject(context, written.name, { ...options, command: "up" }, (held, locked) =>
+    deployProject(locked, held, written, options),
+  );
+}
+
+async function deployProject(
+  context: CommandContext,
+  held: HeldProject,
+  written: Project,
+  options: UpOptions,
+): Promise<void> {
+  if (!held.record) context.stderr.write(NO_RECORD);
   const selected = selectServices(written, options);
   // Destructive flags do not reach the dependencies.
   const targets = options.services.length > 0 ? new Set(options.services) : selected;

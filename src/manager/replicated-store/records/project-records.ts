@@ -1,0 +1,36 @@
+import type { ProjectRecord, ServiceSpec } from "../../../model/generated/types.ts";
+import {
+  ProjectRecordCodec,
+  ReleaseSnapshotCodec,
+  ServiceSpecCodec,
+} from "../../../wire/generated/codecs.ts";
+import type { Change, ReadTx } from "../../store/store.ts";
+import { ResourceKind } from "../resources.ts";
+
+/** By name, which contains no dot. */
+export const PROJECTS = new ResourceKind("skein.v1.ProjectRecord", ProjectRecordCodec);
+/** By project and number. */
+export const SNAPSHOTS = new ResourceKind("skein.v1.ReleaseSnapshot", ReleaseSnapshotCodec);
+/** By project, number of the first release with the spec, and service name. */
+export const RELEASE_SPECS = new ResourceKind("skein.v1.ReleaseSpec", ServiceSpecCodec);
+
+export function allProjects(tx: ReadTx): readonly ProjectRecord[] {
+  return PROJECTS.keys(tx)
+    .toSorted()
+    .flatMap((name) => PROJECTS.get(tx, name) ?? []);
+}
+
+export function specKeysOf(tx: ReadTx, { name, releases }: ProjectRecord): ReadonlySet<string> {
+  const snapshots = releases.flatMap(({ number }) => SNAPSHOTS.get(tx, `${name}.${number}`) ?? []);
+  return new Set(snapshots.flatMap(({ specKeys }) => Object.values(specKeys)));
+}
+
+export function releasedSpecs(tx: ReadTx, project: ProjectRecord): readonly ServiceSpec[] {
+  return [...specKeysOf(tx, project)].flatMap((key) => RELEASE_SPECS.get(tx, key) ?? []);
+}
+
+/** Returns undefined for a change of another kind. */
+export function projectChangedBy(change: Change): string | undefined {
+  const kinds = [PROJECTS, SNAPSHOTS, RELEASE_SPECS];
+  return kinds.flatMap((kind) => kind.keyChangedBy(change) ?? [])[0]?.split(".")[0];
+}

@@ -1,0 +1,103 @@
+import { formatCaller } from "../../access/model/caller.ts";
+import { onBehalfOf, type ControlDeps } from "../../manager/control-api/control-deps.ts";
+import {
+  PROJECTS,
+  SNAPSHOTS,
+  allProjects,
+} from "../../manager/replicated-store/records/project-records.ts";
+import type { WriteTx } from "../../manager/store/store.ts";
+import { invalid, notFound, precondition } from "../../manager/validation/refuse.ts";
+import {
+  makeProjectLock,
+  makeProjectRecord,
+  type LockProjectRequest,
+  type LockProjectResponse,
+  type ProjectRecord,
+} from "../../model/generated/types.ts";
+import { timestampOf } from "../../model/time.ts";
+import type { Clock } from "../../system/clock.ts";
+import { serve, type Route } from "../../system/rpc.ts";
+import { ProjectsService } from "../../wire/generated/services.ts";
+import { LOCK_TTL_MS, reportedRecord } from "../model/releases.ts";
+import { readSnapshot } from "./snapshots.ts";
+import { updateProject } from "./update-project.ts";
+
+/** Each project is a series of the metrics. */
+const MAX_PROJECTS = 1000;
+const MAX_TEXT_CHARS = 255;
+const PROJECT_NAME = /^[a-z0-9][a-z0-9_-]*$/;
+
+export function projectRoutes({ store, clock }: ControlDeps): readonly Route[] {
+  const locks = new ProjectLocks(clock);
+  const noteRenewal = (name: string): void =>
+    store.view((tx) => void locks.isHeld(PROJECTS.get(tx, name)));
+  return [
+    serve(ProjectsService.List, async ({ name }) => ({
+      projects: store
+        .view((tx) => (name === "" ? allProjects(tx) : [PROJECTS.get(tx, name) ?? []].flat()))
+        .map((each) => reportedRecord(each, locks.isHeld(each))),
+    })),
+    serve(ProjectsService.Lock, async (request, context) => {
+      const options = onBehalfOf(context);
+      const caller = formatCaller(options.caller);
+      const response = await store.update((tx) => locks.acquire(tx, request, caller), options);
+      noteRenewal(request.name);
+      return response;
+    }),
+    serve(ProjectsService.Update, async (request, context) => {
+      // The specs of a release can exceed one log entry. They are written before the record.
+      const options = { ...onBehalfOf(context), divisible: true };
+      await store.update((tx) => updateProject(tx, request), options);
+      noteRenewal(request.name);
+      return {};
+    }),
+    serve(ProjectsService.GetRelease, async ({ name, number }) =>
+      store.view((tx) => {
+        const snapshot = SNAPSHOTS.get(tx, `${name}.${number}`);
+        return readSnapshot(tx, snapshot ?? notFound("successful release", String(number)));
+      }),
+    ),
+  ];
+}
+
+/** Every grant and renewal is a write, so a deposed leader cannot make one. No clocks are compared. */
+class ProjectLocks {
+  readonly #clock: Clock;
+  /** Monotonic time at which this manager first saw each record. A renewal is a new object. */
+  readonly #seenAtMs = new WeakMap<ProjectRecord, number>();
+
+  constructor(clock: Clock) {
+    this.#clock = clock;
+  }
+
+  isHeld(project: ProjectRecord | undefined): boolean {
+    if (!project?.lock || project.lock.isReleased) return false;
+    const nowMs = this.#clock.monotonicMs();
+    const seenAtMs = this.#seenAtMs.get(project) ?? nowMs;
+    this.#seenAtMs.set(project, seenAtMs);
+    return nowMs - seenAtMs < LOCK_TTL_MS;
+  }
+
+  acquire(tx: WriteTx, request: LockProjectRequest, caller: string): LockProjectResponse {
+    const { name, lockId: id, command, author } = request;
+    const texts = { name, LockID: id, Command: command, Author: author };
+    for (const [field, { length }] of Object.entries(texts)) {
+      if (length === 0 || length > MAX_TEXT_CHARS)
+        invalid(`${field}: use 1 to ${MAX_TEXT_CHARS} characters`);
+    }
+    if (!PROJECT_NAME.test(name))
+      invalid("name: use lowercase letters, digits, dashes and underscores");
+    const stored = PROJECTS.get(tx, name);
+    if (stored && stored.lock?.id !== id && this.isHeld(stored))
+      return { isGranted: false, project: makeProjectRecord({ name, lock: stored.lock }) };
+    if (!stored && PROJECTS.keys(tx).length >= MAX_PROJECTS)
+      precondition(
+        `a cluster has at most ${MAX_PROJECTS} projects: run skein down -v for old ones`,
+      );
+    const at = timestampOf(this.#clock.wallMs());
+    const lock = makeProjectLock({ id, command, author, caller, at });
+    const project = { ...(stored ?? makeProjectRecord({ name })), lock };
+    PROJECTS.put(tx, name, project);
+    return { isGranted: true, project: reportedRecord(project, true) };
+  }
+}

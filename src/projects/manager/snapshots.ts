@@ -1,0 +1,151 @@
+import { crc32c } from "../../base/bytes/crc32c.ts";
+import { deepEqual } from "../../base/object/deep-equal.ts";
+import { ownValue } from "../../base/object/own-value.ts";
+import { IMAGES } from "../../images/manager/image-records.ts";
+import { imageKeyOf } from "../../images/model/reference.ts";
+import {
+  RELEASE_SPECS,
+  SNAPSHOTS,
+  specKeysOf,
+} from "../../manager/replicated-store/records/project-records.ts";
+import type { ReadTx, WriteTx } from "../../manager/store/store.ts";
+import type {
+  Config,
+  ProjectRecord,
+  ReleaseContents,
+  ReleaseDependency,
+  ReleaseSnapshot,
+  Secret,
+  ServiceSpec,
+} from "../../model/generated/types.ts";
+import { withAutoscaledCount } from "../../model/labels/autoscaling.ts";
+import { STACK_LABEL } from "../../model/labels/stack-labels.ts";
+import { baseNameOf } from "../../model/labels/stack-versions.ts";
+import { LABELS } from "../../model/labels/table.ts";
+import { withoutCredentials } from "../../model/task/registry-credentials.ts";
+import { hasSucceeded } from "../model/releases.ts";
+
+type DataKind = "secret" | "config";
+
+/** Returns the stack's specs. They name their networks, because the ids change with `down`. */
+function currentSpecs(tx: ReadTx, stack: string): readonly ServiceSpec[] {
+  return tx.services.all().flatMap(({ spec }) => {
+    if (spec.annotations.labels[STACK_LABEL] !== stack) return [];
+    const networks = spec.task.networks.map((each) => ({
+      ...each,
+      target: tx.networks.get(each.target)?.spec.annotations.name ?? each.target,
+    }));
+    return withoutCredentials({ ...spec, task: { ...spec.task, networks, forceUpdate: 0 } });
+  });
+}
+
+function lastSpecKeys(tx: ReadTx, { name, releases }: ProjectRecord): ReleaseSnapshot["specKeys"] {
+  const number = releases.findLast(hasSucceeded)?.number ?? 0;
+  return SNAPSHOTS.get(tx, `${name}.${number}`)?.specKeys ?? {};
+}
+
+/** Returns the key under which the last successful release has this spec. */
+function sharedKey(tx: ReadTx, project: ProjectRecord, spec: ServiceSpec): string | undefined {
+  const key = ownValue(lastSpecKeys(tx, project), spec.annotations.name) ?? "";
+  const stored = RELEASE_SPECS.get(tx, key);
+  return stored && deepEqual(withAutoscaledCount(stored, spec), spec) ? key : undefined;
+}
+
+/** True if the newest release has succeeded, and the services still have its specs. */
+export function isAtLastRelease(tx: ReadTx, project: ProjectRecord): boolean {
+  const specs = currentSpecs(tx, project.name);
+  return (
+    project.releases.slice(-1).some(hasSucceeded) &&
+    specs.length === Object.keys(lastSpecKeys(tx, project)).length &&
+    specs.every((spec) => sharedKey(tx, project, spec) !== undefined)
+  );
+}
+
+/** Copies the specs from the services, so that a deployer cannot plant one for an admin's rollback. */
+export function takeSnapshot(
+  tx: WriteTx,
+  project: ProjectRecord,
+  number: number,
+  dependencies: readonly ReleaseDependency[],
+): void {
+  const specKeys: Record<string, string> = {};
+  const contents: Record<string, string> = {};
+  for (const spec of currentSpecs(tx, project.name)) {
+    const { name } = spec.annotations;
+    const shared = sharedKey(tx, project, spec);
+    specKeys[name] = shared ?? `${project.name}.${number}.${name}`;
+    if (shared === undefined) RELEASE_SPECS.put(tx, specKeys[name], spec);
+    mapData(spec, (kind, id) => {
+      const stored = tx[`${kind}s`].get(id);
+      if (stored) contents[id] ??= contentOf(stored);
+      return stored;
+    });
+  }
+  const images = project.state?.images ?? [];
+  SNAPSHOTS.put(tx, `${project.name}.${number}`, { specKeys, contents, images, dependencies });
+}
+
+/** Removes the snapshots and specs that only `before` needs. */
+export function pruneSnapshots(tx: WriteTx, before: ProjectRecord, after: ProjectRecord): void {
+  if (before.releases === after.releases) return;
+  const needed = specKeysOf(tx, after);
+  for (const key of specKeysOf(tx, before)) if (!needed.has(key)) RELEASE_SPECS.remove(tx, key);
+  for (const { number } of before.releases) {
+    if (!after.releases.some((each) => each.number === number))
+      SNAPSHOTS.remove(tx, `${before.name}.${number}`);
+  }
+}
+
+/** A secret or config that was created again with the same data takes the place of the removed one. */
+export function readSnapshot(tx: ReadTx, snapshot: ReleaseSnapshot): ReleaseContents {
+  const missing = new Set<string>();
+  const find = (kind: DataKind, id: string, name: string): Secret | Config | undefined => {
+    const content = snapshot.contents[id] ?? "";
+    const isSame = (each: Secret | Config): boolean =>
+      content.startsWith(familyOf(each)) && content === contentOf(each);
+    const found = tx[`${kind}s`].get(id) ?? tx[`${kind}s`].all().find(isSame);
+    if (!found) missing.add(`${kind} ${name}`);
+    return found;
+  };
+  const specs = Object.values(snapshot.specKeys).flatMap((key) => RELEASE_SPECS.get(tx, key) ?? []);
+  for (const { task } of specs) {
+    const image = imageKeyOf(task);
+    if (image !== undefined && !IMAGES.get(tx, image)) missing.add(`image ${image}`);
+    for (const { target } of task.networks)
+      if (!tx.networks.byName(target)) missing.add(`network ${target}`);
+  }
+  const resolved = specs.map((spec) => mapData(spec, find));
+  const { images, dependencies } = snapshot;
+  return { specs: resolved, images, dependencies, missing: [...missing] };
+}
+
+/** Equal for all versions of a stack's secret or config. */
+function familyOf({ spec: { annotations } }: Secret | Config): string {
+  const { name, labels } = annotations;
+  return `${labels[STACK_LABEL] ?? ""} ${baseNameOf(name, labels)} `;
+}
+
+/** Only a stack's secrets have a digest. */
+function contentOf(stored: Secret | Config): string {
+  const { annotations, data } = stored.spec;
+  const digest = LABELS.stackDigest.read(annotations.labels) ?? `${data.length}.${crc32c(data)}`;
+  return familyOf(stored) + digest;
+}
+
+/** Points each reference at the secret or config that `find` returns. */
+function mapData(
+  spec: ServiceSpec,
+  find: (kind: DataKind, id: string, name: string) => Secret | Config | undefined,
+): ServiceSpec {
+  const { container } = spec.task;
+  if (!container) return spec;
+  const secrets = container.secrets.map((each) => {
+    const found = find("secret", each.secretId, each.secretName);
+    return found ? { ...each, secretId: found.id, secretName: found.spec.annotations.name } : each;
+  });
+  const configs = container.configs.map((each) => {
+    const found = find("config", each.configId, each.configName);
+    return found ? { ...each, configId: found.id, configName: found.spec.annotations.name } : each;
+  });
+  return { ...spec, task: { ...spec.task, container: { ...container, secrets, configs } } };
+}
