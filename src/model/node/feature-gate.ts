@@ -46,6 +46,11 @@ export const GATES = {
       asksForHomes(spec?.annotations.labels) && !asksForHomes(before?.annotations.labels),
     cluster: { isOn: asksForHomes, isUsedBy: recordsHomes },
   },
+  dataGroups: {
+    feature: FEATURES.dataGroups,
+    includesWorkers: false,
+    isAddedBy: (spec, before) => groupsData(spec) && !groupsData(before),
+  },
   canaries: {
     feature: FEATURES.canaries,
     includesWorkers: false,
@@ -111,6 +116,13 @@ function needsContainerOptions(spec: ServiceSpec | undefined): boolean {
   return (
     usesContainerOptions(spec?.annotations.labels) ||
     [LABELS.archives, LABELS.relabel].some((row) => row.isSet(spec?.task.container?.labels))
+  );
+}
+
+function groupsData(spec: ServiceSpec | undefined): boolean {
+  return (
+    LABELS.volumeGroup.isSet(spec?.annotations.labels) ||
+    LABELS.directories.isSet(spec?.task.container?.labels)
   );
 }
 

@@ -69,6 +69,13 @@ export const FEATURES = {
     dependsOnHost: false,
     inDockerEngine: false,
   },
+  dataGroups: {
+    title: "homes for directories and groups",
+    label: LABELS.dataGroups.key,
+    requirement: "a skeind newer than 0.2.0",
+    dependsOnHost: false,
+    inDockerEngine: false,
+  },
   atMostOne: {
     title: "at-most-one tasks",
     label: LABELS.leases.key,

@@ -187,6 +187,7 @@ export function dockerManagerChecks({
     GATES.imageStore,
     GATES.schedules,
     GATES.volumeHomes,
+    GATES.dataGroups,
     GATES.proxy,
   ];
   const uses = featureUses(services, cluster).filter(({ gate }) => !checked.includes(gate));

@@ -1,6 +1,8 @@
 /** Response of `GET /skein/volumes/{name}`. */
 export interface Volume {
   readonly Name: string;
+  /** Only for a directory of the host. */
+  readonly Path?: string;
   readonly Copies: readonly VolumeCopy[];
   readonly Services: readonly string[];
   /** Why tasks cannot start, or "". */

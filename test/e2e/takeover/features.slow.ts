@@ -31,7 +31,7 @@ function usesOf(
   deployer: string,
   pushed: string,
   stored: string,
-): Record<Exclude<keyof typeof GATES, "volumeHomes">, Use> {
+): Record<Exclude<keyof typeof GATES, "volumeHomes" | "dataGroups">, Use> {
   const create = (flags: string, image = pushed): string =>
     `${CREATE} --name shop_app ${flags} ${image} sleep 9999`;
   return {

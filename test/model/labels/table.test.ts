@@ -89,6 +89,8 @@ const VALUES: Readonly<Record<string, string>> = {
   "skein.publish": "127.0.0.1",
   "skein.network": "back",
   "skein.archives": "true",
+  "skein.directories": '{"data":"/srv/data"}',
+  "skein.volumes.group": '{"names":["data"]}',
   "skein.relabel": "/data:z",
 };
 

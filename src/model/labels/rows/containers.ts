@@ -9,6 +9,7 @@ import {
 } from "../schema/container-types.ts";
 import { label, type LabelOption, type Setting } from "../schema/label.ts";
 import { choice } from "../schema/value-types.ts";
+import { DIRECTORIES } from "../schema/volume-types.ts";
 
 /** The rows of `LABELS` that change a container's mounts. */
 export const MOUNT_LABELS = {
@@ -24,6 +25,19 @@ export const MOUNT_LABELS = {
       onInvalid: "reject",
       replacesTasks: true,
       support: { feature: "containerOptions" },
+      setBy: { composeKey: "volumes" },
+    },
+  }),
+  directories: label({
+    key: "skein.directories",
+    scopes: ["container"],
+    type: DIRECTORIES,
+    description: "Names and paths of up to 200 bind-mounted directories that have a home",
+    setting: {
+      title: "Directories",
+      onInvalid: "reject",
+      replacesTasks: true,
+      support: { feature: "dataGroups", onlyManagers: true },
       setBy: { composeKey: "volumes" },
     },
   }),

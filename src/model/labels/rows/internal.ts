@@ -69,7 +69,7 @@ export const INTERNAL_LABELS = {
     suffix: { name: "NAME", pattern: /./ },
     scopes: ["node"],
     type: TEXT,
-    description: "Path on this node to which `skein up` has tied services",
+    description: "Path of the directory NAME, whose home is this node",
   }),
   version: internalLabel(
     "io.skein.version",
@@ -127,6 +127,11 @@ export const INTERNAL_LABELS = {
     "io.skein.volumes.homes",
     "engine",
     "`true` if the node lists its volumes and, as a manager, keeps tasks with them",
+  ),
+  dataGroups: internalLabel(
+    "io.skein.volumes.groups",
+    "engine",
+    "`true` if the node lists its directories and, as a manager, gives them and groups of volumes a home",
   ),
   leases: internalLabel(
     "io.skein.tasks.leases",

@@ -2,6 +2,7 @@ import { SWITCH } from "../schema/container-types.ts";
 import { label } from "../schema/label.ts";
 import { choice, durationMs } from "../schema/value-types.ts";
 import { countUpTo } from "../schema/count-type.ts";
+import { VOLUME_GROUP } from "../schema/volume-types.ts";
 
 /** The rows of `LABELS` that decide where and when tasks run. */
 export const ORCHESTRATION_LABELS = {
@@ -170,6 +171,20 @@ export const ORCHESTRATION_LABELS = {
         composeKey: "volumes",
         example: ["home", "Keep tasks on the node that has their data"],
       },
+    },
+  }),
+  volumeGroup: label({
+    key: "skein.volumes.group",
+    scopes: ["service"],
+    type: VOLUME_GROUP,
+    description:
+      "Up to 200 `names` of volumes and directories that need one home, and `constraints` for the first one",
+    setting: {
+      title: "Volume group",
+      onInvalid: "reject",
+      replacesTasks: false,
+      support: { feature: "dataGroups", onlyManagers: true },
+      setBy: { composeKey: "volumes" },
     },
   }),
   sharedVolumes: label({
