@@ -167,6 +167,8 @@ export class SimEngineHost {
    * order, even across agent restarts, because Docker locks each container.
    */
   perform<T>(process: SimProcess, maxMs: number, work: () => T, taskId?: string): Promise<T> {
+    // A continuation that was queued before the process died still runs.
+    if (!process.isAlive) return new Promise(() => undefined);
     const tookMs = this.options.answerMs * this.#prng.unit() + maxMs * this.#prng.unit();
     const startMs = Math.max(this.#sim.nowMs, this.#busyUntilMs.get(taskId ?? "") ?? 0);
     const durationMs = startMs + tookMs - this.#sim.nowMs;
@@ -184,6 +186,11 @@ export class SimEngineHost {
       };
       this.#sim.schedule(durationMs, respond);
     });
+  }
+
+  /** True while a request creates, starts, stops or removes the task's container. */
+  isBusy(taskId: string): boolean {
+    return (this.#busyUntilMs.get(taskId) ?? 0) > this.#sim.nowMs;
   }
 
   find(taskId: string): ContainerState | undefined {

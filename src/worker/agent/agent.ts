@@ -92,9 +92,9 @@ export async function runAgent(deps: AgentDeps, signal: AbortSignal): Promise<vo
 }
 
 /**
- * Removes the files of tasks that ended or were removed while the daemon was down. A running task
- * keeps its files even if the journal was lost: the sweep after the first complete assignment list
- * handles it.
+ * Removes the files of tasks that ended or were removed while the daemon was down. If the journal was
+ * lost, every container keeps its files, because the engine may be starting it. The sweep after the
+ * first complete assignment list handles those.
  */
 async function removeLeftoverFiles(
   engine: Engine,
@@ -106,22 +106,22 @@ async function removeLeftoverFiles(
   if (taskIds.length === 0) return;
   const alive = new Map(journaledTasks.map(({ id, status }) => [id, !isTerminal(status.state)]));
   const hasUnknownTask = taskIds.some((taskId) => !alive.has(taskId));
-  const running = hasUnknownTask ? await runningTaskIds(engine, signal) : undefined;
+  const existing = hasUnknownTask ? await containerTaskIds(engine, signal) : undefined;
   for (const taskId of taskIds) {
-    if (alive.get(taskId) ?? running?.has(taskId) ?? true) continue;
+    if (alive.get(taskId) ?? existing?.has(taskId) ?? true) continue;
     log.info("removed the files of a finished task", { taskId });
     await engine.withdraw(taskId);
   }
 }
 
 /** Returns undefined if the engine is unreachable or fails. */
-async function runningTaskIds(
+async function containerTaskIds(
   engine: Engine,
   signal: AbortSignal,
 ): Promise<ReadonlySet<string> | undefined> {
   try {
     const tasks = await engine.list(signal);
-    return new Set(tasks.flatMap(({ taskId, running }) => (running ? taskId : [])));
+    return new Set(tasks.map(({ taskId }) => taskId));
   } catch (error) {
     if (signal.aborted || !(error instanceof OperationalError)) throw error;
     return undefined;

@@ -45,6 +45,24 @@ test.serial("agent: a running task keeps its secrets if the journal is lost", as
   t.deepEqual([...worker.engine.files.keys()], ["t1"]);
 });
 
+test.serial("agent: a starting task keeps its secrets if the journal is lost", async (t) => {
+  const { scene, worker } = await startCluster();
+  await scene.store.write((tx) => tx.create("secret", makeSecret({ id: "s1" })));
+  await assign(scene, "t1", "n1", { secretId: "s1", desired: TaskState.READY });
+  await untilState(scene, "t1", TaskState.READY);
+  await setDesiredState(scene, "t1", TaskState.RUNNING);
+  await scene.sim.runUntil(() => worker.engine.isBusy("t1"), 1_000);
+  worker.process.kill();
+  worker.disk.erase();
+  await worker.start();
+  await scene.sim.runUntil(
+    () => !worker.engine.files.has("t1") || stateOf(scene, "t1") === TaskState.RUNNING,
+    10_000,
+  );
+
+  t.deepEqual([...worker.engine.files.keys()], ["t1"]);
+});
+
 test.serial(
   "agent: adopts running containers after a restart instead of starting new ones",
   async (t) => {
