@@ -275,7 +275,8 @@ export class SimDisk {
     this.#sim.schedule(this.#prng.unit() * MAX_COMPACTION_MS, () => {
       if (opening !== this.#openCount || !process.isAlive || !this.#files.hasOlderLog) return;
       this.#compactionFailure = this.#failure ?? this.#diskFullError();
-      if (!this.#compactionFailure) this.#files.compactOldest();
+      if (this.#compactionFailure) this.#hasFailed = true;
+      else this.#files.compactOldest();
     });
   }
 

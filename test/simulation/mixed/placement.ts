@@ -114,6 +114,16 @@ export const AT_MOST_ONE: Feature = {
   effects: {
     "leases granted": (change) => change.action === "create" && TASK_LEASES.isChangedBy(change),
   },
+  /** The store does not show that a task whose lease has expired is in its grace period. */
+  pending(_tx, { cluster }) {
+    const stopping = cluster.machines.find(({ engine }) =>
+      engine.running.some(
+        ({ task }) =>
+          (engine.watchdog.get(task.id)?.stopAtMs ?? Infinity) <= engine.watchdog.nowMs(),
+      ),
+    );
+    return stopping && `a lease on ${stopping.name} has expired`;
+  },
 };
 
 export const RESTORE: Feature = {
