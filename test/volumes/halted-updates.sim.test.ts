@@ -80,6 +80,33 @@ test.serial("paused update: a task keeps its image through a drain and a power l
   t.deepEqual(images(scene), ["busybox"]);
 });
 
+const LOSSES: Readonly<Record<string, (scene: VolumeScene) => Promise<unknown>>> = {
+  drain: (scene) => scene.setAvailability(scene.hostOf("db"), NodeSpec_Availability.DRAIN),
+  "power loss": (scene) => scene.lose(scene.hostOf("db")),
+  async crash({ cluster }) {
+    for (const { engine } of cluster.machines)
+      for (const { task } of engine.running) engine.endContainer(task.id, 1);
+  },
+};
+
+for (const [loss, cause] of Object.entries(LOSSES)) {
+  test.serial(`paused start-first update: the old image runs again after a ${loss}`, async (t) => {
+    const scene = await VolumeScene.up();
+    await scene.create("db", []);
+    for (const { engine } of scene.cluster.machines)
+      engine.fateOf = ({ spec }) =>
+        spec.container?.image === "busybox" ? {} : { startError: "exec format error" };
+    await halt(scene, "busybox:broken", "START_FIRST");
+    const [before] = scene.cluster.machines.flatMap(({ engine }) => engine.running);
+
+    await cause(scene);
+    await scene.cluster.sim.advance(60_000);
+
+    t.deepEqual(images(scene), ["busybox"]);
+    t.not(before?.phase, "running");
+  });
+}
+
 test.serial("canary: export --stop never gives a stable slot the new image", async (t) => {
   const scene = await VolumeScene.up();
   const labels = { "skein.update.canary": "1" };

@@ -68,6 +68,18 @@ export function startMove(
   return createTask(tx, deps, service, slot, desiredState, reason);
 }
 
+/** Stops the trials of `splitSlot`, and returns the target that passes on the old task's spec. */
+export function endTrials(
+  tx: WriteTx,
+  deps: LoopDeps,
+  old: Task,
+  trials: readonly Task[],
+): Partial<TaskTarget> {
+  const reason = `the update is paused, and task ${old.id} needs a replacement that can run`;
+  for (const trial of trials) requestStop(tx, deps, trial, TaskState.SHUTDOWN, reason);
+  return trials.length > 0 ? { spec: old } : {};
+}
+
 /** Completes the move of task `oldId` by stopping it, or cancels the move by stopping a replacement. */
 export function endMove(
   tx: WriteTx,

@@ -1,12 +1,18 @@
 import { assert } from "../../base/assert.ts";
-import { TaskState, type Service, type Task } from "../../model/generated/types.ts";
+import {
+  TaskState,
+  UpdateStatus_UpdateState,
+  type Service,
+  type Task,
+} from "../../model/generated/types.ts";
 import { LABELS } from "../../model/labels/table.ts";
 import { withTaskLabel } from "../../model/labels/task-cause.ts";
+import { startsFirst } from "../../model/task/start-order.ts";
 import { networksOf } from "../allocator/attachments.ts";
 import { serviceAsRun, isDirty } from "../orchestrator/dirty.ts";
 import { tasksInSlotOf } from "../orchestrator/explain/cluster-view.ts";
 import { newTask, type NewTask, type TaskSlot } from "../orchestrator/new-task.ts";
-import { newestOf, isWanted, stateOf } from "../orchestrator/task-order.ts";
+import { byAge, newestOf, isServing, isWanted, stateOf } from "../orchestrator/task-order.ts";
 import { hasCanary, isHalted, stableService } from "../orchestrator/update/canary-specs.ts";
 import type { ReadTx } from "../store/store.ts";
 
@@ -69,4 +75,26 @@ export function isSucceeded(service: Service, task: Task, slotTasks: readonly Ta
   const others = slotTasks.filter((other) => other.id !== task.id && isWanted(other));
   if (!isHalted(service) || !isOld(task)) return others.length > 0;
   return others.some((other) => isOld(other) || stateOf(other) === TaskState.RUNNING);
+}
+
+/**
+ * Divides the task's slot. `trials` are the tasks that a paused start-first update has failed to run
+ * beside it. They cannot take its place when it crashes or has to move.
+ */
+export function splitSlot(
+  tx: ReadTx,
+  service: Service,
+  task: Task,
+): Readonly<Record<"slotTasks" | "trials", readonly Task[]>> {
+  const all = tasksInSlotOf(tx, task);
+  const isPaused =
+    isHalted(service) && service.updateStatus?.state === UpdateStatus_UpdateState.PAUSED;
+  if (!isPaused || inheritedService(tx, service, task) === service)
+    return { slotTasks: all, trials: [] };
+  const isTrial = (other: Task): boolean =>
+    byAge(other, task) > 0 &&
+    startsFirst(other) &&
+    !isServing(other) &&
+    !isDirty(service, other, undefined);
+  return { slotTasks: all.filter((other) => !isTrial(other)), trials: all.filter(isTrial) };
 }

@@ -7,10 +7,11 @@ import { nextDrainStep } from "../../orchestrator/moves/drain.ts";
 import type { MoveStep } from "../../orchestrator/moves/replacement.ts";
 import { availabilityOf, isDown, isInvalidNode } from "../../orchestrator/node-fitness.ts";
 import { byAge, isOfIteration, isWanted } from "../../orchestrator/task-order.ts";
+import { splitSlot } from "../../specs/successor.ts";
 import type { ChangeOf, ReadTx, WriteTx } from "../../store/store.ts";
 import type { LoopDeps } from "../loop-deps.ts";
 import type { Reconciler } from "../reconciler.ts";
-import { endMove, startMove } from "../task-writes.ts";
+import { endMove, endTrials, startMove } from "../task-writes.ts";
 import { storedAges } from "../stored-ages.ts";
 import { WaitingKeys } from "../waiting-keys.ts";
 import { isRebalancing } from "../../orchestrator/moves/rebalance.ts";
@@ -58,8 +59,8 @@ export function moves(deps: LoopDeps): Reconciler {
         return undefined;
       const node = tx.nodes.get(task.nodeId);
       if (isHeld(node) || isRebalancing(tx, task)) return undefined; // See `holds` and `Rebalancer`.
-      const view = { service, task, node, slotTasks: tx.tasks.inSlot(task.serviceId, task.slot) };
-      if (!awaitsNode(task, node)) return apply(tx, deps, task, nextDrainStep({ ...view, ageMs }));
+      const view = { service, task, node, ...splitSlot(tx, service, task) };
+      if (!awaitsNode(task, node)) return apply(tx, deps, view, nextDrainStep({ ...view, ageMs }));
       undecided.add(taskId, [service.id, CLUSTER]);
       const step = nextDownNodeStep({
         ...view,
@@ -67,7 +68,7 @@ export function moves(deps: LoopDeps): Reconciler {
         patienceMs: patienceMs(service, tx.clusters.all()[0]),
         allNodes: () => tx.nodes.all(),
       });
-      return apply(tx, deps, task, step);
+      return apply(tx, deps, view, step);
     },
   };
 }
@@ -142,9 +143,16 @@ function mayFitOthers(change: ChangeOf<"node">): boolean {
 }
 
 /** Returns the delay until the next step. A write requeues the task. */
-function apply(tx: WriteTx, deps: LoopDeps, task: Task, step: MoveStep): number | undefined {
-  if (step.kind === "createReplacement")
-    startMove(tx, deps, task, {}, `task ${task.id} has to move: ${departureCause(tx, task)}`);
+function apply(
+  tx: WriteTx,
+  deps: LoopDeps,
+  { task, trials }: { task: Task; trials: readonly Task[] },
+  step: MoveStep,
+): number | undefined {
+  if (step.kind === "createReplacement") {
+    const reason = `task ${task.id} has to move: ${departureCause(tx, task)}`;
+    startMove(tx, deps, task, endTrials(tx, deps, task, trials), reason);
+  }
   if (step.kind === "stop") endMove(tx, deps, task.id, step.taskId, step.because);
   return step.kind === "wait" ? step.inMs : undefined;
 }

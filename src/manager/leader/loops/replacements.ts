@@ -8,11 +8,17 @@ import { isVacated } from "../../orchestrator/node-fitness.ts";
 import { decideRestart, endedEarly, startWaitMs } from "../../orchestrator/restart.ts";
 import { isOfIteration, isWanted, stateOf } from "../../orchestrator/task-order.ts";
 import type { ReadTx, WriteTx } from "../../store/store.ts";
-import { tasksInSlotOf } from "../../orchestrator/explain/cluster-view.ts";
+import { splitSlot } from "../../specs/successor.ts";
 import { updateTask } from "../../store/update-task.ts";
 import type { LoopDeps } from "../loop-deps.ts";
 import type { Reconciler } from "../reconciler.ts";
-import { requestStop, createHeldTask, createTask, tryAllocateService } from "../task-writes.ts";
+import {
+  requestStop,
+  createHeldTask,
+  createTask,
+  endTrials,
+  tryAllocateService,
+} from "../task-writes.ts";
 import { isRebalancing } from "../../orchestrator/moves/rebalance.ts";
 import { LABELS } from "../../../model/labels/table.ts";
 
@@ -57,7 +63,7 @@ function restart(tx: WriteTx, deps: LoopDeps, task: Task): void {
   const isGlobal = isPerNode(service);
   // Tasks of an earlier job iteration are removed, not restarted.
   if (isJob(service) && !isOfIteration(task, service.jobStatus?.jobIteration)) return;
-  const slotTasks = tasksInSlotOf(tx, task);
+  const { slotTasks, trials } = splitSlot(tx, service, task);
   const node = tx.nodes.get(task.nodeId);
   if (endedEarly(task)) return; // Replaced after its restart delay.
   if (awaitsNode(task, node) || leavesGracefully(service, task, node)) return; // See `moves`.
@@ -68,7 +74,8 @@ function restart(tx: WriteTx, deps: LoopDeps, task: Task): void {
   requestStop(tx, deps, task, TaskState.SHUTDOWN, ended ? undefined : departureCause(tx, task));
   if (decision === "retire") return;
   const labels = { [LABELS.restartOf.key]: ended ? task.id : undefined };
-  const target = { slot: task.slot, nodeId: isGlobal ? task.nodeId : "", labels };
+  const inherited = endTrials(tx, deps, task, trials);
+  const target = { ...inherited, slot: task.slot, nodeId: isGlobal ? task.nodeId : "", labels };
   const reason = replacementCause(tx, task, slotTasks);
   const successor =
     decision === "retry"
