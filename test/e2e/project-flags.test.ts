@@ -1,6 +1,9 @@
 import { ProjectFolder } from "./projects/project-folder.ts";
 import { IMAGE } from "./rig/engine-image.ts";
 import { rigTests } from "./rig/guard.ts";
+import type { Host } from "./rig/host.ts";
+import { publish } from "./rig/publish.ts";
+import { startRegistry } from "./rig/registry.ts";
 import { until } from "./rig/shell.ts";
 import { Cluster } from "./skein/cluster.ts";
 
@@ -36,6 +39,39 @@ rigTest("down -v: deletes another host's volume only once the project has used i
   for (const command of ["up", "down", "down -v"]) await folder.run(`skein ${command}`);
   t.notRegex(await worker.docker("volume", "ls"), /shop_data/);
 });
+
+rigTest(
+  "down -v: after down, deletes the project's volumes and record, and no other copy",
+  async (t) => {
+    await using cluster = await Cluster.up({ hosts: 2 }, { managers: 1, nodes: 2 });
+    const folder = await ProjectFolder.create(cluster.daemon(1), "shop");
+    const [manager, worker] = [cluster.rig.host(1), cluster.rig.host(2)];
+    const image = `${await startRegistry(manager)}/db:1`;
+    await publish(image, "1", ["/image"]);
+    const text = project("data:/data, mine:/mine").replace("data: {}", "data: {}, mine: {}");
+    await folder.write("compose.yaml", text.replace(IMAGE, image).replace("never", "missing"));
+    const create = async (host: Host, name: string): Promise<void> => {
+      await host.docker("volume", "create", name);
+      await until("the volume is listed", async () =>
+        (await folder.attempt(`skein volume inspect ${name}`)).stdout.includes(`"${host.name}"`),
+      );
+    };
+    const after = async (...commands: readonly string[]): Promise<readonly string[]> => {
+      for (const command of commands) await folder.run(`skein ${command}`);
+      return Promise.all([manager, worker].map((host) => host.docker("volume", "ls", "-q")));
+    };
+    const records = (): Promise<unknown[]> => cluster.daemon(1).read("/skein/projects");
+    await create(worker, "shop_mine");
+    await folder.run("skein up");
+    await create(manager, "shop_data");
+
+    t.deepEqual(await after("down -p shop -v"), ["shop_data", "shop_mine"]);
+    t.is((await records()).length, 1);
+
+    t.deepEqual(await after("up", "down", "down -v", "down -v"), ["shop_data", ""]);
+    t.deepEqual(await records(), []);
+  },
+);
 
 rigTest("up -V: creates a service again although its stop outlasts the timeout", async (t) => {
   await using cluster = await Cluster.up({ hosts: 2 }, { managers: 1, nodes: 2 });

@@ -33,11 +33,15 @@ export const up = defineCommand({
   arity: { least: 0, most: Infinity },
   flags: {
     ...PROJECT_FLAGS,
+    build: switchFlag("build", "Also build the images that pull_policy takes from a registry"),
     forceRecreate: switchFlag(
       "force-recreate",
       "Replace the tasks of the named services, or of all, and run such jobs again",
     ),
-    noBuild: switchFlag("no-build", "Deploy the images that were built last"),
+    noBuild: switchFlag(
+      "no-build",
+      "Deploy the images that were built last, or else the published ones",
+    ),
     noDeps: switchFlag("no-deps", "Do not deploy the dependencies of the named services"),
     plan: PLAN_FLAG,
     pull: choiceFlag("pull", "When to look up an image's tag again; overrides pull_policy", [
@@ -59,7 +63,6 @@ export const up = defineCommand({
       "with-registry-auth",
       "Send the registry's credentials from docker's config.json to the nodes",
     ),
-    build: switchFlag("build", "Build images first", ACCEPTED),
     detach: switchFlag("detach", "Leave the services running", { short: "d", ...ACCEPTED }),
     wait: switchFlag("wait", "Wait until the services are ready", ACCEPTED),
   },
@@ -74,6 +77,7 @@ export const up = defineCommand({
     await upProject(context, await readProject(context, flags, services), {
       services,
       forceRecreate,
+      build: flags.build,
       noBuild: flags.noBuild ?? false,
       noDeps,
       removeOrphans,

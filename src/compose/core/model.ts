@@ -1,3 +1,4 @@
+import type { Pin } from "../../images/model/pins.ts";
 import {
   isExternal,
   type ComposeNetwork,
@@ -13,6 +14,8 @@ export interface ComposeModel {
   readonly volumes: ReadonlyMap<string, ComposeVolume>;
   readonly secrets: ReadonlyMap<string, ComposeSecretOrConfig>;
   readonly configs: ReadonlyMap<string, ComposeSecretOrConfig>;
+  /** The image of each service, once `up` has chosen it. */
+  readonly pins?: ReadonlyMap<string, Pin>;
 }
 
 /** Returns the swarm-wide name of a stack's network, volume, secret or config. */

@@ -1,5 +1,6 @@
 import { resolve } from "node:path";
 import { SERVICE_CONTEXT, type Build } from "../../compose/core/project/build.ts";
+import { defaultImageName } from "../../compose/core/project/image.ts";
 import type { Project } from "../../compose/cli/files/read-project.ts";
 
 /** Git repositories and other contexts that are not local paths. */
@@ -15,30 +16,31 @@ export interface BuildPlan {
   /** Maps each service with `build` to the image that the builder leaves in the engine. */
   readonly images: ReadonlyMap<string, string>;
   /** Maps each of these images to the target that builds it. */
-  readonly targets: ReadonlyMap<string, { readonly name: string }>;
+  readonly targets: ReadonlyMap<string, { readonly name: string; readonly service: string }>;
 }
 
 /**
  * Services with the same image and settings share one target. With different settings, a later
  * service gets the default name, because each build would replace the other's image.
  */
-export function planBuild(project: Project): BuildPlan {
+export function planBuild(project: Project, privateTags?: ReadonlyMap<string, string>): BuildPlan {
   const builds = [...project.model.services].flatMap(([name, { build, image = "", platform }]) =>
     build ? { name, build, image, platform } : [],
   );
   const env: Record<string, string> = {};
   const definitions: [name: string, definition: object][] = [];
   const images = new Map<string, string>();
-  const targets = new Map<string, { readonly name: string; readonly settings: string }>();
+  const targets = new Map<string, Readonly<Record<"name" | "service" | "settings", string>>>();
   for (const { name, build, image, platform } of builds) {
     const definition = bakeTarget(project, build, platform, env);
     const settings = JSON.stringify(definition);
     const isTaken = (targets.get(image)?.settings ?? settings) !== settings;
-    const tag = isTaken ? `${project.name}-${name}`.toLowerCase() : image;
-    const output = { output: ["type=docker"], tags: [tag, ...(build.tags ?? [])] };
+    const tag = isTaken ? defaultImageName(project.name, name) : image;
+    const tags = [tag, build.tags ?? [], privateTags?.get(tag) ?? []].flat();
+    const output = { output: ["type=docker"], tags };
     definitions.push([targetName(name), { ...definition, ...output }]);
     images.set(name, tag);
-    if (!targets.has(tag)) targets.set(tag, { name: targetName(name), settings });
+    if (!targets.has(tag)) targets.set(tag, { name: targetName(name), service: name, settings });
   }
   const file = { target: Object.fromEntries(definitions) };
   const allowed = new Set(builds.flatMap(({ build }) => entitlementsOf(build)));

@@ -3,6 +3,8 @@ import { isOlder } from "../../rpc/engine-api/version.ts";
 import { withDeadline } from "../../system/async/deadline.ts";
 import type { CommandContext } from "../../cli/command.ts";
 import type { ServiceSpec } from "../../cli/engine-api/service.ts";
+import { familiarImage } from "../../model/task/equivalent-container.ts";
+import { hasDigest, type Pin } from "../model/pins.ts";
 
 /** From this API version on, the client resolves image digests instead of the daemon. */
 const CLIENT_DIGEST_API = "1.30";
@@ -32,36 +34,59 @@ export async function pinImage(
   spec: ServiceSpec,
   headers: Readonly<Record<string, string>>,
 ): Promise<{ readonly spec: ServiceSpec; readonly warnings: readonly string[] }> {
-  const { TaskTemplate: task } = spec;
-  const image = task.ContainerSpec?.Image ?? "";
+  const image = spec.TaskTemplate.ContainerSpec?.Image ?? "";
   if (isOlder(await context.client.version(), CLIENT_DIGEST_API)) return { spec, warnings: [] };
+  const pin = await lookUpImage(context, image, headers);
+  return pin
+    ? { spec: withPin(spec, pin), warnings: [] }
+    : { spec, warnings: [digestWarning(image)] };
+}
+
+/** Returns undefined if the registry does not answer, or does not have the image. */
+export async function lookUpImage(
+  context: RegistryContext,
+  image: string,
+  headers: Readonly<Record<string, string>>,
+): Promise<Pin | undefined> {
   let distribution: Distribution;
   try {
     distribution = await queryRegistry(context, image, headers);
   } catch (error) {
     if (errorCodeOf(error) === "cancelled") throw error;
-    return { spec, warnings: [digestWarning(image)] };
+    return undefined;
   }
   const digest = distribution.Descriptor?.digest ?? "";
-  const pinned = digest === "" || image.includes("@") ? image : `${image}@${digest}`;
-  const platforms = (distribution.Platforms ?? []).map((platform) => ({
-    // ARM variants are compatible with each other, so do not constrain the architecture.
-    Architecture: platform.architecture?.toLowerCase() === "arm" ? "" : platform.architecture,
-    OS: platform.os,
-  }));
   return {
-    spec: {
-      ...spec,
-      TaskTemplate: {
-        ...task,
-        ContainerSpec: { ...task.ContainerSpec, Image: pinned },
-        Placement: {
-          ...task.Placement,
-          ...(platforms.length > 0 && { Platforms: platforms.map(withoutEmpty) }),
-        },
-      },
+    reference: digest === "" || hasDigest(image) ? image : `${image}@${digest}`,
+    // ARM variants are compatible with each other, so do not constrain the architecture.
+    platforms: (distribution.Platforms ?? []).map(
+      ({ os = "", architecture = "" }) => `${os}/${architecture.replace(/^arm$/i, "")}`,
+    ),
+  };
+}
+
+export function withPin(spec: ServiceSpec, { reference, platforms }: Pin): ServiceSpec {
+  const { TaskTemplate: task } = spec;
+  const Platforms = platforms.map((platform) => {
+    const [OS = "", Architecture = ""] = platform.split("/");
+    return { ...(Architecture !== "" && { Architecture }), ...(OS !== "" && { OS }) };
+  });
+  return {
+    ...spec,
+    TaskTemplate: {
+      ...task,
+      ContainerSpec: { ...task.ContainerSpec, Image: reference },
+      Placement: { ...task.Placement, ...(Platforms.length > 0 && { Platforms }) },
     },
-    warnings: [],
+  };
+}
+
+export function pinOfSpec({ TaskTemplate: task }: ServiceSpec): Pin {
+  return {
+    reference: familiarImage(task.ContainerSpec?.Image ?? ""),
+    platforms: (task.Placement?.Platforms ?? []).map(
+      ({ OS = "", Architecture = "" }) => `${OS}/${Architecture}`,
+    ),
   };
 }
 
@@ -88,18 +113,7 @@ async function queryRegistry(
   return lookUp();
 }
 
-function withoutEmpty(platform: {
-  readonly Architecture: string | undefined;
-  readonly OS: string | undefined;
-}): { readonly Architecture?: string; readonly OS?: string } {
-  const { Architecture: architecture = "", OS: os = "" } = platform;
-  return {
-    ...(architecture !== "" && { Architecture: architecture }),
-    ...(os !== "" && { OS: os }),
-  };
-}
-
-function digestWarning(image: string): string {
+export function digestWarning(image: string): string {
   return (
     `image ${image} could not be accessed on a registry to record\nits digest. ` +
     `Each node will access ${image} independently,\npossibly leading to different nodes running ` +

@@ -5,6 +5,9 @@ import type { CommandContext } from "../../cli/command.ts";
 import { startDocker } from "./docker-cli.ts";
 
 export interface ImageInspection {
+  readonly Id?: string;
+  readonly RepoDigests?: readonly string[] | null;
+  readonly RootFS?: { readonly Layers?: readonly string[] };
   readonly Config?: { readonly Volumes?: object | null } | null;
 }
 
@@ -13,8 +16,13 @@ export async function buildsOnClient({ client }: CommandContext): Promise<boolea
   return client.hasToken || (await client.isDeployer());
 }
 
-/** Returns the name under which a deployer of `stack` may store an image. */
-export function stackImageName(stack: string, image: string): string {
+/** Returns the name of a project's image in the store. A deployer's must begin with its stack. */
+export async function storeNameOf(
+  { client }: CommandContext,
+  stack: string,
+  image: string,
+): Promise<string> {
+  if (!(await client.isDeployer())) return image;
   const { name, tag } = splitReference(image);
   return `${name.startsWith(`${stack}/`) ? "" : `${stack}/`}${name}${tag === "" ? "" : `:${tag}`}`;
 }

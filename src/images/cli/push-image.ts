@@ -36,7 +36,7 @@ export async function uploadImage(
   // Without a tag, the archive would contain all images of that name.
   const args = ["image", "save", "--", withTag(source)];
   const { stdout, exitCode } = startDocker(context, { args, isOwnEngine: true });
-  const pushed = pushImage(context, name, stdout).finally(() => stdout.destroy());
+  const pushed = pushImage(context, name, { archive: stdout }).finally(() => stdout.destroy());
   return (await Promise.all([pushed, exitCode]))[0];
 }
 
@@ -44,11 +44,17 @@ export function withTag(image: string): string {
   return splitReference(image).tag === "" ? `${image}:latest` : image;
 }
 
+interface PushSource {
+  readonly archive?: AsyncIterable<Uint8Array>;
+  /** The image's tag in the engine. Only its host may differ from the name. */
+  readonly source?: string;
+}
+
 /** Pushes an archive or an image of the daemon's engine to the cluster's store, with progress on stderr. */
 export async function pushImage(
   context: CommandContext,
   image: string,
-  archive?: AsyncIterable<Uint8Array>,
+  { archive, source = image }: PushSource = {},
 ): Promise<PushedImage> {
   const { client, stderr, clock } = context;
   let shownAtMs = clock.monotonicMs();
@@ -60,7 +66,7 @@ export async function pushImage(
   };
   const response = archive
     ? client.download(`${IMAGES_PATH}/archive`, { query: { image }, upload: archive })
-    : client.download(IMAGES_PATH, { query: { image } });
+    : client.download(IMAGES_PATH, { query: { image: source } });
   for await (const { Progress, Pushed, Error } of jsonLines<PushLine>(response)) {
     if (Progress) showProgress(Progress);
     else if (stderr.isTerminal) stderr.write(CLEAR_LINE);

@@ -169,11 +169,16 @@ export class Host {
   /** Like `docker ps --quiet --filter`, but cheap enough for polling. */
   async containerIds(filters: Readonly<Record<string, readonly string[]>>): Promise<string[]> {
     const path = `/containers/json?filters=${encodeURIComponent(JSON.stringify(filters))}`;
+    return (await this.getJson<{ Id: string }[]>(path)).map(({ Id: id }) => id);
+  }
+
+  /** Sends a GET to the engine. */
+  async getJson<T>(path: string): Promise<T> {
     const request = get({ socketPath: this.socketPath, path, agent: false });
     const [response] = (await once(request, "response")) as [IncomingMessage];
     const body = await json(response);
     if (response.statusCode !== 200) throw new Error(`${this.name}: ${JSON.stringify(body)}`);
-    return (body as { Id: string }[]).map(({ Id: id }) => id);
+    return body as T;
   }
 
   get #cliEnvironment(): Record<string, string> {

@@ -1,6 +1,6 @@
 import { must } from "../../../base/assert.ts";
 import { labelWarnings } from "../../../model/labels/schema/checks.ts";
-import { pinImage } from "../../../images/cli/image-digest.ts";
+import { pinImage, pinOfSpec, withPin } from "../../../images/cli/image-digest.ts";
 import { updateService } from "../../../cli/client/services.ts";
 import type { CommandContext } from "../../../cli/command.ts";
 import type { Service, ServiceSpec } from "../../../cli/engine-api/service.ts";
@@ -42,9 +42,13 @@ export async function planService(
   const isImageUnchanged = former?.Spec.Labels?.[IMAGE_LABEL] === spec.Labels?.[IMAGE_LABEL];
   const shouldResolve =
     resolveImage === "always" || (resolveImage === "changed" && !isImageUnchanged);
-  const pinned = shouldResolve
-    ? await pinImage(context, spec, headers)
-    : { spec: former && isImageUnchanged ? withImageOf(spec, former.Spec) : spec, warnings: [] };
+  const kept = former && isImageUnchanged ? pinOfSpec(former.Spec) : undefined;
+  const { pins } = stackContext.model;
+  const pin = pins?.get(key) ?? kept;
+  const pinned =
+    shouldResolve && !pins
+      ? await pinImage(context, spec, headers)
+      : { spec: pin ? withPin(spec, pin) : spec, warnings: [] };
   printWarnings(context, spec, pinned.warnings);
   if (!current) return { spec: pinned.spec, current, isSame: false, headers };
   const next = keepTasks(keepAutoscaledCount(pinned.spec, current.Spec), current.Spec);
@@ -99,23 +103,6 @@ function printWarnings(
 
 interface CreateResponse {
   readonly Warnings?: readonly string[] | null;
-}
-
-/** Reuses the digest and platforms that an earlier deployment resolved for the same image. */
-function withImageOf(spec: ServiceSpec, current: ServiceSpec): ServiceSpec {
-  const { TaskTemplate: task } = spec;
-  const { ContainerSpec: container, Placement: placement } = current.TaskTemplate;
-  return {
-    ...spec,
-    TaskTemplate: {
-      ...task,
-      ContainerSpec: { ...task.ContainerSpec, Image: container?.Image ?? "" },
-      Placement: {
-        ...task.Placement,
-        ...(placement?.Platforms && { Platforms: placement.Platforms }),
-      },
-    },
-  };
 }
 
 /** Avoids restarts: keeps the ForceUpdate counter, and the stored spelling of an unchanged container. */

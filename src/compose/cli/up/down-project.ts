@@ -1,24 +1,16 @@
-import { STACK_LABEL } from "../../../model/labels/stack-labels.ts";
-import { LABELS } from "../../../model/labels/table.ts";
-import type { Info } from "../../../cli/engine-api/system.ts";
 import type { CommandContext } from "../../../cli/command.ts";
-import { isExternal } from "../../core/fields/read-resources.ts";
-import { scopedName } from "../../core/model.ts";
-import { anonymousVolumeName } from "../../core/project/volumes.ts";
-import type { Volume } from "../../../volumes/cli/volume-types.ts";
+import { ProjectPins } from "../../../images/cli/project-pins.ts";
+import type { HeldProject } from "../../../projects/cli/held-project.ts";
+import { withProject } from "../../../projects/cli/project-lock.ts";
 import { stopOrder } from "../../core/up/order.ts";
 import type { Service } from "../../../cli/engine-api/service.ts";
 import type { Project } from "../files/read-project.ts";
 import { removeServices, removeStack } from "../stack/remove-stack.ts";
 import { listStackObjects } from "../stack/stack-labels.ts";
 import { isDisabled, isOrphan, composeNameOf, warnOfOrphans } from "./project-services.ts";
-import {
-  existingVolumes,
-  isAmong,
-  mountsAny,
-  otherUserOf,
-  removeVolumes,
-} from "./project-volumes.ts";
+import { chooseVolumes, forgetDeletedData } from "./down-volumes.ts";
+import { mountsAny, removeVolumes } from "./project-volumes.ts";
+import { declaredVolumes, readVolumeState, volumesToRecord } from "./recorded-volumes.ts";
 import { planRemoval } from "../../../plans/cli/plan-removal.ts";
 
 export interface DownOptions {
@@ -38,6 +30,17 @@ export async function downProject(
   project: Project | undefined,
   options: DownOptions,
 ): Promise<void> {
+  await withProject(context, stack, { ...options, command: "down" }, (held, locked) =>
+    removeProject(locked, held, { stack, project }, options),
+  );
+}
+
+async function removeProject(
+  context: CommandContext,
+  held: HeldProject,
+  { stack, project }: { readonly stack: string; readonly project: Project | undefined },
+  options: DownOptions,
+): Promise<void> {
   const existing = await listStackObjects<Service>(context.client, "services", stack);
   const declared = declaredVolumes(project, false);
   // As in Compose, a service of another profile protects the volumes that it shares.
@@ -48,8 +51,14 @@ export async function downProject(
       : options.volumes && isDisabled(project, service) && mountsAny(service, declared));
   const kept = existing.filter(isKept);
   const removed = existing.filter((each) => !isKept(each));
+  // The services are the only source for what an older CLI has deployed, and the tasks for their nodes.
+  const state = await readVolumeState(context.client, stack, existing);
+  const recorded = volumesToRecord(held.record?.volumes ?? [], state);
+  const pins = new ProjectPins(context, held.record?.images ?? [], existing);
+  await held.update({ images: pins.recorded, volumes: recorded });
+  const scope = { stack, project, removed, recorded };
   if (options.plan === true) {
-    const volumes = options.volumes ? await chooseVolumes(context, stack, project, removed) : [];
+    const volumes = options.volumes ? await chooseVolumes(context, scope) : [];
     return planRemoval(context, {
       services: removed,
       stacks: kept.length > 0 ? [] : [stack],
@@ -74,65 +83,8 @@ export async function downProject(
   ) {
     context.stderr.write(`Nothing found in project: ${stack}\n`);
   }
-  if (options.volumes)
-    await removeVolumes(context, await chooseVolumes(context, stack, project, removed));
-}
-
-function declaredVolumes(project: Project | undefined, external: boolean): Set<string> {
-  if (!project) return new Set();
-  const volumes = [...project.model.volumes].filter(([, each]) => isExternal(each) === external);
-  return new Set(volumes.map(([key, volume]) => scopedName(project.name, key, volume)));
-}
-
-/**
- * Returns the volumes that the files give the enabled services, and the anonymous ones of those and
- * of removed orphans. Prints the project's other volumes.
- */
-async function chooseVolumes(
-  context: CommandContext,
-  stack: string,
-  project: Project | undefined,
-  removed: readonly Service[],
-): Promise<readonly Volume[]> {
-  const own = declaredVolumes(project, false);
-  const candidates = new Set(own);
-  for (const service of removed) {
-    for (const mount of service.Spec.TaskTemplate.ContainerSpec?.Mounts ?? []) {
-      const { Source: name = "", Target: target, VolumeOptions: options } = mount;
-      if (options?.Labels?.[STACK_LABEL] !== stack) continue;
-      candidates.add(name);
-      const isAnonymous =
-        name === anonymousVolumeName(stack, composeNameOf(stack, service), target);
-      // Without files, only the prefix shows that no other project has created the volume.
-      if (project ? isAnonymous && !isDisabled(project, service) : name.startsWith(`${stack}_`))
-        own.add(name);
-    }
-  }
-  const external = declaredVolumes(project, true);
-  const volumes = await existingVolumes(context, candidates);
-  for (const volume of volumes) {
-    const isMounted = removed.some((each) => mountsAny(each, new Set([volume.Name])));
-    if (!isMounted && (await mayBeForeign(context, volume))) own.delete(volume.Name);
-  }
-  return volumes.filter((volume) => {
-    const [{ Name: name }, user] = [volume, otherUserOf(volume, removed)];
-    if (isAmong(external, name)) return false;
-    if (user === undefined && isAmong(own, name)) return true;
-    const first = user === undefined ? "" : `remove service ${user} and `;
-    context.stderr.write(
-      `Keeping volume ${name}: to delete it, ${first}run 'skein volume rm ${name}'\n`,
-    );
-    return false;
-  });
-}
-
-/** Without a home, a copy on another host may belong to a Compose project of the same name there. */
-async function mayBeForeign(
-  { client }: CommandContext,
-  { Copies: copies = [] }: Partial<Volume>,
-): Promise<boolean> {
-  if (copies.length === 0 || copies.some(({ Role: role }) => role !== "other")) return false;
-  const { Swarm: swarm } = await client.get<Info>("/info");
-  const hasHomes = LABELS.volumes.find(swarm?.Cluster?.Spec.Labels) === "home";
-  return hasHomes && copies.some(({ NodeID: id }) => id !== swarm?.NodeID);
+  if (!options.volumes) return;
+  await held.confirm();
+  await removeVolumes(context, await chooseVolumes(context, scope));
+  await forgetDeletedData(context, held, scope, kept);
 }

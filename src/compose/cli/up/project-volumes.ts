@@ -1,7 +1,12 @@
 import { messageOf, OperationalError } from "../../../base/errors.ts";
 import { isAnonymousVolume } from "../../../model/task/named-volumes.ts";
-import { listVolumes, removeVolume } from "../../../volumes/cli/volume-client.ts";
-import type { Volume } from "../../../volumes/cli/volume-types.ts";
+import {
+  homeOf,
+  listVolumes,
+  removeVolume,
+  volumePath,
+} from "../../../volumes/cli/volume-client.ts";
+import type { Volume, VolumeCopy } from "../../../volumes/cli/volume-types.ts";
 import type { CommandContext } from "../../../cli/command.ts";
 import type { Services } from "../../core/up/order.ts";
 import type { Service } from "../../../cli/engine-api/service.ts";
@@ -49,15 +54,26 @@ export function otherUserOf(
   return users.find((name) => !removed.some(({ Spec: spec }) => spec.Name === name));
 }
 
-/** Deletes the volumes on all nodes. */
+export interface VolumeRemoval extends Volume {
+  readonly kept?: readonly VolumeCopy[];
+}
+
+/** Deletes the volumes on all nodes, except for their kept copies. */
 export async function removeVolumes(
   context: CommandContext,
-  volumes: readonly Volume[],
+  volumes: readonly VolumeRemoval[],
 ): Promise<void> {
-  const names = volumes.map(({ Name: name }) => name);
-  await forEachItem(names, async (name) => {
+  const byName = new Map(volumes.map((each) => [each.Name, each]));
+  await forEachItem([...byName.keys()], async (name) => {
     context.stdout.write(`Removing volume ${name}\n`);
-    await removeWhenUnused(context, name);
+    const volume = byName.get(name);
+    if (!volume?.kept?.length) return removeWhenUnused(context, name);
+    for (const copy of volume.Copies.toReversed()) {
+      if (copy.Role !== "missing" && !volume.kept.includes(copy))
+        await removeWhenUnused(context, name, copy.NodeID);
+    }
+    // The next deployment must neither wait for the deleted home nor take a kept copy.
+    if (homeOf(volume)) await context.client.delete(`${volumePath(name)}/home`);
   });
 }
 
@@ -65,11 +81,12 @@ export async function removeVolumes(
 async function removeWhenUnused(
   { client, clock, interrupt }: CommandContext,
   name: string,
+  node?: string,
 ): Promise<void> {
   const deadlineMs = clock.monotonicMs() + IN_USE_TIMEOUT_MS;
   for (;;) {
     try {
-      await removeVolume(client, name);
+      await removeVolume(client, name, { node });
       return;
     } catch (error) {
       // The text is Docker's.

@@ -6,7 +6,8 @@ import { ownerOf, withPreStartJobs } from "../../core/up/pre-start-jobs.ts";
 import type { Service } from "../../../cli/engine-api/service.ts";
 import { checkStack } from "../stack/check-stack.ts";
 import { prepareStack, removeOldVersions } from "../stack/stack-objects.ts";
-import { buildProject } from "../../../images/cli/build-project.ts";
+import { prepareImages } from "../../../images/cli/project-images.ts";
+import type { ProjectPins } from "../../../images/cli/project-pins.ts";
 import { planPaths } from "./plan-paths.ts";
 import type { Project } from "../files/read-project.ts";
 import { withSeccompProfiles } from "../files/seccomp-profiles.ts";
@@ -14,7 +15,8 @@ import { checkExisting } from "./check-existing.ts";
 import { checkOrphans, checkOtherStacks, checkUnpulled } from "./check-orphans.ts";
 import { removeServices } from "../stack/remove-stack.ts";
 import { checkComposeContainers, removeComposeNetworks } from "./docker-compose.ts";
-import { withImageVolumes } from "./image-volumes.ts";
+import { readVolumeState, volumesToRecord } from "./recorded-volumes.ts";
+import { listStackObjects } from "../stack/stack-labels.ts";
 import { isJobService, isOrphan, composeNameOf, warnOfOrphans } from "./project-services.ts";
 import {
   anonymousVolumesOf,
@@ -38,6 +40,7 @@ export interface UpOptions extends Omit<RolloutOptions, "recreated"> {
   /** Names of the services to deploy. Empty for all. */
   readonly services: readonly string[];
   readonly forceRecreate: boolean;
+  readonly build?: boolean | undefined;
   readonly noBuild: boolean;
   readonly noDeps: boolean;
   readonly removeOrphans: boolean;
@@ -75,8 +78,9 @@ async function deployProject(
   const paths = await planPaths(context, await withSeccompProfiles(context, written));
   await checkOrphans(context, paths.project, selected, options.removeOrphans);
   await checkOtherStacks(context, paths.project, selected);
-  const built = await buildProject(context, paths.project, { ...options, selected });
-  const images = await withImageVolumes(context, built, { ...options, written, selected });
+  const existing = await listStackObjects<Service>(context.client, "services", written.name);
+  const known = { written, selected, existing, recorded: held.record?.images ?? [] };
+  const images = await prepareImages(context, paths.project, { ...options, ...known });
   let { project } = images;
   project = withServices(project, withLifecycles(withPreStartJobs(project.model.services)));
   project = await colocateVolumeUsers(context, project);
@@ -113,6 +117,7 @@ async function deployProject(
       objects: volumes.map(({ Name: name }) => removalOf("volume", name)),
     });
   }
+  await recordData(context, held, withServices(project, deployed), { ...images, existing });
   await paths.apply();
   await removeComposeNetworks(context, checked.planned);
   // A successor on another node would not wait for these tasks to leave shared storage.
@@ -122,6 +127,19 @@ async function deployProject(
   await removeVolumes(context, await existingVolumes(context, renewed));
   await rollOut(context, prepared, deployed, rollout);
   await removeOldVersions(context, prepared, options.removeOrphans);
+}
+
+/** Precedes the first change, so that `down` and a repeated `up` know of an interrupted deployment. */
+async function recordData(
+  { client }: CommandContext,
+  held: HeldProject,
+  project: Project,
+  { pins, existing }: { readonly pins: ProjectPins; readonly existing: readonly Service[] },
+): Promise<void> {
+  const state = await readVolumeState(client, project.name, existing);
+  const volumes = volumesToRecord(held.record?.volumes ?? [], state, project);
+  await held.update({ images: pins.recorded, volumes });
+  await pins.tagOnManager();
 }
 
 /** Returns these services and their `pre_start` jobs. */

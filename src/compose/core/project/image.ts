@@ -7,8 +7,12 @@ export const translateBuild: Translation = (service, context) => {
   if (!service.build) return service;
   checkBuild(service.build, context);
   const { project, name } = context;
-  return { ...service, image: service.image ?? `${project}-${name}`.toLowerCase() };
+  return { ...service, image: service.image ?? defaultImageName(project, name) };
 };
+
+export function defaultImageName(project: string, service: string): string {
+  return `${project}-${service}`.toLowerCase();
+}
 
 function checkBuild(build: Build, { model, path, report }: TranslationContext): void {
   const refuse = (key: keyof Build, message: string): void =>

@@ -1,0 +1,109 @@
+import type { CommandContext } from "../../../cli/command.ts";
+import type { Service } from "../../../cli/engine-api/service.ts";
+import type { Info } from "../../../cli/engine-api/system.ts";
+import type { ProjectVolume } from "../../../model/generated/types.ts";
+import { listVolumes } from "../../../volumes/cli/volume-client.ts";
+import type { Volume, VolumeCopy } from "../../../volumes/cli/volume-types.ts";
+import type { HeldProject } from "../../../projects/cli/held-project.ts";
+import { isExternal } from "../../core/fields/read-resources.ts";
+import type { Project } from "../files/read-project.ts";
+import { isPathName } from "./host-paths.ts";
+import { composeNameOf, isDisabled } from "./project-services.ts";
+import { isAmong, otherUserOf, type VolumeRemoval } from "./project-volumes.ts";
+import { declaredVolumes, isEntryOf } from "./recorded-volumes.ts";
+
+export interface DownScope {
+  readonly stack: string;
+  readonly project: Project | undefined;
+  readonly removed: readonly Service[];
+  readonly recorded: readonly ProjectVolume[];
+}
+
+/** Returns what `down -v` deletes, and prints the project's other volumes. */
+export async function chooseVolumes(
+  context: CommandContext,
+  scope: DownScope,
+): Promise<readonly VolumeRemoval[]> {
+  const { client, stderr } = context;
+  const declared = declaredVolumes(scope.project, false);
+  const external = declaredVolumes(scope.project, true);
+  const chosen: VolumeRemoval[] = [];
+  for (const volume of await listVolumes(client)) {
+    const { Name: name } = volume;
+    const entries = scope.recorded.filter((each) => isEntryOf(each, volume));
+    if (isAmong(external, name) || (entries.length === 0 && !isAmong(declared, name))) continue;
+    const user = otherUserOf(volume, scope.removed);
+    const isWanted = isAmong(declared, name) || entries.some((each) => isInScope(each, scope));
+    if (user !== undefined || !isWanted) {
+      const first = user === undefined ? "" : `remove service ${user} and `;
+      stderr.write(`Keeping volume ${name}: to delete it, ${first}run 'skein volume rm ${name}'\n`);
+      continue;
+    }
+    const kept = await foreignCopies(context, volume, entries);
+    if (kept.length > 0) {
+      const hosts = kept.map(({ Hostname }) => Hostname).join(", ");
+      stderr.write(
+        `Keeping volume ${name} on ${hosts}, where it may belong to another project: to delete it, run 'skein volume rm ${name}'\n`,
+      );
+    }
+    if (kept.length === 0 || kept.length < volume.Copies.length) chosen.push({ ...volume, kept });
+  }
+  return chosen;
+}
+
+/** Removes the record once nothing is left that could need its images. */
+export async function forgetDeletedData(
+  { client }: CommandContext,
+  held: HeldProject,
+  { stack, project, recorded }: DownScope,
+  kept: readonly Service[],
+): Promise<void> {
+  if (!held.record) return;
+  const listed = await listVolumes(client);
+  const volumes = recorded.filter((entry) =>
+    listed.some(
+      (each) => isEntryOf(entry, each) && each.Copies.some((copy) => isOwn(copy, [entry])),
+    ),
+  );
+  const hasDirectory = listed.some(({ Name: name }) => isPathName(stack, name));
+  const hasUnlisted = [...(project?.model.volumes.values() ?? [])].some(
+    (each) =>
+      isExternal(each) || each.driver_opts !== undefined || (each.driver ?? "local") !== "local",
+  );
+  if (kept.length + volumes.length > 0 || hasDirectory || hasUnlisted)
+    await held.update({ volumes });
+  else await held.remove();
+}
+
+/** With files: the anonymous volumes of enabled services and removed orphans. Without: all that the project created. */
+function isInScope(entry: ProjectVolume, { stack, project, removed }: DownScope): boolean {
+  // A volume with a name of its own may be meant for other projects too.
+  if (!project) return !entry.isAdopted && entry.name.startsWith(`${stack}_`);
+  return (
+    project.model.services.has(entry.service) ||
+    removed.some(
+      (each) => composeNameOf(stack, each) === entry.service && !isDisabled(project, each),
+    )
+  );
+}
+
+/** A copy that no task has used may belong to a Compose project of the same name on that host. */
+function isOwn({ Role: role, NodeID: id }: VolumeCopy, entries: readonly ProjectVolume[]): boolean {
+  if (role === "home" || role === "missing") return true;
+  return entries.some(({ service, nodeIds }) => service !== "" || nodeIds.includes(id));
+}
+
+async function foreignCopies(
+  { client }: CommandContext,
+  { Copies: copies = [] }: Partial<Volume>,
+  entries: readonly ProjectVolume[],
+): Promise<readonly VolumeCopy[]> {
+  const foreign = copies.filter((copy) => !isOwn(copy, entries));
+  if (foreign.length === 0) return [];
+  // Deleting only the home includes `volume forget`, which a deployer may not run.
+  if (await client.isDeployer()) return copies;
+  if (entries.length > 0 || foreign.length < copies.length) return foreign;
+  // The project has not been deployed yet: delete what `docker compose down -v` would.
+  const { Swarm: swarm } = await client.get<Info>("/info");
+  return foreign.filter(({ NodeID: id, Role: role }) => id !== swarm?.NodeID || role !== "other");
+}

@@ -1,0 +1,134 @@
+import type { CommandContext } from "../../cli/command.ts";
+import type { Service } from "../../cli/engine-api/service.ts";
+import type { Project } from "../../compose/cli/files/read-project.ts";
+import { withImageVolumes } from "../../compose/cli/up/image-volumes.ts";
+import { composeNameOf } from "../../compose/cli/up/project-services.ts";
+import { defaultImageName } from "../../compose/core/project/image.ts";
+import { ownerOf, withPreStartJobs } from "../../compose/core/up/pre-start-jobs.ts";
+import type { ProjectImage } from "../../model/generated/types.ts";
+import { canonicalImage, hasDigest, pullsAlways, type Pin } from "../model/pins.ts";
+import { isStoredImage } from "../model/reference.ts";
+import { planBuild } from "./bake-file.ts";
+import { buildProject, findStored, localImages, type BuildOptions } from "./build-project.ts";
+import { digestWarning } from "./image-digest.ts";
+import { pullAndInspect } from "./inspect-image.ts";
+import { storeNameOf } from "./own-engine.ts";
+import { ProjectPins } from "./project-pins.ts";
+import { listImages } from "./push-image.ts";
+
+export interface ImageOptions extends BuildOptions {
+  /** Builds also the images that `pull_policy` takes from a registry. */
+  readonly build?: boolean | undefined;
+  /** Overrides each service's `pull_policy`. */
+  readonly pull: string | undefined;
+  readonly withRegistryAuth: boolean;
+  /** The project before its paths were replaced. */
+  readonly written: Project;
+  readonly recorded: readonly ProjectImage[];
+  readonly existing: readonly Service[];
+}
+
+export interface PreparedImages {
+  /** With a pin and the image's volumes for each selected service. */
+  readonly project: Project;
+  readonly pins: ProjectPins;
+  /** Each service's image that could not be pulled. */
+  readonly unpulled: ReadonlyMap<string, string>;
+}
+
+/** Builds or looks up the images of the selected services. No later step asks a registry. */
+export async function prepareImages(
+  context: CommandContext,
+  project: Project,
+  options: ImageOptions,
+): Promise<PreparedImages> {
+  const { selected, written, recorded, existing, withRegistryAuth } = options;
+  const pins = new ProjectPins(context, recorded, existing, withRegistryAuth);
+  const local = await servicesWithLocalImage(context, project, pins, options);
+  const built = await buildProject(context, project, { ...options, selected: local });
+  const chosen = await pinServices(context, built.project, pins, { ...options, local });
+  const [inspections, unpulled] = [new Map(built.inspections), new Map<string, string>()];
+  const pulled = [...chosen].filter(([key]) => selected.has(key) && !local.has(key));
+  const inspect = async (reference: string): Promise<void> => {
+    const found = await pullAndInspect(context, reference, withRegistryAuth);
+    for (const [key] of pulled.filter(([, pin]) => pin.reference === reference)) {
+      inspections.set(key, found);
+      if (!found && !isStoredImage(reference))
+        unpulled.set(key, written.model.services.get(key)?.image ?? "");
+    }
+  };
+  await Promise.all([...new Set(pulled.map(([, pin]) => pin.reference))].map(inspect));
+  const pinned = { ...built.project, model: { ...built.project.model, pins: chosen } };
+  return { project: withImageVolumes(pinned, written, inspections, existing), pins, unpulled };
+}
+
+/** Returns the selected services whose image reaches the nodes through the cluster's store. */
+async function servicesWithLocalImage(
+  context: CommandContext,
+  project: Project,
+  pins: ProjectPins,
+  { selected, noBuild, build = false, pull }: ImageOptions,
+): Promise<ReadonlySet<string>> {
+  const plan = planBuild(project);
+  const sources = [...localImages(project, plan)].filter(([key]) => selected.has(key));
+  const isPublished = async (image: string): Promise<boolean> => {
+    const key = plan.targets.get(image)?.service;
+    // Anyone could publish an image under the default name.
+    if (key === undefined || image === defaultImageName(project.name, key)) return false;
+    const [tag, policy] = [canonicalImage(image), project.model.services.get(key)?.pull_policy];
+    if (!noBuild && (build || ["build", "never"].includes(policy ?? "build"))) return false;
+    if (pullsAlways(pull ?? policy))
+      return noBuild || (await pins.pull(tag)) || pins.get(tag) !== undefined;
+    if (["build", "never"].includes(pull ?? policy ?? "")) return false;
+    if (pins.get(tag)) return true;
+    const name = await storeNameOf(context, project.name, image);
+    return !findStored(await listImages(context), name) && pins.add(tag);
+  };
+  const local = new Set<string>();
+  for (const image of new Set(sources.map(([, each]) => each))) {
+    if (await isPublished(image)) continue;
+    local.add(image);
+    pins.forget(canonicalImage(image));
+  }
+  return new Set(sources.flatMap(([key, image]) => (local.has(image) ? key : [])));
+}
+
+/** Returns the image of each selected service and of its `pre_start` jobs. */
+async function pinServices(
+  { stderr }: CommandContext,
+  { name: stack, model }: Project,
+  pins: ProjectPins,
+  { selected, existing, pull, local }: ImageOptions & { readonly local: ReadonlySet<string> },
+): Promise<ReadonlyMap<string, Pin>> {
+  const deployed = new Map(existing.map((each) => [composeNameOf(stack, each), each]));
+  const uses = [...withPreStartJobs(model.services)]
+    .filter(([key]) => selected.has(key) || selected.has(ownerOf(key)))
+    .map(([key, { image = "", pull_policy: policy }]) => ({
+      key,
+      tag: canonicalImage(image),
+      pulls: pullsAlways(pull ?? policy) && !hasDigest(image),
+    }));
+  // In a plan, an image that is yet to be pushed has only its name.
+  const unpushed = uses.flatMap(({ key, tag }) => (local.has(key) && !hasDigest(tag) ? tag : []));
+  const pinOf = (key: string, tag: string): Pin | undefined =>
+    unpushed.includes(tag) ? undefined : pins.get(tag, deployed.get(key));
+  const resolve = async (tag: string): Promise<void> => {
+    const users = uses.filter((use) => use.tag === tag);
+    const hasFailed = users.some(({ pulls }) => pulls) && !(await pins.pull(tag));
+    if (users.some(({ key }) => !pinOf(key, tag)) && !(await pins.add(tag)))
+      stderr.write(`${digestWarning(tag)}\n`);
+    else if (hasFailed)
+      stderr.write(`WARNING: cannot look up ${tag} in its registry, so the image stays as it is\n`);
+    if (new Set(users.map(({ key }) => pinOf(key, tag)?.reference ?? tag)).size > 1) {
+      const names = users.map(({ key }) => key).join(", ");
+      stderr.write(
+        `WARNING: ${names} have different images of ${tag}: --pull always updates all\n`,
+      );
+    }
+  };
+  const tags = new Set(uses.flatMap(({ tag }) => (unpushed.includes(tag) ? [] : tag)));
+  await Promise.all([...tags].map(resolve));
+  return new Map(
+    uses.map(({ key, tag }) => [key, pinOf(key, tag) ?? { reference: tag, platforms: [] }]),
+  );
+}
