@@ -47,3 +47,12 @@ test.serial("board: the plan of a drain does not move a database off its home", 
   t.is(moves.length, 1);
   t.regex(moves[0]!.reason!, /^volume data is on host-n\d, which is drained/);
 });
+
+test.serial("board: a drain that could not move the volumes shows its reason", async (t) => {
+  const { spec, ...rest } = node("n1");
+  const annotations = { ...spec.annotations, labels: { "skein.move-volumes.error": "no room" } };
+  const scene = new BoardScene(1, [{ ...rest, spec: { ...spec, annotations } }]);
+  await scene.createService(webService(0));
+
+  t.like(await scene.problems(), [{ detail: "The drain has stopped: no room." }]);
+});

@@ -26,7 +26,12 @@ import {
   type ServiceSpec,
 } from "../../src/model/generated/types.ts";
 import { unlessAborted, withDeadline } from "../../src/system/async/deadline.ts";
-import type { Channel, ServerStreamMethod, UnaryMethod } from "../../src/system/rpc.ts";
+import type {
+  Channel,
+  ServerStreamMethod,
+  UnaryMethod,
+  ClientStreamMethod,
+} from "../../src/system/rpc.ts";
 import { ControlService } from "../../src/wire/generated/services.ts";
 import { drawAction, type Workload } from "../simulation/workloads.ts";
 import { ServiceHistory, sizeOf, type Request } from "./checkers/service-history.ts";
@@ -247,6 +252,17 @@ export class Operator {
     await withDeadline(this.#process.clock, limitMs, new AbortController().signal, (signal) =>
       unlessAborted(read(signal), signal),
     );
+  }
+
+  async write<Request, Response>(
+    method: ClientStreamMethod<Request, Response>,
+    messages: readonly Request[],
+  ): Promise<Response> {
+    const channel = this.#control();
+    if (!channel) throw new OperationalError("failedPrecondition", "No manager is available");
+    const call = channel.clientStream(method, { signal: new AbortController().signal });
+    for (const message of messages) await call.send(message);
+    return call.finish();
   }
 
   /** Runs a change and records its outcome in the history. */

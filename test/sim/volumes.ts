@@ -2,7 +2,11 @@ import { OperationalError } from "../../src/base/errors.ts";
 import { Mount_Type, makeVolumeFacts, type Task } from "../../src/model/generated/types.ts";
 import { STAGING_PREFIX, mountsOf } from "../../src/model/task/named-volumes.ts";
 import { Wake } from "../../src/system/async/wake.ts";
-import type { EngineVolume, EngineVolumes } from "../../src/worker/engine/engine.ts";
+import type {
+  EngineVolume,
+  EngineVolumes,
+  DirectoryTarget,
+} from "../../src/worker/engine/engine.ts";
 import type { SimProcess } from "./process.ts";
 
 /** Runs a function on the engine within `maxMs`. */
@@ -22,6 +26,8 @@ export class SimVolumes {
   freeBytes = 1 << 30;
   /** Changes the data on its way to the disk. */
   corrupt: ((data: string) => string) | undefined;
+  /** The host's directories, by path. Each is one text, like a volume. */
+  readonly paths = new Map<string, string>();
   readonly #byName = new Map<string, SimVolume>();
   readonly #watchers = new Set<() => void>();
   readonly #running: () => readonly Task[];
@@ -39,7 +45,34 @@ export class SimVolumes {
   }
 
   get(name: string): SimVolume | undefined {
-    return this.#byName.get(name);
+    const volume = this.#listed(name);
+    return volume?.directory?.exists === false ? undefined : volume;
+  }
+
+  #listed(name: string): SimVolume | undefined {
+    const volume = this.#byName.get(name);
+    if (!volume?.directory) return volume;
+    const { path } = volume.directory;
+    const data = this.paths.get(path);
+    return { ...volume, data: data ?? "", directory: { path, exists: data !== undefined } };
+  }
+
+  /** Without `data`, deletes the directory. */
+  setPath(path: string, data?: string): void {
+    if (data === undefined) this.paths.delete(path);
+    else this.paths.set(path, data);
+    this.#notify();
+  }
+
+  #link(name: string, path: string): void {
+    if (this.#byName.get(name)?.directory?.path === path) return;
+    this.remove(name);
+    this.create(name);
+    this.#byName.set(name, { ...this.#existing(name), directory: { path, exists: true } });
+  }
+
+  #checkFree({ path, replace }: DirectoryTarget): void {
+    if (this.paths.get(path) && !replace) refuse(`${path} exists there`);
   }
 
   create(name: string, isPlain = true, data = ""): void {
@@ -50,7 +83,8 @@ export class SimVolumes {
 
   /** As in Docker, creating a container creates its missing volumes. */
   createFor({ spec }: Task): void {
-    for (const { type, source, volumeOptions } of mountsOf(spec)) {
+    for (const { type, source, volumeOptions, bindOptions } of mountsOf(spec)) {
+      if (bindOptions?.createmountpoint && !this.paths.has(source)) this.setPath(source, "");
       if (type === Mount_Type.VOLUME && source !== "")
         this.create(source, volumeOptions?.driverConfig === undefined);
     }
@@ -66,6 +100,7 @@ export class SimVolumes {
 
   clear(): void {
     this.#byName.clear();
+    this.paths.clear();
     this.#notify();
   }
 
@@ -77,7 +112,19 @@ export class SimVolumes {
       watch: (signal) => this.#watch(process, request, signal),
       measure: (name, signal) =>
         request(signal, () => makeVolumeFacts({ name, bytes: dataOf(name).length })),
-      freeBytes: (signal) => request(signal, () => this.freeBytes),
+      freeBytes: (signal, directory) =>
+        request(signal, () => {
+          if (directory) this.#checkFree(directory);
+          return this.freeBytes;
+        }),
+      link: (name, path, signal) => request(signal, () => this.#link(name, path)),
+      publishDirectory: (staging, name, directory, signal) =>
+        request(signal, () => {
+          this.#checkFree(directory);
+          this.remove(name);
+          this.#link(name, directory.path);
+          this.setPath(directory.path, dataOf(staging));
+        }),
       checkUnused: (name, signal) => request(signal, () => this.#checkUnused(name)),
       async *read(name, _isLive, signal) {
         for (let at = 0; at < CHUNKS; at++) {
@@ -114,7 +161,7 @@ export class SimVolumes {
     try {
       while (!signal.aborted) {
         yield await request(signal, () =>
-          [...this.#byName.values()].filter(({ name }) => !isStaging(name)),
+          this.names.flatMap((name) => (isStaging(name) ? [] : (this.#listed(name) ?? []))),
         );
         await wake.wait(signal);
       }
@@ -145,14 +192,15 @@ export class SimVolumes {
   }
 
   mark(name: string, isSuperseded: boolean): void {
-    const volume = this.get(name);
+    const volume = this.#byName.get(name);
     if (volume) this.#byName.set(name, { ...volume, isSuperseded });
     this.#notify();
   }
 
   #checkUnused(name: string): void {
     const mounts = this.#running().flatMap(({ spec }) => mountsOf(spec));
-    if (mounts.some(({ source }) => source === name)) refuse(`a container uses volume ${name}`);
+    const used = this.get(name)?.directory?.path ?? name;
+    if (mounts.some(({ source }) => source === used)) refuse(`a container uses volume ${name}`);
   }
 
   #existing(name: string): SimVolume {

@@ -64,14 +64,16 @@ export function watchHomes({ machines }: Pick<SimCluster, "machines">): () => vo
     const { onStart } = engine;
     engine.onStart = (task) => {
       onStart(task);
-      for (const { name } of namedVolumesOf(task)) {
-        const [found, expected] = [engine.volumes.get(name)?.data, latest.get(name) ?? ""];
+      for (const { name, path } of namedVolumesOf(task)) {
+        const found = path ? engine.volumes.paths.get(path) : engine.volumes.get(name)?.data;
+        const expected = latest.get(name) ?? "";
         assert(
           found === expected,
           `${task.id} starts on ${engine.name} with "${found}" in volume ${name}, not "${expected}"`,
         );
         latest.set(name, `${expected}${engine.name};`);
-        engine.volumes.write(name, `${expected}${engine.name};`);
+        if (path) engine.volumes.setPath(path, `${expected}${engine.name};`);
+        else engine.volumes.write(name, `${expected}${engine.name};`);
       }
     };
   }

@@ -7,6 +7,7 @@ import {
   makeReplicatedService,
   makeServiceSpec,
   makeTaskSpec,
+  makeMount_BindOptions,
   type Mount,
   type ServiceSpec,
 } from "../../src/model/generated/types.ts";
@@ -36,4 +37,38 @@ export function mounting(
     }),
     replicated: makeReplicatedService({ replicas }),
   });
+}
+
+/** Returns the labels that `skein up` gives to services that share these volumes. */
+export function grouped(
+  names: readonly string[],
+  constraints: readonly string[] = [],
+): Record<string, string> {
+  return {
+    "skein.volumes.shared": "true",
+    "skein.volumes.group": JSON.stringify({ names, constraints }),
+  };
+}
+
+/** Adds the bind mount of a directory with a home. */
+export function withDirectory(
+  spec: ServiceSpec,
+  name: string,
+  path: string,
+  options: Partial<Mount> = {},
+): ServiceSpec {
+  const bindOptions = makeMount_BindOptions({ createmountpoint: true });
+  const mount = makeMount({
+    type: Mount_Type.BIND,
+    source: path,
+    target: path,
+    bindOptions,
+    ...options,
+  });
+  const container = makeContainerSpec({
+    ...spec.task.container,
+    mounts: [...(spec.task.container?.mounts ?? []), mount],
+    labels: { "skein.directories": JSON.stringify({ [name]: path }) },
+  });
+  return { ...spec, task: { ...spec.task, container } };
 }

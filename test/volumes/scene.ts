@@ -5,6 +5,8 @@ import {
   makeExplainRequest,
   makeListClustersRequest,
   makeUpdateClusterRequest,
+  makeVolumeChunk,
+  makeImportVolumeRequest,
   type Task,
   type VolumeSummary,
 } from "../../src/model/generated/types.ts";
@@ -102,6 +104,42 @@ export class VolumeScene {
       seen.add(step);
     });
     return this.#errorOf(read);
+  }
+
+  /** Returns the error of `--move-volumes`, or "". `onStep` runs whenever the step changes. */
+  drain(
+    host: string,
+    { limitMs = 120_000, onStep = (_step: string): void => undefined } = {},
+  ): Promise<string> {
+    const request = { nodeId: this.idOf(host) };
+    let last = "";
+    const read = this.cluster.operator.read(VolumesService.Drain, request, limitMs, ({ step }) => {
+      if (step !== last) onStep(step);
+      last = step;
+    });
+    return this.#errorOf(read);
+  }
+
+  /** Returns the error of `volume import`, or "". */
+  importVolume(name: string, data: string): Promise<string> {
+    const chunks = [{ data: Buffer.from(data) }, { isEnd: true }].map((each) => ({
+      chunk: makeVolumeChunk(each),
+    }));
+    const messages = [{ name }, ...chunks].map((each) => makeImportVolumeRequest(each));
+    return this.#errorOf(this.cluster.operator.write(VolumesService.Import, messages));
+  }
+
+  labelNode(host: string, labels: Readonly<Record<string, string>>): Promise<void> {
+    return this.do(() =>
+      this.cluster.operator.alterNode(this.idOf(host), (spec) => ({
+        ...spec,
+        annotations: { ...spec.annotations, labels },
+      })),
+    );
+  }
+
+  labelsOf(host: string): Readonly<Record<string, string>> {
+    return { ...this.cluster.view((tx) => tx.nodes.get(this.idOf(host))?.spec.annotations.labels) };
   }
 
   /** Returns the error of `volume rm`, or "". */

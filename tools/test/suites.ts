@@ -7,6 +7,8 @@ import type { Step } from "./step.ts";
 const MAIN_JOB = ["stack-life", "project-life", "secrets"];
 /** Slow files and folders below `test/` that need no rig. `npm test` leaves them to the full suite. */
 const SLOW = [
+  "volumes/drains.sim",
+  "volumes/directories.sim",
   "simulation/simulation.sim",
   "compat/released-modules",
   "node/force-new-cluster",

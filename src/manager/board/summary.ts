@@ -12,7 +12,7 @@ import {
 } from "./problems/cluster-problems.ts";
 import { serviceProblems } from "./problems/service-problems.ts";
 import type { Situation } from "./situation.ts";
-import { volumeRiskProblems } from "./problems/volume-problems.ts";
+import { volumeRiskProblems, volumeDrainProblems } from "./problems/volume-problems.ts";
 import { rebalanceProblems } from "./problems/balancing-problems.ts";
 
 /** Describes the cluster and its problems, those that affect users most first. */
@@ -31,6 +31,7 @@ export function summarize(situation: Situation): Omit<Summary, "isWritable"> {
     ...proxyProblems(situation),
     ...featureProblems(situation),
     ...volumeRiskProblems(situation),
+    ...volumeDrainProblems(situation),
     ...rebalanceProblems(situation),
     ...networkProblems(situation),
     ...rootProblems(situation),

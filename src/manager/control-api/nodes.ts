@@ -29,6 +29,8 @@ import { SpecVersions } from "./spec-versions.ts";
 import { checkPromotion } from "../validation/validate-features.ts";
 import { checkImagesKept } from "../../images/manager/image-use.ts";
 import { nodeName } from "../orchestrator/explain/cluster-view.ts";
+import { labelledDirectories } from "../../volumes/core/directories.ts";
+import { adoptDirectories } from "../../volumes/manager/directory-homes.ts";
 
 /** Keeps log entries small when a node with many tasks is removed. */
 const TASKS_PER_WRITE = 200;
@@ -74,6 +76,7 @@ export function applyNodeSpec(
   if (isDemotion(node, spec)) checkDemotion(tx, node, members);
   checkPromotion(tx, node, spec);
   tx.update("node", { ...node, spec });
+  if (!deepEqual(labelledDirectories(node), labelledDirectories({ spec }))) adoptDirectories(tx);
 }
 
 /** Only for plans, whose transaction has no size limit. */

@@ -1234,6 +1234,7 @@ export interface VolumeSummary {
   readonly copies: readonly VolumeCopy[];
   readonly services: readonly string[];
   readonly problem: string;
+  readonly path: string;
   /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
@@ -1245,6 +1246,7 @@ export function makeVolumeSummary(fields: Partial<VolumeSummary> = {}): VolumeSu
     copies: NOTHING,
     services: NOTHING,
     problem: "",
+    path: "",
     ...fields,
   };
 }
@@ -1364,6 +1366,20 @@ export function makeMoveVolumeRequest(fields: Partial<MoveVolumeRequest> = {}): 
   };
 }
 
+export interface DrainVolumesRequest {
+  readonly nodeId: string;
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a DrainVolumesRequest. Omitted fields are absent or zero. */
+export function makeDrainVolumesRequest(fields: Partial<DrainVolumesRequest> = {}): DrainVolumesRequest {
+  return {
+    nodeId: "",
+    ...fields,
+  };
+}
+
 export interface VolumeProgress {
   readonly step: string;
   readonly volumes: readonly string[];
@@ -1471,6 +1487,7 @@ export interface VolumeOrder {
   readonly replace: boolean;
   readonly labels: Readonly<Record<string, string>>;
   readonly images: Readonly<Record<string, string>>;
+  readonly path: string;
   /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
@@ -1486,6 +1503,7 @@ export function makeVolumeOrder(fields: Partial<VolumeOrder> = {}): VolumeOrder 
     replace: false,
     labels: NO_ENTRIES,
     images: NO_ENTRIES,
+    path: "",
     ...fields,
   };
 }
@@ -1578,6 +1596,8 @@ export interface VolumeInventory {
   readonly otherNames: readonly string[];
   readonly isPartial: boolean;
   readonly supersededNames: readonly string[];
+  readonly directories: Readonly<Record<string, string>>;
+  readonly listsDirectories: boolean;
   /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
@@ -1589,6 +1609,8 @@ export function makeVolumeInventory(fields: Partial<VolumeInventory> = {}): Volu
     otherNames: NOTHING,
     isPartial: false,
     supersededNames: NOTHING,
+    directories: NO_ENTRIES,
+    listsDirectories: false,
     ...fields,
   };
 }
@@ -1602,6 +1624,8 @@ export interface VolumeHome {
   readonly rivalNodeIds: readonly string[];
   readonly writers: readonly VolumeWriter[];
   readonly hold?: VolumeHold | undefined;
+  readonly path: string;
+  readonly unfinishedNodeId: string;
   /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
@@ -1616,6 +1640,8 @@ export function makeVolumeHome(fields: Partial<VolumeHome> = {}): VolumeHome {
     supersededNodeIds: NOTHING,
     rivalNodeIds: NOTHING,
     writers: NOTHING,
+    path: "",
+    unfinishedNodeId: "",
     ...fields,
   };
 }

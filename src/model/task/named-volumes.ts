@@ -9,6 +9,7 @@ import {
 import type { Labels } from "../labels/schema/label.ts";
 import { LABELS } from "../labels/table.ts";
 import { withExpandedSources } from "./task-templates.ts";
+import { directoriesOf, hostPathOf, isInside } from "./directories.ts";
 
 export const PER_SLOT = /\{\{[^{}]*\.Task\.Slot\b/;
 export const PER_TASK = /\{\{[^{}]*\.Task\.(?:ID|Name)\b/;
@@ -29,25 +30,36 @@ export interface NamedVolume {
   readonly name: string;
   /** The mount before its source was expanded. */
   readonly mount: Mount;
+  /** Set for a directory of the host. The mount may be of a part of it. */
+  readonly path?: string;
 }
 
 export function namedVolumesOf(task: Task): readonly NamedVolume[] {
   if (!mountsNamedVolume(task.spec)) return [];
   const expanded = withExpandedSources(task, ANY_NODE)?.container?.mounts;
-  return mountsOf(task.spec).flatMap((mount, index) =>
+  const volumes = mountsOf(task.spec).flatMap((mount, index) =>
     isNamedVolume(mount) ? { name: expanded?.[index]?.source ?? mount.source, mount } : [],
   );
+  return [...volumes, ...mountedDirectories(task.spec)];
 }
 
 /** Returns the volumes that every task of the spec mounts. */
 export function plainVolumeNamesOf(spec: TaskSpec): readonly string[] {
-  return mountsOf(spec).flatMap((mount) =>
+  const names = mountsOf(spec).flatMap((mount) =>
     isNamedVolume(mount) && !mount.source.includes("{{") ? mount.source : [],
   );
+  return [...names, ...mountedDirectories(spec).map(({ name }) => name)];
 }
 
 export function mountsNamedVolume(spec: TaskSpec): boolean {
-  return mountsOf(spec).some(isNamedVolume);
+  return mountsOf(spec).some(isNamedVolume) || mountedDirectories(spec).length > 0;
+}
+
+function mountedDirectories(spec: TaskSpec): readonly NamedVolume[] {
+  return directoriesOf(spec).flatMap(({ name, path }) => {
+    const mount = mountsOf(spec).find((each) => isInside(hostPathOf(each) ?? "", path));
+    return mount ? { name, path, mount } : [];
+  });
 }
 
 /** True if the service writes only one copy of the mount's volume. */
@@ -74,7 +86,10 @@ export function volumeSetting(
   { annotations }: ServiceSpec,
   clusterLabels: Labels | undefined,
 ): "home" | "any" | undefined {
-  return LABELS.volumes.find(annotations.labels) ?? LABELS.volumes.find(clusterLabels);
+  return (
+    LABELS.volumes.find(annotations.labels) ??
+    (LABELS.volumeGroup.isSet(annotations.labels) ? "home" : LABELS.volumes.find(clusterLabels))
+  );
 }
 
 export function recordsHomes(spec: ServiceSpec, clusterLabels: Labels | undefined): boolean {

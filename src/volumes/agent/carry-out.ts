@@ -6,7 +6,7 @@ import {
   type VolumeOrder,
   type VolumeReply,
 } from "../../model/generated/types.ts";
-import type { Engine, EngineVolumes } from "../../worker/engine/engine.ts";
+import type { Engine, EngineVolumes, DirectoryTarget } from "../../worker/engine/engine.ts";
 
 export interface OrderCall {
   readonly volumes: EngineVolumes;
@@ -31,7 +31,7 @@ export async function* carryOut(call: OrderCall): Replies {
       for (const each of order.names) yield { facts: await volumes.measure(each, signal) };
       return;
     case "space":
-      yield { freeBytes: await volumes.freeBytes(signal) };
+      yield { freeBytes: await volumes.freeBytes(signal, directoryOf(order)) };
       return;
     case "pull":
       for (const [image, registryAuth] of Object.entries(order.images))
@@ -42,6 +42,8 @@ export async function* carryOut(call: OrderCall): Replies {
       return;
     case "write":
       return write(call, name);
+    case "link":
+      return volumes.link(name, order.path, signal);
     case "mark":
     case "unmark":
       return volumes.mark(name, order.action === "mark", signal);
@@ -50,6 +52,10 @@ export async function* carryOut(call: OrderCall): Replies {
     default:
       throw new OperationalError("unimplemented", `it cannot ${order.action} volumes: upgrade it`);
   }
+}
+
+function directoryOf(order: VolumeOrder): DirectoryTarget | undefined {
+  return order.path === "" ? undefined : order;
 }
 
 function checkReadable({ mayRead }: OrderCall): void {
@@ -73,7 +79,7 @@ async function* read(call: OrderCall, name: string): Replies {
 async function write(call: OrderCall, name: string): Promise<void> {
   const { volumes, order, staging, input, signal } = call;
   const chunks = input()[Symbol.asyncIterator]();
-  await volumes.stage(staging, archiveIn(chunks), signal);
+  await volumes.stage(staging, archiveIn(chunks), signal, directoryOf(order));
   if (order.verify) {
     const own = await volumes.fingerprint(staging, signal);
     if (own !== (await nextChunk(chunks)).fingerprint) {
@@ -83,6 +89,7 @@ async function write(call: OrderCall, name: string): Promise<void> {
       );
     }
   }
+  if (order.path !== "") return volumes.publishDirectory(staging, name, order, signal);
   if (order.replace) await volumes.remove(name, signal);
   await volumes.publish(staging, name, order.labels, signal);
 }

@@ -4,8 +4,11 @@ import {
   acceptsAnyCopy,
   namedVolumesOf,
   requiredVolumesOf,
+  mountsOf,
 } from "../../model/task/named-volumes.ts";
 import type { EngineVolumes } from "../../worker/engine/engine.ts";
+import { hostPathOf, isInside } from "../../model/task/directories.ts";
+import { constraintsOf } from "../../model/task/requirements.ts";
 
 /**
  * Throws if the task would start on an empty or stale volume. The leader may not know yet that a
@@ -17,10 +20,28 @@ export async function checkVolumes(
   signal: AbortSignal,
 ): Promise<void> {
   if (!volumes) return;
+  await checkPinnedPaths(volumes, task, signal);
   for (const { name } of namedVolumesOf(task)) {
     const volume = await volumes.inspect(name, signal);
     if (!volume && requiredVolumesOf(task).includes(name)) refuse(name, "has vanished from");
     if (volume?.isSuperseded === true && !acceptsAnyCopy(task)) refuse(name, "is superseded on");
+  }
+}
+
+/** A rollback can bring back a spec that an earlier `skein up` pinned to the former home of a directory. */
+async function checkPinnedPaths(
+  volumes: EngineVolumes,
+  task: Task,
+  signal: AbortSignal,
+): Promise<void> {
+  const paths = mountsOf(task.spec).flatMap((mount) => hostPathOf(mount) ?? []);
+  if (paths.length === 0 || !constraintsOf(task.spec).includes(`node.id==${task.nodeId}`)) return;
+  for await (const list of volumes.watch(signal)) {
+    const moved = list.find(
+      ({ directory, isSuperseded }) =>
+        isSuperseded && directory && paths.some((path) => isInside(path, directory.path)),
+    );
+    return moved && refuse(moved.name, "is superseded on");
   }
 }
 

@@ -26,7 +26,7 @@ export async function reportVolumes(deps: VolumeReportDeps, signal: AbortSignal)
   } = deps;
   let reported: VolumeInventory | undefined;
   const report = async (list: readonly EngineVolume[]): Promise<void> => {
-    const inventory = inventoryOf(list);
+    const inventory = { ...inventoryOf(list), listsDirectories: volumes !== undefined };
     if (deepEqual(inventory, reported)) return;
     reported = undefined; // A failed call may still take effect.
     await withDeadline(clock, TIMEOUT_MS, signal, (deadline) =>
@@ -48,7 +48,12 @@ export async function reportVolumes(deps: VolumeReportDeps, signal: AbortSignal)
 }
 
 function inventoryOf(volumes: readonly EngineVolume[]): VolumeInventory {
-  const listed = volumes.filter(({ name }) => name.length <= MAX_VOLUME_NAME_CHARS);
+  const listed = volumes.filter(
+    ({ name, directory }) => name.length <= MAX_VOLUME_NAME_CHARS && directory?.exists !== false,
+  );
+  const paths = volumes.flatMap(({ name, directory }) =>
+    directory ? [[name, directory.path] as const] : [],
+  );
   const namesOf = (isPlain: boolean): readonly string[] =>
     listed.flatMap((each) => (each.isPlain === isPlain ? each.name : [])).sort();
   const [names, otherNames] = [namesOf(true), namesOf(false)];
@@ -57,6 +62,7 @@ function inventoryOf(volumes: readonly EngineVolume[]): VolumeInventory {
     names: names.slice(0, MAX_INVENTORY_NAMES),
     otherNames: otherNames.slice(0, MAX_INVENTORY_NAMES),
     supersededNames: [...superseded].sort().slice(0, MAX_INVENTORY_NAMES),
+    directories: Object.fromEntries(paths.slice(0, MAX_INVENTORY_NAMES)),
     isPartial: names.length > MAX_INVENTORY_NAMES,
   });
 }

@@ -73,7 +73,32 @@ export function volumeDataRoutes(node: Leader): readonly ApiRoute[] {
       access: "create volume",
       handle: async (request) => ({ kind: "lines", objects: importLines(node, request) }),
     },
+    drainRoute(node),
   ];
+}
+
+function drainRoute(node: Leader): ApiRoute {
+  return {
+    method: "POST",
+    path: "/skein/nodes/{id}/drain",
+    access: "update node",
+    handle: async (request) => {
+      const { id: nodeId } = await findNode(request.control, param(request, "id"), request.signal);
+      const call = node
+        .control()
+        .serverStream(VolumesService.Drain, { nodeId }, optionsOf(request));
+      return { kind: "lines", objects: drainLines(await started(call)) };
+    },
+  };
+}
+
+/** Ends without an error if the leader is lost, because the next one continues. */
+async function* drainLines(steps: AsyncIterable<VolumeProgress>): AsyncGenerator {
+  try {
+    for await (const step of steps) yield volumeProgress.write(step);
+  } catch (error) {
+    if (errorCodeOf(error) !== "unavailable") yield errorLine(error);
+  }
 }
 
 async function targetOf(request: ApiRequest): Promise<{ name: string; nodeId: string }> {

@@ -35,6 +35,7 @@ export const volumeSummary: JsonCodec<VolumeSummary> = named(
   "VolumeSummary",
   record<VolumeSummary>(makeVolumeSummary, {
     name: always("Name", text),
+    path: omitEmpty("Path", text),
     copies: always("Copies", listOf(volumeCopy)),
     services: always("Services", listOf(text)),
     problem: always("Problem", text),

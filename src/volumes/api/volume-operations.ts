@@ -39,6 +39,17 @@ export const VOLUME_OPERATIONS: Operations = {
       },
     },
   },
+  "POST /skein/nodes/{id}/drain": {
+    summary:
+      "Move a node's volumes, then drain it. Disconnecting does not cancel this. Not part of Docker's API.",
+    answers: {
+      200: {
+        description:
+          'JSON lines of progress. Unless the last one has the `Step` "drained" or an `Error`, repeat the request.',
+        type: "application/json",
+      },
+    },
+  },
   "POST /skein/volumes/{name}/export": {
     summary: "Stream a volume as a tar archive. Not part of Docker's API.",
     query: {

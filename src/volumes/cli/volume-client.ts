@@ -51,6 +51,11 @@ export function moveVolume(
   return resultLines(client.download(`${volumePath(name)}/move`, { query }));
 }
 
+/** Yields the progress of `--move-volumes`, which continues when the caller stops reading. */
+export function drainNode(client: EngineClient, node: string): AsyncGenerator<VolumeProgress> {
+  return resultLines(client.download(`/skein/nodes/${encodeURIComponent(node)}/drain`, {}));
+}
+
 export interface ImportOptions {
   /** If undefined, the leader chooses. */
   readonly node?: string | undefined;

@@ -1,44 +1,13 @@
 import { randomBytes } from "node:crypto";
 import { open, rename, rm, stat, writeFile } from "node:fs/promises";
 import { resolve } from "node:path";
-import { OperationalError, errnoOf, errorCodeOf, messageOf, reasonOf } from "../../base/errors.ts";
-import { homeOf, importVolume, moveVolume, volumePath, volumesAt } from "./volume-client.ts";
-import { defineCommand, refuse, PLAN_FLAG, type CommandContext } from "../../cli/command.ts";
-import type { VolumeProgress } from "./volume-types.ts";
-import { EXIT, ExitError } from "../../cli/exit.ts";
+import { OperationalError, errnoOf, messageOf, reasonOf } from "../../base/errors.ts";
+import { homeOf, importVolume, volumePath } from "./volume-client.ts";
+import { defineCommand, refuse, type CommandContext } from "../../cli/command.ts";
 import { listFlag, switchFlag, textFlag } from "../../cli/flags/flag.ts";
-import { formatBytes } from "../../cli/format/quantity.ts";
 import { escapeForTerminal } from "../../cli/format/terminal-text.ts";
 import { parseLabel } from "../../cli/notation/key-value.ts";
-import { showPlan } from "../../plans/cli/show-plan.ts";
 import { TransferBar } from "../../cli/progress/transfer-bar.ts";
-import { waitForService } from "../../cli/progress/wait.ts";
-
-export const move = defineCommand({
-  name: "move",
-  usage: "[OPTIONS] VOLUME [NODE]",
-  summary: "Move a volume and its services to another node",
-  details:
-    "Stops the services, copies and verifies the files, and starts the services on NODE. Other " +
-    "volumes that they mount go along. Without NODE, a node with room and few tasks is chosen. " +
-    "The old copy stays, marked as superseded. After an interruption, the services start on the old node.",
-  examples: [
-    ["skein volume move db host3", "Move a database to host3"],
-    ["skein volume move --replace db host2", "Move it back, over the copy that it left there"],
-  ],
-  seeAlso: ["skein volume rm --superseded   delete the old copy"],
-  arity: { least: 1, most: 2 },
-  flags: {
-    replace: switchFlag("replace", "Overwrite a superseded copy on NODE"),
-    detach: switchFlag("detach", "Do not wait for the services to start", { short: "d" }),
-    plan: PLAN_FLAG,
-  },
-  run: async (context, { replace, detach = false, plan = false }, [name = "", node]) => {
-    if (plan) return showPlan(context, { Volumes: [{ Name: name, Node: node, Replace: replace }] });
-    const { Services: services } = await moveAndShow(context, name, { node, replace });
-    if (!detach) await waitForAll(context, services);
-  },
-});
 
 export const exportCommand = defineCommand({
   name: "export",
@@ -121,89 +90,6 @@ export const importCommand = defineCommand({
     );
   },
 });
-
-/** Returns the names of the node's volumes that services use. */
-export async function usedVolumesAt(
-  { client }: CommandContext,
-  node: string,
-): Promise<readonly string[]> {
-  const volumes = await volumesAt(client, node);
-  return volumes.flatMap(({ Name: name, Services: users }) => (users.length > 0 ? name : []));
-}
-
-/** Moves the volumes of a node that services use, one after the other. */
-export async function moveVolumesOff(context: CommandContext, node: string): Promise<void> {
-  const moved = new Set<string>();
-  for (const name of await usedVolumesAt(context, node)) {
-    if (moved.has(name)) continue;
-    const result = await moveAndShow(context, name, {}).catch((error: unknown) => {
-      context.stderr.write(`The availability of ${node} was not changed.\n`);
-      throw error;
-    });
-    for (const each of result.Volumes) moved.add(each);
-    await waitForAll(context, result.Services);
-  }
-}
-
-async function moveAndShow(
-  { client, stdout, clock }: CommandContext,
-  name: string,
-  query: Parameters<typeof moveVolume>[2],
-): Promise<VolumeProgress> {
-  let bar: TransferBar | undefined;
-  let step = "";
-  try {
-    for await (const progress of moveVolume(client, name, query)) {
-      if (progress.Step !== step) {
-        bar?.erase();
-        stdout.write(stepText(escapeForTerminal(stdout, progress), bar === undefined));
-      }
-      step = progress.Step;
-      if (step === "moved") return progress;
-      if (step === "copying")
-        (bar ??= new TransferBar(stdout, clock)).show(progress.Copied, progress.Total);
-    }
-  } catch (error) {
-    if (errorCodeOf(error) !== "cancelled") throw error;
-    throw new ExitError(`Interrupted. ${whereNow(name)}`, EXIT.interrupted, { cause: error });
-  } finally {
-    bar?.erase();
-  }
-  throw new OperationalError("unavailable", `The daemon is stopping. ${whereNow(name)}`);
-}
-
-function whereNow(name: string): string {
-  return `No data is lost: "skein volume ls" shows where ${name} is now.`;
-}
-
-function stepText(progress: VolumeProgress, isFirstCopy: boolean): string {
-  const { Services: services, Source: source, Target: target, Total: total } = progress;
-  const volumes = progress.Volumes.join(", ");
-  switch (progress.Step) {
-    case "pulling":
-      return services.length === 0
-        ? ""
-        : `Pulling the images of ${services.join(", ")} on ${target}\n`;
-    case "stopping": {
-      const stopping = services.length === 0 ? "" : `Stopping ${services.join(", ")}\n`;
-      return `Moving ${volumes} (${formatBytes(total)}) from ${source} to ${target}\n${stopping}`;
-    }
-    case "copying":
-      return isFirstCopy ? "Copying\n" : "Copying the next volume\n";
-    case "verifying":
-      return "Verifying\n";
-    case "moved":
-      return (
-        `Moved ${volumes} to ${target}. To delete the old data on ${source}: ` +
-        `skein volume rm --superseded ${progress.Volumes.join(" ")}\n`
-      );
-  }
-}
-
-async function waitForAll(context: CommandContext, services: readonly string[]): Promise<void> {
-  for (const service of services)
-    await waitForService(context, service, { quiet: false, timeout: undefined });
-}
 
 /** An incomplete archive never gets the file's name, so it cannot replace an earlier backup. */
 async function saveArchive(path: string, archive: AsyncIterable<Uint8Array>): Promise<void> {

@@ -17,9 +17,9 @@ export interface VolumeCopy {
   readonly UsageData?: { readonly Size: number };
 }
 
-/** A line of the response of `POST /skein/volumes/{name}/move`. */
+/** A line of the response of `POST /skein/volumes/{name}/move`, or of a drain. */
 export interface VolumeProgress {
-  readonly Step: "pulling" | "stopping" | "copying" | "verifying" | "moved";
+  readonly Step: "pulling" | "stopping" | "copying" | "verifying" | "moved" | "waiting" | "drained";
   readonly Volumes: readonly string[];
   readonly Services: readonly string[];
   readonly Source: string;

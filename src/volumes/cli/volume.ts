@@ -1,4 +1,4 @@
-import { VOLUMES_PATH, homeOf, removeVolume, volumePath } from "./volume-client.ts";
+import { VOLUMES_PATH, homeOf, removeVolume, volumePath, listVolumes } from "./volume-client.ts";
 import {
   defineCommand,
   entryOf,
@@ -15,7 +15,8 @@ import { escapeForTerminal } from "../../cli/format/terminal-text.ts";
 import { confirm } from "../../cli/commands/advice/confirm.ts";
 import { INSPECT_FLAGS, inspection } from "../../cli/commands/objects/inspection.ts";
 import { LISTING_FLAGS } from "../../cli/format/listing-flags.ts";
-import { exportCommand, importCommand, move } from "./volume-data.ts";
+import { exportCommand, importCommand } from "./volume-data.ts";
+import { move } from "./volume-move.ts";
 
 const STYLE: ListingStyle = {
   table: "{{.Name}}\t{{.Home}}\t{{.Size}}\t{{.Copies}}\t{{.Services}}",
@@ -26,6 +27,7 @@ const STYLE: ListingStyle = {
     Copies: "OTHER COPIES",
     Services: "SERVICES",
     Problem: "PROBLEM",
+    Path: "DIRECTORY",
   },
 };
 
@@ -35,7 +37,7 @@ const list = defineCommand({
   name: "ls",
   aliases: ["list"],
   usage: "[OPTIONS]",
-  summary: "List the named local volumes of all nodes",
+  summary: "List the named local volumes and the projects' directories of all nodes",
   details:
     "A volume's home is the node on which its tasks run. A node that is down is listed with " +
     "the volumes that it had. Docker Engine workers do not list theirs.",
@@ -48,7 +50,8 @@ const list = defineCommand({
   flags: { ...LISTING_FLAGS, quiet: switchFlag("quiet", "Print only names", { short: "q" }) },
   run: async ({ client, stdout, stderr }, { quiet = false, format }) => {
     const volumes = await client.get<Volume[]>(VOLUMES_PATH, { size: !quiet });
-    printListing(stdout, volumes.map(volumeRow), STYLE, quiet ? "{{.Name}}" : format);
+    const table = STYLE.table + (volumes.some(({ Path }) => Path) ? "\t{{.Path}}" : "");
+    printListing(stdout, volumes.map(volumeRow), { ...STYLE, table }, quiet ? "{{.Name}}" : format);
     if (quiet || format !== undefined) return;
     for (const { Problem: problem } of escapeForTerminal(stderr, volumes))
       if (problem !== "") stderr.write(`WARNING: ${problem}\n`);
@@ -123,7 +126,8 @@ const remove = defineCommand({
   summary: "Delete one or more volumes and their data on all nodes",
   details:
     "A volume that a service mounts is not deleted, but its other copies can be. The stopped " +
-    "containers of tasks that mounted a copy are deleted with it. The command asks first.",
+    "containers of tasks that mounted a copy are deleted with it. A directory is only taken off the list: " +
+    "its files stay. The command asks first.",
   examples: [
     ["skein volume rm --superseded db", "Free the space of the old copies after a move"],
     ["skein volume rm --yes shop_db", "Delete the data of a removed stack"],
@@ -136,14 +140,21 @@ const remove = defineCommand({
     yes: YES_FLAG,
   },
   run: async (context, { node, superseded = false, yes = false }, names) => {
-    const { client, stdout } = context;
+    const { client, stdout, stderr } = context;
     if (node === "") refuse("--node: give the name or ID of a node");
     const what = superseded ? "the superseded copies" : "all data";
-    const question = `Delete ${what} of ${names.join(", ")} on ${node ?? "all nodes"}?`;
+    const paths = new Map((await listVolumes(client)).map(({ Name, Path }) => [Name, Path]));
+    const verb = names.every((name) => paths.get(name)) ? "Stop tracking" : "Delete";
+    const question = `${verb} ${what} of ${names.join(", ")} on ${node ?? "all nodes"}?`;
     if (!yes) await requireConsent(context, question);
     const { failure } = await gather(names, async (name) => {
       await removeVolume(client, name, { node, superseded });
       stdout.write(`${name}\n`);
+      const path = paths.get(name);
+      if (path)
+        stderr.write(
+          escapeForTerminal(stderr, `The files in ${path} stay: delete them on their host.\n`),
+        );
     });
     if (failure) throw failure;
   },
@@ -176,6 +187,7 @@ function volumeRow(each: Volume): Row {
       .join(", "),
     Services: each.Services.join(", "),
     Problem: each.Problem,
+    Path: each.Path ?? "",
   };
 }
 

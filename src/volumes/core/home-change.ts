@@ -14,6 +14,7 @@ import { homeOn } from "./homes.ts";
 import { dataProblem, unreachableProblem } from "./problems.ts";
 import { follows } from "./volume-rule.ts";
 import { currentHome, hasCopy, isMarked, type VolumeView } from "./volume-view.ts";
+import { directoryPath } from "./directories.ts";
 
 export interface HomeChange {
   readonly home: VolumeHome;
@@ -34,13 +35,21 @@ export function planHomeChange(
         `and "skein volume forget ${name}" starts with an empty volume`,
     );
   }
-  const former = view.homes.get(name) ?? makeVolumeHome({ name });
+  const former = view.homes.get(name) ?? makeVolumeHome({ name, path: directoryPath(view, name) });
   const writer = uses.find(
     (use) => isInUse(use) && use.task.nodeId === node?.id && needsHome(use.service.spec, use.mount),
   );
-  const home = node
-    ? homeOn(view, name, node, writer)
-    : { ...former, nodeId: "", hostname: "", isCreated: false, rivalNodeIds: [] };
+  const next = node ?? emptiedHome(view, former);
+  const home = next
+    ? homeOn(view, name, next, writer)
+    : {
+        ...former,
+        nodeId: "",
+        hostname: "",
+        isCreated: false,
+        rivalNodeIds: [],
+        unfinishedNodeId: "",
+      };
   const displaced = uses.filter(
     (use) => isInUse(use) && use.task.nodeId !== home.nodeId && follows(view, use, home),
   );
@@ -52,6 +61,11 @@ export function planHomeChange(
   );
   const tasks = new Set(displaced.map(({ task }) => task));
   return ok({ home: withoutLock(view, { ...home, supersededNodeIds }), displaced: [...tasks] });
+}
+
+/** A directory that the user has deleted starts again where it was, beside its project. */
+function emptiedHome(view: VolumeView, { name, nodeId, path }: VolumeHome): Node | undefined {
+  return path !== "" && lacksCopy(view, nodeId, name) ? view.nodes.get(nodeId) : undefined;
 }
 
 function inUseText(view: VolumeView, { name, service, task }: VolumeUse): string | undefined {

@@ -14,6 +14,8 @@ import {
 import { isInUse, usesBy, usesLike, type VolumeUse } from "./copies.ts";
 import { claims, follows, writerOf, type VolumeRule } from "./volume-rule.ts";
 import { currentHome, hasCopy, settingOf, type VolumeView } from "./volume-view.ts";
+import { directoryPath } from "./directories.ts";
+import { groupOf } from "./groups.ts";
 
 /** Returns the record that makes `node` the volume's home. It keeps the marks of other copies. */
 export function homeOn(view: VolumeView, name: string, node: Node, owner?: VolumeUse): VolumeHome {
@@ -25,6 +27,8 @@ export function homeOn(view: VolumeView, name: string, node: Node, owner?: Volum
     isCreated: hasCopy(view, node.id, name) === true,
     supersededNodeIds: former.supersededNodeIds.filter((id) => id !== node.id),
     rivalNodeIds: [],
+    path: directoryPath(view, name),
+    unfinishedNodeId: "",
   };
 }
 
@@ -33,14 +37,20 @@ export function homeOn(view: VolumeView, name: string, node: Node, owner?: Volum
  * placed without a home: before homes were turned on, by an older leader, or as one of many replicas.
  */
 export function observedHomes(view: VolumeView, service: Service): readonly VolumeHome[] {
-  const uses = usesBy(service, view.tasks.ofService(service.id)).filter(
-    (use) => isInUse(use) && needsHome(service.spec, use.mount),
+  const all = usesBy(service, view.tasks.ofService(service.id)).filter(isInUse);
+  const shared = all.filter(
+    ({ name, path }) => path === undefined && !currentHome(view, name) && groupOf(service, name),
   );
+  const adopted = [...new Map(shared.map((use) => [use.name, use])).values()].flatMap(
+    (use) => adoptedHome(view, use) ?? [],
+  );
+  const uses = all.filter((use) => !shared.includes(use) && needsHome(service.spec, use.mount));
   // Just after scaling down, it is still open which replica stays.
   const hasOneSlot = new Set(uses.map(({ task }) => task.slot)).size === 1;
   return uses
     .filter(({ mount }) => hasOneSlot || PER_SLOT.test(mount.source))
-    .flatMap((use) => observedHome(view, use) ?? []);
+    .flatMap((use) => observedHome(view, use) ?? [])
+    .concat(adopted);
 }
 
 /**

@@ -15,6 +15,8 @@ import {
   supersededIdsOf,
   type VolumeView,
 } from "./volume-view.ts";
+import { directoryPath, overlapping, strayUserProblem, unsupportedProblem } from "./directories.ts";
+import { groupOf } from "./groups.ts";
 
 export type UsesByName = ReadonlyMap<string, readonly VolumeUse[]>;
 
@@ -43,6 +45,7 @@ export function planMove(
     const stopped = own.ok ? stoppableUses(view, each, own.value, uses.get(each) ?? []) : own;
     if (!stopped.ok) return stopped;
     running.push(...stopped.value);
+    for (const other of overlapping(view, each, source.value)) names.add(other);
     for (const [service, mounted] of mountsBeside(view, each, uses.get(each) ?? [])) {
       services.add(service);
       for (const other of mounted)
@@ -63,7 +66,9 @@ export function sourceOf(
   const copies = nodesWithCopy(view, name, uses).filter((id) => !superseded.includes(id));
   if (!home && copies.length > 1) return err(choiceProblem(view, name, copies));
   const node = view.nodes.get(home?.nodeId ?? copies[0] ?? "");
-  const problem = (home && dataProblem(view, home)) ?? (node && unreachableProblem(view, node));
+  const problem =
+    (home && dataProblem(view, home)) ??
+    (node && (unreachableProblem(view, node) ?? unsupportedProblem(view, node, name)));
   if (problem !== undefined) return err(problem);
   if (node && hasCopy(view, node.id, name) === true) return ok(node);
   return err(`no node has a current copy of volume ${name}: see "skein volume ls"`);
@@ -90,7 +95,8 @@ export function stoppableUses(
       `${start} and does not follow it, because it is global, has several replicas or ${LABELS.volumes.key}=any: run "${fix}" first`,
     );
   }
-  return ok(running);
+  const stray = strayUserProblem(view, name, node);
+  return stray === undefined ? ok(running) : err(stray);
 }
 
 /** Returns each service that follows the volume, with the volumes that it mounts beside it. */
@@ -106,9 +112,17 @@ function mountsBeside(
     .all()
     .map((service) => [service, plainVolumeNamesOf(service.spec.task)] as const)
     .filter(([, names]) => names.includes(name));
-  return [...ofTasks, ...ofSpecs].filter(
-    ([service]) => service.spec.replicated !== undefined && settingOf(view, service) !== "any",
-  );
+  return [...ofTasks, ...ofSpecs].flatMap(([service, names]) => {
+    const { replicated, replicatedJob } = service.spec;
+    const isDirectory = (each: string): boolean => directoryPath(view, each) !== "";
+    // Any other job may have run only once, long ago.
+    const isProjectJob =
+      replicatedJob && (isDirectory(name) || groupOf(service, name) !== undefined);
+    const followed = settingOf(view, service) === "any" ? names.filter(isDirectory) : names;
+    return (replicated ?? isProjectJob) && followed.includes(name)
+      ? [[service, followed] as const]
+      : [];
+  });
 }
 
 function isAt(view: VolumeView, name: string, node: Node, uses: readonly VolumeUse[]): boolean {

@@ -4,6 +4,7 @@ import {
   type Node,
   type Service,
   type Task,
+  type VolumeHome,
 } from "../../model/generated/types.ts";
 import { LABELS } from "../../model/labels/table.ts";
 import { displayName } from "../../model/node/node-name.ts";
@@ -86,6 +87,15 @@ function noteOf(view: VolumeView, use: VolumeUse): VolumeNote | undefined {
     return { volume, isWarning, text: `The next task will wait, because ${problem}.` };
   }
   if (!home) return undefined;
+  return placementNote(use, home, node);
+}
+
+function placementNote(use: VolumeUse, home: VolumeHome, node: Node): VolumeNote {
+  const { name: volume, task, service, path } = use;
+  if (home.nodeId === node.id && path !== undefined) {
+    const text = `Directory ${path} is on ${displayName(node)}, so its tasks run only there: "skein volume move ${volume}" changes that.`;
+    return { volume, text, isWarning: false };
+  }
   if (home.nodeId === node.id) {
     const isScaledUp = !usesOneCopy(service.spec, use.mount) && writerOf(home, service);
     const who = isScaledUp ? `slot ${task.slot} runs` : "its tasks run";

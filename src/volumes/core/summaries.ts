@@ -11,6 +11,7 @@ import { isInUse, nodesWithCopy, usesBy, type VolumeUse } from "./copies.ts";
 import { choiceProblem, homeProblem } from "./problems.ts";
 import { claims } from "./volume-rule.ts";
 import { currentHome, hasCopy, supersededIdsOf, type VolumeView } from "./volume-view.ts";
+import { directoryPath } from "./directories.ts";
 
 /** Returns the uses of every volume that is mounted, has a home or is on a node. */
 export function usesByName(view: VolumeView): ReadonlyMap<string, readonly VolumeUse[]> {
@@ -50,6 +51,7 @@ export function summaryOf(
   ];
   return makeVolumeSummary({
     name,
+    path: directoryPath(view, name),
     copies: home ? [homeCopy(view, home), ...others] : others,
     services: [...new Set(services.map(({ spec }) => spec.annotations.name))].sort(),
     problem:

@@ -6,6 +6,8 @@ import { FILTERS, isReady } from "../../scheduler/filters.ts";
 import { NodeInfo } from "../../scheduler/node-info.ts";
 import { unreachableProblem } from "./problems.ts";
 import { hasCopy, isExternalOn, supersededIdsOf, type VolumeView } from "./volume-view.ts";
+import { unsupportedProblem } from "./directories.ts";
+import { isMovingVolumes } from "./drain.ts";
 
 export interface TargetRequest {
   readonly names: readonly string[];
@@ -29,7 +31,9 @@ export function targetsOf(
   const { node, sourceId, names } = request;
   const nodes = node
     ? [node]
-    : view.nodes.all().filter((each) => isReady(each) && each.id !== sourceId);
+    : view.nodes
+        .all()
+        .filter((each) => isReady(each) && !isMovingVolumes(each) && each.id !== sourceId);
   const candidates = nodes.map((each) => {
     const info = new NodeInfo(each);
     const tasks = view.tasks.onNode(each.id).filter(({ status }) => !isTerminal(status.state));
@@ -53,9 +57,17 @@ function targetProblem(
   const mayOverwrite = request.replace && request.node !== undefined;
   return (
     unreachableProblem(view, node) ??
+    request.names.map((name) => unsupportedProblem(view, node, name)).find(Boolean) ??
     request.names.map((name) => copyProblem(view, node, name, mayOverwrite)).find(Boolean) ??
     request.tasks.map((task) => claimOrProblem(info, task)).find(Boolean)
   );
+}
+
+/** True if the node's copy is left from a move that did not finish. */
+export function isUnfinished(view: VolumeView, { id }: Node, name: string): boolean {
+  const home = view.homes.get(name);
+  const isLeft = home?.unfinishedNodeId === id && home.supersededNodeIds.includes(id);
+  return isLeft && hasCopy(view, id, name) === true;
 }
 
 function copyProblem(
@@ -69,7 +81,7 @@ function copyProblem(
     return `${host} has a volume ${name} with a driver or options: remove it there`;
   if (hasCopy(view, node.id, name) === undefined)
     return `${host} has more volumes than it can list: remove some there`;
-  if (hasCopy(view, node.id, name) === false) return undefined;
+  if (hasCopy(view, node.id, name) === false || isUnfinished(view, node, name)) return undefined;
   if (view.homes.get(name)?.nodeId === node.id && !supersededIdsOf(view, name).includes(node.id))
     return `${host} has the current data of volume ${name}: to overwrite it, run "skein volume forget ${name}", then add --replace and name that node`;
   if (!supersededIdsOf(view, name).includes(node.id)) {

@@ -13,6 +13,7 @@ import {
   needsHome,
   mountsNeedingHome,
   usesOneCopy,
+  namedVolumesOf,
 } from "../../model/task/named-volumes.ts";
 import { isWaitingSuccessor } from "../../model/node/hold.ts";
 import type { Restriction } from "../../scheduler/filter.ts";
@@ -37,6 +38,9 @@ import {
   supersededIdsOf,
   type VolumeView,
 } from "./volume-view.ts";
+import { listNames } from "../../base/text.ts";
+import { pathProblem } from "./directories.ts";
+import { excludedIds, groupOf, located } from "./groups.ts";
 
 /** Where a task's volumes let it run. */
 export interface VolumeRule extends Restriction {
@@ -58,6 +62,10 @@ interface Demand {
   readonly takenId?: string | undefined;
   /** Nodes that do not have the external volume. */
   readonly lackingIds?: readonly string[];
+  /** Nodes that the constraints of the volume's group exclude. */
+  readonly unfitIds?: readonly string[];
+  /** The volume of its group that decides the node of a new one. */
+  readonly beside?: string;
 }
 
 /** Returns undefined if the task may run on any node and records no home. */
@@ -75,7 +83,7 @@ export function volumeRuleOf(view: VolumeView, task: Task): VolumeRule | undefin
     homeless: demands.filter(({ hasHome }) => !hasHome).map(({ use }) => use),
     required: demands.filter(({ isCreated }) => isCreated).map(({ use }) => use.name),
     admits: (nodeId) => problem === undefined && demands.every((each) => admits(each, nodeId)),
-    explain: (unfit) => problem ?? explainUnfit(view, demands, unfit),
+    explain: (unfit) => (problem ?? explainUnfit(view, demands, unfit)) + pathsOf(demands),
   };
 }
 
@@ -91,7 +99,9 @@ export function isBound(view: VolumeView, task: Task): boolean {
 export function follows(view: VolumeView, use: VolumeUse, home: VolumeHome): boolean {
   const { service, task, mount } = use;
   const { replicated, replicatedJob } = service.spec;
-  if ((!replicated && !replicatedJob) || settingOf(view, service) === "any") return false;
+  if (!replicated && !replicatedJob) return false;
+  if (use.path !== undefined) return true;
+  if (settingOf(view, service) === "any") return false;
   if (usesOneCopy(service.spec, mount)) return true;
   // A database that was scaled up by mistake must not get a second writer on its files.
   const writer = writerOf(home, service);
@@ -107,8 +117,12 @@ export function claims(view: VolumeView, use: VolumeUse): boolean {
   return isProtected(view, use) && !isExternal(view, use.name);
 }
 
-function isProtected(view: VolumeView, { service, mount }: VolumeUse): boolean {
-  return settingOf(view, service) === "home" && needsHome(service.spec, mount);
+function isProtected(view: VolumeView, { name, service, mount, path }: VolumeUse): boolean {
+  const { spec } = service;
+  if (!spec.replicated && !spec.replicatedJob) return false;
+  if (path !== undefined) return true;
+  if (settingOf(view, service) !== "home") return false;
+  return groupOf(service, name) ? usesOneCopy(spec, mount) : needsHome(spec, mount);
 }
 
 /** True if the volume is about to get a home from another service. A copy elsewhere would compete with it. */
@@ -126,6 +140,12 @@ function awaitsClaim(view: VolumeView, use: VolumeUse): boolean {
 }
 
 function demandOf(view: VolumeView, use: VolumeUse): Demand | undefined {
+  const { name, path } = use;
+  const problem = path === undefined ? undefined : pathProblem(view, { name, path });
+  return problem === undefined ? homeDemandOf(view, use) : { use, hasHome: true, problem };
+}
+
+function homeDemandOf(view: VolumeView, use: VolumeUse): Demand | undefined {
   const record = view.homes.get(use.name);
   const home = currentHome(view, use.name);
   if (!home && isProtected(view, use) && isExternal(view, use.name))
@@ -181,11 +201,28 @@ function firstDemandOf(view: VolumeView, use: VolumeUse): Demand {
       ? choiceProblem(view, name, copies)
       : (inventoryProblem(view, name) ?? lostSuccessorProblem(view, name, copies, supersededIds));
   const [nodeId] = copies;
-  if (problem !== undefined || nodeId === undefined)
-    return { use, hasHome: false, problem, supersededIds };
+  if (problem !== undefined) return { use, hasHome: false, problem, supersededIds };
+  if (nodeId === undefined) return newDemandOf(view, use, supersededIds);
   const node = must(view.nodes.get(nodeId), "a copy is on a member");
   const isCreated = hasCopy(view, nodeId, name) === true;
   return { use, hasHome: false, nodeId, isCreated, problem: nodeProblem(view, name, node) };
+}
+
+/** A new volume goes where the rest of its group is, or else where all the group's services can run. */
+function newDemandOf(view: VolumeView, use: VolumeUse, supersededIds: readonly string[]): Demand {
+  const demand = { use, hasHome: false, supersededIds };
+  const group = groupOf(use.service, use.name);
+  if (!group) return demand;
+  const own = namedVolumesOf(use.task).map(({ name }) => name);
+  const [other] = located(view, [...own, ...group.names]);
+  if (!other) return { ...demand, unfitIds: excludedIds(view, group) };
+  const { name: beside, node } = other;
+  const lock = view.homes.get(beside)?.hold;
+  const blocked = supersededIds.includes(node.id)
+    ? `volume ${use.name} belongs beside ${beside} on ${displayName(node)}, where its copy is superseded: run "skein volume rm --superseded ${use.name}", or "skein volume move ${beside}"`
+    : undefined;
+  const problem = lock ? lockProblem(beside, lock) : (nodeProblem(view, beside, node) ?? blocked);
+  return { ...demand, nodeId: node.id, beside, problem };
 }
 
 /** Without a record, the data was not given up: a backup from before its first task was restored. */
@@ -200,11 +237,11 @@ function lostSuccessorProblem(
 }
 
 function admits(
-  { nodeId, supersededIds = [], lackingIds = [], takenId }: Demand,
+  { nodeId, supersededIds = [], lackingIds = [], unfitIds = [], takenId }: Demand,
   candidate: string,
 ): boolean {
   if (nodeId !== undefined) return nodeId === candidate;
-  return ![...supersededIds, ...lackingIds, takenId].includes(candidate);
+  return ![...supersededIds, ...lackingIds, ...unfitIds, takenId].includes(candidate);
 }
 
 function conflictOf(view: VolumeView, bound: Demand, all: readonly Demand[]): string | undefined {
@@ -219,6 +256,8 @@ function conflictOf(view: VolumeView, bound: Demand, all: readonly Demand[]): st
 
 function explainUnfit(view: VolumeView, demands: readonly Demand[], unfit: string): string {
   const bound = demands.find(({ nodeId }) => nodeId !== undefined);
+  if (bound?.use.path !== undefined)
+    return `${location(view, bound)}, which cannot take the task: ${unfit}. To change the node, run "skein volume move ${bound.use.name}"`;
   if (bound)
     return `${location(view, bound)}, which cannot take the task: ${unfit}. If an empty volume will do, set ${LABELS.volumes.key}=any on the service`;
   const taken = demands.find(({ takenId }) => takenId !== undefined)?.use.name;
@@ -227,12 +266,23 @@ function explainUnfit(view: VolumeView, demands: readonly Demand[], unfit: strin
   const external = demands.find(({ lackingIds = [] }) => lackingIds.length > 0)?.use.name;
   if (external !== undefined)
     return `volume ${external} has a driver or options, and no node that has it can take the task: ${unfit}. Create it in the same way on another node, or remove it where it is left over`;
+  const grouped = demands.find(({ unfitIds = [] }) => unfitIds.length > 0)?.use;
+  if (grouped) {
+    const constraints = groupOf(grouped.service, grouped.name)?.constraints ?? [];
+    return `volume ${grouped.name} needs a node that meets the constraints of all services that share it (${constraints.join(", ")}): ${unfit}. Change them, or give a service its own copy with ${LABELS.volumes.key}=any`;
+  }
   const name = demands.find(({ supersededIds = [] }) => supersededIds.length > 0)?.use.name;
   if (name === undefined) return unfit;
   return `volume ${name} needs a node without a superseded copy: ${unfit}. To use such a node, run "skein volume rm --superseded ${name}"`;
 }
 
-function location(view: VolumeView, { use, nodeId = "" }: Demand): string {
+function location(view: VolumeView, { use, nodeId = "", beside = use.name }: Demand): string {
   const node = view.nodes.get(nodeId);
-  return `volume ${use.name} is on ${node ? displayName(node) : nodeId}`;
+  return `volume ${beside} is on ${node ? displayName(node) : nodeId}`;
+}
+
+/** A directory's name is generated, so the user knows it only by its path. */
+function pathsOf(demands: readonly Demand[]): string {
+  const paths = demands.flatMap(({ use: { name, path } }) => (path ? `${name} is ${path}` : []));
+  return paths.length === 0 ? "" : ` (${listNames(paths)})`;
 }

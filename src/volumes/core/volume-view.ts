@@ -57,6 +57,8 @@ export function supersededIdsOf(view: VolumeView, name: string): readonly string
 
 /** True if the volume was created on the node with a driver or options, as for NFS. */
 export function isExternalOn(view: VolumeView, nodeId: string, name: string): boolean {
+  // A downgraded node lists its record of a directory as such a volume.
+  if (view.homes.get(name)?.path) return false;
   return view.inventoryOf(nodeId)?.otherNames.includes(name) === true;
 }
 

@@ -1,9 +1,14 @@
+import { realpath, stat } from "node:fs/promises";
+import { basename, dirname } from "node:path";
 import { OperationalError } from "../../base/errors.ts";
 import { freeBytes, diskFullError } from "./disk.ts";
 import { runToEnd, startPiped, type ProgramEnd, type RunningProgram } from "./programs.ts";
 
 // The host's GNU tar reads and writes the files, because the engine's archive API drops extended
 // attributes and fills the holes of sparse files. ACLs and capabilities are extended attributes.
+
+/** Name of the only entry in the archive of a bind-mounted file. */
+export const SINGLE_FILE = "skein-single-file";
 
 const RECORD_BYTES = 256 << 10;
 const COMMON = ["--numeric-owner", "--xattrs", "--xattrs-include=*", "--file=-"];
@@ -54,7 +59,7 @@ export async function* pack(
   isLive: boolean,
   signal: AbortSignal,
 ): AsyncGenerator<Uint8Array> {
-  const tar = await startPiped("tar", [...CREATE, `--directory=${directory}`, "."], signal);
+  const tar = await startPiped("tar", [...CREATE, ...(await membersOf(directory))], signal);
   try {
     yield* inRecords(tar.output);
     const end = await tar.ended;
@@ -65,13 +70,24 @@ export async function* pack(
   }
 }
 
+async function membersOf(path: string): Promise<readonly string[]> {
+  const real = await realpath(path);
+  const isDirectory = (await stat(real)).isDirectory();
+  const members = isDirectory ? ["."] : [`--transform=s/.*/${SINGLE_FILE}/`, `./${basename(real)}`];
+  return ["--no-unquote", `--directory=${isDirectory ? real : dirname(real)}`, ...members];
+}
+
 /** Unpacks into an empty directory. `tar` writes nothing outside it, whatever the archive names. */
 export async function unpack(
   directory: string,
   archive: AsyncIterable<Uint8Array>,
   signal: AbortSignal,
 ): Promise<void> {
-  const tar = await startPiped("tar", [...EXTRACT, `--directory=${directory}`], signal);
+  const tar = await startPiped(
+    "tar",
+    [...EXTRACT, "--no-unquote", `--directory=${directory}`],
+    signal,
+  );
   try {
     const [length, printed] = await Promise.all([feed(tar, directory, archive), tar.printed()]);
     const end = await tar.ended;

@@ -17,7 +17,7 @@ export function diskFullError(): OperationalError {
 
 /** Ignores the exit status: `du` fails if a running task deletes a file, but prints the total. */
 export async function diskUsage(directory: string, signal: AbortSignal): Promise<number> {
-  const { printed, message } = await runToEnd("du", ["-sk", `${directory}/`], signal);
+  const { printed, message } = await runToEnd("du", ["-skH", directory], signal);
   const kibibytes = Number.parseInt(printed, 10);
   if (Number.isNaN(kibibytes)) throw new OperationalError("failedPrecondition", message);
   return kibibytes * 1024;

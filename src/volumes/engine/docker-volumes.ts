@@ -1,6 +1,6 @@
 import { access, mkdir, open, rename, rm } from "node:fs/promises";
 import { dirname, join } from "node:path";
-import { OperationalError, errnoOf, ignoreNotFound, messageOf } from "../../base/errors.ts";
+import { errnoOf, ignoreNotFound, messageOf } from "../../base/errors.ts";
 import { makeVolumeFacts, type VolumeFacts } from "../../model/generated/types.ts";
 import type { Labels } from "../../model/labels/schema/label.ts";
 import { LABELS } from "../../model/labels/table.ts";
@@ -8,11 +8,22 @@ import { STAGING_PREFIX, isAnonymousVolume } from "../../model/task/named-volume
 import { childController } from "../../system/async/deadline.ts";
 import { Wake } from "../../system/async/wake.ts";
 import { pathOf, type DockerHttp } from "../../worker/engine/docker/docker-http.ts";
-import type { EngineVolume, EngineVolumes } from "../../worker/engine/engine.ts";
+import type { EngineVolume, EngineVolumes, DirectoryTarget } from "../../worker/engine/engine.ts";
 import type { JsonView } from "../../worker/engine/json-view.ts";
 import { checkTar, pack, unpack } from "./archives.ts";
 import { diskUsage, freeBytes, syncFileSystem } from "./disk.ts";
 import { fingerprintOf } from "./fingerprint.ts";
+import { isInside } from "../../model/task/directories.ts";
+import {
+  contentOf,
+  createStaging,
+  exists,
+  putInPlace,
+  refusal,
+  removeStaging,
+  roomAt,
+  stagingPath,
+} from "./directories.ts";
 
 const EVENT_FILTERS = JSON.stringify({ type: ["volume"], event: ["create", "destroy", "prune"] });
 /** A file beside the volume's data directory. Containers do not see it, and `volume rm` deletes it. */
@@ -34,7 +45,8 @@ export class DockerVolumes implements EngineVolumes {
 
   async inspect(name: string, signal: AbortSignal): Promise<EngineVolume | undefined> {
     const volume = await this.#find(name, signal);
-    return volume && describe(volume);
+    const found = volume && (await describe(volume));
+    return found?.directory?.exists === false ? undefined : found;
   }
 
   async *watch(signal: AbortSignal): AsyncGenerator<readonly EngineVolume[]> {
@@ -61,7 +73,7 @@ export class DockerVolumes implements EngineVolumes {
   async measure(name: string, signal: AbortSignal): Promise<VolumeFacts> {
     const volume = await this.#get(name, signal);
     const labels = volume.at("Labels").entries();
-    const containers = await this.#containers(name, { all: false }, signal);
+    const containers = await this.#users(name, signal);
     return makeVolumeFacts({
       name,
       bytes: await diskUsage(await directoryOf(volume), signal),
@@ -72,15 +84,17 @@ export class DockerVolumes implements EngineVolumes {
     });
   }
 
-  async freeBytes(signal: AbortSignal): Promise<number> {
+  async freeBytes(signal: AbortSignal, directory?: DirectoryTarget): Promise<number> {
     await checkTar(signal);
     const root = (await this.#http.call({ path: "/info" }, signal)).at("DockerRootDir").text();
-    return freeBytes(await visible(join(root, "volumes")));
+    const volumes = await visible(join(root, "volumes"));
+    if (directory?.replace === true)
+      checkNone(await this.#binding(directory.path, signal), directory.path);
+    return directory ? roomAt(directory) : freeBytes(volumes);
   }
 
   async checkUnused(name: string, signal: AbortSignal): Promise<void> {
-    const [user] = await this.#containers(name, { all: false }, signal);
-    if (user) throw refusal(`container ${containerName(user)} uses volume ${name}: stop it`);
+    checkNone(await this.#users(name, signal), `volume ${name}`);
   }
 
   async *read(name: string, isLive: boolean, signal: AbortSignal): AsyncGenerator<Uint8Array> {
@@ -89,15 +103,21 @@ export class DockerVolumes implements EngineVolumes {
   }
 
   async fingerprint(name: string, signal: AbortSignal): Promise<string> {
-    return fingerprintOf(await directoryOf(await this.#get(name, signal)), signal);
+    const volume = await this.#get(name, signal);
+    const path = await directoryOf(volume);
+    return fingerprintOf(isStaging(name) && linkOf(volume) ? await contentOf(path) : path, signal);
   }
 
   async stage(
     staging: string,
     archive: AsyncIterable<Uint8Array>,
     signal: AbortSignal,
+    target?: DirectoryTarget,
   ): Promise<void> {
-    const directory = await directoryOf(await this.#create(staging, {}, signal));
+    const path = target && (await stagingPath(target.path, staging));
+    const volume = await this.#create(staging, {}, signal, path);
+    if (path !== undefined) await createStaging(path);
+    const directory = await directoryOf(volume);
     await unpack(directory, archive, signal);
     await syncFileSystem(directory, signal);
   }
@@ -114,12 +134,38 @@ export class DockerVolumes implements EngineVolumes {
     await this.#delete(staging, signal);
   }
 
+  async publishDirectory(
+    staging: string,
+    name: string,
+    target: DirectoryTarget,
+    signal: AbortSignal,
+  ): Promise<void> {
+    checkNone(await this.#binding(target.path, signal), target.path);
+    const register = async (): Promise<void> => {
+      await this.link(name, target.path, signal);
+      await this.mark(name, false, signal);
+    };
+    await putInPlace(linkOf(await this.#get(staging, signal)), target, register, signal);
+    for (const watcher of this.#watchers) watcher.set();
+  }
+
+  /** The record is a volume that binds the path. No engine prunes such a volume, or deletes its files. */
+  async link(name: string, path: string, signal: AbortSignal): Promise<void> {
+    const former = linkOf(await this.#create(name, {}, signal, path));
+    if (former === path) return;
+    if (former === "") throw refusal(`it has a volume ${name} that is not ${path}: remove it`);
+    await this.#delete(name, signal);
+    await this.#create(name, {}, signal, path);
+  }
+
   async discardStaging(inUse: ReadonlySet<string>, signal: AbortSignal): Promise<void> {
     for (const staging of (await this.#list(signal)).map(nameOf).filter(isStaging)) {
       if (inUse.has(staging)) continue;
       // List again: its order may have published it since the first list.
       const volumes = await this.#list(signal);
-      if (!volumes.some((each) => nameOf(each) === staging)) continue;
+      const volume = volumes.find((each) => nameOf(each) === staging);
+      if (!volume) continue;
+      await removeStaging(linkOf(volume));
       const incomplete = volumes.find((each) => stagingOf(each) === staging);
       if (incomplete) await this.#delete(nameOf(incomplete), signal);
       await this.#delete(staging, signal);
@@ -129,7 +175,7 @@ export class DockerVolumes implements EngineVolumes {
   async mark(name: string, isSuperseded: boolean, signal: AbortSignal): Promise<void> {
     const volume = await this.#find(name, signal);
     if (!volume || !isPlain(volume)) return;
-    const path = markPath(await directoryOf(volume));
+    const path = markPath(await visible(volume.at("Mountpoint").text()));
     if (isSuperseded) await (await open(path, "w")).close();
     else await rm(path, { force: true });
     const parent = await open(dirname(path));
@@ -138,7 +184,7 @@ export class DockerVolumes implements EngineVolumes {
   }
 
   async remove(name: string, signal: AbortSignal): Promise<void> {
-    await this.checkUnused(name, signal);
+    checkNone(await this.#containers(name, { all: false }, signal), `volume ${name}`);
     const containers = await this.#containers(name, { all: true }, signal);
     const other = containers.find((each) => !each.at("Labels", TASK_LABEL).exists);
     if (other) throw refusal(`container ${containerName(other)} mounts volume ${name}: remove it`);
@@ -184,14 +230,38 @@ export class DockerVolumes implements EngineVolumes {
     throw refusal(`it has no local volume ${name}`);
   }
 
-  #create(name: string, labels: Labels, signal: AbortSignal): Promise<JsonView> {
-    const body = { Name: name, Driver: "local", Labels: labels };
+  #create(name: string, labels: Labels, signal: AbortSignal, path?: string): Promise<JsonView> {
+    const link = path !== undefined && {
+      Labels: { [LABELS.linkedPath.key]: path },
+      DriverOpts: { type: "none", o: "bind", device: path },
+    };
+    const body = { Name: name, Driver: "local", Labels: labels, ...link };
     return this.#http.change({ method: "POST", path: "/volumes/create", body }, signal);
   }
 
   async #delete(name: string, signal: AbortSignal): Promise<void> {
     const request = { method: "DELETE", path: volumePath(name), extraMs: REMOVE_MS } as const;
     await this.#http.call(request, signal).catch(ignoreNotFound);
+  }
+
+  /** Returns the running containers that mount the volume or directory. */
+  async #users(name: string, signal: AbortSignal): Promise<readonly JsonView[]> {
+    const volume = await this.#find(name, signal);
+    return volume && linkOf(volume)
+      ? this.#binding(linkOf(volume), signal)
+      : this.#containers(name, { all: false }, signal);
+  }
+
+  /** Ignores mounts of a parent, such as a monitor's `/`. The fingerprint detects their writes. */
+  async #binding(path: string, signal: AbortSignal): Promise<readonly JsonView[]> {
+    const volumes = await this.#list(signal);
+    const devices = new Map(
+      volumes.map((each) => [nameOf(each), each.at("Options", "device").text()]),
+    );
+    const isPart = (mount: JsonView): boolean =>
+      isInside(devices.get(mount.at("Name").text()) ?? mount.at("Source").text(), path);
+    const containers = await this.#http.call({ path: "/containers/json" }, signal);
+    return containers.items().filter((each) => each.at("Mounts").items().some(isPart));
   }
 
   async #containers(
@@ -216,11 +286,29 @@ async function describe(volume: JsonView): Promise<EngineVolume> {
       () => false,
     );
   const isLocal = isPlain(volume);
-  return { name: nameOf(volume), isPlain: isLocal, isSuperseded: isLocal && (await isMarked()) };
+  const path = linkOf(volume);
+  return {
+    name: nameOf(volume),
+    ...(path !== "" && { directory: { path, exists: await exists(path) } }),
+    isPlain: isLocal,
+    isSuperseded: isLocal && (await isMarked()),
+  };
 }
 
-function directoryOf(volume: JsonView): Promise<string> {
-  return visible(volume.at("Mountpoint").text());
+async function directoryOf(volume: JsonView): Promise<string> {
+  const [own, path] = [await visible(volume.at("Mountpoint").text()), linkOf(volume)];
+  if (path !== "" && !(await exists(path))) throw refusal(`${path} does not exist there`);
+  return path || own;
+}
+
+/** Returns the path of a directory's record, or "". A label alone is not enough: deployers can create volumes. */
+function linkOf(volume: JsonView): string {
+  const path = volume.at("Labels", LABELS.linkedPath.key).text();
+  return path === volume.at("Options", "device").text() ? path : "";
+}
+
+function checkNone([user]: readonly JsonView[], used: string): void {
+  if (user) throw refusal(`container ${containerName(user)} uses ${used}: stop it`);
 }
 
 async function visible(path: string): Promise<string> {
@@ -237,6 +325,7 @@ function markPath(directory: string): string {
 }
 
 function isPlain(volume: JsonView): boolean {
+  if (linkOf(volume) !== "") return true;
   return volume.at("Driver").text() === "local" && volume.at("Options").entries().length === 0;
 }
 
@@ -258,8 +347,4 @@ function containerName(container: JsonView): string {
 
 function volumePath(name: string): string {
   return `/volumes/${encodeURIComponent(name)}`;
-}
-
-function refusal(message: string): OperationalError {
-  return new OperationalError("failedPrecondition", message);
 }

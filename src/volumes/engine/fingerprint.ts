@@ -1,6 +1,6 @@
 import { createHash } from "node:crypto";
 import type { BigIntStats } from "node:fs";
-import { lstat, open, readdir, readlink } from "node:fs/promises";
+import { lstat, open, readdir, readlink, realpath } from "node:fs/promises";
 import { crc32 } from "node:zlib";
 
 /** Each chunk has its own checksum, which takes the event loop well under a millisecond. */
@@ -29,7 +29,7 @@ export async function fingerprintOf(directory: string, signal: AbortSignal): Pro
     }
     hash.update("\0");
   };
-  await visit(Buffer.from(`${directory}/`), Buffer.from("."));
+  await visit(await realpath(directory, "buffer"), Buffer.from("."));
   return hash.digest("hex");
 }
 

@@ -17,7 +17,7 @@ import { newId } from "../../system/entropy.ts";
 import { volumeView } from "./volume-records.ts";
 import type { ReadTx, WriteTx } from "../../manager/store/store.ts";
 import { invalid, notFound, precondition } from "../../manager/validation/refuse.ts";
-import { chooseTarget } from "./choose-target.ts";
+import { chooseTarget, destinationOf } from "./choose-target.ts";
 import { untilListed, type CommandCall } from "./command-call.ts";
 import {
   changeHome,
@@ -28,6 +28,7 @@ import {
   untilStopped,
 } from "./locks.ts";
 import { optionalNode, orPrecondition, summaryIn, usesOf } from "./record-routes.ts";
+import { nodeOfOthers } from "../core/groups.ts";
 
 export async function* exportVolume(
   call: CommandCall,
@@ -99,7 +100,6 @@ export async function importVolume(
 ): Promise<void> {
   const { store, locks, relay, entropy, log, signal } = call;
   const { name, labels } = request;
-  const replace = request.replace && request.nodeId !== "";
   const problem = volumeNameProblem(name);
   if (problem !== undefined) invalid(problem);
   await locks.whileLocked([name], signal, async () => {
@@ -108,18 +108,25 @@ export async function importVolume(
       .view((tx) => tx.services.all())
       .filter(({ spec }) => spec.replicated && plainVolumeNamesOf(spec.task).includes(name));
     const target = await chooseTarget(call, {
-      ...request,
+      nodeId: request.nodeId || store.view((tx) => nodeOfOthers(volumeView(tx), name, services)),
+      replace: request.replace && request.nodeId !== "",
       names: [name],
       services,
       sourceId: "",
-      bytes: 0,
+      copies: [{ name, bytes: 0 }],
     });
     const lock = { id: newId(entropy), activity: `imported on ${displayName(target)}` };
     await call.update((tx) => {
       checkImport(tx, request);
       putLock(tx, name, lock, target);
     });
-    await relay.call(target, { action: "write", names: [name], labels, replace }, signal, chunks);
+    const order = { action: "write", names: [name], labels };
+    await relay.call(
+      target,
+      { ...order, ...destinationOf(call, target, name, request) },
+      signal,
+      chunks,
+    );
     await untilListed(call, target, [name], "usable");
     await call.update((tx) => {
       checkLock(tx, name, lock);

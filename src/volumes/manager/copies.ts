@@ -7,15 +7,16 @@ import type {
 } from "../../model/generated/types.ts";
 import { unreachableProblem } from "../core/problems.ts";
 import { planRemoval } from "../core/removal.ts";
-import { isMarked } from "../core/volume-view.ts";
+import { isMarked, hasCopy } from "../core/volume-view.ts";
 import { withDeadline } from "../../system/async/deadline.ts";
 import { Semaphore } from "../../system/async/semaphore.ts";
-import { VOLUME_HOMES, volumeView } from "./volume-records.ts";
+import { VOLUME_HOMES, volumeView, removeHome } from "./volume-records.ts";
 import { precondition } from "../../manager/validation/refuse.ts";
 import { untilListed, type CommandCall } from "./command-call.ts";
 import { changeHome, untilStopped } from "./locks.ts";
 import { optionalNode, orPrecondition, usesOf } from "./record-routes.ts";
-import { markCopies } from "./tidy.ts";
+import { markCopies, linkDirectory } from "./tidy.ts";
+import { directoryPath, linkedPath, unsupportedProblem } from "../core/directories.ts";
 
 /** Time for the sizes of all volumes, and for those of one. Counting many files is slow. */
 const MEASURE_ALL_MS = 3_000;
@@ -26,6 +27,7 @@ const MEASURED_NODES = 64;
 export function setHome(call: CommandCall, { name, nodeId }: SetVolumeHomeRequest): Promise<void> {
   const { store, locks, relay, signal } = call;
   return locks.whileLocked([name], signal, async () => {
+    await findDirectory(call, name, nodeId);
     const marked = store.view((tx) => {
       usesOf(tx, name);
       const [view, node] = [volumeView(tx), optionalNode(tx, nodeId)];
@@ -43,6 +45,24 @@ export function setHome(call: CommandCall, { name, nodeId }: SetVolumeHomeReques
     // If this fails, `tidy` repeats it.
     await markCopies(call, name).catch(() => undefined);
   });
+}
+
+/** The user may have put a directory's files on a node that does not list them yet. */
+async function findDirectory(call: CommandCall, name: string, nodeId: string): Promise<void> {
+  const node = call.store.view((tx) => {
+    const [view, chosen] = [volumeView(tx), optionalNode(tx, nodeId)];
+    if (!chosen || directoryPath(view, name) === "") return undefined;
+    const isLinked = linkedPath(view, nodeId, name) === directoryPath(view, name);
+    if (isLinked && hasCopy(view, nodeId, name) === true) return undefined;
+    const problem = unreachableProblem(view, chosen) ?? unsupportedProblem(view, chosen, name);
+    return problem === undefined ? chosen : precondition(problem);
+  });
+  if (!node) return;
+  await linkDirectory(call, name, nodeId);
+  // Fails if the path does not exist.
+  await call.relay.call(node, { action: "measure", names: [name] }, call.signal);
+  await call.relay.call(node, { action: "unmark", names: [name] }, call.signal);
+  await untilListed(call, node, [name], "usable");
 }
 
 export function removeCopies(
@@ -64,9 +84,10 @@ export function removeCopies(
       log.info("removed a volume", { volume: name, nodeId });
       await untilListed(call, node, [name], "gone");
     }
+    if (isComplete) await unlinkDirectory(call, name);
     await call.update((tx) => {
       const home = VOLUME_HOMES.get(tx, name);
-      if (isComplete) return VOLUME_HOMES.remove(tx, name);
+      if (isComplete) return removeHome(tx, name);
       const isLeft = (id: string): boolean => !copies.some(({ nodeId }) => nodeId === id);
       if (home)
         VOLUME_HOMES.put(tx, name, {
@@ -76,6 +97,17 @@ export function removeCopies(
     });
     return copies;
   });
+}
+
+/** A node also watches a directory whose path is missing. */
+async function unlinkDirectory({ store, relay, signal }: CommandCall, name: string): Promise<void> {
+  const nodes = store.view((tx) => {
+    const view = volumeView(tx);
+    return tx.nodes
+      .all()
+      .filter((node) => linkedPath(view, node.id, name) && !unreachableProblem(view, node));
+  });
+  for (const node of nodes) await relay.call(node, { action: "remove", names: [name] }, signal);
 }
 
 export async function measureCopies(

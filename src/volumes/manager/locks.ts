@@ -21,7 +21,7 @@ import { usesByName } from "../core/summaries.ts";
 import { currentHome } from "../core/volume-view.ts";
 import { newId } from "../../system/entropy.ts";
 import { isWanted, newestOf } from "../../manager/orchestrator/task-order.ts";
-import { VOLUME_HOMES, volumeView } from "./volume-records.ts";
+import { VOLUME_HOMES, volumeView, putHome } from "./volume-records.ts";
 import type { ReadTx, WriteTx } from "../../manager/store/store.ts";
 import { updateTask } from "../../manager/store/update-task.ts";
 import { precondition } from "../../manager/validation/refuse.ts";
@@ -29,6 +29,7 @@ import { checkGates } from "../../manager/validation/validate-features.ts";
 import { untilStored, type CommandCall } from "./command-call.ts";
 import { orPrecondition } from "./record-routes.ts";
 import { hasAllObjects, isSucceeded, successorTask } from "../../manager/specs/successor.ts";
+import { directoryPath } from "../core/directories.ts";
 
 // The transactions of the volume commands. No command ends its lock when it fails: `tidy` ends every
 // lock that has no running command, which also covers the loss of the leader. Its stored name is `hold`.
@@ -38,7 +39,9 @@ type TaskDeps = Pick<CommandCall, "clock" | "entropy">;
 /** Until the home changes, a copy that appears on `target` counts as superseded. */
 export function putLock(tx: WriteTx, name: string, lock: VolumeHold, target?: Node): void {
   checkGates(tx, [GATES.volumeHomes]);
-  const home = VOLUME_HOMES.get(tx, name) ?? makeVolumeHome({ name });
+  const home =
+    VOLUME_HOMES.get(tx, name) ??
+    makeVolumeHome({ name, path: directoryPath(volumeView(tx), name) });
   const added = target && target.id !== home.nodeId ? [target.id] : [];
   const supersededNodeIds = [...new Set([...home.supersededNodeIds, ...added])];
   VOLUME_HOMES.put(tx, name, { ...home, supersededNodeIds, hold: lock });
@@ -53,7 +56,7 @@ export function recordHome(
 ): void {
   const view = volumeView(tx);
   const writer = uses.find((use) => use.name === name && needsHome(use.service.spec, use.mount));
-  if (!currentHome(view, name)) VOLUME_HOMES.put(tx, name, homeOn(view, name, node, writer));
+  if (!currentHome(view, name)) putHome(tx, homeOn(view, name, node, writer));
 }
 
 /** If another leader has ended the lock, a task may have written to the volume since. */
@@ -73,7 +76,7 @@ export function changeHome(
   const view = volumeView(tx);
   const uses = usesByName(view).get(name) ?? [];
   const { home, displaced } = orPrecondition(planHomeChange(view, name, node, uses));
-  VOLUME_HOMES.put(tx, name, home);
+  putHome(tx, home);
   replaceTasks(tx, call, displaced, `the home of volume ${name} changed`);
 }
 

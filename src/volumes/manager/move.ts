@@ -12,10 +12,10 @@ import { displayName } from "../../model/node/node-name.ts";
 import { planMove, type MovePlan } from "../core/move-plan.ts";
 import { usesByName } from "../core/summaries.ts";
 import { newId } from "../../system/entropy.ts";
-import { volumeView } from "./volume-records.ts";
+import { volumeView, VOLUME_HOMES } from "./volume-records.ts";
 import type { ReadTx, WriteTx } from "../../manager/store/store.ts";
 import { notFound, precondition } from "../../manager/validation/refuse.ts";
-import { chooseTarget } from "./choose-target.ts";
+import { chooseTarget, destinationOf } from "./choose-target.ts";
 import { untilListed, type CommandCall } from "./command-call.ts";
 import {
   changeHome,
@@ -26,8 +26,10 @@ import {
   untilStopped,
 } from "./locks.ts";
 import { orPrecondition } from "./record-routes.ts";
-import { markCopies } from "./tidy.ts";
+import { markCopies, linkDirectory } from "./tidy.ts";
 import { inheritedService } from "../../manager/specs/successor.ts";
+import { hasCopy } from "../core/volume-view.ts";
+import { outermost } from "../core/directories.ts";
 
 const PROGRESS_MS = 250;
 
@@ -46,14 +48,14 @@ export async function moveVolume(
   const plan = store.view((tx) => movePlanOf(tx, request));
   const { names, source } = plan;
   await locks.whileLocked(names, signal, async () => {
-    const volumes = await measure(call, plan);
+    const outer = store.view((tx) => outermost(volumeView(tx), names));
+    const volumes = await measure(call, { ...plan, names: outer });
     const bytes = volumes.reduce((sum, each) => sum + each.bytes, 0);
-    const needs = { ...request, ...plan, sourceId: source.id, bytes };
+    const needs = { ...request, ...plan, sourceId: source.id, copies: volumes };
     const target = await chooseTarget(call, needs, async (node) => {
       reporter(call, plan, node, bytes, onProgress)("pulling");
       await call.relay.call(node, { action: "pull", images: imagesOf(plan) }, signal);
     });
-    const replace = request.replace && request.nodeId !== "";
     const report = reporter(call, plan, target, bytes, onProgress);
     const lock = { id: newId(entropy), activity: `moved to ${displayName(target)}` };
     await call.update((tx) => begin(tx, call, request, plan, lock, target));
@@ -62,7 +64,16 @@ export async function moveVolume(
     for (const { name, labels } of volumes) {
       const order = { action: "write", names: [name], labels, verify: true };
       const input = read(call, source, name, report);
-      await call.relay.call(target, { ...order, replace }, signal, input);
+      await call.relay.call(
+        target,
+        { ...order, ...destinationOf(call, target, name, request) },
+        signal,
+        input,
+      );
+    }
+    for (const name of names.filter((each) => !outer.includes(each))) {
+      await linkDirectory(call, name, target.id);
+      await call.relay.call(target, { action: "unmark", names: [name] }, signal);
     }
     await untilListed(call, target, names, "usable");
     await call.update((tx) => {
@@ -134,6 +145,9 @@ function begin(
     );
   for (const name of planned.names) {
     recordHome(tx, name, source, running);
+    const home = VOLUME_HOMES.get(tx, name);
+    if (home && hasCopy(volumeView(tx), target.id, name) === false)
+      VOLUME_HOMES.put(tx, name, { ...home, unfinishedNodeId: target.id });
     putLock(tx, name, lock, target);
   }
   interruptUses(tx, call, running, `volume ${request.name} is being ${lock.activity}`);
@@ -164,7 +178,7 @@ function reporter(
 ): Report {
   const fixed = {
     volumes: names,
-    services: services.map(({ spec }) => spec.annotations.name),
+    services: services.flatMap(({ spec }) => (spec.replicated ? spec.annotations.name : [])),
     source: displayName(source),
     target: displayName(target),
     totalBytes,

@@ -37,7 +37,12 @@ export function volumeListRoutes({
 export function inventoryRoutes({ store }: { readonly store: Store }): readonly Route[] {
   return [
     serve(VolumesService.Report, async (inventory, context) => {
-      for (const names of [inventory.names, inventory.otherNames, inventory.supersededNames]) {
+      for (const names of [
+        inventory.names,
+        inventory.otherNames,
+        inventory.supersededNames,
+        Object.keys(inventory.directories),
+      ]) {
         if (
           names.length > MAX_INVENTORY_NAMES ||
           names.some((each) => each.length > MAX_VOLUME_NAME_CHARS)

@@ -4,13 +4,15 @@ import type { Wake } from "../../system/async/wake.ts";
 import { VOLUME_HOMES, VOLUME_INVENTORIES, volumeView } from "./volume-records.ts";
 import type { Change, WriteTx } from "../../manager/store/store.ts";
 import type { CommandCall } from "./command-call.ts";
+import { directoryPath, linkedPath, unsupportedProblem } from "../core/directories.ts";
+import { unreachableProblem } from "../core/problems.ts";
 
 /** Limits how often all homes are read. */
 const PAUSE_MS = 500;
 const RETRY_MS = 15_000;
 
 /**
- * Ends the locks of commands that no longer run, and marks superseded copies on their nodes. Runs
+ * Ends the locks of commands that no longer run, marks superseded copies and links directories. Runs
  * for one term of leadership. `changed` must be set when a command ends.
  */
 export async function tidy(call: CommandCall, changed: Wake): Promise<void> {
@@ -30,7 +32,8 @@ export async function tidy(call: CommandCall, changed: Wake): Promise<void> {
 }
 
 function mayNeedMarks(change: Change): boolean {
-  if (change.kind !== "node") return VOLUME_INVENTORIES.isChangedBy(change);
+  if (change.kind !== "node")
+    return VOLUME_INVENTORIES.isChangedBy(change) || VOLUME_HOMES.isChangedBy(change);
   return change.action === "update" && change.previous.status.state !== change.object.status.state;
 }
 
@@ -49,7 +52,27 @@ async function tidyOnce(call: CommandCall): Promise<boolean> {
     await attempt(name, () => call.update((tx) => unlock(tx, name)));
   for (const { name } of homes.filter(({ supersededNodeIds }) => supersededNodeIds.length > 0))
     await attempt(name, () => markCopies(call, name));
+  for (const { name } of homes.filter(({ path }) => path !== ""))
+    await attempt(name, () => linkDirectory(call, name));
   return isDone;
+}
+
+/** Has a node, by default the home, watch the directory. The caller must have its lock. */
+export async function linkDirectory(
+  call: CommandCall,
+  name: string,
+  nodeId?: string,
+): Promise<void> {
+  const { store, relay, signal } = call;
+  const link = store.view((tx) => {
+    const view = volumeView(tx);
+    const node = tx.nodes.get(nodeId ?? view.homes.get(name)?.nodeId ?? "");
+    const path = directoryPath(view, name);
+    if (!node || path === "" || linkedPath(view, node.id, name) === path) return undefined;
+    const problem = unreachableProblem(view, node) ?? unsupportedProblem(view, node, name);
+    return problem === undefined ? { node, path } : undefined;
+  });
+  if (link) await relay.call(link.node, { action: "link", names: [name], path: link.path }, signal);
 }
 
 function unlock(tx: WriteTx, name: string): void {

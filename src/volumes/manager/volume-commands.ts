@@ -21,6 +21,8 @@ import { OrderRelay } from "./order-relay.ts";
 import { summaryIn } from "./record-routes.ts";
 import { tidy } from "./tidy.ts";
 import { VolumeLocks } from "./volume-locks.ts";
+import { VolumeDrains } from "./volume-drains.ts";
+import { runConcurrently } from "../../system/async/run-concurrently.ts";
 
 export interface VolumeCommandsDeps extends Pick<Context, "clock" | "entropy" | "log"> {
   readonly store: Store;
@@ -32,6 +34,7 @@ const MAX_UNREAD_PROGRESS = 1000;
 /** The `skein volume` commands that involve the nodes. They run on the leader, and end with its term. */
 export class VolumeCommands {
   readonly #deps: VolumeCommandsDeps;
+  readonly #drains = new VolumeDrains();
   #term: CommandCall | undefined;
 
   /** Called by managers on behalf of API users. */
@@ -51,6 +54,11 @@ export class VolumeCommands {
     serve(VolumesService.Move, (request, context) =>
       this.#stream(context, (call) =>
         progressOf((report) => moveVolume(call, request, report), call.signal),
+      ),
+    ),
+    serve(VolumesService.Drain, ({ nodeId }, context) =>
+      this.#stream(context, (call) =>
+        progressOf((report) => this.#drains.follow(call, nodeId, report), call.signal),
       ),
     ),
     serve(VolumesService.Export, (request, context) =>
@@ -97,7 +105,10 @@ export class VolumeCommands {
     const term = { store, clock, entropy, log, relay, locks, update, signal: lifetime.signal };
     this.#term = term;
     try {
-      await tidy({ ...term, signal }, changed);
+      await runConcurrently(signal, [
+        (inner) => tidy({ ...term, signal: inner }, changed),
+        (inner) => this.#drains.run({ ...term, signal: inner }),
+      ]);
     } finally {
       this.#term = undefined;
       lifetime.abort(notLeading());

@@ -4,16 +4,21 @@ import { VOLUME_HOMES, VOLUME_INVENTORIES, volumeView } from "./volume-records.t
 import type { ReadTx } from "../../manager/store/store.ts";
 import type { LoopDeps } from "../../manager/leader/loop-deps.ts";
 import { MAX_WRITES, type Reconciler } from "../../manager/leader/reconciler.ts";
+import { NodeRole } from "../../model/generated/types.ts";
+import { adoptDirectories } from "./directory-homes.ts";
+
+const DIRECTORIES = "directories";
 
 /**
  * Records homes for tasks that the scheduler placed without one, and removes the inventories of
- * removed nodes. A key is the id of a service or node.
+ * removed nodes. A key is the id of a service or node, or `DIRECTORIES` for the labels from before an upgrade.
  */
 export function volumeHomes({ log }: LoopDeps): Reconciler {
   return {
     name: "volume homes",
 
     allKeys: (tx) => [
+      DIRECTORIES,
       ...writerIds(tx),
       ...VOLUME_INVENTORIES.keys(tx).filter((id) => !tx.nodes.get(id)),
     ],
@@ -32,13 +37,18 @@ export function volumeHomes({ log }: LoopDeps): Reconciler {
           return isChanged && mountsNamedVolume(task.spec) ? [task.serviceId] : [];
         }
         case "node":
-          return change.action === "remove" ? [change.object.id] : [];
+          if (change.action === "remove") return [change.object.id, DIRECTORIES];
+          // The last older manager may have been upgraded or demoted.
+          return change.action === "update" && change.previous.role === NodeRole.MANAGER
+            ? [DIRECTORIES]
+            : [];
         default:
           return [];
       }
     },
 
     reconcile(tx, id) {
+      if (id === DIRECTORIES) return adoptDirectories(tx) ? 0 : undefined;
       if (!tx.nodes.get(id)) VOLUME_INVENTORIES.remove(tx, id);
       const service = tx.services.get(id);
       const homes = service ? observedHomes(volumeView(tx), service) : [];

@@ -28,6 +28,11 @@ export class VolumeLocks {
     };
   }
 
+  /** True while a command works on the volume. */
+  has(name: string): boolean {
+    return this.#isCommand.get(name) === true;
+  }
+
   async whileLocked<T>(
     names: readonly string[],
     signal: AbortSignal,

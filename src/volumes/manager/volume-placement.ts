@@ -5,7 +5,7 @@ import { mountsNamedVolume } from "../../model/task/named-volumes.ts";
 import type { Scheduler } from "../../scheduler/scheduler.ts";
 import { claimedHomes } from "../core/homes.ts";
 import { volumeRuleOf } from "../core/volume-rule.ts";
-import { VOLUME_HOMES, VOLUME_INVENTORIES, volumeView } from "./volume-records.ts";
+import { VOLUME_HOMES, VOLUME_INVENTORIES, volumeView, putHome } from "./volume-records.ts";
 import type { Change, Store, WriteTx } from "../../manager/store/store.ts";
 
 export function followVolumes(scheduler: Scheduler, store: Store): void {
@@ -32,7 +32,7 @@ export function claimVolumes(tx: WriteTx, task: Task, node: Node): Task | undefi
   const rule = volumeRuleOf(view, task);
   if (!rule) return task;
   if (!rule.admits(node.id)) return undefined;
-  for (const home of claimedHomes(view, rule, node)) VOLUME_HOMES.put(tx, home.name, home);
+  for (const home of claimedHomes(view, rule, node)) putHome(tx, home);
   const required = rule.required.length === 0 ? undefined : rule.required.join(",");
   return withTaskLabel(task, LABELS.requiredVolumes.key, required);
 }

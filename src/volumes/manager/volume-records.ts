@@ -1,7 +1,9 @@
 import type { VolumeView } from "../core/volume-view.ts";
 import { VolumeHomeCodec, VolumeInventoryCodec } from "../../wire/generated/codecs.ts";
-import type { ReadTx } from "../../manager/store/store.ts";
+import type { ReadTx, WriteTx } from "../../manager/store/store.ts";
 import { ResourceKind } from "../../manager/replicated-store/resources.ts";
+import type { VolumeHome } from "../../model/generated/types.ts";
+import { LABELS } from "../../model/labels/table.ts";
 
 /** By volume name. */
 export const VOLUME_HOMES = new ResourceKind("skein.v1.VolumeHome", VolumeHomeCodec);
@@ -24,4 +26,33 @@ export function volumeView(tx: ReadTx): VolumeView {
     },
     inventoryOf: (nodeId) => VOLUME_INVENTORIES.get(tx, nodeId),
   };
+}
+
+/** Writes a record whose node may have changed. A directory's label follows it. */
+export function putHome(tx: WriteTx, home: VolumeHome): void {
+  VOLUME_HOMES.put(tx, home.name, home);
+  moveLabel(tx, home);
+}
+
+export function removeHome(tx: WriteTx, name: string): void {
+  const home = VOLUME_HOMES.get(tx, name);
+  if (home) moveLabel(tx, { ...home, nodeId: "" });
+  VOLUME_HOMES.remove(tx, name);
+}
+
+function moveLabel(tx: WriteTx, { name, nodeId, path }: VolumeHome): void {
+  if (path === "") return;
+  for (const { id } of tx.nodes.all())
+    setNodeLabel(tx, id, LABELS.tiedPath.key + name, id === nodeId ? path : undefined);
+}
+
+/** Without `value`, removes the label. */
+export function setNodeLabel(tx: WriteTx, nodeId: string, key: string, value?: string): void {
+  const node = tx.nodes.get(nodeId);
+  if (!node) return;
+  const { [key]: former, ...others } = node.spec.annotations.labels;
+  if (former === value) return;
+  const labels = value === undefined ? others : { ...others, [key]: value };
+  const spec = { ...node.spec, annotations: { ...node.spec.annotations, labels } };
+  tx.update("node", { ...node, spec });
 }

@@ -3816,6 +3816,10 @@ export function writeVolumeSummary(w: Writer, m: model.VolumeSummary): Writer {
     w.uint32(34);
     w.string(m.problem);
   }
+  if (m.path !== "") {
+    w.uint32(42);
+    w.string(m.path);
+  }
   if (m.unknownFields !== undefined) w.raw(m.unknownFields);
   return w;
 }
@@ -3826,6 +3830,7 @@ export function readVolumeSummary(r: Reader, end: number, depth: number): model.
   let copies: model.VolumeSummary["copies"] = rt.NOTHING;
   let services: model.VolumeSummary["services"] = rt.NOTHING;
   let problem: model.VolumeSummary["problem"] = "";
+  let path: model.VolumeSummary["path"] = "";
   let unknownFields: Uint8Array | undefined;
   while (r.pos < end) {
     const start = r.pos;
@@ -3851,6 +3856,11 @@ export function readVolumeSummary(r: Reader, end: number, depth: number): model.
         problem = r.string();
         break;
       }
+      case 5: {
+        rt.checkWire(tag, 2);
+        path = r.string();
+        break;
+      }
       default:
         r.skipType(tag & 7);
         unknownFields = rt.keepUnknown(unknownFields, r, start);
@@ -3862,6 +3872,7 @@ export function readVolumeSummary(r: Reader, end: number, depth: number): model.
     copies,
     services,
     problem,
+    path,
     ...(unknownFields === undefined ? undefined : { unknownFields }),
   };
 }
@@ -4218,6 +4229,42 @@ export function readMoveVolumeRequest(r: Reader, end: number, depth: number): mo
 }
 
 export const MoveVolumeRequestCodec: Codec<model.MoveVolumeRequest> = rt.codec("MoveVolumeRequest", writeMoveVolumeRequest, readMoveVolumeRequest);
+
+export function writeDrainVolumesRequest(w: Writer, m: model.DrainVolumesRequest): Writer {
+  if (m.nodeId !== "") {
+    w.uint32(10);
+    w.string(m.nodeId);
+  }
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readDrainVolumesRequest(r: Reader, end: number, depth: number): model.DrainVolumesRequest {
+  rt.checkDepth(depth);
+  let nodeId: model.DrainVolumesRequest["nodeId"] = "";
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        rt.checkWire(tag, 2);
+        nodeId = r.string();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+    nodeId,
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const DrainVolumesRequestCodec: Codec<model.DrainVolumesRequest> = rt.codec("DrainVolumesRequest", writeDrainVolumesRequest, readDrainVolumesRequest);
 
 export function writeVolumeProgress(w: Writer, m: model.VolumeProgress): Writer {
   if (m.step !== "") {
@@ -4599,6 +4646,10 @@ export function writeVolumeOrder(w: Writer, m: model.VolumeOrder): Writer {
     w.string(item);
     w.ldelim();
   }
+  if (m.path !== "") {
+    w.uint32(74);
+    w.string(m.path);
+  }
   if (m.unknownFields !== undefined) w.raw(m.unknownFields);
   return w;
 }
@@ -4613,6 +4664,7 @@ export function readVolumeOrder(r: Reader, end: number, depth: number): model.Vo
   let replace: model.VolumeOrder["replace"] = false;
   let labels: model.VolumeOrder["labels"] = rt.NO_ENTRIES;
   let images: model.VolumeOrder["images"] = rt.NO_ENTRIES;
+  let path: model.VolumeOrder["path"] = "";
   let unknownFields: Uint8Array | undefined;
   while (r.pos < end) {
     const start = r.pos;
@@ -4658,6 +4710,11 @@ export function readVolumeOrder(r: Reader, end: number, depth: number): model.Vo
         images = rt.readEntry(r, images, () => "", () => r.string());
         break;
       }
+      case 9: {
+        rt.checkWire(tag, 2);
+        path = r.string();
+        break;
+      }
       default:
         r.skipType(tag & 7);
         unknownFields = rt.keepUnknown(unknownFields, r, start);
@@ -4673,6 +4730,7 @@ export function readVolumeOrder(r: Reader, end: number, depth: number): model.Vo
     replace,
     labels,
     images,
+    path,
     ...(unknownFields === undefined ? undefined : { unknownFields }),
   };
 }
@@ -4960,6 +5018,17 @@ export function writeVolumeInventory(w: Writer, m: model.VolumeInventory): Write
     w.uint32(34);
     w.string(item);
   }
+  for (const key of Object.keys(m.directories).sort()) {
+    const item = m.directories[key];
+    if (item === undefined) continue;
+    w.uint32(42).fork().uint32(10).string(key).uint32(18);
+    w.string(item);
+    w.ldelim();
+  }
+  if (m.listsDirectories) {
+    w.uint32(48);
+    w.bool(m.listsDirectories);
+  }
   if (m.unknownFields !== undefined) w.raw(m.unknownFields);
   return w;
 }
@@ -4970,6 +5039,8 @@ export function readVolumeInventory(r: Reader, end: number, depth: number): mode
   let otherNames: model.VolumeInventory["otherNames"] = rt.NOTHING;
   let isPartial: model.VolumeInventory["isPartial"] = false;
   let supersededNames: model.VolumeInventory["supersededNames"] = rt.NOTHING;
+  let directories: model.VolumeInventory["directories"] = rt.NO_ENTRIES;
+  let listsDirectories: model.VolumeInventory["listsDirectories"] = false;
   let unknownFields: Uint8Array | undefined;
   while (r.pos < end) {
     const start = r.pos;
@@ -4995,6 +5066,16 @@ export function readVolumeInventory(r: Reader, end: number, depth: number): mode
         (supersededNames = rt.grown(supersededNames)).push(r.string());
         break;
       }
+      case 5: {
+        rt.checkWire(tag, 2);
+        directories = rt.readEntry(r, directories, () => "", () => r.string());
+        break;
+      }
+      case 6: {
+        rt.checkWire(tag, 0);
+        listsDirectories = r.bool();
+        break;
+      }
       default:
         r.skipType(tag & 7);
         unknownFields = rt.keepUnknown(unknownFields, r, start);
@@ -5006,6 +5087,8 @@ export function readVolumeInventory(r: Reader, end: number, depth: number): mode
     otherNames,
     isPartial,
     supersededNames,
+    directories,
+    listsDirectories,
     ...(unknownFields === undefined ? undefined : { unknownFields }),
   };
 }
@@ -5045,6 +5128,14 @@ export function writeVolumeHome(w: Writer, m: model.VolumeHome): Writer {
     w.uint32(82);
     writeVolumeHold(w.fork(), m.hold).ldelim();
   }
+  if (m.path !== "") {
+    w.uint32(90);
+    w.string(m.path);
+  }
+  if (m.unfinishedNodeId !== "") {
+    w.uint32(98);
+    w.string(m.unfinishedNodeId);
+  }
   if (m.unknownFields !== undefined) w.raw(m.unknownFields);
   return w;
 }
@@ -5059,6 +5150,8 @@ export function readVolumeHome(r: Reader, end: number, depth: number): model.Vol
   let rivalNodeIds: model.VolumeHome["rivalNodeIds"] = rt.NOTHING;
   let writers: model.VolumeHome["writers"] = rt.NOTHING;
   let hold: model.VolumeHome["hold"] = undefined;
+  let path: model.VolumeHome["path"] = "";
+  let unfinishedNodeId: model.VolumeHome["unfinishedNodeId"] = "";
   let unknownFields: Uint8Array | undefined;
   while (r.pos < end) {
     const start = r.pos;
@@ -5104,6 +5197,16 @@ export function readVolumeHome(r: Reader, end: number, depth: number): model.Vol
         hold = readVolumeHold(r, rt.readEnd(r), depth + 1);
         break;
       }
+      case 11: {
+        rt.checkWire(tag, 2);
+        path = r.string();
+        break;
+      }
+      case 12: {
+        rt.checkWire(tag, 2);
+        unfinishedNodeId = r.string();
+        break;
+      }
       default:
         r.skipType(tag & 7);
         unknownFields = rt.keepUnknown(unknownFields, r, start);
@@ -5119,6 +5222,8 @@ export function readVolumeHome(r: Reader, end: number, depth: number): model.Vol
     rivalNodeIds,
     writers,
     hold,
+    path,
+    unfinishedNodeId,
     ...(unknownFields === undefined ? undefined : { unknownFields }),
   };
 }

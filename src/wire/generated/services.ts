@@ -225,6 +225,13 @@ export const VolumesService = {
     response: codecs.VolumeProgressCodec,
     authorized: [NodeRole.MANAGER],
   } satisfies ServerStreamMethod<model.MoveVolumeRequest, model.VolumeProgress>,
+  Drain: {
+    path: "/skein.v1.Volumes/Drain",
+    kind: "serverStream",
+    request: codecs.DrainVolumesRequestCodec,
+    response: codecs.VolumeProgressCodec,
+    authorized: [NodeRole.MANAGER],
+  } satisfies ServerStreamMethod<model.DrainVolumesRequest, model.VolumeProgress>,
   Export: {
     path: "/skein.v1.Volumes/Export",
     kind: "serverStream",

@@ -129,7 +129,7 @@ export interface EngineVolumes {
   watch(signal: AbortSignal): AsyncIterable<readonly EngineVolume[]>;
   measure(name: string, signal: AbortSignal): Promise<VolumeFacts>;
   /** Returns the space that a new volume may use, which leaves a reserve for the host. */
-  freeBytes(signal: AbortSignal): Promise<number>;
+  freeBytes(signal: AbortSignal, directory?: DirectoryTarget): Promise<number>;
   /** Throws if a running container mounts the volume. */
   checkUnused(name: string, signal: AbortSignal): Promise<void>;
   /** Streams a tar archive. Unless `isLive`, it fails if a file changes while it is read. */
@@ -137,9 +137,23 @@ export interface EngineVolumes {
   /** Returns a digest of the files' names, contents and metadata. Also works on a staging volume. */
   fingerprint(name: string, signal: AbortSignal): Promise<string>;
   /** Unpacks the archive into a new staging volume, which `watch` omits, and syncs it to disk. */
-  stage(staging: string, archive: AsyncIterable<Uint8Array>, signal: AbortSignal): Promise<void>;
+  stage(
+    staging: string,
+    archive: AsyncIterable<Uint8Array>,
+    signal: AbortSignal,
+    directory?: DirectoryTarget,
+  ): Promise<void>;
   /** Turns a staging volume into the volume `name`, atomically. Fails if that exists. */
   publish(staging: string, name: string, labels: Labels, signal: AbortSignal): Promise<void>;
+  /** Like `publish`, for a copy that was staged for this directory. */
+  publishDirectory(
+    staging: string,
+    name: string,
+    directory: DirectoryTarget,
+    signal: AbortSignal,
+  ): Promise<void>;
+  /** Lists a directory or file of the host as the volume `name`. `remove` ends that, and keeps the files. */
+  link(name: string, path: string, signal: AbortSignal): Promise<void>;
   /** Removes all staging volumes except `inUse`, with anything that they published in part. */
   discardStaging(inUse: ReadonlySet<string>, signal: AbortSignal): Promise<void>;
   /** Sets or clears a mark that is stored with the data. Succeeds if the volume does not exist. */
@@ -148,8 +162,17 @@ export interface EngineVolumes {
   remove(name: string, signal: AbortSignal): Promise<void>;
 }
 
+/** The path for a copy of a directory. */
+export interface DirectoryTarget {
+  readonly path: string;
+  /** Allows renaming what is there. Otherwise the path must be missing or empty. */
+  readonly replace: boolean;
+}
+
 export interface EngineVolume {
   readonly name: string;
+  /** Set for a linked directory. Only `watch` includes one whose path is missing. */
+  readonly directory?: { readonly path: string; readonly exists: boolean };
   /** True for the local driver without options. */
   readonly isPlain: boolean;
   readonly isSuperseded: boolean;

@@ -1,7 +1,7 @@
 import { AUTOSCALING, REBALANCING, ROUTES, SCHEDULES } from "./automation.ts";
 import { CANARIES, ROLLBACKS, SECRETS, SERVICE_BASICS, UPDATES } from "./deployments.ts";
 import type { Feature } from "./feature.ts";
-import { AT_MOST_ONE, DRAINS, RESTORE, VOLUMES } from "./placement.ts";
+import { AT_MOST_ONE, DRAINS, RESTORE, VOLUMES, DATA_GROUPS } from "./placement.ts";
 
 /** Every feature has a row here. They are set up and repaired in this order. */
 export const FEATURES: readonly Feature[] = [
@@ -18,4 +18,5 @@ export const FEATURES: readonly Feature[] = [
   AUTOSCALING,
   SCHEDULES,
   ROUTES,
+  DATA_GROUPS,
 ];

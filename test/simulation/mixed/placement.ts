@@ -18,10 +18,14 @@ import { backUp, restoreOn } from "../../sim/restore.ts";
 import { watchHomes } from "../homes-workload.ts";
 import type { Command, Feature } from "./feature.ts";
 import { SERVICES, labelled, type Scene } from "./scene.ts";
+import { grouped, mounting, withDirectory } from "../../support/volumes.ts";
+import { isMovingVolumes } from "../../../src/volumes/core/drain.ts";
+import { errorCodeOf } from "../../../src/base/errors.ts";
 
 const { ACTIVE, PAUSE, DRAIN } = NodeSpec_Availability;
 const { STOP_FIRST } = UpdateConfig_UpdateOrder;
 const VOLUME = "db";
+const DIRECTORY = { name: "files", path: "/srv/files" };
 /** The machine on which a backup is restored. */
 export const SPARE = "spare";
 /** Workers answer a survey once they have had no manager for this long. */
@@ -90,6 +94,56 @@ export const VOLUMES: Feature = {
       name: VOLUME,
       nodeId: scene.cluster.nodeIdOf(newest),
     });
+  },
+};
+
+/** `db` also mounts a directory, which it shares with two replicas of `uploads`. */
+export const DATA_GROUPS: Feature = {
+  name: "data groups",
+  share: 0.5,
+  async setUp(scene, prng) {
+    const { name, path } = DIRECTORY;
+    const { operator, specs } = scene;
+    const labels = grouped([VOLUME, name]);
+    await operator.alterNode(
+      prng.pick(await operator.nodeIds()),
+      labelled({ [LABELS.tiedPath.key + name]: path }),
+    );
+    scene.configure("db", (spec) => withDirectory(labelled(labels)(spec), name, path));
+    specs.set(
+      "uploads",
+      withDirectory(mounting("uploads", [], { replicas: 2, labels }), name, path),
+    );
+  },
+  commands: [
+    {
+      name: "drain --move-volumes",
+      weight: 2,
+      mayFailHalfway: true,
+      async run(scene: Scene, prng: Prng): Promise<void> {
+        const nodeId = scene.view((tx) => VOLUME_HOMES.get(tx, VOLUME)?.nodeId);
+        await scene.operator
+          .read(VolumesService.Drain, { nodeId }, drawLimitMs(prng))
+          .catch((error: unknown) => {
+            // The leader continues without its client.
+            if (errorCodeOf(error) !== "deadlineExceeded") throw error;
+          });
+      },
+    },
+  ],
+  effects: {
+    "nodes drained": (change) =>
+      change.kind === "node" &&
+      change.action === "update" &&
+      isMovingVolumes(change.previous) &&
+      change.object.spec.availability === DRAIN,
+  },
+  pending: (tx) => (tx.nodes.all().some(isMovingVolumes) ? "volumes are being moved" : undefined),
+  async repair(scene) {
+    await activateAll(scene);
+    const nodeId = scene.view((tx) => VOLUME_HOMES.get(tx, VOLUME)?.nodeId);
+    if (scene.isRestored)
+      await scene.operator.call(VolumesService.SetHome, { name: DIRECTORY.name, nodeId });
   },
 };
 

@@ -26,12 +26,13 @@ import { nodeRow, NODE_STYLE, sortNodes } from "../../format/objects/node-rows.t
 import { waitUntilDrained } from "../../progress/wait-drained.ts";
 import { changedLabels } from "../../spec/changed-lists.ts";
 import { volumesAt } from "../../../volumes/cli/volume-client.ts";
-import { moveVolumesOff, usedVolumesAt } from "../../../volumes/cli/volume-data.ts";
+import { moveVolumesOff, usedVolumesAt } from "../../../volumes/cli/volume-move.ts";
 import { nameTasks } from "../../client/task-names.ts";
 import { LISTING_FLAGS, printTasks, TASK_LISTING_FLAGS } from "../../format/listing-flags.ts";
 import { showPlan } from "../../../plans/cli/show-plan.ts";
 import type { PlannedNode } from "../../../plans/cli/plan-types.ts";
 import { INSPECT_FLAGS, inspection } from "./inspection.ts";
+import { LABELS } from "../../../model/labels/table.ts";
 
 const ANY_NUMBER = Infinity;
 const ROLES = ["worker", "manager"] as const;
@@ -88,7 +89,8 @@ const update = defineCommand({
   summary: "Update a node",
   details:
     "Draining a node moves its tasks to other nodes. A paused node keeps its tasks but " +
-    "receives no new ones.",
+    "receives no new ones. The leader finishes --move-volumes even if the command is " +
+    "interrupted. Setting the availability again cancels it.",
   examples: [
     ["skein node update --availability drain worker1", "Drain a node before maintenance"],
     [
@@ -132,10 +134,16 @@ const update = defineCommand({
       ...spec,
       ...(flags.role !== undefined && { Role: flags.role }),
       ...(flags.availability !== undefined && { Availability: flags.availability }),
-      Labels: changedNodeLabels(spec.Labels ?? {}, flags.labelAdd ?? [], flags.labelRm ?? []),
+      Labels: changedNodeLabels(spec.Labels ?? {}, flags.labelAdd ?? [], [
+        ...(flags.labelRm ?? []),
+        ...(flags.availability === undefined ? [] : moveLabelsOf(spec)),
+      ]),
     });
     if (flags.plan === true) return planUpdates(context, [name], change, flags);
-    if (flags.moveVolumes === true) await moveVolumesOff(context, name);
+    if (flags.moveVolumes === true) {
+      change(await client.get<Node>(nodePath(name))); // Refuses an unknown label before anything moves.
+      await moveVolumesOff(context, name);
+    }
     const volumes = isDrain ? await volumesAt(client, name) : [];
     await updateNode(client, name, change);
     warnAboutLabels(context, "node", Object.fromEntries(flags.labelAdd ?? []));
@@ -239,9 +247,9 @@ const remove = defineCommand({
       const volumes = await volumesAt(client, name);
       await client.delete(nodePath(name), force ? { force: 1 } : {});
       stdout.write(`${name}\n`);
-      for (const { Name: volume } of escapeForTerminal(stderr, volumes)) {
+      for (const { Name: volume, Path: path } of escapeForTerminal(stderr, volumes)) {
         stderr.write(
-          `WARNING: volume ${volume} was on ${name}. Its tasks wait until you run ` +
+          `WARNING: volume ${volume}${path ? ` (${path})` : ""} was on ${name}. Its tasks wait until you run ` +
             `"${program} volume import", "${program} volume choose" or "${program} volume forget"\n`,
         );
       }
@@ -292,6 +300,13 @@ export async function updateNode(
       if (!isConflict || conflicts === MAX_CONFLICTS) throw error;
     }
   }
+}
+
+/** Setting the availability cancels `--move-volumes`, and clears its failure. */
+function moveLabelsOf({ Labels: labels }: NodeSpec): readonly string[] {
+  return [LABELS.movingVolumes, LABELS.moveFailure].flatMap((row) =>
+    row.isSet(labels) ? row.key : [],
+  );
 }
 
 function changedNodeLabels(

@@ -4,6 +4,9 @@ import type { Service } from "../../../model/generated/types.ts";
 import { TURN_ON_HOMES, volumeNotes, volumesAtRisk } from "../../../volumes/core/notes.ts";
 import { serviceName } from "../rows.ts";
 import type { Situation } from "../situation.ts";
+import { LABELS } from "../../../model/labels/table.ts";
+import { isMovingVolumes } from "../../../volumes/core/drain.ts";
+import { displayName, nodeArgument } from "../../../model/node/node-name.ts";
 
 /** Keeps the problem readable. `explain` warns about every service. */
 const MAX_NAMES = 20;
@@ -47,4 +50,19 @@ export function volumeCopyProblems(
       command: "skein volume ls",
     },
   ];
+}
+
+/** Reports each `--move-volumes` that is in progress or has failed, because its command may have ended. */
+export function volumeDrainProblems({ tx }: Situation): readonly Problem[] {
+  return tx.nodes.all().flatMap((node) => {
+    const failure = LABELS.moveFailure.read(node.spec.annotations.labels);
+    if (failure === undefined && !isMovingVolumes(node)) return [];
+    return {
+      key: `volume-drain/${node.id}`,
+      tone: "waiting",
+      title: `The volumes of ${displayName(node)} ${failure ? "were not all moved" : "are being moved"}`,
+      detail: failure ? `The drain has stopped: ${failure}.` : "The node is drained afterwards.",
+      command: `skein node update --availability drain --move-volumes ${nodeArgument(tx, node.id)}`,
+    };
+  });
 }

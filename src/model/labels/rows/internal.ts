@@ -64,6 +64,16 @@ export const INTERNAL_LABELS = {
     "service",
     "Name in the Compose files, on a service of `skein up`; its tasks behave as under Compose",
   ),
+  movingVolumes: internalLabel(
+    "skein.move-volumes",
+    "node",
+    "Present while the leader moves the node's volumes, before it drains the node",
+  ),
+  moveFailure: internalLabel(
+    "skein.move-volumes.error",
+    "node",
+    "Why `--move-volumes` ended without draining the node",
+  ),
   tiedPath: label({
     key: "skein.path.",
     suffix: { name: "NAME", pattern: /./ },
@@ -185,6 +195,11 @@ export const INTERNAL_LABELS = {
     type: TEXT,
     description: "ID of the node that created it, because several nodes may share an engine",
   }),
+  linkedPath: internalLabel(
+    "io.skein.directory",
+    "volume",
+    "Path of a directory with a home. The volume is only the node's record of it",
+  ),
   staging: internalLabel(
     "io.skein.staging",
     "volume",

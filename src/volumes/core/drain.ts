@@ -1,0 +1,53 @@
+import { TaskState, type Node, type Service } from "../../model/generated/types.ts";
+import { LABELS } from "../../model/labels/table.ts";
+import { hostPathOf, isInside } from "../../model/task/directories.ts";
+import { mountsOf } from "../../model/task/named-volumes.ts";
+import { isActive } from "../../scheduler/node-info.ts";
+import { isInUse } from "./copies.ts";
+import { directoryPath } from "./directories.ts";
+import { summaryOf, usesByName } from "./summaries.ts";
+import { currentHome, type VolumeView } from "./volume-view.ts";
+
+export function isMovingVolumes(node: Node | undefined): boolean {
+  return LABELS.movingVolumes.isSet(node?.spec.annotations.labels);
+}
+
+/** Returns the volumes whose home is the node, and that services use. */
+export function volumesToMove(view: VolumeView, nodeId: string): readonly string[] {
+  return [...usesByName(view)]
+    .filter(([name]) => currentHome(view, name)?.nodeId === nodeId)
+    .flatMap(([name, uses]) => (summaryOf(view, name, uses).services.length > 0 ? name : []))
+    .sort();
+}
+
+/** Names the jobs that run on one of the node's homes. A move would interrupt them. */
+export function runningJobs(view: VolumeView, nodeId: string): readonly string[] {
+  const uses = [...usesByName(view)].flatMap(([name, all]) =>
+    currentHome(view, name)?.nodeId === nodeId ? all : [],
+  );
+  const names = uses
+    .filter((use) => isInUse(use) && use.task.nodeId === nodeId)
+    .flatMap(({ service: { spec } }) =>
+      (spec.replicatedJob ?? spec.globalJob) ? spec.annotations.name : [],
+    );
+  return [...new Set(names)];
+}
+
+/** Whatever fills such a directory stays on the host, so a copy would become stale. */
+export function unwrittenProblem(view: VolumeView, name: string): string | undefined {
+  const path = directoryPath(view, name);
+  if (path === "") return undefined;
+  const isWritten = view.services
+    .all()
+    .flatMap(({ spec }) => mountsOf(spec.task))
+    .flatMap((mount) => (mount.readonly ? [] : (hostPathOf(mount) ?? [])))
+    .some((source) => isInside(source, path) || isInside(path, source));
+  if (isWritten) return undefined;
+  return `no service writes ${path}, so a copy would miss later changes: run "skein volume move ${name}" first if that will do, or drain without --move-volumes`;
+}
+
+export function runningCount(view: Pick<VolumeView, "tasks">, { id }: Service): number {
+  return view.tasks
+    .ofService(id)
+    .filter((task) => isActive(task) && task.status.state === TaskState.RUNNING).length;
+}

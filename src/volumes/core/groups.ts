@@ -1,0 +1,51 @@
+import { satisfiesAll } from "../../model/constraint.ts";
+import type { Node, Service } from "../../model/generated/types.ts";
+import type { VolumeGroup } from "../../model/labels/schema/volume-types.ts";
+import { LABELS } from "../../model/labels/table.ts";
+import { nodesWithCopy } from "./copies.ts";
+import { currentHome, hasCopy, type VolumeView } from "./volume-view.ts";
+import { plainVolumeNamesOf } from "../../model/task/named-volumes.ts";
+import { isReady } from "../../scheduler/filters.ts";
+
+export function groupOf({ spec }: Service, name: string): VolumeGroup | undefined {
+  const group = LABELS.volumeGroup.read(spec.annotations.labels);
+  return group?.names.includes(name) === true ? group : undefined;
+}
+
+/** Returns those of the volumes that are on a member of the cluster, each with its node. */
+export function located(
+  view: VolumeView,
+  names: readonly string[],
+): readonly { readonly name: string; readonly node: Node }[] {
+  return names.flatMap((name) => {
+    const [nodeId = "", ...others] = view.homes.get(name)
+      ? [currentHome(view, name)?.nodeId]
+      : nodesWithCopy(view, name, []);
+    const node = view.nodes.get(nodeId);
+    return node && others.length === 0 ? { name, node } : [];
+  });
+}
+
+/** Returns the ids of the nodes on which some service of the group could not run. */
+export function excludedIds(view: VolumeView, { constraints }: VolumeGroup): readonly string[] {
+  return view.nodes.all().flatMap((node) => (satisfiesAll(node, constraints) ? [] : node.id));
+}
+
+/**
+ * Returns the id of the node on which the services have their other data, or "". A node that has
+ * this volume too does not count: archives of all of them are restored elsewhere, one by one.
+ */
+export function nodeOfOthers(view: VolumeView, name: string, services: readonly Service[]): string {
+  const names = services.flatMap((service) => [
+    ...plainVolumeNamesOf(service.spec.task),
+    ...(groupOf(service, name)?.names ?? []),
+  ]);
+  const others = located(
+    view,
+    names.filter((each) => each !== name || view.homes.get(name)?.path),
+  );
+  return (
+    others.find(({ node }) => isReady(node) && hasCopy(view, node.id, name) === false)?.node.id ??
+    ""
+  );
+}
