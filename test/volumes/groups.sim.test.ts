@@ -4,7 +4,7 @@ import { ControlService } from "../../src/wire/generated/services.ts";
 import { grouped, mounting } from "../support/volumes.ts";
 import { VolumeScene } from "./scene.ts";
 
-const labels = grouped(["a", "b"]);
+const labels = grouped(["db", "logs"]);
 
 test.serial(
   "groups: volumes that are created at once get one home, also with homes off",
@@ -14,12 +14,14 @@ test.serial(
     const { operator } = scene.cluster;
 
     await scene.do(() =>
-      Promise.all(["a", "b"].map((name) => operator.declare(mounting(name, [name], { labels })))),
+      Promise.all(
+        ["db", "logs"].map((name) => operator.declare(mounting(name, [name], { labels }))),
+      ),
     );
-    await scene.create("both", ["a", "b"], { labels, replicas: 2 });
+    await scene.create("both", ["db", "logs"], { labels, replicas: 2 });
 
-    const home = scene.hostOf("a");
-    t.deepEqual([scene.hostOf("b"), ...scene.hostsOf("both")], [home, home, home]);
+    const home = scene.hostOf("db");
+    t.deepEqual([scene.hostOf("logs"), ...scene.hostsOf("both")], [home, home, home]);
   },
 );
 
@@ -29,8 +31,11 @@ test.serial(
     const scene = await VolumeScene.up();
     const reader = { replicas: 2, mount: { readonly: true } };
 
-    await scene.create("web", ["a"], { ...reader, labels: grouped(["a"], ["node.hostname==w3"]) });
-    await scene.create("odd", ["b"], { labels: grouped(["b"], ["node.hostname==w9"]) });
+    await scene.create("web", ["db"], {
+      ...reader,
+      labels: grouped(["db"], ["node.hostname==w3"]),
+    });
+    await scene.create("odd", ["logs"], { labels: grouped(["logs"], ["node.hostname==w9"]) });
 
     t.deepEqual(scene.hostsOf("web"), ["w3", "w3"]);
     t.regex(scene.waitOf("odd"), /constraints of all services that share it \(node.hostname==w9\)/);
@@ -39,15 +44,15 @@ test.serial(
 
 test.serial("groups: volumes that only a job joins move together", async (t) => {
   const scene = await VolumeScene.up();
-  const onW1 = { labels: grouped(["a", "b"], ["node.hostname==w1"]) };
+  const onW1 = { labels: grouped(["db", "logs"], ["node.hostname==w1"]) };
   const job = { replicated: undefined, replicatedJob: { maxConcurrent: 1, totalCompletions: 0 } };
-  const spec = { ...mounting("backup", ["a", "b"], onW1), ...job };
+  const spec = { ...mounting("backup", ["db", "logs"], onW1), ...job };
   await scene.do(() => scene.cluster.operator.call(ControlService.CreateService, { spec }));
-  for (const name of ["a", "b"]) await scene.create(name, [name], onW1);
+  for (const name of ["db", "logs"]) await scene.create(name, [name], onW1);
 
-  t.is(await scene.move("a", "w2"), "");
+  t.is(await scene.move("db", "w2"), "");
 
-  t.deepEqual([scene.hostOf("a"), scene.hostOf("b")], ["w2", "w2"]);
+  t.deepEqual([scene.hostOf("db"), scene.hostOf("logs")], ["w2", "w2"]);
 });
 
 test.serial(
@@ -56,17 +61,17 @@ test.serial(
     const scene = await VolumeScene.up();
     const { operator } = scene.cluster;
     const w2 = scene.idOf("w2");
-    await scene.create("web", ["a", "b"], { replicas: 2, constraints: [`node.id==${w2}`] });
+    await scene.create("web", ["db", "logs"], { replicas: 2, constraints: [`node.id==${w2}`] });
     await scene.do(() =>
-      operator.alter("web", () => mounting("web", ["a", "b"], { replicas: 2, labels })),
+      operator.alter("web", () => mounting("web", ["db", "logs"], { replicas: 2, labels })),
     );
-    await scene.create("worker", ["a"], { labels });
-    t.like(await scene.volume("b"), { copies: [{ hostname: "w2", role: "home" }] });
+    await scene.create("worker", ["db"], { labels });
+    t.like(await scene.volume("logs"), { copies: [{ hostname: "w2", role: "home" }] });
 
     await scene.lose("w2");
     await scene.do(() => operator.removeNode(w2));
-    t.regex(scene.waitOf("web"), /volume a was on w2, which was removed/);
-    for (const name of ["a", "b"]) t.is(await scene.importVolume(name, "rows"), "");
+    t.regex(scene.waitOf("web"), /volume db was on w2, which was removed/);
+    for (const name of ["db", "logs"]) t.is(await scene.importVolume(name, "rows"), "");
 
     const home = scene.hostOf("worker");
     t.deepEqual(scene.hostsOf("web"), [home, home]);
@@ -83,11 +88,11 @@ test.serial("groups: a move is refused unless the target has room for all replic
   });
   for (const spec of [
     mounting("other", [], { constraints: ["node.hostname==w2"] }),
-    mounting("web", ["a"], { replicas: 2, labels: grouped(["a"], ["node.hostname==w1"]) }),
+    mounting("web", ["db"], { replicas: 2, labels: grouped(["db"], ["node.hostname==w1"]) }),
   ])
     await scene.do(() =>
       scene.cluster.operator.declare({ ...spec, task: { ...spec.task, resources } }),
     );
 
-  t.regex(await scene.move("a", "w2"), /web cannot run on w2: insufficient resources/);
+  t.regex(await scene.move("db", "w2"), /web cannot run on w2: insufficient resources/);
 });

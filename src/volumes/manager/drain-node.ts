@@ -107,7 +107,9 @@ function awaitedServices(
     .all()
     .some(
       ({ status, description }) =>
-        description && status.state !== NodeStatus_State.READY && status.state !== NodeStatus_State.DOWN,
+        description &&
+        status.state !== NodeStatus_State.READY &&
+        status.state !== NodeStatus_State.DOWN,
     );
   const isLocked = volumesToMove(view, nodeId).some(
     (name) => locks.has(name) || view.homes.get(name)?.hold,
