@@ -24,6 +24,7 @@ async function deploy(cluster: Cluster): Promise<(on: Daemon, script: string) =>
   const sh = ({ host }: Daemon, script: string): Promise<string> =>
     host.exec(["sh", "-ec", `cd "$0"; ${script}`, root]);
   await sh(h2, FILES);
+  const image = (await h1.must("image", "push", IMAGE)).split("\n").at(-1)!;
   const paths = Object.entries(PATHS).map(([name, path]) => [name, join(root, path)] as const);
   await h1.must(
     "node",
@@ -42,7 +43,7 @@ async function deploy(cluster: Cluster): Promise<(on: Daemon, script: string) =>
     ],
     `--container-label=skein.directories=${JSON.stringify(Object.fromEntries(paths))}`,
     ...paths.map(([name, path]) => `--mount=type=bind,src=${path},dst=/${name}`),
-    ...[IMAGE, "sleep", "1000"],
+    ...[image, "sleep", "1000"],
   );
   return sh;
 }
@@ -50,10 +51,7 @@ async function deploy(cluster: Cluster): Promise<(on: Daemon, script: string) =>
 rigTest(
   "directories: they move, are exported and imported, and no file of the user is lost",
   async (t) => {
-    await using cluster = await Cluster.up(
-      { hosts: [{ engine: "newer" }, {}] },
-      { managers: 1, nodes: 2 },
-    );
+    await using cluster = await Cluster.up({ hosts: 2 }, { managers: 1, nodes: 2 });
     const [h1, h2] = [cluster.daemon(1), cluster.daemon(2)];
     const sh = await deploy(cluster);
     const files = await sh(h2, DESCRIBE);
