@@ -40,8 +40,12 @@ export interface WaitOptions {
   readonly stalls?: StallDetector;
   /** Monotonic time from which `timeout` counts. Defaults to the start of the wait. */
   readonly startMs?: number;
-  /** The service, if the command did not change it. It then needs no monitor period. */
+  /** The service, if the command did not change it. */
   readonly unchanged?: Service | undefined;
+  /** Skips the monitor period. Defaults to true for an unchanged service. */
+  readonly isStable?: boolean;
+  /** Replaces the requests of each poll. */
+  readonly observe?: () => Promise<Observation>;
   /** Receives every observation first. Returns true to end the wait. */
   readonly isDone?: (observation: Observation) => boolean;
 }
@@ -102,7 +106,9 @@ class ServiceWatcher {
   async poll(): Promise<boolean> {
     if (this.#context.interrupt.aborted) throw new OperationalError("cancelled", "Interrupted");
     this.#checkTimeout();
-    const observation = await this.#tolerate(observe(this.#context.client, this.#reference));
+    const observation = await this.#tolerate(
+      this.#options.observe?.() ?? observe(this.#context.client, this.#reference),
+    );
     if (observation === undefined) return false;
     const { service, assessment } = observation;
     this.#last = assessment;
@@ -161,7 +167,8 @@ class ServiceWatcher {
     }
     this.#hasConverged = true;
     this.#convergedMs ??= nowMs;
-    const leftMs = this.#options.unchanged ? 0 : this.#convergedMs + monitorMs(service) - nowMs;
+    const { unchanged, isStable = unchanged !== undefined } = this.#options;
+    const leftMs = isStable ? 0 : this.#convergedMs + monitorMs(service) - nowMs;
     if (leftMs > 0) {
       const seconds = Math.ceil(Math.round(leftMs) / 1000);
       const verify = `Waiting ${seconds} seconds to verify that tasks are stable...`;
@@ -209,7 +216,15 @@ export async function observe(client: EngineClient, reference: string): Promise<
   ]);
   const tasks = await client.get<Task[]>("/tasks", { filters });
   const nodes = await client.get<Node[]>("/nodes");
-  const assessment = assess(service, tasks, nodes);
+  return withPulls(client, { service, tasks, assessment: assess(service, tasks, nodes) }, nodes);
+}
+
+/** Makes a request only while an update is between batches. */
+export async function withPulls(
+  client: EngineClient,
+  { service, tasks, assessment }: Observation,
+  nodes: readonly Node[],
+): Promise<Observation> {
   const isUpdating = ["updating", "rollback_started"].includes(service.UpdateStatus?.State ?? "");
   if (!isUpdating || assessment.converged || assessment.slots.length > assessment.done)
     return { service, tasks, assessment };

@@ -1,47 +1,90 @@
-import type { CommandContext } from "../../cli/command.ts";
-import { dependenciesOf, withDependencies, type Services } from "../../compose/core/up/order.ts";
-import { observe } from "../../cli/progress/wait.ts";
-import type { CheckedStack } from "../../compose/cli/stack/check-stack.ts";
+import { createHash } from "node:crypto";
+import { stringifyJson } from "../../base/json.ts";
+import type { Service } from "../../cli/engine-api/service.ts";
+import type { Observation } from "../../cli/progress/stall-detector.ts";
+import type { ServiceChange } from "../../compose/cli/stack/service-change.ts";
+import { isJobService } from "../../compose/cli/up/project-services.ts";
+import { hasExited, needsRetry } from "../../compose/cli/up/service-state.ts";
 import {
-  planService,
-  type ServiceChange,
-  type SpecInputs,
-} from "../../compose/cli/stack/service-change.ts";
-import { resolutionOf, type RolloutOptions } from "../../compose/cli/up/rollout.ts";
-import { forced, needsRestart } from "../../compose/cli/up/start-service.ts";
+  planRollout,
+  type Decision,
+  type RolloutPlan,
+  type ServiceFacts,
+} from "../../compose/core/up/plan-rollout.ts";
+import type { ProjectState } from "../../model/generated/types.ts";
+import { LABELS } from "../../model/labels/table.ts";
 import type { OrderedChange } from "./plan-stack.ts";
 
-/** Returns the requests that `rollOut` would send, with dependencies first. */
-export async function projectChanges(
-  context: CommandContext,
-  { removed, ...inputs }: SpecInputs & Pick<CheckedStack, "removed">,
-  services: Services,
-  { recreated, pull }: RolloutOptions,
-): Promise<readonly OrderedChange[]> {
-  const nameOf = (key: string): string => `${inputs.stackContext.stack}_${key}`;
-  const changes = new Map<string, ServiceChange | undefined>();
-  const visit = async (key: string): Promise<void> => {
-    if (changes.has(key)) return;
-    let force = recreated.has(key);
-    for (const [other, { restart }] of dependenciesOf(services, key)) {
-      await visit(other);
-      force ||= restart && changes.get(other) !== undefined;
-    }
-    const name = nameOf(key);
-    const current = inputs.existing.find(
-      (each) => each.Spec.Name === name && !removed.includes(each),
-    );
-    const policy = services.get(key)?.pull_policy;
-    // No registry has an image that is yet to be pushed.
-    const resolveImage = policy === "never" ? policy : resolutionOf(pull ?? policy);
-    const change = await planService(context, inputs, key, { current, resolveImage });
-    if (current && needsRestart(change, await observe(context.client, name), force))
-      changes.set(key, forced(change));
-    else changes.set(key, change.isSame ? undefined : change);
-  };
-  for (const key of services.keys()) await visit(key);
-  return [...changes].flatMap(([key, change]) => {
-    const dependencies = [...withDependencies(services, [key])].filter((other) => other !== key);
-    return change ? { ...change, dependsOn: dependencies.map(nameOf) } : [];
+/** A service as the files or a release define it. */
+export interface WantedService extends Pick<ServiceFacts, "key" | "dependencies" | "isRecreated"> {
+  readonly change: ServiceChange;
+}
+
+interface ComparedService extends WantedService, ServiceFacts {
+  readonly name: string;
+  readonly before: Observation | undefined;
+}
+
+export type Step = ComparedService & Decision;
+
+export interface ProjectPlan extends RolloutPlan<ComparedService> {
+  readonly observed: ReadonlyMap<string, Observation>;
+}
+
+/** Returns the plan that `--plan` prints, and that `up` and `rollback` execute. Makes no request. */
+export function planProject(
+  wanted: readonly WantedService[],
+  record: ProjectState | undefined,
+  observed: ReadonlyMap<string, Observation>,
+): ProjectPlan {
+  const compared = wanted.map((each) => compare(each, observed));
+  const plan = planRollout(compared, record?.pending ?? []);
+  const steps = plan.steps.map((step) => {
+    if (step.force) return { ...step, change: forced(step.change) };
+    // An older manager would run the job for its new credentials.
+    const keepsLogin = !record && step.action === "keep" && step.kind === "job";
+    return keepsLogin ? { ...step, change: { ...step.change, headers: {} } } : step;
   });
+  return { ...plan, steps, observed };
+}
+
+/** Returns the plan's requests, with dependencies first. */
+export function projectChanges({ steps }: ProjectPlan): readonly OrderedChange[] {
+  return steps.flatMap(({ action, change, after }) => {
+    const dependsOn = steps.flatMap(({ key, name }) => (after.has(key) ? name : []));
+    return action === "keep" ? [] : { ...change, dependsOn };
+  });
+}
+
+function compare(wanted: WantedService, all: ReadonlyMap<string, Observation>): ComparedService {
+  const { spec, current, isSame } = wanted.change;
+  const name = spec.Name ?? "";
+  const before = current && all.get(name);
+  const jobKind = LABELS.schedule.isSet(spec.Labels) ? "scheduled" : "job";
+  const kind = isJobService({ Spec: spec }) ? jobKind : "server";
+  const stateOf = (observation: Observation): ServiceFacts["state"] => {
+    if (!isSame) return "different";
+    if (kind === "scheduled" || !needsRetry(observation)) return "same";
+    return hasExited(observation) ? "exited" : "failed";
+  };
+  const hash = createHash("sha256").update(stringifyJson([current?.Version ?? {}, spec]));
+  return {
+    ...wanted,
+    name,
+    before,
+    kind,
+    state: before ? stateOf(before) : "absent",
+    generation: current ? generationOf(current) : "",
+    fingerprint: hash.digest("base64url"),
+  };
+}
+
+function generationOf({ ID: id, JobStatus: job, Spec: spec }: Service): string {
+  return `${id}.${job?.JobIteration?.Index ?? 0}.${spec.TaskTemplate.ForceUpdate ?? 0}`;
+}
+
+export function forced(change: ServiceChange): ServiceChange {
+  const { TaskTemplate: task } = change.spec;
+  const ForceUpdate = Number(task.ForceUpdate ?? 0) + 1;
+  return { ...change, spec: { ...change.spec, TaskTemplate: { ...task, ForceUpdate } } };
 }

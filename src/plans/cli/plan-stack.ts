@@ -20,6 +20,8 @@ export interface StackPlanOptions {
   /** Returns the requests that the deployment would send for its services, in order. */
   readonly changesOf: (inputs: SpecInputs) => Promise<readonly OrderedChange[]>;
   readonly prune: boolean;
+  /** True if a change displaces the oldest release of a project. */
+  readonly isRelease?: boolean;
   readonly nodes?: readonly PlannedNode[];
   readonly objects?: readonly ObjectChange[];
 }
@@ -28,7 +30,7 @@ export interface StackPlanOptions {
 export async function planStack(
   context: CommandContext,
   checked: CheckedStack,
-  { changesOf, prune, nodes = [], objects = [] }: StackPlanOptions,
+  { changesOf, prune, isRelease = false, nodes = [], objects = [] }: StackPlanOptions,
 ): Promise<void> {
   const { client } = context;
   const { created, stackContext } = await plannedObjects(client, checked.planned, checked.data);
@@ -42,6 +44,7 @@ export async function planStack(
   const updatedIds = changes.flatMap(({ current, spec }) =>
     deepEqual(spec, current?.Spec) ? [] : current?.ID,
   );
+  if (isRelease && changes.some(({ isSame }) => !isSame)) updatedIds.push("");
   const lasting = (await listDataUses(client))
     .filter((use) => !checked.removed.some(({ ID: id }) => id === use.ServiceID))
     .filter((use) => !(use.EndsWithUpdate === true && updatedIds.includes(use.ServiceID)));

@@ -9,7 +9,7 @@ export function composeNameOf(stack: string, { Spec: spec }: Service): string {
   return serviceKeyOf(stack, spec.Name ?? "", spec.Labels);
 }
 
-export function isJobService({ Spec: { Mode: mode } }: Service): boolean {
+export function isJobService({ Spec: { Mode: mode } }: Pick<Service, "Spec">): boolean {
   return (mode?.ReplicatedJob ?? mode?.GlobalJob) !== undefined;
 }
 

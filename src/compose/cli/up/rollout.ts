@@ -1,120 +1,108 @@
-import { must } from "../../../base/assert.ts";
 import { messageOf } from "../../../base/errors.ts";
-import { Condition } from "../../../system/async/condition.ts";
-import { runConcurrently } from "../../../system/async/run-concurrently.ts";
+import { servicePath } from "../../../cli/client/services.ts";
 import type { CommandContext } from "../../../cli/command.ts";
-import type { Dependency } from "../../core/project/depends-on.ts";
-import { dependenciesOf, dependenciesOn, type Services } from "../../core/up/order.ts";
+import { canaryOf } from "../../../cli/engine-api/service.ts";
 import { EXIT, ExitError } from "../../../cli/exit.ts";
 import { STACK_STALL_MS, StallDetector } from "../../../cli/progress/stall-detector.ts";
-import type { ResolveImage } from "../stack/service-change.ts";
-import type { PreparedStack } from "../stack/stack-objects.ts";
-import { describeProgress, startTracker } from "./service-state.ts";
-import { deployService } from "./start-service.ts";
+import type { Step } from "../../../plans/cli/plan-project.ts";
+import type { HeldProject } from "../../../projects/cli/held-project.ts";
+import { Condition } from "../../../system/async/condition.ts";
+import { runConcurrently } from "../../../system/async/run-concurrently.ts";
+import type { Requirement } from "../../core/up/plan-rollout.ts";
+import { describeProgress, isUnstable, startTracker } from "./service-state.ts";
+import type { StackObserver } from "./stack-observer.ts";
+import { applyStep } from "./start-service.ts";
 import { EXITED, waitUntilReady } from "./wait-ready.ts";
 
 export interface RolloutOptions {
-  /** Services whose tasks are replaced even if they are unchanged. */
-  readonly recreated: ReadonlySet<string>;
-  /** Overrides each service's `pull_policy`. */
-  readonly pull: string | undefined;
-  readonly withRegistryAuth: boolean;
+  readonly observer: StackObserver;
+  readonly held: HeldProject;
   /** For the whole rollout, in nanoseconds. If undefined, the wait ends when a service stalls. */
   readonly timeout: number | undefined;
+  /** Promote each canary once it is ready, as a rollback does. */
+  readonly promotes: boolean;
 }
 
-interface Progress {
-  stage: "waiting" | "deployed" | "started" | "ready" | "failed";
-  isChanged: boolean;
-  /** Each line is printed once, so that a crash loop does not flood the output. */
-  readonly printed: Set<string>;
-}
+/** A service is "trying" until its canary awaits promotion. Its dependents are then "deferred". */
+type Stage = "deployed" | "trying" | "started" | "ready" | "failed" | "canary" | "deferred";
+
+const VERBS = { create: "creating", update: "updating", restart: "restarting" } as const;
 
 /**
- * Deploys each service as soon as its dependencies allow it, and waits until all are ready. The
- * first failure stops the rollout, unless the service is only an optional dependency.
+ * Executes each step as soon as its dependencies allow it, and waits until all are ready. The first
+ * failure stops the rollout, unless the service is only an optional dependency. Returns the services
+ * that wait for a promotion.
  */
 export function rollOut(
   context: CommandContext,
-  prepared: PreparedStack,
-  services: Services,
+  steps: readonly Step[],
   options: RolloutOptions,
-): Promise<void> {
-  return new Rollout(context, prepared, services, options).run();
-}
-
-/** Only a tag that is looked up again can change the image. Every `up` counts as due for a periodic policy. */
-export function resolutionOf(pullPolicy = "missing"): ResolveImage {
-  return /^(always|daily|weekly|every_)/.test(pullPolicy) ? "always" : "changed";
+): Promise<ReadonlySet<string>> {
+  return new Rollout(context, steps, options).run();
 }
 
 class Rollout {
   readonly #context: CommandContext;
-  readonly #prepared: PreparedStack;
-  readonly #services: Services;
+  readonly #steps: readonly Step[];
   readonly #options: RolloutOptions;
-  readonly #progress = new Map<string, Progress>();
+  /** A service that still waits for its dependencies has no entry. */
+  readonly #stages = new Map<string, Stage>();
+  /** Each line is printed once, so that a crash loop does not flood the output. */
+  readonly #printed = new Set<string>();
   readonly #condition = new Condition();
   readonly #stalls = new StallDetector(STACK_STALL_MS);
   readonly #failures: unknown[] = [];
   readonly #startMs: number;
   readonly #width: number;
 
-  constructor(
-    context: CommandContext,
-    prepared: PreparedStack,
-    services: Services,
-    options: RolloutOptions,
-  ) {
+  constructor(context: CommandContext, steps: readonly Step[], options: RolloutOptions) {
     this.#context = context;
-    this.#prepared = prepared;
-    this.#services = services;
+    this.#steps = steps;
     this.#options = options;
     this.#startMs = context.clock.monotonicMs();
-    this.#width = Math.max(...[...services.keys()].map((key) => key.length));
-    for (const key of services.keys()) {
-      this.#progress.set(key, { stage: "waiting", isChanged: false, printed: new Set() });
-    }
+    this.#width = Math.max(...steps.map(({ key }) => key.length));
   }
 
-  async run(): Promise<void> {
-    const { interrupt, program } = this.#context;
-    const work = [...this.#services.keys()].map(
-      (key) => (signal: AbortSignal) => this.#runService(key, signal),
-    );
+  async run(): Promise<ReadonlySet<string>> {
+    const { interrupt, program, stderr } = this.#context;
+    const work = this.#steps.map((step) => (signal: AbortSignal) => this.#runStep(step, signal));
     await runConcurrently(interrupt, work).catch((error: unknown) => this.#failures.push(error));
-    const [cause] = this.#failures;
-    if (cause === undefined) return;
-    const waiting = [...this.#progress].flatMap(([key, { stage }]) =>
-      stage === "waiting" ? key : [],
-    );
+    const waiting = this.#keysAt(undefined, "deferred");
     const skipped = waiting.length > 0 ? [`Not deployed: ${waiting.join(", ")}`] : [];
-    if (!interrupt.aborted) {
-      throw new ExitError([...this.#failures.map(messageOf), ...skipped].join("\n"), EXIT.failed, {
-        cause,
-      });
+    const again = `'${program} ${this.#options.promotes ? "compose rollback" : "up"}' again to finish.`;
+    const [cause] = this.#failures;
+    if (cause === undefined) {
+      const unfinished = new Set(this.#keysAt("canary", "deferred"));
+      if (unfinished.size > 0)
+        stderr.write([...skipped, `After the promotion, run ${again}\n`].join("\n"));
+      return unfinished;
     }
-    const advice = `Started updates continue in the background. Run '${program} up' again to finish.`;
-    throw new ExitError([...skipped, advice].join("\n"), EXIT.interrupted, { cause });
+    const [lines, code] = interrupt.aborted
+      ? [[...skipped, `Started updates continue in the background. Run ${again}`], EXIT.interrupted]
+      : [[...this.#failures.map(messageOf), ...skipped], EXIT.failed];
+    throw new ExitError(lines.join("\n"), code, { cause });
   }
 
-  async #runService(key: string, signal: AbortSignal): Promise<void> {
-    const dependencies = [...dependenciesOf(this.#services, key)];
+  async #runStep(step: Step, signal: AbortSignal): Promise<void> {
+    const { key, action, dependencies, after } = step;
     const unmet = (): string[] =>
-      dependencies.flatMap(([other, each]) => (this.#isMet(other, each) ? [] : other));
+      [...dependencies].flatMap(([other, each]) => (this.#isMet(other, each) ? [] : other));
     if (unmet().length > 0) this.#say(key, `waiting for ${unmet().join(", ")}`);
     await this.#condition.until(() => unmet().length === 0, signal);
-    const restarts = dependencies.some(
-      ([other, { restart }]) => restart && this.#of(other).isChanged,
-    );
+    const canaries = this.#keysAt("canary").filter((other) => after.has(other));
+    if (canaries.length > 0 && action !== "keep") {
+      this.#say(key, `waiting for the promotion of ${canaries.join(", ")}`);
+      this.#advance(key, "deferred");
+      return;
+    }
     try {
-      await this.#deploy(key, restarts, { ...this.#context, interrupt: signal });
+      await this.#deploy(step, { ...this.#context, interrupt: signal });
     } catch (error) {
       if (signal.aborted) throw error;
       this.#say(key, "failed");
-      const dependents = dependenciesOn(this.#services, key);
+      const dependents = this.#requirementsOn(key);
       if (dependents.length === 0 || dependents.some(({ required }) => required)) {
-        this.#of(key).stage = "deployed";
+        this.#stages.set(key, "deployed");
         throw error;
       }
       this.#failures.push(error);
@@ -122,34 +110,55 @@ class Rollout {
     }
   }
 
-  async #deploy(key: string, restarts: boolean, context: CommandContext): Promise<void> {
-    const { recreated, timeout, pull, withRegistryAuth } = this.#options;
-    const resolveImage = resolutionOf(pull ?? this.#services.get(key)?.pull_policy);
-    const say = (text: string): void => this.#say(key, text);
-    const force = recreated.has(key) || restarts;
-    const unchanged = await deployService(context, this.#prepared, {
-      key,
-      force,
-      resolveImage,
-      withRegistryAuth,
-      say,
-    });
-    this.#of(key).isChanged = unchanged === undefined;
+  async #deploy(step: Step, context: CommandContext): Promise<void> {
+    const { observer, held, promotes } = this.#options;
+    const { key, name, action } = step;
+    if (action !== "keep") this.#say(key, VERBS[action]);
+    await held.confirm();
+    await applyStep(context, observer, step);
     this.#advance(key, "deployed");
-    const name = `${this.#prepared.stackContext.stack}_${key}`;
+    let state = await this.#wait(step, context);
+    if (promotes && this.#stages.get(key) === "trying") {
+      await context.client.post(`${servicePath(name)}/promote`, {});
+      observer.changed(name);
+      state = await this.#wait(step, context);
+    }
+    const dependents = this.#requirementsOn(key);
+    if (state === EXITED && dependents.some((each) => each.condition === "service_healthy")) {
+      throw new ExitError(
+        `service ${name} ${EXITED}, but others wait for it to be healthy: ` +
+          "keep it running, or use condition: service_completed_successfully",
+      );
+    }
+    this.#say(key, action === "keep" ? `${state}, unchanged` : state);
+    this.#advance(key, this.#stages.get(key) === "trying" ? "canary" : "ready");
+  }
+
+  #wait(step: Step, context: CommandContext): Promise<string> {
+    const { key, name, action, before } = step;
+    const unchanged = action === "keep" ? before : undefined;
     const hasStarted = startTracker();
-    const state = await waitUntilReady(context, name, {
-      timeout,
-      unchanged,
+    return waitUntilReady(context, name, {
+      timeout: this.#options.timeout,
+      unchanged: unchanged?.service,
+      isStable: !!unchanged && !step.isUnverified && !isUnstable(unchanged, context.clock.wallMs()),
       startMs: this.#startMs,
       stalls: this.#stalls,
+      observe: () => this.#options.observer.next(name),
       mayRecover: () =>
-        [...this.#progress].some(([other, { isChanged }]) => other !== key && isChanged),
+        this.#steps.some(
+          (each) => each !== step && each.action !== "keep" && this.#stages.has(each.key),
+        ),
       onProgress: (observation) => {
         const { converged } = observation.assessment;
         const text = unchanged && converged ? undefined : describeProgress(observation);
-        if (text !== undefined) say(text);
-        if (converged) this.#advance(key, "ready");
+        if (text !== undefined) this.#say(key, text);
+        const status = observation.service.UpdateStatus;
+        // The old tasks of a service that rolls back must not admit its dependents.
+        if (!unchanged && status?.State?.startsWith("rollback") === true)
+          this.#advance(key, "deployed");
+        else if (canaryOf(status) !== undefined) this.#advance(key, "trying");
+        else if (converged) this.#advance(key, "ready");
         else
           this.#advance(
             key,
@@ -157,35 +166,31 @@ class Rollout {
           );
       },
     });
-    const dependents = dependenciesOn(this.#services, key);
-    if (state === EXITED && dependents.some((each) => each.condition === "service_healthy")) {
-      throw new ExitError(
-        `service ${name} ${EXITED}, but others wait for it to be healthy: ` +
-          "keep it running, or use condition: service_completed_successfully",
-      );
-    }
-    say(unchanged ? `${state}, unchanged` : state);
-    this.#advance(key, "ready");
   }
 
-  #isMet(key: string, { condition }: Dependency): boolean {
-    const { stage } = this.#of(key);
+  #isMet(key: string, { condition }: Requirement): boolean {
+    const stage = this.#stages.get(key);
     if (stage === "started") return condition === "service_started";
-    return stage === "ready" || stage === "failed";
+    return stage !== undefined && stage !== "deployed" && stage !== "trying";
   }
 
-  #advance(key: string, stage: Progress["stage"]): void {
-    this.#of(key).stage = stage;
+  #requirementsOn(key: string): readonly Requirement[] {
+    return this.#steps.flatMap(({ dependencies }) => dependencies.get(key) ?? []);
+  }
+
+  #keysAt(...stages: readonly (Stage | undefined)[]): readonly string[] {
+    return this.#steps.flatMap(({ key }) => (stages.includes(this.#stages.get(key)) ? key : []));
+  }
+
+  #advance(key: string, stage: Stage): void {
+    if (this.#stages.get(key) === stage) return;
+    this.#stages.set(key, stage);
     this.#condition.changed();
   }
 
   #say(key: string, text: string): void {
-    const { printed } = this.#of(key);
-    if (!printed.has(text)) this.#context.stdout.write(`${key.padEnd(this.#width)}  ${text}\n`);
-    printed.add(text);
-  }
-
-  #of(key: string): Progress {
-    return must(this.#progress.get(key), "every service has a progress");
+    const line = `${key.padEnd(this.#width)}  ${text}\n`;
+    if (!this.#printed.has(line)) this.#context.stdout.write(line);
+    this.#printed.add(line);
   }
 }

@@ -1,10 +1,12 @@
 import { canaryOf, type Service } from "../../../cli/engine-api/service.ts";
 import { describeDownNodes } from "../../../cli/progress/assess.ts";
 import type { Observation } from "../../../cli/progress/stall-detector.ts";
-import { isCurrent } from "../../../cli/progress/task-failure.ts";
+import { hasFailed, isCurrent, lastFailure } from "../../../cli/progress/task-failure.ts";
 
 /** How long dependents with `service_started` wait for the health of a started container. */
 const HEALTH_GRACE_MS = 10_000;
+/** After a crash, an unchanged service is monitored like a changed one for this long. */
+const RECENT_CRASH_MS = 60_000;
 
 /**
  * Returns a function that tells if the condition `service_started` is met. A name resolves only once
@@ -44,6 +46,23 @@ export function needsRetry({ service, tasks, assessment }: Observation): boolean
   if (isJob) return state === "paused" || (live === 0 && tasks.length > done);
   return (
     state.endsWith("paused") || (!alwaysRestarts(service) && tasks.length > live && live < wanted)
+  );
+}
+
+/** True if a running task would not show that the service works: it may be between two crashes. */
+export function isUnstable({ tasks, assessment }: Observation, wallMs: number): boolean {
+  const crashedMs = Date.parse(lastFailure(tasks)?.Status.Timestamp ?? "");
+  return !assessment.converged || wallMs - crashedMs < RECENT_CRASH_MS;
+}
+
+/** True if all tasks have failed and are not replaced. The leader stops and replaces one atomically. */
+export function isGivenUp({ service, tasks, assessment }: Observation): boolean {
+  const state = service.UpdateStatus?.State ?? "completed";
+  if (assessment.isJob || assessment.converged || alwaysRestarts(service)) return false;
+  return (
+    state === "completed" &&
+    tasks.length > 0 &&
+    tasks.every((task) => hasFailed(task) && task.DesiredState === "shutdown")
   );
 }
 

@@ -1,77 +1,74 @@
-import { ignoreNotFound } from "../../../base/errors.ts";
-import type { CommandContext } from "../../../cli/command.ts";
+import { reasonOf } from "../../../base/errors.ts";
+import { servicePath } from "../../../cli/client/services.ts";
+import { refuse, type CommandContext } from "../../../cli/command.ts";
 import type { Service } from "../../../cli/engine-api/service.ts";
+import { isScheduled } from "../../../cli/progress/assess.ts";
+import { poll } from "../../../cli/progress/poll.ts";
 import type { Observation } from "../../../cli/progress/stall-detector.ts";
 import { isCurrent } from "../../../cli/progress/task-failure.ts";
-import { observe } from "../../../cli/progress/wait.ts";
-import {
-  applyChange,
-  planService,
-  type ResolveImage,
-  type ServiceChange,
-} from "../stack/service-change.ts";
-import type { PreparedStack } from "../stack/stack-objects.ts";
+import type { Step } from "../../../plans/cli/plan-project.ts";
 import { removeServices } from "../stack/remove-stack.ts";
-import { isJobService } from "./project-services.ts";
-import { needsRetry } from "./service-state.ts";
-import { isScheduled } from "../../../cli/progress/assess.ts";
+import { applyChange, sendLogin } from "../stack/service-change.ts";
+import type { StackObserver } from "./stack-observer.ts";
 
-export interface DeployRequest {
-  readonly key: string;
-  /** Replace the tasks even if the spec is unchanged. */
-  readonly force: boolean;
-  readonly resolveImage: ResolveImage;
-  readonly withRegistryAuth: boolean;
-  readonly say: (text: string) => void;
-}
+const POLL_MS = 200;
+const MAX_CONFLICTS = 5;
 
-/** Creates, updates or restarts one service. Returns it if it was left as it is. */
-export async function deployService(
+/** Sends the request of one step. An unchanged service gets only new registry credentials. */
+export async function applyStep(
   context: CommandContext,
-  prepared: PreparedStack,
-  { key, force, resolveImage, withRegistryAuth, say }: DeployRequest,
-): Promise<Service | undefined> {
-  const { client } = context;
-  const { stack } = prepared.stackContext;
-  const isKnown = prepared.existing.some(({ Spec: spec }) => spec.Name === `${stack}_${key}`);
-  // The service may have changed while it waited for its dependencies.
-  const before = isKnown
-    ? await observe(client, `${stack}_${key}`).catch(ignoreNotFound)
-    : undefined;
-  const change = await planService(context, prepared, key, {
-    current: before?.service,
-    resolveImage,
-  });
-  if (!before) {
-    say("creating");
-    await applyChange(context, change);
-    return undefined;
+  observer: StackObserver,
+  { name, kind, action, change, before }: Step,
+): Promise<void> {
+  let { current } = change;
+  if (action !== "keep" && kind === "job" && before?.tasks.some(isCurrent) === true) {
+    // A job that is pending or between attempts. After an update, its two runs could overlap.
+    if ((await observer.all()).get(name)?.tasks.some(isCurrent) === true) {
+      await removeServices(context, observer.stack, [before.service]);
+      current = undefined;
+    }
   }
-  const { service } = before;
-  // An update does not disturb or start the run of a scheduled job.
-  const runsOnUpdate = isJobService(service) && !isScheduled({ ...service, Spec: change.spec });
-  const restarts = needsRestart(change, before, force);
-  if (change.isSame && !restarts) {
-    // Any update would run a job again.
-    if (withRegistryAuth && !runsOnUpdate) await applyChange(context, change);
-    return service;
+  for (let count = 0; ; count++) {
+    try {
+      await (action === "keep" ? sendLogin : applyChange)(context, { ...change, current });
+      break;
+    } catch (error) {
+      // The leader writes to a service too, for example when an earlier update completes.
+      if (reasonOf(error) !== "outdated" || count === MAX_CONFLICTS) throw error;
+      current = await context.client.get<Service>(servicePath(name));
+    }
   }
-  say(change.isSame ? "restarting" : "updating");
-  if (runsOnUpdate && before.tasks.some(isCurrent)) {
-    // An update would start the next run while this one is still stopping.
-    await removeServices(context, stack, [service]);
-    await applyChange(context, { ...change, current: undefined });
-  } else await applyChange(context, restarts ? forced(change) : change);
-  return undefined;
+  if (action !== "keep") observer.changed(name);
 }
 
-/** True if the tasks are replaced whatever the spec. A scheduled job waits for its next run. */
-export function needsRestart(change: ServiceChange, before: Observation, force: boolean): boolean {
-  return !isScheduled(before.service) && (force || (change.isSame && needsRetry(before)));
+/** Waits for the current attempt of each job among `services`, so that no migration ends halfway. */
+export async function waitForJobs(
+  context: CommandContext,
+  observer: StackObserver,
+  services: readonly Observation[],
+  deadlineMs: number,
+): Promise<void> {
+  const { stderr, program, clock } = context;
+  const jobs = services.filter((each) => runningTaskIds(each).length > 0);
+  if (jobs.length === 0) return;
+  const ids = new Set(jobs.flatMap(runningTaskIds));
+  const names = jobs.map(({ service }) => service.Spec.Name).join(" ");
+  stderr.write(
+    `Waiting for the running job ${names}. If it hangs, end it with '${program} service rm ${names}'\n`,
+  );
+  const options = { intervalMs: POLL_MS, interrupted: "No service was changed." };
+  const hasEnded = (all: ReadonlyMap<string, Observation>): boolean => {
+    if (![...all.values()].flatMap(runningTaskIds).some((id) => ids.has(id))) return true;
+    if (clock.monotonicMs() < deadlineMs) return false;
+    return refuse(`job ${names} is still running: try again later. ${options.interrupted}`);
+  };
+  await poll(context, options, () => observer.all(), hasEnded);
 }
 
-export function forced(change: ServiceChange): ServiceChange {
-  const { TaskTemplate: task } = change.spec;
-  const ForceUpdate = Number(task.ForceUpdate ?? 0) + 1;
-  return { ...change, spec: { ...change.spec, TaskTemplate: { ...task, ForceUpdate } } };
+/** Includes tasks that are about to start, but not those on a node that is down. */
+function runningTaskIds({ service, tasks, assessment }: Observation): readonly string[] {
+  if (!assessment.isJob || isScheduled(service)) return [];
+  const lost = new Set(assessment.lost?.map(({ id }) => id));
+  const placed = tasks.filter((task) => isCurrent(task) && task.NodeID !== undefined);
+  return placed.map(({ ID: id }) => id).filter((id) => !lost.has(id));
 }

@@ -13,7 +13,6 @@ import type { Project } from "../files/read-project.ts";
 import { withSeccompProfiles } from "../files/seccomp-profiles.ts";
 import { checkExisting } from "./check-existing.ts";
 import { checkOrphans, checkOtherStacks, checkUnpulled } from "./check-orphans.ts";
-import { removeServices } from "../stack/remove-stack.ts";
 import { checkComposeContainers, removeComposeNetworks } from "./docker-compose.ts";
 import { readVolumeState, volumesToRecord } from "./recorded-volumes.ts";
 import { listStackObjects } from "../stack/stack-labels.ts";
@@ -25,7 +24,7 @@ import {
   removeVolumes,
   existingVolumes,
 } from "./project-volumes.ts";
-import { rollOut, type RolloutOptions } from "./rollout.ts";
+import { executeUp, planUp, type UpRequest } from "./plan-up.ts";
 import { colocateVolumeUsers } from "./shared-volumes.ts";
 import { removalOf } from "../../../plans/cli/plan-removal.ts";
 import { planStack } from "../../../plans/cli/plan-stack.ts";
@@ -36,7 +35,10 @@ import { withProject } from "../../../projects/cli/project-lock.ts";
 const NO_RECORD =
   "The managers keep no record of projects, so this deployment has no lock and no history: upgrade them\n";
 
-export interface UpOptions extends Omit<RolloutOptions, "recreated"> {
+export interface UpOptions extends Pick<UpRequest, "timeout"> {
+  /** Overrides each service's `pull_policy`. */
+  readonly pull: string | undefined;
+  readonly withRegistryAuth: boolean;
   /** Names of the services to deploy. Empty for all. */
   readonly services: readonly string[];
   readonly forceRecreate: boolean;
@@ -87,7 +89,6 @@ async function deployProject(
 
   const deployed = withSteps(project, selected);
   const named = withSteps(project, targets);
-  const rollout = { ...options, recreated: new Set(options.forceRecreate ? named.keys() : []) };
   const renewed = anonymousVolumesOf(withSteps(project, renewing));
   const isReplaced = (service: Service): boolean => {
     const key = composeNameOf(written.name, service);
@@ -109,23 +110,25 @@ async function deployProject(
     if (user !== undefined)
       refuse(`-V cannot renew volume ${volume.Name}: remove it from service ${user} first`);
   }
+  const recreated = new Set(options.forceRecreate ? named.keys() : []);
+  const request = { ...options, held, project, deployed, recreated, removed: checked.removed };
   if (options.plan === true) {
     return planStack(context, checked, {
-      changesOf: (inputs) => projectChanges(context, { ...checked, ...inputs }, deployed, rollout),
+      changesOf: async (inputs) => projectChanges(await planUp(context, inputs, request)),
+      isRelease: true,
       prune: options.removeOrphans,
       nodes: await paths.nodeChanges(),
       objects: volumes.map(({ Name: name }) => removalOf("volume", name)),
     });
   }
+  await held.confirm();
   await recordData(context, held, withServices(project, deployed), { ...images, existing });
   await paths.apply();
   await removeComposeNetworks(context, checked.planned);
-  // A successor on another node would not wait for these tasks to leave shared storage.
-  // A timeout here would leave the services removed.
-  await removeServices(context, written.name, checked.removed);
   const prepared = await prepareStack(context, { ...checked, removed: [] });
-  await removeVolumes(context, await existingVolumes(context, renewed));
-  await rollOut(context, prepared, deployed, rollout);
+  await executeUp(context, prepared, request, async () =>
+    removeVolumes(context, await existingVolumes(context, renewed)),
+  );
   await removeOldVersions(context, prepared, options.removeOrphans);
 }
 

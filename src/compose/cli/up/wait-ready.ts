@@ -6,7 +6,7 @@ import type { Observation } from "../../../cli/progress/stall-detector.ts";
 import { describeCauses, hasFailed } from "../../../cli/progress/task-failure.ts";
 import { waitForService, type WaitOptions } from "../../../cli/progress/wait.ts";
 import { warnOfImageVolumes } from "./project-volumes.ts";
-import { hasExited } from "./service-state.ts";
+import { hasExited, isGivenUp } from "./service-state.ts";
 import { canaryOf } from "../../../cli/engine-api/service.ts";
 import { failureIn } from "../../../model/status/stored-texts.ts";
 
@@ -41,8 +41,10 @@ export async function waitUntilReady(
     failures.record(observation);
     const { service, tasks, assessment } = observation;
     const isPaused = service.UpdateStatus?.State === "paused";
-    if ((assessment.isJob && isPaused) || failures.isHopeless(observation, options.mayRecover())) {
-      const headline = assessment.isJob ? `job ${name} failed` : `service ${name} keeps failing`;
+    const hasEnded = assessment.isJob ? isPaused : isGivenUp(observation);
+    if (hasEnded || failures.isHopeless(observation, options.mayRecover())) {
+      const outcome = hasEnded ? "failed, and is not restarted" : "keeps failing";
+      const headline = assessment.isJob ? `job ${name} failed` : `service ${name} ${outcome}`;
       const causes = describeCauses(tasks);
       const advice = causes.some((cause) => failureIn(cause) === "missingImage")
         ? [MISSING_IMAGE]

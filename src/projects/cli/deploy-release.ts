@@ -1,0 +1,82 @@
+import type { CommandContext } from "../../cli/command.ts";
+import type { Service } from "../../cli/engine-api/service.ts";
+import { removeServices } from "../../compose/cli/stack/remove-stack.ts";
+import { composeNameOf } from "../../compose/cli/up/project-services.ts";
+import { rollOut } from "../../compose/cli/up/rollout.ts";
+import type { StackObserver } from "../../compose/cli/up/stack-observer.ts";
+import { waitForJobs } from "../../compose/cli/up/start-service.ts";
+import { makeRelease, type Release, type ReleaseDependency } from "../../model/generated/types.ts";
+import { serviceNameOf } from "../../model/labels/stack-labels.ts";
+import type { ProjectPlan } from "../../plans/cli/plan-project.ts";
+import { RESULTS } from "../model/releases.ts";
+import type { HeldProject } from "./held-project.ts";
+
+const NS_PER_MS = 1e6;
+
+export interface Deployment extends Pick<Release, "commit" | "restored"> {
+  readonly observer: StackObserver;
+  readonly plan: ProjectPlan;
+  readonly removed: readonly Service[];
+  /** Of the whole project, also if the plan covers only some services. */
+  readonly dependencies: readonly ReleaseDependency[];
+  /** In nanoseconds. */
+  readonly timeout: number | undefined;
+  /** Runs between the removals and the first step. */
+  readonly prepare: () => Promise<void>;
+}
+
+/** Executes a plan, and records it as a release if it changes a spec. */
+export async function deployRelease(
+  context: CommandContext,
+  held: HeldProject,
+  deployment: Deployment,
+): Promise<void> {
+  const { observer, plan, removed, timeout, commit, restored } = deployment;
+  const { stack } = observer;
+  const removedKeys = removed.map((each) => composeNameOf(stack, each));
+  const disturbed = disturbedBy(deployment, removedKeys).flatMap(
+    (key) => plan.observed.get(serviceNameOf(stack, key)) ?? [],
+  );
+  const deadlineMs = context.clock.monotonicMs() + (timeout ?? Infinity) / NS_PER_MS;
+  await waitForJobs(context, observer, disturbed, deadlineMs);
+
+  const written = plan.steps.filter(({ action }) => action === "create" || action === "update");
+  const changed = [...new Set([...written.map(({ key }) => key), ...removedKeys])];
+  const release = (result: Release["result"]): Release =>
+    makeRelease({ commit, restored, changed, result });
+  const isNew = changed.length > 0;
+  const lists = { pending: plan.pending };
+  await (isNew ? held.report(release(RESULTS.running), lists) : held.update(lists));
+  let unfinished: ReadonlySet<string>;
+  try {
+    // A successor on another node would not wait for these tasks to leave shared storage.
+    // A timeout here would leave the services removed.
+    await removeServices(context, stack, removed);
+    await held.confirm();
+    await deployment.prepare();
+    const options = { observer, held, timeout, promotes: restored > 0 };
+    unfinished = await rollOut(context, plan.steps, options);
+  } catch (error) {
+    // Without this report, the release counts as interrupted.
+    if (isNew) await held.report(release(RESULTS.failed)).catch(() => undefined);
+    throw error;
+  }
+  const pending = plan.pending.filter(({ service }) =>
+    plan.steps.some(({ key }) => key === service)
+      ? unfinished.has(service)
+      : plan.observed.has(serviceNameOf(stack, service)),
+  );
+  if (unfinished.size === 0)
+    await held.report(release(RESULTS.succeeded), { pending }, deployment.dependencies);
+  else if (isNew) await held.report(release(RESULTS.canary));
+}
+
+/** Returns the services that lose their tasks, and all that depend on them. */
+function disturbedBy({ plan, dependencies }: Deployment, removed: readonly string[]): string[] {
+  const replaced = plan.steps.filter(({ action }) => action === "update" || action === "restart");
+  const keys = new Set([...removed, ...replaced.map(({ key }) => key)]);
+  // The iteration also visits the keys that it adds.
+  for (const key of keys)
+    for (const each of dependencies) if (each.on === key) keys.add(each.service);
+  return [...keys];
+}
