@@ -82,7 +82,7 @@ export const MEMBERS = {
   "manager/control-api": ["projects/manager"],
   "worker/agent": ["volumes/agent"],
   "worker/engine": ["volumes/engine"],
-  node: ["images/node", "plans/node", "takeover/node"],
+  node: ["images/node", "plans/node", "projects/node", "takeover/node"],
   api: ["access/api", "images/api", "plans/api", "projects/api", "takeover/api", "volumes/api"],
   cli: [
     "access/cli",

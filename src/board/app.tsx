@@ -15,6 +15,7 @@ const KEY_ROUTES = new Map([
   ["1", "#/nodes"],
   ["2", "#/services"],
   ["3", "#/room"],
+  ["4", "#/projects"],
   ["Escape", "#/nodes"],
 ]);
 

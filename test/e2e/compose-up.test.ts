@@ -95,7 +95,7 @@ rigTest("up: each service starts after its conditions, and jobs run once per cha
 
   await folder.replace("compose.yaml", "RELEASE: one", "RELEASE: two");
   await folder.run("skein up");
-  await expectEvents(t, folder, ["first two", "second own", "web stops", "web"]);
+  await expectEvents(t, folder, ["migrate", "first two", "second own", "web stops", "web"]);
 
   await folder.replace("compose.yaml", "start_period: 1m", "start_period: 2m");
   await folder.run("skein up");
@@ -240,9 +240,12 @@ rigTest("up: stops at a dependency that exits, or a job that outlasts the timeou
   t.deepEqual([exited.code, late.code], [1, 1]);
   t.regex(await folder.run("skein up --no-deps api"), /^api +ready$/m);
 
-  // The next run waits until the unfinished one has stopped.
+  // Only the user ends the unfinished run.
   await folder.replace("compose.yaml", "slow: { <<: *quick", 'slow: { <<: *quick, command: "true"');
-  t.regex(await folder.run("skein up web"), /Removing service stuck_slow[^]*^slow +completed$/m);
+  const blocked = await folder.attempt("skein up --wait-timeout 1 web");
+  t.regex(blocked.stderr, /'skein service rm stuck_slow'\njob stuck_slow is still running/);
+  await folder.run("skein service rm stuck_slow");
+  t.regex(await folder.run("skein up web"), /^slow +completed$/m);
   await folder.run("skein down");
 });
 

@@ -27,6 +27,7 @@ const SLOW = [
   "access/routes-page",
   "access/tokens.test",
   "board/access",
+  "projects/commands/",
   "tools/runner",
 ];
 /** These inspect other rigs or need every core. */

@@ -8,6 +8,7 @@ import type { BoardApiDeps } from "./board-source.ts";
 import { encodeEvents, eventStream } from "./event-stream.ts";
 import { logLines } from "./log-lines.ts";
 import type { Shells } from "./shells.ts";
+import { boardProjects } from "../../projects/api/board-projects.ts";
 
 /** Earlier lines per task at the start of a log stream. */
 const LOG_TAIL = 20;
@@ -44,6 +45,7 @@ export function boardRoutes(deps: RouteDeps): readonly ApiRoute[] {
       };
       return eventStream(encodeEvents(logLines({ node: source(), clock }, query, request.signal)));
     }),
+    route("GET", "projects", "read service", async (request) => json(await boardProjects(request))),
     route("POST", "plan", "read board", async (request) =>
       json(await source().plan(await readAction(request), request.signal)),
     ),

@@ -10,6 +10,7 @@ import { pictureArea } from "./layout.ts";
 import { NodeGrid } from "./node-grid.tsx";
 import { Room, SizePicker } from "./room.tsx";
 import { ServiceList } from "./service-list.tsx";
+import { ProjectList } from "./project-list.tsx";
 
 const RECENT_CHANGES = 4;
 
@@ -31,7 +32,7 @@ export function ClusterView({ scene, lens }: ViewProps & { lens: string }): VNod
       <section class="picture" aria-label="Cluster">
         <div class="bar">
           <nav aria-label="Views" class="tabs">
-            {["nodes", "services", "room"].map((name) => (
+            {["nodes", "services", "room", "projects"].map((name) => (
               <a href={`#/${name}`} aria-current={name === lens && "page"}>
                 {capitalized(name)}
               </a>
@@ -47,7 +48,8 @@ export function ClusterView({ scene, lens }: ViewProps & { lens: string }): VNod
         <PreviewStrip scene={scene} />
         {lens === "room" && <Room scene={scene} nodes={nodes} area={area} size={size} />}
         {lens === "services" && <ServiceList scene={scene} />}
-        {lens !== "room" && lens !== "services" && (
+        {lens === "projects" && <ProjectList scene={scene} />}
+        {!["room", "services", "projects"].includes(lens) && (
           <NodeGrid scene={scene} nodes={nodes} area={area} />
         )}
       </section>

@@ -1,10 +1,9 @@
 import { defineCommand, PLAN_FLAG } from "../../cli/command.ts";
-import { choiceFlag, countFlag, switchFlag } from "../../cli/flags/flag.ts";
+import { choiceFlag, switchFlag } from "../../cli/flags/flag.ts";
 import { readProject } from "./files/read-project.ts";
 import { upProject } from "./up/up-project.ts";
-import { PROJECT_FLAGS } from "./project-flags.ts";
+import { PROJECT_FLAGS, ROLLOUT_FLAGS, timeoutOf } from "./project-flags.ts";
 
-const NS_PER_S = 1e9;
 const ACCEPTED = { heading: "Accepted for docker compose's command lines, and always in effect" };
 
 export const up = defineCommand({
@@ -54,15 +53,7 @@ export const up = defineCommand({
       "Restart the named services, or all, on empty anonymous volumes",
       { short: "V" },
     ),
-    waitTimeout: countFlag(
-      "wait-timeout",
-      "Stop waiting after this many seconds and exit with 1 (default: wait while there is progress)",
-      { takes: "seconds" },
-    ),
-    withRegistryAuth: switchFlag(
-      "with-registry-auth",
-      "Send the registry's credentials from docker's config.json to the nodes",
-    ),
+    ...ROLLOUT_FLAGS,
     detach: switchFlag("detach", "Leave the services running", { short: "d", ...ACCEPTED }),
     wait: switchFlag("wait", "Wait until the services are ready", ACCEPTED),
   },
@@ -73,7 +64,6 @@ export const up = defineCommand({
       removeOrphans = false,
       withRegistryAuth = false,
     } = flags;
-    const { waitTimeout: seconds = 0 } = flags;
     await upProject(context, await readProject(context, flags, services), {
       services,
       forceRecreate,
@@ -85,7 +75,7 @@ export const up = defineCommand({
       renewAnonVolumes: flags.renewAnonVolumes === true,
       plan: flags.plan === true,
       pull: flags.pull,
-      timeout: seconds === 0 ? undefined : seconds * NS_PER_S,
+      timeout: timeoutOf(flags),
     });
   },
 });

@@ -28,6 +28,22 @@ export const compose: CommandGroup = {
       load: async () => (await import("./compose-inspect.ts")).logs,
     },
     {
+      name: "ls",
+      aliases: ["list"],
+      summary: "List the projects of the cluster",
+      load: async () => (await import("../../projects/cli/project-commands.ts")).list,
+    },
+    {
+      name: "history",
+      summary: "List the last ten releases of the project",
+      load: async () => (await import("../../projects/cli/project-commands.ts")).history,
+    },
+    {
+      name: "rollback",
+      summary: "Return the project to an earlier release",
+      load: async () => (await import("../../projects/cli/project-commands.ts")).rollback,
+    },
+    {
       name: "config",
       summary: "Check the project and print it as one file",
       load: async () => (await import("./compose-config.ts")).config,

@@ -1,5 +1,5 @@
 import { ok } from "../../base/result.ts";
-import { listFlag, textFlag } from "../../cli/flags/flag.ts";
+import { countFlag, listFlag, switchFlag, textFlag } from "../../cli/flags/flag.ts";
 
 /** Flags of commands that read a Compose project. */
 export const PROJECT_FLAGS = {
@@ -27,3 +27,24 @@ export const PROJECT_FLAGS = {
   ),
   profile: listFlag("profile", "Enable a profile (* for all)", ok<string>, { takes: "name" }),
 } as const;
+
+export const ROLLOUT_FLAGS = {
+  waitTimeout: countFlag(
+    "wait-timeout",
+    "Stop waiting after this many seconds and exit with 1 (default: wait while there is progress)",
+    { takes: "seconds" },
+  ),
+  withRegistryAuth: switchFlag(
+    "with-registry-auth",
+    "Send the registry's credentials from docker's config.json to the nodes",
+  ),
+} as const;
+
+const NS_PER_S = 1e9;
+
+/** Returns `--wait-timeout` in nanoseconds. */
+export function timeoutOf(flags: {
+  readonly waitTimeout?: number | undefined;
+}): number | undefined {
+  return flags.waitTimeout ? flags.waitTimeout * NS_PER_S : undefined;
+}

@@ -42,6 +42,19 @@ export const SERVICE_DETAILS = object({
 });
 export type ServiceDetails = TypeOf<typeof SERVICE_DETAILS>;
 
+const RELEASE = object({
+  number,
+  atMs: number,
+  author: text,
+  commit: text,
+  result: text,
+  changes: text,
+});
+export const PROJECT_LIST = list(
+  object({ name: text, releases: described(list(RELEASE), "Newest first.") }),
+);
+export type BoardProjects = TypeOf<typeof PROJECT_LIST>;
+
 export const NODE_DETAILS = object({
   facts: list(SPEC_ROW),
   tasks: list(object({ id: text, image: text }, { usedMemory: number })),

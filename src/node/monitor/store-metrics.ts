@@ -24,6 +24,7 @@ import {
 import { jobMetrics } from "./job-metrics.ts";
 import { canaryPhase } from "../../model/status/reasons.ts";
 import { CANARY_PHASES } from "../../model/status/stored-texts.ts";
+import { projectMetrics } from "../../projects/node/project-metrics.ts";
 
 /** Limit of series per metric with a service or network label. The most alarming are kept. */
 const MAX_SERIES = 1000;
@@ -131,6 +132,7 @@ export class StoreMetrics {
     );
     return [
       ...jobMetrics(tx, MAX_SERIES),
+      projectMetrics(tx),
       counter("skein_service_restarts_total", "Ended tasks that this manager replaced.", restarts),
       gauge("skein_network_free_addresses", "Free addresses in the fuller IP family.", free),
       gauge(

@@ -1,6 +1,6 @@
 import { deepEqual } from "../../base/object/deep-equal.ts";
 import type { CommandContext } from "../../cli/command.ts";
-import type { ObjectChange, PlannedNode } from "./plan-types.ts";
+import type { ObjectChange, PlannedNode, PlannedService } from "./plan-types.ts";
 import type { Config, Secret } from "../../cli/engine-api/stored-data.ts";
 import { plannedObjects } from "../../compose/cli/stack/dry-run.ts";
 import type { CheckedStack } from "../../compose/cli/stack/check-stack.ts";
@@ -36,11 +36,6 @@ export async function planStack(
   const { created, stackContext } = await plannedObjects(client, checked.planned, checked.data);
   const namesOfNetworks = await networkNames(client);
   const changes = await changesOf({ ...checked, stackContext, namesOfNetworks });
-  const services = changes.map(({ current, spec, dependsOn = [] }) =>
-    current
-      ? ({ Action: "update", ID: current.ID, Spec: spec, DependsOn: dependsOn } as const)
-      : ({ Action: "create", Spec: spec, DependsOn: dependsOn } as const),
-  );
   const updatedIds = changes.flatMap(({ current, spec }) =>
     deepEqual(spec, current?.Spec) ? [] : current?.ID,
   );
@@ -62,7 +57,13 @@ export async function planStack(
   const stack = { RemovedServiceIDs: checked.removed.map(({ ID: id }) => id), ...created };
   await showPlan(
     context,
-    { Nodes: nodes, Stack: stack, Services: services },
+    { Nodes: nodes, Stack: stack, Services: changes.map(plannedService) },
     { Objects: [...objects, ...removed] },
   );
+}
+
+export function plannedService({ current, spec, dependsOn = [] }: OrderedChange): PlannedService {
+  return current
+    ? { Action: "update", ID: current.ID, Spec: spec, DependsOn: dependsOn }
+    : { Action: "create", Spec: spec, DependsOn: dependsOn };
 }

@@ -4,6 +4,7 @@ import { isJob } from "../../manager/orchestrator/mode.ts";
 import { currentUpdateConfig } from "../../manager/orchestrator/moves/replacement.ts";
 import { awaitsPromotion } from "../../manager/orchestrator/update/update-order.ts";
 import type { PlannedPlacements, SlotChange, Wave } from "../core/planned-placements.ts";
+import { LABELS } from "../../model/labels/table.ts";
 
 /** The work that one request for a service causes. */
 export interface Rollout {
@@ -92,8 +93,10 @@ export class PlannedRollouts {
       await this.place(batch);
       waitingCount += this.#waitingCount(batch);
     }
-    if (awaitsPromotion(service) && batches.length > 0)
+    if (awaitsPromotion(service) && batches.length > 0) {
       this.notes.push(`The update of ${name} would pause at its canary.`);
+      if (!LABELS.promoteAfter.isSet(service.spec.annotations.labels)) this.#stalledNames.add(name);
+    }
   }
 
   #waitingCount(wave: Wave): number {

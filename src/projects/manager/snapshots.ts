@@ -24,6 +24,7 @@ import { baseNameOf } from "../../model/labels/stack-versions.ts";
 import { LABELS } from "../../model/labels/table.ts";
 import { withoutCredentials } from "../../model/task/registry-credentials.ts";
 import { hasSucceeded } from "../model/releases.ts";
+import { withCurrentPaths } from "../model/restored-spec.ts";
 
 type DataKind = "secret" | "config";
 
@@ -114,7 +115,11 @@ export function readSnapshot(tx: ReadTx, snapshot: ReleaseSnapshot): ReleaseCont
     for (const { target } of task.networks)
       if (!tx.networks.byName(target)) missing.add(`network ${target}`);
   }
-  const resolved = specs.map((spec) => mapData(spec, find));
+  const pathOf = (name: string): string | undefined =>
+    tx.nodes
+      .all()
+      .flatMap(({ spec }) => spec.annotations.labels[LABELS.tiedPath.key + name] ?? [])[0];
+  const resolved = specs.map((spec) => withCurrentPaths(mapData(spec, find), pathOf));
   const { images, dependencies } = snapshot;
   return { specs: resolved, images, dependencies, missing: [...missing] };
 }

@@ -13,7 +13,7 @@ import {
   ReleaseCodec,
   UpdateProjectRequestCodec,
 } from "../../wire/generated/codecs.ts";
-import { hasSucceeded, nextToExpire } from "../model/releases.ts";
+import { hasCycle, hasSucceeded, nextToExpire } from "../model/releases.ts";
 import { isAtLastRelease, pruneSnapshots, takeSnapshot } from "./snapshots.ts";
 
 /** With these limits, a record fits into one log entry. */
@@ -29,6 +29,7 @@ export function updateProject(tx: WriteTx, request: UpdateProjectRequest): void 
     invalid(`State, Dependencies: at most ${MAX_REQUEST_BYTES} bytes: split the project`);
   if (release && ReleaseCodec.encode(release).length > MAX_RELEASE_BYTES)
     invalid(`Release: at most ${MAX_RELEASE_BYTES} bytes: deploy fewer services at once`);
+  if (hasCycle(request.dependencies)) invalid("Dependencies: they form a cycle: remove one");
   const stored = PROJECTS.get(tx, name);
   if (stored?.lock?.id !== request.lockId)
     precondition(`this command has lost the lock of project ${name}: run it again`);

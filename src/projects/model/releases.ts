@@ -1,8 +1,14 @@
-import { Release_Result, type ProjectRecord, type Release } from "../../model/generated/types.ts";
+import {
+  Release_Result,
+  type ProjectRecord,
+  type Release,
+  type ReleaseDependency,
+} from "../../model/generated/types.ts";
+import { listNames } from "../../base/text.ts";
 
 const { INTERRUPTED, SUCCEEDED, FAILED, CANARY, RUNNING } = Release_Result;
 
-export const MAX_RELEASES = 10;
+const MAX_RELEASES = 10;
 /** A lock expires this long after its last renewal. */
 export const LOCK_TTL_MS = 30_000;
 
@@ -42,4 +48,35 @@ export function reportedRecord(record: ProjectRecord, isLocked: boolean): Projec
 /** The client states the author, so an authenticated name is shown beside it. */
 export function authorOf({ author, caller }: Pick<Release, "author" | "caller">): string {
   return caller.startsWith("local:") ? author : `${author} (${caller})`;
+}
+
+/** Returns the default target. An unfinished rollback is repeated, and a finished one goes further back. */
+export function rollbackTarget(releases: readonly Release[]): number | undefined {
+  const newest = releases.at(-1);
+  if (!newest) return undefined;
+  if (newest.restored > 0 && !hasSucceeded(newest)) return newest.restored;
+  const current = newest.restored || newest.number;
+  return releases.findLast((each) => each.number < current && hasSucceeded(each))?.number;
+}
+
+export function changesOf({ restored, changed }: Release): string {
+  return restored > 0 ? `rollback to ${restored}` : listNames(changed);
+}
+
+/** Kahn's algorithm. */
+export function hasCycle(dependencies: readonly ReleaseDependency[]): boolean {
+  const targets = new Map<string, string[]>();
+  const dependentCounts = new Map<string, number>();
+  for (const { service, on } of dependencies) {
+    if (!targets.get(service)?.push(on)) targets.set(service, [on]);
+    dependentCounts.set(on, (dependentCounts.get(on) ?? 0) + 1);
+  }
+  const free = [...targets.keys()].filter((key) => !dependentCounts.has(key));
+  for (const key of free) {
+    for (const on of targets.get(key) ?? []) {
+      dependentCounts.set(on, (dependentCounts.get(on) ?? 0) - 1);
+      if (dependentCounts.get(on) === 0) free.push(on);
+    }
+  }
+  return [...dependentCounts.values()].some((count) => count > 0);
 }

@@ -106,14 +106,14 @@ interface CreateResponse {
 }
 
 /** Avoids restarts: keeps the ForceUpdate counter, and the stored spelling of an unchanged container. */
-function keepTasks(spec: ServiceSpec, current: ServiceSpec): ServiceSpec {
+export function keepTasks(spec: ServiceSpec, current: ServiceSpec): ServiceSpec {
   const { ForceUpdate: force = 0, ContainerSpec: container } = current.TaskTemplate;
   const unchanged = container && hasSameContainer(spec, current) && { ContainerSpec: container };
   return { ...spec, TaskTemplate: { ...spec.TaskTemplate, ...unchanged, ForceUpdate: force } };
 }
 
 /** The leader would keep the count too, but the service would seem to have changed. */
-function keepAutoscaledCount(spec: ServiceSpec, current: ServiceSpec): ServiceSpec {
+export function keepAutoscaledCount(spec: ServiceSpec, current: ServiceSpec): ServiceSpec {
   if (!spec.Mode?.Replicated) return spec;
   const requested = Number(spec.Mode.Replicated.Replicas ?? 1);
   const running = Number(current.Mode?.Replicated?.Replicas ?? 0);

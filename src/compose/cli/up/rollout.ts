@@ -140,6 +140,7 @@ class Rollout {
     const hasStarted = startTracker();
     return waitUntilReady(context, name, {
       timeout: this.#options.timeout,
+      promotes: this.#options.promotes,
       unchanged: unchanged?.service,
       isStable: !!unchanged && !step.isUnverified && !isUnstable(unchanged, context.clock.wallMs()),
       startMs: this.#startMs,

@@ -24,6 +24,8 @@ export interface ReadyOptions extends Omit<WaitOptions, "quiet" | "isDone"> {
   readonly onProgress: (observation: Observation) => void;
   /** True if the service may crash only because another one is still initializing. */
   readonly mayRecover: () => boolean;
+  /** Ends the wait at a ready canary, also if it would be promoted automatically. */
+  readonly promotes: boolean;
 }
 
 /** Waits until a service is ready or has finished, and returns that state. Errors quote its output. */
@@ -59,7 +61,7 @@ export async function waitUntilReady(
         () => undefined, // The wait reports an interruption.
       );
     }
-    return false;
+    return options.promotes && canaryOf(service.UpdateStatus) === "ready";
   };
   try {
     await waitForService(context, name, { ...options, quiet: true, isDone });

@@ -1,0 +1,173 @@
+import { serviceSpec } from "../../api/json/service-spec/service-spec-json.ts";
+import { stackProblem } from "../../api/json/stack-check-json.ts";
+import { reasonOf } from "../../base/errors.ts";
+import { refuse, type CommandContext } from "../../cli/command.ts";
+import type { Service, ServiceSpec } from "../../cli/engine-api/service.ts";
+import type { Observation } from "../../cli/progress/stall-detector.ts";
+import { registryAuthHeader } from "../../cli/spec/registry-auth.ts";
+import { isSameSpec } from "../../compose/cli/stack/same-spec.ts";
+import { keepAutoscaledCount, keepTasks } from "../../compose/cli/stack/service-change.ts";
+import { networkNames } from "../../compose/cli/stack/stack-networks.ts";
+import { isJobService } from "../../compose/cli/up/project-services.ts";
+import { hasExited } from "../../compose/cli/up/service-state.ts";
+import { StackObserver } from "../../compose/cli/up/stack-observer.ts";
+import type { Requirement } from "../../compose/core/up/plan-rollout.ts";
+import type { Release, ReleaseContents, ReleaseDependency } from "../../model/generated/types.ts";
+import { serviceKeyOf } from "../../model/labels/stack-labels.ts";
+import { LABELS } from "../../model/labels/table.ts";
+import { planProject, projectChanges, type WantedService } from "../../plans/cli/plan-project.ts";
+import { plannedService } from "../../plans/cli/plan-stack.ts";
+import { showPlan } from "../../plans/cli/show-plan.ts";
+import { releaseContents } from "../json/project-json.ts";
+import { hasSucceeded, rollbackTarget } from "../model/releases.ts";
+import { deployRelease } from "./deploy-release.ts";
+import type { HeldProject } from "./held-project.ts";
+import { projectPath } from "./project-client.ts";
+
+export interface RollbackOptions {
+  readonly name: string;
+  readonly to: number | undefined;
+  readonly plan: boolean;
+  readonly withRegistryAuth: boolean;
+  /** In nanoseconds. */
+  readonly timeout: number | undefined;
+}
+
+interface Comparison {
+  readonly wanted: readonly WantedService[];
+  readonly removed: readonly Service[];
+  /** Jobs and finished scripts: an old migration must not run on a newer schema. */
+  readonly skipped: readonly string[];
+}
+
+/** Returns a project's services to the specs of a release. Reads no file. */
+export async function rollBack(
+  context: CommandContext,
+  held: HeldProject,
+  options: RollbackOptions,
+): Promise<void> {
+  const { client, stdout } = context;
+  const { name, timeout } = options;
+  const { number: restored, commit } = chooseRelease(held.releases, options);
+  const contents = releaseContents.read(
+    await client.get(`${projectPath(name)}/releases/${restored}`),
+    "",
+  );
+  const { missing, dependencies, images } = contents;
+  if (missing.length > 0) {
+    refuse(
+      `release ${restored} needs what was removed: ${missing.join(", ")}. ` +
+        `Run '${context.program} up' with its files, or choose another release`,
+    );
+  }
+  const observer = new StackObserver(client, name);
+  const observed = await observer.all();
+  const { wanted, removed, skipped } = await compare(context, contents, observed, options);
+  const plan = planProject(wanted, held.record, observed);
+  const changes = projectChanges(plan);
+  const Stack = { RemovedServiceIDs: removed.map(({ ID: id }) => id) };
+  await checkChanges(context, { ...Stack, Services: changes.map(({ spec }) => spec) });
+  const jobs = skipped.length > 0 ? ` Not run again: ${skipped.join(", ")}.` : "";
+  const note = `A rollback to release ${restored} undoes no migration: data stays as it is.${jobs}`;
+  if (options.plan) {
+    // With dependencies, the leader would predict a stop at each canary.
+    const Services = changes.map((each) => plannedService({ ...each, dependsOn: [] }));
+    return showPlan(context, { Stack, Services }, { Notes: [note] });
+  }
+  stdout.write(`${note}\n`);
+  const others = held.record?.images.filter((each) =>
+    images.every((own) => own.name !== each.name),
+  );
+  const prepare = (): Promise<void> => held.update({ images: [...images, ...(others ?? [])] });
+  const release = { commit, restored, dependencies };
+  await deployRelease(context, held, { ...release, observer, plan, removed, timeout, prepare });
+}
+
+function chooseRelease(releases: readonly Release[], { name, to }: RollbackOptions): Release {
+  const usable = releases.filter(hasSucceeded);
+  const found = usable.find(({ number }) => number === (to ?? rollbackTarget(releases)));
+  if (found) return found;
+  if (to === undefined || usable.length === 0)
+    refuse(`project ${name} has no earlier release that succeeded: see 'skein compose history'`);
+  const numbers = usable.map(({ number }) => number).join(", ");
+  return refuse(`--to: release ${to} is not kept or did not succeed: use one of ${numbers}`);
+}
+
+async function compare(
+  context: CommandContext,
+  { specs, dependencies }: ReleaseContents,
+  observed: ReadonlyMap<string, Observation>,
+  { name: stack, withRegistryAuth }: RollbackOptions,
+): Promise<Comparison> {
+  const networks = await networkNames(context.client);
+  const removed = new Set([...observed.values()].map(({ service }) => service));
+  const skipped: string[] = [];
+  const changes = new Map<string, WantedService["change"]>();
+  for (const each of specs) {
+    const released = serviceSpec.write(each) as ServiceSpec; // The API's own codec.
+    const { name, labels } = each.annotations;
+    const [key, before] = [serviceKeyOf(stack, name, labels), observed.get(name)];
+    const current =
+      before && modeOf(before.service.Spec) === modeOf(released) ? before.service : undefined;
+    if (current) removed.delete(current);
+    const isJob = isJobService({ Spec: released }) && !LABELS.schedule.isSet(labels);
+    if (isJob || (current && before && hasExited(before))) {
+      skipped.push(key);
+      continue;
+    }
+    const spec = current
+      ? keepTasks(keepAutoscaledCount(released, current.Spec), current.Spec)
+      : released;
+    const isSame = current !== undefined && isSameSpec(spec, current.Spec, networks);
+    const image = each.task.container?.image ?? "";
+    const headers = withRegistryAuth ? await registryAuthHeader(image, context) : {};
+    changes.set(key, { spec, current, isSame, headers });
+  }
+  const wanted = [...changes].map(([key, change]) => ({
+    key,
+    change,
+    dependencies: requirementsOf(key, dependencies, new Set(changes.keys())),
+    isRecreated: false,
+  }));
+  return { wanted, removed: [...removed], skipped };
+}
+
+function modeOf({ Mode: mode = {} }: ServiceSpec): string {
+  return Object.keys(mode).join();
+}
+
+/** A service inherits the dependencies of a job that is skipped. */
+function requirementsOf(
+  key: string,
+  all: readonly ReleaseDependency[],
+  deployed: ReadonlySet<string>,
+): ReadonlyMap<string, Requirement> {
+  const found = new Map<string, Requirement>();
+  const sources = new Set([key]);
+  for (const source of sources) {
+    for (const { on, condition, required, restart } of all.filter(
+      (each) => each.service === source,
+    )) {
+      if (!deployed.has(on)) sources.add(on);
+      else if (!found.has(on)) {
+        const wait = condition === "service_healthy" ? condition : "service_started";
+        found.set(on, { condition: wait, required, restart: restart && source === key });
+      }
+    }
+  }
+  return found;
+}
+
+/** Another service may have taken a port or a route since the release. */
+async function checkChanges({ client }: CommandContext, changes: object): Promise<void> {
+  const found = await client
+    .post<unknown[]>("/swarm/check-stack", changes)
+    .catch((error: unknown) => {
+      if (reasonOf(error) !== "tooLarge") throw error;
+      return [];
+    });
+  const lines = found
+    .map((each) => stackProblem.read(each, ""))
+    .map(({ name, message }) => `service ${name}: ${message}`);
+  if (lines.length > 0) refuse([...lines, "Nothing was changed"].join("\n"));
+}
