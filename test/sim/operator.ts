@@ -280,7 +280,7 @@ export class Operator {
   }
 }
 
-function replicatedSpec(
+export function replicatedSpec(
   name: string,
   replicas: number,
   container: Partial<ContainerSpec>,

@@ -1,0 +1,61 @@
+import test from "ava";
+import { openRoleScene } from "../../access/scene.ts";
+import { COMPLETED, ProjectScene, script, server } from "./scene.ts";
+
+const LANES = 6;
+const KEYS = ["db", "migrate", "pool", "assets", "app"];
+
+/** Only `db` and `app` change. Each of the others must get new tasks for another reason. */
+function write(scene: ProjectScene, version: string): void {
+  const jobs = { migrate: COMPLETED, assets: COMPLETED };
+  const services = {
+    db: server(version),
+    migrate: script(scene.log("migrate"), { depends_on: { db: { condition: "service_healthy" } } }),
+    pool: server("0", { depends_on: { db: { condition: "service_started", restart: true } } }),
+    assets: script(scene.log("assets")),
+    app: server(version, { depends_on: jobs, configs: [{ source: "page", target: "page" }] }),
+    [`only${version}`]: server("0"),
+  };
+  scene.write(services, { configs: { page: { content: version } } });
+}
+
+/** Deploys two versions, each with one run that is killed. Returns the result, and if any was killed. */
+async function deploy(scene: ProjectScene, limit: number): Promise<readonly [unknown, boolean]> {
+  const line = "up --remove-orphans";
+  let wasKilled = false;
+  for (const version of ["1", "2"]) {
+    write(scene, version);
+    if ((await scene.requestsOf(line, limit)).length < limit) continue;
+    wasKilled = true;
+    await scene.run(line);
+  }
+  const services = await Promise.all(KEYS.map((key) => scene.service(key)));
+  const result = {
+    runs: scene.events.split(" ").sort(),
+    versions: await scene.versions("db", "app"),
+    restarts: services.map(({ Spec }) => Spec.TaskTemplate.ForceUpdate),
+    tasks: (await scene.run("compose ps --format {{.Name}}")).replaceAll(scene.name, ""),
+    plan: await scene.run(`${line} --plan`),
+    releases: (await scene.results()).match(/succeeded|failed|running/g),
+  };
+  await scene.run(`down -p ${scene.name}`);
+  return [result, wasKilled];
+}
+
+test("up: killed after any of its requests and repeated, it has the result of an undisturbed run", async (t) => {
+  const roles = await openRoleScene(t);
+  const [expected] = await deploy(new ProjectScene(roles, "calm"), Infinity);
+  t.like(expected, { runs: ["assets", "assets", "migrate", "migrate"], restarts: [0, 1, 1, 1, 0] });
+
+  let next = 1;
+  const lane = async (): Promise<void> => {
+    for (let wasKilled = true; wasKilled;) {
+      const limit = next++;
+      const outcome = await deploy(new ProjectScene(roles, `k${limit}`), limit);
+      t.deepEqual(outcome[0], expected, `killed after request ${limit}`);
+      wasKilled = outcome[1];
+    }
+  };
+  await Promise.all(Array.from({ length: LANES }, lane));
+  t.log(`${next - 1} runs`);
+});

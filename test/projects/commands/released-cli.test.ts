@@ -1,0 +1,44 @@
+import { join } from "node:path";
+import test from "ava";
+import { isAvailable, releasedClone } from "../../e2e/release/builds.ts";
+import { run } from "../../e2e/rig/shell.ts";
+import { COMPLETED, ProjectScene, script, server } from "./scene.ts";
+
+const RELEASE = "25dc23c";
+const hasRelease = await isAvailable(RELEASE);
+const SOURCE = hasRelease ? RELEASE : `this build, because the checkout has no commit ${RELEASE}`;
+
+test(`up: alternates with the skein of ${SOURCE}`, async (t) => {
+  const program = join(hasRelease ? await releasedClone(RELEASE) : ".", "build/bin/skein.js");
+  const scene = await ProjectScene.open(t);
+  const host = `unix://${scene.roles.adminSocket}`;
+  const released = (verb: string): Promise<string> =>
+    run([process.execPath, program, "-H", host, verb, "-f", scene.path("compose.yaml")]);
+  const current = (verb: string): Promise<string> => scene.run(verb);
+  const taskIds = (): Promise<string> => scene.run("compose ps --format {{.ID}}");
+
+  for (const [version, first, second] of [
+    ["1", released, current],
+    ["2", current, released],
+    ["3", released, current],
+  ] as const) {
+    scene.write({
+      db: server(version),
+      migrate: script(scene.log(version), { depends_on: ["db"] }),
+      app: server(version, { depends_on: { migrate: COMPLETED } }),
+    });
+    await first("up");
+    t.is(await scene.versions("db", "app"), `${version},${version}`);
+    t.true(scene.events.endsWith(version));
+    const before = await taskIds();
+    await second("up");
+    t.is(await taskIds(), before);
+  }
+  t.is(await scene.results(), "1:succeeded 2:succeeded 3:succeeded");
+
+  await scene.run("compose rollback --to 1");
+  t.is(await scene.versions("db", "app"), "1,1");
+  await released("down");
+  await current("up");
+  t.is(await scene.versions("db", "app"), "3,3");
+});
