@@ -26,6 +26,8 @@ import {
   stateOf,
 } from "./task-order.ts";
 import { wasEvicted } from "../../model/status/stored-texts.ts";
+import { deepEqual } from "../../base/object/deep-equal.ts";
+import { LABELS } from "../../model/labels/table.ts";
 
 /** Source of the defaults: swarmkit api/defaults/service.go. */
 export const DEFAULT_RESTART_DELAY_MS = 5000;
@@ -34,6 +36,10 @@ export const DEFAULT_RESTART_DELAY_MS = 5000;
 const OLD_TASK_TIMEOUT_MS = 60_000;
 /** Added to the old task's grace period, for delivering the stop and killing the container. */
 const STOP_MARGIN_MS = 30_000;
+/** A program that has lasted this long counts as a server. */
+const MAX_SCRIPT_MS = 600_000;
+/** From here on, an exit code reports a signal or a lost engine. */
+const SIGNAL_EXIT_CODE = 128;
 
 /** "retire" stops the task; "replace" also creates a successor, and "retry" one on the same node. */
 export type RestartDecision = "nothing" | "retire" | "replace" | "retry";
@@ -77,13 +83,28 @@ export function mayRestart(task: Task, slotTasks: readonly Task[]): boolean {
     case RestartPolicy_RestartCondition.NONE:
       return false;
     case RestartPolicy_RestartCondition.ON_FAILURE:
-      if (stateOf(task) === TaskState.COMPLETE) return false;
+      if (stateOf(task) === TaskState.COMPLETE || isFailedScript(task, slotTasks)) return false;
       break;
     default:
       break;
   }
   if (policy === undefined || policy.maxAttempts === 0 || !completedOrFailed(task)) return true;
   return countRestarts(task, slotTasks) < policy.maxAttempts;
+}
+
+/** Only the first run of a spec counts: after a reboot or a move, a worker may start before its database. */
+export function isFailedScript(task: Task, slotTasks: readonly Task[]): boolean {
+  if (!LABELS.composeScript.isSet(task.serviceAnnotations.labels)) return false;
+  const code = task.status.container?.exitCode ?? 0;
+  const predecessor = newestOf(slotTasks.filter((other) => byAge(other, task) < 0));
+  return (
+    stateOf(task) === TaskState.FAILED &&
+    code > 0 &&
+    code < SIGNAL_EXIT_CODE &&
+    reachedAtMs(task) - createdAtMs(task) < MAX_SCRIPT_MS &&
+    !LABELS.restartOf.isSet(task.annotations.labels) &&
+    !deepEqual(predecessor?.spec, task.spec)
+  );
 }
 
 /**

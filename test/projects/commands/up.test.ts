@@ -157,3 +157,28 @@ test.serial("up: without a change, 50 services take as many requests as 5", asyn
 
   t.is(counts[1], counts[0]);
 });
+
+test.serial("up: a failed script runs once for each up", async (t) => {
+  const scene = await ProjectScene.open(t);
+  scene.write({ import: script(`${scene.log("row")}; exit 1`, { deploy: {} }) });
+
+  t.regex(await scene.run("up", 1), /shop_import failed, and is not restarted/);
+  t.regex(await scene.run("explain shop_import"), /may be a script/);
+  t.is(scene.events, "row");
+  await scene.run("up", 1);
+  t.is(scene.events, "row row");
+});
+
+test.serial("up: without restart, a server and a killed worker keep healing", async (t) => {
+  const scene = await ProjectScene.open(t);
+  const once = (name: string, text: string): string => `! mkdir ${scene.path(name)} || ${text};`;
+  const serve = `${scene.log("healed")}; exec sleep 600`;
+  scene.write({
+    db: script(once("a", "exit 1") + serve),
+    worker: script(once("b", "kill -9 $$$$") + once("c", "exit 1") + serve, { depends_on: ["db"] }),
+  });
+
+  await scene.run("up");
+
+  await t.notThrowsAsync(until("both run", () => scene.events === "healed healed"));
+});

@@ -85,12 +85,28 @@ function asServer(service: ProjectService, dependents: readonly Dependency[]): P
       at,
       ...(service.restart === "no" && { restart_policy: { at, condition: "none" } }),
       ...deploy,
+      ...(!takesRequests &&
+        !isLasting &&
+        mayBeScript(service) && {
+          labels: new Map(deploy?.labels).set(LABELS.composeScript.key, "true"),
+        }),
       ...(startsFirst && {
         update_config: { at, order: "start-first", ...deploy?.update_config },
         rollback_config: { at, order: "start-first", ...deploy?.rollback_config },
       }),
     },
   };
+}
+
+/** False if the files choose a restart policy, or if a proxy sends it requests. */
+function mayBeScript(service: ProjectService): boolean {
+  const { restart, deploy, labels } = service;
+  const keys = [...Object.keys(serviceLabelsOf(service)), ...(labels?.keys() ?? [])];
+  return (
+    (restart ?? deploy?.restart_policy) === undefined &&
+    deploy?.mode !== "global" &&
+    !keys.some((key) => key === LABELS.route.key || key.startsWith("traefik."))
+  );
 }
 
 /** True if an old and a new task compete for nothing: no files, host ports, devices or last slots. */

@@ -18,6 +18,7 @@ import {
   completedOrFailed,
   endedEarly,
   isStoppingWriter,
+  isFailedScript,
   mayRestart,
   countRestarts,
   startInMs,
@@ -172,6 +173,9 @@ function noRestartText(task: Task, slotTasks: readonly Task[]): string {
   }
   if (stateOf(task) === TaskState.COMPLETE) {
     return "It is not restarted: it completed, and its restart condition is on-failure.";
+  }
+  if (isFailedScript(task, slotTasks)) {
+    return "It is not restarted: it may be a script, and its first run failed. To retry it, set restart: on-failure.";
   }
   const used = countRestarts(task, slotTasks);
   const window = policy?.window ? " within its window" : "";

@@ -74,6 +74,11 @@ export const INTERNAL_LABELS = {
     "node",
     "Why `--move-volumes` ended without draining the node",
   ),
+  composeScript: internalLabel(
+    "app.skein-compose.script",
+    "service",
+    "Present if a service of `skein up` may be a script; a failure early in its first run is not restarted",
+  ),
   tiedPath: label({
     key: "skein.path.",
     suffix: { name: "NAME", pattern: /./ },
