@@ -3,6 +3,7 @@ import { rmSync } from "node:fs";
 import test from "ava";
 import { until } from "../../node/machines.ts";
 import { COMPLETED, ProjectScene, script, server } from "./scene.ts";
+import { ApiScene } from "../../api/support/api-scene.ts";
 
 /** Its task logs the content of the config `page`. */
 function reader(scene: ProjectScene): object {
@@ -135,7 +136,7 @@ test.serial("record: a deployer writes only its own, and others see no variable"
 });
 
 test.serial("record: an invalid request names its field, and stores nothing", async (t) => {
-  const { admin } = (await ProjectScene.open(t)).roles;
+  await using api = await ApiScene.managing();
   const claim = { LockID: "a", Command: "up", Author: "ben" };
   for (const [path, body, message] of [
     ["a.b/lock", claim, /name: use lowercase/],
@@ -145,9 +146,9 @@ test.serial("record: an invalid request names its field, and stores nothing", as
     ["shop/update", { Release: { Commit: "a".repeat(40_000) } }, /Release: at most/],
     ["shop/update", { Dependencies: [{ Service: "a", On: "a" }] }, /Dependencies: .*cycle/],
   ] as const) {
-    const { status, text } = await admin(`POST /skein/projects/${path}`, body);
+    const { status, text } = await api.post(`/skein/projects/${path}`, body);
     t.regex(text, message);
     t.is(status, 400);
   }
-  t.is((await admin("GET /skein/projects")).text.trim(), "[]");
+  t.is((await api.get("/skein/projects")).text.trim(), "[]");
 });

@@ -135,7 +135,7 @@ test.serial("up: the dependents of a canary wait for its promotion", async (t) =
   await scene.run("service promote -d shop_web");
   await scene.run("up");
   t.is(await scene.versions("web", "worker"), "2,2");
-  t.is(await scene.results(), "1:succeeded 2:canary 3:succeeded");
+  t.is(await scene.results(), "1:succeeded 2:canary 3:canary 4:succeeded");
 
   await scene.run("compose rollback");
   t.is(await scene.versions("web", "worker"), "1,1");

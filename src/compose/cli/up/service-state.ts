@@ -1,7 +1,7 @@
 import { canaryOf, type Service } from "../../../cli/engine-api/service.ts";
 import { describeDownNodes } from "../../../cli/progress/assess.ts";
 import type { Observation } from "../../../cli/progress/stall-detector.ts";
-import { hasFailed, isCurrent, lastFailure } from "../../../cli/progress/task-failure.ts";
+import { isCurrent, lastFailure } from "../../../cli/progress/task-failure.ts";
 
 /** How long dependents with `service_started` wait for the health of a started container. */
 const HEALTH_GRACE_MS = 10_000;
@@ -53,17 +53,6 @@ export function needsRetry({ service, tasks, assessment }: Observation): boolean
 export function isUnstable({ tasks, assessment }: Observation, wallMs: number): boolean {
   const crashedMs = Date.parse(lastFailure(tasks)?.Status.Timestamp ?? "");
   return !assessment.converged || wallMs - crashedMs < RECENT_CRASH_MS;
-}
-
-/** True if all tasks have failed and are not replaced. The leader stops and replaces one atomically. */
-export function isGivenUp({ service, tasks, assessment }: Observation): boolean {
-  const state = service.UpdateStatus?.State ?? "completed";
-  if (assessment.isJob || assessment.converged || alwaysRestarts(service)) return false;
-  return (
-    state === "completed" &&
-    tasks.length > 0 &&
-    tasks.every((task) => hasFailed(task) && task.DesiredState === "shutdown")
-  );
 }
 
 function alwaysRestarts({ Spec: spec }: Service): boolean {

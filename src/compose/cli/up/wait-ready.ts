@@ -6,9 +6,10 @@ import type { Observation } from "../../../cli/progress/stall-detector.ts";
 import { describeCauses, hasFailed } from "../../../cli/progress/task-failure.ts";
 import { waitForService, type WaitOptions } from "../../../cli/progress/wait.ts";
 import { warnOfImageVolumes } from "./project-volumes.ts";
-import { hasExited, isGivenUp } from "./service-state.ts";
+import { hasExited } from "./service-state.ts";
 import { canaryOf } from "../../../cli/engine-api/service.ts";
 import { failureIn } from "../../../model/status/stored-texts.ts";
+import { LABELS } from "../../../model/labels/table.ts";
 
 /** Enough for a stack trace and the message above it. */
 const OUTPUT_LINES = 50;
@@ -43,9 +44,11 @@ export async function waitUntilReady(
     failures.record(observation);
     const { service, tasks, assessment } = observation;
     const isPaused = service.UpdateStatus?.State === "paused";
-    const hasEnded = assessment.isJob ? isPaused : isGivenUp(observation);
+    const isScript = LABELS.composeScript.isSet(service.Spec.Labels);
+    const isOver = tasks.length > 0 && tasks.every((task) => task.DesiredState === "shutdown");
+    const hasEnded = isPaused && (assessment.isJob || (isScript && isOver));
     if (hasEnded || failures.isHopeless(observation, options.mayRecover())) {
-      const outcome = hasEnded ? "failed, and is not restarted" : "keeps failing";
+      const outcome = hasEnded ? "failed, and is not restarted: it has no restart key" : "keeps failing";
       const headline = assessment.isJob ? `job ${name} failed` : `service ${name} ${outcome}`;
       const causes = describeCauses(tasks);
       const advice = causes.some((cause) => failureIn(cause) === "missingImage")
