@@ -1,7 +1,7 @@
 import { setMaxListeners } from "node:events";
-import { mkdtempSync, readFileSync } from "node:fs";
+import { mkdtempSync, rmSync, readFileSync } from "node:fs";
 import { tmpdir } from "node:os";
-import { join } from "node:path";
+import { basename, join } from "node:path";
 import type { ExecutionContext } from "ava";
 import {
   NodeRole,
@@ -94,9 +94,15 @@ export class Machine {
     t.teardown(async () => {
       await Promise.all(machines.map((machine) => machine.stop()));
       for (const { path } of machines) removeWithProcesses(path);
+      for (const machine of machines) rmSync(machine.#memoryPath, { recursive: true, force: true });
     });
     for (const machine of machines) await machine.start();
     return machines;
+  }
+
+  /** Secrets and configs need a tmpfs. */
+  get #memoryPath(): string {
+    return join("/dev/shm", basename(this.path));
   }
 
   get daemon(): Daemon {
@@ -122,7 +128,7 @@ export class Machine {
         hostname: this.name,
         labels: {},
         logLevel: LOG_LEVEL,
-        memoryDirectory: `${this.path}/memory`,
+        memoryDirectory: this.#memoryPath,
         raft: { tickMs: 50, heartbeatTicks: 1, electionTicks: 10 },
       },
       directory,

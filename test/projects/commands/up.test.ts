@@ -142,22 +142,6 @@ test.serial("up: the dependents of a canary wait for its promotion", async (t) =
   t.is((await scene.service("web")).UpdateStatus?.State, "completed");
 });
 
-test.serial("up: without a change, 50 services take as many requests as 5", async (t) => {
-  const scene = await ProjectScene.open(t);
-  const counts: number[] = [];
-  for (const length of [5, 50]) {
-    const services = Array.from({ length }, (_, at): [string, object] => [
-      `s${at}`,
-      server("1", { depends_on: at === 0 ? [] : [`s${at >> 2}`] }),
-    ]);
-    scene.write(Object.fromEntries(services));
-    await scene.run("up");
-    counts.push((await scene.requestsOf("up")).length);
-  }
-
-  t.is(counts[1], counts[0]);
-});
-
 test.serial("up: a failed script runs once for each up", async (t) => {
   const scene = await ProjectScene.open(t);
   scene.write({ import: script(`${scene.log("row")}; exit 1`, { deploy: {} }) });
