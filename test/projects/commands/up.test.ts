@@ -166,3 +166,19 @@ test.serial("up: without restart, a server and a killed worker keep healing", as
 
   await t.notThrowsAsync(until("both run", () => scene.events === "healed healed"));
 });
+
+test.serial("up: without a change, 50 services take as many requests as 5", async (t) => {
+  const scene = await ProjectScene.open(t);
+  const counts: number[] = [];
+  for (const length of [5, 50]) {
+    const services = Array.from({ length }, (_, at): [string, object] => [
+      `s${at}`,
+      server("1", { depends_on: at === 0 ? [] : [`s${at >> 2}`] }),
+    ]);
+    scene.write(Object.fromEntries(services));
+    await scene.run("up");
+    counts.push((await scene.requestsOf("up")).length);
+  }
+
+  t.is(counts[1], counts[0]);
+});
