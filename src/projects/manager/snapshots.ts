@@ -130,11 +130,10 @@ function familyOf({ spec: { annotations } }: Secret | Config): string {
   return `${labels[STACK_LABEL] ?? ""} ${baseNameOf(name, labels)} `;
 }
 
-/** Only a stack's secrets have a digest. */
+/** No response may contain it: it would confirm a guess of a secret. */
 function contentOf(stored: Secret | Config): string {
-  const { annotations, data } = stored.spec;
-  const digest = LABELS.stackDigest.read(annotations.labels) ?? `${data.length}.${crc32c(data)}`;
-  return familyOf(stored) + digest;
+  const { data } = stored.spec;
+  return `${familyOf(stored)}${data.length}.${crc32c(data)}`;
 }
 
 /** Points each reference at the secret or config that `find` returns. */
