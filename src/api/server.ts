@@ -41,6 +41,8 @@ import { createTokenServer } from "../access/api/token-server.ts";
 import { audited } from "../access/api/audited-control.ts";
 import { textBefore } from "../base/text.ts";
 import { EngineProxy } from "./engine/engine-proxy.ts";
+import { asksForTunnel, serveTunnel } from "./http/serve-tunnel.ts";
+import type { Tunnel } from "../rpc/engine-api/tunnel.ts";
 
 /** As in Docker: `service ps` of many services names all of them in the query. */
 const MAX_HEADER_BYTES = 1024 * 1024;
@@ -71,6 +73,7 @@ export class ApiServer {
   readonly #tlsSockets = new Set<Socket>();
   /** Streaming requests, which are aborted on shutdown without a grace period. */
   readonly #streams = new Set<AbortController>();
+  readonly #tunnels = new Set<Tunnel>();
   #closing = false;
 
   private constructor(deps: ApiDeps, routes: typeof apiRoutes) {
@@ -108,11 +111,12 @@ export class ApiServer {
   async close(): Promise<void> {
     this.#closing = true;
     for (const stream of this.#streams) stream.abort(new OperationalError("cancelled", "Closing"));
+    for (const tunnel of this.#tunnels) tunnel.drain();
     const drained = new AbortController();
     const closed = Promise.all(this.#servers.map(closeServer)).then(() => drained.abort());
     await this.#deps.clock.sleep(DRAIN_MS, drained.signal);
     for (const server of this.#servers) server.closeAllConnections();
-    for (const socket of this.#tlsSockets) socket.destroy();
+    for (const each of [...this.#tlsSockets, ...this.#tunnels]) each.destroy();
     this.#events.close();
     this.#engine?.close();
     await closed;
@@ -140,7 +144,7 @@ export class ApiServer {
     };
     const options = {
       maxHeaderSize: MAX_HEADER_BYTES,
-      ...upgradeFilter((request) => this.#acceptsUpgrade(request)),
+      ...upgradeFilter((request) => asksForTunnel(host, request) || this.#acceptsUpgrade(request)),
     };
     let server: AnyServer;
     if (tokens) server = createTokenServer(tokens, options, listener, log);
@@ -153,6 +157,12 @@ export class ApiServer {
     server.on("clientError", clientErrorListener(this.#deps.clock));
     server.on("upgrade", (request: IncomingMessage, socket: Duplex, head: Buffer) => {
       socket.on("error", () => undefined); // Node.js has just removed its own listener. "close" follows.
+      if (asksForTunnel(host, request)) {
+        const tunnel = serveTunnel(server, socket, head);
+        this.#tunnels.add(tunnel);
+        socket.once("close", () => this.#tunnels.delete(tunnel));
+        return;
+      }
       arrive(request, (arrival) => this.#upgrade(request, socket, head, arrival)).catch(
         (error: unknown) => {
           this.#deps.log.error("cannot forward a stream", { path: request.url, error });

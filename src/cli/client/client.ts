@@ -26,7 +26,7 @@ import type { DaemonAddress } from "./host.ts";
 import type { ClientTls } from "./tls.ts";
 
 const MAX_RESPONSE_BYTES = 512 * 1024 * 1024;
-/** With the pool's 4 connections, this stays below the 10 pending logins that sshd accepts. */
+/** Each connection to an older daemon is an SSH login, and sshd accepts 10 pending ones. */
 const MAX_OPENING_STREAMS = 4;
 
 export type Query = Readonly<Record<string, string | number | boolean | undefined>>;
@@ -41,6 +41,7 @@ interface ApiRequest {
   /** Streamed instead of a JSON body. */
   readonly upload?: AsyncIterable<Uint8Array>;
   readonly headers?: Readonly<Record<string, string>>;
+  readonly isUpgrade?: boolean;
   readonly signal?: AbortSignal | undefined;
 }
 
@@ -162,6 +163,15 @@ export class EngineClient {
     }
   }
 
+  /** Sends a POST after which the response's socket is a raw stream. */
+  async upgrade(path: string, body: unknown, more: object): Promise<IncomingMessage> {
+    const headers = { Connection: "Upgrade", Upgrade: "tcp", ...more };
+    const call = { method: "POST", path, body, headers, isUpgrade: true } as const;
+    const incoming = await this.#open({ ...call, path: `/v${await this.version()}${path}` }, this.#agent);
+    if (incoming.statusCode !== 101) throw responseError(await readResponse(incoming), call);
+    return incoming;
+  }
+
   /** Returns the raw response. */
   forward(call: ApiRequest): Promise<IncomingMessage> {
     return this.#openOn(this.#streamAgent, call);
@@ -240,6 +250,7 @@ export class EngineClient {
         path: call.path + queryText(call.query),
         headers: { Host: host, "User-Agent": "skein", ...this.#authorization, ...call.headers },
         body: call.body,
+        isUpgrade: call.isUpgrade,
         bytes: call.upload && Readable.from(call.upload),
         signal: call.signal ? [this.#signal, call.signal] : this.#signal,
         retryOn: retryAgent && this.#transport(retryAgent),

@@ -28,10 +28,12 @@ export async function connect(
   const token = cli.env["SKEIN_TOKEN"]?.trim();
   if (token) return (await import("../../access/cli/token-agent.ts")).tokenClient(host, token, cli);
   if (host.startsWith("ssh://")) {
-    const { parseSshHost, SshAgent } = await import("./remote/ssh.ts");
+    const { parseSshHost } = await import("./remote/ssh.ts");
+    const { SshLogin } = await import("./remote/ssh-login.ts");
     const { path, args } = orRefuse(parseSshHost(host));
     const line = mayPrompt ? args : ["-o", "BatchMode=yes", ...args];
-    const newAgent = (keepAlive: boolean): Agent => new SshAgent(host, line, cli.env, keepAlive);
+    const login = new SshLogin(host, ["-o", "ServerAliveInterval=15", ...line], cli);
+    const newAgent = (keepAlive: boolean): Agent => login.agent(keepAlive);
     return new EngineClient({ kind: "unix", path, text: host }, cli.interrupt, undefined, newAgent);
   }
   const tls = orRefuse(await clientTls({ ...context?.tls, ...flags }, cli));

@@ -3,6 +3,12 @@ import { Readable, addAbortSignal } from "node:stream";
 import { OperationalError } from "../../base/errors.ts";
 import { stringifyJson, objectIn } from "../../base/json.ts";
 
+/**
+ * Asks a daemon to end the frames of an exec or attach with an empty one of stream 3. A lost
+ * connection otherwise looks like the end of the output. The response repeats the header.
+ */
+export const END_FRAME_HEADER = "skein-end-frame";
+
 /** Opens requests to one server of the Engine API: a Docker Engine or a Skein daemon. */
 export interface HttpTransport {
   request(options: RequestOptions): ClientRequest;
@@ -24,6 +30,8 @@ export interface HttpRequest {
   readonly body?: unknown;
   /** Sent as it is, instead of `body`. */
   readonly bytes?: Uint8Array | Readable | undefined;
+  /** Also resolves with the status 101. The response's socket is then the raw stream. */
+  readonly isUpgrade?: boolean | undefined;
   /** Any of them aborts the request and the response body. */
   readonly signal?: AbortSignal | readonly AbortSignal[];
   /** Fails with `deadlineExceeded` if the connection is silent for this long. */
@@ -50,6 +58,13 @@ export function send(transport: HttpTransport, options: HttpRequest): Promise<In
     for (const each of signals) addAbortSignal(each, call);
     let response: IncomingMessage | undefined;
     call.once("response", (incoming) => resolve((response = incoming)));
+    if (options.isUpgrade === true) {
+      call.once("upgrade", (incoming, socket, early) => {
+        socket.on("error", () => undefined); // Its reader finds the error later.
+        if (early.length > 0) socket.unshift(early);
+        resolve((response = incoming));
+      });
+    }
     call.on("error", (error) => {
       if (retryOn && call.reusedSocket && !response) resolve(send(retryOn, options));
       else reject(error);

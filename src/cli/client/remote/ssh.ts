@@ -10,6 +10,10 @@ import { startProgram } from "../run-program.ts";
 const SSH_HOST =
   /^ssh:\/\/(?:(\w[\w.@-]*)@)?(?:\[([\da-fA-F:.]+)\]|(\w[\w.-]*))(?::(\d{1,5}))?(?:(\/[\w./-]+)|\/)?$/;
 const MAX_STDERR_LENGTH = 2000;
+const NO_CLIENT = "Is an SSH client installed?";
+/** A terminal sends Ctrl-C to `ssh` too, but the command still needs the connection to clean up. */
+const UNINTERRUPTED = `command -v ssh >/dev/null || { echo 'ssh not found. ${NO_CLIENT}' >&2; exit 1; }
+trap '' INT; exec ssh "$@"`;
 
 export interface SshTarget {
   /** Socket on the remote machine. */
@@ -62,7 +66,11 @@ export class SshAgent extends Agent {
   }
 
   override createConnection(): Duplex {
-    const child = startProgram("ssh", this.#args, { env: this.#env });
+    const options = { env: this.#env };
+    const child =
+      process.platform === "win32"
+        ? startProgram("ssh", this.#args, options)
+        : startProgram("/bin/sh", ["-c", UNINTERRUPTED, "ssh", ...this.#args], options);
     const connection = new Duplex({
       allowHalfOpen: false,
       read: () => void child.stdout.resume(),
@@ -90,7 +98,7 @@ export class SshAgent extends Agent {
         if (exitCode === 0) connection.push(null);
         else fail(stderr.trim() || "ssh ended without a message");
       },
-      (error: unknown) => fail(`${messageOf(error)}. Is an SSH client installed?`),
+      (error: unknown) => fail(`${messageOf(error)}. ${NO_CLIENT}`),
     );
     return connection;
   }

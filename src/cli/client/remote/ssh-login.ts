@@ -1,0 +1,84 @@
+import type { Agent } from "node:http";
+import { Duplex } from "node:stream";
+import { send, transportTo } from "../../../rpc/engine-api/http-client.ts";
+import { TUNNEL_PROTOCOL, Tunnel } from "../../../rpc/engine-api/tunnel.ts";
+import type { CliEnvironment } from "../../cli-environment.ts";
+import { SshAgent } from "./ssh.ts";
+
+/** A failed login is not repeated sooner: `ufw limit` blocks the sixth connection in 30 s. */
+const RETRY_MS = 7_000;
+const POOL_SIZE = 64;
+
+/** The SSH connection of one command. It logs in at the first request, and again after a loss. */
+export class SshLogin {
+  readonly #newAgent: (keepAlive: boolean) => SshAgent;
+  readonly #clock: CliEnvironment["clock"];
+  #carrier: Duplex | undefined;
+  /** Resolves with undefined if the daemon has no tunnels. Each connection then needs a login. */
+  #tunnel: Promise<Tunnel | undefined> | undefined;
+  #retryAtMs = Infinity;
+
+  constructor(host: string, args: readonly string[], { env, clock }: CliEnvironment) {
+    this.#newAgent = (keepAlive) => new SshAgent(host, args, env, keepAlive);
+    this.#clock = clock;
+  }
+
+  /** Destroying an agent ends the login. */
+  agent(keepAlive: boolean): Agent {
+    const agent = this.#newAgent(keepAlive);
+    const destroy = agent.destroy.bind(agent);
+    agent.createConnection = () => deferred(this.#connect(agent));
+    agent.destroy = () => {
+      destroy();
+      this.#carrier?.destroy();
+    };
+    return agent;
+  }
+
+  async #connect(agent: Agent): Promise<Duplex> {
+    if (this.#clock.monotonicMs() >= this.#retryAtMs) this.#tunnel = undefined;
+    const tunnel = await (this.#tunnel ??= this.#logIn());
+    if (!tunnel) return this.#newAgent(false).createConnection();
+    agent.maxSockets = Math.max(agent.maxSockets, POOL_SIZE);
+    return tunnel.open();
+  }
+
+  async #logIn(): Promise<Tunnel | undefined> {
+    this.#retryAtMs = Infinity;
+    const carrier = (this.#carrier = this.#newAgent(false).createConnection());
+    const { statusCode } = await send(transportTo({ createConnection: () => carrier }), {
+      path: "/_ping",
+      headers: { Host: "api.skein.localhost", Connection: "Upgrade", Upgrade: TUNNEL_PROTOCOL },
+      isUpgrade: true,
+    }).catch((error: unknown) => {
+      this.#retryAtMs = this.#clock.monotonicMs() + RETRY_MS;
+      throw error;
+    });
+    if (statusCode === 101)
+      return new Tunnel(carrier.once("close", () => (this.#tunnel = undefined)));
+    carrier.destroy();
+    return undefined;
+  }
+}
+
+/** Returns a connection whose writes wait until `opening` resolves. */
+function deferred(opening: Promise<Duplex>): Duplex {
+  const whenOpen = (use: (inner: Duplex) => void): void =>
+    void opening.then(use, (error: unknown) => outer.destroy(error as Error));
+  const outer: Duplex = new Duplex({
+    allowHalfOpen: false,
+    read: () => whenOpen((inner) => inner.resume()),
+    write: (chunk: Buffer, _encoding, done) =>
+      whenOpen((inner) => inner.write(chunk, () => done())),
+    final: (done) => whenOpen((inner) => inner.end(() => done())),
+    destroy: (error, done) => {
+      whenOpen((inner) => inner.destroy());
+      done(error);
+    },
+  });
+  whenOpen((inner) => {
+    inner.on("data", (chunk: Buffer) => outer.push(chunk) || inner.pause());
+    inner.on("end", () => outer.push(null)).on("error", (error) => outer.destroy(error));
+  });
+  return outer;
+}
