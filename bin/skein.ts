@@ -52,6 +52,15 @@ async function ask(prompt: string): Promise<string> {
   return answer;
 }
 
+function enterRawMode(onResize: () => void): () => void {
+  process.stdin.setRawMode(true);
+  process.stdout.on("resize", onResize);
+  return () => {
+    process.stdout.off("resize", onResize);
+    process.stdin.setRawMode(false);
+  };
+}
+
 const environment: CliEnvironment = {
   stdout: textOutput(process.stdout),
   stderr: textOutput(process.stderr),
@@ -63,7 +72,7 @@ const environment: CliEnvironment = {
   readFile: (path) => readFile(path),
   exists: existsSync,
   readInput: () => buffer(process.stdin),
-  ...(!isatty(0) && { streamInput: () => process.stdin }),
+  ...(isatty(0) ? { terminal: { input: () => process.stdin, enterRawMode } } : { streamInput: () => process.stdin }),
   ...(process.stderr.isTTY && process.stdin.isTTY && { ask }),
   readSecret: async (prompt) => {
     if (!process.stdin.isTTY) return (await text(process.stdin)).split("\n", 1)[0]?.trim() ?? "";

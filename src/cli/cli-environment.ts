@@ -39,6 +39,12 @@ export interface CliEnvironment {
   readInput(): Promise<Uint8Array>;
   /** Streams stdin. Absent if it is a terminal. */
   streamInput?(): AsyncIterable<Uint8Array>;
+  /** Present only if stdin is a terminal. */
+  readonly terminal?: {
+    input(): AsyncIterable<Uint8Array>;
+    /** Passes all keys to `input`, including Ctrl-C. Returns a function that restores the mode. */
+    enterRawMode(onResize: () => void): () => void;
+  };
   /** Reads one line from stdin. On a terminal, shows `prompt` and disables echo. */
   readSecret(prompt: string): Promise<string>;
   /** Shows `prompt` and reads one line. Present only if stdin and stderr are terminals. */

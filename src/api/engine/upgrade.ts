@@ -6,6 +6,9 @@ import { pathForEngine, unreachable, withoutHopByHop } from "./pass-through.ts";
 import { pump } from "./pump.ts";
 import type { EngineTransport } from "./engine-transport.ts";
 import { readUpgradeBody } from "./upgrade-body.ts";
+import { END_FRAME_HEADER } from "../../rpc/engine-api/http-client.ts";
+
+const END_FRAME = Buffer.from([3, 0, 0, 0, 0, 0, 0, 0]);
 
 export interface UpgradeTarget {
   readonly transport: EngineTransport;
@@ -66,6 +69,7 @@ type UpgradeResult =
       readonly answer: IncomingMessage;
       readonly engine: Duplex;
       readonly early: Buffer;
+      readonly trailer: Buffer | undefined;
     }
   | { readonly call: ClientRequest; readonly answer: IncomingMessage };
 
@@ -76,14 +80,15 @@ async function sendUpgrade(
   body: Buffer,
 ): Promise<UpgradeResult> {
   const path = await pathForEngine(transport, url);
-  const headers = withoutHopByHop(incoming.rawHeaders, ["content-length", "transfer-encoding"]);
+  const headers = withoutHopByHop(incoming.rawHeaders, ["content-length", "transfer-encoding", END_FRAME_HEADER]);
+  const trailer = END_FRAME_HEADER in incoming.headers ? END_FRAME : undefined;
   headers.push("Connection", "Upgrade", "Upgrade", incoming.headers.upgrade ?? "tcp");
   headers.push("Content-Length", String(body.length));
   const call = transport.requestAlone({ method: incoming.method, path, headers });
   client.on("close", () => call.destroy());
   return new Promise((resolve, reject) => {
     call.on("error", (error) => reject(unreachable(transport, error)));
-    call.on("upgrade", (answer, engine, early) => resolve({ call, answer, engine, early }));
+    call.on("upgrade", (answer, engine, early) => resolve({ call, answer, engine, early, trailer }));
     call.on("response", (answer) => resolve({ call, answer }));
     call.end(body);
   });
@@ -102,8 +107,9 @@ async function relay(
       return;
     }
     if ("engine" in result) {
-      client.write(headOf(answer, answer.rawHeaders));
-      joinStreams(transport.clock, client, result.engine, result.early, resolve);
+      const added = result.trailer ? [END_FRAME_HEADER, "true"] : [];
+ client.write(headOf(answer, [...answer.rawHeaders, ...added]));
+      joinStreams(transport.clock, client, result, resolve);
       return;
     }
     const headers = withoutHopByHop(answer.rawHeaders, ["transfer-encoding"]);
@@ -125,8 +131,7 @@ function headOf(answer: IncomingMessage, headers: readonly string[]): string {
 function joinStreams(
   clock: Clock,
   client: Duplex,
-  engine: Duplex,
-  early: Buffer,
+  { engine, early, trailer }: Extract<UpgradeResult, { engine: Duplex }>,
   done: () => void,
 ): void {
   let open = 2;
@@ -145,5 +150,5 @@ function joinStreams(
   pump(client, engine);
   if (early.length > 0) engine.unshift(early);
   // Delay the stream: some clients discard data that arrives together with the headers.
-  clock.after(1, () => pump(engine, client));
+  clock.after(1, () => pump(engine, client, trailer));
 }

@@ -27,6 +27,16 @@ export const compose: CommandGroup = {
       summary: "Fetch the logs of the project's services",
       load: async () => (await import("./compose-inspect.ts")).logs,
     },
+{
+name: "exec",
+summary: "Run a command in a running task of a service",
+load: async () => (await import("../../projects/cli/commands/exec.ts")).composeExec,
+},
+{
+name: "cp",
+summary: "Copy files between a service and this machine",
+load: async () => (await import("../../projects/cli/commands/cp.ts")).cp,
+},
     {
       name: "ls",
       aliases: ["list"],

@@ -3,7 +3,7 @@ import { mkdtemp, rm } from "node:fs/promises";
 import { createServer } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import type { Duplex, Readable } from "node:stream";
+import { Readable, type Duplex } from "node:stream";
 import { OperationalError } from "../../base/errors.ts";
 import { startProgram } from "../../cli/client/run-program.ts";
 import type { CommandContext } from "../../cli/command.ts";
@@ -19,7 +19,7 @@ export interface DockerCall {
   readonly isOwnEngine?: boolean;
   /** Discards progress and errors. */
   readonly isQuiet?: boolean;
-  readonly input?: string;
+  readonly input?: string | AsyncIterable<Uint8Array>;
   readonly env?: Readonly<Record<string, string>>;
   readonly folder?: string;
 }
@@ -48,7 +48,7 @@ export function startDocker(
     // The builder draws its progress only on the terminal itself.
     stderr: isQuiet ? "ignore" : stderr.isTerminal ? "inherit" : "pipe",
   });
-  child.stdin.end(input);
+  Readable.from(input).on("error", child.kill).pipe(child.stdin);
   child.stderr.setEncoding("utf8").on("data", (text: string) => stderr.write(text));
   const exitCode = child.ended.then(
     (end) => end.exitCode,

@@ -1,16 +1,6 @@
-import { DEFAULT_HOST } from "../../client/host.ts";
-
-const DOCKER = `docker -H ${DEFAULT_HOST}`;
-
 /** Words that users know from Docker, Compose or kubectl, with the commands to use instead. */
 const EQUIVALENTS: readonly (readonly [words: string, purpose: string, ...commands: string[]])[] = [
-  [
-    "exec attach",
-    "To enter a task on any node, find its ID and use Docker's client",
-    "skein service ps --no-trunc SERVICE",
-    `${DOCKER} \\`,
-    "  exec -it SERVICE.SLOT.ID sh",
-  ],
+  ["attach", "To enter a task on any node", "skein exec SERVICE sh"],
   ["rm remove delete", "To remove a service", "skein service rm SERVICE"],
   ["run create", "To run a service", "skein service create --name NAME IMAGE"],
   ["stop kill", "To stop the tasks of a service", "skein service scale SERVICE=0"],
