@@ -19,7 +19,13 @@ const METHODS = new Map<string, unknown>(
     ...[CreateService, UpdateService, RemoveService, CreateNetwork, RemoveNetwork],
     ...[CreateSecret, UpdateSecret, RemoveSecret, CreateConfig, UpdateConfig, RemoveConfig],
     ...[ChangesService.Plan, ChangesService.Promote, ChangesService.Restore],
-    ...[StacksService.Check, JobsService.Run, VolumesService.Remove, ImagesService.Remove],
+    ...[
+      StacksService.Check,
+      JobsService.Run,
+      JobsService.Renew,
+      VolumesService.Remove,
+      ImagesService.Remove,
+    ],
     ...[ImagesService.BeginPush, ImagesService.CommitPush, ImagesService.AbortPush],
     ...[ProjectsService.Lock, ProjectsService.Update],
   ].map((method) => [

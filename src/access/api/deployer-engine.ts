@@ -36,7 +36,7 @@ export async function confineToOwnTask(
   const { method = "", url = "/" } = request;
   const route = must(parseContainerRoute(method, url), "admit allows only container routes");
   const find = async (target: Partial<FindOwnTaskRequest>): Promise<string> => {
-    const query = { container: "", taskId: "", forExec: true, ...target };
+    const query = { container: "", taskId: "", forExec: true, forAttach: false, ...target };
     const call = control(DeployersService.FindOwnTask, query, signal);
     return (await call.catch(asDeployerError)).containerId;
   };
@@ -50,9 +50,11 @@ export async function confineToOwnTask(
       deny("Privileged", "a deployer cannot use a privileged exec");
     return { route };
   }
-  const forExec = route.action === "exec";
-  const settings = forExec ? confinedExec(await readJson(request, SETTINGS)) : undefined;
-  const reference = await find({ container: route.reference, forExec });
+  const forAttach = route.action === "attach" || route.action === "resize";
+  const forExec = forAttach || route.action === "exec";
+  const settings =
+    route.action === "exec" ? confinedExec(await readJson(request, SETTINGS)) : undefined;
+  const reference = await find({ container: route.reference, forExec, forAttach });
   request.url = urlFor(route, reference);
   return {
     route: { ...route, reference },

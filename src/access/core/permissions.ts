@@ -25,7 +25,7 @@ const DEPLOYER_CHANGES = [
   /^POST \/(services|secrets|configs|networks)\/create$/,
   /^POST \/(services|secrets|configs)\/[^/]+\/update$/,
   /^POST \/services\/[^/]+\/(rollback|promote)$/,
-  /^POST \/(swarm\/(check-stack|plan)|skein\/(jobs\/[^/]+\/run|images\/archive))$/,
+  /^POST \/(swarm\/(check-stack|plan)|skein\/(jobs\/[^/]+\/(run|renew)|images\/archive))$/,
   /^POST \/skein\/projects\/[^/]+\/(lock|update)$/,
   /^DELETE \/((services|secrets|configs|networks|skein\/volumes)\/[^/]+|skein\/images\/.+)$/,
 ];
@@ -33,7 +33,7 @@ const DEPLOYER_CHANGES = [
 /** `docker logs` and `docker exec` inspect the container first. */
 const DEPLOYER_ENGINE = [
   /^GET \/(containers\/\w[\w.-]*\/(json|logs)|exec\/\w[\w.]*\/json)$/,
-  /^POST \/(containers\/\w[\w.-]*\/exec|exec\/\w[\w.]*\/(start|resize))$/,
+  /^POST \/(containers\/\w[\w.-]*\/(exec|attach|resize)|exec\/\w[\w.]*\/(start|resize))$/,
 ];
 
 /** Clients pin a tag with this. It asks only the registry, with the client's own login. */
@@ -56,7 +56,8 @@ function deployerRefusal({ method, path, access, isUpgrade }: Attempt): string |
   if (path.startsWith("/board")) return "a deployer cannot use the board, which shows all logs";
   if (access.endsWith(" container") || access.endsWith(" engine")) {
     // The body of an upgraded request is passed on unchecked.
-    if (isAmong(DEPLOYER_ENGINE) && (!isUpgrade || path.endsWith("/start"))) return undefined;
+    if (isAmong(DEPLOYER_ENGINE) && (!isUpgrade || /\/(start|attach)$/.test(path)))
+      return undefined;
     return "of an engine, a deployer can use only inspect, logs and exec, for its own tasks";
   }
   if (access === "create volume")

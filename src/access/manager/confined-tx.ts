@@ -25,6 +25,7 @@ import type {
 import { checkGates } from "../../manager/validation/validate-features.ts";
 import { claimVolumes, factsOf } from "./deployer-facts.ts";
 import { projectChangedBy } from "../../manager/replicated-store/records/project-records.ts";
+import { ONE_OFF_LEASES } from "../../manager/replicated-store/records/one-off-leases.ts";
 
 /** Returns a store that confines the transactions of deployers. */
 export function confiningStore(store: Store): Store {
@@ -115,7 +116,9 @@ function checkRecord(tx: WriteTx, stacks: readonly string[], change: Change): vo
   // These accompany the write of a service or an image, which is checked.
   if (changesRevisions(change) || IMAGE_PUSHES.isChangedBy(change)) return;
   const image = IMAGES.keyChangedBy(change);
-  const job = tx.services.get(JOB_HISTORIES.keyChangedBy(change) ?? "");
+  const job = tx.services.get(
+    JOB_HISTORIES.keyChangedBy(change) ?? ONE_OFF_LEASES.keyChangedBy(change) ?? "",
+  );
   const project = projectChangedBy(change);
   if (image !== undefined) checkOwnImage(stacks, image);
   else if (project !== undefined) checkOwnProject(stacks, project);

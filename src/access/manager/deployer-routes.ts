@@ -23,6 +23,7 @@ import type { ReadTx, Store, WriteTx } from "../../manager/store/store.ts";
 import { scopeOf } from "./confined-tx.ts";
 import { claimVolumes, factsOf } from "./deployer-facts.ts";
 import { VOLUME_INVENTORIES } from "../../volumes/manager/volume-records.ts";
+import { hasClient } from "../../model/task/one-off.ts";
 
 const OWNED_KINDS = ["service", "network", "secret", "config"] as const;
 
@@ -91,13 +92,15 @@ function claimVolume(tx: WriteTx, stacks: readonly string[], name: string): void
 function ownContainerId(
   tx: ReadTx,
   stacks: readonly string[],
-  { container, taskId, forExec }: FindOwnTaskRequest,
+  { container, taskId, forExec, forAttach }: FindOwnTaskRequest,
 ): string {
   const task = taskId === "" ? findContainer(tx, container) : tx.tasks.get(taskId);
   const id = typeof task === "object" ? containerIdOf(task) : undefined;
   if (typeof task !== "object" || id === undefined)
     throw new OperationalError("notFound", `No such container: ${quoted(container || taskId)}`);
   const scope = scopeOf(tx, stacks, task.serviceAnnotations);
+  if (forAttach && !hasClient(task))
+    deny("attach", "a deployer can attach only to the jobs of compose run");
   if (forExec)
     checkExecTarget(scope, task, VOLUME_INVENTORIES.get(tx, task.nodeId)?.otherNames ?? []);
   return id;

@@ -37,6 +37,21 @@ export function jobRoutes(): readonly ApiRoute[] {
         return json({ Number: number });
       },
     },
+    {
+      method: "POST",
+      path: "/skein/jobs/{id}/renew",
+      access: "update service",
+      handle: async (request) => {
+        const attached = request.query.get("attached") ?? "false";
+        if (attached !== "true" && attached !== "false")
+          badRequest("attached must be true or false");
+        const call = { serviceId: await serviceIdOf(request), isAttached: attached === "true" };
+        await request
+          .control(JobsService.Renew, call, request.signal)
+          .catch(adviseUpgrade("run one-off jobs"));
+        return json({});
+      },
+    },
   ];
 }
 

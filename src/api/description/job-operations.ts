@@ -38,6 +38,11 @@ export const JOB_OPERATIONS: Operations = {
     summary: "Inspect a scheduled job. Not part of Docker's API.",
     answers: { 200: { description: "The job, with its oldest run first.", json: () => JOB } },
   },
+  "POST /skein/jobs/{id}/renew": {
+    summary: "Keep the job of `compose run` for another 30 s. Not part of Docker's API.",
+    query: { attached: stringParameter("With true, the job's container may start.") },
+    answers: { 200: { description: "The job is renewed.", json: () => objectOf({}) } },
+  },
   "POST /skein/jobs/{id}/run": {
     summary: "Run a scheduled job now. Not part of Docker's API.",
     query: { replace: stringParameter("With true, a run in progress is stopped first.") },

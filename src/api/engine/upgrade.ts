@@ -80,7 +80,11 @@ async function sendUpgrade(
   body: Buffer,
 ): Promise<UpgradeResult> {
   const path = await pathForEngine(transport, url);
-  const headers = withoutHopByHop(incoming.rawHeaders, ["content-length", "transfer-encoding", END_FRAME_HEADER]);
+  const headers = withoutHopByHop(incoming.rawHeaders, [
+    "content-length",
+    "transfer-encoding",
+    END_FRAME_HEADER,
+  ]);
   const trailer = END_FRAME_HEADER in incoming.headers ? END_FRAME : undefined;
   headers.push("Connection", "Upgrade", "Upgrade", incoming.headers.upgrade ?? "tcp");
   headers.push("Content-Length", String(body.length));
@@ -88,7 +92,9 @@ async function sendUpgrade(
   client.on("close", () => call.destroy());
   return new Promise((resolve, reject) => {
     call.on("error", (error) => reject(unreachable(transport, error)));
-    call.on("upgrade", (answer, engine, early) => resolve({ call, answer, engine, early, trailer }));
+    call.on("upgrade", (answer, engine, early) =>
+      resolve({ call, answer, engine, early, trailer }),
+    );
     call.on("response", (answer) => resolve({ call, answer }));
     call.end(body);
   });
@@ -108,7 +114,7 @@ async function relay(
     }
     if ("engine" in result) {
       const added = result.trailer ? [END_FRAME_HEADER, "true"] : [];
- client.write(headOf(answer, [...answer.rawHeaders, ...added]));
+      client.write(headOf(answer, [...answer.rawHeaders, ...added]));
       joinStreams(transport.clock, client, result, resolve);
       return;
     }

@@ -16,6 +16,7 @@ import { stoppingPredecessor } from "../orchestrator/restart.ts";
 import { byAge, createdAtMs, isWanted, reachedAtMs, stateOf } from "../orchestrator/task-order.ts";
 import type { ReadTx } from "../store/store.ts";
 import { currentOf, hasFailed, healthOf } from "./tiles.ts";
+import { hasClient } from "../../model/task/one-off.ts";
 
 /** In larger services, replicas that are not running take precedence. */
 const MAX_LANES = 60;
@@ -77,6 +78,7 @@ function waitsFor(tx: ReadTx, service: Service, task: Task, slotTasks: readonly 
   if (state < TaskState.ASSIGNED) return "waits for a node";
   if (state < TaskState.READY) return "waits for its image and container";
   if (task.desiredState === TaskState.READY) {
+    if (hasClient(task)) return "waits for compose run to attach";
     const old = stoppingPredecessor(task, slotTasks, (id) => tx.nodes.get(id));
     return old ? "waits for the old task to stop" : "waits for its restart delay";
   }

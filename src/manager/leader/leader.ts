@@ -23,6 +23,7 @@ import { runReconciler, type Reconciler } from "./reconciler.ts";
 import { supervised } from "./supervise.ts";
 import { loadAddresses } from "./watch-addresses.ts";
 import { removeOrphanedRevisions } from "./upkeep/orphaned-revisions.ts";
+import { oneOffJobs } from "./upkeep/one-off-jobs.ts";
 
 /** Delay before `lead` restarts after a failure. */
 const RESTART_MS = 500;
@@ -96,6 +97,7 @@ export async function runLeader(leaderDeps: LeaderDeps, signal: AbortSignal): Pr
     imageRetention,
     holds,
     schedules,
+    oneOffJobs,
   ];
   // The leader's services have just scanned the store in this turn.
   await leaderDeps.clock.sleep(0, signal);

@@ -12,6 +12,7 @@ import { writesStorage } from "../../model/task/shared-storage.ts";
 import { isJob } from "./mode.ts";
 import { updatesStartFirst } from "./moves/replacement.ts";
 import { isStoppingWriter } from "./restart.ts";
+import { hasClient } from "../../model/task/one-off.ts";
 
 /** A replica's slot number, or the node of a global task. */
 export interface TaskSlot {
@@ -56,6 +57,7 @@ export function newTask(service: Service, options: NewTask): Task {
  * task may still be writing, also on another node, as after a scale-down and up.
  */
 export function initialDesiredState(service: Service, slotTasks: () => readonly Task[]): TaskState {
+  if (hasClient({ serviceAnnotations: service.spec.annotations })) return TaskState.READY;
   const isExclusive = writesStorage(service.spec.task) && !updatesStartFirst(service);
   if (isExclusive && slotTasks().some(isStoppingWriter)) return TaskState.READY;
   return isJob(service) ? TaskState.COMPLETE : TaskState.RUNNING;

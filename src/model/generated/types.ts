@@ -1998,6 +1998,36 @@ export function makeReplicationProgress(fields: Partial<ReplicationProgress> = {
   };
 }
 
+export interface RenewJobRequest {
+  readonly serviceId: string;
+  readonly isAttached: boolean;
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a RenewJobRequest. Omitted fields are absent or zero. */
+export function makeRenewJobRequest(fields: Partial<RenewJobRequest> = {}): RenewJobRequest {
+  return {
+    serviceId: "",
+    isAttached: false,
+    ...fields,
+  };
+}
+
+export interface OneOffLease {
+  readonly isAttached: boolean;
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a OneOffLease. Omitted fields are absent or zero. */
+export function makeOneOffLease(fields: Partial<OneOffLease> = {}): OneOffLease {
+  return {
+    isAttached: false,
+    ...fields,
+  };
+}
+
 export interface JobHistory {
   readonly timetable: string;
   readonly nextMs: number;
@@ -3361,6 +3391,7 @@ export interface FindOwnTaskRequest {
   readonly container: string;
   readonly taskId: string;
   readonly forExec: boolean;
+  readonly forAttach: boolean;
   /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
@@ -3371,6 +3402,7 @@ export function makeFindOwnTaskRequest(fields: Partial<FindOwnTaskRequest> = {})
     container: "",
     taskId: "",
     forExec: false,
+    forAttach: false,
     ...fields,
   };
 }

@@ -84,6 +84,14 @@ export const GATES = {
     includesWorkers: false,
     isAddedBy: (spec, before) => isScheduledJob(spec) && !isScheduledJob(before),
   },
+  oneOffJobs: {
+    // An older leader would start the job before its client reads the output, and never remove it.
+    feature: FEATURES.oneOffJobs,
+    includesWorkers: false,
+    isAddedBy: (spec, before) =>
+      LABELS.oneOff.isSet(spec?.annotations.labels) &&
+      !LABELS.oneOff.isSet(before?.annotations.labels),
+  },
   imageStore: {
     feature: FEATURES.imageStore,
     includesWorkers: false,

@@ -4,12 +4,14 @@ import { FEATURES, type Feature } from "./features.ts";
 import { labelFeatures } from "../labels/schema/effects.ts";
 import { imageKeyOf } from "../../images/model/reference.ts";
 import { LABELS } from "../labels/table.ts";
+import { hasClient } from "../task/one-off.ts";
 
 const TASK_NEEDS: readonly (readonly [Feature, (task: Task) => boolean])[] = [
   [
     FEATURES.deployers,
     ({ serviceAnnotations }) => LABELS.confined.isSet(serviceAnnotations.labels),
   ],
+  [FEATURES.oneOffJobs, hasClient],
   [FEATURES.imageStore, ({ spec }) => imageKeyOf(spec) !== undefined],
   [FEATURES.ipv6Only, ({ networks }) => networks.some(({ network }) => isIpv6Only(network))],
   [

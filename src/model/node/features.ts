@@ -104,6 +104,13 @@ export const FEATURES = {
     dependsOnHost: false,
     inDockerEngine: false,
   },
+  oneOffJobs: {
+    title: "one-off jobs",
+    label: LABELS.oneOffSupport.key,
+    requirement: "a skeind newer than 0.2.0",
+    dependsOnHost: false,
+    inDockerEngine: false,
+  },
   imageStore: {
     title: "images of the cluster's store",
     label: LABELS.imageStore.key,

@@ -6283,6 +6283,89 @@ export function readReplicationProgress(r: Reader, end: number, depth: number): 
 
 export const ReplicationProgressCodec: Codec<model.ReplicationProgress> = rt.codec("ReplicationProgress", writeReplicationProgress, readReplicationProgress);
 
+export function writeRenewJobRequest(w: Writer, m: model.RenewJobRequest): Writer {
+  if (m.serviceId !== "") {
+    w.uint32(10);
+    w.string(m.serviceId);
+  }
+  if (m.isAttached) {
+    w.uint32(16);
+    w.bool(m.isAttached);
+  }
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readRenewJobRequest(r: Reader, end: number, depth: number): model.RenewJobRequest {
+  rt.checkDepth(depth);
+  let serviceId: model.RenewJobRequest["serviceId"] = "";
+  let isAttached: model.RenewJobRequest["isAttached"] = false;
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        rt.checkWire(tag, 2);
+        serviceId = r.string();
+        break;
+      }
+      case 2: {
+        rt.checkWire(tag, 0);
+        isAttached = r.bool();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+    serviceId,
+    isAttached,
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const RenewJobRequestCodec: Codec<model.RenewJobRequest> = rt.codec("RenewJobRequest", writeRenewJobRequest, readRenewJobRequest);
+
+export function writeOneOffLease(w: Writer, m: model.OneOffLease): Writer {
+  if (m.isAttached) {
+    w.uint32(8);
+    w.bool(m.isAttached);
+  }
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readOneOffLease(r: Reader, end: number, depth: number): model.OneOffLease {
+  rt.checkDepth(depth);
+  let isAttached: model.OneOffLease["isAttached"] = false;
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        rt.checkWire(tag, 0);
+        isAttached = r.bool();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+    isAttached,
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const OneOffLeaseCodec: Codec<model.OneOffLease> = rt.codec("OneOffLease", writeOneOffLease, readOneOffLease);
+
 export function writeJobHistory(w: Writer, m: model.JobHistory): Writer {
   if (m.timetable !== "") {
     w.uint32(10);
@@ -10793,6 +10876,10 @@ export function writeFindOwnTaskRequest(w: Writer, m: model.FindOwnTaskRequest):
     w.uint32(24);
     w.bool(m.forExec);
   }
+  if (m.forAttach) {
+    w.uint32(32);
+    w.bool(m.forAttach);
+  }
   if (m.unknownFields !== undefined) w.raw(m.unknownFields);
   return w;
 }
@@ -10802,6 +10889,7 @@ export function readFindOwnTaskRequest(r: Reader, end: number, depth: number): m
   let container: model.FindOwnTaskRequest["container"] = "";
   let taskId: model.FindOwnTaskRequest["taskId"] = "";
   let forExec: model.FindOwnTaskRequest["forExec"] = false;
+  let forAttach: model.FindOwnTaskRequest["forAttach"] = false;
   let unknownFields: Uint8Array | undefined;
   while (r.pos < end) {
     const start = r.pos;
@@ -10822,6 +10910,11 @@ export function readFindOwnTaskRequest(r: Reader, end: number, depth: number): m
         forExec = r.bool();
         break;
       }
+      case 4: {
+        rt.checkWire(tag, 0);
+        forAttach = r.bool();
+        break;
+      }
       default:
         r.skipType(tag & 7);
         unknownFields = rt.keepUnknown(unknownFields, r, start);
@@ -10832,6 +10925,7 @@ export function readFindOwnTaskRequest(r: Reader, end: number, depth: number): m
     container,
     taskId,
     forExec,
+    forAttach,
     ...(unknownFields === undefined ? undefined : { unknownFields }),
   };
 }

@@ -373,6 +373,13 @@ export const JobsService = {
     response: codecs.RunJobResponseCodec,
     authorized: [NodeRole.MANAGER],
   } satisfies UnaryMethod<model.RunJobRequest, model.RunJobResponse>,
+  Renew: {
+    path: "/skein.v1.Jobs/Renew",
+    kind: "unary",
+    request: codecs.RenewJobRequestCodec,
+    response: codecs.OneOffLeaseCodec,
+    authorized: [NodeRole.MANAGER],
+  } satisfies UnaryMethod<model.RenewJobRequest, model.OneOffLease>,
 } as const;
 
 export const OverlaysService = {

@@ -8,6 +8,8 @@ import type { Step } from "./next-step.ts";
 /** Container details read from the engine after a step. */
 export interface Observation {
   readonly container?: ContainerStatus | undefined;
+  /** A container that is reported before its start, so that a client can attach to it. */
+  readonly prepared?: ContainerStatus | undefined;
   readonly ports?: PortStatus | undefined;
   /** Added to the status error, the only free text that `service ps` shows. */
   readonly warnings?: readonly string[];
@@ -109,7 +111,7 @@ function containerFields(
   const hasStarted =
     before.state >= TaskState.STARTING || stateAfter(before.state, step) > TaskState.READY;
   return {
-    container: (hasStarted ? outcome.container : undefined) ?? before.container,
+    container: (hasStarted ? outcome.container : outcome.prepared) ?? before.container,
     portStatus: (hasStarted ? outcome.ports : undefined) ?? before.portStatus,
   };
 }

@@ -88,6 +88,10 @@ export class JobScene extends BoardScene {
     return (await this.#call(JobsService.Run, { serviceId: this.id, replace })).number;
   }
 
+  async renew(isAttached: boolean): Promise<void> {
+    await this.#call(JobsService.Renew, { serviceId: this.id, isAttached });
+  }
+
   async explain(): Promise<string> {
     const request = makeExplainRequest({ serviceId: this.id });
     return (await this.#call(ExplanationsService.Explain, request)).sentences.join(" ");

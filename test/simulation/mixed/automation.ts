@@ -2,16 +2,27 @@ import {
   SCALING_RECORDS,
   rebalanceStateOf,
 } from "../../../src/manager/replicated-store/records/balancing-records.ts";
-import { TaskState, makeServiceSpec } from "../../../src/model/generated/types.ts";
+import {
+  RestartPolicy_RestartCondition,
+  TaskState,
+  makeCreateServiceRequest,
+  makeRestartPolicy,
+  makeServiceSpec,
+} from "../../../src/model/generated/types.ts";
 import { LABELS } from "../../../src/model/labels/table.ts";
 import { PROXY_NAME } from "../../../src/model/proxy/proxy-service.ts";
 // The leader imports this on demand, and a simulation cannot wait for the disk.
 import "../../../src/node/proxy/run-proxy.ts";
-import { JobsService, RebalancingService } from "../../../src/wire/generated/services.ts";
+import {
+  ControlService,
+  JobsService,
+  RebalancingService,
+} from "../../../src/wire/generated/services.ts";
 import { between } from "../../support/random.ts";
 import { mounting } from "../../support/volumes.ts";
 import type { Feature } from "./feature.ts";
 import { labelled, withContainer } from "./scene.ts";
+import { ONE_OFF_LEASES } from "../../../src/manager/replicated-store/records/one-off-leases.ts";
 
 const JOB = "report";
 
@@ -104,6 +115,43 @@ export const SCHEDULES: Feature = {
       change.object.status.state === TaskState.COMPLETE &&
       change.previous.status.state !== TaskState.COMPLETE,
   },
+};
+
+/** The client of each run vanishes, so the leader must remove the job. */
+export const ONE_OFF_JOBS: Feature = {
+  name: "one-off jobs",
+  share: 0.4,
+  commands: [
+    {
+      name: "compose run",
+      weight: 0.5,
+      keepsReplicas: true,
+      mayFailHalfway: true,
+      async run(scene, prng) {
+        const labels = { [LABELS.oneOff.key]: "attached" };
+        const { annotations, task } = mounting(scene.unique("db-run-"), [], { labels });
+        const restart = makeRestartPolicy({ condition: RestartPolicy_RestartCondition.NONE });
+        const spec = makeServiceSpec({
+          annotations,
+          task: { ...task, restart, networks: scene.service("db").spec.task.networks },
+          replicatedJob: { maxConcurrent: 1, totalCompletions: 1 },
+        });
+        const { service } = await scene.operator.call(
+          ControlService.CreateService,
+          makeCreateServiceRequest({ spec }),
+        );
+        const renewal = { serviceId: service?.id ?? "", isAttached: prng.pick([true, false]) };
+        await scene.operator.call(JobsService.Renew, renewal);
+      },
+    },
+  ],
+  effects: {
+    expiries: (change) => change.action === "remove" && ONE_OFF_LEASES.isChangedBy(change),
+  },
+  pending: (tx) =>
+    tx.services.all().some(({ spec }) => LABELS.oneOff.isSet(spec.annotations.labels))
+      ? "a one-off job has not expired"
+      : undefined,
 };
 
 export const ROUTES: Feature = {

@@ -1,4 +1,4 @@
-import { AUTOSCALING, REBALANCING, ROUTES, SCHEDULES } from "./automation.ts";
+import { AUTOSCALING, ONE_OFF_JOBS, REBALANCING, ROUTES, SCHEDULES } from "./automation.ts";
 import { CANARIES, ROLLBACKS, SECRETS, SERVICE_BASICS, UPDATES } from "./deployments.ts";
 import type { Feature } from "./feature.ts";
 import { AT_MOST_ONE, DRAINS, RESTORE, VOLUMES, DATA_GROUPS } from "./placement.ts";
@@ -19,4 +19,5 @@ export const FEATURES: readonly Feature[] = [
   SCHEDULES,
   ROUTES,
   DATA_GROUPS,
+  ONE_OFF_JOBS,
 ];

@@ -1,6 +1,8 @@
 import { isTimeZone, parseTimetable } from "../../../cron/timetable.ts";
 import {
   makeJobHistory,
+  type OneOffLease,
+  type RenewJobRequest,
   type RunJobRequest,
   type ScheduledJob,
   type Service,
@@ -17,6 +19,7 @@ import { JOB_HISTORIES } from "../../replicated-store/records/job-histories.ts";
 import type { ReadTx, WriteTx } from "../../store/store.ts";
 import { invalid, notFound, precondition } from "../../validation/refuse.ts";
 import { onBehalfOf, type ControlDeps } from "../control-deps.ts";
+import { ONE_OFF_LEASES } from "../../replicated-store/records/one-off-leases.ts";
 
 export function jobRoutes({ store }: ControlDeps): readonly Route[] {
   return [
@@ -32,7 +35,22 @@ export function jobRoutes({ store }: ControlDeps): readonly Route[] {
       const requestedBy = formatCaller(options.caller);
       return { number: await store.update((tx) => requestRun(tx, request, requestedBy), options) };
     }),
+    serve(JobsService.Renew, (request, context) =>
+      store.update((tx) => renew(tx, request), onBehalfOf(context)),
+    ),
   ];
+}
+
+function renew(tx: WriteTx, { serviceId, isAttached }: RenewJobRequest): OneOffLease {
+  const { name, labels } = (tx.services.get(serviceId) ?? notFound("service", serviceId)).spec
+    .annotations;
+  if (LABELS.oneOff.read(labels) !== "attached")
+    invalid(`${name} is not an attached job of compose run`);
+  const lease = {
+    isAttached: isAttached || ONE_OFF_LEASES.get(tx, serviceId)?.isAttached === true,
+  };
+  ONE_OFF_LEASES.put(tx, serviceId, lease);
+  return lease;
 }
 
 /** Returns the run's number. The leader's loop starts it, and requests that arrive before then share it. */
@@ -62,6 +80,8 @@ export function checkSchedule(spec: ServiceSpec, before?: ServiceSpec): void {
     invalid(`Annotations: label ${key}=${labels[key] ?? ""}: ${reason}`);
   if (zone !== undefined && !isTimeZone(zone))
     refuse(scheduleTimeZone.key, "it must be the name of a time zone, such as Europe/Berlin");
+  if (LABELS.oneOff.isSet(labels) && (before !== undefined || !spec.replicatedJob))
+    refuse(LABELS.oneOff.key, "only a new replicated job can have it: use skein compose run");
   if (expression === undefined) return;
   if (!isJobSpec(spec))
     refuse(schedule.key, "only a job can have it: use the mode replicated-job or global-job");

@@ -8,6 +8,7 @@ import type { LoopDeps } from "../loop-deps.ts";
 import type { Reconciler } from "../reconciler.ts";
 import { endedEarly, startWaitMs } from "../../orchestrator/restart.ts";
 import { start, startIfDue } from "./replacements.ts";
+import { hasClient } from "../../../model/task/one-off.ts";
 
 /**
  * Starts a replacement task once its restart delay has passed and its predecessor has stopped. A
@@ -63,7 +64,8 @@ export function delayedStarts(deps: LoopDeps): Reconciler {
 }
 
 function awaitsStart(task: Task): boolean {
-  return task.desiredState === TaskState.READY && (!isTerminal(stateOf(task)) || endedEarly(task));
+  if (task.desiredState !== TaskState.READY) return false;
+  return isTerminal(stateOf(task)) ? endedEarly(task) : !hasClient(task);
 }
 
 function waitingInSlotOf(tx: ReadTx, task: Task): readonly string[] {

@@ -22,6 +22,7 @@ import type { LoopDeps } from "../loop-deps.ts";
 import { MAX_WRITES, type Reconciler } from "../reconciler.ts";
 import { storedAges } from "../stored-ages.ts";
 import { createHeldTask, requestStop, endMove } from "../task-writes.ts";
+import { LABELS } from "../../../model/labels/table.ts";
 
 /** Each stop writes the old task and its successor. */
 const MAX_STOPS = MAX_WRITES / 2;
@@ -99,7 +100,8 @@ function stop(tx: WriteTx, deps: LoopDeps, service: Service, task: Task, node: N
   for (const other of cancelled)
     endMove(tx, deps, task.id, other.id, `it did not run in time when ${held}`);
   endMove(tx, deps, task.id, task.id, held);
-  if (!replacement)
+  // The command of `compose run` must not run a second time.
+  if (!replacement && !LABELS.oneOff.isSet(service.spec.annotations.labels))
     createHeldTask(tx, deps, task, "sameNode", `task ${task.id} stopped when ${held}`);
 }
 

@@ -26,6 +26,7 @@ import {
   stoppingPredecessor,
 } from "../restart.ts";
 import { byAge, isUnassigned, isWanted, newestOf, stateOf } from "../task-order.ts";
+import { hasClient } from "../../../model/task/one-off.ts";
 
 /**
  * Explains a task in sentences: its state, why it was created or stopped, and the next step. Reads
@@ -130,7 +131,12 @@ function nextStep(
 ): readonly string[] {
   const held = explainHold(view, task);
   if (held !== undefined) return [held];
-  if (task.desiredState === TaskState.READY) return [startText(view, task, slotTasks, nowMs)];
+  if (task.desiredState === TaskState.READY)
+    return [
+      hasClient(task)
+        ? 'It starts once "skein compose run" has attached to it.'
+        : startText(view, task, slotTasks, nowMs),
+    ];
   if (awaitsNode(task, view.nodes.get(task.nodeId))) return [explainSilence(view, task)];
   const blocked = explainBlockedStart(view, task);
   if (blocked !== undefined) return [blocked];

@@ -46,6 +46,22 @@ export const INTERNAL_LABELS = {
     "task",
     "Number of this attempt to start a held task again on its node",
   ),
+  oneOff: label({
+    key: "skein.one-off",
+    scopes: ["service"],
+    type: choice("attached", "detached"),
+    description: "Marks the job of `compose run`, which the leader removes automatically",
+  }),
+  stopped: internalLabel(
+    "app.skein-compose.stopped",
+    "service",
+    "Replica count or schedule before `compose stop`",
+  ),
+  containerName: internalLabel(
+    "app.skein-compose.container-name",
+    "service",
+    "The `container_name`, by which `docker exec` finds the first replica",
+  ),
   stackBase: label({
     key: "skein.stack.base",
     scopes: ["secret", "config"],
@@ -127,6 +143,11 @@ export const INTERNAL_LABELS = {
     "io.skein.ports.addresses",
     "engine",
     "`true` if the node can publish ports on chosen addresses",
+  ),
+  oneOffSupport: internalLabel(
+    "io.skein.jobs.one-off",
+    "engine",
+    "`true` if the node runs the jobs of `compose run` and, as a manager, removes them",
   ),
   earlyPulls: internalLabel(
     "io.skein.pulls.early",

@@ -14,6 +14,7 @@ import type { Observation, StepOutcome } from "../../task/task-status.ts";
 import { stepRetryMs } from "../../../system/async/retry.ts";
 import type { Semaphore } from "../../../system/async/semaphore.ts";
 import type { Context } from "../../../system/context.ts";
+import { hasClient } from "../../../model/task/one-off.ts";
 
 export interface TaskRunnerDeps extends Pick<Context, "clock" | "log"> {
   readonly engine: Engine;
@@ -192,7 +193,12 @@ export class TaskRunner {
     this.#currentWork = { work, controller };
     try {
       const exit = await this.#call(work, task, controller.signal);
-      if (work === "prepare") return { kind: "done" };
+      if (work === "prepare") {
+        const status = hasClient(task)
+          ? await this.#deps.engine.inspect(task, controller.signal)
+          : undefined;
+        return { kind: "done", prepared: status?.container };
+      }
       const observation =
         work === "start"
           ? await this.#observeCached(task, controller.signal)

@@ -39,6 +39,7 @@ import { listenAddresses, subnetText } from "../../../model/labels/schema/host-s
 import { optionsConfig } from "../create/container-options.ts";
 import { ownAddresses } from "../create/host-ports.ts";
 import { STACK_LABEL } from "../../../model/labels/stack-labels.ts";
+import { hasClient } from "../../../model/task/one-off.ts";
 
 const SYSTEM_LABELS = "com.docker.swarm";
 const NANOS_PER_MS = 1_000_000;
@@ -75,6 +76,8 @@ export function containerConfig(
     WorkingDir: omitZero(spec.dir),
     Tty: omitZero(spec.tty),
     OpenStdin: omitZero(spec.openStdin),
+    // Passes on the end of the input. Without it, the engine would end the output instead.
+    StdinOnce: omitZero(hasClient(task)),
     StopSignal: omitZero(spec.stopSignal),
     StopTimeout: graceSeconds(spec),
     Labels: {
