@@ -1,10 +1,13 @@
-import type { Task } from "../../model/generated/types.ts";
+import { TaskState, type Task } from "../../model/generated/types.ts";
 import { taskName } from "../../model/task/task-name.ts";
 import type { ReadTx } from "../store/store.ts";
+import { STACK_LABEL } from "../../model/labels/stack-labels.ts";
+import { LABELS } from "../../model/labels/table.ts";
 
 /** Shorter hex strings, such as `db`, are more likely names than id prefixes. */
 const MIN_PREFIX_LENGTH = 4;
 const ID = /^[0-9a-f]{4,64}$/;
+const TASK_ID = /^[0-9a-z]{12,25}$/;
 /** Task names have the form `service.slotOrNode.taskId`. */
 const NAME = /^([^.]+)\.[^.]+\.([^.]+)$/;
 
@@ -25,6 +28,37 @@ export function containerIdOf({ spec, status }: Task): string | undefined {
  */
 export function findContainer(tx: ReadTx, reference: string): ContainerMatch {
   const name = reference.startsWith("/") ? reference.slice(1) : reference;
+  const match = byEngineName(tx, name);
+  return match === "none" ? inProjects(tx, name) : match;
+}
+
+/**
+ * Accepts Compose's container names, and the task IDs of `compose ps -q`. Other tasks are left out:
+ * `docker inspect` tries containers first, so it would no longer show the task.
+ */
+function inProjects(tx: ReadTx, name: string): ContainerMatch {
+  const matches = tx.services.all().flatMap(({ id, spec: { annotations } }) => {
+    const { labels } = annotations;
+    const key = LABELS.composeService.read(labels);
+    if (key === undefined && !LABELS.oneOff.isSet(labels)) return [];
+    const tasks = (): Task[] =>
+      tx.tasks.ofService(id).filter((task) => containerIdOf(task) !== undefined);
+    const [, prefix, slot] = /^(.+)-(\d+)$/.exec(name) ?? [];
+    const isNumbered = prefix === `${labels[STACK_LABEL]}-${key}`;
+    if (!isNumbered && LABELS.containerName.read(labels) !== name)
+      return TASK_ID.test(name) ? tasks().filter((task) => task.id.startsWith(name)) : [];
+    return tasks()
+      .filter(
+        (task) => task.desiredState < TaskState.SHUTDOWN && task.status.state <= TaskState.RUNNING,
+      )
+      .filter((task) => !isNumbered || Math.max(task.slot, 1) === Number(slot))
+      .sort((a, b) => b.status.state - a.status.state || a.slot - b.slot)
+      .slice(0, 1);
+  });
+  return uniqueMatch(matches);
+}
+
+function byEngineName(tx: ReadTx, name: string): ContainerMatch {
   const [, serviceName = "", taskId = ""] = NAME.exec(name) ?? [];
   if (taskId !== "") return byName(tx, name, serviceName, taskId);
   if (!ID.test(name) || name.length < MIN_PREFIX_LENGTH) return "none";

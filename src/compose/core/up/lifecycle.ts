@@ -18,9 +18,16 @@ export function withLifecycles(services: Services): Services {
         isAwaited || isJob(service)
           ? asJob(name, service)
           : asServer(withOwnName(name, service), dependents);
-      return [name, next];
+      return [name, withContainerName(next)];
     }),
   );
+}
+
+function withContainerName(service: ProjectService): ProjectService {
+  const { at, deploy, container_name: name } = service;
+  if (name === undefined) return service;
+  const labels = new Map(deploy?.labels).set(LABELS.containerName.key, name);
+  return { ...service, deploy: { at, ...deploy, labels } };
 }
 
 export function isJob(service: ProjectService): boolean {
