@@ -72,7 +72,9 @@ const environment: CliEnvironment = {
   readFile: (path) => readFile(path),
   exists: existsSync,
   readInput: () => buffer(process.stdin),
-  ...(isatty(0) ? { terminal: { input: () => process.stdin, enterRawMode } } : { streamInput: () => process.stdin }),
+  ...(isatty(0)
+    ? { terminal: { input: () => process.stdin, enterRawMode } }
+    : { streamInput: () => process.stdin }),
   ...(process.stderr.isTTY && process.stdin.isTTY && { ask }),
   readSecret: async (prompt) => {
     if (!process.stdin.isTTY) return (await text(process.stdin)).split("\n", 1)[0]?.trim() ?? "";

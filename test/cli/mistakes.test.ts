@@ -9,7 +9,7 @@ const AFTER_INIT = [
   "init",
   "servce ls",
   "run -d nginx",
-  "exec -it web sh",
+  "attach web",
   "events --until yesterday",
   "rm -f web",
   "service restart web",

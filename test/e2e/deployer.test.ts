@@ -105,6 +105,8 @@ async function checkOwnTask(t: ExecutionContext, scene: Scene, id: string): Prom
   const { follower, run, must } = scene;
   t.regex(await must(`docker exec ${id} echo inside`), /inside/);
   t.regex(await must(`docker logs ${id}`), /started/);
+  const attach = await sender({ socketPath: socketOf(follower) })(`POST /containers/${id}/attach`);
+  t.is(attach.status, 403);
   t.regex((await run(`docker exec --privileged ${id} true`)).stderr, /denied: Privileged/);
   const [socketPath, line] = [socketOf(follower), `POST /containers/${id}/exec`];
   const exec = { Cmd: ["true"], privileged: true };
@@ -175,6 +177,8 @@ rigTest(
       const line = `docker service create -d --no-resolve-image --name site_copy ${STACK}=site ${image}`;
       t.regex((await run(line)).stderr, /not an image of site/);
     }
+    for (const command of ["exec", "run --no-build"])
+      t.is(await must(`skein compose ${command} web cat /run/secrets/key`), "hunter2");
     await checkOwnTask(t, scene, built);
     await checkOwnTask(t, scene, await containerOf(leader, scene, "site_web"));
     await Promise.all([

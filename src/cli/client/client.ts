@@ -25,6 +25,7 @@ import { Semaphore } from "../../system/async/semaphore.ts";
 import type { DaemonAddress } from "./host.ts";
 import type { ClientTls } from "./tls.ts";
 
+const DISCARD_MS = 5_000;
 const MAX_RESPONSE_BYTES = 512 * 1024 * 1024;
 /** Each connection to an older daemon is an SSH login, and sshd accepts 10 pending ones. */
 const MAX_OPENING_STREAMS = 4;
@@ -42,6 +43,7 @@ interface ApiRequest {
   readonly upload?: AsyncIterable<Uint8Array>;
   readonly headers?: Readonly<Record<string, string>>;
   readonly isUpgrade?: boolean;
+  readonly ignoresInterrupt?: boolean;
   readonly signal?: AbortSignal | undefined;
 }
 
@@ -134,6 +136,12 @@ export class EngineClient {
     await this.#sendVersioned({ method: "DELETE", path, query });
   }
 
+  /** Tries to delete an object that would expire anyway, also after Ctrl-C. */
+  async discard(path: string): Promise<void> {
+    const call = { path, signal: AbortSignal.timeout(DISCARD_MS), ignoresInterrupt: true };
+    await this.#sendVersioned({ ...call, method: "DELETE" }).catch(() => undefined);
+  }
+
   /** Sends a GET and streams the response body. `signal` aborts only this request. */
   stream(path: string, query: Query = {}, signal?: AbortSignal): AsyncGenerator<Uint8Array> {
     return this.#stream({ method: "GET", path, query, signal });
@@ -167,7 +175,10 @@ export class EngineClient {
   async upgrade(path: string, body: unknown, more: object): Promise<IncomingMessage> {
     const headers = { Connection: "Upgrade", Upgrade: "tcp", ...more };
     const call = { method: "POST", path, body, headers, isUpgrade: true } as const;
-    const incoming = await this.#open({ ...call, path: `/v${await this.version()}${path}` }, this.#agent);
+    const incoming = await this.#open(
+      { ...call, path: `/v${await this.version()}${path}` },
+      this.#agent,
+    );
     if (incoming.statusCode !== 101) throw responseError(await readResponse(incoming), call);
     return incoming;
   }
@@ -252,7 +263,7 @@ export class EngineClient {
         body: call.body,
         isUpgrade: call.isUpgrade,
         bytes: call.upload && Readable.from(call.upload),
-        signal: call.signal ? [this.#signal, call.signal] : this.#signal,
+        signal: [call.ignoresInterrupt ? [] : this.#signal, call.signal ?? []].flat(),
         retryOn: retryAgent && this.#transport(retryAgent),
       });
     } catch (cause) {

@@ -5,18 +5,26 @@ import type { Service } from "../engine-api/service.ts";
 import type { Task } from "../engine-api/task.ts";
 import type { NamedTask } from "../format/objects/task-rows.ts";
 
+interface NameOptions {
+  readonly resolve: boolean;
+  /** These services need no request. */
+  readonly known?: readonly Service[];
+  readonly onNode?: (node: Node) => void;
+}
+
 /** Looks up the service and node names of tasks. Uses IDs if `resolve` is false. */
 export async function nameTasks(
   client: EngineClient,
   tasks: readonly Task[],
-  { resolve, onNode }: { readonly resolve: boolean; readonly onNode?: (node: Node) => void },
+  { resolve, known = [], onNode }: NameOptions,
 ): Promise<readonly NamedTask[]> {
   const services = new Map<string, string>();
   const nodes = new Map<string, string>();
   const downIds = new Set<string>();
   if (resolve) {
     for (const id of new Set(tasks.map((task) => task.ServiceID))) {
-      const service = await findObject<Service>(client, `/services/${id}`);
+      const service =
+        known.find(({ ID }) => ID === id) ?? (await findObject<Service>(client, `/services/${id}`));
       if (service?.Spec.Name) services.set(id, service.Spec.Name);
     }
     for (const id of new Set(tasks.map((task) => task.NodeID ?? "").filter((id) => id !== ""))) {

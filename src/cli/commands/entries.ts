@@ -68,12 +68,12 @@ export const ENTRIES: readonly Entry[] = [
     heading: RUN,
     load: async () => (await import("../../compose/cli/compose-down.ts")).down,
   },
-{
-name: "exec",
-summary: "Run a command in a running task of a service",
-heading: RUN,
-load: async () => (await import("../../projects/cli/commands/exec.ts")).exec,
-},
+  {
+    name: "exec",
+    summary: "Run a command in a running task of a service",
+    heading: RUN,
+    load: async () => (await import("../../projects/cli/commands/exec.ts")).exec,
+  },
   {
     name: "service",
     summary: "Create, change, scale and watch services",

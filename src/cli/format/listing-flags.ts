@@ -8,6 +8,7 @@ import { nameTasks } from "../client/task-names.ts";
 import type { Node } from "../engine-api/node.ts";
 import type { Task } from "../engine-api/task.ts";
 import { endsWithFix } from "../../model/status/stored-texts.ts";
+import type { Service } from "../engine-api/service.ts";
 
 export const LISTING_FLAGS = {
   quiet: switchFlag("quiet", "Print only IDs", { short: "q" }),
@@ -36,11 +37,16 @@ export async function listTasks(
   context: CommandContext,
   tasks: readonly Task[],
   flags: TaskListingFlags & { readonly noResolve?: boolean },
+  known: readonly Service[] = [],
 ): Promise<void> {
   const { client, stderr } = context;
   const nodes: Node[] = [];
   const resolve = flags.noResolve !== true;
-  const named = await nameTasks(client, tasks, { resolve, onNode: (node) => nodes.push(node) });
+  const named = await nameTasks(client, tasks, {
+    resolve,
+    known,
+    onNode: (node) => nodes.push(node),
+  });
   printTasks(context, named, flags);
   if (flags.quiet === true || flags.format !== undefined) return;
   const warning = await mixedFamiliesWarning(client, tasks, nodes);

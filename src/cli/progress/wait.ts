@@ -201,7 +201,7 @@ class ServiceWatcher {
   }
 }
 
-const NULL_OUTPUT: TextOutput = {
+export const NULL_OUTPUT: TextOutput = {
   write: () => undefined,
   writeBytes: () => Promise.resolve(),
   isTerminal: false,

@@ -26,17 +26,17 @@ export const ps = defineCommand({
   arity: { least: 0, most: Infinity },
   flags: {
     ...PROJECT_FLAGS,
-    all: switchFlag("all", "Include finished and failed tasks", { short: "a" }),
+    all: switchFlag("all", "Include finished and failed tasks, and those of run", { short: "a" }),
     ...TASK_LISTING_FLAGS,
   },
   run: async (context, flags, keys) => {
-    const { stack, services } = await findServices(context, flags, keys);
+    const { stack, services } = await findServices(context, flags, keys, flags.all);
     const ids = new Set(services.map(({ ID: id }) => id));
     const tasks = await listStackObjects<Task>(context.client, "tasks", stack);
     const shown = tasks.filter(
       (task) => ids.has(task.ServiceID) && (flags.all === true || isCurrent(task)),
     );
-    await listTasks(context, shown, flags);
+    await listTasks(context, shown, flags, services);
   },
 });
 
@@ -90,9 +90,12 @@ async function findServices(
   context: CommandContext,
   flags: ProjectFlags,
   keys: readonly string[],
+  hasOneOffs = false,
 ): Promise<{ readonly stack: string; readonly services: readonly Service[] }> {
   const stack = await readProjectName(context, flags);
-  const all = sortServices(await listStackObjects<Service>(context.client, "services", stack));
+  const all = sortServices(
+    await listStackObjects<Service>(context.client, "services", stack, { hasOneOffs }),
+  );
   const isNamed = (service: Service, key: string): boolean =>
     [composeNameOf(stack, service), ownerOf(composeNameOf(stack, service))].includes(key);
   for (const key of keys.filter((each) => !all.some((service) => isNamed(service, each)))) {

@@ -1,10 +1,25 @@
-import { defineCommand, PLAN_FLAG } from "../../cli/command.ts";
-import { choiceFlag, switchFlag } from "../../cli/flags/flag.ts";
+import { defineCommand, orRefuse, PLAN_FLAG } from "../../cli/command.ts";
+import { choiceFlag, listFlag, switchFlag } from "../../cli/flags/flag.ts";
 import { readProject } from "./files/read-project.ts";
-import { upProject } from "./up/up-project.ts";
+import { upProject, withServices } from "./up/up-project.ts";
 import { PROJECT_FLAGS, ROLLOUT_FLAGS, timeoutOf } from "./project-flags.ts";
+import { parseReplicas, withScales } from "../core/up/scale.ts";
 
 const ACCEPTED = { heading: "Accepted for docker compose's command lines, and always in effect" };
+
+/** Flags of `up` and `run`. */
+export const IMAGE_FLAGS = {
+  build: switchFlag("build", "Also build the images that pull_policy takes from a registry"),
+  noBuild: switchFlag(
+    "no-build",
+    "Deploy the images that were built last, or else the published ones",
+  ),
+  pull: choiceFlag("pull", "When to look up an image's tag again; overrides pull_policy", [
+    "always",
+    "missing",
+  ]),
+  withRegistryAuth: ROLLOUT_FLAGS.withRegistryAuth,
+} as const;
 
 export const up = defineCommand({
   name: "up",
@@ -32,27 +47,20 @@ export const up = defineCommand({
   arity: { least: 0, most: Infinity },
   flags: {
     ...PROJECT_FLAGS,
-    build: switchFlag("build", "Also build the images that pull_policy takes from a registry"),
+    ...IMAGE_FLAGS,
     forceRecreate: switchFlag(
       "force-recreate",
       "Replace the tasks of the named services, or of all, and run such jobs again",
     ),
-    noBuild: switchFlag(
-      "no-build",
-      "Deploy the images that were built last, or else the published ones",
-    ),
     noDeps: switchFlag("no-deps", "Do not deploy the dependencies of the named services"),
     plan: PLAN_FLAG,
-    pull: choiceFlag("pull", "When to look up an image's tag again; overrides pull_policy", [
-      "always",
-      "missing",
-    ]),
     removeOrphans: switchFlag("remove-orphans", "Remove services that are no longer in the files"),
     renewAnonVolumes: switchFlag(
       "renew-anon-volumes",
       "Restart the named services, or all, on empty anonymous volumes",
       { short: "V" },
     ),
+    scale: listFlag("scale", "Override a replica count: SERVICE=REPLICAS", parseReplicas),
     ...ROLLOUT_FLAGS,
     detach: switchFlag("detach", "Leave the services running", { short: "d", ...ACCEPTED }),
     wait: switchFlag("wait", "Wait until the services are ready", ACCEPTED),
@@ -64,7 +72,9 @@ export const up = defineCommand({
       removeOrphans = false,
       withRegistryAuth = false,
     } = flags;
-    await upProject(context, await readProject(context, flags, services), {
+    const project = await readProject(context, flags, services);
+    const scaled = orRefuse(withScales(project.model.services, flags.scale ?? []));
+    await upProject(context, withServices(project, scaled), {
       services,
       forceRecreate,
       build: flags.build,

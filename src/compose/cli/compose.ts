@@ -27,16 +27,46 @@ export const compose: CommandGroup = {
       summary: "Fetch the logs of the project's services",
       load: async () => (await import("./compose-inspect.ts")).logs,
     },
-{
-name: "exec",
-summary: "Run a command in a running task of a service",
-load: async () => (await import("../../projects/cli/commands/exec.ts")).composeExec,
-},
-{
-name: "cp",
-summary: "Copy files between a service and this machine",
-load: async () => (await import("../../projects/cli/commands/cp.ts")).cp,
-},
+    {
+      name: "exec",
+      summary: "Run a command in a running task of a service",
+      load: async () => (await import("../../projects/cli/commands/exec.ts")).composeExec,
+    },
+    {
+      name: "run",
+      summary: "Run a command in a new container of a service",
+      load: async () => (await import("../../projects/cli/commands/run.ts")).run,
+    },
+    {
+      name: "stop",
+      summary: "Stop services until the next start or up",
+      load: async () => (await import("../../projects/cli/commands/lifecycle.ts")).stop,
+    },
+    {
+      name: "start",
+      summary: "Start stopped services and their dependencies",
+      load: async () => (await import("../../projects/cli/commands/lifecycle.ts")).start,
+    },
+    {
+      name: "restart",
+      summary: "Replace the tasks of services",
+      load: async () => (await import("../../projects/cli/commands/lifecycle.ts")).restart,
+    },
+    {
+      name: "pull",
+      summary: "Fetch the latest images for the next up",
+      load: async () => (await import("../../projects/cli/commands/images.ts")).pull,
+    },
+    {
+      name: "build",
+      summary: "Build the project's images into the cluster's store",
+      load: async () => (await import("../../projects/cli/commands/images.ts")).build,
+    },
+    {
+      name: "cp",
+      summary: "Copy files between a service and this machine",
+      load: async () => (await import("../../projects/cli/commands/cp.ts")).cp,
+    },
     {
       name: "ls",
       aliases: ["list"],

@@ -61,6 +61,7 @@ export const services = defineCommand({
     checkStackName(stack);
     const canCount = !quiet && !isOlder(await client.version(), OLDEST_WITH_TASK_COUNTS);
     const found = await listStackObjects<Service>(client, "services", stack, {
+      hasOneOffs: true,
       filters: filter ?? [],
       ...(canCount && { query: { status: true } }),
     });

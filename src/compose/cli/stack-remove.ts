@@ -5,7 +5,7 @@ import { removeStack } from "./stack/remove-stack.ts";
 import { checkStackName } from "./stack-flags.ts";
 import { planRemoval } from "../../plans/cli/plan-removal.ts";
 import type { Service } from "../../cli/engine-api/service.ts";
-import { listStackObjects } from "./stack/stack-labels.ts";
+import { WITH_ONE_OFFS, listStackObjects } from "./stack/stack-labels.ts";
 
 export const remove = defineCommand({
   name: "rm",
@@ -27,7 +27,9 @@ export const remove = defineCommand({
       const services: Service[] = [];
       for (const stack of new Set(stacks)) {
         checkStackName(stack);
-        services.push(...(await listStackObjects<Service>(context.client, "services", stack)));
+        services.push(
+          ...(await listStackObjects<Service>(context.client, "services", stack, WITH_ONE_OFFS)),
+        );
       }
       return planRemoval(context, { services, stacks, volumes: [] });
     }

@@ -19,6 +19,8 @@ export interface Deployment extends Pick<Release, "commit" | "restored"> {
   readonly removed: readonly Service[];
   /** Of the whole project, also if the plan covers only some services. */
   readonly dependencies: readonly ReleaseDependency[];
+  /** False for the dependencies of `run`, whose success says nothing about the rest. */
+  readonly isRelease?: boolean;
   /** In nanoseconds. */
   readonly timeout: number | undefined;
   /** Runs between the removals and the first step. */
@@ -31,7 +33,7 @@ export async function deployRelease(
   held: HeldProject,
   deployment: Deployment,
 ): Promise<void> {
-  const { observer, plan, removed, timeout, commit, restored } = deployment;
+  const { observer, plan, removed, timeout, commit, restored, isRelease = true } = deployment;
   const { stack } = observer;
   const removedKeys = removed.map((each) => composeNameOf(stack, each));
   const disturbed = disturbedBy(deployment, removedKeys).flatMap(
@@ -44,7 +46,7 @@ export async function deployRelease(
   const changed = [...new Set([...written.map(({ key }) => key), ...removedKeys])];
   const release = (result: Release["result"]): Release =>
     makeRelease({ commit, restored, changed, result });
-  const isNew = changed.length > 0;
+  const isNew = isRelease && changed.length > 0;
   const lists = { pending: plan.pending };
   await (isNew ? held.report(release(RESULTS.running), lists) : held.update(lists));
   let unfinished: ReadonlySet<string>;
@@ -66,7 +68,8 @@ export async function deployRelease(
       ? unfinished.has(service)
       : plan.observed.has(serviceNameOf(stack, service)),
   );
-  if (unfinished.size === 0)
+  if (!isRelease) await held.update({ pending });
+  else if (unfinished.size === 0)
     await held.report(release(RESULTS.succeeded), { pending }, deployment.dependencies);
   else if (isNew) await held.report(release(RESULTS.canary));
 }

@@ -31,7 +31,8 @@ type DataKind = "secret" | "config";
 /** Returns the stack's specs. They name their networks, because the ids change with `down`. */
 function currentSpecs(tx: ReadTx, stack: string): readonly ServiceSpec[] {
   return tx.services.all().flatMap(({ spec }) => {
-    if (spec.annotations.labels[STACK_LABEL] !== stack) return [];
+    const { labels } = spec.annotations;
+ if (labels[STACK_LABEL] !== stack || LABELS.oneOff.isSet(labels)) return [];
     const networks = spec.task.networks.map((each) => ({
       ...each,
       target: tx.networks.get(each.target)?.spec.annotations.name ?? each.target,

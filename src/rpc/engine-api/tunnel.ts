@@ -56,9 +56,9 @@ export class Tunnel {
     const connection = new TunnelConnection((...frame) => this.#send(id, ...frame));
     this.#connections.set(id, connection);
     return connection.on("close", () => {
- this.#connections.delete(id);
- if (this.#isDraining) this.drain();
-});
+      this.#connections.delete(id);
+      if (this.#isDraining) this.drain();
+    });
   }
 
   #send(id: number, ...[kind, value, done]: Parameters<Send>): void {

@@ -1,4 +1,4 @@
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import test, { type ExecutionContext } from "ava";
@@ -7,6 +7,7 @@ import { parseSshHost } from "../../../src/cli/client/remote/ssh.ts";
 import { service } from "../cluster.ts";
 import { RecordedDaemon } from "../recorded-daemon.ts";
 import { skein } from "../run-in-process.ts";
+import { openRoleScene } from "../../access/scene.ts";
 
 /** Directory that `docker context create prod` uses. */
 const ID = "6754af9632a2745e85c293e5aac0863370d9bd3330b9938c00cadfd215227d77";
@@ -123,4 +124,22 @@ test.serial("ssh: reports a failed login and a missing client", async (t) => {
 
   t.is(denied.stderr, "Cannot connect to the Skein daemon at ssh://m1: Permission denied\n");
   t.regex(missing.stderr, /Is an SSH client installed/);
+});
+
+/** Each login adds a character to the file `ssh.logins`. */
+const COUNTING_RELAY = `require("fs").appendFileSync(__filename + ".logins", "x");
+  const path = process.argv.at(-1).split(" ")[2].slice("unix://".length);
+  process.stdin.pipe(require("net").connect(path)).pipe(process.stdout);`;
+
+test.serial("ssh: many writes share one login, with the role of the socket", async (t) => {
+  const { admin, adminSocket, viewerSocket } = await openRoleScene(t);
+  const names = Array.from({ length: 20 }, (_, index) => `c${index}`);
+  for (const Name of names) await admin("POST /configs/create", { Name, Data: "YQ==" });
+  const env = fakeSsh(t, COUNTING_RELAY);
+  const remove = (socket: string): ReturnType<typeof skein> =>
+    skein(["config", "rm", ...names], { host: `ssh://m1${socket}`, env });
+
+  t.regex((await remove(viewerSocket)).stderr, /a viewer can only read/);
+  t.like(await remove(adminSocket), { code: 0, stderr: "" });
+  t.is(readFileSync(join(env.PATH, "ssh.logins"), "utf8"), "xx");
 });

@@ -7,19 +7,19 @@ import { run } from "../rig/shell.ts";
 import { HOME } from "../rig/slots.ts";
 import type { SystemdHost } from "../rig/systemd-host.ts";
 
-const PACKAGE = join(HOME, "cache", "openssh-server");
+export const SSH_PACKAGE = join(HOME, "cache", "openssh-server");
 export const SSH_PORT = 2222;
 
 /** Only unpacks Debian's server, because its package would start one on this machine. Call it before a host boots. */
 export async function installSsh(): Promise<void> {
-  if (existsSync(PACKAGE) && (await onPath("ssh"))) return;
+  if (existsSync(SSH_PACKAGE) && (await onPath("ssh"))) return;
   await installPackages(["openssh-client", "libwrap0"]);
   await mkdir(join(HOME, "cache"), { recursive: true });
-  const cwd = await mkdtemp(`${PACKAGE}-`);
+  const cwd = await mkdtemp(`${SSH_PACKAGE}-`);
   try {
     await aptGet(["download", "openssh-server"], cwd);
     await run(["sh", "-ec", "dpkg --extract ./*.deb package"], { cwd });
-    if (!existsSync(PACKAGE)) await rename(join(cwd, "package"), PACKAGE);
+    if (!existsSync(SSH_PACKAGE)) await rename(join(cwd, "package"), SSH_PACKAGE);
   } finally {
     await rm(cwd, { recursive: true });
   }
@@ -35,7 +35,7 @@ export async function createSshClient(client: SystemdHost): Promise<void> {
 export async function serveSsh(server: SystemdHost, client: SystemdHost): Promise<void> {
   const key = await readFile(client.path("/root/.ssh/id_ed25519.pub"));
   await server.write("/etc/rig-ssh/authorized", key);
-  const hostKey = await server.sh(`cp -a ${PACKAGE}/usr/. /usr; mkdir -p /run/sshd
+  const hostKey = await server.sh(`cp -a ${SSH_PACKAGE}/usr/. /usr; mkdir -p /run/sshd
     id sshd >/dev/null 2>&1 || useradd --system sshd
     usermod --password '*' root
     ssh-keygen -q -t ed25519 -N '' -f /etc/rig-ssh/key

@@ -14,6 +14,7 @@ import { withEnvFiles } from "./env-files.ts";
 import { locateProject, type ProjectFlags, type ProjectLocation } from "./locate-project.ts";
 import { ProjectLoader } from "./project-loader.ts";
 import { printFindings } from "./read-files.ts";
+import { ExitError } from "../../../cli/exit.ts";
 
 export type { ProjectFlags };
 
@@ -55,6 +56,26 @@ export async function readProject(
 export async function readProjectName(cli: CliEnvironment, flags: ProjectFlags): Promise<string> {
   const location = await locateProject(cli, flags);
   return nameOf(flags, location, new ProjectLoader(cli, location.folder, new Report()));
+}
+
+/** With `-p` and no `-f`, reads no file. Invalid files must not keep a project from being stopped. */
+export async function readProjectOrName(
+  cli: CliEnvironment,
+  flags: ProjectFlags,
+  command: string,
+  targets: readonly string[],
+): Promise<{ readonly stack: string; readonly project?: Project }> {
+  if (flags.projectName !== undefined && !flags.file)
+    return { stack: await readProjectName(cli, flags) };
+  try {
+    const project = await readProject(cli, flags, targets);
+    return { stack: project.name, project };
+  } catch (error) {
+    if (!(error instanceof ExitError)) throw error;
+    const [verb, path] = command === "down" ? ["remove", command] : [command, `compose ${command}`];
+    const line = ["skein", path, "-p", await readProjectName(cli, flags), ...targets].join(" ");
+    return refuse(`${error.message}\nTo ${verb} the project without its files: ${line}`);
+  }
 }
 
 function requirePaths({ paths }: ProjectLocation): readonly string[] {

@@ -9,11 +9,20 @@ import { ENDED_STATES, type Task } from "../../../cli/engine-api/task.ts";
 import { ExitError, EXIT, gather, throwFailures } from "../../../cli/exit.ts";
 import { servicePath } from "../../../cli/client/services.ts";
 import { outageTolerance } from "../../../cli/progress/poll.ts";
-import { listStackObjects } from "./stack-labels.ts";
+import { WITH_ONE_OFFS, listStackObjects } from "./stack-labels.ts";
 import { isNetworkApiMissing } from "./stack-networks.ts";
 import { counted } from "../../../model/board/text.ts";
+import { filterQuery } from "../../../cli/flags/filter-flag.ts";
+import { runConcurrently } from "../../../system/async/run-concurrently.ts";
+import { Semaphore } from "../../../system/async/semaphore.ts";
 
 const POLL_MS = 200;
+/** Most containers stop at once, and `down` waits once for each level of `depends_on`. */
+const FIRST_POLL_MS = 40;
+/** Keeps the query short enough for a proxy. */
+const IDS_PER_REQUEST = 100;
+/** Each request to an older daemon may be an SSH login, and sshd accepts 10 pending ones. */
+const CONCURRENT_REMOVALS = 8;
 const NS_PER_MS = 1e6;
 
 export interface RemoveOptions {
@@ -33,7 +42,7 @@ export async function removeStack(
   options: RemoveOptions,
 ): Promise<boolean> {
   const { client, stdout } = context;
-  const services = [...(await listStackObjects<Service>(client, "services", stack))];
+  const services = [...(await listStackObjects<Service>(client, "services", stack, WITH_ONE_OFFS))];
   const secrets = await listStackObjects<Secret>(client, "secrets", stack);
   const configs = await listStackObjects<Config>(client, "configs", stack);
   const networks = await networksOf(context, stack);
@@ -77,10 +86,15 @@ export async function removeServices(
   const { client, stdout } = context;
   const filters = services.map(({ ID: id }) => ["service", id] as const);
   const tasks = await listStackObjects<Task>(client, "tasks", stack, { filters });
-  for (const { ID: id, Spec: spec } of services) {
+  const removals = new Semaphore(CONCURRENT_REMOVALS);
+  const remove = ({ ID: id, Spec: spec }: Service): Promise<void> => {
     stdout.write(`Removing service ${spec.Name ?? id}\n`);
-    await client.delete(servicePath(id));
-  }
+    return client.delete(servicePath(id)).catch(ignoreNotFound);
+  };
+  await runConcurrently(
+    context.interrupt,
+    services.map((each) => (signal) => removals.run(signal, () => remove(each))),
+  );
   await waitForTasks(context, stack, tasks, { timeout: undefined, command: "the same command" });
 }
 
@@ -101,7 +115,7 @@ export async function networksOf(
 }
 
 /** Waits until all tasks in `before` have terminated, have been deleted, or are on a down node. */
-async function waitForTasks(
+export async function waitForTasks(
   context: CommandContext,
   stack: string,
   before: readonly Task[],
@@ -126,7 +140,10 @@ async function waitForTasks(
           `its networks, secrets and configs were not removed; run ${command} again later`,
       );
     }
-    await clock.sleep(POLL_MS, interrupt);
+    await clock.sleep(
+      clock.monotonicMs() - startMs < 2 * POLL_MS ? FIRST_POLL_MS : POLL_MS,
+      interrupt,
+    );
     const remaining = await tolerate(remainingTasks(client, waiting));
     if (remaining) waiting = await withoutDownNodes(context, remaining);
   }
@@ -138,9 +155,12 @@ async function remainingTasks(
   waiting: readonly Task[],
 ): Promise<Task[]> {
   const remaining: Task[] = [];
-  for (const task of waiting) {
-    const now = await client.get<Task>(`/tasks/${task.ID}`).catch(ignoreNotFound);
-    if (now && isLive(now)) remaining.push(now);
+  for (let at = 0; at < waiting.length; at += IDS_PER_REQUEST) {
+    const ids = waiting.slice(at, at + IDS_PER_REQUEST).map(({ ID: id }) => id);
+    const found = await (ids.length === 1
+      ? client.get<Task>(`/tasks/${ids.join()}`).catch(ignoreNotFound)
+      : client.get<Task[]>("/tasks", { filters: filterQuery(ids.map((id) => ["id", id])) }));
+    remaining.push(...[found ?? []].flat().filter(isLive));
   }
   return remaining;
 }

@@ -1,19 +1,22 @@
-import type { CommandContext } from "../../../cli/command.ts";
+import { refuse, type CommandContext } from "../../../cli/command.ts";
 import { ProjectPins } from "../../../images/cli/project-pins.ts";
 import type { HeldProject } from "../../../projects/cli/held-project.ts";
 import { withProject } from "../../../projects/cli/project-lock.ts";
-import { stopOrder } from "../../core/up/order.ts";
+import { stopOrder, withDependents } from "../../core/up/order.ts";
 import type { Service } from "../../../cli/engine-api/service.ts";
 import type { Project } from "../files/read-project.ts";
 import { removeServices, removeStack } from "../stack/remove-stack.ts";
-import { listStackObjects } from "../stack/stack-labels.ts";
+import { WITH_ONE_OFFS, isOneOff, listStackObjects } from "../stack/stack-labels.ts";
 import { isDisabled, isOrphan, composeNameOf, warnOfOrphans } from "./project-services.ts";
 import { chooseVolumes, forgetDeletedData } from "./down-volumes.ts";
 import { mountsAny, removeVolumes } from "./project-volumes.ts";
 import { declaredVolumes, readVolumeState, volumesToRecord } from "./recorded-volumes.ts";
 import { planRemoval } from "../../../plans/cli/plan-removal.ts";
+import { ownerOf } from "../../core/up/pre-start-jobs.ts";
 
 export interface DownOptions {
+  /** Removes only these and their dependents, unless it is empty. */
+  readonly services?: readonly string[];
   readonly removeOrphans: boolean;
   readonly volumes: boolean;
   /** Prints the changes instead of making them. */
@@ -41,27 +44,26 @@ async function removeProject(
   { stack, project }: { readonly stack: string; readonly project: Project | undefined },
   options: DownOptions,
 ): Promise<void> {
-  const existing = await listStackObjects<Service>(context.client, "services", stack);
-  const declared = declaredVolumes(project, false);
-  // As in Compose, a service of another profile protects the volumes that it shares.
-  const isKept = (service: Service): boolean =>
-    project !== undefined &&
-    (isOrphan(project, service)
-      ? !options.removeOrphans
-      : options.volumes && isDisabled(project, service) && mountsAny(service, declared));
-  const kept = existing.filter(isKept);
-  const removed = existing.filter((each) => !isKept(each));
+  const all = await listStackObjects<Service>(context.client, "services", stack, WITH_ONE_OFFS);
+  const existing = all.filter((each) => !isOneOff(each));
+  const { services: keys = [] } = options;
+  const kept = keptServices(stack, project, all, options);
+  const removed = all.filter((each) => !kept.includes(each));
+  const named =
+    keys.length > 0
+      ? removed.filter((each) => keys.includes(composeNameOf(stack, each)))
+      : undefined;
   // The services are the only source for what an older CLI has deployed, and the tasks for their nodes.
   const state = await readVolumeState(context.client, stack, existing);
   const recorded = volumesToRecord(held.record?.volumes ?? [], state);
   const pins = new ProjectPins(context, held.record?.images ?? [], existing);
   await held.update({ images: pins.recorded, volumes: recorded });
-  const scope = { stack, project, removed, recorded };
+  const scope = { stack, project, removed, recorded, named };
   if (options.plan === true) {
     const volumes = options.volumes ? await chooseVolumes(context, scope) : [];
     return planRemoval(context, {
       services: removed,
-      stacks: kept.length > 0 ? [] : [stack],
+      stacks: named || kept.length > 0 ? [] : [stack],
       volumes: volumes.map(({ Name: name }) => name),
     });
   }
@@ -76,10 +78,16 @@ async function removeProject(
       removed.filter((each) => turnOf(each) === turn),
     );
   }
-  if (project && kept.length > 0) warnOfOrphans(context, project, kept);
+  if (project && kept.length > 0)
+    warnOfOrphans(
+      context,
+      project,
+      kept.filter((each) => !isOneOff(each)),
+    );
   else if (
+    !named &&
     !(await removeStack(context, stack, { detach: false, timeout: undefined })) &&
-    existing.length === 0
+    all.length === 0
   ) {
     context.stderr.write(`Nothing found in project: ${stack}\n`);
   }
@@ -87,4 +95,27 @@ async function removeProject(
   await held.confirm();
   await removeVolumes(context, await chooseVolumes(context, scope));
   await forgetDeletedData(context, held, scope, kept);
+}
+
+function keptServices(
+  stack: string,
+  project: Project | undefined,
+  all: readonly Service[],
+  { services: keys = [], removeOrphans, volumes }: DownOptions,
+): readonly Service[] {
+  const keyOf = (service: Service): string => ownerOf(composeNameOf(stack, service));
+  const known = new Set([...(project?.model.services.keys() ?? []), ...all.map(keyOf)]);
+  for (const key of keys.filter((each) => !known.has(each)))
+    refuse(`no such service: ${key}: list them with 'skein stack services ${stack}'`);
+  const selected = withDependents(project?.model.services ?? new Map(), keys);
+  const declared = declaredVolumes(project, false);
+  return all.filter((service) => {
+    if (selected.has(keyOf(service))) return false;
+    if (!project || isOneOff(service)) return keys.length > 0;
+    if (isOrphan(project, service)) return !removeOrphans;
+    // As in Compose, a service of another profile protects the volumes that it shares.
+    return (
+      keys.length > 0 || (volumes && isDisabled(project, service) && mountsAny(service, declared))
+    );
+  });
 }

@@ -16,6 +16,8 @@ export interface DownScope {
   readonly stack: string;
   readonly project: Project | undefined;
   readonly removed: readonly Service[];
+  /** If present, only volumes that these services mount are deleted. */
+  readonly named?: readonly Service[] | undefined;
   readonly recorded: readonly ProjectVolume[];
 }
 
@@ -30,6 +32,7 @@ export async function chooseVolumes(
   const chosen: VolumeRemoval[] = [];
   for (const volume of await listVolumes(client)) {
     const { Name: name } = volume;
+    if (scope.named?.some((each) => isAmong(sourcesOf(each), name)) === false) continue;
     const entries = scope.recorded.filter((each) => isEntryOf(each, volume));
     if (isAmong(external, name) || (entries.length === 0 && !isAmong(declared, name))) continue;
     const user = otherUserOf(volume, scope.removed);
@@ -49,6 +52,10 @@ export async function chooseVolumes(
     if (kept.length === 0 || kept.length < volume.Copies.length) chosen.push({ ...volume, kept });
   }
   return chosen;
+}
+
+function sourcesOf({ Spec: spec }: Service): ReadonlySet<string> {
+  return new Set(spec.TaskTemplate.ContainerSpec?.Mounts?.flatMap(({ Source }) => Source ?? []));
 }
 
 /** Removes the record once nothing is left that could need its images. */

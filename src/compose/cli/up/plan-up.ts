@@ -14,7 +14,8 @@ import type { CheckedStack } from "../stack/check-stack.ts";
 import { planService, type SpecInputs } from "../stack/service-change.ts";
 import { StackObserver } from "./stack-observer.ts";
 
-export interface UpRequest extends Pick<CheckedStack, "removed">, Pick<Deployment, "timeout"> {
+export interface UpRequest
+  extends Pick<CheckedStack, "removed">, Pick<Deployment, "timeout" | "isRelease"> {
   readonly held: HeldProject;
   readonly project: Project;
   /** The project's services to deploy. */

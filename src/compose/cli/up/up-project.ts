@@ -5,7 +5,7 @@ import { withDependencies, type Services } from "../../core/up/order.ts";
 import { ownerOf, withPreStartJobs } from "../../core/up/pre-start-jobs.ts";
 import type { Service } from "../../../cli/engine-api/service.ts";
 import { checkStack } from "../stack/check-stack.ts";
-import { prepareStack, removeOldVersions } from "../stack/stack-objects.ts";
+import { prepareStack, removeOldVersions, type PreparedStack } from "../stack/stack-objects.ts";
 import { prepareImages } from "../../../images/cli/project-images.ts";
 import type { ProjectPins } from "../../../images/cli/project-pins.ts";
 import { planPaths } from "./plan-paths.ts";
@@ -49,6 +49,8 @@ export interface UpOptions extends Pick<UpRequest, "timeout"> {
   readonly renewAnonVolumes: boolean;
   /** Prints the changes instead of making them. */
   readonly plan?: boolean;
+  /** Replaces the rollout, for `run`. The named service is prepared, but never removed. */
+  readonly runInstead?: (prepared: PreparedStack, request: UpRequest) => Promise<void>;
 }
 
 /** Deploys a project as a stack, in dependency order. Resolves when its services are ready. */
@@ -92,6 +94,7 @@ async function deployProject(
   const renewed = anonymousVolumesOf(withSteps(project, renewing));
   const isReplaced = (service: Service): boolean => {
     const key = composeNameOf(written.name, service);
+    if (options.runInstead && targets.has(ownerOf(key))) return false;
     if (named.has(key) && mountsAny(service, renewed)) return true;
     const next = deployed.get(key);
     // A service cannot become a job, or the reverse. A step can have left the files.
@@ -126,6 +129,7 @@ async function deployProject(
   await paths.apply();
   await removeComposeNetworks(context, checked.planned);
   const prepared = await prepareStack(context, { ...checked, removed: [] });
+  if (options.runInstead) return options.runInstead(prepared, request);
   await executeUp(context, prepared, request, async () =>
     removeVolumes(context, await existingVolumes(context, renewed)),
   );
@@ -150,11 +154,14 @@ function withSteps({ model }: Project, keys: ReadonlySet<string>): Services {
   return new Map([...model.services].filter(([key]) => keys.has(ownerOf(key)) || keys.has(key)));
 }
 
-function withServices(project: Project, services: Services): Project {
+export function withServices(project: Project, services: Services): Project {
   return { ...project, model: { ...project.model, services } };
 }
 
-function selectServices({ model }: Project, options: UpOptions): ReadonlySet<string> {
+export function selectServices(
+  { model }: Project,
+  options: Pick<UpOptions, "services" | "noDeps">,
+): ReadonlySet<string> {
   const all = [...model.services.keys()];
   for (const name of options.services.filter((each) => !all.includes(each))) {
     const closest = nearest(name, all);

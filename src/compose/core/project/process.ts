@@ -24,10 +24,13 @@ function escapeEnvironment<T extends { readonly environment?: ReadonlyMap<string
 ): T {
   if (!owner.environment) return owner;
   const escaped = [...owner.environment].map(
-    ([name, value]) =>
-      [name, value?.replace(/\{{2,}/g, (braces) => `{{"${braces}"}}`) ?? null] as const,
+    ([name, value]) => [name, value === null ? null : withoutTemplates(value)] as const,
   );
   return { ...owner, environment: new Map(escaped) };
+}
+
+export function withoutTemplates(text: string): string {
+  return text.replace(/\{{2,}/g, (braces) => `{{"${braces}"}}`);
 }
 
 /** In Compose, `disable` wins over a `test`, which often comes from another file. */

@@ -83,6 +83,22 @@ export function withDependencies(services: Services, names: readonly string[]): 
   return selected;
 }
 
+/** Returns the named services and all that depend on them through the entries that `counts` accepts. */
+export function withDependents(
+  services: Services,
+  names: readonly string[],
+  counts: (dependency: Dependency) => boolean = () => true,
+): Set<string> {
+  const selected = new Set(names);
+  for (const name of selected) {
+    for (const [other, { depends_on: dependencies }] of services) {
+      const dependency = dependencies?.get(name);
+      if (dependency && counts(dependency)) selected.add(other);
+    }
+  }
+  return selected;
+}
+
 /** Groups the services so that each is in an earlier group than its dependencies. */
 export function stopOrder(services: Services): readonly (readonly string[])[] {
   const groups: (readonly string[])[] = [];

@@ -9,7 +9,10 @@ import { isCurrent } from "../../../cli/progress/task-failure.ts";
 import { readProjectName, type ProjectFlags } from "../../../compose/cli/files/read-project.ts";
 import { STACK_LABEL, serviceNameOf } from "../../../model/labels/stack-labels.ts";
 
-export const INDEX_FLAG = countFlag("index", "Number of the replica (default: the first that runs)");
+export const INDEX_FLAG = countFlag(
+  "index",
+  "Number of the replica (default: the first that runs)",
+);
 
 export async function deployedService(
   context: CommandContext,

@@ -43,7 +43,11 @@ export const cp = defineCommand({
     await withDockerHost(context, async (host) => {
       for (const id of to === undefined ? containers.slice(0, 1) : containers) {
         const operands = paths.map((path) => path.replace(SERVICE_PREFIX, id));
-        const docker = startDocker(context, { host, input, args: ["cp", ...options, "--", ...operands] });
+        const docker = startDocker(context, {
+          host,
+          input,
+          args: ["cp", ...options, "--", ...operands],
+        });
         const print = async (): Promise<void> => {
           for await (const chunk of docker.stdout) await context.stdout.writeBytes(chunk as Buffer);
         };

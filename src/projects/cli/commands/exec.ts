@@ -6,7 +6,14 @@ import { switchFlag } from "../../../cli/flags/flag.ts";
 import type { FlagValues } from "../../../cli/flags/parse-flags.ts";
 import { newEnvironment } from "../../../cli/spec/environment.ts";
 import { PROJECT_FLAGS } from "../../../compose/cli/project-flags.ts";
-import { PROCESS_FLAGS, connectionLost, openStreams, relayStreams, resize, streamsOf } from "./attach.ts";
+import {
+  PROCESS_FLAGS,
+  connectionLost,
+  openStreams,
+  relayStreams,
+  resize,
+  streamsOf,
+} from "./attach.ts";
 import { INDEX_FLAG, deployedService, runningContainers } from "./containers.ts";
 
 /** An engine can close the output shortly before it records the exit code. */

@@ -1,0 +1,106 @@
+import { omitUndefined } from "../../../base/object/omit-undefined.ts";
+import type { ContainerSpec } from "../../../cli/engine-api/container.ts";
+import type { ServiceSpec } from "../../../cli/engine-api/service.ts";
+import { changedEnvironment } from "../../../cli/spec/environment.ts";
+import { IMAGE_LABEL } from "../../../compose/cli/stack/stack-labels.ts";
+import { withoutTemplates } from "../../../compose/core/project/process.ts";
+import { anonymousVolumeName } from "../../../compose/core/project/volumes.ts";
+import type { Labels } from "../../../model/labels/schema/label.ts";
+import { STACK_LABEL, serviceNameOf } from "../../../model/labels/stack-labels.ts";
+import { LABELS, usesContainerOptions } from "../../../model/labels/table.ts";
+import type { Streams } from "./attach.ts";
+
+export interface OneOff extends Streams {
+  readonly stack: string;
+  /** The service in the files. */
+  readonly key: string;
+  /** The job, without the project's prefix. */
+  readonly name: string;
+  readonly command: readonly string[];
+  readonly env: readonly string[];
+  readonly detach?: boolean;
+  readonly entrypoint?: readonly string[];
+  readonly label?: readonly (readonly [string, string])[];
+  readonly servicePorts?: boolean;
+  readonly useAliases?: boolean;
+  readonly user?: string;
+  readonly workdir?: string;
+  /** Node on which the service runs with its mounts. */
+  readonly nodeId?: string | undefined;
+}
+
+/** Turns a service into a job that runs once, with its data but without its traffic. */
+export function oneOffSpec(spec: ServiceSpec, run: OneOff): ServiceSpec {
+  const { TaskTemplate: task } = spec;
+  const { Constraints: constraints = [] } = task.Placement ?? {};
+  const isKept = (key: string, value: string): boolean =>
+    [STACK_LABEL, IMAGE_LABEL].includes(key) ||
+    key.startsWith(LABELS.volumes.key) ||
+    usesContainerOptions({ [key]: value }) ||
+    (run.servicePorts === true && LABELS.publish.matches(key));
+  return {
+    Name: serviceNameOf(run.stack, run.name),
+    Labels: {
+      ...filterLabels(spec.Labels, isKept),
+      [LABELS.oneOff.key]: run.detach === true ? "detached" : "attached",
+    },
+    Mode: { ReplicatedJob: { MaxConcurrent: 1, TotalCompletions: 1 } },
+    ...(run.servicePorts === true && { EndpointSpec: { ...spec.EndpointSpec } }),
+    TaskTemplate: {
+      ...task,
+      ContainerSpec: containerOf(spec, run),
+      RestartPolicy: { Condition: "none" },
+      // The node may have no room for a second reservation of the service's size.
+      Resources: {
+        ...task.Resources,
+        Reservations: { ...task.Resources?.Reservations, NanoCPUs: 0, MemoryBytes: 0 },
+      },
+      Placement: {
+        ...task.Placement,
+        Constraints: [...constraints, ...(run.nodeId ? [`node.id==${run.nodeId}`] : [])],
+      },
+      Networks: (task.Networks ?? []).map((network) =>
+        run.useAliases === true ? network : { ...network, Aliases: [] },
+      ),
+      // A dump would also fill the node's disk, in a log that is removed with the job.
+      ...(run.detach !== true && !run.hasTty && { LogDriver: { Name: "none" } }),
+    },
+  };
+}
+
+function containerOf(
+  { Name: name = "", TaskTemplate: task }: ServiceSpec,
+  run: OneOff,
+): ContainerSpec {
+  const { ContainerSpec: container = {} } = task;
+  const { entrypoint, command } = run;
+  return {
+    ...container,
+    ...omitUndefined({ User: run.user, Dir: run.workdir }),
+    // The engine treats one empty word as no entrypoint.
+    ...(entrypoint && { Command: entrypoint.length > 0 ? entrypoint : [""], Args: [] }),
+    ...(command.length > 0 && { Args: command }),
+    Env: changedEnvironment(container.Env ?? [], run.env.map(withoutTemplates), [], {}),
+    // Other labels would make a proxy such as Traefik send requests to the job.
+    Labels: {
+      ...filterLabels(container.Labels, (key) => key === STACK_LABEL || /^skein\./.test(key)),
+      ...Object.fromEntries(run.label ?? []),
+    },
+    Healthcheck: { Test: ["NONE"] },
+    TTY: run.hasTty,
+    OpenStdin: run.hasInput,
+    Mounts: (container.Mounts ?? []).map(({ Source: source = "", ...mount }) => {
+      // As in Compose, anonymous volumes start empty.
+      if (source === anonymousVolumeName(run.stack, run.key, mount.Target)) return mount;
+      const Source = source.replace("{{.Task.Slot}}", "1").replace("{{.Service.Name}}", name);
+      return { ...mount, Source };
+    }),
+  };
+}
+
+function filterLabels(
+  labels: Labels | undefined,
+  isKept: (key: string, value: string) => boolean,
+): Labels {
+  return Object.fromEntries(Object.entries(labels ?? {}).filter((entry) => isKept(...entry)));
+}

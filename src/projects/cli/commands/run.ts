@@ -1,0 +1,148 @@
+import { randomBytes } from "node:crypto";
+import { servicePath } from "../../../cli/client/services.ts";
+import { defineCommand, refuse, type CommandContext } from "../../../cli/command.ts";
+import type { Service } from "../../../cli/engine-api/service.ts";
+import { listFlag, switchFlag, textFlag, valueFlag } from "../../../cli/flags/flag.ts";
+import type { FlagValues } from "../../../cli/flags/parse-flags.ts";
+import { parseLabel } from "../../../cli/notation/key-value.ts";
+import { parseShellWords } from "../../../cli/notation/shell-words.ts";
+import { isCurrent } from "../../../cli/progress/task-failure.ts";
+import { newEnvironment } from "../../../cli/spec/environment.ts";
+import { IMAGE_FLAGS } from "../../../compose/cli/compose-up.ts";
+import { readProject } from "../../../compose/cli/files/read-project.ts";
+import { PROJECT_FLAGS } from "../../../compose/cli/project-flags.ts";
+import { selectServices, upProject } from "../../../compose/cli/up/up-project.ts";
+import { PROCESS_FLAGS, streamsOf, type Streams } from "./attach.ts";
+import { containerIdOf, tasksOf } from "./containers.ts";
+import { attachToJob, untilStarted } from "./one-off-session.ts";
+import { oneOffSpec } from "./one-off-spec.ts";
+import { checkFeatureSupport } from "../../../cli/spec/feature-support.ts";
+import { LABELS } from "../../../model/labels/table.ts";
+import { planService } from "../../../compose/cli/stack/service-change.ts";
+import { composeNameOf } from "../../../compose/cli/up/project-services.ts";
+import { executeUp } from "../../../compose/cli/up/plan-up.ts";
+import { ownerOf } from "../../../compose/core/up/pre-start-jobs.ts";
+
+// After `run`, Compose reads -p as a port.
+const { short: _short, ...projectName } = PROJECT_FLAGS.projectName;
+
+const FLAGS = {
+  ...PROJECT_FLAGS,
+  projectName,
+  ...PROCESS_FLAGS,
+  ...IMAGE_FLAGS,
+  entrypoint: valueFlag("entrypoint", "Override the entrypoint", parseShellWords, {
+    takes: "command",
+  }),
+  label: listFlag("label", "Set a label of the container", parseLabel, { short: "l" }),
+  name: textFlag("name", "Name of the job, after PROJECT_ (default SERVICE-run-ID)"),
+  noDeps: switchFlag("no-deps", "Do not deploy the service's dependencies"),
+  rm: switchFlag("rm", "Remove the container afterwards; always in effect"),
+  servicePorts: switchFlag("service-ports", "Publish the service's ports", { short: "P" }),
+  useAliases: switchFlag("use-aliases", "Answer to the service's names on its networks"),
+} as const;
+
+export const run = defineCommand({
+  name: "run",
+  usage: "[OPTIONS] SERVICE [COMMAND] [ARG...]",
+  summary: "Run a command in a new container of a service",
+  details:
+    "Deploys the service's dependencies, then runs one container as the files describe it, on the " +
+    "node with the service's data. Exits with the command's exit code. The cluster removes the " +
+    "container 30 s after a lost connection, or with --detach, an hour after it has ended.",
+  examples: [
+    ["skein compose run web rake db:migrate", "Migrate with the new code, before it is deployed"],
+    ["skein compose run --no-deps --entrypoint sh web", "Open a shell"],
+  ],
+  seeAlso: ["skein compose exec   use a running container"],
+  arity: { least: 1, most: Infinity },
+  interspersed: false,
+  flags: FLAGS,
+  run: async (context, flags, [key = "", ...words]) => {
+    const command = words[0] === "--" ? words.slice(1) : words;
+    // The command's output may be a dump, so progress goes to stderr.
+    const id = await createJob({ ...context, stdout: context.stderr }, key, {
+      ...flags,
+      ...streamsOf(context, flags),
+      command,
+    });
+    let isKept = false;
+    try {
+      if (flags.detach === true) {
+        context.stdout.write(`${containerIdOf(await untilStarted(context, id))}\n`);
+        isKept = true;
+      } else await attachToJob(context, id, streamsOf(context, flags));
+    } finally {
+      if (!isKept) await context.client.discard(servicePath(id));
+    }
+  },
+});
+
+async function createJob(
+  context: CommandContext,
+  key: string,
+  request: FlagValues<typeof FLAGS> & Streams & { readonly command: readonly string[] },
+): Promise<string> {
+  const project = await readProject(context, request, [key]);
+  selectServices(project, { services: [key], noDeps: true });
+  const { services, disabledServices } = project.model;
+  const { name = `${key}-run-${randomBytes(4).toString("hex")}` } = request;
+  if (
+    !/^[a-z\d]([\w.-]*[a-z\d])?$/i.test(request.name ?? "a") ||
+    services.has(name) ||
+    disabledServices.has(name)
+  )
+    refuse("--name must consist of letters, digits and hyphens, and differ from all services");
+  await checkFeatureSupport(context.client, {
+    Labels: { [LABELS.oneOff.key]: "attached" },
+    TaskTemplate: {},
+  });
+  const env = newEnvironment([], request.env ?? [], context.env).filter((each) =>
+    each.includes("="),
+  );
+  let id = "";
+  await upProject(context, project, {
+    services: [key],
+    build: request.build,
+    pull: request.pull,
+    noBuild: request.noBuild ?? false,
+    noDeps: request.noDeps ?? false,
+    withRegistryAuth: request.withRegistryAuth ?? false,
+    forceRecreate: false,
+    removeOrphans: false,
+    renewAnonVolumes: false,
+    timeout: undefined,
+    runInstead: async (prepared, up) => {
+      const deployed = new Map(
+        [...up.deployed].filter(([other]) => other !== key && ownerOf(other) !== key),
+      );
+      await executeUp(context, prepared, { ...up, deployed, isRelease: false }, () =>
+        Promise.resolve(),
+      );
+      const current = prepared.existing.find((each) => composeNameOf(project.name, each) === key);
+      const { spec, headers } = await planService(context, prepared, key, {
+        current: undefined,
+        resolveImage: "never",
+      });
+      const nodeId = await nodeWithMounts(context, current);
+      const job = oneOffSpec(spec, { ...request, stack: project.name, key, name, env, nodeId });
+      ({ ID: id } = await context.client.post<{ ID: string }>("/services/create", job, {
+        headers,
+      }));
+    },
+  });
+  return id;
+}
+
+/** A home leads the job to most data, but not to a host path or a volume with a copy per node. */
+async function nodeWithMounts(
+  context: CommandContext,
+  service: Service | undefined,
+): Promise<string | undefined> {
+  const mounts = service?.Spec.TaskTemplate.ContainerSpec?.Mounts ?? [];
+  if (!service || mounts.every(({ Type: type }) => type === "tmpfs")) return undefined;
+  const tasks = (await tasksOf(context, service.ID)).filter(
+    (task) => isCurrent(task) && task.NodeID,
+  );
+  return tasks.sort((a, b) => (a.Slot ?? 0) - (b.Slot ?? 0))[0]?.NodeID;
+}
