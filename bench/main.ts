@@ -24,6 +24,7 @@ const BENCHES: Readonly<Record<string, Bench>> = {
   metrics: benchMetrics,
   network: benchNetwork,
   orchestrate: benchOrchestrate,
+  projects: async (...args) => (await import("./projects.ts")).benchProjects(...args),
   proxy: async (...args) => (await import("./proxy.ts")).benchProxy(...args),
   pull: async (...args) => (await import("./pull.ts")).benchPull(...args),
   raft: benchRaft,
