@@ -2,7 +2,9 @@ import test from "ava";
 import { openRoleScene } from "../../access/scene.ts";
 import { COMPLETED, ProjectScene, script, server } from "./scene.ts";
 
-const LANES = 6;
+const LANES = 3;
+/** A kill after a read leaves the same writes, so only `KILL_AFTER=all` tries those. */
+const METHODS = process.env["KILL_AFTER"] === "all" ? /./ : /POST|DELETE/;
 const KEYS = ["db", "migrate", "pool", "assets", "app"];
 
 /** Only `db` and `app` change. Each of the others must get new tasks for another reason. */
@@ -25,7 +27,7 @@ async function deploy(scene: ProjectScene, limit: number): Promise<readonly [unk
   let wasKilled = false;
   for (const version of ["1", "2"]) {
     write(scene, version);
-    if ((await scene.requestsOf(line, limit)).length < limit) continue;
+    if ((await scene.requestsOf(line, limit, METHODS)).length < limit) continue;
     wasKilled = true;
     await scene.run(line);
   }
@@ -43,6 +45,7 @@ async function deploy(scene: ProjectScene, limit: number): Promise<readonly [unk
 }
 
 test("up: killed after any of its requests and repeated, it has the result of an undisturbed run", async (t) => {
+  t.timeout(30 * 60_000);
   const roles = await openRoleScene(t);
   const [expected] = await deploy(new ProjectScene(roles, "calm"), Infinity);
   t.like(expected, { runs: ["assets", "assets", "migrate", "migrate"], restarts: [0, 1, 1, 1, 0] });
@@ -56,6 +59,9 @@ test("up: killed after any of its requests and repeated, it has the result of an
       wasKilled = outcome[1];
     }
   };
-  await Promise.all(Array.from({ length: LANES }, lane));
+  // The daemon must outlast all lanes.
+  await Promise.all(
+    Array.from({ length: LANES }, () => t.notThrowsAsync(lane).catch(() => (next = Infinity))),
+  );
   t.log(`${next - 1} runs`);
 });

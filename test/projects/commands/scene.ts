@@ -109,15 +109,16 @@ export class ProjectScene {
   }
 
   /**
-   * Runs a command through a proxy, and returns its requests. The daemon answers request number `limit`,
+   * Runs a command through a proxy, and returns its requests with a `counted` method.
+   * The daemon answers request number `limit`,
    * but then all connections close and nothing more arrives, as after SIGKILL.
    */
-  async requestsOf(line: string, limit = Infinity): Promise<readonly string[]> {
+  async requestsOf(line: string, limit = Infinity, counted = /./): Promise<readonly string[]> {
     const requests: string[] = [];
     const proxy = createServer((incoming, outgoing) => {
       if (requests.length >= limit) return;
       const { method = "", url: path = "", headers } = incoming;
-      const number = requests.push(`${method} ${path}`);
+      const number = counted.test(method) && requests.push(`${method} ${path}`);
       const target = { socketPath: this.roles.adminSocket, agent: false, method, path, headers };
       const call = request(target, (response) => {
         if (number === limit) command.interrupt();
