@@ -1432,6 +1432,7 @@ export interface ImportVolumeRequest {
   readonly replace: boolean;
   readonly labels: Readonly<Record<string, string>>;
   readonly chunk?: VolumeChunk | undefined;
+  readonly updateBefore: number;
   /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
@@ -1443,6 +1444,7 @@ export function makeImportVolumeRequest(fields: Partial<ImportVolumeRequest> = {
     nodeId: "",
     replace: false,
     labels: NO_ENTRIES,
+    updateBefore: 0,
     ...fields,
   };
 }
@@ -1486,6 +1488,7 @@ export interface VolumeOrder {
   readonly live: boolean;
   readonly replace: boolean;
   readonly labels: Readonly<Record<string, string>>;
+  readonly updateBefore: number;
   readonly images: Readonly<Record<string, string>>;
   readonly path: string;
   /** Unknown fields from a newer peer, preserved for re-encoding. */
@@ -1502,6 +1505,7 @@ export function makeVolumeOrder(fields: Partial<VolumeOrder> = {}): VolumeOrder 
     live: false,
     replace: false,
     labels: NO_ENTRIES,
+    updateBefore: 0,
     images: NO_ENTRIES,
     path: "",
     ...fields,

@@ -44,6 +44,15 @@ export async function* carryOut(call: OrderCall): Replies {
       return write(call, name);
     case "link":
       return volumes.link(name, order.path, signal);
+    case "update":
+      await volumes.stage(call.staging, archiveIn(call.input()[Symbol.asyncIterator]()), signal);
+      // Not cancelled with the order: that would leave a mix of old and new files.
+      return volumes.update(
+        call.staging,
+        name,
+        order.updateBefore * 1000,
+        new AbortController().signal,
+      );
     case "mark":
     case "unmark":
       return volumes.mark(name, order.action === "mark", signal);

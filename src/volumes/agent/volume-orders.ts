@@ -82,7 +82,7 @@ export class VolumeOrders {
     } finally {
       channel.close();
       this.#stagings.delete(staging);
-      if (order.action === "write") this.#hasLeftovers.set();
+      if (order.action === "write" || order.action === "update") this.#hasLeftovers.set();
     }
   }
 

@@ -109,6 +109,13 @@ async function targetOf(request: ApiRequest): Promise<{ name: string; nodeId: st
   return { name: param(request, "name"), nodeId };
 }
 
+function updateOf({ query }: ApiRequest): number {
+  const text = query.get("update");
+  if (text !== null && (!/^[1-9]\d{0,11}$/.test(text) || query.has("node") || query.has("replace")))
+    badRequest("update: give a time in seconds since 1970, and neither node nor replace");
+  return Number(text);
+}
+
 function optionsOf({ signal, caller }: ApiRequest): CallOptions {
   return { signal, metadata: callerMetadata(caller) };
 }
@@ -139,7 +146,12 @@ async function* importLines(node: Leader, request: ApiRequest): AsyncGenerator {
   const body = request.bytes ?? badRequest("the request body must contain a tar archive");
   try {
     const labels = labelsOf(request);
-    const first = { ...(await targetOf(request)), replace: strictFlag(request, "replace"), labels };
+    const first = {
+      ...(await targetOf(request)),
+      replace: strictFlag(request, "replace"),
+      labels,
+      updateBefore: updateOf(request),
+    };
     const call = node.control().clientStream(VolumesService.Import, optionsOf(request));
     const send = (fields: Partial<ImportVolumeRequest>): Promise<void> =>
       call.send(makeImportVolumeRequest(fields));

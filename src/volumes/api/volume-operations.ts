@@ -69,6 +69,9 @@ export const VOLUME_OPERATIONS: Operations = {
     query: {
       node: TARGET,
       replace: booleanParameter("Supersede the volume's copies, and overwrite a superseded one."),
+      update: stringParameter(
+        "Seconds since 1970. The archive replaces the older files of an existing volume, also while it is in use.",
+      ),
       labels: stringParameter("JSON object with the labels of the new volume."),
     },
     answers: {

@@ -60,6 +60,8 @@ export interface ImportOptions {
   /** If undefined, the leader chooses. */
   readonly node?: string | undefined;
   readonly replace?: boolean | undefined;
+  /** Replaces the files of an existing volume that are older than this, in seconds since 1970. */
+  readonly update?: number;
   readonly labels?: Readonly<Record<string, string>>;
 }
 

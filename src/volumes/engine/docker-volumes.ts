@@ -12,6 +12,7 @@ import type { EngineVolume, EngineVolumes, DirectoryTarget } from "../../worker/
 import type { JsonView } from "../../worker/engine/json-view.ts";
 import { checkTar, pack, unpack } from "./archives.ts";
 import { diskUsage, freeBytes, syncFileSystem } from "./disk.ts";
+import { updateFiles } from "./update-files.ts";
 import { fingerprintOf } from "./fingerprint.ts";
 import { isInside } from "../../model/task/directories.ts";
 import {
@@ -156,6 +157,17 @@ export class DockerVolumes implements EngineVolumes {
     if (former === "") throw refusal(`it has a volume ${name} that is not ${path}: remove it`);
     await this.#delete(name, signal);
     await this.#create(name, {}, signal, path);
+  }
+
+  async update(
+    staging: string,
+    name: string,
+    beforeMs: number,
+    signal: AbortSignal,
+  ): Promise<void> {
+    const to = await directoryOf(await this.#get(name, signal));
+    await updateFiles(await directoryOf(await this.#get(staging, signal)), to, beforeMs, signal);
+    await syncFileSystem(to, signal);
   }
 
   async discardStaging(inUse: ReadonlySet<string>, signal: AbortSignal): Promise<void> {

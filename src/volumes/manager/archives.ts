@@ -14,7 +14,7 @@ import { sourceOf, stoppableUses } from "../core/move-plan.ts";
 import { unreachableProblem } from "../core/problems.ts";
 import { usesByName } from "../core/summaries.ts";
 import { newId } from "../../system/entropy.ts";
-import { volumeView } from "./volume-records.ts";
+import { VOLUME_HOMES, volumeView } from "./volume-records.ts";
 import type { ReadTx, WriteTx } from "../../manager/store/store.ts";
 import { invalid, notFound, precondition } from "../../manager/validation/refuse.ts";
 import { chooseTarget, destinationOf } from "./choose-target.ts";
@@ -103,6 +103,7 @@ export async function importVolume(
   const problem = volumeNameProblem(name);
   if (problem !== undefined) invalid(problem);
   await locks.whileLocked([name], signal, async () => {
+    if (request.updateBefore > 0) return updateVolume(call, request, chunks);
     store.view((tx) => checkImport(tx, request));
     const services = store
       .view((tx) => tx.services.all())
@@ -134,6 +135,21 @@ export async function importVolume(
     });
     log.info("imported a volume", { volume: name, nodeId: target.id });
   });
+}
+
+/** Changes the files in place, while tasks keep running. */
+async function updateVolume(
+  { store, relay, log, signal }: CommandCall,
+  { name, updateBefore }: ImportVolumeRequest,
+  chunks: AsyncIterable<VolumeChunk>,
+): Promise<void> {
+  const node = store.view((tx) => {
+    if (VOLUME_HOMES.get(tx, name)?.path)
+      precondition(`${name} is a directory: change its files on its node`);
+    return orPrecondition(sourceOf(volumeView(tx), name, usesOf(tx, name)));
+  });
+  await relay.call(node, { action: "update", names: [name], updateBefore }, signal, chunks);
+  log.info("updated the files of a volume", { volume: name, nodeId: node.id });
 }
 
 function checkImport(tx: ReadTx, { name, replace }: ImportVolumeRequest): void {

@@ -4461,6 +4461,10 @@ export function writeImportVolumeRequest(w: Writer, m: model.ImportVolumeRequest
     w.uint32(42);
     writeVolumeChunk(w.fork(), m.chunk).ldelim();
   }
+  if (m.updateBefore !== 0) {
+    w.uint32(240);
+    rt.writeInt64(w, m.updateBefore);
+  }
   if (m.unknownFields !== undefined) w.raw(m.unknownFields);
   return w;
 }
@@ -4472,6 +4476,7 @@ export function readImportVolumeRequest(r: Reader, end: number, depth: number): 
   let replace: model.ImportVolumeRequest["replace"] = false;
   let labels: model.ImportVolumeRequest["labels"] = rt.NO_ENTRIES;
   let chunk: model.ImportVolumeRequest["chunk"] = undefined;
+  let updateBefore: model.ImportVolumeRequest["updateBefore"] = 0;
   let unknownFields: Uint8Array | undefined;
   while (r.pos < end) {
     const start = r.pos;
@@ -4502,6 +4507,11 @@ export function readImportVolumeRequest(r: Reader, end: number, depth: number): 
         chunk = readVolumeChunk(r, rt.readEnd(r), depth + 1);
         break;
       }
+      case 30: {
+        rt.checkWire(tag, 0);
+        updateBefore = rt.readUint64(r);
+        break;
+      }
       default:
         r.skipType(tag & 7);
         unknownFields = rt.keepUnknown(unknownFields, r, start);
@@ -4514,6 +4524,7 @@ export function readImportVolumeRequest(r: Reader, end: number, depth: number): 
     replace,
     labels,
     chunk,
+    updateBefore,
     ...(unknownFields === undefined ? undefined : { unknownFields }),
   };
 }
@@ -4639,6 +4650,10 @@ export function writeVolumeOrder(w: Writer, m: model.VolumeOrder): Writer {
     w.string(item);
     w.ldelim();
   }
+  if (m.updateBefore !== 0) {
+    w.uint32(240);
+    rt.writeInt64(w, m.updateBefore);
+  }
   for (const key of Object.keys(m.images).sort()) {
     const item = m.images[key];
     if (item === undefined) continue;
@@ -4663,6 +4678,7 @@ export function readVolumeOrder(r: Reader, end: number, depth: number): model.Vo
   let live: model.VolumeOrder["live"] = false;
   let replace: model.VolumeOrder["replace"] = false;
   let labels: model.VolumeOrder["labels"] = rt.NO_ENTRIES;
+  let updateBefore: model.VolumeOrder["updateBefore"] = 0;
   let images: model.VolumeOrder["images"] = rt.NO_ENTRIES;
   let path: model.VolumeOrder["path"] = "";
   let unknownFields: Uint8Array | undefined;
@@ -4705,6 +4721,11 @@ export function readVolumeOrder(r: Reader, end: number, depth: number): model.Vo
         labels = rt.readEntry(r, labels, () => "", () => r.string());
         break;
       }
+      case 30: {
+        rt.checkWire(tag, 0);
+        updateBefore = rt.readUint64(r);
+        break;
+      }
       case 8: {
         rt.checkWire(tag, 2);
         images = rt.readEntry(r, images, () => "", () => r.string());
@@ -4729,6 +4750,7 @@ export function readVolumeOrder(r: Reader, end: number, depth: number): model.Vo
     live,
     replace,
     labels,
+    updateBefore,
     images,
     path,
     ...(unknownFields === undefined ? undefined : { unknownFields }),
