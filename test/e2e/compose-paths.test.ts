@@ -1,13 +1,11 @@
-import { once } from "node:events";
-import { connect, createServer, type AddressInfo } from "node:net";
-import { pipeline } from "node:stream";
-import { chmod, mkdir, readFile, rm, symlink, writeFile } from "node:fs/promises";
+import { chmod, cp, mkdir, readFile, rm, symlink, writeFile } from "node:fs/promises";
 import { dirname, join } from "node:path";
 import test from "ava";
 import { IMAGE } from "./rig/engine-image.ts";
 import { rigTests } from "./rig/guard.ts";
-import { attempt, until, type Outcome } from "./rig/shell.ts";
+import { until, type Outcome } from "./rig/shell.ts";
 import { Cluster } from "./skein/cluster.ts";
+import { composeOverTcp } from "./skein/from-elsewhere.ts";
 
 const rigTest = await rigTests();
 
@@ -39,18 +37,8 @@ async function onNode(folder: string, command: string): Promise<string> {
   return (await sharedCluster()).daemon(1).must(command, "-f", join(folder, "compose.yaml"));
 }
 
-/** Reaches the manager over TCP, as from another machine, with the programs in the folder's `bin`. */
 async function fromElsewhere(folder: string, ...args: readonly string[]): Promise<Outcome> {
-  const { socket, installation } = (await sharedCluster()).daemon(1);
-  const proxy = createServer((client) =>
-    pipeline(client, connect(socket), client, () => undefined),
-  );
-  await once(proxy.listen(0, "127.0.0.1"), "listening");
-  const SKEIN_HOST = `tcp://127.0.0.1:${(proxy.address() as AddressInfo).port}`;
-  const command = [...installation.skein, ...args, "-f", join(folder, "compose.yaml")];
-  return attempt(command, {
-    env: { SKEIN_HOST, PATH: `${join(folder, "bin")}:${process.env["PATH"]}` },
-  }).finally(() => proxy.close());
+  return composeOverTcp((await sharedCluster()).daemon(1), folder, ...args);
 }
 
 /** Runs a script in the project's container on a host, and returns all that it prints. */
@@ -110,9 +98,7 @@ rigTest("up: on a node, a writable directory stays there, also through a drain",
 
   await manager.must("node", "update", "--availability", "drain", "h1");
   await until("the task waits for h1", async () =>
-    (await manager.skein("service", "ps", "--no-trunc", "bound_app")).stdout.includes(
-      "no suitable node",
-    ),
+    (await manager.skein("service", "ps", "--no-trunc", "bound_app")).stdout.includes("is on h1"),
   );
   await manager.must("node", "update", "--availability", "active", "h1");
   await onNode(folder, "down");
@@ -122,7 +108,7 @@ rigTest("up: on a node, a writable directory stays there, also through a drain",
 });
 
 rigTest(
-  "up: from elsewhere, a writable directory becomes a volume that is filled once",
+  "up: from elsewhere, a writable directory becomes a volume that keeps what containers write",
   async (t) => {
     const volumes = ["./data:/data", "./data/part:/part:ro", "./new:/new", "./data/absent:/absent"];
     const deploy = { placement: { constraints: ["node.hostname==h2"] } };
@@ -141,7 +127,7 @@ rigTest(
     const first = await fromElsewhere(folder, "up");
     t.regex(
       first.stdout + first.stderr,
-      /^app: .\/data becomes volume filled_data-\w+ on h2, which is filled once/m,
+      /^app: .\/data becomes volume filled_data-\w+ on h2, which is filled from here/m,
     );
     t.is(first.code, 0, first.stderr);
     const script =
@@ -155,5 +141,64 @@ rigTest(
       /^app: .\/data is volume filled_data-\w+ on h2; local changes/m,
     );
     t.is(await inApp(2, "filled", "cat /part/rows; ls /new"), "kept\na");
+  },
+);
+
+rigTest(
+  "up: from elsewhere, a directory follows each commit until a container writes there",
+  async (t) => {
+    const volumes = ["./html:/www", "./app.conf:/www/app.conf", "/www/cache"];
+    const commit = async (files: Record<string, string>, mounts = volumes): Promise<Outcome> => {
+      await rm(await project("site", {}, {}), { recursive: true });
+      return fromElsewhere(
+        await project("site", { volumes: mounts }, { ...files, "app.conf": "a" }),
+        "up",
+      );
+    };
+    const pages = (): Promise<string> => inApp(1, "site", "cd /www; echo * $(cat index)");
+
+    await commit({ "html/index": "one", "html/old/page": "" });
+    t.like(await commit({ "html/index": "two", "html/new": "" }), { code: 0, stderr: "" });
+    t.is(await pages(), "app.conf cache index new two");
+    t.regex((await commit({ "html/.gitkeep": "" })).stdout, /unchanged/);
+
+    await inApp(1, "site", "touch -t 203701010000 /www/upload");
+    const third = { "html/index": "three", "html/new": "" };
+    t.regex(
+      (await commit(third)).stderr,
+      /has a change in index, but containers have added files.*add :rw/,
+    );
+    t.like(await commit(third, volumes.with(0, "./html:/www:rw")), { code: 0 });
+    t.is(await pages(), "app.conf cache index new upload two");
+  },
+);
+
+rigTest(
+  "up: from elsewhere, finds the folder of docker compose, and then follows its copy",
+  async (t) => {
+    const { host } = (await sharedCluster()).daemon(1);
+    const old = join(host.directory, "old");
+    await mkdir(join(old, "data"), { recursive: true });
+    await writeFile(join(old, "data/rows"), "january\n");
+    const labels = ["project=moved", `project.working_dir=${old}`].map(
+      (each) => `-lcom.docker.compose.${each}`,
+    );
+    await host.docker("create", ...labels, "-v", `${old}/data:/data`, IMAGE);
+    const folder = await project("moved", { volumes: ["./data:/data"] }, {});
+
+    t.like(await fromElsewhere(folder, "up"), { code: 0 });
+    t.is(await inApp(1, "moved", "cat /data/rows"), "january");
+
+    await cp(old, folder, { recursive: true });
+    await t.throwsAsync(onNode(folder, "up"), { message: /which a container may still write/ });
+    await onNode(folder, "down");
+    await onNode(folder, "up");
+    await rm(old, { recursive: true });
+    await inApp(1, "moved", "echo february >>/data/rows");
+    t.is(await readFile(join(folder, "data/rows"), "utf8"), "january\nfebruary\n");
+
+    await onNode(await project("reader", { volumes: ["../moved/data:/in:ro"] }, {}), "up");
+    await inApp(1, "moved", "echo march >/data/rows");
+    t.is(await inApp(1, "reader", "cat /in/rows"), "march");
   },
 );

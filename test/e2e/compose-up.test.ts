@@ -271,10 +271,7 @@ volumes: { data: {}, leaving_outer: { external: true } }
       .split("\n")
       .filter((name) => name.startsWith("leaving"))
       .sort();
-  t.regex(
-    await folder.run("skein compose --profile debug up"),
-    /share volume leaving_data: keeping them on h2/,
-  );
+  await folder.run("skein compose --profile debug up");
   t.is(await folder.run("skein compose ps --format {{.Node}} reader"), "h2\n");
 
   await folder.replace("compose.yaml", "  old: { <<: *quick }\n", "");

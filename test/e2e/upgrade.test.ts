@@ -76,11 +76,13 @@ rigTest(`rolling upgrade from ${SOURCE}: a project keeps its containers and data
   }
   t.is(await readFile(join(folder, "uploads/log"), "utf8"), "ran\n");
 
+  // This adds labels to the services, which replace no task.
+  const unlabelled = await snapshot(cluster, { Labels: {} });
   await up();
-  t.deepEqual(await snapshot(cluster), before, "after the next up");
+  t.deepEqual(await snapshot(cluster, { Labels: {} }), unlabelled, "after the next up");
 
   await up([], { ROUND: "2" });
-  t.notDeepEqual(await snapshot(cluster), before);
+  t.notDeepEqual(await snapshot(cluster, { Labels: {} }), unlabelled);
   await untilServed(cluster);
 });
 
@@ -120,10 +122,10 @@ async function untilServed(cluster: Cluster): Promise<void> {
 }
 
 /** The specs and the running containers of the project's servers. */
-async function snapshot(cluster: Cluster): Promise<unknown> {
+async function snapshot(cluster: Cluster, masked = {}): Promise<unknown> {
   return Promise.all(
     ["shop_db", "shop_web"].map(async (name) => [
-      (await cluster.daemon(1).read<{ Spec: object }>(`/services/${name}`)).Spec,
+      { ...(await cluster.daemon(1).read<{ Spec: object }>(`/services/${name}`)).Spec, ...masked },
       await Promise.all(cluster.daemons.map((daemon) => cluster.containersOn(daemon, name))),
     ]),
   );

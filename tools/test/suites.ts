@@ -53,6 +53,7 @@ const BUSY = [
   "roles",
   "deployer",
   "upgrade",
+  "upgrade-paths",
 ];
 /** These take long and mostly wait, so they run beside the busy ones. */
 const LONG = [

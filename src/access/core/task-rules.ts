@@ -117,7 +117,11 @@ function checkContainer(scope: StackScope, container: ContainerSpec): void {
   checkContainerFields(container);
   checkPrivileges(container.privileges);
   for (const mount of container.mounts) checkMount(scope, mount);
-  checkLabels(scope, `${CONTAINER}Labels`, container.labels, [LABELS.archives, LABELS.relabel]);
+  checkLabels(scope, `${CONTAINER}Labels`, container.labels, [
+    LABELS.archives,
+    LABELS.relabel,
+    LABELS.sentFiles,
+  ]);
   checkNames(`${CONTAINER}Sysctls`, Object.keys(container.sysctls), SYSCTLS);
   for (const { name } of container.ulimits) checkNames(`${CONTAINER}Ulimits`, [name], ULIMITS);
   if (container.oomScoreAdj < 0) deny(`${CONTAINER}OomScoreAdj`, "a deployer cannot lower it");

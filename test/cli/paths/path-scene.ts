@@ -10,8 +10,14 @@ import type { Service } from "../../../src/cli/engine-api/service.ts";
 import type { TaskSpec } from "../../../src/cli/engine-api/task.ts";
 import { deployStack } from "../../../src/compose/cli/stack/deploy-stack.ts";
 import { planPaths, type PathPlan } from "../../../src/compose/cli/up/plan-paths.ts";
+import type { RecordedPaths } from "../../../src/compose/core/up/path-records.ts";
+import { VOLUME_HOMES } from "../../../src/volumes/manager/volume-records.ts";
 import { readProject } from "../../../src/compose/cli/files/read-project.ts";
-import { makeEngineDescription, makeNodeDescription } from "../../../src/model/generated/types.ts";
+import {
+  makeEngineDescription,
+  makeNodeDescription,
+  makeVolumeHome,
+} from "../../../src/model/generated/types.ts";
 import { LABELS } from "../../../src/model/labels/table.ts";
 import { RELEASE_FEATURES, featureLabels } from "../../../src/model/node/features.ts";
 import { realClock } from "../../../src/system/real/clock.ts";
@@ -33,6 +39,7 @@ export class PathScene implements AsyncDisposable {
   /** Standard output of the latest run. */
   output = "";
   managerId = "";
+  #recorded: RecordedPaths = {};
   /** The file's top-level volumes. */
   volumes: object = {};
 
@@ -81,14 +88,15 @@ export class PathScene implements AsyncDisposable {
     const file = { services: Object.fromEntries(entries) as object, volumes: this.volumes };
     this.write("compose.yaml", JSON.stringify(file), options.checkout);
     const context = this.#context(options);
-    return planPaths(context, await readProject(context, { projectName: "shop" }));
+    return planPaths(context, await readProject(context, { projectName: "shop" }), this.#recorded);
   }
 
   /** Deploys without waiting for tasks, because no node runs them. */
   async up(services: Readonly<Record<string, object>>, options: RunOptions = {}): Promise<void> {
     this.output = "";
-    const { project, apply } = await this.plan(services, options);
-    await apply();
+    const plan = await this.plan(services, options);
+    const project = plan.withSharing(plan.project);
+    this.#recorded = await plan.apply();
     const deploy = { prune: false, resolveImage: "never", withRegistryAuth: false } as const;
     await deployStack(this.#context(options), "shop", project, deploy);
   }
@@ -108,8 +116,19 @@ export class PathScene implements AsyncDisposable {
     const { ContainerSpec: container, Placement: placement } = await this.task(service);
     const mounts = (container?.Mounts ?? []).map(({ Type, Source }) => `${Type} ${Source}`);
     const pin = placement?.Constraints?.find((each) => each.startsWith("node.id=="));
-    const host = pin && (pin.endsWith(this.managerId) ? "m1" : "w1");
+    const [directory] = LABELS.directories.read(container?.Labels) ?? [];
+    const key = `${LABELS.tiedPath.key}${directory?.name}`;
+    const nodes = (await this.api.get("/nodes")).json() as Node[];
+    const home = nodes.find(({ Spec }) => key in (Spec.Labels ?? {}))?.Description.Hostname;
+    const host = pin ? `pinned ${pin.endsWith(this.managerId) ? "m1" : "w1"}` : home;
     return `${mounts.join(", ") || "nothing"} on ${host ?? "any"}`.replaceAll(this.#root, "");
+  }
+
+  /** Records a home as the leader's loops would, which do not run here. */
+  async setHome(name: string, nodeId: string, path = ""): Promise<void> {
+    await this.api.node.write((tx) =>
+      VOLUME_HOMES.put(tx, name, makeVolumeHome({ name, nodeId, path, isCreated: true })),
+    );
   }
 
   async setLabels(id: string, Labels: Readonly<Record<string, string>>): Promise<void> {

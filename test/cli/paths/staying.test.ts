@@ -3,6 +3,7 @@ import test from "ava";
 import { constraintsOf } from "../../../src/compose/core/up/volume-groups.ts";
 import type { Swarm } from "../../../src/cli/engine-api/swarm.ts";
 import { TaskState } from "../../../src/model/generated/types.ts";
+import { LABELS } from "../../../src/model/labels/table.ts";
 import { task } from "../../support/build.ts";
 import { PathScene } from "./path-scene.ts";
 
@@ -38,7 +39,11 @@ test("paths: a bind mount outlasts down, other checkouts, and a change to read-o
     [{ db: ["./data:/data:ro"] }, ELSEWHERE],
   ] as const) {
     await scene.down();
-    scene.write("data/rows", "stale", options.checkout);
+    scene.write(
+      "isElsewhere" in options ? "data/rows" : "data/.gitkeep",
+      "stale",
+      options.checkout,
+    );
     await scene.up(services, options);
     t.is(await scene.storage("db"), "bind /shop/data on m1");
   }
@@ -69,6 +74,8 @@ test("paths: refuses if the node with the data is excluded or was removed", asyn
   await t.throwsAsync(scene.up({ db: on("m1", ["/srv/db:/data"]) }), {
     message: /has its data on w1, which the constraints of db exclude/,
   });
+  const [directory] = LABELS.directories.read((await scene.task("db")).ContainerSpec?.Labels)!;
+  await scene.setHome(directory!.name, "worker1", "/srv/db");
   await scene.api.node.write((tx) => tx.remove("node", "worker1"));
   await t.throwsAsync(scene.up({ db: ["/srv/db:/data"] }, ELSEWHERE), {
     message: /has left the swarm/,
@@ -135,7 +142,7 @@ for (const [title, data, mount] of [
   });
 }
 
-test("paths: only a single replica is tied by a writable absolute path", async (t) => {
+test("paths: an absolute path is the host's, unless it is the system's or the files spread its service", async (t) => {
   await using scene = await PathScene.open();
   const volumes = ["/srv/a:/a"];
 
@@ -143,19 +150,27 @@ test("paths: only a single replica is tied by a writable absolute path", async (
     {
       one: ["/srv/one:/one"],
       many: { volumes, deploy: { replicas: 2 } },
+      films: ["/mnt/media:/media:ro"],
+      away: on("w1", ["/mnt/media:/media:ro"]),
+      spread: {
+        volumes: ["/srv/b:/b"],
+        deploy: { replicas: 2, placement: { max_replicas_per_node: 1 } },
+      },
       nfs: { volumes, "x-skein": { volumes: "any" } },
       agent: { volumes: ["/:/host:ro", "/srv/one:/one"], deploy: { mode: "global" } },
       proxy: [
         "/var/run/docker.sock:/var/run/docker.sock",
         "/etc/localtime:/etc/localtime",
-        "/opt:/opt:ro",
+        "/etc/ssl/certs:/certs:ro",
       ],
     },
     ELSEWHERE,
   );
 
   t.is(await scene.storage("one"), "bind /srv/one on m1");
-  for (const name of ["many", "nfs", "agent", "proxy"])
+  t.is(await scene.storage("many"), "bind /srv/a on m1");
+  t.is(await scene.storage("films"), "bind /mnt/media on m1");
+  for (const name of ["away", "spread", "nfs", "agent", "proxy"])
     t.regex(await scene.storage(name), /on any$/);
   await scene.up({ one: { volumes: ["/srv/one:/one"], deploy: { replicas: 2 } } }, ELSEWHERE);
   t.is(await scene.storage("one"), "bind /srv/one on m1");
@@ -180,6 +195,7 @@ test("paths: from elsewhere, directories inside one another become one volume", 
 test("paths: refuses a new directory around one whose data is elsewhere", async (t) => {
   await using scene = await PathScene.open();
   await scene.up({ db: ["./data/db:/db"] });
+  scene.write("data/seed", "1", "laptop");
 
   await t.throwsAsync(scene.up({ db: ["./data/db:/db"], backup: ["./data:/all"] }, ELSEWHERE), {
     message: /has its data in .*\/shop\/data\/db, outside the storage of .\/data/,
@@ -224,18 +240,23 @@ test("paths: a named volume that binds a directory gets its absolute path, and t
   }
 });
 
-test("paths: services that will share a volume are tied from the first deployment", async (t) => {
+test("paths: services that will share a volume form a group, and get no constraint", async (t) => {
   await using scene = await PathScene.open();
   const swarm = (await scene.api.get("/swarm")).json() as Swarm;
   const spec = { ...swarm.Spec, Labels: { "skein.volumes": "home" } };
   await scene.api.post(`/swarm/update?version=${swarm.Version.Index}`, spec);
   const services = { php: ["./www:/www"], web: ["./www:/www:ro"], db: ["./data:/data"] };
 
-  const { model } = (await scene.plan(services, ELSEWHERE)).project;
+  const plan = await scene.plan(services, ELSEWHERE);
+  const { model } = plan.withSharing(plan.project);
 
   t.deepEqual(
     [...model.services.values()].map((each) => constraintsOf(each).length),
-    [1, 1, 0],
+    [0, 0, 0],
+  );
+  t.deepEqual(
+    [...model.services.values()].map((each) => LABELS.volumeGroup.read(each["x-skein"])?.names),
+    [["shop_www-656821b1"], ["shop_www-656821b1"], undefined],
   );
 });
 

@@ -114,11 +114,11 @@ test("paths: a directory above the limit stays on a node, and is refused from el
   t.regex(scene.output, /has more than 16MiB, so it stays a bind mount on m1/);
 });
 
-test("paths: a missing read-only path is empty, unless the service has a copy", async (t) => {
+test("paths: from elsewhere, a missing read-only path is empty, unless the service has a copy", async (t) => {
   await using scene = await PathScene.open({ "certs/a": "a" });
   const services = { web: ["./plugins:/plugins:ro", "./certs:/certs:ro"] };
 
-  await scene.up(services);
+  await scene.up(services, { isElsewhere: true });
   t.regex(scene.output, /plugins does not exist, so it is an empty directory/);
   await scene.up(services);
   rmSync(scene.path("certs"), { recursive: true });

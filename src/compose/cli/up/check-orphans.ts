@@ -4,7 +4,7 @@ import type { Service } from "../../../cli/engine-api/service.ts";
 import type { Task, TaskSpec } from "../../../cli/engine-api/task.ts";
 import { isScheduled } from "../../../cli/progress/assess.ts";
 import { STACK_LABEL } from "../../../model/labels/stack-labels.ts";
-import { isInside } from "../../core/up/host-path.ts";
+import { isInside } from "../../../model/task/directories.ts";
 import { SYSTEM_PATH } from "../../core/up/staying-paths.ts";
 import type { Project } from "../files/read-project.ts";
 import { mountOf } from "../stack/container-spec.ts";

@@ -7,11 +7,18 @@ import { filterQuery } from "../../../cli/flags/filter-flag.ts";
 import type { StackContext } from "../stack/container-spec.ts";
 import { networksToCreate } from "../stack/stack-networks.ts";
 
-interface ContainerSummary {
+export interface ContainerSummary {
   readonly Names: readonly string[];
   readonly Labels: Labels;
   readonly State: string;
-  readonly Mounts?: readonly { readonly Name?: string; readonly Destination: string }[] | null;
+  readonly Mounts?:
+    | readonly {
+        readonly Name?: string;
+        readonly Source?: string;
+        readonly RW?: boolean;
+        readonly Destination: string;
+      }[]
+    | null;
 }
 
 function projectFilter(project: string): { readonly filters: string | undefined } {

@@ -1,124 +1,156 @@
-import { existsSync } from "node:fs";
-import { hostname, release, totalmem } from "node:os";
-import { node as nodeJson } from "../../../api/json/node-json.ts";
-import { LABELS } from "../../../model/labels/table.ts";
-import { displayName } from "../../../model/node/node-name.ts";
+import { resolve } from "node:path";
 import type { EngineClient } from "../../../cli/client/client.ts";
-import { homeOf, listVolumes } from "../../../volumes/cli/volume-client.ts";
 import { refuse } from "../../../cli/command.ts";
-import {
-  storageBelow,
-  type Ancestor,
-  type HostPath,
-  type PathCluster,
-  type Storage,
-} from "../../core/up/host-path.ts";
 import type { ContainerSpec } from "../../../cli/engine-api/container.ts";
 import type { Service } from "../../../cli/engine-api/service.ts";
-import type { Swarm } from "../../../cli/engine-api/swarm.ts";
-import type { Info } from "../../../cli/engine-api/system.ts";
 import type { Task } from "../../../cli/engine-api/task.ts";
-import type { Volume } from "../../../volumes/cli/volume-types.ts";
+import { serviceNameOf, STACK_LABEL } from "../../../model/labels/stack-labels.ts";
+import { LABELS } from "../../../model/labels/table.ts";
+import { displayName } from "../../../model/node/node-name.ts";
+import { isInside } from "../../../model/task/directories.ts";
+import type {
+  Ancestor,
+  HostPath,
+  PathCluster,
+  PathHistory,
+  Storage,
+} from "../../core/up/host-path.ts";
+import type { Project } from "../files/read-project.ts";
 import { listStackObjects } from "../stack/stack-labels.ts";
+import type { ContainerSummary } from "./docker-compose.ts";
 
 const STARTED_STATES = ["running", "complete", "shutdown", "failed"];
-/** Docker and Podman create these files in their containers. */
-const CONTAINER_MARKS = ["/.dockerenv", "/run/.containerenv"];
+const COMPOSE_PROJECT = "com.docker.compose.project";
 
-export function tieLabel({ name }: Ancestor): string {
-  return LABELS.tiedPath.key + name;
+/** Everything that shows where earlier deployments, with any tool, have put a project's paths. */
+export interface Traces {
+  readonly project: Project;
+  readonly cluster: PathCluster;
+  readonly services: readonly Service[];
+  readonly tasks: readonly Task[];
+  /** All containers of the connected node. */
+  readonly containers: readonly ContainerSummary[];
 }
 
-/**
- * Finds where earlier deployments have put a project's paths. The record of a bind mount is a label
- * of its node, and that of a volume is the volume, so both outlast `down`.
- */
-export class EarlierChoices {
-  readonly cluster: PathCluster;
-  readonly #project: string;
-  readonly #services: readonly Service[];
-  readonly #tasks: readonly Task[];
+export async function readTraces(
+  client: EngineClient,
+  project: Project,
+  cluster: PathCluster,
+): Promise<Traces> {
+  const isDeployer = await client.isDeployer();
+  const [services, tasks, containers] = await Promise.all([
+    listStackObjects<Service>(client, "services", project.name),
+    listStackObjects<Task>(client, "tasks", project.name),
+    isDeployer ? [] : client.get<ContainerSummary[]>("/containers/json", { all: true }),
+  ]);
+  return { project, cluster, services, tasks, containers };
+}
 
-  private constructor(
-    project: string,
-    cluster: PathCluster,
-    services: readonly Service[],
-    tasks: readonly Task[],
-  ) {
-    this.cluster = cluster;
-    this.#project = project;
-    this.#services = services;
-    this.#tasks = tasks;
-  }
+export function historyOf(path: HostPath, traces: Traces): PathHistory {
+  const { project, cluster, services, tasks } = traces;
+  const name = serviceNameOf(project.name, path.service);
+  const service = services.find(({ Spec: spec }) => spec.Name === name);
+  const [recorded] = path.ancestry.flatMap((each) => recordedStorage(each, cluster) ?? []);
+  return {
+    storage:
+      recorded ??
+      (service && deployedStorage(path, service, tasks)) ??
+      composeStorage(path, traces),
+    hasHome: recorded?.subpath === "",
+    deployedAs: service && deployedAs(path, service),
+    hasOtherWriter: writersOf(path.source, traces).some(
+      ({ Labels: labels }) => (labels[STACK_LABEL] ?? labels[COMPOSE_PROJECT]) !== project.name,
+    ),
+  };
+}
 
-  static async read(client: EngineClient, project: string): Promise<EarlierChoices> {
-    const [cluster, services, tasks] = await Promise.all([
-      readCluster(client),
-      listStackObjects<Service>(client, "services", project),
-      listStackObjects<Task>(client, "tasks", project),
-    ]);
-    return new EarlierChoices(project, cluster, services, tasks);
-  }
+/** Omits containers that mount the project's whole folder, such as an editor. */
+export function writersOf(
+  directory: string,
+  { containers, project }: Traces,
+): readonly ContainerSummary[] {
+  return containers.filter(({ Mounts: mounts }) =>
+    mounts?.some(
+      ({ Source: source = "", RW: isWritable }) =>
+        isWritable === true &&
+        !isInside(project.folder, source) &&
+        (isInside(source, directory) || isInside(directory, source)),
+    ),
+  );
+}
 
-  /** True if the path itself has a record, which then also holds if the path becomes read-only. */
-  isRecorded(path: HostPath): boolean {
-    return this.#recordOf(path.ancestry[0]) !== undefined;
-  }
+function recordedStorage(ancestor: Ancestor, { data, nodes }: PathCluster): Storage | undefined {
+  const { nodeIds = [], directory } = data.get(ancestor.name) ?? {};
+  if (nodeIds.length === 0) return undefined;
+  const key = LABELS.tiedPath.key + ancestor.name;
+  const labelled = nodes.filter(({ spec }) => key in spec.annotations.labels).map(displayName);
+  if (labelled.length > 1)
+    refuse(
+      `${labelled.join(" and ")} have the label ${key}: keep it only on the node with the current data`,
+    );
+  return { ...ancestor, directory, nodeId: nodeIds.length === 1 ? nodeIds[0] : undefined };
+}
 
-  /** True if the service now has a copy of the path. */
-  hasTravelled(path: HostPath): boolean {
-    const container = this.#serviceOf(path)?.Spec.TaskTemplate.ContainerSpec;
-    return [
-      ...(container?.Secrets ?? []).map(({ SecretName }) => SecretName),
-      ...(container?.Configs ?? []).map(({ ConfigName }) => ConfigName),
-    ].some((name) => name.startsWith(path.ancestry[0].name));
-  }
+function deployedAs(path: HostPath, service: Service): PathHistory["deployedAs"] {
+  const container = service.Spec.TaskTemplate.ContainerSpec;
+  const [{ name }] = path.ancestry;
+  const files = [
+    ...(container?.Secrets ?? []).map(({ SecretName }) => SecretName),
+    ...(container?.Configs ?? []).map(({ ConfigName }) => ConfigName),
+  ];
+  if (files.some((each) => each.startsWith(name))) return "copy";
+  if (files.some((each) => each.startsWith(`empty-${name}`))) return "emptyCopy";
+  const source = bindSourceOf(container, path);
+  if (source === undefined) return undefined;
+  return hasDirectory(container, source) || pinnedIdOf(service) !== undefined ? "home" : "own";
+}
 
-  storageOf(path: HostPath): Storage | undefined {
-    const [storage = this.#deployedStorage(path)] = path.ancestry.flatMap((ancestor) => {
-      const record = this.#recordOf(ancestor);
-      return record ? storageBelow(record, ancestor.subpath) : [];
-    });
-    const { isOnNode, connectedId } = this.cluster;
-    const isHere = isOnNode && storage?.type === "bind" && storage.nodeId === connectedId;
-    // The project's folder was moved or renamed, with its data.
-    const hasMoved = isHere && path.kind !== "missing" && !existsSync(storage.source);
-    return hasMoved ? { ...storage, source: path.source } : storage;
-  }
+function hasDirectory(container: ContainerSpec | undefined, source: string): boolean {
+  return (
+    LABELS.directories.read(container?.Labels)?.some(({ path }) => isInside(source, path)) === true
+  );
+}
 
-  #recordOf(ancestor: Ancestor): Storage | undefined {
-    const [{ nodes, volumes }, { name }, key] = [this.cluster, ancestor, tieLabel(ancestor)];
-    const tied = nodes.filter(({ spec }) => key in spec.annotations.labels);
-    if (tied.length > 1) {
-      const names = tied.map(displayName).join(" and ");
-      refuse(`${names} have the label ${key}: keep it only on the node with the current data`);
-    }
-    const source = tied[0]?.spec.annotations.labels[key];
-    if (tied[0] && source !== undefined) return { type: "bind", nodeId: tied[0].id, source };
-    if (!volumes.has(name)) return undefined;
-    return { type: "volume", nodeId: volumes.get(name), source: name, subpath: "" };
-  }
+/** Finds the bind mount of a service that `stack deploy` created, or that is pinned to a removed node. */
+function deployedStorage(
+  path: HostPath,
+  service: Service,
+  tasks: readonly Task[],
+): Storage | undefined {
+  const container = service.Spec.TaskTemplate.ContainerSpec;
+  const directory = bindSourceOf(container, path);
+  // Such a directory had a home, which the user has given up.
+  if (directory === undefined || hasDirectory(container, directory)) return undefined;
+  const started = tasks
+    .filter((task) => task.ServiceID === service.ID && task.NodeID !== undefined)
+    .filter((task) => STARTED_STATES.includes(task.Status.State))
+    .filter((task) => bindSourceOf(task.Spec.ContainerSpec, path) === directory)
+    .sort((a, b) => Date.parse(b.CreatedAt) - Date.parse(a.CreatedAt));
+  const task = started.find(({ Status: status }) => status.State === "running") ?? started[0];
+  const nodeId = task?.NodeID ?? pinnedIdOf(service);
+  return nodeId === undefined ? undefined : { ...path.ancestry[0], nodeId, directory };
+}
 
-  /** Finds the bind mount of a service that `stack deploy` created, or whose node was removed. */
-  #deployedStorage(path: HostPath): Storage | undefined {
-    const service = this.#serviceOf(path);
-    const { ContainerSpec: container, Placement: placement } = service?.Spec.TaskTemplate ?? {};
-    const source = bindSourceOf(container, path);
-    if (source === undefined) return undefined;
-    const started = this.#tasks
-      .filter((task) => task.ServiceID === service?.ID && task.NodeID !== undefined)
-      .filter((task) => STARTED_STATES.includes(task.Status.State))
-      .filter((task) => bindSourceOf(task.Spec.ContainerSpec, path) === source)
-      .sort((a, b) => Date.parse(b.CreatedAt) - Date.parse(a.CreatedAt));
-    const task = started.find(({ Status: status }) => status.State === "running") ?? started[0];
-    const tiedId = /^node\.id==(\w+)$/m.exec(placement?.Constraints?.join("\n") ?? "")?.[1];
-    const nodeId = task?.NodeID ?? tiedId;
-    return nodeId === undefined ? undefined : { type: "bind", nodeId, source };
-  }
+function pinnedIdOf({ Spec: spec }: Service): string | undefined {
+  return /^node\.id==(\w+)$/m.exec(spec.TaskTemplate.Placement?.Constraints?.join("\n") ?? "")?.[1];
+}
 
-  #serviceOf({ service }: HostPath): Service | undefined {
-    return this.#services.find(({ Spec: spec }) => spec.Name === `${this.#project}_${service}`);
+/** Finds the path in the folder from which `docker compose` ran the project, if the command runs elsewhere. */
+function composeStorage(
+  { relative, source, use, ancestry }: HostPath,
+  { project, cluster, containers }: Traces,
+): Storage | undefined {
+  for (const { Labels: labels, Mounts: mounts } of containers) {
+    const folder = labels[`${COMPOSE_PROJECT}.working_dir`];
+    if (labels[COMPOSE_PROJECT] !== project.name || !folder || relative === undefined) continue;
+    const directory = resolve(folder, relative);
+    const isMounted = mounts?.some((each) =>
+      use.type === "bind" ? each.Source === directory : each.Destination === use.target,
+    );
+    if (isMounted === true && !(cluster.isOnNode && directory === source))
+      return { ...ancestry[0], nodeId: cluster.connectedId, directory };
   }
+  return undefined;
 }
 
 /** Returns the source under which the container mounts the path, which may be in another checkout. */
@@ -128,32 +160,4 @@ function bindSourceOf(container: ContainerSpec | undefined, path: HostPath): str
     mount?.Type === "bind" ? mount.Source : mount?.VolumeOptions?.DriverConfig?.Options?.["device"];
   const ending = path.relative === undefined ? undefined : `/${path.relative}`;
   return source === path.source || (ending && source?.endsWith(ending)) ? source : undefined;
-}
-
-async function readCluster(client: EngineClient): Promise<PathCluster> {
-  const isDeployer = await client.isDeployer();
-  const [info, swarm, nodes, volumes] = await Promise.all([
-    client.get<Info>("/info"),
-    isDeployer ? undefined : client.get<Swarm>("/swarm"),
-    client.get<unknown[]>("/nodes"),
-    listVolumes(client),
-  ]);
-  return {
-    nodes: nodes.map((each) => nodeJson.read(each, "")),
-    connectedId: info.Swarm?.NodeID ?? "",
-    isOnNode: !isDeployer && client.host.startsWith("unix://") && isThisMachine(info),
-    volumes: new Map(volumes.map((volume) => [volume.Name, nodeIdOf(volume)])),
-    hasHomes: LABELS.volumes.find((swarm ?? info.Swarm?.Cluster)?.Spec.Labels) === "home",
-  };
-}
-
-/** A Unix socket can also be forwarded from another machine, or mounted in a container. */
-function isThisMachine({ Name: name, KernelVersion: kernel, MemTotal: memory }: Info): boolean {
-  if (name === hostname()) return true;
-  // The daemon may have `--hostname`.
-  return kernel === release() && memory === totalmem() && !CONTAINER_MARKS.some(existsSync);
-}
-
-function nodeIdOf(volume: Volume): string | undefined {
-  return (homeOf(volume) ?? (volume.Copies.length === 1 ? volume.Copies[0] : undefined))?.NodeID;
 }

@@ -2,44 +2,44 @@ import { existsSync } from "node:fs";
 import { text } from "node:stream/consumers";
 import { messageOf } from "../../../base/errors.ts";
 import { startProgram } from "../../../cli/client/run-program.ts";
-import { importVolume } from "../../../volumes/cli/volume-client.ts";
+import { importVolume, type ImportOptions } from "../../../volumes/cli/volume-client.ts";
 import { refuse, type CommandContext } from "../../../cli/command.ts";
-import type { HostPath } from "../../core/up/host-path.ts";
 import { TransferBar } from "../../../cli/progress/transfer-bar.ts";
 
 /** Two blocks of zeros end a tar archive. */
 const EMPTY_ARCHIVE = new Uint8Array(1024);
 
-/** Creates a volume with the contents of a directory. A failure leaves no volume. */
+/** Creates or updates a volume with the contents of a directory. A failed upload changes nothing. */
 export async function fillVolume(
   context: CommandContext,
-  path: HostPath,
-  { name, nodeId }: { readonly name: string; readonly nodeId: string },
+  source: string,
+  name: string,
+  options: ImportOptions,
 ): Promise<void> {
   const bar = new TransferBar(context.stderr, context.clock);
   // A failed upload reaches the caller only as a lost connection.
   let readError: unknown;
   async function* upload(): AsyncGenerator<Uint8Array> {
     try {
-      yield* bar.follow(archiveOf(context, path));
+      yield* bar.follow(archiveOf(context, source));
     } catch (error) {
       readError = error;
       throw error;
     }
   }
   try {
-    await importVolume(context.client, name, upload(), { node: nodeId });
+    await importVolume(context.client, name, upload(), options);
   } catch (error) {
     if (context.interrupt.aborted) throw error;
-    refuse(`cannot fill volume ${name} from ${path.source}: ${messageOf(readError ?? error)}`);
+    refuse(`cannot fill volume ${name} from ${source}: ${messageOf(readError ?? error)}`);
   } finally {
     bar.erase();
   }
 }
 
-async function* archiveOf(
+export async function* archiveOf(
   { env, interrupt: signal }: CommandContext,
-  { source }: HostPath,
+  source: string,
 ): AsyncGenerator<Uint8Array> {
   if (!existsSync(source)) {
     yield EMPTY_ARCHIVE;

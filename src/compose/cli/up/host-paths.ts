@@ -1,13 +1,18 @@
 import { createHash } from "node:crypto";
-import { open, stat } from "node:fs/promises";
+import { open, readdir, stat } from "node:fs/promises";
 import { basename, dirname, relative, resolve } from "node:path";
 import { errnoOf } from "../../../base/errors.ts";
 import type { CliEnvironment } from "../../../cli/cli-environment.ts";
-import { hostSourceOf, isInside, type Ancestor, type HostPath } from "../../core/up/host-path.ts";
+import { hostSourceOf, type Ancestor, type HostPath } from "../../core/up/host-path.ts";
+import { isInside } from "../../../model/task/directories.ts";
 import { expandHome } from "../files/stack-data.ts";
 import type { Project } from "../files/read-project.ts";
 
 const SQLITE_HEADER = "SQLite format 3\0";
+/** Files that programs rewrite, but that can also be read-only input. */
+const LIVE_NAME = /^acme.*\.json$|\.(?:db|sqlite3?|log|state)$/;
+/** Files that only keep a directory in git, or that a file manager leaves. */
+export const PLACEHOLDER = /^\.(?:gitkeep|gitignore|keep|DS_Store)$/;
 
 /** Lists the sources of the project's bind mounts. */
 export async function hostPathsOf(
@@ -24,12 +29,15 @@ export async function hostPathsOf(
       const source = resolve(folder, expandHome(written, cli));
       // `${PWD}/data` is the same as `./data`.
       const isBeside = !/^[/~]/.test(written) || (folder !== "/" && isInside(source, folder));
+      const kind = isBeside ? await kindOf(source) : await absoluteKindOf(source, isOnNode);
       paths.push({
         service,
         use,
         source,
         relative: isBeside ? relative(folder, source) : undefined,
-        kind: isBeside ? await kindOf(source) : await absoluteKindOf(source, isOnNode),
+        kind,
+        hasFiles: kind !== "missing" && (await hasFiles(source)),
+        looksLive: isBeside && (await looksLive({ source, kind, use }, folder).catch(() => false)),
         ancestry: ancestryOf(project, source, isBeside ? folder : undefined),
       });
     }
@@ -37,11 +45,34 @@ export async function hostPathsOf(
   return paths;
 }
 
+/** Also true for a file, and for a directory that cannot be read. */
+export function hasFiles(source: string): Promise<boolean> {
+  return readdir(source).then(
+    (names) => names.some((name) => !PLACEHOLDER.test(name)),
+    (error: unknown) => errnoOf(error) !== "ENOENT",
+  );
+}
+
+async function looksLive(
+  { source, kind, use }: Pick<HostPath, "source" | "kind" | "use">,
+  folder: string,
+): Promise<boolean> {
+  // An empty directory is mounted for what will be put there.
+  if (!(await hasFiles(source))) return true;
+  const [{ uid, mode }, owner] = await Promise.all([stat(source), stat(folder)]);
+  if (kind === "directory")
+    return uid !== owner.uid || (await readdir(source)).some((name) => LIVE_NAME.test(name));
+  const isPrivateJson = source.endsWith(".json") && (mode & 0o777) === 0o600;
+  return LIVE_NAME.test(basename(source)) || (isPrivateJson && use.read_only !== true);
+}
+
 async function kindOf(source: string): Promise<HostPath["kind"]> {
   try {
     const stats = await stat(source);
     if (!stats.isFile()) return stats.isDirectory() ? "directory" : "special";
-    return stats.size === 0 || (await isDatabase(source)) ? "stateFile" : "file";
+    const isState =
+      stats.size === 0 || basename(source) === "acme.json" || (await isDatabase(source));
+    return isState ? "stateFile" : "file";
   } catch (error) {
     // A path that this user cannot examine may still be usable for the engine.
     return errnoOf(error) === "ENOENT" ? "missing" : "special";

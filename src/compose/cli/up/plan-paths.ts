@@ -1,172 +1,155 @@
-import { mkdir } from "node:fs/promises";
-import { displayName } from "../../../model/node/node-name.ts";
+import { posix } from "node:path";
 import type { Result } from "../../../base/result.ts";
-import type { CommandContext } from "../../../cli/command.ts";
-import { updateNode } from "../../../cli/commands/objects/node.ts";
-import { chooseStorage, reportPath } from "../../core/up/choose-storage.ts";
-import { describeCopy, describeStorage, describeUntied } from "../../core/up/describe-path.ts";
+import { refuse, type CommandContext } from "../../../cli/command.ts";
+import {
+  formatRecords,
+  parseRecords,
+  type PathRecord,
+  type RecordedPaths,
+} from "../../core/up/path-records.ts";
+import type { PlannedNode } from "../../../plans/cli/plan-types.ts";
+import { Report } from "../../core/report.ts";
+import {
+  decidePaths,
+  hostOf,
+  layOutPaths,
+  rootsOf,
+  type Comparisons,
+  type PathLayout,
+} from "../../core/up/decide-paths.ts";
 import {
   hostSourceOf,
-  isNested,
+  localRootOf,
   type HostPath,
   type PathCluster,
-  type Storage,
 } from "../../core/up/host-path.ts";
+import type { FolderState, VolumeState } from "../../core/up/path-changes.ts";
 import { rewritePaths, type Copy } from "../../core/up/rewrite-paths.ts";
-import { isWritten, stayingPaths } from "../../core/up/staying-paths.ts";
-import { Report } from "../../core/report.ts";
-import { throwErrors } from "../stack/check-stack.ts";
+import { withSharedData } from "../../core/up/shared-data.ts";
 import type { Project } from "../files/read-project.ts";
-import { EarlierChoices, tieLabel } from "./earlier-choices.ts";
-import { fillVolume } from "./fill-volume.ts";
+import { throwErrors } from "../stack/check-stack.ts";
+import { applyPaths, labelledNodes } from "./apply-paths.ts";
+import { compareFolders } from "./compare-folders.ts";
+import { historyOf, readTraces, writersOf, type Traces } from "./earlier-choices.ts";
 import { hostPathsOf } from "./host-paths.ts";
+import { readPathCluster } from "./path-cluster.ts";
 import { readCopy } from "./read-copy.ts";
-import type { Node, NodeSpec } from "../../../cli/engine-api/node.ts";
-import type { PlannedNode } from "../../../plans/cli/plan-types.ts";
 
 export interface PathPlan {
-  /** The project with secrets, configs, volumes and constraints in place of its paths. */
+  /** The project with secrets, configs and volumes in place of its paths. */
   readonly project: Project;
-  /** Creates directories and volumes, records the choices, and prints a line for each path. */
-  readonly apply: () => Promise<void>;
+  /** Labels the services that share data, once the project has all its services. */
+  readonly withSharing: (project: Project) => Project;
+  /** Creates directories and volumes, and prints a line for each path. Returns the paths to record. */
+  readonly apply: () => Promise<RecordedPaths>;
   /** Returns the node specs that `apply` would write. */
   readonly nodeChanges: () => Promise<readonly PlannedNode[]>;
 }
 
-interface Choices {
-  readonly cluster: PathCluster;
-  readonly copies: ReadonlyMap<HostPath, Copy>;
-  readonly storage: ReadonlyMap<HostPath, Storage>;
-  readonly obstacles: ReadonlyMap<HostPath, string>;
-}
-
-/** Decides how each bind mount reaches its tasks (docs/deploy/compose-paths.md). Changes nothing. */
-export async function planPaths(context: CommandContext, project: Project): Promise<PathPlan> {
-  const uses = [...project.model.services.values()].flatMap(({ volumes = [] }) => volumes);
-  if (!uses.some((use) => hostSourceOf(use, project.model) !== undefined))
-    return { project, apply: () => Promise.resolve(), nodeChanges: () => Promise.resolve([]) };
-  const history = await EarlierChoices.read(context.client, project.name);
-  const { cluster } = history;
-  const paths = await hostPathsOf(context, project, cluster.isOnNode);
-  const choices = choose(project, paths, history);
-  const model = rewritePaths(project.model, { ...choices, paths, hasHomes: cluster.hasHomes });
+/**
+ * Decides how each bind mount reaches its tasks (docs/deploy/compose-paths.md). Changes nothing.
+ * Older managers have no `stored` paths.
+ */
+export async function planPaths(
+  context: CommandContext,
+  project: Project,
+  stored?: RecordedPaths,
+): Promise<PathPlan> {
+  const { name, model } = project;
+  const uses = [...model.services.values()].flatMap(({ volumes = [] }) => volumes);
+  const unchanged = {
+    project,
+    apply: () => Promise.resolve(stored ?? {}),
+    nodeChanges: () => Promise.resolve([]),
+  };
+  if (uses.length === 0) return { ...unchanged, withSharing: (same) => same };
+  const cluster = await readPathCluster(context.client);
+  if (!uses.some((use) => hostSourceOf(use, model) !== undefined))
+    return { ...unchanged, withSharing: (whole) => withSharing(whole, cluster) };
+  const traces = await readTraces(context.client, project, cluster);
+  const paths = (await hostPathsOf(context, project, cluster.isOnNode)).map((path) => ({
+    ...path,
+    ...historyOf(path, traces),
+  }));
+  const recorded = stored && parseRecords(stored);
+  const report = new Report();
+  const input = { project: name, model, cluster, host: hostOf(recorded ?? [], cluster) };
+  const layout = layOutPaths(paths, input, cachedCopies(), report);
+  throwErrors(report.errors);
+  const compared = await compare(context, layout, traces, recorded);
+  const decision = decidePaths(layout, compared, report);
+  throwErrors(report.errors);
+  const data = new Map(cluster.data);
+  for (const { name: key, directory, nodeId = "" } of decision.storage.values())
+    data.set(key, { directory, nodeIds: [nodeId], isMounted: true });
   return {
-    project: { ...project, model },
-    apply: async () => {
-      for (const path of paths) {
-        const line = describe(path, choices);
-        if (line) context.stdout.write(`${path.service}: ${path.use.source ?? ""} ${line}\n`);
-      }
-      await createStorage(context, choices);
-    },
-    nodeChanges: () => tiedNodes(context, choices),
+    project: { ...project, model: rewritePaths(model, decision) },
+    withSharing: (whole) => withSharing(whole, { ...cluster, data }),
+    apply: () =>
+      applyPaths(context, decision, compared).then(() => formatRecords(decision.records)),
+    nodeChanges: () => labelledNodes(context, decision),
   };
 }
 
-function choose(
-  { name: project, model }: Project,
-  paths: readonly HostPath[],
-  history: EarlierChoices,
-): Choices {
-  const { cluster } = history;
-  const report = new Report();
-  const bound = stayingPaths(model, paths, (path) => history.isRecorded(path));
-  const copies = new Map<HostPath, Copy>();
-  const obstacles = new Map<HostPath, string>();
+function withSharing(project: Project, cluster: PathCluster): Project {
+  const model = withSharedData(project.name, project.model, cluster);
+  return model.ok ? { ...project, model: model.value } : refuse(model.error);
+}
+
+function cachedCopies(): (path: HostPath) => Result<Copy, string> {
   const bySource = new Map<string, Result<Copy, string>>();
-  for (const path of paths.filter(({ relative }) => relative !== undefined)) {
-    if (path.kind === "missing" && history.hasTravelled(path)) {
-      reportPath(
-        report,
-        path,
-        "does not exist, but the service has a copy: restore it, or remove the mount",
-      );
-    }
-    if (
-      path.kind === "missing" &&
-      path.use.create_host_path === false &&
-      !history.storageOf(path)
-    ) {
-      reportPath(report, path, "does not exist: create it, or remove create_host_path: false");
-    }
-    if (bound.includes(path)) continue;
+  return (path) => {
     const copy = bySource.get(path.source) ?? readCopy(path);
     bySource.set(path.source, copy);
-    if (copy.ok) copies.set(path, copy.value);
-    else obstacles.set(path, copy.error);
-  }
-  const staying = paths.filter((path) => bound.includes(path) || obstacles.has(path));
-  const earlier = new Map<HostPath, Storage>();
-  for (const path of staying) {
-    const storage = history.storageOf(path);
-    if (storage) earlier.set(path, storage);
-  }
-  const storage = chooseStorage(staying, { project, model, cluster, earlier, obstacles }, report);
-  throwErrors(report.errors);
-  return { cluster, copies, storage, obstacles };
+    return copy;
+  };
 }
 
-function describe(path: HostPath, choices: Choices): string | undefined {
-  const { nodes, volumes } = choices.cluster;
-  const [copy, storage] = [choices.copies.get(path), choices.storage.get(path)];
-  if (!storage) return copy ? describeCopy(path, copy) : describeUntied(path);
-  const node = nodes.find(({ id }) => id === storage.nodeId);
-  return describeStorage(path, storage, {
-    host: node ? displayName(node) : "several nodes",
-    isNew: !volumes.has(storage.source),
-    obstacle: choices.obstacles.get(path),
-  });
-}
-
-async function tiedNodes(
-  { client }: CommandContext,
-  { storage }: Choices,
-): Promise<readonly PlannedNode[]> {
-  const specs = new Map<string, NodeSpec>();
-  for (const [path, { type, nodeId = "", source }] of storage) {
-    if (type === "volume") continue;
-    const spec = specs.get(nodeId) ?? (await client.get<Node>(`/nodes/${nodeId}`)).Spec;
-    const key = tieLabel(path.ancestry[0]);
-    if (spec.Labels?.[key] !== source)
-      specs.set(nodeId, { ...spec, Labels: { ...spec.Labels, [key]: source } });
-  }
-  return [...specs].map(([ID, Spec]) => ({ ID, Spec }));
-}
-
-async function createStorage(
+async function compare(
   context: CommandContext,
-  { cluster, storage }: Choices,
-): Promise<void> {
-  const volumes = new Set(cluster.volumes.keys());
-  for (const [path, each] of storage) {
-    // An engine does not create a missing part of a volume, so the copy must contain it.
-    const isNewPart = each.type === "volume" && each.subpath !== "" && !volumes.has(each.source);
-    if (isNewPart && path.kind === "missing" && isWritten(path))
-      await mkdir(path.source, { recursive: true });
-  }
-  for (const [path, each] of storage) {
-    const { nodeId = "", source } = each;
-    if (each.type === "volume") {
-      if (each.subpath !== "" || volumes.has(source)) continue;
-      await fillVolume(context, path, { name: source, nodeId });
-      volumes.add(source);
-      continue;
+  layout: PathLayout,
+  traces: Traces,
+  recorded: readonly PathRecord[] | undefined,
+): Promise<Comparisons> {
+  const { isOnNode, connectedId, data } = layout.cluster;
+  const [folders, volumes] = [new Map<string, FolderState>(), new Map<string, VolumeState>()];
+  for (const [path, storage] of rootsOf(layout)) {
+    const { name, directory, nodeId } = storage;
+    const local = localRootOf(path, storage);
+    const sent = recorded?.find((each) => each.name === name && each.source === (directory ?? ""));
+    if (directory === undefined) {
+      const isNew = !data.has(name);
+      if (!recorded || !(isNew || (path.hasFiles && path.use.read_only !== false))) continue;
+      const { compareVolume } = await import("./compare-volume.ts");
+      const mountPoints = mountPointsIn(name, layout);
+      volumes.set(
+        name,
+        await compareVolume(context, { name, directory: local, isNew, sent, mountPoints }),
+      );
+    } else if (isOnNode && nodeId === connectedId && directory !== local) {
+      const isInUse = writersOf(directory, traces).some(({ State: state }) => state === "running");
+      const former = { path: directory, deployedMs: sent?.time ?? 0, isInUse };
+      folders.set(name, await compareFolders(local, former, context.interrupt));
     }
-    if (
-      path.relative !== undefined &&
-      !isNested(path, storage.keys()) &&
-      cluster.isOnNode &&
-      nodeId === cluster.connectedId &&
-      source === path.source
-    ) {
-      // This fails for a file. If a directory is still missing, the task reports that.
-      await mkdir(source, { recursive: true }).catch(() => undefined);
-    }
-    const key = tieLabel(path.ancestry[0]);
-    await updateNode(context.client, nodeId, ({ Spec: spec }) =>
-      spec.Labels?.[key] === source
-        ? undefined
-        : { ...spec, Labels: { ...spec.Labels, [key]: source } },
-    );
   }
+  return {
+    folders,
+    volumes,
+    recorded,
+    folder: traces.project.folder,
+    nowMs: context.clock.wallMs(),
+  };
+}
+
+function mountPointsIn(volume: string, { storage, model }: PathLayout): readonly string[] {
+  return [...storage]
+    .filter(([, { name }]) => name === volume)
+    .flatMap(([{ service, use }, { subpath }]) => {
+      const { volumes = [], configs = [], secrets = [] } = model.services.get(service) ?? {};
+      return [...volumes, ...configs, ...secrets].flatMap(({ target = "" }) =>
+        target.startsWith(posix.join(use.target, "/")) && target !== use.target
+          ? posix.join(subpath, posix.relative(use.target, target))
+          : [],
+      );
+    });
 }

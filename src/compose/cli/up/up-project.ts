@@ -25,7 +25,6 @@ import {
   existingVolumes,
 } from "./project-volumes.ts";
 import { executeUp, planUp, type UpRequest } from "./plan-up.ts";
-import { colocateVolumeUsers } from "./shared-volumes.ts";
 import { removalOf } from "../../../plans/cli/plan-removal.ts";
 import { planStack } from "../../../plans/cli/plan-stack.ts";
 import { projectChanges } from "../../../plans/cli/plan-project.ts";
@@ -79,7 +78,11 @@ async function deployProject(
   await checkExisting(context.client, written, selected);
 
   // These steps see all services, so that a spec does not depend on which of them are selected.
-  const paths = await planPaths(context, await withSeccompProfiles(context, written));
+  const paths = await planPaths(
+    context,
+    await withSeccompProfiles(context, written),
+    held.record?.paths,
+  );
   await checkOrphans(context, paths.project, selected, options.removeOrphans);
   await checkOtherStacks(context, paths.project, selected);
   const existing = await listStackObjects<Service>(context.client, "services", written.name);
@@ -87,7 +90,7 @@ async function deployProject(
   const images = await prepareImages(context, paths.project, { ...options, ...known });
   let { project } = images;
   project = withServices(project, withLifecycles(withPreStartJobs(project.model.services)));
-  project = await colocateVolumeUsers(context, project);
+  project = paths.withSharing(project);
 
   const deployed = withSteps(project, selected);
   const named = withSteps(project, targets);
@@ -126,7 +129,7 @@ async function deployProject(
   }
   await held.confirm();
   await recordData(context, held, withServices(project, deployed), { ...images, existing });
-  await paths.apply();
+  await held.update({ paths: await paths.apply() });
   await removeComposeNetworks(context, checked.planned);
   const prepared = await prepareStack(context, { ...checked, removed: [] });
   if (options.runInstead) return options.runInstead(prepared, request);

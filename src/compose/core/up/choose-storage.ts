@@ -1,49 +1,54 @@
-import { deepEqual } from "../../../base/object/deep-equal.ts";
 import { err, ok, type Result } from "../../../base/result.ts";
-import { satisfiesAll } from "../../../model/constraint.ts";
-import {
-  NodeSpec_Availability,
-  NodeStatus_State,
-  type Node,
-} from "../../../model/generated/types.ts";
+import type { Node } from "../../../model/generated/types.ts";
 import { FEATURES, hasFeature } from "../../../model/node/features.ts";
 import { displayName } from "../../../model/node/node-name.ts";
-import { scopedName } from "../model.ts";
-import type { ProjectModel } from "../project/project-service.ts";
+import { isInside } from "../../../model/task/directories.ts";
+import { anonymousVolumeName } from "../project/volumes.ts";
 import type { Report } from "../report.ts";
-import { constraintsOf } from "./volume-groups.ts";
 import {
-  isInside,
+  isWritten,
+  locationOf,
+  reportPath,
   storageBelow,
   type HostPath,
-  type PathCluster,
+  type PathInput,
+  type ProjectMount,
   type Storage,
 } from "./host-path.ts";
-import { isWritten } from "./staying-paths.ts";
+import { isGlobal, runsAnywhere } from "./service-labels.ts";
+import {
+  groupsBy,
+  localVolumesOf,
+  locationsOf,
+  possibleNodes,
+  type DataLocation,
+} from "./volume-groups.ts";
 
 /** Older engines ignore a volume's subpath, and mount the whole volume. */
 const SUBPATH_ENGINE = 26;
 
-export interface StorageInput {
-  readonly project: string;
-  readonly model: ProjectModel;
-  readonly cluster: PathCluster;
-  /** The choices of earlier deployments. */
-  readonly earlier: ReadonlyMap<HostPath, Storage>;
+export interface StorageInput extends PathInput {
   /** The reason for each path that cannot travel. */
   readonly obstacles: ReadonlyMap<HostPath, string>;
 }
 
-/** Chooses the storage of the paths that stay on one node. Reports those that have none. */
+/** Paths that need the same node, with the services and existing data that need it too. */
+interface PathGroup {
+  readonly paths: readonly ProjectMount[];
+  readonly services: readonly string[];
+  readonly locations: readonly DataLocation[];
+}
+
+/** Finds the storage of the paths that stay on one node. Reports those that have none. */
 export function chooseStorage(
-  paths: readonly HostPath[],
+  paths: readonly ProjectMount[],
   input: StorageInput,
   report: Report,
-): ReadonlyMap<HostPath, Storage> {
-  const chosen = new Map<HostPath, Storage>();
-  for (const group of groupsOf(paths)) {
+): ReadonlyMap<ProjectMount, Storage> {
+  const chosen = new Map<ProjectMount, Storage>();
+  for (const group of groupsOf(paths, input)) {
     const node = nodeOf(group, input);
-    for (const path of node.ok ? group : group.slice(0, 1)) {
+    for (const path of node.ok ? group.paths : group.paths.slice(0, 1)) {
       const storage = node.ok ? storageOf(path, group, node.value, input) : node;
       if (storage.ok) chosen.set(path, storage.value);
       else reportPath(report, path, storage.error);
@@ -52,114 +57,164 @@ export function chooseStorage(
   return chosen;
 }
 
-export function reportPath(report: Report, { service, use }: HostPath, message: string): void {
-  report.error(use.at, `services.${service}.volumes`, `${use.source ?? ""} ${message}`);
+/** True if the node is neither drained nor excluded by the services' constraints. */
+export function admits(nodeId: string, services: readonly string[], input: PathInput): boolean {
+  const nodes = possibleNodes(services, [], input);
+  return nodes.ok && nodes.value.some(({ id }) => id === nodeId);
 }
 
-/** Paths need the same node if one service mounts both, or if one contains the other. */
-function groupsOf(paths: readonly HostPath[]): readonly (readonly HostPath[])[] {
-  let groups: (readonly HostPath[])[] = [];
-  for (const path of paths) {
-    const isRelated = ({ service, source }: HostPath): boolean =>
-      service === path.service || isInside(source, path.source) || isInside(path.source, source);
-    const related = groups.filter((group) => group.some(isRelated));
-    groups = [...groups.filter((group) => !related.includes(group)), [...related.flat(), path]];
-  }
-  return groups;
+/** True if the path would be on that node if it stayed like the others. */
+export function staysOn(
+  nodeId: string,
+  path: ProjectMount,
+  others: readonly ProjectMount[],
+  input: PathInput,
+): boolean {
+  const group = groupsOf([...others, path], input).find(({ paths }) => paths.includes(path));
+  const node = group && nodeOf(group, input);
+  return node?.ok === true && node.value.id === nodeId;
 }
 
-function nodeOf(group: readonly HostPath[], input: StorageInput): Result<Node, string> {
-  const { model, cluster, earlier } = input;
-  const services = [...new Set(group.map(({ service }) => service))];
-  const constraints = services.flatMap((name) => constraintsOf(model.services.get(name)));
-  const names = services.join(" and ");
-  const dataIds = new Set(group.flatMap((path) => earlier.get(path)?.nodeId ?? []));
-  if (dataIds.size === 0) {
-    const node = candidates(services, input).find((each) => satisfiesAll(each, constraints));
-    return node
-      ? ok(node)
-      : err(`needs a node that meets the constraints of ${names}: change them`);
-  }
-  const [node, ...others] = cluster.nodes.filter(({ id }) => dataIds.has(id));
-  if (!node || others.length + 1 < dataIds.size) {
-    return err(
-      "has its data on a node that has left the swarm: restore the data on another node, or start " +
-        'afresh, as docs/deploy/compose-paths.md describes under "Change the node"',
+function groupsOf(all: readonly ProjectMount[], input: PathInput): readonly PathGroup[] {
+  const { project, model, cluster } = input;
+  const groups = groupsBy(model, (service, key) => [
+    ...localVolumesOf(project, model, service, cluster.data),
+    ...all.filter((path) => path.service === key).map((path) => outermost(path, all).source),
+  ]);
+  return groups.map(({ services, volumes }) => {
+    const paths = all.filter(({ service }) => services.includes(service));
+    const earlier = paths.flatMap(({ storage: { name = "", nodeId } = {} }) =>
+      nodeId === undefined ? locationsOf([name], cluster) : { name, nodeId },
     );
-  }
-  if (others.length > 0) {
-    const hosts = [node, ...others].map(displayName).join(" and ");
-    return err(`and the other paths of ${names} need one node, but are on ${hosts}: move the data`);
-  }
-  if (satisfiesAll(node, constraints)) return ok(node);
-  return err(
-    `has its data on ${displayName(node)}, which the constraints of ${names} exclude: change them, or move the data`,
+    const anonymous = services
+      .flatMap((key) => anonymousVolumesOf(key, input))
+      .filter((name) => earlier.length === 0 || cluster.data.get(name)?.isMounted === true);
+    return {
+      paths,
+      services,
+      locations: [...locationsOf([...volumes, ...anonymous], cluster), ...earlier],
+    };
+  });
+}
+
+/** Goes by their names, because the volumes that an image declares are not in the files. */
+function anonymousVolumesOf(
+  key: string,
+  { project, model, cluster }: PathInput,
+): readonly string[] {
+  const service = model.services.get(key);
+  if (!service || isGlobal(service) || runsAnywhere(service)) return [];
+  const replaced = (service.volumes ?? []).flatMap(({ source, target }) => {
+    const name = anonymousVolumeName(project, key, target);
+    return source === name ? [] : name;
+  });
+  return [...cluster.data.keys()].filter(
+    (name) =>
+      name.startsWith(`${project}_${key}.`) &&
+      Number(name.split(".").at(-1)) <= (service.deploy?.replicas ?? 1) &&
+      !replaced.includes(name.replace(/\d+$/, "{{.Task.Slot}}")),
   );
 }
 
-/** Lists the nodes of the services' volumes, then the connected node, then the others. */
-function candidates(
-  services: readonly string[],
-  { project, model, cluster }: StorageInput,
-): readonly Node[] {
-  const uses = services.flatMap((name) => model.services.get(name)?.volumes ?? []);
-  const homeIds = uses.flatMap(({ type, source = "" }) => {
-    const volume = type === "volume" ? model.volumes.get(source) : undefined;
-    return volume ? (cluster.volumes.get(scopedName(project, source, volume)) ?? []) : [];
-  });
-  const available = cluster.nodes.filter(
-    ({ spec, status }) =>
-      status.state === NodeStatus_State.READY && spec.availability !== NodeSpec_Availability.DRAIN,
+function outermost(path: ProjectMount, paths: readonly ProjectMount[]): ProjectMount {
+  return paths.reduce((outer, each) => (isInside(outer.source, each.source) ? each : outer), path);
+}
+
+function nodeOf({ paths, services, locations }: PathGroup, input: PathInput): Result<Node, string> {
+  const nodes = possibleNodes(services, locations, input);
+  if (!nodes.ok) return err(`needs one node, but ${nodes.error}`);
+  const hostId = hostIdOf(paths, input);
+  return ok(
+    nodes.value.find(({ id }) => id === hostId) ??
+      // Only a node with this feature can fill a volume.
+      nodes.value.find((node) => hasFeature(node, FEATURES.volumeHomes)) ??
+      nodes.value[0],
   );
-  return [
-    ...cluster.nodes.filter(({ id }) => homeIds.includes(id)),
-    ...available.filter(({ id }) => id === cluster.connectedId),
-    // Only a node with this feature can fill a volume.
-    ...available.filter((node) => hasFeature(node, FEATURES.volumeHomes)),
-    ...available,
-  ];
+}
+
+/** Returns the node on which `docker compose` would look for the paths. */
+function hostIdOf(paths: readonly HostPath[], { cluster, host }: PathInput): string {
+  const isHere = cluster.isOnNode && paths.some(({ relative }) => relative !== undefined);
+  return isHere ? cluster.connectedId : host.nodeId;
 }
 
 /** A path inside another one is a part of that one's storage, so that both show the same files. */
 function storageOf(
-  path: HostPath,
-  group: readonly HostPath[],
+  path: ProjectMount,
+  group: PathGroup,
   node: Node,
   input: StorageInput,
 ): Result<Storage, string> {
-  const root = group.reduce(
-    (outer, each) => (isInside(outer.source, each.source) ? each : outer),
-    path,
+  // From another checkout, a path beside the file would not be found below an absolute one.
+  const alike = group.paths.filter(
+    (each) => (each.relative === undefined) === (path.relative === undefined),
   );
-  const earlier = input.earlier.get(path);
-  const outer = input.earlier.get(root) ?? newStorage(root, node, input.cluster);
+  const root = outermost(path, alike);
+  const earlier = alike.find((each) => each.source === root.source && each.storage)?.storage;
+  const outer = earlier ?? newStorage(root, node, input);
   const storage = storageBelow(outer, path.source.slice(root.source.length + 1));
-  if (earlier && !deepEqual(earlier, storage)) {
+  if (path.storage && locationOf(path.storage) !== locationOf(storage)) {
     return err(
-      `has its data in ${earlier.source}, outside the storage of ${root.use.source ?? ""}: mount only one of them`,
+      `has its data in ${locationOf(path.storage)}, outside the storage of ${root.use.source ?? ""}: mount only one of them`,
     );
   }
-  if (storage.type === "bind") return ok(storage);
+  const isVolume = storage.directory === undefined;
   const engine = Number.parseInt(node.description?.engine?.engineVersion ?? "", 10);
-  if (storage.subpath !== "" && engine < SUBPATH_ENGINE) {
+  if (isVolume && storage.subpath !== "" && engine < SUBPATH_ENGINE) {
     return err(
-      `is a part of volume ${storage.source}, which needs Docker Engine ${SUBPATH_ENGINE} or newer on ${displayName(node)}: upgrade it, or mount the whole directory`,
+      `is a part of volume ${storage.name}, which needs Docker Engine ${SUBPATH_ENGINE} or newer on ${displayName(node)}: upgrade it, or mount the whole directory`,
     );
   }
   if (earlier || path.source !== root.source) return ok(storage);
-  const onNode = `run the command on ${displayName(node)}`;
-  const obstacle = input.obstacles.get(path);
-  if (obstacle !== undefined) return err(`${obstacle}: copy it into the image, or ${onNode}`);
-  if (path.kind === "directory" || path.kind === "missing" || !isWritten(path)) return ok(storage);
-  return err(`is a writable file: add :ro, mount its directory instead, or ${onNode}`);
+  const problem =
+    hostProblem(path, group, node, input) ??
+    (isVolume ? fillProblem(path, node, input) : undefined);
+  return problem === undefined ? ok(storage) : err(problem);
 }
 
-function newStorage(
-  { source, relative, ancestry: [{ name }] }: HostPath,
-  { id: nodeId }: Node,
-  { isOnNode, connectedId }: PathCluster,
-): Storage {
-  return relative === undefined || (isOnNode && nodeId === connectedId)
-    ? { type: "bind", nodeId, source }
-    : { type: "volume", nodeId, source: name, subpath: "" };
+function newStorage(path: HostPath, { id: nodeId }: Node, { cluster, host }: PathInput): Storage {
+  const {
+    source,
+    relative,
+    hasFiles,
+    ancestry: [own],
+  } = path;
+  if (relative === undefined || (cluster.isOnNode && nodeId === cluster.connectedId))
+    return { ...own, nodeId, directory: source };
+  const isInFolder = nodeId === host.nodeId && host.folder !== "" && !relative.startsWith("..");
+  return {
+    ...own,
+    nodeId,
+    directory: isInFolder && !hasFiles ? `${host.folder}/${relative}` : undefined,
+  };
+}
+
+/** A new path is the host's. It is another node's only if a constraint or a drain says so. */
+function hostProblem(
+  path: HostPath,
+  { services, locations }: PathGroup,
+  node: Node,
+  input: PathInput,
+): string | undefined {
+  const { nodes, isOnNode, connectedId } = input.cluster;
+  const host = nodes.find(({ id }) => id === hostIdOf([path], input));
+  if (!host || host === node || !locations[0] || !admits(host.id, services, input))
+    return undefined;
+  const isVisible = isOnNode && host.id === connectedId;
+  const isBeside = path.relative !== undefined;
+  const matters = isBeside ? isVisible : isVisible ? path.hasFiles : !isWritten(path);
+  if (!matters) return undefined;
+  const [here, there, { name }] = [displayName(host), displayName(node), locations[0]];
+  return (
+    `is on ${here}, but ${name} keeps ${path.service} on ${there}: run "skein volume move ${name} ${here}", ` +
+    `or add the constraint node.hostname==${there} to use ${isBeside ? "a copy in a volume" : "the path of that name"} there`
+  );
+}
+
+function fillProblem(path: HostPath, node: Node, { obstacles }: StorageInput): string | undefined {
+  const onNode = `run the command on ${displayName(node)}`;
+  const obstacle = obstacles.get(path);
+  if (obstacle !== undefined) return `${obstacle}: copy it into the image, or ${onNode}`;
+  if (path.kind === "directory" || path.kind === "missing" || !isWritten(path)) return undefined;
+  return `is a writable file: add :ro, mount its directory instead, or ${onNode}`;
 }

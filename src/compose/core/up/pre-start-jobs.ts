@@ -9,6 +9,9 @@ import type { Report } from "../report.ts";
 import type { Services } from "./order.ts";
 import { serviceLabelsOf } from "./service-labels.ts";
 
+/** Container labels that complete the description of the mounts. */
+const MOUNT_LABELS = [LABELS.archives.key, LABELS.directories.key, LABELS.sentFiles.key];
+
 /** Returns the service that a step's job belongs to, or the name itself if it is not such a job. */
 export function ownerOf(name: string): string {
   return name.replace(/-pre-start-\d+$/, "");
@@ -64,7 +67,7 @@ function stepService(service: ProjectService, step: PreStartStep): ProjectServic
   const { at, command, image = service.image, user, working_dir: folder, privileged } = step;
   const { secrets, configs, pull_policy: pullPolicy, deploy } = service;
   const volumeSetting = LABELS.volumes.find(serviceLabelsOf(service));
-  const archives = service.labels?.get(LABELS.archives.key);
+  const labels = [...(service.labels ?? [])].filter(([key]) => MOUNT_LABELS.includes(key));
   return {
     at,
     ...omitUndefined({ command, image, user, working_dir: folder }),
@@ -74,8 +77,7 @@ function stepService(service: ProjectService, step: PreStartStep): ProjectServic
       [...(service.networks ?? [])].map(([key, use]) => [key, { ...use, aliases: [] }]),
     ),
     volumes: (service.volumes ?? []).map(withFirstSlot),
-    // Directories that travel are unpacked only with this label.
-    ...(archives !== undefined && { labels: new Map([[LABELS.archives.key, archives]]) }),
+    ...(labels.length > 0 && { labels: new Map(labels) }),
     "x-skein": {
       ...(privileged === true && { [LABELS.privileged.key]: "true" }),
       ...(volumeSetting !== undefined && { [LABELS.volumes.key]: volumeSetting }),

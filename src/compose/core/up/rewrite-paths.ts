@@ -3,9 +3,18 @@ import { chunkTarget } from "../../../model/task/task-file.ts";
 import type { FileUse } from "../fields/read-service.ts";
 import type { VolumeUse } from "../fields/read-volume.ts";
 import type { ProjectModel, ProjectService } from "../project/project-service.ts";
+import { hasFeature } from "../../../model/node/features.ts";
+import { GATES } from "../../../model/node/feature-gate.ts";
+import {
+  isWritten,
+  locationOf,
+  type HostPath,
+  type PathCluster,
+  type Storage,
+} from "./host-path.ts";
+import { isGlobal, runsAnywhere, withServiceLabels } from "./service-labels.ts";
+import { SYSTEM_PATH } from "./staying-paths.ts";
 import { withConstraint } from "./volume-groups.ts";
-import { isNested, type HostPath, type Storage } from "./host-path.ts";
-import { isCreated, isSingle, runsAnywhere } from "./staying-paths.ts";
 
 /** The contents of a path that travels with the deployment. */
 export interface Copy {
@@ -20,10 +29,12 @@ export interface PathChoices {
   readonly paths: readonly HostPath[];
   readonly copies: ReadonlyMap<HostPath, Copy>;
   readonly storage: ReadonlyMap<HostPath, Storage>;
-  readonly hasHomes: boolean;
+  /** Digest of the files last sent to each volume. */
+  readonly digests: ReadonlyMap<string, string>;
+  readonly cluster: PathCluster;
 }
 
-/** Replaces bind mounts by secrets, configs and volumes, and adds the constraints that they need. */
+/** Replaces bind mounts by secrets, configs and volumes, and names the directories that have a home. */
 export function rewritePaths(model: ProjectModel, choices: PathChoices): ProjectModel {
   const stored = { secrets: new Map(model.secrets), configs: new Map(model.configs) };
   for (const [path, { kind, chunks }] of choices.copies) {
@@ -33,22 +44,19 @@ export function rewritePaths(model: ProjectModel, choices: PathChoices): Project
     }
   }
   const volumes = new Map(model.volumes);
-  for (const [{ use }, { type, source }] of choices.storage) {
+  for (const [{ use }, storage] of choices.storage) {
+    const { at, type, source: key = "" } = use;
+    const bound = type === "volume" ? volumes.get(key) : undefined;
     // External, so that `down -v` keeps it, as it would keep the directory.
-    if (type === "volume") volumes.set(source, { at: use.at, external: { at: use.at } });
-    const { source: key = "" } = use;
-    const bound = type === "bind" && use.type === "volume" ? volumes.get(key) : undefined;
-    if (bound)
-      volumes.set(key, { ...bound, driver_opts: new Map(bound.driver_opts).set("device", source) });
+    if (storage.directory === undefined) volumes.set(storage.name, { at, external: { at } });
+    else if (bound) {
+      const options = new Map(bound.driver_opts).set("device", locationOf(storage));
+      volumes.set(key, { ...bound, driver_opts: options });
+    }
   }
   const services = [...model.services].map(([name, service]) => {
     const paths = choices.paths.filter((path) => path.service === name);
-    return [
-      name,
-      paths.length === 0
-        ? service
-        : rewriteService(service, paths, choices, sharesVolume(name, model, choices)),
-    ] as const;
+    return [name, paths.length === 0 ? service : rewriteService(service, paths, choices)] as const;
   });
   return { ...model, ...stored, volumes, services: new Map(services) };
 }
@@ -59,43 +67,63 @@ function chunkName({ kind, ancestry: [{ name }] }: HostPath, index: number): str
   return index === 0 ? name : `${name}.${index + 1}`;
 }
 
-/** Such services get a constraint once their volumes exist. Having it from the start saves a restart. */
-function sharesVolume(name: string, { services }: ProjectModel, { storage }: PathChoices): boolean {
-  const sourcesOf = (key: string): readonly string[] => [
-    ...(services.get(key)?.volumes ?? []).flatMap(({ type, source }) =>
-      type === "volume" ? (source ?? []) : [],
-    ),
-    ...[...storage].filter(([path]) => path.service === key).map(([, { source }]) => source),
-  ];
-  const others = [...services.keys()].filter((key) => key !== name).flatMap(sourcesOf);
-  const hasSteps = (services.get(name)?.pre_start ?? []).length > 0;
-  return hasSteps || sourcesOf(name).some((source) => others.includes(source));
-}
-
 function rewriteService(
   service: ProjectService,
   paths: readonly HostPath[],
-  { copies, storage, hasHomes }: PathChoices,
-  isSharing: boolean,
+  choices: PathChoices,
 ): ProjectService {
+  const { copies, storage } = choices;
   const volumes = (service.volumes ?? []).flatMap((use) => {
     const path = paths.find((each) => each.use === use);
     if (!path) return use;
     if (copies.has(path)) return [];
-    const isLate = path.relative !== undefined && isNested(path, storage.keys());
-    const created = isLate || isCreated(path, service) ? { create_host_path: true, ...use } : use;
+    const created = isCreated(path, service, choices) ? { create_host_path: true, ...use } : use;
     const stored = storage.get(path);
     return stored ? volumeUse(created, stored) : created;
   });
-  const rewritten = withCopies({ ...service, volumes }, paths, copies);
-  // Without a constraint, the service follows `skein volume move`.
-  const followsHomes = hasHomes && !isSharing && isSingle(service) && !runsAnywhere(service);
-  const tie = paths
-    .flatMap((path) => storage.get(path) ?? [])
-    .find(({ type }) => type === "bind" || !followsHomes);
-  return tie?.nodeId === undefined
-    ? rewritten
-    : withConstraint(rewritten, `node.id==${tie.nodeId}`);
+  const stored = paths.flatMap((path) => storage.get(path) ?? []);
+  return withHomes(withCopies({ ...service, volumes }, paths, copies), stored, choices);
+}
+
+/**
+ * True if a node creates the path when it is missing, as Compose does. An empty directory in place of
+ * a read-only path, or of shared storage that is not mounted, would only hide the mistake.
+ */
+function isCreated(path: HostPath, service: ProjectService, choices: PathChoices): boolean {
+  if (path.relative === undefined)
+    return isWritten(path) && !SYSTEM_PATH.test(path.source) && !runsAnywhere(service);
+  const { nodeId, subpath } = choices.storage.get(path) ?? {};
+  const { nodes, hasGroups } = choices.cluster;
+  const node = nodes.find(({ id }) => id === nodeId);
+  // Only then does a task wait for data that has vanished.
+  const isGuarded = hasGroups && !isGlobal(service) && hasFeature(node, GATES.dataGroups.feature);
+  return subpath !== "" || isGuarded;
+}
+
+function withHomes(
+  service: ProjectService,
+  stored: readonly Storage[],
+  { cluster, digests }: PathChoices,
+): ProjectService {
+  const nodeId = stored[0]?.nodeId;
+  if (nodeId === undefined) return service;
+  const labels = new Map(service.labels);
+  const sent = new Set(stored.flatMap(({ name }) => digests.get(name) ?? []));
+  if (sent.size > 0) labels.set(LABELS.sentFiles.key, [...sent].join());
+  const directories = stored.flatMap(({ name, directory }) =>
+    directory === undefined ? [] : [[name, directory] as const],
+  );
+  // The scheduler does not place a global service, and `any` turns the homes of volumes off.
+  const follows = directories.length > 0 ? cluster.hasGroups : !runsAnywhere(service);
+  if (!follows || isGlobal(service))
+    return withConstraint({ ...service, labels }, `node.id==${nodeId}`);
+  if (directories.length > 0)
+    labels.set(LABELS.directories.key, JSON.stringify(Object.fromEntries(directories)));
+  const needsSetting = directories.length === 0 && !cluster.hasHomes;
+  return withServiceLabels(
+    { ...service, labels },
+    needsSetting ? { [LABELS.volumes.key]: "home" } : {},
+  );
 }
 
 function withCopies(
@@ -130,10 +158,10 @@ function fileUses(path: HostPath, { chunks, file }: Copy): readonly FileUse[] {
 }
 
 function volumeUse(use: VolumeUse, storage: Storage): VolumeUse {
-  if (storage.type === "bind")
-    return use.type === "bind" ? { ...use, source: storage.source } : use;
+  if (storage.directory !== undefined)
+    return use.type === "bind" ? { ...use, source: locationOf(storage) } : use;
   const { at, target, read_only: isReadOnly = false } = use;
-  const { source, subpath } = storage;
+  const { name: source, subpath } = storage;
   // Like a bind mount, the volume hides the image's files.
   const volume = {
     at,

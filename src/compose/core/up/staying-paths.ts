@@ -1,36 +1,76 @@
+import { must } from "../../../base/assert.ts";
 import { LABELS } from "../../../model/labels/table.ts";
-import type { ProjectModel, ProjectService } from "../project/project-service.ts";
-import { isInside, type HostPath } from "./host-path.ts";
+import { isInside } from "../../../model/task/directories.ts";
+import type { ProjectService } from "../project/project-service.ts";
+import { admits, staysOn } from "./choose-storage.ts";
+import { isWritten, type HostPath, type PathInput, type ProjectMount } from "./host-path.ts";
+import { isGlobal, runsAnywhere, serviceLabelsOf } from "./service-labels.ts";
 
 /** Every node has its own of these, and they hold no data of a service. */
 export const SYSTEM_PATH =
   /^\/(?:(?:dev|proc|sys|run|var\/run|lib\/modules|tmp\/\.X11-unix)(?:\/|$)|(?:etc\/(?:localtime|timezone)|tmp)?$)|\.sock$/;
+/** A service that only reads these means those of the node on which it runs. */
+const SYSTEM_FILES =
+  /^\/(?:(?:etc|usr|var|var\/log)$|(?:boot|s?bin|lib(?:64)?|usr\/(?:s?bin|lib(?:64)?|share\/(?:zoneinfo|fonts|ca-certificates))|var\/(?:lib\/docker|log\/journal)|etc\/(?:passwd|group|hosts|hostname|machine-id|os-release|resolv\.conf|pki|ssl\/certs))(?:\/|$))/;
 
-/**
- * Returns the paths whose data must be on one node: those that a container writes, those that share
- * files with them, and those for which `isBound` is true.
- */
+/** Returns the paths whose data is on one node. The others travel, or are each node's own. */
 export function stayingPaths(
-  model: ProjectModel,
-  paths: readonly HostPath[],
-  isBound: (path: HostPath) => boolean,
-): readonly HostPath[] {
-  const serviceOf = ({ service }: HostPath): ProjectService | undefined =>
-    model.services.get(service);
-  const candidates = paths.filter(
-    (path) => path.relative !== undefined || mayTie(path, serviceOf(path)),
+  paths: readonly ProjectMount[],
+  input: PathInput,
+): readonly ProjectMount[] {
+  const candidates = paths.filter((path) => path.relative !== undefined || isHostData(path, input));
+  const bound = candidates.filter((path) =>
+    path.relative === undefined ? staysAbsolute(path, input) : staysBeside(path),
   );
-  const written = candidates.filter(
-    (path) => isWritten(path) && (path.relative !== undefined || isSingle(serviceOf(path))),
+  const written = bound.filter(isWritten);
+  const staying = candidates.filter(
+    (path) => bound.includes(path) || written.some((writer) => seesWrites(path, writer)),
   );
-  return candidates.filter(
-    (path) => isBound(path) || written.some((writer) => seesWrites(path, writer)),
-  );
+  for (const path of paths.filter((each) => !staying.includes(each) && isLive(each, input))) {
+    const fits = staysOn(input.cluster.connectedId, path, staying, input);
+    if (fits && !isSpread(serviceOf(path, input))) staying.push(path);
+  }
+  return staying;
 }
 
-/** Most files without `:ro` are only read, so a file counts only if there is a sign of writes. */
-export function isWritten({ use, kind }: HostPath): boolean {
-  return kind === "file" ? use.read_only === false : use.read_only !== true;
+/** True if there are signs that a copy of this host's path would become stale. */
+export function isLive(path: ProjectMount, input: PathInput): boolean {
+  const service = serviceOf(path, input);
+  if (path.relative === undefined || !input.cluster.isOnNode || runsAnywhere(service)) return false;
+  const isDeclared = LABELS.volumes.find(serviceLabelsOf(service)) === "home";
+  if (path.kind !== "file" && (isDeclared || path.hasOtherWriter)) return true;
+  // A guess does not move a service that is deployed.
+  return path.looksLive && path.deployedAs !== "copy" && path.deployedAs !== "emptyCopy";
+}
+
+/** True for an absolute path that may differ between nodes, unless the user has allowed for that. */
+export function isHostData(path: HostPath, input: PathInput): boolean {
+  const service = serviceOf(path, input);
+  const isSystem =
+    SYSTEM_PATH.test(path.source) || (!isWritten(path) && SYSTEM_FILES.test(path.source));
+  return path.kind !== "special" && !isSystem && !isGlobal(service) && !runsAnywhere(service);
+}
+
+function staysBeside(path: ProjectMount): boolean {
+  const isOnlyOnHost = !path.hasFiles && path.storage !== undefined && path.deployedAs !== "copy";
+  return isWritten(path) || path.hasHome || isOnlyOnHost;
+}
+
+function staysAbsolute(path: ProjectMount, input: PathInput): boolean {
+  const service = serviceOf(path, input);
+  const { hasHome, deployedAs, storage } = path;
+  if (hasHome && deployedAs === "home") return true;
+  if (isWritten(path) && (hasHome || (service.deploy?.replicas ?? 1) <= 1)) return true;
+  // The path of a deployed service may be shared storage, or have files on each of its nodes.
+  if (deployedAs === "own" || isSpread(service)) return false;
+  return isWritten(path) || admits(storage?.nodeId ?? input.host.nodeId, [path.service], input);
+}
+
+/** True if the files ask for tasks on several nodes. */
+function isSpread(service: ProjectService): boolean {
+  const { deploy: { replicas = 1, placement } = {}, ports = [] } = service;
+  const perNode = ports.some(({ mode }) => mode === "host") ? 1 : placement?.max_replicas_per_node;
+  return isGlobal(service) || (perNode !== undefined && perNode > 0 && replicas > perNode);
 }
 
 function seesWrites(path: HostPath, writer: HostPath): boolean {
@@ -41,30 +81,6 @@ function seesWrites(path: HostPath, writer: HostPath): boolean {
   return path.relative !== undefined && isInside(writer.source, path.source);
 }
 
-function mayTie(path: HostPath, service: ProjectService | undefined): boolean {
-  const isGlobal = service?.deploy?.mode?.startsWith("global") === true;
-  return path.kind !== "special" && !isGlobal && isLocalData(path, service);
-}
-
-/**
- * True if a node creates the path when it is missing, as Compose does. An empty directory in place of
- * a read-only path, or of shared storage that is not mounted, would only hide the mistake.
- */
-export function isCreated(path: HostPath, service: ProjectService | undefined): boolean {
-  return path.relative === undefined && isWritten(path) && isLocalData(path, service);
-}
-
-function isLocalData({ source }: HostPath, service: ProjectService | undefined): boolean {
-  return !SYSTEM_PATH.test(source) && !runsAnywhere(service);
-}
-
-export function isSingle(service: ProjectService | undefined): boolean {
-  const { mode = "replicated", replicas = 1 } = service?.deploy ?? {};
-  return !mode.startsWith("global") && replicas <= 1;
-}
-
-/** True if the user has stated that the service's storage is the same, or disposable, on all nodes. */
-export function runsAnywhere(service: ProjectService | undefined): boolean {
-  const labels = { ...Object.fromEntries(service?.deploy?.labels ?? []), ...service?.["x-skein"] };
-  return LABELS.volumes.find(labels) === "any";
+function serviceOf({ service }: HostPath, { model }: PathInput): ProjectService {
+  return must(model.services.get(service), "a path belongs to a service");
 }

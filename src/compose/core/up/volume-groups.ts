@@ -1,59 +1,131 @@
+import { err, ok, type Result } from "../../../base/result.ts";
+import { satisfiesAll } from "../../../model/constraint.ts";
+import {
+  NodeSpec_Availability,
+  NodeStatus_State,
+  type Node,
+} from "../../../model/generated/types.ts";
 import { LABELS } from "../../../model/labels/table.ts";
+import { displayName } from "../../../model/node/node-name.ts";
 import { isExternal } from "../fields/read-resources.ts";
 import { scopedName } from "../model.ts";
 import type { ProjectModel, ProjectService } from "../project/project-service.ts";
-import { serviceLabelsOf } from "./service-labels.ts";
+import type { PathCluster } from "./host-path.ts";
+import { isGlobal, runsAnywhere } from "./service-labels.ts";
 
-/** Services that must run on one node, because a local volume exists only there. */
+/** Services that must run on one node, because their data exists only there. */
 export interface VolumeGroup {
   readonly services: readonly string[];
-  /** Full names. */
+  /** Full names of volumes and directories. */
   readonly volumes: readonly string[];
 }
 
-/**
- * Finds the services that share local volumes, directly or through others. The replicas of one
- * service share too. An external volume counts only if it is in `localVolumes`.
- */
+/** Finds the services that share data, directly or through others. The replicas of one service share too. */
 export function volumeGroups(
   project: string,
   model: ProjectModel,
   localVolumes: ReadonlySet<string>,
 ): readonly VolumeGroup[] {
-  const localName = (key: string): string | undefined => {
-    const volume = model.volumes.get(key);
-    if (!volume) return undefined;
-    const name = scopedName(project, key, volume);
-    const { driver = "local", driver_opts: options = new Map() } = volume;
-    const isLocal = isExternal(volume)
-      ? localVolumes.has(name)
-      : driver === "local" && options.size === 0;
-    // A template names a volume per slot or node.
-    return isLocal && !name.includes("{{") ? name : undefined;
-  };
+  const replicasOf = (name: string): number => model.services.get(name)?.deploy?.replicas ?? 1;
+  return groupsBy(model, (service) => {
+    const directories = LABELS.directories.read(Object.fromEntries(service.labels ?? [])) ?? [];
+    const volumes = localVolumesOf(project, model, service, localVolumes);
+    return [...volumes, ...directories.map(({ name }) => name)];
+  }).filter(({ services }) => services.length > 1 || services.some((each) => replicasOf(each) > 1));
+}
+
+/** Joins the services that have a name in common, and omits those without any. */
+export function groupsBy(
+  model: ProjectModel,
+  namesOf: (service: ProjectService, key: string) => readonly string[],
+): readonly VolumeGroup[] {
   let groups: VolumeGroup[] = [];
-  for (const [name, service] of model.services) {
-    const volumes = sharedSources(service).flatMap((key) => localName(key) ?? []);
+  for (const [key, service] of model.services) {
+    const volumes = namesOf(service, key);
     if (volumes.length === 0) continue;
     const joined = groups.filter((group) => group.volumes.some((each) => volumes.includes(each)));
     groups = groups.filter((group) => !joined.includes(group));
     groups.push({
-      services: [...joined.flatMap((group) => group.services), name],
+      services: [...joined.flatMap((group) => group.services), key],
       volumes: [...new Set([...joined.flatMap((group) => group.volumes), ...volumes])],
     });
   }
-  const replicasOf = (name: string): number => model.services.get(name)?.deploy?.replicas ?? 1;
-  return groups.filter(
-    ({ services }) => services.length > 1 || services.some((each) => replicasOf(each) > 1),
-  );
+  return groups;
 }
 
-/** Global services, and those that opt out, use a separate copy on each node. */
-function sharedSources(service: ProjectService): readonly string[] {
-  const { volumes = [], deploy } = service;
-  const isGlobal = deploy?.mode?.startsWith("global") === true;
-  if (isGlobal || LABELS.volumes.find(serviceLabelsOf(service)) === "any") return [];
-  return volumes.flatMap(({ type, source }) => (type === "volume" ? (source ?? []) : []));
+/** Returns the volumes of which all the service's tasks need one copy. An external one must be in `existing`. */
+export function localVolumesOf(
+  project: string,
+  model: ProjectModel,
+  service: ProjectService,
+  existing: Pick<ReadonlySet<string>, "has">,
+): readonly string[] {
+  if (isGlobal(service) || runsAnywhere(service)) return [];
+  return (service.volumes ?? []).flatMap(({ type, source = "" }) => {
+    const volume = type === "volume" ? model.volumes.get(source) : undefined;
+    if (!volume) return [];
+    const name = scopedName(project, source, volume);
+    const { driver = "local", driver_opts: options = new Map() } = volume;
+    const isLocal = isExternal(volume)
+      ? existing.has(name)
+      : driver === "local" && options.size === 0;
+    // A template names a volume per slot or node.
+    return isLocal && !name.includes("{{") ? name : [];
+  });
+}
+
+export interface DataLocation {
+  readonly name: string;
+  readonly nodeId: string;
+}
+
+export function locationsOf(
+  names: readonly string[],
+  { data }: PathCluster,
+): readonly DataLocation[] {
+  return names.flatMap((name) => data.get(name)?.nodeIds.map((nodeId) => ({ name, nodeId })) ?? []);
+}
+
+/**
+ * Returns the nodes on which the services could run together: that of their data, if they have any.
+ * The error completes a sentence after "but".
+ */
+export function possibleNodes(
+  services: readonly string[],
+  locations: readonly DataLocation[],
+  { model, cluster }: { readonly model: ProjectModel; readonly cluster: PathCluster },
+): Result<readonly [Node, ...Node[]], string> {
+  const constraints = services.flatMap((key) => constraintsOf(model.services.get(key)));
+  const theirs = `the constraints of ${services.join(" and ")}`;
+  const homes = new Map<Node, string>();
+  for (const { name, nodeId } of locations) {
+    const node = cluster.nodes.find(({ id }) => id === nodeId);
+    if (!node)
+      return err(
+        `${name} has its data on a node that has left the swarm: restore it with "skein volume import --replace ${name}", ` +
+          `name a node that has it with "skein volume choose ${name} NODE", or give it up with "skein volume forget ${name}"`,
+      );
+    homes.set(node, `${name} has its data on ${displayName(node)}`);
+  }
+  const [[home], where] = [homes.keys(), [...homes.values()].join(", and ")];
+  if (homes.size > 1)
+    return err(
+      `${where}: bring them to one node with "skein volume move" or "skein volume choose"`,
+    );
+  if (home && satisfiesAll(home, constraints)) return ok([home]);
+  if (home)
+    return err(`${where}, which ${theirs} exclude: change them, or first run "skein volume move"`);
+  const [first, ...others] = cluster.nodes.filter(
+    (node) => isUsable(node) && satisfiesAll(node, constraints),
+  );
+  return first ? ok([first, ...others]) : err(`no active node meets ${theirs}: change them`);
+}
+
+/** A paused node counts, because a pause is brief and data stays. */
+function isUsable({ spec, status }: Node): boolean {
+  return (
+    status.state === NodeStatus_State.READY && spec.availability !== NodeSpec_Availability.DRAIN
+  );
 }
 
 export function constraintsOf(service: ProjectService | undefined): readonly string[] {

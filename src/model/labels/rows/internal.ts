@@ -95,6 +95,12 @@ export const INTERNAL_LABELS = {
     "service",
     "Present if a service of `skein up` may be a script; a failure early in its first run is not restarted",
   ),
+  sentFiles: label({
+    key: "skein.sent-files",
+    scopes: ["container"],
+    type: TEXT,
+    description: "Digests of the directories that `skein up` has sent to the task's volumes",
+  }),
   tiedPath: label({
     key: "skein.path.",
     suffix: { name: "NAME", pattern: /./ },

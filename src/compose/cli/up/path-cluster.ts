@@ -1,0 +1,71 @@
+import { existsSync } from "node:fs";
+import { hostname, release, totalmem } from "node:os";
+import { node as nodeJson } from "../../../api/json/node-json.ts";
+import type { EngineClient } from "../../../cli/client/client.ts";
+import type { Swarm } from "../../../cli/engine-api/swarm.ts";
+import type { Info } from "../../../cli/engine-api/system.ts";
+import type { Node } from "../../../model/generated/types.ts";
+import { LABELS } from "../../../model/labels/table.ts";
+import { GATES, gatedNode, gateRefusal } from "../../../model/node/feature-gate.ts";
+import { homeOf, listVolumes } from "../../../volumes/cli/volume-client.ts";
+import type { Volume } from "../../../volumes/cli/volume-types.ts";
+import type { ClusterData, PathCluster } from "../../core/up/host-path.ts";
+
+/** Docker and Podman create these files in their containers. */
+const CONTAINER_MARKS = ["/.dockerenv", "/run/.containerenv"];
+
+export async function readPathCluster(client: EngineClient): Promise<PathCluster> {
+  const isDeployer = await client.isDeployer();
+  const [info, swarm, listed, volumes] = await Promise.all([
+    client.get<Info>("/info"),
+    isDeployer ? undefined : client.get<Swarm>("/swarm"),
+    client.get<unknown[]>("/nodes"),
+    listVolumes(client),
+  ]);
+  // Constraints test the actual role, but the JSON has only the desired one.
+  const nodes = listed
+    .map((each) => nodeJson.read(each, ""))
+    .map((node) => ({ ...node, role: node.spec.desiredRole }));
+  const existing = volumes
+    .map((each) => [each.Name, dataOf(each)] as const)
+    .filter(([, { nodeIds }]) => nodeIds.length > 0);
+  return {
+    nodes,
+    connectedId: info.Swarm?.NodeID ?? "",
+    isOnNode: !isDeployer && client.host.startsWith("unix://") && isThisMachine(info),
+    data: new Map([...existing, ...labelledDirectories(nodes)]),
+    hasHomes: LABELS.volumes.find((swarm ?? info.Swarm?.Cluster)?.Spec.Labels) === "home",
+    hasGroups: gateRefusal(GATES.dataGroups, nodes.map(gatedNode)) === undefined,
+  };
+}
+
+function dataOf(volume: Volume): ClusterData {
+  const home = homeOf(volume);
+  const copies = home ? [home] : volume.Copies.filter(({ Role: role }) => role === "other");
+  const nodeIds = copies.map(({ NodeID: id }) => id);
+  return { nodeIds, directory: volume.Path, isMounted: volume.Services.length > 0 };
+}
+
+/** A node's label precedes the directory's home, and is all that older managers have. */
+function labelledDirectories(nodes: readonly Node[]): ReadonlyMap<string, ClusterData> {
+  const found = new Map<string, ClusterData>();
+  for (const { id, spec } of nodes) {
+    for (const [key, directory] of Object.entries(spec.annotations.labels)) {
+      if (!key.startsWith(LABELS.tiedPath.key)) continue;
+      const name = key.slice(LABELS.tiedPath.key.length);
+      found.set(name, {
+        nodeIds: [...(found.get(name)?.nodeIds ?? []), id],
+        directory,
+        isMounted: true,
+      });
+    }
+  }
+  return found;
+}
+
+/** A Unix socket can also be forwarded from another machine, or mounted in a container. */
+function isThisMachine({ Name: name, KernelVersion: kernel, MemTotal: memory }: Info): boolean {
+  if (name === hostname()) return true;
+  // The daemon may have `--hostname`.
+  return kernel === release() && memory === totalmem() && !CONTAINER_MARKS.some(existsSync);
+}

@@ -1,0 +1,59 @@
+import { err, ok, type Result } from "../../../base/result.ts";
+import { NodeSpec_Availability, type Node } from "../../../model/generated/types.ts";
+import { LABELS } from "../../../model/labels/table.ts";
+import type { ProjectModel } from "../project/project-service.ts";
+import type { PathCluster } from "./host-path.ts";
+import { withServiceLabels } from "./service-labels.ts";
+import {
+  constraintsOf,
+  localVolumesOf,
+  locationsOf,
+  possibleNodes,
+  volumeGroups,
+  withConstraint,
+  type VolumeGroup,
+} from "./volume-groups.ts";
+
+/**
+ * Labels the services that share data. They are created one by one, so the scheduler could not know
+ * otherwise what the later ones need. Fails if no node could run them together.
+ */
+export function withSharedData(
+  project: string,
+  model: ProjectModel,
+  cluster: PathCluster,
+): Result<ProjectModel, string> {
+  const services = new Map(model.services);
+  const existing = new Set(cluster.data.keys());
+  for (const [key, service] of services) {
+    if (cluster.hasGroups && localVolumesOf(project, model, service, existing).length > 0)
+      services.set(key, withServiceLabels(service, { [LABELS.sharedVolumes.key]: "true" }));
+  }
+  for (const group of volumeGroups(project, model, existing)) {
+    const nodes = possibleNodes(group.services, locationsOf(group.volumes, cluster), {
+      model,
+      cluster,
+    });
+    if (!nodes.ok) return err(`${describeGroup(group)}, but ${nodes.error}`);
+    const members = [...services].filter(([key]) => group.services.includes(key));
+    const constraints = [...new Set(members.flatMap(([, each]) => constraintsOf(each)))].sort();
+    const label = JSON.stringify({ names: [...group.volumes].sort(), constraints });
+    for (const [key, service] of members) {
+      const grouped = cluster.hasGroups
+        ? withServiceLabels(service, { [LABELS.volumeGroup.key]: label })
+        : withConstraint(service, `node.id==${fallbackNode(nodes.value, cluster).id}`);
+      services.set(key, grouped);
+    }
+  }
+  return ok({ ...model, services });
+}
+
+function fallbackNode(nodes: readonly [Node, ...Node[]], { connectedId }: PathCluster): Node {
+  const active = nodes.filter(({ spec }) => spec.availability === NodeSpec_Availability.ACTIVE);
+  return active.find(({ id }) => id === connectedId) ?? active[0] ?? nodes[0];
+}
+
+function describeGroup({ services, volumes }: VolumeGroup): string {
+  const users = services.length > 1 ? services.join(", ") : `The replicas of ${services.join("")}`;
+  return `${users} share volume${volumes.length > 1 ? "s" : ""} ${volumes.join(", ")}`;
+}
