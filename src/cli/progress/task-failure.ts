@@ -1,5 +1,6 @@
 import { ENDED_STATES, type Task } from "../engine-api/task.ts";
 import { timeOrder } from "../format/ago.ts";
+import { NOT_HEALTHY_YET } from "../../model/status/stored-texts.ts";
 
 /** Only the tasks of a job are meant to exit, so for other tasks exit code 0 is a failure too. */
 export function hasFailed({ Status: { State: state }, JobIteration: job }: Task): boolean {
@@ -37,8 +38,12 @@ export function isCurrent({ DesiredState: desired, Status: status }: Task): bool
   return desired !== "shutdown" && desired !== "remove" && !ENDED_STATES.includes(status.State);
 }
 
-/** True if the task waits for a node or an address that is not available. */
+/** True if the task waits for a node or an address that is not available, or for an overdue health check. */
 export function isBlocked(task: Task): boolean {
   const { State: state, Err: error = "" } = task.Status;
-  return isCurrent(task) && error !== "" && (state === "new" || state === "pending");
+  return (
+    isCurrent(task) &&
+    error !== "" &&
+    (state === "new" || state === "pending" || error === NOT_HEALTHY_YET)
+  );
 }

@@ -37,6 +37,7 @@ import {
   requestFinder,
   requestedPort,
 } from "../../model/labels/restricted-ports.ts";
+import { isOfProject, stableHostnameOf } from "../../model/task/project-habits.ts";
 
 // Converts store objects to the overlay entries sent to nodes. Each `describe…` function returns
 // undefined if its entry does not exist.
@@ -126,7 +127,8 @@ export function describeEndpoint(
     nodeAddress: dataPathAddressOf(node),
     addresses: attachment.addresses,
     derivedAddress: deriveIpv6(subnet, attachment.addresses) ?? "",
-    aliases: attachment.aliases,
+    // Earlier releases and Docker Engines keep the container's id as its hostname.
+    aliases: attachment.aliases.concat(stableHostnameOf(task) ?? []),
     hostname: taskHostname(task, node, isServing(task)),
     serving: isServing(task) && !down,
     givenUp: isStopping(task) && down,
@@ -156,6 +158,7 @@ export function describeService(
     ports: ports.filter(({ addresses }) => addresses.length === 0),
     restrictedPorts: ports.filter(({ addresses }) => addresses.length > 0),
     affinitySeconds: affinitySeconds(service),
+    ofProject: isOfProject(spec.annotations),
     localFirst: servesLocalFirst(service),
     proxyProtocol: mesh ? proxyProtocol(service) : 0,
   });

@@ -2458,6 +2458,7 @@ export interface OverlayService {
   readonly localFirst: boolean;
   readonly proxyProtocol: number;
   readonly restrictedPorts: readonly OverlayPort[];
+  readonly ofProject: boolean;
   /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
@@ -2475,6 +2476,7 @@ export function makeOverlayService(fields: Partial<OverlayService> = {}): Overla
     localFirst: false,
     proxyProtocol: 0,
     restrictedPorts: NOTHING,
+    ofProject: false,
     ...fields,
   };
 }

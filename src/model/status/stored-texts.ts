@@ -7,6 +7,9 @@ import { TaskState, type NodeStatus, type TaskStatus } from "../generated/types.
 export const LEASE_WAIT = "at most one may run";
 /** Fails a task even if it exits with 0, because the program had not finished its work. */
 export const INTERRUPTED = "interrupted by a shutdown of the engine or host";
+/** Error of a project's task with data that has failed its health checks since its start. */
+export const NOT_HEALTHY_YET =
+  "its health check has not passed yet. It keeps running, because it may be upgrading or recovering its data: read its logs, and correct the check or raise its start_period";
 export const OUT_OF_MEMORY = "out of memory";
 export const PULL_FAILURE = "failure to pull the image on";
 /** Swarm's status message of an evicted task. Evictions do not count as failures. */

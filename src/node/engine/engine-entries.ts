@@ -30,6 +30,7 @@ import {
 import { bareAddress, hardwareAddress, preferIpv4 } from "../../worker/overlay/addresses.ts";
 import { enginePorts } from "../../worker/overlay/balancing/engine-ports.ts";
 import { isDockerEngine } from "../../model/labels/engine-kind.ts";
+import { stableHostnameOf } from "../../model/task/project-habits.ts";
 
 /** Docker's gossip tables. Source: moby libnetwork, agent.go and drivers/overlay. */
 const ENDPOINT_TABLE = "endpoint_table";
@@ -135,7 +136,11 @@ function endpointRecord(tx: ReadTx, endpoint: OverlayEndpoint): LibnetworkEndpoi
     ingressPorts: ingressPortsOf(service),
     aliases: service?.aliases ?? aliases,
     // An engine reads `aliases` only in the record of a service's task.
-    taskAliases: [hostname || [], serviceId === "" ? aliases : []].flat(),
+    taskAliases: [
+      hostname || [],
+      (task && stableHostnameOf(task)) ?? [],
+      serviceId === "" ? aliases : [],
+    ].flat(),
     serviceDisabled: !serving,
   });
 }

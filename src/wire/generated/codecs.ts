@@ -7873,6 +7873,10 @@ export function writeOverlayService(w: Writer, m: model.OverlayService): Writer 
     w.uint32(82);
     writeOverlayPort(w.fork(), item).ldelim();
   }
+  if (m.ofProject) {
+    w.uint32(88);
+    w.bool(m.ofProject);
+  }
   if (m.unknownFields !== undefined) w.raw(m.unknownFields);
   return w;
 }
@@ -7889,6 +7893,7 @@ export function readOverlayService(r: Reader, end: number, depth: number): model
   let localFirst: model.OverlayService["localFirst"] = false;
   let proxyProtocol: model.OverlayService["proxyProtocol"] = 0;
   let restrictedPorts: model.OverlayService["restrictedPorts"] = rt.NOTHING;
+  let ofProject: model.OverlayService["ofProject"] = false;
   let unknownFields: Uint8Array | undefined;
   while (r.pos < end) {
     const start = r.pos;
@@ -7944,6 +7949,11 @@ export function readOverlayService(r: Reader, end: number, depth: number): model
         (restrictedPorts = rt.grown(restrictedPorts)).push(readOverlayPort(r, rt.readEnd(r), depth + 1));
         break;
       }
+      case 11: {
+        rt.checkWire(tag, 0);
+        ofProject = r.bool();
+        break;
+      }
       default:
         r.skipType(tag & 7);
         unknownFields = rt.keepUnknown(unknownFields, r, start);
@@ -7961,6 +7971,7 @@ export function readOverlayService(r: Reader, end: number, depth: number): model
     localFirst,
     proxyProtocol,
     restrictedPorts,
+    ofProject,
     ...(unknownFields === undefined ? undefined : { unknownFields }),
   };
 }

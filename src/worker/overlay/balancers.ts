@@ -22,6 +22,8 @@ export interface MeshService {
   readonly affinitySeconds: number;
   /** True if all backends are local, so that the client's source address is preserved. */
   readonly keepsClient: boolean;
+  /** For a project's service: the backends on this node, which see the client's address too. */
+  readonly directBackends?: readonly string[];
   /** PROXY protocol version for TCP ports, or zero if disabled. */
   readonly proxyProtocol: number;
 }
@@ -108,12 +110,11 @@ export function meshServiceOf(
 ): MeshService | undefined {
   const { serviceId, ports, affinitySeconds, localFirst, proxyProtocol } = service;
   if (ports.length === 0) return undefined;
-  const local = localFirst
-    ? endpoints.filter((each) => each.serving && each.nodeId === nodeId)
-    : [];
-  const keepsClient = local.length > 0;
+  const local = endpoints.filter((each) => each.serving && each.nodeId === nodeId);
+  const keepsClient = localFirst && local.length > 0;
   const backends = backendsOf(keepsClient ? local : endpoints);
-  return { serviceId, ports, backends, affinitySeconds, keepsClient, proxyProtocol };
+  const direct = service.ofProject && { directBackends: backendsOf(local) };
+  return { serviceId, ports, backends, affinitySeconds, keepsClient, proxyProtocol, ...direct };
 }
 
 function backendsOf(endpoints: readonly OverlayEndpoint[]): readonly string[] {

@@ -12,6 +12,7 @@ import {
 } from "./firewall/conntrack-timeouts.ts";
 import { tableScript } from "./firewall/table-script.ts";
 import { BRIDGE_PREFIX, type NetworkPlan } from "./network-plan.ts";
+import { MARKS, hex } from "./firewall/route-marks.ts";
 
 const PROTOCOLS = ["tcp", "udp", "sctp"];
 const MAX_ZONE = 0xffffn;
@@ -39,7 +40,7 @@ export function meshTable(nodeId: string): string {
 /**
  * Routes connections to a published port on any host address to the service's tasks. They are
  * masqueraded, so that replies return through this node, unless the service preserves client
- * addresses and all backends are local.
+ * addresses and the backend is local.
  *
  * Published ports also work on 127.0.0.1, but only for the host itself. The kernel would reject
  * such a packet from outside only after the translation.
@@ -60,6 +61,8 @@ function baseRules(table: string, network: NetworkPlan, brief: boolean): readonl
       `add set ${table} mesh_${each} { type inet_service; }`,
       `add set ${table} kept_${each} { type inet_service; }`,
     ]),
+    `add set ${table} direct4 { type ipv4_addr; }`,
+    `add set ${table} direct6 { type ipv6_addr; }`,
     ...zoneRules(table),
     ...(brief ? timeoutChain(table, "brief", TIMEOUTS_S, hasIpv6) : []),
     ...(hasIpv6 ? relayFallbackRules(table, network.bridge) : []),
@@ -85,6 +88,10 @@ function baseRules(table: string, network: NetworkPlan, brief: boolean): readonl
     // A client on one of the task's overlays would get its reply directly.
     `add rule ${table} source iifname "${BRIDGE_PREFIX}*" masquerade`,
     ...ofSet("kept").map((match) => `add rule ${table} source ${match} return`),
+    // A task would send its reply to a LAN client inside an overlay's subnet into that overlay.
+    `add rule ${table} source ct mark & ${hex(MARKS.lan)} != 0 masquerade`,
+    `add rule ${table} source ip daddr @direct4 return`,
+    `add rule ${table} source ip6 daddr @direct6 return`,
     `add rule ${table} source masquerade`,
     `add chain ${table} postrouting { type nat hook postrouting priority 95; }`,
     ...ofSet("mesh").map(
@@ -151,7 +158,7 @@ export function meshServicesScript(
 }
 
 function chainsOf(service: MeshService): readonly BalancedChain[] {
-  const { backends, affinitySeconds, keepsClient, proxyProtocol } = service;
+  const { backends, affinitySeconds, keepsClient, proxyProtocol, directBackends = [] } = service;
   if (backends.length === 0) return [];
   // nftables cannot add a PROXY header, so the userspace proxy handles those ports.
   const known = service.ports
@@ -160,12 +167,18 @@ function chainsOf(service: MeshService): readonly BalancedChain[] {
       ({ protocol }) =>
         PROTOCOLS.includes(protocol) && !(protocol === "tcp" && proxyProtocol !== 0),
     );
+  const direct = directBackends.map((key) => ({
+    set: isIpv6(key) ? "direct6" : "direct4",
+    key,
+    leads: false,
+  }));
   const balanced = known.map(({ protocol, published, target, addresses }) => {
     const key = String(published);
     const sets = keepsClient ? ["mesh", "kept"] : ["mesh"];
     const elements = [
       { set: "ports", key: `${protocol} . ${key}`, leads: true },
       ...sets.map((set) => ({ set: `${set}_${protocol}`, key, leads: false })),
+      ...direct,
     ];
     const name = `port_${protocol}_${published}`;
     const chain = { name, elements, backends, affinitySeconds, target: { protocol, port: target } };

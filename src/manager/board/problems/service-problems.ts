@@ -26,7 +26,7 @@ import { scalingProblems } from "./balancing-problems.ts";
 import { isScheduledJob } from "../../../model/task/service-mode.ts";
 import { jobProblems } from "./job-problems.ts";
 import { canaryPhaseOf } from "../../orchestrator/update/canary-specs.ts";
-import { failureIn, exitCodeIn } from "../../../model/status/stored-texts.ts";
+import { failureIn, exitCodeIn, NOT_HEALTHY_YET } from "../../../model/status/stored-texts.ts";
 
 /** A restart loop is over after twice its period without a failure, within these limits. */
 const MIN_QUIET_MS = 60_000;
@@ -200,16 +200,19 @@ function restart({ id, name }: Pick<BoardService, "id" | "name">): Remedy {
   };
 }
 
-function slowStarts({ projection, nowMs }: Situation, row: BoardService): readonly Problem[] {
+function slowStarts({ tx, projection, nowMs }: Situation, row: BoardService): readonly Problem[] {
+  const isOverdue = (id: string): boolean => tx.tasks.get(id)?.status.err === NOT_HEALTHY_YET;
   const slow = projection
     .suspectsOf(row.id)
     .find(
-      ({ health, sinceMs, failures }) =>
+      ({ id, health, sinceMs, failures }) =>
         nowMs - sinceMs > SLOW_START_MS &&
-        (health === "failed" || (health === "starting" && failures === undefined)),
+        (health === "failed" ||
+          (health === "starting" && (failures === undefined || isOverdue(id)))),
     );
   if (!slow) return [];
-  const detail = `${taskLabel(slow)} has been starting for ${ageText(nowMs - slow.sinceMs)}.`;
+  const reason = isOverdue(slow.id) ? `: ${NOT_HEALTHY_YET}` : "";
+  const detail = `${taskLabel(slow)} has been starting for ${ageText(nowMs - slow.sinceMs)}${reason}.`;
   const command = `skein explain ${slow.id}`;
   return [
     {

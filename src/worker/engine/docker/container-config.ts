@@ -40,6 +40,7 @@ import { optionsConfig } from "../create/container-options.ts";
 import { ownAddresses } from "../create/host-ports.ts";
 import { STACK_LABEL } from "../../../model/labels/stack-labels.ts";
 import { hasClient } from "../../../model/task/one-off.ts";
+import { discoveryLabelsOf, stableHostnameOf } from "../../../model/task/project-habits.ts";
 
 const SYSTEM_LABELS = "com.docker.swarm";
 const NANOS_PER_MS = 1_000_000;
@@ -71,7 +72,7 @@ export function containerConfig(
     Entrypoint: omitEmpty(spec.command),
     Cmd: omitEmpty(spec.args),
     Env: omitEmpty([...spec.env, ...resourceEnv(task.assignedGenericResources)]),
-    Hostname: omitZero(spec.hostname),
+    Hostname: omitZero(spec.hostname) ?? stableHostnameOf(task),
     User: omitZero(spec.user),
     WorkingDir: omitZero(spec.dir),
     Tty: omitZero(spec.tty),
@@ -126,6 +127,7 @@ export function graceSeconds(spec: ContainerSpec): number | undefined {
 function labelsOf(task: Task, spec: ContainerSpec, owner: string): Record<string, string> {
   const { labels } = task.serviceAnnotations;
   return {
+    ...discoveryLabelsOf(task),
     ...spec.labels,
     // A deployer's image must not choose its stack.
     ...(LABELS.confined.isSet(labels) && {

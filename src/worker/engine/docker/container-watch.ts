@@ -7,9 +7,11 @@ import type { Wake } from "../../../system/async/wake.ts";
 import { hasProcess, needsPromptExit } from "../container-process.ts";
 import { type ContainerEvent, type DockerEvents, TASK_ID_LABEL } from "./docker-events.ts";
 import { type DockerHttp, pathOf } from "./docker-http.ts";
-import { containerView, type ContainerView } from "./docker-views.ts";
+import { containerView, type ContainerView, UNHEALTHY } from "./docker-views.ts";
 import { isTemporary, type EngineTask, type RunStatus } from "../engine.ts";
 import type { JsonView } from "../json-view.ts";
+import { awaitsFirstHealth } from "../../../model/task/project-habits.ts";
+import { NOT_HEALTHY_YET } from "../../../model/status/stored-texts.ts";
 
 export interface ContainerWatchDeps {
   readonly http: DockerHttp;
@@ -30,6 +32,7 @@ interface CacheEntry {
 const OOM_RECHECK_MS = 500;
 /** Interval of the process check while the engine is unreachable. */
 const POLL_MS = 250;
+const HEALTH_POLL_MS = 500;
 
 /** Finds the containers of tasks and waits for their state to change. */
 export class ContainerWatch {
@@ -129,12 +132,13 @@ export class ContainerWatch {
 
   /**
    * Waits until `isSatisfied` returns true or the container is not running. Stops an unhealthy
-   * container.
+   * container, unless `keepsUnhealthy` is set.
    */
   async observe(
     task: Task,
     isSatisfied: (container: ContainerView) => boolean,
     signal: AbortSignal,
+    keepsUnhealthy = false,
   ): Promise<ContainerView> {
     const { wake, release } = this.#deps.events.watch(task.id);
     // Set only if the container's process is visible in this daemon's pid namespace.
@@ -142,7 +146,7 @@ export class ContainerWatch {
     try {
       for (;;) {
         const container = this.#deps.events.isLost ? undefined : await this.#tryGet(task, signal);
-        if (container?.health === "unhealthy" && container.phase === "running") {
+        if (container?.health === "unhealthy" && container.phase === "running" && !keepsUnhealthy) {
           await this.#deps.shutDown(task, signal);
           continue;
         }
@@ -152,12 +156,29 @@ export class ContainerWatch {
         if (container && needsPromptExit(task) && hasProcess(container) === true)
           tracked = container;
         if (!container && tracked) await this.#pollProcess(tracked, wake, signal);
-        else await wake.wait(signal);
+        else if (container?.needsPolling === true) {
+          await wake.wait(signal, { clock: this.#deps.clock, ms: HEALTH_POLL_MS });
+          this.forget(task.id);
+        } else await wake.wait(signal);
         signal.throwIfAborted();
       }
     } finally {
       release();
     }
+  }
+
+  /**
+   * Waits until a started container is healthy or has ended. For a task that outlasts failed checks,
+   * throws one temporary error, which the task's status shows during the retry.
+   */
+  async awaitHealth(task: Task, signal: AbortSignal): Promise<ContainerView> {
+    if (!awaitsFirstHealth(task))
+      return this.observe(task, ({ health }) => health !== "starting", signal);
+    const awaited = task.status.err === NOT_HEALTHY_YET ? ["starting", "unhealthy"] : ["starting"];
+    const now = await this.observe(task, ({ health }) => !awaited.includes(health), signal, true);
+    if (now.phase === "running" && now.health === "unhealthy")
+      throw new OperationalError("unavailable", NOT_HEALTHY_YET);
+    return now.cause === UNHEALTHY ? { ...now, cause: undefined } : now;
   }
 
   /** The engine often receives the OOM event only after the exit event. */

@@ -13,7 +13,7 @@ import { pathOf, type DockerHttp } from "./docker-http.ts";
 export const TASK_ID_LABEL = "com.docker.swarm.task.id";
 
 /** Excludes exec events, which health checks may emit every second per container. */
-const WATCHED_EVENTS = ["start", "kill", "die", "destroy", "health_status"];
+const WATCHED_EVENTS = ["start", "kill", "die", "destroy", "unpause", "health_status"];
 const BACKOFF = { firstMs: 100, maxMs: 2000 };
 /** Wakes all watchers at this interval, in case an event was missed. */
 const RESYNC_INTERVAL_MS = 30_000;

@@ -24,6 +24,8 @@ import { OUT_OF_MEMORY } from "../../../model/status/stored-texts.ts";
 const NANOS_PER_CPU = 1_000_000_000;
 /** Number of failed checks after which a container is unhealthy. Source: moby daemon/health.go. */
 const DEFAULT_RETRIES = 3;
+/** The text is Docker's. */
+export const UNHEALTHY = "dockerexec: unhealthy container";
 
 /** Lifecycle state of a container. */
 export interface ContainerView {
@@ -35,6 +37,8 @@ export interface ContainerView {
   readonly cause: string | undefined;
   /** "starting" until the checks have a result, also after a pause. */
   readonly health: "none" | "starting" | "healthy" | "unhealthy";
+  /** True after a pause until the checks have a result. If they fail, the engine sends no event. */
+  readonly needsPolling?: boolean;
   readonly status: RunStatus;
   /** Unix time of the last start. */
   readonly startedAtMs?: number | undefined;
@@ -54,6 +58,10 @@ export function containerView(json: JsonView, taskIdLabel: string): ContainerVie
     exitCode,
     cause: causeOf(state, health === "unhealthy"),
     health,
+    needsPolling:
+      health === "starting" &&
+      state.at("Health", "Status").text() === "unhealthy" &&
+      !state.at("Paused").isTrue(),
     startedAtMs: parseIsoTime(state.at("StartedAt").text()),
     mountSources: json
       .at("Mounts")
@@ -79,7 +87,7 @@ export function createdView(id: string, taskId: string): ContainerView {
 /** A container that failed its health checks was stopped because of them. */
 function causeOf(state: JsonView, isUnhealthy: boolean): string | undefined {
   if (state.at("OOMKilled").isTrue()) return OUT_OF_MEMORY;
-  if (isUnhealthy) return "dockerexec: unhealthy container"; // The text is Docker's.
+  if (isUnhealthy) return UNHEALTHY;
   const error = state.at("Error").text();
   return error === "" ? undefined : error;
 }

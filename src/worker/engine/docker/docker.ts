@@ -226,7 +226,7 @@ export class DockerEngine implements Engine {
     const startedId = await this.#starts.start(task, signal);
     if (startedId !== undefined && overlaysOf(task).length > 0)
       await this.#onStarted?.(startedId, signal);
-    const now = await this.#containers.observe(task, ({ health }) => health !== "starting", signal);
+    const now = await this.#containers.awaitHealth(task, signal);
     if (now.phase === "running" || now.health === "none") return; // `wait` reports an early exit.
     const { error } = exitOf(now.exitCode, now.cause);
     if (error !== undefined) throw new OperationalError("failedPrecondition", error);

@@ -37,8 +37,9 @@ export class ReplyRouteSync {
     const network = plan.meshNetwork;
     if (network === undefined) return;
     const { id, gateways } = network.dualStack ?? network;
-    for (const service of plan.meshServices().filter(({ keepsClient }) => keepsClient)) {
-      for (const address of service.backends) {
+    for (const service of plan.meshServices()) {
+      const { keepsClient, backends, directBackends = [] } = service;
+      for (const address of keepsClient ? backends : directBackends) {
         const container = rules.containerAt(id, address);
         if (container === undefined) continue;
         const routed = this.#routed.get(container) ?? new Set();

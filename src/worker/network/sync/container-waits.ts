@@ -87,7 +87,9 @@ export class ContainerWaits {
     const networkIds =
       container?.places.map((each) => each.networkId) ?? names.networksOf(networkId, address);
     const isInternal = [networkId, ...networkIds].every((id) => names.isInternal(id));
+    const ownTaskId = names.projectTaskAt(networkId, address);
     return {
+      ...(ownTaskId !== undefined && { ownTaskId }),
       networkIds: names.inSearchOrder(networkIds),
       nameservers: container?.nameservers ?? [],
       ...(container && { container, stack: container.stack }),

@@ -6,7 +6,7 @@ import type { NameResolution, OverlayNames } from "./overlay-names.ts";
 /**
  * Resolves a query on the client's networks. Returns undefined if the query must be forwarded, and
  * no records if the name exists but has none of this type. `rotation` selects the first record, for
- * round robin. `stack` is the client's.
+ * round robin. `stack` and `ownTaskId` are the client's.
  */
 export function answerFrom(
   names: OverlayNames,
@@ -14,8 +14,10 @@ export function answerFrom(
   { name, type }: Pick<Query, "name" | "type">,
   rotation: number,
   stack?: string,
+  ownTaskId?: string,
 ): readonly DnsRecord[] | undefined {
-  const find = (each: string): NameResolution | undefined => names.find(networkIds, each, stack);
+  const find = (each: string): NameResolution | undefined =>
+    names.find(networkIds, each, stack, ownTaskId);
   if (type === RecordType.PTR) return pointers(names, networkIds, name);
   if (type === RecordType.SRV) return services(find, name, rotation);
   const resolution = find(name);

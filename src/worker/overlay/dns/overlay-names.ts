@@ -96,6 +96,14 @@ export class OverlayNames {
     return [...networks].toSorted();
   }
 
+  /** Returns the id of the local task with this address, if its service belongs to a project. */
+  projectTaskAt(networkId: string, address: string): string | undefined {
+    return this.#endpointsAt(networkId, address).find(
+      (each) =>
+        each.nodeId === this.#nodeId && this.#tables?.services.get(serviceKey(each))?.ofProject,
+    )?.taskId;
+  }
+
   /** True also for an unknown network. */
   isInternal(networkId: string): boolean {
     return this.#tables?.networks.get(networkId)?.internal ?? true;
@@ -123,9 +131,14 @@ export class OverlayNames {
 
   /**
    * Resolves a name on the first network that has it, preferring services and then networks of `stack`.
-   * Returns undefined for an unknown name.
+   * Returns undefined for an unknown name. The task `ownTaskId` stands in for its service's virtual addresses.
    */
-  find(networkIds: readonly string[], name: string, stack?: string): NameResolution | undefined {
+  find(
+    networkIds: readonly string[],
+    name: string,
+    stack?: string,
+    ownTaskId = "",
+  ): NameResolution | undefined {
     const canonicalName = name.toLowerCase().replace(/\.$/, "");
     const matches = networkIds.flatMap(
       (networkId) =>
@@ -135,7 +148,9 @@ export class OverlayNames {
     );
     const rank = (match: Match): number => (stack ? this.#rank(match, stack) : 0);
     const [best] = matches.toSorted((left, right) => rank(left) - rank(right));
-    return best && this.#resolve(best);
+    if (!best) return undefined;
+    const resolution = this.#resolve(best);
+    return best.isTaskList ? resolution : this.#withOwnTask(resolution, best, ownTaskId);
   }
 
   /** Returns the names of an address, each as `name.network`. */
@@ -212,6 +227,18 @@ export class OverlayNames {
       ports: chosen.flatMap(({ service }) => service.ports),
       targets: [...serving.flatMap(({ tasks }) => tasks), ...containers],
     };
+  }
+
+  /** A program can listen only on an address of its own, and does so before it is healthy. */
+  #withOwnTask(resolution: NameResolution, match: Match, taskId: string): NameResolution {
+    const own = [...this.#tasks.get(taskId)]
+      .map((key) => this.#tables?.endpoints.get(key))
+      .find((each) => each?.networkId === match.networkId);
+    const service = match.services.find(({ serviceId }) => serviceId === own?.serviceId);
+    if (!own || !service) return resolution;
+    const virtual = serviceAddresses(service);
+    const others = resolution.addresses.filter((each) => !virtual.includes(each));
+    return { ...resolution, addresses: [...new Set([...endpointAddresses(own), ...others])] };
   }
 
   #serving(service: OverlayService): NameResolution["targets"] {

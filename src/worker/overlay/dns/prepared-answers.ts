@@ -11,6 +11,8 @@ export interface NameScope {
   /** In search order. */
   readonly networkIds: readonly string[];
   readonly stack?: string | undefined;
+  /** Set only for the task of a project. */
+  readonly ownTaskId?: string | undefined;
 }
 
 export interface PreparedAnswer {
@@ -44,24 +46,25 @@ export class PreparedAnswers {
       [this.#names, this.#version, this.#size] = [names, names.version, 0];
     }
     // Names and stacks can contain any separator.
-    const key = `${scope.networkIds.join()} ${type} ${name.length} ${name}${scope.stack ?? ""}`;
+    const key = `${scope.networkIds.join()} ${scope.ownTaskId ?? ""} ${type} ${name.length} ${name}${scope.stack ?? ""}`;
     return this.#answers.get(key) ?? this.#prepare(key, names, scope, query);
   }
 
   #prepare(
     key: string,
     names: OverlayNames,
-    { networkIds, stack }: NameScope,
+    { networkIds, stack, ownTaskId }: NameScope,
     { name, type }: Query,
   ): PreparedAnswer | undefined {
-    const records = answerFrom(names, networkIds, { name, type }, 0, stack);
+    const records = answerFrom(names, networkIds, { name, type }, 0, stack, ownTaskId);
     if (records === undefined) return undefined;
     const encoded = encodeRecords(records, name);
     // With a fixed start, frequent changes would favour the first record.
     let rotation = this.#prng.below(encoded.length || 1);
     const answer: PreparedAnswer = {
       addresses: records.flatMap((record) => (record.type === "address" ? record.address : [])),
-      isVacant: records.length === 0 && !names.find(networkIds, name, stack)?.addresses.length,
+      isVacant:
+        records.length === 0 && !names.find(networkIds, name, stack, ownTaskId)?.addresses.length,
       respond: (query, limit) => writeEncoded(query, ResponseCode.OK, encoded, limit, rotation++),
     };
     this.#answers.set(key, answer);

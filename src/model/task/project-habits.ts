@@ -1,0 +1,63 @@
+// Differences between the services of `skein up` and those of Swarm. They follow from a service label
+// and not from the task's spec, so a release that adds one replaces no task.
+import { fnv1a } from "../../base/bytes/fnv.ts";
+import { Mount_Type, type Annotations, type Task } from "../generated/types.ts";
+import type { Labels } from "../labels/schema/label.ts";
+import { LABELS } from "../labels/table.ts";
+import { sharedStorageOf } from "./shared-storage.ts";
+
+/** That of a short container id. */
+const HOSTNAME_LENGTH = 12;
+const TRAEFIK_NETWORK = "traefik.docker.network";
+
+export function isOfProject({ labels }: Annotations): boolean {
+  return LABELS.composeService.isSet(labels);
+}
+
+export function isEngineSocket(path: string): boolean {
+  return path.endsWith("/docker.sock");
+}
+
+/** True if failed checks do not end the task before its first success: it may be upgrading or recovering its data. */
+export function awaitsFirstHealth(task: Task): boolean {
+  return isProjectServer(task) && hasData(task);
+}
+
+/**
+ * Returns a default hostname that the task's replacements get too. Without data, it changes with the
+ * spec, because old and new tasks overlap in an update. Peers resolve it, so users cannot choose its inputs.
+ */
+export function stableHostnameOf(task: Task): string | undefined {
+  const { spec, networks, serviceId, slot, nodeId, specVersion } = task;
+  if (!isProjectServer(task) || spec.container?.hostname !== "") return undefined;
+  const needsEngineDefault =
+    networks.some(({ network }) => network.spec.annotations.name === "host") ||
+    // Such programs inspect their own container by its hostname.
+    spec.container.mounts.some(
+      ({ type, source }) => type === Mount_Type.BIND && isEngineSocket(source),
+    );
+  if (needsEngineDefault) return undefined;
+  const version = hasData(task) ? 0 : (specVersion?.index ?? 0);
+  const hash = fnv1a(`${slot || nodeId} ${version} ${serviceId}`);
+  return hash.toString(16).slice(-HOSTNAME_LENGTH);
+}
+
+/** Traefik picks any network of a container, and cannot reach it on `ingress`. */
+export function discoveryLabelsOf({ serviceAnnotations, spec, networks }: Task): Labels {
+  const [only, ...others] = networks.filter(({ network }) => !network.spec.ingress);
+  const isAmbiguous = only !== undefined && others.length === 0 && networks.length > 1;
+  const isRouted = Object.keys(spec.container?.labels ?? {}).some((key) =>
+    key.startsWith("traefik."),
+  );
+  return isOfProject(serviceAnnotations) && isAmbiguous && isRouted
+    ? { [TRAEFIK_NETWORK]: only.network.spec.annotations.name }
+    : {};
+}
+
+function isProjectServer({ serviceAnnotations, jobIteration }: Task): boolean {
+  return isOfProject(serviceAnnotations) && jobIteration === undefined;
+}
+
+function hasData({ spec }: Task): boolean {
+  return sharedStorageOf(spec).length > 0;
+}
