@@ -18,11 +18,15 @@ import { checkRoutes } from "../validation/validate-proxy.ts";
 import { checkReferences } from "../validation/validate-references.ts";
 import { checkPorts } from "../validation/validate-service.ts";
 import { checkTaskCount } from "../validation/validate-task-count.ts";
+import { publishRules } from "../../model/labels/port-addresses.ts";
 
 /** Checks a spec against the cluster's other objects. `stored` is the service before a change. */
 export function checkSpec(tx: ReadTx, id: string, spec: ServiceSpec, stored?: Service): void {
   const old = stored?.spec;
-  if (!deepEqual(spec.endpoint, old?.endpoint)) checkPorts(tx, id, spec.endpoint);
+  const keepsPorts =
+    deepEqual(spec.endpoint, old?.endpoint) &&
+    deepEqual(publishRules(spec.annotations.labels), publishRules(old?.annotations.labels));
+  if (!keepsPorts) checkPorts(tx, id, spec.endpoint, spec.annotations);
   checkFeatures(tx, spec, old);
   checkReferences(tx, spec.task);
   checkAddresses(spec, stored);

@@ -35,6 +35,12 @@ import { validateReferences } from "./validate-references.ts";
 import { validateTemplates } from "./validate-templates.ts";
 import { validatePortAddresses } from "./validate-port-addresses.ts";
 import { validateScaling } from "./validate-scaling.ts";
+import { areDisjoint } from "../../model/labels/schema/host-subnets.ts";
+import { isOfProject } from "../../model/task/project-habits.ts";
+import { hostSubnetsOf } from "../../model/labels/port-addresses.ts";
+import { requestedPort } from "../../model/labels/restricted-ports.ts";
+import { FEATURES } from "../../model/node/features.ts";
+import { gatedNode, gateRefusal, type Gate } from "../../model/node/feature-gate.ts";
 
 /**
  * Validates a spec without reading the store. The checks run in the same order as in Swarm.
@@ -156,15 +162,17 @@ function validateEndpoint(endpoint: EndpointSpec | undefined): void {
 
 /**
  * Rejects a port that another service requests or was allocated, unless both publish it in host
- * mode.
+ * mode or can share it. Only `annotations` give the port addresses.
  * Source: swarmkit manager/controlapi checkPortConflicts, but inside the transaction.
  */
 export function checkPorts(
   tx: ReadTx,
   serviceId: string,
   endpoint: EndpointSpec | undefined,
+  annotations?: Annotations,
 ): void {
   const portsByService = new Map<string, ReadonlyMap<string, readonly PortConfig[]>>();
+  let isShared = false;
   for (const wanted of endpoint?.ports ?? []) {
     if (wanted.publishedPort === 0) continue;
     const { protocol, publishedPort } = wanted;
@@ -176,6 +184,16 @@ export function checkPorts(
         .get(portKey(protocol, publishedPort))
         ?.find((port) => isIngress(wanted) || isIngress(port));
       if (!clash) continue;
+      // An allocated port may have been requested without a number, and so with other addresses.
+      const isRequested = service.spec.endpoint?.ports.includes(clash) === true;
+      if (
+        annotations &&
+        isRequested &&
+        canSharePort([annotations, wanted], [service.spec.annotations, clash])
+      ) {
+        isShared = true;
+        continue;
+      }
       const kind = isIngress(clash) ? "an ingress port" : "a host-published port";
       invalid(
         `port '${publishedPort}' is already in use by service ` +
@@ -183,6 +201,24 @@ export function checkPorts(
       );
     }
   }
+  const refusal = isShared ? gateRefusal(SHARED_PORTS, tx.nodes.all().map(gatedNode)) : undefined;
+  if (refusal !== undefined) throw new OperationalError("failedPrecondition", refusal);
+}
+
+/** An earlier node would serve only one of the services. Not in `GATES`, because one spec does not show the use. */
+const SHARED_PORTS: Gate = {
+  feature: FEATURES.sharedPorts,
+  includesWorkers: true,
+  isAddedBy: () => false,
+};
+
+type PortClaim = readonly [Annotations, PortConfig];
+
+/** As under Compose, services of projects can publish one port on different host addresses. */
+export function canSharePort(one: PortClaim, other: PortClaim): boolean {
+  const subnetsOf = ([annotations, port]: PortClaim): readonly string[] | undefined =>
+    isOfProject(annotations) ? hostSubnetsOf(annotations.labels, requestedPort(port)) : undefined;
+  return areDisjoint(subnetsOf(one), subnetsOf(other));
 }
 
 /** Groups the service's requested and allocated ports by protocol and number. */

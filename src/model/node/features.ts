@@ -49,6 +49,13 @@ export const FEATURES = {
     dependsOnHost: false,
     inDockerEngine: false,
   },
+  sharedPorts: {
+    title: "one port for several services",
+    label: LABELS.sharedPorts.key,
+    requirement: "the latest skeind",
+    dependsOnHost: false,
+    inDockerEngine: false,
+  },
   earlyPulls: {
     title: "pulls ahead of an update",
     label: LABELS.earlyPulls.key,

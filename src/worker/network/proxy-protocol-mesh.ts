@@ -17,10 +17,14 @@ const CONNECT_MS = 3_000;
 const MAX_TRIES = 3;
 const ALL_HOSTS = ["0.0.0.0", "::"];
 
-interface PortListener {
-  port: ProxiedPort;
+interface Route {
+  readonly port: ProxiedPort;
   readonly picker: BackendPicker;
-  /** Keyed by host address. */
+}
+
+/** Both maps are keyed by host address, because services can share a port. */
+interface PortListener {
+  routes: ReadonlyMap<string, Route>;
   readonly servers: Map<string, Server>;
 }
 
@@ -50,11 +54,19 @@ export class ProxyProtocolMesh {
   async open(ports: readonly ProxiedPort[]): Promise<readonly string[]> {
     const failures: string[] = [];
     const own = ports.some(({ addresses }) => addresses) ? ownAddresses() : [];
+    const wanted = new Map<number, Map<string, Route>>();
     for (const port of ports) {
       const hosts = port.addresses ? listenAddresses(port.addresses, own) : ALL_HOSTS;
-      const failure = await this.#listen(port, hosts);
+      const before = this.#listeners.get(port.published)?.routes.get(hosts[0] ?? "");
+      const picker = before?.picker ?? new BackendPicker(this.#clock);
+      const routes = wanted.get(port.published) ?? new Map<string, Route>();
+      for (const host of hosts) routes.set(host, { port, picker });
+      wanted.set(port.published, routes);
+    }
+    for (const [published, routes] of wanted) {
+      const failure = await this.#listen(published, routes);
       if (failure !== undefined)
-        failures.push(`published port ${port.published} is not served: ${failure}`);
+        failures.push(`published port ${published} is not served: ${failure}`);
     }
     return failures;
   }
@@ -83,14 +95,13 @@ export class ProxyProtocolMesh {
   }
 
   /** Listens on exactly these addresses. Returns the first failure. */
-  async #listen(port: ProxiedPort, hosts: readonly string[]): Promise<string | undefined> {
-    const { published } = port;
+  async #listen(published: number, routes: PortListener["routes"]): Promise<string | undefined> {
+    const hosts = [...routes.keys()];
     const listener = this.#listeners.get(published) ?? {
-      port,
-      picker: new BackendPicker(this.#clock),
+      routes,
       servers: new Map<string, Server>(),
     };
-    listener.port = port;
+    listener.routes = routes;
     this.#listeners.set(published, listener);
     for (const [host, server] of listener.servers) {
       if (hosts.includes(host)) continue;
@@ -124,7 +135,7 @@ export class ProxyProtocolMesh {
     const server = createServer({ allowHalfOpen: true, noDelay: true, pauseOnConnect: true });
     server.maxConnections = MAX_CONNECTIONS;
     server.on("connection", (caller) => {
-      this.#accept(caller, listener).catch((error: unknown) => {
+      this.#accept(caller, () => listener.routes.get(address.host)).catch((error: unknown) => {
         this.#log.warn("PROXY protocol connection failed", { error });
         caller.destroy();
       });
@@ -137,12 +148,13 @@ export class ProxyProtocolMesh {
     return server;
   }
 
-  async #accept(caller: Socket, listener: PortListener): Promise<void> {
+  async #accept(caller: Socket, route: () => Route | undefined): Promise<void> {
     this.#sockets.add(caller);
     caller.once("close", () => this.#sockets.delete(caller));
     caller.once("error", () => caller.destroy());
     const { remoteAddress, remotePort, localAddress, localPort } = caller;
-    const task = remoteAddress && (await this.#connectToBackend(remoteAddress, listener));
+    const version = route()?.port.version ?? 0;
+    const task = remoteAddress && (await this.#connectToBackend(remoteAddress, route));
     if (!task || caller.destroyed || !remotePort || !localAddress || !localPort) {
       if (task) task.destroy();
       caller.resetAndDestroy();
@@ -150,18 +162,22 @@ export class ProxyProtocolMesh {
     }
     const client = { address: withoutZone(remoteAddress), port: remotePort };
     const server = { address: withoutZone(localAddress), port: localPort };
-    const { version } = listener.port;
     if (version !== 0) task.write(proxyHeader({ version, client, server }));
     relay(caller, task, this.#sockets);
   }
 
   /** Returns undefined if no backend accepts the connection. */
-  async #connectToBackend(client: string, listener: PortListener): Promise<Socket | undefined> {
+  async #connectToBackend(
+    client: string,
+    route: () => Route | undefined,
+  ): Promise<Socket | undefined> {
     const tried = new Set<string>();
     while (tried.size < MAX_TRIES) {
-      const { backends, affinitySeconds, target } = listener.port;
+      const { port, picker } = route() ?? {};
+      if (!port || !picker) break;
+      const { backends, affinitySeconds, target } = port;
       const candidates = backends.filter((each) => !tried.has(each));
-      const backend = listener.picker.pick(client, candidates, affinitySeconds);
+      const backend = picker.pick(client, candidates, affinitySeconds);
       if (backend === undefined) return undefined;
       tried.add(backend);
       const socket = await tryConnect(backend, target, this.#clock, this.#sockets);
@@ -169,7 +185,7 @@ export class ProxyProtocolMesh {
         this.#backends.set(socket, backend);
         return socket;
       }
-      listener.picker.forget(client);
+      picker.forget(client);
     }
     return undefined;
   }

@@ -154,37 +154,81 @@ export function meshServicesScript(
   before: readonly MeshService[],
   after: readonly MeshService[],
 ): readonly string[] {
-  return chainsScript(table, before.flatMap(chainsOf), after.flatMap(chainsOf));
+  return chainsScript(table, chainsOf(before), chainsOf(after));
 }
 
-function chainsOf(service: MeshService): readonly BalancedChain[] {
-  const { backends, affinitySeconds, keepsClient, proxyProtocol, directBackends = [] } = service;
-  if (backends.length === 0) return [];
-  // nftables cannot add a PROXY header, so the userspace proxy handles those ports.
-  const known = service.ports
-    .map((port) => makeOverlayPort(port))
-    .filter(
-      ({ protocol }) =>
-        PROTOCOLS.includes(protocol) && !(protocol === "tcp" && proxyProtocol !== 0),
-    );
+/** Returns the other services that publish a port of the changed ones. An update must include them. */
+export function portSharers(
+  all: readonly MeshService[],
+  changed: readonly MeshService[],
+): readonly MeshService[] {
+  const ids = new Set(changed.map(({ serviceId }) => serviceId));
+  const names = new Set(changed.flatMap(({ ports }) => ports.map(chainName)));
+  return all.flatMap((service) => {
+    const ports = service.ports.filter((port) => names.has(chainName(port)));
+    return ids.has(service.serviceId) || ports.length === 0 ? [] : { ...service, ports };
+  });
+}
+
+function chainName({ protocol, published }: OverlayPort): string {
+  return `port_${protocol}_${published}`;
+}
+
+interface PortUse {
+  readonly service: MeshService;
+  readonly port: OverlayPort;
+}
+
+function chainsOf(services: readonly MeshService[]): readonly BalancedChain[] {
+  const byPort = new Map<string, [PortUse, ...PortUse[]]>();
+  for (const service of services.filter(({ backends }) => backends.length > 0)) {
+    for (const port of service.ports.map((each) => makeOverlayPort(each))) {
+      // nftables cannot add a PROXY header, so the userspace proxy handles those ports.
+      const isProxied = port.protocol === "tcp" && service.proxyProtocol !== 0;
+      if (isProxied || !PROTOCOLS.includes(port.protocol)) continue;
+      byPort.set(chainName(port), [{ service, port }, ...(byPort.get(chainName(port)) ?? [])]);
+    }
+  }
+  return [...byPort.values()].flatMap(portChains);
+}
+
+/** If services share the port on different addresses, its chain tries the chain of each. */
+function portChains(uses: readonly [PortUse, ...PortUse[]]): readonly BalancedChain[] {
+  const [{ port }] = uses;
+  const { protocol, published } = port;
+  const [name, key] = [chainName(port), String(published)];
+  const sets = uses.every(({ service }) => service.keepsClient) ? ["mesh", "kept"] : ["mesh"];
+  const elements = [
+    { set: "ports", key: `${protocol} . ${key}`, leads: true },
+    ...sets.map((set) => ({ set: `${set}_${protocol}`, key, leads: false })),
+  ];
+  const addresses = uses.flatMap((use) => use.port.addresses).sort();
+  const zone = protocol === "udp" ? [zoneChainOf({ ...port, addresses })] : [];
+  if (uses.length === 1) return [serviceChain(name, elements, uses[0]), ...zone];
+  const chains = uses.map((use) => serviceChain(`${name}_${use.service.serviceId}`, [], use));
+  const firstRules = chains.map((chain) => `jump ${chain.name}`).sort();
+  return [...chains, { name, elements, firstRules, backends: [], affinitySeconds: 0 }, ...zone];
+}
+
+function serviceChain(
+  name: string,
+  elements: BalancedChain["elements"],
+  { service, port }: PortUse,
+): BalancedChain {
+  const { backends, affinitySeconds, directBackends = [] } = service;
   const direct = directBackends.map((key) => ({
     set: isIpv6(key) ? "direct6" : "direct4",
     key,
     leads: false,
   }));
-  const balanced = known.map(({ protocol, published, target, addresses }) => {
-    const key = String(published);
-    const sets = keepsClient ? ["mesh", "kept"] : ["mesh"];
-    const elements = [
-      { set: "ports", key: `${protocol} . ${key}`, leads: true },
-      ...sets.map((set) => ({ set: `${set}_${protocol}`, key, leads: false })),
-      ...direct,
-    ];
-    const name = `port_${protocol}_${published}`;
-    const chain = { name, elements, backends, affinitySeconds, target: { protocol, port: target } };
-    return { ...chain, firstRules: destinationRules(addresses, published) };
-  });
-  return [...balanced, ...known.filter(({ protocol }) => protocol === "udp").map(zoneChainOf)];
+  return {
+    name,
+    elements: [...elements, ...direct],
+    backends,
+    affinitySeconds,
+    target: { protocol: port.protocol, port: port.target },
+    firstRules: destinationRules(port.addresses, port.published),
+  };
 }
 
 /** Leaves packets alone unless they are addressed to one of the subnets, if there are any. */

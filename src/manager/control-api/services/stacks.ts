@@ -123,7 +123,7 @@ function fieldOf(
   message: string,
 ): string {
   const checks: Readonly<Record<string, () => void>> = {
-    ports: () => checkPorts(tx, current?.id ?? "", spec.endpoint),
+    ports: () => checkPorts(tx, current?.id ?? "", spec.endpoint, spec.annotations),
     addresses: () => checkFeatures(tx, spec, current?.spec),
     mode: () => checkImmutableFields(current ?? makeService(), spec),
     replicas: () => checkTaskCount(tx, spec, current?.spec),

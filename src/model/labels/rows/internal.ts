@@ -155,6 +155,11 @@ export const INTERNAL_LABELS = {
     "engine",
     "`true` if the node runs the jobs of `compose run` and, as a manager, removes them",
   ),
+  sharedPorts: internalLabel(
+    "io.skein.ports.shared",
+    "engine",
+    "`true` if the node serves one port for several services, on different addresses",
+  ),
   earlyPulls: internalLabel(
     "io.skein.pulls.early",
     "engine",

@@ -58,6 +58,20 @@ export function isAllAddresses(subnets: readonly string[]): boolean {
   return subnets.includes(ALL_IPV4) && subnets.includes(ALL_IPV6);
 }
 
+/** Undefined stands for all addresses. */
+export function areDisjoint(
+  left: readonly string[] | undefined,
+  right: readonly string[] | undefined,
+): boolean {
+  if (!left || !right) return false;
+  const covers = (outer: IpSubnet, { address }: IpSubnet): boolean =>
+    isIpv4(outer.address) === isIpv4(address) && containsIp(outer, address);
+  const others = subnetsOf(...right);
+  return !subnetsOf(...left).some((one) =>
+    others.some((other) => covers(one, other) || covers(other, one)),
+  );
+}
+
 /** Omits the prefix length of a single address. */
 export function subnetText(subnet: string): string {
   return subnet.replace(subnet.includes(":") ? /\/128$/ : /\/32$/, "");

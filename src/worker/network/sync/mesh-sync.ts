@@ -1,7 +1,12 @@
 import { messageOf } from "../../../base/errors.ts";
 import type { Log } from "../../../system/log.ts";
 import type { MeshService } from "../../overlay/balancers.ts";
-import { meshScript, meshServicesScript, meshTable } from "../../overlay/mesh-rules.ts";
+import {
+  meshScript,
+  meshServicesScript,
+  meshTable,
+  portSharers,
+} from "../../overlay/mesh-rules.ts";
 import type { NetworkPlan } from "../../overlay/network-plan.ts";
 import type { OverlayPlan, PlanChange } from "../../overlay/overlay-plan.ts";
 import type { Kernel } from "../kernel/kernel.ts";
@@ -47,7 +52,8 @@ export class MeshSync {
     try {
       const wasApplied = this.#isApplied;
       this.#isApplied = false;
-      if (!wasApplied || !(await this.#change(changes, signal))) await this.#rebuild(plan, signal);
+      if (!wasApplied || !(await this.#change(plan, changes, signal)))
+        await this.#rebuild(plan, signal);
       this.#isApplied = true;
       this.#failure = undefined;
     } catch (error) {
@@ -77,10 +83,15 @@ export class MeshSync {
   }
 
   /** Updates the table incrementally. Returns false if it must be rebuilt. */
-  async #change(changes: PlanChange["mesh"], signal: AbortSignal): Promise<boolean> {
+  async #change(
+    plan: MeshPlan,
+    changes: PlanChange["mesh"],
+    signal: AbortSignal,
+  ): Promise<boolean> {
     const before = present(changes.map((each) => each.before));
     const after = present(changes.map((each) => each.after));
-    const script = meshServicesScript(this.#table, before, after);
+    const sharers = portSharers(plan.meshServices(), [...before, ...after]);
+    const script = meshServicesScript(this.#table, [...before, ...sharers], [...after, ...sharers]);
     if (script.length === 0) return true;
     try {
       await this.#kernel.runRules("host", script, signal);

@@ -29,7 +29,7 @@ export interface BalancedChain {
 /**
  * Returns an nft script that atomically changes the chains from `before` to `after`. Elements are
  * deleted first and added last, so that they never refer to a missing chain and can move between
- * chains.
+ * chains. A chain must follow the chains that it jumps to.
  */
 export function chainsScript(
   table: string,
@@ -40,7 +40,7 @@ export function chainsScript(
   const now = new Map(after.map((chain) => [chain.name, chain]));
   const oldElements = elementLines(old);
   const newElements = elementLines(now);
-  const names = [...new Set([...old.keys(), ...now.keys()])];
+  const names = [...new Set([...now.keys(), ...[...old.keys()].reverse()])];
   return [
     ...[...oldElements]
       .filter(([line]) => !newElements.has(line))
