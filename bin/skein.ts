@@ -12,6 +12,8 @@ import { realClock } from "../src/system/real/clock.ts";
 
 // Many requests and streams share one abort signal, which would trigger Node's leak warning.
 setMaxListeners(0);
+// Users cannot act on Node's other warnings, such as a dependency's use of a deprecated API.
+process.removeAllListeners("warning");
 
 const interrupt = new AbortController();
 process.once("SIGINT", () => interrupt.abort());
@@ -66,6 +68,7 @@ const environment: CliEnvironment = {
   stderr: textOutput(process.stderr),
   env: process.env,
   clock: realClock,
+  isWindows: process.platform === "win32",
   folder: process.cwd(),
   interrupt: interrupt.signal,
   readTextFile: async (path) => decodeText(await readFile(path), path),

@@ -28,6 +28,8 @@ export interface CliEnvironment {
   readonly stderr: TextOutput;
   readonly env: Readonly<Record<string, string | undefined>>;
   readonly clock: Clock;
+  /** False inside WSL. */
+  readonly isWindows?: boolean;
   /** Working directory. */
   readonly folder: string;
   /** Aborted when the user interrupts the command. */

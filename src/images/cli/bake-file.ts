@@ -74,6 +74,8 @@ function bakeTarget(
   const args = [...(build.args ?? [])].filter(([, value]) => value !== null);
   const contexts = [...(build.additional_contexts ?? [])];
   const entitlements = entitlementsOf(build);
+  // Bake does not read the variable.
+  const chosen = platform ?? project.lookup("DOCKER_DEFAULT_PLATFORM") ?? "";
   return {
     context: contextOf(build.context ?? "."),
     dockerfile: build.dockerfile,
@@ -86,7 +88,7 @@ function bakeTarget(
     ssh: [...(build.ssh ?? [])].map(([id, path]) =>
       path === "" ? id : `${id}=${resolve(project.folder, path)}`,
     ),
-    platforms: build.platforms ?? (platform === undefined ? undefined : [platform]),
+    platforms: build.platforms ?? (chosen === "" ? undefined : [chosen]),
     "cache-from": build.cache_from,
     "cache-to": build.cache_to,
     "no-cache": build.no_cache,

@@ -7,11 +7,14 @@ import { extract } from "tar-stream";
 import { OperationalError, messageOf } from "../../base/errors.ts";
 import { isRecord } from "../../base/object/is-record.ts";
 import type { ImageBlob } from "../../model/generated/types.ts";
-import { OCI_MANIFEST, readDocument } from "./manifest.ts";
+import { OCI_MANIFEST, readDocument, OCI_INDEX, parseManifest, parsePlatform } from "./manifest.ts";
 import type { Upload } from "./upload.ts";
+import { objectIn } from "../../base/json.ts";
 
 /** An image has at most 127 layers, with four entries each. */
 const MAX_ENTRIES = 4096;
+/** Includes indexes and attestations. Each is parsed in memory. */
+const MAX_MANIFESTS = 64;
 const MAX_PATH_CHARS = 255;
 /** Files of the format before Docker 25 that no manifest refers to. */
 const LEGACY_FILE = /(^|\/)(json|VERSION|repositories)$/;
@@ -39,6 +42,12 @@ export async function receiveArchive(
   const [image, ...others] = Array.isArray(index) ? (index as unknown[]) : [];
   if (!isRecord(image) || !Array.isArray(image["Layers"] ?? []) || others.length > 0)
     throw malformed("manifest.json must describe one image");
+  const manifests = await platformManifests(upload, files);
+  if (manifests.length > 1) {
+    const root = { schemaVersion: 2, mediaType: OCI_INDEX, manifests };
+    await upload.addManifest(Buffer.from(JSON.stringify(root)), true);
+    return;
+  }
   const fileAt = (path: unknown): Descriptor => {
     const file = typeof path === "string" ? files.get(links.get(path) ?? path) : undefined;
     if (!file) throw malformed("manifest.json names a file that is missing");
@@ -51,6 +60,29 @@ export async function receiveArchive(
     layers: ((image["Layers"] ?? []) as unknown[]).map(fileAt),
   };
   await upload.addManifest(Buffer.from(JSON.stringify(manifest)), true);
+}
+
+/**
+ * Returns a descriptor for each platform that the archive contains completely. With the containerd
+ * store, manifest.json has only the client's platform, and index.json also has those that were not pulled.
+ */
+async function platformManifests(upload: Upload, files: Archive["files"]): Promise<object[]> {
+  const blobs = new Map([...files.values()].map((file) => [file.digest, file]));
+  const found: object[] = [];
+  const queue = new Set([files.get("index.json")]);
+  for (const file of queue) {
+    if (!file) continue;
+    if (queue.size > MAX_MANIFESTS) throw malformed(`it has more than ${MAX_MANIFESTS} manifests`);
+    const { mediaType, config, layers, manifests } = parseManifest(
+      await upload.readText(file.digest),
+    );
+    for (const { digest } of manifests) queue.add(blobs.get(digest));
+    if (!config || ![config, ...layers].every(({ digest }) => blobs.has(digest))) continue;
+    const text = await upload.readText(config.digest);
+    const [platform, variant] = [parsePlatform(text), objectIn(text)?.["variant"]];
+    if (platform) found.push({ ...file, mediaType, platform: { ...platform, variant } });
+  }
+  return found;
 }
 
 async function readArchive(upload: Upload, chunks: AsyncIterable<Uint8Array>): Promise<Archive> {

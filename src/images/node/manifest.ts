@@ -8,7 +8,7 @@ import { isDigest } from "../model/reference.ts";
 export const MAX_DOCUMENT_BYTES = 4 << 20;
 
 export const OCI_MANIFEST = "application/vnd.oci.image.manifest.v1+json";
-const OCI_INDEX = "application/vnd.oci.image.index.v1+json";
+export const OCI_INDEX = "application/vnd.oci.image.index.v1+json";
 /** Printable and short, because the catalog stores it and terminals show it. */
 const WORD = /^[\w.+/-]{1,100}$/;
 

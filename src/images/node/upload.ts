@@ -62,7 +62,7 @@ export class Upload {
     };
     const textOf = async (each: string): Promise<string> => {
       await add(each);
-      return (await readDocument(this.#files.read(each, 0))).toString();
+      return this.readText(each);
     };
     const manifestDigests = new Set([digest]);
     for (const each of manifestDigests) {
@@ -73,6 +73,11 @@ export class Upload {
       if (platform) platforms.set(`${platform.os}/${platform.architecture}`, platform);
     }
     return { digest, blobs: [...blobs.values()], platforms: [...platforms.values()] };
+  }
+
+  /** Reads a manifest or configuration. */
+  async readText(digest: string): Promise<string> {
+    return (await readDocument(this.#files.read(digest, 0))).toString();
   }
 
   /** Deletes incomplete blobs, and lets the others be deleted unless the catalog names them. */

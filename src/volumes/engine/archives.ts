@@ -11,10 +11,11 @@ import { runToEnd, startPiped, type ProgramEnd, type RunningProgram } from "./pr
 export const SINGLE_FILE = "skein-single-file";
 
 const RECORD_BYTES = 256 << 10;
-const COMMON = ["--numeric-owner", "--xattrs", "--xattrs-include=*", "--file=-"];
+const COMMON = ["--numeric-owner", "--xattrs", "--file=-"];
 const CREATE = [
   ...COMMON,
   "--create",
+  "--xattrs-include=*",
   "--format=posix",
   "--sparse",
   `--record-size=${RECORD_BYTES}`,
@@ -24,6 +25,8 @@ const CREATE = [
 const EXTRACT = [
   ...COMMON,
   "--extract",
+  // The tar of macOS stores attributes such as com.apple.provenance. Linux has only these namespaces.
+  ...["user", "trusted", "security", "system", "btrfs"].map((each) => `--xattrs-include=${each}.*`),
   "--same-permissions",
   "--same-owner",
   "--delay-directory-restore",
