@@ -277,6 +277,7 @@ export const SHELL = {
     "system",
     "rpc/engine-api",
     "api/json",
+    "manager/allocator",
     "manager/validation",
     "worker/diagnosis",
     "worker/doctor",

@@ -1,3 +1,4 @@
+import { createHash } from "node:crypto";
 import { Readable } from "node:stream";
 import { buffer } from "node:stream/consumers";
 import { gzipSync } from "node:zlib";
@@ -56,4 +57,34 @@ test("image archive: a malformed, truncated or interrupted one is refused", asyn
   }
   for (const chunks of [...bodies.map((each) => Readable.from([each])), interrupted()])
     await t.throwsAsync(receive(t, chunks), { code: "invalidArgument" });
+});
+
+test("image archive: every platform whose blobs it contains is stored", async (t) => {
+  const archive = pack();
+  const blob = (value: unknown, isSaved = true): { digest: string; size: number } => {
+    const text = JSON.stringify(value);
+    const digest = `sha256:${createHash("sha256").update(text).digest("hex")}`;
+    if (isSaved) archive.entry({ name: `blobs/${digest.replace(":", "/")}` }, text);
+    return { digest, size: text.length };
+  };
+  const image = (platform: object, hasLayer = true): object =>
+    blob({ schemaVersion: 2, config: blob(platform), layers: [blob([platform], hasLayer)] });
+  const platforms = [
+    { os: "linux", architecture: "amd64" },
+    { os: "linux", architecture: "arm", variant: "v7" },
+  ];
+  const manifests = [
+    blob("not pulled", false),
+    image({ os: "linux", architecture: "s390x" }, false),
+    image({ os: "unknown", architecture: "unknown" }),
+    ...platforms.map((each) => image(each)),
+  ];
+  const index = { schemaVersion: 2, manifests: [blob({ schemaVersion: 2, manifests })] };
+  archive.entry({ name: "index.json" }, JSON.stringify(index));
+  archive.entry({ name: "manifest.json" }, JSON.stringify([IMAGE]));
+  archive.finalize();
+
+  t.like(await receive(t, archive as AsyncIterable<Buffer>), {
+    manifests: platforms.map((platform) => ({ platform })),
+  });
 });

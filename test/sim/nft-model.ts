@@ -63,7 +63,8 @@ export class NftModel {
         table.chains.set(object, []);
         return;
       case "delete chain":
-        if (isReferenced(table, `goto ${object}`)) fail(line, "busy");
+        if (["goto", "jump"].some((verb) => isReferenced(table, `${verb} ${object}`)))
+          fail(line, "busy");
         if (!table.chains.delete(object)) fail(line, "no such chain");
         return;
       case "add ct-timeout":

@@ -4,11 +4,10 @@ import { defineCommand } from "../../cli/command.ts";
 import { isRelativePath, mapPaths } from "../core/paths.ts";
 import { printedProject } from "../core/printed-project.ts";
 import { choiceFlag, switchFlag } from "../../cli/flags/flag.ts";
-import { validateStack } from "./stack/validate-stack.ts";
-import { throwErrors } from "./stack/check-stack.ts";
 import { expandHome } from "./files/stack-data.ts";
 import { readProject } from "./files/read-project.ts";
 import { PROJECT_FLAGS } from "./project-flags.ts";
+import { checkProject } from "./files/check-project.ts";
 
 export const config = defineCommand({
   name: "config",
@@ -16,8 +15,8 @@ export const config = defineCommand({
   summary: "Check the project and print it as one file",
   details:
     "Reads the project as docker compose does, and prints it in the long syntax, with variables, " +
-    "env_file, include and extends resolved. Exits with 1 if the files are invalid, or if they " +
-    "use a key that cannot work on a cluster. Needs no daemon.",
+    "env_file, include and extends resolved. Exits with 1 if the files are invalid, or if up " +
+    "would refuse them on any cluster. Needs no daemon.",
   examples: [
     ["skein compose config", "Print the project in this directory"],
     ["skein compose config -q", "Only check the files"],
@@ -33,10 +32,8 @@ export const config = defineCommand({
   },
   run: async (context, flags) => {
     const project = await readProject(context, flags);
-    const { name, model, merged, folder, typedValues = new Map() } = project;
-    throwErrors(
-      validateStack(name, project, { secrets: [], configs: [], environments: new Map() }),
-    );
+    const { model, merged, folder, typedValues = new Map() } = project;
+    await checkProject(context, project);
     if (flags.quiet === true) return;
     if (flags.services === true || flags.images === true) {
       for (const [key, { image = "" }] of model.services) {

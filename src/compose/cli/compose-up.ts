@@ -4,6 +4,7 @@ import { readProject } from "./files/read-project.ts";
 import { upProject, withServices } from "./up/up-project.ts";
 import { PROJECT_FLAGS, ROLLOUT_FLAGS, timeoutOf } from "./project-flags.ts";
 import { parseReplicas, withScales } from "../core/up/scale.ts";
+import { refuseWindows } from "./up/laptop-hints.ts";
 
 const ACCEPTED = { heading: "Accepted for docker compose's command lines, and always in effect" };
 
@@ -72,6 +73,7 @@ export const up = defineCommand({
       removeOrphans = false,
       withRegistryAuth = false,
     } = flags;
+    refuseWindows(context); // Before its paths cause other errors.
     const project = await readProject(context, flags, services);
     const scaled = orRefuse(withScales(project.model.services, flags.scale ?? []));
     await upProject(context, withServices(project, scaled), {

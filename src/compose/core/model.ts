@@ -9,6 +9,8 @@ import type { ComposeService } from "./fields/read-service.ts";
 
 /** Validated contents of a stack's Compose files. */
 export interface ComposeModel {
+  /** Absent for the files of `stack deploy`. */
+  readonly isProject?: true;
   readonly services: ReadonlyMap<string, ComposeService>;
   readonly networks: ReadonlyMap<string, ComposeNetwork>;
   readonly volumes: ReadonlyMap<string, ComposeVolume>;

@@ -17,7 +17,11 @@ import type { ReadTx } from "../store/store.ts";
 import { invalid, precondition } from "./refuse.ts";
 
 /** Checks new and changed routes. `stored` is the spec before an update. */
-export function checkRoutes(tx: ReadTx, spec: ServiceSpec, stored?: ServiceSpec): void {
+export function checkRoutes(
+  tx: { readonly services: Pick<ReadTx["services"], "all"> },
+  spec: ServiceSpec,
+  stored?: ServiceSpec,
+): void {
   const routes = routesOf(spec);
   if (routes.length === 0 || deepEqual(routes, routesOf(stored))) return;
   const owners = new Map<string, string>();

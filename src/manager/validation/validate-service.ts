@@ -166,7 +166,10 @@ function validateEndpoint(endpoint: EndpointSpec | undefined): void {
  * Source: swarmkit manager/controlapi checkPortConflicts, but inside the transaction.
  */
 export function checkPorts(
-  tx: ReadTx,
+  tx: {
+    readonly services: Pick<ReadTx["services"], "publishing">;
+    readonly nodes: Pick<ReadTx["nodes"], "all">;
+  },
   serviceId: string,
   endpoint: EndpointSpec | undefined,
   annotations?: Annotations,
@@ -215,7 +218,7 @@ const SHARED_PORTS: Gate = {
 type PortClaim = readonly [Annotations, PortConfig];
 
 /** As under Compose, services of projects can publish one port on different host addresses. */
-export function canSharePort(one: PortClaim, other: PortClaim): boolean {
+function canSharePort(one: PortClaim, other: PortClaim): boolean {
   const subnetsOf = ([annotations, port]: PortClaim): readonly string[] | undefined =>
     isOfProject(annotations) ? hostSubnetsOf(annotations.labels, requestedPort(port)) : undefined;
   return areDisjoint(subnetsOf(one), subnetsOf(other));

@@ -12,7 +12,7 @@ import { invalid } from "./refuse.ts";
  * accepted by an older version can still be updated and scaled down.
  */
 export function checkTaskCount(
-  tx: ReadTx,
+  tx: { readonly services: Pick<ReadTx["services"], "all"> },
   spec: ServiceSpec,
   previous: ServiceSpec | undefined,
 ): void {

@@ -63,6 +63,10 @@ export function failureIn(error = ""): Failure | undefined {
   return textBefore(error, ";").endsWith(OUT_OF_MEMORY) ? "outOfMemory" : undefined;
 }
 
+export function isMissingImageIn(error: string, image: string): boolean {
+  return error.includes(`No such image: ${image}`);
+}
+
 /** Returns the exit code of an error that names no other cause. */
 export function exitCodeIn(error: string): number | undefined {
   const [, code] = /^task: non-zero exit \((-?\d+)\)(?:$|;)/.exec(error) ?? [];

@@ -18,6 +18,13 @@ export function isEngineSocket(path: string): boolean {
   return path.endsWith("/docker.sock");
 }
 
+export function hasTraefikRoute(labels: Labels = {}): boolean {
+  return (
+    labels["traefik.enable"] !== "false" &&
+    Object.keys(labels).some((key) => key.startsWith("traefik."))
+  );
+}
+
 /** True if failed checks do not end the task before its first success: it may be upgrading or recovering its data. */
 export function awaitsFirstHealth(task: Task): boolean {
   return isProjectServer(task) && hasData(task);
@@ -46,9 +53,7 @@ export function stableHostnameOf(task: Task): string | undefined {
 export function discoveryLabelsOf({ serviceAnnotations, spec, networks }: Task): Labels {
   const [only, ...others] = networks.filter(({ network }) => !network.spec.ingress);
   const isAmbiguous = only !== undefined && others.length === 0 && networks.length > 1;
-  const isRouted = Object.keys(spec.container?.labels ?? {}).some((key) =>
-    key.startsWith("traefik."),
-  );
+  const isRouted = hasTraefikRoute(spec.container?.labels);
   return isOfProject(serviceAnnotations) && isAmbiguous && isRouted
     ? { [TRAEFIK_NETWORK]: only.network.spec.annotations.name }
     : {};

@@ -100,3 +100,12 @@ services:
   t.deepEqual(Object.keys(target), ["my_-api", "my__api2"]);
   t.like(target["my__api2"], { contexts: { api: "target:my_-api" } });
 });
+
+test("build: DOCKER_DEFAULT_PLATFORM applies where the file names no platform", async (t) => {
+  const { target } = await planOf(
+    "services: {a: {build: .}, b: {build: ., platform: linux/arm64}}",
+    { ".env": "DOCKER_DEFAULT_PLATFORM=linux/amd64" },
+  );
+
+  t.like(target, { a: { platforms: ["linux/amd64"] }, b: { platforms: ["linux/arm64"] } });
+});

@@ -161,3 +161,26 @@ test.serial("proxy protocol: reports a port that is already in use", async (t) =
   mesh.close();
   task.server.close();
 });
+
+test.serial(
+  "proxy protocol: services that share a port get the clients of their own address",
+  async (t) => {
+    const mesh = new ProxyProtocolMesh({ clock: realClock, log: silent });
+    t.teardown(() => mesh.close());
+    const [published, hosts] = [await reservePort(), ["127.0.0.1", "127.0.0.2"]];
+    const ports: ProxiedPort[] = [];
+    for (const host of hosts) {
+      const { server, port } = await newTask(host);
+      t.teardown(() => void server.close());
+      ports.push(
+        portOf(published, port, { version: 0, backends: [host], addresses: [`${host}/32`] }),
+      );
+    }
+
+    t.deepEqual(await mesh.open(ports), []);
+    for (const host of hosts) t.is((await ask(host, published, "a")).reply, `${host} received a`);
+
+    await mesh.open(ports.slice(1));
+    t.is(await refusal(published), "ECONNREFUSED");
+  },
+);

@@ -17,6 +17,7 @@ import { readStackData, type StackData } from "../files/stack-data.ts";
 import type { StackFiles } from "../files/stack-files.ts";
 import { listStackObjects } from "./stack-labels.ts";
 import { missingExternalNetworks } from "./stack-networks.ts";
+import { serviceNameOf } from "../../../model/labels/stack-labels.ts";
 
 export interface CheckOptions {
   /** Selects the stack's existing services that the deployment removes first. */
@@ -46,7 +47,7 @@ export async function checkStack(
   options: CheckOptions,
 ): Promise<CheckedStack> {
   const { client } = context;
-  checkNames(stack, files);
+  if (!files.model.isProject) checkNames(stack, files);
   const data = await readStackData(context, stack, files);
   throwErrors(validateStack(stack, files, data));
   const existing = await listStackObjects<Service>(client, "services", stack);
@@ -79,7 +80,9 @@ async function checkFeatures(
   existing: readonly Service[],
 ): Promise<void> {
   for (const [name, service] of model.services) {
-    const stored = existing.find(({ Spec: spec }) => spec.Name === `${stack}_${name}`)?.Spec;
+    const stored = existing.find(
+      ({ Spec: spec }) => spec.Name === serviceNameOf(stack, name),
+    )?.Spec;
     const { labels, ports } = stackPublication(stack, service);
     const TaskTemplate = { ContainerSpec: { Labels: Object.fromEntries(service.labels ?? []) } };
     const spec = { Labels: labels, EndpointSpec: { Ports: ports }, TaskTemplate };

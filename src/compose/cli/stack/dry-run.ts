@@ -15,7 +15,7 @@ import { listStackObjects } from "./stack-labels.ts";
 import { networksToCreate } from "./stack-networks.ts";
 import { driversOf, planVersion } from "./stored-versions.ts";
 import type { StackChanges } from "../../../plans/cli/plan-types.ts";
-import { STACK_LABEL } from "../../../model/labels/stack-labels.ts";
+import { STACK_LABEL, clusterNameOf } from "../../../model/labels/stack-labels.ts";
 
 interface Deployment {
   /** Holds only the external secrets and configs. */
@@ -49,7 +49,8 @@ export async function dryRun(
   /** Compose keys by `kind/name`. */
   const keys = new Map([[`networks/${stack}_default`, "default"]]);
   for (const kind of ["networks", "services"] as const) {
-    for (const [key, each] of model[kind]) keys.set(`${kind}/${scopedName(stack, key, each)}`, key);
+    for (const [key, each] of model[kind])
+      keys.set(`${kind}/${clusterNameOf(scopedName(stack, key, each))}`, key);
   }
   const { created, stackContext } = await plannedObjects(client, context, data);
   for (const kind of ["secrets", "configs"] as const) {

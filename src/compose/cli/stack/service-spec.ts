@@ -10,6 +10,8 @@ import { containerSpec, type StackContext } from "./container-spec.ts";
 import { IMAGE_LABEL, stackLabels } from "./stack-labels.ts";
 import { labelPorts, type LabelledPorts } from "../../../cli/spec/publish-labels.ts";
 import { ExitError } from "../../../cli/exit.ts";
+import { serviceNameOf } from "../../../model/labels/stack-labels.ts";
+import { LABELS } from "../../../model/labels/table.ts";
 
 /** The engine's built-in networks, which do not support service aliases. */
 const PREDEFINED = new Set(["host", "bridge", "none", "default"]);
@@ -26,9 +28,14 @@ export function stackServiceSpec(
 ): ServiceSpec {
   const { deploy, image = "" } = service;
   const { labels, ports } = stackPublication(context.stack, service);
+  const { isProject } = context.model;
   return {
-    Name: `${context.stack}_${name}`,
-    Labels: { ...labels, [IMAGE_LABEL]: image },
+    Name: isProject ? serviceNameOf(context.stack, name) : `${context.stack}_${name}`,
+    Labels: {
+      ...labels,
+      [IMAGE_LABEL]: image,
+      ...(isProject && { [LABELS.composeService.key]: name }),
+    },
     TaskTemplate: taskSpec(name, service, context),
     Mode: serviceMode(deploy),
     ...omitUndefined({

@@ -122,7 +122,11 @@ export function isNetworkApiMissing(error: unknown): boolean {
   return code === "unimplemented" || (code === "notFound" && reasonOf(error) === "unknownRoute");
 }
 
-function networkRequest(stack: string, name: string, network: ComposeNetwork | undefined): object {
+export function networkRequest(
+  stack: string,
+  name: string,
+  network: ComposeNetwork | undefined,
+): object {
   const { driver, driver_opts: options, ipam, labels } = network ?? {};
   const pools = (ipam?.config ?? []).map(({ subnet, gateway, ip_range: range }) =>
     omitUndefined({ Subnet: subnet, Gateway: gateway, IPRange: range }),

@@ -40,18 +40,7 @@ export function validateStack(
       message: error.includes(LABELS.publish.key) ? error : `${error}: ${remedyFor(path)}`,
     });
   };
-  const ids = (keys: Iterable<string>): ReadonlyMap<string, StoredId> =>
-    new Map([...keys].map((key) => [key, { id: key, name: key }]));
-  const context: StackContext = {
-    stack,
-    model,
-    folder,
-    cli: { env: {} },
-    environments: data.environments,
-    secrets: ids(model.secrets.keys()),
-    configs: ids(model.configs.keys()),
-    missingNetworks: new Set(),
-  };
+  const context = offlineContext(stack, { model, folder }, data);
   for (const name of model.services.keys()) {
     const node = valueOf(valueOf(merged, "services"), name);
     const check = (part: Located): string | undefined =>
@@ -68,6 +57,26 @@ export function validateStack(
     }
   }
   return findings;
+}
+
+/** The keys of secrets and configs stand for their ids. */
+export function offlineContext(
+  stack: string,
+  { model, folder }: Pick<StackFiles, "model" | "folder">,
+  data: StackData,
+): StackContext {
+  const ids = (keys: Iterable<string>): ReadonlyMap<string, StoredId> =>
+    new Map([...keys].map((key) => [key, { id: key, name: key }]));
+  return {
+    stack,
+    model,
+    folder,
+    cli: { env: {} },
+    environments: data.environments,
+    secrets: ids(model.secrets.keys()),
+    configs: ids(model.configs.keys()),
+    missingNetworks: new Set(),
+  };
 }
 
 /** Validates a service from which fields may have been removed. */
@@ -145,7 +154,7 @@ function without(node: Located, [key = "", ...rest]: Path): Located {
   return { ...node, entries };
 }
 
-function errorOf(validate: () => void): string | undefined {
+export function errorOf(validate: () => void): string | undefined {
   try {
     validate();
     return undefined;

@@ -30,6 +30,7 @@ import { planStack } from "../../../plans/cli/plan-stack.ts";
 import { projectChanges } from "../../../plans/cli/plan-project.ts";
 import type { HeldProject } from "../../../projects/cli/held-project.ts";
 import { withProject } from "../../../projects/cli/project-lock.ts";
+import { refuseWindows, withLoginHint } from "./laptop-hints.ts";
 
 const NO_RECORD =
   "The managers keep no record of projects, so this deployment has no lock and no history: upgrade them\n";
@@ -58,9 +59,12 @@ export async function upProject(
   written: Project,
   options: UpOptions,
 ): Promise<void> {
+  refuseWindows(context);
   await withProject(context, written.name, { ...options, command: "up" }, (held, locked) =>
     deployProject(locked, held, written, options),
-  );
+  ).catch(async (error: unknown) => {
+    throw options.withRegistryAuth ? error : await withLoginHint(context, written, error);
+  });
 }
 
 async function deployProject(

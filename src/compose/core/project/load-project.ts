@@ -8,7 +8,8 @@ import { checkOrder } from "../up/order.ts";
 import { checkPreStart } from "../up/pre-start-jobs.ts";
 import { translateNetworks } from "./networks.ts";
 import { withAnonymousVolumes } from "./volumes.ts";
-import { checkNameLengths } from "./name-lengths.ts";
+import { withDataNames, withNetworkNames } from "./cluster-names.ts";
+import { withSameNodeVolume } from "./same-node.ts";
 import { projectService, type ProjectModel, type ProjectService } from "./project-service.ts";
 import { translateService } from "./translate.ts";
 import { UNSUPPORTED_KEYS } from "./unsupported-keys.ts";
@@ -50,15 +51,17 @@ export function loadProject(merged: LocatedMap, options: ProjectOptions): Loaded
   const model: ProjectModel = {
     ...written,
     services,
-    networks: translateNetworks(project, written, report),
+    networks: withNetworkNames(translateNetworks(project, written, report)),
+    secrets: withDataNames(written.secrets),
+    configs: withDataNames(written.configs),
+    isProject: true,
     volumes: withAnonymousVolumes({ ...written, services }),
   };
   if (report.errors.length === 0) checkReferences(model, report);
-  checkNameLengths(project, model, report);
   checkOrder(model, report);
   checkPreStart(model, report);
   return {
-    model,
+    model: withSameNodeVolume(project, model),
     readService: (name, node) => {
       const service = projectService(node, { path: "", report: new Report() });
       return service && translate(name, service, new Report());
