@@ -3,7 +3,7 @@ import type { Mount } from "../../../cli/engine-api/container.ts";
 import type { Service } from "../../../cli/engine-api/service.ts";
 import type { Task, TaskSpec } from "../../../cli/engine-api/task.ts";
 import { isScheduled } from "../../../cli/progress/assess.ts";
-import { STACK_LABEL } from "../../../model/labels/stack-labels.ts";
+import { STACK_LABEL, serviceNameOf } from "../../../model/labels/stack-labels.ts";
 import { isInside } from "../../../model/task/directories.ts";
 import { SYSTEM_PATH } from "../../core/up/staying-paths.ts";
 import type { Project } from "../files/read-project.ts";
@@ -61,7 +61,7 @@ export async function checkOtherStacks(
     const { volumes = [], container_name: name } = model.services.get(key) ?? {};
     if (name === undefined || volumes.length === 0) continue;
     all ??= await cli.client.get<readonly Service[]>("/services");
-    if (all.some(({ Spec: spec }) => spec.Name === `${stack}_${key}`)) continue;
+    if (all.some(({ Spec: spec }) => spec.Name === serviceNameOf(stack, key))) continue;
     const written = volumes.flatMap((use) =>
       writtenBy(mountOf(use, { stack, model, folder, cli })),
     );

@@ -13,8 +13,9 @@ import { listStackObjects } from "../stack/stack-labels.ts";
 export async function keepSpreadTraefik(
   { client, stderr }: CommandContext,
   project: Project,
-  recreatesAll: boolean,
+  options: { readonly forceRecreate: boolean; readonly services: readonly string[] },
 ): Promise<Project> {
+  const recreatesAll = options.forceRecreate && options.services.length === 0;
   if (recreatesAll || !project.model.volumes.has(SAME_NODE_KEY)) return project;
   const existing = await listStackObjects<Service>(client, "services", project.name);
   const containers = existing.flatMap(({ Spec }) => Spec.TaskTemplate.ContainerSpec ?? []);

@@ -31,6 +31,7 @@ import { projectChanges } from "../../../plans/cli/plan-project.ts";
 import type { HeldProject } from "../../../projects/cli/held-project.ts";
 import { withProject } from "../../../projects/cli/project-lock.ts";
 import { refuseWindows, withLoginHint } from "./laptop-hints.ts";
+import { keepSpreadTraefik } from "./spread-traefik.ts";
 
 const NO_RECORD =
   "The managers keep no record of projects, so this deployment has no lock and no history: upgrade them\n";
@@ -82,9 +83,10 @@ async function deployProject(
   await checkExisting(context.client, written, selected);
 
   // These steps see all services, so that a spec does not depend on which of them are selected.
+  const joined = await keepSpreadTraefik(context, written, options);
   const paths = await planPaths(
     context,
-    await withSeccompProfiles(context, written),
+    await withSeccompProfiles(context, joined),
     held.record?.paths,
   );
   await checkOrphans(context, paths.project, selected, options.removeOrphans);
