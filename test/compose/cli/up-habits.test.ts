@@ -5,6 +5,8 @@ import { SAME_NODE_PATH } from "../../../src/compose/core/project/same-node.ts";
 import { LABELS } from "../../../src/model/labels/table.ts";
 import { inProcessCli, skein, type RunOptions } from "../../cli/run-in-process.ts";
 import { SwarmFixture } from "./swarm-fixture.ts";
+import { FEATURES, RELEASE_FEATURES, featureLabels } from "../../../src/model/node/features.ts";
+import { makeEngineDescription, makeNodeDescription } from "../../../src/model/generated/types.ts";
 
 /** The fixture runs no tasks. */
 const IDLE = 'image: "localhost:1/a", deploy: {replicas: 0, update_config: {monitor: 1ms}}';
@@ -24,6 +26,17 @@ async function must(swarm: SwarmFixture, text: string, ...args: string[]): Promi
   return stderr;
 }
 
+async function announce({ scene }: SwarmFixture, features = RELEASE_FEATURES): Promise<void> {
+  const labels = { [LABELS.version.key]: "0.1.0", ...featureLabels(features) };
+  const description = makeNodeDescription({
+    hostname: "m1",
+    engine: makeEngineDescription({ labels }),
+  });
+  await scene.node.write((tx) => {
+    tx.update("node", { ...tx.nodes.all()[0]!, description });
+  });
+}
+
 async function specs(swarm: SwarmFixture): Promise<readonly Service["Spec"][]> {
   return ((await swarm.scene.get("/services")).json() as Service[]).map(({ Spec }) => Spec);
 }
@@ -35,7 +48,7 @@ test("compose up: names with dots and long names deploy, stay unchanged, and are
   const text = `services: {${keys.map((key) => `${key}: ${service}`).join()}}
 networks: {shop.lan: , ${LONG}: }
 configs: {${LONG}: {content: a}}`;
-  await must(swarm, text, "compose", "config");
+  await must(swarm, text, "compose", "config", "-p", LONG);
   await must(swarm, text, "up");
   const before = await specs(swarm);
   const aliases = before.flatMap(({ TaskTemplate }) => TaskTemplate.Networks?.[0]?.Aliases);
@@ -69,6 +82,14 @@ test("compose up: a service of an earlier release is not updated for its missing
 test("compose up: only projects share a port, and only while the addresses do not overlap", async (t) => {
   await using swarm = await SwarmFixture.open();
   const text = twoPorts("127.0.0.1:", "127.0.0.2:");
+  await announce(
+    swarm,
+    RELEASE_FEATURES.filter((each) => each !== FEATURES.sharedPorts),
+  );
+  await t.throwsAsync(must(swarm, text, "up"), {
+    message: /several services: not supported by manager m1/,
+  });
+  await announce(swarm);
   t.regex((await swarm.deploy(text)).stderr, /already in use/);
   await must(swarm, text, "compose", "config");
   await must(swarm, text, "up");
@@ -105,6 +126,7 @@ test("compose up: Traefik shares a volume with its services, unless that restart
 
 test("compose config: it refuses what up refuses on every cluster", async (t) => {
   await using swarm = await SwarmFixture.open();
+  await announce(swarm);
   const pool = "{ipam: {config: [{subnet: 10.9.0.0/24}]}}";
   const routed = `{${IDLE}, x-skein: {route: "a.test:80"}}`;
   const refused: readonly (readonly [string, RegExp])[] = [

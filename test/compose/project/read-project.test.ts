@@ -96,10 +96,6 @@ const MISTAKES: Readonly<Record<string, readonly [Sample, RegExp]>> = {
   "a name that needs a variable": [file(`name: \${N:?}\n${web()}`), /1:7: .*required variable N/],
   "a name without Latin letters": [file(`name: 店\n${web()}`), /from "店": set --project-name/],
   "a service name that begins with _": [file("services: {_b: {image: b}}"), /begin with a letter/],
-  "names that the project's name makes too long": [
-    { ...file(web()), flags: ["-p", "a".repeat(60)] },
-    /services.web: a+_web has 64 characters, 63 .*--project-name\n.*networks.default: a+_default has 68/,
-  ],
   "a list for a file": [file("- web"), /compose.yaml:1:1: is not a Compose file/],
   "an empty file": [file(""), /services: is empty: define/],
   "only disabled services": [file(web("profiles: [a]")), /is empty: enable a profile/],
