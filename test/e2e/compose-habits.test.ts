@@ -46,10 +46,12 @@ function reporter(name: string, address = "0.0.0.0"): string {
 rigTest("up: a service listens on its own name, shares a port, and sees its clients", async (t) => {
   const cluster = await sharedCluster();
   const [h1, h2] = [cluster.daemon(1).host, cluster.daemon(2).host];
+  // httpd accepts only a numeric address.
+  const ownAddress = "$$(nslookup -type=a own.test | sed -n 's/^Address: //p')";
   const folder = await project(
     "net",
     `
-  own.name: { ${on("h2")}, ${reporter("own", "own.name")}, networks: [shop.lan] }
+  own.test: { ${on("h2")}, ${reporter("own", ownAddress)}, networks: [shop.lan] }
   a: { ${on("h1")}, ${reporter("a")}, ports: ["127.0.0.1:8080:80", "8081:80"], networks: [shop.lan] }
   b: { ${on("h2")}, ${reporter("b")}, ports: ["127.0.0.2:8080:80"] }
 networks: { shop.lan: { name: a.lan, ipam: { config: [subnet: 10.66.0.0/24] } } }`,
@@ -59,8 +61,8 @@ networks: { shop.lan: { name: a.lan, ipam: { config: [subnet: 10.66.0.0/24] } } 
     return (await h2.attempt(curl)).stdout.trim();
   };
   await folder.run("skein up");
-  await until("own.name responds", async () =>
-    (await inside(1, "net_a", "wget -qO- http://own.name/cgi-bin/a")).startsWith("own "),
+  await until("own.test responds", async () =>
+    (await inside(1, "net_a", "wget -qO- http://own.test/cgi-bin/a")).startsWith("own "),
   );
   t.notRegex(await folder.run("skein compose ps --all"), /failed/i);
 

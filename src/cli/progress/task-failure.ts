@@ -1,6 +1,6 @@
 import { ENDED_STATES, type Task } from "../engine-api/task.ts";
 import { timeOrder } from "../format/ago.ts";
-import { NOT_HEALTHY_YET } from "../../model/status/stored-texts.ts";
+import { isHealthOverdue } from "../../model/status/stored-texts.ts";
 
 /** Only the tasks of a job are meant to exit, so for other tasks exit code 0 is a failure too. */
 export function hasFailed({ Status: { State: state }, JobIteration: job }: Task): boolean {
@@ -44,6 +44,6 @@ export function isBlocked(task: Task): boolean {
   return (
     isCurrent(task) &&
     error !== "" &&
-    (state === "new" || state === "pending" || error === NOT_HEALTHY_YET)
+    (state === "new" || state === "pending" || isHealthOverdue(error))
   );
 }

@@ -79,6 +79,7 @@ export function pullFailureIn(message: string): string | undefined {
   return at < 0 ? undefined : message.slice(at);
 }
 
+export const isHealthOverdue = (error = ""): boolean => error === NOT_HEALTHY_YET;
 export const describesRestart = (cause = ""): boolean => /^task \S+ ended/.test(cause);
 export const wasEvicted = ({ message }: TaskStatus): boolean => message === ENFORCER_MESSAGE;
 export const awaitsAdoption = ({ message }: NodeStatus): boolean => message === AWAITING_ADOPTION;

@@ -26,7 +26,12 @@ import { scalingProblems } from "./balancing-problems.ts";
 import { isScheduledJob } from "../../../model/task/service-mode.ts";
 import { jobProblems } from "./job-problems.ts";
 import { canaryPhaseOf } from "../../orchestrator/update/canary-specs.ts";
-import { failureIn, exitCodeIn, NOT_HEALTHY_YET } from "../../../model/status/stored-texts.ts";
+import {
+  failureIn,
+  exitCodeIn,
+  NOT_HEALTHY_YET,
+  isHealthOverdue,
+} from "../../../model/status/stored-texts.ts";
 
 /** A restart loop is over after twice its period without a failure, within these limits. */
 const MIN_QUIET_MS = 60_000;
@@ -201,7 +206,7 @@ function restart({ id, name }: Pick<BoardService, "id" | "name">): Remedy {
 }
 
 function slowStarts({ tx, projection, nowMs }: Situation, row: BoardService): readonly Problem[] {
-  const isOverdue = (id: string): boolean => tx.tasks.get(id)?.status.err === NOT_HEALTHY_YET;
+  const isOverdue = (id: string): boolean => isHealthOverdue(tx.tasks.get(id)?.status.err);
   const slow = projection
     .suspectsOf(row.id)
     .find(

@@ -11,7 +11,7 @@ import { containerView, type ContainerView, UNHEALTHY } from "./docker-views.ts"
 import { isTemporary, type EngineTask, type RunStatus } from "../engine.ts";
 import type { JsonView } from "../json-view.ts";
 import { awaitsFirstHealth } from "../../../model/task/project-habits.ts";
-import { NOT_HEALTHY_YET } from "../../../model/status/stored-texts.ts";
+import { NOT_HEALTHY_YET, isHealthOverdue } from "../../../model/status/stored-texts.ts";
 
 export interface ContainerWatchDeps {
   readonly http: DockerHttp;
@@ -174,7 +174,7 @@ export class ContainerWatch {
   async awaitHealth(task: Task, signal: AbortSignal): Promise<ContainerView> {
     if (!awaitsFirstHealth(task))
       return this.observe(task, ({ health }) => health !== "starting", signal);
-    const awaited = task.status.err === NOT_HEALTHY_YET ? ["starting", "unhealthy"] : ["starting"];
+    const awaited = isHealthOverdue(task.status.err) ? ["starting", "unhealthy"] : ["starting"];
     const now = await this.observe(task, ({ health }) => !awaited.includes(health), signal, true);
     if (now.phase === "running" && now.health === "unhealthy")
       throw new OperationalError("unavailable", NOT_HEALTHY_YET);
