@@ -149,3 +149,11 @@ test.serial("directories: a label becomes a home once the last manager is upgrad
 
   t.like(await scene.volume("data"), { path: PATH, copies: [{ hostname: "w2", role: "home" }] });
 });
+
+test.serial("directories: --replace does not displace the home of another project", async (t) => {
+  const scene = await deployed();
+  scene.volumesOn("w1").setPath(PATH, "posts");
+  await scene.labelNode("w1", { "skein.path.blog": PATH });
+
+  t.regex(await scene.move("data", "w1", { replace: true }), /on w1 is the home of blog/);
+});

@@ -37,7 +37,9 @@ test.serial("drain: groups move one after the other, and then the node is draine
 
   t.is(
     await scene.drain("w1", {
-      onStep: (step) => void (step === "verifying" && whileCopying.add(hosts(scene))),
+      onStep: (step) => {
+        if (step === "verifying") whileCopying.add(hosts(scene));
+      },
     }),
     "",
   );

@@ -119,3 +119,23 @@ export function strayUserProblem(view: VolumeView, name: string, node: Node): st
     `${user} mounts ${path} on ${displayName(node)} and does not follow it: deploy it again with "skein up", or remove it first`
   );
 }
+
+/** Not even `--replace` lets a copy take the place of another directory's current data. */
+export function occupiedProblem(view: VolumeView, node: Node, name: string): string | undefined {
+  const path = directoryPath(view, name);
+  // An import over the directory's own copy restores what is inside it too.
+  if (
+    path === "" ||
+    (hasCopy(view, node.id, name) === true &&
+      [node.id, ""].includes(view.homes.get(name)?.nodeId ?? ""))
+  )
+    return undefined;
+  const other = view.homes
+    .all()
+    .filter((home) => home.name !== name && home.nodeId === node.id && isInside(home.path, path))
+    .find((home) => hasCopy(view, node.id, home.name) === true);
+  return (
+    other &&
+    `${other.path} on ${displayName(node)} is the home of ${other.name}: choose another node`
+  );
+}

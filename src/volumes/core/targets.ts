@@ -6,7 +6,7 @@ import { FILTERS, isReady } from "../../scheduler/filters.ts";
 import { NodeInfo } from "../../scheduler/node-info.ts";
 import { unreachableProblem } from "./problems.ts";
 import { hasCopy, isExternalOn, supersededIdsOf, type VolumeView } from "./volume-view.ts";
-import { unsupportedProblem } from "./directories.ts";
+import { unsupportedProblem, occupiedProblem } from "./directories.ts";
 import { isMovingVolumes } from "./drain.ts";
 
 export interface TargetRequest {
@@ -58,6 +58,7 @@ function targetProblem(
   return (
     unreachableProblem(view, node) ??
     request.names.map((name) => unsupportedProblem(view, node, name)).find(Boolean) ??
+    request.names.map((name) => occupiedProblem(view, node, name)).find(Boolean) ??
     request.names.map((name) => copyProblem(view, node, name, mayOverwrite)).find(Boolean) ??
     request.tasks.map((task) => claimOrProblem(info, task)).find(Boolean)
   );
