@@ -25,6 +25,8 @@ export interface AgentNetworks {
   accept(change: OverlayChange, signal: AbortSignal): Promise<void>;
   /** Records that the stream has ended, so that no manager reports dead nodes any more. */
   end(): void;
+  /** Undefined until the first version is applied. */
+  readonly applied: AppliedVersion | undefined;
   /** Resolves with the applied version once it differs from `lastReported`. */
   nextApplied(
     lastReported: AppliedVersion | undefined,

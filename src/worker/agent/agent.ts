@@ -30,6 +30,7 @@ import { TaskJournal } from "./tasks/task-journal.ts";
 import { TaskSet } from "./tasks/task-set.ts";
 import { EndpointJournal } from "./standalone/endpoint-journal.ts";
 import { StandaloneNetworks } from "./standalone/standalone-networks.ts";
+import { reportStuckStarts } from "./tasks/stuck-starts.ts";
 
 /**
  * Runs the tasks assigned to this node until `signal` aborts. Containers keep running afterwards.
@@ -83,6 +84,7 @@ export async function runAgent(deps: AgentDeps, signal: AbortSignal): Promise<vo
   await runConcurrently(signal, [
     (inner) => journal.run(inner),
     (inner) => tasks.run(inner),
+    (inner) => reportStuckStarts({ tasks, networks, clock }, inner),
     (inner) => pulls.run(inner),
     async (inner) => orders?.run(inner),
     (inner) => sessions.run(inner),

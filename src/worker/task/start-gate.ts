@@ -41,6 +41,14 @@ export class StartGate {
     return false;
   }
 
+  /** Says why `mayStart` refuses the task, if it does. */
+  obstacleOf(task: Task): string | undefined {
+    if (!this.#hasListed) return "the engine to list its containers";
+    if (this.#unknownCount > 0) return "the containers of unknown tasks to stop";
+    const blocker = this.#order.findBlocker(task);
+    return blocker && `the container of task ${blocker.id} to stop`;
+  }
+
   /** Call it with the local version of a task whenever that changes. */
   onChanged(task: Task): void {
     const hasEnded = isTerminal(task.status.state);

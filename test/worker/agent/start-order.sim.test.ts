@@ -188,3 +188,19 @@ test.serial(
       t.deepEqual(await runningAtStart(departure, next, "{{.Node.Hostname}}-{{.Task.Slot}}"), []);
   },
 );
+
+test.serial(
+  "start order: a task that waits for a deleted task's container reports that",
+  async (t) => {
+    const { scene, worker } = await startCluster();
+    await create(scene, slowTask("old"));
+    await untilState(scene, "old", TaskState.RUNNING);
+
+    await remove(scene, worker, () => create(scene, slowTask("next")));
+    await scene.sim.advance(20_000);
+    t.is(scene.task("next").status.err, "waiting for the container of task old to stop");
+    await untilState(scene, "next", TaskState.RUNNING, 3 * GRACE_MS);
+
+    t.is(scene.task("next").status.err, "");
+  },
+);

@@ -56,3 +56,18 @@ export function explainBlockedStart(view: ClusterView, task: Task): string | und
       : "which writes the same volume or path";
   return `It starts when task ${blocker.id} (${slotName(view, blocker)}), ${reason}, has stopped.`;
 }
+
+/** Names the step of a task whose node reports no obstacle. */
+export function explainSlowStart(view: ClusterView, task: Task): string | undefined {
+  const { state, err, container } = task.status;
+  if (err !== "" || !isWanted(task)) return undefined;
+  const host = nodeName(view, task.nodeId);
+  if (state === TaskState.PREPARING)
+    return `${host} is pulling its image or creating its container.`;
+  if (state !== TaskState.STARTING) return undefined;
+  const id = container?.containerId.slice(0, 12) ?? "CONTAINER";
+  return (
+    "It counts as running once its container has started and passed its health check, if it has one. " +
+    `"docker inspect --format '{{json .State}}' ${id}" on ${host} shows the latest checks.`
+  );
+}

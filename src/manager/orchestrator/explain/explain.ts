@@ -10,7 +10,12 @@ import {
   type Task,
 } from "../../../model/generated/types.ts";
 import { isJob } from "../mode.ts";
-import { explainBlockedStart, explainHold, explainSilence } from "./explain-waits.ts";
+import {
+  explainBlockedStart,
+  explainHold,
+  explainSilence,
+  explainSlowStart,
+} from "./explain-waits.ts";
 import { awaitsNode } from "../moves/down-node.ts";
 import { explainProgress } from "./explain-service.ts";
 import { nodeName, slotName, tasksInSlotOf, type ClusterView } from "./cluster-view.ts";
@@ -138,7 +143,7 @@ function nextStep(
         : startText(view, task, slotTasks, nowMs),
     ];
   if (awaitsNode(task, view.nodes.get(task.nodeId))) return [explainSilence(view, task)];
-  const blocked = explainBlockedStart(view, task);
+  const blocked = explainBlockedStart(view, task) ?? explainSlowStart(view, task);
   if (blocked !== undefined) return [blocked];
   if (isUnassigned(task) && isWanted(task)) {
     return [

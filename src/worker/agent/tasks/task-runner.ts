@@ -101,9 +101,14 @@ export class TaskRunner {
 
   /** Reports why the task cannot start yet, or "" if that is over. Then rechecks like `wake`. */
   explainWait(reason: string): void {
-    if (this.#task?.status.state === TaskState.STARTING && !this.#dropped)
-      this.#recordOutcome({ do: "start" }, { kind: "postponed", error: reason });
+    if (this.#task?.status.state === TaskState.STARTING) this.reportWait(reason);
     this.#wake.set();
+  }
+
+  /** Sets the error of a task that is preparing or starting. Its next state clears it. */
+  reportWait(reason: string): void {
+    if (this.#task && !this.#dropped)
+      this.#recordOutcome(this.#step(this.#task), { kind: "postponed", error: reason });
   }
 
   /**

@@ -95,6 +95,16 @@ export class TaskSet {
     return () => this.#listeners.delete(listener);
   }
 
+  /** Names what keeps the task from its next engine call. A lease reports its own wait. */
+  obstacleOf(task: Task): string | undefined {
+    if (!this.#runnerDeps.isProvided(task)) return "its secrets, configs or registry credentials";
+    return task.status.state === TaskState.STARTING ? this.#gate.obstacleOf(task) : undefined;
+  }
+
+  reportWait(taskId: string, reason: string): void {
+    this.#runners.get(taskId)?.reportWait(reason);
+  }
+
   /** Resumes the tasks in the journal after a restart. */
   adopt(tasks: readonly Task[]): void {
     for (const task of tasks) this.#runner(task.id).assign(task);
