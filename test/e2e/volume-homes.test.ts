@@ -47,6 +47,7 @@ rigTest("volume homes: an unconstrained Postgres only ever starts on its data", 
     "To take them along, repeat the command with --move-volumes.",
   ]);
   await untilPrinted(manager, `explain ${name}`, /is on h2, which is drained/);
+  await worker.host.docker("system", "prune", "--force", "--volumes");
   await manager.must("node", "update", "--availability", "active", "h2");
   await expectAtHome("after a drain");
 

@@ -30,6 +30,7 @@ export class SimVolumes {
   readonly paths = new Map<string, string>();
   readonly #byName = new Map<string, SimVolume>();
   readonly #watchers = new Set<() => void>();
+  #createdCount = 0;
   readonly #running: () => readonly Task[];
 
   constructor(running: () => readonly Task[]) {
@@ -77,7 +78,8 @@ export class SimVolumes {
 
   create(name: string, isPlain = true, data = ""): void {
     if (this.has(name)) return;
-    this.#byName.set(name, { name, isPlain, isSuperseded: false, data });
+    const identity = `disk/${++this.#createdCount}`;
+    this.#byName.set(name, { name, isPlain, isSuperseded: false, data, identity });
     this.#notify();
   }
 
@@ -96,6 +98,11 @@ export class SimVolumes {
 
   remove(name: string): void {
     if (this.#byName.delete(name)) this.#notify();
+  }
+
+  change(name: string, fields: Partial<SimVolume>): void {
+    this.#byName.set(name, { ...this.#existing(name), ...fields });
+    this.#notify();
   }
 
   clear(): void {
@@ -144,6 +151,10 @@ export class SimVolumes {
           for (const name of this.names) if (isStaging(name) && !inUse.has(name)) this.remove(name);
         }),
       mark: (name, isSuperseded, signal) => request(signal, () => this.mark(name, isSuperseded)),
+      guard: (names, signal) =>
+        request(signal, () => {
+          for (const name of this.names) this.change(name, { isGuarded: names.includes(name) });
+        }),
       remove: (name, signal) =>
         request(signal, () => {
           this.#checkUnused(name);

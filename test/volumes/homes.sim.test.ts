@@ -149,6 +149,7 @@ test.serial("volume home: names that differ only in case have their own", async 
 
 test.serial("volume home: no task starts after the volume has vanished", async (t) => {
   const [scene, home] = await withDatabase();
+  const original = scene.volumesOn(home).get("data")!;
   await scene.lose(home);
   scene.cluster.machine(home).engine.wipe();
 
@@ -157,6 +158,7 @@ test.serial("volume home: no task starts after the volume has vanished", async (
   t.deepEqual(scene.hostsWith("data"), []);
 
   await scene.addCopy("data", home);
+  scene.volumesOn(home).change("data", original);
   await scene.cluster.sim.advance(10_000);
   t.is(scene.hostOf("db"), home);
 });

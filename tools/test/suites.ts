@@ -29,6 +29,7 @@ const SLOW = [
   "board/access",
   "projects/commands/",
   "tools/runner",
+  "volumes/advice.sim",
 ];
 /** These inspect other rigs or need every core. */
 const ALONE = ["rig", "network-load", "task-maximum"];
@@ -46,6 +47,7 @@ const BUSY = [
   "logs",
   "restore",
   "tutorial",
+  "recovery",
   "volume-moves",
   "malformed-requests",
   "image-builds",

@@ -24,6 +24,7 @@ import { supervised } from "./supervise.ts";
 import { loadAddresses } from "./watch-addresses.ts";
 import { removeOrphanedRevisions } from "./upkeep/orphaned-revisions.ts";
 import { oneOffJobs } from "./upkeep/one-off-jobs.ts";
+import { returningHosts } from "../../volumes/manager/returning-hosts.ts";
 
 /** Delay before `lead` restarts after a failure. */
 const RESTART_MS = 500;
@@ -93,6 +94,7 @@ export async function runLeader(leaderDeps: LeaderDeps, signal: AbortSignal): Pr
     networkKeys,
     featureUse,
     volumeHomes,
+    returningHosts,
     leaseExpiry,
     imageRetention,
     holds,

@@ -1256,6 +1256,7 @@ export interface VolumeCopy {
   readonly hostname: string;
   readonly role: string;
   readonly size?: VolumeSize | undefined;
+  readonly isGuarded: boolean;
   /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
@@ -1266,6 +1267,7 @@ export function makeVolumeCopy(fields: Partial<VolumeCopy> = {}): VolumeCopy {
     nodeId: "",
     hostname: "",
     role: "",
+    isGuarded: false,
     ...fields,
   };
 }
@@ -1553,6 +1555,7 @@ export interface VolumeFacts {
   readonly bytes: number;
   readonly labels: Readonly<Record<string, string>>;
   readonly otherContainers: readonly string[];
+  readonly identity: string;
   /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
@@ -1564,6 +1567,7 @@ export function makeVolumeFacts(fields: Partial<VolumeFacts> = {}): VolumeFacts 
     bytes: 0,
     labels: NO_ENTRIES,
     otherContainers: NOTHING,
+    identity: "",
     ...fields,
   };
 }
@@ -1598,6 +1602,9 @@ export function makeFeaturesInUse(fields: Partial<FeaturesInUse> = {}): Features
 export interface VolumeInventory {
   readonly names: readonly string[];
   readonly otherNames: readonly string[];
+  readonly identities: Readonly<Record<string, string>>;
+  readonly fullNames: readonly string[];
+  readonly guardedNames: readonly string[];
   readonly isPartial: boolean;
   readonly supersededNames: readonly string[];
   readonly directories: Readonly<Record<string, string>>;
@@ -1611,6 +1618,9 @@ export function makeVolumeInventory(fields: Partial<VolumeInventory> = {}): Volu
   return {
     names: NOTHING,
     otherNames: NOTHING,
+    identities: NO_ENTRIES,
+    fullNames: NOTHING,
+    guardedNames: NOTHING,
     isPartial: false,
     supersededNames: NOTHING,
     directories: NO_ENTRIES,
@@ -1624,6 +1634,7 @@ export interface VolumeHome {
   readonly nodeId: string;
   readonly hostname: string;
   readonly isCreated: boolean;
+  readonly identities: Readonly<Record<string, string>>;
   readonly supersededNodeIds: readonly string[];
   readonly rivalNodeIds: readonly string[];
   readonly writers: readonly VolumeWriter[];
@@ -1641,6 +1652,7 @@ export function makeVolumeHome(fields: Partial<VolumeHome> = {}): VolumeHome {
     nodeId: "",
     hostname: "",
     isCreated: false,
+    identities: NO_ENTRIES,
     supersededNodeIds: NOTHING,
     rivalNodeIds: NOTHING,
     writers: NOTHING,

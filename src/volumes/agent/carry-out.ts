@@ -2,7 +2,9 @@ import { OperationalError } from "../../base/errors.ts";
 import {
   makeImagePull,
   makeVolumeChunk,
+  makeVolumeFacts,
   type VolumeChunk,
+  type VolumeFacts,
   type VolumeOrder,
   type VolumeReply,
 } from "../../model/generated/types.ts";
@@ -41,7 +43,11 @@ export async function* carryOut(call: OrderCall): Replies {
       yield* read(call, name);
       return;
     case "write":
-      return write(call, name);
+      await write(call, name);
+      yield { facts: await identify(call, name) };
+      return;
+    case "guard":
+      return volumes.guard(order.names, signal);
     case "link":
       return volumes.link(name, order.path, signal);
     case "update":
@@ -101,6 +107,10 @@ async function write(call: OrderCall, name: string): Promise<void> {
   if (order.path !== "") return volumes.publishDirectory(staging, name, order, signal);
   if (order.replace) await volumes.remove(name, signal);
   await volumes.publish(staging, name, order.labels, signal);
+}
+
+async function identify({ volumes, signal }: OrderCall, name: string): Promise<VolumeFacts> {
+  return makeVolumeFacts({ name, identity: (await volumes.inspect(name, signal))?.identity ?? "" });
 }
 
 async function* archiveIn(chunks: AsyncIterator<VolumeChunk>): AsyncGenerator<Uint8Array> {

@@ -9,6 +9,8 @@ import {
 import type { EngineVolumes } from "../../worker/engine/engine.ts";
 import { hostPathOf, isInside } from "../../model/task/directories.ts";
 import { constraintsOf } from "../../model/task/requirements.ts";
+import { LABELS } from "../../model/labels/table.ts";
+import { isOtherData } from "../../model/task/data-identity.ts";
 
 /**
  * Throws if the task would start on an empty or stale volume. The leader may not know yet that a
@@ -23,7 +25,10 @@ export async function checkVolumes(
   await checkPinnedPaths(volumes, task, signal);
   for (const { name } of namedVolumesOf(task)) {
     const volume = await volumes.inspect(name, signal);
-    if (!volume && requiredVolumesOf(task).includes(name)) refuse(name, "has vanished from");
+    const at = requiredVolumesOf(task).indexOf(name);
+    if (!volume && at >= 0) refuse(name, "has vanished from");
+    const recorded = LABELS.requiredData.read(task.annotations.labels)?.split(",")[at];
+    if (isOtherData(recorded, volume?.identity)) refuse(name, "was created again on");
     if (volume?.isSuperseded === true && !acceptsAnyCopy(task)) refuse(name, "is superseded on");
   }
 }

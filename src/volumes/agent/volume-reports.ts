@@ -57,12 +57,23 @@ function inventoryOf(volumes: readonly EngineVolume[]): VolumeInventory {
   const namesOf = (isPlain: boolean): readonly string[] =>
     listed.flatMap((each) => (each.isPlain === isPlain ? each.name : [])).sort();
   const [names, otherNames] = [namesOf(true), namesOf(false)];
-  const superseded = new Set(listed.flatMap((each) => (each.isSuperseded ? each.name : [])));
+  const flagged = (flag: "isSuperseded" | "isFull" | "isGuarded"): readonly string[] =>
+    listed
+      .flatMap((each) => (each[flag] === true ? each.name : []))
+      .sort()
+      .slice(0, MAX_INVENTORY_NAMES);
+  const reported = new Set(names.slice(0, MAX_INVENTORY_NAMES));
+  const identities = listed.flatMap(({ name, identity }) =>
+    identity !== undefined && reported.has(name) ? [[name, identity] as const] : [],
+  );
   return makeVolumeInventory({
     names: names.slice(0, MAX_INVENTORY_NAMES),
     otherNames: otherNames.slice(0, MAX_INVENTORY_NAMES),
-    supersededNames: [...superseded].sort().slice(0, MAX_INVENTORY_NAMES),
     directories: Object.fromEntries(paths.slice(0, MAX_INVENTORY_NAMES)),
+    supersededNames: flagged("isSuperseded"),
+    fullNames: flagged("isFull"),
+    guardedNames: flagged("isGuarded"),
+    identities: Object.fromEntries(identities),
     isPartial: names.length > MAX_INVENTORY_NAMES,
   });
 }

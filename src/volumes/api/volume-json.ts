@@ -16,7 +16,7 @@ import {
   record,
   type JsonCodec,
 } from "../../api/json/codec/json-codec.ts";
-import { count, listOf, text } from "../../api/json/codec/values.ts";
+import { count, flag, listOf, text } from "../../api/json/codec/values.ts";
 
 const volumeSize = record<VolumeSize>(makeVolumeSize, {
   name: HIDDEN,
@@ -29,6 +29,7 @@ export const volumeCopy = record<VolumeCopy>(makeVolumeCopy, {
   hostname: always("Hostname", text),
   role: always("Role", text),
   size: omitEmpty("UsageData", volumeSize),
+  isGuarded: omitEmpty("Guarded", flag),
 });
 
 export const volumeSummary: JsonCodec<VolumeSummary> = named(

@@ -48,7 +48,7 @@ export const exportCommand = defineCommand({
     } catch (error) {
       if (reasonOf(error) !== "unreachable") throw error;
       refuse(
-        `The export of ${name} is incomplete. ${messageOf(error)} If not, the log of the volume's node has the cause.`,
+        `The export of ${name} is incomplete. ${messageOf(error)} If not, its reader stalled for a minute, or the log of the volume's node has the cause.`,
       );
     }
   },

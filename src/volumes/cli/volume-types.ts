@@ -13,6 +13,8 @@ export interface VolumeCopy {
   readonly NodeID: string;
   readonly Hostname: string;
   readonly Role: "home" | "missing" | "superseded" | "other";
+  /** True while a drained node protects the copy from a prune. */
+  readonly Guarded?: boolean;
   /** Only on request, and if the node has measured it in time. */
   readonly UsageData?: { readonly Size: number };
 }

@@ -6,7 +6,7 @@ import {
   type CommandContext,
   type CommandGroup,
 } from "../../cli/command.ts";
-import type { Volume } from "./volume-types.ts";
+import type { Volume, VolumeCopy } from "./volume-types.ts";
 import { gather } from "../../cli/exit.ts";
 import { switchFlag, textFlag } from "../../cli/flags/flag.ts";
 import { printListing, type ListingStyle, type Row } from "../../cli/format/listing.ts";
@@ -82,12 +82,8 @@ const choose = defineCommand({
   flags: { yes: YES_FLAG },
   run: async (context, { yes = false }, [name = "", node = ""]) => {
     const { client, stdout } = context;
-    const home = homeOf(await client.get<Volume>(volumePath(name)));
-    if (!yes && home && home.Hostname !== node && home.NodeID !== node)
-      await requireConsent(
-        context,
-        `Use the data of ${name} on ${node} instead of that on ${home.Hostname}?`,
-      );
+    const question = choiceQuestion(await client.get<Volume>(volumePath(name)), node);
+    if (!yes && question !== undefined) await requireConsent(context, question);
     await client.post(`${volumePath(name)}/home`, undefined, { query: { node } });
     stdout.write(`${name}\n`);
   },
@@ -167,6 +163,15 @@ export const volume: CommandGroup = {
     entryOf,
   ),
 };
+
+function choiceQuestion(chosen: Volume, node: string): string | undefined {
+  const isNamed = (copy: VolumeCopy): boolean => copy.Hostname === node || copy.NodeID === node;
+  const home = homeOf(chosen);
+  if (!home || isNamed(home)) return undefined;
+  const isOld = chosen.Copies.find(isNamed)?.Role === "superseded";
+  const warning = isOld ? `The copy on ${node} is superseded, and lacks all later writes. ` : "";
+  return `${warning}Use the data of ${chosen.Name} on ${node} instead of that on ${home.Hostname}?`;
+}
 
 function volumeRow(each: Volume): Row {
   const home = homeOf(each);

@@ -11,6 +11,7 @@ import { mountsOf, plainVolumeNamesOf } from "../../model/task/named-volumes.ts"
 import { constraintsOf } from "../../model/task/requirements.ts";
 import { isActive } from "../../scheduler/node-info.ts";
 import { hasCopy, type VolumeView } from "./volume-view.ts";
+import { identityOn } from "./identity.ts";
 
 /** Returns "" for a volume. After a restore, only a node may know the directory. */
 export function directoryPath(view: VolumeView, name: string): string {
@@ -39,14 +40,24 @@ export function labelledHomes(view: VolumeView): readonly VolumeHome[] {
   return all.flatMap(({ name, path, node }) => {
     const former = view.homes.get(name) ?? makeVolumeHome({ name, path });
     if (former.hold || former.path === "") return [];
-    if (former.nodeId === node.id) return former.path === path ? [] : { ...former, path };
+    if (former.nodeId === node.id)
+      return former.path === path ? [] : { ...former, path, identities: {} };
     if (all.some((other) => other.name === name && other.node !== node)) return [];
     const supersededNodeIds = [...former.supersededNodeIds, former.nodeId].filter(
       (id) => id !== node.id && view.nodes.get(id),
     );
     const [nodeId, hostname] = [node.id, displayName(node)];
     const isCreated = hasCopy(view, nodeId, name) === true;
-    return makeVolumeHome({ name, path, nodeId, hostname, isCreated, supersededNodeIds });
+    const identities = { [nodeId]: identityOn(view, nodeId, name, path) };
+    return makeVolumeHome({
+      name,
+      path,
+      nodeId,
+      hostname,
+      isCreated,
+      identities,
+      supersededNodeIds,
+    });
   });
 }
 

@@ -16,6 +16,7 @@ import { claims, follows, writerOf, type VolumeRule } from "./volume-rule.ts";
 import { currentHome, hasCopy, settingOf, type VolumeView } from "./volume-view.ts";
 import { directoryPath } from "./directories.ts";
 import { groupOf } from "./groups.ts";
+import { identityOn } from "./identity.ts";
 
 /** Returns the record that makes `node` the volume's home. It keeps the marks of other copies. */
 export function homeOn(view: VolumeView, name: string, node: Node, owner?: VolumeUse): VolumeHome {
@@ -25,6 +26,7 @@ export function homeOn(view: VolumeView, name: string, node: Node, owner?: Volum
     nodeId: node.id,
     hostname: displayName(node),
     isCreated: hasCopy(view, node.id, name) === true,
+    identities: { [node.id]: identityOn(view, node.id, name) },
     supersededNodeIds: former.supersededNodeIds.filter((id) => id !== node.id),
     rivalNodeIds: [],
     path: directoryPath(view, name),

@@ -15,9 +15,10 @@ import {
 } from "../../model/task/named-volumes.ts";
 import { constraintsOf } from "../../model/task/requirements.ts";
 import { isInUse, usesBy, type VolumeUse } from "./copies.ts";
-import { homeProblem } from "./problems.ts";
+import { fullDiskProblem, homeProblem } from "./problems.ts";
 import { claims, follows, volumeRuleOf, writerOf } from "./volume-rule.ts";
 import { currentHome, isExternal, settingOf, type VolumeView } from "./volume-view.ts";
+import { capitalized } from "../../model/board/text.ts";
 
 export const TURN_ON_HOMES = "skein swarm update --volumes home";
 
@@ -45,6 +46,19 @@ export function volumeNotes(view: VolumeView, service: Service): readonly Volume
   const notes = usesBy(service, view.tasks.ofService(service.id))
     .filter(isInUse)
     .flatMap((use) => noteOf(view, use) ?? []);
+  return [...new Map(notes.map((note) => [note.text, note])).values()];
+}
+
+/** Covers tasks that have ended too: a database with a full disk is rarely running. */
+export function fullDiskNotes(view: VolumeView, service: Service): readonly VolumeNote[] {
+  if (!mountsNamedVolume(service.spec.task)) return [];
+  const notes = usesBy(service, view.tasks.ofService(service.id)).flatMap((use) => {
+    const nodeId = isInUse(use) ? use.task.nodeId : currentHome(view, use.name)?.nodeId;
+    const problem = use.mount.readonly ? undefined : fullDiskProblem(view, nodeId ?? "", use.name);
+    return problem === undefined
+      ? []
+      : { volume: use.name, text: `${capitalized(problem)}.`, isWarning: true };
+  });
   return [...new Map(notes.map((note) => [note.text, note])).values()];
 }
 

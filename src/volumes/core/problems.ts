@@ -9,8 +9,15 @@ import { LABELS } from "../../model/labels/table.ts";
 import { FEATURES, hasFeature } from "../../model/node/features.ts";
 import { displayName, nodeArgument } from "../../model/node/node-name.ts";
 import { isHeld } from "../../model/node/hold.ts";
-import { hasCopy, isExternalOn, isMarked, type VolumeView } from "./volume-view.ts";
+import {
+  hasCopy,
+  isExternalOn,
+  isMarked,
+  supersededIdsOf,
+  type VolumeView,
+} from "./volume-view.ts";
 import { listNames } from "../../base/text.ts";
+import { isRecreated } from "./identity.ts";
 
 // Each text says why a volume's tasks wait and, after a colon, the ways out.
 
@@ -37,12 +44,32 @@ export function dataProblem(view: VolumeView, home: VolumeHome): string | undefi
   );
   const node = view.nodes.get(nodeId);
   if (!node)
-    return `volume ${name} was on ${hostname}, which was removed: ${otherCopy(view, home)}${FORGET(name)}`;
+    return `volume ${name} was on ${hostname}, which was removed: ${otherCopy(view, home)}${FORGET(name)}${olderCopy(view, home)}. If that host still has the data, let it join again instead`;
   if (isCreated && hasCopy(view, nodeId, name) === false) {
-    return `volume ${name} has vanished from ${displayName(node)}: restore it there, or ${otherCopy(view, home)}${FORGET(name)}`;
+    return `volume ${name} has vanished from ${displayName(node)}: restore it there, as by mounting its disk, or ${otherCopy(view, home)}${FORGET(name)}${olderCopy(view, home)}`;
   }
+  if (isRecreated(view, name)) return recreatedProblem(view, home, node);
   if (isMarked(view, nodeId, name)) return supersededProblem(view, name, nodeId);
   return rivals.length > 0 ? choiceProblem(view, name, [nodeId, ...rivals]) : undefined;
+}
+
+function recreatedProblem(view: VolumeView, home: VolumeHome, node: Node): string {
+  const [{ name }, host] = [home, nodeArgument(view, node.id)];
+  return (
+    `volume ${name} on ${displayName(node)} was created again, and is not the one that held the data: mount its disk, ` +
+    `or run "skein volume import --replace --node ${host} ${name}" with an archive, ` +
+    `or "skein volume choose ${name} ${host}" to use it as it is${olderCopy(view, home)}`
+  );
+}
+
+/** A full disk does not keep tasks from starting, but they may fail. */
+export function fullDiskProblem(
+  view: VolumeView,
+  nodeId: string,
+  name: string,
+): string | undefined {
+  if (view.inventoryOf(nodeId)?.fullNames.includes(name) !== true) return undefined;
+  return `the disk of volume ${name} on ${nodeArgument(view, nodeId)} is full: free some space there, or run "skein volume move ${name}"`;
 }
 
 export function supersededProblem(view: VolumeView, name: string, nodeId: string): string {
@@ -65,6 +92,9 @@ export function nodeProblem(view: VolumeView, name: string, node: Node): string 
   const start = `volume ${name} is on ${displayName(node)}, which is`;
   if (node.status.state !== NodeStatus_State.READY) {
     const state = node.status.state === NodeStatus_State.DOWN ? "down" : "not connected";
+    // Such as a full disk. The data is intact, so no other copy is offered.
+    const fault = LABELS.engineMissing.read(node.description?.engine?.labels);
+    if (fault !== undefined) return `${start} ${state}: repair that node, which reports "${fault}"`;
     return `${start} ${state}: start that node, or ${otherCopy(view, { name, nodeId: node.id, hostname: displayName(node) })}${FORGET(name)}`;
   }
   if (node.spec.availability === NodeSpec_Availability.ACTIVE) return undefined;
@@ -124,11 +154,21 @@ function owesInventory(view: VolumeView, node: Node): boolean {
   );
 }
 
-/** A host that joins again, or on which a backup was restored, has its volumes under a new node id. */
+/** Never offers a superseded copy: the home may be only out of contact, with its tasks running. */
 function otherCopy(view: VolumeView, home: HomeName): string {
-  const others = otherNodesWithCopy(view, home);
+  const superseded = supersededIdsOf(view, home.name);
+  const others = otherNodesWithCopy(view, home).filter(({ id }) => !superseded.includes(id));
   if (others.length === 0) return "";
   return `run ${chooseCommand(view, home.name, others)} to use that node's copy, which may be outdated, or `;
+}
+
+/** The last resort, once the home's data is gone. */
+function olderCopy(view: VolumeView, { name, nodeId }: HomeName): string {
+  const nodes = supersededIdsOf(view, name)
+    .flatMap((id) => view.nodes.get(id) ?? [])
+    .filter(({ id, status }) => id !== nodeId && status.state === NodeStatus_State.READY);
+  if (nodes.length === 0) return "";
+  return `. ${chooseCommand(view, name, nodes)} returns to a superseded copy, which lacks all later writes`;
 }
 
 /** Returns the likeliest copies: that on the home's own host, or else those without a mark. */

@@ -1,12 +1,13 @@
 import { err, ok, type Result } from "../../base/result.ts";
 import type { RemoveVolumeCopiesRequest, VolumeCopy } from "../../model/generated/types.ts";
-import { plainVolumeNamesOf } from "../../model/task/named-volumes.ts";
+import { mountsOf, plainVolumeNamesOf } from "../../model/task/named-volumes.ts";
 import { isActive } from "../../scheduler/node-info.ts";
 import type { VolumeUse } from "./copies.ts";
 import { sourceOf } from "./move-plan.ts";
 import { unreachableProblem } from "./problems.ts";
 import { summaryOf } from "./summaries.ts";
-import { hasCopy, isMarked, type VolumeView } from "./volume-view.ts";
+import { hasCopy, isExternal, isMarked, type VolumeView } from "./volume-view.ts";
+import { isRecreated } from "./identity.ts";
 
 export interface Removal {
   /** The home comes last, so that an interruption never leaves only stale copies. */
@@ -38,10 +39,18 @@ export function planRemoval(
     (copy) =>
       (current ? copy === current : copy.role === "other") && !isMarked(view, copy.nodeId, name),
   );
-  const user = userOf(view, name, uses, mayBeNeeded || isComplete ? undefined : selected);
+  // Its services wait until it is gone, and then use an external volume or a directory.
+  const isStray =
+    (nodeId !== "" && !current && isExternal(view, name)) || hidesDirectory(view, name, uses);
+  const user = userOf(
+    view,
+    name,
+    uses,
+    (mayBeNeeded || isComplete) && !isStray ? undefined : selected,
+  );
   if (user !== undefined)
     return err(`volume ${name} is in use by ${user}: remove that service or its mount first`);
-  const copies = selected.filter(({ role }) => role !== "missing");
+  const copies = selected.filter(({ role }) => role !== "missing" || isRecreated(view, name));
   for (const { nodeId: id } of copies) {
     const node = view.nodes.get(id);
     const problem = node && unreachableProblem(view, node);
@@ -51,6 +60,16 @@ export function planRemoval(
     copies: copies.filter((copy) => hasCopy(view, copy.nodeId, name) !== false),
     isComplete,
   });
+}
+
+/** True for a volume whose name all services now use for a directory. */
+function hidesDirectory(view: VolumeView, name: string, uses: readonly VolumeUse[]): boolean {
+  const isMounted = view.services
+    .all()
+    .some(({ spec }) => mountsOf(spec.task).some(({ source }) => source === name));
+  return (
+    view.homes.get(name)?.path === "" && !isMounted && uses.some(({ path }) => path !== undefined)
+  );
 }
 
 /** Says why the copy that stays may not have the data. A volume that was given up has no such copy. */

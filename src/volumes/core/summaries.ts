@@ -12,6 +12,7 @@ import { choiceProblem, homeProblem } from "./problems.ts";
 import { claims } from "./volume-rule.ts";
 import { currentHome, hasCopy, supersededIdsOf, type VolumeView } from "./volume-view.ts";
 import { directoryPath } from "./directories.ts";
+import { isRecreated } from "./identity.ts";
 
 /** Returns the uses of every volume that is mounted, has a home or is on a node. */
 export function usesByName(view: VolumeView): ReadonlyMap<string, readonly VolumeUse[]> {
@@ -62,6 +63,7 @@ export function summaryOf(
 function homeCopy(view: VolumeView, { name, nodeId, hostname, isCreated }: VolumeHome): VolumeCopy {
   const node = view.nodes.get(nodeId);
   const isMissing = !node || (isCreated && hasCopy(view, nodeId, name) === false);
-  const role = isMissing ? "missing" : "home";
-  return makeVolumeCopy({ nodeId, hostname: node ? displayName(node) : hostname, role });
+  const role = isMissing || isRecreated(view, name) ? "missing" : "home";
+  const isGuarded = view.inventoryOf(nodeId)?.guardedNames.includes(name) === true;
+  return makeVolumeCopy({ nodeId, hostname: node ? displayName(node) : hostname, role, isGuarded });
 }

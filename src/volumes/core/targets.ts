@@ -8,6 +8,7 @@ import { unreachableProblem } from "./problems.ts";
 import { hasCopy, isExternalOn, supersededIdsOf, type VolumeView } from "./volume-view.ts";
 import { unsupportedProblem, occupiedProblem } from "./directories.ts";
 import { isMovingVolumes } from "./drain.ts";
+import { isRecreated } from "./identity.ts";
 
 export interface TargetRequest {
   readonly names: readonly string[];
@@ -83,6 +84,10 @@ function copyProblem(
   if (hasCopy(view, node.id, name) === undefined)
     return `${host} has more volumes than it can list: remove some there`;
   if (hasCopy(view, node.id, name) === false || isUnfinished(view, node, name)) return undefined;
+  if (view.homes.get(name)?.nodeId === node.id && isRecreated(view, name))
+    return mayOverwrite
+      ? undefined
+      : `${host} has a new volume ${name}: add --replace and name that node to overwrite it`;
   if (view.homes.get(name)?.nodeId === node.id && !supersededIdsOf(view, name).includes(node.id))
     return `${host} has the current data of volume ${name}: to overwrite it, run "skein volume forget ${name}", then add --replace and name that node`;
   if (!supersededIdsOf(view, name).includes(node.id)) {

@@ -7,7 +7,7 @@ import {
   type VolumeWriter,
 } from "../../model/generated/types.ts";
 import { LABELS } from "../../model/labels/table.ts";
-import { displayName } from "../../model/node/node-name.ts";
+import { displayName, nodeArgument } from "../../model/node/node-name.ts";
 import {
   acceptsAnyCopy,
   needsHome,
@@ -219,7 +219,7 @@ function newDemandOf(view: VolumeView, use: VolumeUse, supersededIds: readonly s
   const { name: beside, node } = other;
   const lock = view.homes.get(beside)?.hold;
   const blocked = supersededIds.includes(node.id)
-    ? `volume ${use.name} belongs beside ${beside} on ${displayName(node)}, where its copy is superseded: run "skein volume rm --superseded ${use.name}", or "skein volume move ${beside}"`
+    ? `volume ${use.name} belongs beside ${beside} on ${displayName(node)}, where its copy is superseded: run "skein volume rm --superseded ${use.name}" to start with an empty volume, or "skein volume choose ${use.name} ${nodeArgument(view, node.id)}" to return to that copy`
     : undefined;
   const problem = lock ? lockProblem(beside, lock) : (nodeProblem(view, beside, node) ?? blocked);
   return { ...demand, nodeId: node.id, beside, problem };
@@ -248,9 +248,11 @@ function conflictOf(view: VolumeView, bound: Demand, all: readonly Demand[]): st
   const other = all.find((each) => !admits(each, bound.nodeId ?? ""));
   if (!other) return undefined;
   const { name } = other.use;
+  const host = nodeArgument(view, bound.nodeId ?? "");
+  const command = other.nodeId === undefined ? `${bound.use.name} NODE` : `${name} ${host}`;
   return (
     `${location(view, bound)}, but volume ${name} is not: ` +
-    `bring them together with "skein volume move", or remove one of the mounts`
+    `bring them together with "skein volume move ${command}", or remove one of the mounts`
   );
 }
 
@@ -259,7 +261,7 @@ function explainUnfit(view: VolumeView, demands: readonly Demand[], unfit: strin
   if (bound?.use.path !== undefined)
     return `${location(view, bound)}, which cannot take the task: ${unfit}. To change the node, run "skein volume move ${bound.use.name}"`;
   if (bound)
-    return `${location(view, bound)}, which cannot take the task: ${unfit}. If an empty volume will do, set ${LABELS.volumes.key}=any on the service`;
+    return `${location(view, bound)}, which cannot take the task: ${unfit}. To take the data to a node that can, run "skein volume move ${bound.use.name}". If an empty volume will do, set ${LABELS.volumes.key}=any on the service`;
   const taken = demands.find(({ takenId }) => takenId !== undefined)?.use.name;
   if (taken !== undefined)
     return `volume ${taken} has one writer on its home, and no other node can take this replica: ${unfit}. If replicas may share the files, set ${LABELS.sharedVolumes.key}=true on the service`;

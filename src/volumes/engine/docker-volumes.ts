@@ -1,12 +1,9 @@
-import { access, mkdir, open, rename, rm } from "node:fs/promises";
+import { mkdir, open, rename, rm } from "node:fs/promises";
 import { dirname, join } from "node:path";
-import { errnoOf, ignoreNotFound, messageOf } from "../../base/errors.ts";
+import { ignoreNotFound, messageOf } from "../../base/errors.ts";
 import { makeVolumeFacts, type VolumeFacts } from "../../model/generated/types.ts";
 import type { Labels } from "../../model/labels/schema/label.ts";
 import { LABELS } from "../../model/labels/table.ts";
-import { STAGING_PREFIX, isAnonymousVolume } from "../../model/task/named-volumes.ts";
-import { childController } from "../../system/async/deadline.ts";
-import { Wake } from "../../system/async/wake.ts";
 import { pathOf, type DockerHttp } from "../../worker/engine/docker/docker-http.ts";
 import type { EngineVolume, EngineVolumes, DirectoryTarget } from "../../worker/engine/engine.ts";
 import type { JsonView } from "../../worker/engine/json-view.ts";
@@ -18,17 +15,27 @@ import { isInside } from "../../model/task/directories.ts";
 import {
   contentOf,
   createStaging,
-  exists,
   putInPlace,
   refusal,
   removeStaging,
   roomAt,
   stagingPath,
 } from "./directories.ts";
+import {
+  describe,
+  directoryOf,
+  isPlain,
+  isStaging,
+  linkOf,
+  markPath,
+  nameOf,
+  stagingOf,
+  visible,
+} from "./volume-fields.ts";
+import { VolumeWatch } from "./volume-watch.ts";
+import { PruneGuard, isPruneGuard } from "./prune-guard.ts";
+import type { Clock } from "../../system/clock.ts";
 
-const EVENT_FILTERS = JSON.stringify({ type: ["volume"], event: ["create", "destroy", "prune"] });
-/** A file beside the volume's data directory. Containers do not see it, and `volume rm` deletes it. */
-const MARK_FILE = "skein-superseded";
 /** Deleting many files takes long. */
 const REMOVE_MS = 3_600_000;
 const TASK_LABEL = "com.docker.swarm.task.id";
@@ -37,11 +44,14 @@ const TASK_LABEL = "com.docker.swarm.task.id";
 export class DockerVolumes implements EngineVolumes {
   readonly #http: DockerHttp;
   readonly #owner: string;
-  readonly #watchers = new Set<Wake>();
+  readonly #guard: PruneGuard;
+  readonly #watch: VolumeWatch;
 
-  constructor(http: DockerHttp, owner: string) {
+  constructor(http: DockerHttp, owner: string, clock: Clock) {
     this.#http = http;
     this.#owner = owner;
+    this.#guard = new PruneGuard(http, owner);
+    this.#watch = new VolumeWatch({ http, guard: this.#guard, clock });
   }
 
   async inspect(name: string, signal: AbortSignal): Promise<EngineVolume | undefined> {
@@ -50,25 +60,8 @@ export class DockerVolumes implements EngineVolumes {
     return found?.directory?.exists === false ? undefined : found;
   }
 
-  async *watch(signal: AbortSignal): AsyncGenerator<readonly EngineVolume[]> {
-    const { controller, release } = childController(signal);
-    const changed = new Wake();
-    this.#watchers.add(changed);
-    try {
-      // Subscribe first, so that no change is missed after the list.
-      const path = pathOf("/events", { filters: EVENT_FILTERS });
-      const events = await this.#http.stream({ path }, controller.signal);
-      const stop = (): void => controller.abort();
-      wakeOnEvents(events, changed).then(stop, stop);
-      while (!controller.signal.aborted) {
-        yield await this.#listComplete(signal);
-        await changed.wait(controller.signal);
-      }
-    } finally {
-      this.#watchers.delete(changed);
-      controller.abort();
-      release();
-    }
+  watch(signal: AbortSignal): AsyncIterable<readonly EngineVolume[]> {
+    return this.#watch.lists(signal);
   }
 
   async measure(name: string, signal: AbortSignal): Promise<VolumeFacts> {
@@ -147,7 +140,7 @@ export class DockerVolumes implements EngineVolumes {
       await this.mark(name, false, signal);
     };
     await putInPlace(linkOf(await this.#get(staging, signal)), target, register, signal);
-    for (const watcher of this.#watchers) watcher.set();
+    this.#watch.changed();
   }
 
   /** The record is a volume that binds the path. No engine prunes such a volume, or deletes its files. */
@@ -192,7 +185,16 @@ export class DockerVolumes implements EngineVolumes {
     else await rm(path, { force: true });
     const parent = await open(dirname(path));
     await parent.sync().finally(() => parent.close());
-    for (const watcher of this.#watchers) watcher.set();
+    this.#watch.changed();
+  }
+
+  async guard(names: readonly string[], signal: AbortSignal): Promise<void> {
+    const volumes = names.length === 0 ? [] : await this.#list(signal);
+    await this.#guard.set(
+      volumes.map(nameOf).filter((name) => names.includes(name)),
+      signal,
+    );
+    this.#watch.changed();
   }
 
   async remove(name: string, signal: AbortSignal): Promise<void> {
@@ -201,6 +203,12 @@ export class DockerVolumes implements EngineVolumes {
     const other = containers.find((each) => !each.at("Labels", TASK_LABEL).exists);
     if (other) throw refusal(`container ${containerName(other)} mounts volume ${name}: remove it`);
     for (const each of containers) await this.#removeContainer(each.at("Id").text(), signal);
+    const guarded = await this.#guard.names(signal);
+    if (guarded.includes(name))
+      await this.#guard.set(
+        guarded.filter((each) => each !== name),
+        signal,
+      );
     await this.#delete(name, signal);
   }
 
@@ -214,18 +222,6 @@ export class DockerVolumes implements EngineVolumes {
       const path = `/containers/${id}/wait?condition=removed`;
       await this.#http.call({ method: "POST", path }, signal).catch(() => undefined);
     }
-  }
-
-  async #listComplete(signal: AbortSignal): Promise<readonly EngineVolume[]> {
-    const volumes = await this.#list(signal);
-    const stagings = new Set(volumes.map(nameOf).filter(isStaging));
-    const complete: EngineVolume[] = [];
-    for (const volume of volumes) {
-      const name = nameOf(volume);
-      if (!isAnonymousVolume(name) && !stagings.has(name) && !stagings.has(stagingOf(volume)))
-        complete.push(await describe(volume));
-    }
-    return complete;
   }
 
   async #list(signal: AbortSignal): Promise<readonly JsonView[]> {
@@ -282,75 +278,13 @@ export class DockerVolumes implements EngineVolumes {
     signal: AbortSignal,
   ): Promise<readonly JsonView[]> {
     const query = { filters: JSON.stringify({ volume: [name] }), all: String(all) };
-    return (await this.#http.call({ path: pathOf("/containers/json", query) }, signal)).items();
+    const containers = await this.#http.call({ path: pathOf("/containers/json", query) }, signal);
+    return containers.items().filter((each) => !isPruneGuard(each));
   }
-}
-
-async function wakeOnEvents(events: AsyncIterable<JsonView>, wake: Wake): Promise<void> {
-  for await (const event of events)
-    if (!isAnonymousVolume(event.at("Actor", "ID").text())) wake.set();
-}
-
-async function describe(volume: JsonView): Promise<EngineVolume> {
-  const isMarked = (): Promise<boolean> =>
-    access(markPath(volume.at("Mountpoint").text())).then(
-      () => true,
-      () => false,
-    );
-  const isLocal = isPlain(volume);
-  const path = linkOf(volume);
-  return {
-    name: nameOf(volume),
-    ...(path !== "" && { directory: { path, exists: await exists(path) } }),
-    isPlain: isLocal,
-    isSuperseded: isLocal && (await isMarked()),
-  };
-}
-
-async function directoryOf(volume: JsonView): Promise<string> {
-  const [own, path] = [await visible(volume.at("Mountpoint").text()), linkOf(volume)];
-  if (path !== "" && !(await exists(path))) throw refusal(`${path} does not exist there`);
-  return path || own;
-}
-
-/** Returns the path of a directory's record, or "". A label alone is not enough: deployers can create volumes. */
-function linkOf(volume: JsonView): string {
-  const path = volume.at("Labels", LABELS.linkedPath.key).text();
-  return path === volume.at("Options", "device").text() ? path : "";
 }
 
 function checkNone([user]: readonly JsonView[], used: string): void {
   if (user) throw refusal(`container ${containerName(user)} uses ${used}: stop it`);
-}
-
-async function visible(path: string): Promise<string> {
-  await access(path).catch((error: unknown) => {
-    throw refusal(
-      `skeind cannot open ${path} (${errnoOf(error)}): run it as root beside its engine`,
-    );
-  });
-  return path;
-}
-
-function markPath(directory: string): string {
-  return join(dirname(directory), MARK_FILE);
-}
-
-function isPlain(volume: JsonView): boolean {
-  if (linkOf(volume) !== "") return true;
-  return volume.at("Driver").text() === "local" && volume.at("Options").entries().length === 0;
-}
-
-function isStaging(name: string): boolean {
-  return name.startsWith(STAGING_PREFIX);
-}
-
-function stagingOf(volume: JsonView): string {
-  return volume.at("Labels", LABELS.staging.key).text();
-}
-
-function nameOf(volume: JsonView): string {
-  return volume.at("Name").text();
 }
 
 function containerName(container: JsonView): string {

@@ -29,12 +29,16 @@ import {
 } from "./locks.ts";
 import { optionalNode, orPrecondition, summaryIn, usesOf } from "./record-routes.ts";
 import { nodeOfOthers } from "../core/groups.ts";
+import { OperationalError } from "../../base/errors.ts";
+
+/** An export fails once its reader has taken nothing for this long, so that the services start again. */
+const STALL_MS = 60_000;
 
 export async function* exportVolume(
   call: CommandCall,
   request: ExportVolumeRequest,
 ): AsyncGenerator<VolumeChunk> {
-  const { store, locks, relay, entropy, signal } = call;
+  const { store, locks, relay, clock, entropy, log, signal } = call;
   const { name, live } = request;
   if (live && request.stop) invalid("use only one of --stop and --live");
   const unlock = await locks.lock([name], signal);
@@ -46,12 +50,25 @@ export async function* exportVolume(
       );
       await untilStopped(call, node, [name]);
     }
-    for await (const { chunk } of relay.stream(
-      node,
-      { action: "read", names: [name], live },
-      signal,
-    ))
-      if (chunk) yield chunk;
+    const replies = relay.stream(node, { action: "read", names: [name], live }, signal);
+    const stalled = new AbortController();
+    // This generator is suspended while its reader stalls, so the timer must release everything.
+    const onStall = (): void => {
+      log.warn("the reader of an export has stalled", { volume: name });
+      const message = `the export of ${name} was not read for ${STALL_MS / 1000} s`;
+      stalled.abort(new OperationalError("deadlineExceeded", message));
+      void replies.return(undefined);
+      unlock();
+    };
+    for await (const { chunk } of replies) {
+      const cancel = clock.after(STALL_MS, onStall);
+      try {
+        if (chunk) yield chunk;
+      } finally {
+        cancel();
+      }
+      stalled.signal.throwIfAborted();
+    }
   } finally {
     unlock();
   }
@@ -122,13 +139,13 @@ export async function importVolume(
       putLock(tx, name, lock, target);
     });
     const order = { action: "write", names: [name], labels };
-    await relay.call(
+    const written = await relay.call(
       target,
       { ...order, ...destinationOf(call, target, name, request) },
       signal,
       chunks,
     );
-    await untilListed(call, target, [name], "usable");
+    await untilListed(call, target, [name], "usable", written);
     await call.update((tx) => {
       checkLock(tx, name, lock);
       changeHome(tx, call, name, tx.nodes.get(target.id) ?? notFound("node", target.id));

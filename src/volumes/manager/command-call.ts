@@ -1,5 +1,5 @@
 import { OperationalError, errorCodeOf } from "../../base/errors.ts";
-import type { Node } from "../../model/generated/types.ts";
+import type { Node, VolumeReply } from "../../model/generated/types.ts";
 import { displayName } from "../../model/node/node-name.ts";
 import { hasCopy, isMarked } from "../core/volume-view.ts";
 import { withDeadline } from "../../system/async/deadline.ts";
@@ -9,6 +9,8 @@ import { volumeView } from "./volume-records.ts";
 import type { ReadTx, Store, WriteTx } from "../../manager/store/store.ts";
 import type { OrderRelay } from "./order-relay.ts";
 import type { VolumeLocks } from "./volume-locks.ts";
+import { isOtherData } from "../../model/task/data-identity.ts";
+import { identityOn } from "../core/identity.ts";
 
 /** The leader's parts that one `skein volume` command works with. */
 export interface CommandCall extends Pick<Context, "clock" | "entropy" | "log"> {
@@ -47,11 +49,15 @@ export async function untilListed(
   node: Node,
   names: readonly string[],
   state: "usable" | "gone",
+  written: readonly VolumeReply[] = [],
 ): Promise<void> {
   const isListed = (tx: ReadTx): boolean =>
     names.every((name) => {
       const view = volumeView(tx);
       const exists = hasCopy(view, node.id, name) === true;
+      const identity = written.find(({ facts }) => facts?.name === name)?.facts?.identity;
+      // The inventory may still show the copy that was overwritten.
+      if (isOtherData(identity, identityOn(view, node.id, name))) return false;
       return state === "gone" ? !exists : exists && !isMarked(view, node.id, name);
     });
   await withDeadline(clock, INVENTORY_MS, signal, (inner) =>

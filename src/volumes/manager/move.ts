@@ -64,12 +64,13 @@ export async function moveVolume(
     for (const { name, labels } of volumes) {
       const order = { action: "write", names: [name], labels, verify: true };
       const input = read(call, source, name, report);
-      await call.relay.call(
+      const written = await call.relay.call(
         target,
         { ...order, ...destinationOf(call, target, name, request) },
         signal,
         input,
       );
+      await untilListed(call, target, [name], "usable", written);
     }
     for (const name of names.filter((each) => !outer.includes(each))) {
       await linkDirectory(call, name, target.id);

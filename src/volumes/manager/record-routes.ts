@@ -16,6 +16,8 @@ import { VolumesService } from "../../wire/generated/services.ts";
 import { VOLUME_HOMES, VOLUME_INVENTORIES, volumeView } from "./volume-records.ts";
 import type { ReadTx, Store, WriteTx } from "../../manager/store/store.ts";
 import { invalid, notFound, precondition } from "../../manager/validation/refuse.ts";
+import { MAX_IDENTITY_CHARS } from "../../model/task/data-identity.ts";
+import { withReportedIdentity } from "../core/identity.ts";
 
 export function volumeListRoutes({
   store,
@@ -37,12 +39,11 @@ export function volumeListRoutes({
 export function inventoryRoutes({ store }: { readonly store: Store }): readonly Route[] {
   return [
     serve(VolumesService.Report, async (inventory, context) => {
-      for (const names of [
-        inventory.names,
-        inventory.otherNames,
-        inventory.supersededNames,
-        Object.keys(inventory.directories),
-      ]) {
+      const { otherNames, supersededNames, fullNames, guardedNames, identities } = inventory;
+      if (Object.values(identities).some((each) => each.length > MAX_IDENTITY_CHARS))
+        invalid(`identities: at most ${MAX_IDENTITY_CHARS} characters each`);
+      const lists = [otherNames, supersededNames, fullNames, guardedNames, Object.keys(identities)];
+      for (const names of [inventory.names, Object.keys(inventory.directories), ...lists]) {
         if (
           names.length > MAX_INVENTORY_NAMES ||
           names.some((each) => each.length > MAX_VOLUME_NAME_CHARS)
@@ -73,6 +74,11 @@ function putInventory(tx: WriteTx, nodeId: string, inventory: VolumeInventory): 
   }
   if (!deepEqual(VOLUME_INVENTORIES.get(tx, nodeId), inventory))
     VOLUME_INVENTORIES.put(tx, nodeId, inventory);
+  for (const name of inventory.names) {
+    const home = VOLUME_HOMES.get(tx, name);
+    const changed = home?.nodeId === nodeId && withReportedIdentity(volumeView(tx), home);
+    if (changed) VOLUME_HOMES.put(tx, name, changed);
+  }
 }
 
 /** Throws `notFound` for a volume that no node has, no service mounts and no record names. */

@@ -6,19 +6,20 @@ import type { Change, WriteTx } from "../../manager/store/store.ts";
 import type { CommandCall } from "./command-call.ts";
 import { directoryPath, linkedPath, unsupportedProblem } from "../core/directories.ts";
 import { unreachableProblem } from "../core/problems.ts";
+import { guardChangeOf } from "../core/prune-guards.ts";
 
 /** Limits how often all homes are read. */
 const PAUSE_MS = 500;
 const RETRY_MS = 15_000;
 
 /**
- * Ends the locks of commands that no longer run, marks superseded copies and links directories. Runs
- * for one term of leadership. `changed` must be set when a command ends.
+ * Ends the locks of commands that no longer run, marks superseded copies, links directories and guards
+ * drained homes. Runs for one term of leadership. `changed` must be set when a command ends.
  */
 export async function tidy(call: CommandCall, changed: Wake): Promise<void> {
   const { store, clock, signal } = call;
   const unsubscribe = store.onCommit(({ changes }) => {
-    if (changes.some(mayNeedMarks)) changed.set();
+    if (changes.some(mayNeedOrders)) changed.set();
   });
   try {
     while (!signal.aborted) {
@@ -31,10 +32,15 @@ export async function tidy(call: CommandCall, changed: Wake): Promise<void> {
   }
 }
 
-function mayNeedMarks(change: Change): boolean {
+function mayNeedOrders(change: Change): boolean {
   if (change.kind !== "node")
     return VOLUME_INVENTORIES.isChangedBy(change) || VOLUME_HOMES.isChangedBy(change);
-  return change.action === "update" && change.previous.status.state !== change.object.status.state;
+  if (change.action !== "update") return false;
+  const { previous, object } = change;
+  return (
+    previous.status.state !== object.status.state ||
+    previous.spec.availability !== object.spec.availability
+  );
 }
 
 /** Returns false if work remains. Locks come first, because tasks wait for them. */
@@ -54,7 +60,21 @@ async function tidyOnce(call: CommandCall): Promise<boolean> {
     await attempt(name, () => markCopies(call, name));
   for (const { name } of homes.filter(({ path }) => path !== ""))
     await attempt(name, () => linkDirectory(call, name));
-  return isDone;
+  return (await guardHomes(call)) && isDone;
+}
+
+/** Returns false if an order failed. */
+async function guardHomes({ store, relay, signal }: CommandCall): Promise<boolean> {
+  const changes = store.view((tx) =>
+    tx.nodes.all().flatMap((node) => {
+      const names = guardChangeOf(volumeView(tx), node);
+      return names ? { node, names } : [];
+    }),
+  );
+  const results = await Promise.allSettled(
+    changes.map(({ node, names }) => relay.call(node, { action: "guard", names }, signal)),
+  );
+  return results.every(({ status }) => status === "fulfilled");
 }
 
 /** Has a node, by default the home, watch the directory. The caller must have its lock. */

@@ -12,7 +12,7 @@ export class VolumeLocks {
     this.#onCommandEnd = onCommandEnd;
   }
 
-  /** Returns a function that unlocks. Throws if another command has one of the volumes. */
+  /** Returns a function that unlocks, once. Throws if another command has one of the volumes. */
   async lock(names: readonly string[], signal: AbortSignal): Promise<() => void> {
     while (names.some((name) => this.#isCommand.get(name) === false)) {
       await this.#released.wait(signal);
@@ -22,7 +22,10 @@ export class VolumeLocks {
     if (busy !== undefined)
       precondition(`another command is working on volume ${busy}: wait until it ends`);
     for (const name of names) this.#isCommand.set(name, true);
+    let isLocked = true;
     return () => {
+      if (!isLocked) return;
+      isLocked = false;
       for (const name of names) this.#isCommand.delete(name);
       this.#onCommandEnd();
     };

@@ -7,6 +7,7 @@ import { claimedHomes } from "../core/homes.ts";
 import { volumeRuleOf } from "../core/volume-rule.ts";
 import { VOLUME_HOMES, VOLUME_INVENTORIES, volumeView, putHome } from "./volume-records.ts";
 import type { Change, Store, WriteTx } from "../../manager/store/store.ts";
+import { recordedIdentity } from "../core/identity.ts";
 
 export function followVolumes(scheduler: Scheduler, store: Store): void {
   scheduler.setRestrictions((task) => store.view((tx) => volumeRuleOf(volumeView(tx), task)));
@@ -34,5 +35,8 @@ export function claimVolumes(tx: WriteTx, task: Task, node: Node): Task | undefi
   if (!rule.admits(node.id)) return undefined;
   for (const home of claimedHomes(view, rule, node)) putHome(tx, home);
   const required = rule.required.length === 0 ? undefined : rule.required.join(",");
-  return withTaskLabel(task, LABELS.requiredVolumes.key, required);
+  const data =
+    required && rule.required.map((name) => recordedIdentity(view.homes.get(name))).join(",");
+  const identified = withTaskLabel(task, LABELS.requiredData.key, data);
+  return withTaskLabel(identified, LABELS.requiredVolumes.key, required);
 }

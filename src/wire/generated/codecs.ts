@@ -3896,6 +3896,10 @@ export function writeVolumeCopy(w: Writer, m: model.VolumeCopy): Writer {
     w.uint32(34);
     writeVolumeSize(w.fork(), m.size).ldelim();
   }
+  if (m.isGuarded) {
+    w.uint32(240);
+    w.bool(m.isGuarded);
+  }
   if (m.unknownFields !== undefined) w.raw(m.unknownFields);
   return w;
 }
@@ -3906,6 +3910,7 @@ export function readVolumeCopy(r: Reader, end: number, depth: number): model.Vol
   let hostname: model.VolumeCopy["hostname"] = "";
   let role: model.VolumeCopy["role"] = "";
   let size: model.VolumeCopy["size"] = undefined;
+  let isGuarded: model.VolumeCopy["isGuarded"] = false;
   let unknownFields: Uint8Array | undefined;
   while (r.pos < end) {
     const start = r.pos;
@@ -3931,6 +3936,11 @@ export function readVolumeCopy(r: Reader, end: number, depth: number): model.Vol
         size = readVolumeSize(r, rt.readEnd(r), depth + 1);
         break;
       }
+      case 30: {
+        rt.checkWire(tag, 0);
+        isGuarded = r.bool();
+        break;
+      }
       default:
         r.skipType(tag & 7);
         unknownFields = rt.keepUnknown(unknownFields, r, start);
@@ -3942,6 +3952,7 @@ export function readVolumeCopy(r: Reader, end: number, depth: number): model.Vol
     hostname,
     role,
     size,
+    isGuarded,
     ...(unknownFields === undefined ? undefined : { unknownFields }),
   };
 }
@@ -4906,6 +4917,10 @@ export function writeVolumeFacts(w: Writer, m: model.VolumeFacts): Writer {
     w.uint32(34);
     w.string(item);
   }
+  if (m.identity !== "") {
+    w.uint32(242);
+    w.string(m.identity);
+  }
   if (m.unknownFields !== undefined) w.raw(m.unknownFields);
   return w;
 }
@@ -4916,6 +4931,7 @@ export function readVolumeFacts(r: Reader, end: number, depth: number): model.Vo
   let bytes: model.VolumeFacts["bytes"] = 0;
   let labels: model.VolumeFacts["labels"] = rt.NO_ENTRIES;
   let otherContainers: model.VolumeFacts["otherContainers"] = rt.NOTHING;
+  let identity: model.VolumeFacts["identity"] = "";
   let unknownFields: Uint8Array | undefined;
   while (r.pos < end) {
     const start = r.pos;
@@ -4941,6 +4957,11 @@ export function readVolumeFacts(r: Reader, end: number, depth: number): model.Vo
         (otherContainers = rt.grown(otherContainers)).push(r.string());
         break;
       }
+      case 30: {
+        rt.checkWire(tag, 2);
+        identity = r.string();
+        break;
+      }
       default:
         r.skipType(tag & 7);
         unknownFields = rt.keepUnknown(unknownFields, r, start);
@@ -4952,6 +4973,7 @@ export function readVolumeFacts(r: Reader, end: number, depth: number): model.Vo
     bytes,
     labels,
     otherContainers,
+    identity,
     ...(unknownFields === undefined ? undefined : { unknownFields }),
   };
 }
@@ -5032,6 +5054,21 @@ export function writeVolumeInventory(w: Writer, m: model.VolumeInventory): Write
     w.uint32(18);
     w.string(item);
   }
+  for (const key of Object.keys(m.identities).sort()) {
+    const item = m.identities[key];
+    if (item === undefined) continue;
+    w.uint32(242).fork().uint32(10).string(key).uint32(18);
+    w.string(item);
+    w.ldelim();
+  }
+  for (const item of m.fullNames) {
+    w.uint32(250);
+    w.string(item);
+  }
+  for (const item of m.guardedNames) {
+    w.uint32(258);
+    w.string(item);
+  }
   if (m.isPartial) {
     w.uint32(24);
     w.bool(m.isPartial);
@@ -5059,6 +5096,9 @@ export function readVolumeInventory(r: Reader, end: number, depth: number): mode
   rt.checkDepth(depth);
   let names: model.VolumeInventory["names"] = rt.NOTHING;
   let otherNames: model.VolumeInventory["otherNames"] = rt.NOTHING;
+  let identities: model.VolumeInventory["identities"] = rt.NO_ENTRIES;
+  let fullNames: model.VolumeInventory["fullNames"] = rt.NOTHING;
+  let guardedNames: model.VolumeInventory["guardedNames"] = rt.NOTHING;
   let isPartial: model.VolumeInventory["isPartial"] = false;
   let supersededNames: model.VolumeInventory["supersededNames"] = rt.NOTHING;
   let directories: model.VolumeInventory["directories"] = rt.NO_ENTRIES;
@@ -5076,6 +5116,21 @@ export function readVolumeInventory(r: Reader, end: number, depth: number): mode
       case 2: {
         rt.checkWire(tag, 2);
         (otherNames = rt.grown(otherNames)).push(r.string());
+        break;
+      }
+      case 30: {
+        rt.checkWire(tag, 2);
+        identities = rt.readEntry(r, identities, () => "", () => r.string());
+        break;
+      }
+      case 31: {
+        rt.checkWire(tag, 2);
+        (fullNames = rt.grown(fullNames)).push(r.string());
+        break;
+      }
+      case 32: {
+        rt.checkWire(tag, 2);
+        (guardedNames = rt.grown(guardedNames)).push(r.string());
         break;
       }
       case 3: {
@@ -5107,6 +5162,9 @@ export function readVolumeInventory(r: Reader, end: number, depth: number): mode
   return {
     names,
     otherNames,
+    identities,
+    fullNames,
+    guardedNames,
     isPartial,
     supersededNames,
     directories,
@@ -5133,6 +5191,13 @@ export function writeVolumeHome(w: Writer, m: model.VolumeHome): Writer {
   if (m.isCreated) {
     w.uint32(48);
     w.bool(m.isCreated);
+  }
+  for (const key of Object.keys(m.identities).sort()) {
+    const item = m.identities[key];
+    if (item === undefined) continue;
+    w.uint32(242).fork().uint32(10).string(key).uint32(18);
+    w.string(item);
+    w.ldelim();
   }
   for (const item of m.supersededNodeIds) {
     w.uint32(58);
@@ -5168,6 +5233,7 @@ export function readVolumeHome(r: Reader, end: number, depth: number): model.Vol
   let nodeId: model.VolumeHome["nodeId"] = "";
   let hostname: model.VolumeHome["hostname"] = "";
   let isCreated: model.VolumeHome["isCreated"] = false;
+  let identities: model.VolumeHome["identities"] = rt.NO_ENTRIES;
   let supersededNodeIds: model.VolumeHome["supersededNodeIds"] = rt.NOTHING;
   let rivalNodeIds: model.VolumeHome["rivalNodeIds"] = rt.NOTHING;
   let writers: model.VolumeHome["writers"] = rt.NOTHING;
@@ -5197,6 +5263,11 @@ export function readVolumeHome(r: Reader, end: number, depth: number): model.Vol
       case 6: {
         rt.checkWire(tag, 0);
         isCreated = r.bool();
+        break;
+      }
+      case 30: {
+        rt.checkWire(tag, 2);
+        identities = rt.readEntry(r, identities, () => "", () => r.string());
         break;
       }
       case 7: {
@@ -5240,6 +5311,7 @@ export function readVolumeHome(r: Reader, end: number, depth: number): model.Vol
     nodeId,
     hostname,
     isCreated,
+    identities,
     supersededNodeIds,
     rivalNodeIds,
     writers,

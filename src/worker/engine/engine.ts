@@ -160,6 +160,8 @@ export interface EngineVolumes {
   discardStaging(inUse: ReadonlySet<string>, signal: AbortSignal): Promise<void>;
   /** Sets or clears a mark that is stored with the data. Succeeds if the volume does not exist. */
   mark(name: string, isSuperseded: boolean, signal: AbortSignal): Promise<void>;
+  /** Protects exactly these volumes from a prune, also while this daemon is stopped. */
+  guard(names: readonly string[], signal: AbortSignal): Promise<void>;
   /** Also removes the stopped tasks' containers that mount it. Succeeds if it does not exist. */
   remove(name: string, signal: AbortSignal): Promise<void>;
 }
@@ -175,6 +177,12 @@ export interface EngineVolume {
   readonly name: string;
   /** Set for a linked directory. Only `watch` includes one whose path is missing. */
   readonly directory?: { readonly path: string; readonly exists: boolean };
+  /** See `identityText`. Absent if this daemon cannot see the files. */
+  readonly identity?: string;
+  /** True if its file system has no room left. */
+  readonly isFull?: boolean;
+  /** Set only by `watch`. */
+  readonly isGuarded?: boolean;
   /** True for the local driver without options. */
   readonly isPlain: boolean;
   readonly isSuperseded: boolean;

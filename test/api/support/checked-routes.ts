@@ -68,6 +68,7 @@ function checked(
     check(RESPONSES(key, "responses", String(status)), JSON.parse(text), `${key}, the answer`);
     return response.kind === "list" ? { ...response, texts } : response;
   }
+  if (response.kind === "lines" && described.type === "application/json") return response;
   const isRaw = response.kind === "bytes" || response.kind === "text";
   if (isRaw !== (described.type !== undefined))
     fail(`${key} answers ${response.kind}: not described`);

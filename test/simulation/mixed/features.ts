@@ -2,10 +2,12 @@ import { AUTOSCALING, ONE_OFF_JOBS, REBALANCING, ROUTES, SCHEDULES } from "./aut
 import { CANARIES, ROLLBACKS, SECRETS, SERVICE_BASICS, UPDATES } from "./deployments.ts";
 import type { Feature } from "./feature.ts";
 import { AT_MOST_ONE, DRAINS, RESTORE, VOLUMES, DATA_GROUPS } from "./placement.ts";
+import { MISSING_DISKS } from "./missing-disks.ts";
 
 /** Every feature has a row here. They are set up and repaired in this order. */
 export const FEATURES: readonly Feature[] = [
   SERVICE_BASICS,
+  MISSING_DISKS,
   RESTORE,
   DRAINS,
   VOLUMES,

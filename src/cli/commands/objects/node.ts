@@ -33,6 +33,7 @@ import { showPlan } from "../../../plans/cli/show-plan.ts";
 import type { PlannedNode } from "../../../plans/cli/plan-types.ts";
 import { INSPECT_FLAGS, inspection } from "./inspection.ts";
 import { LABELS } from "../../../model/labels/table.ts";
+import { untilGuarded } from "../../../volumes/cli/drained-homes.ts";
 
 const ANY_NUMBER = Infinity;
 const ROLES = ["worker", "manager"] as const;
@@ -154,6 +155,7 @@ const update = defineCommand({
     }
     if (volumes.some(({ Services: users }) => users.length > 0))
       stderr.write("To take them along, repeat the command with --move-volumes.\n");
+    if (volumes.length > 0) await untilGuarded(context, name);
     if (flags.wait !== true) return;
     await waitUntilDrained(context, await client.get<Node>(nodePath(name)), flags.timeout);
   },

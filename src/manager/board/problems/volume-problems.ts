@@ -1,7 +1,12 @@
 import type { BoardService, Problem } from "../../../model/board/messages.ts";
 import { counted } from "../../../model/board/text.ts";
 import type { Service } from "../../../model/generated/types.ts";
-import { TURN_ON_HOMES, volumeNotes, volumesAtRisk } from "../../../volumes/core/notes.ts";
+import {
+  TURN_ON_HOMES,
+  fullDiskNotes,
+  volumeNotes,
+  volumesAtRisk,
+} from "../../../volumes/core/notes.ts";
 import { serviceName } from "../rows.ts";
 import type { Situation } from "../situation.ts";
 import { LABELS } from "../../../model/labels/table.ts";
@@ -32,19 +37,21 @@ export function volumeRiskProblems({ tx, facts }: Situation): readonly Problem[]
   ];
 }
 
-/** Reports a running task whose volume has other copies that may be the right one. */
+/** Reports a volume with a full disk, or with other copies that may be the right one. */
 export function volumeCopyProblems(
   { tx, facts }: Situation,
   service: Service,
   row: BoardService,
 ): readonly Problem[] {
-  const note = volumeNotes(facts.volumes(tx), service).find(({ isWarning }) => isWarning);
+  const view = facts.volumes(tx);
+  const [full] = fullDiskNotes(view, service);
+  const note = full ?? volumeNotes(view, service).find(({ isWarning }) => isWarning);
   if (!note) return [];
   return [
     {
       key: `volume/${row.id}`,
       tone: "waiting",
-      title: `Volume ${note.volume} of ${row.name} has several copies`,
+      title: `Volume ${note.volume} of ${row.name} has ${full ? "a full disk" : "several copies"}`,
       detail: note.text,
       serviceId: row.id,
       command: "skein volume ls",

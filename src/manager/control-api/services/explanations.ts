@@ -6,7 +6,12 @@ import { explainService, explainTask } from "../../orchestrator/explain/explain.
 import type { ControlDeps } from "../control-deps.ts";
 import { invalid, notFound } from "../../validation/refuse.ts";
 import { featureConflicts } from "../../../model/node/feature-gate.ts";
-import { TURN_ON_HOMES, volumeNotes, volumesAtRisk } from "../../../volumes/core/notes.ts";
+import {
+  TURN_ON_HOMES,
+  fullDiskNotes,
+  volumeNotes,
+  volumesAtRisk,
+} from "../../../volumes/core/notes.ts";
 import { isBound } from "../../../volumes/core/volume-rule.ts";
 import { volumeView } from "../../../volumes/manager/volume-records.ts";
 import type { ReadTx } from "../../store/store.ts";
@@ -82,7 +87,7 @@ function explainVolumes(tx: ReadTx, serviceId: string): readonly string[] {
     (name) =>
       `On another node, a task would get an empty volume ${name}. To keep tasks with their volumes, run "${TURN_ON_HOMES}".`,
   );
-  const notes = volumeNotes(view, service).toSorted(
+  const notes = [...fullDiskNotes(view, service), ...volumeNotes(view, service)].toSorted(
     (a, b) => Number(b.isWarning) - Number(a.isWarning),
   );
   return [...risks, ...notes.slice(0, MAX_VOLUME_NOTES).map(({ text }) => text)];

@@ -30,6 +30,11 @@ export const INTERNAL_LABELS = {
     "task",
     "Volumes that must exist on the task's node, separated by commas",
   ),
+  requiredData: internalLabel(
+    "skein.required-data",
+    "task",
+    "Identities of the data in those volumes, in the same order",
+  ),
   hold: label({
     key: "skein.hold",
     scopes: ["node"],
@@ -225,6 +230,11 @@ export const INTERNAL_LABELS = {
     "skein.proxy.revision",
     "secret",
     "Digest of the image, constraints and networks that belong to a configuration of the proxy",
+  ),
+  pruneGuard: internalLabel(
+    "io.skein.prune-guard",
+    "container",
+    "ID of the drained node whose volumes this container protects from a prune",
   ),
   owner: label({
     key: "io.skein.owner",

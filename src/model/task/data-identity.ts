@@ -1,0 +1,28 @@
+/** Distinguishes a volume or directory from a later one of the same name. */
+export interface DataIdentity {
+  /** Type and birth time of the file system. */
+  readonly disk: string;
+  /** Birth time of the directory, or "" if its file system records none. */
+  readonly birth: string;
+  /** Set for a bind directory that is not empty. A checkout or a build may have replaced it on purpose. */
+  readonly hasUserFiles: boolean;
+}
+
+export const MAX_IDENTITY_CHARS = 64;
+
+export function identityText({ disk, birth, hasUserFiles }: DataIdentity): string {
+  return `${disk}/${birth}${hasUserFiles ? "/files" : ""}`;
+}
+
+/** True if `found` is not the data that was recorded. False if either identity is unknown. */
+export function isOtherData(recorded = "", found = ""): boolean {
+  if (recorded === "" || found === "") return false;
+  const [before, now] = [parse(recorded), parse(found)];
+  if (before.disk === now.disk) return before.birth !== now.birth && !now.hasUserFiles;
+  return before.birth !== now.birth || now.birth === "";
+}
+
+function parse(text: string): DataIdentity {
+  const [disk = "", birth = "", files] = text.split("/");
+  return { disk, birth, hasUserFiles: files !== undefined };
+}

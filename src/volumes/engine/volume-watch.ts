@@ -1,0 +1,83 @@
+import { isAnonymousVolume } from "../../model/task/named-volumes.ts";
+import { childController } from "../../system/async/deadline.ts";
+import { Condition } from "../../system/async/condition.ts";
+import type { Clock } from "../../system/clock.ts";
+import { pathOf, type DockerHttp } from "../../worker/engine/docker/docker-http.ts";
+import type { EngineVolume } from "../../worker/engine/engine.ts";
+import type { JsonView } from "../../worker/engine/json-view.ts";
+import type { PruneGuard } from "./prune-guard.ts";
+import { describe, isStaging, nameOf, stagingOf } from "./volume-fields.ts";
+
+const EVENT_FILTERS = JSON.stringify({ type: ["volume"], event: ["create", "destroy", "prune"] });
+/** No event reports a disk that fills up or is mounted. A node with many volumes polls less often. */
+const POLL_MS = 5_000;
+const POLL_MS_PER_VOLUME = 200;
+
+interface Deps {
+  readonly http: DockerHttp;
+  readonly guard: PruneGuard;
+  readonly clock: Clock;
+}
+
+/** Polls only the files. The engine is asked after a change, because its list calls every volume plugin. */
+export class VolumeWatch {
+  readonly #deps: Deps;
+  readonly #condition = new Condition();
+  #version = 0;
+
+  constructor(deps: Deps) {
+    this.#deps = deps;
+  }
+
+  changed(): void {
+    this.#version++;
+    this.#condition.changed();
+  }
+
+  async *lists(signal: AbortSignal): AsyncGenerator<readonly EngineVolume[]> {
+    const { controller, release } = childController(signal);
+    try {
+      // Subscribe first, so that no change is missed after the list.
+      const path = pathOf("/events", { filters: EVENT_FILTERS });
+      const events = await this.#deps.http.stream({ path }, controller.signal);
+      const stop = (): void => controller.abort();
+      this.#follow(events).then(stop, stop);
+      while (!controller.signal.aborted) yield* this.#untilChanged(controller.signal);
+    } finally {
+      controller.abort();
+      release();
+    }
+  }
+
+  async *#untilChanged(signal: AbortSignal): AsyncGenerator<readonly EngineVolume[]> {
+    const [{ http, guard, clock }, version] = [this.#deps, this.#version];
+    const volumes = complete((await http.call({ path: "/volumes" }, signal)).at("Volumes").items());
+    const poll = { clock, ms: Math.max(POLL_MS, volumes.length * POLL_MS_PER_VOLUME) };
+    let mayGuard = volumes.length > 0;
+    do {
+      const guarded = new Set(mayGuard ? await guard.names(signal) : []);
+      mayGuard = guarded.size > 0;
+      const described: EngineVolume[] = [];
+      for (const volume of volumes)
+        described.push({ ...(await describe(volume)), isGuarded: guarded.has(nameOf(volume)) });
+      yield described;
+      if (version === this.#version)
+        await this.#condition.wait(signal, volumes.length > 0 ? poll : undefined);
+    } while (version === this.#version && !signal.aborted);
+  }
+
+  async #follow(events: AsyncIterable<JsonView>): Promise<void> {
+    for await (const event of events)
+      if (!isAnonymousVolume(event.at("Actor", "ID").text())) this.changed();
+  }
+}
+
+function complete(volumes: readonly JsonView[]): readonly JsonView[] {
+  const stagings = new Set(volumes.map(nameOf).filter(isStaging));
+  return volumes.filter(
+    (each) =>
+      !isAnonymousVolume(nameOf(each)) &&
+      !stagings.has(nameOf(each)) &&
+      !stagings.has(stagingOf(each)),
+  );
+}

@@ -1,0 +1,21 @@
+import { recordedIdentity } from "../../../src/volumes/core/identity.ts";
+import { VOLUME_HOMES } from "../../../src/volumes/manager/volume-records.ts";
+import type { Feature } from "./feature.ts";
+
+/** The database's home reboots with a new, empty volume. `watchHomes` fails if a task starts on it. */
+export const MISSING_DISKS: Feature = {
+  name: "missing disks",
+  share: 0.3,
+  async midway({ cluster, run }) {
+    const home = cluster.leader && cluster.view((tx) => VOLUME_HOMES.get(tx, "db"));
+    const machine = cluster.members.find((each) => cluster.nodeIdOf(each) === home?.nodeId);
+    const original = machine?.engine.volumes.get("db");
+    if (!machine || !original || recordedIdentity(home) === "") return;
+    machine.losePower();
+    machine.engine.volumes.change("db", { identity: "other/1", data: "" });
+    machine.start();
+    await cluster.sim.advance(15_000);
+    machine.engine.volumes.change("db", original);
+    run.count("missing disks: reboots");
+  },
+};
