@@ -14,6 +14,7 @@ import { ProxyProtocolMesh } from "../../worker/network/proxy-protocol-mesh.ts";
 import { realPrograms } from "../../worker/network/kernel/programs.ts";
 import { machineAddresses } from "../addresses/machine.ts";
 import { hasOwnIpv6 } from "../addresses/resolve.ts";
+import type { NodeNetworksDeps } from "../../worker/network/sync/node-networks-deps.ts";
 
 const PROCESS_ENGINE_REASON =
   "tasks run as plain processes of this machine, which share its network";
@@ -56,6 +57,7 @@ export function openNetworks(
     readonly log: Log;
     readonly nodeId: string;
     readonly nodeAddress: () => string | undefined;
+    readonly former?: NodeNetworksDeps["former"];
   },
 ): HostNetworks | undefined {
   if (!(engine instanceof DockerEngine)) return undefined;

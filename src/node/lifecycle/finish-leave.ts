@@ -1,15 +1,6 @@
-import { errorCodeOf } from "../../base/errors.ts";
 import { Condition } from "../../system/async/condition.ts";
 import { withDeadline } from "../../system/async/deadline.ts";
-import { retry } from "../../system/async/retry.ts";
-import { openEngine } from "../engine/engine-choice.ts";
-import { openNetworks } from "../engine/host-networks.ts";
-import {
-  TasksRunningError,
-  checkTasksStopped,
-  clearTasks,
-  leaveRaft,
-} from "../membership/leave.ts";
+import { TasksRunningError, leaveRaft } from "../membership/leave.ts";
 import {
   loadMember,
   startMember,
@@ -17,12 +8,10 @@ import {
   type DaemonDeps,
 } from "../membership/start-member.ts";
 import type { NodeState } from "../state/state-file.ts";
+import { clearEngine } from "../engine/clear-engine.ts";
 
 /** Time for a restarted manager to find its leader. */
 const LEADER_MS = 15_000;
-/** The engine may still be working on requests of the stopped member, or of a killed daemon. */
-const RETRIES_MS = [100, 200, 400, 800];
-const NETWORKS_MS = 60_000;
 
 export interface LeaveOptions {
   readonly isBestEffort: boolean;
@@ -87,31 +76,5 @@ async function restartToLeaveRaft(
     await leaveRaft(member, deps, signal);
   } finally {
     await stopMember(running);
-  }
-}
-
-async function clearEngine(nodeId: string, deps: DaemonDeps, signal: AbortSignal): Promise<void> {
-  const { clock, engineKind, networkLack, options } = deps;
-  const engine = openEngine(engineKind, nodeId, options, deps);
-  const host =
-    networkLack === undefined
-      ? openNetworks(engine, { ...deps, nodeId, nodeAddress: () => undefined })
-      : undefined;
-  const backoff = (error: unknown, failureCount: number): number | undefined => {
-    // Each attempt may wait for minutes on a task that does not stop.
-    if (error instanceof TasksRunningError && failureCount > 1) return undefined;
-    return errorCodeOf(error) === "deadlineExceeded" ? undefined : RETRIES_MS[failureCount - 1];
-  };
-  try {
-    await retry({ clock, signal, backoff }, async () => {
-      await clearTasks(engine, deps, signal);
-      for (const taskId of await engine.provided()) await engine.withdraw(taskId);
-      await checkTasksStopped(engine, deps, signal);
-      if (host)
-        await withDeadline(clock, NETWORKS_MS, signal, (deadline) => host.networks.clear(deadline));
-    });
-  } finally {
-    await host?.close();
-    await engine.close();
   }
 }

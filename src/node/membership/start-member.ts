@@ -19,6 +19,8 @@ import type { MemberDeps, MemberOptions } from "./member-deps.ts";
 import { Member } from "./member.ts";
 import { runMember } from "./run-member.ts";
 import { NodeImages } from "../../images/node/node-images.ts";
+import { clearEngine } from "../engine/clear-engine.ts";
+import { FormerIdentities } from "../engine/former-identities.ts";
 
 export interface DaemonDeps extends Context {
   readonly options: DaemonOptions;
@@ -68,8 +70,10 @@ export function startMember(
       hostNetworks?.networks.started(containerId, signal) ?? Promise.resolve(),
     onDisconnected: () => member.descriptionChanged.set(),
   });
+  const former = openFormerIdentities(deps, nodeId);
+  const networkDeps = { ...deps, nodeId, nodeAddress, former };
   const hostNetworks: HostNetworks | undefined =
-    networkLack === undefined ? openNetworks(engine, { ...deps, nodeId, nodeAddress }) : undefined;
+    networkLack === undefined ? openNetworks(engine, networkDeps) : undefined;
   const containers = openContainers(engineKind, options, deps);
   const memberDeps: MemberDeps = {
     ...deps,
@@ -100,7 +104,7 @@ export function startMember(
   const controller = new AbortController();
   const run = async (): Promise<unknown> => {
     try {
-      const loops = hostLoops(deps, member, images, listeners);
+      const loops = hostLoops(deps, member, [images, former], listeners);
       await runMember(memberDeps, member, controller.signal, loops);
       return undefined;
     } catch (error) {
@@ -120,6 +124,15 @@ function managerSeams({ clock }: DaemonDeps): Pick<MemberDeps, "gossip" | "loadI
   };
 }
 
+function openFormerIdentities(deps: DaemonDeps, nodeId: string): FormerIdentities | undefined {
+  if (deps.engineKind !== "docker") return undefined;
+  return new FormerIdentities({
+    ...deps,
+    nodeId,
+    clear: (id, signal) => clearEngine(id, deps, signal),
+  });
+}
+
 function openImages(deps: DaemonDeps, member: () => Member): NodeImages | undefined {
   if (deps.engineKind !== "docker") return undefined;
   const log = deps.log.child("images");
@@ -134,11 +147,11 @@ const openManager: MemberDeps["openManager"] = async (...parameters) =>
 function hostLoops(
   deps: DaemonDeps,
   member: Member,
-  images: NodeImages | undefined,
+  parts: readonly (NodeImages | FormerIdentities | undefined)[],
   { onAddressChange }: MemberListeners,
 ): readonly ((signal: AbortSignal) => Promise<void>)[] {
   const loops = [...recoveryLoops(deps, member)];
-  if (images) loops.push((signal) => images.run(signal));
+  for (const part of parts) if (part) loops.push((signal) => part.run(signal));
   if (!onAddressChange) return loops;
   const save = (change: Partial<NodeState>): Promise<void> => member.changeState(change);
   const watch = { ...deps, state: () => member.state, save, onAddressChange };

@@ -20,6 +20,8 @@ export interface NodeNetworksDeps extends Pick<Context, "clock" | "entropy" | "l
   readonly dnsListeners?: (() => readonly DnsListener[]) | undefined;
   /** Returns true if the host has an IPv6 address of its own. */
   readonly hasIpv6: () => boolean;
+  /** Removes the networks and rules of this host's earlier node ids. Absent while one of them is cleared. */
+  readonly former?: { clearIfDue(signal: AbortSignal): Promise<void> } | undefined;
   /** If absent, network checks skip the reachability tests. */
   readonly probe?: Probe;
   /** Called with the published TCP ports that need an IPv6-to-IPv4 proxy. */

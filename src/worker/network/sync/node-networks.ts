@@ -328,6 +328,7 @@ export class NodeNetworks {
       await this.#interimDns.serve(signal);
       return true; // Keep existing networks until a manager sends the state.
     }
+    await this.#deps.former?.clearIfDue(signal);
     await this.#links.sync(pending, false, signal);
     this.#peers.invalidate();
     await this.#ports.apply(this.#meshPlan(), pending.mesh, signal);
