@@ -15,8 +15,7 @@ test("release: outside the checkout, the runtime files create a cluster and serv
   const skeind = start(t, join(directory, "state"), useCopy);
   await untilResponse(skeind, "/_ping", ({ status }) => status === 200);
   // An upgrade replaces these files. The daemon initializes the manager's modules only for `init`.
-  for (const folder of ["bin", "chunks"])
-    rmSync(join(directory, "build", folder), { recursive: true });
+  rmSync(join(directory, "build", "bin"), { recursive: true });
 
   await init(skeind);
   t.is((await call(skeind, "GET", "/board/"))?.status, 200);

@@ -59,13 +59,3 @@ export const metricTypesOnly: Plugin = {
     }));
   },
 };
-
-/** `require` cannot load a chunk, so the client has `yaml` as a separate CommonJS file. */
-export const separateYaml: Plugin = {
-  name: "separate-yaml",
-  setup(bundler) {
-    bundler.onResolve({ filter: /^yaml$/ }, ({ kind }) =>
-      kind === "require-call" ? { path: "../chunks/yaml.cjs", external: true } : undefined,
-    );
-  },
-};

@@ -1,17 +1,7 @@
-import { mkdirSync, readdirSync, renameSync, rmSync, writeFileSync } from "node:fs";
-import { resolve } from "node:path";
+import { mkdirSync, renameSync, writeFileSync } from "node:fs";
 import { build, type BuildOptions, type OutputFile } from "esbuild";
-import {
-  externalAddon,
-  lazyBuiltins,
-  metricTypesOnly,
-  moduleUrls,
-  separateYaml,
-} from "./bundle-plugins.ts";
+import { externalAddon, lazyBuiltins, metricTypesOnly, moduleUrls } from "./bundle-plugins.ts";
 import { sourceCommit } from "./commit.ts";
-
-/** Same depth as `build/bin`, which `moduleUrls` relies on. */
-const CHUNKS = "build/chunks";
 
 /** npm only warns if the host's Node.js is too old. This replaces the TypeError that would follow. */
 const NODE_CHECK =
@@ -42,38 +32,24 @@ const COMMON = {
 
 export async function bundlePrograms(): Promise<void> {
   const plugins = [externalAddon, lazyBuiltins, metricTypesOnly, moduleUrls];
-  const results = await Promise.all([
-    // One file, because an upgrade replaces the files while the old daemon still runs.
-    build({ ...COMMON, entryPoints: { "bin/skeind": "bin/skeind.ts" }, plugins }),
-    build({ ...COMMON, entryPoints: { "bin/watchdog": "bin/watchdog.ts" }, plugins }),
-    // Chunks, because parsing all commands takes longer than running one.
-    build({
-      ...COMMON,
-      entryPoints: { "bin/skein": "bin/skein.ts" },
-      splitting: true,
-      chunkNames: "chunks/[name]-[hash]",
-      plugins: [...plugins, separateYaml],
-    }),
-    build({
-      ...COMMON,
-      entryPoints: { "chunks/yaml": "yaml" },
-      format: "cjs",
-      outExtension: { ".js": ".cjs" },
-      banner: {},
-    }),
-  ]);
+  // One file each: an upgrade replaces the files while the old daemon still runs, and Node.js parses
+  // all commands faster than it loads the hundred chunks that one of them would need.
+  const entryPoints = ["skeind", "watchdog", "skein"].map((name) => ({
+    in: `bin/${name}.ts`,
+    out: `bin/${name}`,
+  }));
+  const results = await Promise.all(
+    entryPoints.map((entry) => build({ ...COMMON, entryPoints: [entry], plugins })),
+  );
   writeOutput(results.flatMap(({ outputFiles }) => outputFiles));
 }
 
 function writeOutput(files: readonly OutputFile[]): void {
-  for (const folder of [CHUNKS, "build/bin"]) mkdirSync(folder, { recursive: true });
-  const stale = new Set(readdirSync(CHUNKS).map((name) => resolve(CHUNKS, name)));
+  mkdirSync("build/bin", { recursive: true });
   for (const { path, text } of files) {
     // Atomic, so that a starting program never reads a partial file.
     const temporary = `build/.bundle-${process.pid}`;
     writeFileSync(temporary, text, { mode: text.startsWith("#!") ? 0o755 : 0o644 });
     renameSync(temporary, path);
-    stale.delete(path);
   }
-  for (const path of stale) rmSync(path, { force: true });
 }

@@ -7,7 +7,6 @@ import { write } from "./run.ts";
 export function copyRuntimeFiles(directory: string, architecture: string = process.arch): void {
   const paths = [
     "build/bin",
-    "build/chunks",
     "build/board",
     `node_modules/${ADDON_LOADER}`,
     `node_modules/classic-level/prebuilds/linux-${architecture}`,
