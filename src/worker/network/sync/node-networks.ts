@@ -253,7 +253,11 @@ export class NodeNetworks {
   }
 
   readonly knownClient: ContainerWaits["known"] = (...args) => this.#waits.known(...args);
-  readonly canAnswer: PendingNames["canAnswer"] = (all) => this.#pendingNames.canAnswer(all);
+  readonly canAnswer: PendingNames["canAnswer"] = (all) => {
+    if (!all || this.#balancers.onResolved(all)) return this.#pendingNames.canAnswer(all);
+    this.#wake.set();
+    return false;
+  };
 
   /** See `NameServerDeps.fallback`. */
   async resolveFor(
@@ -372,6 +376,7 @@ export class NodeNetworks {
       this.#hasPlan = true;
       const planned = this.#plan.apply(change);
       this.#pendingNames.onPlanned(planned);
+      this.#balancers.onPlanned(planned.balancers);
       for (const { key } of planned.networks) this.#served.delete(key);
       pending.add(planned);
       this.#resetter.add(planned.dead ?? []);

@@ -125,3 +125,60 @@ test("deployment: containers that start between batches converge, also with affi
     t.deepEqual(actual, expected);
     await machine.stop();
   }));
+
+const virtualAddressOf = (task: number): string => `10.0.1.${200 + task}`;
+
+/** Gives each task a new service of its own. Returns a function that lets tasks serve. */
+async function createServices(machine: Machine): Promise<(...tasks: number[]) => Promise<void>> {
+  const own = (task: number, serving: boolean) => ({
+    ...starting(task),
+    serviceId: `own${task}`,
+    serving,
+  });
+  await machine.send({
+    services: TASKS.map((task) => ({
+      ...service(1),
+      serviceId: `own${task}`,
+      name: `own${task}`,
+      virtualAddresses: [virtualAddressOf(task)],
+    })),
+    endpoints: TASKS.map((task) => own(task, false)),
+  });
+  await machine.sim.advance(200);
+  return async (...tasks) => {
+    for (const task of tasks) {
+      await machine.send({ endpoints: [own(task, true)] });
+      await machine.sim.advance(200);
+    }
+  };
+}
+
+test("deployment: 40 new services enter each container 8 times", async (t) => {
+  const machine = await newMachine();
+  const start = await createServices(machine);
+
+  await start(...TASKS);
+
+  const { actual, expected } = machine.compare();
+  t.deepEqual(actual, expected, "the last service does not wait");
+  // Their creation, three batches and the last four services.
+  t.is(machine.host.containerCallCount, 8 * CONTAINERS);
+  await machine.stop();
+});
+
+test("deployment: a new service that a container resolves does not wait for a batch", async (t) => {
+  const machine = await newMachine();
+  const start = await createServices(machine);
+  t.true(machine.networks.canAnswer([virtualAddressOf(0)]));
+  await start(0, 1);
+  t.deepEqual([clientsOf(machine, 0), clientsOf(machine, 1)], [CONTAINERS, 0]);
+
+  const startMs = machine.sim.nowMs;
+  await machine.sim.finish(
+    machine.networks.waitUntilAnswerable([virtualAddressOf(1)], new AbortController().signal),
+  );
+
+  t.is(clientsOf(machine, 1), CONTAINERS);
+  t.true(machine.sim.nowMs - startMs < 500);
+  await machine.stop();
+});
