@@ -110,6 +110,14 @@ rigTest("compose run: sees the service's data, and leaves no job, also after Ctr
   t.is(await shell.run("skein compose ps -q web db"), before);
 });
 
+rigTest("docker exec: accepts Compose's container names and the IDs of compose ps", async (t) => {
+  const shell = await session();
+  const names = "shop.db shop-web-1 $(skein compose ps -q)";
+
+  t.is(await shell.run(`for each in ${names}; do docker exec $each printf x; done`), "xxxx");
+  t.is(await shell.run("skein exec shop_db printenv PGUSER"), "postgres");
+});
+
 rigTest("compose cp: copies directories and archives to another node and back", async (t) => {
   const shell = await session();
   const output = await shell.run(`mkdir 'a b'; echo text > 'a b/c'

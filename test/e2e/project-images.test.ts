@@ -102,3 +102,14 @@ rigTest(
     t.notRegex(await host.docker("images"), /\.invalid/);
   },
 );
+
+rigTest("compose pull and build: change no service, and the next up deploys them", async (t) => {
+  const { folder, image, after } = await project("daily", { db: "image: $IMAGE", web: "build: ." });
+  await folder.write("Dockerfile", `FROM ${image}\nARG V=1\nLABEL version=$V`);
+  await after("skein up");
+  await publish(image, "17");
+
+  t.is(await after("skein compose pull"), "16,1");
+  t.is(await after("skein compose build --no-cache --build-arg V=2"), "16,1");
+  t.is(await after("skein up --no-build"), "17,2");
+});
