@@ -135,31 +135,37 @@ function peaksMb(): number[] {
   );
 }
 
-rigTest("compose exec: a dump and its restore are exact, in bounded memory", async (t) => {
-  const shell = await session();
-  // Newer versions put a random key into each dump.
-  const dump = "pg_dump --clean $(pg_dump --help | grep -o -- --restrict-key=R)";
-  const expected = await shell.run(`skein compose exec db psql -qc "create unlogged table t as
-      select repeat(md5(n::text), 3125) from generate_series(1, ${DUMP_MB * 10}) n"
-    skein compose exec db sh -c '${dump} | md5sum'
-    cat > peak.cjs <<< 'process.on("exit", () => require("fs").appendFileSync("peaks", process.resourceUsage().maxRSS + " "))'`);
-  const before = peaksMb();
-  // The second dump reads what the first restore has written.
-  for (const host of ["$DOCKER_HOST", "$SSH"]) {
-    const actual = await shell.run(`set -o pipefail; export NODE_OPTIONS='-r ./peak.cjs'
-      skein -H ${host} compose exec -T db sh -c '${dump}' | tee dump | md5sum
-      skein compose exec db psql -qc 'truncate t'
-      skein -H ${host} compose exec -T db psql -v ON_ERROR_STOP=1 < dump >&2`);
-    t.is(actual, expected);
-  }
+for (const [where, host] of Object.entries({ locally: "$DOCKER_HOST", "over SSH": "$SSH" })) {
+  rigTest(
+    `compose exec: a dump and its restore are exact in bounded memory, ${where}`,
+    async (t) => {
+      const shell = await session();
+      const exec = `NODE_OPTIONS='-r ./peak.cjs' skein -H ${host} compose exec -T db`;
+      const checksum = `-c "select md5(string_agg(md5(text), '' order by n)) from t"`;
+      const rows = await shell.run(`: > peaks
+    cat > peak.cjs <<< 'process.on("exit", () => require("fs").appendFileSync("peaks", process.resourceUsage().maxRSS + " "))'
+    ${exec} psql -q -c "drop table if exists t; create unlogged table t as
+      select n, repeat(md5(n::text), 3125) as text from generate_series(1, ${DUMP_MB * 10}) n" ${checksum}`);
+      const before = peaksMb();
 
-  t.is(await shell.run(`skein compose exec db sh -c '${dump} | md5sum'`), expected);
-  t.true(Number(await shell.run("wc -c < dump; rm dump")) > DUMP_MB * 1e6);
-  const cliMb = (await shell.run("cat peaks")).split(" ").map((kib) => Number(kib) / 1024);
-  const growthMb = peaksMb().map((peak, at) => peak - before[at]!);
-  t.log(`CLI ${cliMb.map(Math.round).join()} MB, daemons +${growthMb.map(Math.round).join()} MB`);
-  t.true(Math.max(...cliMb, ...growthMb) < MAX_MB);
-});
+      // The container prints the checksum of what pg_dump wrote.
+      const sums =
+        await shell.run(`${exec} sh -c 'rm -f /tmp/p; mkfifo /tmp/p; md5sum < /tmp/p >&2 &
+      pg_dump -t t | tee /tmp/p; wait' 2>&1 > dump; md5sum < dump`);
+      await shell.run(`${exec} psql -c 'drop table t'; ${exec} psql -v ON_ERROR_STOP=1 < dump`);
+
+      t.regex(sums, /^(\w{32}) +-\n\1 +-$/);
+      t.is(await shell.run(`${exec} psql ${checksum}`), rows);
+      t.true(Number(await shell.run("wc -c < dump; rm dump")) > DUMP_MB * 1e6);
+      const cliMb = (await shell.run("cat peaks")).split(" ").map((kib) => Number(kib) / 1024);
+      const growthMb = peaksMb().map((peak, at) => peak - before[at]!);
+      t.log(
+        `CLI ${cliMb.map(Math.round).join()} MB, daemons +${growthMb.map(Math.round).join()} MB`,
+      );
+      t.true(Math.max(...cliMb, ...growthMb) < MAX_MB);
+    },
+  );
+}
 
 rigTest("compose stop, start and restart: follow depends_on, and keep the data", async (t) => {
   const shell = await session();

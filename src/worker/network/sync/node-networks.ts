@@ -169,9 +169,7 @@ export class NodeNetworks {
     return this.#applied;
   }
 
-  /**
-   * Starts a new stream and returns its number. Versions from different streams are not comparable.
-   */
+  /** Starts a new stream and returns its number. Versions of different streams are not comparable. */
   begin(): number {
     return ++this.#stream;
   }
