@@ -197,7 +197,7 @@ rigTest("compose exec and run: output that a lost node cuts off is a failure", a
     "both have begun",
     async () => (await shell.attempt("test -s exec.out -a -s run.out")).code === 0,
   );
-  process.kill(cluster!.daemon(2).pid!, "SIGKILL");
+  process.kill(cluster!.daemon(2).pid, "SIGKILL");
 
   for (const { code, stderr } of await Promise.all(outcomes)) {
     t.is(code, 1);

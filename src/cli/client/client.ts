@@ -25,7 +25,6 @@ import { Semaphore } from "../../system/async/semaphore.ts";
 import type { DaemonAddress } from "./host.ts";
 import type { ClientTls } from "./tls.ts";
 
-const DISCARD_MS = 5_000;
 const MAX_RESPONSE_BYTES = 512 * 1024 * 1024;
 /** Each connection to an older daemon is an SSH login, and sshd accepts 10 pending ones. */
 const MAX_OPENING_STREAMS = 4;
@@ -136,10 +135,10 @@ export class EngineClient {
     await this.#sendVersioned({ method: "DELETE", path, query });
   }
 
-  /** Tries to delete an object that would expire anyway, also after Ctrl-C. */
-  async discard(path: string): Promise<void> {
-    const call = { path, signal: AbortSignal.timeout(DISCARD_MS), ignoresInterrupt: true };
-    await this.#sendVersioned({ ...call, method: "DELETE" }).catch(() => undefined);
+  /** Like `delete`, but also after Ctrl-C. */
+  async discard(path: string, signal: AbortSignal): Promise<void> {
+    const call = { path, signal, ignoresInterrupt: true };
+    await this.#sendVersioned({ ...call, method: "DELETE" });
   }
 
   /** Sends a GET and streams the response body. `signal` aborts only this request. */

@@ -127,7 +127,7 @@ export const ONE_OFF_JOBS: Feature = {
       weight: 0.5,
       keepsReplicas: true,
       mayFailHalfway: true,
-      async run(scene, prng) {
+      run: async (scene, prng) => {
         const labels = { [LABELS.oneOff.key]: "attached" };
         const { annotations, task } = mounting(scene.unique("db-run-"), [], { labels });
         const restart = makeRestartPolicy({ condition: RestartPolicy_RestartCondition.NONE });

@@ -1,4 +1,5 @@
 import { Agent, type ClientRequest } from "node:http";
+import { platform } from "node:os";
 import { Duplex } from "node:stream";
 import { OperationalError, messageOf } from "../../../base/errors.ts";
 import { err, ok, type Result } from "../../../base/result.ts";
@@ -68,7 +69,7 @@ export class SshAgent extends Agent {
   override createConnection(): Duplex {
     const options = { env: this.#env };
     const child =
-      process.platform === "win32"
+      platform() === "win32"
         ? startProgram("ssh", this.#args, options)
         : startProgram("/bin/sh", ["-c", UNINTERRUPTED, "ssh", ...this.#args], options);
     const connection = new Duplex({

@@ -83,7 +83,7 @@ function containerOf(
     Env: changedEnvironment(container.Env ?? [], run.env.map(withoutTemplates), [], {}),
     // Other labels would make a proxy such as Traefik send requests to the job.
     Labels: {
-      ...filterLabels(container.Labels, (key) => key === STACK_LABEL || /^skein\./.test(key)),
+      ...filterLabels(container.Labels, (key) => key === STACK_LABEL || key.startsWith("skein.")),
       ...Object.fromEntries(run.label ?? []),
     },
     Healthcheck: { Test: ["NONE"] },

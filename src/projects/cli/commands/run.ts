@@ -22,6 +22,11 @@ import { planService } from "../../../compose/cli/stack/service-change.ts";
 import { composeNameOf } from "../../../compose/cli/up/project-services.ts";
 import { executeUp } from "../../../compose/cli/up/plan-up.ts";
 import { ownerOf } from "../../../compose/core/up/pre-start-jobs.ts";
+import { withDeadline } from "../../../system/async/deadline.ts";
+import { refuseWindows } from "../../../compose/cli/up/laptop-hints.ts";
+
+/** After this, the removal is left to the leader. */
+const DISCARD_MS = 5_000;
 
 // After `run`, Compose reads -p as a port.
 const { short: _short, ...projectName } = PROJECT_FLAGS.projectName;
@@ -73,7 +78,12 @@ export const run = defineCommand({
         isKept = true;
       } else await attachToJob(context, id, streamsOf(context, flags));
     } finally {
-      if (!isKept) await context.client.discard(servicePath(id));
+      const discard = (signal: AbortSignal): Promise<void> =>
+        context.client.discard(servicePath(id), signal);
+      if (!isKept)
+        await withDeadline(context.clock, DISCARD_MS, new AbortController().signal, discard).catch(
+          () => undefined,
+        );
     }
   },
 });
@@ -83,6 +93,7 @@ async function createJob(
   key: string,
   request: FlagValues<typeof FLAGS> & Streams & { readonly command: readonly string[] },
 ): Promise<string> {
+  refuseWindows(context);
   const project = await readProject(context, request, [key]);
   selectServices(project, { services: [key], noDeps: true });
   const { services, disabledServices } = project.model;
