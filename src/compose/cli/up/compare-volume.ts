@@ -80,7 +80,7 @@ async function listArchive(
   const keyOf = (name: string): string => posix.normalize(name).normalize("NFC");
   let bytes = 0;
   for await (const entry of entries) {
-    const { name, type, size = 0, linkname, mtime } = entry.header;
+    const { name, type, size, linkname, mtime } = entry.header;
     bytes += size;
     if (bytes > MAX_BYTES || files.size >= MAX_FILES) return undefined;
     const [path, hash] = [keyOf(name), await hashOf(entry as AsyncIterable<Buffer>)];
