@@ -22,10 +22,10 @@ export function start(
   state: string,
   shellPrefix = "",
   flags: readonly string[] = ["--log-level", "debug"],
+  daemon = resolve("build/bin/skeind.js"),
 ): Skeind {
   const sockets = mkdtempSync(join(tmpdir(), "skein-socket-"));
   const socket = join(sockets, "api.sock");
-  const daemon = resolve("build/bin/skeind.js");
   const child = spawn(
     "sh",
     [

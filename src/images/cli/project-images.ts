@@ -5,12 +5,12 @@ import { withImageVolumes } from "../../compose/cli/up/image-volumes.ts";
 import { composeNameOf } from "../../compose/cli/up/project-services.ts";
 import { defaultImageName } from "../../compose/core/project/image.ts";
 import { ownerOf, withPreStartJobs } from "../../compose/core/up/pre-start-jobs.ts";
-import type { ProjectImage } from "../../model/generated/types.ts";
+import type { ProjectImage, ProjectState } from "../../model/generated/types.ts";
 import { canonicalImage, hasDigest, pullsAlways, type Pin } from "../model/pins.ts";
 import { isStoredImage } from "../model/reference.ts";
 import { planBuild } from "./bake-file.ts";
 import { buildProject, findStored, localImages, type BuildOptions } from "./build-project.ts";
-import { digestWarning } from "./image-digest.ts";
+import { digestWarning, pinOfSpec } from "./image-digest.ts";
 import { pullAndInspect } from "./inspect-image.ts";
 import { storeNameOf } from "./own-engine.ts";
 import { ProjectPins } from "./project-pins.ts";
@@ -25,6 +25,7 @@ export interface ImageOptions extends BuildOptions {
   /** The project before its paths were replaced. */
   readonly written: Project;
   readonly recorded: readonly ProjectImage[];
+  readonly imageVolumes?: ProjectState["imageVolumes"] | undefined;
   readonly existing: readonly Service[];
 }
 
@@ -32,6 +33,7 @@ export interface PreparedImages {
   /** With a pin and the image's volumes for each selected service. */
   readonly project: Project;
   readonly pins: ProjectPins;
+  readonly imageVolumes: ProjectState["imageVolumes"];
   /** Each service's image that could not be pulled. */
   readonly unpulled: ReadonlyMap<string, string>;
 }
@@ -49,8 +51,18 @@ export async function prepareImages(
   const chosen = await pinServices(context, built.project, pins, { ...options, local });
   const [inspections, unpulled] = [new Map(built.inspections), new Map<string, string>()];
   const pulled = [...chosen].filter(([key]) => selected.has(key) && !local.has(key));
+  // A digest's volumes never change, so an image that is deployed needs no request.
+  const inUse = new Set(existing.map(({ Spec: spec }) => pinOfSpec(spec).reference));
+  const declared = new Map(
+    Object.entries(options.imageVolumes ?? {}).filter(([each]) => inUse.has(each)),
+  );
   const inspect = async (reference: string): Promise<void> => {
-    const found = await pullAndInspect(context, reference, withRegistryAuth);
+    const paths = declared.get(reference)?.split("\n").filter(Boolean);
+    const found = paths
+      ? { Config: { Volumes: Object.fromEntries(paths.map((path) => [path, {}])) } }
+      : await pullAndInspect(context, reference, withRegistryAuth);
+    if (found && hasDigest(reference))
+      declared.set(reference, Object.keys(found.Config?.Volumes ?? {}).join("\n"));
     for (const [key] of pulled.filter(([, pin]) => pin.reference === reference)) {
       inspections.set(key, found);
       if (!found && !isStoredImage(reference))
@@ -59,7 +71,12 @@ export async function prepareImages(
   };
   await Promise.all([...new Set(pulled.map(([, pin]) => pin.reference))].map(inspect));
   const pinned = { ...built.project, model: { ...built.project.model, pins: chosen } };
-  return { project: withImageVolumes(pinned, written, inspections, existing), pins, unpulled };
+  return {
+    project: withImageVolumes(pinned, written, inspections, existing),
+    pins,
+    unpulled,
+    imageVolumes: Object.fromEntries(declared),
+  };
 }
 
 /** Returns the selected services whose image reaches the nodes through the cluster's store. */

@@ -2785,6 +2785,7 @@ export interface ProjectState {
   readonly volumes: readonly ProjectVolume[];
   readonly paths: Readonly<Record<string, string>>;
   readonly pending: readonly PendingChange[];
+  readonly imageVolumes: Readonly<Record<string, string>>;
   /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
@@ -2796,6 +2797,7 @@ export function makeProjectState(fields: Partial<ProjectState> = {}): ProjectSta
     volumes: NOTHING,
     paths: NO_ENTRIES,
     pending: NOTHING,
+    imageVolumes: NO_ENTRIES,
     ...fields,
   };
 }

@@ -1,6 +1,6 @@
 import type { CommandContext } from "../../cli/command.ts";
 import type { Service } from "../../cli/engine-api/service.ts";
-import { removeServices } from "../../compose/cli/stack/remove-stack.ts";
+import { removeServices, waitForRemoved } from "../../compose/cli/stack/remove-stack.ts";
 import { composeNameOf } from "../../compose/cli/up/project-services.ts";
 import { rollOut } from "../../compose/cli/up/rollout.ts";
 import type { StackObserver } from "../../compose/cli/up/stack-observer.ts";
@@ -53,6 +53,7 @@ export async function deployRelease(
   try {
     // A successor on another node would not wait for these tasks to leave shared storage.
     // A timeout here would leave the services removed.
+    if (isNew) await waitForRemoved(context, stack);
     await removeServices(context, stack, removed);
     await held.confirm();
     await deployment.prepare();

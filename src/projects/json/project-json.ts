@@ -48,6 +48,7 @@ const state = named(
     images: always("Images", listOf(image)),
     volumes: always("Volumes", listOf(volume)),
     paths: always("Paths", textMap),
+    imageVolumes: always("ImageVolumes", textMap),
     pending: always("Pending", listOf(pendingChange)),
   }),
 );

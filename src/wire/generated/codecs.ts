@@ -8965,6 +8965,13 @@ export function writeProjectState(w: Writer, m: model.ProjectState): Writer {
     w.uint32(34);
     writePendingChange(w.fork(), item).ldelim();
   }
+  for (const key of Object.keys(m.imageVolumes).sort()) {
+    const item = m.imageVolumes[key];
+    if (item === undefined) continue;
+    w.uint32(82).fork().uint32(10).string(key).uint32(18);
+    w.string(item);
+    w.ldelim();
+  }
   if (m.unknownFields !== undefined) w.raw(m.unknownFields);
   return w;
 }
@@ -8975,6 +8982,7 @@ export function readProjectState(r: Reader, end: number, depth: number): model.P
   let volumes: model.ProjectState["volumes"] = rt.NOTHING;
   let paths: model.ProjectState["paths"] = rt.NO_ENTRIES;
   let pending: model.ProjectState["pending"] = rt.NOTHING;
+  let imageVolumes: model.ProjectState["imageVolumes"] = rt.NO_ENTRIES;
   let unknownFields: Uint8Array | undefined;
   while (r.pos < end) {
     const start = r.pos;
@@ -9000,6 +9008,11 @@ export function readProjectState(r: Reader, end: number, depth: number): model.P
         (pending = rt.grown(pending)).push(readPendingChange(r, rt.readEnd(r), depth + 1));
         break;
       }
+      case 10: {
+        rt.checkWire(tag, 2);
+        imageVolumes = rt.readEntry(r, imageVolumes, () => "", () => r.string());
+        break;
+      }
       default:
         r.skipType(tag & 7);
         unknownFields = rt.keepUnknown(unknownFields, r, start);
@@ -9011,6 +9024,7 @@ export function readProjectState(r: Reader, end: number, depth: number): model.P
     volumes,
     paths,
     pending,
+    imageVolumes,
     ...(unknownFields === undefined ? undefined : { unknownFields }),
   };
 }

@@ -3,13 +3,15 @@ import test from "ava";
 import { isAvailable, releasedClone } from "../../e2e/release/builds.ts";
 import { run } from "../../e2e/rig/shell.ts";
 import { COMPLETED, ProjectScene, script, server } from "./scene.ts";
+import { init, start } from "../../node/skeind.ts";
 
 const RELEASE = "25dc23c";
 const hasRelease = await isAvailable(RELEASE);
 const SOURCE = hasRelease ? RELEASE : `this build, because the checkout has no commit ${RELEASE}`;
+const BIN = join(hasRelease ? await releasedClone(RELEASE) : ".", "build/bin");
 
-test(`up: alternates with the skein of ${SOURCE}`, async (t) => {
-  const program = join(hasRelease ? await releasedClone(RELEASE) : ".", "build/bin/skein.js");
+test.serial(`up: alternates with the skein of ${SOURCE}`, async (t) => {
+  const program = join(BIN, "skein.js");
   const scene = await ProjectScene.open(t);
   const host = `unix://${scene.roles.adminSocket}`;
   const released = (verb: string): Promise<string> =>
@@ -41,4 +43,18 @@ test(`up: alternates with the skein of ${SOURCE}`, async (t) => {
   await released("down");
   await current("up");
   t.is(await scene.versions("db", "app"), "3,3");
+});
+
+test.serial(`up: works without a record on the manager of ${SOURCE}`, async (t) => {
+  const scene = await ProjectScene.open(t);
+  const daemon = start(t, scene.path("state"), "", [], join(BIN, "skeind.js"));
+  await init(daemon);
+  const app = server("1", { scale: 0, depends_on: { migrate: COMPLETED } });
+  scene.write({ migrate: script(scene.log("run")), app });
+
+  for (const line of ["up", "up --with-registry-auth"])
+    t.is((await scene.run(line, 0, daemon.socket)).includes("no lock and no history"), hasRelease);
+
+  t.is(scene.events, "run");
+  await scene.run("down", 0, daemon.socket);
 });

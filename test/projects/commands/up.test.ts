@@ -182,3 +182,22 @@ test.serial("up: without a change, 50 services take as many requests as 5", asyn
 
   t.is(counts[1], counts[0]);
 });
+
+test.serial("up: a job that the user has removed stops before it runs again", async (t) => {
+  const scene = await ProjectScene.open(t);
+  const app = server("1", { depends_on: { migrate: COMPLETED } });
+  const onStop = `trap '${gate(scene)}; ${scene.log("stopped")}; exit' TERM`;
+  const hanging = `${onStop}; ${scene.log("hangs")}; while :; do sleep 0.1; done`;
+  scene.write({ app, migrate: script(hanging, { stop_grace_period: "5m" }) });
+  await scene.run("up --wait-timeout 1", 1);
+  await until("the job runs", () => scene.events === "hangs");
+  await scene.run("service rm shop_migrate");
+
+  scene.write({ app, migrate: script(scene.log("fixed")) });
+  const up = scene.start("up");
+  await until("it waits", () => up.output().includes("Waiting for 1 task to stop"));
+  writeFileSync(scene.path("go"), "");
+
+  t.is(await up.code, 0);
+  t.is(scene.events, "hangs stopped fixed");
+});

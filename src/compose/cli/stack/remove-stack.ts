@@ -98,6 +98,14 @@ export async function removeServices(
   await waitForTasks(context, stack, tasks, { timeout: undefined, command: "the same command" });
 }
 
+/** Waits for the tasks of services that an earlier command has removed. */
+export async function waitForRemoved(context: CommandContext, stack: string): Promise<void> {
+  const tasks = await listStackObjects<Task>(context.client, "tasks", stack);
+  const services = await listStackObjects<Service>(context.client, "services", stack);
+  const left = tasks.filter((task) => services.every(({ ID: id }) => id !== task.ServiceID));
+  await waitForTasks(context, stack, left, { timeout: undefined, command: "the same command" });
+}
+
 export function isLive({ Status: status }: Task): boolean {
   return !ENDED_STATES.includes(status.State);
 }

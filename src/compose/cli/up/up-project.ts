@@ -6,8 +6,7 @@ import { ownerOf, withPreStartJobs } from "../../core/up/pre-start-jobs.ts";
 import type { Service } from "../../../cli/engine-api/service.ts";
 import { checkStack } from "../stack/check-stack.ts";
 import { prepareStack, removeOldVersions, type PreparedStack } from "../stack/stack-objects.ts";
-import { prepareImages } from "../../../images/cli/project-images.ts";
-import type { ProjectPins } from "../../../images/cli/project-pins.ts";
+import { prepareImages, type PreparedImages } from "../../../images/cli/project-images.ts";
 import { planPaths } from "./plan-paths.ts";
 import type { Project } from "../files/read-project.ts";
 import { withSeccompProfiles } from "../files/seccomp-profiles.ts";
@@ -93,7 +92,11 @@ async function deployProject(
   await checkOtherStacks(context, paths.project, selected);
   const existing = await listStackObjects<Service>(context.client, "services", written.name);
   const known = { written, selected, existing, recorded: held.record?.images ?? [] };
-  const images = await prepareImages(context, paths.project, { ...options, ...known });
+  const images = await prepareImages(context, paths.project, {
+    ...held.record,
+    ...options,
+    ...known,
+  });
   let { project } = images;
   project = withServices(project, withLifecycles(withPreStartJobs(project.model.services)));
   project = paths.withSharing(project);
@@ -150,11 +153,11 @@ async function recordData(
   { client }: CommandContext,
   held: HeldProject,
   project: Project,
-  { pins, existing }: { readonly pins: ProjectPins; readonly existing: readonly Service[] },
+  { pins, imageVolumes, existing }: PreparedImages & { readonly existing: readonly Service[] },
 ): Promise<void> {
   const state = await readVolumeState(client, project.name, existing);
   const volumes = volumesToRecord(held.record?.volumes ?? [], state, project);
-  await held.update({ images: pins.recorded, volumes });
+  await held.update({ images: pins.recorded, imageVolumes, volumes });
   await pins.tagOnManager();
 }
 
