@@ -53,7 +53,7 @@ export async function deployRelease(
   try {
     // A successor on another node would not wait for these tasks to leave shared storage.
     // A timeout here would leave the services removed.
-    if (isNew) await waitForRemoved(context, stack);
+    if (changed.length > 0) await waitForRemoved(context, stack);
     await removeServices(context, stack, removed);
     await held.confirm();
     await deployment.prepare();
@@ -69,7 +69,9 @@ export async function deployRelease(
       ? unfinished.has(service)
       : plan.observed.has(serviceNameOf(stack, service)),
   );
-  if (!isRelease) await held.update({ pending });
+  // `up db` must not record the failed deployment of another service as a success.
+  const isPartial = !isNew && restored === 0 && pending.length > 0;
+  if (!isRelease || isPartial) await held.update({ pending });
   else if (unfinished.size === 0)
     await held.report(release(RESULTS.succeeded), { pending }, deployment.dependencies);
   else if (isNew) await held.report(release(RESULTS.canary));

@@ -1,9 +1,11 @@
 import { execFileSync } from "node:child_process";
 import { rmSync } from "node:fs";
 import test from "ava";
-import { until } from "../../node/machines.ts";
+import { Machine, until } from "../../node/machines.ts";
 import { COMPLETED, ProjectScene, script, server } from "./scene.ts";
 import { ApiScene } from "../../api/support/api-scene.ts";
+import { ProjectsService } from "../../../src/wire/generated/services.ts";
+import { backUp, restore } from "../../node/backup/support.ts";
 
 /** Its task logs the content of the config `page`. */
 function reader(scene: ProjectScene): object {
@@ -72,13 +74,15 @@ test.serial(
     const scene = await ProjectScene.open(t);
     const git = (line: string): string =>
       execFileSync("git", line.split(" "), { cwd: scene.folder, encoding: "utf8", stdio: "pipe" });
-    scene.write({ app: server("1") });
+    const db = server("1");
+    scene.write({ db, app: server("1") });
     git("init");
     git("add .");
     git("-c user.name=a -c user.email=a@a.invalid -c commit.gpgsign=false commit -m a");
     await scene.run("up");
-    scene.write({ app: script("exit 1", { restart: "always", deploy: {} }) });
+    scene.write({ db, app: script("exit 1", { restart: "always", deploy: {} }) });
     await scene.run("up", 1);
+    await scene.run("up db");
 
     await scene.run("compose rollback");
 
@@ -87,7 +91,7 @@ test.serial(
     t.deepEqual(
       rows.map((row) => row.replace(/ +/g, " ")),
       [
-        `${commit} succeeded app`,
+        `${commit} succeeded db, app`,
         `${commit}-dirty failed app`,
         `${commit} succeeded rollback to 1`,
       ],
@@ -151,4 +155,18 @@ test.serial("record: an invalid request names its field, and stores nothing", as
     t.is(status, 400);
   }
   t.is((await api.get("/skein/projects")).text.trim(), "[]");
+});
+
+test.serial("record: a restored backup has the releases and their specs", async (t) => {
+  const scene = await ProjectScene.open(t);
+  scene.write({ app: server("1", { scale: 0 }) });
+  for (const line of ["up", "down"]) await scene.run(line);
+  const [, copy] = (await Machine.boot(t, 2)) as [Machine, Machine];
+
+  await restore(copy, await backUp(scene.roles.machine));
+
+  const { projects } = await copy.control(ProjectsService.List, { name: "" });
+  t.like(projects, [{ name: "shop", releases: [{ number: 1 }] }]);
+  const { specs } = await copy.control(ProjectsService.GetRelease, { name: "shop", number: 1 });
+  t.like(specs, [{ task: { container: { env: ["V=1"] } } }]);
 });

@@ -101,7 +101,12 @@ export async function removeServices(
 /** Waits for the tasks of services that an earlier command has removed. */
 export async function waitForRemoved(context: CommandContext, stack: string): Promise<void> {
   const tasks = await listStackObjects<Task>(context.client, "tasks", stack);
-  const services = await listStackObjects<Service>(context.client, "services", stack);
+  const services = await listStackObjects<Service>(
+    context.client,
+    "services",
+    stack,
+    WITH_ONE_OFFS,
+  );
   const left = tasks.filter((task) => services.every(({ ID: id }) => id !== task.ServiceID));
   await waitForTasks(context, stack, left, { timeout: undefined, command: "the same command" });
 }
