@@ -84,9 +84,10 @@ export async function planChange(
     ...(stopped && { stoppedId: stopped.id }),
     ...(created && (placements.outcomeOf(created) ?? { reason: created.status.err })),
   }));
-  // The change may make room for tasks that are already waiting.
+  // The change may make room for tasks that are already waiting. One without an error is only new.
   const unblocked = tasks.flatMap((task) => {
-    const nodeId = listedIds.has(task.id) ? undefined : placements.outcomeOf(task)?.nodeId;
+    if (listedIds.has(task.id) || task.status.err === "") return [];
+    const nodeId = placements.outcomeOf(task)?.nodeId;
     return nodeId === undefined
       ? []
       : { name: deps.store.view((view) => planName(view, task)), nodeId };
