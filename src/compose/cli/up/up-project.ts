@@ -7,7 +7,7 @@ import type { Service } from "../../../cli/engine-api/service.ts";
 import { checkStack } from "../stack/check-stack.ts";
 import { prepareStack, removeOldVersions, type PreparedStack } from "../stack/stack-objects.ts";
 import { prepareImages, type PreparedImages } from "../../../images/cli/project-images.ts";
-import { planPaths } from "./plan-paths.ts";
+import { planPaths, type PathPlan } from "./plan-paths.ts";
 import type { Project } from "../files/read-project.ts";
 import { withSeccompProfiles } from "../files/seccomp-profiles.ts";
 import { checkExisting } from "./check-existing.ts";
@@ -78,29 +78,10 @@ async function deployProject(
   // Destructive flags do not reach the dependencies.
   const targets = options.services.length > 0 ? new Set(options.services) : selected;
   const renewing = new Set(options.renewAnonVolumes ? targets : []);
-  await checkComposeContainers(context, written.name);
-  await checkExisting(context.client, written, selected);
-
-  // These steps see all services, so that a spec does not depend on which of them are selected.
-  const joined = await keepSpreadTraefik(context, written, options);
-  const paths = await planPaths(
-    context,
-    await withSeccompProfiles(context, joined),
-    held.record?.paths,
-  );
-  await checkOrphans(context, paths.project, selected, options.removeOrphans);
-  await checkOtherStacks(context, paths.project, selected);
-  const existing = await listStackObjects<Service>(context.client, "services", written.name);
-  const known = { written, selected, existing, recorded: held.record?.images ?? [] };
-  const images = await prepareImages(context, paths.project, {
-    ...held.record,
+  const { project, paths, images, existing } = await resolveProject(context, held, written, {
     ...options,
-    ...known,
+    selected,
   });
-  let { project } = images;
-  project = withServices(project, withLifecycles(withPreStartJobs(project.model.services)));
-  project = paths.withSharing(project);
-
   const deployed = withSteps(project, selected);
   const named = withSteps(project, targets);
   const renewed = anonymousVolumesOf(withSteps(project, renewing));
@@ -146,6 +127,46 @@ async function deployProject(
     removeVolumes(context, await existingVolumes(context, renewed)),
   );
   await removeOldVersions(context, prepared, options.removeOrphans);
+}
+
+interface ResolvedProject {
+  readonly project: Project;
+  readonly paths: PathPlan;
+  readonly images: PreparedImages;
+  readonly existing: readonly Service[];
+}
+
+/** Decides on paths, images and lifecycles. Builds images, but changes no service. */
+async function resolveProject(
+  context: CommandContext,
+  held: HeldProject,
+  written: Project,
+  options: UpOptions & { readonly selected: ReadonlySet<string> },
+): Promise<ResolvedProject> {
+  const { selected } = options;
+  await checkComposeContainers(context, written.name);
+  await checkExisting(context.client, written, selected);
+
+  // These steps see all services, so that a spec does not depend on which of them are selected.
+  const joined = await keepSpreadTraefik(context, written, options);
+  const paths = await planPaths(
+    context,
+    await withSeccompProfiles(context, joined),
+    held.record?.paths,
+  );
+  await checkOrphans(context, paths.project, selected, options.removeOrphans);
+  await checkOtherStacks(context, paths.project, selected);
+  const existing = await listStackObjects<Service>(context.client, "services", written.name);
+  const known = { written, selected, existing, recorded: held.record?.images ?? [] };
+  const images = await prepareImages(context, paths.project, {
+    ...held.record,
+    ...options,
+    ...known,
+  });
+  let { project } = images;
+  project = withServices(project, withLifecycles(withPreStartJobs(project.model.services)));
+  project = paths.withSharing(project);
+  return { project, paths, images, existing };
 }
 
 /** Precedes the first change, so that `down` and a repeated `up` know of an interrupted deployment. */
