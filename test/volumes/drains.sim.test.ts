@@ -1,9 +1,14 @@
 import test from "ava";
-import { NodeSpec_Availability } from "../../src/model/generated/types.ts";
+import {
+  NodeSpec_Availability,
+  UpdateConfig_UpdateOrder,
+  makeUpdateConfig,
+} from "../../src/model/generated/types.ts";
 import { ControlService } from "../../src/wire/generated/services.ts";
 import { watchHomes } from "../simulation/homes-workload.ts";
 import { grouped, mounting, withDirectory } from "../support/volumes.ts";
 import { VolumeScene } from "./scene.ts";
+import { withContainer } from "../simulation/mixed/scene.ts";
 
 const { DRAIN, PAUSE } = NodeSpec_Availability;
 
@@ -159,3 +164,31 @@ test.serial("drain: it does not copy a directory that services only read", async
   t.is(await scene.move("media", undefined), "");
   t.is(await scene.drain("w1"), "");
 });
+
+test.serial(
+  "drain: it waits for a start-first update, and keeps the old image if that fails",
+  async (t) => {
+    const scene = await deployed();
+    const { operator, machines } = scene.cluster;
+    for (const { engine } of machines)
+      engine.fateOf = ({ spec }) =>
+        spec.container?.image === "broken"
+          ? { healthyAfterMs: 30_000, unhealthyAfterMs: 3000 }
+          : {};
+    await scene.do(() =>
+      operator.alter("db", (spec) => ({
+        ...withContainer({ image: "broken" })(spec),
+        update: makeUpdateConfig({ order: UpdateConfig_UpdateOrder.START_FIRST }),
+      })),
+    );
+
+    t.regex(await scene.move("db", "w2"), /wait until its update has ended/);
+    t.is(await scene.drain("w1"), "");
+
+    const { running } = scene.cluster.machine("w2").engine;
+    t.deepEqual(
+      running.map(({ task }) => task.spec.container?.image),
+      ["busybox", "busybox", "busybox"],
+    );
+  },
+);

@@ -11,7 +11,6 @@ import { inBackground, isTransient, poll } from "../../cli/progress/poll.ts";
 import { SERVICE_STALL_MS } from "../../cli/progress/stall-detector.ts";
 import { TransferBar } from "../../cli/progress/transfer-bar.ts";
 import { observe, waitForService } from "../../cli/progress/wait.ts";
-import { LABELS } from "../../model/labels/table.ts";
 import { showPlan } from "../../plans/cli/show-plan.ts";
 import { drainNode, moveVolume, volumesAt } from "./volume-client.ts";
 import type { VolumeProgress } from "./volume-types.ts";
@@ -201,10 +200,7 @@ async function untilStarted(
 ): Promise<void> {
   const { client, stdout, program, clock } = context;
   const name = spec.Name ?? id;
-  const filters = filterQuery([
-    ["service", id],
-    ["label", LABELS.returnsTo.key],
-  ]);
+  const filters = filterQuery([["service", id]]);
   const isStarting = ({ Status: { State: state }, DesiredState: desired }: Task): boolean =>
     ["ready", "running"].includes(desired) && state !== "running" && !ENDED_STATES.includes(state);
   const endMs = clock.monotonicMs() + SERVICE_STALL_MS;

@@ -1,4 +1,9 @@
-import { TaskState, type Service, type Task } from "../../model/generated/types.ts";
+import {
+  TaskState,
+  UpdateStatus_UpdateState,
+  type Service,
+  type Task,
+} from "../../model/generated/types.ts";
 import {
   PER_SLOT,
   mountsOf,
@@ -7,6 +12,7 @@ import {
 } from "../../model/task/named-volumes.ts";
 import { isTerminal } from "../../model/task/task-state.ts";
 import { hasCopy, type VolumeView } from "./volume-view.ts";
+import { startsFirst } from "../../model/task/start-order.ts";
 
 export interface VolumeUse extends NamedVolume {
   readonly service: Service;
@@ -53,4 +59,10 @@ export function nodesWithCopy(
     .all()
     .map(({ id }) => id)
     .filter((id) => current.has(id) || (hasCopy(view, id, name) ?? former.has(id)));
+}
+
+/** True while a start-first update waits for this task. Its successor would count as a success unchecked. */
+export function isOnTrial({ service, task }: VolumeUse): boolean {
+  const isUpdating = service.updateStatus?.state === UpdateStatus_UpdateState.UPDATING;
+  return isUpdating && startsFirst(task) && task.status.state < TaskState.RUNNING;
 }

@@ -3,7 +3,7 @@ import { LABELS } from "../../model/labels/table.ts";
 import { hostPathOf, isInside } from "../../model/task/directories.ts";
 import { mountsOf } from "../../model/task/named-volumes.ts";
 import { isActive } from "../../scheduler/node-info.ts";
-import { isInUse } from "./copies.ts";
+import { isInUse, isOnTrial } from "./copies.ts";
 import { directoryPath } from "./directories.ts";
 import { summaryOf, usesByName } from "./summaries.ts";
 import { currentHome, type VolumeView } from "./volume-view.ts";
@@ -20,16 +20,15 @@ export function volumesToMove(view: VolumeView, nodeId: string): readonly string
     .sort();
 }
 
-/** Names the jobs that run on one of the node's homes. A move would interrupt them. */
-export function runningJobs(view: VolumeView, nodeId: string): readonly string[] {
+/** Names the jobs and updates that run on one of the node's homes. A move would interrupt them. */
+export function busyServices(view: VolumeView, nodeId: string): readonly string[] {
   const uses = [...usesByName(view)].flatMap(([name, all]) =>
     currentHome(view, name)?.nodeId === nodeId ? all : [],
   );
   const names = uses
     .filter((use) => isInUse(use) && use.task.nodeId === nodeId)
-    .flatMap(({ service: { spec } }) =>
-      (spec.replicatedJob ?? spec.globalJob) ? spec.annotations.name : [],
-    );
+    .filter((use) => use.service.spec.replicatedJob ?? use.service.spec.globalJob ?? isOnTrial(use))
+    .map(({ service }) => service.spec.annotations.name);
   return [...new Set(names)];
 }
 

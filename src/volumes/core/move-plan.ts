@@ -4,7 +4,7 @@ import { LABELS } from "../../model/labels/table.ts";
 import { displayName } from "../../model/node/node-name.ts";
 import { namedVolumesOf, plainVolumeNamesOf } from "../../model/task/named-volumes.ts";
 import { isActive } from "../../scheduler/node-info.ts";
-import { isInUse, nodesWithCopy, type VolumeUse } from "./copies.ts";
+import { isInUse, nodesWithCopy, isOnTrial, type VolumeUse } from "./copies.ts";
 import { homeOn } from "./homes.ts";
 import { choiceProblem, dataProblem, unreachableProblem } from "./problems.ts";
 import { follows } from "./volume-rule.ts";
@@ -87,6 +87,7 @@ export function stoppableUses(
     const { annotations, replicated, replicatedJob, globalJob } = use.service.spec;
     const start = `${annotations.name} uses volume ${name} on ${displayName(node)}`;
     if (replicatedJob ?? globalJob) return err(`${start}: wait until that job has ended`);
+    if (isOnTrial(use)) return err(`${start}: wait until its update has ended`);
     if (follows(view, use, home)) continue;
     const fix = replicated
       ? `skein service scale ${annotations.name}=0`

@@ -17,7 +17,7 @@ import { isActive } from "../../scheduler/node-info.ts";
 import {
   isMovingVolumes,
   runningCount,
-  runningJobs,
+  busyServices,
   unwrittenProblem,
   volumesToMove,
 } from "../core/drain.ts";
@@ -93,7 +93,7 @@ function checkedMoves(tx: ReadTx, nodeId: string, nowMs: number): readonly strin
   return names;
 }
 
-/** Returns undefined if a move can begin, and no names if it waits for something else than jobs. */
+/** Returns undefined if a move can begin, and no names if it waits for nodes or a command. */
 function awaitedServices(
   { locks }: CommandCall,
   tx: ReadTx,
@@ -101,7 +101,7 @@ function awaitedServices(
 ): readonly string[] | undefined {
   const view = volumeView(tx);
   if (tx.nodes.get(nodeId)?.status.state === NodeStatus_State.DOWN) return undefined;
-  const jobs = runningJobs(view, nodeId);
+  const busy = busyServices(view, nodeId);
   // After a change of leader, each node either reconnects or is marked as down.
   const isSettling = tx.nodes
     .all()
@@ -114,7 +114,7 @@ function awaitedServices(
   const isLocked = volumesToMove(view, nodeId).some(
     (name) => locks.has(name) || view.homes.get(name)?.hold,
   );
-  return jobs.length > 0 || isSettling || isLocked ? jobs : undefined;
+  return busy.length > 0 || isSettling || isLocked ? busy : undefined;
 }
 
 /** Finds the services that the previous leader has moved off the node, and that are still starting. */
