@@ -1,0 +1,106 @@
+import { Prng } from "../../../src/base/prng.ts";
+import { ProjectFolder } from "../projects/project-folder.ts";
+import type { Host } from "../rig/host.ts";
+import { until } from "../rig/shell.ts";
+import type { Cluster } from "../skein/cluster.ts";
+import { Daemon } from "../skein/daemon.ts";
+import { DIFFERENCES, type Oracle, type Run } from "./differences.ts";
+import { TAGS, enabledServices, filesOf, randomProject } from "./project.ts";
+import { Side, type Container } from "./side.ts";
+import { STEPS, lineOf, moveTag, up, writeData, type Command, type Step } from "./steps.ts";
+
+const STEP_COUNT = 15;
+/** Every seed has data to lose, and deploys its last edits. */
+const FIXED_STEPS: Readonly<Record<number, Step>> = { 1: up, 2: writeData, [STEP_COUNT]: up };
+/** A surplus replica may still be stopping when a command returns. */
+const SETTLE_MS = 20_000;
+
+export interface Setup {
+  readonly cluster: Cluster;
+  /** Runs `docker compose`, and is not in the cluster. */
+  readonly host: Host;
+  readonly registry: string;
+}
+
+/** Returns the steps up to the first that differs, with all its differences. Undefined if none does. */
+export async function runSeed(
+  { cluster, host, registry }: Setup,
+  seed: number,
+): Promise<string | undefined> {
+  const prng = new Prng(seed);
+  const project = randomProject(prng, `seed${seed}`, registry);
+  const nodes = cluster.daemons.map((daemon) => daemon.host);
+  const skein = new Side(await ProjectFolder.create(cluster.daemon(1), project.name), nodes);
+  const compose = new Side(await ProjectFolder.create(new Daemon(host), project.name), [host]);
+  const oracle: Oracle = { project, side: compose, anonymous: new Map() };
+  const sides = [skein, compose];
+  const log = project.services.map((each) => JSON.stringify(each));
+  log.push(`profile enabled: ${project.isProfileEnabled}`);
+  for (const tag of TAGS) await moveTag(project, tag, 0);
+  try {
+    for (let number = 1; number <= STEP_COUNT; number++) {
+      const before = await Promise.all(sides.map((side) => side.containers()));
+      const service = prng.pick(enabledServices(project));
+      const step = FIXED_STEPS[number] ?? prng.pick(STEPS);
+      const action = await step({ prng, project, service, number, sides });
+      log.push(`${number}. ${typeof action === "string" ? action : lineOf(action)}`);
+      await skein.write(filesOf(project));
+      const ran = typeof action === "string" ? undefined : await runBoth(action, skein, oracle);
+      const differences = [...(ran?.differences ?? []), ...(await compare(sides, before))];
+      if (differences.length > 0) return [...log, ...differences, ran?.output].join("\n");
+    }
+    return undefined;
+  } catch (error) {
+    return [...log, String(error)].join("\n");
+  } finally {
+    await skein.folder.attempt(`skein down -p ${project.name}`);
+    await compose.folder.attempt(`docker compose -p ${project.name} down --remove-orphans`);
+  }
+}
+
+async function runBoth(
+  command: Command,
+  side: Side,
+  oracle: Oracle,
+): Promise<{ readonly differences: readonly string[]; readonly output: string }> {
+  const actual = await side.folder.attempt(`skein compose ${lineOf(command)}`);
+  const run = Object.values(DIFFERENCES).reduceRight<Run>(
+    (next, adapter) => (adapter ? (each) => adapter(each, next, oracle, actual) : next),
+    (each) => oracle.side.folder.attempt(`docker compose ${lineOf(each)}`),
+  );
+  const expected = await run(command);
+  return {
+    differences: [
+      ...difference("exit status", actual.code, expected.code),
+      ...(command.program ? difference("output", actual.stdout, expected.stdout) : []),
+    ],
+    output: `skein:\n${actual.stdout}${actual.stderr}docker compose:\n${expected.stderr}`,
+  };
+}
+
+async function compare(
+  sides: readonly Side[],
+  before: readonly (readonly Container[])[],
+): Promise<readonly string[]> {
+  let differences: readonly string[] = [];
+  const read = async (): Promise<readonly string[]> => {
+    const facts = await Promise.all(sides.map((side, index) => side.facts(before[index] ?? [])));
+    const keys = new Set(facts.flatMap((each) => [...each.keys()]));
+    return [...keys].flatMap((key) => difference(key, facts[0]?.get(key), facts[1]?.get(key)));
+  };
+  await until(
+    "both sides agree",
+    // A container can end while it is read.
+    async () =>
+      (differences = await read().catch((error: unknown) => [String(error)])).length === 0,
+    { withinMs: SETTLE_MS, everyMs: 1000 },
+  ).catch(() => undefined);
+  return differences;
+}
+
+function difference(subject: string, actual: unknown, expected: unknown): readonly string[] {
+  if (actual === expected) return [];
+  return [
+    `DIFFERS ${subject}: skein ${JSON.stringify(actual)}, compose ${JSON.stringify(expected)}`,
+  ];
+}
