@@ -81,6 +81,15 @@ for (const [flag, key] of [
   });
 }
 
+test("compose up: -V also restarts a service without anonymous volumes", async (t) => {
+  await using swarm = await SwarmFixture.open();
+  await up(swarm, "db: {image: a, scale: 0}");
+
+  await up(swarm, "db: {image: a, scale: 0}", "-V");
+
+  t.is((await service(swarm, "db")).Spec.TaskTemplate.ForceUpdate, 1);
+});
+
 test("compose up: -V keeps the digest that a tag was resolved to", async (t) => {
   await using swarm = await SwarmFixture.open();
   const image = `a:latest@sha256:${"1".repeat(64)}`;

@@ -106,7 +106,7 @@ async function deployProject(
     if (user !== undefined)
       refuse(`-V cannot renew volume ${volume.Name}: remove it from service ${user} first`);
   }
-  const recreated = new Set(options.forceRecreate ? named.keys() : []);
+  const recreated = new Set(options.forceRecreate || options.renewAnonVolumes ? named.keys() : []);
   const request = { ...options, held, project, deployed, recreated, removed: checked.removed };
   if (options.plan === true) {
     return planStack(context, checked, {
