@@ -1,6 +1,6 @@
 import { writeFile } from "node:fs/promises";
 import type { Outcome } from "../rig/shell.ts";
-import { ANONYMOUS_PATHS, enabledServices, filesOf, type ProjectModel } from "./project.ts";
+import { ANONYMOUS_PATHS, enabledServices, type ProjectModel } from "./project.ts";
 import { filesIn, type Side } from "./side.ts";
 import type { Command } from "./steps.ts";
 
@@ -11,10 +11,14 @@ export interface Oracle {
   readonly anonymous: Map<string, readonly string[]>;
 }
 
-export type Run = (command: Command) => Promise<Outcome>;
+interface Invocation extends Command {
+  readonly files: ProjectModel;
+}
+
+export type Run = (command: Invocation) => Promise<Outcome>;
 
 /** Makes `docker compose` do what Skein is meant to do, so that nothing is exempt from the comparison. */
-type Adapter = (command: Command, run: Run, oracle: Oracle, skein: Outcome) => Promise<Outcome>;
+type Adapter = (command: Invocation, run: Run, oracle: Oracle, skein: Outcome) => Promise<Outcome>;
 
 /**
  * The intended differences, by the first cell of their row in docs/deploy/compose.md. Those without
@@ -24,14 +28,24 @@ export const DIFFERENCES: Readonly<Record<string, Adapter | undefined>> = {
   "`up`": (command, run) =>
     run(command.verb === "up" ? { ...command, flags: ["--detach", ...command.flags] } : command),
   "a completed job": undefined,
-  "an edited read-only file": async (command, run, { side, project }) => {
-    await side.write(filesOf(project, `app.${project.config}.conf`));
-    return run(command);
-  },
+  "no `restart`": withDefaultRestart,
+  "an edited read-only file": ({ files, ...command }, run) =>
+    run({ ...command, files: { ...files, configName: `app.${files.config}.conf` } }),
   "a renamed service with data": refuseSecondWriter,
   "an anonymous volume": keepAnonymousVolumes,
   "`down`": downOtherProfiles,
+  "`down -v SERVICE`": downOwnVolumes,
 };
+
+function withDefaultRestart(
+  ...[{ files, ...command }, run]: Parameters<Adapter>
+): Promise<Outcome> {
+  const services = files.services.map((each) => {
+    const isScaled = each.scale > 1 || command.flags.includes(`--scale=${each.name}=2`);
+    return { ...each, restart: each.restart ?? (isScaled ? "always" : "on-failure") };
+  });
+  return run({ ...command, files: { ...files, services } });
+}
 
 async function refuseSecondWriter(
   ...[command, run, { side, project }, skein]: Parameters<Adapter>
@@ -76,9 +90,21 @@ async function downOtherProfiles(
   const enabled = enabledServices(project);
   const deleted = command.flags.includes("-v") ? enabled.flatMap(({ mounts }) => mounts) : [];
   for (const { name } of project.services.filter((each) => !enabled.includes(each))) {
-    const paths = (await side.containers()).find(({ service }) => service === name)?.dataPaths;
-    if (!paths?.some((path) => deleted.includes(`${path.slice(1)}:${path}`)))
-      await run({ verb: "rm", flags: ["--stop", "--force"], service: name });
+    const paths = await side.mountsOf(name);
+    if (!paths.some((path) => deleted.includes(`${path.slice(1)}:${path}`)))
+      await run({ ...command, verb: "rm", flags: ["--stop", "--force"], service: name });
   }
+  return outcome;
+}
+
+async function downOwnVolumes(
+  ...[command, run, { side, project }]: Parameters<Adapter>
+): Promise<Outcome> {
+  const { service, flags } = command;
+  if (!service || !flags.includes("-v")) return run(command);
+  const paths = await side.mountsOf(service);
+  const outcome = await run({ ...command, flags: flags.filter((flag) => flag !== "-v") });
+  for (const path of paths)
+    await side.folder.attempt(`docker volume rm ${project.name}_${path.slice(1)}`);
   return outcome;
 }

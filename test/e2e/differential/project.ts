@@ -30,6 +30,7 @@ export interface ProjectModel {
   readonly name: string;
   readonly repository: string;
   readonly services: readonly ServiceModel[];
+  readonly configName?: string;
   config: number;
   isProfileEnabled: boolean;
 }
@@ -53,7 +54,8 @@ export function enabledServices(project: ProjectModel): readonly ServiceModel[] 
   return project.services.filter(({ hasProfile }) => project.isProfileEnabled || !hasProfile);
 }
 
-export function filesOf(project: ProjectModel, configName = "app.conf"): Record<string, string> {
+export function filesOf(project: ProjectModel): Record<string, string> {
+  const { configName = "app.conf" } = project;
   const definitionOf = (service: ServiceModel): object => ({
     image: `${project.repository}:${service.tag}`,
     labels: { setting: String(service.setting) },

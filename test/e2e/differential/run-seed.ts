@@ -22,7 +22,7 @@ export interface Setup {
   readonly registry: string;
 }
 
-/** Returns the steps up to the first that differs, with all its differences. Undefined if none does. */
+/** Returns the steps with their differences, or undefined if there are none. */
 export async function runSeed(
   { cluster, host, registry }: Setup,
   seed: number,
@@ -46,10 +46,13 @@ export async function runSeed(
       log.push(`${number}. ${typeof action === "string" ? action : lineOf(action)}`);
       await skein.write(filesOf(project));
       const ran = typeof action === "string" ? undefined : await runBoth(action, skein, oracle);
-      const differences = [...(ran?.differences ?? []), ...(await compare(sides, before))];
-      if (differences.length > 0) return [...log, ...differences, ran?.output].join("\n");
+      const state = await compare(sides, before);
+      const differences = [...(ran?.differences ?? []), ...state];
+      if (differences.length > 0) log.push(...differences, ran?.output ?? "");
+      // Later steps would only repeat it.
+      if (state.length > 0) break;
     }
-    return undefined;
+    return log.some((line) => line.startsWith("DIFFERS")) ? log.join("\n") : undefined;
   } catch (error) {
     return [...log, String(error)].join("\n");
   } finally {
@@ -66,9 +69,12 @@ async function runBoth(
   const actual = await side.folder.attempt(`skein compose ${lineOf(command)}`);
   const run = Object.values(DIFFERENCES).reduceRight<Run>(
     (next, adapter) => (adapter ? (each) => adapter(each, next, oracle, actual) : next),
-    (each) => oracle.side.folder.attempt(`docker compose ${lineOf(each)}`),
+    async (each) => {
+      await oracle.side.write(filesOf(each.files));
+      return oracle.side.folder.attempt(`docker compose ${lineOf(each)}`);
+    },
   );
-  const expected = await run(command);
+  const expected = await run({ ...command, files: oracle.project });
   return {
     differences: [
       ...difference("exit status", actual.code, expected.code),

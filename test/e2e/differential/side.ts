@@ -60,6 +60,14 @@ export class Side {
       }));
   }
 
+  /** Returns the mounted paths of a Compose service's containers, also of stopped ones. */
+  async mountsOf(service: string): Promise<readonly string[]> {
+    const label = [`repository=${this.#name}`, `com.docker.compose.service=${service}`];
+    const path = `/containers/json?all=1&filters=${encodeURIComponent(JSON.stringify({ label }))}`;
+    const found = await this.#hosts[0]!.getJson<{ Mounts: { Destination: string }[] }[]>(path);
+    return found.flatMap(({ Mounts }) => Mounts.map(({ Destination }) => Destination));
+  }
+
   /** Returns all that is compared after a step. `before` are the containers before that step. */
   async facts(before: readonly Container[]): Promise<ReadonlyMap<string, string>> {
     const facts = new Map<string, string>();

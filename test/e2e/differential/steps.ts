@@ -33,32 +33,31 @@ export const up = command("up", [
   "-V",
 ]);
 
+const down = command("down", ["-v", "--remove-orphans"], 2);
+
+/** Exits with 1 unless all of them are mounted. */
+const LIST = "ls /one /two /data /app.conf";
+
 const ROWS: readonly (readonly [weight: number, step: Step])[] = [
-  [2, ({ service, number }) => `set ${service.name} to ${(service.setting = number)}`],
+  [2, edit(({ number }) => ({ setting: number }))],
+  [1, edit(({ service }) => ({ tag: service.tag === "db" ? "app" : "db" }))],
+  [2, edit(({ number }) => ({ name: `s${number}` }))],
+  [3, edit(({ service, prng }) => ({ scale: service.scale === 1 ? prng.pick([0, 2, 2]) : 1 }))],
+  [2, edit(toggleMount)],
   [2, ({ project, number }) => `edit app.conf to ${(project.config = number)}`],
-  [1, ({ service, prng }) => `give ${service.name} the tag ${(service.tag = prng.pick(TAGS))}`],
-  [2, ({ service, number }) => `rename ${service.name} to ${(service.name = `s${number}`)}`],
-  [
-    3,
-    ({ service, prng }) => `scale ${service.name} to ${(service.scale = prng.pick([0, 1, 2, 2]))}`,
-  ],
-  [
-    2,
-    ({ project }) =>
-      `enable the profile: ${(project.isProfileEnabled = !project.isProfileEnabled)}`,
-  ],
-  [2, toggleMount],
+  [2, ({ project }) => `enable profile: ${(project.isProfileEnabled = !project.isProfileEnabled)}`],
   [4, ({ project, service, number }) => moveTag(project, service.tag, number)],
   [4, writeData],
-  [10, up],
-  [1, () => ({ verb: "up", flags: [], service: "unknown" })],
-  [
-    4,
-    (context) => ({
-      ...command("down", ["-v", "--remove-orphans"], 2)(context),
-      service: undefined,
-    }),
-  ],
+  [9, up],
+  [1, ({ service }) => ({ verb: "up", flags: [`--scale=${service.name}=2`] })],
+  [1, ({ prng }) => ({ verb: prng.pick(["up", "down", "stop"]), flags: [], service: "unknown" })],
+  [4, down],
+  [1, command("stop")],
+  [1, command("start")],
+  [1, command("restart")],
+  [1, command("pull")],
+  [1, ({ service }) => ({ verb: "exec", flags: ["-T"], service: service.name, program: LIST })],
+  [1, ({ service }) => ({ verb: "run", flags: ["--rm"], service: service.name, program: LIST })],
 ];
 
 /** Has each step as often as its weight. */
@@ -77,10 +76,17 @@ function command(
   });
 }
 
-function toggleMount({ service, prng }: StepContext): string {
+function edit(changesOf: (context: StepContext) => Partial<ServiceModel>): Step {
+  return (context) => {
+    const [{ name }, changes] = [context.service, changesOf(context)];
+    Object.assign(context.service, changes);
+    return `edit ${name}: ${JSON.stringify(changes)}`;
+  };
+}
+
+function toggleMount({ service, prng }: StepContext): Partial<ServiceModel> {
   const toggled = prng.pick(MOUNTS);
-  service.mounts = MOUNTS.filter((each) => service.mounts.includes(each) !== (each === toggled));
-  return `mount [${service.mounts.join(" ")}] in ${service.name}`;
+  return { mounts: MOUNTS.filter((each) => service.mounts.includes(each) !== (each === toggled)) };
 }
 
 export async function moveTag(
