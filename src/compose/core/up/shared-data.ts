@@ -1,9 +1,9 @@
 import { err, ok, type Result } from "../../../base/result.ts";
 import { NodeSpec_Availability, type Node } from "../../../model/generated/types.ts";
 import { LABELS } from "../../../model/labels/table.ts";
-import type { ProjectModel } from "../project/project-service.ts";
+import type { ProjectModel, ProjectService } from "../project/project-service.ts";
 import type { PathCluster } from "./host-path.ts";
-import { withServiceLabels } from "./service-labels.ts";
+import { runsAnywhere, withServiceLabels } from "./service-labels.ts";
 import {
   constraintsOf,
   localVolumesOf,
@@ -30,11 +30,17 @@ export function withSharedData(
       services.set(key, withServiceLabels(service, { [LABELS.sharedVolumes.key]: "true" }));
   }
   for (const group of volumeGroups(project, model, existing)) {
-    const nodes = possibleNodes(group.services, locationsOf(group.volumes, cluster), {
-      model,
-      cluster,
-    });
-    if (!nodes.ok) return err(`${describeGroup(group)}, but ${nodes.error}`);
+    const replicas = group.services.map((key) => services.get(key)?.deploy?.replicas ?? 1);
+    const isShared = replicas.length > 1 || replicas.some((count) => count > 1);
+    const own = group.services.flatMap((key) => slotVolumesOf(services.get(key), cluster));
+    // Of several copies of a volume that is not shared, the scheduler may still find one that fits.
+    const names = [...group.volumes, ...own].filter(
+      (name) => (isShared && !own.includes(name)) || cluster.data.get(name)?.nodeIds.length === 1,
+    );
+    const locations = locationsOf(names, cluster);
+    if (!isShared && new Set(locations.map(({ nodeId }) => nodeId)).size < 2) continue;
+    const nodes = possibleNodes(group.services, locations, { model, cluster });
+    if (!nodes.ok) return err(`${describeGroup(group, isShared)}, but ${nodes.error}`);
     const members = [...services].filter(([key]) => group.services.includes(key));
     const constraints = [...new Set(members.flatMap(([, each]) => constraintsOf(each)))].sort();
     const label = JSON.stringify({ names: [...group.volumes].sort(), constraints });
@@ -48,12 +54,27 @@ export function withSharedData(
   return ok({ ...model, services });
 }
 
+/** Returns the anonymous volumes of all replicas. */
+function slotVolumesOf(
+  service: ProjectService | undefined,
+  { data }: PathCluster,
+): readonly string[] {
+  if (!service || runsAnywhere(service)) return [];
+  const sources = new Set(service.volumes?.map(({ source }) => source));
+  return [...data.keys()].filter(
+    (name) =>
+      Number(name.split(".").at(-1)) <= (service.deploy?.replicas ?? 1) &&
+      sources.has(name.replace(/\d+$/, "{{.Task.Slot}}")),
+  );
+}
+
 function fallbackNode(nodes: readonly [Node, ...Node[]], { connectedId }: PathCluster): Node {
   const active = nodes.filter(({ spec }) => spec.availability === NodeSpec_Availability.ACTIVE);
   return active.find(({ id }) => id === connectedId) ?? active[0] ?? nodes[0];
 }
 
-function describeGroup({ services, volumes }: VolumeGroup): string {
+function describeGroup({ services, volumes }: VolumeGroup, isShared: boolean): string {
+  if (!isShared) return `${services.join("")} needs its volumes on one node`;
   const users = services.length > 1 ? services.join(", ") : `The replicas of ${services.join("")}`;
   return `${users} share volume${volumes.length > 1 ? "s" : ""} ${volumes.join(", ")}`;
 }

@@ -20,18 +20,17 @@ export interface VolumeGroup {
   readonly volumes: readonly string[];
 }
 
-/** Finds the services that share data, directly or through others. The replicas of one service share too. */
+/** Groups the services that share data, directly or through others. */
 export function volumeGroups(
   project: string,
   model: ProjectModel,
   localVolumes: ReadonlySet<string>,
 ): readonly VolumeGroup[] {
-  const replicasOf = (name: string): number => model.services.get(name)?.deploy?.replicas ?? 1;
   return groupsBy(model, (service) => {
     const directories = LABELS.directories.read(Object.fromEntries(service.labels ?? [])) ?? [];
     const volumes = localVolumesOf(project, model, service, localVolumes);
     return [...volumes, ...directories.map(({ name }) => name)];
-  }).filter(({ services }) => services.length > 1 || services.some((each) => replicasOf(each) > 1));
+  });
 }
 
 /** Joins the services that have a name in common, and omits those without any. */
