@@ -28,6 +28,12 @@ test("compose down SERVICE: removes it after its dependents, and nothing else", 
   });
 });
 
+test("compose stop: a service that is not deployed is no error", async (t) => {
+  await using swarm = await SwarmFixture.open();
+
+  t.like(await compose(swarm, "stop web"), { code: 0, stderr: "" });
+});
+
 test("compose up --scale: overrides the count until the next up", async (t) => {
   await using swarm = await SwarmFixture.open();
   await compose(swarm, "up --scale db=3 --wait-timeout 1 db");

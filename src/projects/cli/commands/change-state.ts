@@ -51,7 +51,10 @@ export async function changeState(
   await withProject(outer, stack, { command, timeout }, async (_held, context) => {
     const existing = await listStackObjects<Service>(context.client, "services", stack);
     const deployed = new Map(existing.map((each) => [composeNameOf(stack, each), each]));
-    for (const key of keys) if (!deployed.has(key)) refuseUndeployed(stack, key);
+    // A script can run `stop web` before every `up`, also before the first.
+    const isKnown = (key: string): boolean =>
+      deployed.has(key) || (command === "stop" && graph.has(key));
+    for (const key of keys) if (!isKnown(key)) refuseUndeployed(stack, key);
     if (deployed.size === 0 && command !== "stop")
       refuse(`project ${stack} is not deployed: run 'skein up'`);
     const selected = keys.length > 0 ? select(command, flags, graph, keys) : undefined;
