@@ -21,8 +21,8 @@ export type Run = (command: Invocation) => Promise<Outcome>;
 type Adapter = (command: Invocation, run: Run, oracle: Oracle, skein: Outcome) => Promise<Outcome>;
 
 /**
- * The intended differences, by the first cell of their row in docs/deploy/compose.md. Those without
- * an adapter do not occur in the generated projects.
+ * The intended differences, by the first cell of their row in docs/deploy/compose.md. The generated
+ * projects have no jobs.
  */
 export const DIFFERENCES: Readonly<Record<string, Adapter | undefined>> = {
   "`up`": (command, run) =>
@@ -33,6 +33,8 @@ export const DIFFERENCES: Readonly<Record<string, Adapter | undefined>> = {
     run({ ...command, files: { ...files, configName: `app.${files.config}.conf` } }),
   "a renamed service with data": refuseSecondWriter,
   "an anonymous volume": keepAnonymousVolumes,
+  "data on two nodes": undefined, // See `followAdvice`.
+  "`start`, `restart`": refuseUndeployed,
   "`down`": downOtherProfiles,
   "`down -v SERVICE`": downOwnVolumes,
 };
@@ -91,7 +93,7 @@ async function downOtherProfiles(
   const deleted = command.flags.includes("-v") ? enabled.flatMap(({ mounts }) => mounts) : [];
   for (const { name } of project.services.filter((each) => !enabled.includes(each))) {
     const paths = await side.mountsOf(name);
-    if (!paths.some((path) => deleted.includes(`${path.slice(1)}:${path}`)))
+    if (!paths?.some((path) => deleted.includes(`${path.slice(1)}:${path}`)))
       await run({ ...command, verb: "rm", flags: ["--stop", "--force"], service: name });
   }
   return outcome;
@@ -104,7 +106,27 @@ async function downOwnVolumes(
   if (!service || !flags.includes("-v")) return run(command);
   const paths = await side.mountsOf(service);
   const outcome = await run({ ...command, flags: flags.filter((flag) => flag !== "-v") });
-  for (const path of paths)
+  for (const path of paths ?? [])
     await side.folder.attempt(`docker volume rm ${project.name}_${path.slice(1)}`);
   return outcome;
+}
+
+/** Compose has no trace of a deployed service without replicas, so Skein's status counts if there is no container. */
+async function refuseUndeployed(
+  ...[command, run, { side, project }, skein]: Parameters<Adapter>
+): Promise<Outcome> {
+  if (!["start", "restart"].includes(command.verb)) return run(command);
+  const names = command.service
+    ? [command.service]
+    : enabledServices(project).map(({ name }) => name);
+  for (const name of names) if (await side.mountsOf(name)) return run(command);
+  if (skein.code === 0) await run(command);
+  return skein;
+}
+
+/** Moves a volume to h1 if `up` has refused, before any change, to join data of two nodes. */
+export async function followAdvice({ stderr }: Outcome, { folder }: Side): Promise<boolean> {
+  const [, volume] = /(\S+) (?:has its data|keeps \w+) on h2.*skein volume move/.exec(stderr) ?? [];
+  if (volume !== undefined) await folder.run(`skein volume move ${volume} h1`);
+  return volume !== undefined;
 }

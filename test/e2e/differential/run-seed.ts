@@ -4,9 +4,9 @@ import type { Host } from "../rig/host.ts";
 import { until } from "../rig/shell.ts";
 import type { Cluster } from "../skein/cluster.ts";
 import { Daemon } from "../skein/daemon.ts";
-import { DIFFERENCES, type Oracle, type Run } from "./differences.ts";
+import { DIFFERENCES, followAdvice, type Oracle, type Run } from "./differences.ts";
 import { TAGS, enabledServices, filesOf, randomProject } from "./project.ts";
-import { Side, type Container } from "./side.ts";
+import { Side } from "./side.ts";
 import { STEPS, lineOf, moveTag, up, writeData, type Command, type Step } from "./steps.ts";
 
 const STEP_COUNT = 15;
@@ -39,14 +39,14 @@ export async function runSeed(
   for (const tag of TAGS) await moveTag(project, tag, 0);
   try {
     for (let number = 1; number <= STEP_COUNT; number++) {
-      const before = await Promise.all(sides.map((side) => side.containers()));
+      for (const side of sides) await side.markContainers();
       const service = prng.pick(enabledServices(project));
       const step = FIXED_STEPS[number] ?? prng.pick(STEPS);
       const action = await step({ prng, project, service, number, sides });
       log.push(`${number}. ${typeof action === "string" ? action : lineOf(action)}`);
       await skein.write(filesOf(project));
       const ran = typeof action === "string" ? undefined : await runBoth(action, skein, oracle);
-      const state = await compare(sides, before);
+      const state = await compare(sides);
       const differences = [...(ran?.differences ?? []), ...state];
       if (differences.length > 0) log.push(...differences, ran?.output ?? "");
       // Later steps would only repeat it.
@@ -66,7 +66,16 @@ async function runBoth(
   side: Side,
   oracle: Oracle,
 ): Promise<{ readonly differences: readonly string[]; readonly output: string }> {
+  const before = await side.containers();
   const actual = await side.folder.attempt(`skein compose ${lineOf(command)}`);
+  if (await followAdvice(actual, side)) {
+    await until("the moved services run", async () => {
+      const running = await side.containers().catch(() => []);
+      return running.length === before.length;
+    });
+    await side.markContainers();
+    return runBoth(command, side, oracle);
+  }
   const run = Object.values(DIFFERENCES).reduceRight<Run>(
     (next, adapter) => (adapter ? (each) => adapter(each, next, oracle, actual) : next),
     async (each) => {
@@ -84,13 +93,10 @@ async function runBoth(
   };
 }
 
-async function compare(
-  sides: readonly Side[],
-  before: readonly (readonly Container[])[],
-): Promise<readonly string[]> {
+async function compare(sides: readonly Side[]): Promise<readonly string[]> {
   let differences: readonly string[] = [];
   const read = async (): Promise<readonly string[]> => {
-    const facts = await Promise.all(sides.map((side, index) => side.facts(before[index] ?? [])));
+    const facts = await Promise.all(sides.map((side) => side.facts()));
     const keys = new Set(facts.flatMap((each) => [...each.keys()]));
     return [...keys].flatMap((key) => difference(key, facts[0]?.get(key), facts[1]?.get(key)));
   };

@@ -25,6 +25,7 @@ export class Side {
   readonly folder: ProjectFolder;
   readonly #hosts: readonly Host[];
   readonly #name: string;
+  #marked: readonly Container[] = [];
 
   constructor(folder: ProjectFolder, hosts: readonly Host[]) {
     this.folder = folder;
@@ -60,19 +61,24 @@ export class Side {
       }));
   }
 
-  /** Returns the mounted paths of a Compose service's containers, also of stopped ones. */
-  async mountsOf(service: string): Promise<readonly string[]> {
+  /** Returns the mounted paths of a Compose service's container, also of a stopped one. */
+  async mountsOf(service: string): Promise<readonly string[] | undefined> {
     const label = [`repository=${this.#name}`, `com.docker.compose.service=${service}`];
     const path = `/containers/json?all=1&filters=${encodeURIComponent(JSON.stringify({ label }))}`;
     const found = await this.#hosts[0]!.getJson<{ Mounts: { Destination: string }[] }[]>(path);
-    return found.flatMap(({ Mounts }) => Mounts.map(({ Destination }) => Destination));
+    return found[0]?.Mounts.map(({ Destination }) => Destination);
   }
 
-  /** Returns all that is compared after a step. `before` are the containers before that step. */
-  async facts(before: readonly Container[]): Promise<ReadonlyMap<string, string>> {
+  /** From now on, the running containers count as kept. */
+  async markContainers(): Promise<void> {
+    this.#marked = await this.containers();
+  }
+
+  /** Returns all that is compared after a step. */
+  async facts(): Promise<ReadonlyMap<string, string>> {
     const facts = new Map<string, string>();
     for (const { name, labels, root, startedAt, dataPaths } of await this.containers()) {
-      facts.set(name, before.some((old) => old.startedAt === startedAt) ? "kept" : "started");
+      facts.set(name, this.#marked.some((old) => old.startedAt === startedAt) ? "kept" : "started");
       facts.set(`${name} image`, labels["version"] ?? "");
       facts.set(`${name} setting`, labels["setting"] ?? "");
       for (const path of dataPaths) facts.set(`${name} ${path}`, filesIn(root + path).join());

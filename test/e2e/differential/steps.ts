@@ -1,7 +1,7 @@
 import { writeFile } from "node:fs/promises";
 import type { Prng } from "../../../src/base/prng.ts";
 import { publish } from "../rig/publish.ts";
-import { MOUNTS, TAGS, type ProjectModel, type ServiceModel } from "./project.ts";
+import { MOUNTS, type ProjectModel, type ServiceModel } from "./project.ts";
 import type { Side } from "./side.ts";
 
 export interface Command {
