@@ -4,6 +4,7 @@ import { ignoreNotFound } from "../../base/errors.ts";
 import { refuse, type CommandContext } from "../../cli/command.ts";
 import type { Project } from "../../compose/cli/files/read-project.ts";
 import { withDependencies } from "../../compose/core/up/order.ts";
+import { withDeadline } from "../../system/async/deadline.ts";
 import { splitReference } from "../model/reference.ts";
 import { planBuild } from "./bake-file.ts";
 import { startDocker, withDockerHost, type DockerCall } from "./docker-cli.ts";
@@ -58,9 +59,9 @@ export async function withBuiltImages<T>(
     for (const image of images) await build(image);
     return await work(privateTags);
   } finally {
-    await runOnBuilder(
-      { ...context, interrupt: AbortSignal.timeout(UNTAG_TIMEOUT_MS) },
-      { args: ["image", "rm", "--", ...privateTags.values()], isQuiet: true },
+    const call = { args: ["image", "rm", "--", ...privateTags.values()], isQuiet: true };
+    await withDeadline(context.clock, UNTAG_TIMEOUT_MS, new AbortController().signal, (interrupt) =>
+      runOnBuilder({ ...context, interrupt }, call),
     ).catch(() => undefined);
   }
 }
