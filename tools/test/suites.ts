@@ -38,6 +38,7 @@ const IDLE = ["quorum-loss", "manager-outages"];
 /** These keep a core or more busy. Two of them would only slow each other down. */
 const BUSY = [
   "compose-projects",
+  "compose-differential",
   "services",
   "main-job",
   "networks",

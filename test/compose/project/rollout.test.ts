@@ -165,6 +165,7 @@ test("rollout: services are grouped by the local volumes that they share", async
 
   t.deepEqual(volumeGroups("shop", project.model, new Set(["outer"])), [
     { services: ["a", "b", "backup"], volumes: ["shop_one", "shop_two"] },
+    { services: ["alone"], volumes: ["shop_own"] },
     { services: ["scaled"], volumes: ["outer"] },
   ]);
 });

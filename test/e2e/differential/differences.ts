@@ -1,4 +1,5 @@
 import { writeFile } from "node:fs/promises";
+import { basename } from "node:path";
 import type { Outcome } from "../rig/shell.ts";
 import { ANONYMOUS_PATHS, enabledServices, type ProjectModel } from "./project.ts";
 import { filesIn, type Side } from "./side.ts";
@@ -127,6 +128,10 @@ async function refuseUndeployed(
 /** Moves a volume to h1 if `up` has refused, before any change, to join data of two nodes. */
 export async function followAdvice({ stderr }: Outcome, { folder }: Side): Promise<boolean> {
   const [, volume] = /(\S+) (?:has its data|keeps \w+) on h2.*skein volume move/.exec(stderr) ?? [];
-  if (volume !== undefined) await folder.run(`skein volume move ${volume} h1`);
-  return volume !== undefined;
+  if (volume === undefined) return false;
+  await folder.run(`skein volume move ${volume} h1`);
+  // A move leaves the old copies, also of volumes that move along.
+  for (const key of ["one", "two"])
+    await folder.attempt(`skein volume rm --superseded ${basename(folder.path)}_${key}`);
+  return true;
 }
