@@ -15,7 +15,7 @@ export const down = defineCommand({
   examples: [
     ["skein compose down", "Remove the project and keep its data"],
     ["skein compose down -v", "Delete its data too"],
-    ["skein compose down web", "Remove one service, and those that depend on it"],
+    ["skein compose down web", "Remove one service"],
     ["skein compose down -p shop", "Remove a project without its files"],
   ],
   seeAlso: ["skein volume ls   list the volumes that remain"],

@@ -18,11 +18,13 @@ function compose(swarm: SwarmFixture, line: string): Promise<Outcome> {
   });
 }
 
-test("compose down SERVICE: removes it after its dependents, and nothing else", async (t) => {
+test("compose down SERVICE: removes only the named services, dependents first", async (t) => {
   await using swarm = await SwarmFixture.open();
   await compose(swarm, "up");
 
-  t.like(await compose(swarm, "down db"), {
+  t.is((await compose(swarm, "down db")).stdout, "Removing service zz_db\n");
+  await compose(swarm, "up");
+  t.like(await compose(swarm, "down db web"), {
     code: 0,
     stdout: "Removing service zz_web\nRemoving service zz_db\n",
   });

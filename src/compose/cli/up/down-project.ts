@@ -2,7 +2,7 @@ import { refuse, type CommandContext } from "../../../cli/command.ts";
 import { ProjectPins } from "../../../images/cli/project-pins.ts";
 import type { HeldProject } from "../../../projects/cli/held-project.ts";
 import { withProject } from "../../../projects/cli/project-lock.ts";
-import { stopOrder, withDependents } from "../../core/up/order.ts";
+import { stopOrder } from "../../core/up/order.ts";
 import type { Service } from "../../../cli/engine-api/service.ts";
 import type { Project } from "../files/read-project.ts";
 import { removeServices, removeStack } from "../stack/remove-stack.ts";
@@ -15,7 +15,7 @@ import { planRemoval } from "../../../plans/cli/plan-removal.ts";
 import { ownerOf } from "../../core/up/pre-start-jobs.ts";
 
 export interface DownOptions {
-  /** Removes only these and their dependents, unless it is empty. */
+  /** Removes only these, unless it is empty. */
   readonly services?: readonly string[];
   readonly removeOrphans: boolean;
   readonly volumes: boolean;
@@ -107,10 +107,9 @@ function keptServices(
   const known = new Set([...(project?.model.services.keys() ?? []), ...all.map(keyOf)]);
   for (const key of keys.filter((each) => !known.has(each)))
     refuse(`no such service: ${key}: list them with 'skein stack services ${stack}'`);
-  const selected = withDependents(project?.model.services ?? new Map(), keys);
   const declared = declaredVolumes(project, false);
   return all.filter((service) => {
-    if (selected.has(keyOf(service))) return false;
+    if (keys.includes(keyOf(service))) return false;
     if (!project || isOneOff(service)) return keys.length > 0;
     if (isOrphan(project, service)) return !removeOrphans;
     // As in Compose, a service of another profile protects the volumes that it shares.
