@@ -125,6 +125,9 @@ test.serial(
     await scene.create("old", [PATH], { ...pinned, replicas: 0 });
     t.regex(await scene.move("data", "w3"), /old mounts .* deploy it again with "skein up"/);
 
+    await scene.remove("web");
+    t.regex(await scene.drain("w2"), /old mounts/);
+
     await scene.remove("old");
     t.is(await scene.move("data", "w3"), "");
     await scene.create("old", [PATH], pinned);

@@ -66,3 +66,25 @@ test.serial("plan: a move back needs --replace, and starts a task that waits", a
   await t.throwsAsync(back(false), { message: /superseded copy of volume data: add --replace/ });
   t.deepEqual(await back(true), { "db.1": "w1" });
 });
+
+test.serial(
+  "plan: a drain does not give the label of a moved directory back to the node",
+  async (t) => {
+    const scene = await VolumeScene.up();
+    const { sim, operator } = scene.cluster;
+    scene.volumesOn("w1").setPath("/data", "rows");
+    await scene.labelNode("w1", { "skein.path.data": "/data" });
+    const { id, spec } = scene.cluster.view((tx) => tx.nodes.get(scene.idOf("w1"))!);
+    const request = model.makePlanRequest({
+      volumes: [model.makeMoveVolumeRequest({ name: "data" })],
+      nodes: [model.makeNodeChange({ id, spec: { ...spec, availability: DRAIN } })],
+    });
+
+    const { objects } = await sim.finish(operator.call(ChangesService.Plan, request));
+
+    t.deepEqual(
+      objects.flatMap(({ fields }) => fields.map(({ name }) => name)),
+      ["Home", "Availability"],
+    );
+  },
+);

@@ -35,7 +35,7 @@ import { overrideWarnings } from "../../model/labels/autoscaling.ts";
 import { requestRun } from "../../manager/control-api/services/jobs.ts";
 import { startRequestedRunNow } from "../../manager/leader/automation/schedules.ts";
 import { changeCluster, loadProxyPlanner } from "./plan-proxy.ts";
-import { UNCHECKED_MOVE, moveVolumes } from "./plan-volume-moves.ts";
+import { UNCHECKED_MOVE, moveVolumes, afterMoves } from "./plan-volume-moves.ts";
 
 /** Rejects with the error that the real request would get. */
 export async function planRequest(
@@ -64,10 +64,12 @@ export async function planRequest(
   let objects: readonly ObjectChange[] = [];
   const change = (batch: WriteTx): void => {
     const tx = deployerStacks ? confinedTx(batch, deployerStacks) : batch;
+    const settings = cluster ? changeCluster(tx, cluster) : [];
+    const moved = moveVolumes(tx, deps, volumes);
     objects = [
-      ...(cluster ? changeCluster(tx, cluster) : []),
-      ...moveVolumes(tx, deps, volumes),
-      ...nodes.flatMap((each) => changeNode(tx, deps, each)),
+      ...settings,
+      ...moved,
+      ...nodes.flatMap((each) => changeNode(tx, deps, afterMoves(each, moved))),
       ...changeStack(tx, deps, { ...stack, services: [] }),
       ...services.flatMap((each) => changeService(tx, deps, each)),
     ];

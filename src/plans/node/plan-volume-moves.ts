@@ -10,9 +10,11 @@ import {
   makeVolumeInventory,
   type MoveVolumeRequest,
   type ObjectChange,
+  type NodeChange,
 } from "../../model/generated/types.ts";
 import { displayName } from "../../model/node/node-name.ts";
 import type { ChangeDeps } from "./change-deps.ts";
+import { LABELS } from "../../model/labels/table.ts";
 
 export const UNCHECKED_MOVE =
   "Disk space, images and standalone containers are checked when a move begins.";
@@ -57,4 +59,15 @@ function moveVolume(
   }
   const fields = [{ name: "Home", before: displayName(source), after: displayName(target) }];
   return names.map((name) => ({ kind: "volume", name, action: "move", fields }));
+}
+
+/** The client has read the node's spec before the moves, which take the labels of directories along. */
+export function afterMoves(change: NodeChange, moved: readonly ObjectChange[]): NodeChange {
+  if (!change.spec) return change;
+  const { annotations } = change.spec;
+  const keys = moved.map(({ name }) => LABELS.tiedPath.key + name);
+  const labels = Object.fromEntries(
+    Object.entries(annotations.labels).filter(([key]) => !keys.includes(key)),
+  );
+  return { ...change, spec: { ...change.spec, annotations: { ...annotations, labels } } };
 }

@@ -4,7 +4,7 @@ import { hostPathOf, isInside } from "../../model/task/directories.ts";
 import { mountsOf } from "../../model/task/named-volumes.ts";
 import { isActive } from "../../scheduler/node-info.ts";
 import { isInUse, isOnTrial } from "./copies.ts";
-import { directoryPath } from "./directories.ts";
+import { directoryPath, strayUserProblem } from "./directories.ts";
 import { summaryOf, usesByName } from "./summaries.ts";
 import { currentHome, type VolumeView } from "./volume-view.ts";
 
@@ -14,9 +14,13 @@ export function isMovingVolumes(node: Node | undefined): boolean {
 
 /** Returns the volumes whose home is the node, and that services use. */
 export function volumesToMove(view: VolumeView, nodeId: string): readonly string[] {
+  const node = view.nodes.get(nodeId);
+  const hasStrayUser = (name: string): boolean => !!node && !!strayUserProblem(view, name, node);
   return [...usesByName(view)]
     .filter(([name]) => currentHome(view, name)?.nodeId === nodeId)
-    .flatMap(([name, uses]) => (summaryOf(view, name, uses).services.length > 0 ? name : []))
+    .flatMap(([name, uses]) =>
+      summaryOf(view, name, uses).services.length > 0 || hasStrayUser(name) ? name : [],
+    )
     .sort();
 }
 
