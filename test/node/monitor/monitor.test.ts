@@ -90,8 +90,15 @@ async function runScheduledJob(skeind: Skeind): Promise<void> {
   await untilText(skeind, "/metrics", 'last_success_timestamp_seconds{service="nightly"}');
 }
 
+async function deployProject(skeind: Skeind, file: string): Promise<void> {
+  const deploy = "{ replicas: 0, update_config: { monitor: 1ms } }";
+  writeFileSync(file, `services: { web: { image: app.invalid/app, deploy: ${deploy} } }`);
+  skein(skeind, `up -p shop -f ${file}`);
+  await untilText(skeind, "/metrics", 'skein_project_release_succeeded{project="shop"} 1');
+}
+
 test.serial("monitoring: metrics and events report failing and pending tasks", async (t) => {
-  const { skeind } = startIn(t, backupConfig(temporaryFolder(t)));
+  const { skeind, folder } = startIn(t, backupConfig(temporaryFolder(t)));
   await init(skeind);
   await createServices(skeind, { Command: ["sh", "-c", "exit 3"] });
   await call(skeind, "GET", "/services/unbounded");
@@ -116,6 +123,7 @@ test.serial("monitoring: metrics and events report failing and pending tasks", a
     t.regex(metrics, line);
   t.notRegex(metrics, /unbounded/);
   await runScheduledJob(skeind);
+  await deployProject(skeind, join(folder, "compose.yaml"));
   await call(skeind, "POST", "/skein/tokens", { Role: "viewer", LifetimeSeconds: 60 });
   const allMetrics = await withCertificate(skeind);
   for (const file of [
