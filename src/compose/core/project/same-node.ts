@@ -1,9 +1,8 @@
 // Traefik's Docker provider sees only the containers of its own node. Services that share a volume
 // run on one node and move together, so Traefik shares an empty one with the services that it routes to.
-import { LABELS } from "../../../model/labels/table.ts";
 import { hasTraefikRoute, isEngineSocket } from "../../../model/task/project-habits.ts";
 import type { VolumeUse } from "../fields/read-volume.ts";
-import { serviceLabelsOf } from "../up/service-labels.ts";
+import { serviceLabelsOf, isGlobal, runsAnywhere } from "../up/service-labels.ts";
 import type { ProjectModel, ProjectService } from "./project-service.ts";
 
 /** Compose allows no colon in a key. */
@@ -11,7 +10,7 @@ export const SAME_NODE_KEY = "skein:same-node";
 export const SAME_NODE_PATH = "/.skein-same-node";
 
 export function withSameNodeVolume(project: string, model: ProjectModel): ProjectModel {
-  const movable = [...model.services].filter(([, each]) => canFollowVolume(each));
+  const movable = [...model.services].filter(([, each]) => !isGlobal(each) && !runsAnywhere(each));
   const members = movable.filter(([, each]) => readsEngine(each) || isRouted(each));
   const at = members.find(([, each]) => readsEngine(each))?.[1].at;
   if (!at || members.length < 2 || !members.some(([, each]) => isRouted(each))) return model;
@@ -39,11 +38,6 @@ export function withoutSameNodeVolume(model: ProjectModel): ProjectModel {
     if (volumes) services.set(key, { ...each, volumes });
   }
   return { ...model, services };
-}
-
-function canFollowVolume(service: ProjectService): boolean {
-  const isGlobal = service.deploy?.mode?.startsWith("global") === true;
-  return !isGlobal && LABELS.volumes.find(serviceLabelsOf(service)) !== "any";
 }
 
 /** Includes a socket proxy, through which Traefik may read. */
