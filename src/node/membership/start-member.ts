@@ -95,9 +95,7 @@ export function startMember(
       const description = await describeNode(engine, options, support, signal);
       return hostNetworks ? withDataPath(description, dataPath) : description;
     },
-    ...(engineKind === "docker" && {
-      describeWithoutEngine: () => describeWithoutEngine(options),
-    }),
+    ...engineFallback(deps),
   };
   const member: Member = new Member(memberDeps, memberOptions);
   member.bridges = hostNetworks?.bridges;
@@ -115,6 +113,11 @@ export function startMember(
     }
   };
   return { member, engine, hostNetworks, images, controller, ended: run() };
+}
+
+function engineFallback(deps: DaemonDeps): Pick<MemberDeps, "describeWithoutEngine"> {
+  if (deps.engineKind !== "docker") return {};
+  return { describeWithoutEngine: () => describeWithoutEngine(deps.options) };
 }
 
 function managerSeams({ clock }: DaemonDeps): Pick<MemberDeps, "gossip" | "loadIssuance"> {
