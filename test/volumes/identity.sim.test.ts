@@ -125,3 +125,16 @@ test.serial(
     await t.throwsAsync(sim.finish(chunks.next()), { message: /was not read for 60 s/ });
   },
 );
+
+test.serial("volume import: a slot's volume goes where its task's other data is", async (t) => {
+  const scene = await withDatabase();
+  await scene.create("web", ["data", "web.{{.Task.Slot}}"]);
+  await scene.lose("w1");
+
+  for (const name of ["data", "web.1"]) {
+    await runLine(scene.cluster, `skein volume import --replace ${name}`);
+    await scene.cluster.sim.advance(45_000);
+  }
+
+  t.deepEqual(scene.hostsOf("web"), [scene.hostOf("db")]);
+});

@@ -2,9 +2,9 @@ import { satisfiesAll } from "../../model/constraint.ts";
 import type { Node, Service } from "../../model/generated/types.ts";
 import type { VolumeGroup } from "../../model/labels/schema/volume-types.ts";
 import { LABELS } from "../../model/labels/table.ts";
-import { nodesWithCopy } from "./copies.ts";
+import { nodesWithCopy, type VolumeUse } from "./copies.ts";
 import { currentHome, hasCopy, type VolumeView } from "./volume-view.ts";
-import { plainVolumeNamesOf } from "../../model/task/named-volumes.ts";
+import { namedVolumesOf, plainVolumeNamesOf } from "../../model/task/named-volumes.ts";
 import { isReady } from "../../scheduler/filters.ts";
 
 export function groupOf({ spec }: Service, name: string): VolumeGroup | undefined {
@@ -35,14 +35,23 @@ export function excludedIds(view: VolumeView, { constraints }: VolumeGroup): rea
  * Returns the id of the node on which the services have their other data, or "". A node that has
  * this volume too does not count: archives of all of them are restored elsewhere, one by one.
  */
-export function nodeOfOthers(view: VolumeView, name: string, services: readonly Service[]): string {
+export function nodeOfOthers(
+  view: VolumeView,
+  name: string,
+  services: readonly Service[],
+  uses: readonly VolumeUse[],
+): string {
   const names = services.flatMap((service) => [
     ...plainVolumeNamesOf(service.spec.task),
     ...(groupOf(service, name)?.names ?? []),
   ]);
+  // Only tasks know the volumes that have a slot in their name, as a project's anonymous ones do.
+  const beside = uses.flatMap(({ task }) => namedVolumesOf(task).map((each) => each.name));
   const others = located(
     view,
-    names.filter((each) => each !== name || view.homes.get(name)?.path),
+    [...new Set([...names, ...beside])].filter(
+      (each) => each !== name || view.homes.get(name)?.path,
+    ),
   );
   return (
     others.find(({ node }) => isReady(node) && hasCopy(view, node.id, name) === false)?.node.id ??

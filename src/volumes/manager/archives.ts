@@ -125,8 +125,10 @@ export async function importVolume(
     const services = store
       .view((tx) => tx.services.all())
       .filter(({ spec }) => spec.replicated && plainVolumeNamesOf(spec.task).includes(name));
+    const uses = store.view((tx) => usesByName(volumeView(tx)).get(name) ?? []);
     const target = await chooseTarget(call, {
-      nodeId: request.nodeId || store.view((tx) => nodeOfOthers(volumeView(tx), name, services)),
+      nodeId:
+        request.nodeId || store.view((tx) => nodeOfOthers(volumeView(tx), name, services, uses)),
       replace: request.replace && request.nodeId !== "",
       names: [name],
       services,
