@@ -132,6 +132,6 @@ export async function followAdvice({ stderr }: Outcome, { folder }: Side): Promi
   await folder.run(`skein volume move ${volume} h1`);
   // A move leaves the old copies, also of volumes that move along.
   for (const key of ["one", "two"])
-    await folder.attempt(`skein volume rm --superseded ${basename(folder.path)}_${key}`);
+    await folder.attempt(`skein volume rm --yes --superseded ${basename(folder.path)}_${key}`);
   return true;
 }
