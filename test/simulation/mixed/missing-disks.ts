@@ -12,7 +12,7 @@ export const MISSING_DISKS: Feature = {
     const original = machine?.engine.volumes.get("db");
     if (!machine || !original || recordedIdentity(home) === "") return;
     machine.losePower();
-    machine.engine.volumes.change("db", { identity: "other/1", data: "" });
+    machine.engine.volumes.change("db", { identity: "other/0", data: "" });
     machine.start();
     await cluster.sim.advance(15_000);
     machine.engine.volumes.change("db", original);

@@ -88,7 +88,9 @@ export const VOLUMES: Feature = {
   },
   async repair(scene) {
     if (!scene.isRestored) return;
-    const sizeOn = ({ engine }: SimMachine): number => engine.volumes.get(VOLUME)?.data.length ?? 0;
+    const sizeOn = ({ engine }: SimMachine): number =>
+      (engine.volumes.get(VOLUME)?.data.length ?? 0) +
+      (engine.volumes.paths.get(DIRECTORY.path)?.length ?? 0);
     const newest = scene.cluster.machines.reduce((a, b) => (sizeOn(b) > sizeOn(a) ? b : a));
     await scene.operator.call(VolumesService.SetHome, {
       name: VOLUME,
