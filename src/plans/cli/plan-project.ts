@@ -11,7 +11,8 @@ import {
   type RolloutPlan,
   type ServiceFacts,
 } from "../../compose/core/up/plan-rollout.ts";
-import type { ProjectState } from "../../model/generated/types.ts";
+import { serviceNameOf } from "../../model/labels/stack-labels.ts";
+import type { ProjectState, ReleaseDependency } from "../../model/generated/types.ts";
 import { LABELS } from "../../model/labels/table.ts";
 import type { OrderedChange } from "./plan-stack.ts";
 
@@ -46,6 +47,32 @@ export function planProject(
     return keepsLogin ? { ...step, change: { ...step.change, headers: {} } } : step;
   });
   return { ...plan, steps, observed };
+}
+
+/** Marks the unselected jobs that a full deployment would run, so that `up` migrates after `up -V db`. */
+export function withDueJobs(
+  plan: ProjectPlan,
+  stack: string,
+  dependencies: readonly ReleaseDependency[],
+): ProjectPlan {
+  const { steps, observed } = plan;
+  const pending = new Map(plan.pending.map((each) => [each.service, each]));
+  const changed = new Set(steps.flatMap(({ key, action }) => (action === "keep" ? [] : key)));
+  const markDue = (key: string): boolean => {
+    const job = observed.get(serviceNameOf(stack, key))?.service;
+    if (!job || !isJobService(job) || steps.some((each) => each.key === key)) return false;
+    pending.set(key, { service: key, fingerprint: "", staleGeneration: generationOf(job) });
+    return true;
+  };
+  // The iteration also visits the keys that it adds.
+  for (const key of changed) {
+    for (const { service, on, condition, restart } of dependencies) {
+      if (on === key && restart && markDue(service)) changed.add(service);
+      if (service === key && condition === "service_completed_successfully" && markDue(on))
+        changed.add(on);
+    }
+  }
+  return { ...plan, pending: [...pending.values()] };
 }
 
 /** Returns the plan's requests, with dependencies first. */

@@ -201,3 +201,17 @@ test.serial("up: a job that the user has removed stops before it runs again", as
   t.is(await up.code, 0);
   t.is(scene.events, "hangs stopped fixed");
 });
+
+test.serial("up: runs the job that a deployment of other services has left due", async (t) => {
+  const scene = await ProjectScene.open(t);
+  scene.write({
+    db: server("1"),
+    migrate: script(scene.log("run"), { depends_on: ["db"] }),
+    app: server("1", { depends_on: { migrate: COMPLETED } }),
+  });
+  for (const line of ["up", "up -V db", "up"]) await scene.run(line);
+  t.is(scene.events, "run run");
+
+  for (const line of ["up --no-deps --force-recreate app", "up", "up"]) await scene.run(line);
+  t.is(scene.events, "run run run");
+});

@@ -3,6 +3,7 @@ import type { ReleaseDependency } from "../../../model/generated/types.ts";
 import { serviceNameOf } from "../../../model/labels/stack-labels.ts";
 import {
   planProject,
+  withDueJobs,
   type ProjectPlan,
   type WantedService,
 } from "../../../plans/cli/plan-project.ts";
@@ -40,7 +41,8 @@ export async function planUp(
     const dependencies = dependenciesOf(deployed, key);
     wanted.push({ key, change, dependencies, isRecreated: recreated.has(key) });
   }
-  return planProject(wanted, held.record, observed);
+  const plan = planProject(wanted, held.record, observed);
+  return withDueJobs(plan, project.name, allDependencies(project.model.services));
 }
 
 export async function executeUp(
