@@ -2785,6 +2785,7 @@ export interface ProjectState {
   readonly volumes: readonly ProjectVolume[];
   readonly paths: Readonly<Record<string, string>>;
   readonly pending: readonly PendingChange[];
+  readonly kinds: Readonly<Record<string, string>>;
   readonly imageVolumes: Readonly<Record<string, string>>;
   /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
@@ -2797,6 +2798,7 @@ export function makeProjectState(fields: Partial<ProjectState> = {}): ProjectSta
     volumes: NOTHING,
     paths: NO_ENTRIES,
     pending: NOTHING,
+    kinds: NO_ENTRIES,
     imageVolumes: NO_ENTRIES,
     ...fields,
   };
@@ -2896,6 +2898,7 @@ export interface Release {
   readonly result: Release_Result;
   readonly restored: number;
   readonly changed: readonly string[];
+  readonly inherited: readonly string[];
   /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
@@ -2910,6 +2913,7 @@ export function makeRelease(fields: Partial<Release> = {}): Release {
     result: 0,
     restored: 0,
     changed: NOTHING,
+    inherited: NOTHING,
     ...fields,
   };
 }

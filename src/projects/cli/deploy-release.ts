@@ -10,10 +10,11 @@ import { serviceNameOf } from "../../model/labels/stack-labels.ts";
 import type { ProjectPlan } from "../../plans/cli/plan-project.ts";
 import { RESULTS } from "../model/releases.ts";
 import type { HeldProject } from "./held-project.ts";
+import { kindsBefore } from "./release-services.ts";
 
 const NS_PER_MS = 1e6;
 
-export interface Deployment extends Pick<Release, "commit" | "restored"> {
+export interface Deployment extends Pick<Release, "commit" | "restored" | "inherited"> {
   readonly observer: StackObserver;
   readonly plan: ProjectPlan;
   readonly removed: readonly Service[];
@@ -45,9 +46,10 @@ export async function deployRelease(
   const written = plan.steps.filter(({ action }) => action === "create" || action === "update");
   const changed = [...new Set([...written.map(({ key }) => key), ...removedKeys])];
   const release = (result: Release["result"]): Release =>
-    makeRelease({ commit, restored, changed, result });
+    makeRelease({ commit, restored, changed, result, inherited: deployment.inherited });
   const isNew = isRelease && changed.length > 0;
-  const lists = { pending: plan.pending };
+  const kinds = restored === 0 && { kinds: kindsBefore(stack, plan, held.record?.kinds) };
+  const lists = { pending: plan.pending, ...kinds };
   await (isNew ? held.report(release(RESULTS.running), lists) : held.update(lists));
   let unfinished: ReadonlySet<string>;
   try {

@@ -9,10 +9,9 @@ import { isSameSpec } from "../../compose/cli/stack/same-spec.ts";
 import { keepAutoscaledCount, keepTasks } from "../../compose/cli/stack/service-change.ts";
 import { networkNames } from "../../compose/cli/stack/stack-networks.ts";
 import { isJobService } from "../../compose/cli/up/project-services.ts";
-import { hasExited } from "../../compose/cli/up/service-state.ts";
 import { StackObserver } from "../../compose/cli/up/stack-observer.ts";
 import type { Requirement } from "../../compose/core/up/plan-rollout.ts";
-import type { Release, ReleaseContents, ReleaseDependency } from "../../model/generated/types.ts";
+import type { ProjectState, Release, ReleaseContents, ReleaseDependency } from "../../model/generated/types.ts";
 import { serviceKeyOf } from "../../model/labels/stack-labels.ts";
 import { LABELS } from "../../model/labels/table.ts";
 import { planProject, projectChanges, type WantedService } from "../../plans/cli/plan-project.ts";
@@ -20,9 +19,11 @@ import { plannedService } from "../../plans/cli/plan-stack.ts";
 import { showPlan } from "../../plans/cli/show-plan.ts";
 import { releaseContents } from "../json/project-json.ts";
 import { hasSucceeded, rollbackTarget } from "../model/releases.ts";
+import { isStopped } from "./commands/stopped-spec.ts";
 import { deployRelease } from "./deploy-release.ts";
 import type { HeldProject } from "./held-project.ts";
 import { projectPath } from "./project-client.ts";
+import { inheritedServices, isScript } from "./release-services.ts";
 
 export interface RollbackOptions {
   readonly name: string;
@@ -31,6 +32,10 @@ export interface RollbackOptions {
   readonly withRegistryAuth: boolean;
   /** In nanoseconds. */
   readonly timeout: number | undefined;
+}
+
+interface CompareOptions extends RollbackOptions, Pick<Release, "inherited"> {
+  readonly kinds: ProjectState["kinds"] | undefined;
 }
 
 interface Comparison {
@@ -48,7 +53,7 @@ export async function rollBack(
 ): Promise<void> {
   const { client, stdout } = context;
   const { name, timeout } = options;
-  const { number: restored, commit } = chooseRelease(held.releases, options);
+  const { number: restored, commit, inherited } = chooseRelease(held.releases, options);
   const contents = releaseContents.read(
     await client.get(`${projectPath(name)}/releases/${restored}`),
     "",
@@ -62,7 +67,7 @@ export async function rollBack(
   }
   const observer = new StackObserver(client, name);
   const observed = await observer.all();
-  const { wanted, removed, skipped } = await compare(context, contents, observed, options);
+  const { wanted, removed, skipped } = await compare(context, contents, observed, { ...options, inherited, kinds: held.record?.kinds });
   const plan = planProject(wanted, held.record, observed);
   const changes = projectChanges(plan);
   const Stack = { RemovedServiceIDs: removed.map(({ ID: id }) => id) };
@@ -79,7 +84,7 @@ export async function rollBack(
     images.every((own) => own.name !== each.name),
   );
   const prepare = (): Promise<void> => held.update({ images: [...images, ...(others ?? [])] });
-  const release = { commit, restored, dependencies };
+  const release = { commit, restored, dependencies, inherited: inheritedServices(name, plan, inherited) };
   await deployRelease(context, held, { ...release, observer, plan, removed, timeout, prepare });
 }
 
@@ -97,7 +102,7 @@ async function compare(
   context: CommandContext,
   { specs, dependencies }: ReleaseContents,
   observed: ReadonlyMap<string, Observation>,
-  { name: stack, withRegistryAuth }: RollbackOptions,
+  { name: stack, withRegistryAuth, inherited, kinds }: CompareOptions,
 ): Promise<Comparison> {
   const networks = await networkNames(context.client);
   const removed = new Set([...observed.values()].map(({ service }) => service));
@@ -111,10 +116,12 @@ async function compare(
       before && modeOf(before.service.Spec) === modeOf(released) ? before.service : undefined;
     if (current) removed.delete(current);
     const isJob = isJobService({ Spec: released }) && !LABELS.schedule.isSet(labels);
-    if (isJob || (current && before && hasExited(before))) {
+    if (isJob || isScript(key, released, current && before, kinds)) {
       skipped.push(key);
       continue;
     }
+    // It was not running in that release either.
+    if (inherited.includes(key) && (!before || isStopped(before.service.Spec))) continue;
     const spec = current
       ? keepTasks(keepAutoscaledCount(released, current.Spec), current.Spec)
       : released;

@@ -49,6 +49,7 @@ const state = named(
     volumes: always("Volumes", listOf(volume)),
     paths: always("Paths", textMap),
     imageVolumes: always("ImageVolumes", textMap),
+    kinds: always("Kinds", textMap),
     pending: always("Pending", listOf(pendingChange)),
   }),
 );
@@ -75,6 +76,7 @@ const release = named(
     result: always("Result", result),
     restored: always("Restored", uint32),
     changed: always("Changed", listOf(text)),
+    inherited: always("Inherited", listOf(text)),
   }),
 );
 

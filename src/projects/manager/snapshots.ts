@@ -12,6 +12,7 @@ import type { ReadTx, WriteTx } from "../../manager/store/store.ts";
 import type {
   Config,
   ProjectRecord,
+  Release,
   ReleaseContents,
   ReleaseDependency,
   ReleaseSnapshot,
@@ -19,7 +20,7 @@ import type {
   ServiceSpec,
 } from "../../model/generated/types.ts";
 import { withAutoscaledCount } from "../../model/labels/autoscaling.ts";
-import { STACK_LABEL } from "../../model/labels/stack-labels.ts";
+import { STACK_LABEL, serviceNameOf } from "../../model/labels/stack-labels.ts";
 import { baseNameOf } from "../../model/labels/stack-versions.ts";
 import { LABELS } from "../../model/labels/table.ts";
 import { withoutCredentials } from "../../model/task/registry-credentials.ts";
@@ -41,9 +42,23 @@ function currentSpecs(tx: ReadTx, stack: string): readonly ServiceSpec[] {
   });
 }
 
-function lastSpecKeys(tx: ReadTx, { name, releases }: ProjectRecord): ReleaseSnapshot["specKeys"] {
+function lastSnapshot(tx: ReadTx, { name, releases }: ProjectRecord): ReleaseSnapshot | undefined {
   const number = releases.findLast(hasSucceeded)?.number ?? 0;
-  return SNAPSHOTS.get(tx, `${name}.${number}`)?.specKeys ?? {};
+  return SNAPSHOTS.get(tx, `${name}.${number}`);
+}
+
+function lastSpecKeys(tx: ReadTx, project: ProjectRecord): ReleaseSnapshot["specKeys"] {
+  return lastSnapshot(tx, project)?.specKeys ?? {};
+}
+
+/** Returns the current specs, but for inherited services those of the last successful release. */
+function releasedSpecs(tx: ReadTx, project: ProjectRecord, release: Release): readonly ServiceSpec[] {
+  const keys = lastSpecKeys(tx, project);
+  const inherited = release.inherited.flatMap(
+    (key) => RELEASE_SPECS.get(tx, ownValue(keys, serviceNameOf(project.name, key)) ?? "") ?? [],
+  );
+  const specs = [...currentSpecs(tx, project.name), ...inherited];
+  return [...new Map(specs.map((spec) => [spec.annotations.name, spec])).values()];
 }
 
 /** Returns the key under which the last successful release has this spec. */
@@ -54,8 +69,8 @@ function sharedKey(tx: ReadTx, project: ProjectRecord, spec: ServiceSpec): strin
 }
 
 /** True if the newest release has succeeded, and the services still have its specs. */
-export function isAtLastRelease(tx: ReadTx, project: ProjectRecord): boolean {
-  const specs = currentSpecs(tx, project.name);
+export function isAtLastRelease(tx: ReadTx, project: ProjectRecord, release: Release): boolean {
+  const specs = releasedSpecs(tx, project, release);
   return (
     project.releases.slice(-1).some(hasSucceeded) &&
     specs.length === Object.keys(lastSpecKeys(tx, project)).length &&
@@ -67,19 +82,20 @@ export function isAtLastRelease(tx: ReadTx, project: ProjectRecord): boolean {
 export function takeSnapshot(
   tx: WriteTx,
   project: ProjectRecord,
-  number: number,
+  release: Release,
   dependencies: readonly ReleaseDependency[],
 ): void {
+  const { number } = release;
   const specKeys: Record<string, string> = {};
   const contents: Record<string, string> = {};
-  for (const spec of currentSpecs(tx, project.name)) {
+  for (const spec of releasedSpecs(tx, project, release)) {
     const { name } = spec.annotations;
     const shared = sharedKey(tx, project, spec);
     specKeys[name] = shared ?? `${project.name}.${number}.${name}`;
     if (shared === undefined) RELEASE_SPECS.put(tx, specKeys[name], spec);
     mapData(spec, (kind, id) => {
       const stored = tx[`${kind}s`].get(id);
-      if (stored) contents[id] ??= contentOf(stored);
+      contents[id] ??= stored ? contentOf(stored) : (lastSnapshot(tx, project)?.contents[id] ?? "");
       return stored;
     });
   }

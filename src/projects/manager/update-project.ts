@@ -51,10 +51,10 @@ function withRelease(
   const { lock, releases } = project;
   const own = releases.find(({ number }) => number === lock.release);
   // A command that changed nothing still records what an older client or `service update` has deployed.
-  if (own ? hasSucceeded(own) : hasSucceeded(reported) && isAtLastRelease(tx, project))
+  if (own ? hasSucceeded(own) : hasSucceeded(reported) && isAtLastRelease(tx, project, reported))
     return project;
   const number = own?.number ?? (releases.at(-1)?.number ?? 0) + 1;
-  if (hasSucceeded(reported)) takeSnapshot(tx, project, number, dependencies);
+  if (hasSucceeded(reported)) takeSnapshot(tx, project, { ...reported, number }, dependencies);
   const replaced = own ?? nextToExpire(releases);
   const release = { ...reported, number, at: lock.at, author: lock.author, caller: lock.caller };
   return {

@@ -8965,6 +8965,13 @@ export function writeProjectState(w: Writer, m: model.ProjectState): Writer {
     w.uint32(34);
     writePendingChange(w.fork(), item).ldelim();
   }
+  for (const key of Object.keys(m.kinds).sort()) {
+    const item = m.kinds[key];
+    if (item === undefined) continue;
+    w.uint32(42).fork().uint32(10).string(key).uint32(18);
+    w.string(item);
+    w.ldelim();
+  }
   for (const key of Object.keys(m.imageVolumes).sort()) {
     const item = m.imageVolumes[key];
     if (item === undefined) continue;
@@ -8982,6 +8989,7 @@ export function readProjectState(r: Reader, end: number, depth: number): model.P
   let volumes: model.ProjectState["volumes"] = rt.NOTHING;
   let paths: model.ProjectState["paths"] = rt.NO_ENTRIES;
   let pending: model.ProjectState["pending"] = rt.NOTHING;
+  let kinds: model.ProjectState["kinds"] = rt.NO_ENTRIES;
   let imageVolumes: model.ProjectState["imageVolumes"] = rt.NO_ENTRIES;
   let unknownFields: Uint8Array | undefined;
   while (r.pos < end) {
@@ -9008,6 +9016,11 @@ export function readProjectState(r: Reader, end: number, depth: number): model.P
         (pending = rt.grown(pending)).push(readPendingChange(r, rt.readEnd(r), depth + 1));
         break;
       }
+      case 5: {
+        rt.checkWire(tag, 2);
+        kinds = rt.readEntry(r, kinds, () => "", () => r.string());
+        break;
+      }
       case 10: {
         rt.checkWire(tag, 2);
         imageVolumes = rt.readEntry(r, imageVolumes, () => "", () => r.string());
@@ -9024,6 +9037,7 @@ export function readProjectState(r: Reader, end: number, depth: number): model.P
     volumes,
     paths,
     pending,
+    kinds,
     imageVolumes,
     ...(unknownFields === undefined ? undefined : { unknownFields }),
   };
@@ -9373,6 +9387,10 @@ export function writeRelease(w: Writer, m: model.Release): Writer {
     w.uint32(66);
     w.string(item);
   }
+  for (const item of m.inherited) {
+    w.uint32(74);
+    w.string(item);
+  }
   if (m.unknownFields !== undefined) w.raw(m.unknownFields);
   return w;
 }
@@ -9387,6 +9405,7 @@ export function readRelease(r: Reader, end: number, depth: number): model.Releas
   let result: model.Release["result"] = 0;
   let restored: model.Release["restored"] = 0;
   let changed: model.Release["changed"] = rt.NOTHING;
+  let inherited: model.Release["inherited"] = rt.NOTHING;
   let unknownFields: Uint8Array | undefined;
   while (r.pos < end) {
     const start = r.pos;
@@ -9432,6 +9451,11 @@ export function readRelease(r: Reader, end: number, depth: number): model.Releas
         (changed = rt.grown(changed)).push(r.string());
         break;
       }
+      case 9: {
+        rt.checkWire(tag, 2);
+        (inherited = rt.grown(inherited)).push(r.string());
+        break;
+      }
       default:
         r.skipType(tag & 7);
         unknownFields = rt.keepUnknown(unknownFields, r, start);
@@ -9447,6 +9471,7 @@ export function readRelease(r: Reader, end: number, depth: number): model.Releas
     result,
     restored,
     changed,
+    inherited,
     ...(unknownFields === undefined ? undefined : { unknownFields }),
   };
 }

@@ -9,6 +9,7 @@ import {
 } from "../../../plans/cli/plan-project.ts";
 import { deployRelease, type Deployment } from "../../../projects/cli/deploy-release.ts";
 import type { HeldProject } from "../../../projects/cli/held-project.ts";
+import { inheritedServices } from "../../../projects/cli/release-services.ts";
 import { dependenciesOf, type Services } from "../../core/up/order.ts";
 import type { Project } from "../files/read-project.ts";
 import type { CheckedStack } from "../stack/check-stack.ts";
@@ -57,7 +58,9 @@ export async function executeUp(
     planUp(context, inputs, request, observer),
     gitCommitOf(context, project.folder),
   ]);
-  const release = { commit, restored: 0, dependencies: allDependencies(project.model.services) };
+  const { services } = project.model;
+  const inherited = inheritedServices(project.name, plan, [...services.keys()]);
+  const release = { commit, restored: 0, inherited, dependencies: allDependencies(services) };
   await deployRelease(context, held, { ...request, ...release, observer, plan, prepare });
 }
 

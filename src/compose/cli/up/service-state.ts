@@ -55,7 +55,7 @@ export function isUnstable({ tasks, assessment }: Observation, wallMs: number): 
   return !assessment.converged || wallMs - crashedMs < RECENT_CRASH_MS;
 }
 
-function alwaysRestarts({ Spec: spec }: Service): boolean {
+export function alwaysRestarts({ Spec: spec }: Pick<Service, "Spec">): boolean {
   return (spec.TaskTemplate.RestartPolicy?.Condition ?? "any") === "any";
 }
 

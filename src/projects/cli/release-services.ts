@@ -1,0 +1,55 @@
+import { ownValue } from "../../base/object/own-value.ts";
+import type { ServiceSpec } from "../../cli/engine-api/service.ts";
+import type { Observation } from "../../cli/progress/stall-detector.ts";
+import { composeNameOf } from "../../compose/cli/up/project-services.ts";
+import { alwaysRestarts, hasExited } from "../../compose/cli/up/service-state.ts";
+import type { ProjectState } from "../../model/generated/types.ts";
+import { serviceNameOf } from "../../model/labels/stack-labels.ts";
+import type { ProjectPlan } from "../../plans/cli/plan-project.ts";
+import { isStopped } from "./commands/stopped-spec.ts";
+
+/** Bounds the record, which keeps the entries of removed services. */
+const MAX_KINDS = 500;
+
+type Kinds = ProjectState["kinds"];
+
+/** Notes how services behave before `up` replaces them: a faulty script may fail, and a faulty server exit with 0. */
+export function kindsBefore(stack: string, plan: ProjectPlan, recorded: Kinds = {}): Kinds {
+  const kinds = new Map(Object.entries(recorded));
+  for (const each of plan.observed.values()) {
+    if (each.assessment.isJob || alwaysRestarts(each.service)) continue;
+    const key = composeNameOf(stack, each.service);
+    const step = plan.steps.find((other) => other.key === key);
+    const isReplaced = step?.action === "update" && !step.isUnverified;
+    if (hasExited(each) && (isReplaced || !kinds.has(key))) kinds.set(key, "script");
+    else if (isReplaced && each.assessment.done > 0) kinds.set(key, "server");
+  }
+  return Object.fromEntries([...kinds].slice(-MAX_KINDS));
+}
+
+/** True if a released service is not a job, but runs only once. */
+export function isScript(
+  key: string,
+  released: ServiceSpec,
+  now: Observation | undefined,
+  kinds: Kinds = {},
+): boolean {
+  if (alwaysRestarts({ Spec: released })) return false;
+  const kind = ownValue(kinds, key);
+  return kind === undefined ? now !== undefined && hasExited(now) : kind === "script";
+}
+
+/** Returns the services among `keys` that the plan omits, and that are absent, stopped or failing. */
+export function inheritedServices(
+  stack: string,
+  { steps, observed, pending }: ProjectPlan,
+  keys: readonly string[],
+): readonly string[] {
+  return keys.filter((key) => {
+    if (steps.some((each) => each.key === key)) return false;
+    const now = observed.get(serviceNameOf(stack, key));
+    if (!now || isStopped(now.service.Spec)) return true;
+    const isFailing = !now.assessment.converged || now.service.UpdateStatus?.State === "paused";
+    return isFailing && pending.some(({ service }) => service === key);
+  });
+}
