@@ -1,7 +1,7 @@
 import { errorCodeOf } from "../../base/errors.ts";
 import type { EngineClient } from "../../cli/client/client.ts";
-import { makeProjectRecord, type ProjectRecord } from "../../model/generated/types.ts";
-import { projectRecord } from "../json/project-json.ts";
+import { makeProjectRecord, type ProjectRecord, type ReleaseContents } from "../../model/generated/types.ts";
+import { projectRecord, releaseContents } from "../json/project-json.ts";
 
 export function projectPath(name: string): string {
   return `/skein/projects/${encodeURIComponent(name)}`;
@@ -29,4 +29,8 @@ export async function readProjectRecord(
 ): Promise<ProjectRecord | undefined> {
   const found = await listProjects(client, name);
   return found && (found[0] ?? makeProjectRecord({ name }));
+}
+
+export async function readRelease(client: EngineClient, name: string, number: number): Promise<ReleaseContents> {
+  return releaseContents.read(await client.get(`${projectPath(name)}/releases/${number}`), "");
 }

@@ -17,12 +17,11 @@ import { LABELS } from "../../model/labels/table.ts";
 import { planProject, projectChanges, type WantedService } from "../../plans/cli/plan-project.ts";
 import { plannedService } from "../../plans/cli/plan-stack.ts";
 import { showPlan } from "../../plans/cli/show-plan.ts";
-import { releaseContents } from "../json/project-json.ts";
-import { hasSucceeded, rollbackTarget } from "../model/releases.ts";
+import { chooseRelease } from "./choose-release.ts";
 import { isStopped } from "./commands/stopped-spec.ts";
 import { deployRelease } from "./deploy-release.ts";
 import type { HeldProject } from "./held-project.ts";
-import { projectPath } from "./project-client.ts";
+import { readRelease } from "./project-client.ts";
 import { inheritedServices, isScript } from "./release-services.ts";
 
 export interface RollbackOptions {
@@ -53,11 +52,11 @@ export async function rollBack(
 ): Promise<void> {
   const { client, stdout } = context;
   const { name, timeout } = options;
-  const { number: restored, commit, inherited } = chooseRelease(held.releases, options);
-  const contents = releaseContents.read(
-    await client.get(`${projectPath(name)}/releases/${restored}`),
-    "",
-  );
+  const observer = new StackObserver(client, name);
+  const observed = await observer.all();
+  const chosen = await chooseRelease(client, held.releases, observed, options);
+  const { number: restored, commit, inherited } = chosen;
+  const contents = await readRelease(client, name, restored);
   const { missing, dependencies, images } = contents;
   if (missing.length > 0) {
     refuse(
@@ -65,8 +64,6 @@ export async function rollBack(
         `Run '${context.program} up' with its files, or choose another release`,
     );
   }
-  const observer = new StackObserver(client, name);
-  const observed = await observer.all();
   const { wanted, removed, skipped } = await compare(context, contents, observed, { ...options, inherited, kinds: held.record?.kinds });
   const plan = planProject(wanted, held.record, observed);
   const changes = projectChanges(plan);
@@ -86,16 +83,6 @@ export async function rollBack(
   const prepare = (): Promise<void> => held.update({ images: [...images, ...(others ?? [])] });
   const release = { commit, restored, dependencies, inherited: inheritedServices(name, plan, inherited) };
   await deployRelease(context, held, { ...release, observer, plan, removed, timeout, prepare });
-}
-
-function chooseRelease(releases: readonly Release[], { name, to }: RollbackOptions): Release {
-  const usable = releases.filter(hasSucceeded);
-  const found = usable.find(({ number }) => number === (to ?? rollbackTarget(releases)));
-  if (found) return found;
-  if (to === undefined || usable.length === 0)
-    refuse(`project ${name} has no earlier release that succeeded: see 'skein compose history'`);
-  const numbers = usable.map(({ number }) => number).join(", ");
-  return refuse(`--to: release ${to} is not kept or did not succeed: use one of ${numbers}`);
 }
 
 async function compare(

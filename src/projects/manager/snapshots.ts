@@ -71,8 +71,11 @@ function sharedKey(tx: ReadTx, project: ProjectRecord, spec: ServiceSpec): strin
 /** True if the newest release has succeeded, and the services still have its specs. */
 export function isAtLastRelease(tx: ReadTx, project: ProjectRecord, release: Release): boolean {
   const specs = releasedSpecs(tx, project, release);
+  // A rollback that changes no spec is recorded too, so that the next one goes further back.
+  const isRepeated = (last: Release): boolean =>
+    hasSucceeded(last) && [0, last.number, last.restored].includes(release.restored);
   return (
-    project.releases.slice(-1).some(hasSucceeded) &&
+    project.releases.slice(-1).some(isRepeated) &&
     specs.length === Object.keys(lastSpecKeys(tx, project)).length &&
     specs.every((spec) => sharedKey(tx, project, spec) !== undefined)
   );

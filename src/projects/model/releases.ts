@@ -50,13 +50,19 @@ export function authorOf({ author, caller }: Pick<Release, "author" | "caller">)
   return caller.startsWith("local:") ? author : `${author} (${caller})`;
 }
 
-/** Returns the default target. An unfinished rollback is repeated, and a finished one goes further back. */
-export function rollbackTarget(releases: readonly Release[]): number | undefined {
+/** Returns the default targets, newest first. An unfinished rollback is repeated, and undone releases are omitted. */
+export function rollbackTargets(releases: readonly Release[]): readonly Release[] {
   const newest = releases.at(-1);
-  if (!newest) return undefined;
-  if (newest.restored > 0 && !hasSucceeded(newest)) return newest.restored;
-  const current = newest.restored || newest.number;
-  return releases.findLast((each) => each.number < current && hasSucceeded(each))?.number;
+  if (newest && newest.restored > 0 && !hasSucceeded(newest))
+    return releases.filter(({ number }) => number === newest.restored);
+  const targets: Release[] = [];
+  let restored = Infinity;
+  for (const each of releases.filter(hasSucceeded).toReversed()) {
+    if (each.number > restored) continue;
+    if (each !== newest && each.number < restored) targets.push(each);
+    restored = each.restored || restored;
+  }
+  return targets;
 }
 
 export function changesOf({ restored, changed }: Release): string {

@@ -1,5 +1,5 @@
 import test from "ava";
-import { ProjectScene, script, server } from "./scene.ts";
+import { COMPLETED, ProjectScene, script, server } from "./scene.ts";
 
 /** Monitored for long enough that `up` sees the task end. */
 const ending = (text: string): object =>
@@ -40,4 +40,41 @@ test.serial("rollback: a service that `up db` found stopped, absent or failing r
     t.is(await scene.versions("db", "app"), `${line},1`);
     t.is((await scene.service("app")).Spec.Mode?.Replicated?.Replicas, 1);
   }
+});
+
+test.serial("rollback: skips releases that equal the current one or were undone", async (t) => {
+  const scene = await ProjectScene.open(t);
+  await deploy(scene, "1", "2", "bad");
+  await scene.run("compose rollback");
+  await deploy(scene, "3");
+  for (const line of ["down", "up", "compose stop app", "up", "compose stop app"]) await scene.run(line);
+
+  for (const version of ["2", "1"]) {
+    await scene.run("compose rollback");
+    t.is(await scene.versions("app"), version);
+  }
+});
+
+test.serial("rollback: a second one passes a release that changed only a job", async (t) => {
+  const scene = await ProjectScene.open(t);
+  await deploy(scene, "1");
+  for (const text of ["true", ":"]) {
+    scene.write({ job: script(text), app: server("2", { depends_on: { job: COMPLETED } }) });
+    await scene.run("up");
+  }
+
+  for (const version of ["2", "1"]) {
+    await scene.run("compose rollback");
+    t.is(await scene.versions("app"), version);
+  }
+});
+
+test.serial("rollback: asks for --to after a change that no release has recorded", async (t) => {
+  const scene = await ProjectScene.open(t);
+  await deploy(scene, "1", "2");
+  await scene.run("service update -d --env-add V=3 shop_app");
+
+  t.regex(await scene.run("compose rollback", 1), /app changed after release 2.*use --to 2/);
+  await scene.run("compose rollback --to 2");
+  t.is(await scene.versions("app"), "2");
 });
