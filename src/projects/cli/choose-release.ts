@@ -38,7 +38,9 @@ export async function chooseRelease(
   const current = await specsOf(newest);
   const drifted = [...observed].flatMap(([fullName, { service }]) => {
     const [key, spec] = [composeNameOf(name, service), current[fullName]];
-    return newest.inherited.includes(key) || (spec && hasSameContainer(spec, service.Spec)) ? [] : key;
+    return newest.inherited.includes(key) || (spec && hasSameContainer(spec, service.Spec))
+      ? []
+      : key;
   });
   if (drifted.length > 0) {
     refuse(

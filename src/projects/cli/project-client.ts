@@ -1,6 +1,10 @@
 import { errorCodeOf } from "../../base/errors.ts";
 import type { EngineClient } from "../../cli/client/client.ts";
-import { makeProjectRecord, type ProjectRecord, type ReleaseContents } from "../../model/generated/types.ts";
+import {
+  makeProjectRecord,
+  type ProjectRecord,
+  type ReleaseContents,
+} from "../../model/generated/types.ts";
 import { projectRecord, releaseContents } from "../json/project-json.ts";
 
 export function projectPath(name: string): string {
@@ -31,6 +35,10 @@ export async function readProjectRecord(
   return found && (found[0] ?? makeProjectRecord({ name }));
 }
 
-export async function readRelease(client: EngineClient, name: string, number: number): Promise<ReleaseContents> {
+export async function readRelease(
+  client: EngineClient,
+  name: string,
+  number: number,
+): Promise<ReleaseContents> {
   return releaseContents.read(await client.get(`${projectPath(name)}/releases/${number}`), "");
 }

@@ -11,7 +11,12 @@ import { networkNames } from "../../compose/cli/stack/stack-networks.ts";
 import { isJobService } from "../../compose/cli/up/project-services.ts";
 import { StackObserver } from "../../compose/cli/up/stack-observer.ts";
 import type { Requirement } from "../../compose/core/up/plan-rollout.ts";
-import type { ProjectState, Release, ReleaseContents, ReleaseDependency } from "../../model/generated/types.ts";
+import type {
+  ProjectState,
+  Release,
+  ReleaseContents,
+  ReleaseDependency,
+} from "../../model/generated/types.ts";
 import { serviceKeyOf } from "../../model/labels/stack-labels.ts";
 import { LABELS } from "../../model/labels/table.ts";
 import { planProject, projectChanges, type WantedService } from "../../plans/cli/plan-project.ts";
@@ -64,7 +69,11 @@ export async function rollBack(
         `Run '${context.program} up' with its files, or choose another release`,
     );
   }
-  const { wanted, removed, skipped } = await compare(context, contents, observed, { ...options, inherited, kinds: held.record?.kinds });
+  const { wanted, removed, skipped } = await compare(context, contents, observed, {
+    ...options,
+    inherited,
+    kinds: held.record?.kinds,
+  });
   const plan = planProject(wanted, held.record, observed);
   const changes = projectChanges(plan);
   const Stack = { RemovedServiceIDs: removed.map(({ ID: id }) => id) };
@@ -81,7 +90,12 @@ export async function rollBack(
     images.every((own) => own.name !== each.name),
   );
   const prepare = (): Promise<void> => held.update({ images: [...images, ...(others ?? [])] });
-  const release = { commit, restored, dependencies, inherited: inheritedServices(name, plan, inherited) };
+  const release = {
+    commit,
+    restored,
+    dependencies,
+    inherited: inheritedServices(name, plan, inherited),
+  };
   await deployRelease(context, held, { ...release, observer, plan, removed, timeout, prepare });
 }
 

@@ -33,7 +33,7 @@ type DataKind = "secret" | "config";
 function currentSpecs(tx: ReadTx, stack: string): readonly ServiceSpec[] {
   return tx.services.all().flatMap(({ spec }) => {
     const { labels } = spec.annotations;
- if (labels[STACK_LABEL] !== stack || LABELS.oneOff.isSet(labels)) return [];
+    if (labels[STACK_LABEL] !== stack || LABELS.oneOff.isSet(labels)) return [];
     const networks = spec.task.networks.map((each) => ({
       ...each,
       target: tx.networks.get(each.target)?.spec.annotations.name ?? each.target,
@@ -52,7 +52,11 @@ function lastSpecKeys(tx: ReadTx, project: ProjectRecord): ReleaseSnapshot["spec
 }
 
 /** Returns the current specs, but for inherited services those of the last successful release. */
-function releasedSpecs(tx: ReadTx, project: ProjectRecord, release: Release): readonly ServiceSpec[] {
+function releasedSpecs(
+  tx: ReadTx,
+  project: ProjectRecord,
+  release: Release,
+): readonly ServiceSpec[] {
   const keys = lastSpecKeys(tx, project);
   const inherited = release.inherited.flatMap(
     (key) => RELEASE_SPECS.get(tx, ownValue(keys, serviceNameOf(project.name, key)) ?? "") ?? [],

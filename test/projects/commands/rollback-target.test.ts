@@ -12,24 +12,31 @@ async function deploy(scene: ProjectScene, ...versions: readonly string[]): Prom
   }
 }
 
-test.serial("rollback: repeats no script, and restores a server that now exits with 0", async (t) => {
-  const scene = await ProjectScene.open(t);
-  scene.write({ worker: server("1"), seed: ending(scene.log("seed")) });
-  await scene.run("up");
-  scene.write({ worker: ending("true"), seed: ending("exit 1") });
-  await scene.run("up worker");
-  await scene.run("up seed", 1);
+test.serial(
+  "rollback: repeats no script, and restores a server that now exits with 0",
+  async (t) => {
+    const scene = await ProjectScene.open(t);
+    scene.write({ worker: server("1"), seed: ending(scene.log("seed")) });
+    await scene.run("up");
+    scene.write({ worker: ending("true"), seed: ending("exit 1") });
+    await scene.run("up worker");
+    await scene.run("up seed", 1);
 
-  t.regex(await scene.run("compose rollback --to 1"), /Not run again: seed\./);
+    t.regex(await scene.run("compose rollback --to 1"), /Not run again: seed\./);
 
-  t.is(await scene.versions("worker"), "1");
-  t.is(scene.events, "seed");
-});
+    t.is(await scene.versions("worker"), "1");
+    t.is(scene.events, "seed");
+  },
+);
 
 test.serial("rollback: a service that `up db` found stopped, absent or failing runs", async (t) => {
   const scene = await ProjectScene.open(t);
   await deploy(scene, "1");
-  for (const [line, code] of [["compose stop app", 0], ["down", 0], ["up app", 1]] as const) {
+  for (const [line, code] of [
+    ["compose stop app", 0],
+    ["down", 0],
+    ["up app", 1],
+  ] as const) {
     scene.write({ db: server(line), app: ending("exit 1") });
     await scene.run(line, code);
     await scene.run("up db");
@@ -47,7 +54,8 @@ test.serial("rollback: skips releases that equal the current one or were undone"
   await deploy(scene, "1", "2", "bad");
   await scene.run("compose rollback");
   await deploy(scene, "3");
-  for (const line of ["down", "up", "compose stop app", "up", "compose stop app"]) await scene.run(line);
+  for (const line of ["down", "up", "compose stop app", "up", "compose stop app"])
+    await scene.run(line);
 
   for (const version of ["2", "1"]) {
     await scene.run("compose rollback");
