@@ -1,6 +1,11 @@
 import test from "ava";
-import { Mount_Type } from "../../src/model/generated/types.ts";
+import {
+  Mount_Type,
+  UpdateServiceRequest_Rollback,
+  makeUpdateServiceRequest,
+} from "../../src/model/generated/types.ts";
 import { FEATURES, RELEASE_FEATURES } from "../../src/model/node/features.ts";
+import { ControlService } from "../../src/wire/generated/services.ts";
 import { grouped, mounting, withDirectory } from "../support/volumes.ts";
 import { VolumeScene } from "./scene.ts";
 
@@ -159,4 +164,25 @@ test.serial("directories: --replace does not displace the home of another projec
   await scene.labelNode("w1", { "skein.path.blog": PATH });
 
   t.regex(await scene.move("data", "w1", { replace: true }), /on w1 is the home of blog/);
+});
+
+test.serial("directories: a rollback keeps the path of a moved folder", async (t) => {
+  const scene = await deployed();
+  const { operator } = scene.cluster;
+  scene.volumesOn("w2").setPath("/new", "rows");
+  await scene.labelNode("w2", { [LABEL]: "/new" });
+  await scene.do(() =>
+    operator.alter("web", () => withDirectory(mounting("web", []), "data", "/new")),
+  );
+
+  await scene.do(async () => {
+    const { id: serviceId, meta, spec } = (await operator.find("web"))!;
+    const rollback = UpdateServiceRequest_Rollback.PREVIOUS;
+    await operator.call(
+      ControlService.UpdateService,
+      makeUpdateServiceRequest({ serviceId, serviceVersion: meta?.version, spec, rollback }),
+    );
+  });
+
+  t.deepEqual(scene.hostsOf("web"), ["w2", "w2"]);
 });

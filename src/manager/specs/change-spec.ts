@@ -21,6 +21,7 @@ import { LABELS } from "../../model/labels/table.ts";
 import { unreachable } from "../../base/assert.ts";
 import { deepEqual } from "../../base/object/deep-equal.ts";
 import { withoutCredentials } from "../../model/task/registry-credentials.ts";
+import { withCurrentPaths } from "../../projects/model/restored-spec.ts";
 import { tasksInSlotOf } from "../orchestrator/explain/cluster-view.ts";
 import { isJob } from "../orchestrator/mode.ts";
 import { iterationOf } from "../orchestrator/schedules/runs.ts";
@@ -61,7 +62,7 @@ function applyChange(tx: ReadTx, service: Service, change: SpecChange, now: Time
     case "update":
       return updated(tx, service, change.spec, now);
     case "restore": {
-      const next = updated(tx, service, restoredSpec(change.spec, service.spec), now);
+      const next = updated(tx, service, restoredSpec(tx, change.spec, service.spec), now);
       // Returning to the canaries' own revision must not promote them.
       const waits =
         hasCanary(service) && hasCanary(next) && !replacesTasks(service.spec, next.spec);
@@ -77,9 +78,9 @@ function applyChange(tx: ReadTx, service: Service, change: SpecChange, now: Time
         : { ...next, previousSpec, previousSpecVersion };
     }
     case "rollback":
-      return rolledBack(service, "manually requested rollback", now);
+      return rolledBack(tx, service, "manually requested rollback", now);
     case "automaticRollback": {
-      const next = rolledBack(service, change.message, now);
+      const next = rolledBack(tx, service, change.message, now);
       return { ...next, previousSpec: undefined, previousSpecVersion: undefined };
     }
     case "autoscale":
@@ -152,9 +153,9 @@ function withPreviousOf(before: Service, next: Service, now: Timestamp): Service
 }
 
 /** Restores the previous spec and its version, so that tasks still running it are not replaced. */
-function rolledBack(service: Service, message: string, now: Timestamp): Service {
+function rolledBack(tx: ReadTx, service: Service, message: string, now: Timestamp): Service {
   if (!service.previousSpec) precondition(`service ${service.id} does not have a previous spec`);
-  const next = withNewSpec(service, restoredSpec(service.previousSpec, service.spec), now);
+  const next = withNewSpec(service, restoredSpec(tx, service.previousSpec, service.spec), now);
   // A job has no rolling update to track.
   if (isJob(next)) return next;
   return rollingBack({ ...next, specVersion: service.previousSpecVersion }, message, now);
@@ -166,12 +167,20 @@ function rollingBack(service: Service, message: string, startedAt: Timestamp): S
 }
 
 /**
- * Returns the spec that a rollback to `earlier` stores. An autoscaled service keeps its count. A job
+ * Returns the spec that a rollback to `target` stores. An autoscaled service keeps its count. A job
  * that would lose its schedule gets `off`, because an ordinary job would run at once.
  */
-function restoredSpec(earlier: ServiceSpec, current: ServiceSpec): ServiceSpec {
+function restoredSpec(tx: ReadTx, target: ServiceSpec, current: ServiceSpec): ServiceSpec {
+  const earlier = withCurrentPaths(target, (name) => labelledPath(tx, name));
   if (!isScheduledJob(current) || isScheduledJob(earlier))
     return withAutoscaledCount(earlier, current);
   const labels = { ...earlier.annotations.labels, [LABELS.schedule.key]: SCHEDULE_OFF };
   return { ...earlier, annotations: { ...earlier.annotations, labels } };
+}
+
+/** Returns a directory's present path, from the label of its home. */
+function labelledPath(tx: ReadTx, name: string): string | undefined {
+  const key = LABELS.tiedPath.key + name;
+  const paths = tx.nodes.all().flatMap(({ spec }) => spec.annotations.labels[key] ?? []);
+  return paths.length === 1 ? paths[0] : undefined;
 }
