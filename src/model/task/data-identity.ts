@@ -4,11 +4,13 @@ export interface DataIdentity {
   readonly disk: string;
   /** Birth time of the directory, or "" if its file system records none. */
   readonly birth: string;
-  /** Set for a bind directory that is not empty. A checkout or a build may have replaced it on purpose. */
+  /** Set for a bound file, or a bound directory with files. A checkout or logrotate may have replaced it on purpose. */
   readonly hasUserFiles: boolean;
 }
 
 export const MAX_IDENTITY_CHARS = 64;
+/** Files that only keep a directory in git, or that a file manager leaves. */
+export const PLACEHOLDER = /^\.(?:gitkeep|gitignore|keep|DS_Store)$/;
 
 export function identityText({ disk, birth, hasUserFiles }: DataIdentity): string {
   return `${disk}/${birth}${hasUserFiles ? "/files" : ""}`;
@@ -20,6 +22,10 @@ export function isOtherData(recorded = "", found = ""): boolean {
   const [before, now] = [parse(recorded), parse(found)];
   if (before.disk === now.disk) return before.birth !== now.birth && !now.hasUserFiles;
   return before.birth !== now.birth || now.birth === "";
+}
+
+export function hasUserFiles(identity: string): boolean {
+  return parse(identity).hasUserFiles;
 }
 
 function parse(text: string): DataIdentity {

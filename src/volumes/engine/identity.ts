@@ -1,7 +1,7 @@
 import type { BigIntStats, StatsFs } from "node:fs";
 import { opendir, realpath, stat, statfs } from "node:fs/promises";
-import { dirname } from "node:path";
-import { identityText } from "../../model/task/data-identity.ts";
+import { dirname, join } from "node:path";
+import { PLACEHOLDER, identityText } from "../../model/task/data-identity.ts";
 import type { EngineVolume } from "../../worker/engine/engine.ts";
 import { unlessExhausted } from "../../worker/engine/exhaustion.ts";
 
@@ -9,6 +9,8 @@ import { unlessExhausted } from "../../worker/engine/exhaustion.ts";
 const FULL_BYTES = 32 << 20;
 /** Limits `FULL_BYTES` on a small file system. */
 const FULL_SHARE = 0.2;
+/** Bounds the cost of a poll. A larger tree counts as having files. */
+const MAX_EMPTY_DIRECTORIES = 32;
 
 type DataState = Pick<EngineVolume, "identity" | "isFull">;
 
@@ -30,7 +32,7 @@ async function readState(link: string, kind: "volume" | "directory"): Promise<Da
   const identity = identityText({
     disk: `${fileSystem.type.toString(36)}.${birthOf(await rootOf(path, own))}`,
     birth: birthOf(own),
-    hasUserFiles: kind === "directory" && (await hasContent(path, own)),
+    hasUserFiles: kind === "directory" && (!own.isDirectory() || (await containsFile(path))),
   });
   return { identity, isFull: isFull(fileSystem) };
 }
@@ -41,10 +43,18 @@ async function rootOf(path: string, own: BigIntStats): Promise<BigIntStats> {
   return path === "/" || parent.dev !== own.dev ? own : rootOf(dirname(path), parent);
 }
 
-async function hasContent(path: string, own: BigIntStats): Promise<boolean> {
-  if (!own.isDirectory()) return !own.isFile() || own.size > 0n;
-  const directory = await opendir(path, { bufferSize: 1 });
-  return (await directory.read().finally(() => directory.close())) !== null;
+/** An engine creates missing mount points, so a tree of empty directories does not count. */
+async function containsFile(path: string): Promise<boolean> {
+  const directories = [path];
+  for (const directory of directories) {
+    // A container may have removed it since.
+    for await (const entry of await opendir(directory).catch(unlessExhausted([]))) {
+      if (entry.isDirectory()) directories.push(join(directory, entry.name));
+      else if (!PLACEHOLDER.test(entry.name)) return true;
+      if (directories.length > MAX_EMPTY_DIRECTORIES) return true;
+    }
+  }
+  return false;
 }
 
 function isFull({ bavail, blocks, bsize, files, ffree }: StatsFs): boolean {

@@ -10,6 +10,8 @@ import { inspectData } from "./identity.ts";
 
 /** A file beside the volume's data directory. Containers do not see it, and `volume rm` deletes it. */
 const MARK_FILE = "skein-superseded";
+/** A reboot deletes these paths, and their services must start anyway. */
+const SCRATCH_PATH = /^\/tmp\/[^/]+$/;
 
 export async function describe(volume: JsonView): Promise<EngineVolume> {
   const isMarked = (): Promise<boolean> =>
@@ -19,12 +21,14 @@ export async function describe(volume: JsonView): Promise<EngineVolume> {
     );
   const isLocal = isPlain(volume);
   const path = linkOf(volume);
+  const isScratch = SCRATCH_PATH.test(path);
   const data =
     isLocal &&
+    !isScratch &&
     (await inspectData(path || volume.at("Mountpoint").text(), path ? "directory" : "volume"));
   return {
     name: nameOf(volume),
-    ...(path !== "" && { directory: { path, exists: await exists(path) } }),
+    ...(path !== "" && { directory: { path, exists: isScratch || (await exists(path)) } }),
     ...data,
     isPlain: isLocal,
     isSuperseded: isLocal && (await isMarked()),
