@@ -1235,6 +1235,7 @@ export interface VolumeSummary {
   readonly services: readonly string[];
   readonly problem: string;
   readonly path: string;
+  readonly hadFiles: boolean;
   /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
@@ -1247,6 +1248,7 @@ export function makeVolumeSummary(fields: Partial<VolumeSummary> = {}): VolumeSu
     services: NOTHING,
     problem: "",
     path: "",
+    hadFiles: false,
     ...fields,
   };
 }

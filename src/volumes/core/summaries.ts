@@ -12,7 +12,8 @@ import { choiceProblem, homeProblem } from "./problems.ts";
 import { claims } from "./volume-rule.ts";
 import { currentHome, hasCopy, supersededIdsOf, type VolumeView } from "./volume-view.ts";
 import { directoryPath } from "./directories.ts";
-import { isRecreated } from "./identity.ts";
+import { isRecreated, recordedIdentity } from "./identity.ts";
+import { hasUserFiles } from "../../model/task/data-identity.ts";
 
 /** Returns the uses of every volume that is mounted, has a home or is on a node. */
 export function usesByName(view: VolumeView): ReadonlyMap<string, readonly VolumeUse[]> {
@@ -53,6 +54,7 @@ export function summaryOf(
   return makeVolumeSummary({
     name,
     path: directoryPath(view, name),
+    hadFiles: hasUserFiles(recordedIdentity(home)),
     copies: home ? [homeCopy(view, home), ...others] : others,
     services: [...new Set(services.map(({ spec }) => spec.annotations.name))].sort(),
     problem:

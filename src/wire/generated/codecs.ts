@@ -3820,6 +3820,10 @@ export function writeVolumeSummary(w: Writer, m: model.VolumeSummary): Writer {
     w.uint32(42);
     w.string(m.path);
   }
+  if (m.hadFiles) {
+    w.uint32(48);
+    w.bool(m.hadFiles);
+  }
   if (m.unknownFields !== undefined) w.raw(m.unknownFields);
   return w;
 }
@@ -3831,6 +3835,7 @@ export function readVolumeSummary(r: Reader, end: number, depth: number): model.
   let services: model.VolumeSummary["services"] = rt.NOTHING;
   let problem: model.VolumeSummary["problem"] = "";
   let path: model.VolumeSummary["path"] = "";
+  let hadFiles: model.VolumeSummary["hadFiles"] = false;
   let unknownFields: Uint8Array | undefined;
   while (r.pos < end) {
     const start = r.pos;
@@ -3861,6 +3866,11 @@ export function readVolumeSummary(r: Reader, end: number, depth: number): model.
         path = r.string();
         break;
       }
+      case 6: {
+        rt.checkWire(tag, 0);
+        hadFiles = r.bool();
+        break;
+      }
       default:
         r.skipType(tag & 7);
         unknownFields = rt.keepUnknown(unknownFields, r, start);
@@ -3873,6 +3883,7 @@ export function readVolumeSummary(r: Reader, end: number, depth: number): model.
     services,
     problem,
     path,
+    hadFiles,
     ...(unknownFields === undefined ? undefined : { unknownFields }),
   };
 }

@@ -1,6 +1,9 @@
 import { chmodSync, cpSync, existsSync, mkdirSync, renameSync, statSync } from "node:fs";
 import test from "ava";
 import { GATES } from "../../../src/model/node/feature-gate.ts";
+import { makeVolumeInventory } from "../../../src/model/generated/types.ts";
+import { LABELS } from "../../../src/model/labels/table.ts";
+import { VOLUME_INVENTORIES } from "../../../src/volumes/manager/volume-records.ts";
 import { PathScene } from "./path-scene.ts";
 
 const DB = { db: ["./data:/data"] };
@@ -151,4 +154,39 @@ test("paths: a constraint on the role selects the node of a path", async (t) => 
 
   t.is(await scene.storage("a"), "bind /srv/manager on m1");
   t.is(await scene.storage("b"), "bind /srv/worker on w1");
+});
+
+test("paths: an empty checkout replaces a missing directory only if that had no files", async (t) => {
+  await using scene = await PathScene.open();
+  await scene.up(DB);
+  const { name, path } = LABELS.directories.read(
+    (await scene.task("db")).ContainerSpec?.Labels,
+  )![0]!;
+  renameSync(path, scene.path("unmounted"));
+  scene.write("data/.gitkeep", "", "new");
+
+  for (const [identity, folder] of [
+    ["disk/1/files", "shop"],
+    ["disk/1", "new"],
+  ] as const) {
+    await scene.setHome(name, scene.managerId, path, {
+      identities: { [scene.managerId]: identity },
+    });
+    await scene.up(DB, { checkout: "new" });
+    t.is(await scene.storage("db"), `bind /${folder}/data on m1`);
+  }
+});
+
+test("paths: a new mount follows another project's directory that was moved", async (t) => {
+  await using scene = await PathScene.open();
+  scene.write("data/rows", "outdated", "blog");
+  const path = scene.path("data", "blog");
+  await scene.setHome("blog_data", "worker1", path, { supersededNodeIds: [scene.managerId] });
+  await scene.api.node.write((tx) =>
+    VOLUME_INVENTORIES.put(tx, scene.managerId, makeVolumeInventory({ names: ["blog_data"] })),
+  );
+
+  await scene.up({ a: [`${path}:/a:ro`], b: ["../blog/data:/a:ro"] });
+
+  for (const name of ["a", "b"]) t.is(await scene.storage(name), "bind /blog/data on w1");
 });

@@ -17,6 +17,7 @@ import {
   makeEngineDescription,
   makeNodeDescription,
   makeVolumeHome,
+  type VolumeHome,
 } from "../../../src/model/generated/types.ts";
 import { LABELS } from "../../../src/model/labels/table.ts";
 import { RELEASE_FEATURES, featureLabels } from "../../../src/model/node/features.ts";
@@ -125,9 +126,18 @@ export class PathScene implements AsyncDisposable {
   }
 
   /** Records a home as the leader's loops would, which do not run here. */
-  async setHome(name: string, nodeId: string, path = ""): Promise<void> {
+  async setHome(
+    name: string,
+    nodeId: string,
+    path = "",
+    fields: Partial<VolumeHome> = {},
+  ): Promise<void> {
     await this.api.node.write((tx) =>
-      VOLUME_HOMES.put(tx, name, makeVolumeHome({ name, nodeId, path, isCreated: true })),
+      VOLUME_HOMES.put(
+        tx,
+        name,
+        makeVolumeHome({ name, nodeId, path, isCreated: true, ...fields }),
+      ),
     );
   }
 

@@ -4,13 +4,16 @@ import { lstat, readdir, realpath, stat } from "node:fs/promises";
 import { basename, join } from "node:path";
 import { errnoOf } from "../../../base/errors.ts";
 import type { FolderState } from "../../core/up/path-changes.ts";
-import { hasFiles, PLACEHOLDER } from "./host-paths.ts";
+import { PLACEHOLDER } from "../../../model/task/data-identity.ts";
+import { hasFiles } from "./host-paths.ts";
 
 export interface FormerFolder {
   readonly path: string;
   /** Files that are older came with the project, and are not data. */
   readonly deployedMs: number;
   readonly isInUse: boolean;
+  /** If they are gone now, their disk may not be mounted. */
+  readonly hadFiles: boolean;
 }
 
 /** Checks that `local` has every file that was written in the former directory. Both can be single files. */
@@ -22,7 +25,7 @@ export async function compareFolders(
   const [here, there] = await Promise.all(
     [local, former.path].map((each) => realpath(each).catch(errnoOf)),
   );
-  if (here === "ENOENT") return "empty";
+  if (here === "ENOENT" || (former.hadFiles && !(await hasFiles(local)))) return "empty";
   if (there === "ENOENT") return "unwritten";
   if (here === there && here?.startsWith("/") === true) return "current";
   if (!(await hasFiles(local)) && (await hasFiles(former.path))) return "empty";

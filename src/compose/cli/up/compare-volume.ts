@@ -10,7 +10,7 @@ import { volumePath } from "../../../volumes/cli/volume-client.ts";
 import type { FileSet, VolumeState } from "../../core/up/path-changes.ts";
 import { hashOf } from "./compare-folders.ts";
 import { archiveOf } from "./fill-volume.ts";
-import { PLACEHOLDER } from "./host-paths.ts";
+import { PLACEHOLDER } from "../../../model/task/data-identity.ts";
 
 /** A deployment reads this much of a directory, and after a change downloads as much of its volume. */
 const MAX_BYTES = 256 << 20;

@@ -51,12 +51,12 @@ export function historyOf(path: HostPath, traces: Traces): PathHistory {
   const name = serviceNameOf(project.name, path.service);
   const service = services.find(({ Spec: spec }) => spec.Name === name);
   const [recorded] = path.ancestry.flatMap((each) => recordedStorage(each, cluster) ?? []);
+  const earlier =
+    recorded ?? (service && deployedStorage(path, service, tasks)) ?? composeStorage(path, traces);
+  const moved = earlier ? undefined : movedStorage(path, cluster);
   return {
-    storage:
-      recorded ??
-      (service && deployedStorage(path, service, tasks)) ??
-      composeStorage(path, traces),
-    hasHome: recorded?.subpath === "",
+    storage: earlier ?? moved,
+    hasHome: recorded?.subpath === "" || (moved !== undefined && path.kind !== "file"),
     deployedAs: service && deployedAs(path, service),
     hasOtherWriter: writersOf(path.source, traces).some(
       ({ Labels: labels }) => (labels[STACK_LABEL] ?? labels[COMPOSE_PROJECT]) !== project.name,
@@ -89,6 +89,19 @@ function recordedStorage(ancestor: Ancestor, { data, nodes }: PathCluster): Stor
       `${labelled.join(" and ")} have the label ${key}: keep it only on the node with the current data`,
     );
   return { ...ancestor, directory, nodeId: nodeIds.length === 1 ? nodeIds[0] : undefined };
+}
+
+/** Finds a path in another project's directory that was moved off this node, and is outdated here. */
+function movedStorage(
+  { source, relative, ancestry }: HostPath,
+  { data, connectedId, isOnNode }: PathCluster,
+): Storage | undefined {
+  if (relative !== undefined && !(isOnNode && relative.startsWith("../"))) return undefined;
+  const moved = [...data.values()].find(
+    ({ directory, supersededIds = [] }) =>
+      directory !== undefined && isInside(source, directory) && supersededIds.includes(connectedId),
+  );
+  return moved && { ...ancestry[0], directory: source, nodeId: moved.nodeIds[0] };
 }
 
 function deployedAs(path: HostPath, service: Service): PathHistory["deployedAs"] {

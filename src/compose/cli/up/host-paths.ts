@@ -4,6 +4,7 @@ import { basename, dirname, relative, resolve } from "node:path";
 import { errnoOf } from "../../../base/errors.ts";
 import type { CliEnvironment } from "../../../cli/cli-environment.ts";
 import { hostSourceOf, type Ancestor, type HostPath } from "../../core/up/host-path.ts";
+import { PLACEHOLDER } from "../../../model/task/data-identity.ts";
 import { isInside } from "../../../model/task/directories.ts";
 import { expandHome } from "../files/stack-data.ts";
 import type { Project } from "../files/read-project.ts";
@@ -11,8 +12,6 @@ import type { Project } from "../files/read-project.ts";
 const SQLITE_HEADER = "SQLite format 3\0";
 /** Files that programs rewrite, but that can also be read-only input. */
 const LIVE_NAME = /^acme.*\.json$|\.(?:db|sqlite3?|log|state)$/;
-/** Files that only keep a directory in git, or that a file manager leaves. */
-export const PLACEHOLDER = /^\.(?:gitkeep|gitignore|keep|DS_Store)$/;
 
 /** Lists the sources of the project's bind mounts. */
 export async function hostPathsOf(

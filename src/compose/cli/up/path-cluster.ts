@@ -29,11 +29,14 @@ export async function readPathCluster(client: EngineClient): Promise<PathCluster
   const existing = volumes
     .map((each) => [each.Name, dataOf(each)] as const)
     .filter(([, { nodeIds }]) => nodeIds.length > 0);
+  const data = new Map(existing);
+  for (const [name, labelled] of labelledDirectories(nodes))
+    data.set(name, { ...data.get(name), ...labelled });
   return {
     nodes,
     connectedId: info.Swarm?.NodeID ?? "",
     isOnNode: !isDeployer && client.host.startsWith("unix://") && isThisMachine(info),
-    data: new Map([...existing, ...labelledDirectories(nodes)]),
+    data,
     hasHomes: LABELS.volumes.find((swarm ?? info.Swarm?.Cluster)?.Spec.Labels) === "home",
     hasGroups: gateRefusal(GATES.dataGroups, nodes.map(gatedNode)) === undefined,
   };
@@ -43,7 +46,15 @@ function dataOf(volume: Volume): ClusterData {
   const home = homeOf(volume);
   const copies = home ? [home] : volume.Copies.filter(({ Role: role }) => role === "other");
   const nodeIds = copies.map(({ NodeID: id }) => id);
-  return { nodeIds, directory: volume.Path, isMounted: volume.Services.length > 0 };
+  return {
+    nodeIds,
+    directory: volume.Path,
+    isMounted: volume.Services.length > 0,
+    hadFiles: volume.HadFiles === true,
+    supersededIds: volume.Copies.flatMap(({ Role, NodeID }) =>
+      Role === "superseded" ? NodeID : [],
+    ),
+  };
 }
 
 /** A node's label precedes the directory's home, and is all that older managers have. */

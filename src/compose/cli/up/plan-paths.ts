@@ -128,7 +128,8 @@ async function compare(
       );
     } else if (isOnNode && nodeId === connectedId && directory !== local) {
       const isInUse = writersOf(directory, traces).some(({ State: state }) => state === "running");
-      const former = { path: directory, deployedMs: sent?.time ?? 0, isInUse };
+      const hadFiles = data.get(name)?.hadFiles === true;
+      const former = { path: directory, deployedMs: sent?.time ?? 0, isInUse, hadFiles };
       folders.set(name, await compareFolders(local, former, context.interrupt));
     }
   }

@@ -56,6 +56,10 @@ export interface ClusterData {
   readonly nodeIds: readonly string[];
   readonly directory: string | undefined;
   readonly isMounted: boolean;
+  /** True if the directory had files when its home last saw it. */
+  readonly hadFiles?: boolean;
+  /** Nodes with an outdated copy. */
+  readonly supersededIds?: readonly string[];
 }
 
 /** The parts of the cluster's state that decide where paths go. */
