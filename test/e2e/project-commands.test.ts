@@ -115,7 +115,7 @@ rigTest("docker exec: accepts Compose's container names and the IDs of compose p
   const names = "shop.db shop-web-1 $(skein compose ps -q)";
 
   t.is(await shell.run(`for each in ${names}; do docker exec $each printf x; done`), "xxxx");
-  t.is(await shell.run("skein exec shop_db printenv PGUSER"), "postgres");
+  t.is(await shell.run("skein exec shop_db sh -c 'echo $PGUSER'"), "postgres");
 });
 
 rigTest("compose cp: copies directories and archives to another node and back", async (t) => {
