@@ -2,13 +2,14 @@ import { errorCodeOf, messageOf } from "../../base/errors.ts";
 import type { Service } from "../../model/generated/types.ts";
 import { LABELS } from "../../model/labels/table.ts";
 import { ApiError, withoutRpcPrefix } from "../../api/api-error.ts";
+import { namesSkeinMethod } from "../../model/status/stored-texts.ts";
 
 /** Throws a leader's error in the words of the API's own refusals. */
 export function asDeployerError(error: unknown): never {
   if (!(error instanceof ApiError)) throw error;
   const code = errorCodeOf(error.cause);
   // Routes use this code too, but only a missing method is reported with its path.
-  if (code === "unimplemented" && error.message.includes("skein.v1."))
+  if (code === "unimplemented" && namesSkeinMethod(error.message))
     throw new ApiError(503, "The leader cannot check a deployer's requests: upgrade all managers");
   if (code !== "permissionDenied" && code !== "notFound") throw error;
   throw new ApiError(error.status, withoutRpcPrefix(messageOf(error)), { cause: error.cause });

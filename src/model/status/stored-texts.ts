@@ -80,6 +80,8 @@ export function pullFailureIn(message: string): string | undefined {
 }
 
 export const isHealthOverdue = (error = ""): boolean => error === NOT_HEALTHY_YET;
+export const isVolumeInUse = (error: string): boolean => error.includes("volume is in use");
+export const namesSkeinMethod = (error: string): boolean => error.includes("skein.v1.");
 export const describesRestart = (cause = ""): boolean => /^task \S+ ended/.test(cause);
 export const wasEvicted = ({ message }: TaskStatus): boolean => message === ENFORCER_MESSAGE;
 export const awaitsAdoption = ({ message }: NodeStatus): boolean => message === AWAITING_ADOPTION;

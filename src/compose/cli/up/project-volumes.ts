@@ -12,6 +12,7 @@ import type { Services } from "../../core/up/order.ts";
 import type { Service } from "../../../cli/engine-api/service.ts";
 import type { Task } from "../../../cli/engine-api/task.ts";
 import { forEachItem } from "../../../cli/exit.ts";
+import { isVolumeInUse } from "../../../model/status/stored-texts.ts";
 
 const SLOT = "{{.Task.Slot}}";
 /** After this, the container that uses a volume is assumed not to belong to the project. */
@@ -89,9 +90,7 @@ async function removeWhenUnused(
       await removeVolume(client, name, { node });
       return;
     } catch (error) {
-      // The text is Docker's.
-      const isInUse = messageOf(error).includes("volume is in use");
-      if (!isInUse || clock.monotonicMs() >= deadlineMs) throw error;
+      if (!isVolumeInUse(messageOf(error)) || clock.monotonicMs() >= deadlineMs) throw error;
     }
     await clock.sleep(POLL_MS, interrupt);
   }
