@@ -2,6 +2,7 @@ import type { CommandContext } from "../../cli/command.ts";
 import type { Service } from "../../cli/engine-api/service.ts";
 import { registryAuthHeader } from "../../cli/spec/registry-auth.ts";
 import { IMAGE_LABEL } from "../../compose/cli/stack/stack-labels.ts";
+import { isJobService } from "../../compose/cli/up/project-services.ts";
 import type { ProjectImage } from "../../model/generated/types.ts";
 import {
   canonicalImage,
@@ -31,8 +32,9 @@ export class ProjectPins {
     withRegistryAuth = false,
   ) {
     // If the services of a tag differ, the oldest one with data decides.
+    // Jobs come last, because a rollback leaves them at the newer image.
     const rank = ({ Spec: spec, CreatedAt: time }: Service): string =>
-      `${spec.TaskTemplate.ContainerSpec?.Mounts?.length ? 0 : 1} ${time}`;
+      `${Number(isJobService({ Spec: spec }))} ${spec.TaskTemplate.ContainerSpec?.Mounts?.length ? 0 : 1} ${time}`;
     const deployed = services
       .toSorted((a, b) => (rank(a) < rank(b) ? -1 : 1))
       .map(({ Spec: spec }) => ({

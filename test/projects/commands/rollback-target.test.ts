@@ -86,3 +86,22 @@ test.serial("rollback: asks for --to after a change that no release has recorded
   await scene.run("compose rollback --to 2");
   t.is(await scene.versions("app"), "2");
 });
+
+test.serial(
+  "rollback: the restored image outlasts down, although a job has the newer one",
+  async (t) => {
+    const scene = await ProjectScene.open(t);
+    const images = ["a", "b"].map((digit) => `app.invalid/app:1@sha256:${digit.repeat(64)}`);
+    scene.write({ job: script("true"), app: server("1", { depends_on: { job: COMPLETED } }) });
+    await scene.run("up");
+    for (const image of images) {
+      for (const key of ["job", "app"])
+        await scene.run(`service update -d --no-resolve-image --image ${image} shop_${key}`);
+      await scene.run("up");
+    }
+
+    for (const line of ["compose rollback", "down", "up"]) await scene.run(line);
+
+    t.is((await scene.service("app")).Spec.TaskTemplate.ContainerSpec?.Image, images[0]);
+  },
+);
