@@ -37,3 +37,15 @@ test.serial("restart and run: neither spreads nor records a failed update", asyn
   t.is(await scene.results(), results);
   t.regex(await scene.run("down"), /Removing service shop_once/);
 });
+
+test.serial("down -v: without files, the record stays for a volume that is kept", async (t) => {
+  const scene = await ProjectScene.open(t);
+  for (const [data, listed] of [
+    [{}, ""],
+    [{ driver: "nas" }, "shop\n"],
+  ] as const) {
+    scene.write({ db: server("1", { scale: 0, volumes: ["data:/data"] }) }, { volumes: { data } });
+    for (const line of ["up", "down -v -p shop"]) await scene.run(line);
+    t.is(await scene.run("compose ls -aq"), listed);
+  }
+});

@@ -2,6 +2,7 @@ import type { CommandContext } from "../../../cli/command.ts";
 import type { Service } from "../../../cli/engine-api/service.ts";
 import type { Info } from "../../../cli/engine-api/system.ts";
 import type { ProjectVolume } from "../../../model/generated/types.ts";
+import { STACK_LABEL } from "../../../model/labels/stack-labels.ts";
 import { listVolumes } from "../../../volumes/cli/volume-client.ts";
 import type { Volume, VolumeCopy } from "../../../volumes/cli/volume-types.ts";
 import type { HeldProject } from "../../../projects/cli/held-project.ts";
@@ -62,7 +63,7 @@ function sourcesOf({ Spec: spec }: Service): ReadonlySet<string> {
 export async function forgetDeletedData(
   { client }: CommandContext,
   held: HeldProject,
-  { stack, project, recorded }: DownScope,
+  { stack, project, recorded, removed }: DownScope,
   kept: readonly Service[],
 ): Promise<void> {
   if (!held.record) return;
@@ -77,7 +78,15 @@ export async function forgetDeletedData(
     (each) =>
       isExternal(each) || each.driver_opts !== undefined || (each.driver ?? "local") !== "local",
   );
-  if (kept.length + volumes.length > 0 || hasDirectory || hasUnlisted)
+  // Without files, only the services show such volumes. The mount of an external one has no labels.
+  const mountsUnlisted = removed
+    .flatMap(({ Spec: spec }) => spec.TaskTemplate.ContainerSpec?.Mounts ?? [])
+    .some(({ Type: type, VolumeOptions: options }) => {
+      const { Name: driver = "", Options: settings = {} } = options?.DriverConfig ?? {};
+      const isPlain = ["", "local"].includes(driver) && Object.keys(settings).length === 0;
+      return type === "volume" && (!isPlain || options?.Labels?.[STACK_LABEL] !== stack);
+    });
+  if (kept.length + volumes.length > 0 || hasDirectory || (project ? hasUnlisted : mountsUnlisted))
     await held.update({ volumes });
   else await held.remove();
 }
