@@ -1,4 +1,5 @@
 import { TaskState, type Service, type Task } from "../../model/generated/types.ts";
+import { LABELS } from "../../model/labels/table.ts";
 import { isTerminal } from "../../model/task/task-state.ts";
 import { completedOrFailed } from "./restart.ts";
 import {
@@ -24,7 +25,9 @@ export function reapable(
   historyLimit: number,
 ): readonly Task[] {
   const removable = slotTasks.filter((task) => hasStopped(task) && isUnwanted(task, service));
-  if (service === undefined) return removable;
+  // Without its task, a one-off job would run again.
+  if (service === undefined || LABELS.oneOff.isSet(service.spec.annotations.labels))
+    return removable;
   const maxAttempts = Number(service.spec.task.restart?.maxAttempts ?? 0);
   const limit = maxAttempts > 0 ? maxAttempts + 1 : historyLimit;
   if (limit < 0) return removable;

@@ -1,4 +1,5 @@
 import test from "ava";
+import { reapable } from "../../../../src/manager/orchestrator/reap.ts";
 import { ONE_OFF_LEASES } from "../../../../src/manager/replicated-store/records/one-off-leases.ts";
 import {
   RestartPolicy_RestartCondition,
@@ -81,4 +82,12 @@ test.serial("one-off job: the label cannot make an existing service expire", asy
     scene.edit((spec) => ({ ...spec, annotations: { ...spec.annotations, labels } })),
     { message: /only a new replicated job/ },
   );
+});
+
+test.serial("one-off job: keeps its failed task with a history limit of 0", async (t) => {
+  const scene = await sceneWith("detached");
+  await scene.finishTasks(TaskState.FAILED);
+  await scene.sim.advance(MINUTE);
+
+  t.deepEqual(reapable(scene.service(scene.id), scene.jobTasks(), 0), []);
 });
