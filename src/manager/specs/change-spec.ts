@@ -22,6 +22,7 @@ import { unreachable } from "../../base/assert.ts";
 import { deepEqual } from "../../base/object/deep-equal.ts";
 import { withoutCredentials } from "../../model/task/registry-credentials.ts";
 import { withCurrentPaths } from "../../projects/model/restored-spec.ts";
+import { onlyStopsOrStarts, withoutStop } from "../../model/task/stopped.ts";
 import { tasksInSlotOf } from "../orchestrator/explain/cluster-view.ts";
 import { isJob } from "../orchestrator/mode.ts";
 import { iterationOf } from "../orchestrator/schedules/runs.ts";
@@ -101,6 +102,10 @@ function updated(tx: ReadTx, service: Service, requested: ServiceSpec, now: Time
   if (isRepeated && !isSame && !needsRetry(tx, service))
     return { ...withoutOldRollback(service), spec };
   const next = withNewSpec(service, spec, now);
+  if (!hasCanary(service) && onlyStopsOrStarts(service.spec, spec)) {
+    const { previousSpec, previousSpecVersion } = service;
+    return { ...next, previousSpec, previousSpecVersion };
+  }
   const keepsPrevious =
     (isRepeated && service.previousSpec !== undefined) || onlyScalesAutoscaled(service.spec, spec);
   return withCanary(tx, service, keepsPrevious ? withPreviousOf(service, next, now) : next, now);
@@ -171,7 +176,7 @@ function rollingBack(service: Service, message: string, startedAt: Timestamp): S
  * that would lose its schedule gets `off`, because an ordinary job would run at once.
  */
 function restoredSpec(tx: ReadTx, target: ServiceSpec, current: ServiceSpec): ServiceSpec {
-  const earlier = withCurrentPaths(target, (name) => labelledPath(tx, name));
+  const earlier = withCurrentPaths(withoutStop(target), (name) => labelledPath(tx, name));
   if (!isScheduledJob(current) || isScheduledJob(earlier))
     return withAutoscaledCount(earlier, current);
   const labels = { ...earlier.annotations.labels, [LABELS.schedule.key]: SCHEDULE_OFF };

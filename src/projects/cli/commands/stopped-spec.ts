@@ -1,9 +1,7 @@
 import type { ServiceSpec } from "../../../cli/engine-api/service.ts";
 import { SCHEDULE_OFF } from "../../../model/labels/schema/schedule-types.ts";
 import { LABELS } from "../../../model/labels/table.ts";
-
-/** No node meets it. Only a replicated service has a count that can be 0. */
-const NO_NODE = "node.id==stopped";
+import { NO_NODE } from "../../../model/task/stopped.ts";
 
 export function isStopped({ Labels: labels }: ServiceSpec): boolean {
   return LABELS.stopped.isSet(labels);
