@@ -8,12 +8,13 @@ import {
   type Observation,
 } from "../../../cli/progress/stall-detector.ts";
 import { isCurrent } from "../../../cli/progress/task-failure.ts";
-import { waitForService } from "../../../cli/progress/wait.ts";
+import { observe, waitForService, type WaitOptions } from "../../../cli/progress/wait.ts";
 import { readProjectOrName, type ProjectFlags } from "../../../compose/cli/files/read-project.ts";
 import { isLive, waitForTasks } from "../../../compose/cli/stack/remove-stack.ts";
 import { listStackObjects } from "../../../compose/cli/stack/stack-labels.ts";
 import { composeNameOf, isJobService } from "../../../compose/cli/up/project-services.ts";
 import { hasExited, startTracker } from "../../../compose/cli/up/service-state.ts";
+import { waitUntilReady } from "../../../compose/cli/up/wait-ready.ts";
 import {
   dependenciesOn,
   stopOrder,
@@ -60,7 +61,7 @@ export async function changeState(
     const selected = keys.length > 0 ? select(command, flags, graph, keys) : undefined;
     const isEnabled = (key: string): boolean => !project || graph.has(ownerOf(key));
     const targets = [...deployed].filter(([key]) => selected?.has(key) ?? isEnabled(key));
-    for (const [, service] of targets) checkService(context, command, flags, service);
+    for (const [, service] of targets) await checkService(context, command, flags, service);
     const groups = [[...deployed.keys()].filter((key) => !graph.has(key)), ...stopOrder(graph)];
     const options = {
       quiet: true,
@@ -71,23 +72,46 @@ export async function changeState(
     const started: string[] = [];
     for (const group of command === "stop" ? groups : groups.toReversed()) {
       const members = targets.filter(([key]) => group.includes(key));
-      const work = members.map(([key, { ID: id }]) => async (interrupt: AbortSignal) => {
-        const inner = { ...context, interrupt };
-        if (command === "stop") return stopService(inner, stack, id);
-        if (!(await startService(inner, command, id, keys.includes(key)))) return;
-        started.push(id);
-        const isAwaited = dependenciesOn(graph, key).some(
-          (each) => each.condition !== "service_started",
-        );
-        const hasStarted = startTracker();
-        const isDone = (now: Observation): boolean =>
-          isReady(now) || (!isAwaited && hasStarted(now, context.clock.monotonicMs()));
-        await waitForService(inner, id, { ...options, isDone });
-      });
+      const work = members.map(
+        ([key, { ID: id, Spec: spec }]) =>
+          async (interrupt: AbortSignal) => {
+            const inner = { ...context, interrupt };
+            if (command === "stop") return stopService(inner, stack, id);
+            if (!(await startService(inner, command, id, keys.includes(key)))) return;
+            started.push(spec.Name ?? id);
+            const isAwaited = dependenciesOn(graph, key).some(
+              (each) => each.condition !== "service_started",
+            );
+            const hasStarted = startTracker();
+            const isDone = (now: Observation): boolean =>
+              isReady(now) || (!isAwaited && hasStarted(now, context.clock.monotonicMs()));
+            await waitForService(inner, id, { ...options, isDone });
+          },
+      );
       await runConcurrently(context.interrupt, work);
     }
-    for (const id of started) await waitForService(context, id, { ...options, isDone: isReady });
+    await watchStarted(context, started, options);
   });
+}
+
+/** A task that runs may still crash, so this includes the monitor period. */
+async function watchStarted(
+  context: CommandContext,
+  started: readonly string[],
+  options: WaitOptions,
+): Promise<void> {
+  const watch = {
+    ...options,
+    onProgress: () => undefined,
+    mayRecover: () => started.length > 1,
+    promotes: false,
+  };
+  await runConcurrently(
+    context.interrupt,
+    started.map((name) => async (interrupt) => {
+      await waitUntilReady({ ...context, interrupt }, name, watch);
+    }),
+  );
 }
 
 function select(
@@ -107,12 +131,12 @@ function isReady(observation: Observation): boolean {
   return !isRolledBack && (observation.assessment.converged || hasExited(observation));
 }
 
-function checkService(
-  { stderr }: CommandContext,
+async function checkService(
+  { client, stderr }: CommandContext,
   command: Command,
   { timeout = 0 }: Flags,
   service: Service,
-): void {
+): Promise<void> {
   const {
     Spec: { Name: name = "", TaskTemplate: task },
     UpdateStatus: update,
@@ -125,6 +149,8 @@ function checkService(
     );
   if (isJobService(service) || (update?.State !== "paused" && canaryOf(update) === undefined))
     return;
+  // A script pauses its update by ending.
+  if (hasExited(await observe(client, service.ID))) return;
   const problem = `the update of ${name} is unfinished, and all new tasks get its settings`;
   if (command === "restart")
     refuse(`${problem}: finish it first, or run 'skein service rollback ${name}'`);
@@ -140,6 +166,10 @@ async function stopService(context: CommandContext, stack: string, id: string): 
     await update(context, "Stopping", service, stoppedSpec(service.Spec));
   // A task may have been replaced since the first list.
   const running = (await tasksOf(context, id)).filter(({ NodeID: node }) => node);
+  if (isScheduled(service) && running.some(isLive))
+    context.stderr.write(
+      `Letting the current run finish: to end it, run 'skein down ${composeNameOf(stack, service)}' instead\n`,
+    );
   await waitForTasks(context, stack, running, { timeout: undefined, command: "the same command" });
 }
 
