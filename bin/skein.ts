@@ -19,10 +19,14 @@ const interrupt = new AbortController();
 process.once("SIGINT", () => interrupt.abort());
 process.once("SIGTERM", () => interrupt.abort());
 
+/** What a shell reports after SIGPIPE. */
+const BROKEN_PIPE = 141;
+let closedOutputCode = 0;
+
 function textOutput(stream: NodeJS.WriteStream): TextOutput {
-  // EPIPE is not a failure: the reader closed the pipe, as in `skein service ls | head -1`.
+  // EPIPE is usually not a failure: the reader closed the pipe, as in `skein service ls | head -1`.
   stream.on("error", (error: NodeJS.ErrnoException) => {
-    if (error.code === "EPIPE") process.exit(0);
+    if (error.code === "EPIPE") process.exit(closedOutputCode);
     if (stream !== process.stderr)
       process.stderr.write(`cannot write the output: ${error.message}\n`);
     process.exit(1);
@@ -74,6 +78,7 @@ const environment: CliEnvironment = {
   readTextFile: async (path) => decodeText(await readFile(path), path),
   readFile: (path) => readFile(path),
   exists: existsSync,
+  failOnClosedOutput: () => void (closedOutputCode = BROKEN_PIPE),
   readInput: () => buffer(process.stdin),
   ...(isatty(0)
     ? { terminal: { input: () => process.stdin, enterRawMode } }

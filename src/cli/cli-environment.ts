@@ -26,6 +26,8 @@ export interface ProgramResult {
 export interface CliEnvironment {
   readonly stdout: TextOutput;
   readonly stderr: TextOutput;
+  /** A reader that closes the output ends this process. After this call, the exit code is not 0. */
+  readonly failOnClosedOutput?: () => void;
   readonly env: Readonly<Record<string, string | undefined>>;
   readonly clock: Clock;
   /** False inside WSL. */

@@ -116,6 +116,13 @@ rigTest("docker exec: accepts Compose's container names and the IDs of compose p
 
   t.is(await shell.run(`for each in ${names}; do docker exec $each printf x; done`), "xxxx");
   t.is(await shell.run("skein exec shop_db sh -c 'echo $PGUSER'"), "postgres");
+  // A closed pipe hides the program's exit code, so it is no success.
+  t.is(
+    await shell.run(
+      "skein exec shop_db sh -c 'echo $PGUSER; seq 200000' | head -n 1; echo $PIPESTATUS",
+    ),
+    "postgres\n141",
+  );
 });
 
 rigTest("compose cp: copies directories and archives to another node and back", async (t) => {

@@ -67,6 +67,7 @@ export async function relayStreams(
   target: string,
 ): Promise<void> {
   const { terminal, stdout, stderr, interrupt } = context;
+  context.failOnClosedOutput?.(); // The process may still fail.
   const source = hasInput ? (terminal?.input() ?? context.streamInput?.() ?? []) : [];
   const input = source instanceof Readable ? source : Readable.from(source);
   const restore =
