@@ -25,6 +25,8 @@ export interface OneOff extends Streams {
   readonly useAliases?: boolean;
   readonly user?: string;
   readonly workdir?: string;
+  /** False if the files set none. One that `up` has chosen is the service's name, and would hide the service. */
+  readonly hasHostname?: boolean;
   /** Node on which the service runs with its mounts. */
   readonly nodeId?: string | undefined;
 }
@@ -77,6 +79,7 @@ function containerOf(
   return {
     ...container,
     ...omitUndefined({ User: run.user, Dir: run.workdir }),
+    ...(run.hasHostname === false && { Hostname: "" }),
     // The engine treats one empty word as no entrypoint.
     ...(entrypoint && { Command: entrypoint.length > 0 ? entrypoint : [""], Args: [] }),
     ...(command.length > 0 && { Args: command }),

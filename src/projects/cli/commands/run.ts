@@ -9,7 +9,7 @@ import { parseShellWords } from "../../../cli/notation/shell-words.ts";
 import { isCurrent } from "../../../cli/progress/task-failure.ts";
 import { newEnvironment } from "../../../cli/spec/environment.ts";
 import { IMAGE_FLAGS } from "../../../compose/cli/compose-up.ts";
-import { readProject } from "../../../compose/cli/files/read-project.ts";
+import { readProject, type Project } from "../../../compose/cli/files/read-project.ts";
 import { PROJECT_FLAGS } from "../../../compose/cli/project-flags.ts";
 import { selectServices, upProject } from "../../../compose/cli/up/up-project.ts";
 import { PROCESS_FLAGS, streamsOf, type Streams } from "./attach.ts";
@@ -96,14 +96,8 @@ async function createJob(
   refuseWindows(context);
   const project = await readProject(context, request, [key]);
   selectServices(project, { services: [key], noDeps: true });
-  const { services, disabledServices } = project.model;
   const { name = `${key}-run-${randomBytes(4).toString("hex")}` } = request;
-  if (
-    !/^[a-z\d]([\w.-]*[a-z\d])?$/i.test(request.name ?? "a") ||
-    services.has(name) ||
-    disabledServices.has(name)
-  )
-    refuse("--name must consist of letters, digits and hyphens, and differ from all services");
+  if (request.name !== undefined) checkName(project.model, name);
   await checkFeatureSupport(context.client, {
     Labels: { [LABELS.oneOff.key]: "attached" },
     TaskTemplate: {},
@@ -111,6 +105,7 @@ async function createJob(
   const env = newEnvironment([], request.env ?? [], context.env).filter((each) =>
     each.includes("="),
   );
+  const hasHostname = project.model.services.get(key)?.hostname !== undefined;
   let id = "";
   await upProject(context, project, {
     services: [key],
@@ -124,25 +119,49 @@ async function createJob(
     renewAnonVolumes: false,
     timeout: undefined,
     runInstead: async (prepared, up) => {
+      const current = prepared.existing.find((each) => composeNameOf(project.name, each) === key);
+      if (request.servicePorts === true) checkPortsFree(key, current);
       const deployed = new Map(
         [...up.deployed].filter(([other]) => other !== key && ownerOf(other) !== key),
       );
       await executeUp(context, prepared, { ...up, deployed, isRelease: false }, () =>
         Promise.resolve(),
       );
-      const current = prepared.existing.find((each) => composeNameOf(project.name, each) === key);
       const { spec, headers } = await planService(context, prepared, key, {
         current: undefined,
         resolveImage: "never",
       });
       const nodeId = await nodeWithMounts(context, current);
-      const job = oneOffSpec(spec, { ...request, stack: project.name, key, name, env, nodeId });
+      const job = oneOffSpec(spec, {
+        ...request,
+        stack: project.name,
+        key,
+        name,
+        env,
+        nodeId,
+        hasHostname,
+      });
       ({ ID: id } = await context.client.post<{ ID: string }>("/services/create", job, {
         headers,
       }));
     },
   });
   return id;
+}
+
+function checkName({ services, disabledServices }: Project["model"], name: string): void {
+  if (!/^[a-z\d]([\w.-]*[a-z\d])?$/i.test(name) || services.has(name) || disabledServices.has(name))
+    refuse("--name must consist of letters, digits and hyphens, and differ from all services");
+}
+
+function checkPortsFree(key: string, service: Service | undefined): void {
+  const port = service?.Spec.EndpointSpec?.Ports?.find(
+    (each) => each.PublishedPort && each.PublishMode !== "host",
+  );
+  if (port)
+    refuse(
+      `--service-ports: ${key} holds port ${port.PublishedPort}, even while it is stopped: run 'skein down ${key}' first`,
+    );
 }
 
 /** A home leads the job to most data, but not to a host path or a volume with a copy per node. */
