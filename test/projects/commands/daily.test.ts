@@ -1,4 +1,5 @@
 import test from "ava";
+import { until } from "../../e2e/rig/shell.ts";
 import { COMPLETED, ProjectScene, QUICK, script, server } from "./scene.ts";
 
 test.serial("stop: a global service stops too, and start repeats only a named job", async (t) => {
@@ -48,4 +49,93 @@ test.serial("down -v: without files, the record stays for a volume that is kept"
     for (const line of ["up", "down -v -p shop"]) await scene.run(line);
     t.is(await scene.run("compose ls -aq"), listed);
   }
+});
+
+test.serial(
+  "start: fails if the service crashes, and keeps the target of a rollback",
+  async (t) => {
+    const scene = await ProjectScene.open(t);
+    scene.write({ web: server("1") });
+    await scene.run("up");
+    scene.write({
+      web: script("sleep 1; exit 1", { deploy: { update_config: { monitor: "20s" } } }),
+    });
+    await scene.run("up", 1);
+    await scene.run("compose stop");
+
+    t.regex(await scene.run("compose start", 1), /exited with code 1/);
+    await scene.run("service rollback -d shop_web");
+    t.is(await scene.versions("web"), "1");
+    t.is((await scene.service("web")).Spec.Mode?.Replicated?.Replicas, 1);
+  },
+);
+
+test.serial("service rollback: does not return to a stop", async (t) => {
+  const scene = await ProjectScene.open(t);
+  const write = (version: string): void =>
+    scene.write({
+      web: server(version, { scale: 2 }),
+      agent: server(version, { deploy: { ...QUICK, mode: "global" } }),
+    });
+  write("1");
+  await scene.run("up");
+  await scene.run("compose stop");
+  write("2");
+  await scene.run("up");
+  for (const key of ["web", "agent"]) await scene.run(`service rollback -d shop_${key}`);
+
+  t.is(await scene.versions("web", "agent"), "1,1");
+  t.is((await scene.service("web")).Spec.Mode?.Replicated?.Replicas, 2);
+  t.notRegex(JSON.stringify((await scene.service("agent")).Spec), /stopped/);
+});
+
+test.serial("restart: a script that has run twice is no unfinished update", async (t) => {
+  const scene = await ProjectScene.open(t);
+  scene.write({ seed: script(scene.log("ran"), { deploy: {} }) });
+  for (const line of ["up", "compose restart", "compose restart"]) await scene.run(line);
+
+  t.is(scene.events, "ran ran ran");
+});
+
+test.serial(
+  "run: the job does not take the name that the service's health check uses",
+  async (t) => {
+    const scene = await ProjectScene.open(t);
+    scene.write({
+      db: server("1", { healthcheck: { test: "true -h db" } }),
+      mq: server("1", { hostname: "own" }),
+    });
+    const hostnameOf = async (key: string): Promise<string> => {
+      await scene.run(`compose run -d --name ${key}1 ${key}`);
+      return (await scene.service(`${key}1`)).Spec.TaskTemplate.ContainerSpec?.Hostname ?? "";
+    };
+
+    t.is(await hostnameOf("db"), "");
+    t.is(await hostnameOf("mq"), "own");
+  },
+);
+
+test.serial("run --service-ports: names the command that frees the port", async (t) => {
+  const scene = await ProjectScene.open(t);
+  scene.write({ web: server("1", { network_mode: undefined, scale: 0, ports: ["8080:80"] }) });
+  await scene.run("up");
+
+  t.regex(await scene.run("compose run -P web", 1), /8080.*skein down web/);
+});
+
+test.serial("stop: lets a scheduled run finish, and names the command that ends it", async (t) => {
+  const scene = await ProjectScene.open(t);
+  scene.write({ backup: server("1", { deploy: { labels: { "skein.schedule": "@yearly" } } }) });
+  await scene.run("up");
+  await scene.run("job run -d shop_backup");
+  await until("it runs", async () =>
+    (await scene.run("service ps shop_backup")).includes("Running"),
+  );
+  const stop = scene.start("compose stop");
+  await until("stop waits", () => Promise.resolve(stop.output().includes("Waiting")));
+  stop.interrupt();
+  await stop.code;
+
+  t.regex(stop.output(), /skein down backup/);
+  await scene.run("down backup");
 });
