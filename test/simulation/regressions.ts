@@ -25,4 +25,9 @@ export const REGRESSIONS: readonly Regression[] = [
     seed: 126,
     bug: "a manager did not use a certificate that was renewed during its startup",
   },
+  {
+    profile: "mixed",
+    seed: 153,
+    bug: "the end of a term during a drain's copy reached the target node as an internal error",
+  },
 ];

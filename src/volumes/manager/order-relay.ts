@@ -91,7 +91,7 @@ export class OrderRelay {
     } catch (error) {
       // The cause is the source's, so the command must not get it as this node's error.
       open.replies.fail(error as Error);
-      throw error;
+      throw new OperationalError("cancelled", "The command has ended", { cause: error });
     }
   }
 
