@@ -15,7 +15,9 @@ export const MISSING_DISKS: Feature = {
     machine.engine.volumes.change("db", { identity: "other/0", data: "" });
     machine.start();
     await cluster.sim.advance(15_000);
-    machine.engine.volumes.change("db", original);
+    // A move that had already read the data may have marked the copy since.
+    const { identity = "", data } = original;
+    machine.engine.volumes.change("db", { identity, data });
     run.count("missing disks: reboots");
   },
 };
