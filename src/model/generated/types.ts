@@ -2788,6 +2788,7 @@ export interface ProjectState {
   readonly paths: Readonly<Record<string, string>>;
   readonly pending: readonly PendingChange[];
   readonly kinds: Readonly<Record<string, string>>;
+  readonly hasUnlistedData: boolean;
   readonly imageVolumes: Readonly<Record<string, string>>;
   /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
@@ -2801,6 +2802,7 @@ export function makeProjectState(fields: Partial<ProjectState> = {}): ProjectSta
     paths: NO_ENTRIES,
     pending: NOTHING,
     kinds: NO_ENTRIES,
+    hasUnlistedData: false,
     imageVolumes: NO_ENTRIES,
     ...fields,
   };

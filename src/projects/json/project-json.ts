@@ -50,6 +50,7 @@ const state = named(
     paths: always("Paths", textMap),
     imageVolumes: always("ImageVolumes", textMap),
     kinds: always("Kinds", textMap),
+    hasUnlistedData: always("HasUnlistedData", flag),
     pending: always("Pending", listOf(pendingChange)),
   }),
 );

@@ -8983,6 +8983,10 @@ export function writeProjectState(w: Writer, m: model.ProjectState): Writer {
     w.string(item);
     w.ldelim();
   }
+  if (m.hasUnlistedData) {
+    w.uint32(48);
+    w.bool(m.hasUnlistedData);
+  }
   for (const key of Object.keys(m.imageVolumes).sort()) {
     const item = m.imageVolumes[key];
     if (item === undefined) continue;
@@ -9001,6 +9005,7 @@ export function readProjectState(r: Reader, end: number, depth: number): model.P
   let paths: model.ProjectState["paths"] = rt.NO_ENTRIES;
   let pending: model.ProjectState["pending"] = rt.NOTHING;
   let kinds: model.ProjectState["kinds"] = rt.NO_ENTRIES;
+  let hasUnlistedData: model.ProjectState["hasUnlistedData"] = false;
   let imageVolumes: model.ProjectState["imageVolumes"] = rt.NO_ENTRIES;
   let unknownFields: Uint8Array | undefined;
   while (r.pos < end) {
@@ -9032,6 +9037,11 @@ export function readProjectState(r: Reader, end: number, depth: number): model.P
         kinds = rt.readEntry(r, kinds, () => "", () => r.string());
         break;
       }
+      case 6: {
+        rt.checkWire(tag, 0);
+        hasUnlistedData = r.bool();
+        break;
+      }
       case 10: {
         rt.checkWire(tag, 2);
         imageVolumes = rt.readEntry(r, imageVolumes, () => "", () => r.string());
@@ -9049,6 +9059,7 @@ export function readProjectState(r: Reader, end: number, depth: number): model.P
     paths,
     pending,
     kinds,
+    hasUnlistedData,
     imageVolumes,
     ...(unknownFields === undefined ? undefined : { unknownFields }),
   };

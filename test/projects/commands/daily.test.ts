@@ -46,8 +46,10 @@ test.serial("down -v: without files, the record stays for a volume that is kept"
     [{ driver: "nas" }, "shop\n"],
   ] as const) {
     scene.write({ db: server("1", { scale: 0, volumes: ["data:/data"] }) }, { volumes: { data } });
-    for (const line of ["up", "down -v -p shop"]) await scene.run(line);
-    t.is(await scene.run("compose ls -aq"), listed);
+    for (const lines of [["up"], ["up", "down"]]) {
+      for (const line of [...lines, "down -v -p shop"]) await scene.run(line);
+      t.is(await scene.run("compose ls -aq"), listed);
+    }
   }
 });
 

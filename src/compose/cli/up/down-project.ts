@@ -8,7 +8,7 @@ import type { Project } from "../files/read-project.ts";
 import { removeServices, removeStack } from "../stack/remove-stack.ts";
 import { WITH_ONE_OFFS, isOneOff, listStackObjects } from "../stack/stack-labels.ts";
 import { isDisabled, isOrphan, composeNameOf, warnOfOrphans } from "./project-services.ts";
-import { chooseVolumes, forgetDeletedData } from "./down-volumes.ts";
+import { chooseVolumes, forgetDeletedData, mountsUnlistedData } from "./down-volumes.ts";
 import { mountsAny, removeVolumes } from "./project-volumes.ts";
 import { declaredVolumes, readVolumeState, volumesToRecord } from "./recorded-volumes.ts";
 import { planRemoval } from "../../../plans/cli/plan-removal.ts";
@@ -57,7 +57,8 @@ async function removeProject(
   const state = await readVolumeState(context.client, stack, existing);
   const recorded = volumesToRecord(held.record?.volumes ?? [], state);
   const pins = new ProjectPins(context, held.record?.images ?? [], existing);
-  await held.update({ images: pins.recorded, volumes: recorded });
+  const hasUnlistedData = held.record?.hasUnlistedData === true || mountsUnlistedData(stack, all);
+  await held.update({ images: pins.recorded, volumes: recorded, hasUnlistedData });
   const scope = { stack, project, removed, recorded, named };
   if (options.plan === true) {
     const volumes = options.volumes ? await chooseVolumes(context, scope) : [];

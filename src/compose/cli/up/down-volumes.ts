@@ -63,7 +63,7 @@ function sourcesOf({ Spec: spec }: Service): ReadonlySet<string> {
 export async function forgetDeletedData(
   { client }: CommandContext,
   held: HeldProject,
-  { stack, project, recorded, removed }: DownScope,
+  { stack, project, recorded }: DownScope,
   kept: readonly Service[],
 ): Promise<void> {
   if (!held.record) return;
@@ -78,17 +78,24 @@ export async function forgetDeletedData(
     (each) =>
       isExternal(each) || each.driver_opts !== undefined || (each.driver ?? "local") !== "local",
   );
-  // Without files, only the services show such volumes. The mount of an external one has no labels.
-  const mountsUnlisted = removed
+  if (
+    kept.length + volumes.length > 0 ||
+    hasDirectory ||
+    (project ? hasUnlisted : held.record.hasUnlistedData)
+  )
+    await held.update({ volumes });
+  else await held.remove();
+}
+
+/** The mount of an external volume has no labels. */
+export function mountsUnlistedData(stack: string, services: readonly Service[]): boolean {
+  return services
     .flatMap(({ Spec: spec }) => spec.TaskTemplate.ContainerSpec?.Mounts ?? [])
     .some(({ Type: type, VolumeOptions: options }) => {
       const { Name: driver = "", Options: settings = {} } = options?.DriverConfig ?? {};
       const isPlain = ["", "local"].includes(driver) && Object.keys(settings).length === 0;
       return type === "volume" && (!isPlain || options?.Labels?.[STACK_LABEL] !== stack);
     });
-  if (kept.length + volumes.length > 0 || hasDirectory || (project ? hasUnlisted : mountsUnlisted))
-    await held.update({ volumes });
-  else await held.remove();
 }
 
 /** With files: the anonymous volumes of enabled services and removed orphans. Without: all that the project created. */
