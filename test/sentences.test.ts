@@ -15,7 +15,6 @@ const FOREIGN_TEXTS = [
   "cli/commands/command-tree.ts",
   "compose/cli/files/read-yaml.ts",
   "compose/cli/files/yaml-hints.ts",
-  "compose/cli/up/project-volumes.ts",
   "cron/timetable.ts",
   "images/cli/image-digest.ts",
   "node/config/configuration.ts",
@@ -55,7 +54,6 @@ const DISPLAY_ONLY = [
 
 /** These match a fixed notation: a gRPC path, the prefix of a gRPC error, or a command line. */
 const NOTATIONS = [
-  "access/api/deployer-control.ts",
   "api/api-error.ts",
   "cli/client/client.ts",
   "cli/commands/proxy/proxy-enable.ts",
