@@ -49,7 +49,8 @@ export class MalformedClient {
 
   async send({ method, path, body }: MalformedRequest): Promise<ApiAnswer> {
     const payload = body.replaceAll("{name}", this.#name);
-    if (!path.endsWith("/update")) return this.ask(method, path, payload);
+    if (!path.endsWith("/update") || path.startsWith("/skein/"))
+      return this.ask(method, path, payload);
     for (;;) {
       const { ID, Version } = await this.#find(path);
       const url = `${path.replace("{id}", ID)}?version=${Version.Index}`;
