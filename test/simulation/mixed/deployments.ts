@@ -218,6 +218,14 @@ export function isUpdating({ updateStatus }: Service): boolean {
   return updateStatus?.state === UPDATING || updateStatus?.state === ROLLBACK_STARTED;
 }
 
+/** As in Swarm, an automatic rollback deploys the previous spec, even if that never worked. */
+export function hasRolledBackToBroken({ spec, updateStatus }: Service): boolean {
+  return (
+    updateStatus?.state === UpdateStatus_UpdateState.ROLLBACK_PAUSED &&
+    spec.task.container?.image.startsWith(BROKEN) === true
+  );
+}
+
 function deploy(prefix: string): (scene: Scene, prng: Prng) => Promise<void> {
   return (scene, prng) =>
     scene.update(prng.pick(SERVICES), withContainer({ image: scene.unique(prefix) }));

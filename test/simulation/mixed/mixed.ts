@@ -1,4 +1,5 @@
 import { assert } from "../../../src/base/assert.ts";
+import { deepEqual } from "../../../src/base/object/deep-equal.ts";
 import { Prng } from "../../../src/base/prng.ts";
 import type { Task } from "../../../src/model/generated/types.ts";
 import { LABELS } from "../../../src/model/labels/table.ts";
@@ -8,7 +9,7 @@ import { ALL_FAULTS, drawClimate, runFaults } from "../../sim/faults.ts";
 import { chance } from "../../support/random.ts";
 import type { SimRun } from "../run.ts";
 import { drawAction } from "../workloads.ts";
-import { isUpdating } from "./deployments.ts";
+import { hasRolledBackToBroken, isUpdating } from "./deployments.ts";
 import { DEFAULT_SHARE, type Command, type Feature } from "./feature.ts";
 import { FEATURES } from "./features.ts";
 import { SPARE } from "./placement.ts";
@@ -139,12 +140,16 @@ async function checkCommand(
     name,
     replicas: replicasOf(name),
     tasks: scene.running(name),
+    status: scene.service(name).updateStatus,
   }));
   const isDone = await scene.cluster.sim.finish(attempt(scene, command, prng));
   await settle(scene, features);
   if (isDone && command.keepsReplicas !== true) return;
   scene.run.count(`checks: tasks survived a ${isDone ? "harmless" : "failed"} command`);
-  for (const { name, replicas, tasks } of before) {
+  for (const { name, replicas, tasks, status } of before) {
+    const service = scene.service(name);
+    if (isDone && !deepEqual(status, service.updateStatus) && hasRolledBackToBroken(service))
+      continue;
     const running = scene.running(name);
     const ids = running.flatMap(({ id, annotations }) => [
       id,
