@@ -4,6 +4,7 @@ import { VolumesService } from "../../src/wire/generated/services.ts";
 import { runLine } from "./command-line.ts";
 import { loseVolume, withDatabase } from "./data-problems.ts";
 import type { VolumeScene } from "./scene.ts";
+import { VOLUME_HOMES } from "../../src/volumes/manager/volume-records.ts";
 
 /** Returns the host's former node id. */
 async function joinAgain(scene: VolumeScene, host: string): Promise<string> {
@@ -45,6 +46,23 @@ test.serial(
     await scene.cluster.sim.advance(20_000);
 
     t.deepEqual(scene.hostsOf("db"), []);
+  },
+);
+
+test.serial(
+  "data identity: a move fails if its source is created again after the checks",
+  async (t) => {
+    const scene = await withDatabase();
+    const original = scene.volumesOn("w1").get("data")!;
+    scene.cluster.witness((_commit, tx) => {
+      if (VOLUME_HOMES.get(tx, "data")?.hold)
+        scene.volumesOn("w1").change("data", { identity: "other/0", data: "" });
+    });
+
+    t.regex(await scene.move("data", "w2"), /was created again/);
+    await scene.do(async () => scene.volumesOn("w1").change("data", original));
+
+    t.deepEqual(scene.hostsOf("db"), ["w1"]);
   },
 );
 

@@ -1495,6 +1495,7 @@ export interface VolumeOrder {
   readonly updateBefore: number;
   readonly images: Readonly<Record<string, string>>;
   readonly path: string;
+  readonly identity: string;
   /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
@@ -1512,6 +1513,7 @@ export function makeVolumeOrder(fields: Partial<VolumeOrder> = {}): VolumeOrder 
     updateBefore: 0,
     images: NO_ENTRIES,
     path: "",
+    identity: "",
     ...fields,
   };
 }

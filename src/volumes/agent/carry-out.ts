@@ -9,6 +9,7 @@ import {
   type VolumeReply,
 } from "../../model/generated/types.ts";
 import type { Engine, EngineVolumes, DirectoryTarget } from "../../worker/engine/engine.ts";
+import { isOtherData } from "../../model/task/data-identity.ts";
 
 export interface OrderCall {
   readonly volumes: EngineVolumes;
@@ -81,6 +82,12 @@ function checkReadable({ mayRead }: OrderCall): void {
 async function* read(call: OrderCall, name: string): Replies {
   const { volumes, order, signal } = call;
   checkReadable(call);
+  // The leader's inventory may predate a reboot without the volume's disk.
+  if (isOtherData(order.identity, (await identify(call, name)).identity))
+    throw new OperationalError(
+      "failedPrecondition",
+      `volume ${name} was created again: see "skein volume ls"`,
+    );
   if (!order.live) await volumes.checkUnused(name, signal);
   for await (const data of volumes.read(name, order.live, signal))
     yield { chunk: makeVolumeChunk({ data }) };

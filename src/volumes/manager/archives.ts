@@ -18,7 +18,7 @@ import { VOLUME_HOMES, volumeView } from "./volume-records.ts";
 import type { ReadTx, WriteTx } from "../../manager/store/store.ts";
 import { invalid, notFound, precondition } from "../../manager/validation/refuse.ts";
 import { chooseTarget, destinationOf } from "./choose-target.ts";
-import { untilListed, type CommandCall } from "./command-call.ts";
+import { readOrder, untilListed, type CommandCall } from "./command-call.ts";
 import {
   changeHome,
   checkLock,
@@ -50,7 +50,7 @@ export async function* exportVolume(
       );
       await untilStopped(call, node, [name]);
     }
-    const replies = relay.stream(node, { action: "read", names: [name], live }, signal);
+    const replies = relay.stream(node, { ...readOrder(call, node, name), live }, signal);
     const stalled = new AbortController();
     // This generator is suspended while its reader stalls, so the timer must release everything.
     const onStall = (): void => {

@@ -5,9 +5,9 @@ import { hasCopy, isMarked } from "../core/volume-view.ts";
 import { withDeadline } from "../../system/async/deadline.ts";
 import { Wake } from "../../system/async/wake.ts";
 import type { Context } from "../../system/context.ts";
-import { volumeView } from "./volume-records.ts";
+import { VOLUME_HOMES, volumeView } from "./volume-records.ts";
 import type { ReadTx, Store, WriteTx } from "../../manager/store/store.ts";
-import type { OrderRelay } from "./order-relay.ts";
+import type { OrderRelay, OrderRequest } from "./order-relay.ts";
 import type { VolumeLocks } from "./volume-locks.ts";
 import { isOtherData } from "../../model/task/data-identity.ts";
 import { identityOn } from "../core/identity.ts";
@@ -24,6 +24,11 @@ export interface CommandCall extends Pick<Context, "clock" | "entropy" | "log"> 
 }
 
 const INVENTORY_MS = 15_000;
+
+export function readOrder({ store }: CommandCall, node: Node, name: string): OrderRequest {
+  const identity = store.view((tx) => VOLUME_HOMES.get(tx, name)?.identities[node.id]) ?? "";
+  return { action: "read", names: [name], identity };
+}
 
 /** Waits until `isTrue` holds in the store. It may throw to end the wait. */
 export async function untilStored(

@@ -16,7 +16,7 @@ import { volumeView, VOLUME_HOMES } from "./volume-records.ts";
 import type { ReadTx, WriteTx } from "../../manager/store/store.ts";
 import { notFound, precondition } from "../../manager/validation/refuse.ts";
 import { chooseTarget, destinationOf } from "./choose-target.ts";
-import { untilListed, type CommandCall } from "./command-call.ts";
+import { readOrder, untilListed, type CommandCall } from "./command-call.ts";
 import {
   changeHome,
   checkLock,
@@ -155,13 +155,13 @@ function begin(
 }
 
 async function* read(
-  { relay, signal }: CommandCall,
+  call: CommandCall,
   source: Node,
   name: string,
   report: Report,
 ): AsyncGenerator<VolumeChunk> {
-  const order = { action: "read", names: [name], verify: true };
-  for await (const reply of relay.stream(source, order, signal)) {
+  const order = { ...readOrder(call, source, name), verify: true };
+  for await (const reply of call.relay.stream(source, order, call.signal)) {
     if (!reply.chunk) continue;
     const { data } = reply.chunk;
     report(data.length > 0 ? "copying" : "verifying", data.length);

@@ -4687,6 +4687,10 @@ export function writeVolumeOrder(w: Writer, m: model.VolumeOrder): Writer {
     w.uint32(74);
     w.string(m.path);
   }
+  if (m.identity !== "") {
+    w.uint32(82);
+    w.string(m.identity);
+  }
   if (m.unknownFields !== undefined) w.raw(m.unknownFields);
   return w;
 }
@@ -4703,6 +4707,7 @@ export function readVolumeOrder(r: Reader, end: number, depth: number): model.Vo
   let updateBefore: model.VolumeOrder["updateBefore"] = 0;
   let images: model.VolumeOrder["images"] = rt.NO_ENTRIES;
   let path: model.VolumeOrder["path"] = "";
+  let identity: model.VolumeOrder["identity"] = "";
   let unknownFields: Uint8Array | undefined;
   while (r.pos < end) {
     const start = r.pos;
@@ -4758,6 +4763,11 @@ export function readVolumeOrder(r: Reader, end: number, depth: number): model.Vo
         path = r.string();
         break;
       }
+      case 10: {
+        rt.checkWire(tag, 2);
+        identity = r.string();
+        break;
+      }
       default:
         r.skipType(tag & 7);
         unknownFields = rt.keepUnknown(unknownFields, r, start);
@@ -4775,6 +4785,7 @@ export function readVolumeOrder(r: Reader, end: number, depth: number): model.Vo
     updateBefore,
     images,
     path,
+    identity,
     ...(unknownFields === undefined ? undefined : { unknownFields }),
   };
 }
