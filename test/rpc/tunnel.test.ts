@@ -42,7 +42,9 @@ test("Tunnel: malformed frames and too many connections end the tunnel", async (
   for (const frame of ["GET / HTTP/1.1", Buffer.from([1, 0, 0, 0, 1, 255, 0, 0, 0]), undefined]) {
     const { tunnel, near, far } = connect(echo);
     if (frame) near.write(frame);
-    else for (let count = 0; count <= MAX_CONNECTIONS; count++) tunnel.open().on("error", () => undefined);
+    else
+      for (let count = 0; count <= MAX_CONNECTIONS; count++)
+        tunnel.open().on("error", () => undefined);
 
     await t.notThrowsAsync(once(far, "close"));
   }

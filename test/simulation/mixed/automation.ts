@@ -1,3 +1,4 @@
+import type { Prng } from "../../../src/base/prng.ts";
 import {
   SCALING_RECORDS,
   rebalanceStateOf,
@@ -21,7 +22,7 @@ import {
 import { between } from "../../support/random.ts";
 import { mounting } from "../../support/volumes.ts";
 import type { Feature } from "./feature.ts";
-import { labelled, withContainer } from "./scene.ts";
+import { labelled, withContainer, type Scene } from "./scene.ts";
 import { ONE_OFF_LEASES } from "../../../src/manager/replicated-store/records/one-off-leases.ts";
 
 const JOB = "report";
@@ -127,7 +128,7 @@ export const ONE_OFF_JOBS: Feature = {
       weight: 0.5,
       keepsReplicas: true,
       mayFailHalfway: true,
-      run: async (scene, prng) => {
+      async run(scene: Scene, prng: Prng): Promise<void> {
         const labels = { [LABELS.oneOff.key]: "attached" };
         const { annotations, task } = mounting(scene.unique("db-run-"), [], { labels });
         const restart = makeRestartPolicy({ condition: RestartPolicy_RestartCondition.NONE });

@@ -48,7 +48,9 @@ export async function waitUntilReady(
     const isOver = tasks.length > 0 && tasks.every((task) => task.DesiredState === "shutdown");
     const hasEnded = isPaused && (assessment.isJob || (isScript && isOver));
     if (hasEnded || failures.isHopeless(observation, options.mayRecover())) {
-      const outcome = hasEnded ? "failed, and is not restarted: it has no restart key" : "keeps failing";
+      const outcome = hasEnded
+        ? "failed, and is not restarted: it has no restart key"
+        : "keeps failing";
       const headline = assessment.isJob ? `job ${name} failed` : `service ${name} ${outcome}`;
       const causes = describeCauses(tasks);
       const advice = causes.some((cause) => failureIn(cause) === "missingImage")
