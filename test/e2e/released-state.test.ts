@@ -130,7 +130,7 @@ rigTest(
   "state of 25dc23c: a task waits for its volume's home until the marked copy is chosen",
   async (t) => {
     const mark = join(daemon.host.directory, "data/volumes/moved/skein-superseded");
-    t.regex(await skein("volume ls"), /^moved +h2.*h1 \(superseded\).*\nshop_data +h1/m);
+    t.regex(await skein("volume ls"), /^moved +h2.*h1 \(superseded\).*\n(.*\n)*shop_data +h1/m);
     await skein("service scale --detach db=1");
     await until(
       "the task waits",

@@ -19,7 +19,6 @@ function service(volumes: readonly string[], deploy: object = {}): object {
   const quick = {
     image: IMAGE,
     pull_policy: "never",
-
     stop_signal: "SIGKILL",
     network_mode: "host",
   };
@@ -70,9 +69,9 @@ rigTest(`upgrade from ${SOURCE}: each kind of path keeps its data and its node`,
       db: service(["./data:/m/a", "shared:/m/b"], { replicas: 2 }),
     }),
   );
-  const up = async (): Promise<string> => {
+  const up = async (...flags: readonly string[]): Promise<string> => {
     const outcomes = await Promise.all([
-      manager.skein("up", "-f", join(onHost, "compose.yaml")),
+      manager.skein("up", "-f", join(onHost, "compose.yaml"), ...flags),
       composeOverTcp(manager, onLaptop, "up"),
     ]);
     for (const { code, stdout, stderr } of outcomes) t.is(code, 0, stdout + stderr);
@@ -92,8 +91,12 @@ rigTest(`upgrade from ${SOURCE}: each kind of path keeps its data and its node`,
     (await manager.skein("volume", "ls")).stdout.includes("host_data-"),
   );
   await cluster.untilReady(2);
+  const database = await cluster.containersOn(manager, "host_db");
   await up();
 
+  t.deepEqual(await cluster.containersOn(manager, "host_db"), database);
+  t.deepEqual(await inEach(cluster, "grep -r . /m | sort"), before);
+  await up("--force-recreate");
   t.deepEqual(await inEach(cluster, "grep -r . /m | sort"), before);
   const services = await manager.read<Service[]>("/services");
   t.deepEqual(

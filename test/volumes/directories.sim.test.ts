@@ -128,7 +128,10 @@ test.serial(
       mount: { type: Mount_Type.BIND },
     };
     await scene.create("old", [PATH], { ...pinned, replicas: 0 });
-    t.regex(await scene.move("data", "w3"), /old mounts .* deploy it again with "skein up"/);
+    t.regex(
+      await scene.move("data", "w3"),
+      /old mounts .* deploy it again with "skein up --force-recreate"/,
+    );
 
     await scene.remove("web");
     t.regex(await scene.drain("w2"), /old mounts/);

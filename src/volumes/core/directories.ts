@@ -127,7 +127,7 @@ export function strayUserProblem(view: VolumeView, name: string, node: Node): st
   )?.annotations.name;
   return (
     user &&
-    `${user} mounts ${path} on ${displayName(node)} and does not follow it: deploy it again with "skein up", or remove it first`
+    `${user} mounts ${path} on ${displayName(node)} and does not follow it: deploy it again with "skein up --force-recreate", or remove it first`
   );
 }
 

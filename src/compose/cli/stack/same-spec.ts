@@ -92,7 +92,7 @@ function portWithDefaults(port: PortConfig): PortConfig {
   return { ...port, Protocol: port.Protocol ?? "tcp", PublishMode: port.PublishMode ?? "ingress" };
 }
 
-function withoutEmpty(value: unknown): unknown {
+export function withoutEmpty(value: unknown): unknown {
   if (Array.isArray(value)) return value.map(withoutEmpty);
   if (!isRecord(value)) return value;
   const entries = Object.entries(value)

@@ -62,7 +62,7 @@ export async function planService(
 }
 
 /** A service of an earlier release gets these labels with its next change, because an update would run jobs again. */
-function withMarkOf(current: ServiceSpec, spec: ServiceSpec): ServiceSpec {
+export function withMarkOf(current: ServiceSpec, spec: ServiceSpec): ServiceSpec {
   if (LABELS.composeService.isSet(current.Labels)) return spec;
   const absent = [LABELS.composeService, LABELS.composeScript, LABELS.containerName].filter(
     (each) => !each.isSet(current.Labels),
