@@ -107,6 +107,33 @@ for (const [loss, cause] of Object.entries(LOSSES)) {
   });
 }
 
+test.serial(
+  "paused start-first update: the starting task of an earlier one has stopped",
+  async (t) => {
+    const scene = await VolumeScene.up();
+    const { sim, operator, machines } = scene.cluster;
+    await scene.create("db", []);
+    for (const { engine } of machines)
+      engine.fateOf = ({ spec }) =>
+        spec.container?.image === "slow"
+          ? { healthyAfterMs: 60_000 }
+          : { startError: "exec format error" };
+    await sim.finish(
+      operator.alter("db", (spec) => ({
+        ...spec,
+        update: makeUpdateConfig({ parallelism: 1, order: UpdateConfig_UpdateOrder.START_FIRST }),
+        task: { ...spec.task, container: makeContainerSpec({ image: "slow" }) },
+      })),
+    );
+    await sim.runUntil(() => images(scene).includes("slow"), 10_000);
+
+    await halt(scene, "broken", "START_FIRST");
+    await sim.advance(70_000);
+
+    t.deepEqual(images(scene), ["busybox"]);
+  },
+);
+
 test.serial("canary: export --stop never gives a stable slot the new image", async (t) => {
   const scene = await VolumeScene.up();
   const labels = { "skein.update.canary": "1" };

@@ -1,3 +1,4 @@
+import { deepEqual } from "../../../base/object/deep-equal.ts";
 import {
   type UpdateStatus,
   TaskState,
@@ -15,7 +16,7 @@ import { durationMs } from "../../../model/time.ts";
 import { isHeld, isWaitingSuccessor } from "../../../model/node/hold.ts";
 import { currentUpdateConfig } from "../moves/replacement.ts";
 import { completedOrFailed } from "../restart.ts";
-import { createdAtMs, isWanted, reachedAtMs, stateOf } from "../task-order.ts";
+import { isServing, createdAtMs, isWanted, reachedAtMs, stateOf } from "../task-order.ts";
 import { cancelPulls, planPulls, type PullStep, type PullsView } from "./early-pulls.ts";
 import { isUpdating, type SlotsView, type UpdateSlot, type UpdateSlots } from "./update-slots.ts";
 import { DEFAULT_MONITOR_MS, DEFAULT_UPDATE } from "../../../model/task/update-defaults.ts";
@@ -228,7 +229,16 @@ function replacement({ slot, nodeId, dirty }: UpdateSlot, config: UpdateConfig):
     kind: "replace",
     slot,
     nodeId,
-    stopTaskIds: startsFirst ? [] : dirty.filter(isWanted).map(({ id }) => id),
+    stopTaskIds: (startsFirst ? overtaken(dirty) : dirty).filter(isWanted).map(({ id }) => id),
     desiredState: startsFirst ? TaskState.RUNNING : TaskState.READY,
   };
+}
+
+/** Returns the tasks of earlier updates that are still starting. After a pause, they would run beside the old task. */
+function overtaken(dirty: readonly Task[]): readonly Task[] {
+  const old = dirty.find(isServing);
+  if (!old) return [];
+  return dirty.filter(
+    (task) => stateOf(task) < TaskState.RUNNING && !deepEqual(task.spec, old.spec),
+  );
 }
