@@ -169,7 +169,7 @@ export interface EngineVolumes {
 /** The path for a copy of a directory. */
 export interface DirectoryTarget {
   readonly path: string;
-  /** Allows renaming what is there. Otherwise the path must be missing or empty. */
+  /** If true, existing files at the path are renamed. Otherwise the path must be missing or empty. */
   readonly replace: boolean;
 }
 
