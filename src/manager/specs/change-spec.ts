@@ -184,7 +184,7 @@ function restoredSpec(tx: ReadTx, target: ServiceSpec, current: ServiceSpec): Se
 }
 
 /** Returns a directory's present path, from the label of its home. */
-function labelledPath(tx: ReadTx, name: string): string | undefined {
+export function labelledPath(tx: ReadTx, name: string): string | undefined {
   const key = LABELS.tiedPath.key + name;
   const paths = tx.nodes.all().flatMap(({ spec }) => spec.annotations.labels[key] ?? []);
   return paths.length === 1 ? paths[0] : undefined;

@@ -8,6 +8,7 @@ import {
   SNAPSHOTS,
   specKeysOf,
 } from "../../manager/replicated-store/records/project-records.ts";
+import { labelledPath } from "../../manager/specs/change-spec.ts";
 import type { ReadTx, WriteTx } from "../../manager/store/store.ts";
 import type {
   Config,
@@ -139,10 +140,7 @@ export function readSnapshot(tx: ReadTx, snapshot: ReleaseSnapshot): ReleaseCont
     for (const { target } of task.networks)
       if (!tx.networks.byName(target)) missing.add(`network ${target}`);
   }
-  const pathOf = (name: string): string | undefined =>
-    tx.nodes
-      .all()
-      .flatMap(({ spec }) => spec.annotations.labels[LABELS.tiedPath.key + name] ?? [])[0];
+  const pathOf = (name: string): string | undefined => labelledPath(tx, name);
   const resolved = specs.map((spec) => withCurrentPaths(mapData(spec, find), pathOf));
   const { images, dependencies } = snapshot;
   return { specs: resolved, images, dependencies, missing: [...missing] };
