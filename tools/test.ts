@@ -28,8 +28,9 @@ const { signal } = interrupt;
 
 await runSteps(steps, cores, async (step) => {
   if (signal.aborted) return;
-  // The shipped Node.js simulates almost twice as fast as release 20. Tests with real I/O cover this one.
-  await runStep(step, report, step.kind === "unit" ? undefined : rigs, signal);
+  // The shipped Node.js is almost twice as fast as release 20. The quick tests with real I/O cover this one.
+  const usesThisNode = step.kind === "unit" && suite !== "full";
+  await runStep(step, report, usesThisNode ? undefined : rigs, signal);
 });
 // A test that was interrupted or timed out has left its rig running.
 if (rigs && !("RIG_UNAVAILABLE" in rigs.env)) await Rig.removeAbandoned();

@@ -1,4 +1,4 @@
-import { delimiter, dirname } from "node:path";
+import { delimiter, dirname, resolve } from "node:path";
 import { dockerCliProgram } from "../../test/e2e/rig/newer-engine.ts";
 import { installMissing, prerequisites } from "../../test/e2e/rig/prerequisites.ts";
 import { environment } from "../../test/e2e/rig/shell.ts";
@@ -27,7 +27,10 @@ export async function prepareRigs(): Promise<Runtime> {
     return skipping("needs access to Debian's packages: check that apt-get update works");
   }
   try {
-    return { node: process.env["TEST_NODE"] ?? cachedNode(NODE_VERSION), env: {} };
+    return {
+      node: process.env["TEST_NODE"] ?? cachedNode(NODE_VERSION),
+      env: { NODE_COMPILE_CACHE: resolve("node_modules/.cache/compiled") },
+    };
   } catch (error) {
     console.error(String(error));
     return skipping(`needs access to npm for Node.js ${NODE_VERSION}, or its path in TEST_NODE`);

@@ -34,6 +34,18 @@ const SLOW = [
   "projects/commands/",
   "tools/runner",
   "volumes/advice.sim",
+  "cluster/chaos.sim",
+  "cluster/outages.sim",
+  "node/released-state",
+  "node/values-on-disk",
+  "node/demotion",
+  "node/worker-certificate",
+  "node/interrupted-changes",
+  "compose/cli/stack-",
+  "compose/cli/up-",
+  "cli/paths/",
+  "api/engine/",
+  "api/docker-cli",
 ];
 /** These inspect other rigs or need every core. */
 const ALONE = ["rig", "network-load", "task-maximum"];
