@@ -1,6 +1,12 @@
-import { spawn } from "node:child_process";
+import { execFileSync, spawn } from "node:child_process";
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
 import { text } from "node:stream/consumers";
 import test from "ava";
+import { HASH_LENGTH } from "../../src/system/real/cached-script.ts";
+import { writeCodeCache } from "../../tools/release/code-cache.ts";
+import { copyRuntimeFiles } from "../../tools/release/runtime-files.ts";
 import { RecordedDaemon, type Routes } from "./recorded-daemon.ts";
 
 interface ProcessResult {
@@ -71,4 +77,22 @@ test("build/bin/skein.js: follows the logs of many services without a warning", 
   const result = await run(["compose", "-p", "shop", "logs", "-f"], routes);
 
   t.deepEqual(result, { code: 0, stdout: ".".repeat(20), stderr: "" });
+});
+
+test("build/bin/skein.js: runs cached code, but not that of another bundle of the same length", (t) => {
+  const root = mkdtempSync(join(tmpdir(), "skein-cache-"));
+  t.teardown(() => rmSync(root, { recursive: true }));
+  copyRuntimeFiles(root);
+  writeCodeCache(root);
+  const bundle = join(root, "build/bin/cli.js");
+  const helpOf = (source: string): string => {
+    writeFileSync(bundle, source);
+    return String(
+      execFileSync(process.execPath, [join(root, "build/bin/skein.js"), "up", "--help"]),
+    );
+  };
+  const changed = readFileSync(bundle, "utf8").replaceAll("project", "proJect");
+
+  t.notRegex(helpOf(changed), /proJect/);
+  t.regex(helpOf(changed.slice(0, -HASH_LENGTH) + "0".repeat(HASH_LENGTH)), /proJect/);
 });

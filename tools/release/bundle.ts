@@ -1,5 +1,7 @@
-import { mkdirSync, renameSync, writeFileSync } from "node:fs";
+import { createHash } from "node:crypto";
+import { mkdirSync, readdirSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { build, type BuildOptions, type OutputFile } from "esbuild";
+import { HASH_LENGTH } from "../../src/system/real/cached-script.ts";
 import { externalAddon, lazyBuiltins, metricTypesOnly, moduleUrls } from "./bundle-plugins.ts";
 import { sourceCommit } from "./commit.ts";
 
@@ -30,23 +32,38 @@ const COMMON = {
   write: false,
 } satisfies BuildOptions;
 
+/** For `loadScript`. Node's own cache for modules omits the functions that V8 compiles lazily. */
+const AS_SCRIPT = {
+  banner: { js: '(async function (require, bundleUrl) { "use strict";' },
+  footer: { js: "})" },
+  define: { ...COMMON.define, "import.meta.url": "bundleUrl" },
+  supported: { "dynamic-import": false },
+} satisfies BuildOptions;
+
 export async function bundlePrograms(): Promise<void> {
   const plugins = [externalAddon, lazyBuiltins, metricTypesOnly, moduleUrls];
   // One file each: an upgrade replaces the files while the old daemon still runs, and Node.js parses
   // all commands faster than it loads the hundred chunks that one of them would need.
-  const entryPoints = ["skeind", "watchdog", "skein"].map((name) => ({
-    in: `bin/${name}.ts`,
-    out: `bin/${name}`,
-  }));
+  const programs = { skeind: {}, watchdog: {}, cli: AS_SCRIPT, skein: {} };
   const results = await Promise.all(
-    entryPoints.map((entry) => build({ ...COMMON, entryPoints: [entry], plugins })),
+    Object.entries(programs).map(([name, options]) => {
+      const entryPoints = [{ in: `bin/${name}.ts`, out: `bin/${name}` }];
+      return build({ ...COMMON, ...options, entryPoints, plugins });
+    }),
   );
   writeOutput(results.flatMap(({ outputFiles }) => outputFiles));
 }
 
+function withHash(text: string): string {
+  return `${text}// ${createHash("sha256").update(text).digest("hex").slice(0, HASH_LENGTH)}`;
+}
+
 function writeOutput(files: readonly OutputFile[]): void {
   mkdirSync("build/bin", { recursive: true });
-  for (const { path, text } of files) {
+  for (const name of readdirSync("build/bin").filter((each) => each.endsWith(".cache")))
+    rmSync(`build/bin/${name}`, { force: true });
+  for (const { path, text: bare } of files) {
+    const text = bare.startsWith(AS_SCRIPT.banner.js) ? withHash(bare) : bare;
     // Atomic, so that a starting program never reads a partial file.
     const temporary = `build/.bundle-${process.pid}`;
     writeFileSync(temporary, text, { mode: text.startsWith("#!") ? 0o755 : 0o644 });

@@ -1,6 +1,7 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { gzipSync } from "node:zlib";
+import { writeCodeCache } from "./code-cache.ts";
 import { manPages } from "./man-pages.ts";
 import { unpackNode, type Architecture } from "./node-binary.ts";
 import { run, write } from "./run.ts";
@@ -18,6 +19,8 @@ const COMPLETION_PATHS = {
 export async function writePrefixTree(prefix: string, architecture: Architecture): Promise<void> {
   copyRuntimeFiles(join(prefix, "lib/skein"), architecture);
   unpackNode(architecture, join(prefix, "lib/skein/node"));
+  if (process.platform === "linux" && architecture === process.arch)
+    writeCodeCache(join(prefix, "lib/skein"), join(prefix, "lib/skein/node/bin/node"));
   for (const program of ["skein", "skeind"]) write(join(prefix, "bin", program), launcher(program));
   write(join(prefix, UNIT_PATH), readFileSync("deploy/skeind.service"));
   for (const [shell, path] of Object.entries(COMPLETION_PATHS)) {

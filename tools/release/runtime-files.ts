@@ -16,7 +16,7 @@ export function copyRuntimeFiles(directory: string, architecture: string = proce
   for (const path of paths) {
     cpSync(path, join(directory, path), {
       recursive: true,
-      filter: (file) => !file.endsWith(".map"),
+      filter: (file) => !/\.(map|cache)$/.test(file),
     });
   }
   write(join(directory, "package.json"), '{ "type": "module" }\n');

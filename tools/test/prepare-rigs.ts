@@ -3,6 +3,7 @@ import { dockerCliProgram } from "../../test/e2e/rig/newer-engine.ts";
 import { installMissing, prerequisites } from "../../test/e2e/rig/prerequisites.ts";
 import { environment } from "../../test/e2e/rig/shell.ts";
 import { hasRecentDocker } from "../../test/support/docker-version.ts";
+import { writeCodeCache } from "../release/code-cache.ts";
 import { NODE_VERSION } from "../release/node-binary.ts";
 import { cachedNode } from "./cached-node.ts";
 import type { Runtime } from "./run-step.ts";
@@ -27,10 +28,9 @@ export async function prepareRigs(): Promise<Runtime> {
     return skipping("needs access to Debian's packages: check that apt-get update works");
   }
   try {
-    return {
-      node: process.env["TEST_NODE"] ?? cachedNode(NODE_VERSION),
-      env: { NODE_COMPILE_CACHE: resolve("node_modules/.cache/compiled") },
-    };
+    const node = process.env["TEST_NODE"] ?? cachedNode(NODE_VERSION);
+    writeCodeCache(".", node);
+    return { node, env: { NODE_COMPILE_CACHE: resolve("node_modules/.cache/compiled") } };
   } catch (error) {
     console.error(String(error));
     return skipping(`needs access to npm for Node.js ${NODE_VERSION}, or its path in TEST_NODE`);

@@ -1,0 +1,105 @@
+import { once, setMaxListeners } from "node:events";
+import { existsSync } from "node:fs";
+import { readFile } from "node:fs/promises";
+import { Writable } from "node:stream";
+import { isatty } from "node:tty";
+import { buffer, text } from "node:stream/consumers";
+import { decodeText } from "../src/cli/format/decode-text.ts";
+import { runSkein } from "../src/cli/program.ts";
+import type { TextOutput, CliEnvironment } from "../src/cli/cli-environment.ts";
+import { realClock } from "../src/system/real/clock.ts";
+
+// Many requests and streams share one abort signal, which would trigger Node's leak warning.
+setMaxListeners(0);
+// Users cannot act on Node's other warnings, such as a dependency's use of a deprecated API.
+process.removeAllListeners("warning");
+
+const interrupt = new AbortController();
+process.once("SIGINT", () => interrupt.abort());
+process.once("SIGTERM", () => interrupt.abort());
+
+/** What a shell reports after SIGPIPE. */
+const BROKEN_PIPE = 141;
+let closedOutputCode = 0;
+
+function textOutput(stream: NodeJS.WriteStream): TextOutput {
+  // EPIPE is usually not a failure: the reader closed the pipe, as in `skein service ls | head -1`.
+  stream.on("error", (error: NodeJS.ErrnoException) => {
+    if (error.code === "EPIPE") process.exit(closedOutputCode);
+    if (stream !== process.stderr)
+      process.stderr.write(`cannot write the output: ${error.message}\n`);
+    process.exit(1);
+  });
+  return {
+    write: (text) => void stream.write(text),
+    writeBytes: async (bytes) => {
+      if (!stream.write(bytes)) await once(stream, "drain");
+    },
+    isTerminal: stream.isTTY,
+    get columns() {
+      return stream.isTTY && stream.columns > 0 ? stream.columns : 80;
+    },
+    get rows() {
+      return stream.rows || undefined;
+    },
+  };
+}
+
+/** Returns "" on Ctrl-C and at the end of the input. */
+async function ask(prompt: string): Promise<string> {
+  const { createInterface } = await import("node:readline");
+  process.stderr.write(prompt);
+  const lines = createInterface({ input: process.stdin, signal: interrupt.signal });
+  const answer = await new Promise<string>((resolve) => {
+    lines.once("line", resolve).once("close", () => resolve(""));
+  });
+  lines.close();
+  return answer;
+}
+
+function enterRawMode(onResize: () => void): () => void {
+  process.stdin.setRawMode(true);
+  process.stdout.on("resize", onResize);
+  return () => {
+    process.stdout.off("resize", onResize);
+    process.stdin.setRawMode(false);
+  };
+}
+
+const environment: CliEnvironment = {
+  stdout: textOutput(process.stdout),
+  stderr: textOutput(process.stderr),
+  env: process.env,
+  clock: realClock,
+  isWindows: process.platform === "win32",
+  folder: process.cwd(),
+  interrupt: interrupt.signal,
+  readTextFile: async (path) => decodeText(await readFile(path), path),
+  readFile: (path) => readFile(path),
+  exists: existsSync,
+  failOnClosedOutput: () => void (closedOutputCode = BROKEN_PIPE),
+  readInput: () => buffer(process.stdin),
+  ...(isatty(0)
+    ? { terminal: { input: () => process.stdin, enterRawMode } }
+    : { streamInput: () => process.stdin }),
+  ...(process.stderr.isTTY && process.stdin.isTTY && { ask }),
+  readSecret: async (prompt) => {
+    if (!process.stdin.isTTY) return (await text(process.stdin)).split("\n", 1)[0]?.trim() ?? "";
+    const { createInterface } = await import("node:readline/promises");
+    const mutedOutput = new Writable({ write: (_chunk, _encoding, done) => done() });
+    const lines = createInterface({ input: process.stdin, output: mutedOutput, terminal: true });
+    process.stderr.write(prompt);
+    try {
+      return (await lines.question("", { signal: interrupt.signal })).trim();
+    } finally {
+      lines.close();
+      process.stderr.write("\n");
+    }
+  },
+  runProgram: async (program, args, input) => {
+    const { runProgram } = await import("../src/cli/client/run-program.ts");
+    return runProgram(program, args, input, { env: process.env, signal: interrupt.signal });
+  },
+};
+
+process.exitCode = await runSkein(process.argv.slice(2), environment);
