@@ -3,10 +3,10 @@ import { connect, createServer } from "node:net";
 import { join } from "node:path";
 import { ProjectFolder } from "../test/e2e/projects/project-folder.ts";
 import { IMAGE } from "../test/e2e/rig/engine-image.ts";
-import type { Host } from "../test/e2e/rig/host.ts";
 import { until } from "../test/e2e/rig/shell.ts";
 import { Cluster } from "../test/e2e/skein/cluster.ts";
 import { Daemon } from "../test/e2e/skein/daemon.ts";
+import { profileCommand, type CommandProfile } from "./swarm/command-profile.ts";
 import { compare } from "./swarm/statistics.ts";
 
 const ROUND_TRIP_MS = 50;
@@ -15,7 +15,7 @@ const CHAIN_LENGTH = 4;
 
 interface Side {
   readonly program: "skein" | "docker";
-  readonly host: Host;
+  readonly daemon: Daemon;
   readonly folder: ProjectFolder;
   readonly image: string;
 }
@@ -23,6 +23,7 @@ interface Side {
 /**
  * Times one project under `skein compose` and `docker compose`, each on its own host.
  * `--services 5,50` sets the sizes. A size above 20 gets one round, unless `--rounds` is given.
+ * Prints the profile of each command.
  */
 export async function benchProjects(
   rounds: number,
@@ -40,7 +41,7 @@ export async function benchProjects(
   ): Promise<Side> => ({
     program,
     image,
-    host: daemon.host,
+    daemon,
     folder: await ProjectFolder.create(daemon, "shop"),
   });
   const skein = await sideOf(
@@ -54,11 +55,11 @@ export async function benchProjects(
     const [ours, theirs]: [Timings, Timings] = [{}, {}];
     const traffic: Record<string, unknown> = {};
     for (let round = 0; round < (size > 20 && !argv.includes("--rounds") ? 1 : rounds); round++) {
-      await timeCommands(skein, size, ours, async () => {
+      await timeCommands(skein, size, { timings: ours, print }, async () => {
         for (const command of ["up", "ps"])
           traffic[command] ??= await countTraffic(manager, skein, command);
       });
-      await timeCommands(docker, size, theirs);
+      await timeCommands(docker, size, { timings: theirs, print });
       print(`${size} services: ${JSON.stringify({ skein: ours, compose: theirs, traffic })}`);
     }
     const rows = Object.entries(ours).map(
@@ -72,33 +73,30 @@ export async function benchProjects(
 type Timings = Record<string, number[]>;
 
 async function timeCommands(
-  { program, host, folder, image }: Side,
+  { program, daemon, folder, image }: Side,
   size: number,
-  timings: Timings,
+  { timings, print }: { readonly timings: Timings; readonly print: (text: string) => void },
   whileRunning?: () => Promise<void>,
 ): Promise<void> {
-  const time = async (row: string, work: () => Promise<unknown>): Promise<void> => {
-    const startMs = performance.now();
-    await work();
-    (timings[row] ??= []).push(Math.round(performance.now() - startMs));
+  const time = async (row: string, line: string): Promise<CommandProfile> => {
+    const profile = await profileCommand(daemon, () => folder.run(`${program} compose ${line}`));
+    (timings[row] ??= []).push(profile.total);
+    print(`${program}, ${size} services, ${row}: ${JSON.stringify(profile)}`);
+    return profile;
   };
-  const command = (line: string) => () => folder.run(`${program} compose ${line}`);
-  const allRun = async (): Promise<boolean> =>
-    (await host.containerIds({ name: ["shop"] })).length >= size;
   await folder.write("compose.yaml", composeFile(image, size, 1));
-  await Promise.all([
-    time("first up", command("up -d")),
-    time("all containers run", () => until("all run", allRun, { withinMs: 300_000, everyMs: 250 })),
-  ]);
+  const { events } = await time("first up", "up -d");
+  (timings["all containers run"] ??= []).push(events["start"]?.[1] ?? NaN);
   for (let count = 0; count < 3; count++) {
-    await time("unchanged up", command("up -d"));
-    await time("ps", command("ps"));
+    await time("unchanged up", "up -d");
+    await time("ps", "ps");
   }
   await whileRunning?.();
   await folder.write("compose.yaml", composeFile(image, size, 2));
-  await time("one change", command("up -d"));
-  await time("down", command("down"));
-  await until("the containers are removed", async () => (await host.docker("ps", "-aq")) === "");
+  await time("one change", "up -d");
+  await time("down", "down");
+  const areRemoved = async (): Promise<boolean> => (await daemon.host.docker("ps", "-aq")) === "";
+  await until("the containers are removed", areRemoved);
 }
 
 function composeFile(image: string, size: number, version: number): string {

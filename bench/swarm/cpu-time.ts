@@ -13,6 +13,11 @@ export function cpuMsOf(pid: number): number {
   return [own, ...shells].reduce((ms, stat) => ms + cpuMsIn(stat), 0);
 }
 
+/** Like `cpuMsOf`, without the process itself. */
+export function childrenCpuMsOf(pid: number): number {
+  return cpuMsOf(pid) - cpuMsIn(readFileSync(`/proc/${pid}/stat`, "utf8"), 2);
+}
+
 function statIfRunning(pid: string): string {
   try {
     return readFileSync(`/proc/${pid}/stat`, "utf8");
@@ -21,9 +26,10 @@ function statIfRunning(pid: string): string {
   }
 }
 
-function cpuMsIn(stat: string): number {
+/** Adds the first `count` of utime, stime, cutime and cstime. */
+function cpuMsIn(stat: string, count = 4): number {
   const fields = stat.slice(stat.lastIndexOf(")") + 2).split(" ");
-  return fields.slice(11, 15).reduce((ms, ticks) => ms + Number(ticks) * TICK_MS, 0);
+  return fields.slice(11, 11 + count).reduce((ms, ticks) => ms + Number(ticks) * TICK_MS, 0);
 }
 
 /** CPU time of everything on a host except its containers. Needs a mounted cgroup2 hierarchy. */
