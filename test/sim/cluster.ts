@@ -350,6 +350,7 @@ export class SimCluster implements FaultTarget {
       // A new member's epoch is unknown until a leader contacts it.
       if (term === 0) continue;
       this.#followed.add(manager);
+      manager.store.view(this.tasks.noteAssignments);
       const history = this.#historyOf(epochOf(term));
       history.follow(machine.name, manager.store, manager.store.appliedIndex);
     }

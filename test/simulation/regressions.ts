@@ -30,4 +30,9 @@ export const REGRESSIONS: readonly Regression[] = [
     seed: 153,
     bug: "the end of a term during a drain's copy reached the target node as an internal error",
   },
+  {
+    profile: "forced-back",
+    seed: 87803777,
+    bug: "the checker missed an assignment that a forced cluster committed as it started",
+  },
 ];

@@ -35,6 +35,12 @@ export class TaskChecker {
     return this.#nodes.get(taskId);
   }
 
+  /** Notes assignments that no witness saw: a forced cluster commits its log's tail as it starts. */
+  readonly noteAssignments = (tx: ReadTx): void => {
+    for (const { id, nodeId } of tx.tasks.all())
+      if (nodeId !== "" && !this.#nodes.has(id)) this.#nodes.set(id, nodeId);
+  };
+
   /** Pass this to `HistoryChecker.witness`. */
   readonly onCommit = ({ version, changes }: Commit, tx: ReadTx): void => {
     const services = new Set<string>();
