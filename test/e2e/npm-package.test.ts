@@ -23,6 +23,7 @@ rigTest("npm pack: the file installs offline in a fresh root and runs a service"
   await checkFirstService(t, root);
   t.is(commitsIn(await root.sh("skein version")).length, 2);
   t.notRegex(await root.sh(`ls ${INSTALLED} ${INSTALLED}/build`), /test|tools|bench/);
+  t.regex(await root.sh(`ls ${INSTALLED}/docs/start`), /tutorial\.md/);
   // Released modules and their dependencies stay importable.
   for (const module of ["node/run-daemon", "node/version"])
     await root.sh(`node ${INSTALLED}/build/src/${module}.js`);

@@ -1,4 +1,4 @@
-import { readFileSync } from "node:fs";
+import { cpSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { gzipSync } from "node:zlib";
 import { writeCodeCache } from "./code-cache.ts";
@@ -8,6 +8,9 @@ import { run, write } from "./run.ts";
 import { copyRuntimeFiles } from "./runtime-files.ts";
 
 export const UNIT_PATH = "lib/systemd/system/skeind.service";
+
+/** Messages cite these pages. */
+const MANUAL = ["docs", "SECURITY.md"];
 
 const COMPLETION_PATHS = {
   bash: "share/bash-completion/completions/skein",
@@ -33,6 +36,8 @@ export async function writePrefixTree(prefix: string, architecture: Architecture
     write(join(prefix, "share/man", `${path}.gz`), gzipSync(text));
   write(join(prefix, "share/doc/skein/changelog.gz"), gzipSync(readFileSync("CHANGELOG.md")));
   write(join(prefix, "share/doc/skein/copyright"), readFileSync(join(prefix, "lib/skein/LICENSE")));
+  for (const path of MANUAL)
+    cpSync(path, join(prefix, "share/doc/skein", path), { recursive: true });
   // Copied files have the modes of the checkout, which may be private.
   run(["chmod", "-R", "u=rwX,go=rX", prefix]);
 }

@@ -103,6 +103,7 @@ rigTest(
     t.is(await root.sh("systemctl is-enabled skeind"), "enabled");
     t.regex(await root.sh("man skein service-create"), /--replicas/);
     t.regex(await root.sh("man skeind"), /--state-dir/);
+    t.regex(await root.sh("find /usr -path '*/share/doc/skein/docs/*'"), /start\/tutorial\.md/);
     await root.sh("bash -ec '. /usr/share/bash-completion/completions/skein; complete -p skein'");
 
     const stop = await root.startUnit(DEBIAN_UNIT);
