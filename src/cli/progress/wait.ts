@@ -129,7 +129,9 @@ class ServiceWatcher {
     if (state.startsWith("rollback")) this.#rollbackReason ||= message;
     if (state === "paused" || state === "rollback_paused") throw pausedError(observation);
     if (state === "completed" && this.#convergedMs === undefined && !assessment.converged) {
-      return true; // Trust the orchestrator: it also counts tasks that our filter hides.
+      // An update does not wait for the replicas that were added with it.
+      const isStarting = assessment.slots.some((slot) => slot.share < 1 && !slotProblem(slot));
+      if (!isStarting) return true; // Trust the orchestrator: it also counts tasks that our filter hides.
     }
     this.#checkStalled(observation);
     return this.#checkConverged(observation, state);

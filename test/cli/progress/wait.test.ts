@@ -199,6 +199,17 @@ test("waitForService: returns when the update is completed, even with no visible
   t.false(stdout.includes("converged"));
 });
 
+test("waitForService: waits for an added replica that starts after the update is completed", async (t) => {
+  const completed = status("completed", "update completed");
+  const { stdout } = await runStages([
+    { fromMs: 0, tasks: [] },
+    { fromMs: 1000, service: completed, tasks: [task(1, "running"), task(2, "starting")] },
+    { fromMs: 3000, service: completed, tasks: RUNNING },
+  ]);
+
+  t.regex(stdout, /converged/);
+});
+
 test("waitForService: Ctrl-C exits with 130 and leaves the operation running", async (t) => {
   const { code, stderr } = await runStages([{ fromMs: 0, tasks: [] }], { interruptAfterMs: 1000 });
 
