@@ -117,6 +117,16 @@ export function overlap(left: IpSubnet, right: IpSubnet): boolean {
     : containsIp(right, left.address);
 }
 
+/** Returns the subnets that cover `subnet` except for `holes`. */
+export function subtractSubnets(subnet: IpSubnet, holes: readonly IpSubnet[]): readonly IpSubnet[] {
+  const inside = holes.filter((hole) => overlap(hole, subnet));
+  if (inside.length === 0) return [subnet];
+  if (inside.some(({ prefixBits }) => prefixBits <= subnet.prefixBits)) return [];
+  return [baseOf(subnet), lastOf(subnet)].flatMap((address) =>
+    subtractSubnets({ address, prefixBits: subnet.prefixBits + 1 }, inside),
+  );
+}
+
 /** Finds the longest run of zero groups. The first run wins a tie. */
 function longestZeros(groups: readonly number[]): readonly [start: number, length: number] {
   let best: readonly [number, number] = [0, 0];

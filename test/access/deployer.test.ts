@@ -157,6 +157,17 @@ test.serial(
     const version = merged(dataOf("shop", "key"), label("skein.stack.base", "blog_key"));
     await refused(shop("POST /secrets/create", version), "skein.stack.base");
 
+    const route = label("skein.route", "shop.example.org");
+    const borrowed = await create(
+      shop,
+      "shop",
+      "site",
+      route,
+      label("skein.route.auth", "blog_key"),
+    );
+    t.regex(borrowed.text, /not among the service's secrets/);
+    await accepted(create(shop, "shop", "site", route, label("skein.route.allow", "192.0.2.1")));
+
     const uses = [
       [network("blog_net", "s0", "shop-s0-1"), "network:blog_net"],
       [secret(id, "blog_key"), "secret:blog_key"],

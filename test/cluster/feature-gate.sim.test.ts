@@ -97,6 +97,18 @@ test.serial(
   },
 );
 
+test.serial(
+  "feature gate: a route cannot be protected while a manager would ignore it",
+  async (t) => {
+    const cluster = await boot(1, 3, 0);
+    await install(cluster, "m2", "earlier");
+
+    await t.throwsAsync(changeWeb(cluster, publishing({ "skein.route.allow": "192.0.2.1" })), {
+      message: /settings for routes .*: not supported by manager m2/,
+    });
+  },
+);
+
 test.serial("feature gate: an old manager cannot join while a feature is in use", async (t) => {
   await forSeeds(t, 2, async (seed) => {
     const cluster = await boot(seed, 1, 0);

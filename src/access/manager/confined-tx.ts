@@ -12,6 +12,7 @@ import {
 } from "../core/object-rules.ts";
 import { checkOwnProject, deny, ownStackOf, type StackScope } from "../core/scope.ts";
 import { IMAGES, IMAGE_PUSHES } from "../../images/manager/image-records.ts";
+import { FEATURES_IN_USE } from "../../manager/replicated-store/features-in-use.ts";
 import { JOB_HISTORIES } from "../../manager/replicated-store/records/job-histories.ts";
 import { changesRevisions } from "../../manager/replicated-store/records/revision-records.ts";
 import type {
@@ -114,7 +115,11 @@ function checkedService(
 
 function checkRecord(tx: WriteTx, stacks: readonly string[], change: Change): void {
   // These accompany the write of a service or an image, which is checked.
-  if (changesRevisions(change) || IMAGE_PUSHES.isChangedBy(change)) return;
+  if (
+    changesRevisions(change) ||
+    [IMAGE_PUSHES, FEATURES_IN_USE].some((kind) => kind.isChangedBy(change))
+  )
+    return;
   const image = IMAGES.keyChangedBy(change);
   const job = tx.services.get(
     JOB_HISTORIES.keyChangedBy(change) ?? ONE_OFF_LEASES.keyChangedBy(change) ?? "",

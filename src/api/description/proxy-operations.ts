@@ -12,6 +12,7 @@ const ROUTE = objectOf({
   Broken: { type: "boolean" },
   HealthyTasks: COUNT,
   DesiredTasks: COUNT,
+  Settings: { type: "array", items: TEXT },
   Certificate: TEXT,
   ExpiresAt: TEXT,
 });

@@ -54,6 +54,7 @@ function statusJson(status: ProxyStatus): object {
       Broken: isBroken(status, route),
       HealthyTasks: route.healthyTasks,
       DesiredTasks: route.desiredTasks,
+      Settings: route.settings,
       Certificate: route.certificate,
       ExpiresAt: route.expiresMs === 0 ? "" : new Date(route.expiresMs).toISOString(),
     })),

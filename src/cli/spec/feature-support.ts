@@ -1,6 +1,7 @@
 import {
   conflictOf,
   gateRefusal,
+  type Gate,
   type GatedNode,
   featureUses,
   gatesFor,
@@ -24,7 +25,14 @@ export async function checkFeatureSupport(
   spec: ServiceSpec | undefined,
   stored?: ServiceSpec,
 ): Promise<void> {
-  for (const gate of spec ? gatesFor(gatedSpec(spec), stored && gatedSpec(stored)) : []) {
+  if (spec) await checkGateSupport(client, gatesFor(gatedSpec(spec), stored && gatedSpec(stored)));
+}
+
+export async function checkGateSupport(
+  client: EngineClient,
+  gates: readonly Gate[],
+): Promise<void> {
+  for (const gate of gates) {
     const filters = filterQuery([["role", "manager"]]);
     const managers = await client.get<Node[]>("/nodes", { filters });
     const refusal = gateRefusal(gate, managers.map(gatedNode));

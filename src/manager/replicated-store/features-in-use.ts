@@ -1,5 +1,7 @@
 import { upgradeRequired } from "../../base/errors.ts";
 import { deepEqual } from "../../base/object/deep-equal.ts";
+import type { ServiceSpec } from "../../model/generated/types.ts";
+import { GATES } from "../../model/node/feature-gate.ts";
 import { FEATURES, type Feature } from "../../model/node/features.ts";
 import { FeaturesInUseCodec } from "../../wire/generated/codecs.ts";
 import type { WriteTx } from "../store/store.ts";
@@ -20,6 +22,19 @@ export function recordFeaturesInUse(tx: WriteTx, features: readonly Feature[]): 
   const labels = [...unknownFeatures(stored), ...features.map(({ label }) => label)].sort();
   if (deepEqual(labels, stored)) return;
   FEATURES_IN_USE.put(tx, KEY, { ...FEATURES_IN_USE.get(tx, KEY), labels });
+}
+
+/**
+ * Records route settings in the transaction that stores them. If the leader failed before its loop
+ * did so, a downgraded manager could follow it and serve a protected route to everyone.
+ */
+export function recordRouteSettings(tx: WriteTx, spec: ServiceSpec): void {
+  if (!GATES.routeSettings.isAddedBy(spec, undefined)) return;
+  const labels = [...featuresInUse(tx), FEATURES.routeSettings.label];
+  recordFeaturesInUse(
+    tx,
+    Object.values(FEATURES).filter(({ label }) => labels.includes(label)),
+  );
 }
 
 export function unknownFeatures(labels: readonly string[]): readonly string[] {

@@ -16,6 +16,7 @@ import { checkAddresses } from "../validation/validate-addresses.ts";
 import { checkFeatures } from "../validation/validate-features.ts";
 import { checkRoutes } from "../validation/validate-proxy.ts";
 import { checkReferences } from "../validation/validate-references.ts";
+import { checkRouteSettings } from "../validation/validate-route-settings.ts";
 import { checkPorts } from "../validation/validate-service.ts";
 import { checkTaskCount } from "../validation/validate-task-count.ts";
 import { publishRules } from "../../model/labels/port-addresses.ts";
@@ -31,6 +32,7 @@ export function checkSpec(tx: ReadTx, id: string, spec: ServiceSpec, stored?: Se
   checkReferences(tx, spec.task);
   checkAddresses(spec, stored);
   checkRoutes(tx, spec, old);
+  checkRouteSettings(tx, spec, old);
   if (!old || changesNetworks(old, spec)) checkNetworks(tx, spec);
   checkTaskCount(tx, spec, old);
 }

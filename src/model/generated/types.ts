@@ -3154,6 +3154,9 @@ export interface RouteStatus {
   readonly desiredTasks: number;
   readonly certificate: string;
   readonly expiresMs: number;
+  readonly settings: readonly string[];
+  readonly redirect: string;
+  readonly isHttpOnly: boolean;
   /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
@@ -3170,6 +3173,9 @@ export function makeRouteStatus(fields: Partial<RouteStatus> = {}): RouteStatus 
     desiredTasks: 0,
     certificate: "",
     expiresMs: 0,
+    settings: NOTHING,
+    redirect: "",
+    isHttpOnly: false,
     ...fields,
   };
 }

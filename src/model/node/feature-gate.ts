@@ -9,6 +9,7 @@ import {
 } from "../generated/types.ts";
 import { imageKeyOf } from "../../images/model/reference.ts";
 import { newlyRestrictedPort } from "../labels/restricted-ports.ts";
+import { LISTENER_SETTINGS, ROUTE_SETTINGS } from "../labels/rows/proxy.ts";
 import type { Labels } from "../labels/schema/label.ts";
 import { LABELS, usesContainerOptions } from "../labels/table.ts";
 import { isProxy } from "../proxy/proxy-service.ts";
@@ -118,7 +119,28 @@ export const GATES = {
       isUsedBy: ({ annotations }) => isProxy(annotations),
     },
   },
+  routeSettings: {
+    // An older leader would serve protected routes to everyone. An invalid value counts: it closes them.
+    feature: FEATURES.routeSettings,
+    includesWorkers: false,
+    isAddedBy: (spec, before) =>
+      Object.values(ROUTE_SETTINGS).some(
+        ({ key }) =>
+          spec?.annotations.labels[key] !== undefined &&
+          before?.annotations.labels[key] === undefined,
+      ),
+    cluster: {
+      isOn: hasListenerSettings,
+      isUsedBy: ({ annotations }, labels) => isProxy(annotations) && hasListenerSettings(labels),
+    },
+  },
 } as const satisfies Readonly<Record<string, Gate>>;
+
+function hasListenerSettings(labels: Labels | undefined): boolean {
+  return (
+    LABELS.proxy.isSet(labels) && Object.values(LISTENER_SETTINGS).some((row) => row.isSet(labels))
+  );
+}
 
 function needsContainerOptions(spec: ServiceSpec | undefined): boolean {
   return (

@@ -146,6 +146,13 @@ export const FEATURES = {
     dependsOnHost: false,
     inDockerEngine: false,
   },
+  routeSettings: {
+    title: "settings for routes and load balancers",
+    label: LABELS.routeSettingsSupport.key,
+    requirement: "the latest skeind",
+    dependsOnHost: false,
+    inDockerEngine: false,
+  },
 } as const satisfies Readonly<Record<string, Feature>>;
 
 /** The features that every node of this release announces. */

@@ -6,7 +6,10 @@ export const PUBLISHED_PORTS = { http: 80, https: 443 } as const;
 
 /** Takes the annotations of a service, or the `serviceAnnotations` of its task. */
 export function isProxy({ name, labels }: Annotations): boolean {
-  return name === PROXY_NAME && LABELS.proxyManaged.isSet(labels);
+  return (
+    name === PROXY_NAME &&
+    (LABELS.proxyManaged.isSet(labels) || LABELS.proxyProtecting.isSet(labels))
+  );
 }
 
 export function findProxy(services: {

@@ -16,8 +16,17 @@ export function hasMisplacedRoute({ annotations, task }: ServiceSpec): boolean {
 
 /** Returns the host names that need a certificate, sorted. Some may be wildcards. */
 export function routedHosts(services: readonly Service[]): readonly string[] {
-  const hosts = services.flatMap(({ spec }) => routesOf(spec).map(({ host }) => host));
+  const hosts = services
+    .filter(({ spec }) => LABELS.routeHttp.read(spec.annotations.labels) !== "only")
+    .flatMap(({ spec }) => routesOf(spec).map(({ host }) => host));
   return [...new Set(hosts)].sort();
+}
+
+/** Returns the name to which one of the service's names redirects. */
+export function redirectOf({ annotations }: ServiceSpec, host: string): string | undefined {
+  const all = LABELS.routeRedirect.read(annotations.labels) ?? [];
+  if (all.some(({ to }) => to === host)) return undefined;
+  return (all.find(({ from }) => from === host) ?? all.find(({ from }) => from === undefined))?.to;
 }
 
 export function routeName({ host, path }: Route): string {

@@ -2,7 +2,15 @@ import type { Cluster } from "../generated/types.ts";
 import type { ExternalAccount } from "../labels/schema/proxy-types.ts";
 import { LABELS } from "../labels/table.ts";
 
-export interface ProxySettings {
+/** Settings of ports 80 and 443. Each is off if absent. */
+export interface ListenerSettings {
+  readonly trustedProxies?: readonly string[] | undefined;
+  readonly proxyProtocolSenders?: readonly string[] | undefined;
+  readonly healthPath?: string | undefined;
+  readonly accessLog?: "off" | "on" | "paths" | undefined;
+}
+
+export interface ProxySettings extends ListenerSettings {
   readonly image: string;
   readonly constraints: readonly string[];
   readonly acme: AcmeSettings;
@@ -31,5 +39,9 @@ export function proxySettings(cluster: Cluster | undefined): ProxySettings | und
       externalAccount: LABELS.acmeAccount.read(labels),
     },
     privateDomains: LABELS.privateDomains.read(labels) ?? [],
+    trustedProxies: LABELS.trustedProxies.read(labels),
+    proxyProtocolSenders: LABELS.proxyProtocolSenders.read(labels),
+    healthPath: LABELS.proxyHealthPath.read(labels),
+    accessLog: LABELS.proxyAccessLog.read(labels),
   };
 }

@@ -3,8 +3,17 @@ import type { ProxyProblem, ProxyStatus, RouteStatus } from "../generated/types.
 export const DISABLED =
   'The proxy is not enabled, so routes have no effect. Run "skein proxy enable".';
 
-export function routeUrl({ host, path }: RouteStatus): string {
-  return `https://${host}${path}`;
+export function routeUrl({ host, path, isHttpOnly }: RouteStatus): string {
+  return `${isHttpOnly ? "http" : "https"}://${host}${path}`;
+}
+
+export function settingsNote({ settings }: RouteStatus): string {
+  return settings.length === 0 ? "" : ` (${settings.join(", ")})`;
+}
+
+function effectOf(route: RouteStatus): string {
+  if (route.redirect !== "") return `redirects to ${route.redirect}`;
+  return `leads to port ${route.port} of ${route.healthyTasks} of its tasks${settingsNote(route)}`;
 }
 
 export function problemText({ title, detail, advice, command }: ProxyProblem): string {
@@ -28,10 +37,7 @@ export function isBroken({ problems }: ProxyStatus, route: RouteStatus): boolean
 export function explainRoutes(status: ProxyStatus, serviceId?: string): readonly string[] {
   const routes = status.routes
     .filter((route) => route.serviceId === serviceId && !isBroken(status, route))
-    .map(
-      (route) =>
-        `${routeUrl(route)} leads to port ${route.port} of ${route.healthyTasks} of its tasks. Certificate: ${route.certificate}.`,
-    );
+    .map((route) => `${routeUrl(route)} ${effectOf(route)}. Certificate: ${route.certificate}.`);
   const problems = status.problems.filter(
     ({ serviceIds }) =>
       serviceId === undefined || serviceIds.length === 0 || serviceIds.includes(serviceId),

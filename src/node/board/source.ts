@@ -9,7 +9,7 @@ import type { NodeDetails, SpecRow } from "../../model/board/details.ts";
 import { bytesText } from "../../model/board/text.ts";
 import { isProxy } from "../../model/proxy/proxy-service.ts";
 import { routeName, routesOf } from "../../model/proxy/routes.ts";
-import { isBroken } from "../../model/proxy/status-text.ts";
+import { isBroken, settingsNote } from "../../model/proxy/status-text.ts";
 import { UsageService } from "../../wire/generated/services.ts";
 import { readProxyStatus } from "../proxy/lazy-proxy.ts";
 import { planAction, runAction } from "./actions.ts";
@@ -79,7 +79,7 @@ async function routeRows({ manager: { store }, clock }: BoardDeps, id: string): 
       name: routeName(route),
       value: isBroken(status, route)
         ? `${route.serviceName}:${route.port}, broken`
-        : `${route.serviceName}:${route.port}, ${route.healthyTasks} of ${route.desiredTasks} tasks healthy. Certificate: ${route.certificate}`,
+        : `${route.serviceName}:${route.port}, ${route.healthyTasks} of ${route.desiredTasks} tasks healthy${settingsNote(route)}. Certificate: ${route.certificate}`,
     }));
 }
 

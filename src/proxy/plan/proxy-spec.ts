@@ -23,6 +23,7 @@ import {
   type ServiceSpec,
   type TaskSpec,
 } from "../../model/generated/types.ts";
+import type { Labels } from "../../model/labels/schema/label.ts";
 import { LABELS } from "../../model/labels/table.ts";
 import { PROXY_NAME, PUBLISHED_PORTS } from "../../model/proxy/proxy-service.ts";
 import { durationOf } from "../../model/time.ts";
@@ -38,6 +39,7 @@ export interface Revision {
   readonly constraints: readonly string[];
   readonly networkIds: readonly string[];
   readonly thumbprint: string | undefined;
+  readonly hasProtectedRoutes: boolean;
 }
 
 /**
@@ -132,7 +134,18 @@ export function withRevision(spec: ServiceSpec, revision: Revision, secretId: st
     placement: makePlacement({ ...placement, constraints: [...constraints] }),
     networks: networkIds.map((target) => makeNetworkAttachmentConfig({ target })),
   };
-  return { ...spec, task };
+  const labels = withMarker(spec.annotations.labels, revision);
+  return { ...spec, annotations: { ...spec.annotations, labels }, task };
+}
+
+/**
+ * A downgraded manager can lead for a moment before it stops, and would drop every protection.
+ * Without the marker that it knows, it takes the proxy for a user's service and leaves it alone.
+ */
+function withMarker(labels: Labels, { hasProtectedRoutes }: Revision): Labels {
+  const [plain, protecting] = [LABELS.proxyManaged.key, LABELS.proxyProtecting.key];
+  const others = Object.entries(labels).filter(([key]) => key !== plain && key !== protecting);
+  return { [hasProtectedRoutes ? protecting : plain]: "true", ...Object.fromEntries(others) };
 }
 
 /** Returns the id of the secret with the configuration. Each revision has its own. */

@@ -17,7 +17,7 @@ import { timestampMs } from "../../model/time.ts";
 import { CONFIG_SECRET_PREFIX, configIdOf } from "./proxy-spec.ts";
 
 /** A change waits at most this long for the tasks of the previous one, such as for a slow pull. */
-const START_WAIT_MS = 30_000;
+export const START_WAIT_MS = 30_000;
 /** Covers the withdrawal of a replaced proxy. */
 const HANDOVER_MS = 3000;
 /** A revision that was rolled back may have failed for a passing reason, so it gets rare retries. */
@@ -55,6 +55,8 @@ export function changesProxy(change: Change): boolean {
     case "cluster":
     case "network":
       return true;
+    case "secret":
+      return !change.object.internal;
     case "service":
       // The aliases of a service without routes matter too, but no service's update status does.
       return (

@@ -1,11 +1,15 @@
-import { networksOf } from "../../manager/allocator/attachments.ts";
+import { err } from "../../base/result.ts";
+import { isIngress, networksOf } from "../../manager/allocator/attachments.ts";
 import type { ReadTx } from "../../manager/store/store.ts";
 import type { Network, Service } from "../../model/generated/types.ts";
+import { derivedSubnetOf } from "../../model/labels/derived-ipv6.ts";
+import { LABELS } from "../../model/labels/table.ts";
 import { isIpv6Only } from "../../model/overlay-options.ts";
-import { MAX_ROUTES, routeKey, routesOf } from "../../model/proxy/routes.ts";
+import { MAX_PROTECTION_ENTRIES, entryCount, protectionOf } from "../../model/proxy/protection.ts";
+import { MAX_ROUTES, redirectOf, routeKey, routesOf } from "../../model/proxy/routes.ts";
 import { timestampMs } from "../../model/time.ts";
-import type { ServedRoute, Upstream } from "./caddy-config.ts";
 import { NetworkChoice } from "./network-choice.ts";
+import type { RouteSettings, ServedRoute, Upstream } from "./site.ts";
 
 export interface PlannedRoute extends ServedRoute {
   readonly service: Service;
@@ -21,6 +25,8 @@ export interface RouteTable {
   readonly routes: readonly PlannedRoute[];
   /** The networks that the proxy must join, sorted. */
   readonly networkIds: readonly string[];
+  readonly joinedSubnets: readonly string[];
+  readonly meshSubnets: readonly string[];
 }
 
 /**
@@ -32,26 +38,60 @@ export function planRoutes(tx: ReadTx, constraints: readonly string[]): RouteTab
   const owners = new Map<string, Service>();
   const routes: PlannedRoute[] = [];
   const services = tx.services.all().filter(({ spec }) => routesOf(spec).length > 0);
+  let freeEntries = MAX_PROTECTION_ENTRIES;
   for (const service of services.toSorted((left, right) => ageOrder(left) - ageOrder(right))) {
     const network = choice.choose(service);
     const upstream = network.ok ? upstreamOf(tx, service, network.value) : undefined;
-    const reachProblem = network.ok ? undefined : network.error;
+    const reachProblem = network.ok ? (upstream ? undefined : AMBIGUOUS) : network.error;
+    const requested = protectionOf(service.spec, tx.secrets);
+    const entries = entryCount(requested) * routesOf(service.spec).length;
+    const protection = entries > freeEntries ? err(TOO_MANY_ENTRIES) : requested;
+    if (protection.ok) freeEntries -= entries;
+    const problem = protection.ok ? reachProblem : `It is closed: ${protection.error}.`;
     for (const route of routesOf(service.spec)) {
       const exclusion = exclusionOf(owners.get(routeKey(route)), owners.size);
       if (exclusion === undefined) owners.set(routeKey(route), service);
-      const problem = exclusion ?? reachProblem ?? (upstream ? undefined : AMBIGUOUS);
+      const redirect = redirectOf(service.spec, route.host);
       routes.push({
         ...route,
+        ...settingsOf(service),
+        redirect,
+        protection,
         service,
         network: network.ok ? network.value : undefined,
         upstream,
         isIncluded: exclusion === undefined,
-        problem,
+        problem: exclusion ?? (redirect === undefined ? problem : undefined),
       });
     }
   }
-  return { routes, networkIds: choice.networkIds() };
+  const networkIds = choice.networkIds();
+  return {
+    routes,
+    networkIds,
+    joinedSubnets: networkIds.flatMap((id) => subnetsOf(tx.networks.get(id))),
+    meshSubnets: subnetsOf(tx.networks.all().find(isIngress)),
+  };
 }
+
+function settingsOf({ spec }: Service): RouteSettings {
+  const { name, labels } = spec.annotations;
+  return {
+    http: LABELS.routeHttp.read(labels),
+    stripsPrefix: LABELS.routeStripPrefix.read(labels),
+    // Services that share a host name must not overwrite each other's cookie.
+    stickyCookie: LABELS.routeSticky.read(labels) ? `skein-${name}` : undefined,
+    hasGrpc: LABELS.routeGrpc.read(labels),
+    compresses: LABELS.routeCompress.read(labels),
+  };
+}
+
+function subnetsOf(network: Network | undefined): readonly string[] {
+  const subnets = network?.ipam?.configs.map(({ subnet }) => subnet) ?? [];
+  return subnets.concat(derivedSubnetOf(network?.driverState) ?? []);
+}
+
+const TOO_MANY_ENTRIES = `all routes together can have ${MAX_PROTECTION_ENTRIES} users and allowed addresses. Remove some`;
 
 const AMBIGUOUS =
   "Another service on its network has its name as an alias, and it has no virtual IP. " +

@@ -1,7 +1,15 @@
+import {
+  formatSubnet,
+  isIpv4,
+  parseIpSubnet,
+  subtractSubnets,
+  type IpSubnet,
+} from "../../model/ip-address.ts";
 import type { ProxySettings } from "../../model/proxy/settings.ts";
-import { renderCaddyConfig, type Certificate } from "./caddy-config.ts";
+import { renderCaddyConfig } from "./caddy-config.ts";
 import type { Revision } from "./proxy-spec.ts";
 import type { RouteTable } from "./route-table.ts";
+import { isProtected, type Certificate } from "./site.ts";
 
 /** Keeps the secret below the 1.5 MiB of a transaction. */
 const MAX_CONFIG_BYTES = 1_500_000;
@@ -16,12 +24,27 @@ export interface WantedProxy extends Revision, RouteTable {
 }
 
 export function wantedProxy(
-  { image, constraints }: ProxySettings,
-  { routes, networkIds }: RouteTable,
+  {
+    image,
+    constraints,
+    trustedProxies,
+    proxyProtocolSenders,
+    healthPath,
+    accessLog,
+  }: ProxySettings,
+  table: RouteTable,
   certificates: readonly Certificate[],
   thumbprint: string | undefined,
 ): WantedProxy {
-  const site = { routes: routes.filter(({ isIncluded }) => isIncluded), thumbprint };
+  const site = {
+    routes: table.routes.filter(({ isIncluded }) => isIncluded),
+    thumbprint,
+    healthPath,
+    accessLog,
+    meshSubnets: table.meshSubnets,
+    trustedProxies: trustedProxies && withoutOverlays(trustedProxies, table),
+    proxyProtocolSenders: proxyProtocolSenders && withoutOverlays(proxyProtocolSenders, table),
+  };
   const freeBytes = MAX_CONFIG_BYTES - renderCaddyConfig({ ...site, certificates: [] }).length;
   const fitting = fittingCertificates(certificates, Math.min(freeBytes, MAX_CERTIFICATE_BYTES));
   const config = renderCaddyConfig({
@@ -29,7 +52,23 @@ export function wantedProxy(
     certificates: certificates.filter((each) => fitting.has(each)),
   });
   const omitted = certificates.filter((each) => !fitting.has(each));
-  return { image, constraints, routes, networkIds, thumbprint, config, omitted };
+  const hasProtectedRoutes = site.routes.some(isProtected);
+  return { ...table, hasProtectedRoutes, image, constraints, thumbprint, config, omitted };
+}
+
+/**
+ * A range such as 10.0.0.0/8 would also trust other stacks' containers, and every client that the mesh
+ * forwards. A range within a routed network stays, for a tunnel that runs as a service.
+ */
+function withoutOverlays(ranges: readonly string[], table: RouteTable): readonly string[] {
+  const parse = (texts: readonly string[]): readonly IpSubnet[] =>
+    texts.flatMap((text) => parseIpSubnet(text) ?? []);
+  const [mesh, joined] = [parse(table.meshSubnets), parse(table.joinedSubnets)];
+  return parse(ranges).flatMap((range) => {
+    const holes = [...mesh, ...joined.filter(({ prefixBits }) => prefixBits > range.prefixBits)];
+    const ofFamily = holes.filter(({ address }) => isIpv4(address) === isIpv4(range.address));
+    return subtractSubnets(range, ofFamily).map(formatSubnet);
+  });
 }
 
 /** Leaves out the largest certificates until the others fit. */

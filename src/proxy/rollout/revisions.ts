@@ -14,7 +14,7 @@ import { findProxy } from "../../model/proxy/proxy-service.ts";
 import { routedHosts } from "../../model/proxy/routes.ts";
 import type { ProxySettings } from "../../model/proxy/settings.ts";
 import { accountThumbprint, servedCertificates } from "../issuance/records.ts";
-import { readCaddyConfig, type ConfigContents } from "../plan/caddy-config.ts";
+import { readCaddyConfig, type ConfigContents } from "../plan/config-contents.ts";
 import { CONFIG_SECRET_PREFIX, configIdOf } from "../plan/proxy-spec.ts";
 import { configSecrets, servingTasks } from "../plan/proxy-state.ts";
 import { planRoutes } from "../plan/route-table.ts";
@@ -42,7 +42,17 @@ export function loadedConfigs(tx: ReadTx): readonly ConfigContents[] {
   const ids = new Set(servingTasks(tx, findProxy(tx.services)).map(({ spec }) => configIdOf(spec)));
   return configSecrets(tx)
     .filter(({ id }) => ids.has(id))
-    .map(({ spec }) => readCaddyConfig(new TextDecoder().decode(spec.data)));
+    .map(contentsOf);
+}
+
+/** Every pass and every status reads them, and a configuration can have 1.5 MB. */
+const parsedConfigs = new WeakMap<Secret, ConfigContents>();
+
+export function contentsOf(secret: Secret): ConfigContents {
+  const contents =
+    parsedConfigs.get(secret) ?? readCaddyConfig(new TextDecoder().decode(secret.spec.data));
+  parsedConfigs.set(secret, contents);
+  return contents;
 }
 
 /** Returns `id`. */

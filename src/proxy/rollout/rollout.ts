@@ -30,6 +30,7 @@ import {
   strandedTasks,
   unusedSecrets,
 } from "../plan/proxy-state.ts";
+import { retireExposingConfigs } from "./exposure.ts";
 import { findRevision, readWanted, storeRevision } from "./revisions.ts";
 
 const KEY = "proxy";
@@ -88,7 +89,7 @@ function maintain(
     requestStop(tx, deps, task, TaskState.SHUTDOWN, "the proxy has a newer configuration");
   }
   if (secret && deepEqual(withRevision(proxy.spec, wanted, secret.id), proxy.spec))
-    return undefined;
+    return retireExposingConfigs(tx, deps, proxy, wanted);
   const retryMs = retryAtMs(proxy, secret);
   const waitMs =
     retryMs === undefined

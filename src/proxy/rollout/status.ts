@@ -15,10 +15,11 @@ import { hasMisplacedRoute, routeName } from "../../model/proxy/routes.ts";
 import type { ProxySettings } from "../../model/proxy/settings.ts";
 import { certificateProblems, reportName, type NameReport } from "../certificates/report.ts";
 import { readReportInput } from "../issuance/read-state.ts";
-import type { Certificate, ConfigContents } from "../plan/caddy-config.ts";
+import type { ConfigContents } from "../plan/config-contents.ts";
 import { proxyHealth } from "../plan/proxy-health.ts";
 import { servingTasks } from "../plan/proxy-state.ts";
 import type { PlannedRoute } from "../plan/route-table.ts";
+import type { Certificate } from "../plan/site.ts";
 import { findRevision, loadedConfigs, readWanted } from "./revisions.ts";
 import { brokenRouteKey } from "../../model/proxy/status-text.ts";
 import { listNames } from "../../base/text.ts";
@@ -27,16 +28,20 @@ import { listNames } from "../../base/text.ts";
 export function proxyStatus(tx: ReadTx, settings: ProxySettings, nowMs: number): ProxyStatus {
   const wanted = readWanted(tx, settings, nowMs);
   const { problem, ...health } = proxyHealth(tx, findRevision(tx, wanted), nowMs);
+  const all = health.state === "running" ? [] : loadedConfigs(tx);
   // Without a failure, the proxies are at most seconds behind.
-  const loaded = problem ? loadedConfigs(tx) : [];
+  const loaded = problem ? all : [];
   const routes = wanted.routes
-    .map((route) => ({ ...route, problem: route.problem ?? servingProblem(tx, route, loaded) }))
+    .map((route) => ({ ...route, problem: problemOf(tx, route, loaded) }))
     .toSorted((a, b) => (routeName(a) < routeName(b) ? -1 : 1));
   const input = readReportInput(tx, settings, nowMs);
   const reports = new Map(input.hosts.map((name) => [name, reportName(input, name)]));
   return makeProxyStatus({
     ...health,
-    routes: routes.map((route) => routeStatus(tx, route, reports.get(route.host), loaded)),
+    routes: routes.map((route) => ({
+      ...routeStatus(tx, route, reports.get(route.host), loaded),
+      settings: describeSettings(route, all),
+    })),
     problems: [
       ...(problem ? [problem] : []),
       ...routes.flatMap((route) => routeProblem(route) ?? []),
@@ -66,13 +71,30 @@ function routeStatus(
     port,
     serviceId: service.id,
     serviceName: annotations.name,
-    certificate: (report?.state ?? "") + (isPending ? ", not served yet" : ""),
+    certificate: (report?.state ?? "none") + (isPending ? ", not served yet" : ""),
     expiresMs: report?.certificate?.notAfterMs ?? 0,
+    redirect: route.redirect ?? "",
+    isHttpOnly: route.http === "only",
     healthyTasks: reachableTasks(tx, route).length,
     desiredTasks: Number(
       replicated?.replicas ?? tx.tasks.ofService(service.id).filter(isWanted).length,
     ),
   });
+}
+
+function describeSettings(route: PlannedRoute, loaded: readonly ConfigContents[]): string[] {
+  if (route.redirect !== undefined) return [`redirect to ${route.redirect}`];
+  const { allowed, users } = route.protection?.ok ? route.protection.value : {};
+  return Object.entries({
+    password: users,
+    "allowed addresses": allowed,
+    "not enforced yet": loaded.some((config) => config.exposes(route)),
+    "plain HTTP": route.http !== "redirect",
+    "strip prefix": route.stripsPrefix,
+    sticky: route.stickyCookie,
+    gRPC: route.hasGrpc,
+    compression: route.compresses,
+  }).flatMap(([name, value]) => (value ? name : []));
 }
 
 function reachableTasks(tx: ReadTx, { service, network }: PlannedRoute): readonly Task[] {
@@ -81,13 +103,16 @@ function reachableTasks(tx: ReadTx, { service, network }: PlannedRoute): readonl
   );
 }
 
-/** Explains why a route fails although its plan is sound. */
-function servingProblem(
+function problemOf(
   tx: ReadTx,
   route: PlannedRoute,
   loaded: readonly ConfigContents[],
 ): string | undefined {
   const { service, network } = route;
+  if (route.isIncluded && loaded.some((config) => config.exposes(route))) {
+    return `A proxy still serves it without its new password or allowed addresses. Run "skein explain ${PROXY_NAME}", and stop the service if it must be closed now.`;
+  }
+  if (route.problem !== undefined) return route.problem;
   if (loaded.length > 0 && !loaded.some((config) => config.hasRoute(route))) {
     return `The proxy cannot load its new configuration. Run "skein explain ${PROXY_NAME}".`;
   }

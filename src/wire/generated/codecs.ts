@@ -10236,6 +10236,18 @@ export function writeRouteStatus(w: Writer, m: model.RouteStatus): Writer {
     w.uint32(72);
     rt.writeInt64(w, m.expiresMs);
   }
+  for (const item of m.settings) {
+    w.uint32(82);
+    w.string(item);
+  }
+  if (m.redirect !== "") {
+    w.uint32(90);
+    w.string(m.redirect);
+  }
+  if (m.isHttpOnly) {
+    w.uint32(96);
+    w.bool(m.isHttpOnly);
+  }
   if (m.unknownFields !== undefined) w.raw(m.unknownFields);
   return w;
 }
@@ -10251,6 +10263,9 @@ export function readRouteStatus(r: Reader, end: number, depth: number): model.Ro
   let desiredTasks: model.RouteStatus["desiredTasks"] = 0;
   let certificate: model.RouteStatus["certificate"] = "";
   let expiresMs: model.RouteStatus["expiresMs"] = 0;
+  let settings: model.RouteStatus["settings"] = rt.NOTHING;
+  let redirect: model.RouteStatus["redirect"] = "";
+  let isHttpOnly: model.RouteStatus["isHttpOnly"] = false;
   let unknownFields: Uint8Array | undefined;
   while (r.pos < end) {
     const start = r.pos;
@@ -10301,6 +10316,21 @@ export function readRouteStatus(r: Reader, end: number, depth: number): model.Ro
         expiresMs = rt.readUint64(r);
         break;
       }
+      case 10: {
+        rt.checkWire(tag, 2);
+        (settings = rt.grown(settings)).push(r.string());
+        break;
+      }
+      case 11: {
+        rt.checkWire(tag, 2);
+        redirect = r.string();
+        break;
+      }
+      case 12: {
+        rt.checkWire(tag, 0);
+        isHttpOnly = r.bool();
+        break;
+      }
       default:
         r.skipType(tag & 7);
         unknownFields = rt.keepUnknown(unknownFields, r, start);
@@ -10317,6 +10347,9 @@ export function readRouteStatus(r: Reader, end: number, depth: number): model.Ro
     desiredTasks,
     certificate,
     expiresMs,
+    settings,
+    redirect,
+    isHttpOnly,
     ...(unknownFields === undefined ? undefined : { unknownFields }),
   };
 }

@@ -12,6 +12,7 @@ export interface Target {
   /** The only trusted root. Without it, the request is plain HTTP. */
   readonly ca?: string | undefined;
   readonly port?: number;
+  readonly localAddress?: string;
   readonly method?: string;
   readonly path?: string;
   readonly headers?: Readonly<Record<string, string>>;
@@ -42,6 +43,7 @@ export function optionsOf(target: Target): RequestOptions {
   return {
     host: address,
     port,
+    localAddress: target.localAddress,
     path,
     ca,
     method: target.method ?? (body === undefined ? "GET" : "POST"),
@@ -99,7 +101,12 @@ export async function sendHttp2(
 
 /** Returns the upgraded connection. */
 export async function openWebSocket(target: Target): Promise<Socket> {
-  const headers = { connection: "Upgrade", upgrade: "websocket" };
+  const headers = {
+    ...target.headers,
+    connection: "Upgrade",
+    upgrade: "websocket",
+    "sec-websocket-key": btoa("0".repeat(16)),
+  };
   const request = httpsRequest({ ...optionsOf({ ...target, headers }), signal: undefined }).end();
   request.on("response", ({ statusCode }) => request.destroy(new Error(`status ${statusCode}`)));
   const [, socket] = (await once(request, "upgrade")) as [unknown, Socket];

@@ -2,6 +2,7 @@ import { spawn, type ChildProcess } from "node:child_process";
 import { once } from "node:events";
 import { createServer, type Server } from "node:http";
 import { PORTS, renderCaddyConfig } from "../../../src/proxy/plan/caddy-config.ts";
+import type { ServedRoute, Site } from "../../../src/proxy/plan/site.ts";
 import { selfSigned } from "../../proxy/certificates/openssl.ts";
 import { reservePort } from "../../support/addresses.ts";
 import { until } from "../rig/shell.ts";
@@ -10,36 +11,52 @@ import { send, type Target } from "./client.ts";
 const HOST = "shop.example.org";
 const ADDRESS = "127.0.0.1";
 
+/** Routes default to the one name and its replicas. */
+export type LocalSite = Partial<Omit<Site, "routes">> & {
+  readonly routes?: readonly Partial<ServedRoute>[];
+};
+
 /** Caddy with the proxy's configuration on loopback, before four servers in this process. */
 export class LocalCaddy {
   /** The paths of the requests that have reached a replica. */
   readonly handled: string[] = [];
   readonly replicas = new Map<number, Server>();
   target: Target = { address: ADDRESS, host: HOST };
+  plainTarget = this.target;
   log = "";
   #process: ChildProcess | undefined;
 
-  async start(program: string, directory: string): Promise<void> {
+  async start(program: string, directory: string, site: LocalSite = {}): Promise<void> {
     while (this.replicas.size < 4) this.replicas.set(await reservePort(), this.#createReplica());
     await this.startReplicas();
-    const { chain, key } = await selfSigned(directory, `DNS:${HOST}`);
+    const { chain, key } = await selfSigned(directory, `DNS:${HOST},DNS:*.example.org`);
     const upstream = { dnsName: undefined, virtualAddress: "replicas", isDualStack: false };
     const upstreams = [...this.replicas.keys()].map((port) => ({ dial: `${ADDRESS}:${port}` }));
     let config = renderCaddyConfig({
-      routes: [{ host: HOST, port: 80, path: "", upstream }],
+      ...site,
+      routes: (site.routes ?? [{}]).map((each) => ({
+        host: HOST,
+        port: 80,
+        path: "",
+        upstream,
+        ...each,
+      })),
       certificates: [{ id: "own", hostNames: [HOST], chain, key }],
       thumbprint: undefined,
     }).replaceAll('[{"dial":"replicas:80"}]', JSON.stringify(upstreams));
     for (const fixed of Object.values(PORTS)) {
       const port = await reservePort();
       config = config.replace(new RegExp(`"[\\d.]*:${fixed}"`), `"${ADDRESS}:${port}"`);
+      config = config.replace(`_port":${fixed},`, `_port":${port},`);
+      if (fixed === PORTS.http) this.plainTarget = { ...this.plainTarget, port };
       if (fixed === PORTS.https) this.target = { ...this.target, port, ca: chain };
     }
     const child = spawn(program, ["run", "--config", "-"], { env: { HOME: directory } });
     this.#process = child;
     child.stderr.on("data", (chunk) => (this.log += String(chunk)));
     child.stdin.end(config);
-    const answers = () => send(this.target).then(Boolean, () => false);
+    const answers = () =>
+      Promise.all([this.target, this.plainTarget].map(send)).then(Boolean, () => false);
     await until("Caddy answers", async () => child.exitCode !== null || answers());
     if (child.exitCode !== null) throw new Error(this.log);
   }
@@ -56,14 +73,21 @@ export class LocalCaddy {
 
   #createReplica(): Server {
     const server = createServer((request, response) => {
-      const { url = "", socket } = request;
+      const { url = "", socket, headers } = request;
       this.handled.push(url);
       if (url.startsWith("/crash")) server.close().closeAllConnections();
       else if (url.startsWith("/cut")) response.write("part", () => socket.destroy());
-      else request.pipe(response);
+      else if (url === "/events")
+        response.setHeader("content-type", "text/event-stream").flushHeaders();
+      else if (url.includes("echo")) {
+        response.writeHead(200, { "content-type": "application/json", "x-token": "SAMPLE" });
+        response.end(JSON.stringify({ url, headers, task: String(socket.localPort) }));
+      } else request.pipe(response);
     });
     return server.on("upgrade", (_, socket) => {
-      socket.end("HTTP/1.1 101 OK\r\nConnection: Upgrade\r\nUpgrade: websocket\r\n\r\n");
+      socket.end(
+        "HTTP/1.1 101 OK\r\nConnection: Upgrade\r\nUpgrade: websocket\r\nSec-WebSocket-Accept: x\r\n\r\n",
+      );
     });
   }
 

@@ -96,6 +96,12 @@ export class Pebble {
     return this.#changeDns("/add-a", { host: name, addresses: [address] });
   }
 
+  /** A shell command for Certbot that publishes a DNS challenge. */
+  get dnsHook(): string {
+    const record = `printf '{"host":"_acme-challenge.%s.","value":"%s"}' "$CERTBOT_DOMAIN" "$CERTBOT_VALIDATION"`;
+    return `${record} | curl -sS --noproxy '*' -d @- http://${this.#host.address}:${DNS_MANAGEMENT_PORT}/set-txt`;
+  }
+
   breakDns(name: string): Promise<void> {
     return this.#changeDns("/set-servfail", { host: name });
   }

@@ -45,6 +45,7 @@ function usesOf(
     imageStore: [create("", stored), REMOVE, "image store"],
     tokens: ["token create --role viewer ci", "token revoke ci"],
     deployers: [`-H ${deployer} ${create(`--label ${STACK} --container-label ${STACK}`)}`, REMOVE],
+    routeSettings: [create("--route-allow 192.0.2.1"), REMOVE],
     proxy: [
       `proxy enable --detach --acme-directory https://127.0.0.1/unused --image ${stored}`,
       "proxy disable",

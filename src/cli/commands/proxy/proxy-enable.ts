@@ -1,6 +1,7 @@
 import { ok } from "../../../base/result.ts";
 import { labelValue } from "../../../model/labels/schema/value-types.ts";
 import { LABELS, settingsOf } from "../../../model/labels/table.ts";
+import { clusterGatesFor } from "../../../model/node/feature-gate.ts";
 import { defineCommand, refuse, PLAN_FLAG, type CommandContext } from "../../command.ts";
 import type { Swarm } from "../../engine-api/swarm.ts";
 import { ExitError } from "../../exit.ts";
@@ -8,6 +9,7 @@ import { durationFlag, switchFlag, valueFlag } from "../../flags/flag.ts";
 import { labelFlag } from "../../flags/label-flags.ts";
 import type { FlagTable } from "../../flags/parse-flags.ts";
 import { showPlan } from "../../../plans/cli/show-plan.ts";
+import { checkGateSupport } from "../../spec/feature-support.ts";
 import { updateSwarm } from "../swarm/update-request.ts";
 import { readProxyStatus } from "./proxy-status.ts";
 
@@ -49,6 +51,7 @@ export const enable = defineCommand({
   examples: [
     ["skein proxy enable --email ops@example.org", "Use Let's Encrypt"],
     ["skein proxy enable --constraint node.labels.edge==true", "Run it only on some nodes"],
+    ["skein proxy enable --trusted-proxy 192.0.2.7 --health-path /up", "Run behind a balancer"],
     ["skein proxy enable --image caddy:2-alpine", "Replace the image, without downtime"],
     ["skein proxy enable --image default", "Return to the image of this release"],
   ],
@@ -105,7 +108,9 @@ async function readRoots(context: CommandContext, path: string): Promise<string 
 
 async function changeLabels(context: CommandContext, changes: object): Promise<void> {
   const swarm = await context.client.get<Swarm>("/swarm");
-  await updateSwarm(context, swarm.Version, { ...swarm.Spec, Labels: labelsAfter(swarm, changes) });
+  const labels = labelsAfter(swarm, changes);
+  await checkGateSupport(context.client, clusterGatesFor(labels, swarm.Spec.Labels ?? {}));
+  await updateSwarm(context, swarm.Version, { ...swarm.Spec, Labels: labels });
 }
 
 async function planLabels(context: CommandContext, changes: object): Promise<void> {

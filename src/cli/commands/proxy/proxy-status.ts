@@ -8,6 +8,8 @@ export interface ProxyRoute {
   readonly Broken: boolean;
   readonly HealthyTasks: number;
   readonly DesiredTasks: number;
+  /** Absent under an earlier release. */
+  readonly Settings?: readonly string[];
   readonly Certificate: string;
   readonly ExpiresAt: string;
 }

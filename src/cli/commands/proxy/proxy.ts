@@ -14,6 +14,7 @@ const STYLE: ListingStyle = {
     Port: "PORT",
     Healthy: "HEALTHY",
     Certificate: "CERTIFICATE",
+    Settings: "SETTINGS",
     ExpiresAt: "EXPIRES AT",
   },
 };
@@ -34,7 +35,9 @@ const list = defineCommand({
   flags: { ...LISTING_FLAGS, quiet: switchFlag("quiet", "Print only routes", { short: "q" }) },
   run: async (context, { quiet = false, format }) => {
     const { State, Summary, Routes, Problems } = await readProxyStatus(context);
-    printListing(context.stdout, Routes.map(routeRow), STYLE, quiet ? "{{.Route}}" : format);
+    const hasSettings = Routes.some(({ Settings = [] }) => Settings.length > 0);
+    const style = hasSettings ? { ...STYLE, table: `${STYLE.table}\t{{.Settings}}` } : STYLE;
+    printListing(context.stdout, Routes.map(routeRow), style, quiet ? "{{.Route}}" : format);
     if (quiet || format !== undefined) return;
     const notes = State === "disabled" || State === "updating" ? [Summary, ...Problems] : Problems;
     for (const note of notes) context.stderr.write(`${wrapForTerminal(context.stderr, note)}\n`);
@@ -54,6 +57,7 @@ function routeRow(route: ProxyRoute): Row {
     Port: String(route.Port),
     Healthy: route.Broken ? "broken" : `${route.HealthyTasks}/${route.DesiredTasks}`,
     Certificate: route.Certificate,
+    Settings: route.Settings?.join(", ") ?? "",
     ExpiresAt: route.ExpiresAt,
   };
 }

@@ -3,12 +3,14 @@ import { serviceSpec } from "../../../api/json/service-spec/service-spec-json.ts
 import { secretSpec } from "../../../api/json/stored-data-json.ts";
 import { OperationalError } from "../../../base/errors.ts";
 import { LABELS } from "../../../model/labels/table.ts";
+import { parseUsers } from "../../../model/proxy/protection.ts";
 import {
   validateConfigSpec,
   validateSecretSpec,
 } from "../../../manager/validation/validate-data.ts";
 import { validateServiceSpec } from "../../../manager/validation/validate-service.ts";
 import { positionOf, valueOf, type Located } from "../../core/located.ts";
+import { serviceLabelsOf } from "../../core/up/service-labels.ts";
 import type { ComposeService } from "../../core/fields/read-service.ts";
 import type { Finding } from "../../core/report.ts";
 import { ExitError } from "../../../cli/exit.ts";
@@ -47,6 +49,7 @@ export function validateStack(
       serviceError(name, readService(name, part), context);
     const errors = node ? locateErrors(node, check) : [];
     for (const [path, error] of errors) report(["services", name, ...path], error);
+    findings.push(...passwordFindings(model.services.get(name), merged, data));
   }
   for (const kind of ["secrets", "configs"] as const) {
     const validate = kind === "secrets" ? validateSecretSpec : validateConfigSpec;
@@ -57,6 +60,21 @@ export function validateStack(
     }
   }
   return findings;
+}
+
+/** The leader's dry run does not get the data of secrets. */
+function passwordFindings(
+  service: ComposeService | undefined,
+  merged: Located,
+  { secrets }: StackData,
+): readonly Finding[] {
+  const name = service && LABELS.routeAuth.read(serviceLabelsOf(service));
+  const use = service?.secrets?.find(({ source, target = source }) => target === name);
+  const { key = "", data } = secrets.find((each) => each.key === use?.source) ?? {};
+  const users = data && parseUsers(data);
+  if (users?.ok !== false) return [];
+  const path = ["secrets", key];
+  return [{ at: positionOf(merged, path), path: path.join("."), message: `it ${users.error}` }];
 }
 
 /** The keys of secrets and configs stand for their ids. */

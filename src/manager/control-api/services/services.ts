@@ -39,6 +39,7 @@ import {
   removeRevisions,
   withCreator,
 } from "../../replicated-store/records/revision-records.ts";
+import { recordRouteSettings } from "../../replicated-store/features-in-use.ts";
 import { shortened } from "../../../base/text.ts";
 import { nodeName } from "../../orchestrator/explain/cluster-view.ts";
 import { changeSpec, type SpecChange } from "../../specs/change-spec.ts";
@@ -164,6 +165,7 @@ export function createService(tx: WriteTx, service: Service, spec: ServiceSpec):
       `name conflicts with an existing object: service ${name} already exists`,
     );
   }
+  recordRouteSettings(tx, spec);
   tx.create("service", { ...service, spec: pinStoredImage(tx, withAutoscaledCount(spec)) });
 }
 
@@ -188,6 +190,7 @@ export function storeService(tx: WriteTx, before: Service, next: Service): void 
   checkSchedule(next.spec, before.spec);
   checkSize(next);
   checkTaskBytes(tx, next.spec, before.spec);
+  recordRouteSettings(tx, next.spec);
   tx.update("service", { ...next, spec: pinStoredImage(tx, next.spec) });
 }
 

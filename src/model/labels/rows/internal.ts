@@ -215,12 +215,22 @@ export const INTERNAL_LABELS = {
     "engine",
     "`true` if the node, as a manager, maintains the HTTPS proxy",
   ),
+  routeSettingsSupport: internalLabel(
+    "io.skein.proxy.settings",
+    "engine",
+    "`true` if the node, as a manager, applies the settings for routes and load balancers",
+  ),
   tokenSupport: internalLabel(
     "io.skein.access.tokens",
     "engine",
     "`true` if the node, as a manager, supports API tokens",
   ),
   proxyManaged: internalLabel("skein.proxy.managed", "service", "Marks the proxy's own service"),
+  proxyProtecting: internalLabel(
+    "skein.proxy.protecting",
+    "service",
+    "Replaces `skein.proxy.managed` while a route is protected, so that no older leader changes the proxy",
+  ),
   proxyThumbprint: internalLabel(
     "skein.proxy.thumbprint",
     "container",

@@ -1,4 +1,5 @@
-import { label, type Setting } from "../schema/label.ts";
+import { SWITCH } from "../schema/container-types.ts";
+import { label, type LabelOption, type Setting, type Support } from "../schema/label.ts";
 import {
   CERTIFICATES,
   CONSTRAINTS,
@@ -7,21 +8,112 @@ import {
   EXTERNAL_ACCOUNT,
   HTTPS_URL,
   IMAGE,
+  REDIRECTS,
   ROUTES,
+  SECRET_NAME,
+  SUBNETS,
+  URL_PATH,
 } from "../schema/proxy-types.ts";
 import { choice } from "../schema/value-types.ts";
 
+const GATED: Support = { feature: "routeSettings", onlyManagers: true };
+
 /** The common properties of a label that `skein proxy enable` writes. */
-function proxySetting(key: string, title: string, flag: string) {
+function proxySetting(key: string, title: string, flag: string, support: Support = "managers") {
   const setting: Setting = {
     title,
     onInvalid: "reject",
     replacesTasks: false,
-    support: "managers",
+    support,
     setBy: { flag: `proxy enable ${flag}`.trim() },
   };
   return { key, scopes: ["cluster"], setting } as const;
 }
+
+function routeSetting(name: string, title: string, example: LabelOption["example"]) {
+  const flag = `route-${name}`;
+  const setting: Setting = {
+    title,
+    onInvalid: "reject",
+    replacesTasks: false,
+    support: GATED,
+    option: { flag, composeKey: flag.replaceAll("-", "_"), example },
+  };
+  return { key: `skein.route.${name}`, scopes: ["service"], setting } as const;
+}
+
+/** Each applies to all routes of its service, so that no other name or path avoids a password. */
+export const ROUTE_SETTINGS = {
+  routeAuth: label({
+    ...routeSetting("auth", "Route passwords", ["staff", "Ask for a password from this secret"]),
+    type: SECRET_NAME,
+    description: "Secret with the users who may use the routes, as lines of `htpasswd -nB`",
+  }),
+  routeAllow: label({
+    ...routeSetting("allow", "Route clients", ["192.0.2.0/24", "Serve only these clients"]),
+    type: SUBNETS,
+    description: "Addresses and subnets of the clients that may use the routes",
+  }),
+  routeRedirect: label({
+    ...routeSetting("redirect", "Route redirects", ["example.org", "Redirect its other names"]),
+    type: REDIRECTS,
+    description: "Name to which the service's other names redirect, or pairs of `FROM=TO`",
+  }),
+  routeHttp: label({
+    ...routeSetting("http", "Plain HTTP", ["only", "Serve the routes without a certificate"]),
+    type: choice("redirect", "serve", "only"),
+    default: "redirect",
+    description: "Redirect plain HTTP to HTTPS, serve it too, or serve it and order no certificate",
+  }),
+  routeStripPrefix: label({
+    ...routeSetting("strip-prefix", "Strip prefix", ["true", "Pass /api/items on as /items"]),
+    type: SWITCH,
+    default: "false",
+    description: "Remove the route's path from each request",
+  }),
+  routeSticky: label({
+    ...routeSetting("sticky", "Sticky sessions", ["true", "Keep each browser on one task"]),
+    type: SWITCH,
+    default: "false",
+    description: "Send a client's requests to the same task, with a cookie",
+  }),
+  routeGrpc: label({
+    ...routeSetting("grpc", "gRPC", ["true", "Serve gRPC on the routes"]),
+    type: SWITCH,
+    default: "false",
+    description: "Pass gRPC calls to the tasks over HTTP/2 without TLS",
+  }),
+  routeCompress: label({
+    ...routeSetting("compress", "Compression", ["true", "Compress the routes' responses"]),
+    type: SWITCH,
+    default: "false",
+    description: "Compress text responses with zstd or gzip",
+  }),
+};
+
+export const LISTENER_SETTINGS = {
+  trustedProxies: label({
+    ...proxySetting("skein.proxy.trusted-proxies", "Trusted proxies", "--trusted-proxy", GATED),
+    type: SUBNETS,
+    description: "HTTP balancers whose `X-Forwarded-For` and `X-Forwarded-Proto` are trusted",
+  }),
+  proxyProtocolSenders: label({
+    ...proxySetting("skein.proxy.proxy-protocol", "PROXY protocol from", "--proxy-protocol", GATED),
+    type: SUBNETS,
+    description: "TCP balancers whose PROXY protocol header is trusted",
+  }),
+  proxyHealthPath: label({
+    ...proxySetting("skein.proxy.health-path", "Proxy health path", "--health-path", GATED),
+    type: URL_PATH,
+    description: "Path that answers a balancer's health checks at each node's address",
+  }),
+  proxyAccessLog: label({
+    ...proxySetting("skein.proxy.access-log", "Access log", "--access-log", GATED),
+    type: choice("off", "on", "paths"),
+    default: "off",
+    description: "Log each request without its headers and query; only `paths` includes its path",
+  }),
+};
 
 /** The rows of `LABELS` for the HTTPS proxy. */
 export const PROXY_LABELS = {
@@ -43,6 +135,7 @@ export const PROXY_LABELS = {
       },
     },
   }),
+  ...ROUTE_SETTINGS,
   proxy: label({
     ...proxySetting("skein.proxy", "Proxy", ""),
     type: choice("on", "off"),
@@ -87,4 +180,5 @@ export const PROXY_LABELS = {
     type: DOMAINS,
     description: "Domains whose names get their certificates from the cluster's CA",
   }),
+  ...LISTENER_SETTINGS,
 };

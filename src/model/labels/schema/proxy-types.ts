@@ -3,6 +3,7 @@
 import { err, ok, type Result } from "../../../base/result.ts";
 import { parseConstraint } from "../../constraint.ts";
 import { listOf } from "./container-types.ts";
+import { parseHostSubnet, subnetText } from "./host-subnets.ts";
 import type { ValueType } from "./value-types.ts";
 
 /** Sends the requests for a host name and path to a port of a service's tasks. */
@@ -57,6 +58,32 @@ export const ROUTES = listOf<Route>("routes", ",", {
   format: ({ host, port, path }) => `${host}:${port}${path}`,
 });
 
+export interface Redirect {
+  /** Undefined for all other names of the service. */
+  readonly from: string | undefined;
+  readonly to: string;
+}
+
+export const REDIRECTS = listOf<Redirect>("names", ",", {
+  parse: (text) => {
+    const [, from, to] = /^(?:([^=/:]+)=)?([^=/:*]+)$/.exec(text.toLowerCase()) ?? [];
+    if (to === undefined)
+      return err(`redirect "${text}": write TO or FROM=TO, as in www.example.org=example.org`);
+    const problem = hostError(to) ?? hostError(from ?? to);
+    return problem ? err(`redirect "${text}": the host name ${problem}`) : ok({ from, to });
+  },
+  format: ({ from, to }) => (from === undefined ? to : `${from}=${to}`),
+});
+
+export const SUBNETS = listOf("addresses", ",", { parse: parseHostSubnet, format: subnetText });
+
+export const SECRET_NAME: ValueType<string> = {
+  name: "secret",
+  // The error does not quote the value, which could be a password.
+  parse: (text) => (/^[\w.-]{1,64}$/.test(text) ? ok(text) : err("expected the name of a secret")),
+  format: (text) => text,
+};
+
 export const CONSTRAINTS = listOf<string>("constraints", ",", {
   parse: (text) => {
     const parsed = parseConstraint(text);
@@ -91,6 +118,12 @@ export const HTTPS_URL = matching(
   "URL",
   /^https:\/\/[\w.:[\]-]{1,260}(?:\/[!-~]{0,1024})?$/,
   "an https:// URL without credentials",
+);
+
+export const URL_PATH = matching(
+  "path",
+  /^(?=.{1,255}$)\/(?:[\w-]+(?:[./][\w-]+)*)?$/,
+  "a path of at most 255 characters, such as /healthz",
 );
 
 export const IMAGE = matching(

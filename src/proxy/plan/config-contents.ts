@@ -1,0 +1,56 @@
+import { accountsOf, matcherOf } from "./caddy-route.ts";
+import { isProtected, type ServedRoute } from "./site.ts";
+
+export interface ConfigContents {
+  /** Compares the name and path. */
+  hasRoute(route: ServedRoute): boolean;
+  hasCertificate(id: string): boolean;
+  /** True if requests reach the route or its service without the route's present protection. */
+  exposes(route: ServedRoute): boolean;
+}
+
+/** The fields of a rendered configuration that `readCaddyConfig` needs. */
+interface Rendered {
+  readonly apps: {
+    readonly http: { servers: { https: { routes: { match?: object; handle: object }[] } } };
+    readonly tls: { certificates: { load_pem: { tags: string[] }[] } };
+  };
+}
+
+/** Takes the output of `renderCaddyConfig`, also that of an earlier release. */
+export function readCaddyConfig(config: string): ConfigContents {
+  const { http, tls } = (JSON.parse(config) as Rendered).apps;
+  const routes = http.servers.https.routes.map(({ match, handle }) => {
+    const text = JSON.stringify(handle);
+    return {
+      key: JSON.stringify(match),
+      text,
+      dnsName: /"name":"(tasks\.[^"]+)"/.exec(text)?.[1] ?? "",
+    };
+  });
+  const keys = new Set(routes.map(({ key }) => key));
+  const ids = new Set(tls.certificates.load_pem.flatMap(({ tags }) => tags));
+  return {
+    hasRoute: (route) => keys.has(keyOf(route)),
+    hasCertificate: (id) => ids.has(id),
+    exposes: (route) => {
+      if (!isProtected(route)) return false;
+      const key = keyOf(route);
+      return routes
+        .filter((each) => each.key === key || each.dnsName === route.upstream?.dnsName)
+        .some(({ text }) => text.includes('"reverse_proxy"') && !isGuarded(text, route));
+    },
+  };
+}
+
+function keyOf(route: ServedRoute): string {
+  return JSON.stringify(matcherOf(route));
+}
+
+function isGuarded(handlers: string, { protection }: ServedRoute): boolean {
+  if (!protection?.ok) return false;
+  const { allowed, users } = protection.value;
+  return [allowed, users && accountsOf(users)].every(
+    (list) => !list || handlers.includes(JSON.stringify(list)),
+  );
+}
