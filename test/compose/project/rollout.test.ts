@@ -111,6 +111,7 @@ test("rollout: a step shares its service's data, but gets none of its traffic", 
 const RESTARTS = [
   ["", "on-failure"],
   ["ports: ['80:80']", "any"],
+  ["x-skein: {route: shop.example.org}", "any"],
   ["scale: 3", "any"],
   ['restart: "no"', "none"],
   ["restart: unless-stopped", "any"],
@@ -126,6 +127,7 @@ for (const [keys, condition] of RESTARTS) {
 }
 
 const ORDERS = [
+  ["deploy: {labels: {skein.route: shop.example.org}}", "start-first"],
   ["ports: ['80:80']", "start-first"],
   ["expose: [80], volumes: ['data:/data:ro']", "start-first"],
   ["", undefined],

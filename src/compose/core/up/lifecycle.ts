@@ -76,10 +76,10 @@ function withOwnName(name: string, service: ProjectService): ProjectService {
 
 function asServer(service: ProjectService, dependents: readonly Dependency[]): ProjectService {
   const { at, deploy, ports = [], expose = [], healthcheck } = service;
-  const takesRequests =
-    dependents.length > 0 || ports.length + expose.length > 0 || healthcheck !== undefined;
+  const listens = ports.length + expose.length > 0 || LABELS.route.isSet(serviceLabelsOf(service));
+  const takesRequests = dependents.length > 0 || listens || healthcheck !== undefined;
   const isLasting =
-    ports.length + expose.length > 0 ||
+    listens ||
     (deploy?.replicas ?? 1) > 1 ||
     dependents.some(({ condition }) => condition === "service_healthy");
   const startsFirst =
