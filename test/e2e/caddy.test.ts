@@ -1,13 +1,15 @@
 // Retries and logging of the proxy's configuration, in both releases of Caddy and without a cluster.
 
 import { mkdtemp, rm } from "node:fs/promises";
+import { createServer } from "node:http";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import test from "ava";
+import { reservePort } from "../support/addresses.ts";
 import { caddyProgram } from "./proxy/caddy-image.ts";
 import { connectHttp2, openWebSocket, send, sendHttp2, type Target } from "./proxy/client.ts";
-import { LocalCaddy } from "./proxy/local-caddy.ts";
+import { LocalCaddy, type LocalSite } from "./proxy/local-caddy.ts";
 import { rigTests } from "./rig/guard.ts";
 import { until } from "./rig/shell.ts";
 
@@ -31,8 +33,8 @@ const REQUESTS: readonly (readonly [Partial<Target>, number])[] = [
 
 for (const release of ["current", "debian"] as const) {
   let program: Promise<string> | undefined;
-  const start = async (caddy: LocalCaddy): Promise<void> =>
-    caddy.start(await (program ??= caddyProgram(release, directory)), directory);
+  const start = async (caddy: LocalCaddy, site?: LocalSite): Promise<void> =>
+    caddy.start(await (program ??= caddyProgram(release, directory)), directory, site);
 
   rigTest(
     `caddy, ${release}: a request that crashes its task is repeated at most once`,
@@ -74,6 +76,24 @@ for (const release of ["current", "debian"] as const) {
       requests.map(([{ body = "" }]) => `200 ${String(body)}`),
     );
   });
+
+  rigTest(
+    `caddy, ${release}: requests find the earlier port while the new one is closed`,
+    async (t) => {
+      const [port, oldPort] = [await reservePort(), await reservePort()];
+      const server = createServer((request, response) => request.pipe(response));
+      t.teardown(() => void server.close());
+      server.listen(oldPort, "127.0.0.1");
+      const upstream = { dnsName: "127.0.0.1", virtualAddress: undefined, isDualStack: false };
+      using caddy = new LocalCaddy();
+      await start(caddy, { routes: [{ port, upstream, earlier: { port: oldPort, upstream } }] });
+
+      for (let index = 0; index < 20; index++) {
+        const body = release === "current" && index % 2 === 0 ? "x" : undefined;
+        t.like(await send({ ...caddy.target, body }), { status: 200, text: body ?? "" });
+      }
+    },
+  );
 
   if (release === "current") {
     rigTest("caddy: HTTP/2 requests of unknown length survive a failed connect", async (t) => {

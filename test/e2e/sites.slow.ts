@@ -135,3 +135,17 @@ rigTest(
     });
   },
 );
+
+rigTest(
+  "sites: the old task serves after a failed canary with another port and network",
+  async (t) => {
+    const flags = `--route ${SITE}:3000 --network-rm blog_default --network-add shop --args false`;
+    const old = await scene.containers();
+
+    await scene.skein(`service update --detach --update-canary 1 ${flags} blog_web`);
+
+    await scene.untilReplaced("skein-proxy", old);
+    for (const body of [undefined, "x", undefined, "x"])
+      t.like(await send({ ...site(), body }), { status: 200 });
+  },
+);

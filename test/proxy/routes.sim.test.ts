@@ -5,15 +5,17 @@ import {
   makePortConfig,
   makeRemoveServiceRequest,
   makeUpdateClusterRequest,
+  makeUpdateServiceRequest,
   type Cluster,
 } from "../../src/model/generated/types.ts";
+import { LABELS } from "../../src/model/labels/table.ts";
 import { explainProxy } from "../../src/api/swarm/proxy.ts";
 import { controlOf } from "../../src/api/control-client.ts";
 import { localChannel } from "../../src/node/manager/local-channel.ts";
 import { proxyRoutes } from "../../src/node/proxy/lazy-proxy.ts";
 import { explainRoutes, isBroken } from "../../src/model/proxy/status-text.ts";
 import { ControlService } from "../../src/wire/generated/services.ts";
-import { withReplicas } from "../manager/support/cluster.ts";
+import { withImage, withReplicas } from "../manager/support/cluster.ts";
 import { RolloutScene, routedSpec } from "./rollout-scene.ts";
 
 const explain = (scene: RolloutScene, id: string): string =>
@@ -188,7 +190,7 @@ test("routes: a constraint that would stop the proxy on all nodes is refused", a
   await t.notThrowsAsync(constrain("node.id==n2"));
 });
 
-test("routes: tasks that a failed update leaves on the old network do not count as healthy", async (t) => {
+test("routes: tasks that a failed update leaves on the old network keep serving", async (t) => {
   const scene = await RolloutScene.start();
   await scene.addNetwork("front", "10.0.2.0/24");
   await scene.route("web", "shop.example.org");
@@ -201,6 +203,36 @@ test("routes: tasks that a failed update leaves on the old network do not count 
   }));
   await scene.settle();
 
-  t.like(scene.status.routes, [{ healthyTasks: 0 }]);
-  t.regex(explain(scene, "web"), /No healthy task is on the network front.*service rollback web/);
+  t.deepEqual([scene.serving("tasks.web.shop."), scene.networkIds], [3, ["front", "shop"]]);
+  t.like(scene.status.routes, [{ healthyTasks: scene.running("web").length }]);
+  t.notRegex(explain(scene, "web"), /does not work/);
+});
+
+test("routes: the old port serves through failed canaries, and until the last old task stops", async (t) => {
+  const scene = await RolloutScene.start();
+  await scene.route("web", "shop.example.org");
+  await scene.settle();
+  scene.agents.shouldReject = ({ spec }) => spec.container?.image.startsWith("bad") === true;
+  const portsAfter = async (image: string, port: number, canaries = 1): Promise<number[]> => {
+    const { spec: old, meta } = scene.service("web");
+    const labels = {
+      "skein.route": `shop.example.org:${port}`,
+      [LABELS.canary.key]: String(canaries),
+    };
+    const spec = withImage(image)({ ...old, annotations: { ...old.annotations, labels } });
+    await scene.call(
+      ControlService.UpdateService,
+      makeUpdateServiceRequest({ serviceId: "web", serviceVersion: meta.version, spec }),
+    );
+    scene.restartRollout();
+    await scene.sim.advance(60_000);
+    return [80, 81, 82].filter((each) => scene.serving(`"port":"${each}"`) > 0);
+  };
+
+  t.deepEqual(await portsAfter("bad:1", 81), [80]);
+  t.deepEqual(await portsAfter("bad:2", 82), [80]);
+  t.is(scene.revisions.length, 2);
+  t.deepEqual(await portsAfter("app:2", 82), [80, 82]);
+  t.deepEqual(await portsAfter("app:2", 82, 0), [82]);
+  t.deepEqual(await portsAfter("app:2", 81), [81]);
 });

@@ -1,4 +1,4 @@
-import type { ServedRoute, Site, Upstream } from "./site.ts";
+import type { Backend, ServedRoute, Site } from "./site.ts";
 
 const HAS_BODY = [
   { header_regexp: { "Content-Length": { pattern: "[1-9]" } } },
@@ -41,38 +41,48 @@ const VERIFIED_HEADERS = {
  * A request may crash its task, so it reaches at most two. On a reused connection, Go's own repeat
  * makes that crash look like a failed connect. So a repeatable request redials only without the pool.
  */
-export function forward(site: Site, route: ServedRoute, upstream: Upstream): object {
-  const { port, stickyCookie, hasGrpc } = route;
+export function forward(site: Site, route: ServedRoute): object {
+  const { earlier, stickyCookie, hasGrpc } = route;
+  // Each task refuses one of the two ports, so half of all connects fail.
+  const redial = earlier ? { ...REDIAL, try_interval: "20ms" } : REDIAL;
   const policy = stickyCookie && { policy: "cookie", name: stickyCookie };
   const attempt = (keepAlive: object, retries: object, versions?: readonly string[]): object => ({
     handle: [
       {
-        ...reverseProxy(upstream, port, { keep_alive: keepAlive, versions }),
+        ...reverseProxy(route, { keep_alive: keepAlive, versions }),
         load_balancing: { ...retries, selection_policy: policy },
         headers: site.trustedProxies && VERIFIED_HEADERS,
       },
     ],
   });
-  const grpc = hasGrpc ? [{ match: [IS_GRPC], ...attempt(POOLED, REDIAL, ["h2c"]) }] : [];
-  const errors = { routes: [attempt({ enabled: false }, REDIAL)] };
+  const grpc = hasGrpc ? [{ match: [IS_GRPC], ...attempt(POOLED, redial, ["h2c"]) }] : [];
+  const errors = { routes: [attempt({ enabled: false }, redial)] };
   const twice = { handler: "subroute", routes: [attempt(POOLED, ONCE)], errors };
   const repeatable = { match: [{ vars: { repeatable: ["yes"] } }], handle: [twice] };
-  return { handler: "subroute", routes: [...grpc, repeatable, attempt(POOLED, REDIAL)] };
+  return { handler: "subroute", routes: [...grpc, repeatable, attempt(POOLED, redial)] };
 }
 
-function reverseProxy(upstream: Upstream, port: number, transport: object): object {
-  const { dnsName, virtualAddress, isDualStack } = upstream;
+function dnsSource({ upstream, port }: Backend): object | undefined {
+  if (upstream?.dnsName === undefined) return undefined;
+  return {
+    source: "a",
+    name: upstream.dnsName,
+    port: String(port),
+    // Well below the time for which the leader defers the stop of a task.
+    refresh: "500ms",
+    // Many applications listen only on IPv4. This field needs Caddy 2.7.
+    ...(upstream.isDualStack && { versions: { ipv4: true, ipv6: false } }),
+  };
+}
+
+function reverseProxy(route: ServedRoute, transport: object): object {
+  const { upstream, port, earlier } = route;
+  const virtualAddress = upstream?.virtualAddress;
   return {
     handler: "reverse_proxy",
-    dynamic_upstreams: dnsName && {
-      source: "a",
-      name: dnsName,
-      port: String(port),
-      // Well below the time for which the leader defers the stop of a task.
-      refresh: "500ms",
-      // Many applications listen only on IPv4. This field needs Caddy 2.7.
-      ...(isDualStack && { versions: { ipv4: true, ipv6: false } }),
-    },
+    dynamic_upstreams: earlier
+      ? { source: "multi", sources: [route, earlier].map(dnsSource) }
+      : dnsSource(route),
     upstreams: virtualAddress && [{ dial: `${virtualAddress}:${port}` }],
     transport: {
       protocol: "http",

@@ -49,7 +49,7 @@ function handlersOf(site: Site, route: ServedRoute): readonly object[] {
     ...guardsOf(site, route),
     ...(route.stripsPrefix && path !== "" ? strip : []),
     ...(route.compresses ? [COMPRESS] : []),
-    forward(site, route, upstream),
+    forward(site, route),
   ];
 }
 

@@ -1,9 +1,17 @@
+import type { Route } from "../../model/labels/schema/proxy-types.ts";
 import { accountsOf, matcherOf } from "./caddy-route.ts";
 import { isProtected, type ServedRoute } from "./site.ts";
+
+export interface LoadedBackend {
+  readonly dnsName: string;
+  readonly port: number;
+}
 
 export interface ConfigContents {
   /** Compares the name and path. */
   hasRoute(route: ServedRoute): boolean;
+  /** The earlier backend comes last. */
+  backendsOf(route: Route): readonly LoadedBackend[];
   hasCertificate(id: string): boolean;
   /** True if requests reach the route or its service without the route's present protection. */
   exposes(route: ServedRoute): boolean;
@@ -22,28 +30,32 @@ export function readCaddyConfig(config: string): ConfigContents {
   const { http, tls } = (JSON.parse(config) as Rendered).apps;
   const routes = http.servers.https.routes.map(({ match, handle }) => {
     const text = JSON.stringify(handle);
-    return {
-      key: JSON.stringify(match),
-      text,
-      dnsName: /"name":"(tasks\.[^"]+)"/.exec(text)?.[1] ?? "",
-    };
+    const backends = [...text.matchAll(/"name":"(tasks\.[^"]+)","port":"(\d+)"/g)].map(
+      ([, dnsName = "", port]) => ({ dnsName, port: Number(port) }),
+    );
+    return { key: JSON.stringify(match), text, backends };
   });
-  const keys = new Set(routes.map(({ key }) => key));
+  const byKey = new Map(routes.map((each) => [each.key, each]));
   const ids = new Set(tls.certificates.load_pem.flatMap(({ tags }) => tags));
   return {
-    hasRoute: (route) => keys.has(keyOf(route)),
+    hasRoute: (route) => byKey.has(keyOf(route)),
+    backendsOf: (route) => byKey.get(keyOf(route))?.backends ?? [],
     hasCertificate: (id) => ids.has(id),
     exposes: (route) => {
       if (!isProtected(route)) return false;
       const key = keyOf(route);
       return routes
-        .filter((each) => each.key === key || each.dnsName === route.upstream?.dnsName)
+        .filter(
+          (each) =>
+            each.key === key ||
+            each.backends.some(({ dnsName }) => dnsName === route.upstream?.dnsName),
+        )
         .some(({ text }) => text.includes('"reverse_proxy"') && !isGuarded(text, route));
     },
   };
 }
 
-function keyOf(route: ServedRoute): string {
+function keyOf(route: Route): string {
   return JSON.stringify(matcherOf(route));
 }
 

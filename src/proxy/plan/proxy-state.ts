@@ -78,6 +78,14 @@ export function changesProxy(change: Change): boolean {
   }
 }
 
+/** True if a task of a routed service starts or stops serving, which can change the route's backends. */
+export function changesBackends(change: Change, tx: ReadTx): boolean {
+  if (change.kind !== "task" || change.action !== "update") return false;
+  const serves = (task: Task): boolean => isWanted(task) && stateOf(task) === TaskState.RUNNING;
+  if (serves(change.previous) === serves(change.object)) return false;
+  return LABELS.route.isSet(tx.services.get(change.object.serviceId)?.spec.annotations.labels);
+}
+
 export function configSecrets(tx: ReadTx): readonly Secret[] {
   return tx.secrets
     .all()

@@ -24,9 +24,15 @@ export interface RouteSettings {
   readonly compresses?: boolean;
 }
 
-export interface ServedRoute extends Route, RouteSettings {
+export interface Backend {
+  readonly port: number;
   /** Undefined if the proxy cannot reach the service. */
   readonly upstream: Upstream | undefined;
+}
+
+export interface ServedRoute extends Route, Backend, RouteSettings {
+  /** For the tasks that an update of the port or network has not replaced yet. */
+  readonly earlier?: Backend;
 }
 
 export interface Certificate {

@@ -21,9 +21,10 @@ import { planRoutes } from "../plan/route-table.ts";
 import { wantedProxy, type WantedProxy } from "../plan/wanted-proxy.ts";
 
 export function readWanted(tx: ReadTx, settings: ProxySettings, nowMs: number): WantedProxy {
+  const current = tx.secrets.get(configIdOf(findProxy(tx.services)?.spec.task) ?? "");
   return wantedProxy(
     settings,
-    planRoutes(tx, settings.constraints),
+    planRoutes(tx, settings.constraints, current && contentsOf(current)),
     servedCertificates(tx, routedHosts(tx.services.all()), nowMs),
     accountThumbprint(tx),
   );

@@ -21,6 +21,7 @@ import { newId } from "../../system/entropy.ts";
 import { changesServedCertificates } from "../issuance/records.ts";
 import { INITIAL_SPEC, withRevision } from "../plan/proxy-spec.ts";
 import {
+  changesBackends,
   changesProxy,
   configSecrets,
   handoverWaitMs,
@@ -50,7 +51,10 @@ export function proxyRollout(deps: LeaderDeps): Reconciler {
 
     allKeys: () => [KEY],
 
-    keysFor: (change) => (changesProxy(change) || changesServedCertificates(change) ? [KEY] : []),
+    keysFor: (change, tx) =>
+      changesProxy(change) || changesBackends(change, tx) || changesServedCertificates(change)
+        ? [KEY]
+        : [],
 
     reconcile: (tx) => reconcileProxy(tx, { ...deps, onUpdate: (text) => deps.log.info(text) }),
   };
