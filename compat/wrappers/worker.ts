@@ -16,7 +16,11 @@ export function wrapDockerEvents(current: typeof DockerEvents): typeof DockerEve
 
 export function wrapTaskRunner(current: typeof TaskRunner): typeof TaskRunner {
   return mapArguments(current, (deps, ...rest) => [
-    withDefaults(deps, { checkStart: () => undefined, mayStart: () => true }),
+    withDefaults(deps, {
+      checkStart: () => undefined,
+      mayStart: () => true,
+      stopPermits: deps.permits,
+    }),
     ...rest,
   ]);
 }

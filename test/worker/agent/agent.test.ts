@@ -177,6 +177,19 @@ test.serial("agent: starts 80 tasks within 1.5 s and batches the status reports"
   t.true(scene.store.commitCount - before < 60, `${scene.store.commitCount - before} entries`);
 });
 
+test.serial("agent: 30 tasks that are slow to stop do not wait for each other", async (t) => {
+  const { scene, worker } = await startCluster();
+  const ids = Array.from({ length: 30 }, (_, index) => `t${index}`);
+  for (const id of ids) await assign(scene, id, "n1");
+  for (const id of ids) await untilState(scene, id, TaskState.RUNNING);
+  Object.assign(worker.engine.options, { stopMs: 2_000 });
+
+  for (const id of ids) await setDesiredState(scene, id, TaskState.SHUTDOWN);
+  await scene.sim.advance(2_500);
+
+  t.deepEqual(worker.running, []);
+});
+
 test.serial("agent: sends a changed node description and keeps its session id", async (t) => {
   const { scene, worker } = await startCluster();
   await scene.sim.advance(1_000);

@@ -19,6 +19,7 @@ import { hasClient } from "../../../model/task/one-off.ts";
 export interface TaskRunnerDeps extends Pick<Context, "clock" | "log"> {
   readonly engine: Engine;
   readonly permits: Semaphore;
+  readonly stopPermits: Semaphore;
   /** Throws if the task must not start on this node. */
   readonly checkStart: (task: Task) => void;
   /** Returns false while the task must wait for secrets, configs or registry credentials. */
@@ -222,7 +223,7 @@ export class TaskRunner {
   }
 
   async #call(work: Work, task: Task, signal: AbortSignal): Promise<Exit | undefined> {
-    const { engine, permits, checkStart } = this.#deps;
+    const { engine, permits, stopPermits, checkStart } = this.#deps;
     if (work === "prepare" || work === "start") checkStart(task);
     switch (work) {
       case "prepare":
@@ -234,7 +235,7 @@ export class TaskRunner {
         await permits.run(signal, () => engine.start(task, signal));
         return undefined;
       case "shutDown":
-        await permits.run(signal, () => engine.shutDown(task, signal));
+        await stopPermits.run(signal, () => engine.shutDown(task, signal));
         return undefined;
       case "wait":
         return engine.wait(task, signal);

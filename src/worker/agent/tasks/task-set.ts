@@ -35,6 +35,8 @@ export interface TaskSetDeps extends Pick<Context, "clock" | "log"> {
  * block other tasks.
  */
 const ENGINE_CALL_LIMIT = { count: 8, holdMs: 2_000 };
+/** Stops have their own limit, because they mostly wait for the program and the kernel. */
+const MAX_STOPS = 32;
 
 const SWEEP_RETRY_MS = 1_000;
 
@@ -63,6 +65,7 @@ export class TaskSet {
       clock,
       log,
       permits: new Semaphore(ENGINE_CALL_LIMIT.count, { clock, holdMs: ENGINE_CALL_LIMIT.holdMs }),
+      stopPermits: new Semaphore(MAX_STOPS, { clock, holdMs: ENGINE_CALL_LIMIT.holdMs }),
       checkStart: (task) => {
         deps.earlier.check(task);
         this.leases.checkSupport(task);

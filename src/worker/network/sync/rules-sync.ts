@@ -30,7 +30,8 @@ interface ContainerRules {
   checkedRound?: number | undefined;
 }
 
-const MAX_CONCURRENT_UPDATES = 4;
+/** After a deletion, `nft` mostly waits for the kernel. */
+const MAX_CONCURRENT_UPDATES = 8;
 
 /** Keeps the load-balancing rules inside this node's containers in sync with the plan. */
 export class RulesSync {
@@ -131,10 +132,11 @@ export class RulesSync {
         ? []
         : [{ ruled: rules, changes: relevantChanges }];
     });
-    while (due.length > 0) {
-      const batch = due.splice(0, MAX_CONCURRENT_UPDATES);
-      await Promise.all(batch.map((each) => this.#update(each.ruled, plan, each.changes, signal)));
-    }
+    const updateRest = async (): Promise<void> => {
+      for (let next = due.shift(); next; next = due.shift())
+        await this.#update(next.ruled, plan, next.changes, signal);
+    };
+    await Promise.all(Array.from({ length: MAX_CONCURRENT_UPDATES }, updateRest));
   }
 
   /**

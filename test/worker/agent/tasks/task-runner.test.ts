@@ -24,6 +24,7 @@ class RunnerScene {
       clock: this.process.clock,
       log: this.process.log,
       permits: new Semaphore(1),
+      stopPermits: new Semaphore(1),
       isProvided: () => this.isProvided,
       mayStart: () => this.mayStart,
       keep: ({ status }) => void this.journaled.push(status?.state),

@@ -97,7 +97,14 @@ async function setUp(t: ExecutionContext, image = DIGEST): Promise<EngineScene> 
 
 function runnerOf({ engine, task }: EngineScene, report: (task: Task) => void): TaskRunner {
   const permits = new Semaphore(1);
-  const deps = { ...context, engine, permits, isProvided: () => true, keep: () => undefined };
+  const deps = {
+    ...context,
+    engine,
+    permits,
+    stopPermits: permits,
+    isProvided: () => true,
+    keep: () => undefined,
+  };
   return new TaskRunner(
     { ...deps, report, checkStart: () => undefined, mayStart: () => true },
     task.id,
