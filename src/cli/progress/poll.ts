@@ -6,6 +6,18 @@ import { EXIT, ExitError } from "../exit.ts";
 /** Give up if the daemon is unavailable for this long. Long enough for a leader election. */
 const MAX_OUTAGE_MS = 15_000;
 
+/** Source: docker, cli/command/service/progress/progress.go. */
+export const POLL_MS = 200;
+const FIRST_POLL_MS = 40;
+
+/**
+ * Returns the pause before the next poll: a tenth of the wait so far, within limits. Most containers
+ * start or stop at once, and a project waits once for each level of `depends_on`.
+ */
+export function pollPauseMs(waitedMs: number): number {
+  return Math.min(POLL_MS, Math.max(FIRST_POLL_MS, Math.round(waitedMs / 10)));
+}
+
 interface PollOptions {
   readonly intervalMs: number;
   readonly maxOutageMs?: number;

@@ -21,11 +21,9 @@ import {
 import { ProgressDisplay } from "./progress-display.ts";
 import { SERVICE_STALL_MS, StallDetector, type Observation } from "./stall-detector.ts";
 import { pausedError, stalledError } from "./wait-errors.ts";
-import { inBackground, outageTolerance, type OutageTolerance } from "./poll.ts";
+import { POLL_MS, inBackground, outageTolerance, type OutageTolerance } from "./poll.ts";
 import { DEFAULT_MONITOR_MS } from "../../model/task/update-defaults.ts";
 
-/** Source: docker, cli/command/service/progress/progress.go. */
-const POLL_MS = 200;
 /** A job with no active task for this long has failed. Shorter gaps between tasks are normal. */
 const STUCK_MS = 5000;
 const NS_PER_MS = 1e6;
@@ -44,8 +42,10 @@ export interface WaitOptions {
   readonly unchanged?: Service | undefined;
   /** Skips the monitor period. Defaults to true for an unchanged service. */
   readonly isStable?: boolean;
-  /** Replaces the requests of each poll. */
-  readonly observe?: () => Promise<Observation>;
+  /** Replaces the fixed pause between polls, except during the monitor period. */
+  readonly pauseMs?: (waitedMs: number) => number;
+  /** Replaces the requests of each poll. At the end of the monitor period, it must not reuse a response. */
+  readonly observe?: (mustBeNew: boolean) => Promise<Observation>;
   /** Receives every observation first. Returns true to end the wait. */
   readonly isDone?: (observation: Observation) => boolean;
 }
@@ -61,7 +61,7 @@ export async function waitForService(
 ): Promise<void> {
   const watch = new ServiceWatcher(context, reference, options);
   try {
-    while (!(await watch.poll())) await context.clock.sleep(POLL_MS, context.interrupt);
+    while (!(await watch.poll())) await context.clock.sleep(watch.pauseMs, context.interrupt);
   } catch (error) {
     if (errorCodeOf(error) !== "cancelled") throw error;
     const message = inBackground(`${context.program} service ps ${watch.name}`);
@@ -77,7 +77,9 @@ class ServiceWatcher {
   readonly #stalls: StallDetector;
   readonly #startMs: number;
   readonly #tolerate: OutageTolerance;
-  #convergedMs: number | undefined;
+  readonly #createdMs: number;
+  /** End of the monitor period. Undefined while the service has not converged. */
+  #stableAtMs: number | undefined;
   #hasConverged = false;
   #stuckMs: number | undefined;
   #last: Assessment | undefined;
@@ -94,7 +96,8 @@ class ServiceWatcher {
     this.#display = new ProgressDisplay(options.quiet ? NULL_OUTPUT : context.stdout);
     this.#stalls = options.stalls ?? new StallDetector(SERVICE_STALL_MS);
     this.#tolerate = outageTolerance(context.clock);
-    this.#startMs = options.startMs ?? context.clock.monotonicMs();
+    this.#createdMs = context.clock.monotonicMs();
+    this.#startMs = options.startMs ?? this.#createdMs;
   }
 
   /** Service name for use in messages. */
@@ -102,12 +105,20 @@ class ServiceWatcher {
     return this.#name;
   }
 
+  /** Time until the next poll. One of them falls on the end of the monitor period. */
+  get pauseMs(): number {
+    const waitedMs = this.#context.clock.monotonicMs() - (this.#stableAtMs ?? this.#createdMs);
+    if (waitedMs < 0) return Math.min(POLL_MS, Math.ceil(-waitedMs));
+    return this.#options.pauseMs?.(waitedMs) ?? POLL_MS;
+  }
+
   /** Returns true when the wait is over. */
   async poll(): Promise<boolean> {
     if (this.#context.interrupt.aborted) throw new OperationalError("cancelled", "Interrupted");
     this.#checkTimeout();
+    const mustBeNew = this.#context.clock.monotonicMs() >= (this.#stableAtMs ?? Infinity);
     const observation = await this.#tolerate(
-      this.#options.observe?.() ?? observe(this.#context.client, this.#reference),
+      this.#options.observe?.(mustBeNew) ?? observe(this.#context.client, this.#reference),
     );
     if (observation === undefined) return false;
     const { service, assessment } = observation;
@@ -128,7 +139,7 @@ class ServiceWatcher {
     const { State: state = "", Message: message = "" } = this.#updateStatus(service) ?? {};
     if (state.startsWith("rollback")) this.#rollbackReason ||= message;
     if (state === "paused" || state === "rollback_paused") throw pausedError(observation);
-    if (state === "completed" && this.#convergedMs === undefined && !assessment.converged) {
+    if (state === "completed" && this.#stableAtMs === undefined && !assessment.converged) {
       // An update does not wait for the replicas that were added with it.
       const isStarting = assessment.slots.some((slot) => slot.share < 1 && !slotProblem(slot));
       if (!isStarting) return true; // Trust the orchestrator: it also counts tasks that our filter hides.
@@ -156,7 +167,7 @@ class ServiceWatcher {
     const rollingBack = state.startsWith("rollback");
     const rolledBack = rollingBack && this.#options.rollbackAsked !== true;
     if (!assessment.converged) {
-      this.#convergedMs = undefined;
+      this.#stableAtMs = undefined;
       const verify = this.#hasConverged ? { verify: "Detected task failure" } : {};
       this.#display.show(assessment, { rollingBack, ...verify });
       this.#checkStuck(assessment, nowMs);
@@ -168,9 +179,9 @@ class ServiceWatcher {
       return true;
     }
     this.#hasConverged = true;
-    this.#convergedMs ??= nowMs;
+    this.#stableAtMs ??= nowMs + monitorMs(service);
     const { unchanged, isStable = unchanged !== undefined } = this.#options;
-    const leftMs = isStable ? 0 : this.#convergedMs + monitorMs(service) - nowMs;
+    const leftMs = isStable ? 0 : this.#stableAtMs - nowMs;
     if (leftMs > 0) {
       const seconds = Math.ceil(Math.round(leftMs) / 1000);
       const verify = `Waiting ${seconds} seconds to verify that tasks are stable...`;

@@ -82,6 +82,15 @@ test("waitForService: uses the update policy's monitor period", async (t) => {
   t.is(daemon.calls.filter((call) => call === "GET /tasks").length, 1000 / 200 + 1);
 });
 
+test("waitForService: the last poll is at the end of the monitor period", async (t) => {
+  const policy = { Parallelism: 1, MaxFailureRatio: 0, Order: "stop-first", Monitor: 450e6 };
+  const quick = service({ Mode: WEB.Spec.Mode!, UpdateConfig: policy });
+  const clock = new InstantClock();
+  await runStages([{ fromMs: 0, service: quick, tasks: RUNNING }], { clock });
+
+  t.is(clock.elapsedMs, 450);
+});
+
 test("waitForService: a task failure restarts the monitor period", async (t) => {
   const { code, stdout, daemon } = await runStages([
     { fromMs: 0, tasks: RUNNING },

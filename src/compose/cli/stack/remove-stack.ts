@@ -8,7 +8,7 @@ import type { Config, Secret } from "../../../cli/engine-api/stored-data.ts";
 import { ENDED_STATES, type Task } from "../../../cli/engine-api/task.ts";
 import { ExitError, EXIT, gather, throwFailures } from "../../../cli/exit.ts";
 import { servicePath } from "../../../cli/client/services.ts";
-import { outageTolerance } from "../../../cli/progress/poll.ts";
+import { outageTolerance, pollPauseMs } from "../../../cli/progress/poll.ts";
 import { WITH_ONE_OFFS, listStackObjects } from "./stack-labels.ts";
 import { isNetworkApiMissing } from "./stack-networks.ts";
 import { counted } from "../../../model/board/text.ts";
@@ -16,9 +16,6 @@ import { filterQuery } from "../../../cli/flags/filter-flag.ts";
 import { runConcurrently } from "../../../system/async/run-concurrently.ts";
 import { Semaphore } from "../../../system/async/semaphore.ts";
 
-const POLL_MS = 200;
-/** Most containers stop at once, and `down` waits once for each level of `depends_on`. */
-const FIRST_POLL_MS = 40;
 /** Keeps the query short enough for a proxy. */
 const IDS_PER_REQUEST = 100;
 /** Each request to an older daemon may be an SSH login, and sshd accepts 10 pending ones. */
@@ -153,10 +150,7 @@ export async function waitForTasks(
           `its networks, secrets and configs were not removed; run ${command} again later`,
       );
     }
-    await clock.sleep(
-      clock.monotonicMs() - startMs < 2 * POLL_MS ? FIRST_POLL_MS : POLL_MS,
-      interrupt,
-    );
+    await clock.sleep(pollPauseMs(clock.monotonicMs() - startMs), interrupt);
     const remaining = await tolerate(remainingTasks(client, waiting));
     if (remaining) waiting = await withoutDownNodes(context, remaining);
   }

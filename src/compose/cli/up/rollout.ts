@@ -145,7 +145,7 @@ class Rollout {
       isStable: !!unchanged && !step.isUnverified && !isUnstable(unchanged, context.clock.wallMs()),
       startMs: this.#startMs,
       stalls: this.#stalls,
-      observe: () => this.#options.observer.next(name),
+      observe: (mustBeNew) => this.#options.observer.next(name, mustBeNew),
       mayRecover: () =>
         this.#steps.some(
           (each) => each !== step && each.action !== "keep" && this.#stages.has(each.key),

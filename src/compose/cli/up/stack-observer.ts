@@ -34,7 +34,8 @@ export class StackObserver {
   }
 
   /** Returns a newer observation than the last one of this service. */
-  async next(name: string): Promise<Observation> {
+  async next(name: string, mustBeNew = false): Promise<Observation> {
+    if (mustBeNew) this.changed(name);
     const latest = this.#outdated.has(name) || !this.#latest ? this.#poll() : this.#latest;
     this.#outdated.add(name);
     const { byName, nodes } = await latest;

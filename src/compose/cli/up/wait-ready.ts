@@ -2,6 +2,7 @@ import { messageOf } from "../../../base/errors.ts";
 import type { CommandContext } from "../../../cli/command.ts";
 import { lastOutput } from "../../../cli/commands/service/last-output.ts";
 import { EXIT, ExitError, exitCodeOf } from "../../../cli/exit.ts";
+import { pollPauseMs } from "../../../cli/progress/poll.ts";
 import type { Observation } from "../../../cli/progress/stall-detector.ts";
 import { describeCauses, hasFailed } from "../../../cli/progress/task-failure.ts";
 import { waitForService, type WaitOptions } from "../../../cli/progress/wait.ts";
@@ -69,7 +70,7 @@ export async function waitUntilReady(
     return options.promotes && canaryOf(service.UpdateStatus) === "ready";
   };
   try {
-    await waitForService(context, name, { ...options, quiet: true, isDone });
+    await waitForService(context, name, { ...options, quiet: true, isDone, pauseMs: pollPauseMs });
     if (!last) return "scheduled"; // Only the wait for a scheduled job ends without a look at its tasks.
     const state = finalState(name, last);
     if (!options.unchanged) await warnOfImageVolumes(context, name, last.tasks);
