@@ -50,6 +50,7 @@ interface ApiResponse {
   readonly status: number;
   readonly apiVersion: string | undefined;
   readonly isDeployer: boolean;
+  readonly isSkein: boolean;
   readonly reason: Reason | undefined;
   readonly text: string;
 }
@@ -70,8 +71,7 @@ export class EngineClient {
   /** Unlimited: a stream keeps its connection, and would block the requests that queue behind it. */
   readonly #streamAgent: Agent;
   readonly #openingStreams = new Semaphore(MAX_OPENING_STREAMS);
-  #isDeployer = false;
-  #version: Promise<string> | undefined;
+  #pingResponse: Promise<ApiResponse> | undefined;
 
   /** `signal` aborts all requests in flight. `tls` applies only to TCP addresses. With `token`, `newAgent` must provide TLS. */
   constructor(
@@ -101,15 +101,19 @@ export class EngineClient {
   }
 
   /** Returns the negotiated API version. */
-  version(): Promise<string> {
-    this.#version ??= this.#negotiate();
-    return this.#version;
+  async version(): Promise<string> {
+    // Source of the fallback: docker client, NegotiateAPIVersion.
+    return olderOf((await this.#ping()).apiVersion ?? OLDEST, NEWEST_FOR_CLI);
   }
 
   /** True if the daemon limits this client to some stacks, without access to its engine. */
   async isDeployer(): Promise<boolean> {
-    await this.version();
-    return this.#isDeployer;
+    return (await this.#ping()).isDeployer;
+  }
+
+  /** Also false behind a proxy that replaces the header `Server`. */
+  async identifiesAsSkein(): Promise<boolean> {
+    return (await this.#ping()).isSkein;
   }
 
   /** Sends a GET and parses the JSON response. The result is not validated against `T`. */
@@ -226,11 +230,8 @@ export class EngineClient {
     return response;
   }
 
-  async #negotiate(): Promise<string> {
-    const { apiVersion, isDeployer } = await this.#send({ method: "HEAD", path: "/_ping" });
-    this.#isDeployer = isDeployer;
-    // Source of the fallback: docker client, NegotiateAPIVersion.
-    return olderOf(apiVersion ?? OLDEST, NEWEST_FOR_CLI);
+  #ping(): Promise<ApiResponse> {
+    return (this.#pingResponse ??= this.#send({ method: "HEAD", path: "/_ping" }));
   }
 
   async #send(call: ApiRequest): Promise<ApiResponse> {
@@ -337,6 +338,7 @@ async function readResponse(incoming: IncomingMessage): Promise<ApiResponse> {
   return {
     status: incoming.statusCode ?? 0,
     isDeployer: incoming.headers["skein-role"] === "deployer",
+    isSkein: String(incoming.headers["server"]).startsWith("Skein/"),
     apiVersion: typeof version === "string" && /^\d+\.\d+$/.test(version) ? version : undefined,
     reason: parseReason(incoming.headers[REASON_HEADER]),
     text,

@@ -177,7 +177,10 @@ test.serial("up: without a change, 50 services take as many requests as 5", asyn
     ]);
     scene.write(Object.fromEntries(services));
     await scene.run("up");
-    counts.push((await scene.requestsOf("up")).length);
+    const requests = await scene.requestsOf("up");
+    counts.push(requests.length);
+    t.false(requests.some((each) => each.endsWith("/version")));
+    t.true(requests.filter((each) => each.includes("/services?")).length <= 3);
   }
 
   t.is(counts[1], counts[0]);

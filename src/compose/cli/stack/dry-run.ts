@@ -82,6 +82,7 @@ export async function plannedObjects(
   const { stack, model } = context;
   const ids = { secrets: new Map(context.secrets), configs: new Map(context.configs) };
   const plan = async (kind: "secrets" | "configs"): Promise<readonly object[]> => {
+    if (data[kind].length === 0) return [];
     const existing = await listStackObjects<Secret | Config>(client, kind, stack);
     return data[kind].flatMap((desired) => {
       const { id, name } = planVersion(kind, existing, desired);
@@ -90,11 +91,12 @@ export async function plannedObjects(
       return id === undefined ? [{ Name: name, Labels, ...driversOf(desired) }] : [];
     });
   };
-  const created = {
-    Networks: [...(await networksToCreate(client, stack, model)).values()],
-    Secrets: await plan("secrets"),
-    Configs: await plan("configs"),
-  };
+  const [networks, Secrets, Configs] = await Promise.all([
+    networksToCreate(client, stack, model),
+    plan("secrets"),
+    plan("configs"),
+  ]);
+  const created = { Networks: [...networks.values()], Secrets, Configs };
   return { created, stackContext: { ...context, ...ids } };
 }
 
@@ -111,6 +113,8 @@ function findingOf(
 }
 
 async function isSkein(client: EngineClient): Promise<boolean> {
+  // For its version, the engine runs two programs.
+  if (await client.identifiesAsSkein()) return true;
   try {
     const version = await client.get<{
       readonly Components?: readonly { readonly Name: string }[];

@@ -95,9 +95,11 @@ export async function networksToCreate(
 /** Maps network IDs to names. A stored spec may contain either. */
 export async function networkNames(client: EngineClient): Promise<ReadonlyMap<string, string>> {
   try {
-    const networks = await client.get<NetworkSummary[]>("/networks");
-    // The list omits the swarm's entries for built-in networks.
-    const predefined = await Promise.all([...PREDEFINED].map((name) => find(client, name)));
+    const [networks, ...predefined] = await Promise.all([
+      client.get<NetworkSummary[]>("/networks"),
+      // The list omits the swarm's entries for built-in networks.
+      ...[...PREDEFINED].map((name) => find(client, name)),
+    ]);
     const all = [...networks, ...predefined.filter((network) => network !== undefined)];
     return new Map(all.map(({ Id: id, Name: name }) => [id, name]));
   } catch (error) {

@@ -16,11 +16,10 @@ import { isDisabled, isOrphan, composeNameOf } from "./project-services.ts";
 export async function checkOrphans(
   cli: CommandContext,
   project: Project,
-  selected: ReadonlySet<string>,
-  removeOrphans: boolean,
+  existing: readonly Service[],
+  { selected, removeOrphans }: { selected: ReadonlySet<string>; removeOrphans: boolean },
 ): Promise<void> {
   const { name: stack, model, folder } = project;
-  const existing = await listStackObjects<Service>(cli.client, "services", stack);
   const orphans = existing.filter((each) => !removeOrphans && isOrphan(project, each));
   const rivals = [...orphans, ...existing.filter((each) => isDisabled(project, each))];
   if (rivals.length === 0) return;

@@ -144,7 +144,10 @@ async function resolveProject(
   options: UpOptions & { readonly selected: ReadonlySet<string> },
 ): Promise<ResolvedProject> {
   const { selected } = options;
-  await checkComposeContainers(context, written.name);
+  const [existing] = await Promise.all([
+    listStackObjects<Service>(context.client, "services", written.name),
+    checkComposeContainers(context, written.name),
+  ]);
   await checkExisting(context.client, written, selected);
 
   // These steps see all services, so that a spec does not depend on which of them are selected.
@@ -154,9 +157,8 @@ async function resolveProject(
     await withSeccompProfiles(context, joined),
     held.record?.paths,
   );
-  await checkOrphans(context, paths.project, selected, options.removeOrphans);
+  await checkOrphans(context, paths.project, existing, options);
   await checkOtherStacks(context, paths.project, selected);
-  const existing = await listStackObjects<Service>(context.client, "services", written.name);
   const known = { written, selected, existing, recorded: held.record?.images ?? [] };
   const images = await prepareImages(context, paths.project, {
     ...held.record,
