@@ -147,6 +147,8 @@ test("route settings: unusable ones are refused, without quoting a password", as
     }
   }
   await t.throwsAsync(update(scene, {}, { labels: AUTH }), { message: /on the containers/ });
+  const loop = { "skein.route": "*.example.org", "skein.route.redirect": "www.example.org" };
+  await t.throwsAsync(update(scene, loop), { message: /would redirect www\.example\.org too/ });
   const many = (item: (index: number) => string): string =>
     Array.from({ length: 32 }, (_, index) => item(index)).join();
   await t.throwsAsync(

@@ -3,7 +3,7 @@ import type { ServiceSpec } from "../../model/generated/types.ts";
 import { LABELS } from "../../model/labels/table.ts";
 import { MAX_PROTECTION_ENTRIES, entryCount, protectionOf } from "../../model/proxy/protection.ts";
 import { findProxy } from "../../model/proxy/proxy-service.ts";
-import { routesOf } from "../../model/proxy/routes.ts";
+import { redirectOf, routesOf } from "../../model/proxy/routes.ts";
 import { proxySettings } from "../../model/proxy/settings.ts";
 import type { ReadTx } from "../store/store.ts";
 import { invalid, precondition } from "./refuse.ts";
@@ -27,7 +27,10 @@ function settingsError(tx: ReadTx, spec: ServiceSpec): string | undefined {
   const protection = protectionOf(spec, tx.secrets);
   if (!protection.ok) return protection.error;
   const redirects = LABELS.routeRedirect.read(spec.annotations.labels) ?? [];
-  for (const { from } of redirects) {
+  for (const { from, to: target } of redirects) {
+    const wildcard = target.replace(/^[^.]+/, "*");
+    if (!hosts.includes(target) && hosts.includes(wildcard) && redirectOf(spec, wildcard))
+      return `label ${LABELS.routeRedirect.key}: ${wildcard} would redirect ${target} too. Add that name to ${LABELS.route.key}`;
     const subject = `label ${LABELS.routeRedirect.key}: ${from ?? "a name"}`;
     if (from !== undefined && !hosts.includes(from))
       return `${subject} is not routed to this service. Add it to ${LABELS.route.key}`;
