@@ -86,7 +86,7 @@ for (const release of ["current", "debian"] as const) {
       server.listen(oldPort, "127.0.0.1");
       const upstream = { dnsName: "127.0.0.1", virtualAddress: undefined, isDualStack: false };
       using caddy = new LocalCaddy();
-      await start(caddy, { routes: [{ port, upstream, earlier: { port: oldPort, upstream } }] });
+      await start(caddy, { routes: [{ port, upstream, earlierPort: oldPort }] });
 
       for (let index = 0; index < 20; index++) {
         const body = release === "current" && index % 2 === 0 ? "x" : undefined;

@@ -1,6 +1,6 @@
 // The manual's recipes for sites, on two hosts. Each test builds on the previous one.
 
-import { readFile, writeFile } from "node:fs/promises";
+import { mkdir, readFile, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import test from "ava";
 import { LOGIN, USER_LINE } from "../proxy/users.ts";
@@ -36,11 +36,12 @@ async function certbot(line: string): Promise<void> {
     manager: { host, installation, socket },
     pebble,
   } = scene;
-  const cwd = host.directory;
+  const cwd = join(host.directory, "certbot");
+  await mkdir(cwd, { recursive: true });
   await writeFile(join(cwd, "skein"), `#!/bin/sh\nexec ${installation.skein.join(" ")} "$@"`, {
     mode: 0o755,
   });
-  const folders = ["config", "work", "logs"].map((each) => `--${each}-dir ${cwd}/certbot`);
+  const folders = ["config", "work", "logs"].map((each) => `--${each}-dir ${cwd}/${each}`);
   const script = `PATH=${cwd}:$PATH ${line} -n --server ${pebble.directoryUrl} ${folders.join(" ")}`;
   const env = {
     SKEIN_HOST: `unix://${socket}`,
@@ -57,6 +58,7 @@ async function up(users: string): Promise<string> {
     command: ["/node/node", "/programs/web-app.js"],
     volumes: programVolumes(),
     secrets: ["staff"],
+    deploy: { replicas: 2 },
     "x-skein": {
       route: `${SITE},${WWW}`,
       route_redirect: SITE,
@@ -136,16 +138,13 @@ rigTest(
   },
 );
 
-rigTest(
-  "sites: the old task serves after a failed canary with another port and network",
-  async (t) => {
-    const flags = `--route ${SITE}:3000 --network-rm blog_default --network-add shop --args false`;
-    const old = await scene.containers();
+rigTest("sites: the old task serves after a failed canary with another port", async (t) => {
+  const flags = `--route ${SITE}:3000 --args false`;
+  const old = await scene.containers();
 
-    await scene.skein(`service update --detach --update-canary 1 ${flags} blog_web`);
+  await scene.skein(`service update --detach --update-canary 1 ${flags} blog_web`);
 
-    await scene.untilReplaced("skein-proxy", old);
-    for (const body of [undefined, "x", undefined, "x"])
-      t.like(await send({ ...site(), body }), { status: 200 });
-  },
-);
+  await scene.untilReplaced("skein-proxy", old);
+  for (const body of [undefined, "x", undefined, "x"])
+    t.like(await send({ ...site(), body }), { status: 200 });
+});

@@ -1,4 +1,4 @@
-import type { Backend, ServedRoute, Site } from "./site.ts";
+import type { ServedRoute, Site } from "./site.ts";
 
 const HAS_BODY = [
   { header_regexp: { "Content-Length": { pattern: "[1-9]" } } },
@@ -42,9 +42,9 @@ const VERIFIED_HEADERS = {
  * makes that crash look like a failed connect. So a repeatable request redials only without the pool.
  */
 export function forward(site: Site, route: ServedRoute): object {
-  const { earlier, stickyCookie, hasGrpc } = route;
+  const { earlierPort, stickyCookie, hasGrpc } = route;
   // Each task refuses one of the two ports, so half of all connects fail.
-  const redial = earlier ? { ...REDIAL, try_interval: "20ms" } : REDIAL;
+  const redial = earlierPort ? { ...REDIAL, try_interval: "20ms" } : REDIAL;
   const policy = stickyCookie && { policy: "cookie", name: stickyCookie };
   const attempt = (keepAlive: object, retries: object, versions?: readonly string[]): object => ({
     handle: [
@@ -62,7 +62,7 @@ export function forward(site: Site, route: ServedRoute): object {
   return { handler: "subroute", routes: [...grpc, repeatable, attempt(POOLED, redial)] };
 }
 
-function dnsSource({ upstream, port }: Backend): object | undefined {
+function dnsSource({ upstream }: ServedRoute, port: number): object | undefined {
   if (upstream?.dnsName === undefined) return undefined;
   return {
     source: "a",
@@ -76,13 +76,13 @@ function dnsSource({ upstream, port }: Backend): object | undefined {
 }
 
 function reverseProxy(route: ServedRoute, transport: object): object {
-  const { upstream, port, earlier } = route;
+  const { upstream, port, earlierPort } = route;
   const virtualAddress = upstream?.virtualAddress;
   return {
     handler: "reverse_proxy",
-    dynamic_upstreams: earlier
-      ? { source: "multi", sources: [route, earlier].map(dnsSource) }
-      : dnsSource(route),
+    dynamic_upstreams: earlierPort
+      ? { source: "multi", sources: [port, earlierPort].map((each) => dnsSource(route, each)) }
+      : dnsSource(route, port),
     upstreams: virtualAddress && [{ dial: `${virtualAddress}:${port}` }],
     transport: {
       protocol: "http",

@@ -2,16 +2,11 @@ import type { Route } from "../../model/labels/schema/proxy-types.ts";
 import { accountsOf, matcherOf } from "./caddy-route.ts";
 import { isProtected, type ServedRoute } from "./site.ts";
 
-export interface LoadedBackend {
-  readonly dnsName: string;
-  readonly port: number;
-}
-
 export interface ConfigContents {
   /** Compares the name and path. */
   hasRoute(route: ServedRoute): boolean;
-  /** The earlier backend comes last. */
-  backendsOf(route: Route): readonly LoadedBackend[];
+  /** The earlier port comes last. */
+  portsOf(route: ServedRoute): readonly number[];
   hasCertificate(id: string): boolean;
   /** True if requests reach the route or its service without the route's present protection. */
   exposes(route: ServedRoute): boolean;
@@ -39,7 +34,10 @@ export function readCaddyConfig(config: string): ConfigContents {
   const ids = new Set(tls.certificates.load_pem.flatMap(({ tags }) => tags));
   return {
     hasRoute: (route) => byKey.has(keyOf(route)),
-    backendsOf: (route) => byKey.get(keyOf(route))?.backends ?? [],
+    portsOf: (route) =>
+      (byKey.get(keyOf(route))?.backends ?? [])
+        .filter(({ dnsName }) => dnsName === route.upstream?.dnsName)
+        .map(({ port }) => port),
     hasCertificate: (id) => ids.has(id),
     exposes: (route) => {
       if (!isProtected(route)) return false;

@@ -56,13 +56,6 @@ export class NetworkChoice {
     return ok(usable);
   }
 
-  /** Stays on a network that only outdated tasks use. Returns false if that would block the proxy. */
-  keep(network: Network): boolean {
-    if (this.#obstacleOf(network) !== undefined) return false;
-    this.#chosen.add(network.id);
-    return true;
-  }
-
   networkIds(): readonly string[] {
     return [...this.#chosen].sort();
   }

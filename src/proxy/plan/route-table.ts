@@ -1,20 +1,22 @@
 import { err } from "../../base/result.ts";
-import { isIngress } from "../../manager/allocator/attachments.ts";
+import { isIngress, networksOf } from "../../manager/allocator/attachments.ts";
 import type { ReadTx } from "../../manager/store/store.ts";
 import type { Network, Service } from "../../model/generated/types.ts";
 import { derivedSubnetOf } from "../../model/labels/derived-ipv6.ts";
 import { LABELS } from "../../model/labels/table.ts";
+import { isIpv6Only } from "../../model/overlay-options.ts";
 import { MAX_PROTECTION_ENTRIES, entryCount, protectionOf } from "../../model/proxy/protection.ts";
 import { MAX_ROUTES, redirectOf, routeKey, routesOf } from "../../model/proxy/routes.ts";
 import { timestampMs } from "../../model/time.ts";
-import { followTasks, upstreamOf, type PlannedBackend } from "./backends.ts";
 import type { ConfigContents } from "./config-contents.ts";
 import { NetworkChoice } from "./network-choice.ts";
-import type { RouteSettings, ServedRoute } from "./site.ts";
+import { routePorts } from "./route-ports.ts";
+import type { RouteSettings, ServedRoute, Upstream } from "./site.ts";
 
-export interface PlannedRoute extends ServedRoute, PlannedBackend {
+export interface PlannedRoute extends ServedRoute {
   readonly service: Service;
-  readonly earlier?: PlannedBackend;
+  /** The network on which the proxy reaches the service. */
+  readonly network: Network | undefined;
   /** False if the route is left out of the configuration. */
   readonly isIncluded: boolean;
   /** A sentence with the cause and one with the fix. */
@@ -46,7 +48,6 @@ export function planRoutes(
   for (const service of services.toSorted((left, right) => ageOrder(left) - ageOrder(right))) {
     const network = choice.choose(service);
     const upstream = network.ok ? upstreamOf(tx, service, network.value) : undefined;
-    const reach = { service, upstream, network: network.ok ? network.value : undefined };
     const reachProblem = network.ok ? (upstream ? undefined : AMBIGUOUS) : network.error;
     const requested = protectionOf(service.spec, tx.secrets);
     const entries = entryCount(requested) * routesOf(service.spec).length;
@@ -59,16 +60,13 @@ export function planRoutes(
       const redirect = redirectOf(service.spec, route.host);
       routes.push({
         ...route,
+        ...routePorts(tx, service, route.port, current?.portsOf({ ...route, upstream })),
         ...settingsOf(service),
         redirect,
         protection,
         service,
-        ...followTasks(
-          tx,
-          choice,
-          { ...reach, port: route.port },
-          current?.backendsOf(route) ?? [],
-        ),
+        network: network.ok ? network.value : undefined,
+        upstream,
         isIncluded: exclusion === undefined,
         problem: exclusion ?? (redirect === undefined ? problem : undefined),
       });
@@ -115,4 +113,26 @@ function exclusionOf(owner: Service | undefined, count: number): string | undefi
     return `The service ${owner.spec.annotations.name} has the same route, and is older. Remove one of the two.`;
   }
   return count < MAX_ROUTES ? undefined : `The cluster has ${MAX_ROUTES} other routes. Remove one.`;
+}
+
+function upstreamOf(tx: ReadTx, service: Service, network: Network): Upstream | undefined {
+  // With the network's name, because a service on another of the proxy's networks may have this alias.
+  const name = `tasks.${service.spec.annotations.name}.${network.spec.annotations.name}.`;
+  const dnsName = isAmbiguous(tx, service, network) ? undefined : name.toLowerCase();
+  const virtualAddress = service.endpoint?.virtualIps
+    .find(({ networkId, addr }) => networkId === network.id && !addr.includes(":"))
+    ?.addr.split("/")[0];
+  if (dnsName === undefined && virtualAddress === undefined) return undefined;
+  const hasIpv6 = network.ipam?.configs.some(({ subnet }) => subnet.includes(":")) === true;
+  return { dnsName, virtualAddress, isDualStack: hasIpv6 && !isIpv6Only(network) };
+}
+
+/** True if DNS would also list another service's tasks, as for `web` and a stack's `shop_web`. */
+function isAmbiguous(tx: ReadTx, service: Service, network: Network): boolean {
+  const name = service.spec.annotations.name.toLowerCase();
+  return tx.services
+    .using("network", network.id)
+    .filter(({ id }) => id !== service.id)
+    .flatMap(({ spec }) => networksOf(spec).filter(({ target }) => target === network.id))
+    .some(({ aliases }) => aliases.some((alias) => alias.toLowerCase() === name));
 }

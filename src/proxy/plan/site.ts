@@ -24,15 +24,11 @@ export interface RouteSettings {
   readonly compresses?: boolean;
 }
 
-export interface Backend {
-  readonly port: number;
+export interface ServedRoute extends Route, RouteSettings {
   /** Undefined if the proxy cannot reach the service. */
   readonly upstream: Upstream | undefined;
-}
-
-export interface ServedRoute extends Route, Backend, RouteSettings {
-  /** For the tasks that an update of the port or network has not replaced yet. */
-  readonly earlier?: Backend;
+  /** For the tasks that an update of the port has not replaced yet. */
+  readonly earlierPort?: number;
 }
 
 export interface Certificate {

@@ -97,9 +97,9 @@ function describeSettings(route: PlannedRoute, loaded: readonly ConfigContents[]
   }).flatMap(([name, value]) => (value ? name : []));
 }
 
-function reachableTasks(tx: ReadTx, { service, network, earlier }: PlannedRoute): readonly Task[] {
+function reachableTasks(tx: ReadTx, { service, network }: PlannedRoute): readonly Task[] {
   return servingTasks(tx, service).filter(({ networks }) =>
-    networks.some((each) => [network?.id, earlier?.network?.id].includes(each.network.id)),
+    networks.some((each) => each.network.id === network?.id),
   );
 }
 
