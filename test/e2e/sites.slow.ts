@@ -140,11 +140,12 @@ rigTest(
 
 rigTest("sites: the old task serves after a failed canary with another port", async (t) => {
   const flags = `--route ${SITE}:3000 --args false`;
-  const old = await scene.containers();
 
   await scene.skein(`service update --detach --update-canary 1 ${flags} blog_web`);
 
-  await scene.untilReplaced("skein-proxy", old);
+  const hasFailed = async () => (await scene.skein("service ps blog_web")).includes("Failed");
+  await until("the canary has failed", hasFailed, SLOW);
+  await scene.untilSettled(1);
   for (const body of [undefined, "x", undefined, "x"])
     t.like(await send({ ...site(), body }), { status: 200 });
 });
