@@ -63,7 +63,8 @@ export const PURE = {
     "manager/validation",
   ],
   "cli/notation": ["base"],
-  "compose/core": ["base", "model", "cli/notation"],
+  "cli/engine-api": ["base", "model"],
+  "compose/core": ["base", "model", "cli/notation", "cli/engine-api"],
 };
 
 /** Seams: interfaces to the outside world, and utilities that depend only on them. */
@@ -285,6 +286,7 @@ export const SHELL = {
     "worker/socket/core",
     "security/backup",
     "cli/notation",
+    "cli/engine-api",
     "compose/core",
   ],
 };

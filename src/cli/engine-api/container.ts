@@ -102,3 +102,17 @@ export interface ContainerSpec {
   readonly Isolation?: string;
   readonly OomScoreAdj?: Integer;
 }
+
+export interface ContainerSummary {
+  readonly Names: readonly string[];
+  readonly Labels: Labels;
+  readonly State: string;
+  readonly Mounts?:
+    | readonly {
+        readonly Name?: string;
+        readonly Source?: string;
+        readonly RW?: boolean;
+        readonly Destination: string;
+      }[]
+    | null;
+}

@@ -1,7 +1,13 @@
-import { TaskState, type Node, type Service } from "../../model/generated/types.ts";
+import {
+  NodeStatus_State,
+  TaskState,
+  type Node,
+  type Service,
+  type Task,
+} from "../../model/generated/types.ts";
 import { LABELS } from "../../model/labels/table.ts";
 import { hostPathOf, isInside } from "../../model/task/directories.ts";
-import { mountsOf } from "../../model/task/named-volumes.ts";
+import { mountsNamedVolume, mountsOf, namedVolumesOf } from "../../model/task/named-volumes.ts";
 import { isActive } from "../../scheduler/node-info.ts";
 import { isInUse, isOnTrial } from "./copies.ts";
 import { directoryPath, strayUserProblem } from "./directories.ts";
@@ -25,7 +31,7 @@ export function volumesToMove(view: VolumeView, nodeId: string): readonly string
 }
 
 /** Names the jobs and updates that run on one of the node's homes. A move would interrupt them. */
-export function busyServices(view: VolumeView, nodeId: string): readonly string[] {
+function busyServices(view: VolumeView, nodeId: string): readonly string[] {
   const uses = [...usesByName(view)].flatMap(([name, all]) =>
     currentHome(view, name)?.nodeId === nodeId ? all : [],
   );
@@ -53,4 +59,42 @@ export function runningCount(view: Pick<VolumeView, "tasks">, { id }: Service): 
   return view.tasks
     .ofService(id)
     .filter((task) => isActive(task) && task.status.state === TaskState.RUNNING).length;
+}
+
+/** Returns undefined if a move can begin, and no names if it waits for nodes or a command. */
+export function awaitedServices(
+  view: VolumeView,
+  nodeId: string,
+  locks: Pick<ReadonlySet<string>, "has">,
+): readonly string[] | undefined {
+  if (view.nodes.get(nodeId)?.status.state === NodeStatus_State.DOWN) return undefined;
+  const busy = busyServices(view, nodeId);
+  // After a change of leader, each node either reconnects or is marked as down.
+  const isSettling = view.nodes
+    .all()
+    .some(
+      ({ status, description }) =>
+        description &&
+        status.state !== NodeStatus_State.READY &&
+        status.state !== NodeStatus_State.DOWN,
+    );
+  const isLocked = volumesToMove(view, nodeId).some(
+    (name) => locks.has(name) || view.homes.get(name)?.hold,
+  );
+  return busy.length > 0 || isSettling || isLocked ? busy : undefined;
+}
+
+/** Finds the services that the previous leader has moved off the node, and that are still starting. */
+export function startingCounts(view: VolumeView, nodeId: string): ReadonlyMap<string, number> {
+  const isStarting = (task: Task): boolean =>
+    isActive(task) &&
+    task.status.state < TaskState.RUNNING &&
+    LABELS.returnsTo.read(task.annotations.labels) === nodeId &&
+    namedVolumesOf(task).every(({ name }) => view.homes.get(name)?.nodeId !== nodeId);
+  const services = view.services
+    .all()
+    .filter(
+      ({ id, spec }) => mountsNamedVolume(spec.task) && view.tasks.ofService(id).some(isStarting),
+    );
+  return new Map(services.map((each) => [each.id, runningCount(view, each) + 1]));
 }

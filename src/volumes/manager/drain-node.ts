@@ -3,29 +3,25 @@ import type { ReadTx, WriteTx } from "../../manager/store/store.ts";
 import { precondition } from "../../manager/validation/refuse.ts";
 import {
   NodeSpec_Availability,
-  NodeStatus_State,
-  TaskState,
   makeMoveVolumeRequest,
   makeVolumeProgress,
   type VolumeProgress,
-  type Task,
 } from "../../model/generated/types.ts";
 import { LABELS } from "../../model/labels/table.ts";
 import { isHeld } from "../../model/node/hold.ts";
 import { displayName } from "../../model/node/node-name.ts";
-import { isActive } from "../../scheduler/node-info.ts";
 import {
   isMovingVolumes,
   runningCount,
-  busyServices,
+  awaitedServices,
+  startingCounts,
   unwrittenProblem,
   volumesToMove,
 } from "../core/drain.ts";
 import { candidateTargets } from "./choose-target.ts";
 import type { CommandCall } from "./command-call.ts";
 import { movePlanOf, moveVolume } from "./move.ts";
-import { setNodeLabel, volumeView, VOLUME_HOMES } from "./volume-records.ts";
-import { mountsNamedVolume, namedVolumesOf } from "../../model/task/named-volumes.ts";
+import { setNodeLabel, volumeView } from "./volume-records.ts";
 
 const POLL_MS = 500;
 /** Each attempt may stop the services again. */
@@ -39,13 +35,14 @@ type Report = (progress: VolumeProgress) => void;
 /** Moves the node's volumes one group at a time, and drains it when none is left. */
 export async function drainNode(call: CommandCall, nodeId: string, report: Report): Promise<void> {
   const { store, clock, signal } = call;
+  const awaited = (tx: ReadTx) => awaitedServices(volumeView(tx), nodeId, call.locks);
   await untilRunning(
     call,
-    store.view((tx) => startingCounts(tx, nodeId)),
+    store.view((tx) => startingCounts(volumeView(tx), nodeId)),
     report,
   );
   for (let failures = 0; !(await call.update((tx) => drainIfEmpty(tx, nodeId)));) {
-    await waitFor(call, report, (tx) => awaitedServices(call, tx, nodeId));
+    await waitFor(call, report, awaited);
     const [name] = store.view((tx) => checkedMoves(tx, nodeId, clock.wallMs()));
     if (name === undefined) continue;
     const request = makeMoveVolumeRequest({ name });
@@ -61,7 +58,7 @@ export async function drainNode(call: CommandCall, nodeId: string, report: Repor
       });
     } catch (error) {
       const isRefusal = !steps.has("stopping") && errorCodeOf(error) === "failedPrecondition";
-      if (isRefusal && store.view((tx) => awaitedServices(call, tx, nodeId))) continue;
+      if (isRefusal && store.view(awaited)) continue;
       if (isRefusal || signal.aborted || ++failures === MAX_ATTEMPTS) throw error;
       await clock.sleep(RETRY_MS, signal);
       continue;
@@ -91,45 +88,6 @@ function checkedMoves(tx: ReadTx, nodeId: string, nowMs: number): readonly strin
     candidateTargets(tx, { ...request, ...movePlanOf(tx, request), sourceId: nodeId }, nowMs);
   }
   return names;
-}
-
-/** Returns undefined if a move can begin, and no names if it waits for nodes or a command. */
-function awaitedServices(
-  { locks }: CommandCall,
-  tx: ReadTx,
-  nodeId: string,
-): readonly string[] | undefined {
-  const view = volumeView(tx);
-  if (tx.nodes.get(nodeId)?.status.state === NodeStatus_State.DOWN) return undefined;
-  const busy = busyServices(view, nodeId);
-  // After a change of leader, each node either reconnects or is marked as down.
-  const isSettling = tx.nodes
-    .all()
-    .some(
-      ({ status, description }) =>
-        description &&
-        status.state !== NodeStatus_State.READY &&
-        status.state !== NodeStatus_State.DOWN,
-    );
-  const isLocked = volumesToMove(view, nodeId).some(
-    (name) => locks.has(name) || view.homes.get(name)?.hold,
-  );
-  return busy.length > 0 || isSettling || isLocked ? busy : undefined;
-}
-
-/** Finds the services that the previous leader has moved off the node, and that are still starting. */
-function startingCounts(tx: ReadTx, nodeId: string): ReadonlyMap<string, number> {
-  const isStarting = (task: Task): boolean =>
-    isActive(task) &&
-    task.status.state < TaskState.RUNNING &&
-    LABELS.returnsTo.read(task.annotations.labels) === nodeId &&
-    namedVolumesOf(task).every(({ name }) => VOLUME_HOMES.get(tx, name)?.nodeId !== nodeId);
-  const services = tx.services
-    .all()
-    .filter(
-      ({ id, spec }) => mountsNamedVolume(spec.task) && tx.tasks.ofService(id).some(isStarting),
-    );
-  return new Map(services.map((each) => [each.id, runningCount(tx, each) + 1]));
 }
 
 /** Members of a replicated database must not be down together. `counts` has their former number of tasks, by service id. */

@@ -1,25 +1,11 @@
 import { STACK_LABEL } from "../../../model/labels/stack-labels.ts";
 import { isAnonymousVolume } from "../../../model/task/named-volumes.ts";
 import { refuse, type CommandContext } from "../../../cli/command.ts";
-import type { Labels } from "../../../cli/engine-api/common.ts";
+import type { ContainerSummary } from "../../../cli/engine-api/container.ts";
 import type { NetworkResource } from "../../../cli/engine-api/network.ts";
 import { filterQuery } from "../../../cli/flags/filter-flag.ts";
 import type { StackContext } from "../stack/container-spec.ts";
 import { networksToCreate } from "../stack/stack-networks.ts";
-
-export interface ContainerSummary {
-  readonly Names: readonly string[];
-  readonly Labels: Labels;
-  readonly State: string;
-  readonly Mounts?:
-    | readonly {
-        readonly Name?: string;
-        readonly Source?: string;
-        readonly RW?: boolean;
-        readonly Destination: string;
-      }[]
-    | null;
-}
 
 function projectFilter(project: string): { readonly filters: string | undefined } {
   return { filters: filterQuery([["label", `com.docker.compose.project=${project}`]]) };

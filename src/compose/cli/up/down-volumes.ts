@@ -4,7 +4,7 @@ import type { Info } from "../../../cli/engine-api/system.ts";
 import type { ProjectVolume } from "../../../model/generated/types.ts";
 import { STACK_LABEL } from "../../../model/labels/stack-labels.ts";
 import { listVolumes } from "../../../volumes/cli/volume-client.ts";
-import type { Volume, VolumeCopy } from "../../../volumes/cli/volume-types.ts";
+import { isInScope, isOwn, keptCopies } from "../../core/up/deleted-volumes.ts";
 import type { HeldProject } from "../../../projects/cli/held-project.ts";
 import { isExternal } from "../../core/fields/read-resources.ts";
 import type { Project } from "../files/read-project.ts";
@@ -30,6 +30,8 @@ export async function chooseVolumes(
   const { client, stderr } = context;
   const declared = declaredVolumes(scope.project, false);
   const external = declaredVolumes(scope.project, true);
+  const services = servicesOf(scope);
+  const info = (await client.isDeployer()) ? undefined : await client.get<Info>("/info");
   const chosen: VolumeRemoval[] = [];
   for (const volume of await listVolumes(client)) {
     const { Name: name } = volume;
@@ -37,13 +39,14 @@ export async function chooseVolumes(
     const entries = scope.recorded.filter((each) => isEntryOf(each, volume));
     if (isAmong(external, name) || (entries.length === 0 && !isAmong(declared, name))) continue;
     const user = otherUserOf(volume, scope.removed);
-    const isWanted = isAmong(declared, name) || entries.some((each) => isInScope(each, scope));
+    const isWanted =
+      isAmong(declared, name) || entries.some((each) => isInScope(each, scope.stack, services));
     if (user !== undefined || !isWanted) {
       const first = user === undefined ? "" : `remove service ${user} and `;
       stderr.write(`Keeping volume ${name}: to delete it, ${first}run 'skein volume rm ${name}'\n`);
       continue;
     }
-    const kept = await foreignCopies(context, volume, entries);
+    const kept = keptCopies(volume, entries, info?.Swarm?.NodeID);
     if (kept.length > 0) {
       const hosts = kept.map(({ Hostname }) => Hostname).join(", ");
       stderr.write(
@@ -98,35 +101,9 @@ export function mountsUnlistedData(stack: string, services: readonly Service[]):
     });
 }
 
-/** With files: the anonymous volumes of enabled services and removed orphans. Without: all that the project created. */
-function isInScope(entry: ProjectVolume, { stack, project, removed }: DownScope): boolean {
-  // A volume with a name of its own may be meant for other projects too.
-  if (!project) return !entry.isAdopted && entry.name.startsWith(`${stack}_`);
-  return (
-    project.model.services.has(entry.service) ||
-    removed.some(
-      (each) => composeNameOf(stack, each) === entry.service && !isDisabled(project, each),
-    )
-  );
-}
-
-/** A copy that no task has used may belong to a Compose project of the same name on that host. */
-function isOwn({ Role: role, NodeID: id }: VolumeCopy, entries: readonly ProjectVolume[]): boolean {
-  if (role === "home" || role === "missing") return true;
-  return entries.some(({ service, nodeIds }) => service !== "" || nodeIds.includes(id));
-}
-
-async function foreignCopies(
-  { client }: CommandContext,
-  { Copies: copies = [] }: Partial<Volume>,
-  entries: readonly ProjectVolume[],
-): Promise<readonly VolumeCopy[]> {
-  const foreign = copies.filter((copy) => !isOwn(copy, entries));
-  if (foreign.length === 0) return [];
-  // Deleting only the home includes `volume forget`, which a deployer may not run.
-  if (await client.isDeployer()) return copies;
-  if (entries.length > 0 || foreign.length < copies.length) return foreign;
-  // The project has not been deployed yet: delete what `docker compose down -v` would.
-  const { Swarm: swarm } = await client.get<Info>("/info");
-  return foreign.filter(({ NodeID: id, Role: role }) => id !== swarm?.NodeID || role !== "other");
+/** Returns the enabled services and the removed orphans. */
+function servicesOf({ stack, project, removed }: DownScope): readonly string[] | undefined {
+  if (!project) return undefined;
+  const orphans = removed.filter((each) => !isDisabled(project, each));
+  return [...project.model.services.keys(), ...orphans.map((each) => composeNameOf(stack, each))];
 }

@@ -2,6 +2,10 @@ import { existsSync } from "node:fs";
 import { hostname, release, totalmem } from "node:os";
 import { node as nodeJson } from "../../../api/json/node-json.ts";
 import type { EngineClient } from "../../../cli/client/client.ts";
+import type { ContainerSummary } from "../../../cli/engine-api/container.ts";
+import type { Service } from "../../../cli/engine-api/service.ts";
+import type { Task } from "../../../cli/engine-api/task.ts";
+import type { Traces } from "../../core/up/path-history.ts";
 import type { Swarm } from "../../../cli/engine-api/swarm.ts";
 import type { Info } from "../../../cli/engine-api/system.ts";
 import type { Node } from "../../../model/generated/types.ts";
@@ -10,6 +14,7 @@ import { GATES, gatedNode, gateRefusal } from "../../../model/node/feature-gate.
 import { homeOf, listVolumes } from "../../../volumes/cli/volume-client.ts";
 import type { Volume } from "../../../volumes/cli/volume-types.ts";
 import type { ClusterData, PathCluster } from "../../core/up/host-path.ts";
+import { listStackObjects } from "../stack/stack-labels.ts";
 
 /** Docker and Podman create these files in their containers. */
 const CONTAINER_MARKS = ["/.dockerenv", "/run/.containerenv"];
@@ -80,3 +85,18 @@ function isThisMachine({ Name: name, KernelVersion: kernel, MemTotal: memory }: 
   // The daemon may have `--hostname`.
   return kernel === release() && memory === totalmem() && !CONTAINER_MARKS.some(existsSync);
 }
+
+export async function readTraces(
+  client: EngineClient,
+  project: Traces["project"],
+  cluster: PathCluster,
+): Promise<Traces> {
+  const isDeployer = await client.isDeployer();
+  const [services, tasks, containers] = await Promise.all([
+    listStackObjects<Service>(client, "services", project.name),
+    listStackObjects<Task>(client, "tasks", project.name),
+    isDeployer ? [] : client.get<ContainerSummary[]>("/containers/json", { all: true }),
+  ]);
+  return { project, cluster, services, tasks, containers };
+}
+

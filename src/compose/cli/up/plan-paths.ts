@@ -30,9 +30,9 @@ import type { Project } from "../files/read-project.ts";
 import { throwErrors } from "../stack/check-stack.ts";
 import { applyPaths, labelledNodes } from "./apply-paths.ts";
 import { compareFolders } from "./compare-folders.ts";
-import { historyOf, readTraces, writersOf, type Traces } from "./earlier-choices.ts";
+import { historyOf, writersOf, type Traces } from "../../core/up/path-history.ts";
 import { hostPathsOf } from "./host-paths.ts";
-import { readPathCluster } from "./path-cluster.ts";
+import { readPathCluster, readTraces } from "./path-cluster.ts";
 import { readCopy } from "./read-copy.ts";
 
 export interface PathPlan {

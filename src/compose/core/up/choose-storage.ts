@@ -3,7 +3,6 @@ import type { Node } from "../../../model/generated/types.ts";
 import { FEATURES, hasFeature } from "../../../model/node/features.ts";
 import { displayName } from "../../../model/node/node-name.ts";
 import { isInside } from "../../../model/task/directories.ts";
-import { anonymousVolumeName } from "../project/volumes.ts";
 import type { Report } from "../report.ts";
 import {
   isWritten,
@@ -15,12 +14,12 @@ import {
   type ProjectMount,
   type Storage,
 } from "./host-path.ts";
-import { isGlobal, runsAnywhere } from "./service-labels.ts";
 import {
   groupsBy,
   localVolumesOf,
   locationsOf,
   possibleNodes,
+  slotVolumesOf,
   type DataLocation,
 } from "./volume-groups.ts";
 
@@ -87,7 +86,8 @@ function groupsOf(all: readonly ProjectMount[], input: PathInput): readonly Path
       nodeId === undefined ? locationsOf([name], cluster) : { name, nodeId },
     );
     const anonymous = services
-      .flatMap((key) => anonymousVolumesOf(key, input))
+      .flatMap((key) => slotVolumesOf(key, input))
+      .map(({ name }) => name)
       .filter((name) => earlier.length === 0 || cluster.data.get(name)?.isMounted === true);
     return {
       paths,
@@ -95,25 +95,6 @@ function groupsOf(all: readonly ProjectMount[], input: PathInput): readonly Path
       locations: [...locationsOf([...volumes, ...anonymous], cluster), ...earlier],
     };
   });
-}
-
-/** Goes by their names, because the volumes that an image declares are not in the files. */
-function anonymousVolumesOf(
-  key: string,
-  { project, model, cluster }: PathInput,
-): readonly string[] {
-  const service = model.services.get(key);
-  if (!service || isGlobal(service) || runsAnywhere(service)) return [];
-  const replaced = (service.volumes ?? []).flatMap(({ source, target }) => {
-    const name = anonymousVolumeName(project, key, target);
-    return source === name ? [] : name;
-  });
-  return [...cluster.data.keys()].filter(
-    (name) =>
-      name.startsWith(`${project}_${key}.`) &&
-      Number(name.split(".").at(-1)) <= (service.deploy?.replicas ?? 1) &&
-      !replaced.includes(name.replace(/\d+$/, "{{.Task.Slot}}")),
-  );
 }
 
 function outermost(path: ProjectMount, paths: readonly ProjectMount[]): ProjectMount {

@@ -21,6 +21,8 @@ import {
 } from "./path-changes.ts";
 import type { Copy, PathChoices } from "./rewrite-paths.ts";
 import { stayingPaths } from "./staying-paths.ts";
+import { LABELS } from "../../../model/labels/table.ts";
+import { displayName } from "../../../model/node/node-name.ts";
 
 // The decision has two steps, because the first one shows which files are worth comparing.
 
@@ -67,6 +69,13 @@ export function layOutPaths(
   copyOf: (path: HostPath) => Result<Copy, string>,
   report: Report,
 ): PathLayout {
+  for (const path of paths) {
+    const key = LABELS.tiedPath.key + (path.storage?.name ?? "");
+    const labelled = input.cluster.nodes.filter(({ spec }) => key in spec.annotations.labels);
+    const problem = `has the label ${key} on ${labelled.map(displayName).join(" and ")}`;
+    if (labelled.length > 1)
+      reportPath(report, path, `${problem}: keep it only on the node with the current data`);
+  }
   const bound = stayingPaths(paths, input);
   const copies = new Map<HostPath, Copy>();
   const obstacles = new Map<HostPath, string>();

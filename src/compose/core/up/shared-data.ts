@@ -1,14 +1,15 @@
 import { err, ok, type Result } from "../../../base/result.ts";
 import { NodeSpec_Availability, type Node } from "../../../model/generated/types.ts";
 import { LABELS } from "../../../model/labels/table.ts";
-import type { ProjectModel, ProjectService } from "../project/project-service.ts";
+import type { ProjectModel } from "../project/project-service.ts";
 import type { PathCluster } from "./host-path.ts";
-import { runsAnywhere, withServiceLabels } from "./service-labels.ts";
+import { withServiceLabels } from "./service-labels.ts";
 import {
   constraintsOf,
   localVolumesOf,
   locationsOf,
   possibleNodes,
+  slotVolumesOf,
   volumeGroups,
   withConstraint,
   type VolumeGroup,
@@ -32,7 +33,9 @@ export function withSharedData(
   for (const group of volumeGroups(project, model, existing)) {
     const replicas = group.services.map((key) => services.get(key)?.deploy?.replicas ?? 1);
     const isShared = replicas.length > 1 || replicas.some((count) => count > 1);
-    const own = group.services.flatMap((key) => slotVolumesOf(services.get(key), cluster));
+    const own = group.services
+      .flatMap((key) => slotVolumesOf(key, { project, model, cluster }))
+      .flatMap(({ name, isListed }) => (isListed ? name : []));
     // Of several copies of a volume that is not shared, the scheduler may still find one that fits.
     const names = [...group.volumes, ...own].filter(
       (name) => (isShared && !own.includes(name)) || cluster.data.get(name)?.nodeIds.length === 1,
@@ -52,20 +55,6 @@ export function withSharedData(
     }
   }
   return ok({ ...model, services });
-}
-
-/** Returns the anonymous volumes of all replicas. */
-function slotVolumesOf(
-  service: ProjectService | undefined,
-  { data }: PathCluster,
-): readonly string[] {
-  if (!service || runsAnywhere(service)) return [];
-  const sources = new Set(service.volumes?.map(({ source }) => source));
-  return [...data.keys()].filter(
-    (name) =>
-      Number(name.split(".").at(-1)) <= (service.deploy?.replicas ?? 1) &&
-      sources.has(name.replace(/\d+$/, "{{.Task.Slot}}")),
-  );
 }
 
 function fallbackNode(nodes: readonly [Node, ...Node[]], { connectedId }: PathCluster): Node {

@@ -10,8 +10,9 @@ import { displayName } from "../../../model/node/node-name.ts";
 import { isExternal } from "../fields/read-resources.ts";
 import { scopedName } from "../model.ts";
 import type { ProjectModel, ProjectService } from "../project/project-service.ts";
-import type { PathCluster } from "./host-path.ts";
+import type { PathCluster, PathInput } from "./host-path.ts";
 import { isGlobal, runsAnywhere } from "./service-labels.ts";
+import { anonymousVolumeName } from "../project/volumes.ts";
 
 /** Services that must run on one node, because their data exists only there. */
 export interface VolumeGroup {
@@ -71,6 +72,23 @@ export function localVolumesOf(
     // A template names a volume per slot or node.
     return isLocal && !name.includes("{{") ? name : [];
   });
+}
+
+/** Finds the replicas' anonymous volumes by name, because the service may not list those of its image yet. */
+export function slotVolumesOf(
+  key: string,
+  { project, model, cluster }: Omit<PathInput, "host">,
+): readonly { readonly name: string; readonly isListed: boolean }[] {
+  const service = model.services.get(key);
+  if (!service || isGlobal(service) || runsAnywhere(service)) return [];
+  const { volumes = [], deploy: { replicas = 1 } = {} } = service;
+  return [...cluster.data.keys()]
+    .filter((name) => name.startsWith(`${project}_${key}.`) && Number(name.split(".").at(-1)) <= replicas)
+    .flatMap((name) => {
+      const template = name.replace(/\d+$/, "{{.Task.Slot}}");
+      const use = volumes.find(({ target }) => anonymousVolumeName(project, key, target) === template);
+      return use && use.source !== template ? [] : { name, isListed: use !== undefined };
+    });
 }
 
 export interface DataLocation {

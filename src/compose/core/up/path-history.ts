@@ -1,49 +1,22 @@
-import { resolve } from "node:path";
-import type { EngineClient } from "../../../cli/client/client.ts";
-import { refuse } from "../../../cli/command.ts";
-import type { ContainerSpec } from "../../../cli/engine-api/container.ts";
+import type { ContainerSpec, ContainerSummary } from "../../../cli/engine-api/container.ts";
 import type { Service } from "../../../cli/engine-api/service.ts";
 import type { Task } from "../../../cli/engine-api/task.ts";
 import { serviceNameOf, STACK_LABEL } from "../../../model/labels/stack-labels.ts";
 import { LABELS } from "../../../model/labels/table.ts";
-import { displayName } from "../../../model/node/node-name.ts";
 import { isInside } from "../../../model/task/directories.ts";
-import type {
-  Ancestor,
-  HostPath,
-  PathCluster,
-  PathHistory,
-  Storage,
-} from "../../core/up/host-path.ts";
-import type { Project } from "../files/read-project.ts";
-import { listStackObjects } from "../stack/stack-labels.ts";
-import type { ContainerSummary } from "./docker-compose.ts";
+import type { Ancestor, HostPath, PathCluster, PathHistory, Storage } from "./host-path.ts";
 
 const STARTED_STATES = ["running", "complete", "shutdown", "failed"];
-const COMPOSE_PROJECT = "com.docker.compose.project";
+export const COMPOSE_PROJECT = "com.docker.compose.project";
 
 /** Everything that shows where earlier deployments, with any tool, have put a project's paths. */
 export interface Traces {
-  readonly project: Project;
+  readonly project: { readonly name: string; readonly folder: string };
   readonly cluster: PathCluster;
   readonly services: readonly Service[];
   readonly tasks: readonly Task[];
   /** All containers of the connected node. */
   readonly containers: readonly ContainerSummary[];
-}
-
-export async function readTraces(
-  client: EngineClient,
-  project: Project,
-  cluster: PathCluster,
-): Promise<Traces> {
-  const isDeployer = await client.isDeployer();
-  const [services, tasks, containers] = await Promise.all([
-    listStackObjects<Service>(client, "services", project.name),
-    listStackObjects<Task>(client, "tasks", project.name),
-    isDeployer ? [] : client.get<ContainerSummary[]>("/containers/json", { all: true }),
-  ]);
-  return { project, cluster, services, tasks, containers };
 }
 
 export function historyOf(path: HostPath, traces: Traces): PathHistory {
@@ -79,15 +52,9 @@ export function writersOf(
   );
 }
 
-function recordedStorage(ancestor: Ancestor, { data, nodes }: PathCluster): Storage | undefined {
+function recordedStorage(ancestor: Ancestor, { data }: PathCluster): Storage | undefined {
   const { nodeIds = [], directory } = data.get(ancestor.name) ?? {};
   if (nodeIds.length === 0) return undefined;
-  const key = LABELS.tiedPath.key + ancestor.name;
-  const labelled = nodes.filter(({ spec }) => key in spec.annotations.labels).map(displayName);
-  if (labelled.length > 1)
-    refuse(
-      `${labelled.join(" and ")} have the label ${key}: keep it only on the node with the current data`,
-    );
   return { ...ancestor, directory, nodeId: nodeIds.length === 1 ? nodeIds[0] : undefined };
 }
 
@@ -156,7 +123,7 @@ function composeStorage(
   for (const { Labels: labels, Mounts: mounts } of containers) {
     const folder = labels[`${COMPOSE_PROJECT}.working_dir`];
     if (labels[COMPOSE_PROJECT] !== project.name || !folder || relative === undefined) continue;
-    const directory = resolve(folder, relative);
+    const directory = resolved(folder, relative);
     const isMounted = mounts?.some((each) =>
       use.type === "bind" ? each.Source === directory : each.Destination === use.target,
     );
@@ -173,4 +140,14 @@ function bindSourceOf(container: ContainerSpec | undefined, path: HostPath): str
     mount?.Type === "bind" ? mount.Source : mount?.VolumeOptions?.DriverConfig?.Options?.["device"];
   const ending = path.relative === undefined ? undefined : `/${path.relative}`;
   return source === path.source || (ending && source?.endsWith(ending)) ? source : undefined;
+}
+
+/** Both paths are normalized, so `..` occurs only at the start of `relative`. */
+function resolved(folder: string, relative: string): string {
+  const parts = folder.split("/").filter(Boolean);
+  for (const part of relative.split("/").filter(Boolean)) {
+    if (part === "..") parts.pop();
+    else parts.push(part);
+  }
+  return `/${parts.join("/")}`;
 }

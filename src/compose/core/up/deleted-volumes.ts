@@ -1,0 +1,40 @@
+import type { ProjectVolume } from "../../../model/generated/types.ts";
+
+interface Copy {
+  readonly Role: string;
+  readonly NodeID: string;
+}
+
+/** True if `down -v` deletes a recorded volume that the files do not declare. Without files, `services` is undefined. */
+export function isInScope(
+  { name, service, isAdopted }: ProjectVolume,
+  stack: string,
+  services: readonly string[] | undefined,
+): boolean {
+  // A volume with a name of its own may be meant for other projects too.
+  return services?.includes(service) ?? (!isAdopted && name.startsWith(`${stack}_`));
+}
+
+/** A copy that no task has used may belong to a Compose project of the same name on that host. */
+export function isOwn(
+  { Role: role, NodeID: id }: Copy,
+  entries: readonly ProjectVolume[],
+): boolean {
+  if (role === "home" || role === "missing") return true;
+  return entries.some(({ service, nodeIds }) => service !== "" || nodeIds.includes(id));
+}
+
+/** Returns the copies that `down -v` keeps. A deployer has no `connectedId`. */
+export function keptCopies<T extends Copy>(
+  { Copies: copies = [] }: { readonly Copies?: readonly T[] },
+  entries: readonly ProjectVolume[],
+  connectedId: string | undefined,
+): readonly T[] {
+  const foreign = copies.filter((copy) => !isOwn(copy, entries));
+  if (foreign.length === 0) return [];
+  // Deleting only the home includes `volume forget`, which a deployer may not run.
+  if (connectedId === undefined) return copies;
+  if (entries.length > 0 || foreign.length < copies.length) return foreign;
+  // The project has not been deployed yet: delete what `docker compose down -v` would.
+  return foreign.filter(({ NodeID: id, Role: role }) => id !== connectedId || role !== "other");
+}
