@@ -183,8 +183,16 @@ rigTest(
     const labels = ["project=moved", `project.working_dir=${old}`].map(
       (each) => `-lcom.docker.compose.${each}`,
     );
-    await host.docker("create", ...labels, "-v", `${old}/data:/data`, IMAGE);
+    const create = () => host.docker("create", ...labels, "-v", `${old}/data:/data`, IMAGE);
     const folder = await project("moved", { volumes: ["./data:/data"] }, {});
+
+    await host.docker("rm", (await create()).trim());
+    const { stderr } = await fromElsewhere(folder, "up");
+    t.regex(stderr, /would start empty, but .*"docker compose create" .*\/old there.\n.*--yes/);
+    await host.docker("volume", "create", "--label=com.docker.compose.project=older", "older_a");
+    t.like(await fromElsewhere(folder, "up", "-p", "older"), { code: 1 });
+    t.like(await fromElsewhere(folder, "up", "-p", "older", "--yes", "--plan"), { code: 2 });
+    await create();
 
     t.like(await fromElsewhere(folder, "up"), { code: 0 });
     t.is(await inApp(1, "moved", "cat /data/rows"), "january");

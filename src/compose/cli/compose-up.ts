@@ -63,6 +63,9 @@ export const up = defineCommand({
     ),
     scale: listFlag("scale", "Override a replica count: SERVICE=REPLICAS", parseReplicas),
     ...ROLLOUT_FLAGS,
+    yes: switchFlag("yes", "Deploy a path even if its data may be in another folder", {
+      short: "y",
+    }),
     detach: switchFlag("detach", "Leave the services running", { short: "d", ...ACCEPTED }),
     wait: switchFlag("wait", "Wait until the services are ready", ACCEPTED),
   },
@@ -86,6 +89,7 @@ export const up = defineCommand({
       withRegistryAuth,
       renewAnonVolumes: flags.renewAnonVolumes === true,
       plan: flags.plan === true,
+      yes: flags.yes === true,
       pull: flags.pull,
       timeout: timeoutOf(flags),
     });

@@ -19,16 +19,12 @@ export function identityText({ disk, birth, hasUserFiles }: DataIdentity): strin
 /** True if `found` is not the data that was recorded. False if either identity is unknown. */
 export function isOtherData(recorded = "", found = ""): boolean {
   if (recorded === "" || found === "") return false;
-  const [before, now] = [parse(recorded), parse(found)];
+  const [before, now] = [parseIdentity(recorded), parseIdentity(found)];
   if (before.disk === now.disk) return before.birth !== now.birth && !now.hasUserFiles;
   return before.birth !== now.birth || now.birth === "";
 }
 
-export function hasUserFiles(identity: string): boolean {
-  return parse(identity).hasUserFiles;
-}
-
-function parse(text: string): DataIdentity {
+export function parseIdentity(text: string): DataIdentity {
   const [disk = "", birth = "", files] = text.split("/");
   return { disk, birth, hasUserFiles: files !== undefined };
 }

@@ -37,7 +37,7 @@ export const volumeSummary: JsonCodec<VolumeSummary> = named(
   record<VolumeSummary>(makeVolumeSummary, {
     name: always("Name", text),
     path: omitEmpty("Path", text),
-    hadFiles: omitEmpty("HadFiles", flag),
+    identity: omitEmpty("Identity", text),
     copies: always("Copies", listOf(volumeCopy)),
     services: always("Services", listOf(text)),
     problem: always("Problem", text),

@@ -3,8 +3,8 @@ export interface Volume {
   readonly Name: string;
   /** Only for a directory of the host. */
   readonly Path?: string;
-  /** True if the directory had files when its home last saw it. */
-  readonly HadFiles?: boolean;
+  /** Identity of a directory when its home last saw it. */
+  readonly Identity?: string;
   readonly Copies: readonly VolumeCopy[];
   readonly Services: readonly string[];
   /** Why tasks cannot start, or "". */

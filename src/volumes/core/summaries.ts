@@ -13,7 +13,6 @@ import { claims } from "./volume-rule.ts";
 import { currentHome, hasCopy, supersededIdsOf, type VolumeView } from "./volume-view.ts";
 import { directoryPath } from "./directories.ts";
 import { isRecreated, recordedIdentity } from "./identity.ts";
-import { hasUserFiles } from "../../model/task/data-identity.ts";
 
 /** Returns the uses of every volume that is mounted, has a home or is on a node. */
 export function usesByName(view: VolumeView): ReadonlyMap<string, readonly VolumeUse[]> {
@@ -54,7 +53,7 @@ export function summaryOf(
   return makeVolumeSummary({
     name,
     path: directoryPath(view, name),
-    hadFiles: hasUserFiles(recordedIdentity(home)),
+    identity: home?.path ? recordedIdentity(home) : "",
     copies: home ? [homeCopy(view, home), ...others] : others,
     services: [...new Set(services.map(({ spec }) => spec.annotations.name))].sort(),
     problem:

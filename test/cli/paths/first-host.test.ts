@@ -5,6 +5,7 @@ import { makeVolumeInventory } from "../../../src/model/generated/types.ts";
 import { LABELS } from "../../../src/model/labels/table.ts";
 import { VOLUME_INVENTORIES } from "../../../src/volumes/manager/volume-records.ts";
 import { PathScene } from "./path-scene.ts";
+import { inspectData } from "../../../src/volumes/engine/identity.ts";
 
 const DB = { db: ["./data:/data"] };
 const LAPTOP = { isElsewhere: true, checkout: "laptop" };
@@ -190,3 +191,41 @@ test("paths: a new mount follows another project's directory that was moved", as
 
   for (const name of ["a", "b"]) t.is(await scene.storage(name), "bind /blog/data on w1");
 });
+
+test("paths: from elsewhere, a terminal is asked once before a path starts empty", async (t) => {
+  await using scene = await PathScene.open();
+  const web = { web: ["./certs:/certs:ro"] };
+
+  for (const services of [DB, web]) {
+    await t.throwsAsync(scene.up(services, { ...LAPTOP, answer: "" }), { message: /--yes/ });
+    t.regex(scene.output, /^\S+ would start empty.* on m1, first run "docker compose create"/);
+  }
+
+  await scene.up(web, { ...LAPTOP, answer: "y" });
+  await scene.down();
+  await scene.up(web, { ...LAPTOP, answer: "" });
+});
+
+for (const checkout of ["renamed", "copied", "cloned"]) {
+  test(`paths: if the data's folder is missing, only a checkout needs consent (${checkout})`, async (t) => {
+    await using scene = await PathScene.open();
+    await scene.up(DB);
+    writeLater(scene, "data/rows", "jan");
+    const { name, path } = LABELS.directories.read(
+      (await scene.task("db")).ContainerSpec?.Labels,
+    )![0]!;
+    const { identity = "" } = await inspectData(path, "directory");
+    await scene.setHome(name, scene.managerId, path, {
+      identities: { [scene.managerId]: identity },
+    });
+    writeLater(scene, "data/rows", "seed", "cloned");
+    cpSync(scene.path(""), scene.path("", "copied"), { recursive: true, preserveTimestamps: true });
+    renameSync(scene.path(""), scene.path("", "renamed"));
+
+    await t.throwsAsync(scene.up(DB, { checkout: "cloned" }), { message: /Nothing was changed/ });
+    t.regex(scene.output, /had its data in .*shop\/data, which is missing/);
+
+    await scene.up(DB, { checkout, answer: checkout === "cloned" ? "y" : "n" });
+    t.is(await scene.storage("db"), `bind /${checkout}/data on m1`);
+  });
+}

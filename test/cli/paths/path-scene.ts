@@ -31,6 +31,8 @@ interface RunOptions {
   readonly isElsewhere?: boolean;
   /** Name of the project's folder. */
   readonly checkout?: string;
+  /** Typed at a terminal. */
+  readonly answer?: string;
 }
 
 /** The project "shop" in a real folder, and a swarm of m1, which is this machine, and w1. */
@@ -96,6 +98,7 @@ export class PathScene implements AsyncDisposable {
   async up(services: Readonly<Record<string, object>>, options: RunOptions = {}): Promise<void> {
     this.output = "";
     const plan = await this.plan(services, options);
+    await plan.confirm();
     const project = plan.withSharing(plan.project);
     this.#recorded = await plan.apply();
     const deploy = { prune: false, resolveImage: "never", withRegistryAuth: false } as const;
@@ -150,7 +153,7 @@ export class PathScene implements AsyncDisposable {
     return (await this.api.get(`/nodes/${id}`)).json() as Node;
   }
 
-  #context({ isElsewhere = false, checkout }: RunOptions): CommandContext {
+  #context({ isElsewhere = false, checkout, answer }: RunOptions): CommandContext {
     const output: TextOutput = {
       write: (text) => (this.output += text),
       writeBytes: () => Promise.resolve(),
@@ -175,6 +178,7 @@ export class PathScene implements AsyncDisposable {
       readTextFile: async (path) => (await read(path)).toString(),
       readFile: read,
       exists: existsSync,
+      ...(answer !== undefined && { ask: () => Promise.resolve(answer) }),
       readInput: unused,
       readSecret: unused,
       runProgram: unused,

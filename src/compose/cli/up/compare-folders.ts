@@ -4,7 +4,7 @@ import { lstat, readdir, realpath, stat } from "node:fs/promises";
 import { basename, join } from "node:path";
 import { errnoOf } from "../../../base/errors.ts";
 import type { FolderState } from "../../core/up/path-changes.ts";
-import { PLACEHOLDER } from "../../../model/task/data-identity.ts";
+import { PLACEHOLDER, parseIdentity } from "../../../model/task/data-identity.ts";
 import { hasFiles } from "./host-paths.ts";
 
 export interface FormerFolder {
@@ -12,8 +12,8 @@ export interface FormerFolder {
   /** Files that are older came with the project, and are not data. */
   readonly deployedMs: number;
   readonly isInUse: boolean;
-  /** If they are gone now, their disk may not be mounted. */
-  readonly hadFiles: boolean;
+  /** As its node last saw it, or "". */
+  readonly identity: string;
 }
 
 /** Checks that `local` has every file that was written in the former directory. Both can be single files. */
@@ -25,10 +25,22 @@ export async function compareFolders(
   const [here, there] = await Promise.all(
     [local, former.path].map((each) => realpath(each).catch(errnoOf)),
   );
-  if (here === "ENOENT" || (former.hadFiles && !(await hasFiles(local)))) return "empty";
+  const { hasUserFiles: hadFiles } = parseIdentity(former.identity);
+  if (here === "ENOENT" || (hadFiles && !(await hasFiles(local)))) return "empty";
+  // Its disk may not be mounted.
+  if (hadFiles && !(await hasFiles(former.path)))
+    return (await isMoved(local, former)) ? "current" : "unrelated";
   if (there === "ENOENT") return "unwritten";
   if (here === there && here?.startsWith("/") === true) return "current";
   if (!(await hasFiles(local)) && (await hasFiles(former.path))) return "empty";
+  return compareFiles(local, former, signal);
+}
+
+async function compareFiles(
+  local: string,
+  former: FormerFolder,
+  signal: AbortSignal,
+): Promise<FolderState> {
   const paths = [""];
   let isWritten = false;
   for (const path of paths) {
@@ -53,6 +65,21 @@ export async function compareFolders(
   }
   if (!isWritten) return "unwritten";
   return former.isInUse ? "inUse" : "current";
+}
+
+/**
+ * A rename keeps the directory's birth time. `cp -a` and a move to another disk keep the times of its
+ * entries, whereas nothing in a checkout is older than its directory.
+ */
+async function isMoved(local: string, { identity, deployedMs }: FormerFolder): Promise<boolean> {
+  const own = await stat(local, { bigint: true }).catch(() => undefined);
+  if (!own) return false;
+  if (own.birthtimeNs.toString(36) === parseIdentity(identity).birth) return true;
+  for (const name of ["", ...(await readdir(local).catch(() => []))]) {
+    const { mtimeMs } = await lstat(join(local, name)).catch(() => ({ mtimeMs: 0 }));
+    if (mtimeMs > deployedMs && mtimeMs < own.birthtimeMs) return true;
+  }
+  return false;
 }
 
 /** Like rsync, reads the files only if their times differ. */

@@ -1,11 +1,13 @@
 import { STACK_LABEL } from "../../../model/labels/stack-labels.ts";
 import { isAnonymousVolume } from "../../../model/task/named-volumes.ts";
 import { refuse, type CommandContext } from "../../../cli/command.ts";
+import type { Labels } from "../../../cli/engine-api/common.ts";
 import type { ContainerSummary } from "../../../cli/engine-api/container.ts";
 import type { NetworkResource } from "../../../cli/engine-api/network.ts";
 import { filterQuery } from "../../../cli/flags/filter-flag.ts";
 import type { StackContext } from "../stack/container-spec.ts";
 import { networksToCreate } from "../stack/stack-networks.ts";
+import { jsonLines } from "../../../cli/client/json-lines.ts";
 
 function projectFilter(project: string): { readonly filters: string | undefined } {
   return { filters: filterQuery([["label", `com.docker.compose.project=${project}`]]) };
@@ -62,4 +64,26 @@ export async function removeComposeNetworks(
     stdout.write(`Removing network ${name} of docker compose\n`);
     await client.delete(`/networks/${id}`);
   }
+}
+
+/**
+ * Looks for what `docker compose down` leaves: recent events, volumes and built images. Returns the
+ * project's folder, "" if none of them names it, or undefined if there are none.
+ */
+export async function findComposeFolder(
+  { client }: CommandContext,
+  project: string,
+): Promise<string | undefined> {
+  if (await client.isDeployer()) return undefined;
+  const filter = projectFilter(project);
+  const [{ SystemTime: now }, { Volumes: volumes }, images] = await Promise.all([
+    client.get<{ SystemTime: string }>("/info"),
+    client.get<{ Volumes: unknown[] | null }>("/volumes", filter),
+    client.get<unknown[]>("/images/json", filter),
+  ]);
+  let folder = images.length + (volumes?.length ?? 0) > 0 ? "" : undefined;
+  const events = client.stream("/events", { ...filter, since: 1, until: Date.parse(now) / 1000 });
+  for await (const { Actor } of jsonLines<{ Actor: { Attributes?: Labels } }>(events))
+    folder = Actor.Attributes?.["com.docker.compose.project.working_dir"] ?? folder;
+  return folder;
 }

@@ -55,7 +55,7 @@ function dataOf(volume: Volume): ClusterData {
     nodeIds,
     directory: volume.Path,
     isMounted: volume.Services.length > 0,
-    hadFiles: volume.HadFiles === true,
+    identity: volume.Identity ?? "",
     supersededIds: volume.Copies.flatMap(({ Role, NodeID }) =>
       Role === "superseded" ? NodeID : [],
     ),
@@ -99,4 +99,3 @@ export async function readTraces(
   ]);
   return { project, cluster, services, tasks, containers };
 }
-

@@ -34,12 +34,15 @@ import { historyOf, writersOf, type Traces } from "../../core/up/path-history.ts
 import { hostPathsOf } from "./host-paths.ts";
 import { readPathCluster, readTraces } from "./path-cluster.ts";
 import { readCopy } from "./read-copy.ts";
+import { confirmPaths } from "./confirm-paths.ts";
 
 export interface PathPlan {
   /** The project with secrets, configs and volumes in place of its paths. */
   readonly project: Project;
   /** Labels the services that share data, once the project has all its services. */
   readonly withSharing: (project: Project) => Project;
+  /** Asks before a path starts without data that may exist. */
+  readonly confirm: () => Promise<void>;
   /** Creates directories and volumes, and prints a line for each path. Returns the paths to record. */
   readonly apply: () => Promise<RecordedPaths>;
   /** Returns the node specs that `apply` would write. */
@@ -59,6 +62,7 @@ export async function planPaths(
   const uses = [...model.services.values()].flatMap(({ volumes = [] }) => volumes);
   const unchanged = {
     project,
+    confirm: () => Promise.resolve(),
     apply: () => Promise.resolve(stored ?? {}),
     nodeChanges: () => Promise.resolve([]),
   };
@@ -85,6 +89,7 @@ export async function planPaths(
   return {
     project: { ...project, model: rewritePaths(model, decision) },
     withSharing: (whole) => withSharing(whole, { ...cluster, data }),
+    confirm: () => confirmPaths(context, decision, compared, traces),
     apply: () =>
       applyPaths(context, decision, compared).then(() => formatRecords(decision.records)),
     nodeChanges: () => labelledNodes(context, decision),
@@ -128,8 +133,8 @@ async function compare(
       );
     } else if (isOnNode && nodeId === connectedId && directory !== local) {
       const isInUse = writersOf(directory, traces).some(({ State: state }) => state === "running");
-      const hadFiles = data.get(name)?.hadFiles === true;
-      const former = { path: directory, deployedMs: sent?.time ?? 0, isInUse, hadFiles };
+      const identity = data.get(name)?.identity ?? "";
+      const former = { path: directory, deployedMs: sent?.time ?? 0, isInUse, identity };
       folders.set(name, await compareFolders(local, former, context.interrupt));
     }
   }

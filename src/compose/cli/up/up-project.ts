@@ -47,6 +47,7 @@ export interface UpOptions extends Pick<UpRequest, "timeout"> {
   readonly noDeps: boolean;
   readonly removeOrphans: boolean;
   readonly renewAnonVolumes: boolean;
+  readonly yes?: boolean;
   /** Prints the changes instead of making them. */
   readonly plan?: boolean;
   /** Replaces the rollout, for `run`. The named service is prepared, but never removed. */
@@ -157,6 +158,7 @@ async function resolveProject(
     await withSeccompProfiles(context, joined),
     held.record?.paths,
   );
+  if (options.yes !== true) await paths.confirm();
   await checkOrphans(context, paths.project, existing, options);
   await checkOtherStacks(context, paths.project, selected);
   const known = { written, selected, existing, recorded: held.record?.images ?? [] };

@@ -51,7 +51,7 @@ function describeVolume(
   const volume = `${subpath === "" ? "" : "a part of "}volume ${name} on ${host}`;
   switch (actions.get(name) ?? "none") {
     case "fill":
-      return `becomes ${volume}, which ${path.hasFiles ? "is filled from here" : `starts empty, whatever a folder on ${host} has`}`;
+      return `becomes ${volume}, which ${path.hasFiles ? "is filled from here" : "starts empty"}`;
     case "update":
       return `is ${volume}, which gets the changes from here`;
     case "withhold":

@@ -56,8 +56,8 @@ export interface ClusterData {
   readonly nodeIds: readonly string[];
   readonly directory: string | undefined;
   readonly isMounted: boolean;
-  /** True if the directory had files when its home last saw it. */
-  readonly hadFiles?: boolean;
+  /** Identity of the directory when its home last saw it. */
+  readonly identity?: string;
   /** Nodes with an outdated copy. */
   readonly supersededIds?: readonly string[];
 }

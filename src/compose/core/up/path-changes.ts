@@ -11,6 +11,8 @@ export type FolderState =
   | "unwritten"
   /** This one has everything that was written there. */
   | "current"
+  /** The other one has lost its files, and these are not known to be them. Needs consent. */
+  | "unrelated"
   | "empty"
   | "inUse"
   | { readonly lacks: string };

@@ -1,0 +1,72 @@
+import { serviceNameOf } from "../../../model/labels/stack-labels.ts";
+import { displayName } from "../../../model/node/node-name.ts";
+import { rootsOf, type Comparisons, type PathDecision } from "./decide-paths.ts";
+import type { HostPath } from "./host-path.ts";
+import { COMPOSE_PROJECT, type Traces } from "./path-history.ts";
+
+/** Paths whose data may exist where the command cannot see it. */
+export interface Substitution {
+  readonly text: string;
+  /** False if the project may well be new. Without a terminal, the command then continues. */
+  readonly needsConsent: boolean;
+}
+
+/** Returns the paths that get their first files from this machine, without a view of the host's. */
+export function unseenPaths(
+  { paths, storage, copies, actions, cluster, host, project }: PathDecision,
+  { recorded = [] }: Comparisons,
+  { services, containers }: Traces,
+): readonly HostPath[] {
+  if (cluster.isOnNode || host.folder !== "") return [];
+  // The mounts of such a service have been examined.
+  const isKnown = (key: string): boolean =>
+    services.some(({ Spec }) => Spec.Name === serviceNameOf(project, key)) ||
+    containers.some(
+      ({ Labels }) =>
+        Labels[COMPOSE_PROJECT] === project && Labels["com.docker.compose.service"] === key,
+    );
+  const isNew = (path: HostPath): boolean =>
+    copies.has(path)
+      ? !path.hasFiles && recorded.length === 0
+      : actions.get(storage.get(path)?.name ?? "") === "fill";
+  return paths.filter((path) => isNew(path) && !isKnown(path.service));
+}
+
+/** `folder` is undefined without a sign that `docker compose` has run the project, and "" if the sign names none. */
+export function unseenSubstitution(
+  unseen: readonly HostPath[],
+  { cluster }: PathDecision,
+  folder: string | undefined,
+): Substitution | undefined {
+  const needsConsent = folder !== undefined;
+  const paths = unseen.filter(({ hasFiles }) => needsConsent || !hasFiles);
+  if (paths.length === 0) return undefined;
+  const node = cluster.nodes.find(({ id }) => id === cluster.connectedId);
+  const host = node ? displayName(node) : "the host";
+  const starts = paths.map(
+    ({ use, hasFiles }) =>
+      `${use.source ?? ""} would start ${hasFiles ? "with the files here" : "empty"}`,
+  );
+  const cause = needsConsent
+    ? `, but docker compose has run this project on ${host}. To keep its data`
+    : `. If this project already has data on ${host}`;
+  const there = needsConsent && folder !== "" ? folder : "its folder";
+  return {
+    needsConsent,
+    text: `${[...new Set(starts)].join(", ")}${cause}, first run "docker compose create" or "skein up" in ${there} there`,
+  };
+}
+
+export function missingSubstitutions(
+  decision: PathDecision,
+  { folders }: Comparisons,
+): readonly Substitution[] {
+  return rootsOf(decision)
+    .filter(([, { name }]) => folders.get(name) === "unrelated")
+    .map(([{ use }, { name }]) => ({
+      needsConsent: true,
+      text:
+        `${use.source ?? ""} had its data in ${decision.cluster.data.get(name)?.directory ?? name}, which is missing, ` +
+        "and the files here do not seem to come from there. To keep that data, mount its disk or restore it",
+    }));
+}
