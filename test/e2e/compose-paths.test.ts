@@ -162,6 +162,10 @@ rigTest(
     t.is(await pages(), "app.conf cache index new two");
     t.regex((await commit({ "html/.gitkeep": "" })).stdout, /unchanged/);
 
+    const manager = (await sharedCluster()).daemon(1);
+    const plan = await manager.skein("compose", "rollback", "-p", "site", "--plan");
+    t.regex(plan.stdout, /Not restored: the files that were sent to site_html-/);
+
     await inApp(1, "site", "touch -t 203701010000 /www/upload");
     const third = { "html/index": "three", "html/new": "" };
     t.regex(

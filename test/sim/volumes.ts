@@ -144,7 +144,7 @@ export class SimVolumes {
       stage: (staging, archive, signal) => this.#stage(request, staging, archive, signal),
       publish: (staging, name, _labels, signal) =>
         request(signal, () => this.#publish(staging, name), CHUNK_MS),
-      update: (staging, name, _beforeMs, signal) =>
+      update: (staging, name, signal) =>
         request(signal, () => this.write(name, dataOf(staging)), CHUNK_MS),
       discardStaging: (inUse, signal) =>
         request(signal, () => {

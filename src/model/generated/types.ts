@@ -1235,7 +1235,7 @@ export interface VolumeSummary {
   readonly services: readonly string[];
   readonly problem: string;
   readonly path: string;
-  readonly hadFiles: boolean;
+  readonly identity: string;
   /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
@@ -1248,7 +1248,7 @@ export function makeVolumeSummary(fields: Partial<VolumeSummary> = {}): VolumeSu
     services: NOTHING,
     problem: "",
     path: "",
-    hadFiles: false,
+    identity: "",
     ...fields,
   };
 }
@@ -1436,7 +1436,7 @@ export interface ImportVolumeRequest {
   readonly replace: boolean;
   readonly labels: Readonly<Record<string, string>>;
   readonly chunk?: VolumeChunk | undefined;
-  readonly updateBefore: number;
+  readonly update: boolean;
   /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
@@ -1448,7 +1448,7 @@ export function makeImportVolumeRequest(fields: Partial<ImportVolumeRequest> = {
     nodeId: "",
     replace: false,
     labels: NO_ENTRIES,
-    updateBefore: 0,
+    update: false,
     ...fields,
   };
 }
@@ -1492,7 +1492,6 @@ export interface VolumeOrder {
   readonly live: boolean;
   readonly replace: boolean;
   readonly labels: Readonly<Record<string, string>>;
-  readonly updateBefore: number;
   readonly images: Readonly<Record<string, string>>;
   readonly path: string;
   readonly identity: string;
@@ -1510,7 +1509,6 @@ export function makeVolumeOrder(fields: Partial<VolumeOrder> = {}): VolumeOrder 
     live: false,
     replace: false,
     labels: NO_ENTRIES,
-    updateBefore: 0,
     images: NO_ENTRIES,
     path: "",
     identity: "",

@@ -28,6 +28,7 @@ import { deployRelease } from "./deploy-release.ts";
 import type { HeldProject } from "./held-project.ts";
 import { readRelease } from "./project-client.ts";
 import { inheritedServices, isScript } from "./release-services.ts";
+import { sentFilesNote } from "../../compose/core/up/path-records.ts";
 
 export interface RollbackOptions {
   readonly name: string;
@@ -79,7 +80,7 @@ export async function rollBack(
   const Stack = { RemovedServiceIDs: removed.map(({ ID: id }) => id) };
   await checkChanges(context, { ...Stack, Services: changes.map(({ spec }) => spec) });
   const jobs = skipped.length > 0 ? ` Not run again: ${skipped.join(", ")}.` : "";
-  const note = `A rollback to release ${restored} undoes no migration: data stays as it is.${jobs}`;
+  const note = `A rollback to release ${restored} undoes no migration: data stays as it is.${jobs}${sentFilesNote(contents.specs, held.record?.paths)}`;
   if (options.plan) {
     // With dependencies, the leader would predict a stop at each canary.
     const Services = changes.map((each) => plannedService({ ...each, dependsOn: [] }));

@@ -54,12 +54,7 @@ export async function* carryOut(call: OrderCall): Replies {
     case "update":
       await volumes.stage(call.staging, archiveIn(call.input()[Symbol.asyncIterator]()), signal);
       // Not cancelled with the order: that would leave a mix of old and new files.
-      return volumes.update(
-        call.staging,
-        name,
-        order.updateBefore * 1000,
-        new AbortController().signal,
-      );
+      return volumes.update(call.staging, name, new AbortController().signal);
     case "mark":
     case "unmark":
       return volumes.mark(name, order.action === "mark", signal);

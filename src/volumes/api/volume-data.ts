@@ -109,11 +109,11 @@ async function targetOf(request: ApiRequest): Promise<{ name: string; nodeId: st
   return { name: param(request, "name"), nodeId };
 }
 
-function updateOf({ query }: ApiRequest): number {
-  const text = query.get("update");
-  if (text !== null && (!/^[1-9]\d{0,11}$/.test(text) || query.has("node") || query.has("replace")))
-    badRequest("update: give a time in seconds since 1970, and neither node nor replace");
-  return Number(text);
+function updateOf(request: ApiRequest): boolean {
+  const isUpdate = strictFlag(request, "update");
+  if (isUpdate && (request.query.has("node") || request.query.has("replace")))
+    badRequest("update: give neither node nor replace");
+  return isUpdate;
 }
 
 function optionsOf({ signal, caller }: ApiRequest): CallOptions {
@@ -150,7 +150,7 @@ async function* importLines(node: Leader, request: ApiRequest): AsyncGenerator {
       ...(await targetOf(request)),
       replace: strictFlag(request, "replace"),
       labels,
-      updateBefore: updateOf(request),
+      update: updateOf(request),
     };
     const call = node.control().clientStream(VolumesService.Import, optionsOf(request));
     const send = (fields: Partial<ImportVolumeRequest>): Promise<void> =>

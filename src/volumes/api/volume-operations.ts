@@ -69,8 +69,8 @@ export const VOLUME_OPERATIONS: Operations = {
     query: {
       node: TARGET,
       replace: booleanParameter("Supersede the volume's copies, and overwrite a superseded one."),
-      update: stringParameter(
-        "Seconds since 1970. The archive replaces the older files of an existing volume, also while it is in use.",
+      update: booleanParameter(
+        "For `skein up`: the archive replaces the files that its `.skein-update` lists, also while the volume is in use.",
       ),
       labels: stringParameter("JSON object with the labels of the new volume."),
     },

@@ -60,8 +60,8 @@ export interface ImportOptions {
   /** If undefined, the leader chooses. */
   readonly node?: string | undefined;
   readonly replace?: boolean | undefined;
-  /** Replaces the files of an existing volume that are older than this, in seconds since 1970. */
-  readonly update?: number;
+  /** Replaces the files of an existing volume that the archive lists. */
+  readonly update?: boolean;
   readonly labels?: Readonly<Record<string, string>>;
 }
 

@@ -152,15 +152,9 @@ export class DockerVolumes implements EngineVolumes {
     await this.#create(name, {}, signal, path);
   }
 
-  async update(
-    staging: string,
-    name: string,
-    beforeMs: number,
-    signal: AbortSignal,
-  ): Promise<void> {
+  async update(staging: string, name: string, signal: AbortSignal): Promise<void> {
     const to = await directoryOf(await this.#get(name, signal));
-    await updateFiles(await directoryOf(await this.#get(staging, signal)), to, beforeMs, signal);
-    await syncFileSystem(to, signal);
+    await updateFiles(await directoryOf(await this.#get(staging, signal)), to, signal);
   }
 
   async discardStaging(inUse: ReadonlySet<string>, signal: AbortSignal): Promise<void> {

@@ -120,7 +120,7 @@ export async function importVolume(
   const problem = volumeNameProblem(name);
   if (problem !== undefined) invalid(problem);
   await locks.whileLocked([name], signal, async () => {
-    if (request.updateBefore > 0) return updateVolume(call, request, chunks);
+    if (request.update) return updateVolume(call, request, chunks);
     store.view((tx) => checkImport(tx, request));
     const services = store
       .view((tx) => tx.services.all())
@@ -159,7 +159,7 @@ export async function importVolume(
 /** Changes the files in place, while tasks keep running. */
 async function updateVolume(
   { store, relay, log, signal }: CommandCall,
-  { name, updateBefore }: ImportVolumeRequest,
+  { name }: ImportVolumeRequest,
   chunks: AsyncIterable<VolumeChunk>,
 ): Promise<void> {
   const node = store.view((tx) => {
@@ -167,7 +167,7 @@ async function updateVolume(
       precondition(`${name} is a directory: change its files on its node`);
     return orPrecondition(sourceOf(volumeView(tx), name, usesOf(tx, name)));
   });
-  await relay.call(node, { action: "update", names: [name], updateBefore }, signal, chunks);
+  await relay.call(node, { action: "update", names: [name] }, signal, chunks);
   log.info("updated the files of a volume", { volume: name, nodeId: node.id });
 }
 

@@ -3820,9 +3820,9 @@ export function writeVolumeSummary(w: Writer, m: model.VolumeSummary): Writer {
     w.uint32(42);
     w.string(m.path);
   }
-  if (m.hadFiles) {
-    w.uint32(48);
-    w.bool(m.hadFiles);
+  if (m.identity !== "") {
+    w.uint32(58);
+    w.string(m.identity);
   }
   if (m.unknownFields !== undefined) w.raw(m.unknownFields);
   return w;
@@ -3835,7 +3835,7 @@ export function readVolumeSummary(r: Reader, end: number, depth: number): model.
   let services: model.VolumeSummary["services"] = rt.NOTHING;
   let problem: model.VolumeSummary["problem"] = "";
   let path: model.VolumeSummary["path"] = "";
-  let hadFiles: model.VolumeSummary["hadFiles"] = false;
+  let identity: model.VolumeSummary["identity"] = "";
   let unknownFields: Uint8Array | undefined;
   while (r.pos < end) {
     const start = r.pos;
@@ -3866,9 +3866,9 @@ export function readVolumeSummary(r: Reader, end: number, depth: number): model.
         path = r.string();
         break;
       }
-      case 6: {
-        rt.checkWire(tag, 0);
-        hadFiles = r.bool();
+      case 7: {
+        rt.checkWire(tag, 2);
+        identity = r.string();
         break;
       }
       default:
@@ -3883,7 +3883,7 @@ export function readVolumeSummary(r: Reader, end: number, depth: number): model.
     services,
     problem,
     path,
-    hadFiles,
+    identity,
     ...(unknownFields === undefined ? undefined : { unknownFields }),
   };
 }
@@ -4483,9 +4483,9 @@ export function writeImportVolumeRequest(w: Writer, m: model.ImportVolumeRequest
     w.uint32(42);
     writeVolumeChunk(w.fork(), m.chunk).ldelim();
   }
-  if (m.updateBefore !== 0) {
+  if (m.update) {
     w.uint32(240);
-    rt.writeInt64(w, m.updateBefore);
+    w.bool(m.update);
   }
   if (m.unknownFields !== undefined) w.raw(m.unknownFields);
   return w;
@@ -4498,7 +4498,7 @@ export function readImportVolumeRequest(r: Reader, end: number, depth: number): 
   let replace: model.ImportVolumeRequest["replace"] = false;
   let labels: model.ImportVolumeRequest["labels"] = rt.NO_ENTRIES;
   let chunk: model.ImportVolumeRequest["chunk"] = undefined;
-  let updateBefore: model.ImportVolumeRequest["updateBefore"] = 0;
+  let update: model.ImportVolumeRequest["update"] = false;
   let unknownFields: Uint8Array | undefined;
   while (r.pos < end) {
     const start = r.pos;
@@ -4531,7 +4531,7 @@ export function readImportVolumeRequest(r: Reader, end: number, depth: number): 
       }
       case 30: {
         rt.checkWire(tag, 0);
-        updateBefore = rt.readUint64(r);
+        update = r.bool();
         break;
       }
       default:
@@ -4546,7 +4546,7 @@ export function readImportVolumeRequest(r: Reader, end: number, depth: number): 
     replace,
     labels,
     chunk,
-    updateBefore,
+    update,
     ...(unknownFields === undefined ? undefined : { unknownFields }),
   };
 }
@@ -4672,10 +4672,6 @@ export function writeVolumeOrder(w: Writer, m: model.VolumeOrder): Writer {
     w.string(item);
     w.ldelim();
   }
-  if (m.updateBefore !== 0) {
-    w.uint32(240);
-    rt.writeInt64(w, m.updateBefore);
-  }
   for (const key of Object.keys(m.images).sort()) {
     const item = m.images[key];
     if (item === undefined) continue;
@@ -4704,7 +4700,6 @@ export function readVolumeOrder(r: Reader, end: number, depth: number): model.Vo
   let live: model.VolumeOrder["live"] = false;
   let replace: model.VolumeOrder["replace"] = false;
   let labels: model.VolumeOrder["labels"] = rt.NO_ENTRIES;
-  let updateBefore: model.VolumeOrder["updateBefore"] = 0;
   let images: model.VolumeOrder["images"] = rt.NO_ENTRIES;
   let path: model.VolumeOrder["path"] = "";
   let identity: model.VolumeOrder["identity"] = "";
@@ -4748,11 +4743,6 @@ export function readVolumeOrder(r: Reader, end: number, depth: number): model.Vo
         labels = rt.readEntry(r, labels, () => "", () => r.string());
         break;
       }
-      case 30: {
-        rt.checkWire(tag, 0);
-        updateBefore = rt.readUint64(r);
-        break;
-      }
       case 8: {
         rt.checkWire(tag, 2);
         images = rt.readEntry(r, images, () => "", () => r.string());
@@ -4782,7 +4772,6 @@ export function readVolumeOrder(r: Reader, end: number, depth: number): model.Vo
     live,
     replace,
     labels,
-    updateBefore,
     images,
     path,
     identity,

@@ -154,8 +154,8 @@ export interface EngineVolumes {
   ): Promise<void>;
   /** Lists a directory or file of the host as the volume `name`. `remove` ends that, and keeps the files. */
   link(name: string, path: string, signal: AbortSignal): Promise<void>;
-  /** Replaces the files of `name` that were modified before `beforeMs` by those of a staging volume. */
-  update(staging: string, name: string, beforeMs: number, signal: AbortSignal): Promise<void>;
+  /** Moves the files of a staging volume into `name`, in place of those on its `UPDATE_LIST`. */
+  update(staging: string, name: string, signal: AbortSignal): Promise<void>;
   /** Removes all staging volumes except `inUse`, with anything that they published in part. */
   discardStaging(inUse: ReadonlySet<string>, signal: AbortSignal): Promise<void>;
   /** Sets or clears a mark that is stored with the data. Succeeds if the volume does not exist. */

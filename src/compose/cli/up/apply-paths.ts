@@ -33,9 +33,8 @@ export async function applyPaths(
     const { name, nodeId: node } = root;
     const [action, source] = [actions.get(name), localRootOf(path, root)];
     if (action === "fill") await fillVolume(context, source, name, { node });
-    // An archive has whole seconds.
-    const update = (volumes.get(name)?.volume?.time ?? 0) / 1000 + 1;
-    if (action === "update") await fillVolume(context, source, name, { update });
+    const listed = volumes.get(name)?.listed ?? [];
+    if (action === "update") await fillVolume(context, source, name, { listed });
   }
   for (const [id, labels] of newLabels(decision))
     await updateNode(context.client, id, (node) => withLabels(node, labels));

@@ -1,16 +1,18 @@
 import { createHash } from "node:crypto";
 import { posix } from "node:path";
 import { pipeline, Readable } from "node:stream";
+import { text } from "node:stream/consumers";
 import { extract } from "tar-stream";
 import { messageOf } from "../../../base/errors.ts";
 import { refuse, type CommandContext } from "../../../cli/command.ts";
 import { ExitError } from "../../../cli/exit.ts";
 import type { PathRecord } from "../../core/up/path-records.ts";
 import { volumePath } from "../../../volumes/cli/volume-client.ts";
-import type { FileSet, VolumeState } from "../../core/up/path-changes.ts";
+import { isSent, type FileSet, type VolumeState } from "../../core/up/path-changes.ts";
 import { hashOf } from "./compare-folders.ts";
 import { archiveOf } from "./fill-volume.ts";
 import { PLACEHOLDER } from "../../../model/task/data-identity.ts";
+import { UPDATE_LIST, listedFile } from "../../../model/task/sent-files.ts";
 
 /** A deployment reads this much of a directory, and after a change downloads as much of its volume. */
 const MAX_BYTES = 256 << 20;
@@ -40,12 +42,12 @@ export async function compareVolume(
   );
   context.interrupt.throwIfAborted();
   const local = here && fileSetOf([...here]);
-  if (!here || isNew || sent?.isWritten === true || local?.digest === sent?.digest)
-    return { local };
+  if (!here || isNew || sent?.isWritten === true || isSent(local, sent)) return { local };
   const archive = context.client.download(`${volumePath(name)}/export`, { query: { live: true } });
   let there: Listing | undefined;
+  let unfinished: readonly string[] | undefined;
   try {
-    there = await listArchive(archive, mountPoints);
+    there = await listArchive(archive, mountPoints, (lines) => (unfinished = lines));
   } catch (error) {
     context.interrupt.throwIfAborted();
     if (!sent?.digest) return { local };
@@ -64,6 +66,8 @@ export async function compareVolume(
   const outdated = old.find(([path, { digest }]) => here.get(path)?.digest !== digest)?.[0];
   return {
     local,
+    listed: [...new Set([...(unfinished ?? linesOf(there)), ...linesOf(here)])],
+    isUnfinished: unfinished !== undefined,
     volume: { ...fileSetOf([...there]), isIntact, isFuller: old.length > 2 * here.size, outdated },
   };
 }
@@ -72,6 +76,7 @@ export async function compareVolume(
 async function listArchive(
   archive: AsyncIterable<Uint8Array>,
   omitted: readonly string[],
+  onList?: (lines: readonly string[]) => void,
 ): Promise<Listing | undefined> {
   const entries = extract();
   // A failure ends the loop below.
@@ -83,6 +88,11 @@ async function listArchive(
     const { name, type, size, linkname, mtime } = entry.header;
     bytes += size;
     if (bytes > MAX_BYTES || files.size >= MAX_FILES) return undefined;
+    if (keyOf(name) === UPDATE_LIST) {
+      const lines = (await text(entry as AsyncIterable<Buffer>)).split("\n");
+      onList?.(lines);
+      continue;
+    }
     const [path, hash] = [keyOf(name), await hashOf(entry as AsyncIterable<Buffer>)];
     if (
       type === "directory" ||
@@ -91,7 +101,8 @@ async function listArchive(
     )
       continue;
     // Which of two hard links has the contents depends on the order in the directory.
-    const link = type === "link" ? files.get(keyOf(linkname ?? ""))?.digest : linkname;
+    const link =
+      type === "link" ? files.get(keyOf(linkname ?? ""))?.digest : linkname && sha256(linkname);
     files.set(path, { digest: link ?? hash, time: mtime?.getTime() ?? 0 });
   }
   return files;
@@ -99,9 +110,17 @@ async function listArchive(
 
 function fileSetOf(files: readonly (readonly [string, FileSet])[]): FileSet {
   const lines = files.map(([path, { digest }]) => `${path}\0${digest}\0`).sort();
-  const digest = createHash("sha256").update(lines.join("")).digest("hex").slice(0, 16);
+  const digest = sha256(lines.join("")).slice(0, 16);
   return {
     digest: files.length === 0 ? "" : digest,
     time: files.reduce((latest, [, { time }]) => Math.max(latest, time), 0),
   };
+}
+
+function linesOf(files: Listing): readonly string[] {
+  return [...files].map(([path, { digest }]) => sha256(listedFile(path, digest)));
+}
+
+function sha256(data: string): string {
+  return createHash("sha256").update(data).digest("hex");
 }

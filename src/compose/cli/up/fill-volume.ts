@@ -1,10 +1,11 @@
 import { existsSync } from "node:fs";
-import { text } from "node:stream/consumers";
+import { buffer, text } from "node:stream/consumers";
 import { messageOf } from "../../../base/errors.ts";
 import { startProgram } from "../../../cli/client/run-program.ts";
-import { importVolume, type ImportOptions } from "../../../volumes/cli/volume-client.ts";
+import { importVolume } from "../../../volumes/cli/volume-client.ts";
 import { refuse, type CommandContext } from "../../../cli/command.ts";
 import { TransferBar } from "../../../cli/progress/transfer-bar.ts";
+import { UPDATE_LIST } from "../../../model/task/sent-files.ts";
 
 /** Two blocks of zeros end a tar archive. */
 const EMPTY_ARCHIVE = new Uint8Array(1024);
@@ -14,13 +15,14 @@ export async function fillVolume(
   context: CommandContext,
   source: string,
   name: string,
-  options: ImportOptions,
+  { node, listed }: { readonly node?: string | undefined; readonly listed?: readonly string[] },
 ): Promise<void> {
   const bar = new TransferBar(context.stderr, context.clock);
   // A failed upload reaches the caller only as a lost connection.
   let readError: unknown;
   async function* upload(): AsyncGenerator<Uint8Array> {
     try {
+      if (listed) yield await listEntry(listed);
       yield* bar.follow(archiveOf(context, source));
     } catch (error) {
       readError = error;
@@ -28,13 +30,21 @@ export async function fillVolume(
     }
   }
   try {
-    await importVolume(context.client, name, upload(), options);
+    await importVolume(context.client, name, upload(), listed ? { update: true } : { node });
   } catch (error) {
     if (context.interrupt.aborted) throw error;
     refuse(`cannot fill volume ${name} from ${source}: ${messageOf(readError ?? error)}`);
   } finally {
     bar.erase();
   }
+}
+
+/** Returns an archive of the list without its end, so that another one can follow. */
+async function listEntry(lines: readonly string[]): Promise<Uint8Array> {
+  const archive = (await import("tar-stream")).pack();
+  archive.entry({ name: UPDATE_LIST, mode: 0o600 }, lines.join("\n"));
+  archive.finalize();
+  return (await buffer(archive as AsyncIterable<Uint8Array>)).subarray(0, -EMPTY_ARCHIVE.length);
 }
 
 export async function* archiveOf(

@@ -13,6 +13,7 @@ import {
   decidePaths,
   hostOf,
   layOutPaths,
+  pendingRecords,
   rootsOf,
   type Comparisons,
   type PathLayout,
@@ -43,6 +44,8 @@ export interface PathPlan {
   readonly withSharing: (project: Project) => Project;
   /** Asks before a path starts without data that may exist. */
   readonly confirm: () => Promise<void>;
+  /** The paths to record before `apply`. */
+  readonly pending: RecordedPaths;
   /** Creates directories and volumes, and prints a line for each path. Returns the paths to record. */
   readonly apply: () => Promise<RecordedPaths>;
   /** Returns the node specs that `apply` would write. */
@@ -63,6 +66,7 @@ export async function planPaths(
   const unchanged = {
     project,
     confirm: () => Promise.resolve(),
+    pending: stored ?? {},
     apply: () => Promise.resolve(stored ?? {}),
     nodeChanges: () => Promise.resolve([]),
   };
@@ -90,6 +94,7 @@ export async function planPaths(
     project: { ...project, model: rewritePaths(model, decision) },
     withSharing: (whole) => withSharing(whole, { ...cluster, data }),
     confirm: () => confirmPaths(context, decision, compared, traces),
+    pending: { ...stored, ...formatRecords(pendingRecords(decision, compared)) },
     apply: () =>
       applyPaths(context, decision, compared).then(() => formatRecords(decision.records)),
     nodeChanges: () => labelledNodes(context, decision),

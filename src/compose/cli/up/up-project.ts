@@ -120,6 +120,7 @@ async function deployProject(
   }
   await held.confirm();
   await recordData(context, held, withServices(project, deployed), { ...images, existing });
+  await held.update({ paths: paths.pending });
   await held.update({ paths: await paths.apply() });
   await removeComposeNetworks(context, checked.planned);
   const prepared = await prepareStack(context, { ...checked, removed: [] });

@@ -1,5 +1,5 @@
 import type { Result } from "../../../base/result.ts";
-import { pathRecord, type PathRecord } from "./path-records.ts";
+import { UNKNOWN, pathRecord, type PathRecord } from "./path-records.ts";
 import type { Report } from "../report.ts";
 import { chooseStorage } from "./choose-storage.ts";
 import {
@@ -14,7 +14,6 @@ import {
 import {
   followsFolder,
   sendingOf,
-  UNKNOWN,
   type FolderState,
   type Sending,
   type VolumeState,
@@ -158,4 +157,18 @@ export function decidePaths(
     records: kept,
     digests: new Map(sent.map(({ name, digest }) => [name, digest])),
   };
+}
+
+/** Returns the records to store before files are sent, so that an interruption does not make them look like data. */
+export function pendingRecords(
+  { records, actions }: PathDecision,
+  { volumes }: Comparisons,
+): readonly PathRecord[] {
+  return records.flatMap((record) => {
+    const action = actions.get(record.name);
+    if (action !== "update") return action === "fill" ? record : [];
+    const { volume, isUnfinished } = volumes.get(record.name) ?? {};
+    const digest = volume && isUnfinished !== true ? volume.digest : UNKNOWN;
+    return { ...record, digest, pending: record.digest };
+  });
 }

@@ -1,5 +1,5 @@
 import { err, ok, type Result } from "../../../base/result.ts";
-import { pathRecord, type PathRecord } from "./path-records.ts";
+import { UNKNOWN, pathRecord, type PathRecord } from "./path-records.ts";
 import type { HostPath } from "./host-path.ts";
 
 // A path's data may be in one place while this machine has files at the path too. They take its place
@@ -40,6 +40,10 @@ export interface FileSet {
 /** This machine's directory, compared with its volume. A side is undefined if it is too large or cannot be read. */
 export interface VolumeState {
   readonly local: FileSet | undefined;
+  /** Lines of the `UPDATE_LIST` for an update. */
+  readonly listed?: readonly string[];
+  /** True if the node was interrupted in an update. */
+  readonly isUnfinished?: boolean;
   readonly volume?: FileSet & {
     /** True if the files last sent are unchanged, whatever was added. */
     readonly isIntact: boolean;
@@ -63,17 +67,32 @@ export interface SendingInput extends VolumeState {
   readonly isOnHome: boolean;
 }
 
+export function isSent(local: FileSet | undefined, sent: PathRecord | undefined): boolean {
+  return sent?.pending === "" && local?.digest === sent.digest;
+}
+
 /** Decides what a volume gets of the directory that it stands for. */
 export function sendingOf(path: HostPath, input: SendingInput): Result<Sending, string> {
   const { name, sent, local, volume } = input;
-  const record = local && pathRecord({ name, ...local });
+  // An unchanged file keeps its time in the volume.
+  const time = Math.max(local?.time ?? 0, volume?.time ?? 0);
+  const record = local && pathRecord({ name, ...local, time });
   if (input.isNew) return ok({ action: "fill", record });
-  if (!path.hasFiles || path.use.read_only === false || (local && local.digest === sent?.digest))
+  if (!path.hasFiles || path.use.read_only === false || isSent(local, sent))
     return ok({ action: "none", record: sent });
-  if (record && volume?.digest === record.digest)
+  if (record && input.isUnfinished === true) return ok({ action: "update", record });
+  const isUnwritten =
+    !!volume &&
+    (volume.digest === sent?.digest || (volume.digest !== "" && volume.digest === sent?.pending));
+  // The files of a volume that began empty are data, even if this machine has a copy.
+  if (record && volume?.digest === record.digest && (isUnwritten || sent?.digest !== ""))
     return ok({ action: "none", record: { ...record, time: volume.time } });
   if (volume?.isFuller === true && volume.isIntact) return ok({ action: "withhold", record: sent });
-  if (record && volume && volume.digest === sent?.digest) return ok({ action: "update", record });
+  if (record && isUnwritten) return ok({ action: "update", record });
+  return withheld(input);
+}
+
+function withheld({ name, sent, volume, isOnHome }: SendingInput): Result<Sending, string> {
   const choices = `To keep the volume as it is, add :rw to the mount. ${replacingAdvice(name)}`;
   if (volume?.isIntact === true && volume.outdated !== undefined) {
     return err(
@@ -81,7 +100,7 @@ export function sendingOf(path: HostPath, input: SendingInput): Result<Sending, 
         "and give the directories that they write named volumes",
     );
   }
-  if (input.isOnHome && sent?.digest === "")
+  if (isOnHome && sent?.digest === "")
     return err(
       `has files on this host, but a deployment from elsewhere began with an empty volume. ${choices}`,
     );
@@ -91,9 +110,6 @@ export function sendingOf(path: HostPath, input: SendingInput): Result<Sending, 
     record: isWritten ? pathRecord({ name, digest: UNKNOWN, ...sent, isWritten }) : sent,
   });
 }
-
-/** Digest of files that were sent without a record. */
-export const UNKNOWN = "unknown";
 
 export function replacingAdvice(name: string): string {
   return `To delete its files and use those here, run "skein down" and "skein volume rm ${name}"`;
