@@ -189,3 +189,17 @@ test.serial("directories: a rollback keeps the path of a moved folder", async (t
 
   t.deepEqual(scene.hostsOf("web"), ["w2", "w2"]);
 });
+
+test.serial("directories: a superseded copy stays listed until its files are gone", async (t) => {
+  const scene = await deployed();
+  await scene.move("data", "w3");
+  const remove = (): Promise<string> => scene.removeVolume("data", { onlySuperseded: true });
+
+  t.regex(await remove(), /first delete or rename \/srv\/shop\/data on w2/);
+  scene.volumesOn("w2").setPath(PATH);
+  await scene.cluster.sim.advance(8000);
+
+  t.is(await remove(), "");
+  t.deepEqual(scene.hostsWith("data"), ["w3"]);
+  t.is(await scene.move("data", "w2"), "");
+});

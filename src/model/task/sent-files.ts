@@ -8,3 +8,6 @@ export const UPDATE_LIST = ".skein-update";
 export function listedFile(path: string, hash: string): string {
   return `${path.normalize("NFC")}\0${hash}`;
 }
+
+/** Two blocks of zeros end a tar archive. */
+export const EMPTY_ARCHIVE = new Uint8Array(1024);

@@ -147,7 +147,7 @@ const remove = defineCommand({
       await removeVolume(client, name, { node, superseded });
       stdout.write(`${name}\n`);
       const path = paths.get(name);
-      if (path)
+      if (path && !superseded)
         stderr.write(
           escapeForTerminal(stderr, `The files in ${path} stay: delete them on their host.\n`),
         );

@@ -35,13 +35,17 @@ export function planMove(
   uses: UsesByName,
   name: string,
 ): Result<MovePlan, string> {
-  const source = sourceOf(view, name, uses.get(name) ?? []);
+  const nodeOf = (each: string): Result<Node, string> => {
+    const node = uncreatedOn(view, each);
+    return node ? ok(node) : sourceOf(view, each, uses.get(each) ?? []);
+  };
+  const source = nodeOf(name);
   if (!source.ok) return source;
   const names = new Set([name]);
   const services = new Set<Service>();
   const running: VolumeUse[] = [];
   for (const each of names) {
-    const own = sourceOf(view, each, uses.get(each) ?? []);
+    const own = nodeOf(each);
     const stopped = own.ok ? stoppableUses(view, each, own.value, uses.get(each) ?? []) : own;
     if (!stopped.ok) return stopped;
     running.push(...stopped.value);
@@ -53,6 +57,17 @@ export function planMove(
     }
   }
   return ok({ names: [...names], source: source.value, running, services: [...services] });
+}
+
+/** Returns the home of a volume that no task has created, as after a rejection. */
+export function uncreatedOn(view: VolumeView, name: string): Node | undefined {
+  const home = currentHome(view, name);
+  if (home?.path !== "" || home.isCreated || dataProblem(view, home) !== undefined)
+    return undefined;
+  const node = view.nodes.get(home.nodeId);
+  return node && !unreachableProblem(view, node) && hasCopy(view, node.id, name) === false
+    ? node
+    : undefined;
 }
 
 /** Returns the node with the volume's current data, if it can be read. */

@@ -6,8 +6,9 @@ import type { VolumeUse } from "./copies.ts";
 import { sourceOf } from "./move-plan.ts";
 import { unreachableProblem } from "./problems.ts";
 import { summaryOf } from "./summaries.ts";
-import { hasCopy, isExternal, isMarked, type VolumeView } from "./volume-view.ts";
+import { currentHome, hasCopy, isExternal, isMarked, type VolumeView } from "./volume-view.ts";
 import { isRecreated } from "./identity.ts";
+import { directoryPath } from "./directories.ts";
 
 export interface Removal {
   /** The home comes last, so that an interruption never leaves only stale copies. */
@@ -56,10 +57,21 @@ export function planRemoval(
     const problem = node && unreachableProblem(view, node);
     if (problem !== undefined) return err(`cannot remove volume ${name}: ${problem}`);
   }
-  return ok({
-    copies: copies.filter((copy) => hasCopy(view, copy.nodeId, name) !== false),
-    isComplete,
-  });
+  const existing = copies.filter((copy) => hasCopy(view, copy.nodeId, name) !== false);
+  const problem = isComplete ? undefined : staleFilesProblem(view, name, existing);
+  return problem === undefined ? ok({ copies: existing, isComplete }) : err(problem);
+}
+
+/** Only its record keeps other projects off a directory's outdated files. */
+function staleFilesProblem(
+  view: VolumeView,
+  name: string,
+  copies: readonly VolumeCopy[],
+): string | undefined {
+  const path = directoryPath(view, name);
+  const hosts = copies.flatMap(({ role, hostname }) => (role === "superseded" ? hostname : []));
+  if (path === "" || hosts.length === 0 || !currentHome(view, name)) return undefined;
+  return `${name} is a directory, whose files no command deletes: first delete or rename ${path} on ${hosts.join(", ")}, unless it is shared storage`;
 }
 
 /** True for a volume whose name all services now use for a directory. */

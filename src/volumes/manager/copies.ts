@@ -84,7 +84,7 @@ export function removeCopies(
       log.info("removed a volume", { volume: name, nodeId });
       await untilListed(call, node, [name], "gone");
     }
-    if (isComplete) await unlinkDirectory(call, name);
+    await unlinkDirectory(call, name, isComplete);
     await call.update((tx) => {
       const home = VOLUME_HOMES.get(tx, name);
       if (isComplete) return removeHome(tx, name);
@@ -100,11 +100,18 @@ export function removeCopies(
 }
 
 /** A node also watches a directory whose path is missing. */
-async function unlinkDirectory({ store, relay, signal }: CommandCall, name: string): Promise<void> {
+async function unlinkDirectory(
+  { store, relay, signal }: CommandCall,
+  name: string,
+  isComplete: boolean,
+): Promise<void> {
   const nodes = store.view((tx) => {
     const view = volumeView(tx);
+    const isEmptied = ({ id }: Node): boolean =>
+      id !== view.homes.get(name)?.nodeId && hasCopy(view, id, name) === false;
     return tx.nodes
       .all()
+      .filter((node) => isComplete || isEmptied(node))
       .filter((node) => linkedPath(view, node.id, name) && !unreachableProblem(view, node));
   });
   for (const node of nodes) await relay.call(node, { action: "remove", names: [name] }, signal);

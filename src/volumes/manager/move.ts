@@ -1,5 +1,6 @@
 import { OperationalError } from "../../base/errors.ts";
 import {
+  makeVolumeChunk,
   makeVolumeProgress,
   type MoveVolumeRequest,
   type Node,
@@ -9,7 +10,7 @@ import {
   type VolumeProgress,
 } from "../../model/generated/types.ts";
 import { displayName } from "../../model/node/node-name.ts";
-import { planMove, type MovePlan } from "../core/move-plan.ts";
+import { planMove, uncreatedOn, type MovePlan } from "../core/move-plan.ts";
 import { usesByName } from "../core/summaries.ts";
 import { newId } from "../../system/entropy.ts";
 import { volumeView, VOLUME_HOMES } from "./volume-records.ts";
@@ -30,6 +31,7 @@ import { markCopies, linkDirectory } from "./tidy.ts";
 import { inheritedService } from "../../manager/specs/successor.ts";
 import { hasCopy } from "../core/volume-view.ts";
 import { outermost } from "../core/directories.ts";
+import { EMPTY_ARCHIVE } from "../../model/task/sent-files.ts";
 
 const PROGRESS_MS = 250;
 
@@ -48,6 +50,7 @@ export async function moveVolume(
   const plan = store.view((tx) => movePlanOf(tx, request));
   const { names, source } = plan;
   await locks.whileLocked(names, signal, async () => {
+    await createMissing(call, plan);
     const outer = store.view((tx) => outermost(volumeView(tx), names));
     const volumes = await measure(call, { ...plan, names: outer });
     const bytes = volumes.reduce((sum, each) => sum + each.bytes, 0);
@@ -103,6 +106,16 @@ export function movePlanOf(tx: ReadTx, { name, nodeId }: MoveVolumeRequest): Mov
     return use ? inheritedService(tx, service, use.task) : service;
   });
   return { ...plan, services };
+}
+
+/** An empty volume moves like any other, even if a task starts on it now. The node overwrites none. */
+async function createMissing(call: CommandCall, { names, source }: MovePlan): Promise<void> {
+  for (const name of names) {
+    if (!call.store.view((tx) => uncreatedOn(volumeView(tx), name))) continue;
+    const chunks = [{ data: EMPTY_ARCHIVE }, { isEnd: true }].map((each) => makeVolumeChunk(each));
+    await call.relay.call(source, { action: "write", names: [name] }, call.signal, chunks);
+    await untilListed(call, source, [name], "usable");
+  }
 }
 
 async function measure(

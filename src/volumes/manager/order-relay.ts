@@ -25,7 +25,7 @@ export type OrderRequest = Partial<Omit<VolumeOrder, "id">>;
 
 interface OpenOrder {
   readonly replies: BoundedQueue<VolumeReply>;
-  input: AsyncIterable<VolumeChunk> | undefined;
+  input: AsyncIterable<VolumeChunk> | Iterable<VolumeChunk> | undefined;
 }
 
 /** Passes orders to the nodes and their replies back, during one term of leadership. */
@@ -44,7 +44,7 @@ export class OrderRelay {
     node: Node,
     request: OrderRequest,
     signal: AbortSignal,
-    input?: AsyncIterable<VolumeChunk>,
+    input?: AsyncIterable<VolumeChunk> | Iterable<VolumeChunk>,
   ): AsyncGenerator<VolumeReply> {
     const host = displayName(node);
     const orders = this.#orders.get(node.id) ?? new Map<string, OpenOrder>();

@@ -5,10 +5,7 @@ import { startProgram } from "../../../cli/client/run-program.ts";
 import { importVolume } from "../../../volumes/cli/volume-client.ts";
 import { refuse, type CommandContext } from "../../../cli/command.ts";
 import { TransferBar } from "../../../cli/progress/transfer-bar.ts";
-import { UPDATE_LIST } from "../../../model/task/sent-files.ts";
-
-/** Two blocks of zeros end a tar archive. */
-const EMPTY_ARCHIVE = new Uint8Array(1024);
+import { EMPTY_ARCHIVE, UPDATE_LIST } from "../../../model/task/sent-files.ts";
 
 /** Creates or updates a volume with the contents of a directory. A failed upload changes nothing. */
 export async function fillVolume(
