@@ -191,7 +191,8 @@ export class SimVolumes {
   ): Promise<void> {
     await request(signal, () => this.create(staging));
     for await (const chunk of archive) {
-      const text = Buffer.from(chunk).toString();
+      // Zeros end an archive.
+      const text = Buffer.from(chunk).toString().replaceAll("\0", "");
       await request(signal, () =>
         this.write(staging, this.#existing(staging).data + (this.corrupt?.(text) ?? text)),
       );

@@ -1,8 +1,13 @@
 import test from "ava";
-import { makeResourceRequirements, makeResources } from "../../src/model/generated/types.ts";
+import {
+  NodeSpec_Availability,
+  makeResourceRequirements,
+  makeResources,
+} from "../../src/model/generated/types.ts";
 import { ControlService } from "../../src/wire/generated/services.ts";
 import { grouped, mounting } from "../support/volumes.ts";
 import { VolumeScene } from "./scene.ts";
+import { LABELS } from "../../src/model/labels/table.ts";
 
 const labels = grouped(["db", "logs"]);
 
@@ -95,4 +100,75 @@ test.serial("groups: a move is refused unless the target has room for all replic
     );
 
   t.regex(await scene.move("db", "w2"), /web cannot run on w2: insufficient resources/);
+});
+
+const ANCHOR = "shop_traefik-same-node";
+
+async function anchored(data: readonly string[] = [], more = {}): Promise<VolumeScene> {
+  const scene = await VolumeScene.up();
+  const options = { labels: grouped([ANCHOR, ...data]), mount: { readonly: true } };
+  await scene.create("proxy", [ANCHOR], options);
+  await scene.create("web", [ANCHOR, ...data], {
+    ...options,
+    labels: { ...options.labels, ...more },
+    replicas: 2,
+  });
+  return scene;
+}
+
+test.serial("groups: services without data leave a lost or drained node together", async (t) => {
+  const scene = await anchored();
+  const first = scene.hostOf("proxy");
+
+  for (const leave of [
+    (host: string) => scene.lose(host).then(() => scene.recover(host)),
+    async () => t.is(await scene.move(ANCHOR, first), ""),
+    (host: string) => scene.setAvailability(host, NodeSpec_Availability.DRAIN),
+    (host: string) => scene.lose(host),
+  ]) {
+    const former = scene.hostOf("proxy");
+    await leave(former);
+    await scene.cluster.sim.advance(30_000);
+    const host = scene.hostOf("proxy");
+    t.not(host, former);
+    t.deepEqual(scene.hostsOf("web"), [host, host]);
+  }
+});
+
+test.serial("groups: a service that outlasts its node's outage follows the others", async (t) => {
+  const scene = await anchored([], { [LABELS.patience.key]: "10m" });
+  const former = scene.hostOf("proxy");
+
+  await scene.lose(former);
+  await scene.recover(former);
+
+  const host = scene.hostOf("proxy");
+  t.not(host, former);
+  t.deepEqual(scene.hostsOf("web"), [host, host]);
+});
+
+test.serial("groups: Traefik waits with a service that has data", async (t) => {
+  const scene = await anchored(["db"]);
+  const host = scene.hostOf("proxy");
+
+  await scene.lose(host);
+  t.regex(scene.waitOf("proxy"), /volume db is on w\d, which is down/);
+  await scene.recover(host);
+
+  t.deepEqual([scene.hostOf("proxy"), ...scene.hostsOf("web")], [host, host, host]);
+});
+
+test.serial("groups: a rejected task's volume, which was never created, moves along", async (t) => {
+  const scene = await VolumeScene.up();
+  const onW1 = { labels: grouped(["db", "logs"], ["node.hostname==w1"]) };
+  await scene.create("db", ["db"], onW1);
+  const { engine } = scene.cluster.machine("w1");
+  const { fateOf } = engine;
+  engine.fateOf = (task) => ({ ...fateOf(task), prepareError: "No such image" });
+  await scene.create("both", ["db", "logs"], onW1);
+  t.deepEqual(scene.hostsWith("logs"), []);
+
+  t.is(await scene.move("db", "w2"), "");
+
+  t.deepEqual([scene.hostOf("db"), scene.hostOf("both")], ["w2", "w2"]);
 });

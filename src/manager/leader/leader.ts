@@ -24,6 +24,7 @@ import { supervised } from "./supervise.ts";
 import { loadAddresses } from "./watch-addresses.ts";
 import { removeOrphanedRevisions } from "./upkeep/orphaned-revisions.ts";
 import { oneOffJobs } from "./upkeep/one-off-jobs.ts";
+import { anchoredTasks } from "../../volumes/manager/anchored-tasks.ts";
 import { returningHosts } from "../../volumes/manager/returning-hosts.ts";
 
 /** Delay before `lead` restarts after a failure. */
@@ -95,6 +96,7 @@ export async function runLeader(leaderDeps: LeaderDeps, signal: AbortSignal): Pr
     featureUse,
     volumeHomes,
     returningHosts,
+    anchoredTasks,
     leaseExpiry,
     imageRetention,
     holds,

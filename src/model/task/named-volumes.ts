@@ -23,6 +23,13 @@ export const MAX_VOLUME_NAME_CHARS = 255;
 /** Starts the name of every volume that is still receiving its data. */
 export const STAGING_PREFIX = "skein-incoming-";
 
+/** Ends the name of an anchor: an empty volume that only keeps services on one node. */
+export const ANCHOR_SUFFIX = "_traefik-same-node";
+
+export function isAnchor(name: string): boolean {
+  return name.endsWith(ANCHOR_SUFFIX);
+}
+
 const ANY_NODE = makeNodeDescription();
 
 /** A mount of a volume that lives on one node's disk, and that the next task of the slot mounts too. */

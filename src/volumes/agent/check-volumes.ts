@@ -2,6 +2,7 @@ import { OperationalError } from "../../base/errors.ts";
 import type { Task } from "../../model/generated/types.ts";
 import {
   acceptsAnyCopy,
+  isAnchor,
   namedVolumesOf,
   requiredVolumesOf,
   mountsOf,
@@ -24,6 +25,7 @@ export async function checkVolumes(
   if (!volumes) return;
   await checkPinnedPaths(volumes, task, signal);
   for (const { name } of namedVolumesOf(task)) {
+    if (isAnchor(name)) continue;
     const volume = await volumes.inspect(name, signal);
     const at = requiredVolumesOf(task).indexOf(name);
     if (!volume && at >= 0) refuse(name, "has vanished from");

@@ -18,6 +18,7 @@ import {
 } from "./volume-view.ts";
 import { listNames } from "../../base/text.ts";
 import { isRecreated } from "./identity.ts";
+import { isAnchor } from "../../model/task/named-volumes.ts";
 
 // Each text says why a volume's tasks wait and, after a colon, the ways out.
 
@@ -28,7 +29,7 @@ const FORGET = (name: string): string =>
 
 export function homeProblem(view: VolumeView, home: VolumeHome): string | undefined {
   if (home.hold) return lockProblem(home.name, home.hold);
-  const node = view.nodes.get(home.nodeId);
+  const node = isAnchor(home.name) ? undefined : view.nodes.get(home.nodeId);
   return dataProblem(view, home) ?? (node && nodeProblem(view, home.name, node));
 }
 
@@ -39,6 +40,7 @@ export function lockProblem(name: string, { activity }: VolumeHold): string {
 /** Says why the home's copy is missing or may be stale. */
 export function dataProblem(view: VolumeView, home: VolumeHome): string | undefined {
   const { name, nodeId, hostname, rivalNodeIds, isCreated } = home;
+  if (isAnchor(name)) return undefined;
   const rivals = rivalNodeIds.filter(
     (id) => view.nodes.get(id) && hasCopy(view, id, name) !== false,
   );

@@ -9,6 +9,7 @@ import { hasCopy, isExternalOn, supersededIdsOf, type VolumeView } from "./volum
 import { unsupportedProblem, occupiedProblem } from "./directories.ts";
 import { isMovingVolumes } from "./drain.ts";
 import { isRecreated } from "./identity.ts";
+import { isAnchor } from "../../model/task/named-volumes.ts";
 
 export interface TargetRequest {
   readonly names: readonly string[];
@@ -65,11 +66,11 @@ function targetProblem(
   );
 }
 
-/** True if the node's copy is left from a move that did not finish. */
+/** True if the node's copy is left from a move that did not finish, or holds no data. */
 export function isUnfinished(view: VolumeView, { id }: Node, name: string): boolean {
   const home = view.homes.get(name);
   const isLeft = home?.unfinishedNodeId === id && home.supersededNodeIds.includes(id);
-  return isLeft && hasCopy(view, id, name) === true;
+  return (isLeft || isAnchor(name)) && hasCopy(view, id, name) === true;
 }
 
 function copyProblem(

@@ -10,6 +10,7 @@ import { LABELS } from "../../model/labels/table.ts";
 import { displayName, nodeArgument } from "../../model/node/node-name.ts";
 import {
   acceptsAnyCopy,
+  isAnchor,
   needsHome,
   mountsNeedingHome,
   usesOneCopy,
@@ -41,6 +42,7 @@ import {
 import { listNames } from "../../base/text.ts";
 import { pathProblem } from "./directories.ts";
 import { excludedIds, groupOf, located } from "./groups.ts";
+import { dataBeside, keptNodeId } from "./anchors.ts";
 
 /** Where a task's volumes let it run. */
 export interface VolumeRule extends Restriction {
@@ -154,6 +156,7 @@ function homeDemandOf(view: VolumeView, use: VolumeUse): Demand | undefined {
     return record && !acceptsAnyCopy(use.task) ? avoidanceOf(view, use, home) : undefined;
   }
   if (record?.hold) return { use, hasHome: true, problem: lockProblem(use.name, record.hold) };
+  if (isAnchor(use.name)) return anchorDemandOf(view, use, home);
   if (!home) return firstDemandOf(view, use);
   const { nodeId, isCreated } = home;
   // A successor may return to a paused node. The filters check that node.
@@ -161,6 +164,17 @@ function homeDemandOf(view: VolumeView, use: VolumeUse): Demand | undefined {
   const mayReturn = isWaitingSuccessor(use.task) || (node && isReadyFor(node, use.task));
   const problem = (mayReturn === true ? dataProblem : homeProblem)(view, home);
   return { use, hasHome: true, nodeId, isCreated, problem };
+}
+
+function anchorDemandOf(view: VolumeView, use: VolumeUse, home: VolumeHome | undefined): Demand {
+  const data = dataBeside(view, use);
+  const nodeId = data?.node.id ?? keptNodeId(view, use);
+  const group = groupOf(use.service, use.name);
+  if (nodeId === undefined)
+    return { use, hasHome: false, unfitIds: group ? excludedIds(view, group) : [] };
+  const problem =
+    data && !isReadyFor(data.node, use.task) ? nodeProblem(view, data.name, data.node) : undefined;
+  return { use, hasHome: nodeId === home?.nodeId, nodeId, beside: data?.name ?? use.name, problem };
 }
 
 /** A task that does not follow the home keeps off stale copies, and off the files of its service's writer. */
@@ -214,7 +228,11 @@ function newDemandOf(view: VolumeView, use: VolumeUse, supersededIds: readonly s
   const group = groupOf(use.service, use.name);
   if (!group) return demand;
   const own = namedVolumesOf(use.task).map(({ name }) => name);
-  const [other] = located(view, [...own, ...group.names]);
+  const data = [...own, ...group.names].filter((name) => !isAnchor(name));
+  const anchors = group.names.filter(
+    (name) => isAnchor(name) && !own.includes(name) && keptNodeId(view, { ...use, name }),
+  );
+  const [other] = located(view, [...data, ...anchors]);
   if (!other) return { ...demand, unfitIds: excludedIds(view, group) };
   const { name: beside, node } = other;
   const lock = view.homes.get(beside)?.hold;

@@ -4,6 +4,7 @@ import { hasTraefikRoute, isEngineSocket } from "../../../model/task/project-hab
 import type { VolumeUse } from "../fields/read-volume.ts";
 import { serviceLabelsOf, isGlobal, runsAnywhere } from "../up/service-labels.ts";
 import type { ProjectModel, ProjectService } from "./project-service.ts";
+import { ANCHOR_SUFFIX } from "../../../model/task/named-volumes.ts";
 
 /** Compose allows no colon in a key. */
 export const SAME_NODE_KEY = "skein:same-node";
@@ -26,7 +27,7 @@ export function withSameNodeVolume(project: string, model: ProjectModel): Projec
     services.set(key, { ...each, volumes: [...(each.volumes ?? []), use] });
   const volumes = new Map(model.volumes).set(SAME_NODE_KEY, {
     at,
-    name: `${project}_traefik-same-node`,
+    name: project + ANCHOR_SUFFIX,
   });
   return { ...model, services, volumes };
 }

@@ -13,6 +13,7 @@ import type { ProjectModel, ProjectService } from "../project/project-service.ts
 import type { PathCluster, PathInput } from "./host-path.ts";
 import { isGlobal, runsAnywhere } from "./service-labels.ts";
 import { anonymousVolumeName } from "../project/volumes.ts";
+import { isAnchor } from "../../../model/task/named-volumes.ts";
 
 /** Services that must run on one node, because their data exists only there. */
 export interface VolumeGroup {
@@ -83,10 +84,14 @@ export function slotVolumesOf(
   if (!service || isGlobal(service) || runsAnywhere(service)) return [];
   const { volumes = [], deploy: { replicas = 1 } = {} } = service;
   return [...cluster.data.keys()]
-    .filter((name) => name.startsWith(`${project}_${key}.`) && Number(name.split(".").at(-1)) <= replicas)
+    .filter(
+      (name) => name.startsWith(`${project}_${key}.`) && Number(name.split(".").at(-1)) <= replicas,
+    )
     .flatMap((name) => {
       const template = name.replace(/\d+$/, "{{.Task.Slot}}");
-      const use = volumes.find(({ target }) => anonymousVolumeName(project, key, target) === template);
+      const use = volumes.find(
+        ({ target }) => anonymousVolumeName(project, key, target) === template,
+      );
       return use && use.source !== template ? [] : { name, isListed: use !== undefined };
     });
 }
@@ -98,9 +103,11 @@ export interface DataLocation {
 
 export function locationsOf(
   names: readonly string[],
-  { data }: PathCluster,
+  { data, hasGroups }: PathCluster,
 ): readonly DataLocation[] {
-  return names.flatMap((name) => data.get(name)?.nodeIds.map((nodeId) => ({ name, nodeId })) ?? []);
+  return names
+    .filter((name) => !hasGroups || !isAnchor(name))
+    .flatMap((name) => data.get(name)?.nodeIds.map((nodeId) => ({ name, nodeId })) ?? []);
 }
 
 /**
