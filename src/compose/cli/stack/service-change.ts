@@ -10,7 +10,7 @@ import { IMAGE_LABEL } from "./stack-labels.ts";
 import type { PreparedStack } from "./stack-objects.ts";
 import { effectiveReplicas } from "../../../model/labels/autoscaling.ts";
 import { isAutomaticAlias } from "../../../model/labels/stack-labels.ts";
-import { LABELS } from "../../../model/labels/table.ts";
+import { asEarlierRelease } from "./earlier-release.ts";
 
 /** When to ask the registry for an image's digest. */
 export type ResolveImage = "always" | "changed" | "never";
@@ -33,7 +33,11 @@ export async function planService(
   context: CommandContext,
   { stackContext, existing, logins, namesOfNetworks }: SpecInputs,
   key: string,
-  { current, resolveImage }: { current: Service | undefined; resolveImage: ResolveImage },
+  {
+    current,
+    resolveImage,
+    isRunning = false,
+  }: { current: Service | undefined; resolveImage: ResolveImage; isRunning?: boolean },
 ): Promise<ServiceChange> {
   const service = must(stackContext.model.services.get(key), "the stack has this service");
   const spec = stackServiceSpec(key, service, stackContext);
@@ -56,21 +60,9 @@ export async function planService(
   const isDeployer = await context.client.isDeployer();
   const compared = (each: ServiceSpec): ServiceSpec =>
     isDeployer ? withoutAutomaticAliases(stackContext.stack, each) : each;
-  const unmarked = withMarkOf(current.Spec, next);
-  const isSame = isSameSpec(compared(unmarked), compared(current.Spec), namesOfNetworks);
+  const earlier = asEarlierRelease(next, current.Spec, isRunning);
+  const isSame = isSameSpec(compared(earlier), compared(current.Spec), namesOfNetworks);
   return { spec: next, current, isSame, headers };
-}
-
-/** A service of an earlier release gets these labels with its next change, because an update would run jobs again. */
-export function withMarkOf(current: ServiceSpec, spec: ServiceSpec): ServiceSpec {
-  if (LABELS.composeService.isSet(current.Labels)) return spec;
-  const absent = [LABELS.composeService, LABELS.composeScript, LABELS.containerName].filter(
-    (each) => !each.isSet(current.Labels),
-  );
-  const kept = Object.entries(spec.Labels ?? {}).filter(([key]) =>
-    absent.every((each) => each.key !== key),
-  );
-  return { ...spec, Labels: Object.fromEntries(kept) };
 }
 
 /** The leader drops them on a deployer's shared networks. */

@@ -14,7 +14,6 @@ import { dependenciesOf, type Services } from "../../core/up/order.ts";
 import type { Project } from "../files/read-project.ts";
 import type { CheckedStack } from "../stack/check-stack.ts";
 import { planService, type SpecInputs } from "../stack/service-change.ts";
-import { onlyUnpins } from "./only-unpins.ts";
 import { StackObserver } from "./stack-observer.ts";
 
 export interface UpRequest
@@ -39,10 +38,12 @@ export async function planUp(
   for (const key of deployed.keys()) {
     const { service: stored, assessment } = observed.get(serviceNameOf(project.name, key)) ?? {};
     const current = removed.some(({ ID: id }) => id === stored?.ID) ? undefined : stored;
-    const planned = await planService(context, inputs, key, { current, resolveImage: "never" });
-    // An upgrade alone must not restart a database.
-    const stays = assessment?.converged === true && onlyUnpins(planned, inputs);
-    const change = stays ? { ...planned, isSame: true } : planned;
+    const isRunning = assessment?.converged === true;
+    const change = await planService(context, inputs, key, {
+      current,
+      resolveImage: "never",
+      isRunning,
+    });
     const dependencies = dependenciesOf(deployed, key);
     wanted.push({ key, change, dependencies, isRecreated: recreated.has(key) });
   }

@@ -35,6 +35,9 @@ export interface OneOff extends Streams {
 export function oneOffSpec(spec: ServiceSpec, run: OneOff): ServiceSpec {
   const { TaskTemplate: task } = spec;
   const { Constraints: constraints = [] } = task.Placement ?? {};
+  // The scheduler finds such data, also if it moves before the job starts.
+  const hasHome =
+    LABELS.directories.isSet(task.ContainerSpec?.Labels) || LABELS.volumeGroup.isSet(spec.Labels);
   const isKept = (key: string, value: string): boolean =>
     [STACK_LABEL, IMAGE_LABEL].includes(key) ||
     key.startsWith(LABELS.volumes.key) ||
@@ -59,7 +62,10 @@ export function oneOffSpec(spec: ServiceSpec, run: OneOff): ServiceSpec {
       },
       Placement: {
         ...task.Placement,
-        Constraints: [...constraints, ...(run.nodeId ? [`node.id==${run.nodeId}`] : [])],
+        Constraints: [
+          ...constraints,
+          ...(run.nodeId && !hasHome ? [`node.id==${run.nodeId}`] : []),
+        ],
       },
       Networks: (task.Networks ?? []).map((network) =>
         run.useAliases === true ? network : { ...network, Aliases: [] },

@@ -2,27 +2,36 @@ import { deepEqual } from "../../../base/object/deep-equal.ts";
 import type { Mount } from "../../../cli/engine-api/container.ts";
 import type { ServiceSpec } from "../../../cli/engine-api/service.ts";
 import { LABELS } from "../../../model/labels/table.ts";
-import { isSameSpec, withoutEmpty } from "../stack/same-spec.ts";
-import { withMarkOf, type ServiceChange, type SpecInputs } from "../stack/service-change.ts";
+import { withoutEmpty } from "./same-spec.ts";
 
-/** True if the change only turns an earlier release's node constraint into the label of its directories. */
-export function onlyUnpins(
-  { spec, current }: ServiceChange,
-  { namesOfNetworks }: SpecInputs,
-): boolean {
-  if (!current || hasDirectories(current.Spec) || !hasDirectories(spec)) return false;
+const MARKS = [LABELS.composeService, LABELS.composeScript, LABELS.containerName];
+const GROUPING = [LABELS.volumeGroup, LABELS.sharedVolumes];
+
+/**
+ * Returns `spec` as the release that deployed `current` would have written it, for a comparison.
+ * An upgrade alone must neither restart a database nor run a job again.
+ */
+export function asEarlierRelease(
+  spec: ServiceSpec,
+  current: ServiceSpec,
+  isRunning: boolean,
+): ServiceSpec {
+  const pin = current.TaskTemplate.Placement?.Constraints?.at(-1) ?? "";
+  const isPinned =
+    isRunning && pin.startsWith("node.id==") && hasDirectories(spec) && !hasDirectories(current);
+  const absent = [
+    ...(LABELS.composeService.isSet(current.Labels) ? [] : MARKS),
+    ...(isPinned ? GROUPING : []),
+  ].flatMap((label) => (label.isSet(current.Labels) ? [] : label.key));
+  const Labels = Object.fromEntries(
+    Object.entries(spec.Labels ?? {}).filter(([key]) => !absent.includes(key)),
+  );
+  if (!isPinned) return { ...spec, Labels };
   const { Placement: placement, ContainerSpec: container = {} } = spec.TaskTemplate;
-  const pin = current.Spec.TaskTemplate.Placement?.Constraints?.at(-1);
-  if (pin?.startsWith("node.id==") !== true) return false;
   const { [LABELS.directories.key]: _paths, ...containerLabels } = container.Labels ?? {};
-  const {
-    [LABELS.volumeGroup.key]: _group,
-    [LABELS.sharedVolumes.key]: _shared,
-    ...Labels
-  } = spec.Labels ?? {};
   // That release let the node create fewer kinds of paths.
   const Mounts = (container.Mounts ?? []).map((mount, index) => {
-    const stored = current.Spec.TaskTemplate.ContainerSpec?.Mounts?.[index];
+    const stored = current.TaskTemplate.ContainerSpec?.Mounts?.[index];
     return stored && isSameBind(mount, stored) ? stored : mount;
   });
   const TaskTemplate = {
@@ -33,8 +42,7 @@ export function onlyUnpins(
       Constraints: [...new Set([...(placement?.Constraints ?? []), pin])],
     },
   };
-  const pinned = withMarkOf(current.Spec, { ...spec, Labels, TaskTemplate });
-  return isSameSpec(pinned, current.Spec, namesOfNetworks);
+  return { ...spec, Labels, TaskTemplate };
 }
 
 function isSameBind(...mounts: readonly [Mount, Mount]): boolean {
