@@ -3,6 +3,8 @@ import { VOLUMES_PATH } from "../../../src/volumes/cli/volume-client.ts";
 import { skein, type Outcome } from "../../cli/run-in-process.ts";
 import { web } from "./samples.ts";
 import { runOptions } from "./support.ts";
+import { volumesOfServices } from "../../../src/compose/core/up/deleted-volumes.ts";
+import { makeProjectVolume } from "../../../src/model/generated/types.ts";
 
 /** The volume is in use for the first `refusals` requests. */
 function down(refusals: number): Promise<Outcome> {
@@ -108,3 +110,11 @@ for (const [flags, expected] of [
     t.deepEqual(await deletedBy(flags), expected.toSorted());
   });
 }
+
+test("down -v SERVICE: after a down, the record supplies only its anonymous volumes", (t) => {
+  const recorded = ["db", "web"].map((service) =>
+    makeProjectVolume({ service, name: anonymous(service) }),
+  );
+
+  t.deepEqual([...volumesOfServices(["db"], [], recorded)], [anonymous("db")]);
+});

@@ -13,6 +13,7 @@ import { mountsAny, removeVolumes } from "./project-volumes.ts";
 import { declaredVolumes, readVolumeState, volumesToRecord } from "./recorded-volumes.ts";
 import { planRemoval } from "../../../plans/cli/plan-removal.ts";
 import { ownerOf } from "../../core/up/pre-start-jobs.ts";
+import { volumesOfServices } from "../../core/up/deleted-volumes.ts";
 
 export interface DownOptions {
   /** Removes only these, unless it is empty. */
@@ -59,7 +60,13 @@ async function removeProject(
   const pins = new ProjectPins(context, held.record?.images ?? [], existing);
   const hasUnlistedData = held.record?.hasUnlistedData === true || mountsUnlistedData(stack, all);
   await held.update({ images: pins.recorded, volumes: recorded, hasUnlistedData });
-  const scope = { stack, project, removed, recorded, named };
+  const scope = {
+    stack,
+    project,
+    removed,
+    recorded,
+    named: named && volumesOfServices(keys, named, recorded),
+  };
   if (options.plan === true) {
     const volumes = options.volumes ? await chooseVolumes(context, scope) : [];
     return planRemoval(context, {

@@ -4,7 +4,7 @@ import type { Info } from "../../../cli/engine-api/system.ts";
 import type { ProjectVolume } from "../../../model/generated/types.ts";
 import { STACK_LABEL } from "../../../model/labels/stack-labels.ts";
 import { listVolumes } from "../../../volumes/cli/volume-client.ts";
-import { isInScope, isOwn, keptCopies } from "../../core/up/deleted-volumes.ts";
+import { foreignCopies, isInScope, isOwn, keptCopies } from "../../core/up/deleted-volumes.ts";
 import type { HeldProject } from "../../../projects/cli/held-project.ts";
 import { isExternal } from "../../core/fields/read-resources.ts";
 import type { Project } from "../files/read-project.ts";
@@ -17,8 +17,8 @@ export interface DownScope {
   readonly stack: string;
   readonly project: Project | undefined;
   readonly removed: readonly Service[];
-  /** If present, only volumes that these services mount are deleted. */
-  readonly named?: readonly Service[] | undefined;
+  /** If present, only these volumes are deleted. */
+  readonly named?: ReadonlySet<string> | undefined;
   readonly recorded: readonly ProjectVolume[];
 }
 
@@ -31,11 +31,10 @@ export async function chooseVolumes(
   const declared = declaredVolumes(scope.project, false);
   const external = declaredVolumes(scope.project, true);
   const services = servicesOf(scope);
-  const info = (await client.isDeployer()) ? undefined : await client.get<Info>("/info");
   const chosen: VolumeRemoval[] = [];
   for (const volume of await listVolumes(client)) {
     const { Name: name } = volume;
-    if (scope.named?.some((each) => isAmong(sourcesOf(each), name)) === false) continue;
+    if (scope.named && !isAmong(scope.named, name)) continue;
     const entries = scope.recorded.filter((each) => isEntryOf(each, volume));
     if (isAmong(external, name) || (entries.length === 0 && !isAmong(declared, name))) continue;
     const user = otherUserOf(volume, scope.removed);
@@ -46,7 +45,9 @@ export async function chooseVolumes(
       stderr.write(`Keeping volume ${name}: to delete it, ${first}run 'skein volume rm ${name}'\n`);
       continue;
     }
-    const kept = keptCopies(volume, entries, info?.Swarm?.NodeID);
+    const foreign = foreignCopies(volume, entries);
+    const kept =
+      foreign.length > 0 ? keptCopies(volume.Copies, entries, await connectedIdOf(context)) : [];
     if (kept.length > 0) {
       const hosts = kept.map(({ Hostname }) => Hostname).join(", ");
       stderr.write(
@@ -58,8 +59,8 @@ export async function chooseVolumes(
   return chosen;
 }
 
-function sourcesOf({ Spec: spec }: Service): ReadonlySet<string> {
-  return new Set(spec.TaskTemplate.ContainerSpec?.Mounts?.flatMap(({ Source }) => Source ?? []));
+async function connectedIdOf({ client }: CommandContext): Promise<string | undefined> {
+  return (await client.isDeployer()) ? undefined : (await client.get<Info>("/info")).Swarm?.NodeID;
 }
 
 /** Removes the record once nothing is left that could need its images. */

@@ -1,3 +1,4 @@
+import type { Service } from "../../../cli/engine-api/service.ts";
 import type { ProjectVolume } from "../../../model/generated/types.ts";
 
 interface Copy {
@@ -24,17 +25,36 @@ export function isOwn(
   return entries.some(({ service, nodeIds }) => service !== "" || nodeIds.includes(id));
 }
 
-/** Returns the copies that `down -v` keeps. A deployer has no `connectedId`. */
-export function keptCopies<T extends Copy>(
+export function foreignCopies<T extends Copy>(
   { Copies: copies = [] }: { readonly Copies?: readonly T[] },
+  entries: readonly ProjectVolume[],
+): readonly T[] {
+  return copies.filter((copy) => !isOwn(copy, entries));
+}
+
+/** Returns the copies that `down -v` keeps if some are foreign. A deployer has no `connectedId`. */
+export function keptCopies<T extends Copy>(
+  copies: readonly T[],
   entries: readonly ProjectVolume[],
   connectedId: string | undefined,
 ): readonly T[] {
-  const foreign = copies.filter((copy) => !isOwn(copy, entries));
-  if (foreign.length === 0) return [];
+  const foreign = foreignCopies({ Copies: copies }, entries);
   // Deleting only the home includes `volume forget`, which a deployer may not run.
   if (connectedId === undefined) return copies;
   if (entries.length > 0 || foreign.length < copies.length) return foreign;
   // The project has not been deployed yet: delete what `docker compose down -v` would.
   return foreign.filter(({ NodeID: id, Role: role }) => id !== connectedId || role !== "other");
+}
+
+/** Returns the volumes of the services `keys`. After a `down`, only the record knows their anonymous ones. */
+export function volumesOfServices(
+  keys: readonly string[],
+  deployed: readonly Service[],
+  recorded: readonly ProjectVolume[],
+): ReadonlySet<string> {
+  const mounts = deployed.flatMap(({ Spec }) => Spec.TaskTemplate.ContainerSpec?.Mounts ?? []);
+  return new Set([
+    ...mounts.flatMap(({ Source }) => Source ?? []),
+    ...recorded.flatMap(({ name, service }) => (keys.includes(service) ? name : [])),
+  ]);
 }
