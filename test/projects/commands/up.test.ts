@@ -218,3 +218,29 @@ test.serial("up: runs the job that a deployment of other services has left due",
   for (const line of ["up --no-deps --force-recreate app", "up", "up"]) await scene.run(line);
   t.is(scene.events, "run run run");
 });
+
+test.serial(
+  "up: keeps a concurrent service update, but ignores a write that changes no spec",
+  async (t) => {
+    const scene = await ProjectScene.open(t);
+    const upDuring = async (version: string, line: string): Promise<string> => {
+      rmSync(scene.path("go"), { force: true });
+      writeMigration(scene, version);
+      const up = scene.start("up");
+      await until("the migration runs", () => scene.events.endsWith(`begin${version}`));
+      await scene.run(line);
+      writeFileSync(scene.path("go"), "");
+      return `${await up.code} ${up.output()}`;
+    };
+    await upDuring("1", "service ls");
+
+    t.regex(await upDuring("2", "service scale -d shop_app=1"), /^0 /);
+    t.regex(
+      await upDuring("3", "service update -d --env-add V=hotfix shop_app"),
+      /^1 [^]*shop_app was changed while this command ran/,
+    );
+    t.is(await scene.versions("app"), "hotfix");
+    await scene.run("up");
+    t.is(await scene.versions("app"), "3");
+  },
+);

@@ -1,4 +1,5 @@
 import { reasonOf } from "../../../base/errors.ts";
+import { deepEqual } from "../../../base/object/deep-equal.ts";
 import { servicePath } from "../../../cli/client/services.ts";
 import { refuse, type CommandContext } from "../../../cli/command.ts";
 import type { Service } from "../../../cli/engine-api/service.ts";
@@ -8,7 +9,12 @@ import type { Observation } from "../../../cli/progress/stall-detector.ts";
 import { isCurrent } from "../../../cli/progress/task-failure.ts";
 import type { Step } from "../../../plans/cli/plan-project.ts";
 import { removeServices } from "../stack/remove-stack.ts";
-import { applyChange, sendLogin } from "../stack/service-change.ts";
+import {
+  applyChange,
+  keepAutoscaledCount,
+  sendLogin,
+  type ServiceChange,
+} from "../stack/service-change.ts";
 import type { StackObserver } from "./stack-observer.ts";
 
 const POLL_MS = 200;
@@ -20,25 +26,50 @@ export async function applyStep(
   observer: StackObserver,
   { name, kind, action, change, before }: Step,
 ): Promise<void> {
-  let { current } = change;
-  if (action !== "keep" && kind === "job" && before?.tasks.some(isCurrent) === true) {
-    // A job that is pending or between attempts. After an update, its two runs could overlap.
-    if ((await observer.all()).get(name)?.tasks.some(isCurrent) === true) {
-      await removeServices(context, observer.stack, [before.service]);
-      current = undefined;
-    }
-  }
-  for (let count = 0; ; count++) {
+  if (action === "keep") return retryConflicts(context, change, sendLogin);
+  // A job that is pending or between attempts. After an update, its two runs could overlap.
+  const mayRun = kind === "job" && before?.tasks.some(isCurrent) === true;
+  const job = mayRun ? (await observer.all()).get(name) : undefined;
+  if (job?.tasks.some(isCurrent) === true) {
+    checkUnchanged(change.current, job.service);
+    await removeServices(context, observer.stack, [job.service]);
+    await applyChange(context, { ...change, current: undefined });
+  } else await applyUnlessChanged(context, change);
+  observer.changed(name);
+}
+
+/** Refuses if the service's spec is no longer the one that the change was planned from. */
+export function applyUnlessChanged(context: CommandContext, change: ServiceChange): Promise<void> {
+  return retryConflicts(context, change, (_context, latest) => {
+    checkUnchanged(change.current, latest.current);
+    return applyChange(context, latest);
+  });
+}
+
+function checkUnchanged(planned: Service | undefined, now: Service | undefined): void {
+  if (!planned || !now || planned === now) return;
+  if (deepEqual(keepAutoscaledCount(planned.Spec, now.Spec), now.Spec)) return;
+  const name = now.Spec.Name ?? now.ID;
+  refuse(
+    `service ${name} was changed while this command ran: see 'skein service history ${name}', ` +
+      "then repeat the command to override that change",
+  );
+}
+
+/** The leader writes to a service too, for example when an earlier update completes. */
+async function retryConflicts(
+  context: CommandContext,
+  change: ServiceChange,
+  send: typeof applyChange,
+): Promise<void> {
+  for (let count = 0, { current } = change; ; count++) {
     try {
-      await (action === "keep" ? sendLogin : applyChange)(context, { ...change, current });
-      break;
+      return await send(context, { ...change, current });
     } catch (error) {
-      // The leader writes to a service too, for example when an earlier update completes.
-      if (reasonOf(error) !== "outdated" || count === MAX_CONFLICTS) throw error;
-      current = await context.client.get<Service>(servicePath(name));
+      if (!current || reasonOf(error) !== "outdated" || count === MAX_CONFLICTS) throw error;
+      current = await context.client.get<Service>(servicePath(current.ID));
     }
   }
-  if (action !== "keep") observer.changed(name);
 }
 
 /** Waits for the current attempt of each job among `services`, so that no migration ends halfway. */
