@@ -51,7 +51,7 @@ rigTest("up: a service listens on its own name, shares a port, and sees its clie
   const folder = await project(
     "net",
     `
-  own.test: { ${on("h2")}, ${reporter("own", ownAddress)}, networks: [shop.lan] }
+  own.test: { ${on("h2")}, ${reporter("own", ownAddress)}, ports: ["8083:80"], networks: [shop.lan, default] }
   a: { ${on("h1")}, ${reporter("a")}, ports: ["127.0.0.1:8080:80", "8081:80"], networks: [shop.lan] }
   b: { ${on("h2")}, ${reporter("b")}, ports: ["127.0.0.2:8080:80"] }
 networks: { shop.lan: { name: a.lan, ipam: { config: [subnet: 10.66.0.0/24] } } }`,
@@ -67,6 +67,9 @@ networks: { shop.lan: { name: a.lan, ipam: { config: [subnet: 10.66.0.0/24] } } 
   t.notRegex(await folder.run("skein compose ps --all"), /failed/i);
 
   t.is(await get(`${h1.address}:8081`), `a ${h2.address}`);
+  for (const address of [h1.address, "127.0.0.1"]) t.regex(await get(`${address}:8083`), /^own /);
+  const direct = ["curl", "-s", "-m5", "--noproxy", "*", `http://${h2.address}:8083/cgi-bin/a`];
+  t.is((await h1.attempt(direct)).stdout.trim(), `own ${h1.address}`);
   t.regex(await get("127.0.0.1:8080"), /^a /);
   t.regex(await get("127.0.0.2:8080"), /^b /);
   t.deepEqual([await get("127.0.0.3:8080"), await get(`${h1.address}:8080`)], ["", ""]);

@@ -7,6 +7,7 @@ import { hardwareAddress } from "../../overlay/addresses.ts";
 import type { Balancer } from "../../overlay/balancers.ts";
 import type { RulesPlan } from "../../overlay/balancing/balancer-batch.ts";
 import { enginePortRules } from "../../overlay/balancing/engine-ports.ts";
+import { ownNameRules } from "../../overlay/balancing/own-name-ports.ts";
 import {
   CONTAINER_TABLE,
   balancersScript,
@@ -17,14 +18,19 @@ import type { PlanChange } from "../../overlay/overlay-plan.ts";
 import type { Kernel } from "../kernel/kernel.ts";
 import type { Repairs } from "./repairs.ts";
 
+/** The optional rules need the kernel's `nft_socket`. */
+type PortRules = Readonly<Record<"required" | "optional", readonly string[]>>;
+
+const NO_PORT_RULES: PortRules = { required: [], optional: [] };
+
 interface ContainerRules {
   container: AttachedContainer;
   /** True if the container's rules match the latest plan. */
   isApplied: boolean;
   /** Expected hash of the table. Undefined after an update, until it is recorded again. */
   fingerprint?: string | undefined;
-  /** Rules for the published ports of Docker Engines. They stay while the task is unknown. */
-  portRules?: readonly string[];
+  /** Rules for published ports. They stay while the task is unknown. */
+  portRules?: PortRules;
   failure?: string | undefined;
   /** Resync round in which the table was last checked. */
   checkedRound?: number | undefined;
@@ -120,7 +126,7 @@ export class RulesSync {
     for (const pid of this.#detached.splice(0)) await this.endRedirect(pid, signal);
     const due = [...this.#byContainer.values()].flatMap((rules) => {
       const portRules = portRulesOf(rules.container, plan);
-      if (portRules && !deepEqual(portRules, rules.portRules ?? [])) {
+      if (portRules && !deepEqual(portRules, rules.portRules ?? NO_PORT_RULES)) {
         rules.portRules = portRules;
         rules.isApplied = false;
       }
@@ -232,11 +238,17 @@ export class RulesSync {
         if (resolver !== undefined)
           await this.#kernel.redirectResolver(namespace, resolver, signal);
         const balancers = plan.balancers(networksOf(rules.container));
+        const { required, optional } = rules.portRules ?? NO_PORT_RULES;
         const script = containerScript(balancers).concat(
           bypass ? bypassRule(bypass) : [],
-          rules.portRules ?? [],
+          required,
         );
-        await this.#kernel.runRules(namespace, script, signal);
+        await this.#kernel
+          .runRules(namespace, script.concat(optional), signal)
+          .catch((error: unknown) => {
+            if (optional.length === 0) throw error;
+            return this.#kernel.runRules(namespace, script, signal);
+          });
         if (bypass) {
           // After a failure, the engine's resolver forwards the queries.
           await this.#kernel
@@ -301,14 +313,19 @@ function networksOf({ places }: AttachedContainer): readonly string[] {
   return places.map(({ networkId }) => networkId);
 }
 
-function portRulesOf(
-  { places }: AttachedContainer,
-  plan: RulesPlan,
-): readonly string[] | undefined {
+function portRulesOf({ places }: AttachedContainer, plan: RulesPlan): PortRules | undefined {
   const meshId = plan.meshNetwork?.id;
   const place = places.find(({ networkId }) => networkId === meshId);
   const service = place && plan.serviceAt(place.networkId, place.addresses[0] ?? "");
-  return service && enginePortRules(service, place.addresses);
+  if (!service) return undefined;
+  const ownId = plan.names
+    .inSearchOrder(places.map((each) => each.networkId))
+    .find((id) => id !== meshId);
+  const own = places.find(({ networkId }) => networkId === ownId)?.addresses ?? [];
+  return {
+    required: enginePortRules(service, place.addresses),
+    optional: ownNameRules(service, place.addresses, own),
+  };
 }
 
 function addressKeys({ places }: AttachedContainer): readonly string[] {

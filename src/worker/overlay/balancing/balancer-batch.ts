@@ -4,7 +4,7 @@ import type { OverlayPlan, PlanChange } from "../overlay-plan.ts";
 import { mergeDifference, serviceKey, type Difference } from "../overlay-tables.ts";
 
 /** The part of the plan that containers' rules are built from. */
-export type RulesPlan = Pick<OverlayPlan, "balancers" | "meshNetwork" | "serviceAt">;
+export type RulesPlan = Pick<OverlayPlan, "balancers" | "meshNetwork" | "names" | "serviceAt">;
 
 /** Pause after a batch, and so the longest time that a new backend waits for the next one. */
 export const BATCH_INTERVAL_MS = 2_000;
@@ -43,7 +43,7 @@ export class BalancerBatch {
         .balancers(networkIds)
         .map((each) => this.#waiting.get(serviceKey(each))?.before ?? each);
     const serviceAt = this.#plan.serviceAt.bind(this.#plan);
-    return { meshNetwork: this.#plan.meshNetwork, balancers, serviceAt };
+    return { meshNetwork: this.#plan.meshNetwork, names: this.#plan.names, balancers, serviceAt };
   }
 
   /** Call it as soon as DNS can answer with the addresses in `changes`. */

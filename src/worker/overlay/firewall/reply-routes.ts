@@ -14,14 +14,18 @@ const PRIORITY = 32_000;
  * answers from an address that the client never called.
  */
 export function replyRouteCommands(
-  { ports }: Pick<MeshService, "ports">,
+  { ports, directBackends }: Pick<MeshService, "ports" | "directBackends">,
   address: string,
   gateways: readonly string[],
 ): readonly string[] {
   const gateway = gateways.find((each) => isIpv6(each) === isIpv6(address));
   if (gateway === undefined) return [];
-  const udp = ports.filter(({ protocol }) => protocol === "udp");
-  const replies = [`from ${address}`, ...udp.map(({ target }) => `ipproto 17 sport ${target}`)];
+  const byPort = ports.flatMap(({ protocol, target }) => {
+    if (protocol === "udp") return `ipproto 17 sport ${target}`;
+    // A project's task may answer from another address: see `ownNameRules`.
+    return protocol === "tcp" && directBackends ? `ipproto 6 sport ${target}` : [];
+  });
+  const replies = [`from ${address}`, ...new Set(byPort)];
   return [
     `route add default via ${gateway} table ${TABLE}`,
     // The container's own networks stay direct.
