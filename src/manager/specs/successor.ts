@@ -12,7 +12,7 @@ import { networksOf } from "../allocator/attachments.ts";
 import { serviceAsRun, isDirty } from "../orchestrator/dirty.ts";
 import { tasksInSlotOf } from "../orchestrator/explain/cluster-view.ts";
 import { newTask, type NewTask, type TaskSlot } from "../orchestrator/new-task.ts";
-import { byAge, newestOf, isServing, isWanted, stateOf } from "../orchestrator/task-order.ts";
+import { byAge, newestOf, isServing } from "../orchestrator/task-order.ts";
 import { hasCanary, isHalted, stableService } from "../orchestrator/update/canary-specs.ts";
 import type { ReadTx } from "../store/store.ts";
 
@@ -67,14 +67,6 @@ export function hasAllObjects(tx: ReadTx, spec: Service["spec"]): boolean {
     configs.every(({ configId }) => tx.configs.get(configId)) &&
     networksOf(spec).every(({ target }) => tx.networks.get(target))
   );
-}
-
-/** True if another task takes the slot. The new task of a halted start-first update may never run. */
-export function isSucceeded(service: Service, task: Task, slotTasks: readonly Task[]): boolean {
-  const isOld = (each: Task): boolean => isDirty(service, each, undefined);
-  const others = slotTasks.filter((other) => other.id !== task.id && isWanted(other));
-  if (!isHalted(service) || !isOld(task)) return others.length > 0;
-  return others.some((other) => isOld(other) || stateOf(other) === TaskState.RUNNING);
 }
 
 /**

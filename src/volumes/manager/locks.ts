@@ -28,7 +28,7 @@ import { precondition } from "../../manager/validation/refuse.ts";
 import { checkGates } from "../../manager/validation/validate-features.ts";
 import { untilStored, type CommandCall } from "./command-call.ts";
 import { orPrecondition } from "./record-routes.ts";
-import { hasAllObjects, isSucceeded, successorTask } from "../../manager/specs/successor.ts";
+import { hasAllObjects, splitSlot, successorTask } from "../../manager/specs/successor.ts";
 import { directoryPath } from "../core/directories.ts";
 
 // The transactions of the volume commands. No command ends its lock when it fails: `tidy` ends every
@@ -114,14 +114,15 @@ export function replaceTasks(
     // A job replaces a removed task itself.
     const desiredState = service?.spec.replicated ? TaskState.SHUTDOWN : TaskState.REMOVE;
     updateTask(tx, withTaskLabel({ ...task, desiredState }, LABELS.stoppedBecause.key, reason));
-    const slotTasks = tx.tasks.inSlot(task.serviceId, task.slot);
-    if (!service?.spec.replicated || isSucceeded(service, task, slotTasks)) continue;
+    if (!service?.spec.replicated) continue;
+    const { slotTasks, trials } = splitSlot(tx, service, task);
+    if (slotTasks.some(isWanted)) continue;
     const target = { slot: task.slot, nodeId: "", spec: task };
     const at = timestampOf(clock.wallMs());
     const origin = { id: newId(entropy), at, desiredState: TaskState.READY };
     const successor = successorTask(tx, service, target, origin, reason);
     const returning = withTaskLabel(successor, LABELS.returnsTo.key, task.nodeId);
-    tx.create("task", returning, newestOf(slotTasks)?.meta.createdAt);
+    tx.create("task", returning, newestOf([...slotTasks, ...trials])?.meta.createdAt);
   }
 }
 
