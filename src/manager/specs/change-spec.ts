@@ -1,5 +1,6 @@
 import {
   TaskState,
+  UpdateConfig_FailureAction,
   UpdateStatus_UpdateState,
   makeJobStatus,
   makeUpdateStatus,
@@ -22,12 +23,17 @@ import { unreachable } from "../../base/assert.ts";
 import { deepEqual } from "../../base/object/deep-equal.ts";
 import { withoutCredentials } from "../../model/task/registry-credentials.ts";
 import { withCurrentPaths } from "../../projects/model/restored-spec.ts";
-import { onlyStopsOrStarts, withoutStop } from "../../model/task/stopped.ts";
+import { hasStop, onlyStopsOrStarts, withoutStop } from "../../model/task/stopped.ts";
 import { tasksInSlotOf } from "../orchestrator/explain/cluster-view.ts";
 import { isJob } from "../orchestrator/mode.ts";
 import { iterationOf } from "../orchestrator/schedules/runs.ts";
 import { isWanted } from "../orchestrator/task-order.ts";
-import { hasCanary, replacesTasks, withCanary } from "../orchestrator/update/canary-specs.ts";
+import {
+  hasCanary,
+  replacesTasks,
+  updatingSince,
+  withCanary,
+} from "../orchestrator/update/canary-specs.ts";
 import type { ReadTx } from "../store/store.ts";
 import { precondition } from "../validation/refuse.ts";
 import { checkCanaryPorts, checkSpec } from "./check-spec.ts";
@@ -106,9 +112,16 @@ function updated(tx: ReadTx, service: Service, requested: ServiceSpec, now: Time
     const { previousSpec, previousSpecVersion } = service;
     return { ...next, previousSpec, previousSpecVersion };
   }
+  if (needsMonitor(service, spec)) return { ...next, updateStatus: updatingSince(now) };
   const keepsPrevious =
     (isRepeated && service.previousSpec !== undefined) || onlyScalesAutoscaled(service.spec, spec);
   return withCanary(tx, service, keepsPrevious ? withPreviousOf(service, next, now) : next, now);
+}
+
+/** A stopped service has no outdated task that would begin an update, so none could roll back. */
+function needsMonitor(service: Service, spec: ServiceSpec): boolean {
+  if (isJob(service) || hasCanary(service) || !hasStop(service.spec) || hasStop(spec)) return false;
+  return spec.update?.failureAction === UpdateConfig_FailureAction.ROLLBACK;
 }
 
 /** Clients would report a completed rollback as the outcome of their request. */

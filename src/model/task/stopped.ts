@@ -5,9 +5,30 @@ import { SCHEDULE_OFF } from "../labels/schema/schedule-types.ts";
 import { LABELS } from "../labels/table.ts";
 
 /** No node meets it. Only a replicated service has a count that can be 0. */
-export const NO_NODE = "node.id==stopped";
+const NO_NODE = "node.id==stopped";
 
-/** Undoes `compose stop` in a stored spec, as `compose start` would. */
+export function hasStop(spec: ServiceSpec | undefined): boolean {
+  return LABELS.stopped.isSet(spec?.annotations.labels);
+}
+
+/** Returns a spec without tasks, for `compose stop`. A label keeps the count or the schedule. */
+export function withStop(current: ServiceSpec): ServiceSpec {
+  const { annotations, ...started } = withoutStop(current);
+  const schedule = LABELS.schedule.read(annotations.labels);
+  const labels = {
+    ...annotations.labels,
+    [LABELS.stopped.key]: schedule ?? String(started.replicated?.replicas ?? 1),
+    ...(schedule && { [LABELS.schedule.key]: SCHEDULE_OFF }),
+  };
+  const spec = { ...started, annotations: { ...annotations, labels } };
+  if (schedule) return spec;
+  if (spec.replicated) return withReplicaCount(spec, 0);
+  const placement = makePlacement(spec.task.placement);
+  const constraints = [...placement.constraints, NO_NODE];
+  return { ...spec, task: { ...spec.task, placement: { ...placement, constraints } } };
+}
+
+/** Undoes `withStop`, but keeps a count or a schedule that was set since. */
 export function withoutStop(stopped: ServiceSpec): ServiceSpec {
   const { [LABELS.stopped.key]: saved, ...rest } = stopped.annotations.labels;
   if (saved === undefined) return stopped;
@@ -23,11 +44,9 @@ export function withoutStop(stopped: ServiceSpec): ServiceSpec {
 }
 
 export function onlyStopsOrStarts(before: ServiceSpec, after: ServiceSpec): boolean {
-  const isStopped = ({ annotations }: ServiceSpec): boolean =>
-    LABELS.stopped.isSet(annotations.labels);
   const settingsOf = (stored: ServiceSpec): ServiceSpec => {
     const { task, ...spec } = withoutStop(stored);
     return { ...spec, task: { ...task, placement: makePlacement(task.placement), forceUpdate: 0 } };
   };
-  return isStopped(before) !== isStopped(after) && deepEqual(settingsOf(before), settingsOf(after));
+  return hasStop(before) !== hasStop(after) && deepEqual(settingsOf(before), settingsOf(after));
 }

@@ -141,3 +141,27 @@ test.serial("stop: lets a scheduled run finish, and names the command that ends 
   t.regex(stop.output(), /skein down backup/);
   await scene.run("down backup");
 });
+
+test.serial("up: failure_action rolls back a service that was stopped", async (t) => {
+  const scene = await ProjectScene.open(t);
+  for (const mode of ["replicated", "global"]) {
+    const settings = (monitor: string): object => ({
+      restart: "always",
+      deploy: {
+        mode,
+        update_config: { monitor, failure_action: "rollback" },
+        rollback_config: QUICK.update_config,
+      },
+    });
+    for (const version of ["1", "2"]) {
+      scene.write({ [mode]: server(version, settings("100ms")) });
+      for (const line of ["up", "compose stop"]) await scene.run(line);
+    }
+    scene.write({ [mode]: script("exit 1", settings("60s")) });
+
+    t.regex(await scene.run("up", 1), /rolled back/);
+
+    t.is(await scene.versions(mode), "2");
+    t.regex(await scene.run(`compose ps ${mode}`), /running/i);
+  }
+});

@@ -90,7 +90,7 @@ export function promoted(service: Service, now: Timestamp): Service {
   return { ...service, updateStatus: updatingSince(now) };
 }
 
-function updatingSince(startedAt: Timestamp): UpdateStatus {
+export function updatingSince(startedAt: Timestamp): UpdateStatus {
   const state = UpdateStatus_UpdateState.UPDATING;
   return makeUpdateStatus({ state, startedAt, message: IN_PROGRESS });
 }

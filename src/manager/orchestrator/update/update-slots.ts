@@ -7,6 +7,7 @@ import {
   type Task,
 } from "../../../model/generated/types.ts";
 import { earlyPullOf, hasOtherImage } from "../../../model/labels/early-pull.ts";
+import { hasStop } from "../../../model/task/stopped.ts";
 import { timestampMs } from "../../../model/time.ts";
 import { heldTaskOf } from "../../../model/node/hold.ts";
 import { dependsOnNode, isDirty } from "../dirty.ts";
@@ -54,6 +55,11 @@ export function isUpdating({ updateStatus }: Service): boolean {
     state === UpdateStatus_UpdateState.UPDATING ||
     state === UpdateStatus_UpdateState.ROLLBACK_STARTED
   );
+}
+
+/** True during the update of a service that was stopped. Its new tasks replace no others. */
+export function updatesFromStop(service: Service): boolean {
+  return isUpdating(service) && hasStop(service.previousSpec) && !hasStop(service.spec);
 }
 
 /**
@@ -179,7 +185,7 @@ export function mayUpdateOn(node: Node | undefined): boolean {
 
 /** Returns the first task created by this update as the successor of a task with another spec. */
 function firstUpdatedTask(group: readonly Task[], service: Service): Task | undefined {
-  if (group.length < 2) return undefined;
+  if (group.length < 2 && !updatesFromStop(service)) return undefined;
   const sinceMs = isUpdating(service)
     ? timestampMs(service.updateStatus?.startedAt) - START_TOLERANCE_MS
     : 0;
@@ -187,7 +193,7 @@ function firstUpdatedTask(group: readonly Task[], service: Service): Task | unde
   const [first] = group
     .filter((task) => hasCurrentSpec(task) && isNotFromHold(task) && createdAtMs(task) >= sinceMs)
     .sort(byAge);
-  if (first === undefined) return undefined;
+  if (first === undefined || updatesFromStop(service)) return first;
   return group.some((other) => !hasCurrentSpec(other) && byAge(other, first) < 0)
     ? first
     : undefined;

@@ -18,7 +18,13 @@ import { currentUpdateConfig } from "../moves/replacement.ts";
 import { completedOrFailed } from "../restart.ts";
 import { isServing, createdAtMs, isWanted, reachedAtMs, stateOf } from "../task-order.ts";
 import { cancelPulls, planPulls, type PullStep, type PullsView } from "./early-pulls.ts";
-import { isUpdating, type SlotsView, type UpdateSlot, type UpdateSlots } from "./update-slots.ts";
+import {
+  isUpdating,
+  updatesFromStop,
+  type SlotsView,
+  type UpdateSlot,
+  type UpdateSlots,
+} from "./update-slots.ts";
 import { DEFAULT_MONITOR_MS, DEFAULT_UPDATE } from "../../../model/task/update-defaults.ts";
 
 export { isUpdating };
@@ -132,7 +138,8 @@ export function planSlots(
     const waitsMs = pulls.isPulling ? [...delaysLeftMs, PULL_POLL_MS] : delaysLeftMs;
     return { verdict: { kind }, steps, lookAgainInMs: minOf(waitsMs) };
   }
-  if (!isUpdating(service)) return { ...EMPTY_PLAN, steps };
+  const awaitsTasks = updatesFromStop(service) && slots.length < (replicas ?? 1);
+  if (!isUpdating(service) || awaitsTasks) return { ...EMPTY_PLAN, steps };
 
   const monitorMs = durationMs(config.monitor, DEFAULT_MONITOR_MS);
   const monitorLeftMs = awaited
