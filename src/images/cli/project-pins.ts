@@ -37,10 +37,7 @@ export class ProjectPins {
       `${Number(isJobService({ Spec: spec }))} ${spec.TaskTemplate.ContainerSpec?.Mounts?.length ? 0 : 1} ${time}`;
     const deployed = services
       .toSorted((a, b) => (rank(a) < rank(b) ? -1 : 1))
-      .map(({ Spec: spec }) => ({
-        tag: canonicalImage(spec.Labels?.[IMAGE_LABEL] ?? ""),
-        pin: pinOfSpec(spec),
-      }));
+      .map(({ Spec: spec }) => taggedPinOf(spec));
     this.#context = context;
     this.#withRegistryAuth = withRegistryAuth;
     this.#deployed = deployed.map(({ pin }) => pin);
@@ -128,6 +125,10 @@ export class ProjectPins {
     this.#lookups.set(image, lookup);
     return lookup;
   }
+}
+
+export function taggedPinOf(spec: Service["Spec"]): { readonly tag: string; readonly pin: Pin } {
+  return { tag: canonicalImage(spec.Labels?.[IMAGE_LABEL] ?? ""), pin: pinOfSpec(spec) };
 }
 
 function repositoryOf(tag: string): string {

@@ -2903,6 +2903,7 @@ export interface Release {
   readonly restored: number;
   readonly changed: readonly string[];
   readonly inherited: readonly string[];
+  readonly deferred: readonly string[];
   /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
@@ -2918,6 +2919,7 @@ export function makeRelease(fields: Partial<Release> = {}): Release {
     restored: 0,
     changed: NOTHING,
     inherited: NOTHING,
+    deferred: NOTHING,
     ...fields,
   };
 }

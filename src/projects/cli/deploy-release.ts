@@ -5,7 +5,12 @@ import { composeNameOf } from "../../compose/cli/up/project-services.ts";
 import { rollOut } from "../../compose/cli/up/rollout.ts";
 import type { StackObserver } from "../../compose/cli/up/stack-observer.ts";
 import { waitForJobs } from "../../compose/cli/up/start-service.ts";
-import { makeRelease, type Release, type ReleaseDependency } from "../../model/generated/types.ts";
+import {
+  makeRelease,
+  type ProjectState,
+  type Release,
+  type ReleaseDependency,
+} from "../../model/generated/types.ts";
 import { serviceNameOf } from "../../model/labels/stack-labels.ts";
 import type { ProjectPlan } from "../../plans/cli/plan-project.ts";
 import { RESULTS } from "../model/releases.ts";
@@ -45,12 +50,21 @@ export async function deployRelease(
 
   const written = plan.steps.filter(({ action }) => action === "create" || action === "update");
   const changed = [...new Set([...written.map(({ key }) => key), ...removedKeys])];
-  const release = (result: Release["result"]): Release =>
-    makeRelease({ commit, restored, changed, result, inherited: deployment.inherited });
+  const { inherited, dependencies } = deployment;
+  const report = (
+    result: Release["result"],
+    lists: Partial<ProjectState>,
+    deferred: string[] = [],
+  ): Promise<void> =>
+    held.report(
+      makeRelease({ commit, restored, changed, result, inherited, deferred }),
+      lists,
+      dependencies,
+    );
   const isNew = isRelease && changed.length > 0;
   const kinds = restored === 0 && { kinds: kindsBefore(stack, plan, held.record?.kinds) };
   const lists = { pending: plan.pending, ...kinds };
-  await (isNew ? held.report(release(RESULTS.running), lists) : held.update(lists));
+  await (isNew ? report(RESULTS.running, lists) : held.update(lists));
   let unfinished: ReadonlySet<string>;
   try {
     // A successor on another node would not wait for these tasks to leave shared storage.
@@ -59,11 +73,12 @@ export async function deployRelease(
     await removeServices(context, stack, removed);
     await held.confirm();
     await deployment.prepare();
-    const options = { observer, held, timeout, promotes: restored > 0 };
+    const command = restored > 0 ? "compose rollback" : "up";
+    const options = { observer, held, timeout, command, promotes: restored > 0 };
     unfinished = await rollOut(context, plan.steps, options);
   } catch (error) {
     // Without this report, the release counts as interrupted.
-    if (isNew) await held.report(release(RESULTS.failed)).catch(() => undefined);
+    if (isNew) await report(RESULTS.failed, {}).catch(() => undefined);
     throw error;
   }
   const pending = plan.pending.filter(({ service }) =>
@@ -74,9 +89,14 @@ export async function deployRelease(
   // `up db` must not record the failed deployment of another service as a success.
   const isPartial = !isNew && restored === 0 && pending.length > 0;
   if (!isRelease || isPartial) await held.update({ pending });
-  else if (unfinished.size === 0)
-    await held.report(release(RESULTS.succeeded), { pending }, deployment.dependencies);
-  else if (isNew) await held.report(release(RESULTS.canary));
+  else if (unfinished.size === 0) await report(RESULTS.succeeded, { pending });
+  else if (isNew) await report(RESULTS.canary, {}, deferredBy(unfinished, plan));
+}
+
+function deferredBy(unfinished: ReadonlySet<string>, { steps }: ProjectPlan): string[] {
+  return steps.flatMap(({ key, action, after }) =>
+    action !== "keep" && [...after].some((other) => unfinished.has(other)) ? key : [],
+  );
 }
 
 /** Returns the services that lose their tasks, and all that depend on them. */

@@ -38,8 +38,8 @@ export class HeldProject {
   /** Begins this command's release or sets its result, and replaces the given lists atomically. */
   async report(
     release: Release,
-    lists: Partial<ProjectState> = {},
-    dependencies: readonly ReleaseDependency[] = [],
+    lists: Partial<ProjectState>,
+    dependencies: readonly ReleaseDependency[],
   ): Promise<void> {
     this.record &&= { ...this.record, ...lists };
     await this.#writer?.send({ state: this.record, release, dependencies });

@@ -3,13 +3,15 @@ import type { ServiceSpec } from "../../cli/engine-api/service.ts";
 import type { Observation } from "../../cli/progress/stall-detector.ts";
 import { composeNameOf } from "../../compose/cli/up/project-services.ts";
 import { alwaysRestarts, hasExited } from "../../compose/cli/up/service-state.ts";
-import type { ProjectState } from "../../model/generated/types.ts";
+import type { ProjectState, ReleaseDependency } from "../../model/generated/types.ts";
 import { serviceNameOf } from "../../model/labels/stack-labels.ts";
-import type { ProjectPlan } from "../../plans/cli/plan-project.ts";
+import type { ProjectPlan, WantedService } from "../../plans/cli/plan-project.ts";
 import { isStopped } from "./commands/stopped-spec.ts";
+import type { Requirement } from "../../compose/core/up/plan-rollout.ts";
 
 /** Bounds the record, which keeps the entries of removed services. */
 const MAX_KINDS = 500;
+const WAITS = ["service_healthy", "service_completed_successfully"] as const;
 
 type Kinds = ProjectState["kinds"];
 
@@ -51,5 +53,27 @@ export function inheritedServices(
     if (!now || isStopped(now.service.Spec)) return true;
     const isFailing = !now.assessment.converged || now.service.UpdateStatus?.State === "paused";
     return isFailing && pending.some(({ service }) => service === key);
+  });
+}
+
+/** Adds the dependencies among the changes. A service inherits those of a dependency that is omitted. */
+export function inOrder(
+  changes: ReadonlyMap<string, WantedService["change"]>,
+  all: readonly ReleaseDependency[],
+): readonly WantedService[] {
+  return [...changes].map(([key, change]) => {
+    const dependencies = new Map<string, Requirement>();
+    const sources = new Set([key]);
+    for (const source of sources) {
+      for (const { on, required, restart, ...entry } of all.filter(
+        (each) => each.service === source,
+      )) {
+        const condition = WAITS.find((each) => each === entry.condition) ?? "service_started";
+        if (!changes.has(on)) sources.add(on);
+        else if (!dependencies.has(on))
+          dependencies.set(on, { condition, required, restart: restart && source === key });
+      }
+    }
+    return { key, change, dependencies, isRecreated: false };
   });
 }

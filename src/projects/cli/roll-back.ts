@@ -10,12 +10,13 @@ import { keepAutoscaledCount, keepTasks } from "../../compose/cli/stack/service-
 import { networkNames } from "../../compose/cli/stack/stack-networks.ts";
 import { isJobService } from "../../compose/cli/up/project-services.ts";
 import { StackObserver } from "../../compose/cli/up/stack-observer.ts";
-import type { Requirement } from "../../compose/core/up/plan-rollout.ts";
+import { taggedPinOf } from "../../images/cli/project-pins.ts";
+import { currentPins, pinsToRecord } from "../../images/model/pins.ts";
 import type {
+  ProjectImage,
   ProjectState,
   Release,
   ReleaseContents,
-  ReleaseDependency,
 } from "../../model/generated/types.ts";
 import { serviceKeyOf } from "../../model/labels/stack-labels.ts";
 import { LABELS } from "../../model/labels/table.ts";
@@ -27,8 +28,8 @@ import { isStopped } from "./commands/stopped-spec.ts";
 import { deployRelease } from "./deploy-release.ts";
 import type { HeldProject } from "./held-project.ts";
 import { readRelease } from "./project-client.ts";
-import { inheritedServices, isScript } from "./release-services.ts";
 import { sentFilesNote } from "../../compose/core/up/path-records.ts";
+import { inheritedServices, inOrder, isScript } from "./release-services.ts";
 
 export interface RollbackOptions {
   readonly name: string;
@@ -63,7 +64,7 @@ export async function rollBack(
   const chosen = await chooseRelease(client, held.releases, observed, options);
   const { number: restored, commit, inherited } = chosen;
   const contents = await readRelease(client, name, restored);
-  const { missing, dependencies, images } = contents;
+  const { missing, dependencies } = contents;
   if (missing.length > 0) {
     refuse(
       `release ${restored} needs what was removed: ${missing.join(", ")}. ` +
@@ -87,6 +88,7 @@ export async function rollBack(
     return showPlan(context, { Stack, Services }, { Notes: [note] });
   }
   stdout.write(`${note}\n`);
+  const images = contents.images.length > 0 ? contents.images : imagesOf(wanted);
   const others = held.record?.images.filter((each) =>
     images.every((own) => own.name !== each.name),
   );
@@ -132,39 +134,21 @@ async function compare(
     const headers = withRegistryAuth ? await registryAuthHeader(image, context) : {};
     changes.set(key, { spec, current, isSame, headers });
   }
-  const wanted = [...changes].map(([key, change]) => ({
-    key,
-    change,
-    dependencies: requirementsOf(key, dependencies, new Set(changes.keys())),
-    isRecreated: false,
-  }));
-  return { wanted, removed: [...removed], skipped };
+  return { wanted: inOrder(changes, dependencies), removed: [...removed], skipped };
 }
 
 function modeOf({ Mode: mode = {} }: ServiceSpec): string {
   return Object.keys(mode).join();
 }
 
-/** A service inherits the dependencies of a job that is skipped. */
-function requirementsOf(
-  key: string,
-  all: readonly ReleaseDependency[],
-  deployed: ReadonlySet<string>,
-): ReadonlyMap<string, Requirement> {
-  const found = new Map<string, Requirement>();
-  const sources = new Set([key]);
-  for (const source of sources) {
-    for (const { on, condition, required, restart } of all.filter(
-      (each) => each.service === source,
-    )) {
-      if (!deployed.has(on)) sources.add(on);
-      else if (!found.has(on)) {
-        const wait = condition === "service_healthy" ? condition : "service_started";
-        found.set(on, { condition: wait, required, restart: restart && source === key });
-      }
-    }
-  }
-  return found;
+/** The release of services that preceded the record has its digests only in the specs. */
+function imagesOf(wanted: readonly WantedService[]): readonly ProjectImage[] {
+  return pinsToRecord(
+    currentPins(
+      [],
+      wanted.map(({ change }) => taggedPinOf(change.spec)),
+    ),
+  );
 }
 
 /** Another service may have taken a port or a route since the release. */

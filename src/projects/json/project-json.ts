@@ -77,6 +77,7 @@ const release = named(
     result: always("Result", result),
     restored: always("Restored", uint32),
     changed: always("Changed", listOf(text)),
+    deferred: always("Deferred", listOf(text)),
     inherited: always("Inherited", listOf(text)),
   }),
 );

@@ -1,11 +1,7 @@
 import { formatCaller } from "../../access/model/caller.ts";
 import { onBehalfOf, type ControlDeps } from "../../manager/control-api/control-deps.ts";
-import {
-  PROJECTS,
-  SNAPSHOTS,
-  allProjects,
-} from "../../manager/replicated-store/records/project-records.ts";
-import type { WriteTx } from "../../manager/store/store.ts";
+import { PROJECTS, SNAPSHOTS } from "../../manager/replicated-store/records/project-records.ts";
+import type { ReadTx, WriteTx } from "../../manager/store/store.ts";
 import { invalid, notFound, precondition } from "../../manager/validation/refuse.ts";
 import {
   makeProjectLock,
@@ -14,12 +10,13 @@ import {
   type LockProjectResponse,
   type ProjectRecord,
 } from "../../model/generated/types.ts";
+import { STACK_LABEL } from "../../model/labels/stack-labels.ts";
 import { timestampOf } from "../../model/time.ts";
 import type { Clock } from "../../system/clock.ts";
 import { serve, type Route } from "../../system/rpc.ts";
 import { ProjectsService } from "../../wire/generated/services.ts";
 import { LOCK_TTL_MS, reportedRecord } from "../model/releases.ts";
-import { readSnapshot } from "./snapshots.ts";
+import { readSnapshot, withPromotion } from "./snapshots.ts";
 import { updateProject } from "./update-project.ts";
 
 /** Each project is a series of the metrics. */
@@ -33,9 +30,11 @@ export function projectRoutes({ store, clock }: ControlDeps): readonly Route[] {
     store.view((tx) => void locks.isHeld(PROJECTS.get(tx, name)));
   return [
     serve(ProjectsService.List, async ({ name }) => ({
-      projects: store
-        .view((tx) => (name === "" ? allProjects(tx) : [PROJECTS.get(tx, name) ?? []].flat()))
-        .map((each) => reportedRecord(each, locks.isHeld(each))),
+      projects: store.view((tx) =>
+        (name === "" ? withUnrecorded(tx) : [PROJECTS.get(tx, name) ?? []].flat()).map((each) =>
+          reportedRecord(withPromotion(tx, each), locks.isHeld(each)),
+        ),
+      ),
     })),
     serve(ProjectsService.Lock, async (request, context) => {
       const options = onBehalfOf(context);
@@ -58,6 +57,16 @@ export function projectRoutes({ store, clock }: ControlDeps): readonly Route[] {
       }),
     ),
   ];
+}
+
+/** A project of an older client has no record, and nothing distinguishes it from a stack. */
+function withUnrecorded(tx: ReadTx): readonly ProjectRecord[] {
+  const stacks = tx.services
+    .all()
+    .flatMap(({ spec }) => spec.annotations.labels[STACK_LABEL] ?? []);
+  return [...new Set([...PROJECTS.keys(tx), ...stacks.filter((name) => PROJECT_NAME.test(name))])]
+    .sort()
+    .map((name) => PROJECTS.get(tx, name) ?? makeProjectRecord({ name }));
 }
 
 /** Every grant and renewal is a write, so a deposed leader cannot make one. No clocks are compared. */
@@ -96,7 +105,7 @@ class ProjectLocks {
       );
     const at = timestampOf(this.#clock.wallMs());
     const lock = makeProjectLock({ id, command, author, caller, at });
-    const project = { ...(stored ?? makeProjectRecord({ name })), lock };
+    const project = { ...withPromotion(tx, stored ?? makeProjectRecord({ name })), lock };
     PROJECTS.put(tx, name, project);
     return { isGranted: true, project: reportedRecord(project, true) };
   }

@@ -8,6 +8,8 @@ import {
   SNAPSHOTS,
   specKeysOf,
 } from "../../manager/replicated-store/records/project-records.ts";
+import { isHalted, replacesTasks } from "../../manager/orchestrator/update/canary-specs.ts";
+import { isUpdating } from "../../manager/orchestrator/update/update-slots.ts";
 import { labelledPath } from "../../manager/specs/change-spec.ts";
 import type { ReadTx, WriteTx } from "../../manager/store/store.ts";
 import type {
@@ -18,6 +20,7 @@ import type {
   ReleaseDependency,
   ReleaseSnapshot,
   Secret,
+  Service,
   ServiceSpec,
 } from "../../model/generated/types.ts";
 import { withAutoscaledCount } from "../../model/labels/autoscaling.ts";
@@ -25,22 +28,41 @@ import { STACK_LABEL, serviceNameOf } from "../../model/labels/stack-labels.ts";
 import { baseNameOf } from "../../model/labels/stack-versions.ts";
 import { LABELS } from "../../model/labels/table.ts";
 import { withoutCredentials } from "../../model/task/registry-credentials.ts";
-import { hasSucceeded } from "../model/releases.ts";
+import { RESULTS, awaitsPromotion, hasSucceeded } from "../model/releases.ts";
 import { withCurrentPaths } from "../model/restored-spec.ts";
 
 type DataKind = "secret" | "config";
 
-/** Returns the stack's specs. They name their networks, because the ids change with `down`. */
-function currentSpecs(tx: ReadTx, stack: string): readonly ServiceSpec[] {
-  return tx.services.all().flatMap(({ spec }) => {
+export function servicesOf(tx: ReadTx, stack: string): readonly Service[] {
+  return tx.services.all().filter(({ spec }) => {
     const { labels } = spec.annotations;
-    if (labels[STACK_LABEL] !== stack || LABELS.oneOff.isSet(labels)) return [];
-    const networks = spec.task.networks.map((each) => ({
-      ...each,
-      target: tx.networks.get(each.target)?.spec.annotations.name ?? each.target,
-    }));
-    return withoutCredentials({ ...spec, task: { ...spec.task, networks, forceUpdate: 0 } });
+    return labels[STACK_LABEL] === stack && !LABELS.oneOff.isSet(labels);
   });
+}
+
+/** A released spec names its networks, because the ids change with `down`. */
+function releasedSpec(tx: ReadTx, { spec }: Service): ServiceSpec {
+  const networks = spec.task.networks.map((each) => ({
+    ...each,
+    target: tx.networks.get(each.target)?.spec.annotations.name ?? each.target,
+  }));
+  return withoutCredentials({ ...spec, task: { ...spec.task, networks, forceUpdate: 0 } });
+}
+
+/** Marks the newest release as successful once the updates of its canaries have completed. */
+export function withPromotion(tx: ReadTx, project: ProjectRecord): ProjectRecord {
+  const { name, releases } = project;
+  const last = releases.at(-1);
+  const snapshot = last && awaitsPromotion(last) && SNAPSHOTS.get(tx, `${name}.${last.number}`);
+  if (!snapshot) return project;
+  const isPromoted = Object.entries(snapshot.specKeys).every(([serviceName, key]) => {
+    const [spec, service] = [RELEASE_SPECS.get(tx, key), tx.services.byName(serviceName)];
+    if (!spec || !LABELS.canary.isSet(spec.annotations.labels)) return true;
+    if (!service || isHalted(service) || isUpdating(service)) return false;
+    return !replacesTasks(spec, releasedSpec(tx, service));
+  });
+  if (!isPromoted) return project;
+  return { ...project, releases: releases.with(-1, { ...last, result: RESULTS.succeeded }) };
 }
 
 function lastSnapshot(tx: ReadTx, { name, releases }: ProjectRecord): ReleaseSnapshot | undefined {
@@ -62,7 +84,9 @@ function releasedSpecs(
   const inherited = release.inherited.flatMap(
     (key) => RELEASE_SPECS.get(tx, ownValue(keys, serviceNameOf(project.name, key)) ?? "") ?? [],
   );
-  const specs = [...currentSpecs(tx, project.name), ...inherited];
+  const specs = servicesOf(tx, project.name)
+    .map((each) => releasedSpec(tx, each))
+    .concat(inherited);
   return [...new Map(specs.map((spec) => [spec.annotations.name, spec])).values()];
 }
 

@@ -28,6 +28,11 @@ export function hasSucceeded({ result }: Release): boolean {
   return result === SUCCEEDED;
 }
 
+/** True if the release needs no further `up` once its canaries are promoted. */
+export function awaitsPromotion({ result, deferred }: Release): boolean {
+  return result === CANARY && deferred.length === 0;
+}
+
 /** Returns the release that the next one displaces. A series of failures keeps the last success. */
 export function nextToExpire(releases: readonly Release[]): Release | undefined {
   if (releases.length < MAX_RELEASES) return undefined;
@@ -47,6 +52,7 @@ export function reportedRecord(record: ProjectRecord, isLocked: boolean): Projec
 
 /** The client states the author, so an authenticated name is shown beside it. */
 export function authorOf({ author, caller }: Pick<Release, "author" | "caller">): string {
+  if (author === "") return "unknown";
   return caller.startsWith("local:") ? author : `${author} (${caller})`;
 }
 
@@ -65,7 +71,8 @@ export function rollbackTargets(releases: readonly Release[]): readonly Release[
   return targets;
 }
 
-export function changesOf({ restored, changed }: Release): string {
+export function changesOf({ restored, changed, author }: Release): string {
+  if (author === "") return "deployed before the first record";
   return restored > 0 ? `rollback to ${restored}` : listNames(changed);
 }
 

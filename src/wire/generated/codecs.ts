@@ -9413,6 +9413,10 @@ export function writeRelease(w: Writer, m: model.Release): Writer {
     w.uint32(74);
     w.string(item);
   }
+  for (const item of m.deferred) {
+    w.uint32(82);
+    w.string(item);
+  }
   if (m.unknownFields !== undefined) w.raw(m.unknownFields);
   return w;
 }
@@ -9428,6 +9432,7 @@ export function readRelease(r: Reader, end: number, depth: number): model.Releas
   let restored: model.Release["restored"] = 0;
   let changed: model.Release["changed"] = rt.NOTHING;
   let inherited: model.Release["inherited"] = rt.NOTHING;
+  let deferred: model.Release["deferred"] = rt.NOTHING;
   let unknownFields: Uint8Array | undefined;
   while (r.pos < end) {
     const start = r.pos;
@@ -9478,6 +9483,11 @@ export function readRelease(r: Reader, end: number, depth: number): model.Releas
         (inherited = rt.grown(inherited)).push(r.string());
         break;
       }
+      case 10: {
+        rt.checkWire(tag, 2);
+        (deferred = rt.grown(deferred)).push(r.string());
+        break;
+      }
       default:
         r.skipType(tag & 7);
         unknownFields = rt.keepUnknown(unknownFields, r, start);
@@ -9494,6 +9504,7 @@ export function readRelease(r: Reader, end: number, depth: number): model.Releas
     restored,
     changed,
     inherited,
+    deferred,
     ...(unknownFields === undefined ? undefined : { unknownFields }),
   };
 }

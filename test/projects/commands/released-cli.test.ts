@@ -58,3 +58,23 @@ test.serial(`up: works without a record on the manager of ${SOURCE}`, async (t) 
   t.is(scene.events, "run");
   await scene.run("down", 0, daemon.socket);
 });
+
+test.serial(`rollback: undoes the first up after the skein of ${SOURCE}`, async (t) => {
+  const scene = await ProjectScene.open(t);
+  const write = (version: string): void =>
+    scene.write(
+      { db: server("1"), app: server(version, { configs: [{ source: "page", target: "page" }] }) },
+      { configs: { page: { content: version } } },
+    );
+  write("1");
+  const flags = ["-H", `unix://${scene.roles.adminSocket}`, "up", "-f", scene.path("compose.yaml")];
+  await run([process.execPath, join(BIN, "skein.js"), ...flags]);
+  t.regex(await scene.run("compose ls"), /shop +running\(2\)/);
+  const { Spec: before } = await scene.service("app");
+  write("2");
+  await scene.run("up");
+
+  t.regex(await scene.run("compose rollback"), /db +ready, unchanged/);
+
+  t.deepEqual((await scene.service("app")).Spec, before);
+});

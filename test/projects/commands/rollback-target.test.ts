@@ -1,5 +1,5 @@
 import test from "ava";
-import { COMPLETED, ProjectScene, script, server } from "./scene.ts";
+import { COMPLETED, ProjectScene, QUICK, script, server } from "./scene.ts";
 
 /** Monitored for long enough that `up` sees the task end. */
 const ending = (text: string): object =>
@@ -105,3 +105,24 @@ test.serial(
     t.is((await scene.service("app")).Spec.TaskTemplate.ContainerSpec?.Image, images[0]);
   },
 );
+
+test.serial("rollback: returns to a promoted canary, but not to an abandoned one", async (t) => {
+  const scene = await ProjectScene.open(t);
+  const labels = { "skein.update.canary": "1" };
+  const settings = { ...QUICK, rollback_config: QUICK.update_config, replicas: 2, labels };
+  for (const [version, verb] of [
+    ["1", "ps"],
+    ["2", "promote"],
+    ["3", "rollback"],
+    ["4", "promote"],
+  ] as const) {
+    scene.write({ web: server(version, { deploy: settings }) });
+    await scene.run("up");
+    await scene.run(`service ${verb} shop_web`);
+  }
+  t.is(await scene.results(), "1:succeeded 2:succeeded 3:canary 4:succeeded");
+
+  await scene.run("compose rollback");
+
+  t.is(await scene.versions("web"), "2");
+});

@@ -69,7 +69,7 @@ export async function executeUp(
   await deployRelease(context, held, { ...request, ...release, observer, plan, prepare });
 }
 
-function allDependencies(services: Services): readonly ReleaseDependency[] {
+export function allDependencies(services: Services): readonly ReleaseDependency[] {
   return [...services.keys()].flatMap((service) =>
     [...dependenciesOf(services, service)].map(([on, each]) => ({ service, on, ...each })),
   );

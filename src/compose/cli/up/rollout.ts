@@ -19,6 +19,8 @@ export interface RolloutOptions {
   readonly held: HeldProject;
   /** For the whole rollout, in nanoseconds. If undefined, the wait ends when a service stalls. */
   readonly timeout: number | undefined;
+  /** The command that finishes an incomplete rollout, such as "up". */
+  readonly command: string;
   /** Promote each canary once it is ready, as a rollback does. */
   readonly promotes: boolean;
 }
@@ -69,7 +71,7 @@ class Rollout {
     await runConcurrently(interrupt, work).catch((error: unknown) => this.#failures.push(error));
     const waiting = this.#keysAt(undefined, "deferred");
     const skipped = waiting.length > 0 ? [`Not deployed: ${waiting.join(", ")}`] : [];
-    const again = `'${program} ${this.#options.promotes ? "compose rollback" : "up"}' again to finish.`;
+    const again = `'${program} ${this.#options.command}' again to finish.`;
     const [cause] = this.#failures;
     if (cause === undefined) {
       const unfinished = new Set(this.#keysAt("canary", "deferred"));
