@@ -1,30 +1,29 @@
-import { servicePath, updateService } from "../../../cli/client/services.ts";
 import { refuse, type CommandContext } from "../../../cli/command.ts";
 import { canaryOf, type Service, type ServiceSpec } from "../../../cli/engine-api/service.ts";
 import { isScheduled } from "../../../cli/progress/assess.ts";
-import {
-  STACK_STALL_MS,
-  StallDetector,
-  type Observation,
-} from "../../../cli/progress/stall-detector.ts";
 import { isCurrent } from "../../../cli/progress/task-failure.ts";
-import { observe, waitForService, type WaitOptions } from "../../../cli/progress/wait.ts";
+import { observe } from "../../../cli/progress/wait.ts";
 import { readProjectOrName, type ProjectFlags } from "../../../compose/cli/files/read-project.ts";
 import { isLive, waitForTasks } from "../../../compose/cli/stack/remove-stack.ts";
+import type { ServiceChange } from "../../../compose/cli/stack/service-change.ts";
 import { listStackObjects } from "../../../compose/cli/stack/stack-labels.ts";
+import { allDependencies } from "../../../compose/cli/up/plan-up.ts";
 import { composeNameOf, isJobService } from "../../../compose/cli/up/project-services.ts";
-import { hasExited, startTracker } from "../../../compose/cli/up/service-state.ts";
-import { waitUntilReady } from "../../../compose/cli/up/wait-ready.ts";
+import { rollOut } from "../../../compose/cli/up/rollout.ts";
+import { hasExited } from "../../../compose/cli/up/service-state.ts";
+import { StackObserver } from "../../../compose/cli/up/stack-observer.ts";
+import { applyUnlessChanged } from "../../../compose/cli/up/start-service.ts";
 import {
-  dependenciesOn,
   stopOrder,
   withDependencies,
   withDependents,
   type Services,
 } from "../../../compose/core/up/order.ts";
 import { ownerOf } from "../../../compose/core/up/pre-start-jobs.ts";
+import { forced, planProject } from "../../../plans/cli/plan-project.ts";
 import { runConcurrently } from "../../../system/async/run-concurrently.ts";
 import { withProject } from "../project-lock.ts";
+import { inOrder } from "../release-services.ts";
 import { refuseUndeployed, tasksOf } from "./containers.ts";
 import { isStopped, startedSpec, stoppedSpec } from "./stopped-spec.ts";
 
@@ -49,7 +48,7 @@ export async function changeState(
   const { stack, project } = await readProjectOrName(outer, flags, command, keys);
   const graph: Services = project?.model.services ?? new Map();
   const timeout = flags.waitTimeout ? flags.waitTimeout * NS_PER_S : undefined;
-  await withProject(outer, stack, { command, timeout }, async (_held, context) => {
+  await withProject(outer, stack, { command, timeout }, async (held, context) => {
     const existing = await listStackObjects<Service>(context.client, "services", stack);
     const deployed = new Map(existing.map((each) => [composeNameOf(stack, each), each]));
     // A script can run `stop web` before every `up`, also before the first.
@@ -62,56 +61,23 @@ export async function changeState(
     const isEnabled = (key: string): boolean => !project || graph.has(ownerOf(key));
     const targets = [...deployed].filter(([key]) => selected?.has(key) ?? isEnabled(key));
     for (const [, service] of targets) await checkService(context, command, flags, service);
-    const groups = [[...deployed.keys()].filter((key) => !graph.has(key)), ...stopOrder(graph)];
-    const options = {
-      quiet: true,
-      timeout,
-      startMs: context.clock.monotonicMs(),
-      stalls: new StallDetector(STACK_STALL_MS),
-    };
-    const started: string[] = [];
-    for (const group of command === "stop" ? groups : groups.toReversed()) {
-      const members = targets.filter(([key]) => group.includes(key));
-      const work = members.map(
-        ([key, { ID: id, Spec: spec }]) =>
-          async (interrupt: AbortSignal) => {
-            const inner = { ...context, interrupt };
-            if (command === "stop") return stopService(inner, stack, id);
-            if (!(await startService(inner, command, id, keys.includes(key)))) return;
-            started.push(spec.Name ?? id);
-            const isAwaited = dependenciesOn(graph, key).some(
-              (each) => each.condition !== "service_started",
-            );
-            const hasStarted = startTracker();
-            const isDone = (now: Observation): boolean =>
-              isReady(now) || (!isAwaited && hasStarted(now, context.clock.monotonicMs()));
-            await waitForService(inner, id, { ...options, isDone });
-          },
-      );
-      await runConcurrently(context.interrupt, work);
+    if (command === "stop") return stopServices(context, stack, graph, new Map(targets));
+    const changes = new Map<string, ServiceChange>();
+    for (const [key, service] of targets) {
+      const change = await planStart(context, command, service, keys.includes(key));
+      if (change) changes.set(key, change);
     }
-    await watchStarted(context, started, options);
+    // Without the cluster's state, the plan only orders the changes.
+    const { steps } = planProject(inOrder(changes, allDependencies(graph)), undefined, new Map());
+    const restarts = steps.map((step) => ({ ...step, action: "restart" as const }));
+    await rollOut(context, restarts, {
+      observer: new StackObserver(context.client, stack),
+      held,
+      timeout,
+      command: ["compose", command, ...keys].join(" "),
+      promotes: command === "restart",
+    });
   });
-}
-
-/** A task that runs may still crash, so this includes the monitor period. */
-async function watchStarted(
-  context: CommandContext,
-  started: readonly string[],
-  options: WaitOptions,
-): Promise<void> {
-  const watch = {
-    ...options,
-    onProgress: () => undefined,
-    mayRecover: () => started.length > 1,
-    promotes: false,
-  };
-  await runConcurrently(
-    context.interrupt,
-    started.map((name) => async (interrupt) => {
-      await waitUntilReady({ ...context, interrupt }, name, watch);
-    }),
-  );
 }
 
 function select(
@@ -124,11 +90,6 @@ function select(
   return command === "stop" || noDeps === true
     ? new Set(keys)
     : withDependents(graph, keys, ({ restart }) => restart);
-}
-
-function isReady(observation: Observation): boolean {
-  const isRolledBack = observation.service.UpdateStatus?.State?.startsWith("rollback") === true;
-  return !isRolledBack && (observation.assessment.converged || hasExited(observation));
 }
 
 async function checkService(
@@ -157,13 +118,34 @@ async function checkService(
   if (command === "stop") stderr.write(`WARNING: ${problem}\n`);
 }
 
-async function stopService(context: CommandContext, stack: string, id: string): Promise<void> {
+async function stopServices(
+  context: CommandContext,
+  stack: string,
+  graph: Services,
+  targets: ReadonlyMap<string, Service>,
+): Promise<void> {
+  for (const group of [[...targets.keys()].filter((key) => !graph.has(key)), ...stopOrder(graph)]) {
+    const members = group.flatMap((key) => targets.get(key) ?? []);
+    await runConcurrently(
+      context.interrupt,
+      members.map((each) => (interrupt) => stopService({ ...context, interrupt }, stack, each)),
+    );
+  }
+}
+
+async function stopService(
+  context: CommandContext,
+  stack: string,
+  service: Service,
+): Promise<void> {
+  const { ID: id, Spec: spec } = service;
   const tasks = await tasksOf(context, id);
-  const service = await context.client.get<Service>(servicePath(id));
   // Any update would run a finished job again.
   if (isJobService(service) && !isScheduled(service) && !tasks.some(isLive)) return;
-  if (!isStopped(service.Spec) || tasks.some(isCurrent))
-    await update(context, "Stopping", service, stoppedSpec(service.Spec));
+  if (!isStopped(spec) || tasks.some(isCurrent)) {
+    context.stdout.write(`Stopping service ${spec.Name ?? id}\n`);
+    await applyUnlessChanged(context, changeOf(service, stoppedSpec(spec)));
+  }
   // A task may have been replaced since the first list.
   const running = (await tasksOf(context, id)).filter(({ NodeID: node }) => node);
   if (isScheduled(service) && running.some(isLive))
@@ -173,37 +155,23 @@ async function stopService(context: CommandContext, stack: string, id: string): 
   await waitForTasks(context, stack, running, { timeout: undefined, command: "the same command" });
 }
 
-/** Returns false if the service is left as it is. */
-async function startService(
+/** Returns undefined if the service is left as it is. */
+async function planStart(
   context: CommandContext,
   command: Command,
-  id: string,
+  service: Service,
   isNamed: boolean,
-): Promise<boolean> {
-  const tasks = await tasksOf(context, id);
-  const service = await context.client.get<Service>(servicePath(id));
-  const { Spec: spec } = service;
+): Promise<ServiceChange | undefined> {
+  const tasks = await tasksOf(context, service.ID);
   const isIdle = !tasks.some(isCurrent);
   const isForced = isJobService(service)
     ? isNamed && isIdle && !isScheduled(service)
     : tasks.length > 0 && (command === "restart" || isIdle);
-  if (!isForced && !isStopped(spec)) return false;
-  const next = startedSpec(spec);
-  const ForceUpdate = Number(spec.TaskTemplate.ForceUpdate ?? 0) + Number(isForced);
-  const verb = isIdle || isStopped(spec) ? "Starting" : "Restarting";
-  await update(context, verb, service, {
-    ...next,
-    TaskTemplate: { ...next.TaskTemplate, ForceUpdate },
-  });
-  return true;
+  const change = changeOf(service, startedSpec(service.Spec));
+  if (isForced) return forced(change);
+  return isStopped(service.Spec) ? change : undefined;
 }
 
-async function update(
-  { client, stdout }: CommandContext,
-  verb: string,
-  service: Service,
-  spec: ServiceSpec,
-): Promise<void> {
-  stdout.write(`${verb} service ${spec.Name ?? service.ID}\n`);
-  await updateService(client, service, spec, { query: { registryAuthFrom: "spec" } });
+function changeOf(current: Service, spec: ServiceSpec): ServiceChange {
+  return { spec, current, isSame: false, headers: {} };
 }

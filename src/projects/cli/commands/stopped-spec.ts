@@ -10,9 +10,11 @@ export function isStopped({ Labels: labels }: ServiceSpec): boolean {
 export const stoppedSpec = (spec: ServiceSpec): ServiceSpec => edited(spec, withStop);
 export const startedSpec = (spec: ServiceSpec): ServiceSpec => edited(spec, withoutStop);
 
-/** Copies only the edited fields, so that those of a newer daemon survive. */
+/** Converts only the edited fields, so that those of a newer daemon survive. */
 function edited(spec: ServiceSpec, edit: typeof withStop): ServiceSpec {
-  const { annotations, replicated, task } = edit(serviceSpec.read(spec, ""));
+  const TaskTemplate = { ContainerSpec: {}, Placement: spec.TaskTemplate.Placement };
+  const known = { Labels: spec.Labels, Mode: spec.Mode, TaskTemplate };
+  const { annotations, replicated, task } = edit(serviceSpec.read(known, ""));
   const labelled = { ...spec, Labels: annotations.labels };
   if (replicated) return { ...labelled, Mode: { Replicated: { Replicas: replicated.replicas } } };
   if (!task.placement) return labelled;
