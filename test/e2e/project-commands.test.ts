@@ -110,6 +110,21 @@ rigTest("compose run: sees the service's data, and leaves no job, also after Ctr
   t.is(await shell.run("skein compose ps -q web db"), before);
 });
 
+rigTest("compose run: mounts paths and volumes, and publishes a port", async (t) => {
+  const shell = await session();
+  const output = await shell.run(`skein compose exec web sh -c 'echo page > /files/page'
+    skein compose -p shop run -v ./out:/files -v files:/old:ro -p 127.0.0.1:8090:80 web sh -c 'cp /old/page /files; exec httpd -f -h /files' &
+    timeout 60 sh -c 'until curl -sf -m2 --noproxy "*" 127.0.0.1:8090/page; do sleep 0.2; done'
+    kill -INT $!; wait $! || cat out/page`);
+
+  t.is(output, "page\npage");
+  for (const [line, message] of [
+    ["compose run -v ./out:/out db true", /data is on another/],
+    ["-H $SSH compose run -v ./out:/out web true", /on a manager/],
+  ] as const)
+    t.regex((await shell.attempt(`skein ${line}`)).stderr, message);
+});
+
 rigTest("docker exec: accepts Compose's container names and the IDs of compose ps", async (t) => {
   const shell = await session();
   const names = "shop.db shop-web-1 $(skein compose ps -q)";
@@ -185,12 +200,9 @@ rigTest("compose stop, start and restart: follow depends_on, and keep the data",
   t.is(await shell.run("skein compose stop; skein compose ps -q"), "");
   t.regex((await shell.attempt("skein compose exec db true")).stderr, /shop_db is not running/);
   t.is(await shell.run("skein compose run db ls /var/lib/postgresql/data/PG_VERSION | wc -l"), "1");
-  t.is(
-    await shell.run("skein compose start web"),
-    "Starting service shop_db\nStarting service shop_web",
-  );
+  t.regex(await shell.run("skein compose start web"), /db +1 of 1 running[^]*web +restarting/);
   const before = await shell.run("skein compose ps -q web");
-  t.is(await shell.run("skein compose restart web"), "Restarting service shop_web");
+  t.regex(await shell.run("skein compose restart web"), /^web +restarting(\nweb .*)+$/);
   t.not(await shell.run("skein compose ps -q web"), before);
   t.notRegex(await shell.run("skein up; skein exec shop_db psql -c 'table kept'"), /updating/);
 });

@@ -1,7 +1,8 @@
 import { omitUndefined } from "../../../base/object/omit-undefined.ts";
-import type { ContainerSpec } from "../../../cli/engine-api/container.ts";
+import type { ContainerSpec, Mount } from "../../../cli/engine-api/container.ts";
 import type { ServiceSpec } from "../../../cli/engine-api/service.ts";
 import { changedEnvironment } from "../../../cli/spec/environment.ts";
+import type { LabelledPorts } from "../../../cli/spec/publish-labels.ts";
 import { IMAGE_LABEL } from "../../../compose/cli/stack/stack-labels.ts";
 import { withoutTemplates } from "../../../compose/core/project/process.ts";
 import { anonymousVolumeName } from "../../../compose/core/project/volumes.ts";
@@ -22,6 +23,9 @@ export interface OneOff extends Streams {
   readonly entrypoint?: readonly string[];
   readonly label?: readonly (readonly [string, string])[];
   readonly servicePorts?: boolean;
+  readonly published?: LabelledPorts | undefined;
+  /** They replace the service's mounts and files with the same targets. */
+  readonly mounts?: readonly Mount[];
   readonly useAliases?: boolean;
   readonly user?: string;
   readonly workdir?: string;
@@ -47,10 +51,12 @@ export function oneOffSpec(spec: ServiceSpec, run: OneOff): ServiceSpec {
     Name: serviceNameOf(run.stack, run.name),
     Labels: {
       ...filterLabels(spec.Labels, isKept),
+      ...run.published?.labels,
       [LABELS.oneOff.key]: run.detach === true ? "detached" : "attached",
     },
     Mode: { ReplicatedJob: { MaxConcurrent: 1, TotalCompletions: 1 } },
     ...(run.servicePorts === true && { EndpointSpec: { ...spec.EndpointSpec } }),
+    ...(run.published && { EndpointSpec: { Ports: run.published.ports } }),
     TaskTemplate: {
       ...task,
       ContainerSpec: containerOf(spec, run),
@@ -81,7 +87,8 @@ function containerOf(
   run: OneOff,
 ): ContainerSpec {
   const { ContainerSpec: container = {} } = task;
-  const { entrypoint, command } = run;
+  const { entrypoint, command, mounts = [] } = run;
+  const isFree = (target?: string): boolean => mounts.every((each) => each.Target !== target);
   return {
     ...container,
     ...omitUndefined({ User: run.user, Dir: run.workdir }),
@@ -98,12 +105,17 @@ function containerOf(
     Healthcheck: { Test: ["NONE"] },
     TTY: run.hasTty,
     OpenStdin: run.hasInput,
-    Mounts: (container.Mounts ?? []).map(({ Source: source = "", ...mount }) => {
-      // As in Compose, anonymous volumes start empty.
-      if (source === anonymousVolumeName(run.stack, run.key, mount.Target)) return mount;
-      const Source = source.replace("{{.Task.Slot}}", "1").replace("{{.Service.Name}}", name);
-      return { ...mount, Source };
-    }),
+    Configs: (container.Configs ?? []).filter(({ File: file }) => isFree(file?.Name)),
+    Secrets: (container.Secrets ?? []).filter(({ File: file }) => isFree(file?.Name)),
+    Mounts: (container.Mounts ?? [])
+      .filter((each) => isFree(each.Target))
+      .concat(mounts)
+      .map(({ Source: source = "", ...mount }) => {
+        // As in Compose, anonymous volumes start empty.
+        if (source === anonymousVolumeName(run.stack, run.key, mount.Target)) return mount;
+        const Source = source.replace("{{.Task.Slot}}", "1").replace("{{.Service.Name}}", name);
+        return { ...mount, Source };
+      }),
   };
 }
 

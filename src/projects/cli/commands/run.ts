@@ -1,19 +1,18 @@
 import { randomBytes } from "node:crypto";
 import { servicePath } from "../../../cli/client/services.ts";
-import { defineCommand, refuse, type CommandContext } from "../../../cli/command.ts";
+import { defineCommand, orRefuse, refuse, type CommandContext } from "../../../cli/command.ts";
 import type { Service } from "../../../cli/engine-api/service.ts";
 import { listFlag, switchFlag, textFlag, valueFlag } from "../../../cli/flags/flag.ts";
 import type { FlagValues } from "../../../cli/flags/parse-flags.ts";
 import { parseLabel } from "../../../cli/notation/key-value.ts";
 import { parseShellWords } from "../../../cli/notation/shell-words.ts";
-import { isCurrent } from "../../../cli/progress/task-failure.ts";
 import { newEnvironment } from "../../../cli/spec/environment.ts";
 import { IMAGE_FLAGS } from "../../../compose/cli/compose-up.ts";
 import { readProject, type Project } from "../../../compose/cli/files/read-project.ts";
 import { PROJECT_FLAGS } from "../../../compose/cli/project-flags.ts";
 import { selectServices, upProject } from "../../../compose/cli/up/up-project.ts";
 import { PROCESS_FLAGS, streamsOf, type Streams } from "./attach.ts";
-import { containerIdOf, tasksOf } from "./containers.ts";
+import { containerIdOf } from "./containers.ts";
 import { attachToJob, untilStarted } from "./one-off-session.ts";
 import { oneOffSpec } from "./one-off-spec.ts";
 import { checkFeatureSupport } from "../../../cli/spec/feature-support.ts";
@@ -24,6 +23,11 @@ import { executeUp } from "../../../compose/cli/up/plan-up.ts";
 import { ownerOf } from "../../../compose/core/up/pre-start-jobs.ts";
 import { withDeadline } from "../../../system/async/deadline.ts";
 import { refuseWindows } from "../../../compose/cli/up/laptop-hints.ts";
+import { parsePublish } from "../../../cli/flags/publish.ts";
+import { labelPorts } from "../../../cli/spec/publish-labels.ts";
+import { mountOf } from "../../../compose/cli/stack/container-spec.ts";
+import { listStackObjects } from "../../../compose/cli/stack/stack-labels.ts";
+import { nodeWithMounts, nodeWithPaths, parseVolume } from "./run-mounts.ts";
 
 /** After this, the removal is left to the leader. */
 const DISCARD_MS = 5_000;
@@ -42,9 +46,15 @@ const FLAGS = {
   label: listFlag("label", "Set a label of the container", parseLabel, { short: "l" }),
   name: textFlag("name", "Name of the job, after PROJECT_ (default SERVICE-run-ID)"),
   noDeps: switchFlag("no-deps", "Do not deploy the service's dependencies"),
+  publish: listFlag("publish", "Publish a port, as [ADDRESS:]PUBLISHED:TARGET", parsePublish, {
+    short: "p",
+  }),
   rm: switchFlag("rm", "Remove the container afterwards; always in effect"),
   servicePorts: switchFlag("service-ports", "Publish the service's ports", { short: "P" }),
   useAliases: switchFlag("use-aliases", "Answer to the service's names on its networks"),
+  volume: listFlag("volume", "Mount a volume or a path, as SOURCE:TARGET[:ro]", parseVolume, {
+    short: "v",
+  }),
 } as const;
 
 export const run = defineCommand({
@@ -58,6 +68,7 @@ export const run = defineCommand({
   examples: [
     ["skein compose run web rake db:migrate", "Migrate with the new code, before it is deployed"],
     ["skein compose run --no-deps --entrypoint sh web", "Open a shell"],
+    ["skein compose run -v ./out:/out web tar cf /out/a.tar /data", "Mount a path of this node"],
   ],
   seeAlso: ["skein compose exec   use a running container"],
   arity: { least: 1, most: Infinity },
@@ -88,20 +99,42 @@ export const run = defineCommand({
   },
 });
 
-async function createJob(
+type RunRequest = FlagValues<typeof FLAGS> & Streams & { readonly command: readonly string[] };
+
+/** Refuses an invalid request before any dependency is deployed. */
+async function checkRequest(
   context: CommandContext,
   key: string,
-  request: FlagValues<typeof FLAGS> & Streams & { readonly command: readonly string[] },
-): Promise<string> {
+  request: RunRequest,
+): Promise<{ project: Project; current: Service | undefined; pathNodeId: string | undefined }> {
   refuseWindows(context);
+  if (request.servicePorts === true && request.publish)
+    refuse("--publish and --service-ports conflict: use only one");
   const project = await readProject(context, request, [key]);
   selectServices(project, { services: [key], noDeps: true });
-  const { name = `${key}-run-${randomBytes(4).toString("hex")}` } = request;
-  if (request.name !== undefined) checkName(project.model, name);
+  if (request.name !== undefined) checkName(project.model, request.name);
   await checkFeatureSupport(context.client, {
     Labels: { [LABELS.oneOff.key]: "attached" },
     TaskTemplate: {},
   });
+  const existing = await listStackObjects<Service>(context.client, "services", project.name);
+  const current = existing.find((each) => composeNameOf(project.name, each) === key);
+  if (request.servicePorts === true) checkPortsFree(key, current);
+  return {
+    project,
+    current,
+    pathNodeId: await nodeWithPaths(context, request.volume ?? [], current),
+  };
+}
+
+async function createJob(
+  context: CommandContext,
+  key: string,
+  request: RunRequest,
+): Promise<string> {
+  const { project, current, pathNodeId } = await checkRequest(context, key, request);
+  const { name = `${key}-run-${randomBytes(4).toString("hex")}`, publish, volume = [] } = request;
+  const published = publish && orRefuse(labelPorts(publish.flat(), {}));
   const env = newEnvironment([], request.env ?? [], context.env).filter((each) =>
     each.includes("="),
   );
@@ -119,8 +152,6 @@ async function createJob(
     renewAnonVolumes: false,
     timeout: undefined,
     runInstead: async (prepared, up) => {
-      const current = prepared.existing.find((each) => composeNameOf(project.name, each) === key);
-      if (request.servicePorts === true) checkPortsFree(key, current);
       const deployed = new Map(
         [...up.deployed].filter(([other]) => other !== key && ownerOf(other) !== key),
       );
@@ -131,7 +162,8 @@ async function createJob(
         current: undefined,
         resolveImage: "never",
       });
-      const nodeId = await nodeWithMounts(context, current);
+      const nodeId = pathNodeId ?? (await nodeWithMounts(context, current));
+      const here = { ...prepared.stackContext, folder: context.folder };
       const job = oneOffSpec(spec, {
         ...request,
         stack: project.name,
@@ -140,6 +172,8 @@ async function createJob(
         env,
         nodeId,
         hasHostname,
+        published,
+        mounts: volume.map((use) => mountOf(use, here)),
       });
       ({ ID: id } = await context.client.post<{ ID: string }>("/services/create", job, {
         headers,
@@ -162,17 +196,4 @@ function checkPortsFree(key: string, service: Service | undefined): void {
     refuse(
       `--service-ports: ${key} holds port ${port.PublishedPort}, even while it is stopped: run 'skein down ${key}' first`,
     );
-}
-
-/** A home leads the job to most data, but not to a host path or a volume with a copy per node. */
-async function nodeWithMounts(
-  context: CommandContext,
-  service: Service | undefined,
-): Promise<string | undefined> {
-  const mounts = service?.Spec.TaskTemplate.ContainerSpec?.Mounts ?? [];
-  if (!service || mounts.every(({ Type: type }) => type === "tmpfs")) return undefined;
-  const tasks = (await tasksOf(context, service.ID)).filter(
-    (task) => isCurrent(task) && task.NodeID,
-  );
-  return tasks.sort((a, b) => (a.Slot ?? 0) - (b.Slot ?? 0))[0]?.NodeID;
 }
