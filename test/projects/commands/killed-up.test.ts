@@ -3,9 +3,18 @@ import { openRoleScene } from "../../access/scene.ts";
 import { COMPLETED, ProjectScene, script, server } from "./scene.ts";
 
 const LANES = 3;
-/** A kill after a read leaves the same writes, so only `KILL_AFTER=all` tries those. */
-const METHODS = process.env["KILL_AFTER"] === "all" ? /./ : /POST|DELETE/;
+/** A kill after a read leaves the same writes, so only `KILL_AFTER=all` tries those, with real processes. */
+const IS_FULL = process.env["KILL_AFTER"] === "all";
 const KEYS = ["db", "migrate", "pool", "assets", "app"];
+
+const isWrite = (request: string): boolean => /^(POST|DELETE)/.test(request);
+
+/** A poll counts once between two writes. Otherwise a slower machine would have ever more requests. */
+function counts(request: string, earlier: readonly string[]): boolean {
+  return (
+    isWrite(request) || (IS_FULL && !earlier.includes(request, earlier.findLastIndex(isWrite) + 1))
+  );
+}
 
 /** Only `db` and `app` change. Each of the others must get new tasks for another reason. */
 function write(scene: ProjectScene, version: string): void {
@@ -27,7 +36,8 @@ async function deploy(scene: ProjectScene, limit: number): Promise<readonly [unk
   let wasKilled = false;
   for (const version of ["1", "2"]) {
     write(scene, version);
-    if ((await scene.requestsOf(line, limit, METHODS)).length < limit) continue;
+    const requests = await scene.requestsOf(line, limit, counts, IS_FULL ? "spawn" : "start");
+    if (requests.length < limit) continue;
     wasKilled = true;
     await scene.run(line);
   }

@@ -1,7 +1,8 @@
+import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { createServer, request } from "node:http";
-import { join } from "node:path";
+import { join, resolve } from "node:path";
 import type { ExecutionContext } from "ava";
 import type { Service } from "../../../src/cli/engine-api/service.ts";
 import { runSkein } from "../../../src/cli/program.ts";
@@ -108,17 +109,38 @@ export class ProjectScene {
     return text.trim().replaceAll("\n", " ");
   }
 
+  /** Runs a command as a process, which `interrupt` ends with SIGKILL. */
+  spawn(line: string, socket: string): Command {
+    const args = [resolve("build/bin/skein.js"), "-H", `unix://${socket}`, ...line.split(" ")];
+    const child = spawn(process.execPath, args, {
+      cwd: this.folder,
+      env: { ...process.env, ...this.env },
+    });
+    let output = "";
+    for (const stream of [child.stdout, child.stderr])
+      stream.on("data", (chunk: Buffer) => (output += chunk.toString()));
+    return {
+      code: once(child, "close").then(() => child.exitCode ?? 137),
+      output: () => output,
+      interrupt: () => void child.kill("SIGKILL"),
+    };
+  }
+
   /**
-   * Runs a command through a proxy, and returns its requests with a `counted` method.
-   * The daemon answers request number `limit`,
-   * but then all connections close and nothing more arrives, as after SIGKILL.
+   * Runs a command through a proxy, and returns the requests that count. The daemon answers number
+   * `limit`, but the command is ended instead of receiving that answer, and nothing more arrives.
    */
-  async requestsOf(line: string, limit = Infinity, counted = /./): Promise<readonly string[]> {
+  async requestsOf(
+    line: string,
+    limit = Infinity,
+    counts: (request: string, earlier: readonly string[]) => boolean = () => true,
+    launch: "start" | "spawn" = "start",
+  ): Promise<readonly string[]> {
     const requests: string[] = [];
     const proxy = createServer((incoming, outgoing) => {
       if (requests.length >= limit) return;
       const { method = "", url: path = "", headers } = incoming;
-      const number = counted.test(method) && requests.push(`${method} ${path}`);
+      const number = counts(`${method} ${path}`, requests) && requests.push(`${method} ${path}`);
       const target = { socketPath: this.roles.adminSocket, agent: false, method, path, headers };
       const call = request(target, (response) => {
         if (number === limit) command.interrupt();
@@ -128,7 +150,7 @@ export class ProjectScene {
       outgoing.on("close", () => call.destroy());
     });
     await once(proxy.listen(this.path("sock")), "listening");
-    const command = this.start(line, this.path("sock"));
+    const command = this[launch](line, this.path("sock"));
     const code = await command.code;
     proxy.closeAllConnections();
     await once(proxy.close(), "close");
