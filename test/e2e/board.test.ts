@@ -1,5 +1,6 @@
 import type { ExecutionContext } from "ava";
 import type { Page } from "playwright-core";
+import { ProjectScene, script, server } from "../projects/commands/scene.ts";
 import { IMAGE } from "./rig/engine-image.ts";
 import { rigTests } from "./rig/guard.ts";
 import { until } from "./rig/shell.ts";
@@ -58,6 +59,32 @@ rigTest("board: shows, explains and changes a real cluster in Chromium", async (
     t.log(`${step.name}: ${Math.round(performance.now() - startMs)} ms`);
   }
   t.deepEqual(incidents, []);
+});
+
+rigTest("board: shows a project's services and releases, and offers a rollback", async (t) => {
+  const project = await ProjectScene.open(t);
+  await using browser = await launchBrowser();
+  using tunnel = await runTunnel(project.roles.adminSocket);
+  const page = await browser.newPage({ viewport: DESKTOP });
+  page.setDefaultTimeout(90_000);
+  await page.goto(tunnel.url);
+  await page.getByRole("link", { name: "Projects" }).click();
+  await see(page, ".picture", "No projects yet");
+
+  project.env["USER"] = MARKUP;
+  project.write({ api: server("1") });
+  await project.run("up");
+  project.write({ api: script("exit 1", { deploy: {} }) });
+  await project.run("up", 1);
+  await see(page, ".project .error", "failed");
+  await see(page, ".project td", MARKUP);
+  await see(page, ".project .command", "skein compose rollback -p shop");
+  await audit({ t, page });
+
+  await project.run("compose rollback -p shop");
+  await see(page, ".project tr", "3succeededrollback to 1");
+  await page.locator(".project a", { hasText: "api" }).click();
+  await see(page, "h1", "shop_api runs 1 of 1");
 });
 
 async function deploy(cluster: Cluster): Promise<void> {
@@ -128,7 +155,7 @@ function press(page: Page, name: string): Promise<void> {
 }
 
 /** Checks the current view on a phone at night and on a desktop. */
-async function audit({ t, page }: Scene): Promise<void> {
+async function audit({ t, page }: Omit<Scene, "cluster">): Promise<void> {
   for (const [viewport, colorScheme] of [
     [PHONE, "dark"],
     [DESKTOP, "light"],

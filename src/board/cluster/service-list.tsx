@@ -24,7 +24,7 @@ export function ServiceList({ scene }: ViewProps): VNode {
   );
 }
 
-function ServiceRow({ scene, service }: ViewProps & { service: BoardService }): VNode {
+export function ServiceRow({ scene, service }: ViewProps & { service: BoardService }): VNode {
   const { state, highlight } = scene;
   const { id, name, mode, running, desired } = service;
   const tasks = state.byService.get(id) ?? NO_TASKS;

@@ -51,7 +51,11 @@ const RELEASE = object({
   changes: text,
 });
 export const PROJECT_LIST = list(
-  object({ name: text, releases: described(list(RELEASE), "Newest first.") }),
+  object({
+    name: text,
+    serviceIds: list(text),
+    releases: described(list(RELEASE), "Newest first."),
+  }),
 );
 export type BoardProjects = TypeOf<typeof PROJECT_LIST>;
 
