@@ -42,6 +42,7 @@ export function oneOffSpec(spec: ServiceSpec, run: OneOff): ServiceSpec {
   // The scheduler finds such data, also if it moves before the job starts.
   const hasHome =
     LABELS.directories.isSet(task.ContainerSpec?.Labels) || LABELS.volumeGroup.isSet(spec.Labels);
+  const isPinned = !hasHome || run.mounts?.some(({ Type: type }) => type === "bind") === true;
   const isKept = (key: string, value: string): boolean =>
     [STACK_LABEL, IMAGE_LABEL].includes(key) ||
     key.startsWith(LABELS.volumes.key) ||
@@ -70,7 +71,7 @@ export function oneOffSpec(spec: ServiceSpec, run: OneOff): ServiceSpec {
         ...task.Placement,
         Constraints: [
           ...constraints,
-          ...(run.nodeId && !hasHome ? [`node.id==${run.nodeId}`] : []),
+          ...(run.nodeId && isPinned ? [`node.id==${run.nodeId}`] : []),
         ],
       },
       Networks: (task.Networks ?? []).map((network) =>
