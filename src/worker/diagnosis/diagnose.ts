@@ -52,7 +52,7 @@ export function diagnose(facts: HostFacts): readonly Finding[] {
     ...(daemon?.usesProcessEngine === true ? [] : networkFindings(network)),
     ...ports.map((each) => ({
       check: `port ${each.port}/${each.protocol}`,
-      ...portVerdict(each, daemon),
+      ...portVerdict(each, facts),
     })),
     { check: "clock", ...clockVerdict(facts) },
     { check: "mtu", ...mtuVerdict(facts) },
@@ -130,7 +130,7 @@ function networkFindings(network: NetworkFacts): readonly Finding[] {
   ];
 }
 
-function portVerdict(port: PortFacts, daemon: DaemonFacts | undefined): Verdict {
+function portVerdict(port: PortFacts, { daemon, engine }: HostFacts): Verdict {
   const { purpose, isInUse, owner } = port;
   if (!isInUse) return ok("free");
   const role = daemon?.role;
@@ -140,6 +140,9 @@ function portVerdict(port: PortFacts, daemon: DaemonFacts | undefined): Verdict 
     : role === "manager";
   if (isExpected) return ok(`in use, as expected on a ${role ?? "node"}`);
   if (daemon && isHeldByDaemon(port, daemon)) return ok("in use by skeind");
+  const mayBeEngine = purpose !== "encryption" && (owner === undefined || owner.name === "dockerd");
+  if (mayBeEngine && !("error" in engine) && engine.isInSwarm)
+    return ok("in use by the engine's swarm mode, until its takeover or leave");
   const remedy = PORT_REMEDIES[purpose];
   if (owner) return failed(`in use by ${owner.name} (pid ${owner.pid}): stop it, ${remedy}`);
   const search = isTunnel ? "'ss -lnup' or 'ip -d link'" : "'ss -lntup'";

@@ -46,6 +46,20 @@ const CASES: Record<string, readonly [Partial<HostFacts>, RegExp]> = {
     { engine: { ...engine, isInSwarm: true } },
     /^engine failed .*skein takeover --plan.*swarm leave/,
   ],
+  "the ports of the engine's swarm mode pass": [
+    {
+      engine: { ...engine, isInSwarm: true },
+      ports: [tunnel, { ...cluster, owner: { name: "dockerd", pid: 7 } }],
+    },
+    /^engine failed .*swarm leave'$/,
+  ],
+  "another program's port fails beside swarm mode": [
+    {
+      engine: { ...engine, isInSwarm: true },
+      ports: [{ ...cluster, owner: { name: "nc", pid: 7 } }],
+    },
+    /port 2377.tcp failed in use by nc/,
+  ],
   "the process engine needs neither Docker nor root": [
     {
       daemon: { ...daemon, usesProcessEngine: true },
