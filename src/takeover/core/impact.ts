@@ -94,7 +94,13 @@ export function impactOf(facts: ClusterFacts, { tasks, attachments, services }: 
   const meshPorts = facts.services
     .flatMap(({ endpoint }) => endpoint?.ports ?? [])
     .filter(({ publishMode }) => publishMode === PortConfig_PublishMode.INGRESS);
-  const hostPorts = tasks.flatMap(({ status }) => status.portStatus?.ports ?? []);
+  // Only the status has a port that the engine chose, but Engine 28 may report none.
+  const hostPorts = tasks
+    .flatMap(({ status, endpoint }) => [
+      ...(status.portStatus?.ports ?? []),
+      ...(endpoint?.ports ?? []),
+    ])
+    .filter(({ publishedPort }) => publishedPort !== 0);
   return {
     restarts: sortedNames([...counts].map(([name, n]) => (n > 1 ? `${name} (${n} tasks)` : name))),
     moves: sortedNames(moved.map(serviceNameOf)),
