@@ -40,6 +40,8 @@ export interface GossipDeps extends Pick<Context, "clock" | "entropy" | "log"> {
   readonly peers: () => readonly GossipAddress[];
   /** Table entries to publish to the engines. */
   readonly published: () => PublishedState;
+  /** True if engines need none of the entries once this member stops. */
+  readonly isDispensable?: () => boolean;
 }
 
 const EXCHANGE_TIMEOUT_MS = 5_000;
@@ -95,7 +97,7 @@ export class Gossip implements GossipListener {
   }
 
   /**
-   * Gossips until `signal` aborts. Announces its leave only if it has published nothing: engines
+   * Gossips until `signal` aborts. Announces its leave only if no entry is needed: engines
    * would drop its entries immediately, before another manager can claim them.
    */
   async run(port: GossipPort, signal: AbortSignal): Promise<void> {
@@ -108,7 +110,7 @@ export class Gossip implements GossipListener {
         (inner) => this.#publisher.run(inner),
       ]);
     } finally {
-      if (this.#publisher.isIdle) {
+      if (this.#publisher.isIdle || this.#deps.isDispensable?.() === true) {
         const leave = NetworkdbNodeEventCodec.encode(this.#table.ownLeave());
         this.#members.leave([userMessage(TYPE.NODE_EVENT, leave)]);
       } else this.#members.suspectSelf(isManagerName);

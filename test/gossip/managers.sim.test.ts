@@ -43,6 +43,7 @@ class Scene {
   readonly managers = new Map<number, Manager>();
   readonly engines = new Map<number, SimGossipEngine>();
   state: PublishedState = { version: 0, networks: new Map() };
+  isDispensable = false;
   readonly #engineProcesses = new Map<number, SimProcess>();
 
   constructor(seed: number) {
@@ -79,6 +80,7 @@ class Scene {
     const gossip = new Gossip({
       ...{ clock, entropy, log, address, envelope: ENVELOPE },
       peers: () => HOSTS.filter((each) => each !== host).map(addressOf),
+      isDispensable: () => this.isDispensable,
       published: () => this.managers.get(host)?.frozenState ?? this.state,
     });
     const port = await this.network.of(process, address.host).open(address, gossip);
@@ -252,5 +254,21 @@ test.serial(
     await scene.sim.advance(10);
 
     t.is(scene.keysAt(4), "a b z");
+  },
+);
+
+test.serial(
+  "managers' gossip: a manager whose entries are not needed announces its leave",
+  async (t) => {
+    const scene = await Scene.start(1, 2);
+    scene.isDispensable = true;
+    await scene.managers.get(1)?.stop();
+    await scene.sim.advance(50);
+    t.false(
+      scene.managers
+        .get(2)
+        ?.gossip.others()
+        .some(({ host }) => host === addressOf(1).host),
+    );
   },
 );

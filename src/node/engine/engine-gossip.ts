@@ -15,6 +15,7 @@ import { Wake } from "../../system/async/wake.ts";
 import { entriesForEngines } from "./engine-entries.ts";
 import { isDockerEngine } from "../../model/labels/engine-kind.ts";
 import type { Context } from "../../system/context.ts";
+import { isPilot } from "../../model/node/leadership.ts";
 
 export interface GossipSeams {
   readonly network: GossipNetwork;
@@ -113,6 +114,9 @@ async function runGossip(deps: EngineGossipDeps, signal: AbortSignal): Promise<v
       address,
       peers: () => peersOf(deps),
       published: () => published.read(),
+      // At the last hand-back, this host's engine would wait 30 s for a sync with its own address.
+      isDispensable: () =>
+        store.view((tx) => tx.nodes.all()).every((node) => mayBeEngine(node) || isPilot(node)),
     });
     const unsubscribe = published.subscribe(() => gossip.schedulePublish());
     try {
