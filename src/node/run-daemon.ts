@@ -11,7 +11,12 @@ import { realEntropy } from "../system/real/entropy.ts";
 import { makeDirectories } from "../system/real/files.ts";
 import { realLog } from "../system/real/log.ts";
 import { PrometheusMetrics } from "../system/real/metrics.ts";
-import { inheritSockets, notifyReady } from "../system/real/service-manager.ts";
+import {
+  extendStopTimeout,
+  inheritSockets,
+  isHostStopping,
+  notifyReady,
+} from "../system/real/service-manager.ts";
 import { exitOnUncaught } from "../system/real/uncaught.ts";
 import { engineSocket, isSameFile } from "../worker/socket/engine-socket.ts";
 import { lazyBoard } from "./board/lazy-board.ts";
@@ -128,6 +133,8 @@ async function serveApi(
     await notifyReady(log);
     await untilAborted(signal);
     log.info("stopping");
+    // The API stays open for the tasks that use it.
+    if (await isHostStopping()) await daemon.member?.shutDown?.((ms) => extendStopTimeout(ms, log));
   } finally {
     await api.close();
   }

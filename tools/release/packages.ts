@@ -28,13 +28,19 @@ export async function buildLinuxPackages(architecture: Architecture): Promise<vo
     const root = join(staging, "debian");
     mkdirSync(root);
     renameSync(join(staging, name), join(root, "usr"));
-    buildDebianPackage(root, architecture === "x64" ? "amd64" : architecture);
+    buildDebianPackage(root, architecture, "dist", "gzip");
   } finally {
     rmSync(staging, { recursive: true, force: true });
   }
 }
 
-function buildDebianPackage(root: string, architecture: string): void {
+/** Packs `root`, whose folder `usr` is a prefix tree. */
+export function buildDebianPackage(
+  root: string,
+  architecture: Architecture,
+  output: string,
+  compression: "gzip" | "none",
+): void {
   mkdirSync(join(root, "etc/skein"), { recursive: true });
   renameSync(
     join(root, "usr/share/zsh/site-functions"),
@@ -51,7 +57,7 @@ function buildDebianPackage(root: string, architecture: string): void {
   const time = sourceTime().toISOString().replace(/\D/g, "").slice(0, 14);
   const fields = [
     `Version: ${SKEIN_VERSION}+${time}.${sourceCommit().replace(/[^a-z\d]/gi, ".")}`,
-    `Architecture: ${architecture}`,
+    `Architecture: ${architecture === "x64" ? "amd64" : architecture}`,
     `Installed-Size: ${Number.parseInt(run(["du", "-sk", root]), 10)}`,
   ];
   const source = (name: string): string => readFileSync(`deploy/debian/${name}`, "utf8");
@@ -60,7 +66,7 @@ function buildDebianPackage(root: string, architecture: string): void {
     write(join(root, "DEBIAN", name), source(name));
   const checksums = run(["find", "usr", "-type", "f", "-exec", "md5sum", "{}", "+"], root);
   write(join(root, "DEBIAN/md5sums"), `${checksums}\n`);
-  run(["dpkg-deb", "--root-owner-group", "-Zgzip", "-z6", "--build", root, "dist"]);
+  run(["dpkg-deb", "--root-owner-group", `-Z${compression}`, "-z6", "--build", root, output]);
 }
 
 /** Builds for the engine's architecture. `NODE_IMAGE` in the environment replaces the base image. */

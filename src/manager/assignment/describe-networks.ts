@@ -38,6 +38,7 @@ import {
   requestedPort,
 } from "../../model/labels/restricted-ports.ts";
 import { isOfProject, stableHostnameOf } from "../../model/task/project-habits.ts";
+import { hasStopped, isShutDown } from "../../model/status/stored-texts.ts";
 
 // Converts store objects to the overlay entries sent to nodes. Each `describe…` function returns
 // undefined if its entry does not exist.
@@ -52,7 +53,7 @@ export function isOnNetwork({ networks, nodeId, status }: Task): boolean {
 /** True if the task is running, which implies healthy, and is not being stopped. */
 export function isServing(task: Task | undefined): boolean {
   if (!task) return false;
-  return task.status.state === TaskState.RUNNING && !isStopping(task);
+  return task.status.state === TaskState.RUNNING && !isStopping(task) && !hasStopped(task.status);
 }
 
 /** The desired state of a job's running task is COMPLETE. */
@@ -131,7 +132,8 @@ export function describeEndpoint(
     aliases: attachment.aliases.concat(stableHostnameOf(task) ?? []),
     hostname: taskHostname(task, node, isServing(task)),
     serving: isServing(task) && !down,
-    givenUp: isStopping(task) && down,
+    // During a shutdown, the task finishes its requests within its grace period.
+    givenUp: isStopping(task) && down && !isShutDown(node?.status),
   });
 }
 

@@ -38,6 +38,6 @@ export function leaseLifetimeMs(task: Task, leaseMs: number): number {
   return Math.ceil((leaseMs + graceMsOf(task)) * MAX_CLOCK_RATIO) + KILL_MARGIN_MS;
 }
 
-function graceMsOf({ spec }: Task): number {
+export function graceMsOf({ spec }: Task): number {
   return durationMs(spec.container?.stopGracePeriod, DEFAULT_GRACE_MS);
 }

@@ -10,6 +10,10 @@ export const INTERRUPTED = "interrupted by a shutdown of the engine or host";
 /** Error of a project's task with data that has failed its health checks since its start. */
 export const NOT_HEALTHY_YET =
   "its health check has not passed yet. It keeps running, because it may be upgrading or recovering its data: read its logs, and correct the check or raise its start_period";
+/** Error of a running task whose end the agent cannot report yet. */
+export const CONTAINER_STOPPED = "its container has stopped";
+/** Status message of a down node that stops its own tasks, or has stopped them. */
+export const HOST_SHUTDOWN = "the host is shutting down or rebooting";
 export const OUT_OF_MEMORY = "out of memory";
 export const PULL_FAILURE = "failure to pull the image on";
 /** Swarm's status message of an evicted task. Evictions do not count as failures. */
@@ -83,6 +87,8 @@ export const isHealthOverdue = (error = ""): boolean => error === NOT_HEALTHY_YE
 export const isVolumeInUse = (error: string): boolean => error.includes("volume is in use");
 export const namesSkeinMethod = (error: string): boolean => error.includes("skein.v1.");
 export const describesRestart = (cause = ""): boolean => /^task \S+ ended/.test(cause);
+export const hasStopped = ({ err }: TaskStatus): boolean => err === CONTAINER_STOPPED;
+export const isShutDown = (status?: NodeStatus): boolean => status?.message === HOST_SHUTDOWN;
 export const wasEvicted = ({ message }: TaskStatus): boolean => message === ENFORCER_MESSAGE;
 export const awaitsAdoption = ({ message }: NodeStatus): boolean => message === AWAITING_ADOPTION;
 

@@ -31,6 +31,7 @@ import { bareAddress, hardwareAddress, preferIpv4 } from "../../worker/overlay/a
 import { enginePorts } from "../../worker/overlay/balancing/engine-ports.ts";
 import { isDockerEngine } from "../../model/labels/engine-kind.ts";
 import { stableHostnameOf } from "../../model/task/project-habits.ts";
+import { isShutDown } from "../../model/status/stored-texts.ts";
 
 /** Docker's gossip tables. Source: moby libnetwork, agent.go and drivers/overlay. */
 const ENDPOINT_TABLE = "endpoint_table";
@@ -101,10 +102,11 @@ function taskEntries(tx: ReadTx, networkId: string, taskId: string): readonly Ta
  * True for a service's task that is stopping but may still have connections. Its record is disabled
  * first, because an engine resets the connections of a deleted one.
  */
-function isDraining(tx: ReadTx, { taskId, serviceId, givenUp }: OverlayEndpoint): boolean {
+function isDraining(tx: ReadTx, { taskId, serviceId, nodeId, givenUp }: OverlayEndpoint): boolean {
   const task = tx.tasks.get(taskId);
   const isRunning = task?.status.state === TaskState.RUNNING;
-  return serviceId !== "" && isRunning && isStopping(task) && !givenUp;
+  const isLeaving = isStopping(task) || isShutDown(tx.nodes.get(nodeId)?.status);
+  return serviceId !== "" && isRunning && isLeaving && !givenUp;
 }
 
 function peerEntries(

@@ -61,6 +61,8 @@ export class Member implements ManagerHost {
   assignedTasks: () => readonly Task[] = () => [];
   /** Makes the agent try another `host:port`. Undefined until the agent has started. */
   addManager: ((address: string) => void) | undefined;
+  /** Stops all tasks for a shutdown of the host. Undefined until the agent has started. */
+  shutDown: ((extendTimeout: (ms: number) => Promise<void>) => Promise<void>) | undefined;
   attachments: ContainerAttachments | undefined;
   networkMembers: (networkId: string) => NetworkMembers | undefined = () => undefined;
   /** Lists the overlay networks on the engine. */

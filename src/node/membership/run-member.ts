@@ -76,6 +76,10 @@ function runMemberAgent(
       member.attachments = standalone;
       deps.onStatusChange?.();
     },
+    onStarted: (shutDown) => {
+      const transferLeadership = async (): Promise<void> => member.manager?.transferLeadership();
+      member.shutDown = (extendTimeout) => shutDown({ transferLeadership, extendTimeout });
+    },
     onTasksLoaded: (tasks) => (member.assignedTasks = tasks),
     describe: (inner) => describe(deps, member, inner),
     describeWithoutEngine: withoutEngine && (() => withTlsInfo(member, withoutEngine())),

@@ -4,6 +4,9 @@ import { promisify } from "node:util";
 import { OperationalError, messageOf } from "../../base/errors.ts";
 import type { Log } from "../log.ts";
 
+const QUERY_MS = 5_000;
+/** Time for the daemon's own stop, as in its unit. */
+const STOP_MS = 30_000;
 const FIRST_INHERITED_FD = 3;
 /** A listening stream socket with a path. The groups are its inode and the path. Source: proc_net(5). */
 const UNIX_LISTENER = /^\S+ \S+ \S+ 00010000 0001 \S+ +(\d+) (\/.*)$/gm;
@@ -30,12 +33,32 @@ export function inheritSockets(): ReadonlyMap<string, number> {
 }
 
 /** Reports readiness to systemd if the unit has `Type=notify`. */
-export async function notifyReady(log: Log): Promise<void> {
+export function notifyReady(log: Log): Promise<void> {
+  return notify("--ready", log);
+}
+
+/** Keeps systemd from killing the stopping daemon during `ms` of other work. Source: sd_notify(3). */
+export function extendStopTimeout(ms: number, log: Log): Promise<void> {
+  return notify(`EXTEND_TIMEOUT_USEC=${Math.ceil(ms + STOP_MS)}000`, log);
+}
+
+/** True if systemd runs this daemon and is shutting the host down. Its signal is the same as for a restart. */
+export async function isHostStopping(): Promise<boolean> {
+  if (process.env["INVOCATION_ID"] === undefined) return false;
+  return new Promise((resolve) => {
+    // The command fails in every state but "running".
+    execFile("systemctl", ["is-system-running"], { timeout: QUERY_MS }, (_error, state) =>
+      resolve(state.trim() === "stopping"),
+    );
+  });
+}
+
+async function notify(argument: string, log: Log): Promise<void> {
   if (process.env["NOTIFY_SOCKET"] === undefined) return;
   try {
     // Node.js does not support Unix datagram sockets.
-    await promisify(execFile)("systemd-notify", ["--ready"]);
+    await promisify(execFile)("systemd-notify", [argument]);
   } catch (error) {
-    log.warn("systemd readiness notification failed", { reason: messageOf(error) });
+    log.warn("systemd notification failed", { reason: messageOf(error) });
   }
 }

@@ -19,6 +19,7 @@ import {
 import { listNames } from "../../base/text.ts";
 import { isRecreated } from "./identity.ts";
 import { isAnchor } from "../../model/task/named-volumes.ts";
+import { isShutDown } from "../../model/status/stored-texts.ts";
 
 // Each text says why a volume's tasks wait and, after a colon, the ways out.
 
@@ -96,7 +97,8 @@ export function nodeProblem(view: VolumeView, name: string, node: Node): string 
     const state = node.status.state === NodeStatus_State.DOWN ? "down" : "not connected";
     // Such as a full disk. The data is intact, so no other copy is offered.
     const fault = LABELS.engineMissing.read(node.description?.engine?.labels);
-    if (fault !== undefined) return `${start} ${state}: repair that node, which reports "${fault}"`;
+    if (fault !== undefined && !isShutDown(node.status))
+      return `${start} ${state}: repair that node, which reports "${fault}"`;
     return `${start} ${state}: start that node, or ${otherCopy(view, { name, nodeId: node.id, hostname: displayName(node) })}${FORGET(name)}`;
   }
   if (node.spec.availability === NodeSpec_Availability.ACTIVE) return undefined;

@@ -9,6 +9,7 @@ import type { AgentNetworks } from "./agent-networks.ts";
 import type { DependencyStore } from "./tasks/dependency-store.ts";
 import type { PassageServer } from "./passages.ts";
 import type { StandaloneNetworks } from "./standalone/standalone-networks.ts";
+import type { ShutDown } from "./shut-down.ts";
 
 export interface AgentOptions {
   /** Deadline of each call to a manager. Source: swarmkit agent. */
@@ -78,5 +79,7 @@ export interface AgentDeps extends Pick<Context, "clock" | "entropy" | "log"> {
   readonly onManagersLoaded: (add: (address: string) => void) => void;
   /** Called once standalone containers can be attached. */
   readonly onStandalone: (standalone: StandaloneNetworks) => void;
+  /** Called with a function that stops all tasks for a shutdown of the host. */
+  readonly onStarted?: (shutDown: ShutDown) => void;
   readonly options?: Partial<AgentOptions>;
 }

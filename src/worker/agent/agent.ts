@@ -31,6 +31,8 @@ import { TaskSet } from "./tasks/task-set.ts";
 import { EndpointJournal } from "./standalone/endpoint-journal.ts";
 import { StandaloneNetworks } from "./standalone/standalone-networks.ts";
 import { reportStuckStarts } from "./tasks/stuck-starts.ts";
+import { isShutDown } from "../../model/status/stored-texts.ts";
+import { shutDown } from "./shut-down.ts";
 
 /**
  * Runs the tasks assigned to this node until `signal` aborts. Containers keep running afterwards.
@@ -81,6 +83,7 @@ export async function runAgent(deps: AgentDeps, signal: AbortSignal): Promise<vo
     { ...deps, log, options },
     { journal, reporter, tasks, pulls, logs, passages, orders, managers, standalone },
   );
+  deps.onStarted?.((hooks) => shutDown({ tasks, reporter, sessions, clock, log }, hooks, signal));
   await runConcurrently(signal, [
     (inner) => journal.run(inner),
     (inner) => tasks.run(inner),
@@ -154,6 +157,8 @@ const WARN_FROM_MS = 500;
 
 /** Keeps a session open, reconnecting after every failure. */
 class Sessions {
+  /** True if the leader has marked this node down for its host's shutdown. */
+  isShutdownStored = false;
   readonly #deps: SessionsDeps;
   readonly #components: AgentComponents;
   readonly #prng: Prng;
@@ -203,6 +208,10 @@ class Sessions {
         await clock.sleep(retryInMs, signal);
       }
     }
+  }
+
+  announceShutdown(): void {
+    this.#description = this.#describer.enterShutdown();
   }
 
   /** Opens and runs one session. Throws when the session is lost. */
@@ -297,6 +306,7 @@ class Sessions {
     const { managers, journal, tasks } = this.#components;
     if (message.node?.description) tasks.setNode(message.node.description);
     this.#sessionId = message.sessionId;
+    this.isShutdownStored = isShutDown(message.node?.status);
     if (managers.replace(message.managers)) journal.putManagers(managers.addresses);
     this.#deps.onSession(message);
   }

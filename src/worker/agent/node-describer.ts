@@ -1,7 +1,9 @@
 import { messageOf } from "../../base/errors.ts";
-import type { NodeDescription } from "../../model/generated/types.ts";
+import { makeEngineDescription, type NodeDescription } from "../../model/generated/types.ts";
 import type { Wake } from "../../system/async/wake.ts";
 import type { Context } from "../../system/context.ts";
+import { LABELS } from "../../model/labels/table.ts";
+import { HOST_SHUTDOWN } from "../../model/status/stored-texts.ts";
 
 export interface NodeDescriberDeps extends Pick<Context, "clock" | "log"> {
   /** Reads the description from the engine. Rejects while the engine is unreachable. */
@@ -21,14 +23,25 @@ export class NodeDescriber {
   readonly #deps: NodeDescriberDeps;
   #last: NodeDescription | undefined;
   #unreachableSinceMs: number | undefined;
+  #final: NodeDescription | undefined;
   #cancelRetry: (() => void) | undefined;
 
   constructor(deps: NodeDescriberDeps) {
     this.#deps = deps;
   }
 
+  /** From now on describes a node without an engine, which a leader of any release marks down. */
+  enterShutdown(): NodeDescription | undefined {
+    const base = this.#last ?? this.#deps.describeWithoutEngine?.();
+    const labels = { ...base?.engine?.labels, [LABELS.engineMissing.key]: HOST_SHUTDOWN };
+    this.#final = base && { ...base, engine: makeEngineDescription({ ...base.engine, labels }) };
+    this.#deps.described.set();
+    return this.#final;
+  }
+
   /** Returns undefined if the managers should keep their current description. */
   async describe(signal: AbortSignal): Promise<NodeDescription | undefined> {
+    if (this.#final) return this.#final;
     const { clock, log, describe, describeWithoutEngine, described } = this.#deps;
     // A hung engine fails only after a timeout, which counts as part of the outage.
     const startMs = clock.monotonicMs();

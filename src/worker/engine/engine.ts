@@ -80,6 +80,8 @@ export interface Engine {
    * undefined if starts may have been missed. Returns a function that unsubscribes.
    */
   watchStarts?(listener: StartListener): () => void;
+  /** Reports exits that `wait` cannot return yet. Returns a function that unsubscribes. */
+  watchStops?(listener: StopListener): () => void;
   /** Describes settings of the task that have no effect on this node. */
   warnings?(task: Task, signal: AbortSignal): Promise<readonly string[]>;
   /** Absent if the engine has no volumes. */
@@ -211,6 +213,9 @@ export interface RunStatus {
 }
 
 export type StartListener = (taskId: string | undefined) => void;
+
+/** `isStopped` is false if the container runs, as it may again after `docker restart`. */
+export type StopListener = (taskId: string, isStopped: boolean) => void;
 
 export interface EngineTask {
   readonly taskId: string;

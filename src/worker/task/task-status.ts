@@ -4,6 +4,7 @@ import { TaskState } from "../../model/generated/types.ts";
 import type { ContainerStatus, PortStatus, Task, TaskStatus } from "../../model/generated/types.ts";
 import { timestampOf } from "../../model/time.ts";
 import type { Step } from "./next-step.ts";
+import { hasStopped } from "../../model/status/stored-texts.ts";
 
 /** Container details read from the engine after a step. */
 export interface Observation {
@@ -67,6 +68,8 @@ function applyOutcome(before: TaskStatus, step: Step, outcome: StepOutcome): Tas
       return { ...before, state, message: MESSAGES.get(state) ?? "", err: warnings.join("; ") };
     }
     case "postponed":
+      // Another error would send traffic to the stopped container again.
+      if (hasStopped(before) && outcome.error !== "") return before;
       return { ...before, err: withoutMountData(outcome.error) };
     case "failed": {
       const hasStarted = before.state >= TaskState.STARTING;

@@ -12,7 +12,7 @@ import { Writer } from "./writer.ts";
  * an overlap, even across a power cut or the removal of a container. The second server starts all
  * the same: Postgres's own lock file cannot detect a server in another container.
  */
-const SERVER_SCRIPT = `exec 9>> /data/starts
+export const SERVER_SCRIPT = `exec 9>> /data/starts
 flock --nonblock 9 && lock=alone || lock=overlap
 echo "$(date -u +%T) $(hostname) $lock" >&9
 if [ ! -d /data/pg ]; then

@@ -28,7 +28,7 @@ install -d -o 999 -g 999 root/data
 tar -cf image.tar -C root .`;
 
 /** Imports Debian's Postgres into the engines. The image is built once and cached. */
-export async function importPostgres(hosts: readonly Host[]): Promise<void> {
+export async function importPostgres(hosts: readonly Pick<Host, "socketPath">[]): Promise<void> {
   const path = join(HOME, "cache", "postgres.tar");
   if (!existsSync(path)) await build(path);
   const archive = await readFile(path);

@@ -126,11 +126,12 @@ export class SystemdHost {
   }
 
   /** Stops all units and starts systemd again, with an empty /run. The network is not reset. */
-  async reboot(): Promise<void> {
+  async reboot(whileOff?: () => Promise<unknown>): Promise<void> {
     process.kill(this.#pid, "SIGINT"); // As for Ctrl-Alt-Del.
     await until("systemd has ended", () => startTimeOf(this.#pid) === undefined, {
       withinMs: TIMEOUT_MS,
     });
+    await whileOff?.();
     await this.#boot();
   }
 

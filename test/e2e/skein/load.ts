@@ -13,6 +13,8 @@ export interface LoadOptions {
   readonly nameserver?: string;
   /** Sends requests from this process's network namespace. Defaults to this machine's namespace. */
   readonly pid?: number;
+  /** Path of a network namespace, instead of `pid`. */
+  readonly namespace?: string;
 }
 
 /** A child process that sends requests until `end` is called. */
@@ -36,11 +38,12 @@ export class Load {
     this.#report.catch(() => undefined);
   }
 
-  static begin({ rate, targets, nameserver = "-", pid }: LoadOptions): Load {
+  static begin({ rate, targets, nameserver = "-", pid, namespace }: LoadOptions): Load {
+    const path = pid === undefined ? namespace : `/proc/${pid}/ns/net`;
     const client = [process.execPath, CLIENT, String(rate), nameserver, ...targets];
     const stdio: StdioOptions = ["pipe", "pipe", "inherit"];
-    const program = pid === undefined ? "env" : "nsenter";
-    const args = pid === undefined ? client : [`--net=/proc/${pid}/ns/net`, ...client];
+    const program = path === undefined ? "env" : "nsenter";
+    const args = path === undefined ? client : [`--net=${path}`, ...client];
     return new Load(spawn(program, args, { stdio }));
   }
 

@@ -9,9 +9,9 @@ export const LIST_SPECS =
 export const LIST_TASKS = `docker service ps -f desired-state=running --format '{{.Name}} {{.Node}}' \\
   $(docker service ls -q) | sort`;
 
-export function untilConverged(manager: SystemdHost): Promise<void> {
+export function untilConverged(manager: SystemdHost, program = "docker"): Promise<void> {
   const isConverged = async (): Promise<boolean> => {
-    const { stdout } = await manager.attempt("docker service ls --format '{{.Replicas}}'");
+    const { stdout } = await manager.attempt(`${program} service ls --format '{{.Replicas}}'`);
     return /^(([1-9]\d*)\/\2\n)+$/.test(stdout);
   };
   return until("all tasks run", isConverged, { withinMs: 120_000, everyMs: 500 });

@@ -3,6 +3,7 @@ import { CANARIES, ROLLBACKS, SECRETS, SERVICE_BASICS, UPDATES } from "./deploym
 import type { Feature } from "./feature.ts";
 import { AT_MOST_ONE, DRAINS, RESTORE, VOLUMES, DATA_GROUPS } from "./placement.ts";
 import { MISSING_DISKS } from "./missing-disks.ts";
+import { REBOOTS } from "./reboots.ts";
 
 /** Every feature has a row here. They are set up and repaired in this order. */
 export const FEATURES: readonly Feature[] = [
@@ -22,4 +23,5 @@ export const FEATURES: readonly Feature[] = [
   ROUTES,
   DATA_GROUPS,
   ONE_OFF_JOBS,
+  REBOOTS,
 ];

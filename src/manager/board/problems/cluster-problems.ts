@@ -11,6 +11,7 @@ import { isLow, type Situation } from "../situation.ts";
 import { featureConflicts } from "../../../model/node/feature-gate.ts";
 import { LABELS } from "../../../model/labels/table.ts";
 import { isHeld } from "../../../model/node/hold.ts";
+import { isShutDown } from "../../../model/status/stored-texts.ts";
 
 export const NO_LEADER_KEY = "no-leader";
 
@@ -162,13 +163,14 @@ function downProblem(
     title: `${name} is down`,
   } as const;
   const fault = LABELS.engineMissing.read(tx.nodes.get(id)?.description?.engine?.labels);
-  if (fault !== undefined) {
+  const isPlanned = isShutDown(tx.nodes.get(id)?.status);
+  if (fault !== undefined && !isPlanned) {
     const detail = `Its last report: ${fault}.${targets.length > 0 ? moved : ""}`;
     return { ...problem, detail, advice: `On ${name}:`, command: "skein doctor" };
   }
   return {
     ...problem,
-    detail: `Silent for at least ${age}.${targets.length > 0 ? moved : ""}`,
+    detail: `${isPlanned ? "Shut down or rebooting" : "Silent"} for at least ${age}.${targets.length > 0 ? moved : ""}`,
     advice: "If the machine will not return:",
     command: `skein node ${isManager ? "demote" : "rm"} ${argument}`,
   };

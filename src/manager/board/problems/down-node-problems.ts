@@ -3,11 +3,10 @@ import { serviceHeadline, taskLabel } from "../../../model/board/text.ts";
 import { durationText } from "../../../model/duration-text.ts";
 import type { Service } from "../../../model/generated/types.ts";
 import { writesStorage } from "../../../model/task/shared-storage.ts";
-import { patienceMs } from "../../../model/labels/service-options.ts";
 import { isBound } from "../../../volumes/core/volume-rule.ts";
 import { nodeName } from "../../orchestrator/explain/cluster-view.ts";
 import { isPerNode } from "../../orchestrator/mode.ts";
-import { isPinned } from "../../orchestrator/moves/down-node.ts";
+import { downPatienceMs, isPinned } from "../../orchestrator/moves/down-node.ts";
 import { isWanted } from "../../orchestrator/task-order.ts";
 import type { Remedy, Situation } from "../situation.ts";
 
@@ -28,7 +27,7 @@ export function downNodeProblems(
   const cannotMove =
     task !== undefined &&
     (isPinned(service, task, tx.nodes.all()) || isBound(facts.volumes(tx), task));
-  const waitMs = patienceMs(service, tx.clusters.all()[0]);
+  const waitMs = task ? downPatienceMs(tx, task) : 0;
   if (!cannotMove && waitMs === 0) return [];
   const name = nodeName(tx, tile.nodeId);
   const outlook = cannotMove

@@ -1,8 +1,11 @@
 import type { Task } from "../../../model/generated/types.ts";
-import { patienceMs } from "../../../model/labels/service-options.ts";
 import { isHeld } from "../../../model/node/hold.ts";
 import { departureCause } from "../../orchestrator/explain/cause.ts";
-import { awaitsNode, nextDownNodeStep } from "../../orchestrator/moves/down-node.ts";
+import {
+  awaitsNode,
+  downPatienceMs,
+  nextDownNodeStep,
+} from "../../orchestrator/moves/down-node.ts";
 import { nextDrainStep } from "../../orchestrator/moves/drain.ts";
 import type { MoveStep } from "../../orchestrator/moves/replacement.ts";
 import { availabilityOf, isDown, isInvalidNode } from "../../orchestrator/node-fitness.ts";
@@ -65,7 +68,7 @@ export function moves(deps: LoopDeps): Reconciler {
       const step = nextDownNodeStep({
         ...view,
         downMs: downTimes.downMs(task.nodeId),
-        patienceMs: patienceMs(service, tx.clusters.all()[0]),
+        patienceMs: downPatienceMs(tx, task),
         allNodes: () => tx.nodes.all(),
       });
       return apply(tx, deps, view, step);

@@ -5,10 +5,11 @@ import { LABELS } from "../../../model/labels/table.ts";
 import { needsLease } from "../../../model/node/leases.ts";
 import { isHeld, isWaitingSuccessor } from "../../../model/node/hold.ts";
 import { isJobTask } from "../mode.ts";
-import { exhaustedReplacementOf, isPinned } from "../moves/down-node.ts";
-import { mayRestart, patienceOf } from "../restart.ts";
+import { downPatienceMs, exhaustedReplacementOf, isPinned } from "../moves/down-node.ts";
+import { mayRestart } from "../restart.ts";
 import { byAge, isWanted, stateOf } from "../task-order.ts";
 import { nodeName, slotName, tasksInSlotOf, type ClusterView } from "./cluster-view.ts";
+import { hasStopped, isShutDown } from "../../../model/status/stored-texts.ts";
 
 /** Says what a task waits for, if a hold has tied it to its node. */
 export function explainHold(view: ClusterView, task: Task): string | undefined {
@@ -22,7 +23,11 @@ export function explainHold(view: ClusterView, task: Task): string | undefined {
 /** Says what will happen to a task that is still wanted on a down node. */
 export function explainSilence(view: ClusterView, task: Task): string {
   const limit = needsLease(task) ? " and stops it when its lease runs out" : "";
-  const start = `${slotName(view, task)} may still be running on ${nodeName(view, task.nodeId)}, which is down${limit}`;
+  const state = hasStopped(task.status) ? "has stopped" : "may still be running";
+  const cause = isShutDown(view.nodes.get(task.nodeId)?.status)
+    ? " for a shutdown or reboot"
+    : limit;
+  const start = `${slotName(view, task)} ${state} on ${nodeName(view, task.nodeId)}, which is down${cause}`;
   const slotTasks = tasksInSlotOf(view, task);
   const exhausted = exhaustedReplacementOf(task, slotTasks);
   if (exhausted)
@@ -39,7 +44,7 @@ export function explainSilence(view: ClusterView, task: Task): string {
   if (!isReplaceable && !isJobTask(task))
     return `${start}. Its restart condition allows no replacement, so it waits for the node.`;
   const outcome = isReplaceable ? "replaced" : "given up";
-  const patience = durationText(patienceOf(view, task));
+  const patience = durationText(downPatienceMs(view, task));
   return `${start}. It is ${outcome} when the node has been down for ${patience} (${LABELS.patience.key}), or is drained.`;
 }
 

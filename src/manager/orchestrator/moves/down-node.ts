@@ -4,10 +4,15 @@ import { constraintsOf } from "../../../model/task/requirements.ts";
 import { isTerminal } from "../../../model/task/task-state.ts";
 import { isJob, isPerNode } from "../mode.ts";
 import { isDown, isVacated } from "../node-fitness.ts";
-import { mayRestart } from "../restart.ts";
+import { mayRestart, patienceOf } from "../restart.ts";
 import { byAge, isWanted, newestOf, stateOf, isServing } from "../task-order.ts";
 import type { MoveStep, MoveView } from "./replacement.ts";
 import { isHalted } from "../update/canary-specs.ts";
+import type { ClusterView } from "../explain/cluster-view.ts";
+import { LABELS } from "../../../model/labels/table.ts";
+import { graceMsOf, needsLease } from "../../../model/node/leases.ts";
+import { hasStopped, isShutDown } from "../../../model/status/stored-texts.ts";
+import { writesStorage } from "../../../model/task/shared-storage.ts";
 
 export interface DownNodeView extends MoveView {
   /** Time since this leader first saw the node down. */
@@ -20,6 +25,19 @@ export interface DownNodeView extends MoveView {
 export function awaitsNode(task: Task, node: Node | undefined): boolean {
   const isSilent = node !== undefined && isDown(node) && !isVacated(node);
   return isSilent && isWanted(task) && !isTerminal(stateOf(task));
+}
+
+/**
+ * Returns how long the task waits for its down node. In a shutdown, its state is known: a writer
+ * also gets its grace period, and a stopped task without data need not wait.
+ */
+export function downPatienceMs(view: ClusterView, task: Task): number {
+  const patienceMs = patienceOf(view, task);
+  if (!isShutDown(view.nodes.get(task.nodeId)?.status)) return patienceMs;
+  const hasData = writesStorage(task.spec) || needsLease(task);
+  if (!hasStopped(task.status)) return hasData ? patienceMs + graceMsOf(task) : patienceMs;
+  const labels = view.services.get(task.serviceId)?.spec.annotations.labels;
+  return hasData ? patienceMs : (LABELS.patience.find(labels) ?? 0);
 }
 
 /** True if no other node could take the task, even if all nodes were available. */

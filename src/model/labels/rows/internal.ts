@@ -122,7 +122,7 @@ export const INTERNAL_LABELS = {
   engineMissing: internalLabel(
     "io.skein.engine.missing",
     "engine",
-    "Why the node's engine is unreachable",
+    "Why the node cannot run tasks",
   ),
   dataPathAddress: internalLabel(
     "io.skein.networks.address",

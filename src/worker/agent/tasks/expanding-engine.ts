@@ -17,6 +17,7 @@ import type {
   LogLine,
   RunStatus,
   StartListener,
+  StopListener,
   Watchdog,
 } from "../../engine/engine.ts";
 import { expandTask } from "../../task/expand-task.ts";
@@ -127,6 +128,10 @@ export class ExpandingEngine implements Engine {
     if (this.#engine.warnings === undefined || this.#node === undefined) return [];
     const expanded = expandTask(task, this.#node, new TemplateBudget());
     return expanded.ok ? this.#engine.warnings(expanded.value, signal) : [];
+  }
+
+  watchStops(listener: StopListener): () => void {
+    return this.#engine.watchStops?.(listener) ?? (() => undefined);
   }
 
   watchStarts(listener: StartListener): () => void {

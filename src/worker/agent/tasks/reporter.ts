@@ -34,6 +34,10 @@ export class Reporter {
     this.#deps = deps;
   }
 
+  get hasUnsent(): boolean {
+    return this.#unsent.size > 0;
+  }
+
   /** Queues a status, unless a later state is already recorded. */
   report(taskId: string, status: TaskStatus, { mayWait } = { mayWait: false }): void {
     const known = this.#statuses.get(taskId);

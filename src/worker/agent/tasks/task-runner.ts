@@ -15,6 +15,14 @@ import { stepRetryMs } from "../../../system/async/retry.ts";
 import type { Semaphore } from "../../../system/async/semaphore.ts";
 import type { Context } from "../../../system/context.ts";
 import { hasClient } from "../../../model/task/one-off.ts";
+import { CONTAINER_STOPPED, hasStopped } from "../../../model/status/stored-texts.ts";
+import {
+  isEndDeferred,
+  isStoppedWithHost,
+  outcomeDuringShutdown,
+  stepDuringShutdown,
+  type ShutdownPhase,
+} from "../../task/host-shutdown.ts";
 
 export interface TaskRunnerDeps extends Pick<Context, "clock" | "log"> {
   readonly engine: Engine;
@@ -56,6 +64,7 @@ export class TaskRunner {
   #currentWork:
     { readonly work: Work | "remove"; readonly controller: AbortController } | undefined;
   #failures = 0;
+  #shutdownPhase: ShutdownPhase | undefined;
 
   constructor(deps: TaskRunnerDeps, taskId: string) {
     this.#deps = deps;
@@ -72,6 +81,23 @@ export class TaskRunner {
     return this.#dropped;
   }
 
+  /** True while the host's shutdown must wait for this task. It does not wait for a failing engine. */
+  get delaysShutdown(): boolean {
+    return this.#task !== undefined && isStoppedWithHost(this.#task) && this.#failures === 0;
+  }
+
+  enterShutdown(phase: ShutdownPhase): void {
+    this.#shutdownPhase = phase;
+    this.#replan();
+  }
+
+  /** Reports whether a running task's container has stopped, ahead of its exit code. */
+  setStopped(isStopped: boolean): void {
+    const status = this.#task?.status;
+    if (status?.state === TaskState.RUNNING && hasStopped(status) !== isStopped)
+      this.reportWait(isStopped ? CONTAINER_STOPPED : "");
+  }
+
   /** Adopts the manager's version of the task, but keeps the local status. */
   assign(task: Task): void {
     assert(task.id === this.taskId, "a runner has one task");
@@ -85,7 +111,7 @@ export class TaskRunner {
     if (hasEnded(managerStatus) && !hasEnded(status)) this.#managerFinalStatus = managerStatus;
     this.#deps.keep(this.#task);
     // Report again if the manager's copy of the status is out of date.
-    if (managerStatus.state !== status.state) this.#deps.report(this.#task);
+    if (managerStatus.state !== status.state) this.#report(this.#task, managerStatus);
     this.#replan();
   }
 
@@ -147,8 +173,12 @@ export class TaskRunner {
   }
 
   #step(task: Task): Step {
-    if (this.#managerFinalStatus === undefined) return nextStep(task);
-    return hasEnded(task.status) ? { do: "nothing" } : { do: "shutDown" };
+    if (this.#managerFinalStatus !== undefined)
+      return hasEnded(task.status) ? { do: "nothing" } : { do: "shutDown" };
+    if (this.#shutdownPhase === undefined) return nextStep(task);
+    // A stop in progress continues: a second signal makes some programs quit at once.
+    const isStopping = this.#currentWork?.work === "shutDown";
+    return stepDuringShutdown(task, isStopping ? "stopping" : this.#shutdownPhase);
   }
 
   async #advance(task: Task, signal: AbortSignal): Promise<void> {
@@ -235,7 +265,9 @@ export class TaskRunner {
         await permits.run(signal, () => engine.start(task, signal));
         return undefined;
       case "shutDown":
-        await stopPermits.run(signal, () => engine.shutDown(task, signal));
+        // The host waits only for the longest grace period, so all of them must run at once.
+        if (this.#shutdownPhase) await engine.shutDown(task, signal);
+        else await stopPermits.run(signal, () => engine.shutDown(task, signal));
         return undefined;
       case "wait":
         return engine.wait(task, signal);
@@ -261,7 +293,8 @@ export class TaskRunner {
     const task = this.#task;
     // The task may have been unassigned during the step, and assigned again as ended.
     if (task === undefined || hasEnded(task.status)) return;
-    const after = statusAfter(task, step, outcome, this.#deps.clock.wallMs());
+    const result = this.#shutdownPhase ? outcomeDuringShutdown(task, step, outcome) : outcome;
+    const after = statusAfter(task, step, result, this.#deps.clock.wallMs());
     const status =
       this.#managerFinalStatus !== undefined && hasEnded(after) ? this.#managerFinalStatus : after;
     if (status === task.status) return;
@@ -272,7 +305,14 @@ export class TaskRunner {
     else this.#log.debug("task state changed", { state });
     // The next state follows at once and would overwrite this one.
     if (this.#step(this.#task).do !== "enter") this.#deps.keep(this.#task);
-    this.#deps.report(this.#task);
+    this.#report(this.#task, task.status);
+  }
+
+  #report(task: Task, previous: TaskStatus): void {
+    const isDeferred = this.#shutdownPhase !== undefined && isEndDeferred(task);
+    this.#deps.report(
+      isDeferred ? { ...task, status: { ...previous, err: CONTAINER_STOPPED } } : task,
+    );
   }
 
   async #stopLeftover(task: Task, signal: AbortSignal): Promise<void> {

@@ -21,6 +21,7 @@ import { awaitsCredentials, type TaskJournal } from "./task-journal.ts";
 import { TaskLeases } from "./task-leases.ts";
 import { TaskRunner } from "./task-runner.ts";
 import type { TaskRunnerDeps } from "./task-runner.ts";
+import type { ShutdownPhase } from "../../task/host-shutdown.ts";
 
 export interface TaskSetDeps extends Pick<Context, "clock" | "log"> {
   readonly engine: Engine;
@@ -50,6 +51,7 @@ export class TaskSet {
   readonly #wake = new Wake();
   /** True once this process has received a complete assignment list. */
   #hasFullAssignments = false;
+  #shutdownPhase: ShutdownPhase | undefined;
   readonly #sweepWake = new Wake();
   readonly #listeners = new Set<(task: Task) => void>();
   readonly #gate = new StartGate((taskId) => this.#runners.get(taskId)?.wake());
@@ -90,6 +92,15 @@ export class TaskSet {
 
   get tasks(): readonly Task[] {
     return [...this.#runners.values()].flatMap(({ task }) => task ?? []);
+  }
+
+  get delaysShutdown(): boolean {
+    return [...this.#runners.values()].some((runner) => runner.delaysShutdown);
+  }
+
+  enterShutdown(phase: ShutdownPhase): void {
+    this.#shutdownPhase = phase;
+    for (const runner of this.#runners.values()) runner.enterShutdown(phase);
   }
 
   /** Calls `listener` for each assigned task. Returns a function that unsubscribes. */
@@ -155,11 +166,16 @@ export class TaskSet {
       const mayBeStray = taskId === undefined || hasEnded(runner?.task);
       if (mayBeStray && this.#hasFullAssignments) this.#sweepWake.set();
     });
+    const unwatch = this.#deps.engine.watchStops?.((taskId, isStopped) =>
+      this.#runners.get(taskId)?.setStopped(isStopped),
+    );
     return runConcurrently(signal, [
       (inner) => this.#runAll(inner),
       (inner) => this.#sweepAll(inner),
       (inner) => this.leases.run(inner),
-    ]).finally(unsubscribe);
+    ])
+      .finally(unsubscribe)
+      .finally(unwatch);
   }
 
   async #runAll(signal: AbortSignal): Promise<void> {
@@ -196,6 +212,7 @@ export class TaskSet {
     const known = this.#runners.get(taskId);
     if (known !== undefined) return known;
     const runner = new TaskRunner(this.#runnerDeps, taskId);
+    if (this.#shutdownPhase) runner.enterShutdown(this.#shutdownPhase);
     this.#runners.set(taskId, runner);
     this.#unstarted.push(runner);
     this.#wake.set();

@@ -12,6 +12,7 @@ import { isTemporary, type EngineTask, type RunStatus } from "../engine.ts";
 import type { JsonView } from "../json-view.ts";
 import { awaitsFirstHealth } from "../../../model/task/project-habits.ts";
 import { NOT_HEALTHY_YET, isHealthOverdue } from "../../../model/status/stored-texts.ts";
+import { ProcessWatch } from "./process-watch.ts";
 
 export interface ContainerWatchDeps {
   readonly http: DockerHttp;
@@ -36,6 +37,7 @@ const HEALTH_POLL_MS = 500;
 
 /** Finds the containers of tasks and waits for their state to change. */
 export class ContainerWatch {
+  readonly processes: ProcessWatch;
   readonly #deps: ContainerWatchDeps;
   /** Ids of tasks whose exit was detected without the engine and is about to be reported. */
   readonly #exited = new Set<string>();
@@ -44,6 +46,7 @@ export class ContainerWatch {
 
   constructor(deps: ContainerWatchDeps) {
     this.#deps = deps;
+    this.processes = new ProcessWatch(deps.clock, deps.events);
   }
 
   cached(taskId: string): ContainerView | undefined {
@@ -69,6 +72,7 @@ export class ContainerWatch {
   }
 
   onEvent(event: ContainerEvent | undefined): void {
+    this.processes.schedule(event?.taskId);
     if (event === undefined) {
       this.#cache.clear();
       return;
@@ -153,8 +157,8 @@ export class ContainerWatch {
         const isDone =
           container !== undefined && (container.phase !== "running" || isSatisfied(container));
         if (isDone) return container;
-        if (container && needsPromptExit(task) && hasProcess(container) === true)
-          tracked = container;
+        const isWatched = container && task.networks.length > 0 && this.processes.track(container);
+        if (isWatched === true && needsPromptExit(task)) tracked = container;
         if (!container && tracked) await this.#pollProcess(tracked, wake, signal);
         else if (container?.needsPolling === true) {
           await wake.wait(signal, { clock: this.#deps.clock, ms: HEALTH_POLL_MS });

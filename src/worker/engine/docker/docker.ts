@@ -28,6 +28,7 @@ import {
   type LogLine,
   type RunStatus,
   type StartListener,
+  type StopListener,
   type Watchdog,
 } from "../engine.ts";
 import { ImagePulls, type ImageStoreAccess } from "../create/image-pulls.ts";
@@ -326,6 +327,10 @@ export class DockerEngine implements Engine {
 
   warnings(task: Task, signal: AbortSignal): Promise<readonly string[]> {
     return volumeWarnings(this.#http, task, signal);
+  }
+
+  watchStops(listener: StopListener): () => void {
+    return this.#containers.processes.listen(listener);
   }
 
   watchStarts(listener: StartListener): () => void {

@@ -1,0 +1,70 @@
+import { graceMsOf } from "../../model/node/leases.ts";
+import type { Clock } from "../../system/clock.ts";
+import type { Context } from "../../system/context.ts";
+import { isStoppedWithHost } from "../task/host-shutdown.ts";
+import type { Reporter } from "./tasks/reporter.ts";
+import type { TaskSet } from "./tasks/task-set.ts";
+
+export interface ShutdownHooks {
+  readonly transferLeadership: () => Promise<void>;
+  /** Asks the service manager to wait this much longer. */
+  readonly extendTimeout: (ms: number) => Promise<void>;
+}
+
+export type ShutDown = (hooks: ShutdownHooks) => Promise<void>;
+
+interface ShutdownDeps extends Pick<Context, "clock" | "log"> {
+  readonly tasks: TaskSet;
+  readonly reporter: Reporter;
+  readonly sessions: { readonly isShutdownStored: boolean; announceShutdown(): void };
+}
+
+/** Limits each wait for the managers. */
+const MANAGERS_MS = 3_000;
+/** Time for nodes, Docker Engines and HTTPS proxies to drop the tasks' addresses, as in an update. */
+const WITHDRAWAL_MS = 2_000;
+/** Added to the longest grace period, for the engine's SIGKILL. */
+const KILL_MS = 15_000;
+/** Time for the last statuses and released leases to be committed. */
+const COMMIT_MS = 250;
+const POLL_MS = 50;
+
+/** Takes the tasks out of service and stops them, because the host shuts down. */
+export async function shutDown(
+  deps: ShutdownDeps,
+  hooks: ShutdownHooks,
+  signal: AbortSignal,
+): Promise<void> {
+  const { tasks, reporter, sessions, clock, log } = deps;
+  tasks.enterShutdown("withdrawing");
+  const started = tasks.tasks.filter(isStoppedWithHost);
+  log.info("the host is shutting down, stopping its tasks", { count: started.length });
+  sessions.announceShutdown();
+  if (!(await within(clock, MANAGERS_MS, () => sessions.isShutdownStored, signal)))
+    log.warn("no leader has confirmed the shutdown: other nodes may still send requests");
+  else if (started.length > 0) await clock.sleep(WITHDRAWAL_MS, signal);
+  // Not earlier: nodes receive no withdrawal while they look for the new leader.
+  await hooks.transferLeadership();
+
+  const limitMs = Math.max(0, ...started.map(graceMsOf)) + KILL_MS;
+  await hooks.extendTimeout(limitMs);
+  tasks.enterShutdown("stopping");
+  await within(clock, limitMs, () => !tasks.delaysShutdown, signal);
+  const count = tasks.tasks.filter(isStoppedWithHost).length;
+  if (count > 0) log.warn("the engine has not stopped all tasks", { count });
+  if (sessions.isShutdownStored)
+    await within(clock, MANAGERS_MS, () => !reporter.hasUnsent, signal);
+  await clock.sleep(COMMIT_MS, signal);
+}
+
+async function within(
+  clock: Clock,
+  ms: number,
+  isDone: () => boolean,
+  signal: AbortSignal,
+): Promise<boolean> {
+  const endMs = clock.monotonicMs() + ms;
+  while (!isDone() && !signal.aborted && clock.monotonicMs() < endMs)
+    await clock.sleep(POLL_MS, signal);
+  return isDone();
+}
