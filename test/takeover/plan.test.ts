@@ -388,20 +388,3 @@ test("plan: a busy port or a missing tool is a refusal only if the host needs it
   ] as const)
     t.deepEqual([allows(facts), allows(facts, task, "handback")], [...expected]);
 });
-
-test("plan: it names a host port once, whether or not the engine reports it", (t) => {
-  const publishMode = model.PortConfig_PublishMode.HOST;
-  const ports = [80, 81, 0].map((publishedPort) =>
-    model.makePortConfig({ publishedPort, publishMode }),
-  );
-  const web = service("web", 1);
-  const tasks = runningOn(web, "w1").map((task) => ({
-    ...task,
-    endpoint: model.makeEndpoint({ ports }),
-    status: { ...task.status, portStatus: model.makePortStatus({ ports: ports.slice(0, 1) }) },
-  }));
-  t.regex(
-    textOf(planAll(swarm({ services: [web], tasks }))),
-    /ports closed 80.tcp(,| and) 81.tcp, on/,
-  );
-});
