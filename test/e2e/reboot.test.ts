@@ -3,7 +3,6 @@ import { Connection } from "./postgres/connection.ts";
 import { Writer } from "./postgres/writer.ts";
 import {
   CREATE,
-  INSTALL,
   RESET_NETWORK,
   containerOf,
   createDatabase,
@@ -21,8 +20,7 @@ import { WEB_SERVER } from "./takeover/web-service.ts";
 
 const rigTest = await rigTests();
 
-const MODE = process.env["REBOOTS"];
-const IS_FULL = MODE === "all";
+const IS_FULL = process.env["REBOOTS"] === "all";
 const RATE = 20;
 const SLOWLY = { withinMs: 120_000, everyMs: 250 };
 const LIVE_RESTORE = `sed -i 's/^{/{ "live-restore": true,/' /etc/docker/daemon.json; systemctl reload docker
@@ -122,21 +120,6 @@ async function checkEngineRestart(
   await system.sh(`skein service rm quick busy; kill -9 ${pid}`);
 }
 
-async function checkLongGrace(t: ExecutionContext, system: SystemdHost): Promise<void> {
-  await system.sh(`${CREATE} --name slow --constraint node.hostname==${system.host.name} --mount src=slow,dst=/data \\
-    --stop-grace-period 3m --no-resolve-image ${IMAGE} sh -c 'trap "sleep 95; touch /data/done; exit" TERM; sleep 86400 & wait'`);
-  await untilSettled(system);
-  await system.reboot();
-  t.is(await system.sh("ls /var/lib/docker/volumes/slow/_data"), "done");
-}
-
-async function checkUpgrade(t: ExecutionContext, system: SystemdHost): Promise<void> {
-  const containers = await system.sh("docker ps -q");
-  await underLoad(t, [system], () => system.sh(INSTALL));
-  t.is(await system.sh("docker ps -q"), containers);
-  t.log(await system.sh("journalctl -o short-precise -n 25 -u skeind | cut -c 8-170"));
-}
-
 rigTest(
   "reboot: no request through another host fails, and Postgres shuts down cleanly",
   async (t) => {
@@ -146,7 +129,7 @@ rigTest(
     });
     const systems = await startCluster(rig);
     const [first, second] = [systems[0]!, systems[1]!];
-    const rebooted = IS_FULL ? systems : MODE === "slow" ? [] : [first];
+    const rebooted = IS_FULL ? systems : [first];
     await Promise.all(rebooted.map(createDatabase));
     await untilSettled(first);
 
@@ -156,8 +139,5 @@ rigTest(
       await checkReboot(t, system, systems);
     }
     if (!IS_FULL) await checkEngineRestart(t, second, first);
-    if (MODE !== "slow") return;
-    await checkUpgrade(t, first);
-    await checkLongGrace(t, first);
   },
 );
