@@ -3,6 +3,7 @@ import type { ContainerStatus } from "../../model/generated/types.ts";
 import type { DockerHttp } from "../engine/docker/docker-http.ts";
 
 export interface Counters {
+  /** 0 if the kernel has no memory controller, as on a Raspberry Pi by default. */
   readonly memory: number;
   /** CPU time since the task started. */
   readonly cpuMs: number;
@@ -34,15 +35,13 @@ export async function containerCounters(
     signal,
   );
   const memory = stats.at("memory_stats");
-  if (!memory.at("usage").exists) return undefined;
+  const cpuMs = stats.at("cpu_stats", "cpu_usage", "total_usage").number() / 1e6;
+  if (cpuMs === 0 && !memory.at("usage").exists) return undefined;
   // The first field exists with cgroup v1 only.
   const cache =
     memory.at("stats", "total_inactive_file").number() ||
     memory.at("stats", "inactive_file").number();
-  return {
-    memory: Math.max(0, memory.at("usage").number() - cache),
-    cpuMs: stats.at("cpu_stats", "cpu_usage", "total_usage").number() / 1e6,
-  };
+  return { memory: Math.max(0, memory.at("usage").number() - cache), cpuMs };
 }
 
 /**
@@ -66,15 +65,15 @@ export async function cgroupCounters(
       ? ""
       : read(`/sys/fs/cgroup/${controller}${parts.slice(0, depth).join("/")}/${file}`);
   };
-  const isV1 = groups.some(([, names]) => names?.includes("memory"));
+  const isV1 = groups.some(([, names]) => /memory|cpuacct/.test(names ?? ""));
   const files = isV1 ? CGROUP_V1 : CGROUP_V2;
   const [usage = NaN, cache = NaN, cpu = NaN] = await Promise.all(
     files.map(async ([controller, file, pattern]) =>
       Number(pattern.exec(await readGroup(controller, file))?.[1]),
     ),
   );
-  if (Number.isNaN(usage + cache + cpu)) return undefined;
-  return { memory: Math.max(0, usage - cache), cpuMs: cpu / (isV1 ? 1e6 : 1e3) };
+  if (Number.isNaN(cpu)) return undefined;
+  return { memory: Math.max(0, usage - cache) || 0, cpuMs: cpu / (isV1 ? 1e6 : 1e3) };
 }
 
 /** Sums a process and its descendants. Returns undefined if it has exited. Source: proc(5). */

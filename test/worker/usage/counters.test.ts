@@ -46,3 +46,12 @@ test("cgroupCounters: returns undefined for a missing or reused pid, or a hidden
   t.is(await countersFrom({ "proc/7/cgroup": "0::/other\n", ...unified("other") }), undefined);
   t.is(await countersFrom({ "proc/7/cgroup": "0::/../docker-c0ffee.scope\n" }), undefined);
 });
+
+test("cgroupCounters: reads the CPU time without a memory controller", async (t) => {
+  const v1 = {
+    "proc/7/cgroup": "3:cpu,cpuacct:/docker/c0ffee\n",
+    "sys/fs/cgroup/cpuacct/docker/c0ffee/cpuacct.usage": "250000000\n",
+  };
+  const v2 = { "proc/7/cgroup": "0::/c0ffee\n", "sys/fs/cgroup/c0ffee/cpu.stat": "usage_usec 250000\n" };
+  for (const files of [v1, v2]) t.deepEqual(await countersFrom(files), { memory: 0, cpuMs: 250 });
+});

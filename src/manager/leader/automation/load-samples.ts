@@ -4,7 +4,7 @@ import {
   type Task,
   type TaskUsage,
 } from "../../../model/generated/types.ts";
-import { LOAD_INTERVAL_MS } from "../../../model/labels/autoscaling.ts";
+import { LOAD_INTERVAL_MS, loadTargetsOf} from "../../../model/labels/autoscaling.ts";
 import { LABELS } from "../../../model/labels/table.ts";
 import type { Clock } from "../../../system/clock.ts";
 import type { LoadSample } from "../../orchestrator/modes/autoscaling.ts";
@@ -70,6 +70,7 @@ export class LoadSamples {
   /** Leaves out samples that began in a task's warm-up, or arrived before `sinceMs`. */
   loadOf(tx: ReadTx, { id, spec }: Service, sinceMs: number): ServiceLoad {
     const warmupMs = LABELS.scaleWarmup.read(spec.annotations.labels);
+    const needsMemory = loadTargetsOf(spec).some(({ metric }) => metric === "memory");
     const bySlot = new Map<number, LoadSample>();
     const silent: Task[] = [];
     let unplacedCount = 0;
@@ -77,7 +78,9 @@ export class LoadSamples {
       if (isWanted(task) && isUnassigned(task) && !tx.tasks.inSlot(id, task.slot).some(isLive))
         unplacedCount++;
       if (!isWanted(task) || stateOf(task) !== TaskState.RUNNING) continue;
-      const sample = this.#byTask.get(task.id);
+      const received = this.#byTask.get(task.id);
+      // A node without a memory controller reports 0, which must not scale the service down.
+      const sample = needsMemory && received?.memory === 0 ? undefined : received;
       if (!sample) silent.push(task);
       if (!sample || sample.atMs < sinceMs) continue;
       if (sample.atMs - LOAD_INTERVAL_MS < sample.startedMs + warmupMs) continue;
