@@ -85,6 +85,13 @@ export const GATES = {
     includesWorkers: false,
     isAddedBy: (spec, before) => isScheduledJob(spec) && !isScheduledJob(before),
   },
+  runTimeouts: {
+    feature: FEATURES.runTimeouts,
+    includesWorkers: false,
+    isAddedBy: (spec, before) =>
+      LABELS.scheduleTimeout.isSet(spec?.annotations.labels) &&
+      !LABELS.scheduleTimeout.isSet(before?.annotations.labels),
+  },
   oneOffJobs: {
     // An older leader would start the job before its client reads the output, and never remove it.
     feature: FEATURES.oneOffJobs,

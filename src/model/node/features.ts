@@ -111,6 +111,13 @@ export const FEATURES = {
     dependsOnHost: false,
     inDockerEngine: false,
   },
+  runTimeouts: {
+    title: "time limits for runs",
+    label: LABELS.runTimeoutSupport.key,
+    requirement: "a skeind newer than 0.2.0",
+    dependsOnHost: false,
+    inDockerEngine: false,
+  },
   oneOffJobs: {
     title: "one-off jobs",
     label: LABELS.oneOffSupport.key,

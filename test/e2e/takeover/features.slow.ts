@@ -41,6 +41,7 @@ function usesOf(
     autoscaling: [create("--autoscale 1..2 --autoscale-cpu 0.5"), REMOVE],
     containerOptions: [create("--shm-size 8M"), REMOVE],
     schedules: [create("--mode replicated-job --schedule @yearly"), REMOVE, "schedules"],
+    runTimeouts: [create("--mode replicated-job --schedule @yearly --schedule-timeout 1h"), REMOVE],
     oneOffJobs: [create("--mode replicated-job --label skein.one-off=detached"), REMOVE],
     imageStore: [create("", stored), REMOVE, "image store"],
     tokens: ["token create --role viewer ci", "token revoke ci"],

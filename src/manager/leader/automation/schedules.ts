@@ -17,7 +17,7 @@ import { LABELS } from "../../../model/labels/table.ts";
 import { isScheduledJob } from "../../../model/task/service-mode.ts";
 import { isTerminal } from "../../../model/task/task-state.ts";
 import { timestampOf } from "../../../model/time.ts";
-import { nextScheduleStep } from "../../orchestrator/schedules/next-step.ts";
+import { nextScheduleStep, runDeadlineMs} from "../../orchestrator/schedules/next-step.ts";
 import { runText } from "../../orchestrator/schedules/run-text.ts";
 import { iterationOf } from "../../orchestrator/schedules/runs.ts";
 import { isWanted, stateOf } from "../../orchestrator/task-order.ts";
@@ -64,10 +64,9 @@ export function schedules({ clock }: LoopDeps): Reconciler {
       });
       if (!deepEqual(history, stored)) JOB_HISTORIES.put(tx, serviceId, history);
       if (run ?? !service.updateStatus) publish(tx, service, run ?? history.runs.at(-1), nowMs);
-      if (history.nextMs === 0) return undefined;
-      return history.nextMs > nowMs
-        ? Math.min(history.nextMs - nowMs, MAX_SLEEP_MS)
-        : BLOCKED_RECHECK_MS;
+      const dueMs = Math.min(history.nextMs || Infinity, runDeadlineMs(service, history));
+      if (dueMs === Infinity) return undefined;
+      return dueMs > nowMs ? Math.min(dueMs - nowMs, MAX_SLEEP_MS) : BLOCKED_RECHECK_MS;
     },
   };
 }

@@ -57,6 +57,13 @@ export function nextScheduleStep(view: ScheduleView): ScheduleStep {
   return { ...step, history: { ...history, nextMs, runs } };
 }
 
+/** Returns the time at which the run in progress is stopped, or Infinity. */
+export function runDeadlineMs({ spec }: Service, history: JobHistory): number {
+  const limitMs = LABELS.scheduleTimeout.read(spec.annotations.labels);
+  const run = openRun(history);
+  return run && limitMs > 0 ? run.startedMs + limitMs : Infinity;
+}
+
 /** A new schedule counts from the time at which it was stored, also if the leader has changed since. */
 function adoptTimetable({
   service,
@@ -90,6 +97,11 @@ function endRun(view: ScheduleView): ScheduleStep | undefined {
       ? resultOf(service, tasks, nodes)
       : replaced("a leader without schedules restarted the job");
   if (result) return ended(view, run, result);
+  const deadlineMs = runDeadlineMs(service, history);
+  if (view.nowMs >= deadlineMs) {
+    const reason = `it reached its time limit of ${durationText(deadlineMs - run.startedMs)}`;
+    return ended(view, run, { state: JobRun_State.FAILED, reason });
+  }
   if (history.requestedBy === "") return undefined;
   return ended(view, run, replaced(`${history.requestedBy} requested a new run`));
 }

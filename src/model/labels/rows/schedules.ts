@@ -57,6 +57,17 @@ export const SCHEDULE_LABELS = {
       "Make up for a nightly run until noon",
     ]),
   }),
+  scheduleTimeout: label({
+    key: "skein.schedule.timeout",
+    scopes: ["service"],
+    type: durationMs(168),
+    default: "0s",
+    description: "Time after which a run of a scheduled job is stopped and fails, or 0s for none",
+    setting: {
+      ...setting("Schedule timeout", "schedule-timeout", ["30m", "Stop a run that hangs"]),
+      support: { feature: "runTimeouts", onlyManagers: true },
+    },
+  }),
   scheduleHistory: label({
     key: "skein.schedule.history",
     scopes: ["service"],
@@ -68,6 +79,11 @@ export const SCHEDULE_LABELS = {
       "Keep two weeks of daily runs",
     ]),
   }),
+  runTimeoutSupport: internalLabel(
+    "io.skein.jobs.timeouts",
+    "engine",
+    "`true` if the node, as a manager, stops scheduled runs at their time limit",
+  ),
   scheduleSupport: internalLabel(
     "io.skein.jobs.schedules",
     "engine",

@@ -274,3 +274,23 @@ test.serial("schedule: a rollback to a spec without one starts no run", async (t
     t.regex(await scene.explain(), /runs only on request/);
   }
 });
+
+test.serial("schedule: a run fails at its time limit, also under a new leader", async (t) => {
+  const scene = new JobScene();
+  scene.exit = undefined;
+  await scene.create({ "": "off", ".timeout": "100s" });
+  await scene.request();
+  await scene.sim.advance(MINUTE);
+  await scene.depose();
+  scene.lead();
+  await scene.sim.advance(38_000);
+  t.is(scene.summary(), "1 running");
+  await scene.sim.advance(4000);
+
+  t.deepEqual(scene.running(scene.id), []);
+  t.regex(await scene.explain(), /Run 1 failed: it reached its time limit of 1/);
+  t.is((await titles(scene)).length, 1);
+  await scene.request();
+  await scene.finishTasks();
+  t.is(scene.summary(), "1 failed, 2 succeeded");
+});
