@@ -78,12 +78,12 @@ export const CODEC = { wire: ["base", "model", "system"], "api/json": ["base", "
  * its part of a layer in a folder of that layer's name.
  */
 export const MEMBERS = {
-  model: ["access/model", "images/model", "projects/model"],
+  model: ["access/model", "disks/model", "images/model", "projects/model"],
   "api/json": ["api/api-error", "projects/json"],
   "manager/control-api": ["projects/manager"],
   "worker/agent": ["volumes/agent"],
-  "worker/engine": ["volumes/engine"],
-  node: ["images/node", "plans/node", "projects/node", "takeover/node"],
+  "worker/engine": ["disks/engine", "volumes/engine"],
+  node: ["disks/node", "images/node", "plans/node", "projects/node", "takeover/node"],
   api: ["access/api", "images/api", "plans/api", "projects/api", "takeover/api", "volumes/api"],
   cli: [
     "access/cli",

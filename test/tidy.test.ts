@@ -12,7 +12,7 @@ const { CODEC, PURE, PURE_FOLDERS, SEAMS, SHELL } = (await import(table)) as Rea
   Record<"CODEC" | "PURE" | "SEAMS" | "SHELL", Layers> & { PURE_FOLDERS: readonly string[] }
 >;
 
-const SUBJECTS = ["access", "compose", "images", "plans", "proxy", "takeover", "volumes"];
+const SUBJECTS = ["access", "compose", "disks", "images", "plans", "proxy", "takeover", "volumes"];
 
 const sources = projectFiles().filter(
   (path) =>

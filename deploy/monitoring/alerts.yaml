@@ -62,6 +62,12 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "The engine of {{ $labels.instance }} does not answer."
+      - alert: SkeinDiskAlmostFull
+        expr: skein_disk_free_bytes < 0.1 * skein_disk_size_bytes or skein_disk_free_inodes < 0.1 * skein_disk_inodes
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.path }} on {{ $labels.instance }} is short of space or inodes. Run skein top."
       - alert: SkeinTasksPending
         expr: skein_pending_tasks > 0 and on (instance) swarm_manager_leader == 1
         for: 10m

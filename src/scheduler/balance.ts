@@ -17,6 +17,7 @@ import { countOf } from "./figures.ts";
 import { isReady } from "./filters.ts";
 import { admitsAll, checksOf } from "./fit.ts";
 import { NodeInfo, isActive } from "./node-info.ts";
+import { fullDiskOf } from "../disks/model/space.ts";
 
 export interface BalancingMove {
   readonly task: Task;
@@ -131,6 +132,7 @@ export class Balance {
       if (group.target && busier(info, group.target) >= 0) continue;
       // The scheduler still counts a task that is leaving.
       if (this.#started.some(({ task }) => task.nodeId === info.id)) continue;
+      if (fullDiskOf(info.node) !== undefined) continue;
       if (mayTake(info.node) && admitsAll(checks, info)) group.target = info;
     }
     return { groups: [...groups.values()], counts };

@@ -10,6 +10,8 @@ import { groupKey, isActive, NodeInfo } from "./node-info.ts";
 import { spreadTree } from "./spread.ts";
 import { WaitingTasks } from "./waiting-tasks.ts";
 import type { WaitReason } from "../model/status/stored-texts.ts";
+import { fullDiskOf } from "../disks/model/space.ts";
+import { sharedStorageOf } from "../model/task/shared-storage.ts";
 
 export interface Placement {
   readonly taskId: string;
@@ -177,12 +179,14 @@ export class Scheduler {
     const restriction = this.#waiting.isAlone(first) ? this.#restrictionOf(first) : undefined;
     const all = [...this.#nodes.values()];
     const nodes = restriction ? all.filter(({ id }) => restriction.admits(id)) : all;
+    // A full disk must not drive a task away from data that has no home.
+    const mayAvoid = restriction !== undefined || sharedStorageOf(first.spec).length === 0;
     const tree = spreadTree(nodes, {
       serviceId: first.serviceId,
       preferences: first.spec.placement?.preferences ?? [],
       admits: (node) => admitsAll(checks, node),
       admitsMore: (node) => admitsAll(dynamicChecks, node),
-      faultsOf: (node) => node.faults(group, round.nowMs),
+      faultsOf: (node) => node.faults(group, round.nowMs) + Number(mayAvoid && fullDiskOf(node.node) !== undefined),
       packs: (placementOf(first) ?? this.#defaultPlacement) === "binpack",
       maxPlacements: tasks.length,
     });

@@ -7,7 +7,7 @@ import type { NodeInfo } from "./node-info.ts";
 /** A node that could take the next task of the group. */
 interface Candidate {
   readonly node: NodeInfo;
-  /** Result of `NodeInfo.faults` for the group. */
+  /** Result of `NodeInfo.faults` for the group, plus 1 for a nearly full disk. */
   readonly faults: number;
   readonly hasImage: boolean;
   /** Number of the service's tasks on the node. Cached, like `totalCount`, for fast comparisons. */

@@ -64,8 +64,8 @@ rigTest("api: responses match those of a Docker Engine in swarm mode byte for by
     [ours, host.address],
     [theirs, other.address],
   ] as const) {
-    // Skein sets this label on every new swarm.
-    const Spec = { Labels: { "skein.volumes": "home" } };
+    // Skein sets these labels on every new swarm.
+    const Spec = { Labels: { "skein.volumes": "home", "skein.cleanup": "on" } };
     const body = { ListenAddr: "0.0.0.0:2377", AdvertiseAddr: `${address}:2377`, Spec };
     const init: ScriptedRequest = { method: "POST", path: "/swarm/init", body };
     client.define("address", address);

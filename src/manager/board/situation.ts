@@ -6,8 +6,7 @@ import type {
   ScalingRecord,
   JobHistory,
   Service,
-  StoredImage,
-} from "../../model/generated/types.ts";
+  StoredImage, Disk} from "../../model/generated/types.ts";
 import type { VolumeView } from "../../volumes/core/volume-view.ts";
 import type { ReadTx } from "../store/store.ts";
 import type { Projection } from "./projection.ts";
@@ -17,7 +16,7 @@ export interface Capacity {
   readonly total: number;
 }
 
-/** Disks and subnets are reported when less than this share is free. */
+/** Subnets are reported when less than this share is free. */
 const LOW_SHARE = 0.1;
 
 export function isLow({ free, total }: Capacity): boolean {
@@ -40,7 +39,7 @@ export interface Facts {
   rebalancing(tx: ReadTx): RebalanceState;
   jobHistory(tx: ReadTx, serviceId: string): JobHistory | undefined;
   managers(): readonly BoardManager[];
-  disk(nodeId: string): Capacity | undefined;
+  disks(nodeId: string): readonly Disk[];
   addresses(network: Network): Capacity;
   validity(certificate: Uint8Array | undefined): Validity | undefined;
   proxy(): ProxyStatus | undefined;

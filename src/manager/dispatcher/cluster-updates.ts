@@ -4,6 +4,7 @@ import { durationMs } from "../../model/time.ts";
 import type { Clock } from "../../system/clock.ts";
 import { Wake } from "../../system/async/wake.ts";
 import type { Store } from "../store/store.ts";
+import { LABELS } from "../../model/labels/table.ts";
 
 /** With a shorter period, such as 5ms mistyped for 5s, healthy nodes would be marked down. */
 const MIN_HEARTBEAT_MS = 500;
@@ -13,6 +14,7 @@ export interface ClusterInfo {
   readonly managers: readonly WeightedPeer[];
   readonly networkKeys: readonly EncryptionKey[];
   readonly rootCa: Uint8Array;
+  readonly cleansUp: boolean;
 }
 
 const NO_BYTES = new Uint8Array(0);
@@ -74,6 +76,7 @@ export class ClusterUpdates {
       managers: this.#managers(),
       networkKeys: this.#cluster?.networkBootstrapKeys ?? [],
       rootCa: this.#cluster?.rootCa?.caCert ?? NO_BYTES,
+      cleansUp: LABELS.cleanup.read(this.#cluster?.spec.annotations.labels) === "on",
     };
   }
 }

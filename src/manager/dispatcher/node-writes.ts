@@ -2,13 +2,14 @@ import { deepEqual } from "../../base/object/deep-equal.ts";
 import { OperationalError } from "../../base/errors.ts";
 import { NodeStatus_State, TaskState, makeNodeStatus } from "../../model/generated/types.ts";
 import type { Node, NodeDescription, NodeStatus, Task } from "../../model/generated/types.ts";
-import { RELEASE_FEATURES } from "../../model/node/features.ts";
+import { RELEASE_FEATURES, FEATURES, hasFeature} from "../../model/node/features.ts";
 import { timestampOf } from "../../model/time.ts";
 import { wireGuardKeyOf } from "../../model/node/wireguard-keys.ts";
 import { LABELS } from "../../model/labels/table.ts";
 import { displayName } from "../../model/node/node-name.ts";
 import type { ReadTx, Store } from "../store/store.ts";
 import { updateTask } from "../store/update-task.ts";
+import { fullDiskOf, withFullDisk } from "../../disks/model/space.ts";
 
 // The dispatcher's writes to node objects. Each resolves once its change is committed.
 
@@ -57,7 +58,10 @@ export async function refreshReady(store: Store, registration: Registration): Pr
 }
 
 function withRegistration(node: Node, registration: Registration): Node {
-  const current = currentDescription(node, registration);
+  const reported = { ...node, description: currentDescription(node, registration) };
+  // Only a report of its disks clears the mark, so it must not outlast a hand-back.
+  const reportsDisks = hasFeature(reported, FEATURES.cleanup);
+  const current = withFullDisk(reported, reportsDisks ? fullDiskOf(node) : undefined).description;
   // The leader's loops compare by identity, and a new leader registers every node again.
   const description = deepEqual(current, node.description) ? node.description : current;
   const missing = LABELS.engineMissing.read(description?.engine?.labels);

@@ -22,6 +22,7 @@ import type { DispatcherDeps, StopGate } from "./dispatcher-deps.ts";
 import type { LeadingDispatcher } from "./leading-dispatcher.ts";
 import type { DispatcherOptions } from "./core/options.ts";
 import type { Session } from "./session.ts";
+import { SessionExtensionCodec } from "../../wire/generated/codecs.ts";
 
 // Streams from the dispatcher to an agent. Each ends when the caller cancels, and fails when its
 // session ends.
@@ -65,14 +66,15 @@ function describeSession(
   node: SessionMessage["node"],
   session: Session,
 ): SessionMessage {
-  const { managers, networkKeys, rootCa } = clusterUpdates.current;
-  return makeSessionMessage({
+  const { managers, networkKeys, rootCa, cleansUp } = clusterUpdates.current;
+  const message = makeSessionMessage({
     sessionId: session.id,
     node,
     managers,
     networkBootstrapKeys: networkKeys,
     rootCa,
   });
+  return cleansUp ? { unknownFields: SessionExtensionCodec.encode({ cleansUp }), ...message } : message;
 }
 
 /** Ignores the node's description and status, which originate from the agent. */

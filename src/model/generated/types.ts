@@ -412,6 +412,7 @@ export function makeTaskMove(fields: Partial<TaskMove> = {}): TaskMove {
 export interface UsageReport {
   readonly tasks: readonly TaskUsage[];
   readonly disk?: DiskUsage | undefined;
+  readonly disks?: DiskList | undefined;
   /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
@@ -458,6 +459,44 @@ export function makeDiskUsage(fields: Partial<DiskUsage> = {}): DiskUsage {
   };
 }
 
+export interface DiskList {
+  readonly items: readonly Disk[];
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a DiskList. Omitted fields are absent or zero. */
+export function makeDiskList(fields: Partial<DiskList> = {}): DiskList {
+  return {
+    items: NOTHING,
+    ...fields,
+  };
+}
+
+export interface Disk {
+  readonly use: string;
+  readonly path: string;
+  readonly free: number;
+  readonly total: number;
+  readonly freeInodes: number;
+  readonly totalInodes: number;
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a Disk. Omitted fields are absent or zero. */
+export function makeDisk(fields: Partial<Disk> = {}): Disk {
+  return {
+    use: "",
+    path: "",
+    free: 0,
+    total: 0,
+    freeInodes: 0,
+    totalInodes: 0,
+    ...fields,
+  };
+}
+
 export interface UsageTotals {
   readonly totals: readonly UsageTotal[];
   readonly autoscaledServiceIds: readonly string[];
@@ -482,6 +521,7 @@ export interface UsageTotal {
   readonly maxMemory: number;
   readonly maxCpus: number;
   readonly disk?: DiskUsage | undefined;
+  readonly disks?: DiskList | undefined;
   /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
@@ -1015,6 +1055,20 @@ export interface ServiceExtension {
 export function makeServiceExtension(fields: Partial<ServiceExtension> = {}): ServiceExtension {
   return {
     creator: "",
+    ...fields,
+  };
+}
+
+export interface SessionExtension {
+  readonly cleansUp: boolean;
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a SessionExtension. Omitted fields are absent or zero. */
+export function makeSessionExtension(fields: Partial<SessionExtension> = {}): SessionExtension {
+  return {
+    cleansUp: false,
     ...fields,
   };
 }

@@ -132,6 +132,13 @@ export const FEATURES = {
     dependsOnHost: false,
     inDockerEngine: false,
   },
+  cleanup: {
+    title: "cleanup of images and logs",
+    label: LABELS.cleanupSupport.key,
+    requirement: "a skeind newer than 0.2.0",
+    dependsOnHost: false,
+    inDockerEngine: false,
+  },
   tokens: {
     title: "API tokens",
     label: LABELS.tokenSupport.key,

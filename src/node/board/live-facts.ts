@@ -77,7 +77,7 @@ export function liveFacts(deps: BoardDeps, signal: AbortSignal): LiveFacts {
       }
     },
     managers: () => managersOf(deps, () => unreachable("", ask) ?? firstUnreachable),
-    disk: (nodeId) => manager.usage.disk(nodeId),
+    disks: (nodeId) => manager.usage.disks(nodeId),
     validity: validityOf,
     proxy: () => proxy("", () => readProxyStatus({ store: manager.store, clock })),
     volumes: volumeView,

@@ -19,6 +19,7 @@ import { validityOf } from "./live-facts.ts";
 import { specRows } from "./spec-rows.ts";
 import { explainBalancing } from "../../manager/control-api/services/explanations.ts";
 import { boardHistory } from "../../plans/node/history.ts";
+import { disksOf, percentFull } from "../../disks/model/space.ts";
 
 const USAGE_TIMEOUT_MS = 2000;
 
@@ -96,7 +97,7 @@ async function nodeDetails(
   const report = await control(UsageService.GetReport, { nodeId }, signal).catch(() => undefined);
   const used = new Map(report?.tasks.map(({ taskId, memory }) => [taskId, { usedMemory: memory }]));
   const { platform, engine } = node.description ?? {};
-  const disk = report?.disk ?? usage.disk(nodeId);
+  const disks = report?.disk ? disksOf(report) : usage.disks(nodeId);
   const validity = validityOf(node.certificate?.certificate);
   const facts = {
     Address: node.status.addr,
@@ -105,8 +106,9 @@ async function nodeDetails(
     Labels: Object.entries(node.spec.annotations.labels)
       .map((pair) => pair.join("="))
       .join(", "),
-    Disk:
-      disk && `${Math.floor(100 - (100 * disk.free) / disk.total)} % of ${bytesText(disk.total)}`,
+    Disk: disks
+      .map((disk) => `${disks.length > 1 ? `${disk.path}: ` : ""}${percentFull(disk)} % of ${bytesText(disk.total)}`)
+      .join(", "),
     Certificate: validity && expiryText(validity.toMs - clock.wallMs()),
   };
   return {

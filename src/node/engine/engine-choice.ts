@@ -44,6 +44,7 @@ export function openEngine(
     readonly log: Log;
     readonly environment: Readonly<Record<string, string>>;
     readonly imageStore?: DockerOptions["imageStore"];
+    readonly cleanup?: DockerOptions["cleanup"];
     readonly onStarted?: DockerOptions["onStarted"];
     readonly onDisconnected?: DockerOptions["onDisconnected"];
   },

@@ -42,11 +42,12 @@ const HOUR_MS = 3_600_000;
 
 /**
  * Swarm's defaults, except for a heartbeat period of 1 s instead of 5 s. A node is down after three
- * missed heartbeats, so its tasks are replaced sooner. Volumes get homes, unlike in older clusters.
+ * missed heartbeats, so its tasks are replaced sooner. Unlike in older clusters, volumes get homes
+ * and nodes clean up.
  * Source: swarmkit manager/state/raft DefaultRaftConfig, ca/certificates.go.
  */
 export const DEFAULT_CLUSTER_SPEC: ClusterSpec = makeClusterSpec({
-  annotations: makeAnnotations({ name: "default", labels: { [LABELS.volumes.key]: "home" } }),
+  annotations: makeAnnotations({ name: "default", labels: { [LABELS.volumes.key]: "home", [LABELS.cleanup.key]: "on" } }),
   orchestration: makeOrchestrationConfig({ taskHistoryRetentionLimit: 5 }),
   raft: makeRaftConfig({
     snapshotInterval: 10_000,

@@ -4,8 +4,7 @@ import {
   NodeRole,
   type SessionMessage,
   type SurveyedBridge,
-  type Task,
-} from "../../model/generated/types.ts";
+  type Task, type Disk} from "../../model/generated/types.ts";
 import { dataPathAddressOf } from "../../model/labels/data-path.ts";
 import type { NewerCluster } from "../../raft/peers/epoch-watch.ts";
 import type { NodeCredentials } from "../../rpc/credentials.ts";
@@ -26,6 +25,7 @@ import { epochOfCluster, epochOfLog } from "./epochs.ts";
 import type { MemberDeps, MemberOptions } from "./member-deps.ts";
 import { MemberState } from "./member-state.ts";
 import type { ContainerAttachments, NetworkMembers } from "../../api/node-control.ts";
+import { SessionExtensionCodec } from "../../wire/generated/codecs.ts";
 
 /** A pilot has no agent. */
 type Deps = Omit<MemberDeps, "engine" | "describe">;
@@ -57,6 +57,9 @@ export class Member implements ManagerHost {
   backupStatus: BackupStatus | undefined;
   /** True if the engine did not respond to the latest `describe` call. */
   isEngineMissing = false;
+  /** The cluster's `skein.cleanup`, as of the latest session. */
+  cleansUp = false;
+  disks: () => Promise<readonly Disk[]> = async () => [];
   /** Replaced each time the agent starts. */
   assignedTasks: () => readonly Task[] = () => [];
   /** Makes the agent try another `host:port`. Undefined until the agent has started. */
@@ -303,6 +306,7 @@ export class Member implements ManagerHost {
   onSessionMessage(message: SessionMessage): void {
     this.#isRemoved = false;
     this.#lastContactMs = Infinity;
+    this.cleansUp = SessionExtensionCodec.decode(message.unknownFields ?? new Uint8Array()).cleansUp;
     this.#suggestedManagers.clear();
     this.#deps.onStatusChange?.();
     if (!this.#managerHandle) this.#newerCluster = undefined;

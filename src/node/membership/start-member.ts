@@ -1,3 +1,4 @@
+import { join } from "node:path";
 import { FAST_TIMING } from "../../raft/options.ts";
 import { grpcTransport } from "../../rpc/rpc-transport.ts";
 import { gossipCipher } from "../../security/gossip-cipher.ts";
@@ -12,7 +13,7 @@ import { openContainers } from "../engine/container-access.ts";
 import { describeNode, describeWithoutEngine, openEngine } from "../engine/engine-choice.ts";
 import type { EngineKind } from "../engine/engine-kind.ts";
 import { openNetworks, type HostNetworks } from "../engine/host-networks.ts";
-import type { StateDirectory } from "../state/state-directory.ts";
+import { PULLED_IMAGES, type StateDirectory } from "../state/state-directory.ts";
 import type { NodeState } from "../state/state-file.ts";
 import { reportUsage, type UsageDeps } from "../../worker/usage/report-usage.ts";
 import type { MemberDeps, MemberOptions } from "./member-deps.ts";
@@ -21,6 +22,8 @@ import { runMember } from "./run-member.ts";
 import { NodeImages } from "../../images/node/node-images.ts";
 import { clearEngine } from "../engine/clear-engine.ts";
 import { FormerIdentities } from "../engine/former-identities.ts";
+import { NodeCleanup } from "../../disks/node/node-cleanup.ts";
+import { nodeDisks } from "../../disks/node/node-disks.ts";
 
 export interface DaemonDeps extends Context {
   readonly options: DaemonOptions;
@@ -62,14 +65,9 @@ export function startMember(
   const { options, engineKind, networkLack } = deps;
   const { nodeId, dataPath } = memberOptions.state;
   const nodeAddress = isBehindNat(dataPath) ? () => undefined : () => member.address;
-  const images = openImages(deps, () => member);
-  const engine = openEngine(engineKind, nodeId, options, {
-    ...deps,
-    imageStore: images,
-    onStarted: (containerId, signal) =>
-      hostNetworks?.networks.started(containerId, signal) ?? Promise.resolve(),
-    onDisconnected: () => member.descriptionChanged.set(),
-  });
+  const { engine, images, cleanup } = openMemberEngine(deps, nodeId, () => member,
+    async (containerId, signal) => hostNetworks?.networks.started(containerId, signal),
+  );
   const former = openFormerIdentities(deps, nodeId);
   const networkDeps = { ...deps, nodeId, nodeAddress, former };
   const hostNetworks: HostNetworks | undefined =
@@ -98,11 +96,12 @@ export function startMember(
     ...engineFallback(deps),
   };
   const member: Member = new Member(memberDeps, memberOptions);
+  member.disks = () => nodeDisks(engine, options.stateDirectory);
   member.bridges = hostNetworks?.bridges;
   const controller = new AbortController();
   const run = async (): Promise<unknown> => {
     try {
-      const loops = hostLoops(deps, member, [images, former], listeners);
+      const loops = hostLoops(deps, member, [images, cleanup, former], listeners);
       await runMember(memberDeps, member, controller.signal, loops);
       return undefined;
     } catch (error) {
@@ -136,10 +135,29 @@ function openFormerIdentities(deps: DaemonDeps, nodeId: string): FormerIdentitie
   });
 }
 
-function openImages(deps: DaemonDeps, member: () => Member): NodeImages | undefined {
-  if (deps.engineKind !== "docker") return undefined;
-  const log = deps.log.child("images");
-  return new NodeImages({ ...deps, log, socketPath: deps.options.dockerSocket, member });
+/** Opens the engine, and for a Docker Engine the parts that look after its images and logs. */
+function openMemberEngine(
+  deps: DaemonDeps,
+  nodeId: string,
+  member: () => Member,
+  onStarted: (containerId: string, signal: AbortSignal) => Promise<void>,
+): Pick<RunningMember, "engine" | "images"> & { readonly cleanup: NodeCleanup | undefined } {
+  const { options, engineKind } = deps;
+  const own = { ...deps, log: deps.log.child("images"), socketPath: options.dockerSocket, member };
+  const ledgerPath = join(options.stateDirectory, PULLED_IMAGES);
+  const images = engineKind === "docker" ? new NodeImages(own) : undefined;
+  const cleanup = images && new NodeCleanup({ ...own, nodeId, ledgerPath });
+  const engine = openEngine(engineKind, nodeId, options, {
+    ...deps,
+    imageStore: images,
+    cleanup,
+    onStarted,
+    onDisconnected: () => {
+      cleanup?.logs.forgetDefaults();
+      member().descriptionChanged.set();
+    },
+  });
+  return { engine, images, cleanup };
 }
 
 /** Imports on demand, so that a worker does not initialize the manager's modules. */
@@ -150,7 +168,7 @@ const openManager: MemberDeps["openManager"] = async (...parameters) =>
 function hostLoops(
   deps: DaemonDeps,
   member: Member,
-  parts: readonly (NodeImages | FormerIdentities | undefined)[],
+  parts: readonly (NodeImages | NodeCleanup | FormerIdentities | undefined)[],
   { onAddressChange }: MemberListeners,
 ): readonly ((signal: AbortSignal) => Promise<void>)[] {
   const loops = [...recoveryLoops(deps, member)];
@@ -168,6 +186,7 @@ function usageDeps({ clock, log, options, engineKind }: DaemonDeps, member: Memb
     tasks: () => member.assignedTasks(),
     dockerSocket: engineKind === "docker" ? options.dockerSocket : undefined,
     stateDirectory: options.stateDirectory,
+    disks: () => member.disks(),
     onTotals: (totals) => member.manager?.usage.add(clock.wallMs(), totals),
   };
 }

@@ -5,6 +5,7 @@ import { serveMetrics } from "./metrics-server.ts";
 import { nodeMetrics } from "./node-metrics.ts";
 import { checkReadiness } from "./readiness.ts";
 import type { DumpDeps } from "./support-dump.ts";
+import { diskMetrics } from "../../disks/node/node-disks.ts";
 
 interface MonitorDeps extends DumpDeps {
   readonly metrics: PrometheusMetrics;
@@ -20,9 +21,10 @@ export class Monitor implements NodeMonitor {
     this.#deps = deps;
   }
 
-  metrics(): Promise<string> {
+  async metrics(): Promise<string> {
     const { metrics, daemon, clock } = this.#deps;
-    return metrics.render(nodeMetrics(daemon, clock.wallMs()));
+    const disks = (await daemon.member?.disks()) ?? [];
+    return metrics.render([...nodeMetrics(daemon, clock.wallMs()), ...diskMetrics(disks)]);
   }
 
   readiness(signal: AbortSignal): Promise<readonly ReadinessCheck[]> {

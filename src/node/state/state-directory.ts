@@ -31,6 +31,7 @@ const RAFT = "raft";
 const TASKS = "tasks";
 const IMAGES = "images";
 const TASK_KEYS = "task-keys.json";
+export const PULLED_IMAGES = "pulled-images.json";
 const VAULT = "vault.json";
 /** Holds a demoted manager's old credentials until its raft log is removed or archived. */
 const FORMER_MANAGER = "former-manager";
@@ -179,7 +180,7 @@ export class StateDirectory {
       if (!(error instanceof OperationalError)) throw error;
     }
     await this.#removeBlobs();
-    for (const name of MEMBERSHIP_FOLDERS) {
+    for (const name of [...MEMBERSHIP_FOLDERS, PULLED_IMAGES]) {
       await rm(join(this.path, name), { recursive: true, force: true });
     }
     await rm(path, { force: true });

@@ -35,6 +35,7 @@ import {
 import { VolumeWatch } from "./volume-watch.ts";
 import { PruneGuard, isPruneGuard } from "./prune-guard.ts";
 import type { Clock } from "../../system/clock.ts";
+import type { MeasuredDisk } from "../../disks/engine/measure.ts";
 
 /** Deleting many files takes long. */
 const REMOVE_MS = 3_600_000;
@@ -58,6 +59,10 @@ export class DockerVolumes implements EngineVolumes {
     const volume = await this.#find(name, signal);
     const found = volume && (await describe(volume));
     return found?.directory?.exists === false ? undefined : found;
+  }
+
+  get disks(): readonly MeasuredDisk[] {
+    return this.#watch.disks;
   }
 
   watch(signal: AbortSignal): AsyncIterable<readonly EngineVolume[]> {

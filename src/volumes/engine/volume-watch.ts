@@ -6,7 +6,8 @@ import { pathOf, type DockerHttp } from "../../worker/engine/docker/docker-http.
 import type { EngineVolume } from "../../worker/engine/engine.ts";
 import type { JsonView } from "../../worker/engine/json-view.ts";
 import type { PruneGuard } from "./prune-guard.ts";
-import { describe, isStaging, nameOf, stagingOf } from "./volume-fields.ts";
+import { describe, isStaging, nameOf, stagingOf, isPlain, linkOf} from "./volume-fields.ts";
+import { measureDisks, type MeasuredDisk } from "../../disks/engine/measure.ts";
 
 const EVENT_FILTERS = JSON.stringify({ type: ["volume"], event: ["create", "destroy", "prune"] });
 /** No event reports a disk that fills up or is mounted. A node with many volumes polls less often. */
@@ -21,6 +22,8 @@ interface Deps {
 
 /** Polls only the files. The engine is asked after a change, because its list calls every volume plugin. */
 export class VolumeWatch {
+  /** The volumes' file systems at the latest poll. A mount that hangs then blocks no reader. */
+  disks: readonly MeasuredDisk[] = [];
   readonly #deps: Deps;
   readonly #condition = new Condition();
   #version = 0;
@@ -53,6 +56,7 @@ export class VolumeWatch {
     const [{ http, guard, clock }, version] = [this.#deps, this.#version];
     const volumes = complete((await http.call({ path: "/volumes" }, signal)).at("Volumes").items());
     const poll = { clock, ms: Math.max(POLL_MS, volumes.length * POLL_MS_PER_VOLUME) };
+    const paths = volumes.filter(isPlain).map((each) => linkOf(each) || each.at("Mountpoint").text());
     let mayGuard = volumes.length > 0;
     do {
       const guarded = new Set(mayGuard ? await guard.names(signal) : []);
@@ -61,6 +65,7 @@ export class VolumeWatch {
       for (const volume of volumes)
         described.push({ ...(await describe(volume)), isGuarded: guarded.has(nameOf(volume)) });
       yield described;
+      this.disks = await measureDisks(paths.toSorted().map((path) => ({ use: "data", path })));
       if (version === this.#version)
         await this.#condition.wait(signal, volumes.length > 0 ? poll : undefined);
     } while (version === this.#version && !signal.aborted);

@@ -1205,6 +1205,10 @@ export function writeUsageReport(w: Writer, m: model.UsageReport): Writer {
     w.uint32(18);
     writeDiskUsage(w.fork(), m.disk).ldelim();
   }
+  if (m.disks !== undefined) {
+    w.uint32(26);
+    writeDiskList(w.fork(), m.disks).ldelim();
+  }
   if (m.unknownFields !== undefined) w.raw(m.unknownFields);
   return w;
 }
@@ -1213,6 +1217,7 @@ export function readUsageReport(r: Reader, end: number, depth: number): model.Us
   rt.checkDepth(depth);
   let tasks: model.UsageReport["tasks"] = rt.NOTHING;
   let disk: model.UsageReport["disk"] = undefined;
+  let disks: model.UsageReport["disks"] = undefined;
   let unknownFields: Uint8Array | undefined;
   while (r.pos < end) {
     const start = r.pos;
@@ -1228,6 +1233,11 @@ export function readUsageReport(r: Reader, end: number, depth: number): model.Us
         disk = readDiskUsage(r, rt.readEnd(r), depth + 1);
         break;
       }
+      case 3: {
+        rt.checkWire(tag, 2);
+        disks = readDiskList(r, rt.readEnd(r), depth + 1);
+        break;
+      }
       default:
         r.skipType(tag & 7);
         unknownFields = rt.keepUnknown(unknownFields, r, start);
@@ -1237,6 +1247,7 @@ export function readUsageReport(r: Reader, end: number, depth: number): model.Us
   return {
     tasks,
     disk,
+    disks,
     ...(unknownFields === undefined ? undefined : { unknownFields }),
   };
 }
@@ -1348,6 +1359,133 @@ export function readDiskUsage(r: Reader, end: number, depth: number): model.Disk
 
 export const DiskUsageCodec: Codec<model.DiskUsage> = rt.codec("DiskUsage", writeDiskUsage, readDiskUsage);
 
+export function writeDiskList(w: Writer, m: model.DiskList): Writer {
+  for (const item of m.items) {
+    w.uint32(10);
+    writeDisk(w.fork(), item).ldelim();
+  }
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readDiskList(r: Reader, end: number, depth: number): model.DiskList {
+  rt.checkDepth(depth);
+  let items: model.DiskList["items"] = rt.NOTHING;
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        rt.checkWire(tag, 2);
+        (items = rt.grown(items)).push(readDisk(r, rt.readEnd(r), depth + 1));
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+    items,
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const DiskListCodec: Codec<model.DiskList> = rt.codec("DiskList", writeDiskList, readDiskList);
+
+export function writeDisk(w: Writer, m: model.Disk): Writer {
+  if (m.use !== "") {
+    w.uint32(10);
+    w.string(m.use);
+  }
+  if (m.path !== "") {
+    w.uint32(18);
+    w.string(m.path);
+  }
+  if (m.free !== 0) {
+    w.uint32(29);
+    w.float(m.free);
+  }
+  if (m.total !== 0) {
+    w.uint32(37);
+    w.float(m.total);
+  }
+  if (m.freeInodes !== 0) {
+    w.uint32(45);
+    w.float(m.freeInodes);
+  }
+  if (m.totalInodes !== 0) {
+    w.uint32(53);
+    w.float(m.totalInodes);
+  }
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readDisk(r: Reader, end: number, depth: number): model.Disk {
+  rt.checkDepth(depth);
+  let use: model.Disk["use"] = "";
+  let path: model.Disk["path"] = "";
+  let free: model.Disk["free"] = 0;
+  let total: model.Disk["total"] = 0;
+  let freeInodes: model.Disk["freeInodes"] = 0;
+  let totalInodes: model.Disk["totalInodes"] = 0;
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        rt.checkWire(tag, 2);
+        use = r.string();
+        break;
+      }
+      case 2: {
+        rt.checkWire(tag, 2);
+        path = r.string();
+        break;
+      }
+      case 3: {
+        rt.checkWire(tag, 5);
+        free = r.float();
+        break;
+      }
+      case 4: {
+        rt.checkWire(tag, 5);
+        total = r.float();
+        break;
+      }
+      case 5: {
+        rt.checkWire(tag, 5);
+        freeInodes = r.float();
+        break;
+      }
+      case 6: {
+        rt.checkWire(tag, 5);
+        totalInodes = r.float();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+    use,
+    path,
+    free,
+    total,
+    freeInodes,
+    totalInodes,
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const DiskCodec: Codec<model.Disk> = rt.codec("Disk", writeDisk, readDisk);
+
 export function writeUsageTotals(w: Writer, m: model.UsageTotals): Writer {
   for (const item of m.totals) {
     w.uint32(10);
@@ -1424,6 +1562,10 @@ export function writeUsageTotal(w: Writer, m: model.UsageTotal): Writer {
     w.uint32(58);
     writeDiskUsage(w.fork(), m.disk).ldelim();
   }
+  if (m.disks !== undefined) {
+    w.uint32(66);
+    writeDiskList(w.fork(), m.disks).ldelim();
+  }
   if (m.unknownFields !== undefined) w.raw(m.unknownFields);
   return w;
 }
@@ -1437,6 +1579,7 @@ export function readUsageTotal(r: Reader, end: number, depth: number): model.Usa
   let maxMemory: model.UsageTotal["maxMemory"] = 0;
   let maxCpus: model.UsageTotal["maxCpus"] = 0;
   let disk: model.UsageTotal["disk"] = undefined;
+  let disks: model.UsageTotal["disks"] = undefined;
   let unknownFields: Uint8Array | undefined;
   while (r.pos < end) {
     const start = r.pos;
@@ -1477,6 +1620,11 @@ export function readUsageTotal(r: Reader, end: number, depth: number): model.Usa
         disk = readDiskUsage(r, rt.readEnd(r), depth + 1);
         break;
       }
+      case 8: {
+        rt.checkWire(tag, 2);
+        disks = readDiskList(r, rt.readEnd(r), depth + 1);
+        break;
+      }
       default:
         r.skipType(tag & 7);
         unknownFields = rt.keepUnknown(unknownFields, r, start);
@@ -1491,6 +1639,7 @@ export function readUsageTotal(r: Reader, end: number, depth: number): model.Usa
     maxMemory,
     maxCpus,
     disk,
+    disks,
     ...(unknownFields === undefined ? undefined : { unknownFields }),
   };
 }
@@ -3175,6 +3324,42 @@ export function readServiceExtension(r: Reader, end: number, depth: number): mod
 }
 
 export const ServiceExtensionCodec: Codec<model.ServiceExtension> = rt.codec("ServiceExtension", writeServiceExtension, readServiceExtension);
+
+export function writeSessionExtension(w: Writer, m: model.SessionExtension): Writer {
+  if (m.cleansUp) {
+    w.uint32(8000);
+    w.bool(m.cleansUp);
+  }
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readSessionExtension(r: Reader, end: number, depth: number): model.SessionExtension {
+  rt.checkDepth(depth);
+  let cleansUp: model.SessionExtension["cleansUp"] = false;
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1000: {
+        rt.checkWire(tag, 0);
+        cleansUp = r.bool();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+    cleansUp,
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const SessionExtensionCodec: Codec<model.SessionExtension> = rt.codec("SessionExtension", writeSessionExtension, readSessionExtension);
 
 export function writeStatusExtension(w: Writer, m: model.StatusExtension): Writer {
   if (m.reason !== "") {

@@ -349,6 +349,13 @@ export const BlobsService = {
     response: codecs.ReplicationProgressCodec,
     authorized: [NodeRole.MANAGER],
   } satisfies ServerStreamMethod<model.PushId, model.ReplicationProgress>,
+  Needed: {
+    path: "/skein.v1.Blobs/Needed",
+    kind: "unary",
+    request: codecs.ImageKeysCodec,
+    response: codecs.ImageKeysCodec,
+    authorized: [NodeRole.WORKER, NodeRole.MANAGER],
+  } satisfies UnaryMethod<model.ImageKeys, model.ImageKeys>,
   Known: {
     path: "/skein.v1.Blobs/Known",
     kind: "unary",

@@ -16,6 +16,7 @@ import type {
 import { needsLease, type Deadline } from "../../model/node/leases.ts";
 import type { Labels } from "../../model/labels/schema/label.ts";
 import type { TaskFile } from "../../model/task/task-file.ts";
+import type { MeasuredDisk } from "../../disks/engine/measure.ts";
 
 /**
  * Runs tasks on this node. Implemented with Docker Engine, with plain processes and in the
@@ -84,6 +85,8 @@ export interface Engine {
   watchStops?(listener: StopListener): () => void;
   /** Describes settings of the task that have no effect on this node. */
   warnings?(task: Task, signal: AbortSignal): Promise<readonly string[]>;
+  /** Measures the file systems of images, containers and volumes, which `describe` has located. */
+  disks?(): Promise<readonly MeasuredDisk[]>;
   /** Absent if the engine has no volumes. */
   readonly volumes?: EngineVolumes | undefined;
   /** Absent if nothing could stop a task while this daemon is dead. */

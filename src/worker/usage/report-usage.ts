@@ -1,12 +1,9 @@
-import { statfs } from "node:fs/promises";
 import { messageOf } from "../../base/errors.ts";
 import {
   TaskState,
-  makeDiskUsage,
   makeUsageReport,
   type Task,
-  type UsageTotal,
-} from "../../model/generated/types.ts";
+  type UsageTotal, type Disk} from "../../model/generated/types.ts";
 import { timestampMs } from "../../model/time.ts";
 import { withDeadline } from "../../system/async/deadline.ts";
 import type { Context } from "../../system/context.ts";
@@ -20,6 +17,7 @@ import {
   type ReadingDeps,
   type Readings,
 } from "./readings.ts";
+import { measureDisks } from "../../disks/engine/measure.ts";
 
 /** Keeps sampling out of the busy seconds after a leader change. */
 const FIRST_DELAY_MS = 5000;
@@ -34,6 +32,7 @@ const POLL_MS = 1000;
 
 export interface UsageDeps extends Pick<Context, "log">, ReadingDeps {
   readonly stateDirectory: string;
+  readonly disks: () => Promise<readonly Disk[]>;
   /** Receives the cluster's totals, which are empty on a worker. */
   readonly onTotals: (totals: readonly UsageTotal[]) => void;
 }
@@ -70,18 +69,15 @@ async function reportAllTasks(
         return usageBetween(id, previous.get(id) ?? { cpuMs: 0, atMs: startedMs }, now);
       });
       previous = readings;
-      const { bavail, bfree, blocks, bsize } = await statfs(deps.stateDirectory);
-      // As in df, reserved blocks count as neither used nor free.
-      const disk = makeDiskUsage({
-        free: bavail * bsize,
-        total: (blocks - bfree + bavail) * bsize,
-      });
+      const [state] = await measureDisks([{ use: "state", path: deps.stateDirectory }]);
+      const disk = state && { free: state.free, total: state.total };
+      const disks = { items: await deps.disks() };
       const { totals, autoscaledServiceIds } = await withDeadline(
         clock,
         TIMEOUT_MS,
         signal,
         (deadline) =>
-          channel.unary(UsageService.Report, makeUsageReport({ tasks, disk }), {
+          channel.unary(UsageService.Report, makeUsageReport({ tasks, disk, disks }), {
             signal: deadline,
           }),
       );

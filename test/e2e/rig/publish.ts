@@ -13,6 +13,7 @@ export async function publish(
   image: string,
   version: string,
   volumes: readonly string[] = [],
+  extraLayers: readonly Buffer[] = [],
 ): Promise<() => Promise<unknown>> {
   const [, host, name, tag] = /^([^/]+)\/(.+):(.+)$/.exec(image) ?? [];
   const base = `http://${host}/v2/${name}`;
@@ -26,7 +27,7 @@ export async function publish(
   const config = {
     os: "linux",
     architecture: process.arch === "x64" ? "amd64" : process.arch,
-    rootfs: { type: "layers", diff_ids: [digestOf(archive)] },
+    rootfs: { type: "layers", diff_ids: [archive, ...extraLayers].map(digestOf) },
     config: {
       Env: ["PATH=/bin"],
       Cmd: ["sleep", "9999"],
@@ -40,7 +41,7 @@ export async function publish(
     schemaVersion: 2,
     mediaType,
     config: await upload("container.image.v1+json", Buffer.from(JSON.stringify(config))),
-    layers: [await upload("image.rootfs.diff.tar.gzip", (compressed ??= gzipSync(archive)))],
+    layers: await Promise.all([(compressed ??= gzipSync(archive)), ...extraLayers.map((each) => gzipSync(each))].map((each) => upload("image.rootfs.diff.tar.gzip", each))),
   });
   const headers = { "content-type": mediaType };
   await send(`${base}/manifests/${tag}`, { method: "PUT", headers, body });

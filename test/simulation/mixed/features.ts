@@ -4,6 +4,7 @@ import type { Feature } from "./feature.ts";
 import { AT_MOST_ONE, DRAINS, RESTORE, VOLUMES, DATA_GROUPS } from "./placement.ts";
 import { MISSING_DISKS } from "./missing-disks.ts";
 import { REBOOTS } from "./reboots.ts";
+import { FULL_DISKS } from "./full-disks.ts";
 
 /** Every feature has a row here. They are set up and repaired in this order. */
 export const FEATURES: readonly Feature[] = [
@@ -24,4 +25,5 @@ export const FEATURES: readonly Feature[] = [
   DATA_GROUPS,
   ONE_OFF_JOBS,
   REBOOTS,
+  FULL_DISKS,
 ];

@@ -25,6 +25,7 @@ async function firstReportMs(runningAtMs: number): Promise<number> {
       },
       dockerSocket: undefined,
       stateDirectory: tmpdir(),
+      disks: async () => [],
       onTotals() {
         reportedAtMs = nowMs;
         controller.abort();

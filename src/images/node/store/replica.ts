@@ -20,6 +20,7 @@ import { BlobsService, ImagesService } from "../../../wire/generated/services.ts
 import { BlobClient } from "./blob-client.ts";
 import { LocalBlobs } from "./local-blobs.ts";
 import { isExpired } from "../../model/retention.ts";
+import { neededImages } from "../../../disks/node/needed-images.ts";
 
 const RETRY = { firstMs: 500, maxMs: 60_000 };
 /** Finds files that were deleted or added by hand. */
@@ -61,6 +62,10 @@ export class ImageReplica {
       }),
       serve(BlobsService.Read, (request) => this.#read(request)),
       serve(BlobsService.Replicate, ({ id }, { signal }) => this.#replicate(id, signal)),
+      serve(BlobsService.Needed, async ({ keys }, { signal }) => {
+        await this.#barrier(signal);
+        return { keys: deps.store.view((tx) => neededImages(tx, keys)) };
+      }),
       serve(BlobsService.Known, async ({ keys }, { signal }) => {
         await this.#barrier(signal);
         const stored = deps.store.view((tx) => keys.filter((key) => IMAGES.get(tx, key)));

@@ -1,6 +1,6 @@
 import { hostOf } from "../../../base/notation/host-port.ts";
 import type { BoardManager, BoardNode, Problem } from "../../../model/board/messages.ts";
-import { ageText, bytesText, counted, figure } from "../../../model/board/text.ts";
+import { ageText, counted, figure } from "../../../model/board/text.ts";
 import { NodeStatus_State } from "../../../model/generated/types.ts";
 import { canonicalIp } from "../../../model/ip-address.ts";
 import { timestampMs } from "../../../model/time.ts";
@@ -12,6 +12,7 @@ import { featureConflicts } from "../../../model/node/feature-gate.ts";
 import { LABELS } from "../../../model/labels/table.ts";
 import { isHeld } from "../../../model/node/hold.ts";
 import { isShutDown } from "../../../model/status/stored-texts.ts";
+import { diskProblems } from "./disk-problems.ts";
 
 export const NO_LEADER_KEY = "no-leader";
 
@@ -103,19 +104,7 @@ export function nodeProblems(situation: Situation, node: BoardNode): readonly Pr
   if (node.state === "down") return [downProblem(situation, node)];
   const { tx, facts, nowMs } = situation;
   const { id, name } = node;
-  const problems: Problem[] = [];
-  const disk = facts.disk(id);
-  if (disk && isLow(disk)) {
-    problems.push({
-      key: `disk/${id}`,
-      tone: "waiting",
-      nodeIds: [id],
-      title: `The disk of ${name} is ${Math.floor(100 - (100 * disk.free) / disk.total)} % full`,
-      detail: `${bytesText(disk.free)} of ${bytesText(disk.total)} are free for its state directory.`,
-      advice: `To see what can be removed, on ${name}:`,
-      command: "docker system df",
-    });
-  }
+  const problems = [...diskProblems(situation, node)];
   const validity = facts.validity(tx.nodes.get(id)?.certificate?.certificate);
   if (validity && validity.toMs - nowMs < (validity.toMs - validity.fromMs) * OVERDUE_SHARE) {
     problems.push({

@@ -1,5 +1,6 @@
 import type { UsageSample } from "../../../model/board/details.ts";
-import type { DiskUsage, UsageTotal } from "../../../model/generated/types.ts";
+import type { DiskUsage, UsageTotal, Disk} from "../../../model/generated/types.ts";
+import { disksOf } from "../../../disks/model/space.ts";
 
 const RETENTION_MS = 2 * 3_600_000;
 /** Bounds the memory if the clock jumps back or sessions restart often. */
@@ -16,7 +17,7 @@ interface Round {
 /** Recent usage of every service and node, at 20 bytes per sample. */
 export class UsageHistory {
   #rounds: readonly Round[] = [];
-  #disks = new Map<string, DiskUsage>();
+  #nodes = new Map<string, UsageTotal>();
 
   add(atMs: number, totals: readonly UsageTotal[]): void {
     const sorted = totals.toSorted((left, right) => (left.id < right.id ? -1 : 1));
@@ -35,7 +36,7 @@ export class UsageHistory {
     );
     const recent = this.#rounds.filter((round) => atMs - round.atMs < RETENTION_MS);
     this.#rounds = [...recent, { atMs, ids, values }].slice(-MAX_ROUNDS);
-    this.#disks = new Map(totals.flatMap(({ id, disk }) => (disk ? [[id, disk] as const] : [])));
+    this.#nodes = new Map(totals.filter((each) => each.disk ?? each.disks).map((each) => [each.id, each]));
   }
 
   /** Returns the samples of a service or node, oldest first. */
@@ -50,7 +51,12 @@ export class UsageHistory {
     });
   }
 
+  /** Returns the file system of the node's state directory. */
   disk(nodeId: string): DiskUsage | undefined {
-    return this.#disks.get(nodeId);
+    return this.#nodes.get(nodeId)?.disk;
+  }
+
+  disks(nodeId: string): readonly Disk[] {
+    return disksOf(this.#nodes.get(nodeId) ?? {});
   }
 }

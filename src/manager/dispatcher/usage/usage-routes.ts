@@ -5,17 +5,20 @@ import {
   makeUsageTotal,
   makeUsageTotals,
   type UsageReport,
-  type UsageTotal,
-} from "../../../model/generated/types.ts";
+  type UsageTotal, type Disk, type Node} from "../../../model/generated/types.ts";
 import type { Clock } from "../../../system/clock.ts";
 import { callerIdOf, serve, type Route } from "../../../system/rpc.ts";
 import { UsageService } from "../../../wire/generated/services.ts";
 import type { ReadTx, Store } from "../../store/store.ts";
 import { TASKS_PER_TURN, forEachInTurns } from "../../../system/async/pacing.ts";
 import { autoscaledIds } from "../../../model/labels/autoscaling.ts";
+import { MAX_DISKS, disksOf, judgeDisks, withFullDisk } from "../../../disks/model/space.ts";
+import { shortened } from "../../../base/text.ts";
 
 /** More than twice the longest interval between an agent's reports. */
 const MAX_AGE_MS = 150_000;
+
+const MAX_PATH_CHARS = 200;
 
 interface NodeUsage {
   readonly report: UsageReport;
@@ -41,10 +44,9 @@ export function usageRoutes({
   return [
     serve(UsageService.Report, async (report, context) => {
       const nodeId = callerIdOf(context);
-      latest.set(nodeId, {
-        ...store.view((tx) => accept(tx, nodeId, report)),
-        atMs: clock.monotonicMs(),
-      });
+      const usage = store.view((tx) => accept(tx, nodeId, report));
+      latest.set(nodeId, { ...usage, atMs: clock.monotonicMs() });
+      await markFullDisk(store, nodeId, disksOf(usage.report));
       const autoscaledServiceIds = store.view((tx) => autoscaledIds(tx.services.all()));
       if (context.caller?.role !== NodeRole.MANAGER)
         return makeUsageTotals({ autoscaledServiceIds });
@@ -67,6 +69,20 @@ export function usageRoutes({
   ];
 }
 
+/** The node does not set the label itself: a new description would end its session and its execs. */
+async function markFullDisk(store: Store, nodeId: string, disks: readonly Disk[]): Promise<void> {
+  const changed = (tx: ReadTx): Node | undefined => {
+    const node = tx.nodes.get(nodeId);
+    const next = node && withFullDisk(node, judgeDisks(node, disks));
+    return next === node ? undefined : next;
+  };
+  if (!store.view(changed)) return;
+  await store.update((tx) => {
+    const next = changed(tx);
+    if (next) tx.update("node", next);
+  });
+}
+
 /** Drops invalid figures, duplicates and the tasks of other nodes. */
 function accept(tx: ReadTx, nodeId: string, report: UsageReport): NodeUsage {
   const areValid = (...values: number[]): boolean =>
@@ -76,14 +92,19 @@ function accept(tx: ReadTx, nodeId: string, report: UsageReport): NodeUsage {
   );
   const disk =
     report.disk && areValid(report.disk.free, report.disk.total - 1) ? report.disk : undefined;
+  const items = report.disks?.items
+    .filter((each) => areValid(each.free, each.total - 1, each.freeInodes, each.totalInodes))
+    .slice(0, MAX_DISKS)
+    .map((each) => ({ ...each, use: shortened(each.use, MAX_PATH_CHARS), path: shortened(each.path, MAX_PATH_CHARS) }));
+  const disks = items && { items };
   const parts = tasks.flatMap(({ taskId, memory, cpus }) =>
     [nodeId, tx.tasks.get(taskId)?.serviceId ?? ""].map((id) =>
       makeUsageTotal({ id, tasks: 1, memory, cpus, maxMemory: memory, maxCpus: cpus }),
     ),
   );
   return {
-    report: makeUsageReport({ tasks, disk }),
-    totals: sumById([makeUsageTotal({ id: nodeId, disk }), ...parts]),
+    report: makeUsageReport({ tasks, disk, disks }),
+    totals: sumById([makeUsageTotal({ id: nodeId, disk, disks }), ...parts]),
   };
 }
 

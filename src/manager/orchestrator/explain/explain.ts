@@ -32,6 +32,7 @@ import {
 } from "../restart.ts";
 import { byAge, isUnassigned, isWanted, newestOf, stateOf } from "../task-order.ts";
 import { hasClient } from "../../../model/task/one-off.ts";
+import { explainDisks } from "./explain-disks.ts";
 
 /**
  * Explains a task in sentences: its state, why it was created or stopped, and the next step. Reads
@@ -46,6 +47,7 @@ export function explainTask(view: ClusterView, taskId: string, nowMs: number): r
     ...creationText(task),
     ...stopText(task, slotTasks),
     ...nextStep(view, task, slotTasks, nowMs),
+    ...explainDisks(view, [task]),
   ];
 }
 
@@ -71,6 +73,7 @@ export function explainService(
         ...nextStep(view, task, slotTasks, nowMs),
       ];
     }),
+    ...explainDisks(view, tasks),
   ];
 }
 

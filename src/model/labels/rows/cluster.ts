@@ -1,4 +1,4 @@
-import { label } from "../schema/label.ts";
+import { internalLabel, label } from "../schema/label.ts";
 import { TEXT, choice } from "../schema/value-types.ts";
 
 /** The rows of `LABELS` that configure the cluster and its nodes. */
@@ -22,6 +22,30 @@ export const CLUSTER_LABELS = {
       },
     },
   }),
+  cleanup: label({
+    key: "skein.cleanup",
+    scopes: ["cluster"],
+    type: choice("on", "off"),
+    description:
+      "Remove old images that nodes pulled for tasks, and limit json-file logs, as in new swarms",
+    setting: {
+      title: "Cleanup",
+      onInvalid: "warn",
+      replacesTasks: false,
+      support: { feature: "cleanup" },
+      option: { flag: "cleanup", example: ["on", "Keep images and logs from filling the disks"] },
+    },
+  }),
+  cleanupSupport: internalLabel(
+    "io.skein.disks.cleanup",
+    "engine",
+    "`true` if the node removes old images and limits logs and, as a manager, tells nodes to",
+  ),
+  fullDisk: internalLabel(
+    "io.skein.disks.full",
+    "engine",
+    "Why the scheduler avoids the node. The leader sets it from the node's reports",
+  ),
   boardTitle: label({
     key: "name",
     scopes: ["cluster"],

@@ -8,12 +8,15 @@ import { createdView } from "../docker/docker-views.ts";
 import { describePullFailure, type ImagePulls } from "./image-pulls.ts";
 import { containerSpecOf, isTemporary } from "../engine.ts";
 import { checkConfinedTask } from "./confined-task.ts";
+import type { Cleanup } from "../../../disks/engine/cleanup.ts";
 
 export interface CreateDeps {
   readonly http: DockerHttp;
   readonly pulls: ImagePulls;
   readonly containers: ContainerWatch;
   readonly log: Log;
+  /** Absent outside a cluster. */
+  readonly cleanup?: Cleanup | undefined;
 }
 
 interface Created {
@@ -72,14 +75,15 @@ export async function pullEarly(
 }
 
 async function createOrFind(
-  { http, containers }: CreateDeps,
+  { http, containers, cleanup }: CreateDeps,
   task: Task,
-  body: object,
+  config: object,
   signal: AbortSignal,
 ): Promise<Created> {
   await checkConfinedTask(http, task, signal);
   const path = pathOf("/containers/create", { name: taskName(task) });
   try {
+    const body = (await cleanup?.limitLog(task, config, signal)) ?? config;
     const { id } = await containers.remember(task.id, "created", async () => {
       const response = await http.change({ method: "POST", path, body }, signal);
       return createdView(response.at("Id").text(), task.id);

@@ -7,6 +7,7 @@ import { retry } from "../../../system/async/retry.ts";
 import { pathOf, type DockerHttp } from "../docker/docker-http.ts";
 import { isTemporary } from "../engine.ts";
 import { isStoredImage } from "../../../images/model/reference.ts";
+import type { Cleanup } from "../../../disks/engine/cleanup.ts";
 
 /**
  * Delays between pull attempts. After the last attempt the task fails and its restart policy
@@ -64,13 +65,15 @@ export class ImagePulls {
   readonly #http: DockerHttp;
   readonly #clock: Clock;
   readonly #store: ImageStoreAccess | undefined;
+  readonly #cleanup: Cleanup | undefined;
   readonly #inFlight = new Map<string, Pull>();
   /** Images whose current pull has reported progress. */
   readonly #answered = new Set<string>();
   /** Counts the progress of all pulls, because a layer may be queued behind another image's. */
   #progressCount = 0;
 
-  constructor(http: DockerHttp, clock: Clock, store?: ImageStoreAccess) {
+  constructor(http: DockerHttp, clock: Clock, store?: ImageStoreAccess, cleanup?: Cleanup) {
+    this.#cleanup = cleanup;
     this.#store = store;
     this.#http = http;
     this.#clock = clock;
@@ -186,7 +189,8 @@ export class ImagePulls {
       try {
         const pull = (auth: string): Promise<void> => this.#pullPastStalls(image, auth, signal);
         const store = isStoredImage(image) ? this.#store : undefined;
-        await (store ? store.withAccess(pull) : pull(registryAuth));
+        const run = (): Promise<void> => (store ? store.withAccess(pull) : pull(registryAuth));
+        await (this.#cleanup?.recordPull(image, run, signal) ?? run());
         return undefined;
       } catch (error) {
         if (fallback === "none" || (await this.localId(image, signal)) === undefined) throw error;

@@ -47,6 +47,7 @@ import { createContainer, pullEarly, type CreateDeps } from "../create/create-co
 import { volumeWarnings } from "../../../volumes/engine/volume-warnings.ts";
 import { LoopbackGuard, type RunRules } from "../create/host-ports.ts";
 import { INTERRUPTED } from "../../../model/status/stored-texts.ts";
+import { enginePaths, measureDisks, type MeasuredDisk } from "../../../disks/engine/measure.ts";
 
 export interface DockerOptions extends Pick<Context, "clock" | "log"> {
   readonly socketPath: string;
@@ -65,6 +66,7 @@ export interface DockerOptions extends Pick<Context, "clock" | "log"> {
   readonly watchdog?: Watchdog | undefined;
   /** Absent outside a cluster. */
   readonly imageStore?: ImageStoreAccess | undefined;
+  readonly cleanup?: CreateDeps["cleanup"];
   /** Called when the connection to the engine breaks. */
   readonly onDisconnected?: (() => void) | undefined;
 }
@@ -101,9 +103,10 @@ export class DockerEngine implements Engine {
   readonly #eventLoop: Promise<void>;
   /** Cached until the connection breaks: the engine may restart with other settings. */
   #security: EngineSecurity | undefined;
+  #paths: ReturnType<typeof enginePaths> = [];
 
   constructor(options: DockerOptions) {
-    const { socketPath, owner, memoryDirectory, clock, log, runRules } = options;
+    const { socketPath, owner, memoryDirectory, clock, log, runRules, cleanup } = options;
     this.#owner = owner;
     this.watchdog = options.watchdog;
     this.#onStarted = options.onStarted;
@@ -134,8 +137,8 @@ export class DockerEngine implements Engine {
     this.volumes = new DockerVolumes(this.#http, owner, clock);
     this.#nodeLocal = new NodeLocalNetworks(this.#http);
     this.#attached = new AttachedContainers(this.#http, this.networks);
-    const pulls = new ImagePulls(this.#http, clock, options.imageStore);
-    this.#createDeps = { http: this.#http, pulls, containers: this.#containers, log: this.#log };
+    const pulls = new ImagePulls(this.#http, clock, options.imageStore, cleanup);
+    this.#createDeps = { http: this.#http, pulls, cleanup, containers: this.#containers, log: this.#log };
     this.#files = new MemoryFiles(memoryDirectory, options.preferredMemoryDirectory);
     this.#starts = new ContainerStarts({
       ...this.#createDeps,
@@ -156,12 +159,17 @@ export class DockerEngine implements Engine {
 
   async describe(signal: AbortSignal): Promise<NodeDescription> {
     const info = await this.#http.call({ path: "/info" }, signal);
+    this.#paths = enginePaths(info);
     // Only this list has the plugins that were installed with `docker plugin install`.
     const managed = await this.#http.call({ path: "/plugins" }, signal).catch((error: unknown) => {
       if (signal.aborted || isTemporary(error)) throw error;
       return undefined; // An authorization plugin or a socket proxy may deny this route.
     });
     return withSupportLabels(nodeDescription(info, managed), info);
+  }
+
+  async disks(): Promise<readonly MeasuredDisk[]> {
+    return [...(await measureDisks(this.#paths)), ...this.volumes.disks];
   }
 
   async provide(
