@@ -9,6 +9,8 @@ interface Cursor {
   readonly count: number;
 }
 
+const SPARE_CURSORS = 32;
+
 /**
  * Tracks a reader's position in task logs, so that it can resume without duplicates or gaps.
  *
@@ -19,6 +21,22 @@ export class LogPosition {
   readonly #cursors = new Map<string, Cursor>();
   /** Number of lines skipped at the cursor's timestamp, for each stream being replayed. */
   readonly #resuming = new Map<string, number>();
+  #retainedCount = 0;
+
+  /** True once the positions have doubled since `retain`. A reader may outlast any number of tasks. */
+  get isCrowded(): boolean {
+    return this.#cursors.size > 2 * this.#retainedCount + SPARE_CURSORS;
+  }
+
+  /** Forgets the tasks that no longer exist. */
+  retain(exists: (taskId: string) => boolean): void {
+    for (const key of this.#cursors.keys()) {
+      if (exists(taskOf(key))) continue;
+      this.#cursors.delete(key);
+      this.#resuming.delete(key);
+    }
+    this.#retainedCount = this.#cursors.size;
+  }
 
   /** Advances the position. Returns false if the message is a duplicate. */
   accept(message: LogMessage): boolean {

@@ -56,6 +56,9 @@ export async function* readLogs(
       for await (const { messages } of stream) {
         for (const message of messages) if (position.accept(message)) yield message;
         lastResponseMs = clock.monotonicMs();
+        if (!options.follow || !position.isCrowded) continue;
+        const taskIds = new Set(await tasksOf(node, selector, controller.signal));
+        position.retain((id) => taskIds.size === 0 || taskIds.has(id));
       }
       return;
     } catch (error) {

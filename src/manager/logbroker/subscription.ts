@@ -143,6 +143,8 @@ export class Subscription {
   /** Queues messages, skipping duplicates. The caller must first wait for queue capacity. */
   push(messages: readonly LogMessage[]): void {
     this.queue.push(messages.filter((message) => this.#position.accept(message)));
+    if (!this.#position.isCrowded) return;
+    this.#deps.store.view((tx) => this.#position.retain((id) => tx.tasks.get(id) !== undefined));
   }
 
   /** Ends the subscription and closes all open requests. */

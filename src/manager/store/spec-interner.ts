@@ -1,5 +1,5 @@
 import { deepEqual } from "../../base/object/deep-equal.ts";
-import type { Service, Task, Version } from "../../model/generated/types.ts";
+import type { Service, Task } from "../../model/generated/types.ts";
 
 /** Fields that are usually equal across a service's tasks. */
 type InternedFields = Pick<
@@ -8,21 +8,23 @@ type InternedFields = Pick<
 >;
 
 /** The cache is cleared at this size. That only reduces sharing and does not affect correctness. */
-const MAX_SPECS = 10_000;
+const MAX_SERVICES = 10_000;
+/** Each update adds a version, and few tasks have an older one. */
+const MAX_VERSIONS = 8;
 
 /**
  * Interns task specs, so that all tasks of a service share one spec object. Each decoded task has
  * its own copy, and these copies would dominate a manager's memory.
  */
 export class SpecInterner {
-  readonly #cache = new Map<string, InternedFields>();
+  /** By service id, then spec version. */
+  readonly #cache = new Map<string, Map<number, InternedFields>>();
 
   /** Seeds the cache with the spec that the service's new tasks will have. */
   addService({ id, spec, specVersion }: Service): void {
-    const key = keyOf(id, specVersion);
-    const cached = this.#cache.get(key);
+    const cached = this.#cache.get(id)?.get(specVersion?.index ?? 0);
     if (deepEqual(cached?.spec, spec.task)) return;
-    this.#remember(key, {
+    this.#remember({
       serviceId: id,
       specVersion,
       spec: spec.task,
@@ -35,8 +37,7 @@ export class SpecInterner {
   /** Returns a copy of the task that uses the cached objects for equal fields. */
   intern(task: Task): Task {
     if (task.serviceId === "") return task;
-    const key = keyOf(task.serviceId, task.specVersion);
-    const cached = this.#cache.get(key);
+    const cached = this.#cache.get(task.serviceId)?.get(task.specVersion?.index ?? 0);
     const fields: InternedFields = {
       serviceId: cached?.serviceId ?? task.serviceId,
       specVersion: reuseIfEqual(cached?.specVersion, task.specVersion),
@@ -45,18 +46,24 @@ export class SpecInterner {
       endpoint: reuseIfEqual(cached?.endpoint, task.endpoint),
       logDriver: reuseIfEqual(cached?.logDriver, task.logDriver),
     };
-    this.#remember(key, fields);
+    this.#remember(fields);
     return { ...task, ...fields };
   }
 
-  #remember(key: string, fields: InternedFields): void {
-    if (!this.#cache.has(key) && this.#cache.size >= MAX_SPECS) this.#cache.clear();
-    this.#cache.set(key, fields);
+  forget(serviceId: string): void {
+    this.#cache.delete(serviceId);
   }
-}
 
-function keyOf(serviceId: string, specVersion: Version | undefined): string {
-  return `${serviceId}/${specVersion?.index ?? 0}`;
+  #remember(fields: InternedFields): void {
+    let versions = this.#cache.get(fields.serviceId);
+    if (!versions) {
+      if (this.#cache.size >= MAX_SERVICES) this.#cache.clear();
+      versions = new Map();
+      this.#cache.set(fields.serviceId, versions);
+    }
+    versions.set(fields.specVersion?.index ?? 0, fields);
+    if (versions.size > MAX_VERSIONS) versions.delete(Math.min(...versions.keys()));
+  }
 }
 
 function reuseIfEqual<T>(cached: T | undefined, value: T): T {

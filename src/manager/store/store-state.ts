@@ -52,7 +52,14 @@ export class StoreState {
    */
   apply(actions: readonly Action[]): readonly Change[] {
     performAll(this.beginBatch(), actions);
-    return actions.map((action) => this.#commit(internAction(action, this.#interner)));
+    const changes = actions.map((action) => this.#commit(internAction(action, this.#interner)));
+    for (const change of changes) {
+      if (change.action !== "remove") continue;
+      // Tasks outlast their service.
+      const serviceId = change.kind === "task" ? change.object.serviceId : change.object.id;
+      if (!this.#tables.service.get(serviceId)) this.#interner.forget(serviceId);
+    }
+    return changes;
   }
 
   /** Applies actions without validation. They must come from a batch begun on the current state. */

@@ -136,16 +136,29 @@ export class LogPublisher {
       await Promise.all(selected.map((task) => semaphore.run(signal, () => read(task))));
       return;
     }
-    const reads = new Map<string, Promise<void>>();
+    const reads = new WaitGroup();
+    const onRemoval = new Map<string, () => void>();
+    let keptCount = 0;
+    const forgetRemoved = (): void => {
+      const assignedIds = new Set(tasks.tasks.map(({ id }) => id));
+      for (const [id, notify] of onRemoval) if (!assignedIds.has(id) && onRemoval.delete(id)) notify();
+      keptCount = onRemoval.size;
+    };
     const include = (task: Task): void => {
-      if (reads.has(task.id) || !isSelected(task, subscription) || signal.aborted) return;
-      reads.set(task.id, this.#read(task, options, queue, signal));
+      if (onRemoval.has(task.id) || !isSelected(task, subscription) || signal.aborted) return;
+      if (onRemoval.size > 2 * keptCount) forgetRemoved();
+      const { controller, release } = childController(signal);
+      let hasOutput = false;
+      // The read of a task that never started would not end. A slow reader still gets all lines.
+      onRemoval.set(task.id, () => hasOutput || controller.abort());
+      const read = this.#read(task, options, queue, controller.signal, () => (hasOutput = true));
+      reads.start(read.finally(release));
     };
     const stop = tasks.onAssigned(include);
     for (const task of tasks.tasks) include(task);
     await untilAborted(signal);
     stop();
-    await Promise.all(reads.values());
+    await reads.settled();
   }
 
   /**
@@ -157,6 +170,7 @@ export class LogPublisher {
     initialOptions: LogSubscriptionOptions,
     queue: BoundedQueue<LogMessage>,
     signal: AbortSignal,
+    onLine?: () => void,
   ): Promise<void> {
     const { engine, clock } = this.#deps;
     const position = new LogPosition();
@@ -164,6 +178,7 @@ export class LogPublisher {
     for (let retries = 0; ; retries++) {
       try {
         for await (const line of engine.logs(task, options, signal)) {
+          onLine?.();
           if (!(await queue.hasRoom(signal))) return;
           const message = makeLogMessage({ ...line, context: contextOf(task) });
           if (position.accept(message)) queue.push([message]);
