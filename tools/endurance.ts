@@ -31,7 +31,10 @@ async function run(): Promise<undefined> {
   // The Raft log must reach its limit during the warm-up.
   const init = ["--snapshot-interval", "200"];
   const installation = collectingInstallation();
-  await using cluster = await Cluster.up({ hosts: 3 }, { managers: 2, nodes: 3, init, installation });
+  await using cluster = await Cluster.up(
+    { hosts: 3 },
+    { managers: 2, nodes: 3, init, installation },
+  );
   const follower = cluster.daemon(2);
   const runRound = await startWorkload(follower);
   let round = 0;
@@ -39,7 +42,9 @@ async function run(): Promise<undefined> {
     await runRound(++round);
     for (const [name, value, tolerance] of await readFigures(cluster, follower))
       figures.set(name, { values: [...(figures.get(name)?.values ?? []), value], tolerance });
-    console.log(`round ${round}, ${Math.max(0, Math.ceil((endMs - performance.now()) / 60_000))} min left`);
+    console.log(
+      `round ${round}, ${Math.max(0, Math.ceil((endMs - performance.now()) / 60_000))} min left`,
+    );
     if (round % MIN_ROUNDS === 0) printLevels();
   }
   if (endMs === 0) throw new Error("Interrupted");
@@ -49,7 +54,10 @@ async function run(): Promise<undefined> {
 function printLevels(): void {
   const rows = [...figures].map(([name, series]) => {
     const [first, middle, last] = levelsOf(series.values).map((each) => Number(each.toFixed(1)));
-    return [name, { "first third": first, middle, last, tolerance: series.tolerance, level: levelsOff(series) }];
+    return [
+      name,
+      { "first third": first, middle, last, tolerance: series.tolerance, level: levelsOff(series) },
+    ];
   });
   console.table(Object.fromEntries(rows));
 }

@@ -8,7 +8,9 @@ import { mapArguments, withDefaults } from "../wrap.ts";
 /** Released callers know only the disk of the state directory. */
 export function wrapReportUsage(current: typeof reportUsage): typeof reportUsage {
   return mapArguments(current, (deps, ...rest) => [
-    withDefaults(deps, { disks: () => measureDisks([{ use: "state", path: deps.stateDirectory }]) }),
+    withDefaults(deps, {
+      disks: () => measureDisks([{ use: "state", path: deps.stateDirectory }]),
+    }),
     ...rest,
   ]);
 }

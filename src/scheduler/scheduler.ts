@@ -186,7 +186,8 @@ export class Scheduler {
       preferences: first.spec.placement?.preferences ?? [],
       admits: (node) => admitsAll(checks, node),
       admitsMore: (node) => admitsAll(dynamicChecks, node),
-      faultsOf: (node) => node.faults(group, round.nowMs) + Number(mayAvoid && fullDiskOf(node.node) !== undefined),
+      faultsOf: (node) =>
+        node.faults(group, round.nowMs) + Number(mayAvoid && fullDiskOf(node.node) !== undefined),
       packs: (placementOf(first) ?? this.#defaultPlacement) === "binpack",
       maxPlacements: tasks.length,
     });

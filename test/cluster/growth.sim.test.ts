@@ -14,12 +14,21 @@ const ROUNDS = 100;
 const EXEMPT = /^(Sim[A-Z]\w+|\w+Checker|ServiceHistory|LogBook)\./;
 
 /** Follows the service's logs through a manager that does not lead. */
-async function follow(cluster: SimCluster, serviceId: string, signal: AbortSignal): Promise<number> {
+async function follow(
+  cluster: SimCluster,
+  serviceId: string,
+  signal: AbortSignal,
+): Promise<number> {
   const machine = cluster.machines.find((each) => each !== cluster.leader)!;
   const deps = { node: cluster.managerOf(machine)!, clock: machine.process!.clock };
   const selector = makeLogSelector({ serviceIds: [serviceId] });
   let bytes = 0;
-  for await (const { data } of readLogs(deps, selector, makeLogSubscriptionOptions({ follow: true }), signal))
+  for await (const { data } of readLogs(
+    deps,
+    selector,
+    makeLogSubscriptionOptions({ follow: true }),
+    signal,
+  ))
     bytes += data.length;
   return bytes;
 }
@@ -53,9 +62,14 @@ test.serial("growth: no collection grows with deployments and log readers", asyn
   };
 
   const before = Object.fromEntries(await sizesAfter(WARM_UP_ROUNDS));
-  const growth = [...(await sizesAfter(ROUNDS))].map(([name, size]) => [name, size - (before[name] ?? 0)] as const);
+  const growth = [...(await sizesAfter(ROUNDS))].map(
+    ([name, size]) => [name, size - (before[name] ?? 0)] as const,
+  );
 
   reader.abort();
   t.true((await cluster.sim.finish(reading)) >= ROUNDS);
-  t.deepEqual(growth.filter(([name, added]) => added >= ROUNDS && !EXEMPT.test(name)).map(String), []);
+  t.deepEqual(
+    growth.filter(([name, added]) => added >= ROUNDS && !EXEMPT.test(name)).map(String),
+    [],
+  );
 });

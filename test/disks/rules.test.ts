@@ -1,8 +1,24 @@
 import test from "ava";
 import { limitedOptions } from "../../src/disks/model/log-limits.ts";
-import { currentImages, imageIdentity, recordOf, removalOrder, withUse } from "../../src/disks/model/pulled-images.ts";
+import {
+  currentImages,
+  imageIdentity,
+  recordOf,
+  removalOrder,
+  withUse,
+} from "../../src/disks/model/pulled-images.ts";
 import { judgeDisks, withFullDisk } from "../../src/disks/model/space.ts";
-import { Mount_Type, TaskState, makeContainerSpec, makeDisk, makeEngineDescription, makeMount, makeProjectImage, type Disk, type Node } from "../../src/model/generated/types.ts";
+import {
+  Mount_Type,
+  TaskState,
+  makeContainerSpec,
+  makeDisk,
+  makeEngineDescription,
+  makeMount,
+  makeProjectImage,
+  type Disk,
+  type Node,
+} from "../../src/model/generated/types.ts";
 import { Balance } from "../../src/scheduler/balance.ts";
 import { webService } from "../manager/support/cluster.ts";
 import { counts, replicas, schedule } from "../scheduler/support.ts";
@@ -43,7 +59,11 @@ test("Balance: moves no task to a full node", (t) => {
   const service = webService(4);
   const targets = [node("n1"), fullNode("n1")].map((empty) => {
     const balance = new Balance([empty, node("n2")]);
-    for (const task of replicas(4, { serviceId: service.id, nodeId: "n2", state: TaskState.RUNNING }))
+    for (const task of replicas(4, {
+      serviceId: service.id,
+      nodeId: "n2",
+      state: TaskState.RUNNING,
+    }))
       balance.addTask(task);
     return balance.findMove(service, "fill", () => true)?.toNodeId;
   });
@@ -56,7 +76,10 @@ test("limitedOptions: limits only a json-file log that has no limit", (t) => {
   const limits = { "max-size": "10m", "max-file": "3" };
 
   t.deepEqual(limitedOptions(undefined, json()), limits);
-  t.deepEqual(limitedOptions(json({ tag: "a" }), { name: "local", options: { "max-size": "1g" } }), { ...limits, tag: "a" });
+  t.deepEqual(
+    limitedOptions(json({ tag: "a" }), { name: "local", options: { "max-size": "1g" } }),
+    { ...limits, tag: "a" },
+  );
   t.is(limitedOptions(undefined, json({ "max-size": "1g" })), undefined);
   t.is(limitedOptions(json({ "max-size": "1g" }), json()), undefined);
   t.is(limitedOptions(undefined, { name: "journald", options: {} }), undefined);
@@ -64,7 +87,10 @@ test("limitedOptions: limits only a json-file log that has no limit", (t) => {
 
 test("recordOf: claims neither the user's image nor the user's tag that a pull has moved", (t) => {
   const before = new Map([["old", ["app:1"]]]);
-  const after = new Map([["old", []], ["new", ["app:1", "app@new"]]]);
+  const after = new Map([
+    ["old", []],
+    ["new", ["app:1", "app@new"]],
+  ]);
   const pull = { id: "new", before, after, nowMs: 1 };
   const own = new Map([["old", { id: "old", names: ["app:1"], pulledMs: 0, unusedSinceMs: 0 }]]);
 
@@ -81,14 +107,28 @@ test("imageIdentity: a spec's spelling matches the engine's", (t) => {
 });
 
 test("currentImages: a project needs the latest tag of each repository", (t) => {
-  const pins = ["h:5/app:1", "h:5/db:1", "h:5/app:2"].map((name) => makeProjectImage({ name, reference: name }));
+  const pins = ["h:5/app:1", "h:5/db:1", "h:5/app:2"].map((name) =>
+    makeProjectImage({ name, reference: name }),
+  );
 
   t.deepEqual(currentImages(pins), ["h:5/app:2", "h:5/db:1"]);
 });
 
 test("removalOrder: lists the images by the end of their use", (t) => {
-  const image = (id: string, unusedSinceMs: number) => ({ id, names: [], pulledMs: 0, unusedSinceMs });
-  const records = [withUse(image("a", 0), false, 9), withUse(image("b", 1), true, 9), withUse(image("c", 2), false, 9)];
+  const image = (id: string, unusedSinceMs: number) => ({
+    id,
+    names: [],
+    pulledMs: 0,
+    unusedSinceMs,
+  });
+  const records = [
+    withUse(image("a", 0), false, 9),
+    withUse(image("b", 1), true, 9),
+    withUse(image("c", 2), false, 9),
+  ];
 
-  t.deepEqual(removalOrder(records).map(({ id }) => id), ["c", "a"]);
+  t.deepEqual(
+    removalOrder(records).map(({ id }) => id),
+    ["c", "a"],
+  );
 });

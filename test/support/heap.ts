@@ -16,7 +16,12 @@ export interface HeapSnapshot {
  * Counts the references in all maps, sets and arrays by their holder, such as `Scheduler.#nodes`.
  * The holder of a closure's variable is `Context`.
  */
-export function collectionSizes({ snapshot: { meta }, nodes, edges, strings }: HeapSnapshot): Counter {
+export function collectionSizes({
+  snapshot: { meta },
+  nodes,
+  edges,
+  strings,
+}: HeapSnapshot): Counter {
   const [width, edgeCountAt] = [meta.node_fields.length, meta.node_fields.indexOf("edge_count")];
   const starts = [0];
   for (let node = 0; node < nodes.length; node += width)
@@ -32,7 +37,8 @@ export function collectionSizes({ snapshot: { meta }, nodes, edges, strings }: H
   for (let node = 0; node < nodes.length; node += width) {
     for (const [field, target] of edgesOf(node, "property", "context")) {
       if (!["Map", "Set", "Array"].includes(nameOf(target))) continue;
-      const [, table = target] = [...edgesOf(target, "internal")].find(([name]) => name === "table") ?? [];
+      const [, table = target] =
+        [...edgesOf(target, "internal")].find(([name]) => name === "table") ?? [];
       const holder = nameOf(node).startsWith("system / Context") ? "Context" : nameOf(node);
       if (field !== "__proto__") sizes.add(`${holder}.${field}`, nodes[table + edgeCountAt]!);
     }

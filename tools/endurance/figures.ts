@@ -14,11 +14,16 @@ export function collectingInstallation(): Installation {
   return { skein, skeind: skeind.toSpliced(1, 0, "--expose-gc", "--import", hook) };
 }
 
-export async function readFigures({ daemons, rig }: Cluster, manager: Daemon): Promise<readonly Figure[]> {
+export async function readFigures(
+  { daemons, rig }: Cluster,
+  manager: Daemon,
+): Promise<readonly Figure[]> {
   const network = Object.entries(await footprintOf(rig.hosts));
   const lines = (pattern: RegExp): number =>
     network.reduce((sum, [line, count]) => sum + (pattern.test(line) ? count : 0), 0);
-  const containers = await Promise.all(rig.hosts.map((host) => host.getJson<unknown[]>("/containers/json?all=true")));
+  const containers = await Promise.all(
+    rig.hosts.map((host) => host.getJson<unknown[]>("/containers/json?all=true")),
+  );
   return [
     ...(await Promise.all(daemons.map(daemonFigures))).flat(),
     ["store, KiB", (await storeBytes(manager)) / 1024, 8],
@@ -34,7 +39,10 @@ async function daemonFigures(daemon: Daemon): Promise<readonly Figure[]> {
   process.kill(pid, "SIGUSR2");
   const descriptors = await readdir(`/proc/${pid}/fd`);
   // `du` fails if a file vanishes, but prints the total.
-  const diskKib = Number.parseInt(await run(["sh", "-c", 'du -sk "$0" || true', stateDirectory]), 10);
+  const diskKib = Number.parseInt(
+    await run(["sh", "-c", 'du -sk "$0" || true', stateDirectory]),
+    10,
+  );
   const metrics = await daemon.read<string>("/metrics");
   const mebibytes = (metric: string): number =>
     Number(new RegExp(`^${metric} (.+)`, "m").exec(metrics)?.[1]) / 2 ** 20;

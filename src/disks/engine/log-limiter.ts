@@ -43,20 +43,33 @@ export class LogLimiter {
   async #probe(image: string): Promise<Driver | undefined> {
     const [http, name, { signal }] = [this.#http, this.#probeName, new AbortController()];
     const remove = (): Promise<unknown> =>
-      http.call({ method: "DELETE", path: `/containers/${name}?v=true` }, signal).catch(ignoreNotFound);
+      http
+        .call({ method: "DELETE", path: `/containers/${name}?v=true` }, signal)
+        .catch(ignoreNotFound);
     const body = { Image: image, Cmd: ["none"], HostConfig: { NetworkMode: "none" } };
     try {
       await remove(); // A killed daemon may have left it.
-      await http.call({ method: "POST", path: pathOf("/containers/create", { name }), body }, signal);
-      const probe = await http.call({ path: `/containers/${name}/json` }, signal).catch(ignoreNotFound).finally(remove);
+      await http.call(
+        { method: "POST", path: pathOf("/containers/create", { name }), body },
+        signal,
+      );
+      const probe = await http
+        .call({ path: `/containers/${name}/json` }, signal)
+        .catch(ignoreNotFound)
+        .finally(remove);
       if (!probe) return undefined; // A prune has removed it.
       const config = probe.at("HostConfig", "LogConfig");
-      const options = config.at("Config").entries().map(([key, value]) => [key, value.text()] as const);
+      const options = config
+        .at("Config")
+        .entries()
+        .map(([key, value]) => [key, value.text()] as const);
       return { name: config.at("Type").text(), options: Object.fromEntries(options) };
     } catch (error) {
       // The caller pulls a missing image.
       if (isTemporary(error) || errorCodeOf(error) === "notFound") throw error;
-      this.#log.warn("cannot read the engine's log options, leaving a log unlimited", { reason: messageOf(error) });
+      this.#log.warn("cannot read the engine's log options, leaving a log unlimited", {
+        reason: messageOf(error),
+      });
       return undefined;
     }
   }

@@ -13,7 +13,10 @@ export type MeasuredDisk = Disk & { readonly device: number };
 export function enginePaths(info: JsonView): readonly WatchedPath[] {
   const root = info.at("DockerRootDir").text();
   if (root === "") return [];
-  const status = info.at("DriverStatus").items().flatMap((pair) => pair.items());
+  const status = info
+    .at("DriverStatus")
+    .items()
+    .flatMap((pair) => pair.items());
   const usesContainerd = status.some((each) => each.text().startsWith("io.containerd.snapshotter"));
   return [
     { use: "engine", path: root },
@@ -23,7 +26,9 @@ export function enginePaths(info: JsonView): readonly WatchedPath[] {
 }
 
 /** Returns one entry per file system. Omits the paths that this daemon cannot see. */
-export async function measureDisks(paths: readonly WatchedPath[]): Promise<readonly MeasuredDisk[]> {
+export async function measureDisks(
+  paths: readonly WatchedPath[],
+): Promise<readonly MeasuredDisk[]> {
   const disks: MeasuredDisk[] = [];
   for (const { use, path } of paths) {
     const device = (await stat(path).catch(() => undefined))?.dev;

@@ -13,7 +13,10 @@ export function mayBeUnlimited(own: Driver | undefined): boolean {
  * Returns the task's log options with limits, or undefined if it needs none. The engine adds its own
  * options only to containers with its default driver.
  */
-export function limitedOptions(own: Driver | undefined, engine: Driver): Driver["options"] | undefined {
+export function limitedOptions(
+  own: Driver | undefined,
+  engine: Driver,
+): Driver["options"] | undefined {
   const name = own && own.name !== "" ? own.name : engine.name;
   const options = { ...(name === engine.name && engine.options), ...own?.options };
   return mayBeUnlimited({ name, options }) ? { ...LIMITS, ...options } : undefined;

@@ -19,6 +19,10 @@ const GAUGES = [
 
 export function diskMetrics(disks: readonly Disk[]): readonly MetricFamily[] {
   return GAUGES.map(([name, help, field]) =>
-    gauge(name, help, disks.map((disk) => [{ use: disk.use, path: disk.path }, disk[field]])),
+    gauge(
+      name,
+      help,
+      disks.map((disk) => [{ use: disk.use, path: disk.path }, disk[field]]),
+    ),
   );
 }

@@ -11,7 +11,10 @@ export interface RemovalDeps extends Pick<Context, "clock" | "log"> {
   readonly http: DockerHttp;
   readonly ledger: PullLedger;
   /** Asks a manager which of the references the cluster needs. */
-  readonly needed: (references: readonly string[], signal: AbortSignal) => Promise<readonly string[]>;
+  readonly needed: (
+    references: readonly string[],
+    signal: AbortSignal,
+  ) => Promise<readonly string[]>;
   readonly tasks: () => readonly Task[];
   readonly isShortOfSpace: () => Promise<boolean>;
 }
@@ -23,13 +26,18 @@ export async function removeOldImages(deps: RemovalDeps, signal: AbortSignal): P
   const known = [...records.values()];
   const listing = await ledger.list(signal);
   const referencesOf = (id: string): readonly string[] => [...(listing.get(id) ?? []), id];
-  const needed = await deps.needed(known.flatMap(({ id }) => referencesOf(id)), signal);
+  const needed = await deps.needed(
+    known.flatMap(({ id }) => referencesOf(id)),
+    signal,
+  );
   const containers = await http.call({ path: "/containers/json?all=true" }, signal);
   const used = new Set([...needed, ...containers.items().map((each) => each.at("ImageID").text())]);
   // A pull, or the user, may replace a record during any wait.
   for (const record of known.filter((each) => each === records.get(each.id))) {
     const { id, names } = record;
-    const isKept = referencesOf(id).some((each) => used.has(each) || ![id, ...names].includes(each));
+    const isKept = referencesOf(id).some(
+      (each) => used.has(each) || ![id, ...names].includes(each),
+    );
     if (listing.has(id)) records.set(id, withUse(record, isKept, clock.wallMs()));
     else records.delete(id);
   }
@@ -53,7 +61,11 @@ function isAssigned(tasks: readonly Task[], references: readonly string[]): bool
 }
 
 /** Never forces, so the engine keeps an image that a container or a child image uses. */
-async function remove({ http, log }: RemovalDeps, references: readonly string[], signal: AbortSignal): Promise<boolean> {
+async function remove(
+  { http, log }: RemovalDeps,
+  references: readonly string[],
+  signal: AbortSignal,
+): Promise<boolean> {
   const [image = ""] = references;
   try {
     for (const reference of references) {

@@ -6,7 +6,9 @@ import type {
   ScalingRecord,
   JobHistory,
   Service,
-  StoredImage, Disk} from "../../model/generated/types.ts";
+  StoredImage,
+  Disk,
+} from "../../model/generated/types.ts";
 import type { VolumeView } from "../../volumes/core/volume-view.ts";
 import type { ReadTx } from "../store/store.ts";
 import type { Projection } from "./projection.ts";

@@ -2,7 +2,7 @@ import { deepEqual } from "../../base/object/deep-equal.ts";
 import { OperationalError } from "../../base/errors.ts";
 import { NodeStatus_State, TaskState, makeNodeStatus } from "../../model/generated/types.ts";
 import type { Node, NodeDescription, NodeStatus, Task } from "../../model/generated/types.ts";
-import { RELEASE_FEATURES, FEATURES, hasFeature} from "../../model/node/features.ts";
+import { RELEASE_FEATURES, FEATURES, hasFeature } from "../../model/node/features.ts";
 import { timestampOf } from "../../model/time.ts";
 import { wireGuardKeyOf } from "../../model/node/wireguard-keys.ts";
 import { LABELS } from "../../model/labels/table.ts";

@@ -74,7 +74,9 @@ function describeSession(
     networkBootstrapKeys: networkKeys,
     rootCa,
   });
-  return cleansUp ? { unknownFields: SessionExtensionCodec.encode({ cleansUp }), ...message } : message;
+  return cleansUp
+    ? { unknownFields: SessionExtensionCodec.encode({ cleansUp }), ...message }
+    : message;
 }
 
 /** Ignores the node's description and status, which originate from the agent. */

@@ -107,7 +107,10 @@ async function nodeDetails(
       .map((pair) => pair.join("="))
       .join(", "),
     Disk: disks
-      .map((disk) => `${disks.length > 1 ? `${disk.path}: ` : ""}${percentFull(disk)} % of ${bytesText(disk.total)}`)
+      .map(
+        (disk) =>
+          `${disks.length > 1 ? `${disk.path}: ` : ""}${percentFull(disk)} % of ${bytesText(disk.total)}`,
+      )
       .join(", "),
     Certificate: validity && expiryText(validity.toMs - clock.wallMs()),
   };

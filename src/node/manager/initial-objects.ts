@@ -47,7 +47,10 @@ const HOUR_MS = 3_600_000;
  * Source: swarmkit manager/state/raft DefaultRaftConfig, ca/certificates.go.
  */
 export const DEFAULT_CLUSTER_SPEC: ClusterSpec = makeClusterSpec({
-  annotations: makeAnnotations({ name: "default", labels: { [LABELS.volumes.key]: "home", [LABELS.cleanup.key]: "on" } }),
+  annotations: makeAnnotations({
+    name: "default",
+    labels: { [LABELS.volumes.key]: "home", [LABELS.cleanup.key]: "on" },
+  }),
   orchestration: makeOrchestrationConfig({ taskHistoryRetentionLimit: 5 }),
   raft: makeRaftConfig({
     snapshotInterval: 10_000,

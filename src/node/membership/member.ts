@@ -4,7 +4,9 @@ import {
   NodeRole,
   type SessionMessage,
   type SurveyedBridge,
-  type Task, type Disk} from "../../model/generated/types.ts";
+  type Task,
+  type Disk,
+} from "../../model/generated/types.ts";
 import { dataPathAddressOf } from "../../model/labels/data-path.ts";
 import type { NewerCluster } from "../../raft/peers/epoch-watch.ts";
 import type { NodeCredentials } from "../../rpc/credentials.ts";
@@ -306,7 +308,9 @@ export class Member implements ManagerHost {
   onSessionMessage(message: SessionMessage): void {
     this.#isRemoved = false;
     this.#lastContactMs = Infinity;
-    this.cleansUp = SessionExtensionCodec.decode(message.unknownFields ?? new Uint8Array()).cleansUp;
+    this.cleansUp = SessionExtensionCodec.decode(
+      message.unknownFields ?? new Uint8Array(),
+    ).cleansUp;
     this.#suggestedManagers.clear();
     this.#deps.onStatusChange?.();
     if (!this.#managerHandle) this.#newerCluster = undefined;

@@ -65,7 +65,10 @@ export function startMember(
   const { options, engineKind, networkLack } = deps;
   const { nodeId, dataPath } = memberOptions.state;
   const nodeAddress = isBehindNat(dataPath) ? () => undefined : () => member.address;
-  const { engine, images, cleanup } = openMemberEngine(deps, nodeId, () => member,
+  const { engine, images, cleanup } = openMemberEngine(
+    deps,
+    nodeId,
+    () => member,
     async (containerId, signal) => hostNetworks?.networks.started(containerId, signal),
   );
   const former = openFormerIdentities(deps, nodeId);

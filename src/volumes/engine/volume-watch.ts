@@ -6,7 +6,7 @@ import { pathOf, type DockerHttp } from "../../worker/engine/docker/docker-http.
 import type { EngineVolume } from "../../worker/engine/engine.ts";
 import type { JsonView } from "../../worker/engine/json-view.ts";
 import type { PruneGuard } from "./prune-guard.ts";
-import { describe, isStaging, nameOf, stagingOf, isPlain, linkOf} from "./volume-fields.ts";
+import { describe, isStaging, nameOf, stagingOf, isPlain, linkOf } from "./volume-fields.ts";
 import { measureDisks, type MeasuredDisk } from "../../disks/engine/measure.ts";
 
 const EVENT_FILTERS = JSON.stringify({ type: ["volume"], event: ["create", "destroy", "prune"] });
@@ -56,7 +56,9 @@ export class VolumeWatch {
     const [{ http, guard, clock }, version] = [this.#deps, this.#version];
     const volumes = complete((await http.call({ path: "/volumes" }, signal)).at("Volumes").items());
     const poll = { clock, ms: Math.max(POLL_MS, volumes.length * POLL_MS_PER_VOLUME) };
-    const paths = volumes.filter(isPlain).map((each) => linkOf(each) || each.at("Mountpoint").text());
+    const paths = volumes
+      .filter(isPlain)
+      .map((each) => linkOf(each) || each.at("Mountpoint").text());
     let mayGuard = volumes.length > 0;
     do {
       const guarded = new Set(mayGuard ? await guard.names(signal) : []);

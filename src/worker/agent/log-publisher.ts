@@ -141,7 +141,8 @@ export class LogPublisher {
     let keptCount = 0;
     const forgetRemoved = (): void => {
       const assignedIds = new Set(tasks.tasks.map(({ id }) => id));
-      for (const [id, notify] of onRemoval) if (!assignedIds.has(id) && onRemoval.delete(id)) notify();
+      for (const [id, notify] of onRemoval)
+        if (!assignedIds.has(id) && onRemoval.delete(id)) notify();
       keptCount = onRemoval.size;
     };
     const include = (task: Task): void => {

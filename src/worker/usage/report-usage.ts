@@ -3,7 +3,9 @@ import {
   TaskState,
   makeUsageReport,
   type Task,
-  type UsageTotal, type Disk} from "../../model/generated/types.ts";
+  type UsageTotal,
+  type Disk,
+} from "../../model/generated/types.ts";
 import { timestampMs } from "../../model/time.ts";
 import { withDeadline } from "../../system/async/deadline.ts";
 import type { Context } from "../../system/context.ts";

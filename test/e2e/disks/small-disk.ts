@@ -21,7 +21,11 @@ export async function freeMebibytes(disk: string): Promise<number> {
 }
 
 /** Publishes busybox with a layer that no other image has. Returns a function that deletes it there. */
-export async function publishDistinct(host: Host, image: string, mebibytes: number): Promise<() => Promise<unknown>> {
+export async function publishDistinct(
+  host: Host,
+  image: string,
+  mebibytes: number,
+): Promise<() => Promise<unknown>> {
   await writeFile(join(host.directory, "payload"), Buffer.alloc(mebibytes * MIB, `${image}\n`));
   await run(["tar", "-cf", "layer.tar", "payload"], { cwd: host.directory });
   return publish(image, image, [], [await readFile(join(host.directory, "layer.tar"))]);

@@ -41,7 +41,11 @@ export async function publish(
     schemaVersion: 2,
     mediaType,
     config: await upload("container.image.v1+json", Buffer.from(JSON.stringify(config))),
-    layers: await Promise.all([(compressed ??= gzipSync(archive)), ...extraLayers.map((each) => gzipSync(each))].map((each) => upload("image.rootfs.diff.tar.gzip", each))),
+    layers: await Promise.all(
+      [(compressed ??= gzipSync(archive)), ...extraLayers.map((each) => gzipSync(each))].map(
+        (each) => upload("image.rootfs.diff.tar.gzip", each),
+      ),
+    ),
   });
   const headers = { "content-type": mediaType };
   await send(`${base}/manifests/${tag}`, { method: "PUT", headers, body });

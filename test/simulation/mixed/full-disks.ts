@@ -32,7 +32,8 @@ export const FULL_DISKS: Feature = {
   },
   effects: {
     marks: (change) =>
-      change.kind === "node" && change.action === "update" &&
+      change.kind === "node" &&
+      change.action === "update" &&
       fullDiskOf(change.object) !== fullDiskOf(change.previous),
   },
 };

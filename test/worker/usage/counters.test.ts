@@ -52,6 +52,9 @@ test("cgroupCounters: reads the CPU time without a memory controller", async (t)
     "proc/7/cgroup": "3:cpu,cpuacct:/docker/c0ffee\n",
     "sys/fs/cgroup/cpuacct/docker/c0ffee/cpuacct.usage": "250000000\n",
   };
-  const v2 = { "proc/7/cgroup": "0::/c0ffee\n", "sys/fs/cgroup/c0ffee/cpu.stat": "usage_usec 250000\n" };
+  const v2 = {
+    "proc/7/cgroup": "0::/c0ffee\n",
+    "sys/fs/cgroup/c0ffee/cpu.stat": "usage_usec 250000\n",
+  };
   for (const files of [v1, v2]) t.deepEqual(await countersFrom(files), { memory: 0, cpuMs: 250 });
 });

@@ -1,16 +1,30 @@
-import { LEVELS, freeText, fullDiskOf, percentFull, shortageOf } from "../../../disks/model/space.ts";
+import {
+  LEVELS,
+  freeText,
+  fullDiskOf,
+  percentFull,
+  shortageOf,
+} from "../../../disks/model/space.ts";
 import type { BoardNode, Problem } from "../../../model/board/messages.ts";
 import type { Disk } from "../../../model/generated/types.ts";
 import { LABELS } from "../../../model/labels/table.ts";
 import type { Remedy, Situation } from "../situation.ts";
 
-export function diskProblems({ tx, facts }: Situation, { id, name }: BoardNode): readonly Problem[] {
+export function diskProblems(
+  { tx, facts }: Situation,
+  { id, name }: BoardNode,
+): readonly Problem[] {
   return facts.disks(id).flatMap((disk, index): Problem | [] => {
     const shortage = shortageOf(disk, LEVELS.warn);
     if (!shortage) return [];
-    const avoided = fullDiskOf(tx.nodes.get(id)) === undefined ? "" : " New tasks prefer other nodes.";
-    const isUnset = LABELS.cleanup.find(tx.clusters.all()[0]?.spec.annotations.labels) === undefined;
-    const hint = isUnset && disk.use === "engine" ? ' "skein swarm update --cleanup on" limits future images and logs.' : "";
+    const avoided =
+      fullDiskOf(tx.nodes.get(id)) === undefined ? "" : " New tasks prefer other nodes.";
+    const isUnset =
+      LABELS.cleanup.find(tx.clusters.all()[0]?.spec.annotations.labels) === undefined;
+    const hint =
+      isUnset && disk.use === "engine"
+        ? ' "skein swarm update --cleanup on" limits future images and logs.'
+        : "";
     return {
       key: index === 0 ? `disk/${id}` : `disk/${id}/${disk.path}`,
       tone: "waiting",
@@ -24,6 +38,9 @@ export function diskProblems({ tx, facts }: Situation, { id, name }: BoardNode):
 
 function remedyFor({ use }: Disk, name: string): Remedy {
   return use === "data" || use === "volumes"
-    ? { advice: "Enlarge the disk, or move a volume. To see their sizes:", command: "skein volume ls" }
+    ? {
+        advice: "Enlarge the disk, or move a volume. To see their sizes:",
+        command: "skein volume ls",
+      }
     : { advice: `To see what can be removed, on ${name}:`, command: "docker system df" };
 }

@@ -1,5 +1,5 @@
 import type { UsageSample } from "../../../model/board/details.ts";
-import type { DiskUsage, UsageTotal, Disk} from "../../../model/generated/types.ts";
+import type { DiskUsage, UsageTotal, Disk } from "../../../model/generated/types.ts";
 import { disksOf } from "../../../disks/model/space.ts";
 
 const RETENTION_MS = 2 * 3_600_000;
@@ -36,7 +36,9 @@ export class UsageHistory {
     );
     const recent = this.#rounds.filter((round) => atMs - round.atMs < RETENTION_MS);
     this.#rounds = [...recent, { atMs, ids, values }].slice(-MAX_ROUNDS);
-    this.#nodes = new Map(totals.filter((each) => each.disk ?? each.disks).map((each) => [each.id, each]));
+    this.#nodes = new Map(
+      totals.filter((each) => each.disk ?? each.disks).map((each) => [each.id, each]),
+    );
   }
 
   /** Returns the samples of a service or node, oldest first. */

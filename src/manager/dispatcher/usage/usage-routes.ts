@@ -5,7 +5,10 @@ import {
   makeUsageTotal,
   makeUsageTotals,
   type UsageReport,
-  type UsageTotal, type Disk, type Node} from "../../../model/generated/types.ts";
+  type UsageTotal,
+  type Disk,
+  type Node,
+} from "../../../model/generated/types.ts";
 import type { Clock } from "../../../system/clock.ts";
 import { callerIdOf, serve, type Route } from "../../../system/rpc.ts";
 import { UsageService } from "../../../wire/generated/services.ts";
@@ -95,7 +98,11 @@ function accept(tx: ReadTx, nodeId: string, report: UsageReport): NodeUsage {
   const items = report.disks?.items
     .filter((each) => areValid(each.free, each.total - 1, each.freeInodes, each.totalInodes))
     .slice(0, MAX_DISKS)
-    .map((each) => ({ ...each, use: shortened(each.use, MAX_PATH_CHARS), path: shortened(each.path, MAX_PATH_CHARS) }));
+    .map((each) => ({
+      ...each,
+      use: shortened(each.use, MAX_PATH_CHARS),
+      path: shortened(each.path, MAX_PATH_CHARS),
+    }));
   const disks = items && { items };
   const parts = tasks.flatMap(({ taskId, memory, cpus }) =>
     [nodeId, tx.tasks.get(taskId)?.serviceId ?? ""].map((id) =>

@@ -4,7 +4,7 @@ import {
   type Task,
   type TaskUsage,
 } from "../../../model/generated/types.ts";
-import { LOAD_INTERVAL_MS, loadTargetsOf} from "../../../model/labels/autoscaling.ts";
+import { LOAD_INTERVAL_MS, loadTargetsOf } from "../../../model/labels/autoscaling.ts";
 import { LABELS } from "../../../model/labels/table.ts";
 import type { Clock } from "../../../system/clock.ts";
 import type { LoadSample } from "../../orchestrator/modes/autoscaling.ts";

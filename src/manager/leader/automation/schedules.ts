@@ -17,7 +17,7 @@ import { LABELS } from "../../../model/labels/table.ts";
 import { isScheduledJob } from "../../../model/task/service-mode.ts";
 import { isTerminal } from "../../../model/task/task-state.ts";
 import { timestampOf } from "../../../model/time.ts";
-import { nextScheduleStep, runDeadlineMs} from "../../orchestrator/schedules/next-step.ts";
+import { nextScheduleStep, runDeadlineMs } from "../../orchestrator/schedules/next-step.ts";
 import { runText } from "../../orchestrator/schedules/run-text.ts";
 import { iterationOf } from "../../orchestrator/schedules/runs.ts";
 import { isWanted, stateOf } from "../../orchestrator/task-order.ts";

@@ -138,7 +138,13 @@ export class DockerEngine implements Engine {
     this.#nodeLocal = new NodeLocalNetworks(this.#http);
     this.#attached = new AttachedContainers(this.#http, this.networks);
     const pulls = new ImagePulls(this.#http, clock, options.imageStore, cleanup);
-    this.#createDeps = { http: this.#http, pulls, cleanup, containers: this.#containers, log: this.#log };
+    this.#createDeps = {
+      http: this.#http,
+      pulls,
+      cleanup,
+      containers: this.#containers,
+      log: this.#log,
+    };
     this.#files = new MemoryFiles(memoryDirectory, options.preferredMemoryDirectory);
     this.#starts = new ContainerStarts({
       ...this.#createDeps,
