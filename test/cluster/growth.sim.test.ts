@@ -2,16 +2,20 @@ import { json } from "node:stream/consumers";
 import { getHeapSnapshot } from "node:v8";
 import test from "ava";
 import { readLogs } from "../../src/api/objects/log-reader.ts";
-import type { Counter } from "../../src/base/object/counter.ts";
 import { makeLogSelector, makeLogSubscriptionOptions } from "../../src/model/generated/types.ts";
 import { SimCluster } from "../sim/cluster.ts";
 import { collectionSizes, type HeapSnapshot } from "../support/heap.ts";
 import { withContainer } from "../simulation/mixed/scene.ts";
 
 const WARM_UP_ROUNDS = 15;
-const ROUNDS = 100;
+const ROUNDS = 40;
 /** The simulator and its checkers remember the whole run. */
-const EXEMPT = /^(Sim[A-Z]\w+|\w+Checker|ServiceHistory|LogBook)\./;
+const EXEMPT = /^(Sim[A-Z]\w+|\w+Checker|ServiceHistory|LogBook|Schedule)\./;
+/** These have limits that so few rounds do not reach. */
+const ALLOWANCES: Readonly<Record<string, number>> = {
+  "Compaction.#checkpoints": 2 * 4096,
+  "LogPosition.#cursors": 160,
+};
 
 /** Follows the service's logs through a manager that does not lead. */
 async function follow(
@@ -55,21 +59,22 @@ test.serial("growth: no collection grows with deployments and log readers", asyn
   const { id } = await cluster.sim.finish(cluster.operator.create("web", 2));
   const reading = follow(cluster, id, reader.signal);
   let number = 0;
-  const sizesAfter = async (rounds: number): Promise<Counter> => {
+  const sizesAfter = async (rounds: number): Promise<Readonly<Record<string, number>>> => {
     for (let round = 0; round < rounds; round++) await runRound(cluster, number++);
     await cluster.sim.advance(60_000);
-    return collectionSizes((await json(getHeapSnapshot())) as HeapSnapshot);
+    // A map would count in the next snapshot.
+    return Object.fromEntries(collectionSizes((await json(getHeapSnapshot())) as HeapSnapshot));
   };
 
-  const before = Object.fromEntries(await sizesAfter(WARM_UP_ROUNDS));
-  const growth = [...(await sizesAfter(ROUNDS))].map(
+  const before = await sizesAfter(WARM_UP_ROUNDS);
+  const growth = Object.entries(await sizesAfter(ROUNDS)).map(
     ([name, size]) => [name, size - (before[name] ?? 0)] as const,
   );
 
   reader.abort();
   t.true((await cluster.sim.finish(reading)) >= ROUNDS);
   t.deepEqual(
-    growth.filter(([name, added]) => added >= ROUNDS && !EXEMPT.test(name)).map(String),
+    growth.filter(([name, added]) => added >= (ALLOWANCES[name] ?? ROUNDS) && !EXEMPT.test(name)).map(String),
     [],
   );
 });

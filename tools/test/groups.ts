@@ -7,7 +7,7 @@ const MARKER = "build/tools/test/file-marker.js";
 
 /** Real timers and sockets can outlive their test, and would trip the simulation of a later one. */
 const OWN_WORKER_MODULE =
-  /^(node:(child_process|dgram|http|net|timers|tls|worker)|@grpc)|\/real\/(clock|files|log|storage)\.js/;
+  /^(node:(child_process|dgram|http|net|timers|tls|v8|worker)|@grpc)|\/real\/(clock|files|log|storage)\.js/;
 /** Hooks and snapshots would belong to the group, and ava rejects tests after a top-level await. */
 const OWN_WORKER_SYNTAX = /\btest(\.serial)?\.(before|after)|\bt\.snapshot\(|^(?![ /}]).*\bawait /m;
 const IMPORT = /^(?:import|export|\}) (?:[^"\n]*from )?"([^"]+)";/gm;

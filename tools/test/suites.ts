@@ -10,6 +10,7 @@ const SLOW = [
   "volumes/drains.sim",
   "volumes/directories.sim",
   "simulation/simulation.sim",
+  "cluster/growth.sim",
   "compat/released-modules",
   "node/force-new-cluster",
   "node/backup/",
