@@ -74,7 +74,9 @@ test.serial("growth: no collection grows with deployments and log readers", asyn
   reader.abort();
   t.true((await cluster.sim.finish(reading)) >= ROUNDS);
   t.deepEqual(
-    growth.filter(([name, added]) => added >= (ALLOWANCES[name] ?? ROUNDS) && !EXEMPT.test(name)).map(String),
+    growth
+      .filter(([name, added]) => added >= (ALLOWANCES[name] ?? ROUNDS) && !EXEMPT.test(name))
+      .map(String),
     [],
   );
 });

@@ -4,6 +4,7 @@ export interface HeapSnapshot {
   readonly snapshot: {
     readonly meta: {
       readonly node_fields: readonly string[];
+      readonly node_types: readonly [readonly string[]];
       readonly edge_types: readonly [readonly string[]];
     };
   };
@@ -33,6 +34,9 @@ export function collectionSizes({
         yield [strings[edges[edge + 1]!]!, edges[edge + 2]!];
     }
   }
+  // A deleted entry leaves a reference to a marker.
+  const isValue = ([, node]: readonly [string, number]): boolean =>
+    /^(object|closure|.*string)$/.test(meta.node_types[0][nodes[node]!]!);
   const sizes = new Counter();
   for (let node = 0; node < nodes.length; node += width) {
     for (const [field, target] of edgesOf(node, "property", "context")) {
@@ -40,7 +44,8 @@ export function collectionSizes({
       const [, table = target] =
         [...edgesOf(target, "internal")].find(([name]) => name === "table") ?? [];
       const holder = nameOf(node).startsWith("system / Context") ? "Context" : nameOf(node);
-      if (field !== "__proto__") sizes.add(`${holder}.${field}`, nodes[table + edgeCountAt]!);
+      const { length } = [...edgesOf(table, "internal", "hidden", "element")].filter(isValue);
+      if (field !== "__proto__") sizes.add(`${holder}.${field}`, length);
     }
   }
   return sizes;

@@ -26,7 +26,7 @@ export async function readFigures(
   );
   return [
     ...(await Promise.all(daemons.map(daemonFigures))).flat(),
-    ["store, KiB", (await storeBytes(manager)) / 1024, 8],
+    ["store, compressed, KiB", (await storeBytes(manager)) / 1024, 2],
     ["nftables, lines", lines(/^nft:/), 8],
     ["links, routes and neighbours", lines(/^(?!nft:)/), 8],
     ["containers", containers.flat().length, 3],
