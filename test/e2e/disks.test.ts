@@ -1,7 +1,6 @@
 import { readFile, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { MIB, freeMebibytes, useSmallDisk } from "./disks/small-disk.ts";
-import { IMAGE } from "./rig/engine-image.ts";
 import { rigTests } from "./rig/guard.ts";
 import { publish } from "./rig/publish.ts";
 import { startRegistry } from "./rig/registry.ts";
@@ -36,7 +35,7 @@ async function runJob(daemon: Daemon, name: string, ...flagsAndImage: string[]):
   );
 }
 
-rigTest("disks: a full disk of the engine shows in top, explain and the metrics", async (t) => {
+rigTest("disks: a full disk loses old images, and shows in top, explain and metrics", async (t) => {
   await using rig = await Rig.up({ hosts: [{ engine: "local" }] });
   const host = rig.host(1);
   const disk = await useSmallDisk(host, 64);
@@ -49,8 +48,14 @@ rigTest("disks: a full disk of the engine shows in top, explain and the metrics"
     await host.docker("volume", "create", "db"),
   );
   await host.exec(["sh", "-c", "mount -t tmpfs -o nr_inodes=2 db $0; touch $0/file", volume]);
-  const daemon = await startCluster(rig);
-  await runJob(daemon, "job", "--no-resolve-image", IMAGE);
+  const [registry, daemon] = await Promise.all([startRegistry(host), startCluster(rig)]);
+  for (const name of ["old", "new"]) await publish(`${registry}/${name}:1`, name);
+  await runJob(daemon, "old", `${registry}/old:1`);
+  await daemon.must("service", "rm", "old");
+  await until("the container is gone", async () => (await host.docker("ps", "-aq")) === "");
+  await runJob(daemon, "job", `${registry}/new:1`);
+  const isRemoved = async (): Promise<boolean> => !(await host.docker("images")).includes("/old");
+  await until("the old image is gone", isRemoved, PATIENCE);
 
   await until(
     "explain names the disk",
