@@ -60,13 +60,8 @@ async function removeProject(
   const pins = new ProjectPins(context, held.record?.images ?? [], existing);
   const hasUnlistedData = held.record?.hasUnlistedData === true || mountsUnlistedData(stack, all);
   await held.update({ images: pins.recorded, volumes: recorded, hasUnlistedData });
-  const scope = {
-    stack,
-    project,
-    removed,
-    recorded,
-    named: named && volumesOfServices(keys, named, recorded),
-  };
+  const mounted = named && volumesOfServices(keys, named, recorded);
+  const scope = { stack, project, removed, recorded, named: mounted };
   if (options.plan === true) {
     const volumes = options.volumes ? await chooseVolumes(context, scope) : [];
     return planRemoval(context, {
