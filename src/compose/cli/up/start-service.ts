@@ -64,7 +64,8 @@ async function retryConflicts(
 ): Promise<void> {
   for (let count = 0, { current } = change; ; count++) {
     try {
-      return await send(context, { ...change, current });
+      await send(context, { ...change, current });
+      return;
     } catch (error) {
       if (!current || reasonOf(error) !== "outdated" || count === MAX_CONFLICTS) throw error;
       current = await context.client.get<Service>(servicePath(current.ID));
