@@ -25,6 +25,17 @@ test.serial("stop: a global service stops too, and start repeats only a named jo
   t.is(await countAfter("up"), 3);
 });
 
+test.serial("start: skips a service that the files have since scaled to 0", async (t) => {
+  const scene = await ProjectScene.open(t);
+  scene.write({ web: server("1") });
+  await scene.run("up");
+  await scene.run("compose stop");
+  scene.write({ web: server("1", { scale: 0 }) });
+
+  t.regex(await scene.run("compose start web"), /Not starting web/);
+  t.is(await scene.run("compose ps -q"), "");
+});
+
 test.serial("restart and run: neither spreads nor records a failed update", async (t) => {
   const scene = await ProjectScene.open(t);
   scene.write({ web: server("1", { scale: 2 }) });

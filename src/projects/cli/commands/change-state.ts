@@ -38,7 +38,7 @@ interface Flags extends ProjectFlags {
   readonly waitTimeout?: number;
 }
 
-/** Stops, starts or restarts deployed services. The files provide only their order. */
+/** Stops, starts or restarts deployed services. The files select and order them. */
 export async function changeState(
   outer: CommandContext,
   command: Command,
@@ -65,7 +65,10 @@ export async function changeState(
     const changes = new Map<string, ServiceChange>();
     for (const [key, service] of targets) {
       const change = await planStart(context, command, service, keys.includes(key));
-      if (change) changes.set(key, change);
+      if (!change) continue;
+      if (command === "start" && graph.get(key)?.deploy?.replicas === 0)
+        context.stderr.write(`Not starting ${key}: the files give it 0 replicas\n`);
+      else changes.set(key, change);
     }
     // Without the cluster's state, the plan only orders the changes.
     const { steps } = planProject(inOrder(changes, allDependencies(graph)), undefined, new Map());
