@@ -1,5 +1,6 @@
 import { writeFile } from "node:fs/promises";
 import { basename } from "node:path";
+import { IMAGE } from "../rig/engine-image.ts";
 import type { Outcome } from "../rig/shell.ts";
 import { ANONYMOUS_PATHS, enabledServices, type ProjectModel } from "./project.ts";
 import { filesIn, type Side } from "./side.ts";
@@ -37,6 +38,7 @@ export const DIFFERENCES: Readonly<Record<string, Adapter | undefined>> = {
   "data on two nodes": undefined, // See `followAdvice`.
   "`start`, `restart`": refuseUndeployed,
   "`down`": downOtherProfiles,
+  "`down SERVICE`": keepNetwork,
   "`down -v SERVICE`": downOwnVolumes,
 };
 
@@ -98,6 +100,16 @@ async function downOtherProfiles(
       await run({ ...command, verb: "rm", flags: ["--stop", "--force"], service: name });
   }
   return outcome;
+}
+
+/** Compose keeps a network only while a running container uses it. */
+async function keepNetwork(
+  ...[command, run, { side, project }]: Parameters<Adapter>
+): Promise<Outcome> {
+  if (command.verb !== "down" || !command.service) return run(command);
+  const name = `${project.name}_default`;
+  await side.folder.attempt(`docker run -d --name ${name} --network ${name} ${IMAGE} sleep 600`);
+  return run(command).finally(() => side.folder.attempt(`docker rm -f ${name}`));
 }
 
 async function downOwnVolumes(
