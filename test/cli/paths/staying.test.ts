@@ -2,9 +2,9 @@ import { existsSync, renameSync } from "node:fs";
 import test from "ava";
 import { constraintsOf } from "../../../src/compose/core/up/volume-groups.ts";
 import type { Swarm } from "../../../src/cli/engine-api/swarm.ts";
-import { TaskState } from "../../../src/model/generated/types.ts";
+import { NodeSpec_Availability, TaskState } from "../../../src/model/generated/types.ts";
 import { LABELS } from "../../../src/model/labels/table.ts";
-import { task } from "../../support/build.ts";
+import { node, task } from "../../support/build.ts";
 import { PathScene } from "./path-scene.ts";
 
 const DB = { db: ["./data:/data"] };
@@ -27,6 +27,23 @@ test("paths: a writable directory is created, stays a bind mount and ties its se
     scene.output,
     /^db: .\/data stays a bind mount on m1, which ties the service to that node\n/,
   );
+});
+
+test("paths: if the host is drained, a new directory avoids a paused node", async (t) => {
+  await using scene = await PathScene.open();
+  const { DRAIN, PAUSE } = NodeSpec_Availability;
+  await scene.api.node.write((tx) => {
+    for (const each of tx.nodes.all()) {
+      const availability = each.id === scene.managerId ? DRAIN : PAUSE;
+      tx.update("node", { ...each, spec: { ...each.spec, availability } });
+    }
+    const description = { ...tx.nodes.get("worker1")!.description!, hostname: "w2" };
+    tx.create("node", { ...node("worker2"), description });
+  });
+
+  await scene.up({ db: ["/srv/skein-test-db:/data"] });
+
+  t.regex(scene.output, /stays a bind mount on w2/);
 });
 
 test("paths: a bind mount outlasts down, other checkouts, and a change to read-only", async (t) => {

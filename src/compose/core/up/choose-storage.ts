@@ -19,6 +19,7 @@ import {
   localVolumesOf,
   locationsOf,
   possibleNodes,
+  preferActive,
   slotVolumesOf,
   type DataLocation,
 } from "./volume-groups.ts";
@@ -105,11 +106,12 @@ function nodeOf({ paths, services, locations }: PathGroup, input: PathInput): Re
   const nodes = possibleNodes(services, locations, input);
   if (!nodes.ok) return err(`needs one node, but ${nodes.error}`);
   const hostId = hostIdOf(paths, input);
+  const active = preferActive(nodes.value);
   return ok(
     nodes.value.find(({ id }) => id === hostId) ??
       // Only a node with this feature can fill a volume.
-      nodes.value.find((node) => hasFeature(node, FEATURES.volumeHomes)) ??
-      nodes.value[0],
+      active.find((node) => hasFeature(node, FEATURES.volumeHomes)) ??
+      active[0],
   );
 }
 

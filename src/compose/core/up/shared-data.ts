@@ -1,5 +1,5 @@
 import { err, ok, type Result } from "../../../base/result.ts";
-import { NodeSpec_Availability, type Node } from "../../../model/generated/types.ts";
+import type { Node } from "../../../model/generated/types.ts";
 import { LABELS } from "../../../model/labels/table.ts";
 import type { ProjectModel } from "../project/project-service.ts";
 import type { PathCluster } from "./host-path.ts";
@@ -9,6 +9,7 @@ import {
   localVolumesOf,
   locationsOf,
   possibleNodes,
+  preferActive,
   slotVolumesOf,
   volumeGroups,
   withConstraint,
@@ -58,8 +59,8 @@ export function withSharedData(
 }
 
 function fallbackNode(nodes: readonly [Node, ...Node[]], { connectedId }: PathCluster): Node {
-  const active = nodes.filter(({ spec }) => spec.availability === NodeSpec_Availability.ACTIVE);
-  return active.find(({ id }) => id === connectedId) ?? active[0] ?? nodes[0];
+  const active = preferActive(nodes);
+  return active.find(({ id }) => id === connectedId) ?? active[0];
 }
 
 function describeGroup({ services, volumes }: VolumeGroup, isShared: boolean): string {

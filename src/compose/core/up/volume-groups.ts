@@ -145,6 +145,14 @@ export function possibleNodes(
   return first ? ok([first, ...others]) : err(`no active node meets ${theirs}: change them`);
 }
 
+/** Returns the nodes on which a new task can start now, or all of them if there is none. */
+export function preferActive(nodes: readonly [Node, ...Node[]]): readonly [Node, ...Node[]] {
+  const [first, ...others] = nodes.filter(
+    ({ spec }) => spec.availability === NodeSpec_Availability.ACTIVE,
+  );
+  return first ? [first, ...others] : nodes;
+}
+
 /** A paused node counts, because a pause is brief and data stays. */
 function isUsable({ spec, status }: Node): boolean {
   return (
