@@ -12,6 +12,8 @@ import { ApiScene } from "../support/api-scene.ts";
 
 const CREATE = "service create -d --no-resolve-image --name web";
 const DEPLOY = "stack deploy -d --resolve-image never -c - shop";
+/** Data of the secret in the example of `--route-auth`. */
+const USERS = `ann:$2y$05$${"a".repeat(53)}`;
 const OLD_RELEASE = { [LABELS.version.key]: "0.1.0" };
 const CURRENT_RELEASE = {
   ...OLD_RELEASE,
@@ -64,6 +66,7 @@ test("service settings: each flag sets and removes its label, and inspect --pret
   await using scene = await managing();
   const { options, labels, set, remove } = optionsOf("service");
   await run(scene, "network create -d overlay shop"); // A route needs one.
+  await run(scene, "secret create staff -", USERS);
 
   t.like(await run(scene, `${CREATE} --network shop -l team=a ${set} app`), {
     code: 0,
@@ -145,11 +148,15 @@ test("job settings: each flag and each key of x-skein sets its label", async (t)
 test("stack deploy: each key of x-skein sets its label, and a mistake names its position", async (t) => {
   await using scene = await managing();
   const { options, labels } = optionsOf("service");
+  await run(scene, "secret create staff -", USERS);
   const deploy = (settings: object): Promise<Outcome> =>
     run(
       scene,
       DEPLOY,
-      JSON.stringify({ services: { web: { image: "app", "x-skein": settings } } }),
+      JSON.stringify({
+        services: { web: { image: "app", secrets: ["staff"], "x-skein": settings } },
+        secrets: { staff: { external: true } },
+      }),
     );
 
   await deploy(Object.fromEntries(options.map((each) => [each.composeKey!, each.example[0]])));
