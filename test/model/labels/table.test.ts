@@ -141,8 +141,13 @@ for (const scope of ["service", "container"] as const) {
 
       const onlyManagers = typeof support === "object" && support.onlyManagers;
       t.deepEqual(featuresNeededBy(taskOf(spec)), onlyManagers ? [] : features);
+      const isOfJob = key.startsWith(LABELS.schedule.key);
+      // A setting with a feature of its own is added to a job that has a schedule.
+      const before = features.includes(FEATURES.schedules)
+        ? undefined
+        : asScheduledJob(specWith(scope, {}));
       t.deepEqual(
-        gatesFor(key.startsWith(LABELS.schedule.key) ? asScheduledJob(spec) : spec).map(
+        (isOfJob ? gatesFor(asScheduledJob(spec), before) : gatesFor(spec)).map(
           ({ feature }): Feature => feature,
         ),
         features,
