@@ -1,10 +1,14 @@
 // Runs deployments, jobs and log readers on real engines, without a restart. Needs root on Debian.
+import { setTimeout as sleep } from "node:timers/promises";
 import { Command } from "commander";
 import { prerequisites } from "../test/e2e/rig/prerequisites.ts";
 import { Cluster } from "../test/e2e/skein/cluster.ts";
 import { collectingInstallation, readFigures } from "./endurance/figures.ts";
 import { MIN_ROUNDS, levelsOf, levelsOff, type Series } from "./endurance/levels.ts";
 import { startWorkload } from "./endurance/workload.ts";
+
+/** The tolerances are absolute, so a faster machine must not do more work. */
+const MIN_ROUND_MS = 30_000;
 
 const command = new Command("endurance")
   .description("Check that memory, file descriptors, the store and the nftables rules level off.")
@@ -39,7 +43,7 @@ async function run(): Promise<undefined> {
   const runRound = await startWorkload(follower);
   let round = 0;
   while (performance.now() < endMs) {
-    await runRound(++round);
+    await Promise.all([runRound(++round), sleep(MIN_ROUND_MS)]);
     for (const [name, value, tolerance] of await readFigures(cluster, follower))
       figures.set(name, { values: [...(figures.get(name)?.values ?? []), value], tolerance });
     console.log(
