@@ -5,7 +5,15 @@ import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import test, { type ExecutionContext } from "ava";
 import { CADDY_IMAGES, importCaddy } from "./proxy/caddy-image.ts";
-import { connectHttp2, echo, open, openWebSocket, send, sendHttp2 } from "./proxy/client.ts";
+import {
+  connectHttp2,
+  echo,
+  open,
+  openWebSocket,
+  readAtLeast,
+  send,
+  sendHttp2,
+} from "./proxy/client.ts";
 import { describeLoad, lastFailureDuring, underLoad, type LoadResult } from "./proxy/load.ts";
 import { ProxyScene } from "./proxy/scene.ts";
 import { IMAGE } from "./rig/engine-image.ts";
@@ -82,12 +90,12 @@ rigTest("https: redirects, HTTP/2, streams, WebSockets and large uploads work", 
   session.close();
 
   const stream = await open({ ...target, path: "/stream" });
-  t.is(String(await once(stream, "data")), "first\n");
+  t.is(await readAtLeast(stream, 6), "first\n");
   stream.destroy();
 
   const socket = await openWebSocket(target);
   socket.write("hello");
-  t.is(String(await once(socket, "data")), "hello");
+  t.is(await readAtLeast(socket, 5), "hello");
   socket.destroy();
 
   const bytes = 128 << 20;

@@ -3,6 +3,7 @@ import { request as httpRequest, type IncomingHttpHeaders, type IncomingMessage 
 import { connect, type ClientHttp2Session } from "node:http2";
 import { request as httpsRequest, type Agent, type RequestOptions } from "node:https";
 import { isIP, type Socket } from "node:net";
+import type { Readable } from "node:stream";
 import { text } from "node:stream/consumers";
 import type { TLSSocket } from "node:tls";
 
@@ -111,4 +112,14 @@ export async function openWebSocket(target: Target): Promise<Socket> {
   request.on("response", ({ statusCode }) => request.destroy(new Error(`status ${statusCode}`)));
   const [, socket] = (await once(request, "upgrade")) as [unknown, Socket];
   return socket;
+}
+
+/** Reads at least `length` characters. A proxy may pass on one write in several chunks. */
+export async function readAtLeast(stream: Readable, length: number): Promise<string> {
+  let text = "";
+  for await (const chunk of stream.iterator({ destroyOnReturn: false })) {
+    text += String(chunk);
+    if (text.length >= length) break;
+  }
+  return text;
 }
