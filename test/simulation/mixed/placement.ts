@@ -8,7 +8,9 @@ import {
   type Node,
 } from "../../../src/model/generated/types.ts";
 import { LABELS } from "../../../src/model/labels/table.ts";
+import { isOtherData } from "../../../src/model/task/data-identity.ts";
 import { surveyOf } from "../../../src/node/backup/adoption.ts";
+import { recordedIdentity } from "../../../src/volumes/core/identity.ts";
 import { VOLUME_HOMES } from "../../../src/volumes/manager/volume-records.ts";
 import { VolumesService } from "../../../src/wire/generated/services.ts";
 import { watchWriters } from "../../cluster/at-most-one/writers.ts";
@@ -83,8 +85,12 @@ export const VOLUMES: Feature = {
     const host = home.description?.hostname ?? "";
     if (!isUsable(scene, home))
       return new RegExp(`olume db.*${host}|${host}, which is down.*volume`);
-    const isOld = scene.cluster.machine(host).engine.volumes.get(VOLUME)?.isSuperseded;
-    return scene.isRestored && isOld !== false ? /skein volume choose/ : undefined;
+    const copy = scene.cluster.machine(host).engine.volumes.get(VOLUME);
+    // Since the backup, the volume has moved away, or away and back.
+    const hasMoved =
+      copy?.isSuperseded !== false ||
+      isOtherData(recordedIdentity(VOLUME_HOMES.get(tx, VOLUME)), copy.identity);
+    return scene.isRestored && hasMoved ? /skein volume choose/ : undefined;
   },
   async repair(scene) {
     if (!scene.isRestored) return;
