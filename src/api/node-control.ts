@@ -177,6 +177,8 @@ export interface NodeControl {
   networkMembers(networkId: string): NetworkMembers | undefined;
   /** Socket path of the Docker Engine; undefined if the node has none. */
   engineSocket(): string | undefined;
+  /** Runs a client's pull, and counts its image among those that this node has pulled for tasks. */
+  recordPull(image: string, pull: () => Promise<void>, signal: AbortSignal): Promise<void>;
   /** Fetches `path`, such as `/info`, from the engine. Returns undefined if no engine responds. */
   askEngine(
     path: string,

@@ -228,6 +228,10 @@ export class Daemon implements NodeControl {
     throw new OperationalError("failedPrecondition", text);
   }
 
+  recordPull(image: string, pull: () => Promise<void>, signal: AbortSignal): Promise<void> {
+    return this.#supervisor.running?.cleanup?.recordPull(image, pull, signal) ?? pull();
+  }
+
   rejoin(address: string): void {
     const manager = parseRemoteAddress(address);
     this.#supervisor.checkUnlocked();

@@ -1,6 +1,7 @@
 import { readFile, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { MIB, freeMebibytes, useSmallDisk } from "./disks/small-disk.ts";
+import { ProjectFolder } from "./projects/project-folder.ts";
 import { rigTests } from "./rig/guard.ts";
 import { publish } from "./rig/publish.ts";
 import { startRegistry } from "./rig/registry.ts";
@@ -82,7 +83,7 @@ rigTest(
     const [registry, daemon] = await Promise.all([startRegistry(host), startCluster(rig)]);
     const image = (name: string): string => `${registry}/app:${name}`;
     const names = ["before", "after", "needed", "tag", "digest"];
-    for (const name of [...names, "last"]) await publish(image(name), name);
+    for (const name of [...names, "project", "last"]) await publish(image(name), name);
     const present = async (): Promise<readonly string[]> =>
       (await host.getJson<{ Labels?: { version?: string } }[]>("/images/json"))
         .flatMap(({ Labels }) => Labels?.version ?? [])
@@ -94,6 +95,10 @@ rigTest(
       ),
     );
     for (const each of limits) t.deepEqual(each, { "max-size": "10m", "max-file": "3" });
+    const folder = await ProjectFolder.create(daemon, "shop");
+    await folder.write("compose.yaml", `services: { app: { image: "${image("project")}" } }`);
+    await folder.run("skein compose pull && skein down -v");
+    t.true((await present()).includes("project"));
     await host.docker("pull", image("after"));
     await daemon.must("service", "rm", ...names.filter((name) => name !== "needed"));
     await until(
@@ -114,7 +119,7 @@ rigTest(
     await daemon.read("/nodes");
 
     t.deepEqual(await runJob(daemon, "last", image("last")), { "max-size": "1g" });
-    await until("two images are gone", async () => (await present()).length <= 4, PATIENCE);
+    await until("three images are gone", async () => (await present()).length <= 4, PATIENCE);
     t.deepEqual(await present(), ["after", "before", "last", "needed"]);
   },
 );

@@ -1,6 +1,7 @@
 import type { IncomingMessage, ServerResponse } from "node:http";
 import type { Duplex } from "node:stream";
 import { textBefore } from "../../base/text.ts";
+import { TASK_IMAGE_HEADER } from "../../images/model/reference.ts";
 import { splitVersion } from "../../rpc/engine-api/version.ts";
 import { bindCaller, type ControlCall } from "../control-client.ts";
 import { requestedVersion } from "../http/api-version.ts";
@@ -20,6 +21,7 @@ import { isTagLookup } from "../../access/core/permissions.ts";
 
 /** Passes the requests that match none of Skein's routes to the engine of this node or of a task. */
 export class EngineProxy {
+  readonly #node: ApiDeps["node"];
   readonly #engine: LocalEngine | undefined;
   readonly #control: ControlCall;
   readonly #containers: RemoteContainers;
@@ -27,6 +29,7 @@ export class EngineProxy {
   readonly #networkIds: ContainerNetworkIds | undefined;
 
   constructor(deps: ApiDeps, engine: LocalEngine | undefined, control: ControlCall) {
+    this.#node = deps.node;
     this.#engine = engine;
     this.#control = control;
     this.#containers = new RemoteContainers({ ...deps, engine });
@@ -58,7 +61,9 @@ export class EngineProxy {
     }
     if (role !== "admin") return passForViewer(this.#networkIds, request, response, signal);
     if (await this.#networked?.pass(path, request, response, signal)) return;
-    await this.#networkIds.pass(request, response, signal);
+    const pass = async (): Promise<void> => this.#networkIds?.pass(request, response, signal);
+    const image = taskImageOf(request, path);
+    await (image === null ? pass() : this.#node.recordPull(image, pass, signal));
   }
 
   /** Throws unless a deployer's request is for one of its tasks. Returns undefined for other roles and tag lookups. */
@@ -92,4 +97,10 @@ export class EngineProxy {
   #containerRoute({ method = "", url = "/" }: IncomingMessage): ContainerRoute | undefined {
     return this.#containers.isManager ? parseContainerRoute(method, url) : undefined;
   }
+}
+
+function taskImageOf({ headers, url = "" }: IncomingMessage, path: string): string | null {
+  return TASK_IMAGE_HEADER in headers
+    ? new URLSearchParams(url.slice(path.length)).get("fromImage")
+    : null;
 }

@@ -1,7 +1,7 @@
 import { OperationalError } from "../../base/errors.ts";
 import type { CommandContext } from "../../cli/command.ts";
 import { registryAuthHeader } from "../../cli/spec/registry-auth.ts";
-import { isStoredImage } from "../model/reference.ts";
+import { TASK_IMAGE_HEADER, isStoredImage } from "../model/reference.ts";
 import { buildsOnClient, inspectOwnImage, type ImageInspection } from "./own-engine.ts";
 
 export function inspectOnManager(
@@ -31,7 +31,8 @@ export async function pullAndInspect(
   const found = await inspectOnManager(context, image);
   if (found !== undefined || isStoredImage(image)) return found;
   const pull = async (): Promise<void> => {
-    const headers = withRegistryAuth ? await registryAuthHeader(image, context) : {};
+    const auth = withRegistryAuth ? await registryAuthHeader(image, context) : {};
+    const headers = { ...auth, [TASK_IMAGE_HEADER]: "1" };
     const query = { fromImage: image };
     let hasBegun = false;
     for await (const _progress of client.download("/images/create", { query, headers })) {

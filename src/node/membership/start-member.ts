@@ -46,6 +46,7 @@ export interface RunningMember {
   readonly hostNetworks: HostNetworks | undefined;
   /** Undefined without a Docker Engine. */
   readonly images: NodeImages | undefined;
+  readonly cleanup: NodeCleanup | undefined;
   readonly controller: AbortController;
   /** Resolves when the member has stopped: with its error, or with undefined. */
   readonly ended: Promise<unknown>;
@@ -114,7 +115,7 @@ export function startMember(
       await hostNetworks?.close();
     }
   };
-  return { member, engine, hostNetworks, images, controller, ended: run() };
+  return { member, engine, hostNetworks, images, cleanup, controller, ended: run() };
 }
 
 function engineFallback(deps: DaemonDeps): Pick<MemberDeps, "describeWithoutEngine"> {
@@ -144,7 +145,7 @@ function openMemberEngine(
   nodeId: string,
   member: () => Member,
   onStarted: (containerId: string, signal: AbortSignal) => Promise<void>,
-): Pick<RunningMember, "engine" | "images"> & { readonly cleanup: NodeCleanup | undefined } {
+): Pick<RunningMember, "engine" | "images" | "cleanup"> {
   const { options, engineKind } = deps;
   const own = { ...deps, log: deps.log.child("images"), socketPath: options.dockerSocket, member };
   const ledgerPath = join(options.stateDirectory, PULLED_IMAGES);

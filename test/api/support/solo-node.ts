@@ -255,6 +255,10 @@ export class SoloNode implements NodeControl {
     return this.rejoin();
   }
 
+  recordPull(_image: string, pull: () => Promise<void>): Promise<void> {
+    return pull();
+  }
+
   async pushImage(): Promise<never> {
     throw new OperationalError("unimplemented", "This node does not store images");
   }
