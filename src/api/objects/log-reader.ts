@@ -48,7 +48,10 @@ export async function* readLogs(
     const { controller, release } = childController(signal);
     try {
       const channel = node.control();
-      watchLeader(deps, channel, controller);
+      watchLeader(deps, channel, controller, () => {
+        // A followed service may be silent for hours.
+        if (options.follow) lastResponseMs = clock.monotonicMs();
+      });
       const request = makeSubscribeLogsRequest({ selector, options: currentOptions });
       const stream = channel.serverStream(LogsService.SubscribeLogs, request, {
         signal: controller.signal,
@@ -131,11 +134,19 @@ function noLeaderError(cause: unknown): OperationalError {
 }
 
 /** Aborts the subscription when the leader changes, because a partitioned leader cannot end it. */
-function watchLeader({ node, clock }: Deps, channel: Channel, controller: AbortController): void {
+function watchLeader(
+  { node, clock }: Deps,
+  channel: Channel,
+  controller: AbortController,
+  onSeen: () => void,
+): void {
   let seenMs = clock.monotonicMs();
   const check = (): void => {
     const leader = leaderOf(node);
-    if (leader === channel) seenMs = clock.monotonicMs();
+    if (leader === channel) {
+      seenMs = clock.monotonicMs();
+      onSeen();
+    }
     const isLost = leader === undefined && clock.monotonicMs() - seenMs > NO_LEADER_TIMEOUT_MS;
     if (isLost || (leader !== undefined && leader !== channel)) {
       controller.abort(new OperationalError("unavailable", "the leader changed"));
