@@ -51,8 +51,6 @@ const SLOW = [
 ];
 /** These inspect other rigs or need every core. */
 const ALONE = ["rig", "network-load", "task-maximum"];
-/** These wait for real outages to pass. They start first, so that the linter can use that time. */
-const IDLE = ["quorum-loss", "manager-outages"];
 /** These keep a core or more busy. Two of them would only slow each other down. */
 const BUSY = [
   "compose-projects",
@@ -79,6 +77,8 @@ const BUSY = [
 ];
 /** These take long and mostly wait, so they run beside the busy ones. */
 const LONG = [
+  "quorum-loss",
+  "manager-outages",
   "forced-cluster",
   "at-most-one",
   "swarm-workers",
@@ -120,9 +120,10 @@ export function stepsOf(suite: string, options: SuiteOptions): readonly Step[] {
     case "unit":
       return unit(units, STATIC, options);
     case "full":
+      // Rigs are the scarce resource. The other steps get the core that two light rigs leave free.
       return [
-        ...unit(slow, STYLE, { ...options, groupDirectory: join(options.groupDirectory, "slow") }),
         ...endToEnd(all.filter((file) => !main.includes(file))),
+        ...unit(slow, STYLE, { ...options, groupDirectory: join(options.groupDirectory, "slow") }),
       ];
     case "release":
       return endToEnd([...testFiles("test/e2e", ".slow"), ...RELEASE.map(endToEndFile)]).map(
@@ -159,7 +160,7 @@ function unit(
 }
 
 function endToEnd(files: readonly string[]): readonly Step[] {
-  const order = [...IDLE, ...BUSY, ...LONG];
+  const order = [...BUSY, ...LONG];
   const nameOf = (file: string): string => basename(file, ".test.js");
   const rank = (file: string): number => {
     if (ALONE.includes(nameOf(file))) return order.length + 1;
