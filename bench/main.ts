@@ -26,6 +26,8 @@ const BENCHES: Readonly<Record<string, Bench>> = {
   orchestrate: benchOrchestrate,
   projects: async (...args) => (await import("./projects.ts")).benchProjects(...args),
   proxy: async (...args) => (await import("./proxy.ts")).benchProxy(...args),
+  "proxy-changes": async (...args) =>
+    (await import("./proxy-changes.ts")).benchProxyChanges(...args),
   pull: async (...args) => (await import("./pull.ts")).benchPull(...args),
   raft: benchRaft,
   "raft-soak": benchRaftSoak,

@@ -19,6 +19,7 @@ export function wrapTaskRunner(current: typeof TaskRunner): typeof TaskRunner {
     withDefaults(deps, {
       checkStart: () => undefined,
       mayStart: () => true,
+      reload: () => Promise.resolve(undefined),
       stopPermits: deps.permits,
     }),
     ...rest,

@@ -1,6 +1,5 @@
 // Real Caddy and pebble on three hosts. The tests share one cluster, and each builds on the previous one.
 
-import { once } from "node:events";
 import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import test, { type ExecutionContext } from "ava";
@@ -20,6 +19,7 @@ import { IMAGE } from "./rig/engine-image.ts";
 import { rigTests } from "./rig/guard.ts";
 import { until } from "./rig/shell.ts";
 import { programVolumes } from "./skein/programs.ts";
+import { holdConnections } from "./proxy/held.ts";
 
 const rigTest = await rigTests();
 
@@ -27,9 +27,11 @@ const SHOP = "shop.example.org";
 /** The long form asserts the time limits, which need an idle machine. */
 const IS_FULL = process.env["FULL_HTTPS"] === "1";
 const ROUTE_COUNT = IS_FULL ? 200 : 12;
+const CHANGE_COUNT = IS_FULL ? 10 : 2;
 const MAX_FAILED_SHARE = 0.002;
 
 let scene: ProxyScene;
+let held: Awaited<ReturnType<typeof holdConnections>>;
 test.after.always(() => (scene as ProxyScene | undefined)?.[Symbol.asyncDispose]());
 
 function checkTime(t: ExecutionContext, subject: string, ms: number, limitMs: number): void {
@@ -37,7 +39,7 @@ function checkTime(t: ExecutionContext, subject: string, ms: number, limitMs: nu
   if (IS_FULL) t.true(ms < limitMs, `${subject} took more than ${limitMs} ms`);
 }
 
-/** The limits for a change that replaces or stops a proxy. */
+/** The limits for a change that reloads or stops a proxy. */
 function checkFailures(t: ExecutionContext, load: LoadResult): void {
   const { counts, failures } = load;
   t.log(describeLoad(load));
@@ -131,7 +133,23 @@ rigTest("https: updating and scaling fail no request and restart no proxy", asyn
   t.deepEqual(await scene.containers(), proxies);
 });
 
-rigTest("https: a Compose project adds its routes under load, and ends WebSockets", async (t) => {
+rigTest(`https: ${CHANGE_COUNT} route changes under load replace no proxy`, async (t) => {
+  const proxies = await scene.containers();
+  held = await holdConnections(scene.targets(SHOP));
+
+  const load = await underLoad(scene.targets(SHOP), async () => {
+    for (let index = 1; index <= CHANGE_COUNT; index++)
+      checkTime(t, "from a change to all hosts", await scene.changeRoute("web", SHOP, index), 2000);
+    await scene.skein(
+      `service update --detach --route ${SHOP} --label-rm skein.route.strip-prefix web`,
+    );
+  });
+
+  checkFailures(t, load);
+  t.deepEqual(await scene.containers(), proxies);
+});
+
+rigTest("https: a Compose project adds its routes under load, on a new network", async (t) => {
   const file = join(scene.manager.host.directory, "compose.yaml");
   const api = {
     image: IMAGE,
@@ -143,8 +161,6 @@ rigTest("https: a Compose project adds its routes under load, and ends WebSocket
     },
   };
   await writeFile(file, JSON.stringify({ name: "blog", services: { api } }));
-  const socket = await openWebSocket(scene.target(SHOP));
-  const closed = once(socket.resume(), "close");
 
   const load = await underLoad(scene.targets(SHOP), async () => {
     await scene.skein(`up --detach --file ${file}`);
@@ -153,7 +169,6 @@ rigTest("https: a Compose project adds its routes under load, and ends WebSocket
   });
 
   checkFailures(t, load);
-  await closed;
   const nameAt = async (path: string) => (await echo({ ...scene.target(SHOP), path })).name;
   const paths = ["/api", "/api/items", "/apiary", "/"];
   t.deepEqual(await Promise.all(paths.map(nameAt)), ["blog_api", "blog_api", "web", "web"]);
@@ -178,6 +193,17 @@ rigTest("https: a renewal under load reaches every host", async (t) => {
   t.is(scene.pebble.count("accounts in memory"), 1, "a new email keeps the account");
 });
 
+rigTest(
+  "https: WebSockets, streams and uploads outlast those changes and a project's end",
+  async (t) => {
+    await scene.skein(`compose --file ${join(scene.manager.host.directory, "compose.yaml")} down`);
+    await scene.untilSettled();
+
+    t.notRegex(await scene.skein("network ls"), /blog/);
+    t.deepEqual(await held.end(), []);
+  },
+);
+
 rigTest("https: a drained host keeps answering through the other proxies", async (t) => {
   const load = await underLoad(scene.targets(SHOP), async () => {
     await scene.skein("node update --availability drain --wait h2");
@@ -193,7 +219,7 @@ rigTest(`https: ${ROUTE_COUNT} routes are served, also by Debian's older Caddy`,
   t.regex(plan.stdout, /remove service skein-proxy.*tasks to stop/s);
   t.is(await scene.skein("proxy enable --plan"), "No changes.");
   await importCaddy(scene.hosts, "debian");
-  const names = Array.from({ length: ROUTE_COUNT - 4 }, (_, index) => `s${index}.corp.test`);
+  const names = Array.from({ length: ROUTE_COUNT - 1 }, (_, index) => `s${index}.corp.test`);
   await scene.skein(`proxy enable -d --private-domain corp.test --image ${CADDY_IMAGES.debian}`);
   await scene.skein(`service update --detach --route ${[SHOP, ...names].join(",")} web`);
   const areIssued = async () => (await scene.status()).Routes.every((each) => each.ExpiresAt);

@@ -18,7 +18,7 @@ import {
 import { findProxy } from "../../src/model/proxy/proxy-service.ts";
 import { proxySettings } from "../../src/model/proxy/settings.ts";
 import { localChannel } from "../../src/node/manager/local-channel.ts";
-import { configIdOf } from "../../src/proxy/plan/proxy-spec.ts";
+import { configIdOf, loadedConfigId } from "../../src/model/proxy/reload.ts";
 import { proxyRollout } from "../../src/proxy/rollout/rollout.ts";
 import { proxyStatus } from "../../src/proxy/rollout/status.ts";
 import type { UnaryMethod } from "../../src/system/rpc.ts";
@@ -80,8 +80,8 @@ export class RolloutScene extends TestCluster {
     );
   }
 
-  configOf(task: Pick<Task, "spec">): string {
-    const secret = this.store.view((tx) => tx.secrets.get(configIdOf(task.spec) ?? ""));
+  configOf(task: Task): string {
+    const secret = this.store.view((tx) => tx.secrets.get(loadedConfigId(task) ?? ""));
     return new TextDecoder().decode(must(secret, "a task's secret is gone").spec.data);
   }
 

@@ -152,7 +152,7 @@ test("rollout: other fields of the service keep a user's changes, and a removed 
   });
   await scene.route("web", "shop.example.org");
   await scene.settle();
-  t.like(scene.proxy?.spec.task.container, { image: "caddy:2.11.2-alpine", hostname: "edge" });
+  t.like(scene.proxy?.spec.task.container, { image: "caddy:2.11.9-alpine", hostname: "edge" });
 
   await scene.remove(id);
   await scene.settle();

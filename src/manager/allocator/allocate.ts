@@ -24,6 +24,7 @@ import { isNodeLocal, needsIngress, networksOf } from "./attachments.ts";
 import { allocatePorts, arePortsAllocated, resolvePorts } from "./ports.ts";
 import { encodeReason } from "../../model/status/reasons.ts";
 import type { WaitReason } from "../../model/status/stored-texts.ts";
+import { missingNetworks } from "../../model/proxy/reload.ts";
 
 /** The subset of a transaction that allocation reads. */
 export interface AllocationView extends OwnerLookup {
@@ -100,6 +101,15 @@ export function allocateTask(
     endpoint: taskEndpointOf(task.endpoint?.spec, service),
     status: makeTaskStatus({ state: TaskState.PENDING, timestamp: at, message: PENDING_MESSAGE }),
   });
+}
+
+/** Adds the addresses that a running task needs for its new spec, as far as they are free. */
+export function extendTask(task: Task, allocator: AddressAllocator, view: AllocationView): Task {
+  const added = missingNetworks(task).flatMap((config) => {
+    const attachment = allocateAttachment(task, config, allocator, view);
+    return attachment.ok ? attachment.value : [];
+  });
+  return added.length === 0 ? task : { ...task, networks: [...task.networks, ...added] };
 }
 
 const NO_NETWORKS: Task["networks"] = Object.freeze([]);

@@ -32,7 +32,10 @@ export function waitReason({ state, err, unknownFields }: TaskStatus): WaitReaso
 }
 
 /** Returns the `unknownFields` of a status with this text. */
-export function encodeReason(reason: CanaryPhase | WaitReason, text: string): Uint8Array {
+export function encodeReason(
+  reason: CanaryPhase | WaitReason | `${string}:${string}`,
+  text: string,
+): Uint8Array {
   const bytes = Array.from(`${reason} ${checksum(text)}`, (letter) => letter.charCodeAt(0));
   return Uint8Array.of(...TAG, bytes.length, ...bytes);
 }
@@ -42,9 +45,14 @@ function decodeReason<T>(
   bytes: Uint8Array | undefined,
   text: string,
 ): T | undefined {
+  const reason = reasonIn(bytes, text);
+  return known.find((each) => each === reason);
+}
+
+export function reasonIn(bytes: Uint8Array | undefined, text: string): string | undefined {
   if (!bytes || TAG.some((byte, at) => bytes[at] !== byte)) return undefined;
   const [reason, sum] = String.fromCharCode(...bytes.subarray(3, 3 + (bytes[2] ?? 0))).split(" ");
-  return Number(sum) === checksum(text) ? known.find((each) => each === reason) : undefined;
+  return Number(sum) === checksum(text) ? reason : undefined;
 }
 
 /** Runs for every pending task, so it avoids the bigints of `fnv1a`. */

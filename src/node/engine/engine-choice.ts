@@ -57,7 +57,8 @@ export function openEngine(
       preferred === undefined ? undefined : runtimeDirectory(preferred, nodeId, socketPath),
   };
   if (socketPath !== undefined) {
-    const kernel = new HostKernel(realPrograms(deps.clock));
+    const run = realPrograms(deps.clock);
+    const kernel = new HostKernel(run);
     const runRules: RunRules = (script, signal) => kernel.runRules("host", script, signal);
     const directory = join(options.memoryDirectory, `${nodeId}.leases`);
     // A container's first process takes all others with it when it ends.
@@ -68,6 +69,10 @@ export function openEngine(
       socketPath,
       owner: nodeId,
       runRules,
+      reloadProxy: async (reload, signal) => {
+        const { reloadProxy } = await import("../proxy/reload-proxy.ts");
+        return reloadProxy({ ...deps, kernel, run }, reload, signal);
+      },
       watchdog,
     });
   }

@@ -26,7 +26,7 @@ export function planJobs(state: CertificateState, nowMs: number): JobPlan {
     .filter(({ unusedSinceMs }) => unusedSinceMs === 0)
     .sort(byUrgency);
   const timed: readonly TimedJob[] = [
-    // The proxies need the key's thumbprint from their start, or the first route would restart them twice.
+    // The proxies need the key's thumbprint from their start, or the first route would reload them twice.
     ...(state.account ? [] : [{ kind: "createKey", name: "", atMs: 0 } as const]),
     ...records.flatMap((record) => jobOf(state, record, nowMs) ?? []),
   ];

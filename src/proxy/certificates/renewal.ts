@@ -65,7 +65,7 @@ function withRequests(records: readonly ManagedName[], nowMs: number): readonly 
   return records.map((each) => (due.has(each) ? { ...each, isRequested: true } : each));
 }
 
-/** Every change of the served certificates restarts the proxies, so a batch changes at once. */
+/** Every change of the served certificates reloads the proxies, so a batch changes at once. */
 function withBatchServed(
   state: CertificateState,
   records: readonly ManagedName[],

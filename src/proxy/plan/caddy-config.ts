@@ -12,9 +12,10 @@ import {
 } from "./caddy-listener.ts";
 import { TO_HTTPS, renderRoute, respond, servesHttp } from "./caddy-route.ts";
 import type { Site } from "./site.ts";
+import { TARGET_PORTS } from "../../model/proxy/proxy-service.ts";
 
 /** Ports in the container. They need no privileges, and the health port listens only on loopback. */
-export const PORTS = { http: 8080, https: 8443, health: 8081 } as const;
+export const PORTS = { ...TARGET_PORTS, health: 8081 } as const;
 
 /** A stopping proxy asks its clients for this long to close their connections. */
 export const SHUTDOWN_DELAY_S = 2;
@@ -40,7 +41,7 @@ const STRIP_FINAL_DOT = {
 
 const NOT_FOUND = { handle: [respond(404, "No route for this name and path.\n")] };
 
-/** Equal sites give equal text, so that the proxy restarts only for a change. */
+/** Equal sites give equal text, so that the proxy reloads only for a change. */
 export function renderCaddyConfig(site: Site): string {
   const { certificates } = site;
   const servers = {

@@ -60,7 +60,17 @@ function keyOf(route: Route): string {
 function isGuarded(handlers: string, { protection }: ServedRoute): boolean {
   if (!protection?.ok) return false;
   const { allowed, users } = protection.value;
-  return [allowed, users && accountsOf(users)].every(
-    (list) => !list || handlers.includes(JSON.stringify(list)),
+  // A further user or address withdraws no access.
+  const isWithin = (pattern: RegExp, wanted: readonly unknown[]): boolean => {
+    const list = pattern.exec(handlers)?.[1];
+    const entries = new Set(wanted.map((each) => JSON.stringify(each)));
+    return (
+      list !== undefined &&
+      (JSON.parse(list) as unknown[]).every((each) => entries.has(JSON.stringify(each)))
+    );
+  };
+  return (
+    (!allowed || isWithin(/"not":\[\{"\w+_ip":\{"ranges":(\[.*?\])/, allowed)) &&
+    (!users || isWithin(/"accounts":(\[.*?\])/, accountsOf(users)))
   );
 }

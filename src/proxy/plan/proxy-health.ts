@@ -18,8 +18,8 @@ import { displayName } from "../../model/node/node-name.ts";
 import { PROXY_NAME, findProxy } from "../../model/proxy/proxy-service.ts";
 import { proxySettings } from "../../model/proxy/settings.ts";
 import { constraintsOf } from "../../model/task/requirements.ts";
-import { configIdOf } from "./proxy-spec.ts";
 import { isCurrent, retryAtMs, servingTasks } from "./proxy-state.ts";
+import { configIdOf } from "../../model/proxy/reload.ts";
 
 const MAX_ERROR_LENGTH = 300;
 const SHOW_LOG = { advice: "To see Caddy's output:", command: `skein service logs ${PROXY_NAME}` };

@@ -28,9 +28,9 @@ import { LABELS } from "../../model/labels/table.ts";
 import { PROXY_NAME, PUBLISHED_PORTS } from "../../model/proxy/proxy-service.ts";
 import { durationOf } from "../../model/time.ts";
 import { GRACE_PERIOD_S, PORTS, SHUTDOWN_DELAY_S } from "./caddy-config.ts";
+import { CONFIG_FILE } from "../../model/proxy/reload.ts";
 
 export const CONFIG_SECRET_PREFIX = "skein-proxy-config-";
-const CONFIG_FILE = "caddy.json";
 const NOBODY = "65534";
 
 /** The fields of the proxy's spec that the leader maintains. Users may change all others. */
@@ -146,9 +146,4 @@ function withMarker(labels: Labels, { hasProtectedRoutes }: Revision): Labels {
   const [plain, protecting] = [LABELS.proxyManaged.key, LABELS.proxyProtecting.key];
   const others = Object.entries(labels).filter(([key]) => key !== plain && key !== protecting);
   return { [hasProtectedRoutes ? protecting : plain]: "true", ...Object.fromEntries(others) };
-}
-
-/** Returns the id of the secret with the configuration. Each revision has its own. */
-export function configIdOf(task: TaskSpec | undefined): string | undefined {
-  return task?.container?.secrets.find(({ file }) => file?.name === CONFIG_FILE)?.secretId;
 }

@@ -14,7 +14,8 @@ import {
 import { LABELS } from "../../model/labels/table.ts";
 import { findProxy, isProxy } from "../../model/proxy/proxy-service.ts";
 import { timestampMs } from "../../model/time.ts";
-import { CONFIG_SECRET_PREFIX, configIdOf } from "./proxy-spec.ts";
+import { CONFIG_SECRET_PREFIX } from "./proxy-spec.ts";
+import { configIdOf, loadedConfigId, reloadReportOf } from "../../model/proxy/reload.ts";
 
 /** A change waits at most this long for the tasks of the previous one, such as for a slow pull. */
 export const START_WAIT_MS = 30_000;
@@ -38,7 +39,19 @@ export function servingTasks(tx: ReadTx, service: Service | undefined): readonly
 }
 
 export function isCurrent(task: Task, proxy: Service): boolean {
-  return configIdOf(task.spec) === configIdOf(proxy.spec.task);
+  return isMeantToBeCurrent(task, proxy) && hasLoadedSpec(task);
+}
+
+function isMeantToBeCurrent(task: Task, proxy: Service): boolean {
+  return configIdOf(task.spec) === configIdOf(proxy.spec.task) && !hasFailedReload(task);
+}
+
+function hasLoadedSpec(task: Task): boolean {
+  return loadedConfigId(task) === configIdOf(task.spec);
+}
+
+export function hasFailedReload({ spec }: Task): boolean {
+  return LABELS.proxyReloadFailed.isSet(spec.container?.labels);
 }
 
 /** True if at least one proxy serves, and all that do have the account's thumbprint. */
@@ -46,7 +59,7 @@ export function answersChallenges(tx: ReadTx, thumbprint: string): boolean {
   const tasks = servingTasks(tx, findProxy(tx.services));
   const hasThumbprint = ({ spec }: Task): boolean =>
     LABELS.proxyThumbprint.read(spec.container?.labels) === thumbprint;
-  return tasks.length > 0 && tasks.every(hasThumbprint);
+  return tasks.length > 0 && tasks.every(hasThumbprint) && tasks.every(hasLoadedSpec);
 }
 
 /** True if the change may affect the settings, the routes or the proxy's tasks. */
@@ -100,7 +113,7 @@ export function unusedSecrets(tx: ReadTx, proxy: Service | undefined): readonly 
     .ofService(proxy?.id ?? "")
     .filter((task) => stateOf(task) <= TaskState.RUNNING);
   const specs = [proxy?.spec.task, proxy?.previousSpec?.task, ...tasks.map(({ spec }) => spec)];
-  const used = new Set(specs.map(configIdOf));
+  const used = new Set([...specs.map(configIdOf), ...tasks.map(loadedConfigId)]);
   return configSecrets(tx).filter(({ id }) => !used.has(id));
 }
 
@@ -150,9 +163,14 @@ export function handoverWaitMs(
   const { spec, previousSpec } = proxy;
   const isJoined = (id: string): boolean => spec.task.networks.some(({ target }) => target === id);
   if (!previousSpec || networkIds.every(isJoined)) return 0;
-  const waitsMs = servingTasks(tx, proxy).map(
-    ({ status }) => timestampMs(status.appliedAt ?? status.timestamp) + HANDOVER_MS - nowMs,
-  );
+  const isSuccessor = ({ nodeId, status }: Task): boolean =>
+    !reloadReportOf(status) ||
+    tx.tasks
+      .ofService(proxy.id)
+      .some((old) => old.nodeId === nodeId && !isWanted(old) && stateOf(old) === TaskState.RUNNING);
+  const waitsMs = servingTasks(tx, proxy)
+    .filter(isSuccessor)
+    .map(({ status }) => timestampMs(status.appliedAt ?? status.timestamp) + HANDOVER_MS - nowMs);
   // After the clock was set back, a task seems to come from the future.
   return Math.max(0, ...waitsMs.filter((ms) => ms <= HANDOVER_MS + 1000));
 }
@@ -166,6 +184,7 @@ export function strandedTasks(tx: ReadTx, proxy: Service): readonly Task[] {
   return tx.tasks.ofService(proxy.id).filter((task) => {
     if (!isWanted(task) || isCurrent(task, proxy)) return false;
     const node = tx.nodes.get(task.nodeId);
+    if (isMeantToBeCurrent(task, proxy) && node && !isDown(node)) return false;
     return stateOf(task) < TaskState.ASSIGNED || (hasSuccessor && node && !acceptsNewTasks(node));
   });
 }

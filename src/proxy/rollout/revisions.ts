@@ -15,10 +15,11 @@ import { routedHosts } from "../../model/proxy/routes.ts";
 import type { ProxySettings } from "../../model/proxy/settings.ts";
 import { accountThumbprint, servedCertificates } from "../issuance/records.ts";
 import { readCaddyConfig, type ConfigContents } from "../plan/config-contents.ts";
-import { CONFIG_SECRET_PREFIX, configIdOf } from "../plan/proxy-spec.ts";
+import { CONFIG_SECRET_PREFIX } from "../plan/proxy-spec.ts";
 import { configSecrets, servingTasks } from "../plan/proxy-state.ts";
 import { planRoutes } from "../plan/route-table.ts";
 import { wantedProxy, type WantedProxy } from "../plan/wanted-proxy.ts";
+import { configIdOf, loadedConfigId } from "../../model/proxy/reload.ts";
 
 export function readWanted(tx: ReadTx, settings: ProxySettings, nowMs: number): WantedProxy {
   const current = tx.secrets.get(configIdOf(findProxy(tx.services)?.spec.task) ?? "");
@@ -40,7 +41,7 @@ export function findRevision(tx: ReadTx, wanted: WantedProxy): Secret | undefine
 
 /** Returns each configuration that a serving proxy has loaded. */
 export function loadedConfigs(tx: ReadTx): readonly ConfigContents[] {
-  const ids = new Set(servingTasks(tx, findProxy(tx.services)).map(({ spec }) => configIdOf(spec)));
+  const ids = new Set(servingTasks(tx, findProxy(tx.services)).map(loadedConfigId));
   return configSecrets(tx)
     .filter(({ id }) => ids.has(id))
     .map(contentsOf);

@@ -33,6 +33,7 @@ import {
 } from "../plan/proxy-state.ts";
 import { retireExposingConfigs } from "./exposure.ts";
 import { findRevision, readWanted, storeRevision } from "./revisions.ts";
+import { finishReloads, startReloads } from "./reloads.ts";
 
 const KEY = "proxy";
 /** Lets the services of one stack share a revision. */
@@ -89,15 +90,20 @@ function maintain(
     createService(tx, makeService({ id: newId(deps.entropy), specVersion: makeVersion() }), spec);
     return undefined;
   }
+  const reloadMs = finishReloads(tx, proxy, nowMs);
   for (const task of strandedTasks(tx, proxy)) {
     requestStop(tx, deps, task, TaskState.SHUTDOWN, "the proxy has a newer configuration");
   }
   if (secret && deepEqual(withRevision(proxy.spec, wanted, secret.id), proxy.spec))
-    return retireExposingConfigs(tx, deps, proxy, wanted);
+    return retireExposingConfigs(tx, deps, proxy, wanted) ?? (reloadMs || undefined);
   const retryMs = retryAtMs(proxy, secret);
   const waitMs =
     retryMs === undefined
-      ? Math.max(startWaitMs(tx, proxy, nowMs), handoverWaitMs(tx, proxy, wanted.networkIds, nowMs))
+      ? Math.max(
+          reloadMs,
+          startWaitMs(tx, proxy, nowMs),
+          handoverWaitMs(tx, proxy, wanted.networkIds, nowMs),
+        )
       : retryMs - nowMs;
   if (waitMs > 0) return waitMs;
   const spec = pinStoredImage(tx, withRevision(proxy.spec, wanted, secretId()));
@@ -106,7 +112,9 @@ function maintain(
     spec,
     hasServed: servesCurrentSpec(tx, proxy),
   } as const;
-  tx.update("service", changeSpec(tx, proxy, change, timestampOf(nowMs)));
+  const next = changeSpec(tx, proxy, change, timestampOf(nowMs));
+  tx.update("service", next);
+  if (retryMs === undefined) startReloads(tx, proxy, next, wanted);
   deps.onUpdate?.(
     retryMs === undefined ? "updating the proxy" : "retrying the update of the proxy",
   );

@@ -54,6 +54,11 @@ export interface Engine {
    * removed before it could run.
    */
   start(task: Task, signal: AbortSignal): Promise<void>;
+  /**
+   * Gives a running proxy the configuration and the networks of its spec. Resolves once the earlier
+   * configuration accepts no more requests. Returns false if this proxy cannot reload.
+   */
+  reload?(task: Task, config: Uint8Array, signal: AbortSignal): Promise<boolean>;
   /** Resolves when a started task exits. Has no timeout and survives engine restarts. */
   wait(task: Task, signal: AbortSignal): Promise<Exit>;
   /**

@@ -1,9 +1,11 @@
 import {
   chmod,
   chown,
+  constants,
   lchown,
   lstat,
   mkdir,
+  open,
   readdir,
   rename,
   rm,
@@ -72,6 +74,17 @@ export class MemoryFiles {
       const found = await Promise.all(paths.map((path) => exists(join(parent, taskId, path))));
       if (found.includes(false)) await write(join(parent, taskId), files, owner);
     });
+  }
+
+  /** Keeps the inode, which a container has mounted. Pads with spaces, so that no reader finds it empty. */
+  async overwrite(taskId: string, path: string, text: string): Promise<void> {
+    const parent = await this.#chooseParent(taskId, []);
+    const file = await open(join(parent, taskId, path), constants.O_WRONLY | constants.O_NOFOLLOW);
+    try {
+      await file.writeFile(text.padEnd((await file.stat()).size));
+    } finally {
+      await file.close();
+    }
   }
 
   async withdraw(taskId: string): Promise<void> {

@@ -13,6 +13,7 @@ import {
 import { tableScript } from "./firewall/table-script.ts";
 import { BRIDGE_PREFIX, type NetworkPlan } from "./network-plan.ts";
 import { MARKS, hex } from "./firewall/route-marks.ts";
+import { PUBLISHED_PORTS, TARGET_PORTS } from "../../model/proxy/proxy-service.ts";
 
 const PROTOCOLS = ["tcp", "udp", "sctp"];
 const MAX_ZONE = 0xffffn;
@@ -98,7 +99,20 @@ function baseRules(table: string, network: NetworkPlan, brief: boolean): readonl
       (match) =>
         `add rule ${table} postrouting oifname "${network.bridge}" ct status dnat ${match} goto source`,
     ),
+    ...proxyRecoveryRules(table, network.bridge),
   ];
+}
+
+/**
+ * When the proxy joins or leaves a network, an engine before 28 may move its default route, and then
+ * deletes its conntrack entries. A client's next packet restores one. These rules do so for the proxy's.
+ */
+function proxyRecoveryRules(table: string, bridge: string): readonly string[] {
+  const untracked = `iifname "${bridge}" oifname != "${bridge}" tcp flags & syn == 0`;
+  return (["http", "https"] as const).map(
+    (name) =>
+      `add rule ${table} postrouting ${untracked} tcp sport ${TARGET_PORTS[name]} masquerade to :${PUBLISHED_PORTS[name]}`,
+  );
 }
 
 /**

@@ -10,7 +10,7 @@ export type Step =
   | { readonly do: Work };
 
 /** Steps that call the engine. */
-export type Work = "prepare" | "start" | "wait" | "shutDown";
+export type Work = "prepare" | "start" | "wait" | "reload" | "shutDown";
 
 const NOTHING: Step = { do: "nothing" };
 

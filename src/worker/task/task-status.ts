@@ -5,6 +5,7 @@ import type { ContainerStatus, PortStatus, Task, TaskStatus } from "../../model/
 import { timestampOf } from "../../model/time.ts";
 import type { Step } from "./next-step.ts";
 import { hasStopped } from "../../model/status/stored-texts.ts";
+import { withReloadReport, type ReloadReport } from "../../model/proxy/reload.ts";
 
 /** Container details read from the engine after a step. */
 export interface Observation {
@@ -12,6 +13,7 @@ export interface Observation {
   /** A container that is reported before its start, so that a client can attach to it. */
   readonly prepared?: ContainerStatus | undefined;
   readonly ports?: PortStatus | undefined;
+  readonly reload?: ReloadReport | undefined;
   /** Added to the status error, the only free text that `service ps` shows. */
   readonly warnings?: readonly string[];
 }
@@ -48,7 +50,11 @@ export function statusAfter(
 ): TaskStatus {
   const before = task.status;
   const after = {
-    ...applyOutcome(before, step, outcome),
+    ...applyOutcome(
+      outcome.reload ? withReloadReport(before, outcome.reload) : before,
+      step,
+      outcome,
+    ),
     ...containerFields(before, step, outcome),
   };
   return deepEqual(before, after) ? before : { ...after, timestamp: timestampOf(wallMs) };
@@ -89,6 +95,7 @@ function withoutMountData(error: string): string {
 function stateAfter(state: TaskState, step: Step): TaskState {
   switch (step.do) {
     case "nothing":
+    case "reload":
       return state;
     case "enter":
       return step.state;

@@ -5,8 +5,9 @@ import { PORTS, renderCaddyConfig } from "../../../src/proxy/plan/caddy-config.t
 import type { ServedRoute, Site } from "../../../src/proxy/plan/site.ts";
 import { selfSigned } from "../../proxy/certificates/openssl.ts";
 import { reservePort } from "../../support/addresses.ts";
-import { until } from "../rig/shell.ts";
+import { run, until } from "../rig/shell.ts";
 import { send, type Target } from "./client.ts";
+import { canReload, reloadableConfig } from "../../../src/proxy/plan/caddy-reload.ts";
 
 const HOST = "shop.example.org";
 const ADDRESS = "127.0.0.1";
@@ -44,7 +45,9 @@ export class LocalCaddy {
       certificates: [{ id: "own", hostNames: [HOST], chain, key }],
       thumbprint: undefined,
     }).replaceAll('[{"dial":"replicas:80"}]', JSON.stringify(upstreams));
-    for (const fixed of Object.values(PORTS)) {
+    const own = { http: 1, https: 2 };
+    if (canReload(await run([program, "version"]))) config = reloadableConfig(config, own);
+    for (const fixed of [...Object.values(PORTS), ...Object.values(own)]) {
       const port = await reservePort();
       config = config.replace(new RegExp(`"[\\d.]*:${fixed}"`), `"${ADDRESS}:${port}"`);
       config = config.replace(`_port":${fixed},`, `_port":${port},`);

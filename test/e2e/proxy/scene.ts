@@ -82,6 +82,18 @@ export class ProxyScene {
     }
   }
 
+  /** Routes the path `/INDEX` too. Returns the time from the command's end until all nodes serve it. */
+  async changeRoute(name: string, host: string, index: number): Promise<number> {
+    const strip = "--label-add skein.route.strip-prefix=true";
+    await this.skein(`service update --detach --route ${host},${host}/${index} ${strip} ${name}`);
+    const startMs = performance.now();
+    for (const target of this.targets(host)) {
+      const isServed = async () => (await echo({ ...target, path: `/${index}/a` })).url === "/a";
+      await until(`/${index} is served`, isServed, { withinMs: 120_000, everyMs: 50 });
+    }
+    return performance.now() - startMs;
+  }
+
   status(): Promise<ProxyStatus> {
     return this.manager.read<ProxyStatus>("/skein/proxy");
   }

@@ -2,11 +2,17 @@ import { createServer } from "node:http";
 
 // An application behind the HTTPS proxy. It listens only on IPv4, and exits at once on SIGTERM.
 // - /stream sends one line, and never ends.
+// - /ticks sends an event every 50 ms.
 // - An upgrade echoes all bytes.
 // - Any other request gets a description of itself as JSON.
 
 createServer((request, response) => {
   if (request.url === "/stream") return void response.write("first\n");
+  if (request.url === "/ticks") {
+    response.setHeader("content-type", "text/event-stream");
+    const timer = setInterval(() => response.write("data: tick\n\n"), 50);
+    return void response.on("close", () => clearInterval(timer));
+  }
   let bytes = 0;
   request.on("data", (chunk: Buffer) => (bytes += chunk.length));
   request.on("end", () => {

@@ -1,4 +1,4 @@
-import { isProxy } from "../../../model/proxy/proxy-service.ts";
+import { findProxy, isProxy } from "../../../model/proxy/proxy-service.ts";
 import { Condition } from "../../../system/async/condition.ts";
 import { isLive } from "../../orchestrator/task-order.ts";
 import type { ReadTx } from "../../store/store.ts";
@@ -34,7 +34,12 @@ export async function untilProxyLeft(
 function hasOnlyProxy(tx: ReadTx, networkId: string): boolean {
   const services = tx.services.using("network", networkId);
   if (services.length > 0) return services.every(({ spec }) => isProxy(spec.annotations));
-  return tx.tasks
-    .using("network", networkId)
-    .some((task) => isProxy(task.serviceAnnotations) && isLive(task));
+  const leaving = tx.tasks
+    .ofService(findProxy(tx.services)?.id ?? "")
+    .filter(({ networks }) =>
+      networks.some(({ network }) => network.id === networkId && !network.spec.ingress),
+    );
+  return [...tx.tasks.using("network", networkId), ...leaving].some(
+    (task) => isProxy(task.serviceAnnotations) && isLive(task),
+  );
 }

@@ -1,6 +1,6 @@
 import { TaskState, type Network, type Node, type Task } from "../../../model/generated/types.ts";
 import { timestampOf } from "../../../model/time.ts";
-import { allocateNode, isServiceAllocated } from "../../allocator/allocate.ts";
+import { allocateNode, extendTask, isServiceAllocated } from "../../allocator/allocate.ts";
 import { allocateNetwork } from "../../allocator/allocate-network.ts";
 import { isIngress, isNodeLocal, needsIngress, networksOf } from "../../allocator/attachments.ts";
 import { isWanted, stateOf } from "../../orchestrator/task-order.ts";
@@ -12,6 +12,7 @@ import type { LoopDeps } from "../loop-deps.ts";
 import type { Reconciler } from "../reconciler.ts";
 import { WaitingKeys } from "../waiting-keys.ts";
 import { waitReason } from "../../../model/status/reasons.ts";
+import { awaitsReload } from "../../../model/proxy/reload.ts";
 
 /** How long a node keeps its address on a network after its last task there has ended. */
 const IDLE_MS = 5000;
@@ -44,7 +45,7 @@ export function allocation(deps: LoopDeps): Reconciler {
         if (hasOutdatedAttachments(node, deps)) yield keyOf("node", node);
     },
 
-    resyncKeyOf: (task) => (isNew(task) ? keyOf("task", task) : undefined),
+    resyncKeyOf: (task) => (isNew(task) || awaitsReload(task) ? keyOf("task", task) : undefined),
 
     *keysFor(change, tx) {
       yield* ownKeys(change, deps);
@@ -96,7 +97,8 @@ function* ownKeys(change: Change, deps: LoopDeps): Iterable<string> {
   }
   if (change.kind === "node" && hasOutdatedAttachments(change.object, deps))
     yield keyOf("node", change.object);
-  if (change.kind === "task" && isNew(change.object)) yield keyOf("task", change.object);
+  if (change.kind === "task" && (isNew(change.object) || awaitsReload(change.object)))
+    yield keyOf("task", change.object);
 }
 
 /** Yields the nodes and services whose allocation depends on the changed object. */
@@ -195,6 +197,8 @@ function reconcileTask(
   const key = keyOf("task", { id });
   waiting.delete(key);
   const task = tx.tasks.get(id);
+  const extended = task && awaitsReload(task) ? extendTask(task, allocator, tx) : task;
+  if (extended && extended !== task) updateTask(tx, extended);
   if (!task || !isNew(task)) return;
   const service = tryAllocateService(tx, allocator, task.serviceId);
   const next = tryAllocateTask(tx, allocator, task, service, timestampOf(clock.wallMs()));

@@ -80,7 +80,10 @@ export function updates(deps: LoopDeps): Reconciler {
       }
       if (mayHaveOutcome(service) && affectsOutcome(change)) return [service.id];
       const outdated = isWanted(task) && !hasSpecVersion(task, service.specVersion);
-      return outdated && change.action === "create" ? [service.id] : [];
+      // A proxy loses its version if it fails to reload.
+      const wasCurrent =
+        change.action === "update" && hasSpecVersion(change.previous, service.specVersion);
+      return outdated && (change.action === "create" || wasCurrent) ? [service.id] : [];
     },
 
     reconcile(tx, serviceId) {

@@ -26,6 +26,7 @@ import {
   type UpdateSlots,
 } from "./update-slots.ts";
 import { DEFAULT_MONITOR_MS, DEFAULT_UPDATE } from "../../../model/task/update-defaults.ts";
+import { reloadReportOf } from "../../../model/proxy/reload.ts";
 
 export { isUpdating };
 
@@ -178,8 +179,10 @@ function failureOf(
   view: UpdateView,
 ): UpdateVerdict | undefined {
   const monitorMs = durationMs(config.monitor, DEFAULT_MONITOR_MS);
+  // A proxy that reloads takes part in the update without a new task.
   const total = slots.filter(
-    ({ fresh, clean }) => fresh !== undefined || clean.length === 0,
+    ({ fresh, clean }) =>
+      fresh !== undefined || clean.every(({ status }) => reloadReportOf(status)),
   ).length;
   const failures = slots
     .map((slot) => failureAt(slot, monitorMs, view))

@@ -236,6 +236,11 @@ export const INTERNAL_LABELS = {
     "container",
     "Thumbprint of the ACME account whose challenges the proxy answers",
   ),
+  proxyReloadFailed: internalLabel(
+    "skein.proxy.reload-failed",
+    "container",
+    "`true` in the task of a proxy that must be replaced, because it did not reload",
+  ),
   proxyRevision: internalLabel(
     "skein.proxy.revision",
     "secret",

@@ -145,7 +145,7 @@ export const PROXY_LABELS = {
   proxyImage: label({
     ...proxySetting("skein.proxy.image", "Proxy image", "--image"),
     type: IMAGE,
-    default: "caddy:2.11.2-alpine",
+    default: "caddy:2.11.9-alpine",
     description: "Image of the proxy, with `caddy` in its path",
   }),
   proxyConstraints: label({

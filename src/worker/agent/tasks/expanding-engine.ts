@@ -26,6 +26,7 @@ import { taskFiles, type DependencyReader } from "./task-files.ts";
 import { isReservation } from "../../../model/labels/reservation.ts";
 import { untilAborted } from "../../../system/async/deadline.ts";
 import { Semaphore } from "../../../system/async/semaphore.ts";
+import { keptNetworks } from "../../../model/proxy/reload.ts";
 
 /**
  * Wraps an engine. Before a task is prepared or started, it waits for the task's networks, expands
@@ -67,6 +68,11 @@ export class ExpandingEngine implements Engine {
 
   async start(task: Task, signal: AbortSignal): Promise<void> {
     await this.#withFiles(task, signal, (expanded) => this.#engine.start(expanded, signal));
+  }
+
+  async reload(task: Task, config: Uint8Array, signal: AbortSignal): Promise<boolean> {
+    await this.#networks?.ready(networkIdsOf({ ...task, networks: keptNetworks(task) }), signal);
+    return this.#engine.reload?.(task, config, signal) ?? false;
   }
 
   describe(signal: AbortSignal): Promise<NodeDescription> {

@@ -23,6 +23,13 @@ import {
   stepDuringShutdown,
   type ShutdownPhase,
 } from "../../task/host-shutdown.ts";
+import {
+  RELOAD_OVERLAP_MS,
+  awaitsReload,
+  missingNetworks,
+  reloadReportOf,
+} from "../../../model/proxy/reload.ts";
+import { isProxy } from "../../../model/proxy/proxy-service.ts";
 
 export interface TaskRunnerDeps extends Pick<Context, "clock" | "log"> {
   readonly engine: Engine;
@@ -34,6 +41,7 @@ export interface TaskRunnerDeps extends Pick<Context, "clock" | "log"> {
   readonly isProvided: (task: Task) => boolean;
   /** Returns false while another container must end first. Call `wake` when that changes. */
   readonly mayStart: (task: Task) => boolean;
+  readonly reload: (task: Task, signal: AbortSignal) => Promise<Observation["reload"]>;
   /** Persists the task with its local status. */
   readonly keep: (task: Task) => void;
   /** Sends the task's status to the manager. */
@@ -175,7 +183,11 @@ export class TaskRunner {
   #step(task: Task): Step {
     if (this.#managerFinalStatus !== undefined)
       return hasEnded(task.status) ? { do: "nothing" } : { do: "shutDown" };
-    if (this.#shutdownPhase === undefined) return nextStep(task);
+    if (this.#shutdownPhase === undefined) {
+      const step = nextStep(task);
+      const isDue = step.do === "wait" && awaitsReload(task) && missingNetworks(task).length === 0;
+      return isDue && this.#deps.isProvided(task) ? { do: "reload" } : step;
+    }
     // A stop in progress continues: a second signal makes some programs quit at once.
     const isStopping = this.#currentWork?.work === "shutDown";
     return stepDuringShutdown(task, isStopping ? "stopping" : this.#shutdownPhase);
@@ -205,6 +217,7 @@ export class TaskRunner {
         await this.#perform(step, step.do, task, signal);
         return;
       case "wait":
+      case "reload":
       case "shutDown":
         await this.#perform(step, step.do, task, signal);
         return;
@@ -228,6 +241,8 @@ export class TaskRunner {
     assert(this.#currentWork === undefined, "a task has one engine call at a time");
     this.#currentWork = { work, controller };
     try {
+      if (work === "reload")
+        return { kind: "done", reload: await this.#deps.reload(task, controller.signal) };
       const exit = await this.#call(work, task, controller.signal);
       if (work === "prepare") {
         const status = hasClient(task)
@@ -239,6 +254,12 @@ export class TaskRunner {
         work === "start"
           ? await this.#observeCached(task, controller.signal)
           : await this.#observe(task, controller.signal);
+      if (work === "start" && isProxy(task.serviceAnnotations))
+        return {
+          kind: "done",
+          ...observation,
+          reload: await this.#deps.reload(task, controller.signal),
+        };
       if (exit?.error === undefined) return { kind: "done", ...observation };
       return { kind: "failed", error: exit.error, ...observation };
     } catch (error) {
@@ -252,7 +273,11 @@ export class TaskRunner {
     }
   }
 
-  async #call(work: Work, task: Task, signal: AbortSignal): Promise<Exit | undefined> {
+  async #call(
+    work: Exclude<Work, "reload">,
+    task: Task,
+    signal: AbortSignal,
+  ): Promise<Exit | undefined> {
     const { engine, permits, stopPermits, checkStart } = this.#deps;
     if (work === "prepare" || work === "start") checkStart(task);
     switch (work) {
@@ -265,6 +290,8 @@ export class TaskRunner {
         await permits.run(signal, () => engine.start(task, signal));
         return undefined;
       case "shutDown":
+        // A proxy that reloads has a shorter shutdown delay, but slow nodes still send it connections.
+        if (reloadReportOf(task.status)) await this.#deps.clock.sleep(RELOAD_OVERLAP_MS, signal);
         // The host waits only for the longest grace period, so all of them must run at once.
         if (this.#shutdownPhase) await engine.shutDown(task, signal);
         else await stopPermits.run(signal, () => engine.shutDown(task, signal));

@@ -22,6 +22,7 @@ import { TaskLeases } from "./task-leases.ts";
 import { TaskRunner } from "./task-runner.ts";
 import type { TaskRunnerDeps } from "./task-runner.ts";
 import type { ShutdownPhase } from "../../task/host-shutdown.ts";
+import { attemptReload } from "./proxy-reloads.ts";
 
 export interface TaskSetDeps extends Pick<Context, "clock" | "log"> {
   readonly engine: Engine;
@@ -75,6 +76,7 @@ export class TaskSet {
       isProvided: (task) =>
         (this.#hasFullAssignments || dependencies.has(task)) && !awaitsCredentials(task),
       mayStart: (task) => this.#gate.mayStart(task) && this.leases.mayStart(task),
+      reload: (task, signal) => attemptReload(deps, task, signal),
       keep: (task) => {
         deps.journal.put(task);
         this.#gate.onChanged(task);

@@ -17,6 +17,7 @@ import { DockerEndpoints, findContainer } from "../standalone/docker-endpoints.t
 import { LocalNames } from "../standalone/local-names.ts";
 import { deriveIpv6, derivedSubnetOf } from "../../../model/labels/derived-ipv6.ts";
 import { LABELS } from "../../../model/labels/table.ts";
+import { isProxy } from "../../../model/proxy/proxy-service.ts";
 
 const BRIDGE_NAME = "com.docker.network.bridge.name";
 const BRIDGE_MTU = "com.docker.network.driver.mtu";
@@ -259,7 +260,17 @@ export class DockerNetworks implements EngineNetworks {
       const gateways = gatewaysOf(json);
       const subnet = gateways.some(isIpv6) ? derivedSubnetOf(network.driverState) : undefined;
       const all = addresses.concat(deriveIpv6(subnet, addresses) ?? []);
-      return [{ networkId, engineId: json.at("Id").text(), gateways, addresses: all, options }];
+      const joined = {
+        networkId,
+        engineId: json.at("Id").text(),
+        gateways,
+        addresses: all,
+        options,
+      };
+      // See `proxyRecoveryRules`.
+      return network.spec.ingress && isProxy(task.serviceAnnotations)
+        ? { ...joined, isGateway: true }
+        : joined;
     });
   }
 

@@ -7,7 +7,6 @@ import type {
   Task,
 } from "../../../model/generated/types.ts";
 import { mountedPaths, type TaskFile } from "../../../model/task/task-file.ts";
-import type { Context } from "../../../system/context.ts";
 import type { Log } from "../../../system/log.ts";
 import { AttachedContainers } from "./attached-containers.ts";
 import { containerConfig, graceSeconds } from "./container-config.ts";
@@ -31,7 +30,7 @@ import {
   type StopListener,
   type Watchdog,
 } from "../engine.ts";
-import { ImagePulls, type ImageStoreAccess } from "../create/image-pulls.ts";
+import { ImagePulls } from "../create/image-pulls.ts";
 import { endpointsOf, nodeLocalEndpoints, nodeLocalOf, overlaysOf } from "./joined-networks.ts";
 import { NodeLocalNetworks, createdNetworksOf } from "./node-local-networks.ts";
 import { withSupportLabels } from "../create/container-options.ts";
@@ -41,35 +40,16 @@ import { ContainerStarts } from "../create/container-starts.ts";
 import { DockerVolumes } from "../../../volumes/engine/docker-volumes.ts";
 import { checkNoForeignWriter } from "../create/foreign-writers.ts";
 import { Interruptions } from "./interruptions.ts";
-import { MemoryFiles, type PreferredDirectory } from "../memory-files.ts";
+import { MemoryFiles } from "../memory-files.ts";
 import { ContainerWatch } from "./container-watch.ts";
 import { createContainer, pullEarly, type CreateDeps } from "../create/create-container.ts";
 import { volumeWarnings } from "../../../volumes/engine/volume-warnings.ts";
-import { LoopbackGuard, type RunRules } from "../create/host-ports.ts";
+import { LoopbackGuard } from "../create/host-ports.ts";
 import { INTERRUPTED } from "../../../model/status/stored-texts.ts";
 import { enginePaths, measureDisks, type MeasuredDisk } from "../../../disks/engine/measure.ts";
+import type { DockerOptions } from "./docker-options.ts";
 
-export interface DockerOptions extends Pick<Context, "clock" | "log"> {
-  readonly socketPath: string;
-  /**
-   * Identifies this daemon's containers. Must be stable across restarts and unique among the
-   * daemons that share the engine.
-   */
-  readonly owner: string;
-  /** Private tmpfs directory for secrets and configs. The engine must see it at the same path. */
-  readonly memoryDirectory: string;
-  readonly preferredMemoryDirectory?: PreferredDirectory | undefined;
-  /** Awaited after the start of a container on an overlay, so that its networks are usable. */
-  readonly onStarted?: ((containerId: string, signal: AbortSignal) => Promise<void>) | undefined;
-  /** Runs an nftables script on the host, to protect ports on 127.0.0.1. */
-  readonly runRules?: RunRules | undefined;
-  readonly watchdog?: Watchdog | undefined;
-  /** Absent outside a cluster. */
-  readonly imageStore?: ImageStoreAccess | undefined;
-  readonly cleanup?: CreateDeps["cleanup"];
-  /** Called when the connection to the engine breaks. */
-  readonly onDisconnected?: (() => void) | undefined;
-}
+export type { DockerOptions };
 
 /** Added to the grace period for the timeout of a stop request, to allow for the final SIGKILL. */
 const STOP_SLACK_MS = 30_000;
@@ -90,6 +70,7 @@ export class DockerEngine implements Engine {
   readonly #createDeps: CreateDeps;
   readonly #files: MemoryFiles;
   readonly #onStarted: DockerOptions["onStarted"];
+  readonly #reloadProxy: DockerOptions["reloadProxy"];
   readonly networks: DockerNetworks;
   readonly volumes: DockerVolumes;
   readonly watchdog: Watchdog | undefined;
@@ -110,6 +91,7 @@ export class DockerEngine implements Engine {
     this.#owner = owner;
     this.watchdog = options.watchdog;
     this.#onStarted = options.onStarted;
+    this.#reloadProxy = options.reloadProxy;
     this.#log = log.child("engine");
     this.#http = new DockerHttp({ socketPath, clock });
     this.#events = new DockerEvents({
@@ -245,6 +227,12 @@ export class DockerEngine implements Engine {
     if (now.phase === "running" || now.health === "none") return; // `wait` reports an early exit.
     const { error } = exitOf(now.exitCode, now.cause);
     if (error !== undefined) throw new OperationalError("failedPrecondition", error);
+  }
+
+  async reload(task: Task, config: Uint8Array, signal: AbortSignal): Promise<boolean> {
+    const container = await this.#containers.get(task, signal);
+    const parts = { http: this.#http, networks: this.networks, files: this.#files };
+    return this.#reloadProxy?.({ ...parts, task, config, container }, signal) ?? false;
   }
 
   async wait(task: Task, signal: AbortSignal): Promise<Exit> {

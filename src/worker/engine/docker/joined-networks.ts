@@ -14,6 +14,8 @@ export interface JoinedNetwork {
   readonly addresses: readonly string[];
   /** Endpoint options, such as the interface name and sysctls. */
   readonly options?: Readonly<Record<string, string>>;
+  /** Keeps the default route on this network. Engines before 28 ignore it. */
+  readonly isGateway?: boolean;
 }
 
 /** Resolvers ignore further nameservers. Source: resolv.conf(5). */
@@ -85,7 +87,8 @@ export function networkingConfig(
 export function endpointConfig({
   addresses,
   options = {},
-}: Pick<JoinedNetwork, "addresses" | "options">): Readonly<Record<string, unknown>> {
+  isGateway = false,
+}: Pick<JoinedNetwork, "addresses" | "options" | "isGateway">): Readonly<Record<string, unknown>> {
   const bare = addresses.map(bareAddress);
   return omitUndefined({
     IPAMConfig: omitUndefined({
@@ -93,6 +96,7 @@ export function endpointConfig({
       IPv6Address: bare.find(isIpv6),
     }),
     DriverOpts: Object.keys(options).length > 0 ? options : undefined,
+    GwPriority: isGateway ? 1 : undefined,
     MacAddress: hardwareAddress(addresses),
   });
 }

@@ -27,6 +27,7 @@ class RunnerScene {
       stopPermits: new Semaphore(1),
       isProvided: () => this.isProvided,
       mayStart: () => this.mayStart,
+      reload: () => Promise.resolve(undefined),
       keep: ({ status }) => void this.journaled.push(status?.state),
       report: () => undefined,
     },

@@ -106,7 +106,13 @@ function runnerOf({ engine, task }: EngineScene, report: (task: Task) => void): 
     keep: () => undefined,
   };
   return new TaskRunner(
-    { ...deps, report, checkStart: () => undefined, mayStart: () => true },
+    {
+      ...deps,
+      report,
+      checkStart: () => undefined,
+      reload: () => Promise.resolve(undefined),
+      mayStart: () => true,
+    },
     task.id,
   );
 }
