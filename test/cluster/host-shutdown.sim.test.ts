@@ -98,7 +98,7 @@ for (const [name, spec] of Object.entries(WAITING)) {
   test.serial(`host shutdown: a task with ${name} waits for the host`, async (t) => {
     const [cluster, machine] = await runOne(spec);
     await shutDown(cluster, machine);
-    await cluster.sim.advance(20_000);
+    await cluster.sim.advance(40_000);
     t.is(hostsOf(cluster).length, 0);
     machine.start();
     await cluster.converge(20_000);
@@ -118,6 +118,28 @@ test.serial(
     t.deepEqual(await shutDown(cluster, machine), []);
   },
 );
+
+for (const cause of ["an update", "a drain"]) {
+  test.serial(`host shutdown: after ${cause}, the next writer waits for the old one`, async (t) => {
+    const stopGracePeriod = durationOf(120_000);
+    const [cluster, machine] = await runOne(replicatedSpec("db", 1, { ...DATA, stopGracePeriod }));
+    const { sim, operator } = cluster;
+    const { nodeId } = machine.engine.running[0]!.task;
+    machine.engine.setHung(true);
+    await sim.finish(
+      cause === "a drain"
+        ? operator.setAvailability(nodeId, model.NodeSpec_Availability.DRAIN)
+        : operator.renew("db"),
+    );
+    sim.schedule(100_000, () => {
+      t.is(hostsOf(cluster).length, 1);
+      machine.engine.setHung(false);
+    });
+    t.deepEqual(await shutDown(cluster, machine), []);
+    await sim.advance(2000);
+    t.is(hostsOf(cluster).length, 1);
+  });
+}
 
 test.serial("host shutdown: an interrupted job that exits with 0 runs again", async (t) => {
   const replicatedJob = model.makeReplicatedJob({ maxConcurrent: 1, totalCompletions: 1 });

@@ -24,7 +24,7 @@ export const ORCHESTRATION_MUTANTS: readonly Mutant[] = [
     {
       name: "wait for a dead node",
       bug: "A replacement waits for a task on a node that is down.",
-      find: "if (!isDown(node))",
+      find: "if (isStopAwaited(other, node))",
       replace: "if (true)",
     },
   ]),

@@ -25,7 +25,7 @@ import {
   reachedAtMs,
   stateOf,
 } from "./task-order.ts";
-import { wasEvicted } from "../../model/status/stored-texts.ts";
+import { hasStopped, isShutDown, wasEvicted } from "../../model/status/stored-texts.ts";
 import { deepEqual } from "../../base/object/deep-equal.ts";
 import { LABELS } from "../../model/labels/table.ts";
 
@@ -156,7 +156,7 @@ export function startInMs(
   const waitsMs = older.map((other) => {
     const node = findNode(other.nodeId);
     if (!isStopping(other) || node === undefined) return 0;
-    if (!isDown(node)) return stopLimitMs(task, other);
+    if (isStopAwaited(other, node)) return stopLimitMs(task, other);
     return isVacated(node) ? 0 : silentWriterMs(task, other, patienceMs);
   });
   const ageMs = Math.max(0, nowMs - createdAtMs(task));
@@ -183,8 +183,13 @@ export function stoppingPredecessor(
   return slotTasks.find((other) => {
     if (byAge(other, task) >= 0 || !isStopping(other)) return false;
     const node = findNode(other.nodeId);
-    return node !== undefined && !isDown(node);
+    return node !== undefined && isStopAwaited(other, node);
   });
+}
+
+/** A node that shuts down is down at once, but its writers still get their grace period. */
+function isStopAwaited({ spec, status }: Task, node: Node): boolean {
+  return !isDown(node) || (isShutDown(node.status) && writesStorage(spec) && !hasStopped(status));
 }
 
 function isStopping(task: Task): boolean {

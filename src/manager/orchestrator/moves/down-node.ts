@@ -14,6 +14,9 @@ import { graceMsOf, needsLease } from "../../../model/node/leases.ts";
 import { hasStopped, isShutDown } from "../../../model/status/stored-texts.ts";
 import { writesStorage } from "../../../model/task/shared-storage.ts";
 
+/** A reboot gets as much time as a restart of skeind, which is down only after this delay. */
+const REBOOT_MS = 15_000;
+
 export interface DownNodeView extends MoveView {
   /** Time since this leader first saw the node down. */
   readonly downMs: number;
@@ -35,9 +38,10 @@ export function downPatienceMs(view: ClusterView, task: Task): number {
   const patienceMs = patienceOf(view, task);
   if (!isShutDown(view.nodes.get(task.nodeId)?.status)) return patienceMs;
   const hasData = writesStorage(task.spec) || needsLease(task);
-  if (!hasStopped(task.status)) return hasData ? patienceMs + graceMsOf(task) : patienceMs;
+  if (hasData) return patienceMs + REBOOT_MS + (hasStopped(task.status) ? 0 : graceMsOf(task));
+  if (!hasStopped(task.status)) return patienceMs;
   const labels = view.services.get(task.serviceId)?.spec.annotations.labels;
-  return hasData ? patienceMs : (LABELS.patience.find(labels) ?? 0);
+  return LABELS.patience.find(labels) ?? 0;
 }
 
 /** True if no other node could take the task, even if all nodes were available. */
