@@ -5,7 +5,7 @@ import { pathOf, type DockerHttp } from "../../worker/engine/docker/docker-http.
 import type { JsonView } from "../../worker/engine/json-view.ts";
 import { deepEqual } from "../../base/object/deep-equal.ts";
 
-/** An empty image, so that no registry is needed. The container runs the host's `sleep`. */
+/** An empty image, so that no registry is needed. The container runs the host's `sh` and `sleep`. */
 const IMAGE = "skein-prune-guard";
 const PROGRAM_DIRECTORIES = ["/bin", "/lib", "/lib64", "/usr"];
 
@@ -51,7 +51,8 @@ export class PruneGuard {
     const programs = PROGRAM_DIRECTORIES.filter((path) => existsSync(path));
     const body = {
       Image: IMAGE,
-      Cmd: ["sleep", String(2 ** 31 - 1)],
+      // PID 1 ignores a signal without a handler. With live-restore, systemd would wait 90 s for it.
+      Cmd: ["sh", "-c", `trap exit TERM; sleep ${2 ** 31 - 1} & wait`],
       User: "65534:65534",
       StopSignal: "SIGKILL",
       Labels: { [LABELS.pruneGuard.key]: this.#owner },
