@@ -178,7 +178,7 @@ export interface NodeControl {
   /** Socket path of the Docker Engine; undefined if the node has none. */
   engineSocket(): string | undefined;
   /** Runs a client's pull, and counts its image among those that this node has pulled for tasks. */
-  recordPull(image: string, pull: () => Promise<void>, signal: AbortSignal): Promise<void>;
+  recordPull(image: string, pull: () => Promise<void>): Promise<void>;
   /** Fetches `path`, such as `/info`, from the engine. Returns undefined if no engine responds. */
   askEngine(
     path: string,

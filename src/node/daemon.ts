@@ -228,8 +228,8 @@ export class Daemon implements NodeControl {
     throw new OperationalError("failedPrecondition", text);
   }
 
-  recordPull(image: string, pull: () => Promise<void>, signal: AbortSignal): Promise<void> {
-    return this.#supervisor.running?.cleanup?.recordPull(image, pull, signal) ?? pull();
+  recordPull(image: string, pull: () => Promise<void>): Promise<void> {
+    return this.#supervisor.running?.cleanup?.recordClientPull(image, pull) ?? pull();
   }
 
   rejoin(address: string): void {

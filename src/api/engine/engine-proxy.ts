@@ -62,8 +62,8 @@ export class EngineProxy {
     if (role !== "admin") return passForViewer(this.#networkIds, request, response, signal);
     if (await this.#networked?.pass(path, request, response, signal)) return;
     const pass = async (): Promise<void> => this.#networkIds?.pass(request, response, signal);
-    const image = taskImageOf(request, path);
-    await (image === null ? pass() : this.#node.recordPull(image, pass, signal));
+    const image = request.headers[TASK_IMAGE_HEADER];
+    await (typeof image === "string" ? this.#node.recordPull(image, pass) : pass());
   }
 
   /** Throws unless a deployer's request is for one of its tasks. Returns undefined for other roles and tag lookups. */
@@ -97,10 +97,4 @@ export class EngineProxy {
   #containerRoute({ method = "", url = "/" }: IncomingMessage): ContainerRoute | undefined {
     return this.#containers.isManager ? parseContainerRoute(method, url) : undefined;
   }
-}
-
-function taskImageOf({ headers, url = "" }: IncomingMessage, path: string): string | null {
-  return TASK_IMAGE_HEADER in headers
-    ? new URLSearchParams(url.slice(path.length)).get("fromImage")
-    : null;
 }

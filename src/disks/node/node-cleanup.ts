@@ -8,6 +8,7 @@ import { BlobsService } from "../../wire/generated/services.ts";
 import { DockerHttp } from "../../worker/engine/docker/docker-http.ts";
 import type { Cleanup } from "../engine/cleanup.ts";
 import { LogLimiter } from "../engine/log-limiter.ts";
+import { imageIdentity } from "../model/pulled-images.ts";
 import { LEVELS, shortageOf } from "../model/space.ts";
 import { PullLedger } from "./pull-ledger.ts";
 import { removeOldImages, type RemovalDeps } from "./remove-images.ts";
@@ -16,6 +17,8 @@ import { removeOldImages, type RemovalDeps } from "./remove-images.ts";
 const POLL_MS = 30_000;
 /** Interval of the search for old images while there is space. */
 const SEARCH_MS = 3_600_000;
+/** Time for a client to inspect an image that it has pulled. No spec names the image yet. */
+const HOLD_MS = 10_000;
 const RECONNECT_MS = 10_000;
 const MANAGER_TIMEOUT_MS = 15_000;
 
@@ -32,6 +35,7 @@ export class NodeCleanup implements Cleanup {
   readonly #member: () => Member;
   readonly #deps: RemovalDeps;
   readonly #pulled = new Wake();
+  #holds: readonly { readonly identity: string; untilMs: number }[] = [];
 
   constructor({ clock, log, nodeId, socketPath, ledgerPath, member }: CleanupDeps) {
     const http = new DockerHttp({ socketPath, clock });
@@ -53,6 +57,16 @@ export class NodeCleanup implements Cleanup {
 
   recordPull(image: string, pull: () => Promise<void>, signal: AbortSignal): Promise<void> {
     return this.#deps.ledger.recordPull(image, pull, signal).finally(() => this.#pulled.set());
+  }
+
+  recordClientPull(image: string, pull: () => Promise<void>): Promise<void> {
+    const { clock } = this.#deps;
+    const hold = { identity: imageIdentity(image), untilMs: Infinity };
+    this.#holds = [...this.#holds.filter(({ untilMs }) => untilMs > clock.monotonicMs()), hold];
+    // `pull` ends with the request. The record is still written after that.
+    return this.recordPull(image, pull, new AbortController().signal).finally(() => {
+      hold.untilMs = clock.monotonicMs() + HOLD_MS;
+    });
   }
 
   async limitLog(task: Task, body: object, signal: AbortSignal): Promise<object> {
@@ -98,6 +112,11 @@ export class NodeCleanup implements Cleanup {
     const response = await withDeadline(this.#deps.clock, MANAGER_TIMEOUT_MS, signal, (inner) =>
       channel.unary(BlobsService.Needed, { keys }, { signal: inner }),
     ).finally(() => channel.close());
-    return response.keys;
+    const nowMs = this.#deps.clock.monotonicMs();
+    const isHeld = (key: string): boolean =>
+      this.#holds.some(
+        ({ identity, untilMs }) => untilMs > nowMs && identity === imageIdentity(key),
+      );
+    return [...response.keys, ...keys.filter(isHeld)];
   }
 }

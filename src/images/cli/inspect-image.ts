@@ -32,7 +32,7 @@ export async function pullAndInspect(
   if (found !== undefined || isStoredImage(image)) return found;
   const pull = async (): Promise<void> => {
     const auth = withRegistryAuth ? await registryAuthHeader(image, context) : {};
-    const headers = { ...auth, [TASK_IMAGE_HEADER]: "1" };
+    const headers = { ...auth, [TASK_IMAGE_HEADER]: encodeURI(image) };
     const query = { fromImage: image };
     let hasBegun = false;
     for await (const _progress of client.download("/images/create", { query, headers })) {

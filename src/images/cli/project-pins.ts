@@ -13,7 +13,7 @@ import {
   pinsToRecord,
   type Pin,
 } from "../model/pins.ts";
-import { isStoredImage, splitReference } from "../model/reference.ts";
+import { TASK_IMAGE_HEADER, isStoredImage, splitReference } from "../model/reference.ts";
 import { lookUpImage, pinOfSpec } from "./image-digest.ts";
 import { ignoreFailure, inspectOnManager } from "./inspect-image.ts";
 
@@ -86,7 +86,8 @@ export class ProjectPins {
       if ((await this.#lookups.get(name))?.reference !== reference) return;
       const query = { repo: repositoryOf(name), tag: splitReference(name).tag };
       const path = `/images/${encodeURIComponent(reference)}/tag`;
-      await client.post(path, undefined, { query }).catch(ignoreFailure);
+      const headers = { [TASK_IMAGE_HEADER]: reference };
+      await client.post(path, undefined, { query, headers }).catch(ignoreFailure);
     });
     await Promise.all(tagging);
   }

@@ -5,7 +5,7 @@ export const STORE_PORT = 2378;
 /** Engines accept a registry on loopback without TLS or configuration. */
 export const STORE_HOST = `127.0.0.1:${STORE_PORT}`;
 
-/** Marks a client's pull for a deployment. The node may remove that image like one that it pulled itself. */
+/** Names the image that a client pulls or tags for a deployment. The node may remove it like one that it pulled itself. */
 export const TASK_IMAGE_HEADER = "skein-task-image";
 
 /** Engines limit a name to 255 characters, including its host. */
