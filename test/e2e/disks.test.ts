@@ -97,7 +97,8 @@ rigTest(
     for (const each of limits) t.deepEqual(each, { "max-size": "10m", "max-file": "3" });
     const folder = await ProjectFolder.create(daemon, "shop");
     await folder.write("compose.yaml", `services: { app: { image: "${image("project")}" } }`);
-    await folder.run("skein compose pull && skein down -v");
+    await folder.run("skein compose pull");
+    await folder.run("skein down -v");
     t.true((await present()).includes("project"));
     await host.docker("pull", image("after"));
     await daemon.must("service", "rm", ...names.filter((name) => name !== "needed"));
