@@ -13,6 +13,8 @@ const VERSIONS = {
   caddy: "2.11.2",
   traefik: "3.7.1",
   ntfy: "2.17.0",
+  restic: "0.18.1",
+  rclone: "1.73.3",
 } as const;
 
 export type DockerPlugin = `docker-${string}` & keyof typeof VERSIONS;
