@@ -78,15 +78,23 @@ export const CODEC = { wire: ["base", "model", "system"], "api/json": ["base", "
  * its part of a layer in a folder of that layer's name.
  */
 export const MEMBERS = {
-  model: ["access/model", "disks/model", "images/model", "projects/model"],
+  model: ["access/model", "backups/model", "disks/model", "images/model", "projects/model"],
   "api/json": ["api/api-error", "projects/json"],
   "manager/control-api": ["projects/manager"],
   "worker/agent": ["volumes/agent"],
   "worker/engine": ["disks/engine", "volumes/engine"],
-  node: ["disks/node", "images/node", "plans/node", "projects/node", "takeover/node"],
+  node: [
+    "backups/node",
+    "disks/node",
+    "images/node",
+    "plans/node",
+    "projects/node",
+    "takeover/node",
+  ],
   api: ["access/api", "images/api", "plans/api", "projects/api", "takeover/api", "volumes/api"],
   cli: [
     "access/cli",
+    "backups/cli",
     "compose/cli",
     "images/cli",
     "plans/cli",
@@ -170,6 +178,19 @@ export const SHELL = {
     "manager/specs",
     "volumes/core",
   ],
+  "backups/manager": [
+    "cron",
+    "base",
+    "model",
+    "system",
+    "wire",
+    "manager/store",
+    "manager/validation",
+    "manager/replicated-store",
+    "volumes/core",
+    "volumes/manager",
+  ],
+  "backups/engine": ["base", "model", "system", "system/real", "worker/engine", "backups/manager"],
   "images/manager": [
     "base",
     "model",
@@ -298,6 +319,7 @@ export const EDGE = [
   "security",
   "security/backup",
   "proxy/real",
+  "backups/engine",
   "rpc",
   "rpc/engine-api",
   "worker/engine",

@@ -231,6 +231,227 @@ export function makeInviteResponse(fields: Partial<InviteResponse> = {}): Invite
   };
 }
 
+export interface EnableBackupsRequest {
+  readonly location: string;
+  readonly credentials: string;
+  readonly credentialsSecret: string;
+  readonly key: string;
+  readonly schedule: string;
+  readonly timeZone: string;
+  readonly keep: string;
+  readonly adopt: boolean;
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a EnableBackupsRequest. Omitted fields are absent or zero. */
+export function makeEnableBackupsRequest(fields: Partial<EnableBackupsRequest> = {}): EnableBackupsRequest {
+  return {
+    location: "",
+    credentials: "",
+    credentialsSecret: "",
+    key: "",
+    schedule: "",
+    timeZone: "",
+    keep: "",
+    adopt: false,
+    ...fields,
+  };
+}
+
+export interface BackupSelection {
+  readonly names: readonly string[];
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a BackupSelection. Omitted fields are absent or zero. */
+export function makeBackupSelection(fields: Partial<BackupSelection> = {}): BackupSelection {
+  return {
+    names: NOTHING,
+    ...fields,
+  };
+}
+
+export interface BackupOverview {
+  readonly settings?: BackupSettings | undefined;
+  readonly records: readonly BackupRecord[];
+  readonly isReadOnly: boolean;
+  readonly nextRunMs: number;
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a BackupOverview. Omitted fields are absent or zero. */
+export function makeBackupOverview(fields: Partial<BackupOverview> = {}): BackupOverview {
+  return {
+    records: NOTHING,
+    isReadOnly: false,
+    nextRunMs: 0,
+    ...fields,
+  };
+}
+
+export interface BackupSettings {
+  readonly location: string;
+  readonly schedule: string;
+  readonly timeZone: string;
+  readonly keep: string;
+  readonly clusterId: string;
+  readonly secretId: string;
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a BackupSettings. Omitted fields are absent or zero. */
+export function makeBackupSettings(fields: Partial<BackupSettings> = {}): BackupSettings {
+  return {
+    location: "",
+    schedule: "",
+    timeZone: "",
+    keep: "",
+    clusterId: "",
+    secretId: "",
+    ...fields,
+  };
+}
+
+export interface BackupRecord {
+  readonly name: string;
+  readonly last?: BackupSnapshot | undefined;
+  readonly omission: string;
+  readonly parent: string;
+  readonly sinceMs: number;
+  readonly isOverdue: boolean;
+  readonly error: string;
+  readonly failedMs: number;
+  readonly failureCount: number;
+  readonly verifyError: string;
+  readonly verifiedMs: number;
+  readonly pruneError: string;
+  readonly labels: Readonly<Record<string, string>>;
+  readonly path: string;
+  readonly method: string;
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a BackupRecord. Omitted fields are absent or zero. */
+export function makeBackupRecord(fields: Partial<BackupRecord> = {}): BackupRecord {
+  return {
+    name: "",
+    omission: "",
+    parent: "",
+    sinceMs: 0,
+    isOverdue: false,
+    error: "",
+    failedMs: 0,
+    failureCount: 0,
+    verifyError: "",
+    verifiedMs: 0,
+    pruneError: "",
+    labels: NO_ENTRIES,
+    path: "",
+    method: "",
+    ...fields,
+  };
+}
+
+export interface BackupSnapshot {
+  readonly id: string;
+  readonly timeMs: number;
+  readonly bytes: number;
+  readonly tags: readonly string[];
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a BackupSnapshot. Omitted fields are absent or zero. */
+export function makeBackupSnapshot(fields: Partial<BackupSnapshot> = {}): BackupSnapshot {
+  return {
+    id: "",
+    timeMs: 0,
+    bytes: 0,
+    tags: NOTHING,
+    ...fields,
+  };
+}
+
+export interface BackupSnapshots {
+  readonly snapshots: readonly BackupSnapshot[];
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a BackupSnapshots. Omitted fields are absent or zero. */
+export function makeBackupSnapshots(fields: Partial<BackupSnapshots> = {}): BackupSnapshots {
+  return {
+    snapshots: NOTHING,
+    ...fields,
+  };
+}
+
+export interface BackupProgress {
+  readonly name: string;
+  readonly step: string;
+  readonly doneBytes: number;
+  readonly totalBytes: number;
+  readonly snapshot?: BackupSnapshot | undefined;
+  readonly error: string;
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a BackupProgress. Omitted fields are absent or zero. */
+export function makeBackupProgress(fields: Partial<BackupProgress> = {}): BackupProgress {
+  return {
+    name: "",
+    step: "",
+    doneBytes: 0,
+    totalBytes: 0,
+    error: "",
+    ...fields,
+  };
+}
+
+export interface RepositoryAccess {
+  readonly url: string;
+  readonly password: string;
+  readonly credentials: string;
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a RepositoryAccess. Omitted fields are absent or zero. */
+export function makeRepositoryAccess(fields: Partial<RepositoryAccess> = {}): RepositoryAccess {
+  return {
+    url: "",
+    password: "",
+    credentials: "",
+    ...fields,
+  };
+}
+
+export interface BackupOrder {
+  readonly repositories: readonly RepositoryAccess[];
+  readonly identities: readonly string[];
+  readonly timeMs: number;
+  readonly snapshotId: string;
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a BackupOrder. Omitted fields are absent or zero. */
+export function makeBackupOrder(fields: Partial<BackupOrder> = {}): BackupOrder {
+  return {
+    repositories: NOTHING,
+    identities: NOTHING,
+    timeMs: 0,
+    snapshotId: "",
+    ...fields,
+  };
+}
+
 export interface ReportLoadResponse {
   /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
@@ -1290,6 +1511,7 @@ export interface VolumeSummary {
   readonly problem: string;
   readonly path: string;
   readonly identity: string;
+  readonly backup?: BackupRecord | undefined;
   /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
@@ -1546,6 +1768,7 @@ export interface VolumeOrder {
   readonly live: boolean;
   readonly replace: boolean;
   readonly labels: Readonly<Record<string, string>>;
+  readonly backup?: BackupOrder | undefined;
   readonly images: Readonly<Record<string, string>>;
   readonly path: string;
   readonly identity: string;
@@ -1588,6 +1811,7 @@ export interface VolumeReply {
   readonly orderId: string;
   readonly chunk?: VolumeChunk | undefined;
   readonly facts?: VolumeFacts | undefined;
+  readonly backup?: BackupProgress | undefined;
   readonly freeBytes: number;
   readonly isDone: boolean;
   readonly error: string;

@@ -17,6 +17,7 @@ import {
   type JsonCodec,
 } from "../../api/json/codec/json-codec.ts";
 import { count, flag, listOf, text } from "../../api/json/codec/values.ts";
+import { backupRecord } from "../../api/json/backups-json.ts";
 
 const volumeSize = record<VolumeSize>(makeVolumeSize, {
   name: HIDDEN,
@@ -41,6 +42,7 @@ export const volumeSummary: JsonCodec<VolumeSummary> = named(
     copies: always("Copies", listOf(volumeCopy)),
     services: always("Services", listOf(text)),
     problem: always("Problem", text),
+    backup: omitEmpty("Backup", backupRecord),
   }),
 );
 

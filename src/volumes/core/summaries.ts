@@ -53,6 +53,7 @@ export function summaryOf(
   return makeVolumeSummary({
     name,
     path: directoryPath(view, name),
+    backup: view.backupOf?.(name),
     identity: home?.path ? recordedIdentity(home) : "",
     copies: home ? [homeCopy(view, home), ...others] : others,
     services: [...new Set(services.map(({ spec }) => spec.annotations.name))].sort(),

@@ -1,4 +1,5 @@
 import type {
+  BackupRecord,
   Cluster,
   Node,
   Service,
@@ -25,6 +26,7 @@ export interface VolumeView {
   readonly homes: { get(name: string): VolumeHome | undefined; all(): readonly VolumeHome[] };
   /** Docker Engines and nodes of earlier releases have none. */
   readonly inventoryOf: (nodeId: string) => VolumeInventory | undefined;
+  readonly backupOf?: (name: string) => BackupRecord | undefined;
 }
 
 export function settingOf(view: VolumeView, { spec }: Service): "home" | "any" | undefined {

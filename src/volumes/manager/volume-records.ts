@@ -4,6 +4,7 @@ import type { ReadTx, WriteTx } from "../../manager/store/store.ts";
 import { ResourceKind } from "../../manager/replicated-store/resources.ts";
 import type { VolumeHome } from "../../model/generated/types.ts";
 import { LABELS } from "../../model/labels/table.ts";
+import { BACKUP_RECORDS } from "./backup-records.ts";
 
 /** By volume name. */
 export const VOLUME_HOMES = new ResourceKind("skein.v1.VolumeHome", VolumeHomeCodec);
@@ -25,6 +26,7 @@ export function volumeView(tx: ReadTx): VolumeView {
       all: () => VOLUME_HOMES.keys(tx).flatMap((name) => VOLUME_HOMES.get(tx, name) ?? []),
     },
     inventoryOf: (nodeId) => VOLUME_INVENTORIES.get(tx, nodeId),
+    backupOf: (name) => BACKUP_RECORDS.get(tx, name),
   };
 }
 

@@ -626,6 +626,831 @@ export function readInviteResponse(r: Reader, end: number, depth: number): model
 
 export const InviteResponseCodec: Codec<model.InviteResponse> = rt.codec("InviteResponse", writeInviteResponse, readInviteResponse);
 
+export function writeEnableBackupsRequest(w: Writer, m: model.EnableBackupsRequest): Writer {
+  if (m.location !== "") {
+    w.uint32(10);
+    w.string(m.location);
+  }
+  if (m.credentials !== "") {
+    w.uint32(18);
+    w.string(m.credentials);
+  }
+  if (m.credentialsSecret !== "") {
+    w.uint32(26);
+    w.string(m.credentialsSecret);
+  }
+  if (m.key !== "") {
+    w.uint32(34);
+    w.string(m.key);
+  }
+  if (m.schedule !== "") {
+    w.uint32(42);
+    w.string(m.schedule);
+  }
+  if (m.timeZone !== "") {
+    w.uint32(50);
+    w.string(m.timeZone);
+  }
+  if (m.keep !== "") {
+    w.uint32(58);
+    w.string(m.keep);
+  }
+  if (m.adopt) {
+    w.uint32(64);
+    w.bool(m.adopt);
+  }
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readEnableBackupsRequest(r: Reader, end: number, depth: number): model.EnableBackupsRequest {
+  rt.checkDepth(depth);
+  let location: model.EnableBackupsRequest["location"] = "";
+  let credentials: model.EnableBackupsRequest["credentials"] = "";
+  let credentialsSecret: model.EnableBackupsRequest["credentialsSecret"] = "";
+  let key: model.EnableBackupsRequest["key"] = "";
+  let schedule: model.EnableBackupsRequest["schedule"] = "";
+  let timeZone: model.EnableBackupsRequest["timeZone"] = "";
+  let keep: model.EnableBackupsRequest["keep"] = "";
+  let adopt: model.EnableBackupsRequest["adopt"] = false;
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        rt.checkWire(tag, 2);
+        location = r.string();
+        break;
+      }
+      case 2: {
+        rt.checkWire(tag, 2);
+        credentials = r.string();
+        break;
+      }
+      case 3: {
+        rt.checkWire(tag, 2);
+        credentialsSecret = r.string();
+        break;
+      }
+      case 4: {
+        rt.checkWire(tag, 2);
+        key = r.string();
+        break;
+      }
+      case 5: {
+        rt.checkWire(tag, 2);
+        schedule = r.string();
+        break;
+      }
+      case 6: {
+        rt.checkWire(tag, 2);
+        timeZone = r.string();
+        break;
+      }
+      case 7: {
+        rt.checkWire(tag, 2);
+        keep = r.string();
+        break;
+      }
+      case 8: {
+        rt.checkWire(tag, 0);
+        adopt = r.bool();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+    location,
+    credentials,
+    credentialsSecret,
+    key,
+    schedule,
+    timeZone,
+    keep,
+    adopt,
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const EnableBackupsRequestCodec: Codec<model.EnableBackupsRequest> = rt.codec("EnableBackupsRequest", writeEnableBackupsRequest, readEnableBackupsRequest);
+
+export function writeBackupSelection(w: Writer, m: model.BackupSelection): Writer {
+  for (const item of m.names) {
+    w.uint32(10);
+    w.string(item);
+  }
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readBackupSelection(r: Reader, end: number, depth: number): model.BackupSelection {
+  rt.checkDepth(depth);
+  let names: model.BackupSelection["names"] = rt.NOTHING;
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        rt.checkWire(tag, 2);
+        (names = rt.grown(names)).push(r.string());
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+    names,
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const BackupSelectionCodec: Codec<model.BackupSelection> = rt.codec("BackupSelection", writeBackupSelection, readBackupSelection);
+
+export function writeBackupOverview(w: Writer, m: model.BackupOverview): Writer {
+  if (m.settings !== undefined) {
+    w.uint32(10);
+    writeBackupSettings(w.fork(), m.settings).ldelim();
+  }
+  for (const item of m.records) {
+    w.uint32(18);
+    writeBackupRecord(w.fork(), item).ldelim();
+  }
+  if (m.isReadOnly) {
+    w.uint32(24);
+    w.bool(m.isReadOnly);
+  }
+  if (m.nextRunMs !== 0) {
+    w.uint32(32);
+    rt.writeInt64(w, m.nextRunMs);
+  }
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readBackupOverview(r: Reader, end: number, depth: number): model.BackupOverview {
+  rt.checkDepth(depth);
+  let settings: model.BackupOverview["settings"] = undefined;
+  let records: model.BackupOverview["records"] = rt.NOTHING;
+  let isReadOnly: model.BackupOverview["isReadOnly"] = false;
+  let nextRunMs: model.BackupOverview["nextRunMs"] = 0;
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        rt.checkWire(tag, 2);
+        settings = readBackupSettings(r, rt.readEnd(r), depth + 1);
+        break;
+      }
+      case 2: {
+        rt.checkWire(tag, 2);
+        (records = rt.grown(records)).push(readBackupRecord(r, rt.readEnd(r), depth + 1));
+        break;
+      }
+      case 3: {
+        rt.checkWire(tag, 0);
+        isReadOnly = r.bool();
+        break;
+      }
+      case 4: {
+        rt.checkWire(tag, 0);
+        nextRunMs = rt.readUint64(r);
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+    settings,
+    records,
+    isReadOnly,
+    nextRunMs,
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const BackupOverviewCodec: Codec<model.BackupOverview> = rt.codec("BackupOverview", writeBackupOverview, readBackupOverview);
+
+export function writeBackupSettings(w: Writer, m: model.BackupSettings): Writer {
+  if (m.location !== "") {
+    w.uint32(10);
+    w.string(m.location);
+  }
+  if (m.schedule !== "") {
+    w.uint32(18);
+    w.string(m.schedule);
+  }
+  if (m.timeZone !== "") {
+    w.uint32(26);
+    w.string(m.timeZone);
+  }
+  if (m.keep !== "") {
+    w.uint32(34);
+    w.string(m.keep);
+  }
+  if (m.clusterId !== "") {
+    w.uint32(42);
+    w.string(m.clusterId);
+  }
+  if (m.secretId !== "") {
+    w.uint32(50);
+    w.string(m.secretId);
+  }
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readBackupSettings(r: Reader, end: number, depth: number): model.BackupSettings {
+  rt.checkDepth(depth);
+  let location: model.BackupSettings["location"] = "";
+  let schedule: model.BackupSettings["schedule"] = "";
+  let timeZone: model.BackupSettings["timeZone"] = "";
+  let keep: model.BackupSettings["keep"] = "";
+  let clusterId: model.BackupSettings["clusterId"] = "";
+  let secretId: model.BackupSettings["secretId"] = "";
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        rt.checkWire(tag, 2);
+        location = r.string();
+        break;
+      }
+      case 2: {
+        rt.checkWire(tag, 2);
+        schedule = r.string();
+        break;
+      }
+      case 3: {
+        rt.checkWire(tag, 2);
+        timeZone = r.string();
+        break;
+      }
+      case 4: {
+        rt.checkWire(tag, 2);
+        keep = r.string();
+        break;
+      }
+      case 5: {
+        rt.checkWire(tag, 2);
+        clusterId = r.string();
+        break;
+      }
+      case 6: {
+        rt.checkWire(tag, 2);
+        secretId = r.string();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+    location,
+    schedule,
+    timeZone,
+    keep,
+    clusterId,
+    secretId,
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const BackupSettingsCodec: Codec<model.BackupSettings> = rt.codec("BackupSettings", writeBackupSettings, readBackupSettings);
+
+export function writeBackupRecord(w: Writer, m: model.BackupRecord): Writer {
+  if (m.name !== "") {
+    w.uint32(10);
+    w.string(m.name);
+  }
+  if (m.last !== undefined) {
+    w.uint32(18);
+    writeBackupSnapshot(w.fork(), m.last).ldelim();
+  }
+  if (m.omission !== "") {
+    w.uint32(26);
+    w.string(m.omission);
+  }
+  if (m.parent !== "") {
+    w.uint32(34);
+    w.string(m.parent);
+  }
+  if (m.sinceMs !== 0) {
+    w.uint32(40);
+    rt.writeInt64(w, m.sinceMs);
+  }
+  if (m.isOverdue) {
+    w.uint32(48);
+    w.bool(m.isOverdue);
+  }
+  if (m.error !== "") {
+    w.uint32(58);
+    w.string(m.error);
+  }
+  if (m.failedMs !== 0) {
+    w.uint32(64);
+    rt.writeInt64(w, m.failedMs);
+  }
+  if (m.failureCount !== 0) {
+    w.uint32(72);
+    w.uint32(m.failureCount);
+  }
+  if (m.verifyError !== "") {
+    w.uint32(82);
+    w.string(m.verifyError);
+  }
+  if (m.verifiedMs !== 0) {
+    w.uint32(88);
+    rt.writeInt64(w, m.verifiedMs);
+  }
+  if (m.pruneError !== "") {
+    w.uint32(98);
+    w.string(m.pruneError);
+  }
+  for (const key of Object.keys(m.labels).sort()) {
+    const item = m.labels[key];
+    if (item === undefined) continue;
+    w.uint32(106).fork().uint32(10).string(key).uint32(18);
+    w.string(item);
+    w.ldelim();
+  }
+  if (m.path !== "") {
+    w.uint32(114);
+    w.string(m.path);
+  }
+  if (m.method !== "") {
+    w.uint32(122);
+    w.string(m.method);
+  }
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readBackupRecord(r: Reader, end: number, depth: number): model.BackupRecord {
+  rt.checkDepth(depth);
+  let name: model.BackupRecord["name"] = "";
+  let last: model.BackupRecord["last"] = undefined;
+  let omission: model.BackupRecord["omission"] = "";
+  let parent: model.BackupRecord["parent"] = "";
+  let sinceMs: model.BackupRecord["sinceMs"] = 0;
+  let isOverdue: model.BackupRecord["isOverdue"] = false;
+  let error: model.BackupRecord["error"] = "";
+  let failedMs: model.BackupRecord["failedMs"] = 0;
+  let failureCount: model.BackupRecord["failureCount"] = 0;
+  let verifyError: model.BackupRecord["verifyError"] = "";
+  let verifiedMs: model.BackupRecord["verifiedMs"] = 0;
+  let pruneError: model.BackupRecord["pruneError"] = "";
+  let labels: model.BackupRecord["labels"] = rt.NO_ENTRIES;
+  let path: model.BackupRecord["path"] = "";
+  let method: model.BackupRecord["method"] = "";
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        rt.checkWire(tag, 2);
+        name = r.string();
+        break;
+      }
+      case 2: {
+        rt.checkWire(tag, 2);
+        last = readBackupSnapshot(r, rt.readEnd(r), depth + 1);
+        break;
+      }
+      case 3: {
+        rt.checkWire(tag, 2);
+        omission = r.string();
+        break;
+      }
+      case 4: {
+        rt.checkWire(tag, 2);
+        parent = r.string();
+        break;
+      }
+      case 5: {
+        rt.checkWire(tag, 0);
+        sinceMs = rt.readUint64(r);
+        break;
+      }
+      case 6: {
+        rt.checkWire(tag, 0);
+        isOverdue = r.bool();
+        break;
+      }
+      case 7: {
+        rt.checkWire(tag, 2);
+        error = r.string();
+        break;
+      }
+      case 8: {
+        rt.checkWire(tag, 0);
+        failedMs = rt.readUint64(r);
+        break;
+      }
+      case 9: {
+        rt.checkWire(tag, 0);
+        failureCount = r.uint32();
+        break;
+      }
+      case 10: {
+        rt.checkWire(tag, 2);
+        verifyError = r.string();
+        break;
+      }
+      case 11: {
+        rt.checkWire(tag, 0);
+        verifiedMs = rt.readUint64(r);
+        break;
+      }
+      case 12: {
+        rt.checkWire(tag, 2);
+        pruneError = r.string();
+        break;
+      }
+      case 13: {
+        rt.checkWire(tag, 2);
+        labels = rt.readEntry(r, labels, () => "", () => r.string());
+        break;
+      }
+      case 14: {
+        rt.checkWire(tag, 2);
+        path = r.string();
+        break;
+      }
+      case 15: {
+        rt.checkWire(tag, 2);
+        method = r.string();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+    name,
+    last,
+    omission,
+    parent,
+    sinceMs,
+    isOverdue,
+    error,
+    failedMs,
+    failureCount,
+    verifyError,
+    verifiedMs,
+    pruneError,
+    labels,
+    path,
+    method,
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const BackupRecordCodec: Codec<model.BackupRecord> = rt.codec("BackupRecord", writeBackupRecord, readBackupRecord);
+
+export function writeBackupSnapshot(w: Writer, m: model.BackupSnapshot): Writer {
+  if (m.id !== "") {
+    w.uint32(10);
+    w.string(m.id);
+  }
+  if (m.timeMs !== 0) {
+    w.uint32(16);
+    rt.writeInt64(w, m.timeMs);
+  }
+  if (m.bytes !== 0) {
+    w.uint32(24);
+    rt.writeInt64(w, m.bytes);
+  }
+  for (const item of m.tags) {
+    w.uint32(34);
+    w.string(item);
+  }
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readBackupSnapshot(r: Reader, end: number, depth: number): model.BackupSnapshot {
+  rt.checkDepth(depth);
+  let id: model.BackupSnapshot["id"] = "";
+  let timeMs: model.BackupSnapshot["timeMs"] = 0;
+  let bytes: model.BackupSnapshot["bytes"] = 0;
+  let tags: model.BackupSnapshot["tags"] = rt.NOTHING;
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        rt.checkWire(tag, 2);
+        id = r.string();
+        break;
+      }
+      case 2: {
+        rt.checkWire(tag, 0);
+        timeMs = rt.readUint64(r);
+        break;
+      }
+      case 3: {
+        rt.checkWire(tag, 0);
+        bytes = rt.readUint64(r);
+        break;
+      }
+      case 4: {
+        rt.checkWire(tag, 2);
+        (tags = rt.grown(tags)).push(r.string());
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+    id,
+    timeMs,
+    bytes,
+    tags,
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const BackupSnapshotCodec: Codec<model.BackupSnapshot> = rt.codec("BackupSnapshot", writeBackupSnapshot, readBackupSnapshot);
+
+export function writeBackupSnapshots(w: Writer, m: model.BackupSnapshots): Writer {
+  for (const item of m.snapshots) {
+    w.uint32(10);
+    writeBackupSnapshot(w.fork(), item).ldelim();
+  }
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readBackupSnapshots(r: Reader, end: number, depth: number): model.BackupSnapshots {
+  rt.checkDepth(depth);
+  let snapshots: model.BackupSnapshots["snapshots"] = rt.NOTHING;
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        rt.checkWire(tag, 2);
+        (snapshots = rt.grown(snapshots)).push(readBackupSnapshot(r, rt.readEnd(r), depth + 1));
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+    snapshots,
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const BackupSnapshotsCodec: Codec<model.BackupSnapshots> = rt.codec("BackupSnapshots", writeBackupSnapshots, readBackupSnapshots);
+
+export function writeBackupProgress(w: Writer, m: model.BackupProgress): Writer {
+  if (m.name !== "") {
+    w.uint32(10);
+    w.string(m.name);
+  }
+  if (m.step !== "") {
+    w.uint32(18);
+    w.string(m.step);
+  }
+  if (m.doneBytes !== 0) {
+    w.uint32(24);
+    rt.writeInt64(w, m.doneBytes);
+  }
+  if (m.totalBytes !== 0) {
+    w.uint32(32);
+    rt.writeInt64(w, m.totalBytes);
+  }
+  if (m.snapshot !== undefined) {
+    w.uint32(42);
+    writeBackupSnapshot(w.fork(), m.snapshot).ldelim();
+  }
+  if (m.error !== "") {
+    w.uint32(50);
+    w.string(m.error);
+  }
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readBackupProgress(r: Reader, end: number, depth: number): model.BackupProgress {
+  rt.checkDepth(depth);
+  let name: model.BackupProgress["name"] = "";
+  let step: model.BackupProgress["step"] = "";
+  let doneBytes: model.BackupProgress["doneBytes"] = 0;
+  let totalBytes: model.BackupProgress["totalBytes"] = 0;
+  let snapshot: model.BackupProgress["snapshot"] = undefined;
+  let error: model.BackupProgress["error"] = "";
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        rt.checkWire(tag, 2);
+        name = r.string();
+        break;
+      }
+      case 2: {
+        rt.checkWire(tag, 2);
+        step = r.string();
+        break;
+      }
+      case 3: {
+        rt.checkWire(tag, 0);
+        doneBytes = rt.readUint64(r);
+        break;
+      }
+      case 4: {
+        rt.checkWire(tag, 0);
+        totalBytes = rt.readUint64(r);
+        break;
+      }
+      case 5: {
+        rt.checkWire(tag, 2);
+        snapshot = readBackupSnapshot(r, rt.readEnd(r), depth + 1);
+        break;
+      }
+      case 6: {
+        rt.checkWire(tag, 2);
+        error = r.string();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+    name,
+    step,
+    doneBytes,
+    totalBytes,
+    snapshot,
+    error,
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const BackupProgressCodec: Codec<model.BackupProgress> = rt.codec("BackupProgress", writeBackupProgress, readBackupProgress);
+
+export function writeRepositoryAccess(w: Writer, m: model.RepositoryAccess): Writer {
+  if (m.url !== "") {
+    w.uint32(10);
+    w.string(m.url);
+  }
+  if (m.password !== "") {
+    w.uint32(18);
+    w.string(m.password);
+  }
+  if (m.credentials !== "") {
+    w.uint32(26);
+    w.string(m.credentials);
+  }
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readRepositoryAccess(r: Reader, end: number, depth: number): model.RepositoryAccess {
+  rt.checkDepth(depth);
+  let url: model.RepositoryAccess["url"] = "";
+  let password: model.RepositoryAccess["password"] = "";
+  let credentials: model.RepositoryAccess["credentials"] = "";
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        rt.checkWire(tag, 2);
+        url = r.string();
+        break;
+      }
+      case 2: {
+        rt.checkWire(tag, 2);
+        password = r.string();
+        break;
+      }
+      case 3: {
+        rt.checkWire(tag, 2);
+        credentials = r.string();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+    url,
+    password,
+    credentials,
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const RepositoryAccessCodec: Codec<model.RepositoryAccess> = rt.codec("RepositoryAccess", writeRepositoryAccess, readRepositoryAccess);
+
+export function writeBackupOrder(w: Writer, m: model.BackupOrder): Writer {
+  for (const item of m.repositories) {
+    w.uint32(10);
+    writeRepositoryAccess(w.fork(), item).ldelim();
+  }
+  for (const item of m.identities) {
+    w.uint32(18);
+    w.string(item);
+  }
+  if (m.timeMs !== 0) {
+    w.uint32(24);
+    rt.writeInt64(w, m.timeMs);
+  }
+  if (m.snapshotId !== "") {
+    w.uint32(34);
+    w.string(m.snapshotId);
+  }
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readBackupOrder(r: Reader, end: number, depth: number): model.BackupOrder {
+  rt.checkDepth(depth);
+  let repositories: model.BackupOrder["repositories"] = rt.NOTHING;
+  let identities: model.BackupOrder["identities"] = rt.NOTHING;
+  let timeMs: model.BackupOrder["timeMs"] = 0;
+  let snapshotId: model.BackupOrder["snapshotId"] = "";
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        rt.checkWire(tag, 2);
+        (repositories = rt.grown(repositories)).push(readRepositoryAccess(r, rt.readEnd(r), depth + 1));
+        break;
+      }
+      case 2: {
+        rt.checkWire(tag, 2);
+        (identities = rt.grown(identities)).push(r.string());
+        break;
+      }
+      case 3: {
+        rt.checkWire(tag, 0);
+        timeMs = rt.readUint64(r);
+        break;
+      }
+      case 4: {
+        rt.checkWire(tag, 2);
+        snapshotId = r.string();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+    repositories,
+    identities,
+    timeMs,
+    snapshotId,
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const BackupOrderCodec: Codec<model.BackupOrder> = rt.codec("BackupOrder", writeBackupOrder, readBackupOrder);
+
 export function writeReportLoadResponse(w: Writer, m: model.ReportLoadResponse): Writer {
 
   if (m.unknownFields !== undefined) w.raw(m.unknownFields);
@@ -4009,6 +4834,10 @@ export function writeVolumeSummary(w: Writer, m: model.VolumeSummary): Writer {
     w.uint32(58);
     w.string(m.identity);
   }
+  if (m.backup !== undefined) {
+    w.uint32(66);
+    writeBackupRecord(w.fork(), m.backup).ldelim();
+  }
   if (m.unknownFields !== undefined) w.raw(m.unknownFields);
   return w;
 }
@@ -4021,6 +4850,7 @@ export function readVolumeSummary(r: Reader, end: number, depth: number): model.
   let problem: model.VolumeSummary["problem"] = "";
   let path: model.VolumeSummary["path"] = "";
   let identity: model.VolumeSummary["identity"] = "";
+  let backup: model.VolumeSummary["backup"] = undefined;
   let unknownFields: Uint8Array | undefined;
   while (r.pos < end) {
     const start = r.pos;
@@ -4056,6 +4886,11 @@ export function readVolumeSummary(r: Reader, end: number, depth: number): model.
         identity = r.string();
         break;
       }
+      case 8: {
+        rt.checkWire(tag, 2);
+        backup = readBackupRecord(r, rt.readEnd(r), depth + 1);
+        break;
+      }
       default:
         r.skipType(tag & 7);
         unknownFields = rt.keepUnknown(unknownFields, r, start);
@@ -4069,6 +4904,7 @@ export function readVolumeSummary(r: Reader, end: number, depth: number): model.
     problem,
     path,
     identity,
+    backup,
     ...(unknownFields === undefined ? undefined : { unknownFields }),
   };
 }
@@ -4857,6 +5693,10 @@ export function writeVolumeOrder(w: Writer, m: model.VolumeOrder): Writer {
     w.string(item);
     w.ldelim();
   }
+  if (m.backup !== undefined) {
+    w.uint32(322);
+    writeBackupOrder(w.fork(), m.backup).ldelim();
+  }
   for (const key of Object.keys(m.images).sort()) {
     const item = m.images[key];
     if (item === undefined) continue;
@@ -4885,6 +5725,7 @@ export function readVolumeOrder(r: Reader, end: number, depth: number): model.Vo
   let live: model.VolumeOrder["live"] = false;
   let replace: model.VolumeOrder["replace"] = false;
   let labels: model.VolumeOrder["labels"] = rt.NO_ENTRIES;
+  let backup: model.VolumeOrder["backup"] = undefined;
   let images: model.VolumeOrder["images"] = rt.NO_ENTRIES;
   let path: model.VolumeOrder["path"] = "";
   let identity: model.VolumeOrder["identity"] = "";
@@ -4928,6 +5769,11 @@ export function readVolumeOrder(r: Reader, end: number, depth: number): model.Vo
         labels = rt.readEntry(r, labels, () => "", () => r.string());
         break;
       }
+      case 40: {
+        rt.checkWire(tag, 2);
+        backup = readBackupOrder(r, rt.readEnd(r), depth + 1);
+        break;
+      }
       case 8: {
         rt.checkWire(tag, 2);
         images = rt.readEntry(r, images, () => "", () => r.string());
@@ -4957,6 +5803,7 @@ export function readVolumeOrder(r: Reader, end: number, depth: number): model.Vo
     live,
     replace,
     labels,
+    backup,
     images,
     path,
     identity,
@@ -5015,6 +5862,10 @@ export function writeVolumeReply(w: Writer, m: model.VolumeReply): Writer {
     w.uint32(26);
     writeVolumeFacts(w.fork(), m.facts).ldelim();
   }
+  if (m.backup !== undefined) {
+    w.uint32(322);
+    writeBackupProgress(w.fork(), m.backup).ldelim();
+  }
   if (m.freeBytes !== 0) {
     w.uint32(32);
     rt.writeInt64(w, m.freeBytes);
@@ -5036,6 +5887,7 @@ export function readVolumeReply(r: Reader, end: number, depth: number): model.Vo
   let orderId: model.VolumeReply["orderId"] = "";
   let chunk: model.VolumeReply["chunk"] = undefined;
   let facts: model.VolumeReply["facts"] = undefined;
+  let backup: model.VolumeReply["backup"] = undefined;
   let freeBytes: model.VolumeReply["freeBytes"] = 0;
   let isDone: model.VolumeReply["isDone"] = false;
   let error: model.VolumeReply["error"] = "";
@@ -5057,6 +5909,11 @@ export function readVolumeReply(r: Reader, end: number, depth: number): model.Vo
       case 3: {
         rt.checkWire(tag, 2);
         facts = readVolumeFacts(r, rt.readEnd(r), depth + 1);
+        break;
+      }
+      case 40: {
+        rt.checkWire(tag, 2);
+        backup = readBackupProgress(r, rt.readEnd(r), depth + 1);
         break;
       }
       case 4: {
@@ -5084,6 +5941,7 @@ export function readVolumeReply(r: Reader, end: number, depth: number): model.Vo
     orderId,
     chunk,
     facts,
+    backup,
     freeBytes,
     isDone,
     error,

@@ -45,6 +45,51 @@ export const AdoptionService = {
   } satisfies UnaryMethod<model.InviteRequest, model.InviteResponse>,
 } as const;
 
+export const BackupsService = {
+  Enable: {
+    path: "/skein.v1.Backups/Enable",
+    kind: "unary",
+    request: codecs.EnableBackupsRequestCodec,
+    response: codecs.BackupOverviewCodec,
+    authorized: [NodeRole.MANAGER],
+  } satisfies UnaryMethod<model.EnableBackupsRequest, model.BackupOverview>,
+  Disable: {
+    path: "/skein.v1.Backups/Disable",
+    kind: "unary",
+    request: codecs.BackupSelectionCodec,
+    response: codecs.BackupOverviewCodec,
+    authorized: [NodeRole.MANAGER],
+  } satisfies UnaryMethod<model.BackupSelection, model.BackupOverview>,
+  List: {
+    path: "/skein.v1.Backups/List",
+    kind: "unary",
+    request: codecs.BackupSelectionCodec,
+    response: codecs.BackupOverviewCodec,
+    authorized: [NodeRole.MANAGER],
+  } satisfies UnaryMethod<model.BackupSelection, model.BackupOverview>,
+  Snapshots: {
+    path: "/skein.v1.Backups/Snapshots",
+    kind: "unary",
+    request: codecs.BackupSelectionCodec,
+    response: codecs.BackupSnapshotsCodec,
+    authorized: [NodeRole.MANAGER],
+  } satisfies UnaryMethod<model.BackupSelection, model.BackupSnapshots>,
+  Run: {
+    path: "/skein.v1.Backups/Run",
+    kind: "serverStream",
+    request: codecs.BackupSelectionCodec,
+    response: codecs.BackupProgressCodec,
+    authorized: [NodeRole.MANAGER],
+  } satisfies ServerStreamMethod<model.BackupSelection, model.BackupProgress>,
+  Verify: {
+    path: "/skein.v1.Backups/Verify",
+    kind: "serverStream",
+    request: codecs.BackupSelectionCodec,
+    response: codecs.BackupProgressCodec,
+    authorized: [NodeRole.MANAGER],
+  } satisfies ServerStreamMethod<model.BackupSelection, model.BackupProgress>,
+} as const;
+
 export const AutoscalingService = {
   ReportLoad: {
     path: "/skein.v1.Autoscaling/ReportLoad",

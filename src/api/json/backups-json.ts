@@ -1,0 +1,95 @@
+import {
+  makeBackupOverview,
+  makeBackupProgress,
+  makeBackupRecord,
+  makeBackupSettings,
+  makeBackupSnapshot,
+  makeEnableBackupsRequest,
+  type BackupOverview,
+  type BackupProgress,
+  type BackupRecord,
+  type BackupSettings,
+  type BackupSnapshot,
+  type EnableBackupsRequest,
+} from "../../model/generated/types.ts";
+import { HIDDEN, always, named, omitEmpty, record, type JsonCodec } from "./codec/json-codec.ts";
+import { count, flag, listOf, text } from "./codec/values.ts";
+
+const time: JsonCodec<number> = {
+  schema: text.schema,
+  read: (value, path) => Date.parse(text.read(value, path)) || 0,
+  write: (ms) => new Date(ms).toISOString(),
+  isEmpty: (ms) => ms === 0,
+};
+
+export const backupSnapshot = named(
+  "BackupSnapshot",
+  record<BackupSnapshot>(makeBackupSnapshot, {
+    id: always("ID", text),
+    timeMs: always("Time", time),
+    bytes: always("Size", count),
+    tags: HIDDEN,
+  }),
+);
+
+export const backupRecord = named(
+  "BackupRecord",
+  record<BackupRecord>(makeBackupRecord, {
+    name: always("Name", text),
+    last: omitEmpty("Last", backupSnapshot),
+    method: omitEmpty("Method", text),
+    omission: omitEmpty("Omission", text),
+    parent: omitEmpty("Parent", text),
+    isOverdue: omitEmpty("Overdue", flag),
+    error: omitEmpty("BackupError", text),
+    verifyError: omitEmpty("VerifyError", text),
+    verifiedMs: omitEmpty("VerifiedAt", time),
+    pruneError: omitEmpty("PruneError", text),
+    sinceMs: HIDDEN,
+    failedMs: HIDDEN,
+    failureCount: HIDDEN,
+    labels: HIDDEN,
+    path: HIDDEN,
+  }),
+);
+
+const SETTINGS = {
+  location: always("Location", text),
+  schedule: always("Schedule", text),
+  timeZone: always("TimeZone", text),
+  keep: always("Keep", text),
+};
+
+export const backupOverview = named(
+  "Backups",
+  record<BackupOverview>(makeBackupOverview, {
+    settings: omitEmpty(
+      "Settings",
+      record<BackupSettings>(makeBackupSettings, {
+        ...SETTINGS,
+        clusterId: HIDDEN,
+        secretId: HIDDEN,
+      }),
+    ),
+    records: always("Records", listOf(backupRecord)),
+    isReadOnly: omitEmpty("ReadOnly", flag),
+    nextRunMs: omitEmpty("NextRun", time),
+  }),
+);
+
+export const enableBackups = record<EnableBackupsRequest>(makeEnableBackupsRequest, {
+  ...SETTINGS,
+  credentials: omitEmpty("Credentials", text),
+  credentialsSecret: omitEmpty("CredentialsSecret", text),
+  key: omitEmpty("Key", text),
+  adopt: omitEmpty("Adopt", flag),
+});
+
+export const backupProgress = record<BackupProgress>(makeBackupProgress, {
+  name: always("Name", text),
+  step: always("Step", text),
+  doneBytes: omitEmpty("Done", count),
+  totalBytes: omitEmpty("Total", count),
+  snapshot: omitEmpty("Snapshot", backupSnapshot),
+  error: omitEmpty("Failure", text),
+});

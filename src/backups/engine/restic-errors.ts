@@ -1,0 +1,93 @@
+import { OperationalError } from "../../base/errors.ts";
+import type { RepositoryAccess } from "../../model/generated/types.ts";
+import { JsonView } from "../../worker/engine/json-view.ts";
+import { parseCredentials } from "../model/location.ts";
+
+/** Source: restic's manual, "Scripting". */
+const STATUS = { incomplete: 3, noRepository: 10, locked: 11, wrongPassword: 12 };
+const MAX_LINES = 3;
+const MAX_LINE_CHARS = 300;
+const RETRY = /^(.+?) returned error, retrying after (\S+): (.*)/;
+
+/** Turns the error output and the exit status of one run of restic into an error. */
+export class ResticErrors {
+  readonly #access: RepositoryAccess;
+  readonly #lines = new Set<string>();
+  #storageError: string | undefined;
+  #hasUnreadFiles = false;
+
+  constructor(access: RepositoryAccess) {
+    this.#access = access;
+  }
+
+  /** Restic itself would retry for 15 minutes. */
+  get isStorageDown(): boolean {
+    return this.#storageError !== undefined;
+  }
+
+  add(line: string): void {
+    const json = JsonView.parse(line);
+    const fileError = json.at("error", "message").text();
+    // Files may vanish during a live backup.
+    if (json.at("during").text() !== "restore" && fileError.endsWith("no such file or directory"))
+      return;
+    this.#hasUnreadFiles ||= fileError !== "";
+    const text = this.#clean(fileError || json.at("message").text() || line);
+    const [, request, delay = "", cause] = RETRY.exec(text) ?? [];
+    if (request === undefined) {
+      if (text !== "" && this.#lines.size < MAX_LINES) this.#lines.add(text);
+      return;
+    }
+    // The delay doubles, so one of 30 s follows about as long a time of failures.
+    const isLate = /^(\d+m\d|[3-5]\d(\.\d+)?s)/.test(delay);
+    if (isLate || request.includes("<config/")) this.#storageError ??= cause;
+  }
+
+  /** `status` is null after a signal. */
+  check(status: number | null): void {
+    const { url } = this.#access;
+    if (status === 0 || (status === STATUS.incomplete && !this.#hasUnreadFiles)) return;
+    if (this.#storageError !== undefined)
+      throw new OperationalError("failedPrecondition", `cannot use ${url}: ${this.#storageError}`);
+    switch (status) {
+      case STATUS.noRepository: {
+        const fix = url.startsWith("/")
+          ? "mount the same directory on every node"
+          : "check the location";
+        throw new OperationalError("notFound", `there are no backups at ${url}: ${fix}`);
+      }
+      case STATUS.wrongPassword:
+        throw new OperationalError(
+          "permissionDenied",
+          `the key does not open ${url}: use --key-file with the key of these backups`,
+        );
+      case STATUS.locked:
+        throw new OperationalError(
+          "aborted",
+          `another restic has locked ${url}: the lock of a dead one expires after 30 minutes`,
+        );
+      case null:
+        throw new OperationalError(
+          "failedPrecondition",
+          "restic was killed: check the node's free memory",
+        );
+      default:
+        throw new OperationalError(
+          "failedPrecondition",
+          `restic failed: ${[...this.#lines].join("; ") || `status ${status}`}`,
+        );
+    }
+  }
+
+  /** A server's response may repeat a credential, and a file's name may contain anything. */
+  #clean(text: string): string {
+    const { AWS_DEFAULT_REGION: _region, ...secrets } = parseCredentials(
+      this.#access.credentials,
+    ).variables;
+    return Object.values(secrets)
+      .reduce((rest, secret) => rest.replaceAll(secret, "***"), text)
+      .replace(/\p{Cc}+/gu, " ")
+      .trim()
+      .slice(0, MAX_LINE_CHARS);
+  }
+}

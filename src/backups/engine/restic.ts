@@ -1,0 +1,163 @@
+import { createInterface } from "node:readline";
+import { Readable } from "node:stream";
+import { OperationalError, errorCodeOf } from "../../base/errors.ts";
+import type { BackupSnapshot, RepositoryAccess } from "../../model/generated/types.ts";
+import { MemoryFiles } from "../../system/real/child-inputs.ts";
+import { JsonView } from "../../worker/engine/json-view.ts";
+import type { OnProgress, Repository, SnapshotOptions } from "../manager/seams.ts";
+import { runRestic, type ResticCall } from "./run-restic.ts";
+
+type OnMessage = (message: JsonView) => void;
+
+/** A repository has one series of snapshots, whichever host and path they came from. */
+const UNGROUPED = "--group-by=";
+
+/** One restic repository. Reads take no lock, so they write nothing. */
+export class Restic implements Repository {
+  readonly #access: RepositoryAccess;
+  readonly #cacheFlags: readonly string[];
+
+  constructor(
+    access: RepositoryAccess,
+    { cacheDirectory }: { readonly cacheDirectory?: string } = {},
+  ) {
+    this.#access = access;
+    this.#cacheFlags = cacheDirectory
+      ? [`--cache-dir=${cacheDirectory}`, "--cleanup-cache"]
+      : ["--no-cache"];
+  }
+
+  async snapshots(signal: AbortSignal): Promise<readonly BackupSnapshot[]> {
+    const listed: JsonView[] = [];
+    await this.#run({ args: ["snapshots", "--no-lock"] }, signal, (list) =>
+      listed.push(...list.items()),
+    );
+    return listed
+      .map((each) => ({
+        id: each.at("id").text(),
+        timeMs: Date.parse(each.at("time").text()),
+        bytes: each.at("summary", "total_bytes_processed").number(),
+        tags: each
+          .at("tags")
+          .items()
+          .map((tag) => tag.text()),
+      }))
+      .sort((a, b) => a.timeMs - b.timeMs);
+  }
+
+  create(signal: AbortSignal): Promise<void> {
+    return this.#run({ args: ["init"] }, signal);
+  }
+
+  async addPassword(password: string, signal: AbortSignal): Promise<void> {
+    const files = new MemoryFiles();
+    try {
+      await this.#runLocking(
+        { args: ["key", "add", `--new-password-file=${await files.add(password)}`] },
+        signal,
+      );
+    } finally {
+      await files.close();
+    }
+  }
+
+  /** Saves these entries of `directory` at the root of a new snapshot. */
+  async save(
+    directory: string,
+    entries: readonly string[],
+    { timeMs, tags, onProgress }: SnapshotOptions,
+    signal: AbortSignal,
+  ): Promise<BackupSnapshot> {
+    const time = new Date(timeMs).toISOString().replace("T", " ").slice(0, -1);
+    const args = [
+      "backup",
+      UNGROUPED,
+      `--time=${time}`,
+      ...tags.map((tag) => `--tag=${tag}`),
+      "--",
+      ...entries,
+    ];
+    const saved = { id: "", timeMs, bytes: 0, tags };
+    try {
+      await this.#runLocking({ args, directory, isBackground: true }, signal, (message) => {
+        const type = message.at("message_type").text();
+        if (type === "status")
+          onProgress(message.at("bytes_done").number(), message.at("total_bytes").number());
+        if (type !== "summary") return;
+        saved.id = message.at("snapshot_id").text();
+        saved.bytes = message.at("total_bytes_processed").number();
+      });
+    } catch (error) {
+      // Restic saves a snapshot even if it could not read some files.
+      if (saved.id !== "") await this.forget(saved.id, signal);
+      throw error;
+    }
+    if (saved.id === "") throw new OperationalError("dataLoss", "restic saved no snapshot");
+    return saved;
+  }
+
+  forget(id: string, signal: AbortSignal): Promise<void> {
+    return this.#runLocking({ args: ["forget", "--", id] }, signal);
+  }
+
+  /** Writes the entries at the snapshot's root into `target`. */
+  restore(
+    id: string,
+    target: string,
+    { include, onProgress }: { readonly include?: string; readonly onProgress?: OnProgress },
+    signal: AbortSignal,
+  ): Promise<void> {
+    const args = [
+      "restore",
+      "--no-lock",
+      "--sparse",
+      `--target=${target}`,
+      ...(include ? [`--include=${include}`] : []),
+      "--",
+      id,
+    ];
+    return this.#run({ args }, signal, (message) => {
+      if (message.at("total_bytes").exists)
+        onProgress?.(message.at("bytes_restored").number(), message.at("total_bytes").number());
+    });
+  }
+
+  /** Yields the contents of one file. */
+  dump(id: string, path: string, signal: AbortSignal): AsyncGenerator<Buffer> {
+    return runRestic(
+      this.#access,
+      { args: [...this.#cacheFlags, "dump", "--no-lock", "--", id, path] },
+      signal,
+    );
+  }
+
+  prune(keep: string, signal: AbortSignal): Promise<void> {
+    const rules = keep.split(",").map((rule) => `--keep-${rule}`);
+    return this.#runLocking(
+      { args: ["forget", "--prune", UNGROUPED, ...rules], isBackground: true },
+      signal,
+    );
+  }
+
+  verify(percent: number, signal: AbortSignal): Promise<void> {
+    const part = percent < 100 ? `--read-data-subset=${percent}%` : "--read-data";
+    return this.#run({ args: ["check", "--no-lock", part], isBackground: true }, signal);
+  }
+
+  /** A killed restic leaves its lock. `unlock` removes only those of dead processes. */
+  async #runLocking(call: ResticCall, signal: AbortSignal, onMessage?: OnMessage): Promise<void> {
+    try {
+      await this.#run(call, signal, onMessage);
+    } catch (error) {
+      if (errorCodeOf(error) !== "aborted") throw error;
+      await this.#run({ args: ["unlock"] }, signal);
+      await this.#run(call, signal, onMessage);
+    }
+  }
+
+  async #run(call: ResticCall, signal: AbortSignal, onMessage?: OnMessage): Promise<void> {
+    const args = ["--json", ...this.#cacheFlags, ...call.args];
+    const input = Readable.from(runRestic(this.#access, { ...call, args }, signal));
+    for await (const line of createInterface({ input })) onMessage?.(JsonView.parse(line));
+  }
+}

@@ -1,0 +1,114 @@
+import type { ChildProcess } from "node:child_process";
+import { createInterface } from "node:readline";
+import { must } from "../../base/assert.ts";
+import { OperationalError } from "../../base/errors.ts";
+import type { RepositoryAccess } from "../../model/generated/types.ts";
+import { MemoryFiles, inheritedVariables } from "../../system/real/child-inputs.ts";
+import { realClock } from "../../system/real/clock.ts";
+import { startProgram } from "../../worker/engine/start-program.ts";
+import { locationProblem, parseCredentials } from "../model/location.ts";
+import { ResticErrors } from "./restic-errors.ts";
+
+export interface ResticCall {
+  readonly args: readonly string[];
+  readonly directory?: string;
+  /** Gives way to the services' use of the CPU and the disks. */
+  readonly isBackground?: boolean;
+}
+
+/** Time for restic to remove its lock after SIGINT. */
+const STOP_MS = 5000;
+/** Omits RESTIC_* and AWS_*, which would override the settings. */
+const INHERITED = /^(PATH|HOME|TMPDIR|SSL_CERT_(FILE|DIR)|(HTTPS?|NO)_PROXY)$/i;
+
+async function resticProgram(): Promise<string> {
+  return inheritedVariables(/^SKEIN_RESTIC$/)["SKEIN_RESTIC"] ?? "restic";
+}
+
+/** Yields restic's output, and throws if it fails. Restic has exited when the generator ends. */
+export async function* runRestic(
+  access: RepositoryAccess,
+  call: ResticCall,
+  signal: AbortSignal,
+): AsyncGenerator<Buffer> {
+  const problem = locationProblem(access.url, access.credentials);
+  if (problem !== undefined) throw new OperationalError("invalidArgument", problem);
+  const files = new MemoryFiles();
+  try {
+    const command = [
+      // An orphan would save a copy that the restarted daemon is deleting.
+      ...["--pdeathsig", "INT"],
+      ...(call.isBackground ? ["nice", "-n", "10"] : []),
+      await resticProgram(),
+      ...(await connectionFlags(access, files)),
+      ...call.args,
+    ];
+    const env = {
+      ...inheritedVariables(INHERITED),
+      ...parseCredentials(access.credentials).variables,
+      RESTIC_REPOSITORY: access.url,
+      RESTIC_PASSWORD: access.password,
+      RESTIC_PROGRESS_FPS: "1",
+      TZ: "UTC",
+    };
+    signal.throwIfAborted();
+    const child = await startProgram("setpriv", command, {
+      env,
+      cwd: call.directory,
+      stdio: ["ignore", "pipe", "pipe"],
+    });
+    yield* outputOf(child, new ResticErrors(access), signal);
+  } finally {
+    await files.close();
+  }
+}
+
+async function* outputOf(
+  child: ChildProcess,
+  errors: ResticErrors,
+  signal: AbortSignal,
+): AsyncGenerator<Buffer> {
+  const ended = new Promise<number | null>((resolve) => child.once("close", resolve));
+  const stderr = must(child.stderr, "a pipe");
+  let cancelKill: (() => void) | undefined;
+  const stop = (): void => {
+    if (cancelKill) return;
+    child.kill("SIGINT");
+    cancelKill = realClock.after(STOP_MS, () => {
+      child.kill("SIGKILL");
+      stderr.destroy();
+    });
+  };
+  createInterface({ input: stderr }).on("line", (line) => {
+    errors.add(line);
+    if (errors.isStorageDown) stop();
+  });
+  signal.addEventListener("abort", stop);
+  try {
+    signal.throwIfAborted();
+    yield* must(child.stdout, "a pipe");
+    const status = await ended;
+    signal.throwIfAborted();
+    errors.check(status);
+  } finally {
+    signal.removeEventListener("abort", stop);
+    stop();
+    await ended;
+    cancelKill?.();
+  }
+}
+
+async function connectionFlags(
+  { url, credentials }: RepositoryAccess,
+  files: MemoryFiles,
+): Promise<readonly string[]> {
+  const { privateKey, knownHosts, certificates } = parseCredentials(credentials);
+  if (!url.startsWith("sftp:"))
+    return certificates ? [`--cacert=${await files.add(certificates)}`] : [];
+  const options = ["BatchMode=yes", "ConnectTimeout=20", "ServerAliveInterval=20"];
+  if (privateKey) {
+    options.push(`IdentityFile=${await files.add(privateKey)}`, "IdentitiesOnly=yes");
+    options.push(`UserKnownHostsFile=${await files.add(knownHosts)}`, "StrictHostKeyChecking=yes");
+  }
+  return [`--option=sftp.args=${options.map((each) => `-o${each}`).join(" ")}`];
+}

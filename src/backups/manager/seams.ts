@@ -1,0 +1,35 @@
+import type { BackupSnapshot, RepositoryAccess } from "../../model/generated/types.ts";
+import type { Destination } from "../model/location.ts";
+
+export type OnProgress = (doneBytes: number, totalBytes: number) => void;
+
+export interface SnapshotOptions {
+  readonly timeMs: number;
+  readonly tags: readonly string[];
+  readonly onProgress: OnProgress;
+}
+
+/** Calls fail with `notFound` without a repository, and with `permissionDenied` for a wrong password. */
+export interface Repository {
+  /** Oldest first. */
+  snapshots(signal: AbortSignal): Promise<readonly BackupSnapshot[]>;
+  create(signal: AbortSignal): Promise<void>;
+  addPassword(password: string, signal: AbortSignal): Promise<void>;
+  /** Deletes the snapshots that `keep` does not select, and their data. */
+  prune(keep: string, signal: AbortSignal): Promise<void>;
+  /** Checks the structure, and a random part of the data. */
+  verify(percent: number, signal: AbortSignal): Promise<void>;
+}
+
+export interface BackupSeams {
+  stateAccess(destination: Destination): RepositoryAccess;
+  /** The password opens no other repository. */
+  volumeAccess(destination: Destination, name: string): RepositoryAccess;
+  open(access: RepositoryAccess): Repository;
+  /** Saves this manager's state and stored images. */
+  saveState(
+    access: RepositoryAccess,
+    options: SnapshotOptions,
+    signal: AbortSignal,
+  ): Promise<BackupSnapshot>;
+}
