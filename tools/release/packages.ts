@@ -6,6 +6,7 @@ import { sourceCommit, sourceTime } from "./commit.ts";
 import type { Architecture } from "./node-binary.ts";
 import { UNIT_PATH, writePrefixTree } from "./prefix-tree.ts";
 import { run, write } from "./run.ts";
+import { unpackRestic } from "./restic-binary.ts";
 
 export function buildNpmPackage(): void {
   run(["npm", "pack", "--loglevel=error", "--ignore-scripts", "--pack-destination", "dist"]);
@@ -17,6 +18,7 @@ export async function buildLinuxPackages(architecture: Architecture): Promise<vo
   try {
     const name = `skein-${SKEIN_VERSION}-linux-${architecture}`;
     await writePrefixTree(join(staging, name), architecture);
+    await unpackRestic(architecture, join(staging, name, "lib/skein/restic"));
     const normalized = [
       "--sort=name",
       "--owner=0",

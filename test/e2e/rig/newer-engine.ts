@@ -106,21 +106,28 @@ async function build(release: string, tree: string): Promise<void> {
 
 /** Unpacks the release's engine over a copy of Debian 13, because a bootstrap of unstable often fails. */
 async function unpackEngine(release: string, draft: string): Promise<void> {
-  const cwd = join(draft, "tmp/packages");
+  await run(["cp", "-a", await debianTree("trixie"), draft], { timeoutMs: 600_000 });
+  await downloadDebianPackages(release, ["docker.io", "containerd"], draft);
+  for (const program of ["dockerd", "containerd"])
+    await run(["chroot", draft, program, "--version"]);
+}
+
+/** Unpacks packages of any release below `root`, without their dependencies. */
+export async function downloadDebianPackages(release: string, names: readonly string[], root: string, architecture?: string): Promise<void> {
+  const cwd = join(root, "tmp/packages");
   const options = { cwd, timeoutMs: 600_000 };
-  await run(["cp", "-a", await debianTree("trixie"), draft], { ...options, cwd: "/" });
   await mkdir(join(cwd, "lists/partial"), { recursive: true });
   const keyring = "/usr/share/keyrings/debian-archive-keyring.gpg";
   const source = `deb [signed-by=${keyring}] ${await debianMirror()} ${release} main\n`;
   await writeFile(join(cwd, "sources.list"), source);
-  const apt = aptWith(join(cwd, "sources.list"), join(cwd, "lists"), cwd);
+  const apt = [...aptWith(join(cwd, "sources.list"), join(cwd, "lists"), cwd)];
+  if (architecture !== undefined)
+    apt.push("-o", `APT::Architecture=${architecture}`, "-o", `APT::Architectures=${architecture}`);
   await run([...apt, "update"], options);
   // Without the release, apt would prefer a newer version that is installed on this machine.
-  await run([...apt, "download", `docker.io/${release}`, `containerd/${release}`], options);
-  await run(["sh", "-ec", 'for each in *.deb; do dpkg -x "$each" "$0"; done', draft], options);
+  await run([...apt, "download", ...names.map((name) => `${name}/${release}`)], options);
+  await run(["sh", "-ec", 'for each in *.deb; do dpkg -x "$each" "$0"; done', root], options);
   await rm(cwd, { recursive: true });
-  for (const program of ["dockerd", "containerd"])
-    await run(["chroot", draft, program, "--version"]);
 }
 
 async function bootstrap(release: string, draft: string): Promise<void> {
