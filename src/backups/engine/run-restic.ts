@@ -8,6 +8,7 @@ import { realClock } from "../../system/real/clock.ts";
 import { startProgram } from "../../worker/engine/start-program.ts";
 import { locationProblem, parseCredentials } from "../model/location.ts";
 import { ResticErrors } from "./restic-errors.ts";
+import { findRestic } from "../../system/real/restic-program.ts";
 
 export interface ResticCall {
   readonly args: readonly string[];
@@ -22,7 +23,9 @@ const STOP_MS = 5000;
 const INHERITED = /^(PATH|HOME|TMPDIR|SSL_CERT_(FILE|DIR)|(HTTPS?|NO)_PROXY)$/i;
 
 async function resticProgram(): Promise<string> {
-  return inheritedVariables(/^SKEIN_RESTIC$/)["SKEIN_RESTIC"] ?? "restic";
+  const found = await findRestic();
+  if (!found.ok) throw new OperationalError("failedPrecondition", found.error);
+  return found.value.program;
 }
 
 /** Yields restic's output, and throws if it fails. Restic has exited when the generator ends. */

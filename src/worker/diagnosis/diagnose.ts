@@ -50,6 +50,7 @@ export function diagnose(facts: HostFacts): readonly Finding[] {
     { check: "engine", ...engineVerdict(facts) },
     ...socketFindings(facts),
     ...(daemon?.usesProcessEngine === true ? [] : networkFindings(network)),
+    ...backupFindings(facts),
     ...ports.map((each) => ({
       check: `port ${each.port}/${each.protocol}`,
       ...portVerdict(each, facts),
@@ -108,6 +109,12 @@ function socketFindings({ servesDockerSocket }: HostFacts): readonly Finding[] {
     ? ok("skeind serves /var/run/docker.sock")
     : failed("skeind has lost /var/run/docker.sock: run 'skein socket take'");
   return [{ check: "socket", ...verdict }];
+}
+
+function backupFindings({ restic }: HostFacts): readonly Finding[] {
+  if (!restic) return [];
+  const verdict = "error" in restic ? warning(restic.error) : ok(`restic ${restic.version}`);
+  return [{ check: "backups", ...verdict }];
 }
 
 function networkFindings(network: NetworkFacts): readonly Finding[] {

@@ -18,6 +18,7 @@ import { engineSocket, isSameFile, isSocketMoved } from "../socket/engine-socket
 import { probeManager } from "./probe-manager.ts";
 import { probeNetwork, probePort, probeSocketOwners, probeUplink } from "./probe-network.ts";
 import { probe } from "./probe.ts";
+import { findRestic } from "../../system/real/restic-program.ts";
 
 export interface ProbeOptions {
   readonly daemonSocket: string;
@@ -54,7 +55,19 @@ export async function probeHost(options: ProbeOptions, signal: AbortSignal): Pro
   const uplink = await probeUplink(run, localAddress, signal);
   const paths = [options.stateDirectory, ...("error" in engine ? [] : [engine.dataDirectory])];
   const disks = await Promise.all(paths.map((path) => probeDisk(resolve(path), signal)));
-  const facts = { daemon, engine, network, ports, isClockSynchronized, uplink, disks, manager };
+  const found = await findRestic();
+  const restic = found.ok ? found.value : found;
+  const facts = {
+    daemon,
+    engine,
+    network,
+    ports,
+    isClockSynchronized,
+    uplink,
+    disks,
+    manager,
+    restic,
+  };
   if (!isSocketMoved()) return facts;
   return { ...facts, servesDockerSocket: await isSameFile(PUBLIC_SOCKET, SPARE_LINK) };
 }

@@ -113,7 +113,12 @@ async function unpackEngine(release: string, draft: string): Promise<void> {
 }
 
 /** Unpacks packages of any release below `root`, without their dependencies. */
-export async function downloadDebianPackages(release: string, names: readonly string[], root: string, architecture?: string): Promise<void> {
+export async function downloadDebianPackages(
+  release: string,
+  names: readonly string[],
+  root: string,
+  architecture?: string,
+): Promise<void> {
   const cwd = join(root, "tmp/packages");
   const options = { cwd, timeoutMs: 600_000 };
   await mkdir(join(cwd, "lists/partial"), { recursive: true });

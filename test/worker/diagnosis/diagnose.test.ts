@@ -69,6 +69,7 @@ const CASES: Record<string, readonly [Partial<HostFacts>, RegExp]> = {
     /^engine warning .*$/,
   ],
   "a run without root fails": [{ network: { isRoot: false } }, /^modules failed .*as root/],
+  "a missing restic is a warning": [{ restic: { error: "R" } }, /^backups warning R$/],
   "a missing module fails": [{ network: { isRoot: true, kernel: "K" } }, /^modules failed K$/],
   "missing optional tools are warnings": [
     { network: { isRoot: true, conntrack: "C", encryption: "E" } },
