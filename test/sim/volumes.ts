@@ -1,6 +1,6 @@
 import { OperationalError } from "../../src/base/errors.ts";
 import { Mount_Type, makeVolumeFacts, type Task } from "../../src/model/generated/types.ts";
-import { STAGING_PREFIX, mountsOf } from "../../src/model/task/named-volumes.ts";
+import { STAGING_PREFIX, mainStagingOf, mountsOf } from "../../src/model/task/named-volumes.ts";
 import { Wake } from "../../src/system/async/wake.ts";
 import type {
   EngineVolume,
@@ -142,13 +142,24 @@ export class SimVolumes {
       },
       fingerprint: (name, signal) => request(signal, () => `=${dataOf(name)}`, CHUNK_MS),
       stage: (staging, archive, signal) => this.#stage(request, staging, archive, signal),
+      snapshot: (staging, sources, signal) =>
+        request(
+          signal,
+          () => {
+            for (const [at, { name }] of sources.entries())
+              this.create(`${staging}-${at}`, true, dataOf(name));
+            return { paths: sources.map((_, at) => `${staging}-${at}`), pausedMs: 0 };
+          },
+          CHUNK_MS,
+        ),
       publish: (staging, name, _labels, signal) =>
         request(signal, () => this.#publish(staging, name), CHUNK_MS),
       update: (staging, name, signal) =>
         request(signal, () => this.write(name, dataOf(staging)), CHUNK_MS),
       discardStaging: (inUse, signal) =>
         request(signal, () => {
-          for (const name of this.names) if (isStaging(name) && !inUse.has(name)) this.remove(name);
+          for (const name of this.names)
+            if (isStaging(name) && !inUse.has(mainStagingOf(name))) this.remove(name);
         }),
       mark: (name, isSuperseded, signal) => request(signal, () => this.mark(name, isSuperseded)),
       guard: (names, signal) =>

@@ -1793,6 +1793,30 @@ export function makeVolumeOrder(fields: Partial<VolumeOrder> = {}): VolumeOrder 
   };
 }
 
+export interface CopySource {
+  readonly name: string;
+  readonly method: string;
+  readonly pauseLimitMs: number;
+  readonly command: string;
+  readonly serviceId: string;
+  readonly subpath: string;
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a CopySource. Omitted fields are absent or zero. */
+export function makeCopySource(fields: Partial<CopySource> = {}): CopySource {
+  return {
+    name: "",
+    method: "",
+    pauseLimitMs: 0,
+    command: "",
+    serviceId: "",
+    subpath: "",
+    ...fields,
+  };
+}
+
 export interface FetchVolumeRequest {
   readonly orderId: string;
   /** Unknown fields from a newer peer, preserved for re-encoding. */

@@ -5,6 +5,7 @@
 import { BALANCING_LABELS } from "./rows/balancing.ts";
 import { CLUSTER_LABELS } from "./rows/cluster.ts";
 import { CONTAINER_OPTIONS, MOUNT_LABELS } from "./rows/containers.ts";
+import { COPY_LABELS } from "./rows/copies.ts";
 import { INTERNAL_LABELS } from "./rows/internal.ts";
 import { NETWORKING_LABELS } from "./rows/networking.ts";
 import { ORCHESTRATION_LABELS } from "./rows/orchestration.ts";
@@ -23,6 +24,7 @@ export function usesContainerOptions(labels: Labels | undefined): boolean {
 
 export const LABELS = {
   ...ORCHESTRATION_LABELS,
+  ...COPY_LABELS,
   ...BALANCING_LABELS,
   ...SCHEDULE_LABELS,
   ...NETWORKING_LABELS,

@@ -23,6 +23,11 @@ export const MAX_VOLUME_NAME_CHARS = 255;
 /** Starts the name of every volume that is still receiving its data. */
 export const STAGING_PREFIX = "skein-incoming-";
 
+/** An order's further staging volumes are named `STAGING-N`. Returns the name without the number. */
+export function mainStagingOf(name: string): string {
+  return name.replace(/(?<!incoming)-\d+$/, "");
+}
+
 /** Ends the name of an anchor: an empty volume that only keeps services on one node. */
 export const ANCHOR_SUFFIX = "_traefik-same-node";
 
@@ -132,7 +137,7 @@ export function mountsOf({ container }: TaskSpec): readonly Mount[] {
   return container?.mounts ?? [];
 }
 
-function isNamedVolume({ type, source, volumeOptions }: Mount): boolean {
+export function isNamedVolume({ type, source, volumeOptions }: Mount): boolean {
   if (type !== Mount_Type.VOLUME || source === "") return false;
   if (PER_TASK.test(source) || PER_NODE.test(source)) return false;
   const driver = volumeOptions?.driverConfig;

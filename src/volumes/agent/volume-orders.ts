@@ -82,7 +82,7 @@ export class VolumeOrders {
     } finally {
       channel.close();
       this.#stagings.delete(staging);
-      if (order.action === "write" || order.action === "update") this.#hasLeftovers.set();
+      if (["write", "update", "backup", "restore"].includes(order.action)) this.#hasLeftovers.set();
     }
   }
 

@@ -1,4 +1,5 @@
-import { realpath, stat } from "node:fs/promises";
+import { createReadStream } from "node:fs";
+import { realpath, stat, writeFile } from "node:fs/promises";
 import { basename, dirname } from "node:path";
 import { OperationalError } from "../../base/errors.ts";
 import { freeBytes, diskFullError } from "./disk.ts";
@@ -61,8 +62,9 @@ export async function* pack(
   directory: string,
   isLive: boolean,
   signal: AbortSignal,
+  paths?: readonly string[],
 ): AsyncGenerator<Uint8Array> {
-  const tar = await startPiped("tar", [...CREATE, ...(await membersOf(directory))], signal);
+  const tar = await startPacking(directory, paths, signal);
   try {
     yield* inRecords(tar.output);
     const end = await tar.ended;
@@ -71,6 +73,52 @@ export async function* pack(
   } finally {
     await tar.stop();
   }
+}
+
+/** Copies the listed entries into an empty directory, or all entries of a tree that may be changing. */
+export async function copyTree(
+  from: string,
+  to: string,
+  paths: readonly string[] | "live",
+  signal: AbortSignal,
+): Promise<void> {
+  const reader = await startPiped("tar", [...EXTRACT, "--no-unquote", `--directory=${to}`], signal);
+  try {
+    const writer = await startPacking(from, paths === "live" ? undefined : paths, signal, reader);
+    const [packed, unpacked] = await Promise.all([writer.ended, reader.ended, reader.printed()]);
+    signal.throwIfAborted();
+    checkClean(unpacked);
+    if (paths !== "live" || packed.status !== FILE_CHANGED) checkClean(packed);
+  } finally {
+    await reader.stop();
+  }
+}
+
+/** Restores the times of directories after `change`, through `file`. Node's `utimes` would round them. */
+export async function keepingTimes(
+  root: string,
+  directories: readonly string[],
+  file: string,
+  signal: AbortSignal,
+  change: () => Promise<void>,
+): Promise<void> {
+  await writeFile(file, pack(root, false, signal, directories));
+  await change();
+  await unpack(root, createReadStream(file), signal);
+}
+
+/** `paths` have one character per byte. */
+async function startPacking(
+  directory: string,
+  paths: readonly string[] | undefined,
+  signal: AbortSignal,
+  reader?: RunningProgram,
+): Promise<RunningProgram> {
+  const listed = ["--no-unquote", `--directory=${directory}`, "--no-recursion", "--null", "-T-"];
+  const members = paths ? listed : await membersOf(directory);
+  const tar = await startPiped("tar", [...CREATE, ...members], signal, reader);
+  if (paths) tar.input.end(`${paths.join("\0")}\0`, "latin1");
+  return tar;
 }
 
 async function membersOf(path: string): Promise<readonly string[]> {
@@ -95,7 +143,6 @@ export async function unpack(
     const [length, printed] = await Promise.all([feed(tar, directory, archive), tar.printed()]);
     const end = await tar.ended;
     signal.throwIfAborted();
-    if (/No space left|quota exceeded|Wrote only/.test(end.message)) throw diskFullError();
     if (end.message.includes("is compressed"))
       throw new OperationalError(
         "invalidArgument",
@@ -143,7 +190,8 @@ async function feed(
 }
 
 /** A warning is a failure too: `tar` only warns about an attribute that it cannot set. */
-function checkClean({ status, message }: ProgramEnd): void {
+export function checkClean({ status, message }: ProgramEnd): void {
+  if (/No space left|quota exceeded|Wrote only/.test(message)) throw diskFullError();
   const problems = message.split("; ").filter((line) => !/^$|Removing leading `\/'/.test(line));
   if (status === 0 && problems.length === 0) return;
   throw new OperationalError("failedPrecondition", problems.join("; ") || "tar was killed");

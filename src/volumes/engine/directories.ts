@@ -35,9 +35,9 @@ export async function stagingPath(path: string, staging: string): Promise<string
   return join(dirname(await resolved(path)), `.${staging}`);
 }
 
-export async function createStaging(path: string): Promise<void> {
+export async function createStaging(path: string, mode = 0o777): Promise<void> {
   await mkdir(dirname(path), { recursive: true });
-  await mkdir(path);
+  await mkdir(path, mode);
 }
 
 export async function removeStaging(path: string): Promise<void> {

@@ -1,11 +1,16 @@
-import { mkdir, open, rename, rm } from "node:fs/promises";
+import { mkdir, open, realpath, rename, rm, stat } from "node:fs/promises";
 import { dirname, join } from "node:path";
 import { ignoreNotFound, messageOf } from "../../base/errors.ts";
-import { makeVolumeFacts, type VolumeFacts } from "../../model/generated/types.ts";
+import { makeVolumeFacts, type CopySource, type VolumeFacts } from "../../model/generated/types.ts";
 import type { Labels } from "../../model/labels/schema/label.ts";
 import { LABELS } from "../../model/labels/table.ts";
 import { pathOf, type DockerHttp } from "../../worker/engine/docker/docker-http.ts";
-import type { EngineVolume, EngineVolumes, DirectoryTarget } from "../../worker/engine/engine.ts";
+import type {
+  EngineVolume,
+  EngineVolumes,
+  DirectoryTarget,
+  VolumeSnapshot,
+} from "../../worker/engine/engine.ts";
 import type { JsonView } from "../../worker/engine/json-view.ts";
 import { checkTar, pack, unpack } from "./archives.ts";
 import { diskUsage, freeBytes, syncFileSystem } from "./disk.ts";
@@ -36,6 +41,9 @@ import { VolumeWatch } from "./volume-watch.ts";
 import { PruneGuard, isPruneGuard } from "./prune-guard.ts";
 import type { Clock } from "../../system/clock.ts";
 import type { MeasuredDisk } from "../../disks/engine/measure.ts";
+import { mainStagingOf } from "../../model/task/named-volumes.ts";
+import { SerialQueue } from "../../system/async/serial-queue.ts";
+import { resumeRecorded } from "./copies/pause.ts";
 
 /** Deleting many files takes long. */
 const REMOVE_MS = 3_600_000;
@@ -47,10 +55,13 @@ export class DockerVolumes implements EngineVolumes {
   readonly #owner: string;
   readonly #guard: PruneGuard;
   readonly #watch: VolumeWatch;
+  readonly #clock: Clock;
+  readonly #pauses = new SerialQueue();
 
   constructor(http: DockerHttp, owner: string, clock: Clock) {
     this.#http = http;
     this.#owner = owner;
+    this.#clock = clock;
     this.#guard = new PruneGuard(http, owner);
     this.#watch = new VolumeWatch({ http, guard: this.#guard, clock });
   }
@@ -85,8 +96,7 @@ export class DockerVolumes implements EngineVolumes {
 
   async freeBytes(signal: AbortSignal, directory?: DirectoryTarget): Promise<number> {
     await checkTar(signal);
-    const root = (await this.#http.call({ path: "/info" }, signal)).at("DockerRootDir").text();
-    const volumes = await visible(join(root, "volumes"));
+    const volumes = await this.#root(signal);
     if (directory?.replace === true)
       checkNone(await this.#binding(directory.path, signal), directory.path);
     return directory ? roomAt(directory) : freeBytes(volumes);
@@ -119,6 +129,28 @@ export class DockerVolumes implements EngineVolumes {
     const directory = await directoryOf(volume);
     await unpack(directory, archive, signal);
     await syncFileSystem(directory, signal);
+  }
+
+  async snapshot(
+    staging: string,
+    sources: readonly CopySource[],
+    signal: AbortSignal,
+  ): Promise<VolumeSnapshot> {
+    const { takeSnapshot } = await import("./copies/snapshot.ts");
+    const deps = {
+      http: this.#http,
+      clock: this.#clock,
+      pauses: this.#pauses,
+      pathOf: (name: string) => this.#realPath(name, signal),
+      writersOf: (name: string) => this.#writers(name, signal),
+      createScratch: async (index: number, path: string) => {
+        const paths = [path, dirname(path), await this.#root(signal)];
+        const [own, parent, engine] = await Promise.all(paths.map((each) => stat(each)));
+        const isBeside = own?.dev !== engine?.dev && own?.dev === parent?.dev;
+        return this.#createScratch(`${staging}-${index}`, isBeside ? path : undefined, signal);
+      },
+    };
+    return takeSnapshot(deps, sources, signal);
   }
 
   /** The commit point is the removal of the staging volume: until then, `watch` omits the new one. */
@@ -164,11 +196,12 @@ export class DockerVolumes implements EngineVolumes {
 
   async discardStaging(inUse: ReadonlySet<string>, signal: AbortSignal): Promise<void> {
     for (const staging of (await this.#list(signal)).map(nameOf).filter(isStaging)) {
-      if (inUse.has(staging)) continue;
+      if (inUse.has(mainStagingOf(staging))) continue;
       // List again: its order may have published it since the first list.
       const volumes = await this.#list(signal);
       const volume = volumes.find((each) => nameOf(each) === staging);
       if (!volume) continue;
+      await resumeRecorded(this.#http, volume);
       await removeStaging(linkOf(volume));
       const incomplete = volumes.find((each) => stagingOf(each) === staging);
       if (incomplete) await this.#delete(nameOf(incomplete), signal);
@@ -223,6 +256,27 @@ export class DockerVolumes implements EngineVolumes {
     }
   }
 
+  async #root(signal: AbortSignal): Promise<string> {
+    const info = await this.#http.call({ path: "/info" }, signal);
+    return visible(join(info.at("DockerRootDir").text(), "volumes"));
+  }
+
+  async #realPath(name: string, signal: AbortSignal): Promise<string> {
+    return realpath(await directoryOf(await this.#get(name, signal)));
+  }
+
+  /** Creates a staging volume that only root can enter. */
+  async #createScratch(
+    name: string,
+    beside: string | undefined,
+    signal: AbortSignal,
+  ): Promise<JsonView> {
+    const path = beside === undefined ? undefined : await stagingPath(beside, name);
+    const volume = await this.#create(name, {}, signal, path);
+    if (path !== undefined) await createStaging(path, 0o700);
+    return volume;
+  }
+
   async #list(signal: AbortSignal): Promise<readonly JsonView[]> {
     return (await this.#http.call({ path: "/volumes" }, signal)).at("Volumes").items();
   }
@@ -259,13 +313,26 @@ export class DockerVolumes implements EngineVolumes {
       : this.#containers(name, { all: false }, signal);
   }
 
+  async #writers(name: string, signal: AbortSignal): Promise<readonly JsonView[]> {
+    const path = await directoryOf(await this.#get(name, signal));
+    return this.#binding(path, signal, (mount) => mount.at("RW").isTrue());
+  }
+
   /** Ignores mounts of a parent, such as a monitor's `/`. The fingerprint detects their writes. */
-  async #binding(path: string, signal: AbortSignal): Promise<readonly JsonView[]> {
+  async #binding(
+    path: string,
+    signal: AbortSignal,
+    counts: (mount: JsonView) => boolean = () => true,
+  ): Promise<readonly JsonView[]> {
     const volumes = await this.#list(signal);
     const devices = new Map(
-      volumes.map((each) => [nameOf(each), each.at("Options", "device").text()]),
+      volumes.map((each) => [
+        nameOf(each),
+        each.at("Options", "device").text() || each.at("Mountpoint").text(),
+      ]),
     );
     const isPart = (mount: JsonView): boolean =>
+      counts(mount) &&
       isInside(devices.get(mount.at("Name").text()) ?? mount.at("Source").text(), path);
     const containers = await this.#http.call({ path: "/containers/json" }, signal);
     return containers.items().filter((each) => each.at("Mounts").items().some(isPart));

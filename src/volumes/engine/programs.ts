@@ -1,4 +1,5 @@
 import type { ChildProcess } from "node:child_process";
+import { Readable } from "node:stream";
 import { text } from "node:stream/consumers";
 import { must } from "../../base/assert.ts";
 import { startProgram } from "../../worker/engine/start-program.ts";
@@ -22,17 +23,26 @@ export interface RunningProgram {
   stop(): Promise<void>;
 }
 
-/** Starts one of the host's programs with pipes. It is killed when `signal` aborts. */
+/**
+ * Starts one of the host's programs with pipes. It is killed when `signal` aborts. With `reader`, its
+ * output goes directly to that program.
+ */
 export async function startPiped(
   program: string,
   args: readonly string[],
   signal: AbortSignal,
+  reader?: RunningProgram,
 ): Promise<RunningProgram> {
   // Callers match on English messages.
   const command = ["-u", "TAR_OPTIONS", "LC_ALL=C", program, ...args];
-  const child = await startProgram("env", command, { signal, killSignal: "SIGKILL" });
+  const child = await startProgram("env", command, {
+    signal,
+    killSignal: "SIGKILL",
+    stdio: ["pipe", reader?.input ?? "pipe", "pipe"],
+  });
+  reader?.input.destroy();
   const input = must(child.stdin, "a pipe").on("error", () => undefined); // The status tells why.
-  const output = must(child.stdout, "a pipe");
+  const output = child.stdout ?? Readable.from([]);
   let message = "";
   child.stderr?.setEncoding("utf8").on("data", (part: string) => {
     message = (message + part).slice(0, MAX_MESSAGE_CHARS);

@@ -5813,6 +5813,97 @@ export function readVolumeOrder(r: Reader, end: number, depth: number): model.Vo
 
 export const VolumeOrderCodec: Codec<model.VolumeOrder> = rt.codec("VolumeOrder", writeVolumeOrder, readVolumeOrder);
 
+export function writeCopySource(w: Writer, m: model.CopySource): Writer {
+  if (m.name !== "") {
+    w.uint32(10);
+    w.string(m.name);
+  }
+  if (m.method !== "") {
+    w.uint32(18);
+    w.string(m.method);
+  }
+  if (m.pauseLimitMs !== 0) {
+    w.uint32(24);
+    w.uint32(m.pauseLimitMs);
+  }
+  if (m.command !== "") {
+    w.uint32(34);
+    w.string(m.command);
+  }
+  if (m.serviceId !== "") {
+    w.uint32(42);
+    w.string(m.serviceId);
+  }
+  if (m.subpath !== "") {
+    w.uint32(50);
+    w.string(m.subpath);
+  }
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readCopySource(r: Reader, end: number, depth: number): model.CopySource {
+  rt.checkDepth(depth);
+  let name: model.CopySource["name"] = "";
+  let method: model.CopySource["method"] = "";
+  let pauseLimitMs: model.CopySource["pauseLimitMs"] = 0;
+  let command: model.CopySource["command"] = "";
+  let serviceId: model.CopySource["serviceId"] = "";
+  let subpath: model.CopySource["subpath"] = "";
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        rt.checkWire(tag, 2);
+        name = r.string();
+        break;
+      }
+      case 2: {
+        rt.checkWire(tag, 2);
+        method = r.string();
+        break;
+      }
+      case 3: {
+        rt.checkWire(tag, 0);
+        pauseLimitMs = r.uint32();
+        break;
+      }
+      case 4: {
+        rt.checkWire(tag, 2);
+        command = r.string();
+        break;
+      }
+      case 5: {
+        rt.checkWire(tag, 2);
+        serviceId = r.string();
+        break;
+      }
+      case 6: {
+        rt.checkWire(tag, 2);
+        subpath = r.string();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+    name,
+    method,
+    pauseLimitMs,
+    command,
+    serviceId,
+    subpath,
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const CopySourceCodec: Codec<model.CopySource> = rt.codec("CopySource", writeCopySource, readCopySource);
+
 export function writeFetchVolumeRequest(w: Writer, m: model.FetchVolumeRequest): Writer {
   if (m.orderId !== "") {
     w.uint32(10);

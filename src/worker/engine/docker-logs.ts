@@ -77,7 +77,7 @@ const STREAMS: ReadonlyMap<number, LogStream> = new Map([
  * Demultiplexes stdout and stderr. Each frame starts with its stream number and length. Source:
  * Engine API, attach.
  */
-async function* framesOf(bytes: AsyncIterable<Uint8Array>): AsyncGenerator<Frame> {
+export async function* framesOf(bytes: AsyncIterable<Uint8Array>): AsyncGenerator<Frame> {
   let rest: Uint8Array = new Uint8Array();
   for await (const chunk of bytes) {
     rest = rest.length === 0 ? chunk : concatBytes([rest, chunk]);

@@ -1,5 +1,6 @@
 import { OperationalError, errorCodeOf } from "../../base/errors.ts";
 import type {
+  CopySource,
   ImagePull,
   ContainerSpec,
   ContainerStatus,
@@ -153,6 +154,12 @@ export interface EngineVolumes {
     signal: AbortSignal,
     directory?: DirectoryTarget,
   ): Promise<void>;
+  /** Copies volumes into `STAGING-N`. Those with the method "pause" are copied at one instant. */
+  snapshot(
+    staging: string,
+    sources: readonly CopySource[],
+    signal: AbortSignal,
+  ): Promise<VolumeSnapshot>;
   /** Turns a staging volume into the volume `name`, atomically. Fails if that exists. */
   publish(staging: string, name: string, labels: Labels, signal: AbortSignal): Promise<void>;
   /** Like `publish`, for a copy that was staged for this directory. */
@@ -174,6 +181,12 @@ export interface EngineVolumes {
   guard(names: readonly string[], signal: AbortSignal): Promise<void>;
   /** Also removes the stopped tasks' containers that mount it. Succeeds if it does not exist. */
   remove(name: string, signal: AbortSignal): Promise<void>;
+}
+
+export interface VolumeSnapshot {
+  /** A directory or file for each source. For the method "live", it is the original. */
+  readonly paths: readonly string[];
+  readonly pausedMs: number;
 }
 
 /** The path for a copy of a directory. */

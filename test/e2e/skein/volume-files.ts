@@ -3,7 +3,7 @@ import type { Host } from "../rig/host.ts";
 import { installPackages, onPath } from "../rig/prerequisites.ts";
 
 /** Creates every kind of file and metadata that a copy could lose. */
-const AWKWARD_FILES = `
+export const AWKWARD_FILES = `
 mkdir -p dir/empty sticky && chmod 1777 sticky
 head -c 3000000 /dev/urandom > dir/random && chown 70:999 dir/random && chmod 4640 dir/random
 ln dir/random hard && ln -s /etc/passwd absolute && ln -s ../nowhere dir/dangling && chown -h 5:6 absolute
@@ -22,7 +22,7 @@ touch -d '1969-07-20 20:17:40.5' empty && touch -d '2100-01-01' dir/empty
 chown 999:999 . && chmod 700 .`;
 
 /** Independent of the product's fingerprint. A sparse file must stay below 1 MiB on disk. */
-const DESCRIBE = `
+export const DESCRIBE = `
 import hashlib, os, stat
 paths = [b'.'] + sorted(os.path.join(top, name) for top, dirs, files in os.walk(b'.') for name in dirs + files)
 for path in paths:

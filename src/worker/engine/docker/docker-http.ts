@@ -51,7 +51,7 @@ export interface DockerRequest {
 
 /** The worker's requests to its engine: version negotiation, timeouts, concurrency and error codes. */
 export class DockerHttp {
-  readonly #socketPath: string;
+  readonly socketPath: string;
   readonly #clock: Clock;
   readonly #quickAgent = new Agent({ keepAlive: true, maxSockets: MAX_QUICK_CALLS });
   /** Separate pool, so that mutations that hang cannot block inspects. */
@@ -64,7 +64,7 @@ export class DockerHttp {
   #negotiation: Promise<string> | undefined;
 
   constructor({ socketPath, clock }: { socketPath: string; clock: Clock }) {
-    this.#socketPath = socketPath;
+    this.socketPath = socketPath;
     this.#clock = clock;
     this.#changes = new Semaphore(MAX_CHANGES, { clock, holdMs: CHANGE_HOLD_MS });
     setMaxListeners(0, this.#lifetime.signal); // One listener per call is not a leak.
@@ -189,7 +189,7 @@ export class DockerHttp {
       return await withDeadline(this.#clock, ms, signal, work);
     } catch (error) {
       if (errorCodeOf(error) !== "deadlineExceeded") throw error;
-      const text = `The Docker Engine at "${this.#socketPath}" has not answered within ${ms} ms`;
+      const text = `The Docker Engine at "${this.socketPath}" has not answered within ${ms} ms`;
       throw new OperationalError("deadlineExceeded", text, { cause: error });
     }
   }
@@ -220,7 +220,7 @@ export class DockerHttp {
       const remedy = "install Docker Engine 20.10 or newer";
       throw new OperationalError(
         "failedPrecondition",
-        `The Docker Engine at "${this.#socketPath}" speaks API ${engineVersion}, and ${OLDEST_FOR_TASKS} is needed: ${remedy}`,
+        `The Docker Engine at "${this.socketPath}" speaks API ${engineVersion}, and ${OLDEST_FOR_TASKS} is needed: ${remedy}`,
       );
     }
     return olderOf(engineVersion, NEWEST);
@@ -231,11 +231,11 @@ export class DockerHttp {
     agent: Agent,
     signal: AbortSignal,
   ): Promise<IncomingMessage> {
-    const transport = transportTo({ socketPath: this.#socketPath, agent });
+    const transport = transportTo({ socketPath: this.socketPath, agent });
     try {
       return await send(transport, { ...request, headers: { host: "docker", ...headers }, signal });
     } catch (error) {
-      throw signal.aborted ? abortError(signal) : asOperational(error, this.#socketPath);
+      throw signal.aborted ? abortError(signal) : asOperational(error, this.socketPath);
     }
   }
 }
