@@ -32,6 +32,7 @@ export const PURE = {
     "manager/orchestrator",
   ],
   "volumes/core": ["base", "model", "scheduler"],
+  "backups/core": ["base", "model", "volumes/core"],
   "plans/core": [
     "base",
     "model",
@@ -179,6 +180,8 @@ export const SHELL = {
     "volumes/core",
   ],
   "backups/manager": [
+    "backups/core",
+    "manager/leader",
     "cron",
     "base",
     "model",

@@ -11,6 +11,7 @@ const READERS = ["base/errors.ts", "model/status/stored-texts.ts"];
 const FOREIGN_TEXTS = [
   "api/http/request-body.ts",
   "api/networks/create-checks.ts",
+  "backups/engine/restic-errors.ts",
   "cli/client/credential-helper.ts",
   "cli/commands/command-tree.ts",
   "compose/cli/files/read-yaml.ts",

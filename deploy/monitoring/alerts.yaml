@@ -122,6 +122,18 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: "The proxy does not serve the current routes and certificates. Run skein proxy ls."
+      - alert: SkeinVolumeBackupFailing
+        expr: max by (job, volume) (skein_volume_backup_failing) == 1
+        for: 15m
+        labels: { severity: warning }
+        annotations:
+          summary: "The backup of {{ $labels.volume }} fails. Run: skein backups ls"
+      - alert: SkeinVolumeBackupOverdue
+        expr: max by (job, volume) (skein_volume_backup_overdue) == 1
+        for: 5m
+        labels: { severity: critical }
+        annotations:
+          summary: "{{ $labels.volume }} has no current backup. Run: skein backups ls"
       - alert: SkeinBackupFailing
         expr: skein_backup_failing == 1
         for: 15m

@@ -34,6 +34,7 @@ import { rebalanceRoutes } from "./automation/rebalance.ts";
 import { rolloutRoutes } from "../plans/api/rollouts.ts";
 import type { Context } from "../system/context.ts";
 import { projectRoutes } from "../projects/api/projects.ts";
+import { scheduledBackupRoutes } from "./swarm/backups.ts";
 
 export type BoardHandler = (
   request: IncomingMessage,
@@ -81,6 +82,7 @@ export function apiRoutes(
     ...swarmRoutes({ node }),
     ...tokenRoutes(entropy),
     ...backupRoutes(node),
+    ...scheduledBackupRoutes(node),
     ...switchRoutes(hostSwitch),
     ...serviceRoutes({ entropy, engine }),
     ...jobRoutes(),

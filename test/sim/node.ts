@@ -29,6 +29,7 @@ import type { SimMachine } from "./machine.ts";
 import type { SimNetwork } from "./network.ts";
 import { SimFiles } from "./node-files.ts";
 import type { SimProcess } from "./process.ts";
+import { SimRepositories } from "./repositories.ts";
 
 /** Arguments of `skein join`. */
 export interface JoinArguments {
@@ -93,6 +94,7 @@ export async function runNode(
     timing: FAST_TIMING,
     limits,
     openManager,
+    ...SimRepositories.on(network).connect(machine, clock),
     ...loadReporting(machine.engine, clock),
     describe: async (signal) => describeSkein(await engine.describe(signal), machine),
   };

@@ -79,6 +79,7 @@ export function swarm(facts: Partial<ClusterFacts>, agent: Agent = "docker"): Cl
     csiVolumeNames: [],
     homes: [],
     tokenNames: [],
+    hasBackups: false,
     ...facts,
   };
 }

@@ -14,6 +14,7 @@ const SLOW = [
   "compat/released-modules",
   "node/force-new-cluster",
   "node/backup/",
+  "backups/",
   "node/monitor/monitor",
   "node/roles",
   "node/root-rotation",

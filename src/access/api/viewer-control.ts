@@ -10,6 +10,7 @@ import { redactCluster, redactData, redactService } from "../core/redact.ts";
 import type { Grant } from "../core/role.ts";
 import type { UnaryMethod } from "../../system/rpc.ts";
 import {
+  BackupsService,
   ChangesService,
   ControlService,
   ExplanationsService,
@@ -40,7 +41,7 @@ const { GetNode, ListNodes, GetNetwork, ListNetworks, ListServiceStatuses } = Co
 const PUBLIC = [
   ...[GetNode, ListNodes, GetNetwork, ListNetworks, ListServiceStatuses],
   ...[ExplanationsService.Explain, ImagesService.List, ProxyService.GetStatus],
-  ...[VolumesService.List, VolumesService.Measure, JobsService.List],
+  ...[VolumesService.List, VolumesService.Measure, JobsService.List, BackupsService.List],
   ...[RebalancingService.GetStatus, RebalancingService.Plan],
   ...[SiteCertificatesService.List, SiteCertificatesService.Root],
   ...[ChangesService.ListRevisions, ChangesService.ListDataUses],

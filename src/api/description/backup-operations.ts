@@ -4,9 +4,11 @@ import {
   TEXT,
   booleanParameter,
   objectOf,
+  arrayOf,
   stringParameter,
   type Operations,
 } from "./operation.ts";
+import { backupOverview, backupSnapshot, enableBackups } from "../json/backups-json.ts";
 
 const headers = {
   [PASSPHRASE_HEADER]: stringParameter("The backup's passphrase, in base64. Required."),
@@ -28,7 +30,46 @@ const REPORT = objectOf({
   Workers: { type: "array", items: WORKER },
 });
 
+const OVERVIEW = {
+  200: { description: "The settings, and each volume's last backup.", json: backupOverview.schema },
+};
+const PROGRESS = {
+  query: { volumes: stringParameter("Names, separated by commas. By default, all.") },
+  answers: {
+    200: {
+      description:
+        'JSON lines of progress. A part that fails has a `Failure`. The last line has the `Step` "done", or an `Error`.',
+      type: "application/json",
+    },
+  },
+};
+
 export const BACKUP_OPERATIONS: Operations = {
+  "GET /skein/backups": {
+    summary: "List the backups. Not part of Docker's API.",
+    answers: OVERVIEW,
+  },
+  "POST /skein/backups": {
+    summary: "Enable backups, or change the given settings. Not part of Docker's API.",
+    body: enableBackups.schema,
+    answers: OVERVIEW,
+  },
+  "DELETE /skein/backups": {
+    summary: "Disable backups. Not part of Docker's API.",
+    answers: { 200: { description: "Backups are off." } },
+  },
+  "GET /skein/backups/{name}/snapshots": {
+    summary: "List the stored backups of a volume. Not part of Docker's API.",
+    answers: { 200: { description: "Oldest first.", json: arrayOf(backupSnapshot.schema) } },
+  },
+  "POST /skein/backups/run": {
+    summary: "Back up now. Disconnecting cancels the rest. Not part of Docker's API.",
+    ...PROGRESS,
+  },
+  "POST /skein/backups/verify": {
+    summary: "Read and check the stored backups. Not part of Docker's API.",
+    ...PROGRESS,
+  },
   "POST /swarm/backup": {
     summary: "Download an encrypted backup of the swarm, including its secrets and root key.",
     headers,

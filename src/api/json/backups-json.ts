@@ -43,13 +43,14 @@ export const backupRecord = named(
     isOverdue: omitEmpty("Overdue", flag),
     error: omitEmpty("BackupError", text),
     verifyError: omitEmpty("VerifyError", text),
-    verifiedMs: omitEmpty("VerifiedAt", time),
+    verifiedMs: HIDDEN,
     pruneError: omitEmpty("PruneError", text),
     sinceMs: HIDDEN,
     failedMs: HIDDEN,
     failureCount: HIDDEN,
     labels: HIDDEN,
     path: HIDDEN,
+    seriesId: HIDDEN,
   }),
 );
 
@@ -69,6 +70,7 @@ export const backupOverview = named(
         ...SETTINGS,
         clusterId: HIDDEN,
         secretId: HIDDEN,
+        seriesId: HIDDEN,
       }),
     ),
     records: always("Records", listOf(backupRecord)),

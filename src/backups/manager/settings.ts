@@ -48,3 +48,14 @@ export function putSettings(
   else tx.create("secret", makeSecret({ id, spec, internal: true }));
   BACKUP_SETTINGS.put(tx, "", { ...settings, location });
 }
+
+/** Marks the snapshots of the state with their owner. */
+export function clusterTag({ clusterId }: BackupSettings): string {
+  return `cluster=${clusterId}`;
+}
+
+export function removeSettings(tx: WriteTx): void {
+  const id = BACKUP_SETTINGS.get(tx, "")?.secretId ?? "";
+  if (tx.secrets.get(id)) tx.remove("secret", id);
+  BACKUP_SETTINGS.remove(tx, "");
+}

@@ -17,9 +17,9 @@ const MAX_LOCATION_CHARS = 500;
 export const MAX_CREDENTIALS_CHARS = 16_384;
 
 const LOCATIONS = [
-  /^s3:(https?:\/\/)?([\w.-]+|\[[\da-f:]+\])(:\d+)?\/[\w.-]+(\/[^\s?#]*)?$/,
+  /^s3:(https?:\/\/)?[\w[][\w.:\]-]*\/[\w.-]+(\/[^\s?#]*)?$/,
   /^sftp:(\w[\w.-]*@)?\w[\w.-]*:[^@]+$/,
-  /^sftp:\/\/(\w[\w.-]*@)?(\w[\w.-]*|\[[\da-f:]+\])(:\d+)?\/[^?#]+$/,
+  /^sftp:\/\/(\w[\w.-]*@)?[\w[][\w.:\]-]*\/[^?#]+$/,
   /^\/[^/]/,
 ];
 /** Other variables could make restic run a program. */

@@ -195,6 +195,12 @@ export const ENTRIES: readonly Entry[] = [
     load: async () => (await import("../../takeover/cli/takeover.ts")).handback,
   },
   {
+    name: "backups",
+    summary: "Back up the state, images and volumes on a schedule",
+    heading: RECOVER,
+    load: async () => (await import("../../backups/cli/backups.ts")).backups,
+  },
+  {
     name: "backup",
     summary: "Write or verify an encrypted backup of the swarm",
     heading: RECOVER,

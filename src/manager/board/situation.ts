@@ -4,6 +4,7 @@ import type {
   ProxyStatus,
   RebalanceState,
   ScalingRecord,
+  BackupRecord,
   JobHistory,
   Service,
   StoredImage,
@@ -36,6 +37,7 @@ export interface Validity {
 export interface Facts {
   /** In the store, but encoded. */
   volumes(tx: ReadTx): VolumeView;
+  backups(tx: ReadTx): readonly BackupRecord[];
   image(tx: ReadTx, key: string): StoredImage | undefined;
   scaling(tx: ReadTx, serviceId: string): ScalingRecord | undefined;
   rebalancing(tx: ReadTx): RebalanceState;

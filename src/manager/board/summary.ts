@@ -14,6 +14,7 @@ import { serviceProblems } from "./problems/service-problems.ts";
 import type { Situation } from "./situation.ts";
 import { volumeRiskProblems, volumeDrainProblems } from "./problems/volume-problems.ts";
 import { rebalanceProblems } from "./problems/balancing-problems.ts";
+import { backupProblems } from "./problems/backup-problems.ts";
 
 /** Describes the cluster and its problems, those that affect users most first. */
 export function summarize(situation: Situation): Omit<Summary, "isWritable"> {
@@ -32,6 +33,7 @@ export function summarize(situation: Situation): Omit<Summary, "isWritable"> {
     ...featureProblems(situation),
     ...volumeRiskProblems(situation),
     ...volumeDrainProblems(situation),
+    ...backupProblems(situation),
     ...rebalanceProblems(situation),
     ...networkProblems(situation),
     ...rootProblems(situation),

@@ -299,6 +299,7 @@ export interface BackupSettings {
   readonly keep: string;
   readonly clusterId: string;
   readonly secretId: string;
+  readonly seriesId: string;
   /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
@@ -312,6 +313,7 @@ export function makeBackupSettings(fields: Partial<BackupSettings> = {}): Backup
     keep: "",
     clusterId: "",
     secretId: "",
+    seriesId: "",
     ...fields,
   };
 }
@@ -332,6 +334,7 @@ export interface BackupRecord {
   readonly labels: Readonly<Record<string, string>>;
   readonly path: string;
   readonly method: string;
+  readonly seriesId: string;
   /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
@@ -353,6 +356,7 @@ export function makeBackupRecord(fields: Partial<BackupRecord> = {}): BackupReco
     labels: NO_ENTRIES,
     path: "",
     method: "",
+    seriesId: "",
     ...fields,
   };
 }
@@ -1769,6 +1773,7 @@ export interface VolumeOrder {
   readonly replace: boolean;
   readonly labels: Readonly<Record<string, string>>;
   readonly backup?: BackupOrder | undefined;
+  readonly sources: readonly CopySource[];
   readonly images: Readonly<Record<string, string>>;
   readonly path: string;
   readonly identity: string;
@@ -1786,6 +1791,7 @@ export function makeVolumeOrder(fields: Partial<VolumeOrder> = {}): VolumeOrder 
     live: false,
     replace: false,
     labels: NO_ENTRIES,
+    sources: NOTHING,
     images: NO_ENTRIES,
     path: "",
     identity: "",

@@ -18,6 +18,7 @@ import { tokenNames } from "../../access/model/api-token.ts";
 import { FEATURES, announces, type Feature } from "./features.ts";
 import { isScheduledJob } from "../task/service-mode.ts";
 import { listNames } from "../../base/text.ts";
+import { hasBackups } from "../status/backup-status.ts";
 
 /** Refuses a feature while a node would ignore or misread it. Released features are never gated. */
 export interface Gate {
@@ -106,6 +107,8 @@ export const GATES = {
     isAddedBy: (spec, before) =>
       imageKeyOf(spec?.task) !== undefined && imageKeyOf(before?.task) === undefined,
   },
+  // Under an older leader, backups would stop without an alert.
+  backups: { feature: FEATURES.backups, includesWorkers: false, isAddedBy: () => false },
   // Under an older leader, no token could be revoked.
   tokens: { feature: FEATURES.tokens, includesWorkers: false, isAddedBy: () => false },
   deployers: {
@@ -248,6 +251,9 @@ export function storedFeatureUses(store: {
   return [
     ...featureUses(store.services.all(), store.clusters.all()[0]),
     ...tokenUses(store.resources.all()),
+    ...(hasBackups(store.resources.all())
+      ? [{ gate: GATES.backups, serviceNames: ["skein backups"] }]
+      : []),
   ];
 }
 

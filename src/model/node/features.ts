@@ -139,6 +139,13 @@ export const FEATURES = {
     dependsOnHost: false,
     inDockerEngine: false,
   },
+  backups: {
+    title: "backups of volumes",
+    label: LABELS.backupSupport.key,
+    requirement: "the latest skeind",
+    dependsOnHost: false,
+    inDockerEngine: false,
+  },
   tokens: {
     title: "API tokens",
     label: LABELS.tokenSupport.key,

@@ -25,6 +25,7 @@ import {
   rebalanceStateOf,
 } from "../../manager/replicated-store/records/balancing-records.ts";
 import { JOB_HISTORIES } from "../../manager/replicated-store/records/job-histories.ts";
+import { backupRecords } from "../../volumes/manager/backup-records.ts";
 
 const OUTPUT_LINES = 3;
 const OUTPUT_REFRESH_MS = 10_000;
@@ -81,6 +82,7 @@ export function liveFacts(deps: BoardDeps, signal: AbortSignal): LiveFacts {
     validity: validityOf,
     proxy: () => proxy("", () => readProxyStatus({ store: manager.store, clock })),
     volumes: volumeView,
+    backups: backupRecords,
     jobHistory: (tx, serviceId) => JOB_HISTORIES.get(tx, serviceId),
     image: (tx, key) => IMAGES.get(tx, key),
     scaling: (tx, serviceId) => SCALING_RECORDS.get(tx, serviceId),

@@ -20,6 +20,7 @@ import { specRows } from "./spec-rows.ts";
 import { explainBalancing } from "../../manager/control-api/services/explanations.ts";
 import { boardHistory } from "../../plans/node/history.ts";
 import { disksOf, percentFull } from "../../disks/model/space.ts";
+import { backupRows } from "./backup-rows.ts";
 
 const USAGE_TIMEOUT_MS = 2000;
 
@@ -50,7 +51,7 @@ export function boardSource(deps: BoardDeps): BoardSource {
         const balancing = explainBalancing(tx, id, deps.clock.wallMs());
         return {
           ...lanes,
-          spec: specRows(tx, service),
+          spec: [...specRows(tx, service), ...backupRows(tx, service)],
           revisions: boardHistory(tx, id),
           balancing,
           usage: usage.samples(id),

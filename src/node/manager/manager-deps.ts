@@ -11,6 +11,7 @@ import type { ProxyDeps } from "../proxy/proxy-deps.ts";
 import type { MemberFiles } from "../state/member-files.ts";
 import type { NodeState, StateVersion } from "../state/state-file.ts";
 import type { InitialObjects } from "./initial-objects.ts";
+import type { Backups } from "../../backups/manager/backups.ts";
 
 /** Dependencies that stay the same across restarts of this node's manager. */
 export interface ManagerContext extends Context {
@@ -25,6 +26,8 @@ export interface ManagerContext extends Context {
   readonly gossip?: GossipSeams | undefined;
   /** If absent, this manager obtains no certificates for the proxy. */
   readonly loadIssuance?: ProxyDeps["loadIssuance"];
+  /** Called once backups are enabled. */
+  readonly openBackups?: () => Promise<Backups>;
   /** Called when the node's state, raft status or store may have changed. Must be cheap. */
   readonly onStatusChange?: () => void;
 }

@@ -34,6 +34,7 @@ import { imageMetrics } from "../../images/node/store/image-metrics.ts";
 import type { ImageReplica } from "../../images/node/store/replica.ts";
 import type { LeaderDeps } from "../../manager/leader/loop-deps.ts";
 import { supervised } from "../../manager/leader/supervise.ts";
+import { volumeBackupMetrics } from "../backup/backup-metrics.ts";
 
 /** With more nodes, a follower lists them from its own store. */
 const MAX_FORWARDED_NODES = 100;
@@ -194,6 +195,7 @@ export class Manager {
       ...this.#storeMetrics.collect(),
       ...this.store.view((tx) => imageMetrics(tx, this.#deps.nodeId)),
       ...this.store.view(tokenMetrics),
+      ...this.store.view(volumeBackupMetrics),
       ...(this.#services.proxyMetrics?.() ?? []),
       gauge("skein_dispatcher_sessions", "Open agent sessions.", this.#services.sessionCount),
     ];

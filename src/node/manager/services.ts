@@ -52,6 +52,7 @@ import { Rebalancer } from "../../manager/leader/automation/rebalancer.ts";
 import { confiningStore } from "../../access/manager/confined-tx.ts";
 import { deployerRoutes } from "../../access/manager/deployer-routes.ts";
 import { supervised, type Loop } from "../../manager/leader/supervise.ts";
+import { LazyBackups } from "../backup/lazy-backups.ts";
 
 /** All managers have the same weight when an agent picks one. Source: swarmkit remotes. */
 const PEER_WEIGHT = 10;
@@ -76,6 +77,7 @@ export class ManagerServices {
   readonly #logs: LogBroker;
   readonly #passages: Passages;
   readonly #volumes: VolumeCommands;
+  readonly #backups: LazyBackups;
   readonly #autoscaler: Autoscaler;
   readonly #addresses: ManagerAddresses;
   readonly #deps: ManagerDeps;
@@ -94,6 +96,7 @@ export class ManagerServices {
     this.#passages = createPassages({ store, clock, entropy });
     this.images = this.#createImageReplica(link);
     this.#volumes = new VolumeCommands({ store, clock, entropy, log: log.child("volumes") });
+    this.#backups = new LazyBackups(this.#volumes, deps.openBackups);
     this.#autoscaler = new Autoscaler({ store, clock, entropy, log: log.child("autoscaling") });
     this.rebalancer = new Rebalancer(deps);
     const members = (): RaftStatus["members"] =>
@@ -113,6 +116,7 @@ export class ManagerServices {
       ...this.#logs.readerRoutes,
       ...this.#passages.openerRoutes,
       ...this.#volumes.clientRoutes,
+      ...this.#backups.routes,
       ...this.#authority.routes,
     ];
     this.local = localChannel([...control, ...clientRoutes, ...this.#overlays.readerRoutes], self);
@@ -152,7 +156,11 @@ export class ManagerServices {
       ),
       loop("logs", (signal) => this.#logs.run(signal)),
       loop("passages", (signal) => this.#passages.run(signal)),
-      loop("volumes", (signal) => this.#volumes.run(signal)),
+      loop("volumes", (signal) =>
+        this.#volumes.run(signal, (term) =>
+          loop("backups", (inner) => this.#backups.run({ ...term, signal: inner }))(term.signal),
+        ),
+      ),
       loop("ca", (signal) => this.#authority.run(signal)),
       loop("autoscaling", (signal) => this.#autoscaler.run(signal)),
       loop("ca", (signal) => runRootRotation({ ...deps, log: deps.log.child("ca") }, signal)),

@@ -9,6 +9,7 @@ import type { Manager } from "../manager/manager.ts";
 import type { NodeState } from "../state/state-file.ts";
 import type { Channel } from "../../system/rpc.ts";
 import type { RunManagerContext } from "./run-manager.ts";
+import type { BackupOrders } from "../../volumes/agent/carry-out.ts";
 
 export interface MemberDeps extends RunManagerContext {
   readonly engine: Engine;
@@ -17,6 +18,7 @@ export interface MemberDeps extends RunManagerContext {
   /** Absent if managers may not access this host's containers. */
   readonly passages?: PassageServer | undefined;
   readonly keepsVolumesPrivate?: boolean | undefined;
+  readonly backupOrders?: BackupOrders;
   /** Reports resource usage for the duration of a session. */
   readonly reportUsage?: (channel: Channel, signal: AbortSignal) => Promise<void>;
   readonly describe: (signal: AbortSignal) => Promise<NodeDescription>;

@@ -1,4 +1,4 @@
-import { join } from "node:path";
+import { join, resolve } from "node:path";
 import { FAST_TIMING } from "../../raft/options.ts";
 import { grpcTransport } from "../../rpc/rpc-transport.ts";
 import { gossipCipher } from "../../security/gossip-cipher.ts";
@@ -89,7 +89,7 @@ export function startMember(
     passages: containers?.server,
     keepsVolumesPrivate: options.remoteContainers === false,
     reportUsage: (channel, signal) => reportUsage(usageDeps(deps, member), channel, signal),
-    ...managerSeams(deps),
+    ...hostSeams(deps, () => member),
     describe: async (signal) => {
       const encryption = await hostNetworks?.networks.encryption(signal);
       const hasMeshIpv6 = hostNetworks?.networks.hasMeshIpv6;
@@ -123,8 +123,22 @@ function engineFallback(deps: DaemonDeps): Pick<MemberDeps, "describeWithoutEngi
   return { describeWithoutEngine: () => describeWithoutEngine(deps.options) };
 }
 
-function managerSeams({ clock }: DaemonDeps): Pick<MemberDeps, "gossip" | "loadIssuance"> {
+function hostSeams(
+  deps: DaemonDeps,
+  member: () => Member,
+): Pick<MemberDeps, "gossip" | "loadIssuance" | "openBackups" | "backupOrders"> {
+  const { clock } = deps;
+  const path = resolve(deps.options.stateDirectory);
   return {
+    openBackups: async () =>
+      (await import("../../backups/node/open-backups.ts")).openBackups(
+        deps,
+        path,
+        () => member().manager,
+      ),
+    async *backupOrders(call) {
+      yield* (await import("../../backups/node/orders.ts")).carryOutBackup(call, path);
+    },
     gossip: { network: gossipSockets, cipher: gossipCipher },
     loadIssuance: async () => (await import("../../proxy/real/site-crypto.ts")).realSeams(clock),
   };

@@ -29,7 +29,8 @@ import type { BlobFiles } from "../../system/storage/blob-files.ts";
 const CERTIFICATES = "certificates";
 const RAFT = "raft";
 const TASKS = "tasks";
-const IMAGES = "images";
+export const IMAGES = "images";
+export const BACKUP_CACHE = "backup-cache";
 const TASK_KEYS = "task-keys.json";
 export const PULLED_IMAGES = "pulled-images.json";
 const VAULT = "vault.json";
@@ -180,7 +181,7 @@ export class StateDirectory {
       if (!(error instanceof OperationalError)) throw error;
     }
     await this.#removeBlobs();
-    for (const name of [...MEMBERSHIP_FOLDERS, PULLED_IMAGES]) {
+    for (const name of [...MEMBERSHIP_FOLDERS, PULLED_IMAGES, BACKUP_CACHE]) {
       await rm(join(this.path, name), { recursive: true, force: true });
     }
     await rm(path, { force: true });

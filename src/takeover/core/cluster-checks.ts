@@ -182,6 +182,7 @@ export function dockerManagerChecks({
   cluster,
   services,
   tokenNames,
+  hasBackups,
 }: ClusterFacts): readonly Finding[] {
   const checked: readonly Gate[] = [
     GATES.imageStore,
@@ -205,6 +206,7 @@ export function dockerManagerChecks({
       "Docker's managers do not support the HTTPS proxy",
       'Serve its routes with another proxy, and run "skein proxy disable".',
     ),
+    ...refuse(hasBackups, "Docker's managers take no backups", 'Run "skein backups disable".'),
     ...refuse(
       tokenNames,
       "Docker's managers can neither check nor revoke these API tokens",

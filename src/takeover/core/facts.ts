@@ -22,6 +22,7 @@ export interface ClusterFacts {
   readonly csiVolumeNames: readonly string[];
   readonly homes: readonly VolumeHome[];
   readonly tokenNames: readonly string[];
+  readonly hasBackups: boolean;
 }
 
 export interface SecretFacts {
@@ -95,6 +96,7 @@ export function visibleTo(facts: ClusterFacts, nodeId: string): ClusterFacts {
     tasks: own,
     csiVolumeNames: [],
     tokenNames: [],
+    hasBackups: false,
     homes: facts.homes.filter((home) => home.nodeId === nodeId),
   };
 }

@@ -35,6 +35,7 @@ import type {
   NeededPort,
 } from "../core/facts.ts";
 import { anonymousMountsOf, containerNameOf } from "./kept-volumes.ts";
+import { hasBackups } from "../../model/status/backup-status.ts";
 
 /** Calls a manager of Docker or Skein with a manager's rights. */
 export type ControlCall = <Request, Response>(
@@ -71,6 +72,7 @@ export async function gatherClusterFacts(call: ControlCall): Promise<ClusterFact
     csiVolumeNames: await listCsiVolumes(call).catch(noneIfUnimplemented),
     homes: VOLUME_HOMES.valuesIn(resources),
     tokenNames: tokenNames(resources),
+    hasBackups: hasBackups(resources),
   };
 }
 

@@ -11,7 +11,11 @@ import {
 import type { Engine, EngineVolumes, DirectoryTarget } from "../../worker/engine/engine.ts";
 import { isOtherData } from "../../model/task/data-identity.ts";
 
+/** Carries out the orders that have a repository. */
+export type BackupOrders = (call: OrderCall) => AsyncIterable<Partial<VolumeReply>>;
+
 export interface OrderCall {
+  readonly backupOrders?: BackupOrders;
   readonly volumes: EngineVolumes;
   readonly engine: Pick<Engine, "pull">;
   readonly mayRead: boolean;
@@ -28,6 +32,7 @@ type Replies = AsyncGenerator<Partial<VolumeReply>, void, undefined>;
 export async function* carryOut(call: OrderCall): Replies {
   const { volumes, order, signal } = call;
   const [name = ""] = order.names;
+  if (order.backup && call.backupOrders) return yield* call.backupOrders(call);
   switch (order.action) {
     case "measure":
       if (order.verify) checkReadable(call);
@@ -74,15 +79,20 @@ function checkReadable({ mayRead }: OrderCall): void {
     throw new OperationalError("permissionDenied", "its daemon runs with --no-remote-containers");
 }
 
-async function* read(call: OrderCall, name: string): Replies {
-  const { volumes, order, signal } = call;
+/** Throws unless the volume may be read, and has the recorded data. */
+export async function checkSource(call: OrderCall, name: string, identity: string): Promise<void> {
   checkReadable(call);
   // The leader's inventory may predate a reboot without the volume's disk.
-  if (isOtherData(order.identity, (await identify(call, name)).identity))
+  if (isOtherData(identity, (await identify(call, name)).identity))
     throw new OperationalError(
       "failedPrecondition",
       `volume ${name} was created again: see "skein volume ls"`,
     );
+}
+
+async function* read(call: OrderCall, name: string): Replies {
+  const { volumes, order, signal } = call;
+  await checkSource(call, name, order.identity);
   if (!order.live) await volumes.checkUnused(name, signal);
   for await (const data of volumes.read(name, order.live, signal))
     yield { chunk: makeVolumeChunk({ data }) };

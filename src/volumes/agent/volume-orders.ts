@@ -12,13 +12,14 @@ import type { Context } from "../../system/context.ts";
 import type { Channel } from "../../system/rpc.ts";
 import { VolumeOrdersService } from "../../wire/generated/services.ts";
 import type { Engine, EngineVolumes } from "../../worker/engine/engine.ts";
-import { carryOut } from "./carry-out.ts";
+import { carryOut, type BackupOrders } from "./carry-out.ts";
 
 export interface VolumeOrdersDeps extends Pick<Context, "clock" | "log"> {
   readonly volumes: EngineVolumes;
   readonly engine: Pick<Engine, "pull">;
   /** False with `--no-remote-containers`, which also keeps the volumes' data on this node. */
   readonly mayRead: boolean;
+  readonly backupOrders?: BackupOrders;
 }
 
 const RETRY_MS = 500;

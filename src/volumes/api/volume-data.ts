@@ -116,12 +116,12 @@ function updateOf(request: ApiRequest): boolean {
   return isUpdate;
 }
 
-function optionsOf({ signal, caller }: ApiRequest): CallOptions {
+export function optionsOf({ signal, caller }: ApiRequest): CallOptions {
   return { signal, metadata: callerMetadata(caller) };
 }
 
 /** Waits for the first message, so that a refusal gets its own HTTP status. */
-async function started<T>(messages: AsyncIterable<T>): Promise<AsyncIterable<T>> {
+export async function started<T>(messages: AsyncIterable<T>): Promise<AsyncIterable<T>> {
   const iterator = messages[Symbol.asyncIterator]();
   const first = await iterator.next().catch(rethrow);
   return (async function* (): AsyncGenerator<T> {
@@ -176,13 +176,13 @@ function labelsOf({ query }: ApiRequest): Readonly<Record<string, string>> {
   return textMap.read(labels, "labels");
 }
 
-function errorLine(error: unknown, advice?: string): { readonly Error: string } {
+export function errorLine(error: unknown, advice?: string): { readonly Error: string } {
   if (!(error instanceof OperationalError || error instanceof ApiError)) throw error;
   const message = messageOf(translate(error));
   return { Error: advice === undefined ? message : `${message.replace(/\.$/, "")}. ${advice}` };
 }
 
-function rethrow(error: unknown): never {
+export function rethrow(error: unknown): never {
   throw translate(error);
 }
 

@@ -79,7 +79,7 @@ export async function importVolume(
 }
 
 /** Parses JSON lines, and throws the first that has an `Error`. */
-async function* resultLines<T>(body: AsyncIterable<Uint8Array>): AsyncGenerator<T> {
+export async function* resultLines<T>(body: AsyncIterable<Uint8Array>): AsyncGenerator<T> {
   for await (const value of jsonLines<{ readonly Error?: string }>(body)) {
     if (value.Error !== undefined) throw new OperationalError("aborted", value.Error);
     yield value as T; // The type that the API documents for this path.

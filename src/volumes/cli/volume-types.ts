@@ -9,6 +9,8 @@ export interface Volume {
   readonly Services: readonly string[];
   /** Why tasks cannot start, or "". */
   readonly Problem: string;
+  /** Read it with `backupRecord`. Absent while backups are off. */
+  readonly Backup?: object;
 }
 
 export interface VolumeCopy {

@@ -17,6 +17,9 @@ import { INSPECT_FLAGS, inspection } from "../../cli/commands/objects/inspection
 import { LISTING_FLAGS } from "../../cli/format/listing-flags.ts";
 import { exportCommand, importCommand } from "./volume-data.ts";
 import { move } from "./volume-move.ts";
+import { backupRecord } from "../../api/json/backups-json.ts";
+import { humanDuration } from "../../cli/format/ago.ts";
+import { lastBackupText } from "../../model/status/backup-status.ts";
 
 const STYLE: ListingStyle = {
   table: "{{.Name}}\t{{.Home}}\t{{.Size}}\t{{.Copies}}\t{{.Services}}",
@@ -28,6 +31,7 @@ const STYLE: ListingStyle = {
     Services: "SERVICES",
     Problem: "PROBLEM",
     Path: "DIRECTORY",
+    Backup: "LAST BACKUP",
   },
 };
 
@@ -48,10 +52,14 @@ const list = defineCommand({
   seeAlso: ["skein volume inspect   show the node IDs of a volume's copies"],
   arity: { least: 0, most: 0 },
   flags: { ...LISTING_FLAGS, quiet: switchFlag("quiet", "Print only names", { short: "q" }) },
-  run: async ({ client, stdout, stderr }, { quiet = false, format }) => {
+  run: async ({ client, stdout, stderr, clock }, { quiet = false, format }) => {
     const volumes = await client.get<Volume[]>(VOLUMES_PATH, { size: !quiet });
-    const table = STYLE.table + (volumes.some(({ Path }) => Path) ? "\t{{.Path}}" : "");
-    printListing(stdout, volumes.map(volumeRow), { ...STYLE, table }, quiet ? "{{.Name}}" : format);
+    const table =
+      STYLE.table +
+      (volumes.some(({ Backup }) => Backup) ? "\t{{.Backup}}" : "") +
+      (volumes.some(({ Path }) => Path) ? "\t{{.Path}}" : "");
+    const rows = volumes.map((each) => volumeRow(each, clock.wallMs()));
+    printListing(stdout, rows, { ...STYLE, table }, quiet ? "{{.Name}}" : format);
     if (quiet || format !== undefined) return;
     for (const { Problem: problem } of escapeForTerminal(stderr, volumes))
       if (problem !== "") stderr.write(`WARNING: ${problem}\n`);
@@ -173,7 +181,7 @@ function choiceQuestion(chosen: Volume, node: string): string | undefined {
   return `${warning}Use the data of ${chosen.Name} on ${node} instead of that on ${home.Hostname}?`;
 }
 
-function volumeRow(each: Volume): Row {
+function volumeRow(each: Volume, nowMs: number): Row {
   const home = homeOf(each);
   const texts = new Map(
     each.Copies.map((copy) => {
@@ -193,6 +201,12 @@ function volumeRow(each: Volume): Row {
     Services: each.Services.join(", "),
     Problem: each.Problem,
     Path: each.Path ?? "",
+    Backup: each.Backup
+      ? lastBackupText(
+          backupRecord.read(each.Backup, ""),
+          (ms) => `${humanDuration(nowMs - ms)} ago`,
+        )
+      : "",
   };
 }
 

@@ -4,13 +4,12 @@ import { ResourceKind } from "../../manager/replicated-store/resources.ts";
 import type { ReadTx } from "../../manager/store/store.ts";
 import type { BackupRecord } from "../../model/generated/types.ts";
 import { BackupRecordCodec, BackupSettingsCodec } from "../../wire/generated/codecs.ts";
+import { BACKUP_SETTINGS_KIND } from "../../model/status/backup-status.ts";
 
 /** One record, under "", while backups are on. */
-export const BACKUP_SETTINGS = new ResourceKind("skein.v1.BackupSettings", BackupSettingsCodec);
+export const BACKUP_SETTINGS = new ResourceKind(BACKUP_SETTINGS_KIND, BackupSettingsCodec);
 /** By name. */
 export const BACKUP_RECORDS = new ResourceKind("skein.v1.BackupRecord", BackupRecordCodec);
-/** Names the record of the state and the stored images. No volume can have this name. */
-export const STATE_RECORD = "(state)";
 
 export function backupRecords(tx: ReadTx): readonly BackupRecord[] {
   if (!BACKUP_SETTINGS.get(tx, "")) return [];

@@ -4,7 +4,7 @@ import type {
   VolumeChunk,
   VolumeProgress,
 } from "../../model/generated/types.ts";
-import { BoundedQueue } from "../../system/async/bounded-queue.ts";
+import { progressOf } from "../../system/async/progress.ts";
 import { childController, forwardAbort } from "../../system/async/deadline.ts";
 import { Wake } from "../../system/async/wake.ts";
 import type { Context } from "../../system/context.ts";
@@ -28,9 +28,6 @@ export interface VolumeCommandsDeps extends Pick<Context, "clock" | "entropy" | 
   readonly store: Store;
 }
 
-/** Progress that a slow client has not read by then is dropped. */
-const MAX_UNREAD_PROGRESS = 1000;
-
 /** The `skein volume` commands that involve the nodes. They run on the leader, and end with its term. */
 export class VolumeCommands {
   readonly #deps: VolumeCommandsDeps;
@@ -40,32 +37,35 @@ export class VolumeCommands {
   /** Called by managers on behalf of API users. */
   readonly clientRoutes: readonly Route[] = [
     serve(VolumesService.SetHome, (request, context) =>
-      this.#run(context, async (call) => {
+      this.call(context, async (call) => {
         await setHome(call, request);
         return call.store.view((tx) => summaryIn(tx, request.name));
       }),
     ),
     serve(VolumesService.Measure, ({ name }, context) =>
-      this.#run(context, async (call) => ({ sizes: await measureCopies(call, name) })),
+      this.call(context, async (call) => ({ sizes: await measureCopies(call, name) })),
     ),
     serve(VolumesService.Remove, (request, context) =>
-      this.#run(context, async (call) => ({ copies: await removeCopies(call, request) })),
+      this.call(context, async (call) => ({ copies: await removeCopies(call, request) })),
     ),
     serve(VolumesService.Move, (request, context) =>
-      this.#stream(context, (call) =>
-        progressOf((report) => moveVolume(call, request, report), call.signal),
+      this.stream(context, (call) =>
+        progressOf<VolumeProgress>((report) => moveVolume(call, request, report), call.signal),
       ),
     ),
     serve(VolumesService.Drain, ({ nodeId }, context) =>
-      this.#stream(context, (call) =>
-        progressOf((report) => this.#drains.follow(call, nodeId, report), call.signal),
+      this.stream(context, (call) =>
+        progressOf<VolumeProgress>(
+          (report) => this.#drains.follow(call, nodeId, report),
+          call.signal,
+        ),
       ),
     ),
     serve(VolumesService.Export, (request, context) =>
-      this.#stream(context, (call) => exportVolume(call, request)),
+      this.stream(context, (call) => exportVolume(call, request)),
     ),
     serve(VolumesService.Import, (messages, context) =>
-      this.#run(context, async (call) => {
+      this.call(context, async (call) => {
         const rest = messages[Symbol.asyncIterator]();
         const first = await rest.next();
         const request = first.done === true ? invalid("name: it is required") : first.value;
@@ -93,7 +93,10 @@ export class VolumeCommands {
   }
 
   /** Runs until `signal` aborts. At other times, calls fail with `unavailable`. */
-  async run(signal: AbortSignal): Promise<void> {
+  async run(
+    signal: AbortSignal,
+    ...loops: readonly ((term: CommandCall) => Promise<void>)[]
+  ): Promise<void> {
     const { store, clock, entropy, log } = this.#deps;
     const [changed, lifetime, relay] = [
       new Wake(),
@@ -108,6 +111,7 @@ export class VolumeCommands {
       await runConcurrently(signal, [
         (inner) => tidy({ ...term, signal: inner }, changed),
         (inner) => this.#drains.run({ ...term, signal: inner }),
+        ...loops.map((loop) => (inner: AbortSignal) => loop({ ...term, signal: inner })),
       ]);
     } finally {
       this.#term = undefined;
@@ -121,12 +125,12 @@ export class VolumeCommands {
     return this.#term;
   }
 
-  async #run<T>(context: CallContext, command: (call: CommandCall) => Promise<T>): Promise<T> {
+  async call<T>(context: CallContext, command: (call: CommandCall) => Promise<T>): Promise<T> {
     const { call, end } = this.#begin(context);
     return command(call).finally(end);
   }
 
-  async *#stream<T>(
+  async *stream<T>(
     context: CallContext,
     command: (call: CommandCall) => AsyncIterable<T>,
   ): AsyncGenerator<T> {
@@ -151,25 +155,6 @@ export class VolumeCommands {
     };
     return { call: { ...term, update, signal: controller.signal }, end };
   }
-}
-
-async function* progressOf(
-  work: (report: (progress: VolumeProgress) => void) => Promise<void>,
-  signal: AbortSignal,
-): AsyncGenerator<VolumeProgress> {
-  const queue = new BoundedQueue<VolumeProgress>({ capacity: Infinity, sizeOf: () => 1 });
-  let unread = 0;
-  const done = work((progress) => {
-    if (unread >= MAX_UNREAD_PROGRESS && progress.step === "copying") return;
-    unread++;
-    queue.push([progress]);
-  }).finally(() => queue.end());
-  done.catch(() => undefined); // Thrown below.
-  for await (const progress of queue.read(signal)) {
-    unread--;
-    yield progress;
-  }
-  await done;
 }
 
 async function* chunksOf(

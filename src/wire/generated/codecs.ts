@@ -869,6 +869,10 @@ export function writeBackupSettings(w: Writer, m: model.BackupSettings): Writer 
     w.uint32(50);
     w.string(m.secretId);
   }
+  if (m.seriesId !== "") {
+    w.uint32(58);
+    w.string(m.seriesId);
+  }
   if (m.unknownFields !== undefined) w.raw(m.unknownFields);
   return w;
 }
@@ -881,6 +885,7 @@ export function readBackupSettings(r: Reader, end: number, depth: number): model
   let keep: model.BackupSettings["keep"] = "";
   let clusterId: model.BackupSettings["clusterId"] = "";
   let secretId: model.BackupSettings["secretId"] = "";
+  let seriesId: model.BackupSettings["seriesId"] = "";
   let unknownFields: Uint8Array | undefined;
   while (r.pos < end) {
     const start = r.pos;
@@ -916,6 +921,11 @@ export function readBackupSettings(r: Reader, end: number, depth: number): model
         secretId = r.string();
         break;
       }
+      case 7: {
+        rt.checkWire(tag, 2);
+        seriesId = r.string();
+        break;
+      }
       default:
         r.skipType(tag & 7);
         unknownFields = rt.keepUnknown(unknownFields, r, start);
@@ -929,6 +939,7 @@ export function readBackupSettings(r: Reader, end: number, depth: number): model
     keep,
     clusterId,
     secretId,
+    seriesId,
     ...(unknownFields === undefined ? undefined : { unknownFields }),
   };
 }
@@ -999,6 +1010,10 @@ export function writeBackupRecord(w: Writer, m: model.BackupRecord): Writer {
     w.uint32(122);
     w.string(m.method);
   }
+  if (m.seriesId !== "") {
+    w.uint32(130);
+    w.string(m.seriesId);
+  }
   if (m.unknownFields !== undefined) w.raw(m.unknownFields);
   return w;
 }
@@ -1020,6 +1035,7 @@ export function readBackupRecord(r: Reader, end: number, depth: number): model.B
   let labels: model.BackupRecord["labels"] = rt.NO_ENTRIES;
   let path: model.BackupRecord["path"] = "";
   let method: model.BackupRecord["method"] = "";
+  let seriesId: model.BackupRecord["seriesId"] = "";
   let unknownFields: Uint8Array | undefined;
   while (r.pos < end) {
     const start = r.pos;
@@ -1100,6 +1116,11 @@ export function readBackupRecord(r: Reader, end: number, depth: number): model.B
         method = r.string();
         break;
       }
+      case 16: {
+        rt.checkWire(tag, 2);
+        seriesId = r.string();
+        break;
+      }
       default:
         r.skipType(tag & 7);
         unknownFields = rt.keepUnknown(unknownFields, r, start);
@@ -1122,6 +1143,7 @@ export function readBackupRecord(r: Reader, end: number, depth: number): model.B
     labels,
     path,
     method,
+    seriesId,
     ...(unknownFields === undefined ? undefined : { unknownFields }),
   };
 }
@@ -5697,6 +5719,10 @@ export function writeVolumeOrder(w: Writer, m: model.VolumeOrder): Writer {
     w.uint32(322);
     writeBackupOrder(w.fork(), m.backup).ldelim();
   }
+  for (const item of m.sources) {
+    w.uint32(330);
+    writeCopySource(w.fork(), item).ldelim();
+  }
   for (const key of Object.keys(m.images).sort()) {
     const item = m.images[key];
     if (item === undefined) continue;
@@ -5726,6 +5752,7 @@ export function readVolumeOrder(r: Reader, end: number, depth: number): model.Vo
   let replace: model.VolumeOrder["replace"] = false;
   let labels: model.VolumeOrder["labels"] = rt.NO_ENTRIES;
   let backup: model.VolumeOrder["backup"] = undefined;
+  let sources: model.VolumeOrder["sources"] = rt.NOTHING;
   let images: model.VolumeOrder["images"] = rt.NO_ENTRIES;
   let path: model.VolumeOrder["path"] = "";
   let identity: model.VolumeOrder["identity"] = "";
@@ -5774,6 +5801,11 @@ export function readVolumeOrder(r: Reader, end: number, depth: number): model.Vo
         backup = readBackupOrder(r, rt.readEnd(r), depth + 1);
         break;
       }
+      case 41: {
+        rt.checkWire(tag, 2);
+        (sources = rt.grown(sources)).push(readCopySource(r, rt.readEnd(r), depth + 1));
+        break;
+      }
       case 8: {
         rt.checkWire(tag, 2);
         images = rt.readEntry(r, images, () => "", () => r.string());
@@ -5804,6 +5836,7 @@ export function readVolumeOrder(r: Reader, end: number, depth: number): model.Vo
     replace,
     labels,
     backup,
+    sources,
     images,
     path,
     identity,

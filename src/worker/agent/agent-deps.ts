@@ -10,6 +10,7 @@ import type { DependencyStore } from "./tasks/dependency-store.ts";
 import type { PassageServer } from "./passages.ts";
 import type { StandaloneNetworks } from "./standalone/standalone-networks.ts";
 import type { ShutDown } from "./shut-down.ts";
+import type { BackupOrders } from "../../volumes/agent/carry-out.ts";
 
 export interface AgentOptions {
   /** Deadline of each call to a manager. Source: swarmkit agent. */
@@ -54,6 +55,7 @@ export interface AgentDeps extends Pick<Context, "clock" | "entropy" | "log"> {
   readonly passages?: PassageServer | undefined;
   /** True if managers must not read this host's volumes. */
   readonly keepsVolumesPrivate?: boolean | undefined;
+  readonly backupOrders?: BackupOrders;
   /** Reports resource usage for the duration of a session. */
   readonly reportUsage?: (channel: Channel, signal: AbortSignal) => Promise<void>;
   readonly dependencies: DependencyStore;

@@ -10,6 +10,7 @@ import { until } from "../rig/shell.ts";
 import { Daemon } from "../skein/daemon.ts";
 import { DockerSwarm } from "./scene.ts";
 import { IDLE } from "./workload.ts";
+import { useRestic } from "../rig/backup-programs.ts";
 
 const rigTest = await rigTests();
 
@@ -31,6 +32,7 @@ function usesOf(
   deployer: string,
   pushed: string,
   stored: string,
+  location: string,
 ): Record<Exclude<keyof typeof GATES, "volumeHomes" | "dataGroups">, Use> {
   const create = (flags: string, image = pushed): string =>
     `${CREATE} --name shop_app ${flags} ${image} sleep 9999`;
@@ -44,6 +46,7 @@ function usesOf(
     runTimeouts: [create("--mode replicated-job --schedule @yearly --schedule-timeout 1h"), REMOVE],
     oneOffJobs: [create("--mode replicated-job --label skein.one-off=detached"), REMOVE],
     imageStore: [create("", stored), REMOVE, "image store"],
+    backups: [`backups enable ${location}`, "backups disable", "no backups"],
     tokens: ["token create --role viewer ci", "token revoke ci"],
     deployers: [`-H ${deployer} ${create(`--label ${STACK} --container-label ${STACK}`)}`, REMOVE],
     routeSettings: [create("--route-allow 192.0.2.1"), REMOVE],
@@ -57,6 +60,7 @@ function usesOf(
 rigTest(
   "hand-back: each gated feature is refused while in use, and no longer afterwards",
   async (t) => {
+    await useRestic();
     await using rig = await Rig.up({ hosts: 1 });
     const host = rig.host(1);
     const deployer = `unix://${join(host.directory, "deployer.sock")}`;
@@ -67,7 +71,7 @@ rigTest(
     await until("the node is ready", async () => (await skein("node ls")).includes("Ready"));
     const [stored] = /127\.0\.0\.1:2378\S+/.exec(await skein(`image push ${IMAGE}`))!;
 
-    const uses = usesOf(deployer, await pushImage(host), stored);
+    const uses = usesOf(deployer, await pushImage(host), stored, join(host.directory, "backups"));
     for (const [name, [begin, end, refusal]] of Object.entries(uses)) {
       await skein(begin);
       const { stdout, stderr } = await daemon.skein("handback", "host", "--plan");

@@ -6,6 +6,7 @@ import { gunzipSync } from "node:zlib";
 import test, { type ExecutionContext } from "ava";
 import { passphrase, temporaryFolder } from "../backup/support.ts";
 import { address, call, init, start, untilResponse, untilSwarm, type Skeind } from "../skeind.ts";
+import { useRestic } from "../../e2e/rig/backup-programs.ts";
 
 const [HOST] = address.split(":");
 
@@ -98,6 +99,7 @@ async function deployProject(skeind: Skeind, file: string): Promise<void> {
 }
 
 test.serial("monitoring: metrics and events report failing and pending tasks", async (t) => {
+  await useRestic();
   const { skeind, folder } = startIn(t, backupConfig(temporaryFolder(t)));
   await init(skeind);
   await createServices(skeind, { Command: ["sh", "-c", "exit 3"] });
@@ -125,6 +127,10 @@ test.serial("monitoring: metrics and events report failing and pending tasks", a
   await runScheduledJob(skeind);
   await deployProject(skeind, join(folder, "compose.yaml"));
   await call(skeind, "POST", "/skein/tokens", { Role: "viewer", LifetimeSeconds: 60 });
+  await call(skeind, "POST", "/skein/backups", {
+    Location: join(folder, "store"),
+    Key: "0123456789abcdef",
+  });
   const allMetrics = await withCertificate(skeind);
   for (const file of [
     "deploy/monitoring/alerts.yaml",

@@ -5,6 +5,7 @@ import { AT_MOST_ONE, DRAINS, RESTORE, VOLUMES, DATA_GROUPS } from "./placement.
 import { MISSING_DISKS } from "./missing-disks.ts";
 import { REBOOTS } from "./reboots.ts";
 import { FULL_DISKS } from "./full-disks.ts";
+import { BACKUPS } from "./backups.ts";
 
 /** Every feature has a row here. They are set up and repaired in this order. */
 export const FEATURES: readonly Feature[] = [
@@ -26,4 +27,5 @@ export const FEATURES: readonly Feature[] = [
   ONE_OFF_JOBS,
   REBOOTS,
   FULL_DISKS,
+  BACKUPS,
 ];

@@ -22,7 +22,10 @@ export const backup = defineCommand({
     ["skein backup --key-file backup.key swarm.backup", "Back up from a script"],
     ["skein backup verify --key-file backup.key swarm.backup", "Check a backup and its key"],
   ],
-  seeAlso: ["skein restore   create a swarm from a backup"],
+  seeAlso: [
+    "skein backups   also back up volumes and images, on a schedule",
+    "skein restore   create a swarm from a backup",
+  ],
   arity: { least: 1, most: 2 },
   flags: {
     keyFile: KEY_FILE_FLAG,

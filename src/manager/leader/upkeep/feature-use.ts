@@ -9,6 +9,7 @@ import { featuresInUse, recordFeaturesInUse } from "../../replicated-store/featu
 import type { Change, ReadTx } from "../../store/store.ts";
 import type { LoopDeps } from "../loop-deps.ts";
 import type { Reconciler } from "../reconciler.ts";
+import { BACKUP_SETTINGS_KIND } from "../../../model/status/backup-status.ts";
 
 const KEY = "cluster";
 /** Many nodes register at once after an election, and each pass reads all services. */
@@ -47,7 +48,8 @@ function isRelevant(change: Change, tx: ReadTx): boolean {
   if (change.kind === "node") {
     return change.action !== "update" || change.previous.description !== change.object.description;
   }
-  if (change.kind === "resource") return change.object.kind === TOKEN_KIND;
+  if (change.kind === "resource")
+    return [TOKEN_KIND, BACKUP_SETTINGS_KIND].includes(change.object.kind);
   if (change.kind !== "service") return change.kind === "cluster";
   const isUpdate = change.action === "update";
   if (isUpdate && change.previous.spec === change.object.spec) return false;

@@ -220,6 +220,11 @@ export const INTERNAL_LABELS = {
     "engine",
     "`true` if the node, as a manager, applies the settings for routes and load balancers",
   ),
+  backupSupport: internalLabel(
+    "io.skein.backups",
+    "engine",
+    "`true` if the node can back up and restore volumes",
+  ),
   tokenSupport: internalLabel(
     "io.skein.access.tokens",
     "engine",

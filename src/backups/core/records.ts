@@ -1,0 +1,61 @@
+import { backoffMs } from "../../base/backoff.ts";
+import { makeBackupRecord, type BackupRecord } from "../../model/generated/types.ts";
+import type { Timetable } from "../../model/labels/schema/schedule-types.ts";
+import { STATE_RECORD } from "../../model/status/backup-status.ts";
+import type { Coverage } from "./coverage.ts";
+
+const HOUR_MS = 3_600_000;
+/** Each attempt may pause a database. */
+const RETRY = { firstMs: 5 * 60_000, maxMs: 6 * HOUR_MS };
+/** Time for a scheduled backup to succeed before it is overdue. */
+const GRACE_MS = 6 * HOUR_MS;
+/** How long a deleted volume's last backup stays listed. */
+const DELETED_MS = 90 * 24 * HOUR_MS;
+/** Nodes can have thousands of volumes that no service uses. */
+const MAX_OMISSIONS = 500;
+
+export function dueMs(record: BackupRecord, timetable: Timetable): number {
+  const { omission, parent, sinceMs, failedMs, failureCount } = record;
+  if (omission !== "" || parent !== "") return Infinity;
+  if (failureCount === 0) return timetable(sinceMs) ?? Infinity;
+  const nextMs = timetable(failedMs);
+  return nextMs === undefined
+    ? Infinity
+    : Math.min(nextMs, failedMs + backoffMs(RETRY, failureCount));
+}
+
+/** Returns the records that the store should have now, sorted by name. */
+export function currentRecords(
+  stored: readonly BackupRecord[],
+  { targets, parents, omissions }: Coverage,
+  timetable: Timetable,
+  nowMs: number,
+): readonly BackupRecord[] {
+  const byName = new Map(stored.map((each) => [each.name, each]));
+  const inactive = (name: string, why: Partial<BackupRecord>): BackupRecord => {
+    const { last, labels, path } = byName.get(name) ?? makeBackupRecord();
+    return makeBackupRecord({ name, last, labels, path, ...why });
+  };
+  const active = (name: string): BackupRecord => {
+    const record = byName.get(name) ?? makeBackupRecord({ name });
+    // A time in the future, from a wrong clock, must not suspend the backups.
+    const sinceMs = Math.min(record.sinceMs || nowMs, nowMs);
+    const failedMs = Math.min(record.failedMs, nowMs);
+    const isOverdue = nowMs > (timetable(sinceMs) ?? Infinity) + GRACE_MS;
+    return { ...record, omission: "", parent: "", sinceMs, failedMs, isOverdue };
+  };
+  const records = [
+    ...stored
+      .filter(({ last }) => last && nowMs < last.timeMs + DELETED_MS)
+      .map(({ name }) => inactive(name, { omission: "it no longer exists" })),
+    ...[...omissions]
+      .filter(([name], index) => index < MAX_OMISSIONS || byName.get(name)?.last)
+      .map(([name, omission]) => inactive(name, { omission })),
+    ...[...parents].map(([name, parent]) => makeBackupRecord({ name, parent })),
+    ...[STATE_RECORD, ...targets.map(({ name }) => name)].map(active),
+  ];
+  // Of several records with one name, the last counts.
+  return [...new Map(records.map((each) => [each.name, each])).values()].sort((a, b) =>
+    a.name < b.name ? -1 : 1,
+  );
+}

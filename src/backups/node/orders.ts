@@ -1,0 +1,34 @@
+import { realpath } from "node:fs/promises";
+import { basename, dirname, join } from "node:path";
+import { OperationalError } from "../../base/errors.ts";
+import type { VolumeReply } from "../../model/generated/types.ts";
+import { BACKUP_CACHE } from "../../node/state/state-directory.ts";
+import type { OrderCall } from "../../volumes/agent/carry-out.ts";
+import { Restic } from "../engine/restic.ts";
+import { backUpVolumes } from "./backup-order.ts";
+
+/** Carries out an order that needs restic. */
+export function carryOutBackup(
+  call: OrderCall,
+  stateDirectory: string,
+): AsyncIterable<Partial<VolumeReply>> {
+  const cacheDirectory = join(stateDirectory, BACKUP_CACHE);
+  switch (call.order.action) {
+    case "backup":
+      return backUpVolumes(call, async (access, path, options, signal) => {
+        // Restic would save a symbolic link instead of its target.
+        const real = await realpath(path);
+        return new Restic(access, { cacheDirectory }).save(
+          dirname(real),
+          [basename(real)],
+          options,
+          signal,
+        );
+      });
+    default:
+      throw new OperationalError(
+        "unimplemented",
+        `it cannot ${call.order.action} volumes: upgrade it`,
+      );
+  }
+}

@@ -1,0 +1,21 @@
+import { listNames, textBefore } from "../../../base/text.ts";
+import type { Problem } from "../../../model/board/messages.ts";
+import { backupProblem } from "../../../model/status/backup-status.ts";
+import type { Situation } from "../situation.ts";
+
+/** Backups with the same cause, such as a store that is down, are one problem. */
+export function backupProblems({ tx, facts }: Situation): readonly Problem[] {
+  const byCause = new Map<string, readonly string[]>();
+  for (const record of facts.backups(tx)) {
+    const cause = backupProblem(record);
+    if (cause !== undefined) byCause.set(cause, [...(byCause.get(cause) ?? []), record.name]);
+  }
+  return [...byCause].map(([cause, names]) => ({
+    key: `backup/${names[0] ?? ""}`,
+    tone: "waiting",
+    title: `The backup of ${listNames(names)} ${textBefore(cause, ":")}`,
+    detail: `It ${cause}.`,
+    advice: "To try again now:",
+    command: "skein backups run",
+  }));
+}

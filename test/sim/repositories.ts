@@ -1,0 +1,102 @@
+import { stateAccess, volumeAccess } from "../../src/backups/engine/layout.ts";
+import { Backups } from "../../src/backups/manager/backups.ts";
+import type { Repository, SnapshotOptions } from "../../src/backups/manager/seams.ts";
+import { backUpVolumes } from "../../src/backups/node/backup-order.ts";
+import { must } from "../../src/base/assert.ts";
+import { OperationalError, type ErrorCode } from "../../src/base/errors.ts";
+import type { BackupSnapshot, RepositoryAccess } from "../../src/model/generated/types.ts";
+import type { MemberDeps } from "../../src/node/membership/member-deps.ts";
+import type { Clock } from "../../src/system/clock.ts";
+import type { SimMachine } from "./machine.ts";
+import type { SimNetwork } from "./network.ts";
+
+const REQUEST_MS = 300;
+
+interface SimRepository {
+  readonly passwords: string[];
+  snapshots: (BackupSnapshot & { readonly data: string })[];
+  isDamaged?: boolean;
+}
+
+/** The backup storage that all machines of a network reach. Retention knows only `last`. */
+export class SimRepositories {
+  static readonly #byNetwork = new WeakMap<SimNetwork, SimRepositories>();
+  readonly byUrl = new Map<string, SimRepository>();
+  /** Called halfway through each request. It may throw. */
+  onRequest: ((action: string, access: RepositoryAccess) => void) | undefined;
+  #savedCount = 0;
+
+  static on(network: SimNetwork): SimRepositories {
+    const storage = this.#byNetwork.get(network) ?? new SimRepositories();
+    this.#byNetwork.set(network, storage);
+    return storage;
+  }
+
+  connect({ engine }: SimMachine, clock: Clock): Pick<MemberDeps, "openBackups" | "backupOrders"> {
+    const open = (access: RepositoryAccess) => this.open(access, clock);
+    return {
+      openBackups: async () =>
+        new Backups({
+          stateAccess,
+          volumeAccess,
+          open,
+          saveState: (access, ...rest) => open(access).save(() => "state", ...rest),
+        }),
+      backupOrders: (call) =>
+        backUpVolumes(call, (access, path, ...rest) =>
+          open(access).save(() => must(engine.volumes.get(path), "the copy exists").data, ...rest),
+        ),
+    };
+  }
+
+  open(
+    access: RepositoryAccess,
+    clock: Clock,
+  ): Repository & {
+    save(
+      read: () => string,
+      options: SnapshotOptions,
+      signal: AbortSignal,
+    ): Promise<BackupSnapshot>;
+  } {
+    const { url, password } = access;
+    const request = async (action: string, signal: AbortSignal): Promise<SimRepository> => {
+      await clock.sleep(REQUEST_MS / 2, signal);
+      this.onRequest?.(action, access);
+      await clock.sleep(REQUEST_MS / 2, signal);
+      signal.throwIfAborted();
+      if (action === "create") {
+        if (this.byUrl.has(url)) fail("failedPrecondition", `${url} exists`);
+        this.byUrl.set(url, { passwords: [password], snapshots: [] });
+      }
+      const found = this.byUrl.get(url) ?? fail("notFound", `there are no backups at ${url}`);
+      return found.passwords.includes(password)
+        ? found
+        : fail("permissionDenied", `the key does not open ${url}`);
+    };
+    return {
+      snapshots: async (signal) => [...(await request("list", signal)).snapshots],
+      create: async (signal) => void (await request("create", signal)),
+      addPassword: async (added, signal) =>
+        void (await request("key", signal)).passwords.push(added),
+      async prune(keep, signal) {
+        const found = await request("prune", signal);
+        found.snapshots = found.snapshots.slice(-Number(/last=(\d+)/.exec(keep)?.[1]));
+      },
+      async verify(_percent, signal) {
+        if ((await request("verify", signal)).isDamaged)
+          fail("failedPrecondition", "it is damaged");
+      },
+      save: async (read, { timeMs, tags }, signal) => {
+        const { snapshots } = await request("save", signal);
+        const snapshot = { id: String(++this.#savedCount), timeMs, tags, bytes: read().length };
+        snapshots.push({ ...snapshot, data: read() });
+        return snapshot;
+      },
+    };
+  }
+}
+
+function fail(code: ErrorCode, message: string): never {
+  throw new OperationalError(code, message);
+}

@@ -1,0 +1,45 @@
+import { makeEnableBackupsRequest } from "../../../src/model/generated/types.ts";
+import { STAGING_PREFIX } from "../../../src/model/task/named-volumes.ts";
+import { BACKUP_RECORDS } from "../../../src/volumes/manager/backup-records.ts";
+import { BackupsService } from "../../../src/wire/generated/services.ts";
+import { SimRepositories } from "../../sim/repositories.ts";
+import type { Feature } from "./feature.ts";
+
+const SETTINGS = {
+  location: "/store",
+  key: "0123456789abcdef",
+  schedule: "* * * * *",
+  keep: "last=99",
+};
+
+export const BACKUPS: Feature = {
+  name: "backups",
+  share: 0.3,
+  setUp: ({ operator }) => operator.call(BackupsService.Enable, makeEnableBackupsRequest(SETTINGS)),
+  commands: [
+    {
+      name: "backups run",
+      weight: 1.5,
+      keepsReplicas: true,
+      run: ({ operator }, prng) =>
+        operator.read(BackupsService.Run, { names: [] }, prng.pick([1500, 20_000])),
+    },
+  ],
+  effects: {
+    saved: (change) =>
+      change.kind === "resource" &&
+      BACKUP_RECORDS.valuesIn([change.object]).some(
+        ({ name, last, error }) => name === "db" && last !== undefined && error === "",
+      ),
+  },
+  finalProblem({ cluster }) {
+    const last = cluster.view((tx) => BACKUP_RECORDS.get(tx, "db")?.last);
+    const stored = SimRepositories.on(cluster.network).byUrl.get("/store/volumes/db")?.snapshots;
+    if (last && !stored?.some(({ id }) => id === last.id))
+      return "the recorded backup of db is not stored";
+    const host = cluster.members.find(({ engine }) =>
+      engine.volumes.names.some((name) => name.startsWith(STAGING_PREFIX)),
+    );
+    return host && `${host.name} keeps a temporary copy`;
+  },
+};
