@@ -284,6 +284,7 @@ export const SHELL = {
     "system",
     "manager/specs",
     "manager/store",
+    "manager/replicated-store",
     "manager/orchestrator",
     "manager/validation",
     "manager/leader",

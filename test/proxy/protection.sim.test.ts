@@ -242,3 +242,13 @@ test("trusted proxies: a wide range excludes the overlays, and no range includes
   t.deepEqual(await trusted("10.0.0.0/8"), ["10.0.2.0", "10.255.0.1"]);
   t.deepEqual(await trusted("10.0.0.0/24,10.0.1.0/24"), ["10.0.1.255"]);
 });
+
+test("route settings: the status names a lost node whose proxy lacks a new protection", async (t) => {
+  const scene = await start();
+  await scene.killNode("n3");
+
+  await update(scene, AUTH);
+  await scene.sim.advance(600_000);
+
+  t.regex(explain(scene), /not enforced yet[^]*shop.example.org may still be open on \S*n3/);
+});

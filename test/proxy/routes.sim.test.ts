@@ -190,7 +190,7 @@ test("routes: a constraint that would stop the proxy on all nodes is refused", a
   await t.notThrowsAsync(constrain("node.id==n2"));
 });
 
-test("routes: tasks that a failed update leaves on the old network do not count as healthy", async (t) => {
+test("routes: tasks that a failed update leaves on the old network keep serving", async (t) => {
   const scene = await RolloutScene.start();
   await scene.addNetwork("front", "10.0.2.0/24");
   await scene.route("web", "shop.example.org");
@@ -203,8 +203,13 @@ test("routes: tasks that a failed update leaves on the old network do not count 
   }));
   await scene.settle();
 
-  t.like(scene.status.routes, [{ healthyTasks: 0 }]);
-  t.regex(explain(scene, "web"), /No healthy task is on the network front.*service rollback web/);
+  t.true(scene.status.routes[0]!.healthyTasks > 0);
+  t.deepEqual([scene.serving("tasks.web.shop."), scene.networkIds], [3, ["front", "shop"]]);
+
+  scene.agents.shouldReject = () => false;
+  await scene.updateService("web", withImage("app:2"));
+  await scene.sim.advance(60_000);
+  t.deepEqual([scene.serving("tasks.web.shop."), scene.networkIds], [0, ["front"]]);
 });
 
 test("routes: the old port serves through failed canaries, and until the last old task stops", async (t) => {

@@ -21,6 +21,7 @@ import {
   RebalancingService,
   SiteCertificatesService,
   VolumesService,
+  OverlaysService,
 } from "../../wire/generated/services.ts";
 import { ApiError } from "../../api/api-error.ts";
 import type { ControlCall } from "../../api/control-client.ts";
@@ -44,7 +45,7 @@ const PUBLIC = [
   ...[VolumesService.List, VolumesService.Measure, JobsService.List, BackupsService.List],
   ...[RebalancingService.GetStatus, RebalancingService.Plan],
   ...[SiteCertificatesService.List, SiteCertificatesService.Root],
-  ...[ChangesService.ListRevisions, ChangesService.ListDataUses],
+  ...[ChangesService.ListRevisions, ChangesService.ListDataUses, OverlaysService.FindListeners],
 ];
 
 const VIEWS = new Map<unknown, View>([

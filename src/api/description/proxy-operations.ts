@@ -10,6 +10,7 @@ const ROUTE = objectOf({
   ServiceID: TEXT,
   ServiceName: TEXT,
   Broken: { type: "boolean" },
+  Problem: TEXT,
   HealthyTasks: COUNT,
   DesiredTasks: COUNT,
   Settings: { type: "array", items: TEXT },

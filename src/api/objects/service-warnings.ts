@@ -15,13 +15,14 @@ import {
 } from "../../model/labels/restricted-ports.ts";
 import { LABELS } from "../../model/labels/table.ts";
 import { gatedNode } from "../../model/node/feature-gate.ts";
-import { routesOf } from "../../model/proxy/routes.ts";
+import { routesOf, routeKey } from "../../model/proxy/routes.ts";
 import { proxySettings } from "../../model/proxy/settings.ts";
 import { ControlService } from "../../wire/generated/services.ts";
 import type { ControlCall } from "../control-client.ts";
 import { allNetworks } from "../networks/find-network.ts";
 import { targetsOf } from "../networks/predefined-ids.ts";
 import { overrideWarnings } from "../../model/labels/autoscaling.ts";
+import { findPortConflicts } from "./port-conflicts.ts";
 
 /** Returns the `Warnings` of a create or update response. Docker sends null instead of an empty list. */
 export function serviceWarnings(
@@ -135,6 +136,8 @@ export async function environmentWarnings(
   return [
     ...(await isolationWarnings(control, spec, signal)),
     ...(await routeWarnings(control, spec, before, signal)),
+    ...(await waitingRouteWarnings(control, spec, before, signal)),
+    ...(await findPortConflicts(control, spec, before, signal)),
     ...(await nodeWarnings(control, spec, before, signal)),
   ];
 }
@@ -172,6 +175,28 @@ async function routeWarnings(
   if (routesOf(before).length > 0) return [];
   const { clusters } = await control(ControlService.ListClusters, {}, signal);
   return proxySettings(clusters[0]) ? [] : ['its routes take effect after "skein proxy enable"'];
+}
+
+async function waitingRouteWarnings(
+  control: ControlCall,
+  spec: ServiceSpec | undefined,
+  before: ServiceSpec | undefined,
+  signal: AbortSignal,
+): Promise<readonly string[]> {
+  const kept = routesOf(before).map(routeKey);
+  const added = routesOf(spec)
+    .map(routeKey)
+    .filter((key) => !kept.includes(key));
+  if (added.length === 0) return [];
+  const { services } = await control(ControlService.ListServices, {}, signal);
+  return services
+    .filter((other) => other.spec.annotations.name !== spec?.annotations.name)
+    .flatMap(({ spec: other }) =>
+      routesOf(other)
+        .map(routeKey)
+        .filter((key) => added.includes(key))
+        .map((key) => `${key} moves here once it is removed from ${other.annotations.name}`),
+    );
 }
 
 /** Warns if the change sets a label that some nodes would ignore or misread. */

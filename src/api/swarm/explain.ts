@@ -9,6 +9,8 @@ import type { ControlCall } from "../control-client.ts";
 import { findService, findTask, ignoreNotFound } from "../objects/lookup.ts";
 import { json, param, type ApiResponse, type ApiRequest, type ApiRoute } from "../http/request.ts";
 import { explainProxy } from "./proxy.ts";
+import { findPortConflicts } from "../objects/port-conflicts.ts";
+import { isProxy } from "../../model/proxy/proxy-service.ts";
 
 /**
  * Skein extension that explains the state of a service or task. Besides the usual references, it
@@ -30,9 +32,14 @@ async function explain(request: ApiRequest): Promise<ApiResponse> {
   const input = param(request, "object");
   const service = await ignoreNotFound(findService(control, input, signal));
   if (service) {
+    // The proxy's status has its own ports.
+    const conflicts = isProxy(service.spec.annotations)
+      ? []
+      : await findPortConflicts(control, service.spec, undefined, signal);
     const sentences = [
       ...(await sentencesOf(control, { serviceId: service.id }, signal)),
       ...(await explainProxy(control, service, signal)),
+      ...conflicts.map((text) => `Its ${text}.`),
     ];
     const Name = service.spec.annotations.name;
     return json({ Kind: "service", ID: service.id, Name, Sentences: sentences });

@@ -2,7 +2,12 @@ import { isRecord } from "../../base/object/is-record.ts";
 import type { CertificateSummary, ProxyStatus, Service } from "../../model/generated/types.ts";
 import { isProxy } from "../../model/proxy/proxy-service.ts";
 import { hasMisplacedRoute, routesOf } from "../../model/proxy/routes.ts";
-import { explainRoutes, isBroken, problemText } from "../../model/proxy/status-text.ts";
+import {
+  explainRoutes,
+  isBroken,
+  problemText,
+  brokenRouteKey,
+} from "../../model/proxy/status-text.ts";
 import {
   ProxyService,
   SiteCertificatesService as Certificates,
@@ -52,6 +57,10 @@ function statusJson(status: ProxyStatus): object {
       ServiceID: route.serviceId,
       ServiceName: route.serviceName,
       Broken: isBroken(status, route),
+      Problem: problems
+        .filter(({ key }) => key === brokenRouteKey(route.serviceId, route))
+        .map(problemText)
+        .join(" "),
       HealthyTasks: route.healthyTasks,
       DesiredTasks: route.desiredTasks,
       Settings: route.settings,

@@ -33,9 +33,11 @@ export interface CheckTarget {
 export class Checks {
   readonly #clock: Clock;
   readonly #open = new Map<string, Check>();
+  readonly #limitMs: number;
   #count = 0;
 
-  constructor(clock: Clock) {
+  constructor(clock: Clock, limitMs = CHECK_LIMIT_MS) {
+    this.#limitMs = limitMs;
     this.#clock = clock;
   }
 
@@ -43,7 +45,7 @@ export class Checks {
     return this.#open.size >= MAX_CHECKS;
   }
 
-  /** Sends the check to each target and waits for all responses, for at most `CHECK_LIMIT_MS`. */
+  /** Sends the check to each target and waits for all responses, within the time limit. */
   async run(
     networkId: string,
     targets: readonly CheckTarget[],
@@ -61,7 +63,7 @@ export class Checks {
     const check: Check = { nodeIds, findings: new Map(), answered: new Wake() };
     this.#open.set(id, check);
     if (nodeIds.size > 0)
-      await check.answered.wait(signal, { clock: this.#clock, ms: CHECK_LIMIT_MS });
+      await check.answered.wait(signal, { clock: this.#clock, ms: this.#limitMs });
     this.#open.delete(id);
     signal.throwIfAborted();
     return makeCheckNetworkResponse({

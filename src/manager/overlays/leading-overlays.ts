@@ -12,6 +12,8 @@ import {
   type OverlayChange,
   type OverlayCheck,
   type Task,
+  type FindListenersRequest,
+  type FindListenersResponse,
 } from "../../model/generated/types.ts";
 import type { Clock } from "../../system/clock.ts";
 import { forwardAbort, untilAborted } from "../../system/async/deadline.ts";
@@ -27,6 +29,7 @@ import {
 import { isOnNetwork, isServing } from "../assignment/describe-networks.ts";
 import { Watcher } from "./watcher.ts";
 import { Withdrawals } from "./withdrawals.ts";
+import { ListenerQueries } from "./listener-queries.ts";
 
 /** Batching window for changes sent to a node. */
 const BATCH_DELAY_MS = 5;
@@ -58,6 +61,7 @@ export class LeadingOverlays {
   readonly #watchers = new Map<string, Watcher>();
   readonly #withdrawals: Withdrawals;
   readonly #checks: Checks;
+  readonly #listeners: ListenerQueries;
   readonly #sendLimit: TurnLimit;
   /** Networks that some node has received. Every node is on ingress, but only needs it for a port. */
   readonly #sentNetworkIds = new Set<string>();
@@ -74,6 +78,7 @@ export class LeadingOverlays {
     this.#withdrawals = new Withdrawals(clock, onRelease);
     this.#sendLimit = new TurnLimit(clock, STREAMS_PER_TURN);
     this.#checks = new Checks(clock);
+    this.#listeners = new ListenerQueries(store, clock);
     this.#usage = store.view((tx) => new NetworkUsage(tx, []));
     const tasks = store.view((tx) => tx.tasks.all());
     const index = ({ id, networks }: Task): void => {
@@ -149,10 +154,18 @@ export class LeadingOverlays {
       throw new OperationalError("resourceExhausted", "Too many network checks are in progress");
     }
     const targets = this.#store.view((tx) => this.#checkTargets(tx, networkId));
-    const send = (nodeId: string, check: OverlayCheck): boolean =>
-      this.#watchers.get(nodeId)?.requestCheck(check) === true;
-    return this.#checks.run(networkId, targets, send, signal);
+    return this.#checks.run(networkId, targets, this.#sendCheck, signal);
   }
+
+  findListeners(
+    request: FindListenersRequest,
+    signal: AbortSignal,
+  ): Promise<FindListenersResponse> {
+    return this.#listeners.run(request, this.#sendCheck, signal);
+  }
+
+  readonly #sendCheck = (nodeId: string, check: OverlayCheck): boolean =>
+    this.#watchers.get(nodeId)?.requestCheck(check) === true;
 
   #checkTargets(tx: ReadTx, networkId: string): readonly CheckTarget[] {
     const { nodes, services } = this.#usage.on(networkId);
@@ -173,6 +186,7 @@ export class LeadingOverlays {
 
   onChecked(nodeId: string, checkId: string, findings: readonly NetworkFinding[]): void {
     this.#checks.addFindings(nodeId, checkId, findings);
+    this.#listeners.addFindings(nodeId, checkId, findings);
   }
 
   #onCommit({ changes }: Commit): void {
@@ -236,11 +250,15 @@ export class LeadingOverlays {
     );
   }
 
+  /** The previous spec has the routes that are moving away. */
   #isRouted({ serviceId }: Task): boolean {
-    return this.#store.view(
-      ({ services }) =>
-        findProxy(services) !== undefined && routesOf(services.get(serviceId)?.spec).length > 0,
-    );
+    return this.#store.view(({ services }) => {
+      const { spec, previousSpec } = services.get(serviceId) ?? {};
+      return (
+        findProxy(services) !== undefined &&
+        routesOf(spec).length + routesOf(previousSpec).length > 0
+      );
+    });
   }
 
   #isLiveEngine(nodeId: string): boolean {

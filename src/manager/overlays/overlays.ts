@@ -1,6 +1,8 @@
 import {
   makeNetworkCheckedResponse,
   makeOverlaysAppliedResponse,
+  type FindListenersRequest,
+  type FindListenersResponse,
 } from "../../model/generated/types.ts";
 import { TermState } from "../../system/async/term-state.ts";
 import type { Clock } from "../../system/clock.ts";
@@ -22,6 +24,10 @@ export interface Overlays {
   readonly routes: readonly Route[];
   /** The subset of `routes` called on behalf of API users. */
   readonly readerRoutes: readonly Route[];
+  readonly findListeners: (
+    request: FindListenersRequest,
+    signal: AbortSignal,
+  ) => Promise<FindListenersResponse>;
   readonly stops: DeferredStops;
   /** Runs until `signal` aborts. Must not be called concurrently. */
   run(signal: AbortSignal): Promise<void>;
@@ -42,12 +48,16 @@ export function createOverlays(deps: OverlaysDeps): Overlays {
   const onRelease = (taskId: string): void => {
     for (const listener of [...listeners]) listener(taskId);
   };
+  const findListeners: Overlays["findListeners"] = async (request, signal) =>
+    term.state?.findListeners(request, signal) ?? { namespaces: [] };
   const readerRoutes = [
+    serve(OverlaysService.FindListeners, (request, { signal }) => findListeners(request, signal)),
     serve(OverlaysService.Check, ({ networkId }, { signal }) =>
       term.current().check(networkId, signal),
     ),
   ];
   return {
+    findListeners,
     readerRoutes,
     routes: [
       ...readerRoutes,

@@ -50,7 +50,7 @@ export class Watcher {
 
   /** Queues a check. Returns false if the node does not have the network. */
   requestCheck(check: OverlayCheck): boolean {
-    if (!this.hasNetwork(check.networkId)) return false;
+    if (!check.listeners && !this.hasNetwork(check.networkId)) return false;
     this.#checks.push(check);
     this.wake.set();
     return true;

@@ -31,7 +31,7 @@ export function checkSpec(tx: ReadTx, id: string, spec: ServiceSpec, stored?: Se
   checkFeatures(tx, spec, old);
   checkReferences(tx, spec.task);
   checkAddresses(spec, stored);
-  checkRoutes(tx, spec, old);
+  checkRoutes(tx, spec, old, { allowsMove: true });
   checkRouteSettings(tx, spec, old);
   if (!old || changesNetworks(old, spec)) checkNetworks(tx, spec);
   checkTaskCount(tx, spec, old);

@@ -11,37 +11,49 @@ import {
 } from "../../model/generated/types.ts";
 import { LABELS } from "../../model/labels/table.ts";
 import { PROXY_NAME, PUBLISHED_PORTS, findProxy } from "../../model/proxy/proxy-service.ts";
-import { MAX_ROUTES, routeKey, routeName, routesOf } from "../../model/proxy/routes.ts";
+import {
+  MAX_ROUTES,
+  routeKey,
+  routeName,
+  routesOf,
+  isSameStack,
+} from "../../model/proxy/routes.ts";
 import { proxySettings } from "../../model/proxy/settings.ts";
 import type { ReadTx } from "../store/store.ts";
 import { invalid, precondition } from "./refuse.ts";
+import { STACK_LABEL } from "../../model/labels/stack-labels.ts";
 
-/** Checks new and changed routes. `stored` is the spec before an update. */
+/**
+ * Checks new and changed routes. `stored` is the spec before an update. With `allowsMove`, the spec may
+ * have another service's route, and waits for it. Outside a stack, a new service may not: it is probably a copy.
+ */
 export function checkRoutes(
   tx: { readonly services: Pick<ReadTx["services"], "all"> },
   spec: ServiceSpec,
   stored?: ServiceSpec,
+  { allowsMove = false } = {},
 ): void {
   const routes = routesOf(spec);
   if (routes.length === 0 || deepEqual(routes, routesOf(stored))) return;
-  const owners = new Map<string, string>();
+  const owners = new Map<string, ServiceSpec>();
+  const mayMove = allowsMove && (stored ?? spec.annotations.labels[STACK_LABEL]) !== undefined;
   for (const { spec: other } of tx.services.all()) {
     if (other.annotations.name === spec.annotations.name) continue;
-    for (const route of routesOf(other)) owners.set(routeKey(route), other.annotations.name);
+    for (const route of routesOf(other)) owners.set(routeKey(route), other);
   }
   const own = new Set<string>();
   const refuse = (reason: string): never => invalid(`label ${LABELS.route.key}: ${reason}`);
   for (const route of routes) {
     const owner = owners.get(routeKey(route));
-    if (owner !== undefined) {
+    if (owner && !(mayMove && isSameStack(owner, spec))) {
       refuse(
-        `${routeName(route)} is already routed to the service ${owner}. Remove it there first`,
+        `${routeName(route)} is already routed to the service ${owner.annotations.name}. Remove it there first`,
       );
     }
     if (own.has(routeKey(route))) refuse(`${routeName(route)} is listed twice`);
     own.add(routeKey(route));
   }
-  if (owners.size + own.size > MAX_ROUTES && own.size > routesOf(stored).length) {
+  if (new Set([...owners.keys(), ...own]).size > MAX_ROUTES && own.size > routesOf(stored).length) {
     refuse(`a cluster can have ${MAX_ROUTES} routes, and other services have ${owners.size}`);
   }
 }

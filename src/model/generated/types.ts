@@ -2662,6 +2662,7 @@ export function makeOverlayChange(fields: Partial<OverlayChange> = {}): OverlayC
 export interface OverlayCheck {
   readonly id: string;
   readonly networkId: string;
+  readonly listeners?: ListenerQuery | undefined;
   /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
@@ -2934,6 +2935,7 @@ export interface NetworkFinding {
   readonly subject: string;
   readonly ok: boolean;
   readonly detail: string;
+  readonly listeners: readonly Listener[];
   /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
@@ -2945,6 +2947,91 @@ export function makeNetworkFinding(fields: Partial<NetworkFinding> = {}): Networ
     subject: "",
     ok: false,
     detail: "",
+    listeners: NOTHING,
+    ...fields,
+  };
+}
+
+export interface ListenerQuery {
+  readonly hostPorts: readonly number[];
+  readonly containerIds: readonly string[];
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a ListenerQuery. Omitted fields are absent or zero. */
+export function makeListenerQuery(fields: Partial<ListenerQuery> = {}): ListenerQuery {
+  return {
+    hostPorts: NOTHING,
+    containerIds: NOTHING,
+    ...fields,
+  };
+}
+
+export interface Listener {
+  readonly protocol: string;
+  readonly address: string;
+  readonly port: number;
+  readonly program: string;
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a Listener. Omitted fields are absent or zero. */
+export function makeListener(fields: Partial<Listener> = {}): Listener {
+  return {
+    protocol: "",
+    address: "",
+    port: 0,
+    program: "",
+    ...fields,
+  };
+}
+
+export interface FindListenersRequest {
+  readonly hostPorts: readonly number[];
+  readonly taskIds: readonly string[];
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a FindListenersRequest. Omitted fields are absent or zero. */
+export function makeFindListenersRequest(fields: Partial<FindListenersRequest> = {}): FindListenersRequest {
+  return {
+    hostPorts: NOTHING,
+    taskIds: NOTHING,
+    ...fields,
+  };
+}
+
+export interface FindListenersResponse {
+  readonly namespaces: readonly NamespaceListeners[];
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a FindListenersResponse. Omitted fields are absent or zero. */
+export function makeFindListenersResponse(fields: Partial<FindListenersResponse> = {}): FindListenersResponse {
+  return {
+    namespaces: NOTHING,
+    ...fields,
+  };
+}
+
+export interface NamespaceListeners {
+  readonly nodeName: string;
+  readonly containerId: string;
+  readonly listeners: readonly Listener[];
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a NamespaceListeners. Omitted fields are absent or zero. */
+export function makeNamespaceListeners(fields: Partial<NamespaceListeners> = {}): NamespaceListeners {
+  return {
+    nodeName: "",
+    containerId: "",
+    listeners: NOTHING,
     ...fields,
   };
 }
@@ -3160,6 +3247,7 @@ export interface PendingChange {
   readonly service: string;
   readonly fingerprint: string;
   readonly staleGeneration: string;
+  readonly routes: readonly string[];
   /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
@@ -3170,6 +3258,7 @@ export function makePendingChange(fields: Partial<PendingChange> = {}): PendingC
     service: "",
     fingerprint: "",
     staleGeneration: "",
+    routes: NOTHING,
     ...fields,
   };
 }

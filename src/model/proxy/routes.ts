@@ -1,6 +1,8 @@
 import type { Service, ServiceSpec } from "../generated/types.ts";
 import type { Route } from "../labels/schema/proxy-types.ts";
 import { LABELS } from "../labels/table.ts";
+import { STACK_LABEL } from "../labels/stack-labels.ts";
+import type { Labels } from "../labels/schema/label.ts";
 
 /** With their certificates, this many routes fit into the one secret that configures the proxy. */
 export const MAX_ROUTES = 250;
@@ -36,4 +38,13 @@ export function routeName({ host, path }: Route): string {
 /** Equal for routes that match the same requests. Caddy ignores the case of paths. */
 export function routeKey(route: Route): string {
   return routeName(route).toLowerCase();
+}
+
+export function routeKeysOf(labels: Labels | undefined): readonly string[] {
+  return LABELS.route.read(labels)?.map(routeKey) ?? [];
+}
+
+/** A route moves only within a stack, or between services without one. */
+export function isSameStack(left: ServiceSpec, right: ServiceSpec): boolean {
+  return left.annotations.labels[STACK_LABEL] === right.annotations.labels[STACK_LABEL];
 }

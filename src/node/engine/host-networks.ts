@@ -15,6 +15,8 @@ import { realPrograms } from "../../worker/network/kernel/programs.ts";
 import { machineAddresses } from "../addresses/machine.ts";
 import { hasOwnIpv6 } from "../addresses/resolve.ts";
 import type { NodeNetworksDeps } from "../../worker/network/sync/node-networks-deps.ts";
+import type { ListenerFinder } from "../../worker/agent/agent-networks.ts";
+import { findListeners } from "../../worker/network/check/listeners.ts";
 
 const PROCESS_ENGINE_REASON =
   "tasks run as plain processes of this machine, which share its network";
@@ -22,6 +24,7 @@ const PROCESS_ENGINE_REASON =
 /** The overlay networks of one membership, with their DNS server and proxies. */
 export interface HostNetworks {
   readonly networks: NodeNetworks;
+  readonly findListeners: ListenerFinder;
   readonly bridges: DockerEngine["networks"]["list"];
   dnsCacheStats(): CacheStats;
   /** Stops the DNS server and proxies. Leaves the networks in place. */
@@ -62,12 +65,13 @@ export function openNetworks(
 ): HostNetworks | undefined {
   if (!(engine instanceof DockerEngine)) return undefined;
   const { clock, log } = deps;
+  const run = realPrograms(clock);
   const proxy = new MeshProxy(log);
   const proxied = new ProxyProtocolMesh({ clock, log });
   const names = createNameServer(deps, () => networks);
   const networks: NodeNetworks = new NodeNetworks({
     ...deps,
-    kernel: new HostKernel(realPrograms(clock)),
+    kernel: new HostKernel(run),
     engine: engine.networks,
     hasIpv6: () => hasOwnIpv6(machineAddresses()),
     probe: nameserverProbe(clock),
@@ -78,6 +82,7 @@ export function openNetworks(
   });
   return {
     networks,
+    findListeners: (query, signal) => findListeners(run, engine.networks, query, signal),
     bridges: (signal) => engine.networks.list(signal),
     dnsCacheStats: () => names.cacheStats(),
     close: async () => {

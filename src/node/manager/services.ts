@@ -105,7 +105,7 @@ export class ManagerServices {
     const control = [
       ...controlRoutes({ ...deps, members, store: confiningStore(store) }),
       ...changeRoutes({ ...deps, members }),
-      ...proxyRoutes(deps),
+      ...proxyRoutes(deps, this.#overlays.findListeners),
       ...tokenRoutes(deps),
       ...rebalanceRoutes(deps, this.rebalancer),
     ];

@@ -1,7 +1,7 @@
 import type { NodeDescription } from "../../model/generated/types.ts";
 import type { NodeCredentials } from "../../rpc/credentials.ts";
 import type { CertificateInfo } from "../../system/certificates.ts";
-import type { AgentNetworks } from "../../worker/agent/agent-networks.ts";
+import type { AgentNetworks, ListenerFinder } from "../../worker/agent/agent-networks.ts";
 import type { PassageServer } from "../../worker/agent/passages.ts";
 import type { Engine } from "../../worker/engine/engine.ts";
 import type { InitialObjects } from "../manager/initial-objects.ts";
@@ -15,6 +15,7 @@ export interface MemberDeps extends RunManagerContext {
   readonly engine: Engine;
   /** Absent if this node does not support overlay networks. */
   readonly networks?: AgentNetworks | undefined;
+  readonly findListeners?: ListenerFinder | undefined;
   /** Absent if managers may not access this host's containers. */
   readonly passages?: PassageServer | undefined;
   readonly keepsVolumesPrivate?: boolean | undefined;

@@ -86,6 +86,7 @@ export function startMember(
     timing: { ...FAST_TIMING, ...options.raft },
     deadManagerMs: options.deadManagerMinutes && options.deadManagerMinutes * 60_000,
     networks: hostNetworks?.networks,
+    findListeners: hostNetworks?.findListeners,
     passages: containers?.server,
     keepsVolumesPrivate: options.remoteContainers === false,
     reportUsage: (channel, signal) => reportUsage(usageDeps(deps, member), channel, signal),

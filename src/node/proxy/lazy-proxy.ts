@@ -1,5 +1,10 @@
 import type { LeaderDeps } from "../../manager/leader/loop-deps.ts";
-import { makeProxyStatus, type ProxyStatus } from "../../model/generated/types.ts";
+import {
+  makeProxyStatus,
+  type ProxyStatus,
+  type FindListenersRequest,
+  type FindListenersResponse,
+} from "../../model/generated/types.ts";
 import { findProxy } from "../../model/proxy/proxy-service.ts";
 import { proxySettings } from "../../model/proxy/settings.ts";
 import { Condition } from "../../system/async/condition.ts";
@@ -8,6 +13,7 @@ import { serve, type Route } from "../../system/rpc.ts";
 import { ProxyService } from "../../wire/generated/services.ts";
 import { certificateRoutes } from "./certificate-routes.ts";
 import type { ProxyDeps } from "./proxy-deps.ts";
+import type { Overlays } from "../../manager/overlays/overlays.ts";
 
 /** Runs the proxy's loops on the leader. Their code loads only once the proxy is enabled. */
 export async function runLazyProxy(deps: ProxyDeps, signal: AbortSignal): Promise<void> {
@@ -33,15 +39,23 @@ export async function runLazyProxy(deps: ProxyDeps, signal: AbortSignal): Promis
 
 type StatusDeps = Pick<LeaderDeps, "store" | "clock">;
 
-export function proxyRoutes(deps: ProxyDeps): readonly Route[] {
-  return [serve(ProxyService.GetStatus, () => readProxyStatus(deps)), ...certificateRoutes(deps)];
+export function proxyRoutes(deps: ProxyDeps, find?: Overlays["findListeners"]): readonly Route[] {
+  const status = serve(ProxyService.GetStatus, (_request, { signal }) =>
+    readProxyStatus(deps, find && ((request) => find(request, signal))),
+  );
+  return [status, ...certificateRoutes(deps)];
 }
 
-export async function readProxyStatus({ store, clock }: StatusDeps): Promise<ProxyStatus> {
+/** Without `observe`, the status has only what the store shows. */
+export async function readProxyStatus(
+  { store, clock }: StatusDeps,
+  observe?: (request: FindListenersRequest) => Promise<FindListenersResponse>,
+): Promise<ProxyStatus> {
   const settings = store.view((tx) => proxySettings(tx.clusters.all()[0]));
   if (settings) {
-    const { proxyStatus } = await import("../../proxy/rollout/status.ts");
-    return store.view((tx) => proxyStatus(tx, settings, clock.wallMs()));
+    const { listenerRequest, proxyStatus } = await import("../../proxy/rollout/status.ts");
+    const observed = await observe?.(store.view(listenerRequest));
+    return store.view((tx) => proxyStatus(tx, settings, clock.wallMs(), observed?.namespaces));
   }
   return store.view((tx) => findProxy(tx.services))
     ? makeProxyStatus({ state: "updating", summary: "The proxy is being removed." })

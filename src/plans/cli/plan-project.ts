@@ -15,6 +15,7 @@ import { serviceNameOf } from "../../model/labels/stack-labels.ts";
 import type { ProjectState, ReleaseDependency } from "../../model/generated/types.ts";
 import { LABELS } from "../../model/labels/table.ts";
 import type { OrderedChange } from "./plan-stack.ts";
+import { routeKeysOf } from "../../model/proxy/routes.ts";
 
 /** A service as the files or a release define it. */
 export interface WantedService extends Pick<ServiceFacts, "key" | "dependencies" | "isRecreated"> {
@@ -61,7 +62,12 @@ export function withDueJobs(
   const markDue = (key: string): boolean => {
     const job = observed.get(serviceNameOf(stack, key))?.service;
     if (!job || !isJobService(job) || steps.some((each) => each.key === key)) return false;
-    pending.set(key, { service: key, fingerprint: "", staleGeneration: generationOf(job) });
+    pending.set(key, {
+      service: key,
+      fingerprint: "",
+      staleGeneration: generationOf(job),
+      routes: [],
+    });
     return true;
   };
   // The iteration also visits the keys that it adds.
@@ -100,6 +106,7 @@ function compare(wanted: WantedService, all: ReadonlyMap<string, Observation>): 
     name,
     before,
     kind,
+    routes: routeKeysOf(spec.Labels),
     state: before ? stateOf(before) : "absent",
     generation: current ? generationOf(current) : "",
     fingerprint: hash.digest("base64url"),

@@ -16,6 +16,7 @@ import type { ProjectPlan } from "../../plans/cli/plan-project.ts";
 import { RESULTS } from "../model/releases.ts";
 import type { HeldProject } from "./held-project.ts";
 import { kindsBefore } from "./release-services.ts";
+import { handOverRoutes, handsOverRoute } from "./hand-over-routes.ts";
 
 const NS_PER_MS = 1e6;
 
@@ -70,12 +71,7 @@ export async function deployRelease(
     // A successor on another node would not wait for these tasks to leave shared storage.
     // A timeout here would leave the services removed.
     if (changed.length > 0) await waitForRemoved(context, stack);
-    await removeServices(context, stack, removed);
-    await held.confirm();
-    await deployment.prepare();
-    const command = restored > 0 ? "compose rollback" : "up";
-    const options = { observer, held, timeout, command, promotes: restored > 0 };
-    unfinished = await rollOut(context, plan.steps, options);
+    unfinished = await execute(context, held, deployment);
   } catch (error) {
     // Without this report, the release counts as interrupted.
     if (isNew) await report(RESULTS.failed, {}).catch(() => undefined);
@@ -91,6 +87,32 @@ export async function deployRelease(
   if (!isRelease || isPartial) await held.update({ pending });
   else if (unfinished.size === 0) await report(RESULTS.succeeded, { pending });
   else if (isNew) await report(RESULTS.canary, {}, deferredBy(unfinished, plan));
+}
+
+/** Returns the services that wait for a promotion. */
+async function execute(
+  context: CommandContext,
+  held: HeldProject,
+  { observer, plan, removed, timeout, restored, prepare }: Deployment,
+): Promise<ReadonlySet<string>> {
+  // Managers without records refuse a route that another service still has.
+  const late = held.record ? removed.filter((each) => handsOverRoute(each, plan.steps)) : [];
+  await removeServices(
+    context,
+    observer.stack,
+    removed.filter((each) => !late.includes(each)),
+  );
+  await held.confirm();
+  await prepare();
+  const command = restored > 0 ? "compose rollback" : "up";
+  const options = { observer, held, timeout, command, promotes: restored > 0 };
+  const unfinished = await rollOut(context, plan.steps, options);
+  if (late.length > 0 && unfinished.size === 0) {
+    await held.confirm();
+    await handOverRoutes(context, late);
+    await removeServices(context, observer.stack, late);
+  }
+  return unfinished;
 }
 
 function deferredBy(unfinished: ReadonlySet<string>, { steps }: ProjectPlan): string[] {

@@ -40,6 +40,7 @@ const pendingChange = record(makePendingChange, {
   service: always("Service", text),
   fingerprint: always("Fingerprint", text),
   staleGeneration: always("StaleGeneration", text),
+  routes: always("Routes", listOf(text)),
 });
 
 const state = named(

@@ -1,4 +1,4 @@
-import type { ServedRoute, Site } from "./site.ts";
+import type { ServedRoute, Site, Upstream } from "./site.ts";
 
 const HAS_BODY = [
   { header_regexp: { "Content-Length": { pattern: "[1-9]" } } },
@@ -62,7 +62,7 @@ export function forward(site: Site, route: ServedRoute): object {
   return { handler: "subroute", routes: [...grpc, repeatable, attempt(POOLED, redial)] };
 }
 
-function dnsSource({ upstream }: ServedRoute, port: number): object | undefined {
+function dnsSource(upstream: Upstream | undefined, port: number): object | undefined {
   if (upstream?.dnsName === undefined) return undefined;
   return {
     source: "a",
@@ -76,13 +76,16 @@ function dnsSource({ upstream }: ServedRoute, port: number): object | undefined 
 }
 
 function reverseProxy(route: ServedRoute, transport: object): object {
-  const { upstream, port, earlierPort } = route;
+  const { upstream, port, earlierPort, earlierUpstream = upstream } = route;
   const virtualAddress = upstream?.virtualAddress;
   return {
     handler: "reverse_proxy",
     dynamic_upstreams: earlierPort
-      ? { source: "multi", sources: [port, earlierPort].map((each) => dnsSource(route, each)) }
-      : dnsSource(route, port),
+      ? {
+          source: "multi",
+          sources: [dnsSource(upstream, port), dnsSource(earlierUpstream, earlierPort)],
+        }
+      : dnsSource(upstream, port),
     upstreams: virtualAddress && [{ dial: `${virtualAddress}:${port}` }],
     transport: {
       protocol: "http",

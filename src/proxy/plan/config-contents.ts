@@ -1,12 +1,22 @@
 import type { Route } from "../../model/labels/schema/proxy-types.ts";
 import { accountsOf, matcherOf } from "./caddy-route.ts";
 import { isProtected, type ServedRoute } from "./site.ts";
+import type { Service } from "../../model/generated/types.ts";
+import { redirectOf } from "../../model/proxy/routes.ts";
+import { textBefore } from "../../base/text.ts";
+
+export interface Backend {
+  readonly dnsName: string;
+  readonly port: number;
+}
 
 export interface ConfigContents {
   /** Compares the name and path. */
   hasRoute(route: ServedRoute): boolean;
-  /** The earlier port comes last. */
-  portsOf(route: ServedRoute): readonly number[];
+  /** The earlier one comes last. */
+  backendsOf(route: Route): readonly Backend[];
+  /** True if the route's requests go to this service, or get its redirect. */
+  leadsTo(route: Route, service: Service): boolean;
   hasCertificate(id: string): boolean;
   /** True if requests reach the route or its service without the route's present protection. */
   exposes(route: ServedRoute): boolean;
@@ -34,10 +44,9 @@ export function readCaddyConfig(config: string): ConfigContents {
   const ids = new Set(tls.certificates.load_pem.flatMap(({ tags }) => tags));
   return {
     hasRoute: (route) => byKey.has(keyOf(route)),
-    portsOf: (route) =>
-      (byKey.get(keyOf(route))?.backends ?? [])
-        .filter(({ dnsName }) => dnsName === route.upstream?.dnsName)
-        .map(({ port }) => port),
+    backendsOf: (route) => byKey.get(keyOf(route))?.backends ?? [],
+    leadsTo: (route, service) =>
+      markersOf(route, service).some((each) => byKey.get(keyOf(route))?.text.includes(each)),
     hasCertificate: (id) => ids.has(id),
     exposes: (route) => {
       if (!isProtected(route)) return false;
@@ -46,11 +55,27 @@ export function readCaddyConfig(config: string): ConfigContents {
         .filter(
           (each) =>
             each.key === key ||
-            each.backends.some(({ dnsName }) => dnsName === route.upstream?.dnsName),
+            each.backends.some(
+              ({ dnsName }) => serviceOf(dnsName) === serviceOf(route.upstream?.dnsName),
+            ),
         )
         .some(({ text }) => text.includes('"reverse_proxy"') && !isGuarded(text, route));
     },
   };
+}
+
+function serviceOf(dnsName: string | undefined): string | undefined {
+  return dnsName?.split(".")[1];
+}
+
+/** Returns the texts that identify a service in a route's handlers. */
+function markersOf({ host }: Route, { spec, endpoint }: Service): readonly string[] {
+  const redirect = redirectOf(spec, host);
+  return [
+    `"tasks.${spec.annotations.name.toLowerCase()}.`,
+    ...(endpoint?.virtualIps ?? []).map(({ addr }) => `"dial":"${textBefore(addr, "/")}:`),
+    ...(redirect === undefined ? [] : [`://${redirect}{`]),
+  ];
 }
 
 function keyOf(route: Route): string {

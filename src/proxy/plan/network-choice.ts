@@ -56,6 +56,12 @@ export class NetworkChoice {
     return ok(usable);
   }
 
+  /** Stays on a network for a service's outdated tasks. Returns false if the proxy cannot. */
+  keep(network: Network): boolean {
+    if (this.#obstacleOf(network) === undefined) this.#chosen.add(network.id);
+    return this.#chosen.has(network.id);
+  }
+
   networkIds(): readonly string[] {
     return [...this.#chosen].sort();
   }

@@ -91,7 +91,7 @@ export function changesProxy(change: Change): boolean {
   }
 }
 
-/** True if a task of a routed service starts or stops serving, which can change the route's ports. */
+/** True if a task of a routed service starts or stops serving, which can change the route's backends. */
 export function changesBackends(change: Change, tx: ReadTx): boolean {
   if (change.kind !== "task" || change.action !== "update") return false;
   const serves = (task: Task): boolean => isWanted(task) && stateOf(task) === TaskState.RUNNING;

@@ -27,8 +27,10 @@ export interface RouteSettings {
 export interface ServedRoute extends Route, RouteSettings {
   /** Undefined if the proxy cannot reach the service. */
   readonly upstream: Upstream | undefined;
-  /** For the tasks that an update of the port has not replaced yet. */
+  /** For the tasks that an update of the port or network has not replaced yet. */
   readonly earlierPort?: number;
+  /** Goes with `earlierPort`. Default: `upstream`. */
+  readonly earlierUpstream?: Upstream | undefined;
 }
 
 export interface Certificate {

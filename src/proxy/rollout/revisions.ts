@@ -11,7 +11,6 @@ import {
 } from "../../model/generated/types.ts";
 import { LABELS } from "../../model/labels/table.ts";
 import { findProxy } from "../../model/proxy/proxy-service.ts";
-import { routedHosts } from "../../model/proxy/routes.ts";
 import type { ProxySettings } from "../../model/proxy/settings.ts";
 import { accountThumbprint, servedCertificates } from "../issuance/records.ts";
 import { readCaddyConfig, type ConfigContents } from "../plan/config-contents.ts";
@@ -20,13 +19,21 @@ import { configSecrets, servingTasks } from "../plan/proxy-state.ts";
 import { planRoutes } from "../plan/route-table.ts";
 import { wantedProxy, type WantedProxy } from "../plan/wanted-proxy.ts";
 import { configIdOf, loadedConfigId } from "../../model/proxy/reload.ts";
+import { PROJECTS } from "../../manager/replicated-store/records/project-records.ts";
 
 export function readWanted(tx: ReadTx, settings: ProxySettings, nowMs: number): WantedProxy {
   const current = tx.secrets.get(configIdOf(findProxy(tx.services)?.spec.task) ?? "");
+  const table = planRoutes(
+    tx,
+    settings.constraints,
+    current && contentsOf(current),
+    (stack) => PROJECTS.get(tx, stack)?.state?.pending ?? [],
+  );
+  const hosts = new Set(table.routes.flatMap(({ host, http }) => (http === "only" ? [] : host)));
   return wantedProxy(
     settings,
-    planRoutes(tx, settings.constraints, current && contentsOf(current)),
-    servedCertificates(tx, routedHosts(tx.services.all()), nowMs),
+    table,
+    servedCertificates(tx, [...hosts].sort(), nowMs),
     accountThumbprint(tx),
   );
 }

@@ -34,6 +34,7 @@ import {
 import { retireExposingConfigs } from "./exposure.ts";
 import { findRevision, readWanted, storeRevision } from "./revisions.ts";
 import { finishReloads, startReloads } from "./reloads.ts";
+import { PROJECTS } from "../../manager/replicated-store/records/project-records.ts";
 
 const KEY = "proxy";
 /** Lets the services of one stack share a revision. */
@@ -53,7 +54,10 @@ export function proxyRollout(deps: LeaderDeps): Reconciler {
     allKeys: () => [KEY],
 
     keysFor: (change, tx) =>
-      changesProxy(change) || changesBackends(change, tx) || changesServedCertificates(change)
+      changesProxy(change) ||
+      changesBackends(change, tx) ||
+      changesServedCertificates(change) ||
+      PROJECTS.isChangedBy(change)
         ? [KEY]
         : [],
 

@@ -9,6 +9,7 @@ import {
   type RouteStatus,
   type Service,
   type Task,
+  type NamespaceListeners,
 } from "../../model/generated/types.ts";
 import { PROXY_NAME } from "../../model/proxy/proxy-service.ts";
 import { hasMisplacedRoute, routeName } from "../../model/proxy/routes.ts";
@@ -23,28 +24,48 @@ import type { Certificate } from "../plan/site.ts";
 import { findRevision, loadedConfigs, readWanted } from "./revisions.ts";
 import { brokenRouteKey } from "../../model/proxy/status-text.ts";
 import { listNames } from "../../base/text.ts";
+import {
+  closedPortProblem,
+  exposureProblem,
+  hostPortProblems,
+  strandedConfigs,
+} from "./observed.ts";
 
-/** Reads only the store, so all managers return the same. */
-export function proxyStatus(tx: ReadTx, settings: ProxySettings, nowMs: number): ProxyStatus {
+export { listenerRequest } from "./observed.ts";
+
+/** `observed` has the nodes' answers to `listenerRequest`. */
+export function proxyStatus(
+  tx: ReadTx,
+  settings: ProxySettings,
+  nowMs: number,
+  observed: readonly NamespaceListeners[] = [],
+): ProxyStatus {
   const wanted = readWanted(tx, settings, nowMs);
   const { problem, ...health } = proxyHealth(tx, findRevision(tx, wanted), nowMs);
   const all = health.state === "running" ? [] : loadedConfigs(tx);
   // Without a failure, the proxies are at most seconds behind.
   const loaded = problem ? all : [];
   const routes = wanted.routes
-    .map((route) => ({ ...route, problem: problemOf(tx, route, loaded) }))
+    .map((route) => ({
+      ...route,
+      problem: problemOf(tx, route, loaded) ?? closedPortProblem(tx, route, observed),
+    }))
     .toSorted((a, b) => (routeName(a) < routeName(b) ? -1 : 1));
+  const stranded = strandedConfigs(tx);
   const input = readReportInput(tx, settings, nowMs);
   const reports = new Map(input.hosts.map((name) => [name, reportName(input, name)]));
   return makeProxyStatus({
     ...health,
     routes: routes.map((route) => ({
       ...routeStatus(tx, route, reports.get(route.host), loaded),
-      settings: describeSettings(route, all),
+      settings: describeSettings(route, [...all, ...stranded.map(({ config }) => config)]),
     })),
     problems: [
       ...(problem ? [problem] : []),
       ...routes.flatMap((route) => routeProblem(route) ?? []),
+      ...routes.flatMap((route) => exposureProblem(route, stranded) ?? []),
+      ...routes.flatMap((route) => moveProblem(tx, route) ?? []),
+      ...hostPortProblems(tx, observed),
       ...tx.services
         .all()
         .filter(({ spec }) => hasMisplacedRoute(spec))
@@ -97,9 +118,12 @@ function describeSettings(route: PlannedRoute, loaded: readonly ConfigContents[]
   }).flatMap(([name, value]) => (value ? name : []));
 }
 
-function reachableTasks(tx: ReadTx, { service, network }: PlannedRoute): readonly Task[] {
+function reachableTasks(
+  tx: ReadTx,
+  { service, network, earlierNetwork }: PlannedRoute,
+): readonly Task[] {
   return servingTasks(tx, service).filter(({ networks }) =>
-    networks.some((each) => each.network.id === network?.id),
+    networks.some((each) => [network?.id, earlierNetwork?.id].includes(each.network.id)),
   );
 }
 
@@ -131,7 +155,19 @@ function routeProblem(route: PlannedRoute): ProxyProblem | undefined {
     serviceIds: [route.service.id],
     title: `The route ${routeName(route)} does not work`,
     detail: route.problem,
-    isUrgent: true,
+    isUrgent: !route.owner,
+  });
+}
+
+function moveProblem(tx: ReadTx, route: PlannedRoute): ProxyProblem | undefined {
+  const { service, successor } = route;
+  if (successor === undefined) return undefined;
+  const next = tx.services.byName(successor);
+  return makeProxyProblem({
+    key: `route-move/${routeName(route)}`,
+    serviceIds: next ? [service.id, next.id] : [service.id],
+    title: `The route ${routeName(route)} has not moved to ${successor} yet`,
+    detail: `${service.spec.annotations.name} serves it until ${successor} is deployed and has a healthy task.`,
   });
 }
 

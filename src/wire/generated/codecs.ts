@@ -8650,6 +8650,10 @@ export function writeOverlayCheck(w: Writer, m: model.OverlayCheck): Writer {
     w.uint32(18);
     w.string(m.networkId);
   }
+  if (m.listeners !== undefined) {
+    w.uint32(26);
+    writeListenerQuery(w.fork(), m.listeners).ldelim();
+  }
   if (m.unknownFields !== undefined) w.raw(m.unknownFields);
   return w;
 }
@@ -8658,6 +8662,7 @@ export function readOverlayCheck(r: Reader, end: number, depth: number): model.O
   rt.checkDepth(depth);
   let id: model.OverlayCheck["id"] = "";
   let networkId: model.OverlayCheck["networkId"] = "";
+  let listeners: model.OverlayCheck["listeners"] = undefined;
   let unknownFields: Uint8Array | undefined;
   while (r.pos < end) {
     const start = r.pos;
@@ -8673,6 +8678,11 @@ export function readOverlayCheck(r: Reader, end: number, depth: number): model.O
         networkId = r.string();
         break;
       }
+      case 3: {
+        rt.checkWire(tag, 2);
+        listeners = readListenerQuery(r, rt.readEnd(r), depth + 1);
+        break;
+      }
       default:
         r.skipType(tag & 7);
         unknownFields = rt.keepUnknown(unknownFields, r, start);
@@ -8682,6 +8692,7 @@ export function readOverlayCheck(r: Reader, end: number, depth: number): model.O
   return {
     id,
     networkId,
+    listeners,
     ...(unknownFields === undefined ? undefined : { unknownFields }),
   };
 }
@@ -9610,6 +9621,10 @@ export function writeNetworkFinding(w: Writer, m: model.NetworkFinding): Writer 
     w.uint32(34);
     w.string(m.detail);
   }
+  for (const item of m.listeners) {
+    w.uint32(42);
+    writeListener(w.fork(), item).ldelim();
+  }
   if (m.unknownFields !== undefined) w.raw(m.unknownFields);
   return w;
 }
@@ -9620,6 +9635,7 @@ export function readNetworkFinding(r: Reader, end: number, depth: number): model
   let subject: model.NetworkFinding["subject"] = "";
   let ok: model.NetworkFinding["ok"] = false;
   let detail: model.NetworkFinding["detail"] = "";
+  let listeners: model.NetworkFinding["listeners"] = rt.NOTHING;
   let unknownFields: Uint8Array | undefined;
   while (r.pos < end) {
     const start = r.pos;
@@ -9645,6 +9661,11 @@ export function readNetworkFinding(r: Reader, end: number, depth: number): model
         detail = r.string();
         break;
       }
+      case 5: {
+        rt.checkWire(tag, 2);
+        (listeners = rt.grown(listeners)).push(readListener(r, rt.readEnd(r), depth + 1));
+        break;
+      }
       default:
         r.skipType(tag & 7);
         unknownFields = rt.keepUnknown(unknownFields, r, start);
@@ -9656,11 +9677,281 @@ export function readNetworkFinding(r: Reader, end: number, depth: number): model
     subject,
     ok,
     detail,
+    listeners,
     ...(unknownFields === undefined ? undefined : { unknownFields }),
   };
 }
 
 export const NetworkFindingCodec: Codec<model.NetworkFinding> = rt.codec("NetworkFinding", writeNetworkFinding, readNetworkFinding);
+
+export function writeListenerQuery(w: Writer, m: model.ListenerQuery): Writer {
+  if (m.hostPorts.length > 0) {
+    w.uint32(10).fork();
+    for (const item of m.hostPorts) w.uint32(item);
+    w.ldelim();
+  }
+  for (const item of m.containerIds) {
+    w.uint32(18);
+    w.string(item);
+  }
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readListenerQuery(r: Reader, end: number, depth: number): model.ListenerQuery {
+  rt.checkDepth(depth);
+  let hostPorts: model.ListenerQuery["hostPorts"] = rt.NOTHING;
+  let containerIds: model.ListenerQuery["containerIds"] = rt.NOTHING;
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        if ((tag & 7) === 2) {
+          const last = rt.readEnd(r);
+          while (r.pos < last) (hostPorts = rt.grown(hostPorts)).push(r.uint32());
+        } else {
+          rt.checkWire(tag, 0);
+          (hostPorts = rt.grown(hostPorts)).push(r.uint32());
+        }
+        break;
+      }
+      case 2: {
+        rt.checkWire(tag, 2);
+        (containerIds = rt.grown(containerIds)).push(r.string());
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+    hostPorts,
+    containerIds,
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const ListenerQueryCodec: Codec<model.ListenerQuery> = rt.codec("ListenerQuery", writeListenerQuery, readListenerQuery);
+
+export function writeListener(w: Writer, m: model.Listener): Writer {
+  if (m.protocol !== "") {
+    w.uint32(10);
+    w.string(m.protocol);
+  }
+  if (m.address !== "") {
+    w.uint32(18);
+    w.string(m.address);
+  }
+  if (m.port !== 0) {
+    w.uint32(24);
+    w.uint32(m.port);
+  }
+  if (m.program !== "") {
+    w.uint32(34);
+    w.string(m.program);
+  }
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readListener(r: Reader, end: number, depth: number): model.Listener {
+  rt.checkDepth(depth);
+  let protocol: model.Listener["protocol"] = "";
+  let address: model.Listener["address"] = "";
+  let port: model.Listener["port"] = 0;
+  let program: model.Listener["program"] = "";
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        rt.checkWire(tag, 2);
+        protocol = r.string();
+        break;
+      }
+      case 2: {
+        rt.checkWire(tag, 2);
+        address = r.string();
+        break;
+      }
+      case 3: {
+        rt.checkWire(tag, 0);
+        port = r.uint32();
+        break;
+      }
+      case 4: {
+        rt.checkWire(tag, 2);
+        program = r.string();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+    protocol,
+    address,
+    port,
+    program,
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const ListenerCodec: Codec<model.Listener> = rt.codec("Listener", writeListener, readListener);
+
+export function writeFindListenersRequest(w: Writer, m: model.FindListenersRequest): Writer {
+  if (m.hostPorts.length > 0) {
+    w.uint32(10).fork();
+    for (const item of m.hostPorts) w.uint32(item);
+    w.ldelim();
+  }
+  for (const item of m.taskIds) {
+    w.uint32(18);
+    w.string(item);
+  }
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readFindListenersRequest(r: Reader, end: number, depth: number): model.FindListenersRequest {
+  rt.checkDepth(depth);
+  let hostPorts: model.FindListenersRequest["hostPorts"] = rt.NOTHING;
+  let taskIds: model.FindListenersRequest["taskIds"] = rt.NOTHING;
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        if ((tag & 7) === 2) {
+          const last = rt.readEnd(r);
+          while (r.pos < last) (hostPorts = rt.grown(hostPorts)).push(r.uint32());
+        } else {
+          rt.checkWire(tag, 0);
+          (hostPorts = rt.grown(hostPorts)).push(r.uint32());
+        }
+        break;
+      }
+      case 2: {
+        rt.checkWire(tag, 2);
+        (taskIds = rt.grown(taskIds)).push(r.string());
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+    hostPorts,
+    taskIds,
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const FindListenersRequestCodec: Codec<model.FindListenersRequest> = rt.codec("FindListenersRequest", writeFindListenersRequest, readFindListenersRequest);
+
+export function writeFindListenersResponse(w: Writer, m: model.FindListenersResponse): Writer {
+  for (const item of m.namespaces) {
+    w.uint32(10);
+    writeNamespaceListeners(w.fork(), item).ldelim();
+  }
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readFindListenersResponse(r: Reader, end: number, depth: number): model.FindListenersResponse {
+  rt.checkDepth(depth);
+  let namespaces: model.FindListenersResponse["namespaces"] = rt.NOTHING;
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        rt.checkWire(tag, 2);
+        (namespaces = rt.grown(namespaces)).push(readNamespaceListeners(r, rt.readEnd(r), depth + 1));
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+    namespaces,
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const FindListenersResponseCodec: Codec<model.FindListenersResponse> = rt.codec("FindListenersResponse", writeFindListenersResponse, readFindListenersResponse);
+
+export function writeNamespaceListeners(w: Writer, m: model.NamespaceListeners): Writer {
+  if (m.nodeName !== "") {
+    w.uint32(10);
+    w.string(m.nodeName);
+  }
+  if (m.containerId !== "") {
+    w.uint32(18);
+    w.string(m.containerId);
+  }
+  for (const item of m.listeners) {
+    w.uint32(26);
+    writeListener(w.fork(), item).ldelim();
+  }
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readNamespaceListeners(r: Reader, end: number, depth: number): model.NamespaceListeners {
+  rt.checkDepth(depth);
+  let nodeName: model.NamespaceListeners["nodeName"] = "";
+  let containerId: model.NamespaceListeners["containerId"] = "";
+  let listeners: model.NamespaceListeners["listeners"] = rt.NOTHING;
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        rt.checkWire(tag, 2);
+        nodeName = r.string();
+        break;
+      }
+      case 2: {
+        rt.checkWire(tag, 2);
+        containerId = r.string();
+        break;
+      }
+      case 3: {
+        rt.checkWire(tag, 2);
+        (listeners = rt.grown(listeners)).push(readListener(r, rt.readEnd(r), depth + 1));
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+    nodeName,
+    containerId,
+    listeners,
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const NamespaceListenersCodec: Codec<model.NamespaceListeners> = rt.codec("NamespaceListeners", writeNamespaceListeners, readNamespaceListeners);
 
 export function writeListenPassagesRequest(w: Writer, m: model.ListenPassagesRequest): Writer {
 
@@ -10385,6 +10676,10 @@ export function writePendingChange(w: Writer, m: model.PendingChange): Writer {
     w.uint32(26);
     w.string(m.staleGeneration);
   }
+  for (const item of m.routes) {
+    w.uint32(34);
+    w.string(item);
+  }
   if (m.unknownFields !== undefined) w.raw(m.unknownFields);
   return w;
 }
@@ -10394,6 +10689,7 @@ export function readPendingChange(r: Reader, end: number, depth: number): model.
   let service: model.PendingChange["service"] = "";
   let fingerprint: model.PendingChange["fingerprint"] = "";
   let staleGeneration: model.PendingChange["staleGeneration"] = "";
+  let routes: model.PendingChange["routes"] = rt.NOTHING;
   let unknownFields: Uint8Array | undefined;
   while (r.pos < end) {
     const start = r.pos;
@@ -10414,6 +10710,11 @@ export function readPendingChange(r: Reader, end: number, depth: number): model.
         staleGeneration = r.string();
         break;
       }
+      case 4: {
+        rt.checkWire(tag, 2);
+        (routes = rt.grown(routes)).push(r.string());
+        break;
+      }
       default:
         r.skipType(tag & 7);
         unknownFields = rt.keepUnknown(unknownFields, r, start);
@@ -10424,6 +10725,7 @@ export function readPendingChange(r: Reader, end: number, depth: number): model.
     service,
     fingerprint,
     staleGeneration,
+    routes,
     ...(unknownFields === undefined ? undefined : { unknownFields }),
   };
 }

@@ -463,6 +463,13 @@ export const OverlaysService = {
     response: codecs.CheckNetworkResponseCodec,
     authorized: [NodeRole.MANAGER],
   } satisfies UnaryMethod<model.CheckNetworkRequest, model.CheckNetworkResponse>,
+  FindListeners: {
+    path: "/skein.v1.Overlays/FindListeners",
+    kind: "unary",
+    request: codecs.FindListenersRequestCodec,
+    response: codecs.FindListenersResponseCodec,
+    authorized: [NodeRole.MANAGER],
+  } satisfies UnaryMethod<model.FindListenersRequest, model.FindListenersResponse>,
 } as const;
 
 export const PassagesService = {

@@ -5,7 +5,7 @@ import type { Storage } from "../../system/storage/storage.ts";
 import type { Wake } from "../../system/async/wake.ts";
 import type { Context } from "../../system/context.ts";
 import type { Engine } from "../engine/engine.ts";
-import type { AgentNetworks } from "./agent-networks.ts";
+import type { AgentNetworks, ListenerFinder } from "./agent-networks.ts";
 import type { DependencyStore } from "./tasks/dependency-store.ts";
 import type { PassageServer } from "./passages.ts";
 import type { StandaloneNetworks } from "./standalone/standalone-networks.ts";
@@ -51,6 +51,7 @@ export interface AgentDeps extends Pick<Context, "clock" | "entropy" | "log"> {
    * Absent if this node does not support overlay networks. Tasks that use one are then rejected.
    */
   readonly networks?: AgentNetworks | undefined;
+  readonly findListeners?: ListenerFinder | undefined;
   /** Absent if remote access to this host's containers is disabled. */
   readonly passages?: PassageServer | undefined;
   /** True if managers must not read this host's volumes. */

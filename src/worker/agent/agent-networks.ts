@@ -8,6 +8,7 @@ import {
   type OverlayChange,
   type OverlayCheck,
   type Task,
+  type ListenerQuery,
 } from "../../model/generated/types.ts";
 import { withDeadline } from "../../system/async/deadline.ts";
 import type { Channel } from "../../system/rpc.ts";
@@ -55,6 +56,11 @@ export interface AgentNetworks {
   run(signal: AbortSignal, managers: () => readonly string[]): Promise<void>;
 }
 
+export type ListenerFinder = (
+  query: ListenerQuery,
+  signal: AbortSignal,
+) => Promise<readonly NetworkFinding[]>;
+
 export interface AppliedVersion {
   readonly stream: number;
   readonly version: number;
@@ -64,6 +70,7 @@ export interface AppliedVersion {
 export interface OverlayCall extends Pick<Context, "clock" | "log"> {
   readonly channel: Channel;
   readonly networks: AgentNetworks;
+  readonly findListeners?: ListenerFinder | undefined;
   readonly sessionId: string;
   readonly rpcTimeoutMs: number;
 }
@@ -139,15 +146,16 @@ async function watch(
 }
 
 async function answerChecks(
-  { channel, networks, sessionId, clock, rpcTimeoutMs }: OverlayCall,
+  call: OverlayCall,
   pending: PendingChecks,
   signal: AbortSignal,
 ): Promise<void> {
+  const { channel, sessionId, clock, rpcTimeoutMs } = call;
   while (!signal.aborted) {
     await pending.wake.wait(signal);
-    for (const { id: checkId, networkId } of pending.take()) {
-      const findings = await runCheck(networks, networkId, signal);
-      const request = makeNetworkCheckedRequest({ sessionId, checkId, findings });
+    for (const check of pending.take()) {
+      const findings = await runCheck(call, check, signal);
+      const request = makeNetworkCheckedRequest({ sessionId, checkId: check.id, findings });
       await withDeadline(clock, rpcTimeoutMs, signal, (deadline) =>
         channel.unary(OverlaysService.Checked, request, { signal: deadline }),
       );
@@ -175,11 +183,12 @@ async function acknowledge(
 }
 
 async function runCheck(
-  networks: AgentNetworks,
-  networkId: string,
+  { networks, findListeners }: OverlayCall,
+  { networkId, listeners }: OverlayCheck,
   signal: AbortSignal,
 ): Promise<readonly NetworkFinding[]> {
   try {
+    if (listeners) return (await findListeners?.(listeners, signal)) ?? [];
     return await networks.check(networkId, signal);
   } catch (error) {
     signal.throwIfAborted();

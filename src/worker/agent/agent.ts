@@ -283,13 +283,13 @@ class Sessions {
   }
 
   async #followNetworks(channel: Channel, sessionId: string, signal: AbortSignal): Promise<void> {
-    const { networks, clock, log, options } = this.#deps;
+    const { networks, findListeners, clock, log, options } = this.#deps;
     if (networks === undefined) return;
     const { containers } = networks;
     const { rpcTimeoutMs } = options;
     const call = { channel, networks, containers, sessionId, clock, log, rpcTimeoutMs };
     await runConcurrently(signal, [
-      (inner) => followOverlays(call, inner),
+      (inner) => followOverlays({ ...call, findListeners }, inner),
       (inner) => requestAttachments(call, inner),
       async (inner) => this.#components.standalone?.serve(channel, inner),
     ]);

@@ -11,9 +11,6 @@ import {
   makeServiceSpec,
 } from "../../../src/model/generated/types.ts";
 import { LABELS } from "../../../src/model/labels/table.ts";
-import { PROXY_NAME } from "../../../src/model/proxy/proxy-service.ts";
-// The leader imports this on demand, and a simulation cannot wait for the disk.
-import "../../../src/node/proxy/run-proxy.ts";
 import {
   ControlService,
   JobsService,
@@ -153,41 +150,4 @@ export const ONE_OFF_JOBS: Feature = {
     tx.services.all().some(({ spec }) => LABELS.oneOff.isSet(spec.annotations.labels))
       ? "a one-off job has not expired"
       : undefined,
-};
-
-export const ROUTES: Feature = {
-  name: "routes",
-  share: 0.5,
-  async setUp(scene) {
-    await scene.labelCluster({ [LABELS.proxy.key]: "on" });
-    scene.configure("web", labelled({ [LABELS.route.key]: "shop.example.org:80" }));
-  },
-  commands: [
-    {
-      name: "change a route",
-      weight: 1,
-      run: (scene) =>
-        scene.update(
-          "web",
-          labelled({ [LABELS.route.key]: `${scene.unique("shop")}.example.org:80` }),
-        ),
-    },
-  ],
-  effects: {
-    configurations: ({ kind, action, object }) =>
-      kind === "secret" &&
-      action === "create" &&
-      object.spec.annotations.name.startsWith(PROXY_NAME),
-  },
-  /** Reads the files that the proxies' containers have. */
-  finalProblem(scene) {
-    const [host = ""] = (
-      scene.service("web").spec.annotations.labels[LABELS.route.key] ?? ""
-    ).split(":");
-    const stale = scene.cluster.members.find(
-      ({ engine }) =>
-        ![...engine.files.values()].flat().some(({ data }) => Buffer.from(data).includes(host)),
-    );
-    return stale && `the proxy on ${stale.name} lacks the route ${host}`;
-  },
 };

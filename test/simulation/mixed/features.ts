@@ -1,4 +1,4 @@
-import { AUTOSCALING, ONE_OFF_JOBS, REBALANCING, ROUTES, SCHEDULES } from "./automation.ts";
+import { AUTOSCALING, ONE_OFF_JOBS, REBALANCING, SCHEDULES } from "./automation.ts";
 import { CANARIES, ROLLBACKS, SECRETS, SERVICE_BASICS, UPDATES } from "./deployments.ts";
 import type { Feature } from "./feature.ts";
 import { AT_MOST_ONE, DRAINS, RESTORE, VOLUMES, DATA_GROUPS } from "./placement.ts";
@@ -6,6 +6,7 @@ import { MISSING_DISKS } from "./missing-disks.ts";
 import { REBOOTS } from "./reboots.ts";
 import { FULL_DISKS } from "./full-disks.ts";
 import { BACKUPS } from "./backups.ts";
+import { ROUTES } from "./routes.ts";
 
 /** Every feature has a row here. They are set up and repaired in this order. */
 export const FEATURES: readonly Feature[] = [

@@ -11,7 +11,7 @@ import { OverlayPlan } from "../../../src/worker/overlay/overlay-plan.ts";
 interface Owner {
   readonly name: string;
   readonly network?: string;
-  readonly kind?: "vip" | "dnsrr" | "container";
+  readonly kind?: "vip" | "dnsrr" | "container" | "leaving";
   readonly isServing?: boolean;
 }
 
@@ -28,7 +28,9 @@ function namesOf(...owners: readonly Owner[]): OverlayNames {
     return {
       network: makeOverlayNetwork({ id: network, name: network, vxlanId: at + 1 }),
       service:
-        kind === "container" ? [] : [makeOverlayService({ ...common, name, virtualAddresses })],
+        kind === "container" || kind === "leaving"
+          ? []
+          : [makeOverlayService({ ...common, name, virtualAddresses })],
       endpoint: makeOverlayEndpoint({
         ...common,
         taskId: name,
@@ -99,4 +101,11 @@ test("shared names: the client's stack comes first, then the networks in the ord
   t.is(find(all, "shop_test", "tasks.db"), "10.0.1.3");
   t.is(find(["a", "shop_default"], "shop"), "10.0.0.2");
   t.is(find(all, "shop", "db.a"), "10.0.0.1");
+});
+
+test("names: tasks resolve with the name of a network that their service has left", (t) => {
+  const names = namesOf({ name: "web", kind: "leaving" }, { name: "web", network: "front" });
+
+  t.deepEqual(names.find(["back", "front"], "tasks.web.back.")?.addresses, ["10.0.1.1"]);
+  t.deepEqual(names.find(["back", "front"], "tasks.web")?.addresses, ["10.0.1.2"]);
 });

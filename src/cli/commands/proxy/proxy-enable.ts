@@ -79,6 +79,8 @@ export const enable = defineCommand({
     await changeLabels(context, changes);
     const summary = detach ? "The proxy is enabled." : await untilRunning(context, timeout / 1e6);
     context.stdout.write(`${summary}\n`);
+    for (const text of (await readProxyStatus(context)).Problems)
+      context.stderr.write(`WARNING: ${text}\n`);
   },
 });
 

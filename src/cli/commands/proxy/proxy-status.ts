@@ -6,6 +6,8 @@ export interface ProxyRoute {
   readonly Port: number;
   readonly ServiceName: string;
   readonly Broken: boolean;
+  /** Why the route is broken. Absent under an earlier release. */
+  readonly Problem?: string;
   readonly HealthyTasks: number;
   readonly DesiredTasks: number;
   /** Absent under an earlier release. */

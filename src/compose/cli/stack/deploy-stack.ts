@@ -11,6 +11,7 @@ import {
 import { prepareStack, removeOldVersions } from "./stack-objects.ts";
 import type { StackFiles } from "../files/stack-files.ts";
 import { planStack } from "../../../plans/cli/plan-stack.ts";
+import { routeKeysOf } from "../../../model/proxy/routes.ts";
 
 export interface DeployOptions {
   /** Remove objects that are no longer in the Compose files. */
@@ -51,20 +52,27 @@ export async function deployStack(
     return planStack(context, checked, { changesOf, prune });
   }
   const prepared = await prepareStack(context, checked);
-  for (const key of keys) {
-    const name = `${stack}_${key}`;
-    const change = await changeOf(prepared, key);
+  const deploy = async (change: ServiceChange): Promise<void> => {
+    const name = change.spec.Name ?? "";
     const { current } = change;
     if (change.isSame) {
       await sendLogin(context, change);
       stdout.write(`Service ${name} is up to date\n`);
-      continue;
+      return;
     }
     stdout.write(
       current ? `Updating service ${name} (id: ${current.ID})\n` : `Creating service ${name}\n`,
     );
     await applyChange(context, change);
+  };
+  // A route that moves must reach its new service before it leaves the old one.
+  const late: ServiceChange[] = [];
+  for (const key of keys) {
+    const change = await changeOf(prepared, key);
+    if (dropsRoute(change)) late.push(change);
+    else await deploy(change);
   }
+  for (const change of late) await deploy(change);
   await removeOldVersions(context, prepared, prune);
 }
 
@@ -83,4 +91,9 @@ function creationOrder({ model: { services } }: StackFiles): readonly string[] {
     ({ isSingle, names }) => !isSingle && names.some((name) => homed.has(name)),
   );
   return [...all.filter((each) => !late.includes(each)), ...late].map(({ key }) => key);
+}
+
+function dropsRoute({ spec, current }: ServiceChange): boolean {
+  const kept = routeKeysOf(spec.Labels);
+  return routeKeysOf(current?.Spec.Labels).some((key) => !kept.includes(key));
 }

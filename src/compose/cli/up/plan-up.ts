@@ -15,6 +15,7 @@ import type { Project } from "../files/read-project.ts";
 import type { CheckedStack } from "../stack/check-stack.ts";
 import { planService, type SpecInputs } from "../stack/service-change.ts";
 import { StackObserver } from "./stack-observer.ts";
+import { reportRoutes } from "./report-routes.ts";
 
 export interface UpRequest
   extends Pick<CheckedStack, "removed">, Pick<Deployment, "timeout" | "isRelease"> {
@@ -67,6 +68,7 @@ export async function executeUp(
   const inherited = inheritedServices(project.name, plan, [...services.keys()]);
   const release = { commit, restored: 0, inherited, dependencies: allDependencies(services) };
   await deployRelease(context, held, { ...request, ...release, observer, plan, prepare });
+  if (request.isRelease !== false) await reportRoutes(context, plan.steps);
 }
 
 export function allDependencies(services: Services): readonly ReleaseDependency[] {

@@ -18,6 +18,7 @@ export interface ServiceFacts {
   /** Identifies the stored version together with the wanted spec. */
   readonly fingerprint: string;
   readonly isRecreated: boolean;
+  readonly routes?: PendingChange["routes"];
 }
 
 export interface Decision {
@@ -53,7 +54,12 @@ export function planRollout<T extends ServiceFacts>(
     const force = action === "restart" || (isStale && kind === "server");
     const isUnverified = pending.has(key);
     if (action !== "keep")
-      pending.set(key, { service: key, fingerprint, staleGeneration: isStale ? generation : "" });
+      pending.set(key, {
+        service: key,
+        fingerprint,
+        staleGeneration: isStale ? generation : "",
+        routes: service.routes ?? [],
+      });
     return { ...service, action, force, isUnverified, after };
   });
   return { steps, pending: [...pending.values()] };

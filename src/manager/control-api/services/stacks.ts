@@ -27,6 +27,7 @@ import { checkImmutableFields, createService, updateService } from "./services.t
 import { checkSize } from "./validate-size.ts";
 import { checkFeatures } from "../../validation/validate-features.ts";
 import { checkNetworks } from "../../specs/check-spec.ts";
+import { checkRoutes } from "../../validation/validate-proxy.ts";
 
 /** The transaction blocks the leader's event loop. Larger requests fail with `tooLarge`. */
 export const MAX_OBJECTS = 500;
@@ -86,7 +87,17 @@ export function applyStack(
   ];
   // Skip the services: their checks would report the rejected objects again, as missing.
   if (problems.length > 0) return problems;
-  return request.services.flatMap((spec) => applyService(tx, withNetworkIds(tx, spec), nowMs));
+  const stored = new Map(
+    request.services.map((spec) => [spec, tx.services.byName(nameOf(spec.annotations))?.spec]),
+  );
+  const refused = request.services.flatMap((spec) =>
+    applyService(tx, withNetworkIds(tx, spec), nowMs),
+  );
+  if (refused.length > 0) return refused;
+  // Two services may have a route while it moves, but not after the deployment.
+  return problemsOf("services", request.services, (spec) =>
+    checkRoutes(tx, spec, stored.get(spec)),
+  );
 }
 
 function applyService(tx: WriteTx, spec: ServiceSpec, nowMs: number): readonly StackProblem[] {

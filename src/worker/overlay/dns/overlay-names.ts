@@ -8,6 +8,7 @@ import {
   type Differences,
   type OverlayTables,
 } from "../overlay-tables.ts";
+import { textBefore } from "../../../base/text.ts";
 
 export interface NameResolution {
   /** Addresses for A and AAAA records, in no particular order. */
@@ -63,7 +64,7 @@ export class OverlayNames {
       this.#reindex(this.#addresses, each, endpointAddresses, `e ${each.key}`);
       if (each.before) this.#tasks.delete(each.before.taskId, each.key);
       if (each.after) this.#tasks.add(each.after.taskId, each.key);
-      this.#reindex(this.#members, each, (endpoint) => [serviceKey(endpoint)], each.key);
+      this.#reindex(this.#members, each, memberKeys, each.key);
     }
   }
 
@@ -144,6 +145,7 @@ export class OverlayNames {
       (networkId) =>
         this.#match(networkId, canonicalName) ??
         this.#match(networkId, this.#withoutNetwork(networkId, canonicalName)) ??
+        this.#remainingTasks(networkId, this.#withoutNetwork(networkId, canonicalName)) ??
         [],
     );
     const rank = (match: Match): number => (stack ? this.#rank(match, stack) : 0);
@@ -193,6 +195,19 @@ export class OverlayNames {
       .filter(({ serviceId }) => services.length === 0 || serviceId === "");
     if (services.length + endpoints.length === 0) return undefined;
     return { networkId, name: shortName, isTaskList, services, endpoints };
+  }
+
+  /**
+   * Matches `tasks.SERVICE.NETWORK` after the service has left the network, until the update has replaced
+   * its tasks. The name without the network would hide the new tasks.
+   */
+  #remainingTasks(networkId: string, name: string | undefined): Match | undefined {
+    if (name?.startsWith(TASKS) !== true || !this.#networkNames.has(networkId)) return undefined;
+    const endpoints = [...this.#members.get(`${networkId} ${name}`)].flatMap(
+      (key) => this.#tables?.endpoints.get(key) ?? [],
+    );
+    if (endpoints.length === 0) return undefined;
+    return { networkId, name: name.slice(TASKS.length), isTaskList: true, services: [], endpoints };
   }
 
   /**
@@ -268,6 +283,11 @@ export class OverlayNames {
   #nameOf(owner: string): string | undefined {
     return this.#serviceOf(owner)?.name ?? this.#endpointOf(owner)?.taskName;
   }
+}
+
+function memberKeys(endpoint: OverlayEndpoint): readonly string[] {
+  const taskList = TASKS + textBefore(endpoint.taskName, ".").toLowerCase();
+  return endpoint.serviceId === "" ? [serviceKey(endpoint)] : [serviceKey(endpoint), taskList];
 }
 
 function serviceNames({ name, aliases }: OverlayService): readonly string[] {

@@ -1,0 +1,94 @@
+import { isDirty } from "../../manager/orchestrator/dirty.ts";
+import type { ReadTx } from "../../manager/store/store.ts";
+import type { PendingChange, Service, ServiceSpec } from "../../model/generated/types.ts";
+import type { Route } from "../../model/labels/schema/proxy-types.ts";
+import { STACK_LABEL, serviceNameOf } from "../../model/labels/stack-labels.ts";
+import { isSameStack, redirectOf, routeKey, routesOf } from "../../model/proxy/routes.ts";
+import { timestampMs } from "../../model/time.ts";
+import type { ConfigContents } from "./config-contents.ts";
+import { servingTasks } from "./proxy-state.ts";
+
+export interface Claim {
+  readonly route: Route;
+  readonly service: Service;
+  /** Has the route and its settings. It is the previous spec while the route moves away. */
+  readonly spec: ServiceSpec;
+  /** The service that gets the requests instead. */
+  readonly owner?: Service | undefined;
+  /** The name of the service to which the route moves. */
+  readonly successor?: string;
+}
+
+/** Returns the unfinished changes of a project's deployment. */
+export type PendingChanges = (stack: string) => readonly PendingChange[];
+
+/**
+ * Lists the routes of all services, oldest service first. The service that serves a route keeps it
+ * while its spec has it, and then until the successor has a serving task.
+ */
+export function routeClaims(
+  tx: ReadTx,
+  current: ConfigContents | undefined,
+  pending: PendingChanges,
+): readonly Claim[] {
+  const createdMs = ({ meta }: Service): number => timestampMs(meta.createdAt);
+  const services = tx.services
+    .all()
+    .filter(({ spec, previousSpec }) => routesOf(spec).length + routesOf(previousSpec).length > 0)
+    .toSorted((left, right) => createdMs(left) - createdMs(right));
+  const isServed = ({ route, service, spec }: Claim): boolean =>
+    current?.leadsTo(route, { ...service, spec }) === true;
+  const wanted = services.flatMap((service) => claimsOf(service, service.spec));
+  const moving = services
+    .flatMap(droppedClaims)
+    .filter(isServed)
+    .flatMap((claim) => {
+      const successor = awaitedSuccessor(tx, claim, wanted, pending);
+      return successor === undefined ? [] : { ...claim, successor };
+    });
+  const winners = new Map<string, Claim>();
+  for (const claim of [...wanted, ...moving]) {
+    const rival = winners.get(routeKey(claim.route));
+    if (!rival || (isServed(claim) && !isServed(rival))) winners.set(routeKey(claim.route), claim);
+  }
+  return [...wanted, ...moving].flatMap((claim) => {
+    const winner = winners.get(routeKey(claim.route));
+    if (winner === claim) return claim;
+    return (winner?.successor ?? claim.successor) === undefined
+      ? { ...claim, owner: winner?.service }
+      : [];
+  });
+}
+
+function claimsOf(service: Service, spec: ServiceSpec | undefined): readonly Claim[] {
+  return spec ? routesOf(spec).map((route) => ({ route, service, spec })) : [];
+}
+
+function droppedClaims(service: Service): readonly Claim[] {
+  const kept = new Set(routesOf(service.spec).map(routeKey));
+  return claimsOf(service, service.previousSpec).filter(({ route }) => !kept.has(routeKey(route)));
+}
+
+function awaitedSuccessor(
+  tx: ReadTx,
+  { route, spec }: Claim,
+  wanted: readonly Claim[],
+  pending: PendingChanges,
+): string | undefined {
+  const key = routeKey(route);
+  const next = wanted.find((each) => routeKey(each.route) === key);
+  if (next) {
+    const { service } = next;
+    // An outdated task may lack the route's port or network.
+    const isReady =
+      redirectOf(next.spec, route.host) !== undefined ||
+      servingTasks(tx, service).some((task) => !isDirty(service, task, tx.nodes.get(task.nodeId)));
+    return isReady || !isSameStack(spec, next.spec) ? undefined : next.spec.annotations.name;
+  }
+  const stack = spec.annotations.labels[STACK_LABEL];
+  if (stack === undefined) return undefined;
+  return pending(stack)
+    .filter(({ routes }) => routes.includes(key))
+    .map(({ service }) => serviceNameOf(stack, service))
+    .find((name) => name !== spec.annotations.name);
+}
