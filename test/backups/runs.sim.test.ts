@@ -10,6 +10,7 @@ import { BACKUP_RECORDS } from "../../src/volumes/manager/backup-records.ts";
 import { SimRepositories } from "../sim/repositories.ts";
 import { runLine } from "../volumes/command-line.ts";
 import { VolumeScene } from "../volumes/scene.ts";
+import { mounting, withDirectory } from "../support/volumes.ts";
 
 const EVERY_MINUTE = makeEnableBackupsRequest({ schedule: "* * * * *" });
 
@@ -206,5 +207,40 @@ test.serial(
       message: /w1 cannot back up volumes: run the latest skeind/,
     });
     await t.throwsAsync(skein("backups enable /other"), { message: /not supported by manager m1/ });
+  },
+);
+
+test.serial(
+  "backups run: a lock only defers pruning, and an adopted location is left alone",
+  async (t) => {
+    const { skein, storage, saved } = await withBackups();
+    storage.onRequest = (action) => {
+      if (action === "prune") throw new OperationalError("aborted", "locked");
+    };
+    await skein("backups run");
+    const { snapshots } = storage.byUrl.get("/store/cluster")!;
+    snapshots.push({ ...snapshots[0]!, tags: ["cluster=other"] });
+
+    await t.throwsAsync(skein("backups run"), { message: /another cluster has adopted \/store/ });
+    t.is(saved()?.length, 1);
+  },
+);
+
+test.serial(
+  "backups run: a nested directory is saved with its parent, but never by a weaker method",
+  async (t) => {
+    const { scene, cluster, skein, record } = await withBackups();
+    const paths = { site: "/srv/site", rows: "/srv/site/rows" };
+    for (const path of Object.values(paths)) scene.volumesOn("w2").setPath(path, "files");
+    await scene.labelNode("w2", { "skein.path.site": paths.site, "skein.path.rows": paths.rows });
+    for (const [name, path] of Object.entries(paths))
+      await scene.do(() => cluster.operator.declare(withDirectory(mounting(name, []), name, path)));
+
+    t.regex(await skein("backups run rows"), /site: saved/);
+    t.like([record("site"), record("rows")], [{ path: paths.site }, { parent: "site" }]);
+    await scene.setLabels("site", { "skein.backup": "live" });
+    await t.throwsAsync(skein("backups run"), { message: /site \(live\) contains \S+ \(pause\)/ });
+    await scene.setLabels("site", { "skein.backup": "off" });
+    t.regex(await skein("backups run"), /rows: saved/);
   },
 );

@@ -1,6 +1,7 @@
 import {
   makeCluster,
   makeService,
+  type BackupRecord,
   type Config,
   type Secret,
   type Service,
@@ -42,7 +43,7 @@ const { GetNode, ListNodes, GetNetwork, ListNetworks, ListServiceStatuses } = Co
 const PUBLIC = [
   ...[GetNode, ListNodes, GetNetwork, ListNetworks, ListServiceStatuses],
   ...[ExplanationsService.Explain, ImagesService.List, ProxyService.GetStatus],
-  ...[VolumesService.List, VolumesService.Measure, JobsService.List, BackupsService.List],
+  ...[VolumesService.Measure, JobsService.List],
   ...[RebalancingService.GetStatus, RebalancingService.Plan],
   ...[SiteCertificatesService.List, SiteCertificatesService.Root],
   ...[ChangesService.ListRevisions, ChangesService.ListDataUses, OverlaysService.FindListeners],
@@ -74,6 +75,16 @@ const VIEWS = new Map<unknown, View>([
     ...release,
     specs: release.specs.map((spec) => serviceFor(stacks, makeService({ spec })).spec),
   })),
+  view(BackupsService.List, (overview, stacks) => ({
+    ...overview,
+    records: overview.records.map((each) => backupFor(stacks, each)),
+  })),
+  view(VolumesService.List, ({ volumes }, stacks) => ({
+    volumes: volumes.map((each) => ({
+      ...each,
+      backup: each.backup && backupFor(stacks, each.backup),
+    })),
+  })),
   view(ListClusters, ({ clusters }) => ({
     clusters: clusters.map((cluster) => makeCluster(redactCluster(cluster))),
   })),
@@ -104,6 +115,13 @@ function view<Request, Response>(
   redact: (response: Response, stacks: Stacks, request: Request) => NoInfer<Response>,
 ): readonly [unknown, View] {
   return [method, redact as View];
+}
+
+/** An error may quote the output of a backup command, and a deployer cannot read all logs. */
+function backupFor(stacks: Stacks, record: BackupRecord): BackupRecord {
+  return stacks.length > 0 && record.error !== ""
+    ? { ...record, error: "an admin can see the cause" }
+    : record;
 }
 
 function serviceFor(stacks: Stacks, service: Service): Service {

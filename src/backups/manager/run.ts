@@ -7,6 +7,7 @@ import { accessOf, attempt, listSnapshots, type BackupCall } from "./backup-call
 import { changeRecord } from "./records.ts";
 import { saveVolumes, type Saved } from "./save-volumes.ts";
 import { clusterTag, settingsOf } from "./settings.ts";
+import { errorCodeOf } from "../../base/errors.ts";
 
 const VERIFY_INTERVAL_MS = 7 * 24 * 3_600_000;
 const VERIFY_PERCENT = 10;
@@ -18,8 +19,7 @@ const VERIFY_PERCENT = 10;
 export async function runBackup(call: BackupCall, names: readonly string[]): Promise<void> {
   const all = [...new Set([...names, STATE_RECORD])];
   // Nothing is paused for a store that is down, or created in a share that is not mounted.
-  const probe = () => listSnapshots(call, accessOf(call, STATE_RECORD)).then(() => []);
-  if (!(await record(call, all, probe))) return;
+  if (!(await record(call, all, () => checkStore(call).then(() => [])))) return;
   const saved = [STATE_RECORD];
   const tried = new Set<string>();
   for (const name of names) {
@@ -58,6 +58,19 @@ export async function verifyBackup(
   await call.update((tx) => changeRecord(tx, name, () => ({ verifyError, verifiedMs })));
   if (verifyError === "") report({ name, step: "verified" });
   return verifyError === "";
+}
+
+async function checkStore(call: BackupCall): Promise<void> {
+  const newest = (await listSnapshots(call, accessOf(call, STATE_RECORD))).at(-1);
+  const settings = call.store.view(settingsOf);
+  const own = call.store.view((tx) => BACKUP_RECORDS.get(tx, STATE_RECORD)?.last);
+  if (
+    own?.tags.includes(clusterTag(settings)) &&
+    newest?.tags.includes(clusterTag(settings)) === false
+  )
+    precondition(
+      `another cluster has adopted ${settings.location}: run "skein backups enable" with another location`,
+    );
 }
 
 /** Stores the outcome of `save`. Returns true after a success. */
@@ -122,7 +135,14 @@ async function maintain(call: BackupCall, name: string): Promise<void> {
   report({ name, step: "pruning" });
   const { keep } = store.view(settingsOf);
   const pruneError = await attempt(call, [name], () =>
-    seams.open(accessOf(call, name)).prune(keep, signal),
+    seams
+      .open(accessOf(call, name))
+      .prune(keep, signal)
+      .catch((error: unknown) => {
+        // The lock of a host that has crashed expires, and a later run prunes.
+        if (errorCodeOf(error) !== "aborted") throw error;
+        call.log.warn("a repository is locked, not pruning", { volume: name });
+      }),
   );
   if (pruneError !== stored.pruneError)
     await call.update((tx) => changeRecord(tx, name, () => ({ pruneError })));
