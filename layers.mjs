@@ -180,6 +180,7 @@ export const SHELL = {
     "volumes/core",
   ],
   "backups/manager": [
+    "scheduler",
     "backups/core",
     "manager/leader",
     "cron",

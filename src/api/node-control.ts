@@ -13,6 +13,8 @@ import type {
 import type { Channel, UnaryMethod } from "../system/rpc.ts";
 import type { RestoreReport } from "./json/backup-json.ts";
 import type { EndpointSettings } from "../model/labels/reservation.ts";
+import type { Destination } from "../backups/model/location.ts";
+import type { PointInTime } from "../backups/model/point-in-time.ts";
 
 /** Membership state, as shown by `docker info`. */
 export type LocalNodeState = "inactive" | "pending" | "active" | "error" | "locked";
@@ -89,6 +91,13 @@ export interface RestoreRequest extends Pick<
   readonly dryRun: boolean;
 }
 
+export type RestoreOptions = Omit<RestoreRequest, "file" | "passphrase">;
+
+export interface RestoreFromRequest extends RestoreOptions, PointInTime {
+  readonly destination: Destination;
+  readonly onProgress: (doneBytes: number, totalBytes: number) => void;
+}
+
 export interface ImagePushRequest {
   /** The image in this node's engine. */
   readonly source: string;
@@ -160,7 +169,10 @@ export interface NodeControl {
   /** Returns an encrypted backup file with every write acknowledged before the call. */
   backup(request: BackupRequest, signal: AbortSignal): Promise<AsyncIterable<Uint8Array>>;
   /** Like `init`, with the contents of a backup. */
-  restore(request: RestoreRequest, signal: AbortSignal): Promise<RestoreReport>;
+  restore(
+    request: RestoreRequest | RestoreFromRequest,
+    signal: AbortSignal,
+  ): Promise<RestoreReport>;
   /** Resolves once a majority of the managers has the image. */
   pushImage(request: ImagePushRequest, signal: AbortSignal): Promise<PushedImage>;
   /** Adds `host:port` to the managers that this node's agent tries. */

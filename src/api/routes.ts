@@ -35,6 +35,7 @@ import { rolloutRoutes } from "../plans/api/rollouts.ts";
 import type { Context } from "../system/context.ts";
 import { projectRoutes } from "../projects/api/projects.ts";
 import { scheduledBackupRoutes } from "./swarm/backups.ts";
+import { restoreRoutes } from "./swarm/restore.ts";
 
 export type BoardHandler = (
   request: IncomingMessage,
@@ -82,6 +83,7 @@ export function apiRoutes(
     ...swarmRoutes({ node }),
     ...tokenRoutes(entropy),
     ...backupRoutes(node),
+    ...restoreRoutes(node),
     ...scheduledBackupRoutes(node),
     ...switchRoutes(hostSwitch),
     ...serviceRoutes({ entropy, engine }),

@@ -13,6 +13,7 @@ import type {
   NodeStatus,
   PushedImage,
   RestoreRequest,
+  RestoreFromRequest,
   TaskChange,
 } from "../api/node-control.ts";
 import { OperationalError } from "../base/errors.ts";
@@ -213,7 +214,10 @@ export class Daemon implements NodeControl {
     return takeBackup(this.#requireManager(), request, this.#deps, signal);
   }
 
-  async restore(request: RestoreRequest, signal: AbortSignal): Promise<RestoreReport> {
+  async restore(
+    request: RestoreRequest | RestoreFromRequest,
+    signal: AbortSignal,
+  ): Promise<RestoreReport> {
     await this.#supervisor.transitions.run(() => this.#supervisor.ensureOutside());
     await this.#checkEngine(signal);
     const { restoreCluster } = await import("./lifecycle/restore-cluster.ts");

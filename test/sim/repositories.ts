@@ -9,6 +9,7 @@ import type { MemberDeps } from "../../src/node/membership/member-deps.ts";
 import type { Clock } from "../../src/system/clock.ts";
 import type { SimMachine } from "./machine.ts";
 import type { SimNetwork } from "./network.ts";
+import { carryOutRestore, type Download } from "../../src/backups/node/restore-order.ts";
 
 const REQUEST_MS = 300;
 
@@ -24,6 +25,7 @@ export class SimRepositories {
   readonly byUrl = new Map<string, SimRepository>();
   /** Called halfway through each request. It may throw. */
   onRequest: ((action: string, access: RepositoryAccess) => void) | undefined;
+  downloadMs = 0;
   #savedCount = 0;
 
   static on(network: SimNetwork): SimRepositories {
@@ -34,6 +36,15 @@ export class SimRepositories {
 
   connect({ engine }: SimMachine, clock: Clock): Pick<MemberDeps, "openBackups" | "backupOrders"> {
     const open = (access: RepositoryAccess) => this.open(access, clock);
+    const download: Download = async ({ repository, snapshot }, staging, _onProgress, signal) => {
+      await open(repository!).snapshots(signal);
+      this.onRequest?.("restore", repository!);
+      await clock.sleep(this.downloadMs, signal);
+      const found = this.byUrl
+        .get(repository!.url)
+        ?.snapshots.find(({ id }) => id === snapshot?.id);
+      engine.volumes.write(staging, found?.data ?? fail("notFound", "no such snapshot"));
+    };
     return {
       openBackups: async () =>
         new Backups({
@@ -43,9 +54,14 @@ export class SimRepositories {
           saveState: (access, ...rest) => open(access).save(() => "state", ...rest),
         }),
       backupOrders: (call) =>
-        backUpVolumes(call, (access, path, ...rest) =>
-          open(access).save(() => must(engine.volumes.get(path), "the copy exists").data, ...rest),
-        ),
+        call.order.action === "restore"
+          ? carryOutRestore(call, download)
+          : backUpVolumes(call, (access, path, ...rest) =>
+              open(access).save(
+                () => must(engine.volumes.get(path), "the copy exists").data,
+                ...rest,
+              ),
+            ),
     };
   }
 

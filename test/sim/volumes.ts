@@ -131,6 +131,7 @@ export class SimVolumes {
           this.remove(name);
           this.#link(name, directory.path);
           this.setPath(directory.path, dataOf(staging));
+          return "";
         }),
       checkUnused: (name, signal) => request(signal, () => this.#checkUnused(name)),
       async *read(name, _isLive, signal) {
@@ -149,6 +150,17 @@ export class SimVolumes {
             for (const [at, { name }] of sources.entries())
               this.create(`${staging}-${at}`, true, dataOf(name));
             return { paths: sources.map((_, at) => `${staging}-${at}`), pausedMs: 0 };
+          },
+          CHUNK_MS,
+        ),
+      stageFiles: (staging, source, signal) =>
+        request(signal, () => this.create(staging)).then(() => source.write(staging)),
+      replace: (staging, name, kept, signal) =>
+        request(
+          signal,
+          () => {
+            this.#publish(name, kept);
+            this.#publish(staging, name);
           },
           CHUNK_MS,
         ),

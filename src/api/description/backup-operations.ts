@@ -9,6 +9,7 @@ import {
   type Operations,
 } from "./operation.ts";
 import { backupOverview, backupSnapshot, enableBackups } from "../json/backups-json.ts";
+import { restoreSource, restoreVolumes } from "../json/restore-json.ts";
 
 const headers = {
   [PASSPHRASE_HEADER]: stringParameter("The backup's passphrase, in base64. Required."),
@@ -42,6 +43,15 @@ const PROGRESS = {
       type: "application/json",
     },
   },
+};
+
+const RESTORE_QUERY = {
+  listenAddr: stringParameter("Address to listen on for other nodes."),
+  advertiseAddr: stringParameter("Address advertised to other nodes."),
+  dataPathAddr: stringParameter("Address or interface for overlay traffic."),
+  availability: stringParameter("Availability of this node: active, pause or drain."),
+  adopt: booleanParameter("Replace the original swarm and take over its workers."),
+  dryRun: booleanParameter("Return the report without changing anything."),
 };
 
 export const BACKUP_OPERATIONS: Operations = {
@@ -79,15 +89,31 @@ export const BACKUP_OPERATIONS: Operations = {
   "POST /swarm/restore": {
     summary: "Create a swarm from the backup file in the request body.",
     headers,
-    query: {
-      listenAddr: stringParameter("Address to listen on for other nodes."),
-      advertiseAddr: stringParameter("Address advertised to other nodes."),
-      dataPathAddr: stringParameter("Address or interface for overlay traffic."),
-      availability: stringParameter("Availability of this node: active, pause or drain."),
-      adopt: booleanParameter("Replace the original swarm and take over its workers."),
-      dryRun: booleanParameter("Return the report without changing anything."),
-    },
+    query: RESTORE_QUERY,
     answers: { 200: { description: "The new manager and the workers.", json: () => REPORT } },
+  },
+  "POST /swarm/restore-from": {
+    summary:
+      "Create a swarm from the state and the images at a backup location. Its volumes are then lost ones.",
+    query: RESTORE_QUERY,
+    body: restoreSource.schema,
+    answers: {
+      200: {
+        description: "JSON lines of progress. The last has a `Report` or an `Error`.",
+        type: "application/json",
+      },
+    },
+  },
+  "POST /skein/backups/restore": {
+    summary: "Restore volumes, and keep the data that they replace. Not part of Docker's API.",
+    body: restoreVolumes.schema,
+    answers: {
+      200: {
+        description:
+          'JSON lines of progress. A part that fails has the `Step` "failed". The last line has "done", or an `Error`.',
+        type: "application/json",
+      },
+    },
   },
   "POST /swarm/rejoin": {
     summary: "Add an address to the managers that this node tries.",

@@ -23,3 +23,7 @@ export interface WorkerReport {
     readonly Reason: string;
   }[];
 }
+
+/** A line of `POST /swarm/restore-from`: the bytes of the images, and finally the report. */
+export type RestoreLine =
+  { readonly Done: number; readonly Total: number } | { readonly Report: RestoreReport };

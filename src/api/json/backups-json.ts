@@ -70,6 +70,7 @@ export const backupOverview = named(
         ...SETTINGS,
         clusterId: HIDDEN,
         secretId: HIDDEN,
+        isRestoring: omitEmpty("Restoring", flag),
         seriesId: HIDDEN,
       }),
     ),

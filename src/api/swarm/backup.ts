@@ -10,7 +10,7 @@ import {
 import { PASSPHRASE_HEADER } from "../json/backup-json.ts";
 import { choice } from "../json/codec/values.ts";
 import { AVAILABILITIES } from "../json/node-json.ts";
-import type { NodeControl } from "../node-control.ts";
+import type { NodeControl, RestoreOptions } from "../node-control.ts";
 
 const availability = choice(AVAILABILITIES, {
   empty: AVAILABILITIES.active,
@@ -53,18 +53,9 @@ async function backup(node: NodeControl, request: ApiRequest): Promise<ApiRespon
 }
 
 async function restore(node: NodeControl, request: ApiRequest): Promise<ApiResponse> {
-  const { query, bytes, signal } = request;
-  const dataPathAddress = query.get("dataPathAddr") ?? "";
+  const { bytes, signal } = request;
   try {
-    const options = {
-      passphrase: passphraseOf(request),
-      listenAddress: query.get("listenAddr") ?? "0.0.0.0:2377",
-      advertiseAddress: query.get("advertiseAddr") ?? "",
-      ...(dataPathAddress !== "" && { dataPathAddress }),
-      availability: availability.read(query.get("availability") ?? "", "availability"),
-      adopt: strictFlag(request, "adopt"),
-      dryRun: strictFlag(request, "dryRun"),
-    };
+    const options = { passphrase: passphraseOf(request), ...restoreOptions(request) };
     if (!bytes) badRequest("the request body must contain the backup file");
     return json(await node.restore({ ...options, file: bytes() }, signal));
   } catch (error) {
@@ -72,6 +63,19 @@ async function restore(node: NodeControl, request: ApiRequest): Promise<ApiRespo
     for await (const _chunk of bytes?.() ?? []) continue;
     throw error;
   }
+}
+
+export function restoreOptions(request: ApiRequest): RestoreOptions {
+  const { query } = request;
+  const dataPathAddress = query.get("dataPathAddr") ?? "";
+  return {
+    listenAddress: query.get("listenAddr") ?? "0.0.0.0:2377",
+    advertiseAddress: query.get("advertiseAddr") ?? "",
+    ...(dataPathAddress !== "" && { dataPathAddress }),
+    availability: availability.read(query.get("availability") ?? "", "availability"),
+    adopt: strictFlag(request, "adopt"),
+    dryRun: strictFlag(request, "dryRun"),
+  };
 }
 
 function passphraseOf({ headers }: ApiRequest): Uint8Array {

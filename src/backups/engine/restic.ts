@@ -111,6 +111,8 @@ export class Restic implements Repository {
       "restore",
       "--no-lock",
       "--sparse",
+      // With SELinux, restic would fail to remove the label of a file that had none. The engine sets it.
+      "--exclude-xattr=security.selinux",
       `--target=${target}`,
       ...(include ? [`--include=${include}`] : []),
       "--",

@@ -6,6 +6,8 @@ import type {
   BackupRecord,
   BackupSnapshot,
   EnableBackupsRequest,
+  RestoreProgress,
+  RestoreVolumesRequest,
 } from "../../model/generated/types.ts";
 import { STATE_RECORD } from "../../model/status/backup-status.ts";
 import { volumeNameProblem } from "../../model/task/named-volumes.ts";
@@ -26,6 +28,7 @@ import { overviewOf, syncRecords, timetableOf } from "./records.ts";
 import { runBackup, verifyBackup } from "./run.ts";
 import type { BackupSeams } from "./seams.ts";
 import { isReadOnly, putSettings, removeSettings } from "./settings.ts";
+import { restoreVolumes } from "./restore/restore-volumes.ts";
 
 type Report = BackupCall["report"];
 
@@ -116,6 +119,14 @@ export class Backups {
       if (selected.length === 0) precondition('there is no backup yet: run "skein backups run"');
       for (const name of selected) await verifyBackup(call, name, 100);
     });
+  }
+
+  restore(
+    call: CommandCall,
+    request: RestoreVolumesRequest,
+    report: (progress: RestoreProgress) => void,
+  ): Promise<void> {
+    return restoreVolumes(call, this.seams, request, report);
   }
 
   async #runDue(term: CommandCall): Promise<void> {

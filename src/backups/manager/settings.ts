@@ -32,16 +32,17 @@ export function destinationOf(tx: ReadTx): Destination {
   return { location, key, credentials: lines.join("\n") };
 }
 
-export function putSettings(
-  tx: WriteTx,
-  settings: BackupSettings,
-  { location, key, credentials }: Destination,
-): void {
+export function secretDataOf({ key, credentials }: Destination): Uint8Array {
+  return new TextEncoder().encode(`${key}\n${credentials}`);
+}
+
+export function putSettings(tx: WriteTx, settings: BackupSettings, destination: Destination): void {
+  const { location } = destination;
   const id = settings.secretId;
   const annotations = makeAnnotations({ name: `skein-backup-key-${id}` });
   const spec = makeSecretSpec({
     annotations,
-    data: new TextEncoder().encode(`${key}\n${credentials}`),
+    data: secretDataOf(destination),
   });
   const stored = tx.secrets.get(id);
   if (stored) tx.update("secret", { ...stored, spec });

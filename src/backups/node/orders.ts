@@ -6,6 +6,8 @@ import { BACKUP_CACHE } from "../../node/state/state-directory.ts";
 import type { OrderCall } from "../../volumes/agent/carry-out.ts";
 import { Restic } from "../engine/restic.ts";
 import { backUpVolumes } from "./backup-order.ts";
+import { carryOutRestore } from "./restore-order.ts";
+import { must } from "../../base/assert.ts";
 
 /** Carries out an order that needs restic. */
 export function carryOutBackup(
@@ -25,6 +27,15 @@ export function carryOutBackup(
           signal,
         );
       });
+    case "restore":
+      return carryOutRestore(call, ({ repository, snapshot }, directory, onProgress, signal) =>
+        new Restic(must(repository, "a repository"), { cacheDirectory }).restore(
+          must(snapshot, "a snapshot").id,
+          directory,
+          { onProgress },
+          signal,
+        ),
+      );
     default:
       throw new OperationalError(
         "unimplemented",

@@ -299,6 +299,7 @@ export interface BackupSettings {
   readonly keep: string;
   readonly clusterId: string;
   readonly secretId: string;
+  readonly isRestoring: boolean;
   readonly seriesId: string;
   /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
@@ -313,6 +314,7 @@ export function makeBackupSettings(fields: Partial<BackupSettings> = {}): Backup
     keep: "",
     clusterId: "",
     secretId: "",
+    isRestoring: false,
     seriesId: "",
     ...fields,
   };
@@ -440,7 +442,7 @@ export interface BackupOrder {
   readonly repositories: readonly RepositoryAccess[];
   readonly identities: readonly string[];
   readonly timeMs: number;
-  readonly snapshotId: string;
+  readonly restores: readonly RestoreItem[];
   /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
@@ -451,7 +453,86 @@ export function makeBackupOrder(fields: Partial<BackupOrder> = {}): BackupOrder 
     repositories: NOTHING,
     identities: NOTHING,
     timeMs: 0,
+    restores: NOTHING,
+    ...fields,
+  };
+}
+
+export interface RestoreItem {
+  readonly name: string;
+  readonly repository?: RepositoryAccess | undefined;
+  readonly snapshot?: BackupSnapshot | undefined;
+  readonly labels: Readonly<Record<string, string>>;
+  readonly path: string;
+  readonly inner: Readonly<Record<string, string>>;
+  readonly replace: boolean;
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a RestoreItem. Omitted fields are absent or zero. */
+export function makeRestoreItem(fields: Partial<RestoreItem> = {}): RestoreItem {
+  return {
+    name: "",
+    labels: NO_ENTRIES,
+    path: "",
+    inner: NO_ENTRIES,
+    replace: false,
+    ...fields,
+  };
+}
+
+export interface RestoreVolumesRequest {
+  readonly names: readonly string[];
+  readonly lost: boolean;
+  readonly atMs: number;
+  readonly snapshotId: string;
+  readonly newName: string;
+  readonly nodeId: string;
+  readonly dryRun: boolean;
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a RestoreVolumesRequest. Omitted fields are absent or zero. */
+export function makeRestoreVolumesRequest(fields: Partial<RestoreVolumesRequest> = {}): RestoreVolumesRequest {
+  return {
+    names: NOTHING,
+    lost: false,
+    atMs: 0,
     snapshotId: "",
+    newName: "",
+    nodeId: "",
+    dryRun: false,
+    ...fields,
+  };
+}
+
+export interface RestoreProgress {
+  readonly name: string;
+  readonly step: string;
+  readonly snapshot?: BackupSnapshot | undefined;
+  readonly hostname: string;
+  readonly services: readonly string[];
+  readonly doneBytes: number;
+  readonly totalBytes: number;
+  readonly keptAs: string;
+  readonly message: string;
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a RestoreProgress. Omitted fields are absent or zero. */
+export function makeRestoreProgress(fields: Partial<RestoreProgress> = {}): RestoreProgress {
+  return {
+    name: "",
+    step: "",
+    hostname: "",
+    services: NOTHING,
+    doneBytes: 0,
+    totalBytes: 0,
+    keptAs: "",
+    message: "",
     ...fields,
   };
 }
@@ -1866,6 +1947,7 @@ export interface VolumeFacts {
   readonly labels: Readonly<Record<string, string>>;
   readonly otherContainers: readonly string[];
   readonly identity: string;
+  readonly keptAs: string;
   /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
@@ -1878,6 +1960,7 @@ export function makeVolumeFacts(fields: Partial<VolumeFacts> = {}): VolumeFacts 
     labels: NO_ENTRIES,
     otherContainers: NOTHING,
     identity: "",
+    keptAs: "",
     ...fields,
   };
 }

@@ -4,6 +4,7 @@ import {
   makeBackupOverview,
   makeBackupProgress,
   type BackupProgress,
+  type RestoreProgress,
 } from "../../model/generated/types.ts";
 import { progressOf } from "../../system/async/progress.ts";
 import { serve, type CallContext, type Route } from "../../system/rpc.ts";
@@ -40,6 +41,14 @@ export class LazyBackups {
     ),
     serve(Service.Run, ({ names }, context) =>
       this.#follow(context, (backups, call, report) => backups.run(call, names, report)),
+    ),
+    serve(Service.Restore, (request, context) =>
+      this.#volumes.stream(context, (call) =>
+        progressOf<RestoreProgress>(
+          async (report) => (await this.#enabled(call)).restore(call, request, report),
+          call.signal,
+        ),
+      ),
     ),
     serve(Service.Verify, ({ names }, context) =>
       this.#follow(context, (backups, call, report) => backups.verify(call, names, report)),

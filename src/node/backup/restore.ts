@@ -7,7 +7,7 @@ import {
   copiedStore,
   type RestoredStore,
 } from "../../manager/restore/restored-store.ts";
-import { NodeRole } from "../../model/generated/types.ts";
+import { NodeRole, type StoreSnapshot } from "../../model/generated/types.ts";
 import { isDockerEngine } from "../../model/labels/engine-kind.ts";
 import { displayName } from "../../model/node/node-name.ts";
 import { managerUnlockKey } from "../../model/unlock-key.ts";
@@ -35,11 +35,18 @@ export interface PreparedRestore {
   readonly commit: (files: MemberFiles) => Promise<MemberOptions>;
 }
 
+export interface RestoreHooks {
+  readonly amend: (store: StoreSnapshot) => StoreSnapshot;
+  /** Adds files to the state directory. They are removed if the restore does not complete. */
+  readonly beforeCommit: () => Promise<void>;
+}
+
 /** Reads a backup and builds the new cluster in memory. Changes nothing, here or on other nodes. */
 export async function prepareRestore(
   request: RestoreRequest,
   context: Context,
   signal: AbortSignal,
+  hooks?: RestoreHooks,
 ): Promise<PreparedRestore> {
   const { clock, entropy, log } = context;
   const { adopt, availability } = request;
@@ -55,6 +62,7 @@ export async function prepareRestore(
   const restored = survey
     ? adoptingStore(backup.store, node, survey.responses)
     : copiedStore(backup.store, node, clusterId);
+  const store = hooks?.amend(restored.store) ?? restored.store;
   const term = survey ? adoptingTerm(backup, survey, context) : 1;
   const self = { raftId: newRaftId(entropy), nodeId: node.id, address: advertise };
   const state: NodeState = {
@@ -69,10 +77,11 @@ export async function prepareRestore(
     ...(adopt && { formerManagers: backup.managers.filter((each) => each !== advertise) }),
   };
   const commit = async (files: MemberFiles): Promise<MemberOptions> => {
+    await hooks?.beforeCommit();
     // Lock first, so that the key of the log is never on disk in plaintext.
     await files.setUnlockKey(managerUnlockKey(backup.cluster));
     const storage = await files.openRaft({ mustExist: false, log });
-    const snapshot = encodeSnapshot(restored.store, { members: [self], removed: [] });
+    const snapshot = encodeSnapshot(store, { members: [self], removed: [] });
     const last = { term, index: backup.manifest.index + INDEX_GAP };
     await writeRestoredLog(storage, self, last, snapshot).finally(() => storage.close());
     const committed: NodeState = { ...state, phase: "member", raftId: String(self.raftId) };

@@ -1,7 +1,7 @@
 import type { RestoreReport } from "../../api/json/backup-json.ts";
-import type { RestoreRequest } from "../../api/node-control.ts";
+import type { RestoreFromRequest, RestoreRequest } from "../../api/node-control.ts";
 import { errorCodeOf } from "../../base/errors.ts";
-import { prepareRestore } from "../backup/restore.ts";
+import { prepareRestore, type RestoreHooks } from "../backup/restore.ts";
 import { leadsNewCluster } from "../membership/create-cluster.ts";
 import { checkOutside } from "../membership/phase.ts";
 import type { DaemonDeps } from "../membership/start-member.ts";
@@ -11,11 +11,18 @@ import type { Supervisor } from "./supervisor.ts";
 export async function restoreCluster(
   supervisor: Supervisor,
   deps: DaemonDeps,
-  request: RestoreRequest,
+  request: RestoreRequest | RestoreFromRequest,
   signal: AbortSignal,
+  hooks?: RestoreHooks,
 ): Promise<RestoreReport> {
+  if ("destination" in request) {
+    const { restoreFromLocation } = await import("../../backups/node/restore-cluster.ts");
+    const restore = (file: RestoreRequest, own: RestoreHooks): Promise<RestoreReport> =>
+      restoreCluster(supervisor, deps, file, signal, own);
+    return restoreFromLocation({ stateDirectory: deps.directory.path, restore }, request, signal);
+  }
   // Outside the queue, so that a stalled upload does not block other membership changes.
-  const { options, report, commit } = await prepareRestore(request, deps, signal);
+  const { options, report, commit } = await prepareRestore(request, deps, signal, hooks);
   if (request.dryRun) return report;
   await supervisor.transitions.run(async () => {
     checkOutside(supervisor.phase);

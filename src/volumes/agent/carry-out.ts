@@ -116,7 +116,7 @@ async function write(call: OrderCall, name: string): Promise<void> {
       );
     }
   }
-  if (order.path !== "") return volumes.publishDirectory(staging, name, order, signal);
+  if (order.path !== "") return void (await volumes.publishDirectory(staging, name, order, signal));
   if (order.replace) await volumes.remove(name, signal);
   await volumes.publish(staging, name, order.labels, signal);
 }

@@ -1,18 +1,12 @@
 import { VOLUMES_PATH, homeOf, removeVolume, volumePath, listVolumes } from "./volume-client.ts";
-import {
-  defineCommand,
-  entryOf,
-  refuse,
-  type CommandContext,
-  type CommandGroup,
-} from "../../cli/command.ts";
+import { defineCommand, entryOf, refuse, type CommandGroup } from "../../cli/command.ts";
 import type { Volume, VolumeCopy } from "./volume-types.ts";
 import { gather } from "../../cli/exit.ts";
 import { switchFlag, textFlag } from "../../cli/flags/flag.ts";
 import { printListing, type ListingStyle, type Row } from "../../cli/format/listing.ts";
 import { formatBytes } from "../../cli/format/quantity.ts";
 import { escapeForTerminal } from "../../cli/format/terminal-text.ts";
-import { confirm } from "../../cli/commands/advice/confirm.ts";
+import { requireConsent } from "../../cli/commands/advice/confirm.ts";
 import { INSPECT_FLAGS, inspection } from "../../cli/commands/objects/inspection.ts";
 import { LISTING_FLAGS } from "../../cli/format/listing-flags.ts";
 import { exportCommand, importCommand } from "./volume-data.ts";
@@ -20,6 +14,7 @@ import { move } from "./volume-move.ts";
 import { backupRecord } from "../../api/json/backups-json.ts";
 import { humanDuration } from "../../cli/format/ago.ts";
 import { lastBackupText } from "../../model/status/backup-status.ts";
+import { restoreCommand } from "../../backups/cli/volume-restore.ts";
 
 const STYLE: ListingStyle = {
   table: "{{.Name}}\t{{.Home}}\t{{.Size}}\t{{.Copies}}\t{{.Services}}",
@@ -167,9 +162,17 @@ const remove = defineCommand({
 export const volume: CommandGroup = {
   name: "volume",
   summary: "Find, move, back up and remove the services' data",
-  commands: [list, inspect, move, exportCommand, importCommand, choose, forget, remove].map(
-    entryOf,
-  ),
+  commands: [
+    list,
+    inspect,
+    move,
+    exportCommand,
+    importCommand,
+    restoreCommand,
+    choose,
+    forget,
+    remove,
+  ].map(entryOf),
 };
 
 function choiceQuestion(chosen: Volume, node: string): string | undefined {
@@ -208,12 +211,4 @@ function volumeRow(each: Volume, nowMs: number): Row {
         )
       : "",
   };
-}
-
-/** Without a terminal, only `--yes` counts as consent. */
-async function requireConsent(context: CommandContext, question: string): Promise<void> {
-  const text = escapeForTerminal(context.stdout, question);
-  const isConfirmed = await confirm(context, text);
-  if (isConfirmed === undefined) refuse(`${text} To confirm, add --yes`);
-  if (!isConfirmed) refuse("Nothing was changed");
 }

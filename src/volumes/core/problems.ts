@@ -20,13 +20,14 @@ import { listNames } from "../../base/text.ts";
 import { isRecreated } from "./identity.ts";
 import { isAnchor } from "../../model/task/named-volumes.ts";
 import { isShutDown } from "../../model/status/stored-texts.ts";
+import { restoreCommandOf } from "./backup-advice.ts";
 
 // Each text says why a volume's tasks wait and, after a colon, the ways out.
 
 type HomeName = Pick<VolumeHome, "name" | "nodeId" | "hostname">;
 
-const FORGET = (name: string): string =>
-  `run "skein volume import --replace ${name}" with an archive, or "skein volume forget ${name}" to start with an empty volume`;
+const FORGET = (view: VolumeView, name: string): string =>
+  `run ${restoreCommandOf(view, name) ?? `"skein volume import --replace ${name}" with an archive`}, or "skein volume forget ${name}" to start with an empty volume`;
 
 export function homeProblem(view: VolumeView, home: VolumeHome): string | undefined {
   if (home.hold) return lockProblem(home.name, home.hold);
@@ -47,9 +48,9 @@ export function dataProblem(view: VolumeView, home: VolumeHome): string | undefi
   );
   const node = view.nodes.get(nodeId);
   if (!node)
-    return `volume ${name} was on ${hostname}, which was removed: ${otherCopy(view, home)}${FORGET(name)}${olderCopy(view, home)}. If that host still has the data, let it join again instead`;
+    return `volume ${name} was on ${hostname}, which was removed: ${otherCopy(view, home)}${FORGET(view, name)}${olderCopy(view, home)}. If that host still has the data, let it join again instead`;
   if (isCreated && hasCopy(view, nodeId, name) === false) {
-    return `volume ${name} has vanished from ${displayName(node)}: restore it there, as by mounting its disk, or ${otherCopy(view, home)}${FORGET(name)}${olderCopy(view, home)}`;
+    return `volume ${name} has vanished from ${displayName(node)}: restore it there, as by mounting its disk, or ${otherCopy(view, home)}${FORGET(view, name)}${olderCopy(view, home)}`;
   }
   if (isRecreated(view, name)) return recreatedProblem(view, home, node);
   if (isMarked(view, nodeId, name)) return supersededProblem(view, name, nodeId);
@@ -60,7 +61,7 @@ function recreatedProblem(view: VolumeView, home: VolumeHome, node: Node): strin
   const [{ name }, host] = [home, nodeArgument(view, node.id)];
   return (
     `volume ${name} on ${displayName(node)} was created again, and is not the one that held the data: mount its disk, ` +
-    `or run "skein volume import --replace --node ${host} ${name}" with an archive, ` +
+    `or run ${restoreCommandOf(view, name) ?? `"skein volume import --replace --node ${host} ${name}" with an archive`}, ` +
     `or "skein volume choose ${name} ${host}" to use it as it is${olderCopy(view, home)}`
   );
 }
@@ -86,7 +87,10 @@ export function supersededProblem(view: VolumeView, name: string, nodeId: string
       : `bring back the node with the newer copy and choose that`;
   return (
     `volume ${name} on ${node} was superseded by another copy, which a restored backup does not know: ` +
-    `${way}, or run "skein volume choose ${name} ${node}" to return to the old data`
+    `${way}, or run "skein volume choose ${name} ${node}" to return to the old data` +
+    (restoreCommandOf(view, name)
+      ? `. If "skein volume restore" was interrupted, repeat that instead`
+      : "")
   );
 }
 
@@ -99,7 +103,7 @@ export function nodeProblem(view: VolumeView, name: string, node: Node): string 
     const fault = LABELS.engineMissing.read(node.description?.engine?.labels);
     if (fault !== undefined && !isShutDown(node.status))
       return `${start} ${state}: repair that node, which reports "${fault}"`;
-    return `${start} ${state}: start that node, or ${otherCopy(view, { name, nodeId: node.id, hostname: displayName(node) })}${FORGET(name)}`;
+    return `${start} ${state}: start that node, or ${otherCopy(view, { name, nodeId: node.id, hostname: displayName(node) })}${FORGET(view, name)}`;
   }
   if (node.spec.availability === NodeSpec_Availability.ACTIVE) return undefined;
   if (isHeld(node)) return `${start} held: wait until its takeover or hand-back has finished`;

@@ -58,16 +58,19 @@ export async function putInPlace(
   { path, replace }: DirectoryTarget,
   register: () => Promise<void>,
   signal: AbortSignal,
-): Promise<void> {
+): Promise<string> {
   const real = await resolved(path);
+  let kept = "";
   if (await isEmptyDirectory(real)) await rmdir(real);
   else if (await exists(real)) {
     if (!replace) throw occupied(path);
-    await rename(real, `${real}.replaced-${staged.slice(-8)}`);
+    kept = `${real}.replaced-${staged.slice(-8)}`;
+    await rename(real, kept);
   }
   await register();
   await rename(await contentOf(staged), real);
   await syncFileSystem(real, signal);
+  return kept;
 }
 
 function resolved(path: string): Promise<string> {

@@ -9,6 +9,7 @@ import type {
   EngineVolume,
   EngineVolumes,
   DirectoryTarget,
+  FileSource,
   VolumeSnapshot,
 } from "../../worker/engine/engine.ts";
 import type { JsonView } from "../../worker/engine/json-view.ts";
@@ -44,6 +45,7 @@ import type { MeasuredDisk } from "../../disks/engine/measure.ts";
 import { mainStagingOf } from "../../model/task/named-volumes.ts";
 import { SerialQueue } from "../../system/async/serial-queue.ts";
 import { resumeRecorded } from "./copies/pause.ts";
+import { fillStaging, swapFiles } from "./restored-files.ts";
 
 /** Deleting many files takes long. */
 const REMOVE_MS = 3_600_000;
@@ -153,6 +155,22 @@ export class DockerVolumes implements EngineVolumes {
     return takeSnapshot(deps, sources, signal);
   }
 
+  async stageFiles(
+    staging: string,
+    source: FileSource,
+    signal: AbortSignal,
+    target?: DirectoryTarget,
+  ): Promise<void> {
+    const volume = await this.#createScratch(staging, target?.path, signal);
+    await fillStaging(await directoryOf(volume), source, target, signal);
+  }
+
+  async replace(staging: string, name: string, kept: string, signal: AbortSignal): Promise<void> {
+    const [staged, current] = [await this.#get(staging, signal), await this.#get(name, signal)];
+    await swapFiles(staged, current, await this.#create(kept, {}, signal), signal);
+    this.#watch.changed();
+  }
+
   /** The commit point is the removal of the staging volume: until then, `watch` omits the new one. */
   async publish(staging: string, name: string, labels: Labels, signal: AbortSignal): Promise<void> {
     const from = await directoryOf(await this.#get(staging, signal));
@@ -170,14 +188,14 @@ export class DockerVolumes implements EngineVolumes {
     name: string,
     target: DirectoryTarget,
     signal: AbortSignal,
-  ): Promise<void> {
+  ): Promise<string> {
     checkNone(await this.#binding(target.path, signal), target.path);
     const register = async (): Promise<void> => {
       await this.link(name, target.path, signal);
       await this.mark(name, false, signal);
     };
-    await putInPlace(linkOf(await this.#get(staging, signal)), target, register, signal);
-    this.#watch.changed();
+    const staged = linkOf(await this.#get(staging, signal));
+    return putInPlace(staged, target, register, signal).finally(() => this.#watch.changed());
   }
 
   /** The record is a volume that binds the path. No engine prunes such a volume, or deletes its files. */

@@ -869,6 +869,10 @@ export function writeBackupSettings(w: Writer, m: model.BackupSettings): Writer 
     w.uint32(50);
     w.string(m.secretId);
   }
+  if (m.isRestoring) {
+    w.uint32(160);
+    w.bool(m.isRestoring);
+  }
   if (m.seriesId !== "") {
     w.uint32(58);
     w.string(m.seriesId);
@@ -885,6 +889,7 @@ export function readBackupSettings(r: Reader, end: number, depth: number): model
   let keep: model.BackupSettings["keep"] = "";
   let clusterId: model.BackupSettings["clusterId"] = "";
   let secretId: model.BackupSettings["secretId"] = "";
+  let isRestoring: model.BackupSettings["isRestoring"] = false;
   let seriesId: model.BackupSettings["seriesId"] = "";
   let unknownFields: Uint8Array | undefined;
   while (r.pos < end) {
@@ -921,6 +926,11 @@ export function readBackupSettings(r: Reader, end: number, depth: number): model
         secretId = r.string();
         break;
       }
+      case 20: {
+        rt.checkWire(tag, 0);
+        isRestoring = r.bool();
+        break;
+      }
       case 7: {
         rt.checkWire(tag, 2);
         seriesId = r.string();
@@ -939,6 +949,7 @@ export function readBackupSettings(r: Reader, end: number, depth: number): model
     keep,
     clusterId,
     secretId,
+    isRestoring,
     seriesId,
     ...(unknownFields === undefined ? undefined : { unknownFields }),
   };
@@ -1417,9 +1428,9 @@ export function writeBackupOrder(w: Writer, m: model.BackupOrder): Writer {
     w.uint32(24);
     rt.writeInt64(w, m.timeMs);
   }
-  if (m.snapshotId !== "") {
+  for (const item of m.restores) {
     w.uint32(34);
-    w.string(m.snapshotId);
+    writeRestoreItem(w.fork(), item).ldelim();
   }
   if (m.unknownFields !== undefined) w.raw(m.unknownFields);
   return w;
@@ -1430,7 +1441,7 @@ export function readBackupOrder(r: Reader, end: number, depth: number): model.Ba
   let repositories: model.BackupOrder["repositories"] = rt.NOTHING;
   let identities: model.BackupOrder["identities"] = rt.NOTHING;
   let timeMs: model.BackupOrder["timeMs"] = 0;
-  let snapshotId: model.BackupOrder["snapshotId"] = "";
+  let restores: model.BackupOrder["restores"] = rt.NOTHING;
   let unknownFields: Uint8Array | undefined;
   while (r.pos < end) {
     const start = r.pos;
@@ -1453,7 +1464,7 @@ export function readBackupOrder(r: Reader, end: number, depth: number): model.Ba
       }
       case 4: {
         rt.checkWire(tag, 2);
-        snapshotId = r.string();
+        (restores = rt.grown(restores)).push(readRestoreItem(r, rt.readEnd(r), depth + 1));
         break;
       }
       default:
@@ -1466,12 +1477,346 @@ export function readBackupOrder(r: Reader, end: number, depth: number): model.Ba
     repositories,
     identities,
     timeMs,
-    snapshotId,
+    restores,
     ...(unknownFields === undefined ? undefined : { unknownFields }),
   };
 }
 
 export const BackupOrderCodec: Codec<model.BackupOrder> = rt.codec("BackupOrder", writeBackupOrder, readBackupOrder);
+
+export function writeRestoreItem(w: Writer, m: model.RestoreItem): Writer {
+  if (m.name !== "") {
+    w.uint32(10);
+    w.string(m.name);
+  }
+  if (m.repository !== undefined) {
+    w.uint32(18);
+    writeRepositoryAccess(w.fork(), m.repository).ldelim();
+  }
+  if (m.snapshot !== undefined) {
+    w.uint32(26);
+    writeBackupSnapshot(w.fork(), m.snapshot).ldelim();
+  }
+  for (const key of Object.keys(m.labels).sort()) {
+    const item = m.labels[key];
+    if (item === undefined) continue;
+    w.uint32(34).fork().uint32(10).string(key).uint32(18);
+    w.string(item);
+    w.ldelim();
+  }
+  if (m.path !== "") {
+    w.uint32(42);
+    w.string(m.path);
+  }
+  for (const key of Object.keys(m.inner).sort()) {
+    const item = m.inner[key];
+    if (item === undefined) continue;
+    w.uint32(50).fork().uint32(10).string(key).uint32(18);
+    w.string(item);
+    w.ldelim();
+  }
+  if (m.replace) {
+    w.uint32(56);
+    w.bool(m.replace);
+  }
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readRestoreItem(r: Reader, end: number, depth: number): model.RestoreItem {
+  rt.checkDepth(depth);
+  let name: model.RestoreItem["name"] = "";
+  let repository: model.RestoreItem["repository"] = undefined;
+  let snapshot: model.RestoreItem["snapshot"] = undefined;
+  let labels: model.RestoreItem["labels"] = rt.NO_ENTRIES;
+  let path: model.RestoreItem["path"] = "";
+  let inner: model.RestoreItem["inner"] = rt.NO_ENTRIES;
+  let replace: model.RestoreItem["replace"] = false;
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        rt.checkWire(tag, 2);
+        name = r.string();
+        break;
+      }
+      case 2: {
+        rt.checkWire(tag, 2);
+        repository = readRepositoryAccess(r, rt.readEnd(r), depth + 1);
+        break;
+      }
+      case 3: {
+        rt.checkWire(tag, 2);
+        snapshot = readBackupSnapshot(r, rt.readEnd(r), depth + 1);
+        break;
+      }
+      case 4: {
+        rt.checkWire(tag, 2);
+        labels = rt.readEntry(r, labels, () => "", () => r.string());
+        break;
+      }
+      case 5: {
+        rt.checkWire(tag, 2);
+        path = r.string();
+        break;
+      }
+      case 6: {
+        rt.checkWire(tag, 2);
+        inner = rt.readEntry(r, inner, () => "", () => r.string());
+        break;
+      }
+      case 7: {
+        rt.checkWire(tag, 0);
+        replace = r.bool();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+    name,
+    repository,
+    snapshot,
+    labels,
+    path,
+    inner,
+    replace,
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const RestoreItemCodec: Codec<model.RestoreItem> = rt.codec("RestoreItem", writeRestoreItem, readRestoreItem);
+
+export function writeRestoreVolumesRequest(w: Writer, m: model.RestoreVolumesRequest): Writer {
+  for (const item of m.names) {
+    w.uint32(10);
+    w.string(item);
+  }
+  if (m.lost) {
+    w.uint32(16);
+    w.bool(m.lost);
+  }
+  if (m.atMs !== 0) {
+    w.uint32(24);
+    rt.writeInt64(w, m.atMs);
+  }
+  if (m.snapshotId !== "") {
+    w.uint32(34);
+    w.string(m.snapshotId);
+  }
+  if (m.newName !== "") {
+    w.uint32(42);
+    w.string(m.newName);
+  }
+  if (m.nodeId !== "") {
+    w.uint32(50);
+    w.string(m.nodeId);
+  }
+  if (m.dryRun) {
+    w.uint32(56);
+    w.bool(m.dryRun);
+  }
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readRestoreVolumesRequest(r: Reader, end: number, depth: number): model.RestoreVolumesRequest {
+  rt.checkDepth(depth);
+  let names: model.RestoreVolumesRequest["names"] = rt.NOTHING;
+  let lost: model.RestoreVolumesRequest["lost"] = false;
+  let atMs: model.RestoreVolumesRequest["atMs"] = 0;
+  let snapshotId: model.RestoreVolumesRequest["snapshotId"] = "";
+  let newName: model.RestoreVolumesRequest["newName"] = "";
+  let nodeId: model.RestoreVolumesRequest["nodeId"] = "";
+  let dryRun: model.RestoreVolumesRequest["dryRun"] = false;
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        rt.checkWire(tag, 2);
+        (names = rt.grown(names)).push(r.string());
+        break;
+      }
+      case 2: {
+        rt.checkWire(tag, 0);
+        lost = r.bool();
+        break;
+      }
+      case 3: {
+        rt.checkWire(tag, 0);
+        atMs = rt.readUint64(r);
+        break;
+      }
+      case 4: {
+        rt.checkWire(tag, 2);
+        snapshotId = r.string();
+        break;
+      }
+      case 5: {
+        rt.checkWire(tag, 2);
+        newName = r.string();
+        break;
+      }
+      case 6: {
+        rt.checkWire(tag, 2);
+        nodeId = r.string();
+        break;
+      }
+      case 7: {
+        rt.checkWire(tag, 0);
+        dryRun = r.bool();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+    names,
+    lost,
+    atMs,
+    snapshotId,
+    newName,
+    nodeId,
+    dryRun,
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const RestoreVolumesRequestCodec: Codec<model.RestoreVolumesRequest> = rt.codec("RestoreVolumesRequest", writeRestoreVolumesRequest, readRestoreVolumesRequest);
+
+export function writeRestoreProgress(w: Writer, m: model.RestoreProgress): Writer {
+  if (m.name !== "") {
+    w.uint32(10);
+    w.string(m.name);
+  }
+  if (m.step !== "") {
+    w.uint32(18);
+    w.string(m.step);
+  }
+  if (m.snapshot !== undefined) {
+    w.uint32(26);
+    writeBackupSnapshot(w.fork(), m.snapshot).ldelim();
+  }
+  if (m.hostname !== "") {
+    w.uint32(34);
+    w.string(m.hostname);
+  }
+  for (const item of m.services) {
+    w.uint32(42);
+    w.string(item);
+  }
+  if (m.doneBytes !== 0) {
+    w.uint32(48);
+    rt.writeInt64(w, m.doneBytes);
+  }
+  if (m.totalBytes !== 0) {
+    w.uint32(56);
+    rt.writeInt64(w, m.totalBytes);
+  }
+  if (m.keptAs !== "") {
+    w.uint32(66);
+    w.string(m.keptAs);
+  }
+  if (m.message !== "") {
+    w.uint32(74);
+    w.string(m.message);
+  }
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readRestoreProgress(r: Reader, end: number, depth: number): model.RestoreProgress {
+  rt.checkDepth(depth);
+  let name: model.RestoreProgress["name"] = "";
+  let step: model.RestoreProgress["step"] = "";
+  let snapshot: model.RestoreProgress["snapshot"] = undefined;
+  let hostname: model.RestoreProgress["hostname"] = "";
+  let services: model.RestoreProgress["services"] = rt.NOTHING;
+  let doneBytes: model.RestoreProgress["doneBytes"] = 0;
+  let totalBytes: model.RestoreProgress["totalBytes"] = 0;
+  let keptAs: model.RestoreProgress["keptAs"] = "";
+  let message: model.RestoreProgress["message"] = "";
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        rt.checkWire(tag, 2);
+        name = r.string();
+        break;
+      }
+      case 2: {
+        rt.checkWire(tag, 2);
+        step = r.string();
+        break;
+      }
+      case 3: {
+        rt.checkWire(tag, 2);
+        snapshot = readBackupSnapshot(r, rt.readEnd(r), depth + 1);
+        break;
+      }
+      case 4: {
+        rt.checkWire(tag, 2);
+        hostname = r.string();
+        break;
+      }
+      case 5: {
+        rt.checkWire(tag, 2);
+        (services = rt.grown(services)).push(r.string());
+        break;
+      }
+      case 6: {
+        rt.checkWire(tag, 0);
+        doneBytes = rt.readUint64(r);
+        break;
+      }
+      case 7: {
+        rt.checkWire(tag, 0);
+        totalBytes = rt.readUint64(r);
+        break;
+      }
+      case 8: {
+        rt.checkWire(tag, 2);
+        keptAs = r.string();
+        break;
+      }
+      case 9: {
+        rt.checkWire(tag, 2);
+        message = r.string();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+    name,
+    step,
+    snapshot,
+    hostname,
+    services,
+    doneBytes,
+    totalBytes,
+    keptAs,
+    message,
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const RestoreProgressCodec: Codec<model.RestoreProgress> = rt.codec("RestoreProgress", writeRestoreProgress, readRestoreProgress);
 
 export function writeReportLoadResponse(w: Writer, m: model.ReportLoadResponse): Writer {
 
@@ -6099,6 +6444,10 @@ export function writeVolumeFacts(w: Writer, m: model.VolumeFacts): Writer {
     w.uint32(242);
     w.string(m.identity);
   }
+  if (m.keptAs !== "") {
+    w.uint32(162);
+    w.string(m.keptAs);
+  }
   if (m.unknownFields !== undefined) w.raw(m.unknownFields);
   return w;
 }
@@ -6110,6 +6459,7 @@ export function readVolumeFacts(r: Reader, end: number, depth: number): model.Vo
   let labels: model.VolumeFacts["labels"] = rt.NO_ENTRIES;
   let otherContainers: model.VolumeFacts["otherContainers"] = rt.NOTHING;
   let identity: model.VolumeFacts["identity"] = "";
+  let keptAs: model.VolumeFacts["keptAs"] = "";
   let unknownFields: Uint8Array | undefined;
   while (r.pos < end) {
     const start = r.pos;
@@ -6140,6 +6490,11 @@ export function readVolumeFacts(r: Reader, end: number, depth: number): model.Vo
         identity = r.string();
         break;
       }
+      case 20: {
+        rt.checkWire(tag, 2);
+        keptAs = r.string();
+        break;
+      }
       default:
         r.skipType(tag & 7);
         unknownFields = rt.keepUnknown(unknownFields, r, start);
@@ -6152,6 +6507,7 @@ export function readVolumeFacts(r: Reader, end: number, depth: number): model.Vo
     labels,
     otherContainers,
     identity,
+    keptAs,
     ...(unknownFields === undefined ? undefined : { unknownFields }),
   };
 }

@@ -81,6 +81,13 @@ export const BackupsService = {
     response: codecs.BackupProgressCodec,
     authorized: [NodeRole.MANAGER],
   } satisfies ServerStreamMethod<model.BackupSelection, model.BackupProgress>,
+  Restore: {
+    path: "/skein.v1.Backups/Restore",
+    kind: "serverStream",
+    request: codecs.RestoreVolumesRequestCodec,
+    response: codecs.RestoreProgressCodec,
+    authorized: [NodeRole.MANAGER],
+  } satisfies ServerStreamMethod<model.RestoreVolumesRequest, model.RestoreProgress>,
   Verify: {
     path: "/skein.v1.Backups/Verify",
     kind: "serverStream",

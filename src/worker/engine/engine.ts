@@ -160,15 +160,24 @@ export interface EngineVolumes {
     sources: readonly CopySource[],
     signal: AbortSignal,
   ): Promise<VolumeSnapshot>;
+  /** Like `stage`, for files that another program writes. Checks the free space first. */
+  stageFiles(
+    staging: string,
+    source: FileSource,
+    signal: AbortSignal,
+    directory?: DirectoryTarget,
+  ): Promise<void>;
+  /** Gives `name` the files of a staging volume. Its own become the new volume `kept`. */
+  replace(staging: string, name: string, kept: string, signal: AbortSignal): Promise<void>;
   /** Turns a staging volume into the volume `name`, atomically. Fails if that exists. */
   publish(staging: string, name: string, labels: Labels, signal: AbortSignal): Promise<void>;
-  /** Like `publish`, for a copy that was staged for this directory. */
+  /** Like `publish`, for a copy that was staged for this directory. Returns the new path of replaced files, or "". */
   publishDirectory(
     staging: string,
     name: string,
     directory: DirectoryTarget,
     signal: AbortSignal,
-  ): Promise<void>;
+  ): Promise<string>;
   /** Lists a directory or file of the host as the volume `name`. `remove` ends that, and keeps the files. */
   link(name: string, path: string, signal: AbortSignal): Promise<void>;
   /** Moves the files of a staging volume into `name`, in place of those on its `UPDATE_LIST`. */
@@ -187,6 +196,12 @@ export interface VolumeSnapshot {
   /** A directory or file for each source. For the method "live", it is the original. */
   readonly paths: readonly string[];
   readonly pausedMs: number;
+}
+
+export interface FileSource {
+  readonly bytes: number;
+  /** Creates one entry in the empty directory: the volume's root, or a single file. */
+  write(directory: string): Promise<void>;
 }
 
 /** The path for a copy of a directory. */

@@ -1,4 +1,7 @@
-import { makeEnableBackupsRequest } from "../../../src/model/generated/types.ts";
+import {
+  makeEnableBackupsRequest,
+  makeRestoreVolumesRequest,
+} from "../../../src/model/generated/types.ts";
 import { STAGING_PREFIX } from "../../../src/model/task/named-volumes.ts";
 import { BACKUP_RECORDS } from "../../../src/volumes/manager/backup-records.ts";
 import { BackupsService } from "../../../src/wire/generated/services.ts";
@@ -23,6 +26,20 @@ export const BACKUPS: Feature = {
       keepsReplicas: true,
       run: ({ operator }, prng) =>
         operator.read(BackupsService.Run, { names: [] }, prng.pick([1500, 20_000])),
+    },
+    {
+      // In place, it would discard writes that the checkers expect.
+      name: "volume restore --as",
+      weight: 1.5,
+      keepsReplicas: true,
+      mayFailHalfway: true,
+      run({ operator }, prng) {
+        const request = makeRestoreVolumesRequest({
+          names: ["db"],
+          newName: prng.pick(["copy1", "copy2"]),
+        });
+        return operator.read(BackupsService.Restore, request, prng.pick([400, 20_000]));
+      },
     },
   ],
   effects: {

@@ -1,5 +1,6 @@
-import type { CommandContext } from "../../command.ts";
+import { refuse, type CommandContext } from "../../command.ts";
 import { EXIT, ExitError } from "../../exit.ts";
+import { escapeForTerminal } from "../../format/terminal-text.ts";
 
 /** Asks a question whose default is no. Returns undefined without a terminal. */
 export async function confirm(
@@ -10,4 +11,12 @@ export async function confirm(
   const answer = await context.ask(`${question} [y/N] `);
   if (context.interrupt.aborted) throw new ExitError("", EXIT.interrupted);
   return /^y(es)?$/i.test(answer.trim());
+}
+
+/** Without a terminal, only `--yes` counts as consent. */
+export async function requireConsent(context: CommandContext, question: string): Promise<void> {
+  const text = escapeForTerminal(context.stdout, question);
+  const isConfirmed = await confirm(context, text);
+  if (isConfirmed === undefined) refuse(`${text} To confirm, add --yes`);
+  if (!isConfirmed) refuse("Nothing was changed");
 }

@@ -1,23 +1,30 @@
 import { resolve } from "node:path";
 import type { RestoreReport, WorkerReport } from "../../../api/json/backup-json.ts";
 import { readBackupFile } from "../../../security/backup/backup-file.ts";
-import { defineCommand, orRefuse } from "../../command.ts";
+import { defineCommand, orRefuse, refuse, type CommandContext } from "../../command.ts";
 import type { Swarm } from "../../engine-api/swarm.ts";
-import { switchFlag } from "../../flags/flag.ts";
+import { switchFlag, textFlag } from "../../flags/flag.ts";
 import { ADDRESS_FLAGS } from "../../flags/swarm-flags.ts";
 import { parseManagerAddress } from "../../notation/node-address.ts";
 import { adviseAddress } from "../swarm/advise-address.ts";
 import { printUnlockKey } from "../swarm/unlock-key.ts";
 import { KEY_FILE_FLAG, passphraseHeaders, readPassphrase } from "./backup-passphrase.ts";
+import { AT_FLAG } from "../../../backups/cli/point-in-time.ts";
+import { restoreFrom } from "../../../backups/cli/restore-from.ts";
 
 export const restore = defineCommand({
   name: "restore",
-  usage: "[OPTIONS] FILE",
+  usage: "[OPTIONS] [FILE]",
   summary: "Create a swarm from a backup",
   details:
     "Run it on one machine that is not in a swarm, at any address. It becomes the only manager. " +
-    "Without --adopt, the result is an independent copy that starts all services again.",
+    "Without --adopt, the result is an independent copy that starts all services again. " +
+    "--from also restores the images and the volumes, and continues if it is repeated.",
   examples: [
+    [
+      "skein restore --adopt --from /mnt/backups --key-file backup.key",
+      "Recover from the loss of all hosts",
+    ],
     ["skein restore --adopt --dry-run swarm.backup", "List the workers that can be adopted"],
     ["skein restore --adopt swarm.backup", "Recover from the loss of all managers"],
     ["skein restore --availability drain swarm.backup", "Test a backup without starting tasks"],
@@ -26,9 +33,17 @@ export const restore = defineCommand({
     "skein backup   write or verify a backup",
     "skein rejoin   give a worker the new manager's address",
   ],
-  arity: { least: 1, most: 1 },
+  arity: { least: 0, most: 1 },
   flags: {
+    from: textFlag("from", 'Restore from this location of "skein backups" instead of a file'),
     keyFile: KEY_FILE_FLAG,
+    credentialsFile: textFlag(
+      "credentials-file",
+      "File with the storage's credentials (default for S3: the AWS_* variables)",
+      { takes: "file" },
+    ),
+    at: AT_FLAG,
+    noVolumes: switchFlag("no-volumes", "Restore the volumes later, when more hosts have joined"),
     adopt: switchFlag("adopt", "Take over the workers that still run, and keep their containers"),
     dryRun: switchFlag("dry-run", "Print the outcome without changing anything"),
     advertiseAddr: ADDRESS_FLAGS.advertiseAddr,
@@ -36,32 +51,47 @@ export const restore = defineCommand({
     listenAddr: ADDRESS_FLAGS.listenAddr,
     availability: ADDRESS_FLAGS.availability,
   },
-  run: async (context, { keyFile, ...query }, [file = ""]) => {
-    const { client, stdout, folder, program } = context;
+  run: async (context, { from, keyFile, credentialsFile, at, noVolumes, ...query }, [file]) => {
+    const { client, folder } = context;
+    const print = (report: RestoreReport): Promise<void> => printReport(context, report, query);
+    if (from !== undefined && file === undefined)
+      return restoreFrom(context, { from, keyFile, credentialsFile, at, noVolumes, query }, print);
+    if (file === undefined || from !== undefined) refuse("give either a FILE or --from LOCATION");
+    if ((credentialsFile ?? at ?? noVolumes) !== undefined)
+      refuse("--credentials-file, --at and --no-volumes need --from");
     const headers = passphraseHeaders(await readPassphrase(context, keyFile));
     const upload = readBackupFile(resolve(folder, file));
     const report = await client
       .post<RestoreReport>("/swarm/restore", undefined, { query, headers, upload })
       .catch(adviseAddress);
-    const source = `the backup of ${report.BackupCreatedAt}`;
-    stdout.write(
-      query.dryRun === true
-        ? `Dry run: ${source} can be restored. Nothing was changed.\n`
-        : `Restored ${source}: current node (${report.NodeID}) is now the only manager.\n`,
-    );
-    for (const worker of report.Workers) {
-      stdout.write(`  ${worker.Hostname}: ${describeWorker(worker, report.Addr, program)}\n`);
-    }
-    if (query.dryRun === true) return;
-    stdout.write(`\nTo add managers, run '${program} join-token manager'.\n`);
-    if (query.adopt === true)
-      stdout.write(`To remove lost machines, run '${program} node rm NODE'.\n`);
-    const { Spec: spec } = await client.get<Swarm>("/swarm");
-    if (spec.EncryptionConfig?.AutoLockManagers !== true) return;
-    stdout.write("\n");
-    await printUnlockKey(context);
+    await print(report);
   },
 });
+
+async function printReport(
+  context: CommandContext,
+  report: RestoreReport,
+  query: { readonly dryRun?: boolean | undefined; readonly adopt?: boolean | undefined },
+): Promise<void> {
+  const { client, stdout, program } = context;
+  const source = `the backup of ${report.BackupCreatedAt}`;
+  stdout.write(
+    query.dryRun === true
+      ? `Dry run: ${source} can be restored. Nothing was changed.\n`
+      : `Restored ${source}: current node (${report.NodeID}) is now the only manager.\n`,
+  );
+  for (const worker of report.Workers) {
+    stdout.write(`  ${worker.Hostname}: ${describeWorker(worker, report.Addr, program)}\n`);
+  }
+  if (query.dryRun === true) return;
+  stdout.write(`\nTo add managers, run '${program} join-token manager'.\n`);
+  if (query.adopt === true)
+    stdout.write(`To remove lost machines, run '${program} node rm NODE'.\n`);
+  const { Spec: spec } = await client.get<Swarm>("/swarm");
+  if (spec.EncryptionConfig?.AutoLockManagers !== true) return;
+  stdout.write("\n");
+  await printUnlockKey(context);
+}
 
 function describeWorker(worker: WorkerReport, address: string, program: string): string {
   switch (worker.State) {

@@ -126,7 +126,7 @@ export function possibleNodes(
     const node = cluster.nodes.find(({ id }) => id === nodeId);
     if (!node)
       return err(
-        `${name} has its data on a node that has left the swarm: restore it with "skein volume import --replace ${name}", ` +
+        `${name} has its data on a node that has left the swarm: restore it with "skein volume import --replace ${name}" or "skein volume restore ${name}", ` +
           `name a node that has it with "skein volume choose ${name} NODE", or give it up with "skein volume forget ${name}"`,
       );
     homes.set(node, `${name} has its data on ${displayName(node)}`);

@@ -25,6 +25,8 @@ import { explainRebalance } from "../../orchestrator/explain/explain-rebalance.t
 import { isScheduledJob } from "../../../model/task/service-mode.ts";
 import { JOB_HISTORIES } from "../../replicated-store/records/job-histories.ts";
 import { explainSchedule } from "../../orchestrator/schedules/run-text.ts";
+import { backupAdvice } from "../../../volumes/core/backup-advice.ts";
+import { isWanted } from "../../orchestrator/task-order.ts";
 
 /** Keeps the explanation short for a service with a volume per slot. */
 const MAX_VOLUME_NOTES = 10;
@@ -47,10 +49,18 @@ export function explanationRoutes({ store, clock }: ControlDeps): readonly Route
               ...explainService(viewOf(tx), serviceId, nowMs),
               ...explainBalancing(tx, serviceId, nowMs),
               ...explainVolumes(tx, serviceId),
+              ...backupAdvice(
+                volumeView(tx),
+                tx.tasks.ofService(serviceId).filter(isWanted),
+                nowMs,
+              ),
               ...explainImage(tx, serviceId),
               ...explainFeatures(tx, serviceId),
             ]
-          : explainTask(viewOf(tx), taskId, nowMs),
+          : [
+              ...explainTask(viewOf(tx), taskId, nowMs),
+              ...backupAdvice(volumeView(tx), [tx.tasks.get(taskId) ?? []].flat(), nowMs),
+            ],
       );
       if (sentences.length > 0) return makeExplainResponse({ sentences });
       return taskId === "" ? notFound("service", serviceId) : notFound("task", taskId);

@@ -1,0 +1,47 @@
+import {
+  makeRestoreProgress,
+  makeRestoreVolumesRequest,
+  type RestoreProgress,
+  type RestoreVolumesRequest,
+} from "../../model/generated/types.ts";
+import type { Destination } from "../../backups/model/location.ts";
+import type { PointInTime } from "../../backups/model/point-in-time.ts";
+import { backupSnapshot } from "./backups-json.ts";
+import { always, omitEmpty, record } from "./codec/json-codec.ts";
+import { count, flag, listOf, text } from "./codec/values.ts";
+
+const POINT_IN_TIME = {
+  atMs: omitEmpty("AtUnixMs", count),
+  snapshotId: omitEmpty("SnapshotID", text),
+};
+
+export const restoreSource = record<Destination & PointInTime>(
+  (fields) => ({ location: "", credentials: "", key: "", atMs: 0, snapshotId: "", ...fields }),
+  {
+    ...POINT_IN_TIME,
+    location: always("Location", text),
+    credentials: omitEmpty("Credentials", text),
+    key: always("Key", text),
+  },
+);
+
+export const restoreVolumes = record<RestoreVolumesRequest>(makeRestoreVolumesRequest, {
+  ...POINT_IN_TIME,
+  names: omitEmpty("Volumes", listOf(text)),
+  lost: omitEmpty("Lost", flag),
+  newName: omitEmpty("As", text),
+  nodeId: omitEmpty("Node", text),
+  dryRun: omitEmpty("DryRun", flag),
+});
+
+export const restoreProgress = record<RestoreProgress>(makeRestoreProgress, {
+  name: always("Name", text),
+  step: always("Step", text),
+  snapshot: omitEmpty("Snapshot", backupSnapshot),
+  hostname: omitEmpty("Hostname", text),
+  services: omitEmpty("Services", listOf(text)),
+  doneBytes: omitEmpty("Done", count),
+  totalBytes: omitEmpty("Total", count),
+  keptAs: omitEmpty("KeptAs", text),
+  message: omitEmpty("Message", text),
+});

@@ -1,0 +1,198 @@
+import { errorCodeOf, ignoreNotFound, messageOf } from "../../../base/errors.ts";
+import type { ReadTx } from "../../../manager/store/store.ts";
+import { precondition } from "../../../manager/validation/refuse.ts";
+import type {
+  BackupSnapshot,
+  Node,
+  RestoreItem,
+  RestoreProgress,
+  RestoreVolumesRequest,
+} from "../../../model/generated/types.ts";
+import { displayName } from "../../../model/node/node-name.ts";
+import { isAnchor } from "../../../model/task/named-volumes.ts";
+import { isReady } from "../../../scheduler/filters.ts";
+import type { VolumeUse } from "../../../volumes/core/copies.ts";
+import { directoryPath, occupiedProblem } from "../../../volumes/core/directories.ts";
+import { stoppableUses } from "../../../volumes/core/move-plan.ts";
+import { unreachableProblem } from "../../../volumes/core/problems.ts";
+import { innerDirectories, readyHome, type DataGroup } from "../../core/restore-plan.ts";
+import { usesByName } from "../../../volumes/core/summaries.ts";
+import { hasCopy, isExternalOn, supersededIdsOf } from "../../../volumes/core/volume-view.ts";
+import { BACKUP_RECORDS } from "../../../volumes/manager/backup-records.ts";
+import { candidateTargets, chooseTarget } from "../../../volumes/manager/choose-target.ts";
+import type { CommandCall } from "../../../volumes/manager/command-call.ts";
+import { orPrecondition, summaryIn } from "../../../volumes/manager/record-routes.ts";
+import { volumeView } from "../../../volumes/manager/volume-records.ts";
+import { snapshotAt } from "../../model/point-in-time.ts";
+import type { BackupSeams } from "../seams.ts";
+import { destinationOf } from "../settings.ts";
+import { isLost } from "../../../volumes/core/backup-advice.ts";
+import { listNames } from "../../../base/text.ts";
+
+export interface RestoreCall extends CommandCall {
+  readonly seams: BackupSeams;
+  readonly request: RestoreVolumesRequest;
+  readonly report: (progress: Partial<RestoreProgress>) => void;
+}
+
+export interface GroupPlan {
+  readonly items: readonly RestoreItem[];
+  /** Includes the directories inside the items. */
+  readonly names: readonly string[];
+  readonly target: Node;
+}
+
+/** Chooses the backups and their node, and reports them. Changes nothing. */
+export async function planGroup(
+  call: RestoreCall,
+  outer: readonly string[],
+  group: DataGroup,
+): Promise<GroupPlan> {
+  const { store, request, report } = call;
+  const found: Omit<RestoreItem, "replace">[] = [];
+  for (const name of outer) found.push(await itemOf(call, name));
+  const names = [...new Set(found.flatMap(({ name, inner }) => [name, ...Object.keys(inner)]))];
+  const { target, message: unfit } = await targetOf(call, found, group);
+  const message = unfit || store.view((tx) => partialText(tx, names, group));
+  const mayReplace = (name: string): boolean =>
+    (!request.lost && request.newName === "") ||
+    store.view((tx) => supersededIdsOf(volumeView(tx), name).includes(target.id));
+  const plan = {
+    names,
+    target,
+    items: found.map((item) => ({ ...item, replace: mayReplace(item.name) })),
+  };
+  const running = store.view((tx) => checkPlan(tx, request, plan));
+  const services = [...new Set(running.map(({ service }) => service.spec.annotations.name))];
+  for (const { name, snapshot } of plan.items)
+    report({ step: "planned", name, snapshot, hostname: displayName(target), services, message });
+  return plan;
+}
+
+/** Returns the uses that must stop. Runs again after the download, during which anything may change. */
+export function checkPlan(
+  tx: ReadTx,
+  { lost, newName }: RestoreVolumesRequest,
+  { items, names, target }: GroupPlan,
+): readonly VolumeUse[] {
+  const view = volumeView(tx);
+  if (newName !== "" && summaryIn(tx, newName).copies.length > 0)
+    precondition(`--as: volume ${newName} exists: choose another name`);
+  for (const { name } of items) {
+    if (lost && !isLost(view, name)) precondition(`volume ${name} is back, and was left as it is`);
+    if (isExternalOn(view, target.id, name))
+      precondition(
+        `${displayName(target)} has a volume ${name} with a driver or options: use --as`,
+      );
+    const problem = occupiedProblem(view, target, name);
+    if (problem !== undefined) precondition(problem);
+  }
+  const uses = usesByName(view);
+  return names.flatMap((name) =>
+    orPrecondition(stoppableUses(view, name, target, uses.get(name) ?? [])),
+  );
+}
+
+/** Volumes that were saved at one instant share a task, and may be parts of one database. */
+function partialText(tx: ReadTx, names: readonly string[], group: DataGroup): string {
+  const timesOf = (name: string): readonly number[] =>
+    [BACKUP_RECORDS.get(tx, name)?.last?.timeMs ?? []].flat();
+  const times = names.flatMap(timesOf);
+  const others = group.names.filter(
+    (name) => !names.includes(name) && timesOf(name).some((ms) => times.includes(ms)),
+  );
+  return others.length === 0
+    ? ""
+    : `its service also uses ${listNames(others)}, which this command does not restore`;
+}
+
+async function itemOf(call: RestoreCall, name: string): Promise<Omit<RestoreItem, "replace">> {
+  const { store, seams, request, signal } = call;
+  const source = request.newName === "" ? name : (request.names[0] ?? "");
+  const record = store.view((tx) => BACKUP_RECORDS.get(tx, source));
+  const repository = seams.volumeAccess(store.view(destinationOf), source);
+  const listed = async (): Promise<readonly BackupSnapshot[]> =>
+    (await seams.open(repository).snapshots(signal).catch(ignoreNotFound)) ?? [];
+  // A later snapshot may be from a run that did not save the rest of its group.
+  const latest = request.atMs === 0 && request.snapshotId === "" ? record?.last : undefined;
+  const snapshot =
+    latest ?? orPrecondition(snapshotAt(await listed(), request, `volume ${source}`));
+  return store.view((tx) => {
+    const view = volumeView(tx);
+    const path = directoryPath(view, name);
+    if (source === name && record?.path && path === "")
+      precondition(
+        `${record.path} is no longer a directory of a project: run "skein up" first, or use --as`,
+      );
+    const inner = Object.fromEntries(
+      innerDirectories(view, name).map((each) => [each, directoryPath(view, each)]),
+    );
+    // With a project's labels, the new volume would be removed with that project.
+    const labels = source === name ? (record?.labels ?? {}) : {};
+    return { name, repository, snapshot, path, inner, labels };
+  });
+}
+
+/** The data comes back even if its services fit on no node, as on fewer hosts. `message` then says why. */
+async function targetOf(
+  call: RestoreCall,
+  items: readonly Omit<RestoreItem, "replace">[],
+  { names, services }: DataGroup,
+): Promise<{ readonly target: Node; readonly message: string }> {
+  const { store, request, clock } = call;
+  const copies = items.flatMap(({ name, path, snapshot }) =>
+    path === "" ? { name, bytes: snapshot?.bytes ?? 0 } : [],
+  );
+  const present = store.view((tx) => presentNode(tx, names));
+  const nodeId = request.nodeId || (present?.id ?? "");
+  const needs = {
+    names: [],
+    services: nodeId === present?.id ? [] : services,
+    nodeId,
+    sourceId: "",
+    replace: false,
+    copies,
+  };
+  try {
+    store.view((tx) => candidateTargets(tx, needs, clock.wallMs()));
+  } catch (error) {
+    if (nodeId !== "" || errorCodeOf(error) !== "failedPrecondition") throw error;
+    const { id } = store.view(anyNode);
+    const target = await chooseTarget(call, { ...needs, services: [], nodeId: id });
+    return { target, message: unfitText(call, { ...needs, nodeId: id }) };
+  }
+  return { target: await chooseTarget(call, needs), message: "" };
+}
+
+function unfitText(
+  { store, clock }: RestoreCall,
+  needs: Parameters<typeof candidateTargets>[1],
+): string {
+  try {
+    store.view((tx) => candidateTargets(tx, needs, clock.wallMs()));
+    return "";
+  } catch (error) {
+    return messageOf(error);
+  }
+}
+
+/** Returns the node that has some of the group's data, or else one that has lost it. */
+function presentNode(tx: ReadTx, names: readonly string[]): Node | undefined {
+  const view = volumeView(tx);
+  const homes = names
+    .filter((name) => !isAnchor(name))
+    .flatMap((name) => readyHome(view, name) ?? []);
+  return (
+    homes.find(({ id }) => names.some((name) => hasCopy(view, id, name) === true)) ??
+    homes.find(isReady)
+  );
+}
+
+function anyNode(tx: ReadTx): Node {
+  const nodes = tx.nodes
+    .all()
+    .filter((node) => unreachableProblem(volumeView(tx), node) === undefined);
+  return (
+    nodes.find(isReady) ?? nodes[0] ?? precondition('no node can store volumes: run "skein doctor"')
+  );
+}

@@ -1,0 +1,69 @@
+import type { RestoreReport } from "../../api/json/backup-json.ts";
+import type { RestoreFromRequest, RestoreRequest } from "../../api/node-control.ts";
+import { precondition } from "../../manager/validation/refuse.ts";
+import type { StoreSnapshot } from "../../model/generated/types.ts";
+import type { RestoreHooks } from "../../node/backup/restore.ts";
+import { syncFileSystem } from "../../volumes/engine/disk.ts";
+import { BACKUP_SETTINGS } from "../../volumes/manager/backup-records.ts";
+import { orPrecondition } from "../../volumes/manager/record-routes.ts";
+import { BackupSettingsCodec } from "../../wire/generated/codecs.ts";
+import { STATE_FILE, stateAccess } from "../engine/layout.ts";
+import { Restic } from "../engine/restic.ts";
+import { secretDataOf } from "../manager/settings.ts";
+import type { Destination } from "../model/location.ts";
+import { snapshotAt } from "../model/point-in-time.ts";
+
+interface RestoringNode {
+  readonly stateDirectory: string;
+  readonly restore: (request: RestoreRequest, hooks: RestoreHooks) => Promise<RestoreReport>;
+}
+
+/** Restores the state with its images, or nothing. The volumes are lost until they are restored too. */
+export async function restoreFromLocation(
+  { stateDirectory, restore }: RestoringNode,
+  request: RestoreFromRequest,
+  signal: AbortSignal,
+): Promise<RestoreReport> {
+  const { destination, onProgress, ...options } = request;
+  const restic = new Restic(stateAccess(destination));
+  const { id } = orPrecondition(snapshotAt(await restic.snapshots(signal), request, "the cluster"));
+  const file = restic.dump(id, `/${STATE_FILE}`, signal);
+  const hooks: RestoreHooks = {
+    amend: (store) => withDestination(store, destination),
+    // Before any task starts: one that may not restart would fail permanently without its image.
+    beforeCommit: async () => {
+      await restic.restore(id, stateDirectory, { include: "/images", onProgress }, signal);
+      await syncFileSystem(stateDirectory, signal);
+    },
+  };
+  try {
+    return await restore({ ...options, file, passphrase: Buffer.from(destination.key) }, hooks);
+  } finally {
+    await file.return(undefined);
+  }
+}
+
+/** The backups may have been copied elsewhere, and their credentials replaced. */
+function withDestination(store: StoreSnapshot, destination: Destination): StoreSnapshot {
+  const settings =
+    BACKUP_SETTINGS.valuesIn(store.resources)[0] ??
+    precondition("this backup has no backup settings: choose another with --at");
+  const value = BackupSettingsCodec.encode({
+    ...settings,
+    location: destination.location,
+    isRestoring: true,
+  });
+  return {
+    ...store,
+    resources: store.resources.map((each) =>
+      each.payload && BACKUP_SETTINGS.valuesIn([each]).length > 0
+        ? { ...each, payload: { ...each.payload, value } }
+        : each,
+    ),
+    secrets: store.secrets.map((each) =>
+      each.id === settings.secretId
+        ? { ...each, spec: { ...each.spec, data: secretDataOf(destination) } }
+        : each,
+    ),
+  };
+}
