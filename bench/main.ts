@@ -34,6 +34,7 @@ const BENCHES: Readonly<Record<string, Bench>> = {
   regression: async (...args) => (await import("./regression.ts")).benchRegression(...args),
   scheduler: benchScheduler,
   volume: async (...args) => (await import("./volume.ts")).benchVolume(...args),
+  backup: async (...args) => (await import("./backup.ts")).benchBackup(...args),
 };
 
 const [name = "", ...rest] = process.argv.slice(2);

@@ -73,14 +73,14 @@ async function limitRate(host: Host, rate: string | undefined): Promise<void> {
   await host.exec(`tc qdisc replace dev eth0 root ${queue}`.split(" "));
 }
 
-async function timeOf(work: () => Promise<unknown>): Promise<number> {
+export async function timeOf(work: () => Promise<unknown>): Promise<number> {
   await run(["sync"]);
   const startMs = performance.now();
   await work();
   return Math.round(performance.now() - startMs);
 }
 
-function peakMib({ pid }: Daemon): number {
+export function peakMib({ pid }: Daemon): number {
   const kibibytes = /VmHWM:\s+(\d+)/.exec(readFileSync(`/proc/${pid}/status`, "utf8"))?.[1];
   return Math.round(Number(kibibytes) / 1024);
 }

@@ -64,6 +64,7 @@ const BUSY = [
   "network-leaks",
   "logs",
   "restore",
+  "disaster",
   "tutorial",
   "recovery",
   "reboot",
