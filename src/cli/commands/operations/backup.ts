@@ -23,7 +23,7 @@ export const backup = defineCommand({
     ["skein backup verify --key-file backup.key swarm.backup", "Check a backup and its key"],
   ],
   seeAlso: [
-    "skein backups   also back up volumes and images, on a schedule",
+    "skein backups enable   also back up volumes and images, on a schedule",
     "skein restore   create a swarm from a backup",
   ],
   arity: { least: 1, most: 2 },
