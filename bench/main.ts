@@ -33,6 +33,8 @@ const BENCHES: Readonly<Record<string, Bench>> = {
   "raft-soak": benchRaftSoak,
   regression: async (...args) => (await import("./regression.ts")).benchRegression(...args),
   scheduler: benchScheduler,
+  "volume-downtime": async (...args) =>
+    (await import("./volume-downtime.ts")).benchVolumeDowntime(...args),
   volume: async (...args) => (await import("./volume.ts")).benchVolume(...args),
   backup: async (...args) => (await import("./backup.ts")).benchBackup(...args),
 };

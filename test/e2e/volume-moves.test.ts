@@ -47,7 +47,10 @@ rigTest(
 
     const plan = await h1.skein("volume", "move", "--plan", "data", "h2");
     t.regex(plan.stdout, /Home: h1 -> h2.*db.1 +replace +h1 -> h2/s);
-    t.regex(await h1.must("volume", "move", "data", "h2"), /Stopping db\n(.*\n)*Moved data to h2/);
+    t.regex(
+      await h1.must("volume", "move", "data", "h2"),
+      /while the services run\n(.*\n)*Stopping db\nCopying the changes\n(.*\n)*Moved data to h2/,
+    );
     t.deepEqual(await describeFiles(h2.host, "data"), files);
     t.is((await cluster.containersOn(h2, "db")).length, 1);
     t.is(await h2.host.docker("volume", "inspect", "-f", "{{.Labels.team}}", "data"), "shop");

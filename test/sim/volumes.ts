@@ -7,6 +7,7 @@ import type {
   EngineVolumes,
   DirectoryTarget,
 } from "../../src/worker/engine/engine.ts";
+import { simReceiver, simSender } from "./move-passes.ts";
 import type { SimProcess } from "./process.ts";
 
 /** Runs a function on the engine within `maxMs`. */
@@ -114,7 +115,9 @@ export class SimVolumes {
   /** Creates the client of one agent process. */
   connect(process: SimProcess, request: Request): EngineVolumes {
     const dataOf = (name: string): string => this.#existing(name).data;
-    return {
+    const volumes: EngineVolumes = {
+      send: async (name, signal) => simSender(volumes, name, () => dataOf(name), signal),
+      receive: async (staging, signal) => simReceiver(volumes, staging, dataOf, signal),
       inspect: (name, signal) => request(signal, () => this.get(name)),
       watch: (signal) => this.#watch(process, request, signal),
       measure: (name, signal) =>
@@ -184,6 +187,7 @@ export class SimVolumes {
           this.remove(name);
         }),
     };
+    return volumes;
   }
 
   async *#watch(

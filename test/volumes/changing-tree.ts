@@ -34,7 +34,7 @@ changes = [lambda: create(name()), overwrite, swap, lambda: os.unlink(name()), l
 print(flush=True)
 parent = os.getppid()
 while os.getppid() == parent:
-  mapped[R(4096)] = R(256); time.sleep(.004)
+  mapped[R(4096)] = R(256); time.sleep(.01)
   try: random.choice(changes)()
   except OSError: pass`;
 

@@ -66,6 +66,7 @@ for (const [victim, step, count] of [
   ["leader", "stopping", 1],
   ["leader", "verifying", 2],
   ["leader", "moved", 1],
+  ["w1", "copying live", 1],
   ["w1", "copying", 1],
   ["w2", "verifying", 2],
 ] as const) {

@@ -5,6 +5,7 @@ import {
   RestartPolicy_RestartCondition,
   makeRestartPolicy,
 } from "../../src/model/generated/types.ts";
+import { FEATURES, RELEASE_FEATURES } from "../../src/model/node/features.ts";
 import { VolumesService } from "../../src/wire/generated/services.ts";
 import { watchHomes } from "../simulation/homes-workload.ts";
 import { mounting } from "../support/volumes.ts";
@@ -25,11 +26,58 @@ test.serial("volume move: the service follows its data, and the source is marked
 
   t.is(await scene.move("data", "w2", { onStep: (step) => steps.push(step) }), "");
 
-  t.deepEqual(steps, ["pulling", "stopping", "copying", "verifying", "moved"]);
+  t.deepEqual(steps, [
+    "pulling",
+    "copying live",
+    "verifying live",
+    "stopping",
+    "copying",
+    "verifying",
+    "moved",
+  ]);
   t.deepEqual(scene.hostsOf("db"), ["w2"]);
   t.like(scene.volumesOn("w1").get("data"), { data: "w1;", isSuperseded: true });
   t.like(scene.volumesOn("w2").get("data"), { data: "w1;w2;", isSuperseded: false });
   t.deepEqual(scene.volumesOn("w2").names, ["data"]);
+});
+
+test.serial(
+  "volume move: the service runs during the first pass, and its writes arrive",
+  async (t) => {
+    const scene = await VolumeScene.up();
+    await scene.addCopy("data", "w1");
+    await scene.create("db", ["data"]);
+    const onStep = (step: string): void => {
+      if (step.endsWith("live")) t.deepEqual(scene.hostsOf("db"), ["w1"]);
+      if (step === "verifying live") scene.volumesOn("w1").write("data", "late");
+    };
+
+    t.is(await scene.move("data", "w2", { onStep }), "");
+
+    t.is(scene.volumesOn("w2").get("data")?.data, "late");
+  },
+);
+
+for (const host of ["w1", "w2"])
+  test.serial(`volume move: with an earlier release on ${host}, it takes one pass`, async (t) => {
+    const scene = await withDatabase();
+    const machine = scene.cluster.machine(host);
+    machine.features = RELEASE_FEATURES.filter((each) => each !== FEATURES.twoPassMoves);
+    machine.kill();
+    await scene.recover(host);
+    const steps: string[] = [];
+
+    t.is(await scene.move("data", "w2", { onStep: (step) => steps.push(step) }), "");
+
+    t.deepEqual(steps, ["pulling", "stopping", "copying", "verifying", "moved"]);
+  });
+
+test.serial("volume move: a group may have more volumes than a node has orders", async (t) => {
+  const scene = await withDatabase(1, ["data", ...Array.from({ length: 33 }, (_, at) => `v${at}`)]);
+
+  t.is(await scene.move("data", "w2", { limitMs: 600_000 }), "");
+
+  t.deepEqual(scene.hostsOf("db"), ["w2"]);
 });
 
 test.serial("volume move: moving back needs --replace, and clears the mark", async (t) => {
@@ -148,7 +196,7 @@ test.serial(
   },
 );
 
-for (const step of ["stopping", "copying", "verifying"]) {
+for (const step of ["copying live", "verifying live", "stopping", "copying", "verifying"]) {
   for (const victim of ["the source", "the target", "the leader"]) {
     test.serial(`volume move: losing ${victim} while ${step} keeps the old home`, async (t) => {
       const scene = await withDatabase(3);

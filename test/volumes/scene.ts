@@ -99,7 +99,8 @@ export class VolumeScene {
   ): Promise<string> {
     const request = { name, nodeId: host === undefined ? "" : this.idOf(host), replace };
     const seen = new Set<string>();
-    const read = this.cluster.operator.read(VolumesService.Move, request, limitMs, ({ step }) => {
+    const read = this.cluster.operator.read(VolumesService.Move, request, limitMs, (each) => {
+      const step = each.isLive ? `${each.step} live` : each.step;
       if (!seen.has(step)) onStep(step);
       seen.add(step);
     });
@@ -113,7 +114,8 @@ export class VolumeScene {
   ): Promise<string> {
     const request = { nodeId: this.idOf(host) };
     let last = "";
-    const read = this.cluster.operator.read(VolumesService.Drain, request, limitMs, ({ step }) => {
+    const read = this.cluster.operator.read(VolumesService.Drain, request, limitMs, (each) => {
+      const step = each.isLive ? `${each.step} live` : each.step;
       if (step !== last) onStep(step);
       last = step;
     });

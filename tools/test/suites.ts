@@ -9,6 +9,7 @@ const MAIN_JOB = ["stack-life", "project-life", "secrets"];
 const SLOW = [
   "volumes/drains.sim",
   "volumes/directories.sim",
+  "volumes/consistent-copies",
   "simulation/simulation.sim",
   "cluster/growth.sim",
   "compat/released-modules",

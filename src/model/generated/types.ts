@@ -1753,6 +1753,7 @@ export interface VolumeProgress {
   readonly target: string;
   readonly copiedBytes: number;
   readonly totalBytes: number;
+  readonly isLive: boolean;
   /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
@@ -1767,6 +1768,7 @@ export function makeVolumeProgress(fields: Partial<VolumeProgress> = {}): Volume
     target: "",
     copiedBytes: 0,
     totalBytes: 0,
+    isLive: false,
     ...fields,
   };
 }

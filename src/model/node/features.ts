@@ -83,6 +83,13 @@ export const FEATURES = {
     dependsOnHost: false,
     inDockerEngine: false,
   },
+  twoPassMoves: {
+    title: "moves in two passes",
+    label: LABELS.twoPassMoves.key,
+    requirement: "a skeind newer than 0.2.0",
+    dependsOnHost: false,
+    inDockerEngine: false,
+  },
   atMostOne: {
     title: "at-most-one tasks",
     label: LABELS.leases.key,

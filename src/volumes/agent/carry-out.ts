@@ -48,6 +48,13 @@ export async function* carryOut(call: OrderCall): Replies {
     case "read":
       yield* read(call, name);
       return;
+    case "send":
+      yield* send(call, name);
+      return;
+    case "receive":
+      yield* receive(call, name);
+      yield { facts: await identify(call, name) };
+      return;
     case "write":
       await write(call, name);
       yield { facts: await identify(call, name) };
@@ -94,9 +101,7 @@ async function* read(call: OrderCall, name: string): Replies {
   const { volumes, order, signal } = call;
   await checkSource(call, name, order.identity);
   if (!order.live) await volumes.checkUnused(name, signal);
-  for await (const data of volumes.read(name, order.live, signal))
-    yield { chunk: makeVolumeChunk({ data }) };
-  yield { chunk: makeVolumeChunk({ isEnd: true }) };
+  yield* partOf(volumes.read(name, order.live, signal));
   // Read after the archive, so that it differs from the copy's if anything has changed since.
   const fingerprint = order.verify ? await volumes.fingerprint(name, signal) : "";
   if (!order.live) await volumes.checkUnused(name, signal);
@@ -107,15 +112,58 @@ async function write(call: OrderCall, name: string): Promise<void> {
   const { volumes, order, staging, input, signal } = call;
   const chunks = input()[Symbol.asyncIterator]();
   await volumes.stage(staging, archiveIn(chunks), signal, directoryOf(order));
-  if (order.verify) {
-    const own = await volumes.fingerprint(staging, signal);
-    if (own !== (await nextChunk(chunks)).fingerprint) {
-      throw new OperationalError(
-        "dataLoss",
-        "the copy differs from the source: stop whatever writes to the volume, and check both disks",
-      );
-    }
-  }
+  if (order.verify) await verify(await volumes.fingerprint(staging, signal), chunks);
+  await publish(call, name);
+}
+
+/** `VolumeChunk` describes the exchange with `receive`. */
+async function* send(call: OrderCall, name: string): Replies {
+  const { volumes, input, signal } = call;
+  await checkSource(call, name, call.order.identity);
+  const sender = await volumes.send(name, signal);
+  yield* partOf(sender.firstPass());
+  const chunks = input()[Symbol.asyncIterator]();
+  await sender.compare(archiveIn(chunks));
+  yield* partOf([]);
+  await nextChunk(chunks); // The services have stopped.
+  await checkSource(call, name, call.order.identity);
+  await volumes.checkUnused(name, signal);
+  const { kept, archive } = await sender.secondPass();
+  yield* partOf(kept);
+  yield* partOf(archive);
+  const fingerprint = await sender.fingerprint();
+  await volumes.checkUnused(name, signal);
+  yield { chunk: makeVolumeChunk({ fingerprint }) };
+}
+
+async function* receive(call: OrderCall, name: string): Replies {
+  const { volumes, order, staging, input, signal } = call;
+  const receiver = await volumes.receive(staging, signal, directoryOf(order));
+  const chunks = input()[Symbol.asyncIterator]();
+  yield* partOf(receiver.firstPass(archiveIn(chunks)));
+  await nextChunk(chunks); // The source has compared the digests.
+  await receiver.secondPass({ kept: archiveIn(chunks), archive: archiveIn(chunks) });
+  await verify(await receiver.fingerprint(), chunks);
+  await publish(call, name);
+}
+
+async function* partOf(bytes: AsyncIterable<Uint8Array> | readonly Uint8Array[]): Replies {
+  for await (const data of bytes) yield { chunk: makeVolumeChunk({ data }) };
+  yield { chunk: makeVolumeChunk({ isEnd: true }) };
+}
+
+async function verify(own: string, chunks: AsyncIterator<VolumeChunk>): Promise<void> {
+  if (own !== (await nextChunk(chunks)).fingerprint)
+    throw new OperationalError(
+      "dataLoss",
+      "the copy differs from the source: stop whatever writes to the volume, and check both disks",
+    );
+}
+
+async function publish(
+  { volumes, order, staging, signal }: OrderCall,
+  name: string,
+): Promise<void> {
   if (order.path !== "") return void (await volumes.publishDirectory(staging, name, order, signal));
   if (order.replace) await volumes.remove(name, signal);
   await volumes.publish(staging, name, order.labels, signal);

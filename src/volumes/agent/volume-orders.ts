@@ -83,7 +83,8 @@ export class VolumeOrders {
     } finally {
       channel.close();
       this.#stagings.delete(staging);
-      if (["write", "update", "backup", "restore"].includes(order.action)) this.#hasLeftovers.set();
+      if (["write", "receive", "update", "backup", "restore"].includes(order.action))
+        this.#hasLeftovers.set();
     }
   }
 

@@ -54,4 +54,5 @@ export const volumeProgress = record<VolumeProgress>(makeVolumeProgress, {
   target: always("Target", text),
   copiedBytes: always("Copied", count),
   totalBytes: always("Total", count),
+  isLive: always("Live", flag),
 });

@@ -128,17 +128,20 @@ async function showSteps(
 ): Promise<VolumeProgress | undefined> {
   let bar: TransferBar | undefined;
   let step = "";
+  let hasFirstPass = false;
   try {
     for await (const progress of steps) {
       if (progress.Step !== step || step === "waiting") {
         bar?.erase();
-        stdout.write(stepText(escapeForTerminal(stdout, progress), bar === undefined));
+        stdout.write(stepText(escapeForTerminal(stdout, progress), step, hasFirstPass));
       }
       step = progress.Step;
       if (step === lastStep) return progress;
-      if (step === "stopping") bar = undefined;
-      if (step === "copying")
-        (bar ??= new TransferBar(stdout, clock)).show(progress.Copied, progress.Total);
+      hasFirstPass = progress.Live === true || (hasFirstPass && step !== "pulling");
+      if (step === "pulling" || step === "stopping") bar = undefined;
+      // The size of the changes is unknown.
+      const total = hasFirstPass && progress.Live !== true ? undefined : progress.Total;
+      if (step === "copying") (bar ??= new TransferBar(stdout, clock)).show(progress.Copied, total);
     }
     return undefined;
   } finally {
@@ -150,20 +153,23 @@ function whereNow(name: string): string {
   return `No data is lost: "skein volume ls" shows where ${name} is now.`;
 }
 
-function stepText(progress: VolumeProgress, isFirstCopy: boolean): string {
+function stepText(progress: VolumeProgress, previous: string, hasFirstPass: boolean): string {
   const { Services: services, Source: source, Target: target, Total: total } = progress;
   const volumes = progress.Volumes.join(", ");
+  const heading = hasFirstPass
+    ? ""
+    : `Moving ${volumes} (${formatBytes(total)}) from ${source} to ${target}\n`;
   switch (progress.Step) {
     case "pulling":
       return services.length === 0
         ? ""
         : `Pulling the images of ${services.join(", ")} on ${target}\n`;
-    case "stopping": {
-      const stopping = services.length === 0 ? "" : `Stopping ${services.join(", ")}\n`;
-      return `Moving ${volumes} (${formatBytes(total)}) from ${source} to ${target}\n${stopping}`;
-    }
+    case "stopping":
+      return services.length === 0 ? heading : `${heading}Stopping ${services.join(", ")}\n`;
     case "copying":
-      return isFirstCopy ? "Copying\n" : "Copying the next volume\n";
+      if (previous === "verifying") return "Copying the next volume\n";
+      if (progress.Live === true) return `${heading}Copying while the services run\n`;
+      return hasFirstPass ? "Copying the changes\n" : "Copying\n";
     case "verifying":
       return "Verifying\n";
     case "waiting":

@@ -32,4 +32,6 @@ export interface VolumeProgress {
   readonly Target: string;
   readonly Copied: number;
   readonly Total: number;
+  /** True in the first of two passes. Earlier releases omit it. */
+  readonly Live?: boolean;
 }

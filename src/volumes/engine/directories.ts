@@ -35,7 +35,7 @@ export async function stagingPath(path: string, staging: string): Promise<string
   return join(dirname(await resolved(path)), `.${staging}`);
 }
 
-export async function createStaging(path: string, mode = 0o777): Promise<void> {
+export async function createStaging(path: string, mode: number): Promise<void> {
   await mkdir(dirname(path), { recursive: true });
   await mkdir(path, mode);
 }

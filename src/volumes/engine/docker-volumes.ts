@@ -10,6 +10,8 @@ import type {
   EngineVolumes,
   DirectoryTarget,
   FileSource,
+  MoveReceiver,
+  MoveSender,
   VolumeSnapshot,
 } from "../../worker/engine/engine.ts";
 import type { JsonView } from "../../worker/engine/json-view.ts";
@@ -44,6 +46,7 @@ import type { Clock } from "../../system/clock.ts";
 import type { MeasuredDisk } from "../../disks/engine/measure.ts";
 import { mainStagingOf } from "../../model/task/named-volumes.ts";
 import { SerialQueue } from "../../system/async/serial-queue.ts";
+import { moveReceiver, moveSender, type KnownChecksums } from "./copies/move-passes.ts";
 import { resumeRecorded } from "./copies/pause.ts";
 import { fillStaging, swapFiles } from "./restored-files.ts";
 
@@ -113,10 +116,11 @@ export class DockerVolumes implements EngineVolumes {
     yield* pack(await directoryOf(await this.#get(name, signal)), isLive, signal);
   }
 
-  async fingerprint(name: string, signal: AbortSignal): Promise<string> {
+  async fingerprint(name: string, signal: AbortSignal, known?: KnownChecksums): Promise<string> {
     const volume = await this.#get(name, signal);
     const path = await directoryOf(volume);
-    return fingerprintOf(isStaging(name) && linkOf(volume) ? await contentOf(path) : path, signal);
+    const root = isStaging(name) && linkOf(volume) ? await contentOf(path) : path;
+    return fingerprintOf(root, signal, known);
   }
 
   async stage(
@@ -125,12 +129,25 @@ export class DockerVolumes implements EngineVolumes {
     signal: AbortSignal,
     target?: DirectoryTarget,
   ): Promise<void> {
-    const path = target && (await stagingPath(target.path, staging));
-    const volume = await this.#create(staging, {}, signal, path);
-    if (path !== undefined) await createStaging(path);
-    const directory = await directoryOf(volume);
+    const directory = await directoryOf(
+      await this.#createScratch(staging, target?.path, signal, 0o777),
+    );
     await unpack(directory, archive, signal);
     await syncFileSystem(directory, signal);
+  }
+
+  async send(name: string, signal: AbortSignal): Promise<MoveSender> {
+    await checkTar(signal);
+    const root = await this.#realPath(name, signal);
+    const fingerprint = (known: KnownChecksums) => this.fingerprint(name, signal, known);
+    return moveSender({ root, fingerprint, signal }, this.#clock);
+  }
+
+  async receive(name: string, signal: AbortSignal, to?: DirectoryTarget): Promise<MoveReceiver> {
+    const root = await directoryOf(await this.#createScratch(name, to?.path, signal));
+    const scratch = await directoryOf(await this.#createScratch(`${name}-0`, to?.path, signal));
+    const fingerprint = (known: KnownChecksums) => this.fingerprint(name, signal, known);
+    return moveReceiver({ root, fingerprint, signal }, scratch);
   }
 
   async snapshot(
@@ -283,15 +300,16 @@ export class DockerVolumes implements EngineVolumes {
     return realpath(await directoryOf(await this.#get(name, signal)));
   }
 
-  /** Creates a staging volume that only root can enter. */
+  /** Creates a staging volume. With `beside`, its files are next to that path. */
   async #createScratch(
     name: string,
     beside: string | undefined,
     signal: AbortSignal,
+    mode = 0o700,
   ): Promise<JsonView> {
     const path = beside === undefined ? undefined : await stagingPath(beside, name);
     const volume = await this.#create(name, {}, signal, path);
-    if (path !== undefined) await createStaging(path, 0o700);
+    if (path !== undefined) await createStaging(path, mode);
     return volume;
   }
 

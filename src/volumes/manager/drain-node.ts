@@ -59,7 +59,8 @@ export async function drainNode(call: CommandCall, nodeId: string, report: Repor
     } catch (error) {
       const isRefusal = !steps.has("stopping") && errorCodeOf(error) === "failedPrecondition";
       if (isRefusal && store.view(awaited)) continue;
-      if (isRefusal || signal.aborted || ++failures === MAX_ATTEMPTS) throw error;
+      if ((isRefusal && !steps.has("copying")) || signal.aborted || ++failures === MAX_ATTEMPTS)
+        throw error;
       await clock.sleep(RETRY_MS, signal);
       continue;
     }

@@ -4,7 +4,6 @@ import {
   makeVolumeProgress,
   type MoveVolumeRequest,
   type Node,
-  type VolumeChunk,
   type VolumeFacts,
   type VolumeHold,
   type VolumeProgress,
@@ -17,7 +16,7 @@ import { volumeView, VOLUME_HOMES } from "./volume-records.ts";
 import type { ReadTx, WriteTx } from "../../manager/store/store.ts";
 import { notFound, precondition } from "../../manager/validation/refuse.ts";
 import { chooseTarget, destinationOf } from "./choose-target.ts";
-import { readOrder, untilListed, type CommandCall } from "./command-call.ts";
+import { untilListed, type CommandCall } from "./command-call.ts";
 import {
   changeHome,
   checkLock,
@@ -32,13 +31,30 @@ import { inheritedService } from "../../manager/specs/successor.ts";
 import { hasCopy } from "../core/volume-view.ts";
 import { outermost } from "../core/directories.ts";
 import { EMPTY_ARCHIVE } from "../../model/task/sent-files.ts";
+import { FEATURES, hasFeature } from "../../model/node/features.ts";
+import { childController } from "../../system/async/deadline.ts";
+import {
+  copyFirstPass,
+  copyInOnePass,
+  type Report,
+  type SecondPass,
+  type Transfer,
+} from "./transfers.ts";
 
 const PROGRESS_MS = 250;
+/** Each keeps one of a node's 32 orders open. Further volumes of a group are copied after the stop. */
+const MAX_FIRST_PASSES = 8;
 
-type Report = (step: string, addedBytes?: number) => void;
+interface Move {
+  readonly request: MoveVolumeRequest;
+  readonly plan: MovePlan;
+  readonly target: Node;
+  readonly volumes: readonly VolumeFacts[];
+  readonly report: Report;
+}
 
 /**
- * Stops the users of a volume, copies and verifies it, and changes its home. Only the last
+ * Copies a volume, stops its users, copies the changes, verifies, and changes its home. Only the last
  * transaction changes anything that lasts. Nothing stops before all checks have passed.
  */
 export async function moveVolume(
@@ -61,20 +77,11 @@ export async function moveVolume(
     });
     const report = reporter(call, plan, target, bytes, onProgress);
     const lock = { id: newId(entropy), activity: `moved to ${displayName(target)}` };
-    await call.update((tx) => begin(tx, call, request, plan, lock, target));
-    report("stopping");
-    await untilStopped(call, source, names);
-    for (const { name, labels } of volumes) {
-      const order = { action: "write", names: [name], labels, verify: true };
-      const input = read(call, source, name, report);
-      const written = await call.relay.call(
-        target,
-        { ...order, ...destinationOf(call, target, name, request) },
-        signal,
-        input,
-      );
-      await untilListed(call, target, [name], "usable", written);
-    }
+    await copyAll(call, { request, plan, target, volumes, report }, async (inner) => {
+      await call.update((tx) => begin(tx, call, request, plan, lock, target));
+      report("stopping");
+      await untilStopped(inner, source, names);
+    });
     for (const name of names.filter((each) => !outer.includes(each))) {
       await linkDirectory(call, name, target.id);
       await call.relay.call(target, { action: "unmark", names: [name] }, signal);
@@ -91,6 +98,40 @@ export async function moveVolume(
     for (const name of names) await markCopies(call, name).catch(() => undefined);
     report("moved");
   });
+}
+
+async function copyAll(
+  outer: CommandCall,
+  { request, plan: { source, running }, target, volumes, report }: Move,
+  stopUsers: (call: CommandCall) => Promise<void>,
+): Promise<void> {
+  const { controller, release } = childController(outer.signal);
+  const call = { ...outer, signal: controller.signal };
+  const abort = (error: unknown): void => controller.abort(error);
+  const transferOf = ({ name, labels }: VolumeFacts): Transfer => {
+    const destination = destinationOf(call, target, name, request);
+    const order = { names: [name], labels, verify: true, ...destination };
+    return { source, target, name, order, report };
+  };
+  const largest = volumes.toSorted((left, right) => right.bytes - left.bytes);
+  const secondPasses = new Map<VolumeFacts, SecondPass>();
+  try {
+    if (
+      running.length > 0 &&
+      [source, target].every((each) => hasFeature(each, FEATURES.twoPassMoves))
+    )
+      for (const volume of largest.slice(0, MAX_FIRST_PASSES))
+        secondPasses.set(volume, await copyFirstPass(call, transferOf(volume), abort));
+    await stopUsers(call);
+    for (const volume of volumes) {
+      const written = await (secondPasses.get(volume)?.() ??
+        copyInOnePass(call, transferOf(volume)));
+      await untilListed(call, target, [volume.name], "usable", written);
+    }
+  } finally {
+    abort(new OperationalError("cancelled", "The command has ended"));
+    release();
+  }
 }
 
 export function movePlanOf(tx: ReadTx, { name, nodeId }: MoveVolumeRequest): MovePlan {
@@ -167,21 +208,6 @@ function begin(
   interruptUses(tx, call, running, `volume ${request.name} is being ${lock.activity}`);
 }
 
-async function* read(
-  call: CommandCall,
-  source: Node,
-  name: string,
-  report: Report,
-): AsyncGenerator<VolumeChunk> {
-  const order = { ...readOrder(call, source, name), verify: true };
-  for await (const reply of call.relay.stream(source, order, call.signal)) {
-    if (!reply.chunk) continue;
-    const { data } = reply.chunk;
-    report(data.length > 0 ? "copying" : "verifying", data.length);
-    yield reply.chunk;
-  }
-}
-
 /** Reports each new step at once, and its progress a few times a second. */
 function reporter(
   { clock }: CommandCall,
@@ -197,13 +223,16 @@ function reporter(
     target: displayName(target),
     totalBytes,
   };
-  let copiedBytes = 0;
+  let [copiedBytes, isLive] = [0, true];
   let last = { step: "", atMs: 0 };
   return (step, addedBytes = 0) => {
+    if (step === "stopping") [copiedBytes, isLive] = [0, false];
     copiedBytes += addedBytes;
     const atMs = clock.monotonicMs();
     if (step === last.step && atMs - last.atMs < PROGRESS_MS) return;
     last = { step, atMs };
-    onProgress(makeVolumeProgress({ ...fixed, step, copiedBytes }));
+    onProgress(
+      makeVolumeProgress({ ...fixed, step, copiedBytes, isLive: isLive && step !== "pulling" }),
+    );
   };
 }

@@ -5705,6 +5705,10 @@ export function writeVolumeProgress(w: Writer, m: model.VolumeProgress): Writer 
     w.uint32(56);
     rt.writeInt64(w, m.totalBytes);
   }
+  if (m.isLive) {
+    w.uint32(64);
+    w.bool(m.isLive);
+  }
   if (m.unknownFields !== undefined) w.raw(m.unknownFields);
   return w;
 }
@@ -5718,6 +5722,7 @@ export function readVolumeProgress(r: Reader, end: number, depth: number): model
   let target: model.VolumeProgress["target"] = "";
   let copiedBytes: model.VolumeProgress["copiedBytes"] = 0;
   let totalBytes: model.VolumeProgress["totalBytes"] = 0;
+  let isLive: model.VolumeProgress["isLive"] = false;
   let unknownFields: Uint8Array | undefined;
   while (r.pos < end) {
     const start = r.pos;
@@ -5758,6 +5763,11 @@ export function readVolumeProgress(r: Reader, end: number, depth: number): model
         totalBytes = rt.readUint64(r);
         break;
       }
+      case 8: {
+        rt.checkWire(tag, 0);
+        isLive = r.bool();
+        break;
+      }
       default:
         r.skipType(tag & 7);
         unknownFields = rt.keepUnknown(unknownFields, r, start);
@@ -5772,6 +5782,7 @@ export function readVolumeProgress(r: Reader, end: number, depth: number): model
     target,
     copiedBytes,
     totalBytes,
+    isLive,
     ...(unknownFields === undefined ? undefined : { unknownFields }),
   };
 }

@@ -169,6 +169,10 @@ export interface EngineVolumes {
   ): Promise<void>;
   /** Gives `name` the files of a staging volume. Its own become the new volume `kept`. */
   replace(staging: string, name: string, kept: string, signal: AbortSignal): Promise<void>;
+  /** Like `read`, in two passes. */
+  send(name: string, signal: AbortSignal): Promise<MoveSender>;
+  /** Like `stage`, in two passes. */
+  receive(staging: string, signal: AbortSignal, directory?: DirectoryTarget): Promise<MoveReceiver>;
   /** Turns a staging volume into the volume `name`, atomically. Fails if that exists. */
   publish(staging: string, name: string, labels: Labels, signal: AbortSignal): Promise<void>;
   /** Like `publish`, for a copy that was staged for this directory. Returns the new path of replaced files, or "". */
@@ -190,6 +194,27 @@ export interface EngineVolumes {
   guard(names: readonly string[], signal: AbortSignal): Promise<void>;
   /** Also removes the stopped tasks' containers that mount it. Succeeds if it does not exist. */
   remove(name: string, signal: AbortSignal): Promise<void>;
+}
+
+/** Call the methods in order. Tasks may write until `secondPass`. */
+export interface MoveSender {
+  firstPass(): AsyncIterable<Uint8Array>;
+  compare(digests: AsyncIterable<Uint8Array>): Promise<void>;
+  secondPass(): Promise<MoveChanges>;
+  fingerprint(): Promise<string>;
+}
+
+export interface MoveReceiver {
+  /** Unpacks the archive, and streams the digests of its files. */
+  firstPass(archive: AsyncIterable<Uint8Array>): AsyncIterable<Uint8Array>;
+  secondPass(changes: MoveChanges): Promise<void>;
+  fingerprint(): Promise<string>;
+}
+
+export interface MoveChanges {
+  /** Paths of the files to take from the first pass. Read them before the archive. */
+  readonly kept: AsyncIterable<Uint8Array>;
+  readonly archive: AsyncIterable<Uint8Array>;
 }
 
 export interface VolumeSnapshot {

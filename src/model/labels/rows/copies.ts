@@ -1,5 +1,5 @@
 import { err, ok } from "../../../base/result.ts";
-import { label } from "../schema/label.ts";
+import { internalLabel, label } from "../schema/label.ts";
 import { TEXT, choice, durationMs, type ValueType } from "../schema/value-types.ts";
 
 const MAX_CHARS = 4096;
@@ -32,6 +32,11 @@ const PATH: ValueType<string> = {
 const SETTING = { onInvalid: "reject", replacesTasks: false, support: "managers" } as const;
 
 export const COPY_LABELS = {
+  twoPassMoves: internalLabel(
+    "io.skein.volumes.two-passes",
+    "engine",
+    "`true` if the node can copy a volume for a move before its services stop",
+  ),
   backupMethod: label({
     key: "skein.backup",
     scopes: ["service"],
