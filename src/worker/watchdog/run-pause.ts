@@ -18,10 +18,19 @@ export async function runPause(
 ): Promise<number> {
   const http = new DockerHttp({ socketPath, clock });
   const never = new AbortController().signal;
+  const endMs = clock.monotonicMs() + Number(limitMs);
   const hasExpired = clock.sleep(Number(limitMs), stop).then(() => !stop.aborted);
-  const pauses = ids.map((id) =>
-    http.call({ method: "POST", path: `/containers/${id}/pause` }, never),
-  );
+  const pause = async (id: string): Promise<void> => {
+    try {
+      await http.call({ method: "POST", path: `/containers/${id}/pause` }, never);
+    } catch (error) {
+      // With cgroup v1, runc gives up quickly on a process that is waiting for the disk.
+      const mayRetry = !stop.aborted && clock.monotonicMs() < endMs;
+      if (!mayRetry || !messageOf(error).includes("unable to freeze")) throw error;
+      await pause(id);
+    }
+  };
+  const pauses = ids.map(pause);
   Promise.all(pauses).then(
     () => print(PAUSED),
     (error: unknown) => print(messageOf(error)),

@@ -1,0 +1,97 @@
+import { existsSync, readFileSync, statSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { makeCopySource, type CopySource } from "../../src/model/generated/types.ts";
+import { STAGING_PREFIX } from "../../src/model/task/named-volumes.ts";
+import { realClock } from "../../src/system/real/clock.ts";
+import { DockerVolumes } from "../../src/volumes/engine/docker-volumes.ts";
+import { DockerHttp } from "../../src/worker/engine/docker/docker-http.ts";
+import { IMAGE } from "./rig/engine-image.ts";
+import { rigTests } from "./rig/guard.ts";
+import { Rig } from "./rig/rig.ts";
+import { until } from "./rig/shell.ts";
+import { volumeDirectory } from "./skein/volume-files.ts";
+
+const rigTest = await rigTests();
+
+/** The two logs never differ by more than one byte. */
+const WRITER = `mkdir -m 700 /one/db; chown 70 /one/db
+while :; do echo >> /one/db/log; echo >> /two/log; sleep 0.005; done`;
+
+rigTest(
+  "snapshot: a pause copies a group at one instant, and no failure leaves it paused",
+  async (t) => {
+    await using rig = await Rig.up({ hosts: 1 });
+    const host = rig.hosts[0]!;
+    const http = new DockerHttp({ socketPath: host.socketPath, clock: realClock });
+    t.teardown(() => http.close());
+    const volumes = new DockerVolumes(http, "node", realClock);
+    const { signal } = new AbortController();
+    let count = 0;
+    const snapshot = async (...sources: readonly Partial<CopySource>[]) => {
+      const all = sources.map((each) =>
+        makeCopySource({ name: "one", method: "pause", pauseLimitMs: 60_000, ...each }),
+      );
+      return (await volumes.snapshot(`${STAGING_PREFIX}a${++count}`, all, signal)).paths;
+    };
+    const pausedCount = async () => (await host.containerIds({ status: ["paused"] })).length;
+    const [directory, file] = [join(host.directory, "uploads"), join(host.directory, "single")];
+    const flags = [
+      "-v",
+      "one:/one",
+      "-v",
+      `${directory}:/two`,
+      "-l",
+      "com.docker.swarm.service.id=db",
+    ];
+    await host.docker(
+      "run",
+      "-d",
+      "--name",
+      "db",
+      "--network",
+      "none",
+      ...flags,
+      IMAGE,
+      "sh",
+      "-c",
+      WRITER,
+    );
+    await until("db writes", async () => existsSync(join(directory, "log")));
+    writeFileSync(file, "text");
+    await volumes.link("two", directory, signal);
+    await volumes.link("file", file, signal);
+
+    const [one, two, single] = await snapshot({}, { name: "two" }, { name: "file" });
+    t.true([0, 1].includes(statSync(`${one}/db/log`).size - statSync(`${two}/log`).size));
+    t.is(readFileSync(single!, "utf8"), "text");
+    t.deepEqual(await snapshot({ method: "live" }), [volumeDirectory(host, "one")]);
+    await t.throwsAsync(snapshot({ pauseLimitMs: 1 }), {
+      message: /raise skein.backup.pause-limit/,
+    });
+    t.is(await pausedCount(), 0);
+
+    const run = (command: string, subpath = "db") =>
+      snapshot({ method: "command", serviceId: "db", command, subpath });
+    const dump = "cd /tmp; echo dump > log; tar -c log";
+    const [dumped] = await run(dump);
+    t.is(readFileSync(`${dumped}/db/log`, "utf8"), "dump\n");
+    t.like(statSync(`${dumped}/db`), { uid: 70, mode: 0o40700 });
+    await t.throwsAsync(run(dump, ""), { message: /set skein.backup.path/ });
+    await t.throwsAsync(run(`${dump}; echo no login >&2; exit 2`), {
+      message: /status 2 no login/,
+    });
+    await t.throwsAsync(run("seq 100000"), { message: /does not look like a tar archive/ });
+
+    await host.docker("pause", "db");
+    await snapshot({});
+    const hostWriter = setInterval(() => writeFileSync(file, "other"), 1);
+    await t.throwsAsync(
+      snapshot({ name: "file" }, {}).finally(() => clearInterval(hostWriter)),
+      { message: /file changed while its containers were paused/ },
+    );
+    await volumes.discardStaging(new Set(), signal);
+    t.is(await pausedCount(), 1, "the user's pause stays");
+    t.is(await host.docker("volume", "ls", "-q"), "file\none\ntwo");
+    await host.docker("rm", "-f", "db");
+  },
+);
