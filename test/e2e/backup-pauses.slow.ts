@@ -1,5 +1,7 @@
 import { mkdirSync } from "node:fs";
 import { join } from "node:path";
+import { importImages, tagOf } from "./projects/debian-images.ts";
+import { ProjectFolder } from "./projects/project-folder.ts";
 import { useRestic } from "./rig/backup-programs.ts";
 import { IMAGE } from "./rig/engine-image.ts";
 import { rigTests } from "./rig/guard.ts";
@@ -63,4 +65,54 @@ rigTest("backup: the pause ends whatever is killed, and the task stays healthy",
   await daemon.must("service", "update", "-d", "--backup-pause-limit", "1m", "db");
   t.log(await daemon.must("backups", "run", "data"));
   t.deepEqual(await cluster.containersOn(daemon, "db"), containers);
+});
+
+const PROJECT = `services:
+  db:
+    image: ${tagOf("postgres")}
+    pull_policy: never
+    environment: { POSTGRES_PASSWORD: secret }
+    healthcheck: { test: pg_isready -h 127.0.0.1 -U postgres, interval: 1s, retries: 300 }
+    volumes: [db:/var/lib/postgresql/data]
+    x-skein:
+      backup_command: pg_basebackup -U postgres -D - -Ft -X fetch -c fast
+volumes:
+  db:
+`;
+
+rigTest("backup: Postgres starts from what the manual's backup command has saved", async (t) => {
+  const restic = await useRestic();
+  await using cluster = await Cluster.up({ hosts: 1 }, { managers: 1, nodes: 1 });
+  const daemon = cluster.daemon(1);
+  const { host } = daemon;
+  await importImages([host], ["postgres"]);
+  const folder = await ProjectFolder.create(daemon, "shop");
+  await folder.write("compose.yaml", PROJECT);
+  await folder.run("skein up");
+  const [db = ""] = await cluster.containersOn(daemon, "shop_db");
+  const psql = ["psql", "-U", "postgres", "-Atc"];
+  await host.docker("exec", db, ...psql, "create table t as select generate_series(1, 999)");
+  const [store, copy] = [join(host.directory, "store"), join(host.directory, "copy")];
+  mkdirSync(store);
+  const env = { RESTIC_PASSWORD: await daemon.must("backups", "enable", store) };
+
+  await daemon.must("backups", "run", "shop_db");
+
+  await run(
+    [restic, "--no-cache", "-r", `${store}/volumes/shop_db`, "restore", "latest", "-t", copy],
+    { env },
+  );
+  t.regex(await run(["ls", `${copy}/_data`]), /backup_label/);
+  const id = await host.docker(
+    "run",
+    "-d",
+    "-v",
+    `${copy}/_data:/var/lib/postgresql/data`,
+    tagOf("postgres"),
+  );
+  await until("the copy has all rows", async () =>
+    (await host.attemptDocker("exec", id, ...psql, "select count(*) from t")).stdout.includes(
+      "999",
+    ),
+  );
 });

@@ -5,6 +5,7 @@ import { STAGING_PREFIX } from "../../src/model/task/named-volumes.ts";
 import { realClock } from "../../src/system/real/clock.ts";
 import { DockerVolumes } from "../../src/volumes/engine/docker-volumes.ts";
 import { DockerHttp } from "../../src/worker/engine/docker/docker-http.ts";
+import { scratchDirectory, shellIn } from "../volumes/changing-tree.ts";
 import { IMAGE } from "./rig/engine-image.ts";
 import { rigTests } from "./rig/guard.ts";
 import { Rig } from "./rig/rig.ts";
@@ -82,6 +83,12 @@ rigTest(
     });
     await t.throwsAsync(run("seq 100000"), { message: /does not look like a tar archive/ });
 
+    const disk = await scratchDirectory(t);
+    await shellIn("/", `mount -t tmpfs -o size=1M small ${disk}; mkdir ${disk}/data`);
+    t.teardown(async () => void (await shellIn("/", `umount ${disk}`)));
+    await volumes.link("full", `${disk}/data`, signal);
+    await t.throwsAsync(snapshot({ name: "full" }), { message: /no room for a copy of full/ });
+
     await host.docker("pause", "db");
     await snapshot({});
     const hostWriter = setInterval(() => writeFileSync(file, "other"), 1);
@@ -91,7 +98,8 @@ rigTest(
     );
     await volumes.discardStaging(new Set(), signal);
     t.is(await pausedCount(), 1, "the user's pause stays");
-    t.is(await host.docker("volume", "ls", "-q"), "file\none\ntwo");
+    t.is(await host.docker("volume", "ls", "-q"), "file\nfull\none\ntwo");
+    t.is(await shellIn(disk, "ls -A"), "data");
     await host.docker("rm", "-f", "db");
   },
 );
