@@ -27,6 +27,8 @@ const FOREIGN_TEXTS = [
   "takeover/node/engine-swarm.ts",
   "takeover/node/swarm-link.ts",
   "volumes/engine/archives.ts",
+  "volumes/engine/copies/move-passes.ts",
+  "volumes/engine/copies/pause.ts",
   "volumes/engine/docker-volumes.ts",
   "worker/engine/create/container-starts.ts",
   "worker/engine/create/image-pulls.ts",
@@ -38,6 +40,7 @@ const FOREIGN_TEXTS = [
   "worker/network/links/host-links.ts",
   "worker/network/links/host-policy.ts",
   "worker/task/task-status.ts",
+  "worker/watchdog/run-pause.ts",
 ];
 
 /** These only adapt a sentence for display. A miss changes nothing but the wording. */
