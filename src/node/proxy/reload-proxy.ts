@@ -9,6 +9,8 @@ import { nsenterPrefix } from "../../worker/network/kernel/namespaces.ts";
 import type { Run } from "../../worker/network/kernel/programs.ts";
 import { canReload } from "../../proxy/plan/caddy-reload.ts";
 import { loadConfig, type LoadDeps } from "./load-config.ts";
+import { bareAddress } from "../../worker/overlay/addresses.ts";
+import { OperationalError } from "../../base/errors.ts";
 
 /** Time for the requests in progress on a network that no route uses any more. */
 const LEAVE_GRACE_MS = 5000;
@@ -42,7 +44,7 @@ export async function reloadProxy(
   };
   const { pid } = container.status.container;
   await loadConfig(deps, { pid, submit }, { id, text: new TextDecoder().decode(config) }, signal);
-  if (kept.networks.length < task.networks.length) await leaveOthers(deps, reload, kept, signal);
+  if (!isFirst) await leaveOthers(deps, reload, kept, signal);
   return true;
 }
 
@@ -67,7 +69,14 @@ async function leaveOthers(
   const ss = [...(await nsenterPrefix({ pid: container.status.container.pid })), "ss", "-Htn"];
   const endMs = clock.monotonicMs() + LEAVE_GRACE_MS;
   for (const { networkId, addresses } of places) {
-    if (kept.networks.some(({ network }) => network.id === networkId)) continue;
+    const wanted = kept.networks.find(({ network }) => network.id === networkId);
+    // A restored backup can hold an earlier address.
+    if (wanted?.addresses.some((each) => addresses.includes(bareAddress(each))) === false)
+      throw new OperationalError(
+        "failedPrecondition",
+        `its address on network ${networkId} has changed`,
+      );
+    if (wanted) continue;
     for (const address of addresses) {
       const filter = ["state", "established", "src", `[${address}]`];
       while (

@@ -109,10 +109,13 @@ function baseRules(table: string, network: NetworkPlan, brief: boolean): readonl
  */
 function proxyRecoveryRules(table: string, bridge: string): readonly string[] {
   const untracked = `iifname "${bridge}" oifname != "${bridge}" tcp flags & syn == 0`;
-  return (["http", "https"] as const).map(
-    (name) =>
-      `add rule ${table} postrouting ${untracked} tcp sport ${TARGET_PORTS[name]} masquerade to :${PUBLISHED_PORTS[name]}`,
-  );
+  return Object.entries({ ip: 4, ip6: 6 }).flatMap(([ip, family]) => [
+    `add set ${table} proxies${family} { type ipv${family}_addr; }`,
+    ...(["http", "https"] as const).map(
+      (name) =>
+        `add rule ${table} postrouting ${ip} saddr @proxies${family} ${untracked} tcp sport ${TARGET_PORTS[name]} masquerade to :${PUBLISHED_PORTS[name]}`,
+    ),
+  ]);
 }
 
 /**
@@ -230,14 +233,16 @@ function serviceChain(
   { service, port }: PortUse,
 ): BalancedChain {
   const { backends, affinitySeconds, directBackends = [] } = service;
-  const direct = directBackends.map((key) => ({
-    set: isIpv6(key) ? "direct6" : "direct4",
-    key,
-    leads: false,
-  }));
+  const inSet = (set: string, keys: readonly string[]): BalancedChain["elements"] =>
+    keys.map((key) => ({ set: `${set}${isIpv6(key) ? 6 : 4}`, key, leads: false }));
+  const isProxy = port.published === PUBLISHED_PORTS.https && port.target === TARGET_PORTS.https;
   return {
     name,
-    elements: [...elements, ...direct],
+    elements: [
+      ...elements,
+      ...inSet("direct", directBackends),
+      ...inSet("proxies", isProxy ? backends : []),
+    ],
     backends,
     affinitySeconds,
     target: { protocol: port.protocol, port: port.target },
