@@ -135,11 +135,12 @@ rigTest("https: updating and scaling fail no request and restart no proxy", asyn
 
 rigTest(`https: ${CHANGE_COUNT} route changes under load replace no proxy`, async (t) => {
   const proxies = await scene.containers();
+  const timesMs: number[] = [];
   held = await holdConnections(scene.targets(SHOP));
 
   const load = await underLoad(scene.targets(SHOP), async () => {
     for (let index = 1; index <= CHANGE_COUNT; index++)
-      checkTime(t, "from a change to all hosts", await scene.changeRoute("web", SHOP, index), 2000);
+      timesMs.push(await scene.changeRoute("web", SHOP, index));
     await scene.skein(
       `service update --detach --route ${SHOP} --label-rm skein.route.strip-prefix web`,
     );
@@ -147,6 +148,7 @@ rigTest(`https: ${CHANGE_COUNT} route changes under load replace no proxy`, asyn
 
   checkFailures(t, load);
   t.deepEqual(await scene.containers(), proxies);
+  checkTime(t, "the slowest change, until all hosts serve it", Math.max(...timesMs), 2000);
 });
 
 rigTest("https: a Compose project adds its routes under load, on a new network", async (t) => {

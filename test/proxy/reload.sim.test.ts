@@ -1,5 +1,10 @@
 import test from "ava";
-import { NodeSpec_Availability, TaskState, type Task } from "../../src/model/generated/types.ts";
+import {
+  NodeSpec_Availability,
+  TaskState,
+  makeStoreSnapshot,
+  type Task,
+} from "../../src/model/generated/types.ts";
 import {
   awaitsReload,
   configIdOf,
@@ -9,6 +14,7 @@ import {
 } from "../../src/model/proxy/reload.ts";
 import { forSeeds } from "../support/seeds.ts";
 import { RolloutScene } from "./rollout-scene.ts";
+import { adoptTasks } from "../../src/manager/restore/adopt-tasks.ts";
 
 type Outcome = "loaded" | "failed" | "silent";
 
@@ -92,6 +98,17 @@ for (const outcome of ["failed", "silent", "older"] as const) {
     t.deepEqual([scene.serving("shop.example.org"), keptOn()], [3, ["n1", "n2"]]);
   });
 }
+
+test("reload: a restore drops the proxies that have joined a network since the backup", async (t) => {
+  const { scene } = await start();
+  const backup = makeStoreSnapshot({ services: [scene.proxy!], tasks: scene.proxyTasks });
+  t.is(adoptTasks(backup, scene.proxyTasks).tasks.length, 3);
+
+  await scene.route("web", "shop.example.org");
+  await scene.settle();
+
+  t.deepEqual(adoptTasks(backup, scene.proxyTasks).tasks, []);
+});
 
 test("reload: a new image replaces the proxies", async (t) => {
   const { scene, keptOn } = await start();

@@ -30,6 +30,12 @@ import {
 import { linesOfTail } from "../../src/worker/engine/docker-logs.ts";
 import type { SimProcess } from "./process.ts";
 import type { SimContainer, SimEngineHost } from "./engine.ts";
+import {
+  CONFIG_FILE,
+  RELOAD_OVERLAP_MS,
+  configIdOf,
+  keptNetworks,
+} from "../../src/model/proxy/reload.ts";
 
 /** Poll interval when following the logs of a container that does not exist yet. */
 const POLL_MS = 100;
@@ -116,6 +122,27 @@ export class SimEngine implements Engine {
       await this.#process.clock.sleep(healthInMs, signal);
       await this.#request(0, signal, begin); // Throws if the container has failed since.
     });
+  }
+
+  reload(task: Task, data: Uint8Array, signal: AbortSignal): Promise<boolean> {
+    const load = (): boolean => {
+      const container = this.#host.get(task.id);
+      const files = this.#host.files.get(task.id);
+      if (container.phase !== "running" || !files) return false;
+      container.task = { ...task, networks: keptNetworks(task) };
+      this.#host.files.set(
+        task.id,
+        files.map((file) =>
+          file.name === CONFIG_FILE
+            ? { ...file, data, objectId: configIdOf(task.spec) ?? "" }
+            : file,
+        ),
+      );
+      return true;
+    };
+    return this.#exclusively(task.id, () =>
+      this.#request(RELOAD_OVERLAP_MS, signal, load, task.id),
+    );
   }
 
   async wait(task: Task, signal: AbortSignal): Promise<Exit> {

@@ -53,7 +53,7 @@ export interface SimContainer {
 
 interface ContainerState {
   readonly id: string;
-  readonly task: Task;
+  task: Task;
   phase: SimContainer["phase"];
   exitCode: number;
   cause?: string;

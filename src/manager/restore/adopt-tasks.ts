@@ -12,6 +12,7 @@ import {
   type HeldAddresses,
 } from "../allocator/attachments.ts";
 import { isLive, isOfIteration, isWanted } from "../orchestrator/task-order.ts";
+import { isProxy } from "../../model/proxy/proxy-service.ts";
 
 /** A task that a worker runs and that the restored cluster will stop. */
 export interface RejectedTask {
@@ -30,7 +31,8 @@ export interface AdoptedTasks {
  * A task that started later is kept if the backup's service could have created it, and replaces
  * the tasks that had its slot or its addresses.
  */
-export function adoptTasks(backup: StoreSnapshot, running: readonly Task[]): AdoptedTasks {
+export function adoptTasks(snapshot: StoreSnapshot, running: readonly Task[]): AdoptedTasks {
+  const backup = withoutChangedProxies(snapshot, byId(running));
   const [stored, services] = [byId(backup.tasks), byId(backup.services)];
   const [nodes, networks] = [byId(backup.nodes), byId(backup.networks)];
   const slotOf = (task: Task): string => slotKey(task, services.get(task.serviceId));
@@ -77,6 +79,22 @@ export function adoptTasks(backup: StoreSnapshot, running: readonly Task[]): Ado
     tasks: [...backup.tasks.filter((task) => !isSuperseded(task)), ...adopted.values()],
     rejected,
   };
+}
+
+/** A proxy that has joined or left a network since the backup counts as a task that started later. */
+function withoutChangedProxies(
+  backup: StoreSnapshot,
+  running: ReadonlyMap<string, Task>,
+): StoreSnapshot {
+  const hasChanged = (task: Task): boolean => {
+    const now = running.get(task.id);
+    return (
+      isProxy(task.serviceAnnotations) &&
+      now?.nodeId === task.nodeId &&
+      !deepEqual(heldByTask(now), heldByTask(task))
+    );
+  };
+  return { ...backup, tasks: backup.tasks.filter((task) => !hasChanged(task)) };
 }
 
 /** A worker's report must not gain it secrets or networks that the scheduler could not assign to it. */

@@ -87,10 +87,11 @@ export class ProxyScene {
     const strip = "--label-add skein.route.strip-prefix=true";
     await this.skein(`service update --detach --route ${host},${host}/${index} ${strip} ${name}`);
     const startMs = performance.now();
-    for (const target of this.targets(host)) {
+    const waits = this.targets(host).map(async (target) => {
       const isServed = async () => (await echo({ ...target, path: `/${index}/a` })).url === "/a";
       await until(`/${index} is served`, isServed, { withinMs: 120_000, everyMs: 50 });
-    }
+    });
+    await Promise.all(waits);
     return performance.now() - startMs;
   }
 

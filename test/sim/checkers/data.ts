@@ -36,6 +36,8 @@ export class DataChecker {
   /** Dependencies of all past and present tasks, by node id. */
   readonly #dependenciesByNode = new Map<string, Set<string>>();
   readonly #tasks = new Map<string, Task>();
+  /** `TASK_ID NAME` for each version of a task. A proxy keeps its earlier file until it has reloaded. */
+  readonly #needs = new Set<string>();
 
   /** Pass this to `HistoryChecker.witness`. */
   readonly onCommit = ({ version, changes }: Commit, tx: ReadTx): void => {
@@ -80,7 +82,7 @@ export class DataChecker {
       );
       for (const { kind, objectId, data } of taskFiles) {
         const name = `${kind}/${objectId}`;
-        assert(needsOf(task.spec).includes(name), `${taskId} has ${name}, and does not need it`);
+        assert(this.#needs.has(`${taskId} ${name}`), `${taskId} has ${name}, and does not need it`);
         assert(deepEqual(data, this.#data.get(name)), `${taskId} has the wrong data for ${name}`);
       }
     }
@@ -96,6 +98,7 @@ export class DataChecker {
     const needs = needsOf(task.spec);
     if (needs.length === 0 || task.nodeId === "") return;
     this.#tasks.set(task.id, task);
+    for (const name of needsOf(task.spec)) this.#needs.add(`${task.id} ${name}`);
     const nodeNeeds = this.#dependenciesByNode.get(task.nodeId) ?? new Set();
     this.#dependenciesByNode.set(task.nodeId, nodeNeeds);
     for (const dependency of needs) nodeNeeds.add(dependency);

@@ -10,6 +10,7 @@ import {
 } from "../../../src/model/generated/types.ts";
 import { taskStateName } from "../../../src/model/task/task-state.ts";
 import { MoveTracker } from "./moves.ts";
+import { reloadReportOf } from "../../../src/model/proxy/reload.ts";
 
 /** True if the task's desired state is running and it has not terminated. */
 export function isWanted(task: Task): boolean {
@@ -95,8 +96,11 @@ function checkUpdate(before: Task, after: Task, describe: (problem: string) => s
     before.nodeId === "" || after.nodeId === before.nodeId,
     describe(`moved from ${before.nodeId} to ${after.nodeId}`),
   );
+  const isReload =
+    reloadReportOf(before.status) !== undefined &&
+    before.spec.container?.image === after.spec.container?.image;
   assert(
-    before.spec === after.spec || deepEqual(before.spec, after.spec),
+    before.spec === after.spec || isReload || deepEqual(before.spec, after.spec),
     describe("its spec changed"),
   );
 }
