@@ -63,6 +63,7 @@ rigTest(
     await volumes.link("file", file, signal);
 
     const [one, two, single] = await snapshot({}, { name: "two" }, { name: "file" });
+    await host.docker("volume", "prune", "-f");
     t.true([0, 1].includes(statSync(`${one}/db/log`).size - statSync(`${two}/log`).size));
     t.is(readFileSync(single!, "utf8"), "text");
     t.deepEqual(await snapshot({ method: "live" }), [volumeDirectory(host, "one")]);

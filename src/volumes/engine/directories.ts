@@ -1,13 +1,14 @@
 // The files of a directory with a home are the user's, so only staging directories are ever deleted.
 // The "directory" may be a single file.
 
-import { mkdir, readdir, realpath, rename, rm, rmdir, stat } from "node:fs/promises";
+import { mkdir, readdir, realpath, rename, rmdir, stat } from "node:fs/promises";
 import { basename, dirname, join } from "node:path";
 import { OperationalError, errnoOf } from "../../base/errors.ts";
 import { STAGING_PREFIX } from "../../model/task/named-volumes.ts";
 import type { DirectoryTarget } from "../../worker/engine/engine.ts";
-import { SINGLE_FILE } from "./archives.ts";
+import { SINGLE_FILE, checkClean } from "./archives.ts";
 import { freeBytes, syncFileSystem } from "./disk.ts";
+import { runToEnd } from "./programs.ts";
 
 export async function exists(path: string): Promise<boolean> {
   return stat(path).then(
@@ -40,9 +41,10 @@ export async function createStaging(path: string, mode: number): Promise<void> {
   await mkdir(path, mode);
 }
 
-export async function removeStaging(path: string): Promise<void> {
+/** Node's recursive `rm` would fill the thread pool, which the Raft log's writes share. */
+export async function removeStaging(path: string, signal: AbortSignal): Promise<void> {
   if (basename(path).startsWith(`.${STAGING_PREFIX}`))
-    await rm(path, { recursive: true, force: true });
+    checkClean(await runToEnd("rm", ["-rf", path], signal));
 }
 
 /** Returns the unpacked file, if the archive was that of a single one. */

@@ -1,4 +1,4 @@
-import { mkdir, open, realpath, rename, rm, stat } from "node:fs/promises";
+import { mkdir, open, realpath, rename, rm } from "node:fs/promises";
 import { dirname, join } from "node:path";
 import { ignoreNotFound, messageOf } from "../../base/errors.ts";
 import { makeVolumeFacts, type CopySource, type VolumeFacts } from "../../model/generated/types.ts";
@@ -155,7 +155,7 @@ export class DockerVolumes implements EngineVolumes {
     sources: readonly CopySource[],
     signal: AbortSignal,
   ): Promise<VolumeSnapshot> {
-    const { takeSnapshot } = await import("./copies/snapshot.ts");
+    const { scratchNeighbour, takeSnapshot } = await import("./copies/snapshot.ts");
     const deps = {
       http: this.#http,
       clock: this.#clock,
@@ -163,10 +163,9 @@ export class DockerVolumes implements EngineVolumes {
       pathOf: (name: string) => this.#realPath(name, signal),
       writersOf: (name: string) => this.#writers(name, signal),
       createScratch: async (index: number, path: string) => {
-        const paths = [path, dirname(path), await this.#root(signal)];
-        const [own, parent, engine] = await Promise.all(paths.map((each) => stat(each)));
-        const isBeside = own?.dev !== engine?.dev && own?.dev === parent?.dev;
-        return this.#createScratch(`${staging}-${index}`, isBeside ? path : undefined, signal);
+        const name = `${staging}-${index}`;
+        const beside = await scratchNeighbour(path, await this.#root(signal), name);
+        return this.#createScratch(name, beside, signal);
       },
     };
     return takeSnapshot(deps, sources, signal);
@@ -237,7 +236,7 @@ export class DockerVolumes implements EngineVolumes {
       const volume = volumes.find((each) => nameOf(each) === staging);
       if (!volume) continue;
       await resumeRecorded(this.#http, volume);
-      await removeStaging(linkOf(volume));
+      await removeStaging(linkOf(volume), signal);
       const incomplete = volumes.find((each) => stagingOf(each) === staging);
       if (incomplete) await this.#delete(nameOf(incomplete), signal);
       await this.#delete(staging, signal);

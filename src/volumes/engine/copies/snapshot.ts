@@ -1,5 +1,5 @@
 import { stat } from "node:fs/promises";
-import { join } from "node:path";
+import { dirname, join } from "node:path";
 import { OperationalError, errorCodeOf } from "../../../base/errors.ts";
 import type { CopySource } from "../../../model/generated/types.ts";
 import { LABELS } from "../../../model/labels/table.ts";
@@ -81,6 +81,25 @@ export async function takeSnapshot(
     const message = `it has no room for a copy of ${names.join(", ")}, which needs up to twice their size: free some space, or set ${LIVE}`;
     throw new OperationalError("resourceExhausted", message, { cause: error });
   }
+}
+
+/**
+ * Returns the path beside which the copy of `path` goes. The copy is never a plain volume: a prune would
+ * delete that during the upload.
+ */
+export async function scratchNeighbour(
+  path: string,
+  volumesRoot: string,
+  staging: string,
+): Promise<string> {
+  const [own, parent, engine] = await Promise.all([
+    stat(path),
+    stat(dirname(path)),
+    stat(volumesRoot),
+  ]);
+  return own.dev !== engine.dev && own.dev === parent.dev
+    ? path
+    : join(volumesRoot, staging, "_data");
 }
 
 /** The files of a service that is not running are copied as they are. */
