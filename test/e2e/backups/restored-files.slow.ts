@@ -1,6 +1,7 @@
 import { existsSync } from "node:fs";
 import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
+import { STAGING_PREFIX } from "../../../src/model/task/named-volumes.ts";
 import { useRestic } from "../rig/backup-programs.ts";
 import { IMAGE } from "../rig/engine-image.ts";
 import { rigTests } from "../rig/guard.ts";
@@ -72,7 +73,7 @@ rigTest(
     t.regex((await restore("moved", "key", "--dry-run")).stdout, /Nothing was changed/);
     const moments = {
       images: () => existsSync(join(h2.stateDirectory, "state.json")),
-      volumes: async () => (await sh('ls -A "my shop" || true')).includes("staging"),
+      volumes: async () => (await sh('ls -A "my shop" || true')).includes(STAGING_PREFIX),
     };
     for (const [name, hasBegun] of Object.entries(moments)) {
       const killed = restore("moved");
