@@ -31,7 +31,7 @@ export async function benchProxyChanges(
   const totals = { reload: { requests: 0, failed: 0 }, replacement: { requests: 0, failed: 0 } };
   for (let round = 1; round <= rounds; round++) {
     for (const side of ["reload", "replacement"] as const) {
-      const load = await underLoad(scene.targets(HOST), changes[side]);
+      const load = await underLoad(scene.targets(HOST), () => changes[side]());
       print(`${side}, round ${round}: ${describeLoad(load)}`);
       totals[side].requests += Object.values(load.counts).reduce((sum, each) => sum + each);
       totals[side].failed += load.failures.length;

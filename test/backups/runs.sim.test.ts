@@ -92,9 +92,8 @@ test.serial("backups run: prunes nothing while the state or a verification fails
   for (let run = 0; run < 3; run++)
     await t.throwsAsync(skein("backups run"), { message: /\(state\): failed: no space/ });
   storage.onRequest = undefined;
-  const repository = Object.assign(storage.byUrl.get("/store/volumes/data")!, {
-    isDamaged: true as boolean,
-  });
+  const repository = storage.byUrl.get("/store/volumes/data")!;
+  repository.isDamaged = true;
   for (const command of ["verify", "run"])
     await t.throwsAsync(skein(`backups ${command}`), { message: /data: failed: it is damaged/ });
 

@@ -33,7 +33,7 @@ rigTest("backup: the pause ends whatever is killed, and the task stays healthy",
   const duringPause = async (fault: (pid: number) => Promise<unknown>): Promise<string> => {
     const backup = daemon.skein("backups", "run", "data");
     await until("db is paused", isPaused, { everyMs: 10 });
-    const pid = daemon.pid!;
+    const { pid } = daemon;
     process.kill(pid, "SIGSTOP");
     await fault(pid);
     await untilResumed();

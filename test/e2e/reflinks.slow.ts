@@ -13,7 +13,9 @@ test("local copy: on XFS, a tree that is larger than the free space is cloned", 
   if (!(await onPath("mkfs.xfs"))) await installPackages(["xfsprogs"]);
   const directory = await scratchDirectory(t);
   await shellIn(directory, "truncate -s 300M disk; mkfs.xfs -q disk; mkdir xfs; mount disk xfs");
-  t.teardown(async () => void (await shellIn(directory, "umount xfs")));
+  t.teardown(async () => {
+    await shellIn(directory, "umount xfs");
+  });
   const root = join(directory, "xfs/source");
   const whileStopped = await startWriter(t, root);
   await shellIn(root, "head -c 150M /dev/zero > large");

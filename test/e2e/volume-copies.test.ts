@@ -86,7 +86,9 @@ rigTest(
 
     const disk = await scratchDirectory(t);
     await shellIn("/", `mount -t tmpfs -o size=1M small ${disk}; mkdir ${disk}/data`);
-    t.teardown(async () => void (await shellIn("/", `umount ${disk}`)));
+    t.teardown(async () => {
+      await shellIn("/", `umount ${disk}`);
+    });
     await volumes.link("full", `${disk}/data`, signal);
     await t.throwsAsync(snapshot({ name: "full" }), { message: /no room for a copy of full/ });
 

@@ -92,7 +92,9 @@ export class SimRepositories {
     };
     return {
       snapshots: async (signal) => [...(await request("list", signal)).snapshots],
-      create: async (signal) => void (await request("create", signal)),
+      create: async (signal) => {
+        await request("create", signal);
+      },
       addPassword: async (added, signal) =>
         void (await request("key", signal)).passwords.push(added),
       async prune(keep, signal) {

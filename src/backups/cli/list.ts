@@ -48,12 +48,8 @@ export const list = defineCommand({
       const snapshots = await client.get<unknown[]>(
         `${BACKUPS_PATH}/${encodeURIComponent(name)}/snapshots`,
       );
-      return printListing(
-        stdout,
-        snapshots.map(snapshotRow),
-        SNAPSHOTS,
-        quiet ? "{{.ID}}" : format,
-      );
+      printListing(stdout, snapshots.map(snapshotRow), SNAPSHOTS, quiet ? "{{.ID}}" : format);
+      return;
     }
     const overview = backupOverview.read(await client.get(BACKUPS_PATH), "");
     printListing(

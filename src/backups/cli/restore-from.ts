@@ -48,10 +48,12 @@ export async function restoreFrom(
     stderr.write(
       'WARNING: this cluster is a copy, and is not backed up. If the original is gone, run "skein backups enable --adopt"\n',
     );
-  if (options.noVolumes)
-    return stdout.write(
+  if (options.noVolumes) {
+    stdout.write(
       'Tasks wait for their data: join the other hosts, and run "skein volume restore --lost".\n',
     );
+    return;
+  }
   checkComplete(await followRestore(context, { lost: true, atMs: point.atMs, dryRun }));
   stdout.write('If a service does not start, "skein explain SERVICE" says why.\n');
 }

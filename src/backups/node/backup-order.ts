@@ -49,7 +49,10 @@ export async function* backUpVolumes(
       changed.set();
     });
     try {
-      for (; progress; await changed.wait()) yield { backup: progress };
+      while (progress) {
+        yield { backup: progress };
+        await changed.wait();
+      }
     } finally {
       // The copy is deleted when the order ends. Restic would save the remains as a snapshot.
       controller.abort();

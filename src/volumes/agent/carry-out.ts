@@ -32,7 +32,10 @@ type Replies = AsyncGenerator<Partial<VolumeReply>, void, undefined>;
 export async function* carryOut(call: OrderCall): Replies {
   const { volumes, order, signal } = call;
   const [name = ""] = order.names;
-  if (order.backup && call.backupOrders) return yield* call.backupOrders(call);
+  if (order.backup && call.backupOrders) {
+    yield* call.backupOrders(call);
+    return;
+  }
   switch (order.action) {
     case "measure":
       if (order.verify) checkReadable(call);
@@ -164,7 +167,10 @@ async function publish(
   { volumes, order, staging, signal }: OrderCall,
   name: string,
 ): Promise<void> {
-  if (order.path !== "") return void (await volumes.publishDirectory(staging, name, order, signal));
+  if (order.path !== "") {
+    await volumes.publishDirectory(staging, name, order, signal);
+    return;
+  }
   if (order.replace) await volumes.remove(name, signal);
   await volumes.publish(staging, name, order.labels, signal);
 }

@@ -29,7 +29,11 @@ export function backupAdvice(
 ): readonly string[] {
   const names = new Set(tasks.flatMap((task) => namedVolumesOf(task).map(({ name }) => name)));
   const records = [
-    ...new Set([...names].flatMap((name) => (isLost(view, name) && backupWith(view, name)) || [])),
+    ...new Set(
+      [...names]
+        .filter((name) => isLost(view, name))
+        .flatMap((name) => backupWith(view, name) ?? []),
+    ),
   ];
   const saved = records.flatMap(({ name, last }) =>
     last ? { name, ageMs: nowMs - last.timeMs } : [],

@@ -1,3 +1,4 @@
+import type { Prng } from "../../../src/base/prng.ts";
 import {
   makeEnableBackupsRequest,
   makeRestoreVolumesRequest,
@@ -7,6 +8,7 @@ import { BACKUP_RECORDS } from "../../../src/volumes/manager/backup-records.ts";
 import { BackupsService } from "../../../src/wire/generated/services.ts";
 import { SimRepositories } from "../../sim/repositories.ts";
 import type { Feature } from "./feature.ts";
+import type { Scene } from "./scene.ts";
 
 const SETTINGS = {
   location: "/store",
@@ -33,7 +35,7 @@ export const BACKUPS: Feature = {
       weight: 1.5,
       keepsReplicas: true,
       mayFailHalfway: true,
-      run({ operator }, prng) {
+      run({ operator }: Scene, prng: Prng): Promise<unknown> {
         const request = makeRestoreVolumesRequest({
           names: ["db"],
           newName: prng.pick(["copy1", "copy2"]),

@@ -1,3 +1,4 @@
+import type { Prng } from "../../../src/base/prng.ts";
 import { LABELS } from "../../../src/model/labels/table.ts";
 import { protectionOf } from "../../../src/model/proxy/protection.ts";
 import { PROXY_NAME } from "../../../src/model/proxy/proxy-service.ts";
@@ -36,7 +37,7 @@ export const ROUTES: Feature = {
       name: "move a route",
       weight: 1,
       mayFailHalfway: true,
-      async run(scene, prng) {
+      async run(scene: Scene, prng: Prng): Promise<void> {
         const [from, to] = prng.pick([
           ["web", "db"],
           ["db", "web"],

@@ -1,5 +1,6 @@
 import { readFile } from "node:fs/promises";
 import { endianness } from "node:os";
+import { pid as ownPid } from "node:process";
 import {
   makeListener,
   makeNetworkFinding,
@@ -54,7 +55,7 @@ async function hostListeners(
     const [protocol = "", , , , local = ""] = row.split(/\s+/);
     const port = Number(local.split(":").at(-1));
     const [, program = "", pid] = /\("([ -~]+?)",pid=(\d+)/.exec(row) ?? [];
-    if (!ports.has(port) || Number(pid) === process.pid) return [];
+    if (!ports.has(port) || Number(pid) === ownPid) return [];
     const address = canonicalIp(local.replaceAll(/[[\]]|%.*|:\d+$/g, "")) ?? "::";
     return { protocol, address, port, program };
   });
