@@ -14,6 +14,7 @@ import { RolloutScene } from "./rollout-scene.ts";
 
 const NAME = "shop.example.org";
 const ROUTE = { "skein.route": NAME };
+const ALLOW = { "skein.route.allow": "192.0.2.7" };
 const [BLUE, GREEN] = [
   [3, 0],
   [0, 3],
@@ -97,4 +98,31 @@ test("route moves: a name stays only while a deployment owes it to another servi
   t.is(scene.serving(NAME), 0);
   await owe([NAME]);
   t.is(scene.serving(NAME), 0);
+});
+
+test("route moves: a waiting service does not get a name whose protection has failed", async (t) => {
+  const scene = await start(ALLOW);
+  await relabel(scene, "green", ROUTE);
+
+  await scene.updateService("blue", (spec) => {
+    const labels = { ...spec.annotations.labels, "skein.route.auth": "lost" };
+    return { ...spec, annotations: { ...spec.annotations, labels } };
+  });
+  await scene.settle();
+  t.deepEqual(served(scene), [0, 0]);
+
+  await relabel(scene, "blue", { ...ROUTE, ...ALLOW });
+  t.deepEqual(served(scene), BLUE);
+});
+
+test("route moves: a protected name stays with its service when the proxy is enabled again", async (t) => {
+  const scene = await start(ALLOW);
+  await relabel(scene, "green", ROUTE);
+
+  for (const value of ["off", "on"]) {
+    await scene.set({ "skein.proxy": value });
+    await scene.settle();
+  }
+
+  t.deepEqual(served(scene), BLUE);
 });

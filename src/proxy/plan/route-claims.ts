@@ -3,10 +3,12 @@ import type { ReadTx } from "../../manager/store/store.ts";
 import type { PendingChange, Service, ServiceSpec } from "../../model/generated/types.ts";
 import type { Route } from "../../model/labels/schema/proxy-types.ts";
 import { STACK_LABEL, serviceNameOf } from "../../model/labels/stack-labels.ts";
+import { protectionOf } from "../../model/proxy/protection.ts";
 import { isSameStack, redirectOf, routeKey, routesOf } from "../../model/proxy/routes.ts";
 import { timestampMs } from "../../model/time.ts";
 import type { ConfigContents } from "./config-contents.ts";
 import { servingTasks } from "./proxy-state.ts";
+import { isProtected } from "./site.ts";
 
 export interface Claim {
   readonly route: Route;
@@ -46,10 +48,13 @@ export function routeClaims(
       const successor = awaitedSuccessor(tx, claim, wanted, pending);
       return successor === undefined ? [] : { ...claim, successor };
     });
+  // A closed route and a new proxy name no service. An open rival must not win then.
+  const rank = (claim: Claim): number =>
+    isServed(claim) ? 2 : Number(isProtected({ protection: protectionOf(claim.spec, tx.secrets) }));
   const winners = new Map<string, Claim>();
   for (const claim of [...wanted, ...moving]) {
     const rival = winners.get(routeKey(claim.route));
-    if (!rival || (isServed(claim) && !isServed(rival))) winners.set(routeKey(claim.route), claim);
+    if (!rival || rank(claim) > rank(rival)) winners.set(routeKey(claim.route), claim);
   }
   return [...wanted, ...moving].flatMap((claim) => {
     const winner = winners.get(routeKey(claim.route));
