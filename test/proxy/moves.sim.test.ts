@@ -126,3 +126,25 @@ test("route moves: a protected name stays with its service when the proxy is ena
 
   t.deepEqual(served(scene), BLUE);
 });
+
+test("route moves: the old service's wider protection does not apply to the name", async (t) => {
+  const scene = await start(ALLOW);
+  await relabel(scene, "green", { ...ROUTE, ...ALLOW }, 0);
+
+  await relabel(scene, "blue", {
+    "skein.route": "blog.example.org",
+    "skein.route.allow": "192.0.2.0/24",
+  });
+
+  t.deepEqual([served(scene), scene.serving("192.0.2.7")], [BLUE, 3]);
+  t.is(scene.status.state, "running");
+});
+
+test("route moves: the new service's protection applies while the old one serves", async (t) => {
+  const scene = await start();
+  await relabel(scene, "green", { ...ROUTE, ...ALLOW }, 0);
+
+  await relabel(scene, "blue", {});
+
+  t.deepEqual([served(scene), scene.serving("192.0.2.7")], [BLUE, 3]);
+});

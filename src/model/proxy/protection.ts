@@ -1,5 +1,7 @@
+import { deepEqual } from "../../base/object/deep-equal.ts";
 import { err, ok, type Result } from "../../base/result.ts";
 import type { Secret, ServiceSpec } from "../generated/types.ts";
+import { overlap, parseIpSubnet } from "../ip-address.ts";
 import { STACK_LABEL } from "../labels/stack-labels.ts";
 import { LABELS } from "../labels/table.ts";
 
@@ -45,6 +47,37 @@ export function protectionOf(spec: ServiceSpec, secrets: Secrets): Result<Protec
   return users.ok
     ? ok({ allowed, users: users.value })
     : err(`label ${LABELS.routeAuth.key}: the secret ${name} ${users.error}`);
+}
+
+/** Admits only the clients that pass both. */
+export function intersectProtections(
+  left: Result<Protection, string>,
+  right: Result<Protection, string>,
+): Result<Protection, string> {
+  if (!left.ok) return left;
+  if (!right.ok) return right;
+  return ok({
+    allowed: intersect(left.value.allowed, right.value.allowed, isWithinSubnet),
+    users: intersect(left.value.users, right.value.users, deepEqual),
+  });
+}
+
+/** An absent list admits everything. */
+function intersect<T>(
+  left: readonly T[] | undefined,
+  right: readonly T[] | undefined,
+  isWithin: (inner: T, outer: T) => boolean,
+): readonly T[] | undefined {
+  if (!left || !right) return left ?? right;
+  const covers = (list: readonly T[], item: T): boolean =>
+    list.some((each) => isWithin(item, each));
+  const kept = left.filter((each) => covers(right, each));
+  return [...kept, ...right.filter((each) => covers(left, each) && !covers(kept, each))];
+}
+
+function isWithinSubnet(innerText: string, outerText: string): boolean {
+  const [inner, outer] = [parseIpSubnet(innerText), parseIpSubnet(outerText)];
+  return !!inner && !!outer && inner.prefixBits >= outer.prefixBits && overlap(inner, outer);
 }
 
 export function entryCount(protection: Result<Protection, string>): number {

@@ -19,7 +19,7 @@ export interface ConfigContents {
   leadsTo(route: Route, service: Service): boolean;
   hasCertificate(id: string): boolean;
   /** True if requests reach the route or its service without the route's present protection. */
-  exposes(route: ServedRoute): boolean;
+  exposes(route: ServedRoute & { readonly successor?: string }): boolean;
 }
 
 /** The fields of a rendered configuration that `readCaddyConfig` needs. */
@@ -55,9 +55,11 @@ export function readCaddyConfig(config: string): ConfigContents {
         .filter(
           (each) =>
             each.key === key ||
-            each.backends.some(
-              ({ dnsName }) => serviceOf(dnsName) === serviceOf(route.upstream?.dnsName),
-            ),
+            // The protection of a moving route does not apply to its service's other routes.
+            (route.successor === undefined &&
+              each.backends.some(
+                ({ dnsName }) => serviceOf(dnsName) === serviceOf(route.upstream?.dnsName),
+              )),
         )
         .some(({ text }) => text.includes('"reverse_proxy"') && !isGuarded(text, route));
     },

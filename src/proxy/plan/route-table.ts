@@ -4,13 +4,24 @@ import type { ReadTx } from "../../manager/store/store.ts";
 import type { Network, Service, ServiceSpec } from "../../model/generated/types.ts";
 import { derivedSubnetOf } from "../../model/labels/derived-ipv6.ts";
 import { LABELS } from "../../model/labels/table.ts";
-import { MAX_PROTECTION_ENTRIES, entryCount, protectionOf } from "../../model/proxy/protection.ts";
-import { MAX_ROUTES, redirectOf, routesOf } from "../../model/proxy/routes.ts";
+import {
+  MAX_PROTECTION_ENTRIES,
+  entryCount,
+  intersectProtections,
+  protectionOf,
+} from "../../model/proxy/protection.ts";
+import {
+  MAX_ROUTES,
+  redirectOf,
+  routeKey,
+  routeKeysOf,
+  routesOf,
+} from "../../model/proxy/routes.ts";
 import type { ConfigContents } from "./config-contents.ts";
 import { NetworkChoice } from "./network-choice.ts";
 import { routeBackends, upstreamOf, type Backends } from "./route-backends.ts";
 import { routeClaims, type Claim, type PendingChanges } from "./route-claims.ts";
-import { isProtected, type RouteSettings, type ServedRoute } from "./site.ts";
+import type { RouteSettings, ServedRoute } from "./site.ts";
 
 export interface PlannedRoute extends ServedRoute, Backends, Omit<Claim, "route"> {
   /** False if the route is left out of the configuration. */
@@ -51,9 +62,9 @@ export function planRoutes(
     };
     const backends = routeBackends(tx, choice, service, wanted, current?.backendsOf(route) ?? []);
     const reachProblem = backends.upstream ? undefined : chosen.ok ? AMBIGUOUS : chosen.error;
-    // A route that is moving away must not bypass the service's new protection.
-    const newest = protect(service.spec);
-    const protection = isProtected({ protection: newest }) ? newest : protect(spec);
+    const protection = protectingSpecs(tx, { route, ...claim })
+      .map(protect)
+      .reduce(intersectProtections);
     const problem = protection.ok ? reachProblem : `It is closed: ${protection.error}.`;
     const exclusion = exclusionOf(claim.owner, count);
     if (exclusion === undefined) count++;
@@ -76,6 +87,17 @@ export function planRoutes(
     joinedSubnets: networkIds.flatMap((id) => subnetsOf(tx.networks.get(id))),
     meshSubnets: subnetsOf(tx.networks.all().find(isIngress)),
   };
+}
+
+/** A moving route keeps its protection, and bypasses neither its service's new one nor its successor's. */
+function protectingSpecs(
+  tx: ReadTx,
+  { route, service, spec, successor }: Claim,
+): readonly ServiceSpec[] {
+  if (successor === undefined) return [spec];
+  const next = tx.services.byName(successor)?.spec;
+  const hasRoute = next && routeKeysOf(next.annotations.labels).includes(routeKey(route));
+  return [spec, service.spec, ...(hasRoute ? [next] : [])];
 }
 
 type CheckedProtection = NonNullable<RouteSettings["protection"]>;
