@@ -240,3 +240,26 @@ test("routes: the old port serves through failed canaries, and until the last ol
   t.deepEqual(await portsAfter("app:2", 82, 0), [82]);
   t.deepEqual(await portsAfter("app:2", 81), [81]);
 });
+
+test("routes: the old port serves again after all nodes restart during a failed canary", async (t) => {
+  const scene = await RolloutScene.start();
+  await scene.route("web", "shop.example.org");
+  await scene.settle();
+  scene.agents.shouldReject = ({ spec }) => spec.container?.image === "bad:1";
+  const { spec: old, meta } = scene.service("web");
+  const labels = { "skein.route": "shop.example.org:81", [LABELS.canary.key]: "1" };
+  const spec = withImage("bad:1")({ ...old, annotations: { ...old.annotations, labels } });
+  await scene.call(
+    ControlService.UpdateService,
+    makeUpdateServiceRequest({ serviceId: "web", serviceVersion: meta.version, spec }),
+  );
+  await scene.settle();
+
+  for (const id of ["n1", "n2", "n3"]) await scene.killNode(id);
+  await scene.settle();
+  for (const id of ["n1", "n2", "n3"]) await scene.reviveNode(id);
+  await scene.sim.advance(60_000);
+
+  t.is(scene.running("web")[0]?.spec.container?.image, "app:1");
+  t.is(scene.serving('"port":"80"'), 3);
+});

@@ -1,8 +1,9 @@
 import { networksOf } from "../../manager/allocator/attachments.ts";
 import { isDirty } from "../../manager/orchestrator/dirty.ts";
+import { isWanted } from "../../manager/orchestrator/task-order.ts";
 import { isHalted } from "../../manager/orchestrator/update/canary-specs.ts";
 import type { ReadTx } from "../../manager/store/store.ts";
-import type { Network, Service } from "../../model/generated/types.ts";
+import type { Network, Service, Task } from "../../model/generated/types.ts";
 import { isIpv6Only } from "../../model/overlay-options.ts";
 import type { Backend } from "./config-contents.ts";
 import type { NetworkChoice } from "./network-choice.ts";
@@ -36,9 +37,18 @@ export function routeBackends(
   );
   if (others.length === 0) return wanted;
   const serving = servingTasks(tx, service);
-  const outdated = serving.filter((task) => isDirty(service, task, tx.nodes.get(task.nodeId)));
+  const isOutdated = (task: Task): boolean => isDirty(service, task, tx.nodes.get(task.nodeId));
+  // In a halted update, tasks return with their old spec after a crash, a drain or a reboot.
+  const expected = isHalted(service)
+    ? tx.tasks.ofService(service.id).filter((task) => isWanted(task) || serving.length === 0)
+    : serving;
   const ids = new Set(
-    outdated.flatMap(({ networks }) => networks.map(({ network }) => network.id)),
+    expected
+      .filter(isOutdated)
+      .flatMap(({ spec, networks }) => [
+        ...spec.networks.map(({ target }) => target),
+        ...networks.map(({ network }) => network.id),
+      ]),
   );
   const reachable = [...ids]
     .flatMap((id) => tx.networks.get(id) ?? [])
@@ -53,7 +63,7 @@ export function routeBackends(
   if (!earlier || !choice.keep(earlier.network)) return wanted;
   // Once added, the new backend stays, or a crashing canary would change the proxy again and again.
   const isUnproven =
-    isHalted(service) && outdated.length === serving.length && others.length === loaded.length;
+    isHalted(service) && serving.every(isOutdated) && others.length === loaded.length;
   if (isUnproven || wanted.upstream?.dnsName === undefined) return earlier;
   const { port: earlierPort, upstream: earlierUpstream, network: earlierNetwork } = earlier;
   return { ...wanted, earlierPort, earlierUpstream, earlierNetwork };
