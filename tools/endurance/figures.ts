@@ -1,4 +1,4 @@
-import { readdir, rm, stat, writeFile } from "node:fs/promises";
+import { readFile, readdir, rm, stat, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { run } from "../../test/e2e/rig/shell.ts";
 import type { Cluster } from "../../test/e2e/skein/cluster.ts";
@@ -7,10 +7,20 @@ import { footprintOf } from "../../test/e2e/skein/footprint.ts";
 
 export type Figure = readonly [name: string, value: number, tolerance: number];
 
-/** A skeind that collects garbage on SIGUSR2, so that its heap shows only what it retains. */
+/** Collects garbage, and writes the heap's size without compiled code: V8 keeps optimizing for hours. */
+const HEAP_HOOK = `import { writeFileSync } from "node:fs";
+import { getHeapSpaceStatistics } from "node:v8";
+process.on("SIGUSR2", () => {
+  gc();
+  const spaces = getHeapSpaceStatistics().filter((each) => !/code|trusted/.test(each.space_name));
+  const directory = process.argv[process.argv.indexOf("--state-dir") + 1];
+  writeFileSync(directory + ".heap", String(spaces.reduce((sum, each) => sum + each.space_used_size, 0)));
+});`;
+
+/** A skeind that reports on SIGUSR2 what its heap retains. */
 export function collectingInstallation(): Installation {
   const { skein, skeind } = builtIn(".");
-  const hook = 'data:text/javascript,process.on("SIGUSR2",()=>gc())';
+  const hook = `data:text/javascript,${encodeURIComponent(HEAP_HOOK)}`;
   return { skein, skeind: skeind.toSpliced(1, 0, "--expose-gc", "--import", hook) };
 }
 
@@ -47,7 +57,11 @@ async function daemonFigures(daemon: Daemon): Promise<readonly Figure[]> {
   const mebibytes = (metric: string): number =>
     Number(new RegExp(`^${metric} (.+)`, "m").exec(metrics)?.[1]) / 2 ** 20;
   return [
-    [`${name} heap, MiB`, mebibytes("nodejs_heap_size_used_bytes"), 1.5],
+    [
+      `${name} heap without code, MiB`,
+      Number(await readFile(`${stateDirectory}.heap`, "utf8")) / 2 ** 20,
+      1.5,
+    ],
     [`${name} resident memory, MiB`, mebibytes("process_resident_memory_bytes"), 20],
     [`${name} file descriptors`, descriptors.length, 8],
     // LevelDB compacts in steps of several MiB.
