@@ -78,6 +78,15 @@ test("route moves: the old service stays protected, and serves until the new one
   t.deepEqual([served(scene), scene.serving("192.0.2.7")], [GREEN, 0]);
 });
 
+test("route moves: further updates of the old service do not end the wait", async (t) => {
+  const scene = await start(ALLOW);
+  await relabel(scene, "green", ROUTE, 0);
+
+  for (const replicas of [1, 2, 3]) await relabel(scene, "blue", {}, replicas);
+
+  t.deepEqual([served(scene), scene.serving("192.0.2.7")], [BLUE, 3]);
+});
+
 test("route moves: a name stays only while a deployment owes it to another service", async (t) => {
   const scene = await start();
   const owe = async (routes: string[]): Promise<void> => {

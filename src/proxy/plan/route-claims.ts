@@ -13,7 +13,7 @@ import { isProtected } from "./site.ts";
 export interface Claim {
   readonly route: Route;
   readonly service: Service;
-  /** Has the route and its settings. It is the previous spec while the route moves away. */
+  /** Has the route and its settings. It is an earlier spec while the route moves away. */
   readonly spec: ServiceSpec;
   /** The service that gets the requests instead. */
   readonly owner?: Service | undefined;
@@ -21,8 +21,12 @@ export interface Claim {
   readonly successor?: string;
 }
 
-/** Returns the unfinished changes of a project's deployment. */
-export type PendingChanges = (stack: string) => readonly PendingChange[];
+export interface MoveRecords {
+  /** Returns the unfinished changes of a project's deployment. */
+  readonly pending: (stack: string) => readonly PendingChange[];
+  /** Returns the service's specs that have routes, oldest first. */
+  readonly routedSpecs: (service: Service) => readonly ServiceSpec[];
+}
 
 /**
  * Lists the routes of all services, oldest service first. The service that serves a route keeps it
@@ -31,18 +35,18 @@ export type PendingChanges = (stack: string) => readonly PendingChange[];
 export function routeClaims(
   tx: ReadTx,
   current: ConfigContents | undefined,
-  pending: PendingChanges,
+  { pending, routedSpecs }: MoveRecords,
 ): readonly Claim[] {
   const createdMs = ({ meta }: Service): number => timestampMs(meta.createdAt);
   const services = tx.services
     .all()
-    .filter(({ spec, previousSpec }) => routesOf(spec).length + routesOf(previousSpec).length > 0)
+    .filter((service) => routedSpecs(service).length > 0)
     .toSorted((left, right) => createdMs(left) - createdMs(right));
   const isServed = ({ route, service, spec }: Claim): boolean =>
     current?.leadsTo(route, { ...service, spec }) === true;
   const wanted = services.flatMap((service) => claimsOf(service, service.spec));
   const moving = services
-    .flatMap(droppedClaims)
+    .flatMap((service) => droppedClaims(service, routedSpecs(service)))
     .filter(isServed)
     .flatMap((claim) => {
       const successor = awaitedSuccessor(tx, claim, wanted, pending);
@@ -65,20 +69,22 @@ export function routeClaims(
   });
 }
 
-function claimsOf(service: Service, spec: ServiceSpec | undefined): readonly Claim[] {
-  return spec ? routesOf(spec).map((route) => ({ route, service, spec })) : [];
+function claimsOf(service: Service, spec: ServiceSpec): readonly Claim[] {
+  return routesOf(spec).map((route) => ({ route, service, spec }));
 }
 
-function droppedClaims(service: Service): readonly Claim[] {
-  const kept = new Set(routesOf(service.spec).map(routeKey));
-  return claimsOf(service, service.previousSpec).filter(({ route }) => !kept.has(routeKey(route)));
+/** Each claim has the last spec with its route. */
+function droppedClaims(service: Service, specs: readonly ServiceSpec[]): readonly Claim[] {
+  const claims = specs.flatMap((spec) => claimsOf(service, spec));
+  const latest = new Map(claims.map((claim) => [routeKey(claim.route), claim]));
+  return [...latest.values()].filter(({ spec }) => spec !== service.spec);
 }
 
 function awaitedSuccessor(
   tx: ReadTx,
   { route, spec }: Claim,
   wanted: readonly Claim[],
-  pending: PendingChanges,
+  pending: MoveRecords["pending"],
 ): string | undefined {
   const key = routeKey(route);
   const next = wanted.find((each) => routeKey(each.route) === key);

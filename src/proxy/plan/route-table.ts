@@ -20,7 +20,7 @@ import {
 import type { ConfigContents } from "./config-contents.ts";
 import { NetworkChoice } from "./network-choice.ts";
 import { routeBackends, upstreamOf, type Backends } from "./route-backends.ts";
-import { routeClaims, type Claim, type PendingChanges } from "./route-claims.ts";
+import { routeClaims, type Claim, type MoveRecords } from "./route-claims.ts";
 import type { RouteSettings, ServedRoute } from "./site.ts";
 
 export interface PlannedRoute extends ServedRoute, Backends, Omit<Claim, "route"> {
@@ -46,12 +46,12 @@ export function planRoutes(
   tx: ReadTx,
   constraints: readonly string[],
   current: ConfigContents | undefined,
-  pending: PendingChanges,
+  records: MoveRecords,
 ): RouteTable {
   const choice = new NetworkChoice(tx, constraints);
   const protect = protectionBudget(tx);
   let count = 0;
-  const routes = routeClaims(tx, current, pending).map(({ route, ...claim }): PlannedRoute => {
+  const routes = routeClaims(tx, current, records).map(({ route, ...claim }): PlannedRoute => {
     const { service, spec } = claim;
     const chosen = choice.choose(service);
     const network = chosen.ok ? chosen.value : undefined;

@@ -8,6 +8,8 @@ import {
   makeSecret,
   makeSecretSpec,
   type Secret,
+  type Service,
+  type ServiceSpec,
 } from "../../model/generated/types.ts";
 import { LABELS } from "../../model/labels/table.ts";
 import { findProxy } from "../../model/proxy/proxy-service.ts";
@@ -20,15 +22,18 @@ import { planRoutes } from "../plan/route-table.ts";
 import { wantedProxy, type WantedProxy } from "../plan/wanted-proxy.ts";
 import { configIdOf, loadedConfigId } from "../../model/proxy/reload.ts";
 import { PROJECTS } from "../../manager/replicated-store/records/project-records.ts";
+import { revisionsOf } from "../../manager/replicated-store/records/revision-records.ts";
+import { routesOf } from "../../model/proxy/routes.ts";
+
+/** Saves decoding the revisions of all services for each change. */
+const routedSpecsCache = new WeakMap<Service, readonly ServiceSpec[]>();
 
 export function readWanted(tx: ReadTx, settings: ProxySettings, nowMs: number): WantedProxy {
   const current = tx.secrets.get(configIdOf(findProxy(tx.services)?.spec.task) ?? "");
-  const table = planRoutes(
-    tx,
-    settings.constraints,
-    current && contentsOf(current),
-    (stack) => PROJECTS.get(tx, stack)?.state?.pending ?? [],
-  );
+  const table = planRoutes(tx, settings.constraints, current && contentsOf(current), {
+    pending: (stack) => PROJECTS.get(tx, stack)?.state?.pending ?? [],
+    routedSpecs: (service) => routedSpecs(tx, service),
+  });
   const hosts = new Set(table.routes.flatMap(({ host, http }) => (http === "only" ? [] : host)));
   return wantedProxy(
     settings,
@@ -36,6 +41,20 @@ export function readWanted(tx: ReadTx, settings: ProxySettings, nowMs: number): 
     servedCertificates(tx, [...hosts].sort(), nowMs),
     accountThumbprint(tx),
   );
+}
+
+function routedSpecs(tx: ReadTx, service: Service): readonly ServiceSpec[] {
+  const cached = routedSpecsCache.get(service);
+  if (cached) return cached;
+  // A large spec has no stored revision.
+  const all = [
+    ...revisionsOf(tx, service).map(({ spec }) => spec),
+    service.previousSpec,
+    service.spec,
+  ];
+  const specs = all.flatMap((spec) => (spec && routesOf(spec).length > 0 ? spec : []));
+  routedSpecsCache.set(service, specs);
+  return specs;
 }
 
 export function findRevision(tx: ReadTx, wanted: WantedProxy): Secret | undefined {
