@@ -17,7 +17,7 @@ export interface MalformedRequest {
 }
 
 /** These routes would change the cluster's membership. */
-const EXCLUDED = /\/(init|join|leave)$/;
+const EXCLUDED = /\/(init|join|leave|restore-from)$/;
 
 type Json = Readonly<Record<string, unknown>>;
 
