@@ -37,8 +37,9 @@ export async function readFigures(
   return [
     ...(await Promise.all(daemons.map(daemonFigures))).flat(),
     ["store, compressed, KiB", (await storeBytes(manager)) / 1024, 2],
-    ["nftables, lines", lines(/^nft:/), 8],
-    ["links, routes and neighbours", lines(/^(?!nft:)/), 8],
+    // These two alternate between two levels. A leak of one line per round adds 70 per third.
+    ["nftables, lines", lines(/^nft:/), 16],
+    ["links, routes and neighbours", lines(/^(?!nft:)/), 40],
     ["containers", containers.flat().length, 3],
   ];
 }
