@@ -10,7 +10,7 @@ const REMOVE_RETRY_MS = 1_000;
 
 /**
  * Recovers nodes whose known managers were all demoted or removed while they were offline. Follows
- * docs/operate/operations.md: promotes one of these former managers or, if none is left, makes the node
+ * docs/troubleshoot/managers.md: promotes one of these former managers or, if none is left, makes the node
  * leave and rejoin.
  */
 export async function guideStranded(cluster: SimCluster): Promise<void> {

@@ -12,6 +12,7 @@ interface Procedure {
 
 const MANAGERS = "troubleshoot/managers.md";
 const OPERATIONS = "operate/operations.md";
+const STATE_FILES = "operate/state-files.md";
 const DATABASES = "deploy/databases.md";
 
 export const PROCEDURES: Readonly<Record<string, Procedure>> = {
@@ -101,8 +102,8 @@ export const PROCEDURES: Readonly<Record<string, Procedure>> = {
     run: (scene, [steps]) => follow(scene, steps?.replaceAll(/\bweb\b/g, "shop_web")),
   },
   "state-directory": {
-    page: OPERATIONS,
-    heading: "Backup and restore",
+    page: STATE_FILES,
+    heading: "Copy a state directory",
     async run(scene, [backup, restore]) {
       await demote(scene, scene.hosts[1]);
       await follow(scene, backup);
@@ -113,7 +114,7 @@ export const PROCEDURES: Readonly<Record<string, Procedure>> = {
     },
   },
   "all-managers": {
-    page: "operate/backup.md",
+    page: STATE_FILES,
     heading: "Recover from the loss of all managers",
     async run(scene, [steps]) {
       await demote(scene, scene.hosts[1]);
