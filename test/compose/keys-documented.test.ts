@@ -4,10 +4,13 @@ import { deploy } from "../../src/compose/core/fields/read-deploy.ts";
 import { keysOf } from "../../src/compose/core/fields/read.ts";
 import { service } from "../../src/compose/core/fields/read-service.ts";
 
-const tables = readFileSync("docs/deploy/stacks.md", "utf8");
+const tables = readFileSync("docs/reference/compose-keys.md", "utf8")
+  .split(/^## /m)
+  .filter((section) => /^.* stacks\n/.test(section))
+  .join("");
 
 for (const [section, reader] of Object.entries({ service, deploy })) {
-  test(`docs/deploy/stacks.md: documents every ${section} key`, (t) => {
+  test(`docs/reference/compose-keys.md: documents every ${section} key of stacks`, (t) => {
     const keys = keysOf(reader);
     const missing = keys.filter((key) => !tables.includes(`\`${key}\``));
 

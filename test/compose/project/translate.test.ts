@@ -203,7 +203,9 @@ for (const [file, message] of REFUSALS) {
 }
 
 test("docs/reference/compose-keys.md: documents every service key", (t) => {
-  const page = readFileSync("docs/reference/compose-keys.md", "utf8");
+  const [page = ""] = readFileSync("docs/reference/compose-keys.md", "utf8").split(
+    "## Differences in stacks",
+  );
 
   t.deepEqual(
     keysOf(projectService).filter((key) => !new RegExp(`\`${key}[\`:]`).test(page)),
