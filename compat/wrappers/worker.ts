@@ -7,6 +7,8 @@ import type { TaskSet } from "../../src/worker/agent/tasks/task-set.ts";
 import type { runAgent } from "../../src/worker/agent/agent.ts";
 import type { checkNetwork } from "../../src/worker/network/network-check.ts";
 import type { Repairs } from "../../src/worker/network/sync/repairs.ts";
+import type { WireGuardSync } from "../../src/worker/network/sync/wireguard-sync.ts";
+import { realClock } from "../../src/system/real/clock.ts";
 
 export function wrapDockerEvents(current: typeof DockerEvents): typeof DockerEvents {
   return mapArguments(current, (deps) => [
@@ -67,4 +69,8 @@ export function wrapCheckNetwork(current: typeof checkNetwork): typeof checkNetw
 
 export function wrapRepairs(current: typeof Repairs): typeof Repairs {
   return mapArguments(current, (log = { warn: () => undefined } as never) => [log]);
+}
+
+export function wrapWireGuardSync(current: typeof WireGuardSync): typeof WireGuardSync {
+  return mapArguments(current, (deps) => [withDefaults(deps, { clock: realClock })]);
 }

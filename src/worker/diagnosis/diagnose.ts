@@ -23,7 +23,7 @@ const MIN_FREE_BYTES = 256 * MIB;
 const LOW_FREE_BYTES = 2048 * MIB;
 /** IPv4's minimum datagram size plus VXLAN's headers. */
 const MIN_MTU = 576 + 50;
-/** IPv6's minimum MTU plus WireGuard's headers. */
+/** IPv6's minimum MTU plus a tunnel's headers. */
 const LOW_MTU = 1280 + 80;
 /** Following service logs tolerates this much. */
 const LOG_SKEW_MS = 5_000;
@@ -189,7 +189,7 @@ function mtuVerdict({ uplink }: HostFacts): Verdict {
   const remedy = `if the link allows it, run 'ip link set ${name} mtu 1500'`;
   return mtu < MIN_MTU
     ? failed(`${value} is too small for overlay networks: ${remedy}`)
-    : warning(`${value} may be too small for IPv6 and encrypted networks: ${remedy}`);
+    : warning(`${value} may be too small for IPv6 in containers: ${remedy}`);
 }
 
 function ipv6Findings({ uplink, engine }: HostFacts): readonly Finding[] {

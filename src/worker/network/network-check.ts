@@ -96,7 +96,7 @@ function overlapFindings(
 
 async function pathFindings(
   probe: Probe | undefined,
-  { underlayPort, encryption }: NetworkPlan,
+  { underlayPort, tunnelPort, encryption }: NetworkPlan,
   { nodeId, gateways, publicKey }: OverlayPeer,
   mtu: number,
   signal: AbortSignal,
@@ -105,7 +105,8 @@ async function pathFindings(
   if (encryption !== undefined && !isWireGuardKey(publicKey)) return [missingKeyFinding(nodeId)];
   if (probe === undefined || address === undefined) return [];
   const ok = await probe(address, SMALL_BYTES, signal);
-  const noReply = `${address} does not answer: is UDP port ${underlayPort} open?`;
+  const inside = encryption ? `, and ${tunnelPort} on the interfaces skw*` : "";
+  const noReply = `${address} does not answer: is UDP port ${underlayPort} open${inside}?`;
   const detail = ok ? `${address} answers` : noReply;
   const path = makeNetworkFinding({ kind: "path", subject: nodeId, ok, detail });
   if (!ok) return [path];

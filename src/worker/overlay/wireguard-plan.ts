@@ -3,6 +3,7 @@ import type { OverlayPeer } from "../../model/generated/types.ts";
 import { formatIp, parseIpAddress } from "../../model/ip-address.ts";
 import { isWireGuardKey } from "../../model/node/wireguard-keys.ts";
 import { bareAddress } from "./addresses.ts";
+import { joinHostPort } from "../../base/notation/host-port.ts";
 
 export interface WireGuardPeer {
   readonly publicKey: string;
@@ -65,6 +66,35 @@ export function wireGuardPeers(peers: readonly OverlayPeer[]): readonly WireGuar
   }
   const byKey = new Map([...byInside.values()].map((peer) => [peer.publicKey, peer]));
   return [...byKey.values()].toSorted((left, right) => (left.publicKey < right.publicKey ? -1 : 1));
+}
+
+export interface PeerPath {
+  /** Address and port. WireGuard replaces them with the source of each authentic packet. */
+  readonly endpoint: string;
+  /** Wall time of the latest handshake, or 0. */
+  readonly handshakeMs: number;
+}
+
+/** No session lasts longer. Source: the WireGuard paper, section 6.1, Reject-After-Time. */
+const SESSION_MS = 180_000;
+
+/**
+ * Returns the keys of the peers that have moved, or are silent at a learned endpoint. The others keep
+ * their endpoint, because a peer behind NAT is not reachable at the address that it reports.
+ */
+export function staleEndpoints(
+  { peers, port }: Pick<WireGuardPlan, "peers" | "port">,
+  earlier: readonly WireGuardPeer[],
+  paths: ReadonlyMap<string, PeerPath> | undefined,
+  nowMs: number,
+): readonly string[] {
+  const addresses = new Map(earlier.map(({ publicKey, nodeAddress }) => [publicKey, nodeAddress]));
+  return peers.flatMap(({ publicKey, nodeAddress }) => {
+    const path = paths?.get(publicKey);
+    if (!path || path.endpoint === joinHostPort(nodeAddress, port)) return [];
+    const hasMoved = (addresses.get(publicKey) ?? nodeAddress) !== nodeAddress;
+    return hasMoved || nowMs - path.handshakeMs > SESSION_MS ? publicKey : [];
+  });
 }
 
 /**

@@ -118,10 +118,12 @@ ListenPort = 4790
 PublicKey = ${keyOf("B")}
 AllowedIPs = fd00::2/128
 Endpoint = 192.0.2.2:4790
+PersistentKeepalive = 25
 [Peer]
 PublicKey = ${keyOf("C")}
 AllowedIPs = fd00::3/128
 Endpoint = [2001:db8::3]:4790
+PersistentKeepalive = 25
 `,
   );
 });

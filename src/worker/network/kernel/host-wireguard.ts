@@ -37,6 +37,8 @@ const ENABLE_IPV6 = 'echo 0 > "/proc/sys/net/ipv6/conf/$0/disable_ipv6"';
 const NOT_WIREGUARD = /No such (device|file)|not supported/i;
 /** Source: wg(8), "show". */
 const PEER_FIELDS = 8;
+/** Opens the path through NAT, and keeps it open: Linux forgets an unanswered UDP flow after 30 s. */
+const KEEPALIVE_SECONDS = 25;
 
 /**
  * Configures WireGuard through iproute2 and wireguard-tools. Private keys pass only through pipes,
@@ -90,6 +92,12 @@ export class HostWireGuard implements WireGuard {
         .flatMap((link) => link.at("addr_info").items())
         .map((each) => `${each.at("local").text()}/${each.at("prefixlen").number()}`),
       peers: new Map(peers.map(([key = "", , , allowed = ""]) => [key, allowed])),
+      paths: new Map(
+        peers.map(([key = "", , endpoint = "", , seconds]) => [
+          key,
+          { endpoint, handshakeMs: Number(seconds) * 1000 },
+        ]),
+      ),
     };
   }
 
@@ -103,12 +111,14 @@ export class HostWireGuard implements WireGuard {
   }
 
   async configure(spec: WireGuardSpec, signal: AbortSignal): Promise<void> {
-    const { device, address, mtu, alias } = spec;
+    const { device, address, mtu, alias, staleEndpoints = [] } = spec;
+    const existing = await outputOf(this.#run, ["wg", "show", device, "peers"], "", signal);
+    const kept = new Set(existing.split("\n").filter((key) => !staleEndpoints.includes(key)));
     await this.#run(["sh", "-c", ENABLE_IPV6, device], "", signal);
     await this.#ip(["link", "set", device, "mtu", String(mtu), "alias", alias], signal);
     const { code, stderr } = await this.#run(
       ["sh", "-c", CONFIGURE, device],
-      configurationOf(spec),
+      configurationOf(spec, kept),
       signal,
     );
     if (code !== 0) {
@@ -138,22 +148,26 @@ function firstErrorLine({ stderr }: ProgramResult): string {
   return textBefore(stderr.trim(), "\n");
 }
 
-/** Source: wg(8), "CONFIGURATION FILE FORMAT". */
-export function configurationOf({
-  privateKey,
-  port,
-  peers,
-}: Pick<WireGuardSpec, "privateKey" | "port" | "peers">): string {
+/** Omits the endpoints of the peers in `kept`. Source: wg(8), "CONFIGURATION FILE FORMAT". */
+export function configurationOf(
+  { privateKey, port, peers }: Pick<WireGuardSpec, "privateKey" | "port" | "peers">,
+  kept?: ReadonlySet<string>,
+): string {
   const own = ["[Interface]", `PrivateKey = ${privateKey}`, `ListenPort = ${port}`];
-  return [...own, ...peers.flatMap((peer) => peerLines(peer, port)), ""].join("\n");
+  return [...own, ...peers.flatMap((peer) => peerLines(peer, port, kept)), ""].join("\n");
 }
 
-function peerLines({ publicKey, inside, nodeAddress }: WireGuardPeer, port: number): string[] {
+function peerLines(
+  { publicKey, inside, nodeAddress }: WireGuardPeer,
+  port: number,
+  kept?: ReadonlySet<string>,
+): string[] {
   if (!isWireGuardKey(publicKey)) return [];
   return [
     "[Peer]",
     `PublicKey = ${publicKey}`,
     `AllowedIPs = ${inside}/128`,
-    `Endpoint = ${joinHostPort(nodeAddress, port)}`,
+    ...(kept?.has(publicKey) ? [] : [`Endpoint = ${joinHostPort(nodeAddress, port)}`]),
+    `PersistentKeepalive = ${KEEPALIVE_SECONDS}`,
   ];
 }

@@ -1,4 +1,4 @@
-import type { WireGuardPeer } from "../../overlay/wireguard-plan.ts";
+import type { PeerPath, WireGuardPeer } from "../../overlay/wireguard-plan.ts";
 import type { EntryChange, TunnelEntry } from "../../overlay/tunnel-entries.ts";
 import type { ProbeTarget } from "../../overlay/failures/probed-peers.ts";
 import type { ProbeResult, SocketProbe } from "../../overlay/failures/socket-probe.ts";
@@ -37,6 +37,8 @@ export interface WireGuardSpec {
   readonly mtu: number;
   readonly alias: string;
   readonly peers: readonly WireGuardPeer[];
+  /** Keys of existing peers whose endpoint is set again. The others keep the one that WireGuard has learned. */
+  readonly staleEndpoints?: readonly string[];
 }
 
 export interface WireGuardState {
@@ -45,6 +47,8 @@ export interface WireGuardState {
   readonly addresses: readonly string[];
   /** Allowed IPs by peer public key. */
   readonly peers: ReadonlyMap<string, string>;
+  /** By peer public key. */
+  readonly paths?: ReadonlyMap<string, PeerPath>;
 }
 
 /** The host's WireGuard: the kernel module or a userspace implementation. */

@@ -7,7 +7,7 @@ import { entryKey, type EntryChange, type TunnelEntry } from "../../overlay/tunn
 import { bridgeFaults, bridgeSpec } from "../links/bridge-spec.ts";
 import type { Kernel, Link, TunnelSpec } from "../kernel/kernel.ts";
 import type { Repairs } from "./repairs.ts";
-import { wireGuardMtu } from "./wireguard-sync.ts";
+import { MIN_IPV6_MTU, wireGuardPayload } from "./wireguard-sync.ts";
 
 export interface SyncDeps {
   readonly kernel: Kernel;
@@ -31,8 +31,6 @@ export interface HostState {
 /** VXLAN encapsulation overhead per packet. Source: RFC 7348, section 4. */
 const OVERHEAD_BYTES = { ipv4: 50, ipv6: 70 };
 const MIN_MTU = 576;
-/** Source: RFC 8200, section 5. */
-const MIN_IPV6_MTU = 1280;
 
 /**
  * Syncs one network's bridge, tunnel and tunnel entries with the plan. If `wasUp` is true, every
@@ -46,6 +44,7 @@ export async function syncNetwork(
   wasUp: boolean,
   signal: AbortSignal,
 ): Promise<void> {
+  await closePlainTunnel(deps, plan, host, signal);
   refuseUnencrypted(plan, host);
   const { kernel, repairs } = deps;
   const { name: network } = plan;
@@ -125,6 +124,19 @@ function identity(entry: TunnelEntry): string {
   return `${slotOf(entry)} ${entry.node}${entry.isFlooded ? " flooded" : ""}`;
 }
 
+/** Comes first, so that a network that has become encrypted carries no plain packets if a later step fails. */
+async function closePlainTunnel(
+  { kernel }: SyncDeps,
+  { encryption, tunnel, tunnelPort }: NetworkPlan,
+  { links, unencrypted }: HostState,
+  signal: AbortSignal,
+): Promise<void> {
+  const link = encryption && links.find(({ name }) => name === tunnel);
+  if (!link || link.port === tunnelPort) return;
+  // The port of an earlier process's tunnel is unknown until it is adopted.
+  if (link.port !== undefined || unencrypted !== undefined) await kernel.removeLink(tunnel, signal);
+}
+
 function refuseUnencrypted({ encryption, name }: NetworkPlan, { unencrypted }: HostState): void {
   if (encryption === undefined || unencrypted === undefined) return;
   throw new OperationalError(
@@ -146,7 +158,7 @@ export function overlayMtu({ encryption, mtu: configured }: NetworkPlan, host: H
   const mtu =
     encryption === undefined
       ? underlayMtu - overheadBytes(local)
-      : wireGuardMtu(host) - overheadBytes(encryption.inside);
+      : wireGuardPayload(host) - overheadBytes(encryption.inside);
   return Math.min(Math.max(MIN_MTU, mtu), configured > 0 ? configured : Infinity);
 }
 

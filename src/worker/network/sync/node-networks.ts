@@ -88,7 +88,7 @@ export class NodeNetworks {
     this.#repairs = new Repairs(this.#log);
     const { kernel, engine, clock, entropy, nodeId } = deps;
     const syncDeps = { kernel, engine, repairs: this.#repairs, alias: `skein ${nodeId}` };
-    this.#wireGuard = new WireGuardSync({ ...syncDeps, entropy, log: this.#log, nodeId });
+    this.#wireGuard = new WireGuardSync({ ...syncDeps, clock, entropy, log: this.#log, nodeId });
     this.#plan = new OverlayPlan(nodeId);
     this.#rules = new RulesSync(kernel, this.#repairs);
     this.#balancers = new BalancerBatch(this.#plan);

@@ -4,6 +4,7 @@ import type { Context } from "../../../system/context.ts";
 import { isIpv6 } from "../../overlay/addresses.ts";
 import {
   INSIDE_PREFIX_LENGTH,
+  staleEndpoints,
   wireGuardDevice,
   wireGuardRules,
   wireGuardTable,
@@ -16,8 +17,10 @@ import { newPrivateKey, publicKeyOf } from "../kernel/wireguard-key.ts";
 
 /** WireGuard encapsulation overhead per packet. Source: the WireGuard paper, section 5.4.6. */
 const OVERHEAD_BYTES = { ipv4: 60, ipv6: 80 };
+/** Source: RFC 8200, section 5. */
+export const MIN_IPV6_MTU = 1280;
 
-export interface WireGuardDeps extends Pick<Context, "entropy" | "log"> {
+export interface WireGuardDeps extends Pick<Context, "clock" | "entropy" | "log"> {
   readonly kernel: Kernel;
   readonly repairs: Repairs;
   readonly nodeId: string;
@@ -35,7 +38,12 @@ export interface Underlay {
 /** The node's public key, or the reason why it cannot encrypt. */
 export type Encryption = { readonly publicKey: string } | { readonly lack: string };
 
-export function wireGuardMtu({ underlayMtu, local }: Omit<Underlay, "links">): number {
+/** The interface needs IPv6. Tunnels use `wireGuardPayload`, so no packet is too large for the underlay. */
+export function wireGuardMtu(underlay: Omit<Underlay, "links">): number {
+  return Math.max(MIN_IPV6_MTU, wireGuardPayload(underlay));
+}
+
+export function wireGuardPayload({ underlayMtu, local }: Omit<Underlay, "links">): number {
   const ipv6 = local !== undefined && isIpv6(local);
   return underlayMtu - (ipv6 ? OVERHEAD_BYTES.ipv6 : OVERHEAD_BYTES.ipv4);
 }
@@ -103,7 +111,7 @@ export class WireGuardSync {
     underlay: Underlay,
     signal: AbortSignal,
   ): Promise<boolean> {
-    const { kernel, repairs, alias } = this.#deps;
+    const { kernel, repairs, alias, clock } = this.#deps;
     const reason = await this.#unsupportedReason(signal);
     if (reason !== undefined) throw new OperationalError("unimplemented", reason);
     const { device, inside, port, peers } = plan;
@@ -115,12 +123,13 @@ export class WireGuardSync {
     const link = underlay.links.find(({ name }) => name === device);
     const state = link && (await kernel.wireGuard.look(device, signal));
     const isNew = link === undefined || state === undefined;
+    const isIntact = !isNew && link.up && link.mtu === spec.mtu && matchesSpec(spec, state);
+    const stale = staleEndpoints(plan, this.#lastSpec?.peers ?? [], state?.paths, clock.wallMs());
+    if (isIntact && isSameSpec && stale.length === 0) return false;
     if (isNew) await kernel.wireGuard.create(device, alias, signal);
-    else if (link.up && link.mtu === spec.mtu && isSameSpec && matchesSpec(spec, state))
-      return false;
-    await kernel.wireGuard.configure(spec, signal);
+    await kernel.wireGuard.configure({ ...spec, staleEndpoints: stale }, signal);
     this.#lastSpec = spec;
-    if (wasUp && (isNew || isSameSpec)) repairs.add("encryption");
+    if (wasUp && !isIntact && (isNew || isSameSpec)) repairs.add("encryption");
     return isNew;
   }
 
