@@ -33,6 +33,13 @@ export function isEncrypted(driver: Driver | undefined): boolean {
   return value !== undefined && value !== "false";
 }
 
+/** Value of `ENCRYPTED_OPTION` in the driver state, if the cluster's setting has added it. */
+export const ENCRYPTED_BY_CLUSTER = "swarm";
+
+export function isEncryptedByCluster({ driverState }: Network): boolean {
+  return driverState?.options[ENCRYPTED_OPTION] === ENCRYPTED_BY_CLUSTER;
+}
+
 export function isIpv6Only(network: Network | undefined): boolean {
   const configs = network?.ipam?.configs ?? [];
   return configs.length > 0 && configs.every(({ subnet }) => subnet.includes(":"));

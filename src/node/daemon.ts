@@ -23,7 +23,11 @@ import type { Channel } from "../system/rpc.ts";
 import { parseRemoteAddress } from "./addresses/notation.ts";
 import { queryDocker } from "./engine/docker-socket.ts";
 import { engineWarning } from "./engine/engine-choice.ts";
-import { withNetworkWarning, type HostNetworks } from "./engine/host-networks.ts";
+import {
+  checkEncryptionSupport,
+  withNetworkWarning,
+  type HostNetworks,
+} from "./engine/host-networks.ts";
 import { currentMembership, forceNewCluster } from "./lifecycle/force-cluster.ts";
 import { Supervisor } from "./lifecycle/supervisor.ts";
 import { DEFAULT_CLUSTER_SPEC } from "./manager/initial-objects.ts";
@@ -151,6 +155,7 @@ export class Daemon implements NodeControl {
       }
       await this.#supervisor.ensureOutside();
       await this.#checkEngine(signal);
+      await checkEncryptionSupport(request.spec.annotations.labels, this.#deps, signal);
       const options = await prepareInit(request, this.#deps, signal);
       await this.#supervisor.withRollback(options, async () => {
         this.#supervisor.start(options);

@@ -17,6 +17,8 @@ import { supportChecks, supportWarnings } from "../../model/labels/schema/suppor
 import { displayName } from "../../model/node/node-name.ts";
 import { redactSettings } from "../../access/core/redact.ts";
 import type { Role } from "../../access/core/role.ts";
+import { exposedNodes, plainOverlaysWarning } from "../../model/labels/encryption.ts";
+import { listNames } from "../../base/text.ts";
 
 type JsonObject = Readonly<Record<string, unknown>>;
 
@@ -92,6 +94,7 @@ async function clusterSection(
     const warnings = [
       ...(managers === 2 ? [TWO_MANAGERS] : []),
       ...familyWarnings(nodes),
+      ...exposureWarnings(cluster, nodes),
       ...(await featureWarnings(control, cluster, nodes, signal)),
       ...[
         ...labelWarnings("cluster", labels),
@@ -123,6 +126,12 @@ async function featureWarnings(
   return featureConflicts(services, () => nodes, cluster).map(
     ({ warning }) => `WARNING: ${warning}`,
   );
+}
+
+function exposureWarnings(cluster: Cluster, nodes: readonly Node[]): readonly string[] {
+  const names = exposedNodes(cluster, nodes).map(displayName);
+  if (names.length === 0) return [];
+  return [plainOverlaysWarning(listNames(names.sort()))];
 }
 
 /** A tunnel has one IP version. Names the nodes that use the less common one. */

@@ -29,6 +29,7 @@ import { isNodeLocal } from "./attachments.ts";
 import { derivedSubnetOf } from "../../model/labels/derived-ipv6.ts";
 import { LABELS } from "../../model/labels/table.ts";
 import { disablesIpv4, ipv6OnlyRefusal } from "./ipv6-only.ts";
+import { withEncryption } from "../../model/labels/encryption.ts";
 
 /** Docker's default for `--default-addr-pool`. Source: swarmkit. */
 const DEFAULT_POOLS = ["10.0.0.0/8"];
@@ -41,7 +42,8 @@ const LAST_VXLAN_ID = 2 ** 24 - 1;
 /** A subnet needs room for its gateway, a node and a task. */
 const MIN_HOST_BITS = 3;
 
-type PoolSettings = Pick<Cluster, "id" | "defaultAddressPool" | "subnetSize">;
+type PoolSettings = Pick<Cluster, "id" | "defaultAddressPool" | "subnetSize"> &
+  Partial<Pick<Cluster, "spec">>;
 
 /**
  * Allocates subnets, gateways and VXLAN ids, as requested in the spec or else from the free ranges.
@@ -73,7 +75,7 @@ export function allocateNetwork(
   const derived = chooseDerivedSubnet(network, configs.value, usedSubnets, cluster);
   if (!derived.ok) return derived;
   const { spec } = network;
-  return ok({
+  const allocated = {
     ...network,
     ipam: makeIPAMOptions({
       driver: makeDriver({
@@ -90,7 +92,8 @@ export function allocateNetwork(
         [VXLAN_IDS_OPTION]: ids.value.join(","),
       },
     }),
-  });
+  };
+  return ok(withEncryption(allocated, cluster));
 }
 
 interface UsedSubnet {

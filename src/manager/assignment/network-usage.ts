@@ -61,7 +61,7 @@ export class NetworkUsage {
       case "network":
         if (change.action !== "remove") this.#trackIngress(change.object);
         else if (change.object.id === this.#ingressId) this.#ingressId = undefined;
-        return [{ networkId: change.object.id, kind: "network", id: change.object.id }];
+        return this.#networkKeys(change.object.id, change.action === "update");
       case "node":
         return this.#onNodeChange(...beforeAndAfter(change), tx);
       case "service":
@@ -71,6 +71,15 @@ export class NetworkUsage {
       default:
         return [];
     }
+  }
+
+  /** Peers have a key only while their network is encrypted. */
+  #networkKeys(networkId: string, withPeers: boolean): readonly NetworkEntryKey[] {
+    const nodeIds = withPeers ? [...this.on(networkId).nodes] : [];
+    return [
+      { networkId, kind: "network", id: networkId },
+      ...nodeIds.map((id): NetworkEntryKey => ({ networkId, kind: "peer", id })),
+    ];
   }
 
   #trackIngress(network: Network): void {

@@ -3,6 +3,7 @@ import { capitalized, counted, figure, spelled } from "../../model/board/text.ts
 import { LABELS } from "../../model/labels/table.ts";
 import { findProxy } from "../../model/proxy/proxy-service.ts";
 import {
+  exposureProblems,
   networkProblems,
   nodeProblems,
   quorumProblems,
@@ -36,6 +37,7 @@ export function summarize(situation: Situation): Omit<Summary, "isWritable"> {
     ...backupProblems(situation),
     ...rebalanceProblems(situation),
     ...networkProblems(situation),
+    ...exposureProblems(situation),
     ...rootProblems(situation),
   ];
   const cluster = LABELS.boardTitle.read(tx.clusters.all()[0]?.spec.annotations.labels);

@@ -30,6 +30,10 @@ import { SpecVersions } from "./spec-versions.ts";
 import type { ReadTx } from "../store/store.ts";
 import { checkProxySettings } from "../validation/validate-proxy.ts";
 import { checkProxyImage } from "../../images/manager/image-use.ts";
+import { encryptsOverlays } from "../../model/labels/encryption.ts";
+import { LABELS } from "../../model/labels/table.ts";
+import { displayName } from "../../model/node/node-name.ts";
+import { listNames } from "../../base/text.ts";
 
 const HOUR_MS = 3_600_000;
 const NO_KEY = new Uint8Array(0);
@@ -81,7 +85,7 @@ export function clusterRoutes(deps: ControlDeps): readonly Route[] {
           const next = withRotatedTokens({ ...cluster, rootCa }, rotation, entropy);
           tx.update("cluster", {
             ...next,
-            spec: withoutRoot(withPinnedCas(spec, rootCa)),
+            spec: withoutRoot(withPinnedCas(withKeptEncryption(spec, cluster), rootCa)),
             unlockKeys,
           });
           return true;
@@ -95,8 +99,26 @@ export function clusterRoutes(deps: ControlDeps): readonly Route[] {
 /** Checks a new spec against the other objects. */
 export function checkClusterChange(tx: ReadTx, cluster: Cluster, spec: ClusterSpec): void {
   checkGates(tx, clusterGatesFor(spec.annotations.labels, cluster.spec.annotations.labels));
+  if (encryptsOverlays({ spec }) && !encryptsOverlays(cluster)) checkWireGuard(tx);
   checkProxySettings(tx, { ...cluster, spec }, cluster);
   checkProxyImage(tx, { ...cluster, spec }, cluster);
+}
+
+/** The tasks of a node without WireGuard would lose their networks. */
+function checkWireGuard(tx: ReadTx): void {
+  const reasons = tx.nodes.all().flatMap((node) => {
+    const reason = LABELS.encryptionMissing.read(node.description?.engine?.labels);
+    return reason === undefined ? [] : `${displayName(node)} (${reason})`;
+  });
+  if (reasons.length > 0)
+    invalid(`${LABELS.encrypt.key}: cannot encrypt on ${listNames(reasons.sort())}`);
+}
+
+/** Some clients send a spec without its labels, which must not turn encryption off. */
+function withKeptEncryption(spec: ClusterSpec, stored: Cluster): ClusterSpec {
+  if (!encryptsOverlays(stored)) return spec;
+  const labels = { [LABELS.encrypt.key]: "true", ...spec.annotations.labels };
+  return { ...spec, annotations: { ...spec.annotations, labels } };
 }
 
 /** `storedLabels` are the cluster's labels before an update. */

@@ -25,6 +25,8 @@ import { invalid, notFound, precondition, unimplemented } from "../validation/re
 import { validateCount, validateName } from "../validation/validate-common.ts";
 import { isProxy } from "../../model/proxy/proxy-service.ts";
 import { untilProxyLeft } from "./services/proxy-networks.ts";
+import { encryptsOverlays } from "../../model/labels/encryption.ts";
+import { ENCRYPTED_OPTION } from "../../model/overlay-options.ts";
 
 const PREDEFINED_LABEL = "com.docker.swarm.predefined";
 /** Each subnet is compared with all others in the cluster. */
@@ -121,6 +123,13 @@ function checkCreation(tx: ReadTx, spec: NetworkSpec): void {
       reason: "networkExists",
     });
   }
+  if (
+    spec.driverConfig?.options[ENCRYPTED_OPTION] === "false" &&
+    encryptsOverlays(tx.clusters.all()[0])
+  )
+    invalid(
+      `option ${ENCRYPTED_OPTION}=false: this swarm encrypts all networks. Remove the option`,
+    );
   const existingIngress = spec.ingress ? tx.networks.all().find(isIngress) : undefined;
   if (existingIngress) {
     throw new OperationalError(

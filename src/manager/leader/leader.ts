@@ -26,6 +26,7 @@ import { removeOrphanedRevisions } from "./upkeep/orphaned-revisions.ts";
 import { oneOffJobs } from "./upkeep/one-off-jobs.ts";
 import { anchoredTasks } from "../../volumes/manager/anchored-tasks.ts";
 import { returningHosts } from "../../volumes/manager/returning-hosts.ts";
+import { encryption } from "./loops/encryption.ts";
 
 /** Delay before `lead` restarts after a failure. */
 const RESTART_MS = 500;
@@ -93,6 +94,7 @@ export async function runLeader(leaderDeps: LeaderDeps, signal: AbortSignal): Pr
     reaping,
     allocation,
     networkKeys,
+    encryption,
     featureUse,
     volumeHomes,
     returningHosts,

@@ -30,7 +30,8 @@ export interface Gate {
   /** For a feature that a label of the cluster turns on for all services. */
   readonly cluster?: {
     readonly isOn: (labels: Labels | undefined) => boolean;
-    readonly isUsedBy: (spec: ServiceSpec, labels: Labels | undefined) => boolean;
+    /** Absent if the feature is in use even without services. */
+    readonly isUsedBy?: (spec: ServiceSpec, labels: Labels | undefined) => boolean;
   };
 }
 
@@ -40,6 +41,13 @@ export const GATES = {
     // Such a worker would not serve the ports of the routing mesh.
     includesWorkers: true,
     isAddedBy: (spec, before) => newlyRestrictedPort(spec, before) !== undefined,
+  },
+  clusterEncryption: {
+    // An older leader would create plain networks, and a Docker Engine encrypts with IPsec.
+    feature: FEATURES.clusterEncryption,
+    includesWorkers: true,
+    isAddedBy: () => false,
+    cluster: { isOn: (labels) => LABELS.encrypt.read(labels) === true },
   },
   volumeHomes: {
     feature: FEATURES.volumeHomes,
@@ -232,10 +240,12 @@ export function featureUses(
   services: readonly Service[],
   cluster?: Cluster,
 ): readonly FeatureUse[] {
+  const labels = cluster?.spec.annotations.labels;
   return Object.values<Gate>(GATES).flatMap((gate) => {
+    if (!gate.cluster?.isUsedBy && gate.cluster?.isOn(labels))
+      return { gate, serviceNames: ["the swarm"] };
     const users = services.filter(
-      ({ spec }) =>
-        gate.isAddedBy(spec) || gate.cluster?.isUsedBy(spec, cluster?.spec.annotations.labels),
+      ({ spec }) => gate.isAddedBy(spec) || gate.cluster?.isUsedBy?.(spec, labels),
     );
     const serviceNames = users.map(({ spec }) => spec.annotations.name);
     return users.length === 0 ? [] : { gate, serviceNames };

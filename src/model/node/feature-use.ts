@@ -1,10 +1,16 @@
-import type { Task } from "../generated/types.ts";
-import { isEncrypted, isIpv6Only } from "../overlay-options.ts";
+import type { Network, Task } from "../generated/types.ts";
+import { isEncrypted, isEncryptedByCluster, isIpv6Only } from "../overlay-options.ts";
 import { FEATURES, type Feature } from "./features.ts";
 import { labelFeatures } from "../labels/schema/effects.ts";
 import { imageKeyOf } from "../../images/model/reference.ts";
 import { LABELS } from "../labels/table.ts";
 import { hasClient } from "../task/one-off.ts";
+
+export const NETWORK_NEEDS: readonly (readonly [Feature, (network: Network) => boolean])[] = [
+  [FEATURES.ipv6Only, isIpv6Only],
+  [FEATURES.encryption, ({ driverState }) => isEncrypted(driverState)],
+  [FEATURES.clusterEncryption, isEncryptedByCluster],
+];
 
 const TASK_NEEDS: readonly (readonly [Feature, (task: Task) => boolean])[] = [
   [
@@ -13,11 +19,13 @@ const TASK_NEEDS: readonly (readonly [Feature, (task: Task) => boolean])[] = [
   ],
   [FEATURES.oneOffJobs, hasClient],
   [FEATURES.imageStore, ({ spec }) => imageKeyOf(spec) !== undefined],
-  [FEATURES.ipv6Only, ({ networks }) => networks.some(({ network }) => isIpv6Only(network))],
-  [
-    FEATURES.encryption,
-    ({ networks }) => networks.some(({ network }) => isEncrypted(network.driverState)),
-  ],
+  ...NETWORK_NEEDS.map(
+    ([feature, isNeededBy]) =>
+      [
+        feature,
+        ({ networks }: Task) => networks.some(({ network }) => isNeededBy(network)),
+      ] as const,
+  ),
 ];
 
 /** Returns the features that a node must have to run the task. */

@@ -29,6 +29,13 @@ export const FEATURES = {
     dependsOnHost: true,
     inDockerEngine: true,
   },
+  clusterEncryption: {
+    title: "encryption of all networks",
+    label: LABELS.encryptSupport.key,
+    requirement: "the latest skeind",
+    dependsOnHost: false,
+    inDockerEngine: false,
+  },
   meshIpv6: {
     title: "IPv6 addresses on the ingress network",
     label: LABELS.meshIpv6.key,

@@ -17,6 +17,9 @@ import { hasOwnIpv6 } from "../addresses/resolve.ts";
 import type { NodeNetworksDeps } from "../../worker/network/sync/node-networks-deps.ts";
 import type { ListenerFinder } from "../../worker/agent/agent-networks.ts";
 import { findListeners } from "../../worker/network/check/listeners.ts";
+import { LABELS } from "../../model/labels/table.ts";
+import { OperationalError } from "../../base/errors.ts";
+import type { Labels } from "../../model/labels/schema/label.ts";
 
 const PROCESS_ENGINE_REASON =
   "tasks run as plain processes of this machine, which share its network";
@@ -39,6 +42,18 @@ export async function checkOverlaySupport(
 ): Promise<string | undefined> {
   if (kind === "process") return PROCESS_ENGINE_REASON;
   return new HostKernel(realPrograms(clock)).unsupportedReason(signal);
+}
+
+/** Refuses to create a cluster whose networks could not start on its only node. */
+export async function checkEncryptionSupport(
+  labels: Labels | undefined,
+  { engineKind, clock }: { readonly engineKind: "docker" | "process"; readonly clock: Clock },
+  signal: AbortSignal,
+): Promise<void> {
+  if (engineKind === "process" || !LABELS.encrypt.read(labels)) return;
+  const reason = await new HostKernel(realPrograms(clock)).wireGuard.lack(signal);
+  if (reason === undefined) return;
+  throw new OperationalError("invalidArgument", `${LABELS.encrypt.key}: cannot encrypt: ${reason}`);
 }
 
 /** The process engine gets no warning: it never has overlay networks. */

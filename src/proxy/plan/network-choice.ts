@@ -6,9 +6,9 @@ import { isWanted, stateOf } from "../../manager/orchestrator/task-order.ts";
 import type { ReadTx } from "../../manager/store/store.ts";
 import { satisfiesAll } from "../../model/constraint.ts";
 import { TaskState, type Network, type Node, type Service } from "../../model/generated/types.ts";
-import { FEATURES, hasFeature } from "../../model/node/features.ts";
+import { hasFeature } from "../../model/node/features.ts";
 import { displayName } from "../../model/node/node-name.ts";
-import { isEncrypted, isIpv6Only } from "../../model/overlay-options.ts";
+import { NETWORK_NEEDS } from "../../model/node/feature-use.ts";
 import { findProxy } from "../../model/proxy/proxy-service.ts";
 import { timestampMs } from "../../model/time.ts";
 import { listNames } from "../../base/text.ts";
@@ -95,11 +95,8 @@ export class NetworkChoice {
   /** A node without the feature would keep its old proxy. One that joins later gets none. */
   #lackOfSupport(network: Network): string | undefined {
     if (this.#joined.has(network.id)) return undefined;
-    const features = [
-      ...(isEncrypted(network.driverState) ? [FEATURES.encryption] : []),
-      ...(isIpv6Only(network) ? [FEATURES.ipv6Only] : []),
-    ];
-    for (const feature of features) {
+    for (const [feature, isNeededBy] of NETWORK_NEEDS) {
+      if (!isNeededBy(network)) continue;
       const names = this.#nodes.filter((node) => !hasFeature(node, feature)).map(displayName);
       if (names.length === 0) continue;
       return (

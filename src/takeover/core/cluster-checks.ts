@@ -149,6 +149,11 @@ export function handbackChecks(facts: ClusterFacts): readonly Finding[] {
   ];
   return [
     ...refuse(
+      GATES.clusterEncryption.cluster.isOn(cluster.spec.annotations.labels),
+      "Docker does not support the encryption of all networks",
+      'Run "skein swarm update --encrypt=false". Only networks with the option "encrypted" stay encrypted.',
+    ),
+    ...refuse(
       servicesWithStoredImages(facts),
       "Docker cannot pull from Skein's image store, which has the images of these services",
       'Push the images to a registry, and run "skein service update --image".',
@@ -185,6 +190,7 @@ export function dockerManagerChecks({
   hasBackups,
 }: ClusterFacts): readonly Finding[] {
   const checked: readonly Gate[] = [
+    GATES.clusterEncryption,
     GATES.imageStore,
     GATES.schedules,
     GATES.volumeHomes,

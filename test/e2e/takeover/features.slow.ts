@@ -38,6 +38,7 @@ function usesOf(
     `${CREATE} --name shop_app ${flags} ${image} sleep 9999`;
   return {
     portAddresses: [create("--publish 127.0.0.1:8080:80"), REMOVE],
+    clusterEncryption: ["swarm update --encrypt", "swarm update --encrypt=false"],
     canaries: [create("--update-canary 1"), REMOVE],
     atMostOne: [create("--at-most-one"), REMOVE],
     autoscaling: [create("--autoscale 1..2 --autoscale-cpu 0.5"), REMOVE],

@@ -18,6 +18,12 @@ import { labelFlags, withLabelFlags } from "../../flags/label-flags.ts";
 import { adviseAddress } from "./advise-address.ts";
 import { EXTERNAL_CA_FLAG, withCaFlags } from "./ca-config.ts";
 import { printUnlockKey } from "./unlock-key.ts";
+import { LABELS } from "../../../model/labels/table.ts";
+import { plainOverlaysWarning } from "../../../model/labels/encryption.ts";
+import { ENCRYPTED_OPTION } from "../../../model/overlay-options.ts";
+import { isPublicAddress } from "../../../model/node/public-address.ts";
+import { hostOf } from "../../../base/notation/host-port.ts";
+import type { Labels } from "../../../model/labels/schema/label.ts";
 
 const DEFAULT_SUBNET_SIZE = 24;
 
@@ -72,6 +78,7 @@ export const init = defineCommand({
     ["skein init", "Start a swarm on a machine with one address"],
     ["skein init --advertise-addr 192.168.1.10", "Choose the address that other nodes use"],
     ["skein init --advertise-addr eth1 --availability drain", "A manager that runs no services"],
+    ["skein init --encrypt", "Encrypt all networks, for hosts with public addresses or behind NAT"],
     ["skein init --patience 2m", "Leave databases on a silent node for two minutes"],
     [
       "skein init --force-new-cluster",
@@ -90,6 +97,11 @@ export const init = defineCommand({
     const forced = flags.forceNewCluster === true;
     if (forced) await refuseWithoutSwarm(client);
     const spec = await withCaFlags(context, initialSpec(flags), flags);
+    const encrypts = LABELS.encrypt.read(spec.Labels);
+    if (forced && encrypts !== undefined)
+      refuse(
+        `--force-new-cluster keeps the swarm's encryption: change it afterwards with '${program} swarm update --encrypt'`,
+      );
     const nodeId = await client
       .post<string>("/swarm/init", initRequest(flags, spec))
       .catch(adviseAddress);
@@ -108,11 +120,24 @@ export const init = defineCommand({
         `    ${program} join --token ${swarm.JoinTokens.Worker} ${address}\n\n` +
         `To add a manager to this swarm, run '${program} join-token manager' and follow the instructions.\n`,
     );
-    if (flags.autolock !== true) return;
-    stdout.write("\n");
-    await printUnlockKey(context);
+    if (flags.autolock === true) {
+      stdout.write("\n");
+      await printUnlockKey(context);
+    }
+    if (encrypts === true) await refusePlainIngress(client);
+    if (encrypts === undefined && isPublicAddress(flags.dataPathAddr ?? hostOf(address)))
+      context.stderr.write(`\n${plainOverlaysWarning("this node")}\n`);
   },
 });
+
+/** Docker and earlier releases accept the label and ignore it. */
+async function refusePlainIngress(client: EngineClient): Promise<void> {
+  const { Options: options } = await client.get<{ Options?: Labels | null }>("/networks/ingress");
+  if (options?.[ENCRYPTED_OPTION] !== undefined) return;
+  refuse(
+    "--encrypt: this daemon ignores the setting. Networks stay plain until it runs the latest skeind",
+  );
+}
 
 /** Outside a swarm, --force-new-cluster would create an empty cluster instead of recovering one. */
 async function refuseWithoutSwarm(client: EngineClient): Promise<void> {

@@ -18,11 +18,13 @@ import {
   withLabelFlags,
 } from "../../flags/label-flags.ts";
 import { changedLabels } from "../../spec/changed-lists.ts";
-import { swarmSupportWarnings } from "../../spec/feature-support.ts";
+import { checkGateSupport, swarmSupportWarnings } from "../../spec/feature-support.ts";
 import { EXTERNAL_CA_FLAG, withCaFlags } from "./ca-config.ts";
 import { printUnlockKey } from "./unlock-key.ts";
 import { updateSwarm } from "./update-request.ts";
 import { ok } from "../../../base/result.ts";
+import { LABELS } from "../../../model/labels/table.ts";
+import { GATES } from "../../../model/node/feature-gate.ts";
 
 const FLAGS = {
   autolock: switchFlag("autolock", "Require an unlock key to restart a manager (true|false)"),
@@ -96,11 +98,18 @@ export const update = defineCommand({
     const { client, stdout, stderr } = context;
     const { Spec: spec, Version: version } = await client.get<Swarm>("/swarm");
     const changed = changedSpec(spec, flags);
+    const [encrypted, encrypts] = [spec, changed].map(({ Labels }) => LABELS.encrypt.read(Labels));
+    if (encrypted && encrypts === undefined) refuse("to turn encryption off, use --encrypt=false");
+    if (encrypts && !encrypted) await checkGateSupport(client, [GATES.clusterEncryption]);
     const warnings = await swarmSupportWarnings(client, changed.Labels ?? {});
     await updateSwarm(context, version, await withCaFlags(context, changed, flags));
     for (const warning of warnings) stderr.write(`${warning}\n`);
     warnAboutLabels(context, "cluster", changed.Labels);
     stdout.write("Swarm updated.\n");
+    if ((encrypts ?? false) !== (encrypted ?? false))
+      stdout.write(
+        "Networks now use another UDP port. Test it with 'skein network check NETWORK'.\n",
+      );
     const wasLocked = spec.EncryptionConfig?.AutoLockManagers === true;
     if (flags.autolock !== true || wasLocked) return;
     stdout.write("\n");

@@ -13,6 +13,7 @@ import { LABELS } from "../../../model/labels/table.ts";
 import { isHeld } from "../../../model/node/hold.ts";
 import { isShutDown } from "../../../model/status/stored-texts.ts";
 import { diskProblems } from "./disk-problems.ts";
+import { PLAIN_OVERLAYS_RISK, exposedNodes } from "../../../model/labels/encryption.ts";
 
 export const NO_LEADER_KEY = "no-leader";
 
@@ -200,4 +201,20 @@ export function networkProblems(situation: Situation): readonly Problem[] {
       },
     ];
   });
+}
+
+export function exposureProblems({ tx }: Situation): readonly Problem[] {
+  const { length } = exposedNodes(tx.clusters.all()[0], tx.nodes.all());
+  if (length === 0) return [];
+  return [
+    {
+      key: "plain-overlays",
+      tone: "waiting",
+      title: "Overlay networks are not encrypted",
+      detail: `They use a public address on ${counted(length, "node")}. ${PLAIN_OVERLAYS_RISK}`,
+      advice:
+        "Accept this with --encrypt=false, or open the WireGuard port between the nodes and run:",
+      command: "skein swarm update --encrypt",
+    },
+  ];
 }

@@ -1,5 +1,6 @@
-import { label } from "../schema/label.ts";
+import { internalLabel, label } from "../schema/label.ts";
 import { HOST_SUBNETS, NETWORKS, choice, durationMs } from "../schema/value-types.ts";
+import { SWITCH } from "../schema/container-types.ts";
 
 /** The rows of `LABELS` that decide how tasks and containers are reached. */
 export const NETWORKING_LABELS = {
@@ -81,6 +82,25 @@ export const NETWORKING_LABELS = {
     description: "Attachable networks that a standalone container joins",
     setting: { title: "Networks", onInvalid: "warn", replacesTasks: true, support: "skein" },
   }),
+  encrypt: label({
+    key: "skein.encrypt",
+    scopes: ["cluster"],
+    type: SWITCH,
+    description:
+      "Encrypt ingress and all other overlay networks with WireGuard, until set to false",
+    setting: {
+      title: "Encrypt networks",
+      onInvalid: "reject",
+      replacesTasks: false,
+      support: { feature: "clusterEncryption" },
+      option: { flag: "encrypt", example: ["true", "Encrypt the traffic between containers"] },
+    },
+  }),
+  encryptSupport: internalLabel(
+    "io.skein.networks.encrypt-all",
+    "engine",
+    "`true` if the node follows the swarm's setting for encryption",
+  ),
   ipv6: label({
     key: "skein.ipv6",
     scopes: ["networkOption"],
