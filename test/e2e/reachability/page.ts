@@ -40,15 +40,6 @@ ${EXCEPTIONS.map(({ text }) => `- ${text}`).join("\n")}
 These were measured with Docker's swarm mode on Engines 20.10 and 26.1, on Linux 6.1 with IPVS. All other cells are the same.
 
 ${DOCKER_DIFFERENCES.map(({ text }) => `- ${text}`).join("\n")}
-
-## Tests
-
-\`\`\`sh
-npm run e2e -- build/test/e2e/reachability.test.js   # Skein, on Engines 20.10 and 26.1
-npm run e2e:reachability:docker                      # Docker's swarm mode, in a virtual machine
-\`\`\`
-
-Both [probe every cell](../../test/e2e/README.md#reachability) from two nodes.
 `;
   return format(page, { parser: "markdown" });
 }
