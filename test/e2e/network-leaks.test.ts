@@ -11,7 +11,7 @@ import { footprintOf } from "./skein/footprint.ts";
 
 const rigTest = await rigTests();
 
-/** docs/internals/overlay.md shows how to run more cycles. */
+/** test/e2e/README.md shows how to run more cycles. */
 const CYCLES = Number(process.env["SKEIN_CYCLES"] ?? "10");
 const HOSTS = Number(process.env["SKEIN_HOSTS"] ?? "3");
 const MIN_REPLICAS = HOSTS;
