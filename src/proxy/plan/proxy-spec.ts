@@ -60,7 +60,8 @@ const HEALTH_CHECK = makeHealthConfig({
 const CONTAINER = makeContainerSpec({
   command: ["caddy"],
   args: ["run", "--config", `/run/secrets/${CONFIG_FILE}`],
-  env: ["XDG_CONFIG_HOME=/tmp", "XDG_DATA_HOME=/tmp"],
+  // Caddy's heap is small, so at Go's default the collector runs many times a second under load.
+  env: ["XDG_CONFIG_HOME=/tmp", "XDG_DATA_HOME=/tmp", "GOGC=200"],
   user: `${NOBODY}:${NOBODY}`,
   readOnly: true,
   mounts: [makeMount({ type: Mount_Type.TMPFS, target: "/tmp" })],
