@@ -63,13 +63,14 @@ async function servesThrough(
   t.deepEqual(load.failures, []);
 }
 
-rigTest("routes: up, proxy ls and explain report a port on which nothing listens", async (t) => {
+rigTest("routes: up, proxy ls, explain and top report a port without a listener", async (t) => {
   scene = await ProxyScene.up(2, 1);
   const problem = /Nothing listens on port 3000 in blog_app\. It listens on 80:/;
 
   t.regex(await up({ app: routed(`${SITE}:3000`) }), problem);
   t.regex(await scene.skein("explain blog_app"), problem);
   t.regex(await scene.skein("proxy ls"), /broken/);
+  t.regex((await scene.manager.skein("top")).stdout, /Nothing listens on port 3000/);
 
   t.notRegex(await up({ app: routed() }), /Nothing listens/);
   await scene.untilServed("app", SITE);

@@ -16,7 +16,7 @@ import {
 } from "../../model/generated/types.ts";
 import { isReplicating } from "../../raft/status.ts";
 import { withDeadline } from "../../system/async/deadline.ts";
-import { ControlService } from "../../wire/generated/services.ts";
+import { ControlService, OverlaysService } from "../../wire/generated/services.ts";
 import { readProxyStatus } from "../proxy/lazy-proxy.ts";
 import { planAction } from "./actions.ts";
 import type { BoardDeps } from "./board-deps.ts";
@@ -30,9 +30,10 @@ import { backupRecords } from "../../volumes/manager/backup-records.ts";
 const OUTPUT_LINES = 3;
 const OUTPUT_REFRESH_MS = 10_000;
 const PLAN_REFRESH_MS = 60_000;
+const PROXY_REFRESH_MS = 3000;
 const LOOKUP_TIMEOUT_MS = 5000;
-/** Longest delay of the first summary: the board must also open without a leader. */
-const FIRST_LOOKUP_TIMEOUT_MS = 1500;
+/** The board must also open without a leader. */
+const BRIEF_LOOKUP_TIMEOUT_MS = 1500;
 
 const validities = new WeakMap<Uint8Array, Validity | undefined>();
 
@@ -64,23 +65,22 @@ export function liveFacts(deps: BoardDeps, signal: AbortSignal): LiveFacts {
   const outputs = backgroundCache<readonly string[]>(deps, OUTPUT_REFRESH_MS, signal);
   const fits = backgroundCache<boolean>(deps, PLAN_REFRESH_MS, signal);
   const unreachable = backgroundCache<readonly string[]>(deps, 0, signal);
-  const proxy = backgroundCache<ProxyStatus>(deps, 0, signal);
+  const proxy = backgroundCache<ProxyStatus>(deps, PROXY_REFRESH_MS, signal);
   const ask = (deadline: AbortSignal): Promise<readonly string[]> =>
     askForUnreachable(deps, deadline);
   let firstUnreachable: readonly string[] | undefined;
+  let firstProxy: ProxyStatus | undefined;
   return {
     load: async () => {
-      if (manager.status().leading) return;
-      try {
-        firstUnreachable = await withDeadline(clock, FIRST_LOOKUP_TIMEOUT_MS, signal, ask);
-      } catch (error) {
-        deps.log.debug("a lookup for the board failed", { error });
-      }
+      [firstUnreachable, firstProxy] = await Promise.all([
+        manager.status().leading ? undefined : lookUpBriefly(deps, signal, ask),
+        observeProxy(deps, signal).catch(() => undefined),
+      ]);
     },
     managers: () => managersOf(deps, () => unreachable("", ask) ?? firstUnreachable),
     disks: (nodeId) => manager.usage.disks(nodeId),
     validity: validityOf,
-    proxy: () => proxy("", () => readProxyStatus({ store: manager.store, clock })),
+    proxy: () => proxy("", (deadline) => observeProxy(deps, deadline)) ?? firstProxy,
     volumes: volumeView,
     backups: backupRecords,
     jobHistory: (tx, serviceId) => JOB_HISTORIES.get(tx, serviceId),
@@ -111,6 +111,29 @@ export function liveFacts(deps: BoardDeps, signal: AbortSignal): LiveFacts {
         return moves.length > 0 && moves.every(({ reason }) => reason === undefined);
       }),
   };
+}
+
+/** Includes closed and taken ports if the nodes answer in time. */
+function observeProxy(deps: BoardDeps, signal: AbortSignal): Promise<ProxyStatus> {
+  const { manager, clock } = deps;
+  return readProxyStatus({ store: manager.store, clock }, (request) =>
+    lookUpBriefly(deps, signal, (deadline) =>
+      manager.control().unary(OverlaysService.FindListeners, request, { signal: deadline }),
+    ),
+  );
+}
+
+async function lookUpBriefly<T>(
+  { clock, log }: BoardDeps,
+  signal: AbortSignal,
+  load: (signal: AbortSignal) => Promise<T>,
+): Promise<T | undefined> {
+  try {
+    return await withDeadline(clock, BRIEF_LOOKUP_TIMEOUT_MS, signal, load);
+  } catch (error) {
+    log.debug("a lookup for the board failed", { error });
+    return undefined;
+  }
 }
 
 function managersOf(

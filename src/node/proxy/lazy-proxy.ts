@@ -49,7 +49,7 @@ export function proxyRoutes(deps: ProxyDeps, find?: Overlays["findListeners"]): 
 /** Without `observe`, the status has only what the store shows. */
 export async function readProxyStatus(
   { store, clock }: StatusDeps,
-  observe?: (request: FindListenersRequest) => Promise<FindListenersResponse>,
+  observe?: (request: FindListenersRequest) => Promise<FindListenersResponse | undefined>,
 ): Promise<ProxyStatus> {
   const settings = store.view((tx) => proxySettings(tx.clusters.all()[0]));
   if (settings) {
