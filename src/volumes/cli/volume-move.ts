@@ -24,7 +24,7 @@ export const move = defineCommand({
   usage: "[OPTIONS] VOLUME [NODE]",
   summary: "Move a volume or directory and its services to another node",
   details:
-    "Stops the services, copies and verifies the files, and starts the services on NODE. Other " +
+    "Copies and verifies the files, stops the services for the last changes, and starts them on NODE. Other " +
     "volumes that they mount go along. Without NODE, a node with room and few tasks is chosen. " +
     "The old copy stays, marked as superseded. After an interruption, the services start on the old node.",
   examples: [
