@@ -30,7 +30,8 @@ import { backupRecords } from "../../volumes/manager/backup-records.ts";
 const OUTPUT_LINES = 3;
 const OUTPUT_REFRESH_MS = 10_000;
 const PLAN_REFRESH_MS = 60_000;
-const PROXY_REFRESH_MS = 3000;
+/** Each lookup asks all nodes, and a webhook reads the board without pause. */
+const PROXY_REFRESH_MS = 10_000;
 const LOOKUP_TIMEOUT_MS = 5000;
 /** The board must also open without a leader. */
 const BRIEF_LOOKUP_TIMEOUT_MS = 1500;
