@@ -6,10 +6,9 @@ import {
   type VolumeFacts,
   type VolumeReply,
 } from "../../model/generated/types.ts";
-import { Wake } from "../../system/async/wake.ts";
-import { childController } from "../../system/async/deadline.ts";
 import { checkSource, type OrderCall } from "../../volumes/agent/carry-out.ts";
 import type { SnapshotOptions } from "../manager/seams.ts";
+import { repliesOf, type Reply } from "./replies.ts";
 
 export type Upload = (
   access: RepositoryAccess,
@@ -19,10 +18,14 @@ export type Upload = (
 ) => Promise<BackupSnapshot>;
 
 /** Copies the order's volumes locally, so that no container is paused during the upload. */
-export async function* backUpVolumes(
+export function backUpVolumes(
   call: OrderCall,
   upload: Upload,
 ): AsyncGenerator<Partial<VolumeReply>> {
+  return repliesOf(call, (inner, reply) => copyAndUpload(inner, upload, reply));
+}
+
+async function copyAndUpload(call: OrderCall, upload: Upload, reply: Reply): Promise<void> {
   const { volumes, order, staging } = call;
   const { repositories, identities, timeMs } = must(order.backup, "a backup order");
   const facts: VolumeFacts[] = [];
@@ -32,36 +35,12 @@ export async function* backUpVolumes(
   }
   const { paths } = await volumes.snapshot(staging, order.sources, call.signal);
   for (const [index, name] of order.names.entries()) {
-    const [access, path] = [
-      must(repositories[index], "a repository"),
-      must(paths[index], "a copy"),
-    ];
-    const { controller, release } = childController(call.signal);
-    const changed = new Wake();
-    let progress: VolumeReply["backup"] = makeBackupProgress({ name, step: "uploading" });
-    const onProgress = (doneBytes: number, totalBytes: number): void => {
-      progress = makeBackupProgress({ name, step: "uploading", doneBytes, totalBytes });
-      changed.set();
-    };
-    const saved = upload(access, path, { timeMs, tags: [], onProgress }, controller.signal);
-    const ended = Promise.allSettled([saved]).then(() => {
-      progress = undefined;
-      changed.set();
-    });
-    try {
-      while (progress) {
-        yield { backup: progress };
-        await changed.wait();
-      }
-    } finally {
-      // The copy is deleted when the order ends. Restic would save the remains as a snapshot.
-      controller.abort();
-      release();
-      await ended;
-    }
-    yield {
-      backup: makeBackupProgress({ name, step: "saved", snapshot: await saved }),
-      facts: facts[index],
-    };
+    const access = must(repositories[index], "a repository");
+    const path = must(paths[index], "a copy");
+    const onProgress = (doneBytes: number, totalBytes: number): void =>
+      reply({ backup: makeBackupProgress({ name, step: "uploading", doneBytes, totalBytes }) });
+    onProgress(0, 0);
+    const snapshot = await upload(access, path, { timeMs, tags: [], onProgress }, call.signal);
+    reply({ backup: makeBackupProgress({ name, step: "saved", snapshot }), facts: facts[index] });
   }
 }

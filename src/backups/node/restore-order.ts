@@ -7,8 +7,7 @@ import {
 } from "../../model/generated/types.ts";
 import type { OrderCall } from "../../volumes/agent/carry-out.ts";
 import type { OnProgress } from "../manager/seams.ts";
-import { childController } from "../../system/async/deadline.ts";
-import { progressOf } from "../../system/async/progress.ts";
+import { repliesOf, type Reply } from "./replies.ts";
 
 /** Writes the entry at the root of the item's snapshot into `directory`. */
 export type Download = (
@@ -17,33 +16,16 @@ export type Download = (
   onProgress: OnProgress,
   signal: AbortSignal,
 ) => Promise<void>;
-type Reply = (reply: Partial<VolumeReply>) => void;
 
 /** Leaves room for the suffix in a volume name. */
 const MAX_KEPT_CHARS = 200;
 
 /** Downloads all items, and puts them in place once the leader has stopped their tasks. */
-export async function* carryOutRestore(
+export function carryOutRestore(
   call: OrderCall,
   download: Download,
 ): AsyncGenerator<Partial<VolumeReply>> {
-  const { controller, release } = childController(call.signal);
-  let work: Promise<void> | undefined;
-  const steps = progressOf<{ readonly step: string; readonly reply: Partial<VolumeReply> }>(
-    (report) =>
-      (work = restoreItems({ ...call, signal: controller.signal }, download, (reply) =>
-        report({ step: reply.facts?.name ?? "", reply }),
-      )),
-    call.signal,
-  );
-  try {
-    for await (const { reply } of steps) yield reply;
-  } finally {
-    // The staging volumes are deleted when the order ends, so nothing may still use them.
-    controller.abort(new OperationalError("cancelled", "the restore was given up"));
-    release();
-    await work?.catch(() => undefined);
-  }
+  return repliesOf(call, (inner, reply) => restoreItems(inner, download, reply));
 }
 
 async function restoreItems(call: OrderCall, download: Download, reply: Reply): Promise<void> {
