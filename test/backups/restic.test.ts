@@ -1,6 +1,6 @@
 import { execFileSync } from "node:child_process";
 import { randomBytes } from "node:crypto";
-import { mkdirSync, readdirSync, truncateSync, writeFileSync } from "node:fs";
+import { mkdirSync, readdirSync, rmSync, truncateSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { text } from "node:stream/consumers";
 import { volumeAccess } from "../../src/backups/engine/layout.ts";
@@ -46,6 +46,7 @@ testNeeding("micromamba", "CAP_SYS_ADMIN")(
     );
     process.kill(resticOf(process.pid)!, "SIGKILL");
     await killed;
+    t.deepEqual(readdirSync(join(access.url, "locks")), []);
     await t.throwsAsync(save("large", randomBytes(4 << 20)), {
       message: /no space left on device/,
     });
@@ -60,5 +61,7 @@ testNeeding("micromamba", "CAP_SYS_ADMIN")(
     );
     writeFileSync(join(access.url, "data", pack!), "damage", { flag: "r+" });
     t.log((await t.throwsAsync(restic.verify(100, never), { message: /restic failed: / })).message);
+    rmSync(join(access.url, "config"));
+    await t.throwsAsync(restic.create(never), { message: /move that directory away/ });
   },
 );

@@ -8,6 +8,9 @@ const STATUS = { incomplete: 3, noRepository: 10, locked: 11, wrongPassword: 12 
 const MAX_LINES = 3;
 const MAX_LINE_CHARS = 300;
 const RETRY = /^(.+?) returned error, retrying after (\S+): (.*)/;
+const NO_CONFIG = "repository already contains keys";
+
+export const KILLED = "restic was killed: check the node's free memory";
 
 /** Turns the error output and the exit status of one run of restic into an error. */
 export class ResticErrors {
@@ -49,6 +52,11 @@ export class ResticErrors {
     if (status === 0 || (status === STATUS.incomplete && !this.#hasUnreadFiles)) return;
     if (this.#storageError !== undefined)
       throw new OperationalError("failedPrecondition", `cannot use ${url}: ${this.#storageError}`);
+    if ([...this.#lines].some((line) => line.endsWith(NO_CONFIG)))
+      throw new OperationalError(
+        "failedPrecondition",
+        `${url} lacks its file "config", as after an interrupted creation: move that directory away, and try again`,
+      );
     switch (status) {
       case STATUS.noRepository: {
         const fix = url.startsWith("/")
@@ -67,10 +75,7 @@ export class ResticErrors {
           `another restic has locked ${url}: the lock of a dead one expires after 30 minutes`,
         );
       case null:
-        throw new OperationalError(
-          "failedPrecondition",
-          "restic was killed: check the node's free memory",
-        );
+        throw new OperationalError("failedPrecondition", KILLED);
       default:
         throw new OperationalError(
           "failedPrecondition",

@@ -1,10 +1,11 @@
 import { createInterface } from "node:readline";
 import { Readable } from "node:stream";
-import { OperationalError, errorCodeOf } from "../../base/errors.ts";
+import { OperationalError, errorCodeOf, messageOf } from "../../base/errors.ts";
 import type { BackupSnapshot, RepositoryAccess } from "../../model/generated/types.ts";
 import { MemoryFiles } from "../../system/real/child-inputs.ts";
 import { JsonView } from "../../worker/engine/json-view.ts";
 import type { OnProgress, Repository, SnapshotOptions } from "../manager/seams.ts";
+import { KILLED } from "./restic-errors.ts";
 import { runRestic, type ResticCall } from "./run-restic.ts";
 
 type OnMessage = (message: JsonView) => void;
@@ -146,13 +147,15 @@ export class Restic implements Repository {
     return this.#run({ args: ["check", "--no-lock", part], isBackground: true }, signal);
   }
 
-  /** A killed restic leaves its lock. `unlock` removes only those of dead processes. */
+  /** A killed restic leaves its lock. `unlock` removes those of this host's dead processes, and expired ones. */
   async #runLocking(call: ResticCall, signal: AbortSignal, onMessage?: OnMessage): Promise<void> {
     try {
       await this.#run(call, signal, onMessage);
     } catch (error) {
-      if (errorCodeOf(error) !== "aborted") throw error;
+      const isKilled = messageOf(error) === KILLED;
+      if (!isKilled && errorCodeOf(error) !== "aborted") throw error;
       await this.#run({ args: ["unlock"] }, signal);
+      if (isKilled) throw error;
       await this.#run(call, signal, onMessage);
     }
   }

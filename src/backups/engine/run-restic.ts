@@ -1,5 +1,6 @@
 import type { ChildProcess } from "node:child_process";
 import { createInterface } from "node:readline";
+import type { Readable, Writable } from "node:stream";
 import { must } from "../../base/assert.ts";
 import { OperationalError } from "../../base/errors.ts";
 import type { RepositoryAccess } from "../../model/generated/types.ts";
@@ -15,6 +16,11 @@ export interface ResticCall {
   readonly directory?: string;
   /** Gives way to the services' use of the CPU and the disks. */
   readonly isBackground?: boolean;
+}
+
+interface Relay {
+  readonly input: Writable;
+  readonly output: Readable;
 }
 
 /** Time for restic to remove its lock after SIGINT. */
@@ -37,6 +43,8 @@ export async function* runRestic(
   const problem = locationProblem(access.url, access.credentials);
   if (problem !== undefined) throw new OperationalError("invalidArgument", problem);
   const files = new MemoryFiles();
+  let stdout: Relay | undefined;
+  let stderr: Relay | undefined;
   try {
     const command = [
       // An orphan would save a copy that the restarted daemon is deleting.
@@ -54,25 +62,40 @@ export async function* runRestic(
       RESTIC_PROGRESS_FPS: "1",
       TZ: "UTC",
     };
+    stdout = await startRelay();
+    stderr = await startRelay();
     signal.throwIfAborted();
     const child = await startProgram("setpriv", command, {
       env,
       cwd: call.directory,
-      stdio: ["ignore", "pipe", "pipe"],
+      stdio: ["ignore", stdout.input, stderr.input],
     });
-    yield* outputOf(child, new ResticErrors(access), signal);
+    for (const relay of [stdout, stderr]) relay.input.destroy();
+    yield* outputOf(child, [stdout.output, stderr.output], new ResticErrors(access), signal);
   } finally {
+    for (const relay of [stdout, stderr]) relay?.input.destroy();
     await files.close();
   }
 }
 
+/** Keeps reading after this daemon has died. SIGPIPE would kill restic before it removes its lock. */
+async function startRelay(): Promise<Relay> {
+  const { stdin, stdout } = await startProgram("sh", ["-c", "cat || exec cat >/dev/null"], {
+    stdio: ["pipe", "pipe", "ignore"],
+    detached: true,
+  });
+  return { input: must(stdin, "a pipe"), output: must(stdout, "a pipe") };
+}
+
 async function* outputOf(
   child: ChildProcess,
+  [stdout, stderr]: readonly [Readable, Readable],
   errors: ResticErrors,
   signal: AbortSignal,
 ): AsyncGenerator<Buffer> {
-  const ended = new Promise<number | null>((resolve) => child.once("close", resolve));
-  const stderr = must(child.stderr, "a pipe");
+  const ended = Promise.all(
+    [child, stderr].map((each) => new Promise((resolve) => each.once("close", resolve))),
+  );
   let cancelKill: (() => void) | undefined;
   const stop = (): void => {
     if (cancelKill) return;
@@ -89,10 +112,10 @@ async function* outputOf(
   signal.addEventListener("abort", stop);
   try {
     signal.throwIfAborted();
-    yield* must(child.stdout, "a pipe");
-    const status = await ended;
+    yield* stdout;
+    await ended;
     signal.throwIfAborted();
-    errors.check(status);
+    errors.check(child.exitCode);
   } finally {
     signal.removeEventListener("abort", stop);
     stop();
