@@ -83,6 +83,17 @@ test.serial(
   },
 );
 
+test.serial("backups run: opens a repository only as often as needed", async (t) => {
+  const { skein, storage } = await withBackups();
+  const actions: string[] = [];
+  storage.onRequest = (action, { url }) => url.endsWith("/data") && actions.push(action);
+
+  for (const expected of ["list create key save", "save prune"]) {
+    await skein("backups run");
+    t.is(actions.splice(0).join(" "), expected);
+  }
+});
+
 test.serial("backups run: prunes nothing while the state or a verification fails", async (t) => {
   const { skein, storage, saved } = await withBackups();
   storage.onRequest = (action, { url }) => {
@@ -217,11 +228,12 @@ test.serial(
       if (action === "prune") throw new OperationalError("aborted", "locked");
     };
     await skein("backups run");
+    await skein("backups run");
     const { snapshots } = storage.byUrl.get("/store/cluster")!;
     snapshots.push({ ...snapshots[0]!, tags: ["cluster=other"] });
 
     await t.throwsAsync(skein("backups run"), { message: /another cluster has adopted \/store/ });
-    t.is(saved()?.length, 1);
+    t.is(saved()?.length, 2);
   },
 );
 

@@ -20,6 +20,10 @@ export async function runBackup(call: BackupCall, names: readonly string[]): Pro
   const all = [...new Set([...names, STATE_RECORD])];
   // Nothing is paused for a store that is down, or created in a share that is not mounted.
   if (!(await record(call, all, () => checkStore(call).then(() => [])))) return;
+  // A first backup leaves nothing to prune, and each start of restic derives a key for half a second.
+  const firstNames = call.store.view((tx) =>
+    all.filter((name) => !BACKUP_RECORDS.get(tx, name)?.last),
+  );
   const saved = [STATE_RECORD];
   const tried = new Set<string>();
   for (const name of names) {
@@ -35,7 +39,7 @@ export async function runBackup(call: BackupCall, names: readonly string[]): Pro
   // Retries of a failing volume must not push older states out of the retention.
   if (saved.length === 1 && !names.includes(STATE_RECORD)) return;
   if (!(await record(call, [STATE_RECORD], () => saveState(call)))) return;
-  for (const name of saved) await maintain(call, name);
+  for (const name of saved) if (!firstNames.includes(name)) await maintain(call, name);
 }
 
 /** Returns true if the repository is intact. */
