@@ -73,6 +73,13 @@ test("backup credentials: an env file and an AWS profile are read, and other var
     });
 });
 
+test("backup credentials: a file with several AWS profiles is refused", (t) => {
+  const problemOf = (text: string) => locationProblem("s3:https://store.invalid/b", text);
+
+  t.is(problemOf(`[default]\r\n${S3}`), undefined);
+  t.regex(problemOf(`[default]\r\n${S3}\r\n[work]\r\n${S3}`)!, /several profiles/);
+});
+
 test("backup errors: a deployer sees the failure without its text", async (t) => {
   const overview = makeBackupOverview({ records: [makeBackupRecord({ error: "private output" })] });
   const control = controlFor(

@@ -25,6 +25,7 @@ const LOCATIONS = [
 /** Other variables could make restic run a program. */
 const VARIABLE =
   /^(?:export\s+)?(AWS_(?:ACCESS_KEY_ID|SECRET_ACCESS_KEY|SESSION_TOKEN|DEFAULT_REGION))\s*=\s*["']?([^\s"'\0]+)/i;
+const PROFILE = /^\[[^\]\r\n]+\][ \t]*$/gm;
 const HOST_KEY = /^(@\S+ )?[^#\s]+ (ssh|ecdsa|sk)-\S+ \S/;
 
 export function parseCredentials(text: string): Credentials {
@@ -52,6 +53,8 @@ export function locationProblem(location: string, credentials: string): string |
     return "location: use s3:https://HOST/BUCKET, sftp:USER@HOST:/PATH or /DIRECTORY, without a password";
   if (credentials.length > MAX_CREDENTIALS_CHARS)
     return `credentials: they must have at most ${MAX_CREDENTIALS_CHARS} characters`;
+  if ((credentials.match(PROFILE) ?? []).length > 1)
+    return "credentials: they have several profiles: give only the lines of one";
   const { variables, privateKey, knownHosts } = parseCredentials(credentials);
   // Without them, restic would ask the cloud's metadata service.
   if (
