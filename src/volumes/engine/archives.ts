@@ -87,6 +87,8 @@ export async function copyTree(
     const writer = await startPacking(from, paths === "live" ? undefined : paths, signal, reader);
     const [packed, unpacked] = await Promise.all([writer.ended, reader.ended, reader.printed()]);
     signal.throwIfAborted();
+    // The failure of either side also ends the other.
+    if (/Unexpected EOF|not look like a tar/.test(unpacked.message)) checkClean(packed);
     checkClean(unpacked);
     if (paths !== "live" || packed.status !== FILE_CHANGED) checkClean(packed);
   } finally {
@@ -194,7 +196,10 @@ export function checkClean({ status, message }: ProgramEnd): void {
   if (/No space left|quota exceeded|Wrote only/.test(message)) throw diskFullError();
   const problems = message.split("; ").filter((line) => !/^$|Removing leading `\/'/.test(line));
   if (status === 0 && problems.length === 0) return;
-  throw new OperationalError("failedPrecondition", problems.join("; ") || "tar was killed");
+  throw new OperationalError(
+    "failedPrecondition",
+    problems.join("; ") || `exit status ${String(status)}`,
+  );
 }
 
 /** Joins the small reads from a pipe, because each message has a fixed cost on its way. */

@@ -48,9 +48,10 @@ export async function startPiped(
     message = (message + part).slice(0, MAX_MESSAGE_CHARS);
   });
   const ended = new Promise<ProgramEnd>((resolve) => {
-    child.once("close", (status) =>
-      resolve({ status, message: message.trim().replaceAll("\n", "; ") }),
-    );
+    child.once("close", (status) => {
+      const fallback = status === null ? `${program} was killed` : "";
+      resolve({ status, message: message.trim().replaceAll("\n", "; ") || fallback });
+    });
   });
   const stop = async (): Promise<void> => {
     child.kill("SIGKILL");

@@ -36,7 +36,7 @@ export async function* listTree(
     }
     const { status, message } = await find.ended;
     signal.throwIfAborted();
-    if (status !== 0 && !(isLive && status === 1)) throw refusal(message || "find was killed");
+    if (status !== 0 && !(isLive && status === 1)) throw refusal(message);
   } finally {
     await find.stop();
   }
