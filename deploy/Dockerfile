@@ -16,6 +16,10 @@ ARG SKEIN_COMMIT
 RUN npm run -s prepare && node build/tools/release/image-files.js
 
 FROM $NODE_IMAGE
+# For backups. A base image that has restic needs no network.
+RUN command -v restic || { apt-get update \
+ && apt-get install -y --no-install-recommends restic ca-certificates openssh-client \
+ && rm -r /var/lib/apt/lists/*; }
 ENV NODE_ENV=production
 WORKDIR /skein
 COPY --from=build /skein/dist/image ./

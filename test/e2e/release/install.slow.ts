@@ -1,4 +1,4 @@
-import { statSync } from "node:fs";
+import { readFileSync, statSync } from "node:fs";
 import { join } from "node:path";
 import type { ExecutionContext } from "ava";
 import { SKEIN_VERSION } from "../../../src/base/version.ts";
@@ -22,6 +22,13 @@ async function checkInstallation(
 ): Promise<void> {
   await checkFirstService(t, root, skein);
   t.deepEqual(commitsIn(await root.sh(`${skein} version`)), [COMMIT, COMMIT]);
+}
+
+async function checkBackup(t: ExecutionContext, root: FreshRoot, skein = "skein"): Promise<void> {
+  t.regex(
+    await root.sh(`${skein} backups enable /store; ${skein} backups run`),
+    /\(state\): saved/,
+  );
 }
 
 async function unpackArchive(
@@ -71,6 +78,7 @@ rigTest("x64 archive: runs a service without Node.js, also when moved and linked
   await unpackArchive(t, root, "x64");
   await root.startUnit("/usr/local/lib/systemd/system/skeind.service");
   await checkInstallation(t, root);
+  await checkBackup(t, root);
 
   await root.sh("mv /usr/local '/opt/my skein'; ln -s '/opt/my skein/bin/skein' /usr/bin");
   t.regex(await root.sh("skein node ls"), /Leader/);
@@ -146,6 +154,7 @@ rigTest("Dockerfile: the image runs a service on the host's engine", async (t) =
     `docker run --name skeind --network host ${mounts} skein:${SKEIN_VERSION}`,
   );
   await checkInstallation(t, root, "docker exec skeind skein");
+  await checkBackup(t, root, "docker exec skeind skein");
 });
 
 /** Imports the root as the image `base`, with the release's Node.js. Builds use its npm cache offline. */
@@ -155,6 +164,9 @@ async function importBaseImage(t: ExecutionContext, root: FreshRoot, clone: stri
   await root.sh("cd /usr/local; mv lib/skein/node/bin/node bin; rm -r lib/skein bin/skein*");
   for (const name of ["package.json", "package-lock.json"]) await root.copyIn(join(clone, name));
   await root.online("npm ci --ignore-scripts");
+  // The rig's engine has no network, so this step of the build runs here.
+  const dockerfile = readFileSync(join(clone, "deploy/Dockerfile"), "utf8");
+  await root.online(/command -v restic[^}]+}/.exec(dockerfile)![0]);
   const archive = join(root.host.directory, "base.tar");
   const excluded =
     "--exclude='usr/*bin/docker*' --exclude='usr/bin/containerd*' --exclude=usr/share";
