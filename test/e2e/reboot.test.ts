@@ -6,57 +6,23 @@ import {
   RESET_NETWORK,
   containerOf,
   createDatabase,
-  fromClient,
   startCluster,
   untilSettled,
 } from "./reboot/scene.ts";
+import { underLoad } from "./reboot/under-load.ts";
 import { IMAGE } from "./rig/engine-image.ts";
 import { rigTests } from "./rig/guard.ts";
 import { Rig } from "./rig/rig.ts";
 import { until } from "./rig/shell.ts";
 import type { SystemdHost } from "./rig/systemd-host.ts";
-import { Load } from "./skein/load.ts";
 import { WEB_SERVER } from "./takeover/web-service.ts";
 
 const rigTest = await rigTests();
 
 const IS_FULL = process.env["REBOOTS"] === "all";
-const RATE = 20;
 const SLOWLY = { withinMs: 120_000, everyMs: 250 };
 const LIVE_RESTORE = `sed -i 's/^{/{ "live-restore": true,/' /etc/docker/daemon.json; systemctl reload docker
   until docker info -f '{{.LiveRestoreEnabled}}' | grep -q true; do sleep 0.1; done`;
-
-/** Sends requests by virtual IP, task name and published port through `systems` during `work`. */
-async function underLoad(
-  t: ExecutionContext,
-  systems: readonly SystemdHost[],
-  work: () => Promise<unknown>,
-): Promise<void> {
-  const clients = await Promise.all(systems.map(fromClient));
-  const loads = [
-    ...clients.map((client) =>
-      Load.begin({ ...client, rate: RATE, targets: ["web:80", "tasks.web:80"] }),
-    ),
-    Load.begin({ rate: RATE, targets: systems.map(({ host }) => `${host.address}:8080`) }),
-  ];
-  try {
-    await Promise.all(loads.map((load) => load.untilMore(1)));
-    await work();
-    await Promise.all(loads.map((load) => load.untilMore(RATE)));
-    const reports = await Promise.all(loads.map((load) => load.end()));
-    t.log(
-      reports
-        .map(({ count, slowestMs }) => `${count} requests within ${Math.round(slowestMs)} ms each`)
-        .join("; "),
-    );
-    t.deepEqual(
-      reports.flatMap(({ failures }) => failures),
-      [],
-    );
-  } finally {
-    for (const load of loads) load[Symbol.dispose]();
-  }
-}
 
 async function checkReboot(
   t: ExecutionContext,

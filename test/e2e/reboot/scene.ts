@@ -18,13 +18,15 @@ export const INSTALL =
 
 /** A rig host keeps its network namespace, whose links and rules a real reboot would lose. */
 export const RESET_NETWORK = `nft flush ruleset
-for type in vxlan bridge; do
+for type in vxlan bridge wireguard; do
   for link in $(ip -br link show type $type | cut -d " " -f 1); do ip link del $link; done
 done`;
 
 /** Installs the Debian package of the current build on each host, and makes all of them managers. */
 export async function startCluster(rig: Rig): Promise<readonly SystemdHost[]> {
-  const archive = await buildPackage();
+  const file = join(rig.host(1).directory, "skein.deb");
+  await buildPackage(file);
+  const archive = await readFile(file);
   const systems = await Promise.all(
     rig.hosts.map(async (host) => {
       const system = await SystemdHost.up(host);
@@ -44,15 +46,15 @@ export async function startCluster(rig: Rig): Promise<readonly SystemdHost[]> {
   return systems;
 }
 
-async function buildPackage(): Promise<Uint8Array> {
-  const folder = await mkdtemp(join(tmpdir(), "skein-deb-"));
+/** Writes the Debian package of the current build, without restic, to a file or into a directory. */
+export async function buildPackage(output: string): Promise<void> {
+  const root = await mkdtemp(join(tmpdir(), "skein-deb-"));
   const architecture = process.arch === "arm64" ? "arm64" : "x64";
   try {
-    await writePrefixTree(join(folder, "root/usr"), architecture);
-    buildDebianPackage(join(folder, "root"), architecture, join(folder, "skein.deb"), "none");
-    return await readFile(join(folder, "skein.deb"));
+    await writePrefixTree(join(root, "package/usr"), architecture);
+    buildDebianPackage(join(root, "package"), architecture, output, "none");
   } finally {
-    await rm(folder, { recursive: true });
+    await rm(root, { recursive: true });
   }
 }
 

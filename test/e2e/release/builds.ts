@@ -5,6 +5,10 @@ import { attempt, run } from "../rig/shell.ts";
 import { HOME } from "../rig/slots.ts";
 import { BUILD_TIMEOUT } from "./fresh-root.ts";
 
+/** Links the dependencies if they are unchanged. */
+const DEPENDENCIES = `{ cmp package-lock.json "$CHECKOUT/package-lock.json" && cp -al "$CHECKOUT/node_modules/." node_modules; } ||
+  npm ci --ignore-scripts --prefer-offline --no-audit`;
+
 /** The released commits and their build commands, which check no types. */
 const RELEASES = {
   "1659a7a": ["1659a7a9120730c910fdd109610da2810bc8b16e", "npm ci; npx tsc --noCheck"],
@@ -12,11 +16,10 @@ const RELEASES = {
     "9667c15dea1cf0497a1b592cf014d84711bad786",
     "npm ci --ignore-scripts; npx tsc --noCheck; npm run bundle",
   ],
-  // Only the programs, with that release's own bundler. Unchanged dependencies are linked.
+  // Only the programs, with that release's own bundler.
   "25dc23c": [
     "25dc23c8793f67680b1a7efa782e418cdaa23e8c",
-    `{ cmp package-lock.json "$CHECKOUT/package-lock.json" && cp -al "$CHECKOUT/node_modules/." node_modules; } ||
-      npm ci --ignore-scripts --prefer-offline --no-audit
+    `${DEPENDENCIES}
     npx esbuild tools/bundle.ts --bundle --packages=external --platform=node --format=esm --outdir=build/tools
     mkdir build/bin; node build/tools/bundle.js`,
   ],
@@ -50,6 +53,13 @@ export function releasedClone(release: Release): Promise<string> {
   return builtClone(commit, script);
 }
 
+/** Returns a directory with the Debian package of 25dc23c, as that release builds it. */
+export async function releasedPackages(): Promise<string> {
+  const [commit] = RELEASES["25dc23c"];
+  const script = `${DEPENDENCIES}; rm -rf node_modules/.cache; npm run release -- ${process.arch}`;
+  return join(await builtClone(commit, script, `${cloneOf(commit)}-packages`), "dist");
+}
+
 /** False for an unpacked archive, and for a shallow clone that cannot reach its origin. */
 export async function isAvailable(release: Release): Promise<boolean> {
   const [commit] = RELEASES[release];
@@ -66,8 +76,11 @@ function cloneOf(commit: string): string {
 }
 
 /** Runs `script` in a clone at `commit`, and caches the result. */
-async function builtClone(commit: string, script: string): Promise<string> {
-  const clone = cloneOf(commit);
+async function builtClone(
+  commit: string,
+  script: string,
+  clone = cloneOf(commit),
+): Promise<string> {
   if (existsSync(clone)) return clone;
   const draft = `${clone}.${process.pid}`;
   await mkdir(dirname(clone), { recursive: true });

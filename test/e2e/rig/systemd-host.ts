@@ -54,7 +54,7 @@ done`;
 
 /**
  * Runs as PID 1 of new namespaces. systemd sees only its own cgroup and a few harmless devices, and
- * can change only the sysctls of its network.
+ * can change only the sysctls of its network. Each boot has its own ID.
  */
 const BOOT_SCRIPT = `set -e
 cd "$1"
@@ -65,8 +65,11 @@ mount -o remount,bind,ro proc/sys
 mount -t sysfs sysfs sys
 mount -t cgroup2 cgroup2 sys/fs/cgroup
 for path in run dev; do mount -t tmpfs -o mode=755 tmpfs $path; done
+cat proc/sys/kernel/random/uuid > run/boot-id
+mount --bind run/boot-id proc/sys/kernel/random/boot_id
 cp -a /dev/null /dev/zero /dev/full /dev/random /dev/urandom /dev/tty dev
-mkdir dev/pts
+mkdir dev/pts dev/net
+[ ! -e /dev/net/tun ] || cp -a /dev/net/tun dev/net
 mount -t devpts -o newinstance,ptmxmode=666 devpts dev/pts
 ln -s pts/ptmx dev/ptmx
 mkdir -p old
@@ -100,7 +103,7 @@ export class SystemdHost {
     const root = join(host.directory, "root");
     await host.exec(["chroot", root, ...install, process.cwd(), process.execPath]);
     const system = new SystemdHost(host);
-    await system.#boot();
+    await system.boot();
     await importImage(system.path("/run/docker.sock"));
     return system;
   }
@@ -125,14 +128,17 @@ export class SystemdHost {
     return this.host.attempt(this.#inside(script), { timeoutMs: TIMEOUT_MS });
   }
 
+  /** True after a shutdown or `systemctl reboot`, until `boot`. */
+  get isOff(): boolean {
+    return startTimeOf(this.#pid) === undefined;
+  }
+
   /** Stops all units and starts systemd again, with an empty /run. The network is not reset. */
   async reboot(whileOff?: () => Promise<unknown>): Promise<void> {
     process.kill(this.#pid, "SIGINT"); // As for Ctrl-Alt-Del.
-    await until("systemd has ended", () => startTimeOf(this.#pid) === undefined, {
-      withinMs: TIMEOUT_MS,
-    });
+    await until("systemd has ended", () => this.isOff, { withinMs: TIMEOUT_MS });
     await whileOff?.();
-    await this.#boot();
+    await this.boot();
   }
 
   #inside(script: string): readonly string[] {
@@ -140,7 +146,7 @@ export class SystemdHost {
     return [...enter, ...CLEAN_ENVIRONMENT, "sh", "-ec", script];
   }
 
-  async #boot(): Promise<void> {
+  async boot(): Promise<void> {
     const { slot, name, directory } = this.host.record;
     const group = await joinableDirectory(`${groupOf(slot, name, "daemon")}/${Date.now()}`);
     const unshare = ["unshare", "--pid", "--fork", "--mount", "--ipc", "--cgroup"];
