@@ -65,6 +65,7 @@ export const PURE = {
   ],
   "cli/notation": ["base"],
   "cli/engine-api": ["base", "model"],
+  "hosts/core": ["base", "model", "cli/engine-api"],
   "compose/core": ["base", "model", "cli/notation", "cli/engine-api"],
 };
 
@@ -97,6 +98,7 @@ export const MEMBERS = {
     "access/cli",
     "backups/cli",
     "compose/cli",
+    "hosts/cli",
     "images/cli",
     "plans/cli",
     "projects/cli",
@@ -314,6 +316,7 @@ export const SHELL = {
     "cli/notation",
     "cli/engine-api",
     "compose/core",
+    "hosts/core",
   ],
 };
 

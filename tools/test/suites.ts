@@ -69,6 +69,7 @@ const BUSY = [
   "tutorial",
   "recovery",
   "reboot",
+  "hosts",
   "volume-moves",
   "malformed-requests",
   "image-builds",

@@ -26,11 +26,23 @@ export async function currentContext(cli: ContextEnvironment): Promise<string> {
   return typeof name === "string" && name !== "" ? name : "default";
 }
 
-/** Reads the files of `docker context create`. Their directory is the SHA-256 of the name. */
-export async function readContext(name: string, cli: ContextEnvironment): Promise<DockerContext> {
-  const store = join(configFolder(cli.env), "contexts");
+/** A context's directories are named after the SHA-256 of its name. */
+export function contextPaths(
+  name: string,
+  { env }: ContextEnvironment,
+): Readonly<Record<"store" | "meta" | "tls", string>> {
+  const store = join(configFolder(env), "contexts");
   const id = createHash("sha256").update(name).digest("hex");
-  const path = join(store, "meta", id, "meta.json");
+  return {
+    store,
+    meta: join(store, "meta", id, "meta.json"),
+    tls: join(store, "tls", id, "docker"),
+  };
+}
+
+/** Reads the files of `docker context create`. */
+export async function readContext(name: string, cli: ContextEnvironment): Promise<DockerContext> {
+  const { store, meta: path, tls: tlsFolder } = contextPaths(name, cli);
   const file = (await readJson(path, cli)) as ContextFile | null | undefined;
   if (file === undefined)
     refuse(`context "${name}" not found in ${store}: run 'docker context ls'`);
@@ -43,13 +55,13 @@ export async function readContext(name: string, cli: ContextEnvironment): Promis
       `context "${name}" uses skip-tls-verify, which is not supported: set ca, cert and key with 'docker context update'`,
     );
   }
-  const pem = (base: string): string => join(store, "tls", id, "docker", `${base}.pem`);
+  const pem = (base: string): string => join(tlsFolder, `${base}.pem`);
   const tls = { tlscacert: pem("ca"), tlscert: pem("cert"), tlskey: pem("key") };
   return { host, tls: Object.values(tls).some((each) => cli.exists(each)) ? tls : {} };
 }
 
 /** Returns undefined for a missing or empty file. */
-async function readJson(path: string, cli: ContextEnvironment): Promise<unknown> {
+export async function readJson(path: string, cli: ContextEnvironment): Promise<unknown> {
   if (!cli.exists(path)) return undefined;
   const text = await cli.readTextFile(path);
   try {

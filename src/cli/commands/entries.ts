@@ -166,7 +166,7 @@ export const ENTRIES: readonly Entry[] = [
   },
   {
     name: "node",
-    summary: "List, change, promote and remove nodes",
+    summary: "Add, list, change, reboot and remove nodes",
     heading: NODES,
     load: async () => (await import("./objects/node.ts")).node,
   },
@@ -181,6 +181,12 @@ export const ENTRIES: readonly Entry[] = [
     summary: "Manage the swarm, with the same subcommands as 'docker swarm'",
     heading: START,
     load: async () => (await import("./swarm/swarm.ts")).swarm,
+  },
+  {
+    name: "upgrade",
+    summary: "Upgrade Skein on the nodes in turn, over SSH",
+    heading: NODES,
+    load: async () => (await import("../../hosts/cli/upgrade.ts")).upgrade,
   },
   {
     name: "takeover",

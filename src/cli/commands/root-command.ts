@@ -15,7 +15,8 @@ const HOST_HELP =
 const TLS_FOLDER = "(default: in DOCKER_CERT_PATH, then ~/.docker)";
 
 const FOOTER = `Start here:
-  skein init                             first machine
+  skein node add root@HOST...            set up hosts over SSH
+  skein init                             or by hand: first machine
   skein join --token TOKEN HOST:PORT     other machines
   skein up                               run a Compose project
   skein service create --name web nginx  run one image

@@ -55,6 +55,7 @@ export interface TaskSpec {
 }
 
 export interface Task extends Meta {
+  readonly Labels?: Labels;
   readonly Spec: TaskSpec;
   readonly ServiceID: string;
   readonly Slot?: number;

@@ -1,5 +1,5 @@
-// A hold empties a node while its agent is exchanged, and keeps the tasks' slots for that node. It
-// consists of a label and a pause, because Docker's managers preserve both.
+// A hold empties a node for a reboot or an exchange of its agent, and keeps the tasks' slots for that
+// node. It consists of a label and a pause, because Docker's managers preserve both.
 
 import {
   NodeSpec_Availability,
@@ -22,6 +22,11 @@ export function hasHoldLabel({ spec }: Pick<Node, "spec">): boolean {
   return LABELS.hold.read(spec.annotations.labels) !== undefined;
 }
 
+/** The node returns from such a hold with the same agent. */
+export function isRebooting(node: Node): boolean {
+  return hasHoldLabel(node) && LABELS.reboot.isSet(node.spec.annotations.labels);
+}
+
 export function isHeld(node: Node | undefined): boolean {
   return node?.spec.availability === PAUSE && hasHoldLabel(node);
 }
@@ -29,7 +34,8 @@ export function isHeld(node: Node | undefined): boolean {
 /** Starts a hold. The label records the availability to restore. */
 export function heldSpec(spec: NodeSpec): NodeSpec {
   if (spec.availability !== ACTIVE && hasHoldLabel({ spec })) return spec;
-  const labels = { ...spec.annotations.labels, [LABELS.hold.key]: NAMES[spec.availability] };
+  const { [LABELS.reboot.key]: _abandoned, ...others } = spec.annotations.labels;
+  const labels = { ...others, [LABELS.hold.key]: NAMES[spec.availability] };
   const availability = spec.availability === DRAIN ? DRAIN : PAUSE;
   return { ...spec, annotations: { ...spec.annotations, labels }, availability };
 }

@@ -8,7 +8,7 @@ import type { PublishedState } from "../../gossip/publisher.ts";
 import type { ReplicatedStore } from "../../manager/replicated-store/replicated-store.ts";
 import { NetworkUsage } from "../../manager/assignment/network-usage.ts";
 import { NodeStatus_State, type Node } from "../../model/generated/types.ts";
-import { hasHoldLabel } from "../../model/node/hold.ts";
+import { hasHoldLabel, isRebooting } from "../../model/node/hold.ts";
 import { childController } from "../../system/async/deadline.ts";
 import type { GossipAddress, GossipCipher, GossipNetwork } from "../../system/gossip-port.ts";
 import { Wake } from "../../system/async/wake.ts";
@@ -78,7 +78,7 @@ export async function runEngineGossip(deps: EngineGossipDeps, signal: AbortSigna
 
 /** A held node may return as an engine, which must find the gossip before its tasks start. */
 function mayBeEngine(node: Node): boolean {
-  return isDockerEngine(node) || hasHoldLabel(node);
+  return isDockerEngine(node) || (hasHoldLabel(node) && !isRebooting(node));
 }
 
 async function runIntroductions(deps: EngineGossipDeps, signal: AbortSignal): Promise<void> {

@@ -64,7 +64,7 @@ export class StoreMetrics {
       gauge("swarm_manager_nodes", "Nodes by state.", nodesByState(tx)),
       gauge(
         "skein_held_nodes",
-        "Nodes in a takeover or hand-back.",
+        "Nodes in a reboot, takeover or hand-back.",
         tx.nodes.all().filter(hasHoldLabel).length,
       ),
       gauge(

@@ -8,7 +8,7 @@ import { refuse, type CommandContext } from "../../cli/command.ts";
 import type { Swarm, SwarmSpec } from "../../cli/engine-api/swarm.ts";
 import { confirm } from "../../cli/commands/advice/confirm.ts";
 import { updateSwarm } from "../../cli/commands/swarm/update-request.ts";
-import type { SwarmHost } from "./host-programs.ts";
+import type { SwarmHost } from "../../hosts/cli/logins.ts";
 
 export type Goal = "trial" | "skein" | "docker" | "undo";
 

@@ -2,6 +2,7 @@ import { defineCommand, refuse, type CommandContext } from "../../cli/command.ts
 import type { Info } from "../../cli/engine-api/system.ts";
 import { countFlag, switchFlag } from "../../cli/flags/flag.ts";
 import type { FlagValues } from "../../cli/flags/parse-flags.ts";
+import { withShells } from "../../hosts/cli/host-shell.ts";
 import { ALL_FLAGS, checkAllFlags, switchAllHosts } from "./all-hosts.ts";
 import { approve, fetchPlan, offerDefaults, runSwitch, showPlan, type Goal } from "./run-switch.ts";
 
@@ -117,7 +118,9 @@ async function runAll(
   const switchLocal = async (): Promise<void> => {
     await runSwitch(context, goal, flags);
   };
-  await switchAllHosts(context, { command, hosts: plan.Hosts, flags, remoteFlags, switchLocal });
+  await withShells(context, (open) =>
+    switchAllHosts(context, open, { command, hosts: plan.Hosts, flags, remoteFlags, switchLocal }),
+  );
   if (goal === "docker") {
     context.stdout.write("Docker runs all hosts.\n");
     return;

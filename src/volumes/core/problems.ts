@@ -106,7 +106,8 @@ export function nodeProblem(view: VolumeView, name: string, node: Node): string 
     return `${start} ${state}: start that node, or ${otherCopy(view, { name, nodeId: node.id, hostname: displayName(node) })}${FORGET(view, name)}`;
   }
   if (node.spec.availability === NodeSpec_Availability.ACTIVE) return undefined;
-  if (isHeld(node)) return `${start} held: wait until its takeover or hand-back has finished`;
+  if (isHeld(node))
+    return `${start} held: wait until its reboot, takeover or hand-back has finished`;
   const state = node.spec.availability === NodeSpec_Availability.DRAIN ? "drained" : "paused";
   return `${start} ${state}: run "skein node update --availability active ${nodeArgument(view, node.id)}", or "skein volume move ${name} NODE"`;
 }

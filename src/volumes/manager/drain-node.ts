@@ -72,7 +72,9 @@ function drainIfEmpty(tx: WriteTx, nodeId: string): boolean {
   const node = tx.nodes.get(nodeId);
   if (!node || !isMovingVolumes(node)) precondition("the drain was cancelled");
   if (isHeld(node))
-    precondition(`${displayName(node)} is held: wait until its takeover or hand-back has finished`);
+    precondition(
+      `${displayName(node)} is held: wait until its reboot, takeover or hand-back has finished`,
+    );
   if (volumesToMove(volumeView(tx), nodeId).length > 0) return false;
   tx.update("node", { ...node, spec: { ...node.spec, availability: NodeSpec_Availability.DRAIN } });
   setNodeLabel(tx, nodeId, LABELS.movingVolumes.key);

@@ -1,6 +1,6 @@
 import { mkdir } from "node:fs/promises";
 import type { CommandContext } from "../../../cli/command.ts";
-import { updateNode } from "../../../cli/commands/objects/node.ts";
+import { updateNode } from "../../../cli/client/nodes.ts";
 import type { Labels } from "../../../cli/engine-api/common.ts";
 import type { Node, NodeSpec } from "../../../cli/engine-api/node.ts";
 import { LABELS } from "../../../model/labels/table.ts";

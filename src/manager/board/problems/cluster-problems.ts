@@ -132,7 +132,8 @@ function heldProblem({ id, name, state }: BoardNode): Problem {
     tone: "waiting",
     nodeIds: [id],
     title: `${name} is held${state === "down" ? " and down" : ""}`,
-    detail: `Its tasks wait for the end of its takeover or hand-back. If that has stopped, run its command again on ${name}.`,
+    detail:
+      "Its tasks wait for the end of its reboot, takeover or hand-back. If that has stopped, run its command again.",
   };
 }
 

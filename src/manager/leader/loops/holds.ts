@@ -6,7 +6,7 @@ import {
   type Service,
   type Task,
 } from "../../../model/generated/types.ts";
-import { hasHoldLabel, isHeld, releasedSpec } from "../../../model/node/hold.ts";
+import { hasHoldLabel, isHeld, isRebooting, releasedSpec } from "../../../model/node/hold.ts";
 import { displayName } from "../../../model/node/node-name.ts";
 import { tasksInSlotOf } from "../../orchestrator/explain/cluster-view.ts";
 import {
@@ -110,6 +110,7 @@ function stop(tx: WriteTx, deps: LoopDeps, service: Service, task: Task, node: N
  * containers. They go last, because a standalone proxy needs them while tasks finish requests.
  */
 function removeAttachments(tx: WriteTx, deps: LoopDeps, node: Node): number | undefined {
+  if (isRebooting(node)) return undefined;
   const tasks = tx.tasks.onNode(node.id);
   if (tasks.some((task) => !task.spec.attachment && isLive(task))) return undefined;
   const attachments = tasks.filter(

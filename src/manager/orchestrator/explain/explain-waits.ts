@@ -16,7 +16,7 @@ export function explainHold(view: ClusterView, task: Task): string | undefined {
   if (!isWaitingSuccessor(task)) return undefined;
   const name = nodeName(view, task.nodeId);
   return isHeld(view.nodes.get(task.nodeId))
-    ? `It starts on ${name} when the takeover or hand-back of that host releases it, and waits even if the node is down. Draining the node moves it.`
+    ? `It starts on ${name} when the takeover, hand-back or reboot of that host releases it, and waits even if the node is down. Draining the node moves it.`
     : `It starts on ${name}, where its predecessor ran before the node was held. A forced update of the service moves it.`;
 }
 

@@ -1,8 +1,8 @@
 import { must } from "../../../base/assert.ts";
 import { satisfiesAll } from "../../../model/constraint.ts";
 import { TaskState, type Node, type Service, type Task } from "../../../model/generated/types.ts";
-import { drainLimitMs } from "../../../model/labels/service-options.ts";
-import { heldTaskOf, isWaitingSuccessor } from "../../../model/node/hold.ts";
+import { drainLimitMs, drainsStartFirst } from "../../../model/labels/service-options.ts";
+import { heldTaskOf, isRebooting, isWaitingSuccessor } from "../../../model/node/hold.ts";
 import { needsLease } from "../../../model/node/leases.ts";
 import { mountsNamedVolume } from "../../../model/task/named-volumes.ts";
 import { constraintsOf } from "../../../model/task/requirements.ts";
@@ -72,11 +72,13 @@ export function runsElsewhere({ node, nodes }: HoldView, task: Task): boolean {
 
 /**
  * Returns the replica to move before the node's tasks stop, if a service has several replicas and
- * runs only on this node. A replica with data stays.
+ * runs only on this node. A replica with data stays. A reboot takes minutes, so it also moves a
+ * single replica that may run twice.
  */
 export function findReplicaToMove(view: HoldView): Task | undefined {
   const { service, tasks, node } = view;
-  if ((service.spec.replicated?.replicas ?? 0) < 2) return undefined;
+  const fewest = isRebooting(node) && drainsStartFirst(service) ? 1 : 2;
+  if ((service.spec.replicated?.replicas ?? 0) < fewest) return undefined;
   const hasStopped = (task: Task): boolean => task.nodeId === node.id && isWaitingSuccessor(task);
   if (tasks.some((task) => runsElsewhere(view, task) || hasStopped(task))) return undefined;
   const [task] = tasks

@@ -41,6 +41,21 @@ export const INTERNAL_LABELS = {
     type: choice("active", "pause", "drain"),
     description: "Present while a paused node is held; its availability before the hold",
   }),
+  reboot: internalLabel(
+    "skein.reboot",
+    "node",
+    "Former boot ID and the time, until `node reboot` has finished its last host",
+  ),
+  login: internalLabel(
+    "skein.ssh",
+    "node",
+    "Login from `node add`, for `upgrade` and `node reboot`",
+  ),
+  mayManage: internalLabel(
+    "skein.may-manage",
+    "node",
+    "Present if a later `node add` may promote the node",
+  ),
   heldTask: internalLabel(
     "skein.held",
     "task",

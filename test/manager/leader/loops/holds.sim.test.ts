@@ -4,6 +4,7 @@ import {
   NodeStatus_State,
   RestartPolicy_RestartCondition,
   TaskState,
+  UpdateConfig_UpdateOrder,
   UpdateStatus_UpdateState,
   makeGlobalJob,
   makeGlobalService,
@@ -21,6 +22,7 @@ import {
 import { explainService } from "../../../../src/manager/orchestrator/explain/explain.ts";
 import { countRestarts } from "../../../../src/manager/orchestrator/restart.ts";
 import { isWanted } from "../../../../src/manager/orchestrator/task-order.ts";
+import { withHold } from "../../../../src/hosts/core/reboot.ts";
 import { attemptOf } from "../../../../src/model/node/hold.ts";
 import { missingServices, swarmViewOf } from "../../../../src/takeover/core/observed.ts";
 import { node } from "../../../support/build.ts";
@@ -329,16 +331,17 @@ test.serial("hold: a successor moves if the released node violates its constrain
   t.is(cluster.placements("web"), "1@n2");
 });
 
+const attachment = makeTask({
+  id: "attachment",
+  nodeId: "n1",
+  spec: makeTaskSpec({ attachment: makeNetworkAttachmentSpec({ containerId: "proxy" }) }),
+  status: makeTaskStatus({ state: TaskState.RUNNING }),
+  desiredState: TaskState.RUNNING,
+});
+
 for (const [name, availability] of Object.entries({ active: ACTIVE, drained: DRAIN })) {
   test.serial(`hold: attachments go after the tasks, on a node that was ${name}`, async (t) => {
     const cluster = await startOnN1(web(1));
-    const attachment = makeTask({
-      id: "attachment",
-      nodeId: "n1",
-      spec: makeTaskSpec({ attachment: makeNetworkAttachmentSpec({ containerId: "proxy" }) }),
-      status: makeTaskStatus({ state: TaskState.RUNNING }),
-      desiredState: TaskState.RUNNING,
-    });
     await cluster.sim.finish(cluster.store.update((tx) => tx.create("task", attachment)));
     const stored = () => cluster.store.view((tx) => tx.tasks.get(attachment.id));
     cluster.agents.unplug("n1");
@@ -351,6 +354,28 @@ for (const [name, availability] of Object.entries({ active: ACTIVE, drained: DRA
     t.is(stored(), undefined);
   });
 }
+
+test.serial(
+  "hold: a reboot moves a single start-first replica, and keeps attachments",
+  async (t) => {
+    const update = makeUpdateConfig({ order: UpdateConfig_UpdateOrder.START_FIRST });
+    const cluster = await startOnN1(web(1, { update }));
+    await hold(cluster, "n1");
+    t.is(cluster.placements("web"), "");
+    await release(cluster, "n1");
+    await cluster.sim.finish(cluster.store.update((tx) => tx.create("task", attachment)));
+    const { Labels: labels = {} } = withHold({}, "boot", 0);
+    await cluster.setNode("n1", ({ spec, ...rest }) => ({
+      ...rest,
+      spec: { ...spec, availability: PAUSE, annotations: { ...spec.annotations, labels } },
+    }));
+    await cluster.sim.advance(5000);
+    t.is(cluster.placements("web"), "1@n2");
+    t.like(progressOf(cluster, "n1").live, [
+      { id: attachment.id, desiredState: TaskState.RUNNING },
+    ]);
+  },
+);
 
 test.serial("hold: a node with more tasks than one transaction takes is emptied", async (t) => {
   const cluster = await startOnN1(web(200, { task: appTask({ container: WITH_VOLUME }) }));

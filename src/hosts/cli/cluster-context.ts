@@ -1,0 +1,78 @@
+import { mkdir, realpath, rename, writeFile } from "node:fs/promises";
+import { dirname, join } from "node:path";
+import { errorCodeOf, messageOf } from "../../base/errors.ts";
+import { err, ok, type Result } from "../../base/result.ts";
+import { contextName } from "../../cli/client/connect.ts";
+import { contextPaths, currentContext, readContext, readJson } from "../../cli/client/context.ts";
+import { configFolder } from "../../cli/client/docker-config.ts";
+import { refuse, type CommandContext } from "../../cli/command.ts";
+import type { Info } from "../../cli/engine-api/system.ts";
+
+export const DEFAULT_CONTEXT = "skein";
+
+export function parseContextName(name: string): Result<string, string> {
+  return /^[a-z\d][\w.+-]{1,63}$/i.test(name) && name !== "default"
+    ? ok(name)
+    : err('use 2 to 64 letters, digits, dots and dashes, and not "default"');
+}
+
+/** False if the selected daemon is a local engine, or in no cluster. An outage must not lead to a second cluster. */
+export async function hasSelectedCluster(context: CommandContext): Promise<boolean> {
+  const { client } = context;
+  const isLocal = client.host.startsWith("unix://") && !context.exists("/var/lib/skein");
+  try {
+    if (!(await client.identifiesAsSkein()) && isLocal) return false;
+    return (await client.get<Info>("/info")).Swarm?.LocalNodeState !== "inactive";
+  } catch (error) {
+    if (errorCodeOf(error) === "cancelled") throw error;
+    if (isLocal) return false;
+    return refuse(
+      `${messageOf(error)}\nSelect another manager with --host, or create another cluster with --new NAME.`,
+    );
+  }
+}
+
+/** Fails if `selectContext` would replace the context of another host, or cannot read Docker's settings. */
+export async function checkContext(
+  context: CommandContext,
+  name: string,
+  host: string,
+): Promise<void> {
+  await currentContext(context);
+  if (!context.exists(contextPaths(name, context).meta)) return;
+  const { host: former } = await readContext(name, context);
+  if (former === host) return;
+  refuse(
+    `The context "${name}" leads to ${former}. To extend that cluster, use 'skein --context ${name} node add'. Otherwise, choose another name with --new NAME`,
+  );
+}
+
+/** Does what `docker context create` and `docker context use` do. This machine may have no `docker`. */
+export async function selectContext(
+  context: CommandContext,
+  name: string,
+  host: string,
+): Promise<void> {
+  await replaceJson(contextPaths(name, context).meta, {
+    Name: name,
+    Metadata: { Description: "Skein cluster" },
+    Endpoints: { docker: { Host: host, SkipTLSVerify: false } },
+  });
+  const path = join(configFolder(context.env), "config.json");
+  await replaceJson(path, { ...((await readJson(path, context)) ?? {}), currentContext: name });
+  if ((await contextName({}, context)) === name) return;
+  context.stderr.write(
+    `WARNING: a variable or this machine's own node overrides the context: use 'skein --context ${name}'\n`,
+  );
+}
+
+/** Atomic, because config.json has the registry passwords. It may be a symbolic link. */
+async function replaceJson(path: string, value: object): Promise<void> {
+  const target = await realpath(path).catch(() => path);
+  await mkdir(dirname(target), { recursive: true });
+  await writeFile(`${target}.new`, JSON.stringify(value, undefined, "\t"), {
+    mode: 0o600,
+    flush: true,
+  });
+  await rename(`${target}.new`, target);
+}

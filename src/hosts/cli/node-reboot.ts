@@ -1,0 +1,158 @@
+import { reasonOf } from "../../base/errors.ts";
+import { defineCommand, refuse, type CommandContext } from "../../cli/command.ts";
+import { updateNode } from "../../cli/client/nodes.ts";
+import type { Node } from "../../cli/engine-api/node.ts";
+import type { Task } from "../../cli/engine-api/task.ts";
+import { filterQuery } from "../../cli/flags/filter-flag.ts";
+import { switchFlag } from "../../cli/flags/flag.ts";
+import { counted } from "../../model/board/text.ts";
+import type { Plan } from "../../plans/cli/plan-types.ts";
+import { nameOf, runsSkein } from "../core/nodes.ts";
+import {
+  hasRebooted,
+  holdRefusal,
+  servicesDown,
+  stopWait,
+  withHold,
+  withoutHold,
+  withoutRebootLabel,
+} from "../core/reboot.ts";
+import type { Workload } from "../core/rolling.ts";
+import { checkEach, waitFor } from "./host-loop.ts";
+import { SSH_FAILED, withShells } from "./host-shell.ts";
+import {
+  ROLLING_FLAGS,
+  UNCHANGED,
+  limitMsOf,
+  logIn,
+  readWorkload,
+  roll,
+  selectNodes,
+  type RollingFlags,
+  type Step,
+  type Target,
+} from "./rolling.ts";
+
+/** `ufw limit` blocks the sixth login in 30 s. */
+const LOGIN_PAUSES = { firstMs: 2_000, maxMs: 7_000 };
+const BOOT_ID = "/proc/sys/kernel/random/boot_id";
+const NOTE = "A host's own addresses do not answer during its reboot. Its tasks wait for it.";
+
+export const reboot = defineCommand({
+  name: "reboot",
+  usage: "[OPTIONS] NODE...|--all",
+  summary: "Reboot hosts in turn, over SSH",
+  details:
+    "Lists the services that will be down. A service without data that runs only on one host first " +
+    "gets a replica elsewhere. The other tasks stop, and return to their host. Waits for each node " +
+    "and its services, and stops at the first failure. To continue, run the command again.",
+  examples: [
+    ["skein node reboot --all --plan", "See what would be down"],
+    ["skein node reboot --all", "Reboot every host"],
+    ["skein node reboot host2", "Reboot one"],
+  ],
+  seeAlso: ["skein upgrade   upgrade Skein without a reboot"],
+  arity: { least: 0, most: Infinity },
+  flags: { all: switchFlag("all", "Reboot every node"), ...ROLLING_FLAGS },
+  run: (context, flags, names) =>
+    withShells(context, async (open) => {
+      const { client, stdout } = context;
+      if ((flags.all === true) === names.length > 0) refuse("name the nodes, or use --all");
+      const nodes = await selectNodes(context, names);
+      await checkHolds(context, nodes, [UNCHANGED]);
+      const targets = await logIn(context, open, flags, nodes);
+      const workload = await readWorkload(context);
+      const steps = await checkEach(targets, [UNCHANGED], (target) =>
+        planStep(context, flags, target, workload),
+      );
+      if (!(await roll(context, flags, steps, NOTE))) return;
+      for (const { ID } of await client.get<Node[]>("/nodes"))
+        await updateNode(client, ID, ({ Spec }) => withoutRebootLabel(Spec));
+      stdout.write(`\nRebooted ${counted(steps.length, "host")}.\n`);
+    }),
+});
+
+async function checkHolds(
+  { client }: CommandContext,
+  selected: readonly Node[],
+  advice: readonly string[],
+): Promise<void> {
+  await checkEach(await client.get<Node[]>("/nodes"), advice, async (node) => {
+    const refusal = holdRefusal(node, selected);
+    if (refusal !== undefined) refuse(`${nameOf(node)}: ${refusal}`);
+  });
+}
+
+async function planStep(
+  context: CommandContext,
+  flags: RollingFlags,
+  target: Target,
+  workload: Workload,
+): Promise<Step> {
+  const { node, facts, shell } = target;
+  const release = () => updateNode(context.client, node.ID, ({ Spec }) => withoutHold(Spec));
+  if (hasRebooted(node, facts.bootId, context.clock.wallMs()))
+    return { ...target, release, restart: undefined, summary: "rebooted by an unfinished run" };
+  const ownBootId = await context.readTextFile(BOOT_ID).catch(() => "");
+  if (!facts.hasSystemd) refuse(`${shell.name}: it has no systemd. Drain and reboot it by hand`);
+  if (ownBootId.trim() === facts.bootId)
+    refuse(
+      `${shell.name}: its reboot would end this command. Run it on another machine, or name only the other nodes`,
+    );
+  const down = await findServicesDown(context, node, workload);
+  const summary =
+    down.length > 0 ? `reboot; down meanwhile: ${down.join(", ")}` : "reboot; no service is down";
+  return { ...target, release, summary, restart: () => rebootHost(context, flags, target) };
+}
+
+/** The plan of a drain tells which tasks fit on other nodes. */
+async function findServicesDown(
+  { client }: CommandContext,
+  { ID, Spec }: Node,
+  workload: Workload,
+): Promise<readonly string[]> {
+  const drain = { Nodes: [{ ID, Spec: { ...Spec, Availability: "drain" } }] };
+  const { Tasks: moves } = await client.post<Plan>("/swarm/plan", drain).catch((error: unknown) => {
+    if (reasonOf(error) !== "unknownRoute") throw error;
+    return refuse("The managers need skeind 0.2.0 or newer: run 'skein upgrade'");
+  });
+  return servicesDown(
+    workload,
+    ID,
+    new Set(moves.flatMap(({ Name, To, Reason }) => (To && !Reason ? Name : []))),
+  );
+}
+
+async function rebootHost(
+  context: CommandContext,
+  flags: RollingFlags,
+  { node, shell, facts: { bootId } }: Target,
+): Promise<void> {
+  const { client, clock } = context;
+  const advice = `${shell.name} stays held. To give up, run 'skein node update --availability active ${shell.name}'.`;
+  const wait = { limitMs: limitMsOf(flags), advice };
+  // Another operator may have begun a reboot.
+  await checkHolds(context, [node], []);
+  shell.say("Stopping its tasks");
+  await updateNode(client, node.ID, ({ Spec }) => withHold(Spec, bootId, clock.wallMs()));
+  await waitFor(context, { ...wait, what: "its tasks to stop" }, async () => {
+    if ((await client.get<Node>(`/nodes/${node.ID}`)).Status.State === "down") return undefined;
+    return stopWait(
+      await client.get<Task[]>("/tasks", { filters: filterQuery([["node", node.ID]]) }),
+    );
+  });
+  shell.say("Rebooting");
+  const { exitCode, stderr } = await shell.attempt("systemctl reboot");
+  // The shutdown may close the connection first.
+  if (exitCode !== 0 && exitCode !== SSH_FAILED && stderr !== "")
+    refuse(`${shell.name}: cannot reboot: ${stderr}${advice}`);
+  await waitFor(context, { ...wait, what: shell.name, pauses: LOGIN_PAUSES }, async () => {
+    const { stdout, stderr: cause } = await shell.attempt(`cat ${BOOT_ID}`);
+    if (stdout === "") return cause.trim();
+    if (stdout.includes(bootId)) return "it has not shut down";
+    const now = await shell.probe();
+    return now.bootId !== bootId && (now.swarm || !runsSkein(node))
+      ? undefined
+      : "skeind has not started";
+  });
+}

@@ -1,0 +1,181 @@
+import { portOf } from "../../base/notation/host-port.ts";
+import { err, ok, type Result } from "../../base/result.ts";
+import type { Node } from "../../cli/engine-api/node.ts";
+import type { Cluster } from "../../cli/engine-api/swarm.ts";
+import { LABELS } from "../../model/labels/table.ts";
+import { isPublicAddress } from "../../model/node/public-address.ts";
+import type { ClusterPorts } from "./firewall.ts";
+import { clusterAddressOf, isLocked, type HostFacts } from "./host-facts.ts";
+import { addressOf, isReady, nameOf, runsSkein } from "./nodes.ts";
+import { packageToAdd, type DebianPackage, type PackageFolder } from "./packages.ts";
+
+const MANAGER_COUNT = 3;
+
+export interface ProbedHost {
+  readonly login: string;
+  readonly facts: HostFacts;
+}
+
+export interface AddOptions {
+  readonly worker?: boolean;
+  readonly encrypt?: boolean;
+  readonly interface?: string;
+  readonly defaultAddrPool?: readonly string[];
+}
+
+export interface AddRequest extends AddOptions {
+  readonly hosts: readonly ProbedHost[];
+  /** Undefined if the first host creates the cluster. */
+  readonly cluster: Cluster | undefined;
+  readonly nodes: readonly Node[];
+  readonly packages: PackageFolder;
+}
+
+export interface Addition extends ProbedHost {
+  readonly name: string;
+  readonly address: string;
+  readonly install: DebianPackage | undefined;
+  readonly step: "init" | "join" | "none";
+}
+
+export interface AddPlan extends ClusterPorts {
+  readonly additions: readonly Addition[];
+  /** Host names of the workers that become managers once all hosts have joined. */
+  readonly promotions: readonly string[];
+}
+
+/** Returns the remaining work, or every reason why it cannot begin. */
+export function planAdd(request: AddRequest): Result<AddPlan, readonly string[]> {
+  const { hosts, cluster, nodes } = request;
+  const additions: Addition[] = [];
+  const refusals = [...encryptionRefusals(request)];
+  if (cluster && request.defaultAddrPool?.some((pool) => !cluster.DefaultAddrPool?.includes(pool)))
+    refusals.push("--default-addr-pool cannot change an existing cluster: omit it");
+  for (const host of hosts) {
+    const addition = planHost(request, host);
+    if (addition.ok) additions.push(addition.value);
+    else refusals.push(`${host.login}: ${addition.error}`);
+  }
+  if (refusals.length > 0) return err(refusals);
+  const leader = nodes.find((node) => node.ManagerStatus?.Leader)?.ManagerStatus?.Addr;
+  return ok({
+    additions,
+    promotions: request.worker === true ? [] : choosePromotions(nodes, additions),
+    managerPort: leader ? portOf(leader) : "2377",
+    dataPathPort: cluster?.DataPathPort ?? 4789,
+    isEncrypted: cluster
+      ? LABELS.encrypt.find(cluster.Spec.Labels) === true
+      : (request.encrypt ?? additions.some(({ address }) => isPublicAddress(address))),
+  });
+}
+
+function planHost(request: AddRequest, host: ProbedHost): Result<Addition, string> {
+  const { hosts, nodes, cluster } = request;
+  const { facts } = host;
+  const name = facts.hostname;
+  const rename = "rename this host with 'hostnamectl set-hostname NAME'";
+  const twin = hosts.find((other) => other.facts.hostname === name);
+  if (twin && twin !== host)
+    return err(`${twin.login} is also called ${name}: name each host once, or ${rename}`);
+  const own = nodes.find(({ ID }) => ID === facts.swarm?.NodeID);
+  if (own)
+    return ok({
+      ...host,
+      name: nameOf(own),
+      address: addressOf(own),
+      install: undefined,
+      step: "none",
+    });
+  const refusal = membershipRefusal(facts);
+  if (refusal !== undefined) return err(refusal);
+  const namesake = nodes.find((node) => nameOf(node) === name);
+  if (namesake) {
+    const demote = namesake.Spec.Role === "manager" ? `'skein node demote ${name}' and ` : "";
+    return err(
+      `the cluster has another node called ${name}. If that node is lost, run ${demote}'skein node rm ${name}'. Otherwise, ${rename}`,
+    );
+  }
+  const install = packageToAdd(facts, request.packages);
+  if (!install.ok) return install;
+  const address = clusterAddressOf(facts, request.interface);
+  if (address === undefined) {
+    const names = [...new Set(facts.addresses.map((each) => each.name))].join(", ");
+    return err(
+      names
+        ? `--interface must be one of ${names}`
+        : "'ip address' shows no address: install iproute2",
+    );
+  }
+  const step = !cluster && host === hosts[0] ? "init" : "join";
+  return ok({ ...host, name, address, install: install.value, step });
+}
+
+function membershipRefusal(facts: HostFacts): string | undefined {
+  const { swarm, hasState, engineState } = facts;
+  if (isLocked(facts)) return "it is a locked manager: run 'skein swarm unlock' there";
+  if (!swarm && hasState)
+    return "it belongs to a cluster, but skeind is stopped: run 'systemctl start skeind' there";
+  if (swarm && swarm.LocalNodeState !== "inactive")
+    return "it belongs to another cluster, or was removed. Select that cluster's context, or run 'skein leave' there";
+  if (engineState === "" || engineState === "inactive") return undefined;
+  return "its Docker Engine is in a swarm. To keep the services, use 'skein takeover' (docs/start/moving-from-swarm.md). Otherwise, run 'docker swarm leave' there";
+}
+
+/** The setting of an existing cluster affects its running services, so it has its own command. */
+function encryptionRefusals({ cluster, nodes, encrypt }: AddRequest): readonly string[] {
+  if (!cluster) return [];
+  const setting = LABELS.encrypt.find(cluster.Spec.Labels);
+  if (encrypt !== undefined && encrypt !== (setting ?? false))
+    return [
+      `--encrypt differs from the cluster's setting: first run 'skein swarm update --encrypt=${encrypt}'`,
+    ];
+  if ((setting ?? encrypt) !== undefined || !nodes.map(addressOf).some(isPublicAddress)) return [];
+  return [
+    "The cluster has public addresses and does not encrypt its networks: first run 'skein swarm update --encrypt', or add --encrypt=false",
+  ];
+}
+
+/** Promotes only if that gives three managers: two tolerate no more failures than one. */
+function choosePromotions(
+  nodes: readonly Node[],
+  additions: readonly Addition[],
+): readonly string[] {
+  const managers = [
+    ...nodes.filter((node) => node.ManagerStatus).map(nameOf),
+    ...additions.filter(({ step }) => step === "init").map(({ name }) => name),
+  ];
+  const candidates = [
+    ...new Set([
+      ...nodes.filter((node) => node.Spec.Role === "manager" && isReady(node)).map(nameOf),
+      ...additions.map(({ name }) => name),
+      ...nodes.filter(mayManage).map(nameOf),
+    ]),
+  ].filter((name) => !managers.includes(name));
+  const missing = Math.max(0, MANAGER_COUNT - managers.length);
+  return candidates.length >= missing ? candidates.slice(0, missing) : [];
+}
+
+/** A manager holds every secret. So a worker that joined by hand, or with `--worker`, stays one. */
+function mayManage(node: Node): boolean {
+  return isReady(node) && runsSkein(node) && LABELS.mayManage.isSet(node.Spec.Labels);
+}
+
+export function addPlanLines({ additions, promotions, isEncrypted }: AddPlan): readonly string[] {
+  const steps = {
+    init: `create a cluster with ${isEncrypted ? "encrypted" : "unencrypted"} networks`,
+    join: "join",
+    none: "already a node",
+  };
+  return [
+    ...additions.map(({ name, address, install, facts, step }) => {
+      const work = [
+        ...(install && !facts.hasDocker ? ["install Docker from apt"] : []),
+        ...(install ? [`install ${install.path}`] : []),
+        ...(facts.sudoUser ? [`add ${facts.sudoUser} to the group docker`] : []),
+        steps[step],
+      ];
+      return `${name} (${address}): ${work.join(", ")}`;
+    }),
+    ...(promotions.length > 0 ? [`Promote to manager: ${promotions.join(", ")}`] : []),
+  ];
+}

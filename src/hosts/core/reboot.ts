@@ -1,0 +1,108 @@
+// A reboot holds the node, and labels it with its boot ID. The labels stay until the last host is
+// done, so that a repeated command skips the hosts whose boot ID has changed.
+
+import type { Mount } from "../../cli/engine-api/container.ts";
+import type { Node, NodeSpec } from "../../cli/engine-api/node.ts";
+import type { Service } from "../../cli/engine-api/service.ts";
+import { ENDED_STATES, type Task } from "../../cli/engine-api/task.ts";
+import { compareNames, counted } from "../../model/board/text.ts";
+import { LABELS } from "../../model/labels/table.ts";
+import { isLasting, isRunning, type Workload } from "./rolling.ts";
+
+/** After this, an unfinished run counts as abandoned, and its hosts are rebooted again. */
+const RESUME_MS = 24 * 3_600_000;
+const UNASSIGNED_STATES = ["new", "allocated", "pending"];
+
+export function hasRebooted(
+  { Spec: { Labels: labels } }: Node,
+  bootId: string,
+  nowMs: number,
+): boolean {
+  const [formerId, atMs] = LABELS.reboot.read(labels)?.split(" ") ?? [];
+  if (formerId === undefined || formerId === bootId) return false;
+  return LABELS.hold.isSet(labels) || nowMs - Number(atMs) < RESUME_MS;
+}
+
+/** Returns the reason why a hold of `node` prevents the reboot of `selected`. */
+export function holdRefusal(node: Node, selected: readonly Node[]): string | undefined {
+  const { Labels: labels } = node.Spec;
+  const isSelected = selected.some(({ ID }) => ID === node.ID);
+  if (isSelected && LABELS.movingVolumes.isSet(labels))
+    return "its volumes are moving: wait for the drain";
+  if (!LABELS.hold.isSet(labels)) return undefined;
+  if (!LABELS.reboot.isSet(labels))
+    return "its takeover or hand-back is unfinished: run that command again";
+  return isSelected
+    ? undefined
+    : `its reboot is unfinished: name it too, or release it with 'skein node update --availability active ${node.ID}'`;
+}
+
+/** A drained node has no tasks to hold. */
+export function withHold(spec: NodeSpec, bootId: string, nowMs: number): NodeSpec {
+  const { Availability: availability = "active" } = spec;
+  const labels = { ...spec.Labels, [LABELS.reboot.key]: `${bootId} ${Math.round(nowMs)}` };
+  if (availability === "drain") return { ...spec, Labels: labels };
+  return { ...spec, Availability: "pause", Labels: { [LABELS.hold.key]: availability, ...labels } };
+}
+
+/** An availability that the operator has set during the hold stays. */
+export function withoutHold(spec: NodeSpec): NodeSpec | undefined {
+  const { [LABELS.hold.key]: former, ...labels } = spec.Labels ?? {};
+  if (former === undefined) return undefined;
+  return {
+    ...spec,
+    Labels: labels,
+    ...(spec.Availability === "pause" && { Availability: former }),
+  };
+}
+
+export function withoutRebootLabel(spec: NodeSpec): NodeSpec | undefined {
+  const { [LABELS.reboot.key]: label, ...labels } = spec.Labels ?? {};
+  return label === undefined || LABELS.hold.isSet(labels) ? undefined : { ...spec, Labels: labels };
+}
+
+/** `tasks` are those of a held node. */
+export function stopWait(tasks: readonly Task[]): string | undefined {
+  const { length } = tasks.filter(
+    ({ ServiceID, Status: { State } }) =>
+      ServiceID && !ENDED_STATES.includes(State) && !UNASSIGNED_STATES.includes(State),
+  );
+  return length > 0 ? `${counted(length, "task")} left` : undefined;
+}
+
+/**
+ * Names the services that have no task while the node is held. `placeable` has the names of the
+ * node's tasks, such as "web.1", for which another node has room.
+ */
+export function servicesDown(
+  { services, tasks }: Workload,
+  nodeId: string,
+  placeable: ReadonlySet<string>,
+): readonly string[] {
+  const running = tasks.filter(isRunning);
+  const here = running.filter(({ NodeID }) => NodeID === nodeId);
+  const elsewhere = new Set(
+    running.flatMap((task) => (task.NodeID === nodeId ? [] : task.ServiceID)),
+  );
+  return services
+    .flatMap((service) => {
+      const { Name: name = service.ID } = service.Spec;
+      const own = here.filter(({ ServiceID }) => ServiceID === service.ID);
+      if (own.length === 0) return [];
+      if (!isLasting(service)) return `${name} (interrupted)`;
+      const moves =
+        getsStandIn(service) && own.some(({ Slot = 0 }) => placeable.has(`${name}.${Slot}`));
+      return moves || elsewhere.has(service.ID) ? [] : name;
+    })
+    .sort(compareNames);
+}
+
+/** Predicts the leader's `findReplicaToMove`. */
+function getsStandIn({ Spec: spec }: Service): boolean {
+  const isData = ({ Type, Source = "", ReadOnly = false }: Mount): boolean =>
+    Source !== "" && (Type === "volume" || (!ReadOnly && !Source.endsWith(".sock")));
+  if (!spec.Mode?.Replicated || LABELS.atMostOne.read(spec.Labels)) return false;
+  if (spec.TaskTemplate.ContainerSpec?.Mounts?.some(isData)) return false;
+  const order = LABELS.drain.read(spec.Labels) ?? spec.UpdateConfig?.Order;
+  return Number(spec.Mode.Replicated.Replicas) > 1 || order === "start-first";
+}

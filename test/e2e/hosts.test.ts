@@ -1,0 +1,34 @@
+import { HostsScene } from "./hosts/scene.ts";
+import { LIST_NODES, deployShop, rebootUnderLoad } from "./hosts/shop.ts";
+import { rigTests } from "./rig/guard.ts";
+
+const rigTest = await rigTests();
+
+rigTest(
+  "hosts: two are added and rebooted without a failed request, although one ran every task",
+  async (t) => {
+    t.timeout(600_000);
+    await using scene = await HostsScene.up({ count: 2 });
+    const refused = await scene.attempt("skein node add root@h1 nobody@h2 root@h2:23");
+    t.regex(
+      refused.stderr,
+      /nobody@h2: [^]*root@h2:23: .*refused\n.*the port[^]*Nothing was changed/,
+    );
+
+    t.log(await scene.sh("skein node add root@h1"));
+    await deployShop(scene);
+    const added = await scene.sh("skein node add root@h1 root@h2");
+    t.log(added);
+    t.regex(added, /h1 .*: already a node[^]*2 nodes and 1 manager/);
+
+    const output = await rebootUnderLoad(t, scene);
+
+    t.regex(output, /h1: reboot; down meanwhile: shop_db; the cluster loses its quorum/);
+    t.is(await scene.sh(LIST_NODES), "h1 Ready Active\nh2 Ready Active");
+    t.is(
+      await scene.systems[0]!.sh("xargs < /var/lib/docker/volumes/shop_data/_data/log"),
+      "start stop start",
+    );
+    t.notRegex(await scene.sh("skein node inspect h1 h2"), /skein\.(hold|reboot)/);
+  },
+);

@@ -1,0 +1,122 @@
+import test from "ava";
+import type { Node } from "../../src/cli/engine-api/node.ts";
+import { sshArgsOf } from "../../src/hosts/cli/logins.ts";
+import { addPlanLines, planAdd, type AddRequest } from "../../src/hosts/core/add-plan.ts";
+import { clusterAddressOf, parseFacts, type HostFacts } from "../../src/hosts/core/host-facts.ts";
+import { META, NEW, PACKAGES, facts, node } from "./support.ts";
+
+const PUBLIC = { addresses: [{ name: "eth0", address: "203.0.113.1" }] };
+const LEADER = node("a", "leader");
+
+function plan(
+  hosts: readonly HostFacts[],
+  nodes: readonly Node[] = [],
+  more: Partial<AddRequest> = {},
+): string {
+  const result = planAdd({
+    hosts: hosts.map((each, index) => ({ login: `login${index + 1}`, facts: each })),
+    cluster: nodes.length > 0 ? { ...META, ID: "c", Spec: {} } : undefined,
+    nodes,
+    packages: PACKAGES,
+    ...more,
+  });
+  return (result.ok ? addPlanLines(result.value) : result.error).join("\n");
+}
+
+test("planAdd: promotes only if that gives three managers", (t) => {
+  const promoted = (names: string, nodes: readonly Node[] = [], worker = false) =>
+    /manager: (.*)/.exec(
+      plan(
+        names.split(" ").map((name) => facts(name)),
+        nodes,
+        { worker },
+      ),
+    )?.[1];
+  const added = node("b", "worker", { Labels: { "skein.may-manage": "true" } });
+
+  t.is(promoted("a b"), undefined);
+  t.is(promoted("a b c d"), "b, c");
+  t.is(promoted("c", [LEADER, added]), "c, b");
+  t.is(promoted("c", [LEADER, added], true), undefined);
+  t.is(promoted("c", [LEADER, node("b", "worker")]), undefined);
+  t.is(promoted("c d", [LEADER, node("b", "follower")]), "c");
+  t.is(promoted("c d", [LEADER, node("b", "worker", { Role: "manager" })]), "b, c");
+  t.is(promoted("d", [LEADER, node("b", "follower"), node("c", "lost")]), undefined);
+});
+
+test("planAdd: one public address encrypts a new cluster, unless the flag says otherwise", (t) => {
+  t.regex(plan([facts("a")]), /with unencrypted/);
+  t.regex(plan([facts("a"), facts("b", PUBLIC)]), /with encrypted/);
+  t.regex(plan([facts("a", PUBLIC)], [], { encrypt: false }), /with unencrypted/);
+});
+
+test("planAdd: a plain cluster with public addresses grows only with --encrypt=false", (t) => {
+  const nodes = [{ ...LEADER, ManagerStatus: { Addr: "203.0.113.2:2377" } }];
+
+  t.regex(plan([facts("b")], nodes), /first run 'skein swarm update --encrypt'/);
+  t.regex(plan([facts("b")], nodes, { encrypt: true }), /--encrypt differs/);
+  t.regex(plan([facts("b")], nodes, { encrypt: false }), /join$/);
+});
+
+test("planAdd: installs the newest package of the architecture, unless the host is complete", (t) => {
+  const installed = { hasSkein: true, hasDocker: true, packageVersion: NEW };
+
+  t.regex(plan([facts("a")]), /Docker from apt, install dist\/skein_0.10.0\S+amd64/);
+  t.regex(plan([facts("a", { architecture: "arm64" })]), /skein_0.2.0\S+arm64/);
+  t.regex(plan([facts("a", installed)]), /: install dist/);
+  t.notRegex(plan([facts("a", { ...installed, isPackageComplete: true })]), /install/);
+  t.regex(plan([facts("a", { hasSkein: true, hasDocker: true, architecture: "" })]), /: create/);
+});
+
+for (const [name, fields, fix] of [
+  ["no systemd", { hasSystemd: false }, /without systemd. Use Debian/],
+  ["a 32-bit system", { architecture: "armhf" }, /on armhf. Use Debian/],
+  ["Docker's swarm mode", { engineState: "active" }, /skein takeover/],
+  ["another cluster", { swarm: { NodeID: "x", LocalNodeState: "active" } }, /skein leave/],
+  ["a locked manager", { swarm: { LocalNodeState: "locked" } }, /swarm unlock/],
+  ["a stopped node", { hasState: true }, /systemctl start skeind/],
+  ["the name of a node", { hostname: "a" }, /skein node rm a/],
+  ["the name of another new host", { hostname: "b" }, /login1 is also called b/],
+] as const) {
+  test(`planAdd: a host with ${name} is refused with its login and the fix`, (t) => {
+    const text = plan([facts("b"), facts("c", fields)], [LEADER]);
+
+    t.regex(text, /^login2: /);
+    t.regex(text, fix);
+  });
+}
+
+test("parseFacts: ignores a banner, and prefers IPv4 on the interface of the login", (t) => {
+  const found = parseFacts(`Welcome
+skein.connection=fd00::9 50000 fd00::1 22
+skein.address=eth0 203.0.113.1/32
+skein.address=eth1 10.0.0.1/24
+skein.address=eth1 fd00::1/64
+skein.package=rc  skein  ${NEW} amd64
+skein.swarm=`);
+
+  t.like(found, { packageVersion: "", swarm: undefined });
+  t.is(clusterAddressOf(found), "10.0.0.1");
+  t.is(clusterAddressOf(found, "eth0"), "203.0.113.1");
+  t.is(clusterAddressOf(found, "eth2"), undefined);
+  t.like(parseFacts(`skein.package=iHR skein ${NEW} amd64`), {
+    packageVersion: NEW,
+    isPackageComplete: false,
+  });
+});
+
+test("sshArgsOf: refuses options, paths and passwords, and does not repeat a password", (t) => {
+  for (const login of [
+    "",
+    "-v",
+    "a b",
+    "a/b",
+    "a:70000",
+    "root:hunter2@a",
+    "ssh://root:hunter2@a",
+  ]) {
+    t.false(sshArgsOf(login).ok);
+    t.notRegex(JSON.stringify(sshArgsOf(login)), /hunter2/);
+  }
+  t.true(sshArgsOf("ops@[fd00::1]:2222").ok);
+});

@@ -1,0 +1,156 @@
+import test from "ava";
+import type { Service, ServiceSpec } from "../../src/cli/engine-api/service.ts";
+import type { Task } from "../../src/cli/engine-api/task.ts";
+import { pathProblems } from "../../src/hosts/core/nodes.ts";
+import { packageToUpgrade } from "../../src/hosts/core/packages.ts";
+import {
+  hasRebooted,
+  holdRefusal,
+  servicesDown,
+  withHold,
+  withoutHold,
+  withoutRebootLabel,
+} from "../../src/hosts/core/reboot.ts";
+import {
+  expectedCounts,
+  isHostOf,
+  losesQuorum,
+  rollingOrder,
+  servicesWait,
+} from "../../src/hosts/core/rolling.ts";
+import { META, NEW, OLD, PACKAGES, facts, node } from "./support.ts";
+
+const WEEK_MS = 7 * 86_400_000;
+const NODES = [node("w", "worker"), node("a", "leader"), node("b", "follower"), node("c", "lost")];
+
+function service(Name: string, Replicas: number, spec: Partial<ServiceSpec> = {}): Service {
+  return {
+    ...META,
+    ID: Name,
+    Spec: { Name, TaskTemplate: {}, Mode: { Replicated: { Replicas } }, ...spec },
+  };
+}
+
+function task(ServiceID: string, Slot: number, NodeID = "a", State = "running"): Task {
+  return {
+    ...META,
+    ID: "",
+    Spec: {},
+    ServiceID,
+    Slot,
+    NodeID,
+    DesiredState: "running",
+    Status: { State },
+  };
+}
+
+test("rollingOrder: unfinished nodes, followers, the leader, then workers", (t) => {
+  t.is(
+    rollingOrder(NODES)
+      .map(({ ID }) => ID)
+      .join(""),
+    "cbaw",
+  );
+});
+
+test("losesQuorum: true for a manager whose vote the majority needs", (t) => {
+  t.deepEqual(
+    NODES.map(({ ID }) => losesQuorum(NODES, ID)),
+    [false, true, true, false],
+  );
+  t.true(losesQuorum(NODES.slice(0, 2), "a"));
+  t.true(losesQuorum(NODES.slice(0, 3), "b"));
+  t.false(losesQuorum(NODES.with(3, node("c", "follower")), "a"));
+});
+
+test("isHostOf: a host name counts only while the daemon cannot report its ID", (t) => {
+  const matches = (name: string, swarm: object) =>
+    isHostOf(facts(name, { swarm, hasState: true }), NODES[1]!);
+
+  t.true(matches("x", { NodeID: "a" }));
+  t.false(matches("a", { NodeID: "x" }));
+  t.true(matches("a", { LocalNodeState: "locked" }));
+  t.false(matches("x", { LocalNodeState: "locked" }));
+});
+
+test("packageToUpgrade: a host is done once its daemon runs the package's commit", (t) => {
+  const next = (packageVersion: string, commit: string): string => {
+    const found = packageToUpgrade(
+      facts("a", { packageVersion, commit, isPackageComplete: true }),
+      PACKAGES,
+    );
+    return found.ok ? (found.value?.version ?? "done") : found.error;
+  };
+
+  t.is(next(OLD, "ffffffff"), NEW);
+  t.is(next(NEW, "ffffffff"), NEW);
+  t.is(next(NEW, "0123abcd-dirty"), "done");
+  t.is(next("", "0123abcd-dirty"), "done");
+  t.regex(next("", "ffffffff"), /by hand/);
+  t.regex(next("1.0.0+20270101000000.a", "a"), /is older/);
+});
+
+test("servicesWait: awaits held tasks, but not broken or scaled-down services", (t) => {
+  const held = { ...task("db", 1, "a", "pending"), Labels: { "skein.held": "x" } };
+  const tasks = [held, task("broken", 1, "", "pending"), task("web", 1), task("web", 2)];
+  const services = [service("db", 1), service("broken", 1), service("web", 1)];
+  const expected = expectedCounts({ services, tasks });
+
+  t.is(servicesWait({ services, tasks }, expected), "db runs 0 of 1 tasks");
+  t.is(servicesWait({ services, tasks: [task("db", 1), task("web", 1)] }, expected), undefined);
+});
+
+test("servicesDown: names services with data, without room, or that must not run twice", (t) => {
+  const Mounts = [{ Type: "volume", Source: "data", Target: "/data" }];
+  const services = [
+    service("db", 2, { TaskTemplate: { ContainerSpec: { Image: "db", Mounts } } }),
+    service("site", 1, { Labels: { "skein.drain": "start-first" } }),
+    service("cron", 1),
+    ...["web", "pinned", "spread"].map((name) => service(name, 2)),
+  ];
+  const tasks = [...services.map(({ ID }) => task(ID, 1)), task("spread", 2, "b")];
+
+  t.deepEqual(
+    servicesDown({ services, tasks }, "a", new Set(["db.1", "site.1", "cron.1", "web.1"])),
+    ["cron", "db", "pinned"],
+  );
+});
+
+test("withHold: a repeated hold and its release restore each availability", (t) => {
+  for (const Availability of ["active", "pause", "drain"]) {
+    const spec = { Availability, Labels: { disk: "ssd" } };
+    const held = withHold(withHold(spec, "boot1", 0), "boot1", 5);
+
+    t.deepEqual(withoutRebootLabel(withoutHold(held) ?? held), spec);
+  }
+});
+
+test("hasRebooted: an abandoned run expires, unless it still holds the node", (t) => {
+  const held = node("a", "leader", withHold({}, "boot1", 0));
+  const released = { ...held, Spec: withoutHold(held.Spec)! };
+
+  t.false(hasRebooted(held, "boot1", 1));
+  t.true(hasRebooted(held, "boot2", WEEK_MS));
+  t.true(hasRebooted(released, "boot2", 1));
+  t.false(hasRebooted(released, "boot2", WEEK_MS));
+});
+
+test("holdRefusal: only a reboot that names the node continues its hold", (t) => {
+  const held = node("a", "leader", withHold({}, "boot1", 0));
+  const switching = node("a", "leader", { Labels: { "skein.hold": "active" } });
+
+  t.is(holdRefusal(held, [held]), undefined);
+  t.regex(holdRefusal(held, [])!, /reboot is unfinished/);
+  t.regex(holdRefusal(switching, [switching])!, /takeover/);
+});
+
+test("pathProblems: ignores lost nodes and the paths between other nodes", (t) => {
+  const Findings = ["b", "c", "w"].map((Subject) => ({
+    Kind: "path",
+    Subject,
+    OK: false,
+    Detail: "closed",
+  }));
+
+  t.deepEqual(pathProblems([{ NodeID: "a", Findings }], NODES, ["c", "w"]), ["a to w: closed"]);
+});
