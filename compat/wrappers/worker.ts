@@ -8,7 +8,6 @@ import type { runAgent } from "../../src/worker/agent/agent.ts";
 import type { checkNetwork } from "../../src/worker/network/network-check.ts";
 import type { Repairs } from "../../src/worker/network/sync/repairs.ts";
 import type { WireGuardSync } from "../../src/worker/network/sync/wireguard-sync.ts";
-import { realClock } from "../../src/system/real/clock.ts";
 
 export function wrapDockerEvents(current: typeof DockerEvents): typeof DockerEvents {
   return mapArguments(current, (deps) => [
@@ -71,6 +70,9 @@ export function wrapRepairs(current: typeof Repairs): typeof Repairs {
   return mapArguments(current, (log = { warn: () => undefined } as never) => [log]);
 }
 
+/** Without a clock, a learned endpoint stays until its peer moves. */
 export function wrapWireGuardSync(current: typeof WireGuardSync): typeof WireGuardSync {
-  return mapArguments(current, (deps) => [withDefaults(deps, { clock: realClock })]);
+  return mapArguments(current, (deps) => [
+    withDefaults(deps, { clock: { wallMs: () => 0 } as never }),
+  ]);
 }

@@ -347,3 +347,21 @@ test.serial("top: 24 rows show four problems and the nodes", async (t) => {
   t.is(lines.at(-1), "More: skein top --no-stream");
   t.regex(topLines(output, overview, Infinity).at(-1)!, /^host-n3/);
 });
+
+test.serial(
+  "board: warns of plain overlays at a public address, until the operator chooses",
+  async (t) => {
+    const host = node("n1");
+    const scene = new BoardScene(1, [{ ...host, status: { ...host.status, addr: "203.0.113.1" } }]);
+    t.like(await scene.problems(), [{ command: "skein swarm update --encrypt" }]);
+
+    await scene.sim.finish(
+      scene.store.update((tx) => {
+        const cluster = tx.clusters.all()[0]!;
+        const annotations = makeAnnotations({ labels: { "skein.encrypt": "false" } });
+        tx.update("cluster", { ...cluster, spec: { ...cluster.spec, annotations } });
+      }),
+    );
+    t.deepEqual(await scene.problems(), []);
+  },
+);

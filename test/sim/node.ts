@@ -119,9 +119,17 @@ export async function runNode(
 }
 
 /** Adds the labels that distinguish Skein nodes from Docker Engines. */
-function describeSkein(description: NodeDescription, { features }: SimMachine): NodeDescription {
+function describeSkein(
+  description: NodeDescription,
+  { name, features }: SimMachine,
+): NodeDescription {
   const engine = description.engine ?? makeEngineDescription();
-  const labels = { ...engine.labels, ...featureLabels(features), [LABELS.version.key]: "1" };
+  const labels = {
+    ...engine.labels,
+    ...featureLabels(features),
+    [LABELS.version.key]: "1",
+    [LABELS.wireGuardKey.key]: Buffer.from(name.padEnd(32)).toString("base64"),
+  };
   return { ...description, engine: { ...engine, labels } };
 }
 

@@ -7,6 +7,7 @@ import { REBOOTS } from "./reboots.ts";
 import { FULL_DISKS } from "./full-disks.ts";
 import { BACKUPS } from "./backups.ts";
 import { ROUTES } from "./routes.ts";
+import { ENCRYPTION } from "./encryption.ts";
 
 /** Every feature has a row here. They are set up and repaired in this order. */
 export const FEATURES: readonly Feature[] = [
@@ -29,4 +30,5 @@ export const FEATURES: readonly Feature[] = [
   REBOOTS,
   FULL_DISKS,
   BACKUPS,
+  ENCRYPTION,
 ];

@@ -2,7 +2,11 @@ import test from "ava";
 import { Prng } from "../../../src/base/prng.ts";
 import { configurationOf } from "../../../src/worker/network/kernel/host-wireguard.ts";
 import { newPrivateKey, publicKeyOf } from "../../../src/worker/network/kernel/wireguard-key.ts";
-import { insideAddress, wireGuardTable } from "../../../src/worker/overlay/wireguard-plan.ts";
+import {
+  insideAddress,
+  staleEndpoints,
+  wireGuardTable,
+} from "../../../src/worker/overlay/wireguard-plan.ts";
 import { LOCAL_NODE, Machine, encrypted, endpoint, keyOf, network, peer } from "./machine.ts";
 
 test("NodeNetworks: an encrypted tunnel runs over WireGuard, only to peers with a valid key", async (t) => {
@@ -127,3 +131,52 @@ PersistentKeepalive = 25
 `,
   );
 });
+
+test("configurationOf: omits an endpoint that WireGuard has learned", (t) => {
+  const peers = [{ publicKey: keyOf("B"), inside: "fd00::2", nodeAddress: "192.0.2.2" }];
+  t.notRegex(
+    configurationOf({ privateKey: "", port: 1, peers }, new Set([keyOf("B")])),
+    /Endpoint/,
+  );
+});
+
+test("staleEndpoints: a learned endpoint stays until its peer moves or is silent", (t) => {
+  const natted = { publicKey: "key", inside: "fd00::2", nodeAddress: "192.168.0.2" };
+  const plan = { peers: [natted], port: 4790 };
+  const learned = new Map([["key", { endpoint: "203.0.113.1:40000", handshakeMs: 0 }]]);
+  const reported = new Map([["key", { endpoint: "192.168.0.2:4790", handshakeMs: 0 }]]);
+
+  t.deepEqual(staleEndpoints(plan, [natted], learned, 170_000), []);
+  t.deepEqual(staleEndpoints(plan, [], learned, 170_000), [], "after a restart");
+  t.deepEqual(staleEndpoints(plan, [{ ...natted, nodeAddress: "10.0.0.2" }], learned, 0), ["key"]);
+  t.deepEqual(staleEndpoints(plan, [natted], learned, 190_000), ["key"]);
+  t.deepEqual(staleEndpoints(plan, [natted], reported, 190_000), []);
+});
+
+test("NodeNetworks: at an MTU of 1280, WireGuard keeps IPv6 and the tunnel fits the link", async (t) => {
+  const machine = new Machine();
+  machine.host.underlayMtu = 1280;
+  await machine.send({ complete: true, networks: [encrypted(2)] });
+  await machine.sim.advance(500);
+  t.deepEqual(
+    ["skwn1", "skv4099"].map((name) => machine.host.links.get(name)?.mtu),
+    [1280, 1150],
+  );
+  await machine.stop();
+});
+
+for (const [lack, port] of [
+  [undefined, 4788],
+  ["no module", undefined],
+] as const) {
+  test(`NodeNetworks: a network that becomes encrypted loses its plain tunnel, with ${lack ?? "WireGuard"}`, async (t) => {
+    const machine = new Machine();
+    machine.host.wireGuardLack = lack;
+    await machine.send({ complete: true, networks: [network(2)] });
+    await machine.sim.advance(500);
+    await machine.send({ networks: [encrypted(2)] });
+    await machine.sim.advance(500);
+    t.is(machine.host.links.get("skv4099")?.port, port);
+    await machine.stop();
+  });
+}
