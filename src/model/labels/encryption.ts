@@ -1,6 +1,11 @@
 import type { Cluster, Network, Node } from "../generated/types.ts";
 import { isPublicAddress } from "../node/public-address.ts";
-import { ENCRYPTED_BY_CLUSTER, ENCRYPTED_OPTION, isEncrypted } from "../overlay-options.ts";
+import {
+  ENCRYPTED_BY_CLUSTER,
+  ENCRYPTED_OPTION,
+  isEncrypted,
+  isEncryptedByCluster,
+} from "../overlay-options.ts";
 import { dataPathAddressOf } from "./data-path.ts";
 import { LABELS } from "./table.ts";
 
@@ -18,10 +23,11 @@ export function encryptsOverlays(cluster: Partial<Cluster> | undefined): boolean
  */
 export function withEncryption(network: Network, cluster: Partial<Cluster> | undefined): Network {
   const { driverState, spec } = network;
-  const setting = encryptsOverlays(cluster);
-  if (setting === undefined || driverState?.name !== "overlay") return network;
-  const isWanted = setting || isEncrypted(spec.driverConfig);
-  if (isWanted === isEncrypted(driverState)) return network;
+  const isWanted = encryptsOverlays(cluster) === true;
+  const isCurrent = isWanted
+    ? isEncrypted(driverState)
+    : !isEncryptedByCluster(network) || isEncrypted(spec.driverConfig);
+  if (isCurrent || driverState?.name !== "overlay") return network;
   // Docker encrypts if the option has any value.
   const others = Object.entries(driverState.options).filter(([key]) => key !== ENCRYPTED_OPTION);
   const options = {

@@ -1,5 +1,5 @@
 import { omitUndefined } from "../../../base/object/omit-undefined.ts";
-import { defineCommand, refuse } from "../../command.ts";
+import { defineCommand, refuse, type CommandContext } from "../../command.ts";
 import type { Swarm, SwarmSpec } from "../../engine-api/swarm.ts";
 import {
   countFlag,
@@ -99,10 +99,10 @@ export const update = defineCommand({
     const { Spec: spec, Version: version } = await client.get<Swarm>("/swarm");
     const changed = changedSpec(spec, flags);
     const [encrypted, encrypts] = [spec, changed].map(({ Labels }) => LABELS.encrypt.read(Labels));
-    if (encrypted && encrypts === undefined) refuse("to turn encryption off, use --encrypt=false");
     if (encrypts && !encrypted) await checkGateSupport(client, [GATES.clusterEncryption]);
     const warnings = await swarmSupportWarnings(client, changed.Labels ?? {});
-    await updateSwarm(context, version, await withCaFlags(context, changed, flags));
+    const write = encrypted && encrypts === undefined ? updateWithoutEncryption : updateSwarm;
+    await write(context, version, await withCaFlags(context, changed, flags));
     for (const warning of warnings) stderr.write(`${warning}\n`);
     warnAboutLabels(context, "cluster", changed.Labels);
     stdout.write("Swarm updated.\n");
@@ -116,6 +116,18 @@ export const update = defineCommand({
     await printUnlockKey(context);
   },
 });
+
+/** The leader keeps the label if an update omits it, unless its value is false. */
+async function updateWithoutEncryption(
+  context: CommandContext,
+  version: Swarm["Version"],
+  spec: SwarmSpec,
+): Promise<void> {
+  const { key } = LABELS.encrypt;
+  await updateSwarm(context, version, { ...spec, Labels: { ...spec.Labels, [key]: "false" } });
+  const stored = await context.client.get<Swarm>("/swarm");
+  await updateSwarm(context, stored.Version, changedSpec(stored.Spec, { labelRm: [key] }));
+}
 
 function changedSpec(spec: SwarmSpec, flags: SwarmFlags): SwarmSpec {
   const { logDriver, logOpt = [] } = flags;

@@ -86,8 +86,7 @@ export const NETWORKING_LABELS = {
     key: "skein.encrypt",
     scopes: ["cluster"],
     type: SWITCH,
-    description:
-      "Encrypt ingress and all other overlay networks with WireGuard, until set to false",
+    description: "Encrypt ingress and all other overlay networks with WireGuard",
     setting: {
       title: "Encrypt networks",
       onInvalid: "reject",
