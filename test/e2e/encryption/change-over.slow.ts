@@ -18,6 +18,7 @@ import {
   untilChecked,
   up,
 } from "./scene.ts";
+import { IMAGE } from "../rig/engine-image.ts";
 
 const rigTest = await rigTests();
 const WARNING = /overlay networks are not encrypted/;
@@ -91,10 +92,6 @@ rigTest("change-over: a hand-back is refused until encryption is off", async (t)
   const before = await containers();
   const plan = async (): Promise<string> => (await h1.skein("handback", "host", "--plan")).stdout;
   t.regex(await plan(), /REFUSED .*encryption of all networks/);
-  t.regex(
-    (await h1.skein("swarm", "update", "--label-rm", "skein.encrypt")).stderr,
-    /--encrypt=false/,
-  );
 
   await skein(h1, "swarm update --encrypt=false");
 
@@ -112,3 +109,63 @@ rigTest("change-over: a daemon that was stopped follows at its start", async (t)
   await untilChecked(h1, /h2 .* encrypted/);
   t.deepEqual(await readablePaths(h1, h2), []);
 });
+
+rigTest(
+  "change-over: the networks keep working when all links drop to an MTU of 1280",
+  async (t) => {
+    for (const { host } of cluster.daemons)
+      await host.exec(["ip", "link", "set", "eth0", "mtu", "1280"]);
+    await untilChecked(h1, /h1 .* MTU 1150, encrypted.*h2 .* MTU 1150, encrypted/s);
+    await untilAnswered(paths(h1, h2));
+
+    await skein(h1, "network create --ipv6 six");
+    const flags = "--detach --no-resolve-image --stop-signal SIGKILL --mode global --network six";
+    await skein(h1, `service create --name shop_six ${flags} ${IMAGE} sleep 9999`);
+    await cluster.untilRunning(h1, "shop_six", 2);
+    const format = "{{.NetworkSettings.Networks.six.GlobalIPv6Address}}";
+    const address = await h2.host.docker("inspect", "-f", format, await containerOf(h2, "six"));
+    const ping = ["ping", "-6", "-c3", "-s1232", address];
+    t.regex(await h1.host.docker("exec", await containerOf(h1, "six"), ...ping), /1240 bytes from/);
+  },
+);
+
+rigTest(
+  "init --encrypt: a host without WireGuard stays outside, and is told the fix",
+  async (t) => {
+    await skein(h2, "leave --force");
+    await h2.kill("SIGTERM");
+    await h2.start([
+      "unshare",
+      "--mount",
+      "sh",
+      "-ec",
+      'mount --bind /dev/null /usr/bin/wg; exec "$@"',
+      "sh",
+    ]);
+
+    const { stderr } = await h2.skein("init", "--encrypt", "--advertise-addr", h2.host.address);
+
+    t.regex(stderr, /cannot encrypt: .*wireguard-tools/);
+    t.like(await h2.read("/info"), { Swarm: { LocalNodeState: "inactive" } });
+  },
+);
+
+rigTest(
+  "encryption: a Docker Engine that joins gets no tasks on the networks, with a warning",
+  async (t) => {
+    await h2.kill("SIGTERM");
+    await h2.host.docker(
+      "swarm",
+      "join",
+      "--token",
+      await cluster.token("worker"),
+      "203.0.113.1:2377",
+    );
+
+    await until("the task names the feature", async () =>
+      (await skein(h1, "service ps --no-trunc shop_far")).includes("encryption of all networks"),
+    );
+    t.regex(await doctor(), /no support for encryption of all networks .* on worker h2/);
+    t.is(await containerOf(h2, "far"), "");
+  },
+);

@@ -160,7 +160,7 @@ test("NodeNetworks: at an MTU of 1280, WireGuard keeps IPv6 and the tunnel fits 
   await machine.sim.advance(500);
   t.deepEqual(
     ["skwn1", "skv4099"].map((name) => machine.host.links.get(name)?.mtu),
-    [1280, 1150],
+    [1350, 1150],
   );
   await machine.stop();
 });

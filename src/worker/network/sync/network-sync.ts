@@ -7,7 +7,7 @@ import { entryKey, type EntryChange, type TunnelEntry } from "../../overlay/tunn
 import { bridgeFaults, bridgeSpec } from "../links/bridge-spec.ts";
 import type { Kernel, Link, TunnelSpec } from "../kernel/kernel.ts";
 import type { Repairs } from "./repairs.ts";
-import { MIN_IPV6_MTU, wireGuardPayload } from "./wireguard-sync.ts";
+import { MIN_IPV6_MTU, VXLAN_BYTES, wireGuardPayload } from "./wireguard-sync.ts";
 
 export interface SyncDeps {
   readonly kernel: Kernel;
@@ -28,8 +28,6 @@ export interface HostState {
   readonly unencrypted?: string | undefined;
 }
 
-/** VXLAN encapsulation overhead per packet. Source: RFC 7348, section 4. */
-const OVERHEAD_BYTES = { ipv4: 50, ipv6: 70 };
 const MIN_MTU = 576;
 
 /**
@@ -153,17 +151,22 @@ export function prefersDualStack(plan: NetworkPlan, host: HostState, hasIpv6: bo
 }
 
 /** The option only lowers the MTU: networks from Docker name the host's MTU there. */
-export function overlayMtu({ encryption, mtu: configured }: NetworkPlan, host: HostState): number {
+export function overlayMtu(
+  { encryption, subnets, mtu: configured }: NetworkPlan,
+  host: HostState,
+): number {
   const { underlayMtu, local } = host;
   const mtu =
     encryption === undefined
       ? underlayMtu - overheadBytes(local)
       : wireGuardPayload(host) - overheadBytes(encryption.inside);
-  return Math.min(Math.max(MIN_MTU, mtu), configured > 0 ? configured : Infinity);
+  // The host fragments WireGuard's packets if they do not fit.
+  const least = encryption && subnets.some(isIpv6) ? MIN_IPV6_MTU : MIN_MTU;
+  return Math.min(Math.max(least, mtu), configured > 0 ? configured : Infinity);
 }
 
 function overheadBytes(local: string | undefined): number {
-  return local !== undefined && isIpv6(local) ? OVERHEAD_BYTES.ipv6 : OVERHEAD_BYTES.ipv4;
+  return local !== undefined && isIpv6(local) ? VXLAN_BYTES.ipv6 : VXLAN_BYTES.ipv4;
 }
 
 /** Returns true if the bridge had to be created. */

@@ -17,6 +17,8 @@ import { newPrivateKey, publicKeyOf } from "../kernel/wireguard-key.ts";
 
 /** WireGuard encapsulation overhead per packet. Source: the WireGuard paper, section 5.4.6. */
 const OVERHEAD_BYTES = { ipv4: 60, ipv6: 80 };
+/** VXLAN encapsulation overhead per packet. Source: RFC 7348, section 4. */
+export const VXLAN_BYTES = { ipv4: 50, ipv6: 70 };
 /** Source: RFC 8200, section 5. */
 export const MIN_IPV6_MTU = 1280;
 
@@ -38,9 +40,9 @@ export interface Underlay {
 /** The node's public key, or the reason why it cannot encrypt. */
 export type Encryption = { readonly publicKey: string } | { readonly lack: string };
 
-/** The interface needs IPv6. Tunnels use `wireGuardPayload`, so no packet is too large for the underlay. */
+/** Has room for a network with IPv6 on any link. Other tunnels keep to `wireGuardPayload`. */
 export function wireGuardMtu(underlay: Omit<Underlay, "links">): number {
-  return Math.max(MIN_IPV6_MTU, wireGuardPayload(underlay));
+  return Math.max(MIN_IPV6_MTU + VXLAN_BYTES.ipv6, wireGuardPayload(underlay));
 }
 
 export function wireGuardPayload({ underlayMtu, local }: Omit<Underlay, "links">): number {
