@@ -2,38 +2,7 @@ import test from "ava";
 import { OperationalError } from "../../src/base/errors.ts";
 import { makeRestoreVolumesRequest } from "../../src/model/generated/types.ts";
 import { BackupsService } from "../../src/wire/generated/services.ts";
-import { SimRepositories } from "../sim/repositories.ts";
-import type { MountingOptions } from "../support/volumes.ts";
-import { runLine } from "../volumes/command-line.ts";
-import { VolumeScene } from "../volumes/scene.ts";
-
-/** Runs db on w1. Its volumes data and wal are backed up with "old", and now contain "new". */
-async function backedUp(options: MountingOptions = {}) {
-  const scene = await VolumeScene.up();
-  const { cluster } = scene;
-  await scene.addCopy("data", "w1");
-  await scene.create("db", ["data", "wal"], options);
-  const skein = async (line: string): Promise<string> => {
-    const output = await runLine(cluster, `skein ${line}`).catch(String);
-    await cluster.sim.advance(10_000);
-    return output;
-  };
-  const write = (text: string): void => {
-    for (const name of ["data", "wal"]) scene.volumesOn("w1").write(name, text);
-  };
-  /** Lists the volumes of a host, by default that of db. */
-  const contents = (host = scene.hostOf("db")): string =>
-    scene
-      .volumesOn(host)
-      .names.map((name) => `${name.replace(/-.*/, "")}=${scene.volumesOn(host).get(name)?.data}`)
-      .sort()
-      .join(" ");
-  await skein("backups enable /store --schedule off --keep last=9");
-  write("old");
-  await skein("backups run");
-  write("new");
-  return { scene, cluster, skein, contents, storage: SimRepositories.on(cluster.network) };
-}
+import { backedUp } from "./backed-up.ts";
 
 test.serial(
   "volume restore: asks first, restarts the service, and keeps the former data",

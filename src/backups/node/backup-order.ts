@@ -9,6 +9,7 @@ import {
 import { checkSource, type OrderCall } from "../../volumes/agent/carry-out.ts";
 import type { SnapshotOptions } from "../manager/seams.ts";
 import { repliesOf, type Reply } from "./replies.ts";
+import { groupTags } from "../core/instants.ts";
 
 export type Upload = (
   access: RepositoryAccess,
@@ -40,7 +41,12 @@ async function copyAndUpload(call: OrderCall, upload: Upload, reply: Reply): Pro
     const onProgress = (doneBytes: number, totalBytes: number): void =>
       reply({ backup: makeBackupProgress({ name, step: "uploading", doneBytes, totalBytes }) });
     onProgress(0, 0);
-    const snapshot = await upload(access, path, { timeMs, tags: [], onProgress }, call.signal);
+    const snapshot = await upload(
+      access,
+      path,
+      { timeMs, tags: groupTags(name, order.names), onProgress },
+      call.signal,
+    );
     reply({ backup: makeBackupProgress({ name, step: "saved", snapshot }), facts: facts[index] });
   }
 }

@@ -1,8 +1,7 @@
-import { errorCodeOf, ignoreNotFound, messageOf } from "../../../base/errors.ts";
+import { errorCodeOf, messageOf } from "../../../base/errors.ts";
 import type { ReadTx } from "../../../manager/store/store.ts";
 import { precondition } from "../../../manager/validation/refuse.ts";
 import type {
-  BackupSnapshot,
   Node,
   RestoreItem,
   RestoreProgress,
@@ -23,9 +22,9 @@ import { candidateTargets, chooseTarget } from "../../../volumes/manager/choose-
 import type { CommandCall } from "../../../volumes/manager/command-call.ts";
 import { orPrecondition, summaryIn } from "../../../volumes/manager/record-routes.ts";
 import { volumeView } from "../../../volumes/manager/volume-records.ts";
-import { snapshotAt } from "../../model/point-in-time.ts";
+import { accessOf } from "../backup-call.ts";
 import type { BackupSeams } from "../seams.ts";
-import { destinationOf } from "../settings.ts";
+import type { ChosenBackup } from "./choose-backups.ts";
 import { isLost } from "../../../volumes/core/backup-advice.ts";
 import { listNames } from "../../../base/text.ts";
 
@@ -42,18 +41,17 @@ export interface GroupPlan {
   readonly target: Node;
 }
 
-/** Chooses the backups and their node, and reports them. Changes nothing. */
+/** Chooses the node, and reports the plan. Changes nothing. */
 export async function planGroup(
   call: RestoreCall,
-  outer: readonly string[],
+  backups: readonly ChosenBackup[],
   group: DataGroup,
 ): Promise<GroupPlan> {
   const { store, request, report } = call;
-  const found: Omit<RestoreItem, "replace">[] = [];
-  for (const name of outer) found.push(await itemOf(call, name));
+  const found = backups.map((each) => itemOf(call, each));
   const names = [...new Set(found.flatMap(({ name, inner }) => [name, ...Object.keys(inner)]))];
   const { target, message: unfit } = await targetOf(call, found, group);
-  const message = unfit || store.view((tx) => partialText(tx, names, group));
+  const note = unfit || store.view((tx) => partialText(tx, names, group));
   const mayReplace = (name: string): boolean =>
     (!request.lost && request.newName === "") ||
     store.view((tx) => supersededIdsOf(volumeView(tx), name).includes(target.id));
@@ -64,8 +62,10 @@ export async function planGroup(
   };
   const running = store.view((tx) => checkPlan(tx, request, plan));
   const services = [...new Set(running.map(({ service }) => service.spec.annotations.name))];
-  for (const { name, snapshot } of plan.items)
+  for (const { name, snapshot, warning } of backups) {
+    const message = [warning, note].filter(Boolean).join("; ");
     report({ step: "planned", name, snapshot, hostname: displayName(target), services, message });
+  }
   return plan;
 }
 
@@ -106,17 +106,13 @@ function partialText(tx: ReadTx, names: readonly string[], group: DataGroup): st
     : `its service also uses ${listNames(others)}, which this command does not restore`;
 }
 
-async function itemOf(call: RestoreCall, name: string): Promise<Omit<RestoreItem, "replace">> {
-  const { store, seams, request, signal } = call;
-  const source = request.newName === "" ? name : (request.names[0] ?? "");
+function itemOf(
+  call: RestoreCall,
+  { name, source, snapshot }: ChosenBackup,
+): Omit<RestoreItem, "replace"> {
+  const { store } = call;
   const record = store.view((tx) => BACKUP_RECORDS.get(tx, source));
-  const repository = seams.volumeAccess(store.view(destinationOf), source);
-  const listed = async (): Promise<readonly BackupSnapshot[]> =>
-    (await seams.open(repository).snapshots(signal).catch(ignoreNotFound)) ?? [];
-  // A later snapshot may be from a run that did not save the rest of its group.
-  const latest = request.atMs === 0 && request.snapshotId === "" ? record?.last : undefined;
-  const snapshot =
-    latest ?? orPrecondition(snapshotAt(await listed(), request, `volume ${source}`));
+  const repository = accessOf(call, source);
   return store.view((tx) => {
     const view = volumeView(tx);
     const path = directoryPath(view, name);

@@ -1,6 +1,6 @@
 import { OperationalError, errorCodeOf } from "../../../base/errors.ts";
 import type { ReadTx } from "../../../manager/store/store.ts";
-import { invalid, precondition } from "../../../manager/validation/refuse.ts";
+import { invalid, notFound, precondition } from "../../../manager/validation/refuse.ts";
 import {
   NodeStatus_State,
   makeRestoreProgress,
@@ -20,6 +20,7 @@ import { settingsOf } from "../settings.ts";
 import { planGroup, type RestoreCall } from "./plan-group.ts";
 import { restoreGroup } from "./restore-group.ts";
 import { isLost } from "../../../volumes/core/backup-advice.ts";
+import { chooseBackups } from "./choose-backups.ts";
 
 const MAX_NAMES = 1000;
 /** Above the time after which an adopted node that does not connect is down. */
@@ -41,15 +42,22 @@ export async function restoreVolumes(
   };
   const call = { ...command, seams, request, report };
   if (request.lost) await untilSettled(call);
-  const names = store.view((tx) => (request.lost ? restorable(tx, call) : named(tx, request)));
+  const sources = store.view((tx) => (request.lost ? restorable(tx, call) : named(tx, request)));
+  const backups = await chooseBackups(call, sources);
+  // Volumes that are named together may be one database.
+  const names = request.lost || failed.size === 0 ? backups.map(({ name }) => name) : [];
   for (const group of store.view((tx) => dataGroupsOf(volumeView(tx), names))) {
-    const own = names.filter((name) => group.names.includes(name));
+    const own = backups.filter(({ name }) => group.names.includes(name));
     try {
       const plan = await planGroup(call, own, group);
       if (!request.dryRun) await restoreGroup(call, plan);
     } catch (error) {
       if (signal.aborted || !(error instanceof OperationalError)) throw error;
-      report({ step: "failed", name: own.join(", "), message: error.message });
+      report({
+        step: "failed",
+        name: own.map(({ name }) => name).join(", "),
+        message: error.message,
+      });
     }
   }
   if (request.lost && !request.dryRun && failed.size === 0)
@@ -107,9 +115,9 @@ async function untilSettled({ store, clock, signal, report }: RestoreCall): Prom
   });
 }
 
-/** Returns the names to write. */
-function named(tx: ReadTx, { names, newName }: RestoreVolumesRequest): readonly string[] {
-  const outer = [...new Set(names)].filter((name) => {
+/** Omits the directories that are restored with an outer one. */
+function named(tx: ReadTx, { names }: RestoreVolumesRequest): readonly string[] {
+  return [...new Set(names)].filter((name) => {
     const parent = BACKUP_RECORDS.get(tx, name)?.parent;
     if (parent && !names.includes(parent))
       precondition(
@@ -117,7 +125,6 @@ function named(tx: ReadTx, { names, newName }: RestoreVolumesRequest): readonly 
       );
     return !parent;
   });
-  return newName === "" ? outer : [newName];
 }
 
 /** Returns the lost volumes that need no decision of the user, and reports the others. */
@@ -125,6 +132,7 @@ function restorable(tx: ReadTx, { request, report }: RestoreCall): readonly stri
   const view = volumeView(tx);
   const selected =
     request.names.length > 0 ? [...new Set(request.names)] : VOLUME_HOMES.keys(tx).toSorted();
+  for (const name of selected) if (!view.homes.get(name)) notFound("volume", name);
   const lost = selected.filter((name) => isLost(view, name));
   const saved = lost.filter((name) => {
     const record = BACKUP_RECORDS.get(tx, name);

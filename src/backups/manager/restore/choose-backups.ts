@@ -1,0 +1,39 @@
+import { OperationalError, ignoreNotFound } from "../../../base/errors.ts";
+import type { BackupSnapshot } from "../../../model/generated/types.ts";
+import { BACKUP_RECORDS } from "../../../volumes/manager/backup-records.ts";
+import { chooseSnapshot, type Choice } from "../../core/instants.ts";
+import { accessOf, listSnapshots } from "../backup-call.ts";
+import type { RestoreCall } from "./plan-group.ts";
+
+export interface ChosenBackup extends Choice {
+  /** The volume to write. It differs from `source` with `--as`. */
+  readonly name: string;
+  readonly source: string;
+}
+
+/** Reports and omits the volumes without a usable backup. */
+export async function chooseBackups(
+  call: RestoreCall,
+  sources: readonly string[],
+): Promise<readonly ChosenBackup[]> {
+  const { store, request, signal, report } = call;
+  const recorded = (name: string): BackupSnapshot | undefined =>
+    store.view((tx) => BACKUP_RECORDS.get(tx, name)?.last);
+  const listings = new Map<string, readonly BackupSnapshot[]>();
+  for (const name of sources) {
+    try {
+      const listed = listSnapshots(call, accessOf(call, name));
+      // A repository that has disappeared may be on a share that is not mounted.
+      listings.set(name, (await (recorded(name) ? listed : listed.catch(ignoreNotFound))) ?? []);
+    } catch (error) {
+      if (signal.aborted || !(error instanceof OperationalError)) throw error;
+      report({ step: "failed", name, message: error.message });
+    }
+  }
+  return [...listings.keys()].flatMap((source) => {
+    const choice = chooseSnapshot(listings, source, request, recorded(source));
+    if (choice.ok) return { ...choice.value, source, name: request.newName || source };
+    report({ step: "failed", name: source, message: choice.error });
+    return [];
+  });
+}
