@@ -37,7 +37,8 @@ testNeeding("micromamba", "CAP_SYS_ADMIN")(
       );
     };
     await restic.create(never);
-    await save("old", "old rows");
+    const spared = await save("old", "old rows");
+    await save("expired", "other rows");
     const kept = await save("-new [1]", "rows");
 
     const killed = t.throwsAsync(save("endless", "", 2 ** 40), { message: /restic was killed/ });
@@ -53,6 +54,8 @@ testNeeding("micromamba", "CAP_SYS_ADMIN")(
     const other = new Restic({ ...volumeAccess(destination, "other"), url: access.url });
     await t.throwsAsync(other.snapshots(never), { code: "permissionDenied" });
 
+    await restic.prune("last=1", never, [spared.timeMs]);
+    t.deepEqual(await restic.snapshots(never), [spared, kept]);
     await restic.prune("last=1", never);
     t.deepEqual(await restic.snapshots(never), [kept]);
     t.is(await text(restic.dump(kept.id, "/-new [1]/file", never)), "rows");

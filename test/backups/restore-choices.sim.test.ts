@@ -43,3 +43,19 @@ test.serial("volume restore: names a backup that is later than the recorded one"
 
   t.regex(contents(), /data=later .*wal=later/);
 });
+
+test.serial("retention: failed runs do not push out a part of a complete backup", async (t) => {
+  const { skein, contents, storage } = await backedUp();
+  await skein("backups enable --keep last=2");
+  storage.onRequest = failUploadOfWal;
+  await skein("backups run");
+  storage.onRequest = undefined;
+  await skein("backups run");
+  const [time = ""] = (await skein("backups ls --format {{.Time}} wal")).split("\n");
+
+  await skein(`volume restore -y --at ${time} data wal`);
+
+  t.regex(contents(), /data=old .*wal=old/);
+  await skein("backups run");
+  t.is(storage.byUrl.get("/store/volumes/data")?.snapshots.length, 2);
+});

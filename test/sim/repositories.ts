@@ -97,9 +97,12 @@ export class SimRepositories {
       },
       addPassword: async (added, signal) =>
         void (await request("key", signal)).passwords.push(added),
-      async prune(keep, signal) {
+      async prune(keep, signal, sparedMs = []) {
         const found = await request("prune", signal);
-        found.snapshots = found.snapshots.slice(-Number(/last=(\d+)/.exec(keep)?.[1]));
+        const kept = found.snapshots.slice(-Number(/last=(\d+)/.exec(keep)?.[1]));
+        found.snapshots = found.snapshots.filter(
+          (each) => kept.includes(each) || sparedMs.includes(each.timeMs),
+        );
       },
       async verify(_percent, signal) {
         if ((await request("verify", signal)).isDamaged)

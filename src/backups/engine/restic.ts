@@ -134,12 +134,19 @@ export class Restic implements Repository {
     );
   }
 
-  prune(keep: string, signal: AbortSignal): Promise<void> {
-    const rules = keep.split(",").map((rule) => `--keep-${rule}`);
-    return this.#runLocking(
-      { args: ["forget", "--prune", UNGROUPED, ...rules], isBackground: true },
-      signal,
+  async prune(keep: string, signal: AbortSignal, sparedMs: readonly number[] = []): Promise<void> {
+    const policy = [UNGROUPED, ...keep.split(",").map((rule) => `--keep-${rule}`)];
+    const forget = (args: readonly string[]): Promise<void> =>
+      this.#runLocking({ args: ["forget", "--prune", ...args], isBackground: true }, signal);
+    if (sparedMs.length === 0) return forget(policy);
+    const expired: JsonView[] = [];
+    await this.#run({ args: ["forget", "--dry-run", "--no-lock", ...policy] }, signal, (groups) =>
+      expired.push(...groups.items().flatMap((group) => group.at("remove").items())),
     );
+    const ids = expired
+      .filter((each) => !sparedMs.includes(Date.parse(each.at("time").text())))
+      .map((each) => each.at("id").text());
+    if (ids.length > 0) await forget(["--", ...ids]);
   }
 
   verify(percent: number, signal: AbortSignal): Promise<void> {

@@ -24,7 +24,7 @@ export async function runBackup(call: BackupCall, names: readonly string[]): Pro
   const firstNames = call.store.view((tx) =>
     all.filter((name) => !BACKUP_RECORDS.get(tx, name)?.last),
   );
-  const saved = [STATE_RECORD];
+  const saved = [[STATE_RECORD]];
   const tried = new Set<string>();
   for (const name of names) {
     if (tried.has(name)) continue;
@@ -34,12 +34,14 @@ export async function runBackup(call: BackupCall, names: readonly string[]): Pro
     if (!group) continue;
     const members = group.map((target) => target.name);
     for (const member of members) tried.add(member);
-    if (await record(call, members, () => saveVolumes(call, group))) saved.push(...members);
+    if (await record(call, members, () => saveVolumes(call, group))) saved.push(members);
   }
   // Retries of a failing volume must not push older states out of the retention.
   if (saved.length === 1 && !names.includes(STATE_RECORD)) return;
   if (!(await record(call, [STATE_RECORD], () => saveState(call)))) return;
-  for (const name of saved) if (!firstNames.includes(name)) await maintain(call, name);
+  for (const group of saved)
+    for (const name of group.toReversed())
+      if (!firstNames.includes(name)) await maintain(call, name, group.at(-1));
 }
 
 /** Returns true if the repository is intact. */
@@ -126,7 +128,11 @@ async function saveState(call: BackupCall): Promise<readonly Saved[]> {
   return [{ name, last, labels: {}, path: "", method: "" }];
 }
 
-async function maintain(call: BackupCall, name: string): Promise<void> {
+/**
+ * `lastOfGroup` is uploaded last, so it has only the instants of complete runs. The others keep those
+ * too, although failed runs count toward their own retention.
+ */
+async function maintain(call: BackupCall, name: string, lastOfGroup = name): Promise<void> {
   const { store, seams, locks, clock, signal, report } = call;
   const stored = store.view((tx) => BACKUP_RECORDS.get(tx, name));
   if (!stored) return;
@@ -138,16 +144,22 @@ async function maintain(call: BackupCall, name: string): Promise<void> {
   if (locks.has(name)) return;
   report({ name, step: "pruning" });
   const { keep } = store.view(settingsOf);
-  const pruneError = await attempt(call, [name], () =>
-    seams
+  const pruneError = await attempt(call, [name], async () => {
+    const spared =
+      name === lastOfGroup ? [] : await listSnapshots(call, accessOf(call, lastOfGroup));
+    await seams
       .open(accessOf(call, name))
-      .prune(keep, signal)
+      .prune(
+        keep,
+        signal,
+        spared.map(({ timeMs }) => timeMs),
+      )
       .catch((error: unknown) => {
         // The lock of a host that has crashed expires, and a later run prunes.
         if (errorCodeOf(error) !== "aborted") throw error;
         call.log.warn("a repository is locked, not pruning", { volume: name });
-      }),
-  );
+      });
+  });
   if (pruneError !== stored.pruneError)
     await call.update((tx) => changeRecord(tx, name, () => ({ pruneError })));
 }

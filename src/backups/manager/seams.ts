@@ -15,8 +15,11 @@ export interface Repository {
   snapshots(signal: AbortSignal): Promise<readonly BackupSnapshot[]>;
   create(signal: AbortSignal): Promise<void>;
   addPassword(password: string, signal: AbortSignal): Promise<void>;
-  /** Deletes the snapshots that `keep` does not select, and their data. Fails with `aborted` while locked. */
-  prune(keep: string, signal: AbortSignal): Promise<void>;
+  /**
+   * Deletes the snapshots that neither `keep` nor a time in `sparedMs` selects, and their data. Fails
+   * with `aborted` while locked.
+   */
+  prune(keep: string, signal: AbortSignal, sparedMs?: readonly number[]): Promise<void>;
   /** Checks the structure, and a random part of the data. */
   verify(percent: number, signal: AbortSignal): Promise<void>;
 }
