@@ -32,7 +32,7 @@ export const PURE = {
     "manager/orchestrator",
   ],
   "volumes/core": ["base", "model", "scheduler"],
-  "backups/core": ["base", "model", "volumes/core"],
+  "backups/core": ["base", "model", "scheduler", "volumes/core"],
   "plans/core": [
     "base",
     "model",
@@ -182,7 +182,6 @@ export const SHELL = {
     "volumes/core",
   ],
   "backups/manager": [
-    "scheduler",
     "backups/core",
     "manager/leader",
     "cron",

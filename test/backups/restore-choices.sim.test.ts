@@ -2,6 +2,7 @@ import test from "ava";
 import { OperationalError } from "../../src/base/errors.ts";
 import type { SimRepositories } from "../sim/repositories.ts";
 import { backedUp } from "./backed-up.ts";
+import { FEATURES } from "../../src/model/node/features.ts";
 
 const failUploadOfWal: SimRepositories["onRequest"] = (action, { url }) => {
   if (action === "save" && url.endsWith("wal"))
@@ -58,4 +59,31 @@ test.serial("retention: failed runs do not push out a part of a complete backup"
   t.regex(contents(), /data=old .*wal=old/);
   await skein("backups run");
   t.is(storage.byUrl.get("/store/volumes/data")?.snapshots.length, 2);
+});
+
+test.serial(
+  "volume restore --node: keeps a service's volumes together, and announces its restart",
+  async (t) => {
+    const { scene, skein } = await backedUp();
+
+    t.regex(await skein("volume restore -y --node w2 data"), /also needs wal on w2/);
+    t.deepEqual(scene.hostsOf("db"), ["w1"]);
+    t.regex(await skein("volume restore -y --node w2 data wal"), /to w2, with a restart of db/);
+    t.deepEqual(scene.hostsOf("db"), ["w2"]);
+  },
+);
+
+test.serial("volume restore --lost: passes over an idle node of an earlier release", async (t) => {
+  const { scene, cluster, skein } = await backedUp();
+  const older = cluster.machine("w2");
+  older.features = older.features.filter((each) => each !== FEATURES.backups);
+  older.losePower();
+  await scene.recover("w2");
+  await scene.create("web", [], { constraints: ["node.hostname==w3"] });
+  await scene.lose("w1");
+
+  t.regex(await skein("volume restore -y --lost --node w2"), /w2 cannot restore volumes/);
+  await skein("volume restore -y --lost");
+
+  t.deepEqual(scene.hostsOf("db"), ["w3"]);
 });

@@ -10,6 +10,8 @@ import {
   supersededIdsOf,
   type VolumeView,
 } from "../../volumes/core/volume-view.ts";
+import { isInUse } from "../../volumes/core/copies.ts";
+import { usesByName } from "../../volumes/core/summaries.ts";
 
 /** Volumes that must be on one node, and the services that need them there. */
 export interface DataGroup {
@@ -85,4 +87,19 @@ export function survivorProblem(view: VolumeView, name: string): string | undefi
     node &&
     `${displayName(node)} has a copy: use it with "skein volume choose ${name} ${nodeArgument(view, node.id)}", or run "skein volume restore ${name}"`
   );
+}
+
+/** Names the services that run on the target's copies, or on the homes that it replaces. */
+export function restartedServices(
+  view: VolumeView,
+  names: readonly string[],
+  target: Node,
+): readonly string[] {
+  const uses = usesByName(view);
+  const running = names
+    .flatMap((name) => uses.get(name) ?? [])
+    .filter(
+      (use) => isInUse(use) && [target.id, readyHome(view, use.name)?.id].includes(use.task.nodeId),
+    );
+  return [...new Set(running.map(({ service }) => service.spec.annotations.name))];
 }

@@ -29,13 +29,12 @@ const MAX_CANDIDATES = 8;
 export function targetsOf(
   view: VolumeView,
   request: TargetRequest,
+  among = view.nodes.all(),
 ): Result<readonly Node[], string> {
   const { node, sourceId, names } = request;
   const nodes = node
     ? [node]
-    : view.nodes
-        .all()
-        .filter((each) => isReady(each) && !isMovingVolumes(each) && each.id !== sourceId);
+    : among.filter((each) => isReady(each) && !isMovingVolumes(each) && each.id !== sourceId);
   const candidates = nodes.map((each) => {
     const info = new NodeInfo(each);
     const tasks = view.tasks.onNode(each.id).filter(({ status }) => !isTerminal(status.state));

@@ -3,6 +3,7 @@ import {
   TaskState,
   type Node,
   type Service,
+  type Task,
   type VolumeFacts,
   type VolumeOrder,
 } from "../../model/generated/types.ts";
@@ -34,6 +35,8 @@ export interface TargetNeeds {
   readonly copies: readonly Pick<VolumeFacts, "name" | "bytes">[];
 }
 
+type RoomNeeds = Pick<TargetNeeds, "copies" | "nodeId" | "replace">;
+
 /** Returns a node that can run the services and has room for their volumes, and on which `prepare` succeeds. */
 export async function chooseTarget(
   call: CommandCall,
@@ -42,6 +45,15 @@ export async function chooseTarget(
 ): Promise<Node> {
   const { store, clock } = call;
   const candidates = store.view((tx) => candidateTargets(tx, needs, clock.wallMs()));
+  return firstWithRoom(call, candidates, needs, prepare);
+}
+
+export async function firstWithRoom(
+  call: CommandCall,
+  candidates: readonly Node[],
+  needs: RoomNeeds,
+  prepare?: (node: Node) => Promise<void>,
+): Promise<Node> {
   const failures: unknown[] = [];
   for (const node of candidates) {
     try {
@@ -61,14 +73,22 @@ export function candidateTargets(
   needs: Omit<TargetNeeds, "copies">,
   nowMs: number,
 ): readonly Node[] {
+  const tasks = followerTasks(needs, nowMs);
+  const node = optionalNode(tx, needs.nodeId);
+  return orPrecondition(targetsOf(volumeView(tx), { ...needs, tasks, node }));
+}
+
+/** Returns tasks like those that will run beside the volumes. */
+export function followerTasks(
+  needs: Pick<TargetNeeds, "names" | "services">,
+  nowMs: number,
+): readonly Task[] {
   const origin = { slot: 1, nodeId: "", at: timestampOf(nowMs), desiredState: TaskState.RUNNING };
-  const tasks = needs.services.flatMap((service) =>
+  return needs.services.flatMap((service) =>
     Array.from({ length: followerCount(service, needs.names) }, (_, index) =>
       newTask(service, { ...origin, id: `${service.id}.${index}`, defaultLogDriver: undefined }),
     ),
   );
-  const node = optionalNode(tx, needs.nodeId);
-  return orPrecondition(targetsOf(volumeView(tx), { ...needs, tasks, node }));
 }
 
 /** Replicas that share their data all need room on the target. */
@@ -95,7 +115,7 @@ export function destinationOf(
 }
 
 /** All volumes share the engine's disk, but each directory may be on another one. */
-async function checkRoom(call: CommandCall, node: Node, needs: TargetNeeds): Promise<void> {
+async function checkRoom(call: CommandCall, node: Node, needs: RoomNeeds): Promise<void> {
   const copies = needs.copies.map((each) => ({
     ...each,
     ...destinationOf(call, node, each.name, needs),

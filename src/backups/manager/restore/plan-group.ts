@@ -1,4 +1,3 @@
-import { errorCodeOf, messageOf } from "../../../base/errors.ts";
 import type { ReadTx } from "../../../manager/store/store.ts";
 import { precondition } from "../../../manager/validation/refuse.ts";
 import type {
@@ -8,25 +7,23 @@ import type {
   RestoreVolumesRequest,
 } from "../../../model/generated/types.ts";
 import { displayName } from "../../../model/node/node-name.ts";
-import { isAnchor } from "../../../model/task/named-volumes.ts";
-import { isReady } from "../../../scheduler/filters.ts";
 import type { VolumeUse } from "../../../volumes/core/copies.ts";
 import { directoryPath, occupiedProblem } from "../../../volumes/core/directories.ts";
 import { stoppableUses } from "../../../volumes/core/move-plan.ts";
-import { unreachableProblem } from "../../../volumes/core/problems.ts";
-import { innerDirectories, readyHome, type DataGroup } from "../../core/restore-plan.ts";
+import { innerDirectories, restartedServices, type DataGroup } from "../../core/restore-plan.ts";
 import { usesByName } from "../../../volumes/core/summaries.ts";
-import { hasCopy, isExternalOn, supersededIdsOf } from "../../../volumes/core/volume-view.ts";
+import { isExternalOn, supersededIdsOf } from "../../../volumes/core/volume-view.ts";
 import { BACKUP_RECORDS } from "../../../volumes/manager/backup-records.ts";
-import { candidateTargets, chooseTarget } from "../../../volumes/manager/choose-target.ts";
+import { firstWithRoom, followerTasks } from "../../../volumes/manager/choose-target.ts";
 import type { CommandCall } from "../../../volumes/manager/command-call.ts";
-import { orPrecondition, summaryIn } from "../../../volumes/manager/record-routes.ts";
+import { optionalNode, orPrecondition, summaryIn } from "../../../volumes/manager/record-routes.ts";
 import { volumeView } from "../../../volumes/manager/volume-records.ts";
 import { accessOf } from "../backup-call.ts";
 import type { BackupSeams } from "../seams.ts";
 import type { ChosenBackup } from "./choose-backups.ts";
 import { isLost } from "../../../volumes/core/backup-advice.ts";
 import { listNames } from "../../../base/text.ts";
+import { restoreTargets } from "../../core/restore-targets.ts";
 
 export interface RestoreCall extends CommandCall {
   readonly seams: BackupSeams;
@@ -47,10 +44,20 @@ export async function planGroup(
   backups: readonly ChosenBackup[],
   group: DataGroup,
 ): Promise<GroupPlan> {
-  const { store, request, report } = call;
+  const { store, request, clock, report } = call;
   const found = backups.map((each) => itemOf(call, each));
   const names = [...new Set(found.flatMap(({ name, inner }) => [name, ...Object.keys(inner)]))];
-  const { target, message: unfit } = await targetOf(call, found, group);
+  const tasks = followerTasks({ names, services: group.services }, clock.wallMs());
+  const { nodes, warning: unfit } = store.view((tx) => {
+    const node = optionalNode(tx, request.nodeId);
+    return orPrecondition(
+      restoreTargets(volumeView(tx), { names, group: group.names, tasks, node }),
+    );
+  });
+  const copies = found.flatMap(({ name, path, snapshot }) =>
+    path === "" ? { name, bytes: snapshot?.bytes ?? 0 } : [],
+  );
+  const target = await firstWithRoom(call, nodes, { copies, nodeId: "", replace: false });
   const note = unfit || store.view((tx) => partialText(tx, names, group));
   const mayReplace = (name: string): boolean =>
     (!request.lost && request.newName === "") ||
@@ -60,8 +67,8 @@ export async function planGroup(
     target,
     items: found.map((item) => ({ ...item, replace: mayReplace(item.name) })),
   };
-  const running = store.view((tx) => checkPlan(tx, request, plan));
-  const services = [...new Set(running.map(({ service }) => service.spec.annotations.name))];
+  store.view((tx) => checkPlan(tx, request, plan));
+  const services = store.view((tx) => restartedServices(volumeView(tx), names, target));
   for (const { name, snapshot, warning } of backups) {
     const message = [warning, note].filter(Boolean).join("; ");
     report({ step: "planned", name, snapshot, hostname: displayName(target), services, message });
@@ -127,68 +134,4 @@ function itemOf(
     const labels = source === name ? (record?.labels ?? {}) : {};
     return { name, repository, snapshot, path, inner, labels };
   });
-}
-
-/** The data comes back even if its services fit on no node, as on fewer hosts. `message` then says why. */
-async function targetOf(
-  call: RestoreCall,
-  items: readonly Omit<RestoreItem, "replace">[],
-  { names, services }: DataGroup,
-): Promise<{ readonly target: Node; readonly message: string }> {
-  const { store, request, clock } = call;
-  const copies = items.flatMap(({ name, path, snapshot }) =>
-    path === "" ? { name, bytes: snapshot?.bytes ?? 0 } : [],
-  );
-  const present = store.view((tx) => presentNode(tx, names));
-  const nodeId = request.nodeId || (present?.id ?? "");
-  const needs = {
-    names: [],
-    services: nodeId === present?.id ? [] : services,
-    nodeId,
-    sourceId: "",
-    replace: false,
-    copies,
-  };
-  try {
-    store.view((tx) => candidateTargets(tx, needs, clock.wallMs()));
-  } catch (error) {
-    if (nodeId !== "" || errorCodeOf(error) !== "failedPrecondition") throw error;
-    const { id } = store.view(anyNode);
-    const target = await chooseTarget(call, { ...needs, services: [], nodeId: id });
-    return { target, message: unfitText(call, { ...needs, nodeId: id }) };
-  }
-  return { target: await chooseTarget(call, needs), message: "" };
-}
-
-function unfitText(
-  { store, clock }: RestoreCall,
-  needs: Parameters<typeof candidateTargets>[1],
-): string {
-  try {
-    store.view((tx) => candidateTargets(tx, needs, clock.wallMs()));
-    return "";
-  } catch (error) {
-    return messageOf(error);
-  }
-}
-
-/** Returns the node that has some of the group's data, or else one that has lost it. */
-function presentNode(tx: ReadTx, names: readonly string[]): Node | undefined {
-  const view = volumeView(tx);
-  const homes = names
-    .filter((name) => !isAnchor(name))
-    .flatMap((name) => readyHome(view, name) ?? []);
-  return (
-    homes.find(({ id }) => names.some((name) => hasCopy(view, id, name) === true)) ??
-    homes.find(isReady)
-  );
-}
-
-function anyNode(tx: ReadTx): Node {
-  const nodes = tx.nodes
-    .all()
-    .filter((node) => unreachableProblem(volumeView(tx), node) === undefined);
-  return (
-    nodes.find(isReady) ?? nodes[0] ?? precondition('no node can store volumes: run "skein doctor"')
-  );
 }
