@@ -3,11 +3,22 @@ import { OperationalError } from "../../src/base/errors.ts";
 import type { SimRepositories } from "../sim/repositories.ts";
 import { backedUp } from "./backed-up.ts";
 import { FEATURES } from "../../src/model/node/features.ts";
+import { mounting, withDirectory } from "../support/volumes.ts";
+import type { VolumeScene } from "../volumes/scene.ts";
 
 const failUploadOfWal: SimRepositories["onRequest"] = (action, { url }) => {
   if (action === "save" && url.endsWith("wal"))
     throw new OperationalError("failedPrecondition", "no route");
 };
+
+/** Starts a service on w2 with a directory of the same name. */
+async function addDirectory(scene: VolumeScene, name: string, path: string): Promise<void> {
+  scene.volumesOn("w2").setPath(path, "files");
+  await scene.labelNode("w2", { ...scene.labelsOf("w2"), [`skein.path.${name}`]: path });
+  await scene.do(() =>
+    scene.cluster.operator.declare(withDirectory(mounting(name, []), name, path)),
+  );
+}
 
 test.serial("volume restore --at: skips a run that saved only a part of the group", async (t) => {
   const { skein, write, contents, storage } = await backedUp();
@@ -86,4 +97,28 @@ test.serial("volume restore --lost: passes over an idle node of an earlier relea
   await skein("volume restore -y --lost");
 
   t.deepEqual(scene.hostsOf("db"), ["w3"]);
+});
+
+test.serial("lost home: its backups are offered after a return to their location", async (t) => {
+  const { scene, skein, contents } = await backedUp();
+  await skein("backups enable /other");
+  await skein("backups enable /store");
+  await scene.lose("w1");
+
+  t.regex(await scene.explain("db"), /"skein volume restore data wal"/);
+  t.regex(await skein("node rm w1"), /"skein volume restore --lost"/);
+  await skein("volume restore -y --lost");
+
+  t.is(contents(), "data=old wal=old");
+});
+
+test.serial("lost directory: its own backup is offered until its new parent has one", async (t) => {
+  const { scene, skein } = await backedUp();
+  await addDirectory(scene, "rows", "/srv/site/rows");
+  await skein("backups run");
+  await addDirectory(scene, "site", "/srv/site");
+  await scene.lose("w2");
+
+  t.regex(await skein("volume restore -y --lost"), /"skein volume restore rows" returns/);
+  t.regex(await skein("volume restore -y rows"), /Restored rows/);
 });

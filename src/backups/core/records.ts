@@ -44,6 +44,11 @@ export function currentRecords(
     const isOverdue = nowMs > (timetable(sinceMs) ?? Infinity) + GRACE_MS;
     return { ...record, omission: "", parent: "", sinceMs, failedMs, isOverdue };
   };
+  // A directory's own backup stays in use until its new parent has a later one.
+  const nested = (name: string, parent: string): BackupRecord =>
+    (byName.get(name)?.last?.timeMs ?? 0) > (byName.get(parent)?.last?.timeMs ?? 0)
+      ? inactive(name, { omission: `it waits for the next backup of ${parent}, which contains it` })
+      : makeBackupRecord({ name, parent });
   const records = [
     ...stored
       .filter(({ last }) => last && nowMs < last.timeMs + DELETED_MS)
@@ -51,7 +56,7 @@ export function currentRecords(
     ...[...omissions]
       .filter(([name], index) => index < MAX_OMISSIONS || byName.get(name)?.last)
       .map(([name, omission]) => inactive(name, { omission })),
-    ...[...parents].map(([name, parent]) => makeBackupRecord({ name, parent })),
+    ...[...parents].map(([name, parent]) => nested(name, parent)),
     ...[STATE_RECORD, ...targets.map(({ name }) => name)].map(active),
   ];
   // Of several records with one name, the last counts.

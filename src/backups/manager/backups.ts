@@ -24,7 +24,7 @@ import { VOLUME_HOMES } from "../../volumes/manager/volume-records.ts";
 import { dueMs } from "../core/records.ts";
 import { accessOf, listSnapshots, type BackupCall } from "./backup-call.ts";
 import { checkGate, prepareSetup } from "./enable.ts";
-import { overviewOf, syncRecords, timetableOf } from "./records.ts";
+import { overviewOf, recallBackups, syncRecords, timetableOf } from "./records.ts";
 import { runBackup, verifyBackup } from "./run.ts";
 import type { BackupSeams } from "./seams.ts";
 import { isReadOnly, putSettings, removeSettings } from "./settings.ts";
@@ -65,13 +65,15 @@ export class Backups {
 
   enable(call: CommandCall, request: EnableBackupsRequest): Promise<BackupOverview> {
     return this.#setups.run(async () => {
-      const { settings, destination } = await prepareSetup(this.#extend(call), request);
-      return this.#reconfigure(call, () =>
+      const { settings, destination, hasBackups } = await prepareSetup(this.#extend(call), request);
+      await this.#reconfigure(call, () =>
         call.update((tx) => {
           checkGate(tx);
           putSettings(tx, settings, destination);
         }),
       );
+      if (hasBackups) await recallBackups(this.#extend(call));
+      return this.list(call);
     }, call.signal);
   }
 

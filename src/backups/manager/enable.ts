@@ -30,7 +30,7 @@ interface Setup {
 export async function prepareSetup(
   call: BackupCall,
   request: EnableBackupsRequest,
-): Promise<Setup> {
+): Promise<Setup & { readonly hasBackups: boolean }> {
   const { store, seams, entropy, signal } = call;
   const setup = store.view((tx) => setupOf(tx, request, newId(entropy)));
   const access = seams.stateAccess(setup.destination);
@@ -45,7 +45,7 @@ export async function prepareSetup(
         "If that cluster is gone, --adopt continues its backups and prunes the old ones",
     );
   }
-  return setup;
+  return { ...setup, hasBackups: (snapshots ?? []).length > 0 };
 }
 
 export function checkGate(tx: ReadTx): void {

@@ -19,6 +19,7 @@ import { volumeView } from "../../volumes/manager/volume-records.ts";
 import { coverageOf } from "../core/coverage.ts";
 import { currentRecords, dueMs } from "../core/records.ts";
 import { isReadOnly, settingsOf } from "./settings.ts";
+import { accessOf, listSnapshots, type BackupCall } from "./backup-call.ts";
 
 export function timetableOf(tx: ReadTx): Timetable {
   const { schedule, timeZone } = settingsOf(tx);
@@ -68,4 +69,19 @@ export function changeRecord(
 ): void {
   const record = BACKUP_RECORDS.get(tx, name);
   if (record) BACKUP_RECORDS.put(tx, name, { ...record, ...change(record) });
+}
+
+/** Records the backups that the location already has, as after `disable` or a return from another one. */
+export async function recallBackups(call: BackupCall): Promise<void> {
+  const unknown = call.store
+    .view(backupRecords)
+    .filter(({ last, omission, parent }) => !last && omission === "" && parent === "");
+  for (const { name } of unknown) {
+    // The next run reports a repository that cannot be read.
+    const last = (await listSnapshots(call, accessOf(call, name)).catch(() => [])).at(-1);
+    if (last)
+      await call.update((tx) =>
+        changeRecord(tx, name, (record) => ({ last: record.last ?? last })),
+      );
+  }
 }

@@ -33,7 +33,13 @@ export async function chooseBackups(
   return [...listings.keys()].flatMap((source) => {
     const choice = chooseSnapshot(listings, source, request, recorded(source));
     if (choice.ok) return { ...choice.value, source, name: request.newName || source };
-    report({ step: "failed", name: source, message: choice.error });
+    const isGone = request.lost && listings.get(source)?.length === 0;
+    const message = isGone ? `it is not backed up: ${forgetAdvice(source)}` : choice.error;
+    report({ step: "failed", name: source, message });
     return [];
   });
+}
+
+export function forgetAdvice(name: string): string {
+  return `"skein volume forget ${name}" starts with an empty volume`;
 }

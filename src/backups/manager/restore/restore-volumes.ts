@@ -20,7 +20,7 @@ import { settingsOf } from "../settings.ts";
 import { planGroup, type RestoreCall } from "./plan-group.ts";
 import { restoreGroup } from "./restore-group.ts";
 import { isLost } from "../../../volumes/core/backup-advice.ts";
-import { chooseBackups } from "./choose-backups.ts";
+import { chooseBackups, forgetAdvice } from "./choose-backups.ts";
 
 const MAX_NAMES = 1000;
 /** Above the time after which an adopted node that does not connect is down. */
@@ -136,14 +136,17 @@ function restorable(tx: ReadTx, { request, report }: RestoreCall): readonly stri
   const lost = selected.filter((name) => isLost(view, name));
   const saved = lost.filter((name) => {
     const record = BACKUP_RECORDS.get(tx, name);
-    return record?.last !== undefined && record.parent === "" && record.omission === "";
+    return !record?.parent && !record?.omission;
   });
-  const inner = saved.flatMap((name) => innerDirectories(view, name));
+  const inner = saved.flatMap((name) =>
+    BACKUP_RECORDS.get(tx, name)?.last ? innerDirectories(view, name) : [],
+  );
   for (const name of lost.filter((each) => !saved.includes(each) && !inner.includes(each))) {
-    const { omission, parent } = BACKUP_RECORDS.get(tx, name) ?? {};
+    const { omission, parent, last } = BACKUP_RECORDS.get(tx, name) ?? {};
+    const earlier = last ? `"skein volume restore ${name}" returns to an earlier backup, and ` : "";
     const message = parent
       ? `it is a part of ${parent}, which is not restored: run "skein volume restore ${parent}"`
-      : `it is not backed up${omission ? ` (${omission})` : ""}: "skein volume forget ${name}" starts with an empty volume`;
+      : `it is not backed up (${omission ?? ""}): ${earlier}${forgetAdvice(name)}`;
     report({ step: omission ? "skipped" : "failed", name, message });
   }
   return saved.filter((name) => {

@@ -248,9 +248,13 @@ const remove = defineCommand({
       const volumes = await volumesAt(client, name);
       await client.delete(nodePath(name), force ? { force: 1 } : {});
       stdout.write(`${name}\n`);
-      for (const { Name: volume, Path: path } of escapeForTerminal(stderr, volumes)) {
+      for (const { Name: volume, Path: path, Backup: backup } of escapeForTerminal(
+        stderr,
+        volumes,
+      )) {
         stderr.write(
           `WARNING: volume ${volume}${path ? ` (${path})` : ""} was on ${name}. Its tasks wait until you run ` +
+            (backup ? `"${program} volume restore --lost", ` : "") +
             `"${program} volume import", "${program} volume choose" or "${program} volume forget"\n`,
         );
       }
