@@ -122,3 +122,17 @@ test.serial("lost directory: its own backup is offered until its new parent has 
   t.regex(await skein("volume restore -y --lost"), /"skein volume restore rows" returns/);
   t.regex(await skein("volume restore -y rows"), /Restored rows/);
 });
+
+test.serial(
+  "volume restore --lost: leaves the copy from a move that followed the backup",
+  async (t) => {
+    const { scene, skein, contents } = await backedUp();
+    await scene.move("data", "w2");
+    await scene.lose("w2");
+
+    const output = await skein("volume restore -y --lost");
+    for (const [advice] of output.matchAll(/volume choose \w+ w1/g)) await skein(advice);
+
+    t.is(contents(), "data=new wal=new");
+  },
+);

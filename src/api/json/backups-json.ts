@@ -50,6 +50,7 @@ export const backupRecord = named(
     failureCount: HIDDEN,
     labels: HIDDEN,
     path: HIDDEN,
+    nodeId: HIDDEN,
     seriesId: HIDDEN,
   }),
 );

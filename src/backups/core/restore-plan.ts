@@ -78,14 +78,17 @@ export function readyHome(view: VolumeView, name: string): Node | undefined {
 
 /** A copy that is not known to be stale may be newer than the backup, so the user must decide. */
 export function survivorProblem(view: VolumeView, name: string): string | undefined {
-  const superseded = supersededIdsOf(view, name);
+  // If the volume has left a node since its backup there, that node's copy has later writes.
+  const isLater = (id: string): boolean =>
+    id === view.backupOf?.(name)?.nodeId && id !== currentHome(view, name)?.nodeId;
+  const superseded = supersededIdsOf(view, name).filter((id) => !isLater(id));
   const node = view.nodes
     .all()
     .filter(({ id, status }) => status.state === NodeStatus_State.READY && !superseded.includes(id))
     .find(({ id }) => hasCopy(view, id, name) === true);
   return (
     node &&
-    `${displayName(node)} has a copy: use it with "skein volume choose ${name} ${nodeArgument(view, node.id)}", or run "skein volume restore ${name}"`
+    `${displayName(node)} has a copy that may be newer than the backup: use it with "skein volume choose ${name} ${nodeArgument(view, node.id)}", or run "skein volume restore ${name}"`
   );
 }
 

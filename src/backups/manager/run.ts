@@ -125,7 +125,7 @@ async function saveState(call: BackupCall): Promise<readonly Saved[]> {
     onProgress,
   };
   const last = await seams.saveState(accessOf(call, name), options, signal);
-  return [{ name, last, labels: {}, path: "", method: "" }];
+  return [{ name, last, labels: {}, path: "", method: "", nodeId: "" }];
 }
 
 /**

@@ -16,7 +16,7 @@ import { accessOf, listSnapshots, type BackupCall } from "./backup-call.ts";
 import { changeRecord } from "./records.ts";
 import { destinationOf } from "./settings.ts";
 
-export type Saved = Pick<BackupRecord, "name" | "labels" | "path" | "method"> & {
+export type Saved = Pick<BackupRecord, "name" | "labels" | "path" | "method" | "nodeId"> & {
   readonly last: NonNullable<BackupRecord["last"]>;
 };
 
@@ -57,6 +57,7 @@ export async function saveVolumes(
     return group.map(({ name, path, source }) => ({
       name,
       path,
+      nodeId: node.id,
       method: orPrecondition(source).method,
       ...(saved.get(name) ?? precondition(`${displayName(node)} did not save ${name}`)),
     }));

@@ -337,6 +337,7 @@ export interface BackupRecord {
   readonly path: string;
   readonly method: string;
   readonly seriesId: string;
+  readonly nodeId: string;
   /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
@@ -359,6 +360,7 @@ export function makeBackupRecord(fields: Partial<BackupRecord> = {}): BackupReco
     path: "",
     method: "",
     seriesId: "",
+    nodeId: "",
     ...fields,
   };
 }

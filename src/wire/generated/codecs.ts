@@ -1025,6 +1025,10 @@ export function writeBackupRecord(w: Writer, m: model.BackupRecord): Writer {
     w.uint32(130);
     w.string(m.seriesId);
   }
+  if (m.nodeId !== "") {
+    w.uint32(138);
+    w.string(m.nodeId);
+  }
   if (m.unknownFields !== undefined) w.raw(m.unknownFields);
   return w;
 }
@@ -1047,6 +1051,7 @@ export function readBackupRecord(r: Reader, end: number, depth: number): model.B
   let path: model.BackupRecord["path"] = "";
   let method: model.BackupRecord["method"] = "";
   let seriesId: model.BackupRecord["seriesId"] = "";
+  let nodeId: model.BackupRecord["nodeId"] = "";
   let unknownFields: Uint8Array | undefined;
   while (r.pos < end) {
     const start = r.pos;
@@ -1132,6 +1137,11 @@ export function readBackupRecord(r: Reader, end: number, depth: number): model.B
         seriesId = r.string();
         break;
       }
+      case 17: {
+        rt.checkWire(tag, 2);
+        nodeId = r.string();
+        break;
+      }
       default:
         r.skipType(tag & 7);
         unknownFields = rt.keepUnknown(unknownFields, r, start);
@@ -1155,6 +1165,7 @@ export function readBackupRecord(r: Reader, end: number, depth: number): model.B
     path,
     method,
     seriesId,
+    nodeId,
     ...(unknownFields === undefined ? undefined : { unknownFields }),
   };
 }
