@@ -5,6 +5,7 @@ import { backedUp } from "./backed-up.ts";
 import { FEATURES } from "../../src/model/node/features.ts";
 import { mounting, withDirectory } from "../support/volumes.ts";
 import type { VolumeScene } from "../volumes/scene.ts";
+import { ANCHOR_SUFFIX } from "../../src/model/task/named-volumes.ts";
 
 const failUploadOfWal: SimRepositories["onRequest"] = (action, { url }) => {
   if (action === "save" && url.endsWith("wal"))
@@ -136,3 +137,12 @@ test.serial(
     t.is(contents(), "data=new wal=new");
   },
 );
+
+test.serial("backups run: saves neither an anchor nor the backups themselves", async (t) => {
+  const { scene, skein } = await backedUp();
+  await addDirectory(scene, "site", "/srv/site");
+  await scene.create("traefik", [`shop${ANCHOR_SUFFIX}`]);
+
+  t.regex(await skein("backups enable /srv/site/backups"), /site is not covered: it contains/);
+  t.deepEqual((await skein("backups run")).match(/\S+(?=: saved)/g), ["data", "wal", "(state)"]);
+});

@@ -7,7 +7,12 @@ import {
 } from "../../model/generated/types.ts";
 import { isProxy } from "../../model/proxy/proxy-service.ts";
 import { directoriesOf, hostPathOf, isInside } from "../../model/task/directories.ts";
-import { isNamedVolume, mountsOf, plainVolumeNamesOf } from "../../model/task/named-volumes.ts";
+import {
+  isAnchor,
+  isNamedVolume,
+  mountsOf,
+  plainVolumeNamesOf,
+} from "../../model/task/named-volumes.ts";
 import { isInUse, type VolumeUse } from "../../volumes/core/copies.ts";
 import { copySourceOf } from "../../volumes/core/copy-method.ts";
 import { usesByName } from "../../volumes/core/summaries.ts";
@@ -39,13 +44,17 @@ export interface Coverage {
 const EXTERNAL = "it has a driver or options";
 const WITHOUT_DATA = /^\/(dev|proc|sys|run|var\/run|etc\/(localtime|timezone))(\/|$)|\.sock$/;
 
-export function coverageOf(view: VolumeView): Coverage {
+export function coverageOf(view: VolumeView, location: string): Coverage {
   const services = view.services.all();
   const omissions = new Map(services.flatMap(omittedMounts));
   const covered: Target[] = [];
   for (const [name, uses] of usesByName(view)) {
+    // It has no data, and would put all of its services into one pause.
+    if (isAnchor(name)) continue;
     const target = targetOf(view, name, uses, services);
     if (typeof target === "string") omissions.set(name, target);
+    else if (target.path !== "" && isInside(location, target.path))
+      omissions.set(name, "it contains the backups: give them another location");
     else covered.push(target);
   }
   const targets: Target[] = [];

@@ -32,9 +32,12 @@ export function overviewOf(tx: ReadTx, nowMs: number): BackupOverview {
   const timetable = timetableOf(tx);
   const { seriesId } = settings;
   const stored = backupRecords(tx).filter((each) => each.seriesId === seriesId);
-  const records = currentRecords(stored, coverageOf(volumeView(tx)), timetable, nowMs).map(
-    (each) => ({ ...each, seriesId }),
-  );
+  const records = currentRecords(
+    stored,
+    coverageOf(volumeView(tx), settings.location),
+    timetable,
+    nowMs,
+  ).map((each) => ({ ...each, seriesId }));
   const nextMs = Math.min(...records.map((each) => dueMs(each, timetable)));
   return {
     settings,

@@ -29,7 +29,9 @@ export async function runBackup(call: BackupCall, names: readonly string[]): Pro
   for (const name of names) {
     if (tried.has(name)) continue;
     // Read for each group, because the uploads before it may have taken hours.
-    const { targets } = call.store.view((tx) => coverageOf(volumeView(tx)));
+    const { targets } = call.store.view((tx) =>
+      coverageOf(volumeView(tx), settingsOf(tx).location),
+    );
     const group = groupsOf(targets).find((each) => each.some((target) => target.name === name));
     if (!group) continue;
     const members = group.map((target) => target.name);
