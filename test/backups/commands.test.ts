@@ -94,6 +94,22 @@ test("backups on S3: bad settings store nothing, an outage is reported, and a re
   );
 });
 
+test("restore --from --at: records its backup, and does not continue with another", async (t) => {
+  const { folder, run } = await startManager(t);
+  writeFileSync(join(folder, "key"), await run(`backups enable ${folder}/store --schedule off`));
+  await run("backups run");
+  const time = await run("backups ls --format {{.Time}}");
+  await run("backups run");
+  await run("leave --force");
+  const restore = `restore --adopt --no-volumes --from ${folder}/store --key-file key --listen-addr ${address} --advertise-addr ${address} --at`;
+
+  await run(`${restore} ${time.trim()}`);
+
+  t.is(await run("backups ls --format {{.Time}}"), time);
+  await run(`${restore} 2099-01-01`, 1, /has the state of another backup/);
+  t.regex(await run(`${restore} ${time.trim()}`), /already restored/);
+});
+
 test("a cluster without backups runs no module of src/backups", async (t) => {
   const modulesAfter = async (line: string, code: number): Promise<readonly string[]> => {
     const coverage = temporaryFolder(t);

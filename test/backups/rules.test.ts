@@ -1,7 +1,7 @@
 import test from "ava";
 import { controlFor } from "../../src/access/api/viewer-control.ts";
 import type { ControlCall } from "../../src/api/control-client.ts";
-import { currentRecords, dueMs } from "../../src/backups/core/records.ts";
+import { currentRecords, dueMs, restoredRecord } from "../../src/backups/core/records.ts";
 import { locationProblem, parseCredentials } from "../../src/backups/model/location.ts";
 import {
   makeBackupOverview,
@@ -42,6 +42,14 @@ test("backup records: are overdue after six hours, ignore future times, and outl
   t.like(at(31 * HOUR_MS), [{ isOverdue: true }]);
   t.like(at(5, 999 * DAY_MS), [{ sinceMs: 5 }]);
   t.is(at(91 * DAY_MS).length, 1);
+});
+
+test("backup records: a restored state waits for the next scheduled time", (t) => {
+  const saved = makeBackupRecord({ name: "(state)", sinceMs: 1, failureCount: 1 });
+  const restored = restoredRecord(saved, makeBackupSnapshot());
+  const [current] = currentRecords([restored], NO_VOLUMES, daily, 9.5 * DAY_MS);
+
+  t.deepEqual([dueMs(restored, daily), dueMs(current!, daily)], [Infinity, 10 * DAY_MS]);
 });
 
 test("backup location: accepts the three kinds, without passwords, options or implicit S3 credentials", (t) => {

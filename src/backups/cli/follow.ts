@@ -1,4 +1,4 @@
-import { backupProgress } from "../../api/json/backups-json.ts";
+import { backupProgress, backupSnapshot } from "../../api/json/backups-json.ts";
 import { OperationalError } from "../../base/errors.ts";
 import { listNames } from "../../base/text.ts";
 import type { CommandContext } from "../../cli/command.ts";
@@ -7,8 +7,17 @@ import { escapeForTerminal } from "../../cli/format/terminal-text.ts";
 import { TransferBar } from "../../cli/progress/transfer-bar.ts";
 import { resultLines } from "../../volumes/cli/volume-client.ts";
 import { ExitError } from "../../cli/exit.ts";
+import type { BackupSnapshot } from "../../model/generated/types.ts";
 
 export const BACKUPS_PATH = "/skein/backups";
+
+export async function fetchSnapshots(
+  client: CommandContext["client"],
+  name: string,
+): Promise<readonly BackupSnapshot[]> {
+  const list = await client.get<unknown[]>(`${BACKUPS_PATH}/${encodeURIComponent(name)}/snapshots`);
+  return list.map((each) => backupSnapshot.read(each, ""));
+}
 
 /** Prints the steps of a run or a verification. Throws if any has failed. */
 export async function followBackup(

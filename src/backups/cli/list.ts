@@ -1,13 +1,13 @@
-import { backupOverview, backupSnapshot } from "../../api/json/backups-json.ts";
+import { backupOverview } from "../../api/json/backups-json.ts";
 import { defineCommand, type CommandContext } from "../../cli/command.ts";
 import { humanDuration } from "../../cli/format/ago.ts";
 import { LISTING_FLAGS } from "../../cli/format/listing-flags.ts";
 import { printListing, type ListingStyle, type Row } from "../../cli/format/listing.ts";
 import { formatBytes } from "../../cli/format/quantity.ts";
 import { escapeForTerminal } from "../../cli/format/terminal-text.ts";
-import type { BackupOverview, BackupRecord } from "../../model/generated/types.ts";
+import type { BackupOverview, BackupRecord, BackupSnapshot } from "../../model/generated/types.ts";
 import { backupProblem, lastBackupText } from "../../model/status/backup-status.ts";
-import { BACKUPS_PATH } from "./follow.ts";
+import { BACKUPS_PATH, fetchSnapshots } from "./follow.ts";
 import { switchFlag } from "../../cli/flags/flag.ts";
 
 const RECORDS: ListingStyle = {
@@ -45,9 +45,7 @@ export const list = defineCommand({
   run: async (context, { quiet, format }, [name]) => {
     const { client, stdout, clock } = context;
     if (name !== undefined) {
-      const snapshots = await client.get<unknown[]>(
-        `${BACKUPS_PATH}/${encodeURIComponent(name)}/snapshots`,
-      );
+      const snapshots = await fetchSnapshots(client, name);
       printListing(stdout, snapshots.map(snapshotRow), SNAPSHOTS, quiet ? "{{.ID}}" : format);
       return;
     }
@@ -93,7 +91,6 @@ function recordRow(record: BackupRecord, nowMs: number): Row {
   };
 }
 
-function snapshotRow(json: unknown): Row {
-  const { id, timeMs, bytes } = backupSnapshot.read(json, "");
+function snapshotRow({ id, timeMs, bytes }: BackupSnapshot): Row {
   return { ID: id.slice(0, 8), Time: new Date(timeMs).toISOString(), Size: formatBytes(bytes) };
 }

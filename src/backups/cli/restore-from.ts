@@ -9,8 +9,10 @@ import type { BackupOverview } from "../../model/generated/types.ts";
 import { resultLines } from "../../volumes/cli/volume-client.ts";
 import { locationProblem } from "../model/location.ts";
 import { checkComplete, followRestore } from "./follow-restore.ts";
-import { BACKUPS_PATH } from "./follow.ts";
+import { BACKUPS_PATH, fetchSnapshots } from "./follow.ts";
 import { parsePointInTime } from "./point-in-time.ts";
+import { STATE_RECORD } from "../../model/status/backup-status.ts";
+import { snapshotAt, type PointInTime } from "../model/point-in-time.ts";
 
 interface RestoreFromOptions {
   readonly from: string;
@@ -32,10 +34,11 @@ export async function restoreFrom(
   const point = orRefuse(parsePointInTime(options.at, clock.wallMs()));
   const dryRun = options.query["dryRun"] === true;
   // This fails outside a swarm.
-  const { settings } = (await overviewOf(context).catch(() => undefined)) ?? {};
-  if (settings?.isRestoring && settings.location === location)
+  const { settings, records = [] } = (await overviewOf(context).catch(() => undefined)) ?? {};
+  if (settings?.isRestoring && settings.location === location) {
+    if (options.at !== undefined) await checkSameState(context, records, point);
     stdout.write("The state is already restored. Continuing with the volumes.\n");
-  else {
+  } else {
     const credentials = await credentialsOf(context, options);
     const problem = locationProblem(location, credentials);
     if (problem !== undefined) refuse(problem);
@@ -56,6 +59,21 @@ export async function restoreFrom(
   }
   checkComplete(await followRestore(context, { lost: true, atMs: point.atMs, dryRun }));
   stdout.write('If a service does not start, "skein explain SERVICE" says why.\n');
+}
+
+/** Another `--at` would give the services of one time the volumes of another. */
+async function checkSameState(
+  { client }: CommandContext,
+  records: BackupOverview["records"],
+  point: PointInTime,
+): Promise<void> {
+  const { id } = orRefuse(
+    snapshotAt(await fetchSnapshots(client, STATE_RECORD), point, "the cluster"),
+  );
+  if (id !== records.find(({ name }) => name === STATE_RECORD)?.last?.id)
+    refuse(
+      '--at: this node has the state of another backup: omit --at to continue, or run "skein leave --force" to start again',
+    );
 }
 
 async function overviewOf({ client }: CommandContext): Promise<BackupOverview> {

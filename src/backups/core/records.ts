@@ -1,5 +1,9 @@
 import { backoffMs } from "../../base/backoff.ts";
-import { makeBackupRecord, type BackupRecord } from "../../model/generated/types.ts";
+import {
+  makeBackupRecord,
+  type BackupRecord,
+  type BackupSnapshot,
+} from "../../model/generated/types.ts";
 import type { Timetable } from "../../model/labels/schema/schedule-types.ts";
 import { STATE_RECORD } from "../../model/status/backup-status.ts";
 import type { Coverage } from "./coverage.ts";
@@ -16,7 +20,8 @@ const MAX_OMISSIONS = 500;
 
 export function dueMs(record: BackupRecord, timetable: Timetable): number {
   const { omission, parent, sinceMs, failedMs, failureCount } = record;
-  if (omission !== "" || parent !== "") return Infinity;
+  // A restored record gets its time from `currentRecords`.
+  if (omission !== "" || parent !== "" || sinceMs === 0) return Infinity;
   if (failureCount === 0) return timetable(sinceMs) ?? Infinity;
   const nextMs = timetable(failedMs);
   return nextMs === undefined
@@ -63,4 +68,13 @@ export function currentRecords(
   return [...new Map(records.map((each) => [each.name, each])).values()].sort((a, b) =>
     a.name < b.name ? -1 : 1,
   );
+}
+
+/**
+ * Restarts the schedule in a state that is restored from `state`. A run that counted as missed would
+ * make this state the latest, and prune others, before the user has checked it.
+ */
+export function restoredRecord(record: BackupRecord, state: BackupSnapshot): BackupRecord {
+  const saved = record.name === STATE_RECORD ? { last: state, error: "" } : {};
+  return { ...record, ...saved, sinceMs: 0, failedMs: 0, failureCount: 0, isOverdue: false };
 }

@@ -4,9 +4,9 @@ import { precondition } from "../../manager/validation/refuse.ts";
 import type { StoreSnapshot } from "../../model/generated/types.ts";
 import type { RestoreHooks } from "../../node/backup/restore.ts";
 import { syncFileSystem } from "../../volumes/engine/disk.ts";
-import { BACKUP_SETTINGS } from "../../volumes/manager/backup-records.ts";
+import { BACKUP_RECORDS, BACKUP_SETTINGS } from "../../volumes/manager/backup-records.ts";
 import { orPrecondition } from "../../volumes/manager/record-routes.ts";
-import { BackupSettingsCodec } from "../../wire/generated/codecs.ts";
+import { restoredRecord } from "../core/records.ts";
 import { STATE_FILE, stateAccess } from "../engine/layout.ts";
 import { Restic } from "../engine/restic.ts";
 import { secretDataOf } from "../manager/settings.ts";
@@ -26,10 +26,18 @@ export async function restoreFromLocation(
 ): Promise<RestoreReport> {
   const { destination, onProgress, ...options } = request;
   const restic = new Restic(stateAccess(destination));
-  const { id } = orPrecondition(snapshotAt(await restic.snapshots(signal), request, "the cluster"));
+  const snapshot = orPrecondition(
+    snapshotAt(await restic.snapshots(signal), request, "the cluster"),
+  );
+  const { id } = snapshot;
   const file = restic.dump(id, `/${STATE_FILE}`, signal);
   const hooks: RestoreHooks = {
-    amend: (store) => withDestination(store, destination),
+    amend: (store) => {
+      const resources = BACKUP_RECORDS.mapIn(store.resources, (each) =>
+        restoredRecord(each, snapshot),
+      );
+      return withDestination({ ...store, resources }, destination);
+    },
     // Before any task starts: one that may not restart would fail permanently without its image.
     beforeCommit: async () => {
       await restic.restore(id, stateDirectory, { include: "/images", onProgress }, signal);
@@ -48,18 +56,13 @@ function withDestination(store: StoreSnapshot, destination: Destination): StoreS
   const settings =
     BACKUP_SETTINGS.valuesIn(store.resources)[0] ??
     precondition("this backup has no backup settings: choose another with --at");
-  const value = BackupSettingsCodec.encode({
-    ...settings,
-    location: destination.location,
-    isRestoring: true,
-  });
   return {
     ...store,
-    resources: store.resources.map((each) =>
-      each.payload && BACKUP_SETTINGS.valuesIn([each]).length > 0
-        ? { ...each, payload: { ...each.payload, value } }
-        : each,
-    ),
+    resources: BACKUP_SETTINGS.mapIn(store.resources, (each) => ({
+      ...each,
+      location: destination.location,
+      isRestoring: true,
+    })),
     secrets: store.secrets.map((each) =>
       each.id === settings.secretId
         ? { ...each, spec: { ...each.spec, data: secretDataOf(destination) } }

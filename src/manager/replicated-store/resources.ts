@@ -51,6 +51,15 @@ export class ResourceKind<T> {
     );
   }
 
+  /** Returns the resources of a backup, with those of this kind changed. */
+  mapIn(resources: readonly Resource[], change: (value: T) => T): readonly Resource[] {
+    return resources.map((each) => {
+      if (each.kind !== this.#kind || !each.payload) return each;
+      const value = this.#codec.encode(change(this.#codec.decode(each.payload.value)));
+      return { ...each, payload: { ...each.payload, value } };
+    });
+  }
+
   remove(tx: WriteTx, key: string): void {
     const id = this.#idOf(key);
     if (tx.resources.get(id)) tx.remove("resource", id);
