@@ -146,3 +146,16 @@ test.serial("backups run: saves neither an anchor nor the backups themselves", a
   t.regex(await skein("backups enable /srv/site/backups"), /site is not covered: it contains/);
   t.deepEqual((await skein("backups run")).match(/\S+(?=: saved)/g), ["data", "wal", "(state)"]);
 });
+
+test.serial(
+  "backups ls: names the fix for a service that a constraint ties to its directory",
+  async (t) => {
+    const { scene, skein } = await backedUp();
+    await addDirectory(scene, "site", "/srv/site");
+    await skein(
+      `service create -d --no-resolve-image --name web --constraint node.id==${scene.idOf("w2")} --mount type=bind,src=/srv/site,dst=/site web`,
+    );
+
+    t.regex(await skein("backups ls"), /web:\/site is not covered: .*"skein up --force-recreate"/);
+  },
+);

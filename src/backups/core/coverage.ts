@@ -22,6 +22,7 @@ import {
   isExternal,
   type VolumeView,
 } from "../../volumes/core/volume-view.ts";
+import { constraintsOf } from "../../model/task/requirements.ts";
 
 /** A volume or directory with a repository of its own. */
 export interface Target {
@@ -46,7 +47,7 @@ const WITHOUT_DATA = /^\/(dev|proc|sys|run|var\/run|etc\/(localtime|timezone))(\
 
 export function coverageOf(view: VolumeView, location: string): Coverage {
   const services = view.services.all();
-  const omissions = new Map(services.flatMap(omittedMounts));
+  const omissions = new Map(services.flatMap((service) => omittedMounts(view, service)));
   const covered: Target[] = [];
   for (const [name, uses] of usesByName(view)) {
     // It has no data, and would put all of its services into one pause.
@@ -117,14 +118,27 @@ function including(outer: Target, inner: Target): Target {
   return { ...joined, source: err(problem) };
 }
 
-function omittedMounts({
-  spec: { annotations, task },
-}: Service): readonly (readonly [string, string])[] {
+function omittedMounts(
+  view: VolumeView,
+  { spec: { annotations, task } }: Service,
+): readonly (readonly [string, string])[] {
   const reasonOf = (mount: Mount): string | undefined => {
     const path = hostPathOf(mount);
     if (path !== undefined) {
       const hasHome = directoriesOf(task).some((each) => isInside(path, each.path));
-      return hasHome || WITHOUT_DATA.test(path) ? undefined : "it is a host path without a home";
+      if (hasHome || WITHOUT_DATA.test(path)) return undefined;
+      // Release 0.2.0 tied such a service to its node with a constraint.
+      const tied = view.homes
+        .all()
+        .find(
+          (home) =>
+            home.path !== "" &&
+            isInside(path, home.path) &&
+            constraintsOf(task).includes(`node.id==${home.nodeId}`),
+        );
+      return tied
+        ? `its files are in ${tied.name}, but the service would not follow them to another host: run "skein up --force-recreate"`
+        : "it is a host path without a home";
     }
     if (mount.type !== Mount_Type.VOLUME || isNamedVolume(mount)) return undefined;
     return mount.volumeOptions?.driverConfig ? EXTERNAL : "each task or node has its own volume";
