@@ -90,7 +90,7 @@ rigTest(
 
 rigTest("change-over: a hand-back is refused until encryption is off", async (t) => {
   const before = await containers();
-  const plan = async (): Promise<string> => (await h1.skein("handback", "host", "--plan")).stdout;
+  const plan = async (): Promise<string> => (await h2.skein("handback", "host", "--plan")).stdout;
   t.regex(await plan(), /REFUSED .*encryption of all networks/);
 
   await skein(h1, "swarm update --encrypt=false");
