@@ -1,4 +1,6 @@
 import { readFileSync, readdirSync, writeFileSync } from "node:fs";
+import { once } from "node:events";
+import { createServer } from "node:http";
 import { join } from "node:path";
 import type { ExecutionContext } from "ava";
 import { stateAccess } from "../../src/backups/engine/layout.ts";
@@ -128,4 +130,19 @@ test("a cluster without backups runs no module of src/backups", async (t) => {
 
   t.deepEqual(await modulesAfter("backups ls", 0), []);
   t.notDeepEqual(await modulesAfter("backups enable relative", 1), []);
+});
+
+test("backups enable: a daemon of an earlier release is named as the cause", async (t) => {
+  const socket = join(temporaryFolder(t), "old.sock");
+  const server = createServer((_, response) =>
+    response
+      .writeHead(404, { "Content-Type": "application/json" })
+      .end('{"message":"page not found"}'),
+  );
+  await once(server.listen(socket), "listening");
+  t.teardown(() => void server.close());
+
+  const { stderr } = await skein(["backups", "enable", "/store"], { host: `unix://${socket}` });
+
+  t.regex(stderr, /upgrade its managers/);
 });

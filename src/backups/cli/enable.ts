@@ -6,7 +6,7 @@ import { defineCommand, refuse, type CommandContext } from "../../cli/command.ts
 import { switchFlag, textFlag } from "../../cli/flags/flag.ts";
 import { readKeyFile } from "../../security/backup/passphrase.ts";
 import { DEFAULT_KEEP } from "../model/retention.ts";
-import { BACKUPS_PATH } from "./follow.ts";
+import { BACKUPS_PATH, fetchOverview } from "./follow.ts";
 import { printNotes } from "./list.ts";
 
 const KEY_BYTES = 32;
@@ -42,7 +42,7 @@ export const enable = defineCommand({
     const { client, stdout, stderr } = context;
     if ([location, ...Object.values(flags)].includes(""))
       refuse("an argument is empty: give a value, or omit it");
-    const { settings } = backupOverview.read(await client.get(BACKUPS_PATH), "");
+    const { settings } = await fetchOverview(client);
     const newKey = (settings ?? flags.keyFile) ? undefined : randomBytes(KEY_BYTES).toString("hex");
     const printKey = (note: string): void => {
       if (newKey === undefined) return;

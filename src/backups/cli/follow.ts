@@ -1,15 +1,23 @@
-import { backupProgress, backupSnapshot } from "../../api/json/backups-json.ts";
-import { OperationalError } from "../../base/errors.ts";
+import { backupOverview, backupProgress, backupSnapshot } from "../../api/json/backups-json.ts";
+import { OperationalError, reasonOf } from "../../base/errors.ts";
 import { listNames } from "../../base/text.ts";
-import type { CommandContext } from "../../cli/command.ts";
+import { refuse, type CommandContext } from "../../cli/command.ts";
 import { formatBytes } from "../../cli/format/quantity.ts";
 import { escapeForTerminal } from "../../cli/format/terminal-text.ts";
 import { TransferBar } from "../../cli/progress/transfer-bar.ts";
 import { resultLines } from "../../volumes/cli/volume-client.ts";
 import { ExitError } from "../../cli/exit.ts";
-import type { BackupSnapshot } from "../../model/generated/types.ts";
+import type { BackupOverview, BackupSnapshot } from "../../model/generated/types.ts";
 
 export const BACKUPS_PATH = "/skein/backups";
+
+export async function fetchOverview(client: CommandContext["client"]): Promise<BackupOverview> {
+  const json = await client.get(BACKUPS_PATH).catch((error: unknown) => {
+    if (reasonOf(error) !== "unknownRoute") throw error;
+    return refuse(`The cluster at ${client.host} cannot back up volumes: upgrade its managers`);
+  });
+  return backupOverview.read(json, "");
+}
 
 export async function fetchSnapshots(
   client: CommandContext["client"],

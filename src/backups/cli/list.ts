@@ -1,4 +1,3 @@
-import { backupOverview } from "../../api/json/backups-json.ts";
 import { defineCommand, type CommandContext } from "../../cli/command.ts";
 import { humanDuration } from "../../cli/format/ago.ts";
 import { LISTING_FLAGS } from "../../cli/format/listing-flags.ts";
@@ -7,7 +6,7 @@ import { formatBytes } from "../../cli/format/quantity.ts";
 import { escapeForTerminal } from "../../cli/format/terminal-text.ts";
 import type { BackupOverview, BackupRecord, BackupSnapshot } from "../../model/generated/types.ts";
 import { backupProblem, lastBackupText } from "../../model/status/backup-status.ts";
-import { BACKUPS_PATH, fetchSnapshots } from "./follow.ts";
+import { fetchOverview, fetchSnapshots } from "./follow.ts";
 import { switchFlag } from "../../cli/flags/flag.ts";
 
 const RECORDS: ListingStyle = {
@@ -49,7 +48,7 @@ export const list = defineCommand({
       printListing(stdout, snapshots.map(snapshotRow), SNAPSHOTS, quiet ? "{{.ID}}" : format);
       return;
     }
-    const overview = backupOverview.read(await client.get(BACKUPS_PATH), "");
+    const overview = await fetchOverview(client);
     printListing(
       stdout,
       overview.records.map((each) => recordRow(each, clock.wallMs())),

@@ -1,5 +1,4 @@
 import type { RestoreLine, RestoreReport } from "../../api/json/backup-json.ts";
-import { backupOverview } from "../../api/json/backups-json.ts";
 import { restoreSource } from "../../api/json/restore-json.ts";
 import { orRefuse, refuse, type CommandContext } from "../../cli/command.ts";
 import { readPassphrase } from "../../cli/commands/operations/backup-passphrase.ts";
@@ -9,7 +8,7 @@ import type { BackupOverview } from "../../model/generated/types.ts";
 import { resultLines } from "../../volumes/cli/volume-client.ts";
 import { locationProblem } from "../model/location.ts";
 import { checkComplete, followRestore } from "./follow-restore.ts";
-import { BACKUPS_PATH, fetchSnapshots } from "./follow.ts";
+import { fetchOverview, fetchSnapshots } from "./follow.ts";
 import { parsePointInTime } from "./point-in-time.ts";
 import { STATE_RECORD } from "../../model/status/backup-status.ts";
 import { snapshotAt, type PointInTime } from "../model/point-in-time.ts";
@@ -34,7 +33,8 @@ export async function restoreFrom(
   const point = orRefuse(parsePointInTime(options.at, clock.wallMs()));
   const dryRun = options.query["dryRun"] === true;
   // This fails outside a swarm.
-  const { settings, records = [] } = (await overviewOf(context).catch(() => undefined)) ?? {};
+  const { settings, records = [] } =
+    (await fetchOverview(context.client).catch(() => undefined)) ?? {};
   if (settings?.isRestoring && settings.location === location) {
     if (options.at !== undefined) await checkSameState(context, records, point);
     stdout.write("The state is already restored. Continuing with the volumes.\n");
@@ -47,7 +47,7 @@ export async function restoreFrom(
     await printReport(await restoreState(context, body, options).catch(adviseAddress));
     if (dryRun) return;
   }
-  if ((await overviewOf(context)).isReadOnly)
+  if ((await fetchOverview(context.client)).isReadOnly)
     stderr.write(
       'WARNING: this cluster is a copy, and is not backed up. If the original is gone, run "skein backups enable --adopt"\n',
     );
@@ -74,10 +74,6 @@ async function checkSameState(
     refuse(
       '--at: this node has the state of another backup: omit --at to continue, or run "skein leave --force" to start again',
     );
-}
-
-async function overviewOf({ client }: CommandContext): Promise<BackupOverview> {
-  return backupOverview.read(await client.get(BACKUPS_PATH), "");
 }
 
 async function credentialsOf(
