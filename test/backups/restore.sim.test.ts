@@ -144,3 +144,18 @@ for (const victim of ["w1", "m1", "the client"]) {
     },
   );
 }
+
+test.serial("volume restore: a failure during the exchange advises a repeat", async (t) => {
+  const { cluster } = await backedUp();
+  const request = makeRestoreVolumesRequest({ names: ["data", "wal"] });
+  let messages = "";
+
+  await cluster.sim.finish(
+    cluster.operator.read(BackupsService.Restore, request, 120_000, ({ step, message }) => {
+      if (step === "switching") cluster.machine("w1").losePower();
+      messages += message;
+    }),
+  );
+
+  t.regex(messages, /wait until you repeat the command/);
+});

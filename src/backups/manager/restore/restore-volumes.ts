@@ -36,8 +36,10 @@ export async function restoreVolumes(
   const { store, signal } = command;
   store.view((tx) => checkRequest(tx, request));
   const failed = new Set<string | undefined>();
+  let lastStep: string | undefined;
   const report: RestoreCall["report"] = (progress) => {
     if (progress.step === "failed") failed.add(progress.name);
+    if (progress.step !== "copying") lastStep = progress.step;
     onProgress(makeRestoreProgress(progress));
   };
   const call = { ...command, seams, request, report };
@@ -53,10 +55,12 @@ export async function restoreVolumes(
       if (!request.dryRun) await restoreGroup(call, plan);
     } catch (error) {
       if (signal.aborted || !(error instanceof OperationalError)) throw error;
+      const advice =
+        lastStep === "switching" ? ". Its tasks may wait until you repeat the command" : "";
       report({
         step: "failed",
         name: own.map(({ name }) => name).join(", "),
-        message: error.message,
+        message: error.message + advice,
       });
     }
   }
