@@ -3,7 +3,7 @@ import { CANARIES, ROLLBACKS, SECRETS, SERVICE_BASICS, UPDATES } from "./deploym
 import type { Feature } from "./feature.ts";
 import { AT_MOST_ONE, DRAINS, RESTORE, VOLUMES, DATA_GROUPS } from "./placement.ts";
 import { MISSING_DISKS } from "./missing-disks.ts";
-import { REBOOTS } from "./reboots.ts";
+import { REBOOTS, REBOOT_HOLDS } from "./reboots.ts";
 import { FULL_DISKS } from "./full-disks.ts";
 import { BACKUPS } from "./backups.ts";
 import { ROUTES } from "./routes.ts";
@@ -31,4 +31,5 @@ export const FEATURES: readonly Feature[] = [
   FULL_DISKS,
   BACKUPS,
   ENCRYPTION,
+  REBOOT_HOLDS,
 ];
