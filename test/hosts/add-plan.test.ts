@@ -74,6 +74,7 @@ for (const [name, fields, fix] of [
   ["Docker's swarm mode", { engineState: "active" }, /skein takeover/],
   ["another cluster", { swarm: { NodeID: "x", LocalNodeState: "active" } }, /skein leave/],
   ["a locked manager", { swarm: { LocalNodeState: "locked" } }, /swarm unlock/],
+  ["a banner", { hasBanner: true }, /bashrc/],
   ["a stopped node", { hasState: true }, /systemctl start skeind/],
   ["the name of a node", { hostname: "a" }, /skein node rm a/],
   ["the name of another new host", { hostname: "b" }, /login1 is also called b/],
@@ -86,7 +87,7 @@ for (const [name, fields, fix] of [
   });
 }
 
-test("parseFacts: ignores a banner, and prefers IPv4 on the interface of the login", (t) => {
+test("parseFacts: reports a banner, and prefers IPv4 on the interface of the login", (t) => {
   const found = parseFacts(`Welcome
 skein.connection=fd00::9 50000 fd00::1 22
 skein.address=eth0 203.0.113.1/32
@@ -95,7 +96,7 @@ skein.address=eth1 fd00::1/64
 skein.package=rc  skein  ${NEW} amd64
 skein.swarm=`);
 
-  t.like(found, { packageVersion: "", swarm: undefined });
+  t.like(found, { hasBanner: true, packageVersion: "", swarm: undefined });
   t.is(clusterAddressOf(found), "10.0.0.1");
   t.is(clusterAddressOf(found, "eth0"), "203.0.113.1");
   t.is(clusterAddressOf(found, "eth2"), undefined);

@@ -94,10 +94,13 @@ test("servicesWait: awaits held tasks, but not broken or scaled-down services", 
   const held = { ...task("db", 1, "a", "pending"), Labels: { "skein.held": "x" } };
   const tasks = [held, task("broken", 1, "", "pending"), task("web", 1), task("web", 2)];
   const services = [service("db", 1), service("broken", 1), service("web", 1)];
-  const expected = expectedCounts({ services, tasks });
+  const expected = expectedCounts({ nodes: [], services, tasks });
 
-  t.is(servicesWait({ services, tasks }, expected), "db runs 0 of 1 tasks");
-  t.is(servicesWait({ services, tasks: [task("db", 1), task("web", 1)] }, expected), undefined);
+  t.is(servicesWait({ nodes: [], services, tasks }, expected), "db runs 0 of 1 tasks");
+  t.is(
+    servicesWait({ nodes: [], services, tasks: [task("db", 1), task("web", 1)] }, expected),
+    undefined,
+  );
 });
 
 test("servicesDown: names services with data, without room, or that must not run twice", (t) => {
@@ -111,8 +114,15 @@ test("servicesDown: names services with data, without room, or that must not run
   const tasks = [...services.map(({ ID }) => task(ID, 1)), task("spread", 2, "b")];
 
   t.deepEqual(
-    servicesDown({ services, tasks }, "a", new Set(["db.1", "site.1", "cron.1", "web.1"])),
+    servicesDown(
+      { nodes: [], services, tasks },
+      "a",
+      new Set(["db.1", "site.1", "cron.1", "web.1"]),
+    ),
     ["cron", "db", "pinned"],
+  );
+  t.true(
+    servicesDown({ nodes: NODES, services, tasks }, "a", new Set(["site.1"])).includes("site"),
   );
 });
 

@@ -1,4 +1,3 @@
-import { messageOf } from "../../base/errors.ts";
 import { refuse, type CommandContext } from "../../cli/command.ts";
 import { updateNode } from "../../cli/client/nodes.ts";
 import type { Node } from "../../cli/engine-api/node.ts";
@@ -20,7 +19,7 @@ const TUNNELS_MS = 30_000;
 
 /** An image may forbid apt to start services. The context's login opens the socket without sudo. */
 const START_SCRIPT = `set -e;
-  [ -S /var/run/docker.sock ] || systemctl --quiet enable --now docker;
+  docker version >/dev/null 2>&1 || systemctl --quiet enable --now docker;
   skein version >/dev/null 2>&1 || timeout 90 systemctl --quiet enable --now skeind;
   [ -z "$SUDO_USER" ] || usermod --append --groups docker "$SUDO_USER"`;
 
@@ -41,7 +40,7 @@ export async function addHost(
   const { install, step, login, name } = addition;
   if (install) {
     await sendPackage(context, shell, install);
-    await installPackage(shell, install);
+    await installPackage(shell, install, { withDocker: !addition.facts.hasDocker });
   }
   await shell.run("the start of Docker and skeind", START_SCRIPT);
   if (step === "init") await createCluster(adding, shell, addition);
@@ -86,12 +85,18 @@ async function join(adding: Adding, shell: HostShell, { address }: Addition): Pr
   const leader = nodes.find((node) => node.ManagerStatus?.Leader)?.ManagerStatus?.Addr;
   if (leader === undefined) refuse("The cluster has no leader: see 'skein node ls'");
   shell.say("Checking the host");
-  await shell
-    .skein(["doctor", "--quiet", `--data-path-port=${plan.dataPathPort}`, leader])
-    .catch((error: unknown) => {
-      const addresses = plan.additions.map((each) => each.address);
-      refuse(`${messageOf(error)}\n${adding.firewall(nodes, addresses)}`);
-    });
+  await shell.skein(
+    ["doctor", "--quiet", `--data-path-port=${plan.dataPathPort}`, leader],
+    (output) =>
+      /^manager +failed/m.test(output)
+        ? [
+            adding.firewall(
+              nodes,
+              plan.additions.map((each) => each.address),
+            ),
+          ]
+        : [],
+  );
   shell.say("Joining");
   await shell.client.post("/swarm/join", {
     ListenAddr: DEFAULT_LISTEN_ADDRESS,

@@ -27,24 +27,30 @@ export async function hasSelectedCluster(context: CommandContext): Promise<boole
     if (errorCodeOf(error) === "cancelled") throw error;
     if (isLocal) return false;
     return refuse(
-      `${messageOf(error)}\nSelect another manager with --host, or create another cluster with --new NAME.`,
+      `${messageOf(error)}\nIf that host is lost, add --new NAME, and name another manager too. Without one, that creates a new cluster.`,
     );
   }
 }
 
-/** Fails if `selectContext` would replace the context of another host, or cannot read Docker's settings. */
-export async function checkContext(
+/**
+ * Returns the plan's line for `selectContext`. Only a context that the user has named may move from
+ * another SSH host. Also fails if Docker's settings are unreadable.
+ */
+export async function planContext(
   context: CommandContext,
-  name: string,
+  chosenName: string | undefined,
   host: string,
-): Promise<void> {
+): Promise<string> {
+  const name = chosenName ?? DEFAULT_CONTEXT;
   await currentContext(context);
-  if (!context.exists(contextPaths(name, context).meta)) return;
-  const { host: former } = await readContext(name, context);
-  if (former === host) return;
-  refuse(
-    `The context "${name}" leads to ${former}. To extend that cluster, use 'skein --context ${name} node add'. Otherwise, choose another name with --new NAME`,
-  );
+  const exists = context.exists(contextPaths(name, context).meta);
+  const former = exists ? (await readContext(name, context)).host : host;
+  if (former !== host && (chosenName === undefined || !former.startsWith("ssh://"))) {
+    refuse(
+      `The context "${name}" leads to ${former}. To extend that cluster, use 'skein --context ${name} node add'. Otherwise, choose another name with --new NAME`,
+    );
+  }
+  return `Select the context "${name}" (${host}${former === host ? "" : ` instead of ${former}`}), also for docker`;
 }
 
 /** Does what `docker context create` and `docker context use` do. This machine may have no `docker`. */

@@ -125,11 +125,15 @@ export class HostShell {
   }
 
   /** Runs `skein ARGS`. The arguments may come from another node, so they must need no quotes. */
-  async skein(args: readonly string[]): Promise<void> {
+  async skein(
+    args: readonly string[],
+    advise?: (output: string) => readonly string[],
+  ): Promise<void> {
     const command = `skein ${args.join(" ")}`;
     if (/[^\w .:=[\]-]/.test(command))
       refuse(`${this.name}: cannot run ${JSON.stringify(command)}`);
-    await this.run(`"${command}"`, `set -f; ${command}`);
+    const result = await this.attempt(`set -f; ${command}`, { isShown: true });
+    this.#check(`"${command}"`, result, advise?.(result.stdout));
   }
 
   /** Runs the operator's command on this machine. */
@@ -147,8 +151,9 @@ export class HostShell {
     this.#client?.close();
   }
 
-  #check(what: string, { exitCode }: ProgramResult): void {
-    if (exitCode !== 0) refuse(`${this.name}: ${what} ended with status ${exitCode}`);
+  #check(what: string, { exitCode }: ProgramResult, advice: readonly string[] = []): void {
+    if (exitCode !== 0)
+      refuse([`${this.name}: ${what} ended with status ${exitCode}`, ...advice].join("\n"));
   }
 
   #args(script: string): readonly string[] {
@@ -170,7 +175,7 @@ export class HostShell {
     for (const stream of ["stdout", "stderr"] as const) {
       createInterface(child[stream]).on("line", (line) => {
         if (isShown) this.say(line, this.#context[stream]);
-        else if (output[stream].length < MAX_OUTPUT_LENGTH) output[stream] += `${line}\n`;
+        if (output[stream].length < MAX_OUTPUT_LENGTH) output[stream] += `${line}\n`;
       });
     }
     try {

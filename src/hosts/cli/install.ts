@@ -22,6 +22,8 @@ const LOG = "/var/log/skein-install.log";
 const LOCK = `mkdir -p ${CACHE} && cd ${CACHE} && exec 9<. && flock 9 || exit;`;
 
 /**
+ * Installs the package that was sent, and those in `$more`.
+ *
  * - The output goes to a file, so that a lost connection does not kill dpkg.
  * - A new host has no package lists, or is updating them. apt does not wait for that lock.
  * - Ubuntu's needrestart would restart the engine, and with it the tasks.
@@ -29,8 +31,6 @@ const LOCK = `mkdir -p ${CACHE} && cd ${CACHE} && exec 9<. && flock 9 || exit;`;
 const INSTALL_SCRIPT = `${LOCK}
   export DEBIAN_FRONTEND=noninteractive NEEDRESTART_SUSPEND=1 LC_ALL=C;
   add() { apt-get install -y --no-remove --reinstall -o DPkg::Lock::Timeout=600 ./package.deb $more; };
-  more=;
-  command -v docker >/dev/null || more=docker.io;
   command -v conntrack >/dev/null || more="$more conntrack";
   {
     add || {
@@ -75,8 +75,12 @@ export async function sendPackage(
   );
 }
 
-/** Installs the package that was sent, which restarts skeind, and Docker if it is missing. */
-export async function installPackage(shell: HostShell, { version }: DebianPackage): Promise<void> {
-  shell.say(`Installing ${version}`);
-  await shell.run(`apt (see ${LOG})`, INSTALL_SCRIPT);
+/** Installs the package that was sent, which restarts skeind. */
+export async function installPackage(
+  shell: HostShell,
+  { version }: DebianPackage,
+  { withDocker = false } = {},
+): Promise<void> {
+  shell.say(`Installing ${withDocker ? "Docker and " : ""}Skein ${version}`);
+  await shell.run(`apt (see ${LOG})`, `more=${withDocker ? "docker.io" : ""}; ${INSTALL_SCRIPT}`);
 }

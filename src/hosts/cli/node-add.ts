@@ -12,9 +12,9 @@ import { addressOf } from "../core/nodes.ts";
 import { addHost, finishAdding } from "./add-steps.ts";
 import {
   DEFAULT_CONTEXT,
-  checkContext,
   hasSelectedCluster,
   parseContextName,
+  planContext,
   selectContext,
 } from "./cluster-context.ts";
 import { checkEach, forEachHost } from "./host-loop.ts";
@@ -28,7 +28,7 @@ const FLAGS = {
   from: FROM_FLAG,
   new: valueFlag(
     "new",
-    "Ignore the selected cluster, and create a context of this name",
+    "Ignore the selected cluster, and create or replace the context of this name",
     parseContextName,
     { takes: "name" },
   ),
@@ -88,10 +88,9 @@ async function run(
   const planned = planAdd({ ...flags, hosts, cluster, nodes, packages });
   const plan = planned.ok ? planned.value : refuse([...planned.error, UNCHANGED].join("\n"));
   const name = flags.new ?? DEFAULT_CONTEXT;
-  if (!isSelected) await checkContext(context, name, client.host);
   const target = isSelected
     ? `Cluster: ${client.host}`
-    : `Select the context "${name}" (${client.host}), also for docker`;
+    : await planContext(context, flags.new, client.host);
   stdout.write(`\n${[...addPlanLines(plan), target].join("\n")}\n`);
   if (flags.plan === true) return;
   // Nothing goes down, so a script needs no --yes.

@@ -110,6 +110,7 @@ export async function logIn(
 export async function readWorkload({ client }: CommandContext): Promise<Workload> {
   const filters = filterQuery([["desired-state", "running"]]);
   return {
+    nodes: await client.get<Node[]>("/nodes"),
     services: await client.get<Service[]>("/services"),
     tasks: await client.get<Task[]>("/tasks", { filters }),
   };

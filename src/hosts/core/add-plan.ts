@@ -73,6 +73,10 @@ function planHost(request: AddRequest, host: ProbedHost): Result<Addition, strin
   const { hosts, nodes, cluster } = request;
   const { facts } = host;
   const name = facts.hostname;
+  if (facts.hasBanner)
+    return err(
+      "its shell prints text at each login: make ~/.bashrc silent when there is no terminal",
+    );
   const rename = "rename this host with 'hostnamectl set-hostname NAME'";
   const twin = hosts.find((other) => other.facts.hostname === name);
   if (twin && twin !== host)

@@ -15,9 +15,12 @@ export interface HostFacts {
   readonly architecture: string;
   /** The login's user, if it needs sudo. */
   readonly sudoUser: string;
+  /** True if a login script prints text, which breaks the API over SSH. */
+  readonly hasBanner: boolean;
   readonly sshAddress: string;
   readonly addresses: readonly InterfaceAddress[];
   readonly firewall: string;
+  /** False if the host has only Docker's client. */
   readonly hasDocker: boolean;
   readonly engineState: string;
   readonly engineNodeId: string;
@@ -45,7 +48,7 @@ export const PROBE_SCRIPT = `exec 2>/dev/null;
   p connection "$1";
   ip -o address show scope global | while read -r index name family address rest; do p address "$name $address"; done;
   p firewall "$(command -v firewall-cmd >/dev/null && echo firewalld || echo ufw)";
-  p docker "$(command -v docker)";
+  p docker "$(command -v docker >/dev/null && { command -v dockerd || timeout 20 docker version --format "{{.Server.Version}}"; })";
   p engine "$(timeout 20 docker info --format "{{.Swarm.LocalNodeState}} {{.Swarm.NodeID}}")";
   p skein "$(command -v skein)";
   p package "$(dpkg -l skein | tail -n 1)";
@@ -71,6 +74,7 @@ export function parseFacts(output: string): HostFacts {
     hasSystemd: text("systemd") !== "",
     architecture: text("architecture"),
     sudoUser: text("user"),
+    hasBanner: !output.startsWith("\nskein.") && output !== "",
     sshAddress: text("connection").split(" ")[2] ?? "",
     addresses: all("address").map((line) => {
       const [name = "", address = ""] = line.split(/[ /]/);

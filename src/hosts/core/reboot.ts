@@ -75,7 +75,7 @@ export function stopWait(tasks: readonly Task[]): string | undefined {
  * node's tasks, such as "web.1", for which another node has room.
  */
 export function servicesDown(
-  { services, tasks }: Workload,
+  { nodes, services, tasks }: Workload,
   nodeId: string,
   placeable: ReadonlySet<string>,
 ): readonly string[] {
@@ -91,18 +91,22 @@ export function servicesDown(
       if (own.length === 0) return [];
       if (!isLasting(service)) return `${name} (interrupted)`;
       const moves =
-        getsStandIn(service) && own.some(({ Slot = 0 }) => placeable.has(`${name}.${Slot}`));
+        getsStandIn(service, nodes) && own.some(({ Slot = 0 }) => placeable.has(`${name}.${Slot}`));
       return moves || elsewhere.has(service.ID) ? [] : name;
     })
     .sort(compareNames);
 }
 
 /** Predicts the leader's `findReplicaToMove`. */
-function getsStandIn({ Spec: spec }: Service): boolean {
+function getsStandIn({ Spec: spec }: Service, nodes: readonly Node[]): boolean {
   const isData = ({ Type, Source = "", ReadOnly = false }: Mount): boolean =>
     Source !== "" && (Type === "volume" || (!ReadOnly && !Source.endsWith(".sock")));
   if (!spec.Mode?.Replicated || LABELS.atMostOne.read(spec.Labels)) return false;
   if (spec.TaskTemplate.ContainerSpec?.Mounts?.some(isData)) return false;
   const order = LABELS.drain.read(spec.Labels) ?? spec.UpdateConfig?.Order;
-  return Number(spec.Mode.Replicated.Replicas) > 1 || order === "start-first";
+  // Leaders move a single replica since the release that has this label.
+  const movesSingle = nodes.every(
+    (node) => !node.ManagerStatus || LABELS.encryptSupport.isSet(node.Description.Engine?.Labels),
+  );
+  return Number(spec.Mode.Replicated.Replicas) > 1 || (movesSingle && order === "start-first");
 }

@@ -9,6 +9,7 @@ import { isLocked, nodeIdsOf, type HostFacts } from "./host-facts.ts";
 import { isReady, isVoting, nameOf } from "./nodes.ts";
 
 export interface Workload {
+  readonly nodes: readonly Node[];
   readonly services: readonly Service[];
   /** The tasks whose desired state is "running". */
   readonly tasks: readonly Task[];

@@ -38,7 +38,7 @@ async function prepare({ systems: [first, , third] }: HostsScene): Promise<void>
     echo '127.0.1.1 h1' >> /etc/hosts; echo 'ops ALL=(ALL) ALL' > /etc/sudoers.d/skein`);
   await offer(third!, "docker.io");
   await third!.sh(
-    "systemctl stop docker.socket docker; dpkg --no-triggers -r docker.io; ! command -v docker",
+    "systemctl stop docker.socket docker; dpkg --no-triggers -r docker.io; ! command -v dockerd",
   );
 }
 

@@ -1,17 +1,20 @@
+import type { ExecutionContext } from "ava";
 import { CREATE, untilSettled } from "../reboot/scene.ts";
 import { underLoad } from "../reboot/under-load.ts";
 import { releasedPackages } from "../release/builds.ts";
 import { IMAGE } from "../rig/engine-image.ts";
 import { rigTests } from "../rig/guard.ts";
+import { until } from "../rig/shell.ts";
 import { WEB_SERVER } from "../takeover/web-service.ts";
 import { HostsScene } from "./scene.ts";
+import { LIST_NODES, deployShop, rebootUnderLoad } from "./shop.ts";
 
 const rigTest = await rigTests();
 
 const LIST_TASKS = "skein service ps --format '{{.ID}} {{.DesiredState}}' web client db";
 
 rigTest(
-  "upgrade: from the package of 25dc23c with autolock, no task restarts and no request fails",
+  "upgrade: from the package of 25dc23c with autolock, no task restarts and no request fails, nor in the reboots after it",
   async (t) => {
     t.timeout(1_200_000);
     const released = await releasedPackages();
@@ -48,5 +51,30 @@ rigTest(
 
     t.deepEqual(await listTasks(), before);
     t.regex((await scene.attempt(`skein upgrade --from ${released} h1`)).stderr, /h1: .* is older/);
+
+    await scene.sh("skein service rm web db client; skein swarm update --encrypt --patience 1s");
+    await deployShop(scene);
+    t.notRegex(await rebootUnderLoad(t, scene, 3000), /quorum|WARNING/);
+    await checkLateHost(t, scene);
   },
 );
+
+/** Moves the context, and continues the reboot of a paused node that has missed the timeout. */
+async function checkLateHost(t: ExecutionContext, scene: HostsScene): Promise<void> {
+  t.regex(
+    await scene.sh("skein node add --new skein root@h2; skein version -f {{.Client.Host}}"),
+    /instead of ssh:..root@h1[^]*root@h2$/,
+  );
+  const third = scene.systems[2]!;
+  await scene.sh("skein node update --availability pause h3");
+  const lost = await scene.attempt("skein node reboot --yes --timeout 20s h3");
+  t.log(lost.stdout, lost.stderr);
+  t.regex(lost.stderr, /h3 stays held[^]*Stopped at host h3/);
+  t.regex(
+    (await scene.attempt("skein node reboot --yes h2")).stderr,
+    /h3: its reboot is unfinished/,
+  );
+  await scene.booting(() => until("h3 boots", () => !third.isOff));
+  t.log(await scene.sh("skein node reboot h3"));
+  t.is(await scene.sh(LIST_NODES), "h1 Ready Active\nh2 Ready Active\nh3 Ready Pause");
+}
