@@ -1,9 +1,10 @@
+import { once } from "node:events";
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import test, { type ExecutionContext } from "ava";
 import { contextName } from "../../../src/cli/client/connect.ts";
-import { parseSshHost } from "../../../src/cli/client/remote/ssh.ts";
+import { SshAgent, parseSshHost } from "../../../src/cli/client/remote/ssh.ts";
 import { service } from "../cluster.ts";
 import { RecordedDaemon } from "../recorded-daemon.ts";
 import { skein } from "../run-in-process.ts";
@@ -124,6 +125,12 @@ test.serial("ssh: reports a failed login and a missing client", async (t) => {
 
   t.is(denied.stderr, "Cannot connect to the Skein daemon at ssh://m1: Permission denied\n");
   t.regex(missing.stderr, /Is an SSH client installed/);
+});
+
+test.serial("ssh: a connection closes when ssh exits, so that no request reuses it", async (t) => {
+  const connection = new SshAgent("ssh://m1", [], fakeSsh(t, ""), true).createConnection();
+
+  await t.notThrowsAsync(once(connection.resume(), "close"));
 });
 
 /** Each login adds a character to the file `ssh.logins`. */

@@ -76,7 +76,10 @@ export class SshAgent extends Agent {
       allowHalfOpen: false,
       read: () => void child.stdout.resume(),
       write: (chunk: Buffer, _encoding, done) => void child.stdin.write(chunk, () => done()),
-      final: (done) => void child.stdin.end(() => done()),
+      final: (done) => {
+        child.stdin.end(); // It would never call back if ssh has exited.
+        done();
+      },
       destroy: (error, done) => {
         child.kill();
         for (const pipe of [child.stdin, child.stdout, child.stderr]) pipe.destroy();
