@@ -1,79 +1,101 @@
 import { readFileSync } from "node:fs";
-import { mkdir, writeFile } from "node:fs/promises";
+import { readFile, symlink, writeFile } from "node:fs/promises";
 import { join } from "node:path";
+import { s3Storage, sftpStorage } from "./backups/storage.ts";
+import { HostsScene } from "./hosts/scene.ts";
+import { installBuildx } from "./images/support.ts";
+import { archiveOf, tagOf, type ImageName } from "./projects/debian-images.ts";
 import { CADDY_IMAGES, importCaddy } from "./proxy/caddy-image.ts";
 import { Pebble } from "./proxy/pebble.ts";
+import { backupProgram } from "./rig/backup-programs.ts";
 import { rigTests } from "./rig/guard.ts";
 import { installPackages, onPath } from "./rig/prerequisites.ts";
-import { Rig } from "./rig/rig.ts";
-import { until } from "./rig/shell.ts";
-import { Daemon } from "./skein/daemon.ts";
+import { startRegistry } from "./rig/registry.ts";
+import { run, until } from "./rig/shell.ts";
+import type { SystemdHost } from "./rig/systemd-host.ts";
 
 const rigTest = await rigTests();
 
 const PAGE = readFileSync("docs/start/tutorial.md", "utf8");
-/** Step 1 installs the Debian package, which `release/install.slow.ts` covers. */
-const BLOCKS = [...PAGE.slice(PAGE.indexOf("\n## 2.")).matchAll(/^```(\w*)\n([^]*?)^```/gm)];
-/** The rig's BusyBox is imported under these names, so no registry is needed. */
-const IMAGES = [...new Set(PAGE.match(/(?<=image: )\S+/g))];
+/** Step 1 builds the packages, which the release tests cover. */
+const STEPS = PAGE.split(/^## /m).slice(2);
+const BLOCK = /^```(\w*)\n([^]*?)^```/gm;
+const NAMES = ["host1", "host2", "host3"];
+/** Shortens the waits of each deployment. */
+const OVERRIDE = `services:
+  web: &quick
+    healthcheck: { interval: 1s, start_period: 1m }
+    deploy: { update_config: { parallelism: 2, monitor: 100ms } }
+  db: *quick
+`;
 
 rigTest("tutorial: every command succeeds and prints the output that the page shows", async (t) => {
   if (!(await onPath("curl"))) await installPackages(["curl"]);
-  await using rig = await Rig.up({ hosts: 3, tags: IMAGES });
-  const daemons = rig.hosts.map(
-    (host, index) => new Daemon(host, ["--hostname", `host${index + 1}`]),
-  );
-  await Promise.all(daemons.map((daemon) => daemon.start()));
-  await Promise.all(daemons.map(installCommand));
-  await importCaddy(rig.hosts, "current");
-  // The page's name needs no ACME server, but a test must never reach the public one.
-  const { directoryUrl } = await Pebble.start(rig.host(1), rig.host(1).address);
-  const proxyFlags = `--image ${CADDY_IMAGES.current} --acme-directory ${directoryUrl}`;
-  let [output, token] = ["", ""];
+  await using scene = await HostsScene.up({ count: NAMES.length, names: NAMES });
+  const adapt = await replaceInternet(scene);
+  await writeFile(join(scene.folder, "compose.override.yaml"), OVERRIDE);
+  let output = "";
 
-  for (const [, language, text = ""] of BLOCKS) {
-    const [comment = ""] = /^# .*/.exec(text) ?? [];
-    if (language === "yaml") await writeFile(join(rig.host(1).directory, comment.slice(2)), text);
-    else if (language === "text") t.regex(output, patternOf(text));
-    else {
-      const hosts = comment.match(/(?<=host)\d/g) ?? [];
-      t.not(hosts.length, 0, `this block must begin with "# on HOST":\n${text}`);
-      const script = text
-        .replaceAll(/192\.0\.2\.(\d)/g, (_, number) => rig.host(Number(number)).address)
-        .replace("skein proxy enable", `$& ${proxyFlags}`)
-        .replace("SWMTKN-1-…", token);
-      for (const number of hosts) output = await runScript(daemons[Number(number) - 1]!, script);
-      token = /SWMTKN-\S+/.exec(output)?.[0] ?? token;
-      if (script.includes("skein node ls")) await untilReady(daemons[0]!);
+  for (const step of STEPS) {
+    if (step.includes("Switch `host3` off")) await switchOff(scene);
+    for (const [, language, text = ""] of adapt(step).matchAll(BLOCK)) {
+      if (language === "sh") output = await scene.sh(text);
+      else if (language === "text") t.regex(output, patternOf(text));
+      else await writeFile(join(scene.folder, /^# (.+)/.exec(text)![1]!), text);
     }
   }
 
-  t.is(await daemons[0]!.must("service", "ls", "--quiet"), "");
+  t.is(await scene.sh("skein service ls --quiet"), "");
 });
 
-/** Waits for the state that the page describes after `skein node ls`. */
-function untilReady(manager: Daemon): Promise<void> {
-  return until("three managers are ready", async () => {
-    const nodes = await manager.must("node", "ls", "--format", "{{.Status}} {{.ManagerStatus}}");
-    return nodes.match(/^Ready (Leader|Reachable)$/gm)?.length === 3;
-  });
+/** Serves images, ACME and storage on the rig. Returns a function that puts them into the page's text. */
+async function replaceInternet({
+  rig,
+  laptop,
+  systems,
+}: HostsScene): Promise<(text: string) => string> {
+  const registry = await startRegistry(laptop);
+  const { directoryUrl } = await Pebble.start(laptop, rig.host(1).address);
+  const storage = await ((await onPath("micromamba")) ? s3Storage : sftpStorage)(laptop);
+  await installBuildx(laptop);
+  await symlink("docker-config", join(laptop.directory, ".docker"));
+  await provision(systems, registry);
+  const proxyFlags = `--image ${registry}/${CADDY_IMAGES.current} --acme-directory ${directoryUrl}`;
+  return (text) =>
+    text
+      .replace(/(?<=FROM |image: )(\w+):\S+/g, (_, name: ImageName) => `${registry}/${tagOf(name)}`)
+      .replace(/^RUN pip .*/m, "")
+      .replace("skein proxy enable", `$& ${proxyFlags}`)
+      .replace(/(?<=skein backups enable ).*/, storage.args.join(" "))
+      .replace(/(?<=\/\/|::)host(\d)/g, (_, number) => rig.host(Number(number)).address);
 }
 
-/** Provides `skein` to the scripts of a host. */
-async function installCommand({ host, installation }: Daemon): Promise<void> {
-  const command = installation.skein.map((word) => `'${word}'`).join(" ");
-  await mkdir(join(host.directory, "bin"));
-  const script = `#!/bin/sh\nexec ${command} "$@"\n`;
-  await writeFile(join(host.directory, "bin/skein"), script, { mode: 0o755 });
+/** Adds restic, as the package does, and the images under the name of the empty registry. */
+async function provision(systems: readonly SystemdHost[], registry: string): Promise<void> {
+  const restic = await readFile(await backupProgram("restic"));
+  const archives = { python: await archiveOf("python"), postgres: await archiveOf("postgres") };
+  const engines = systems.map((system) => ({
+    system,
+    socketPath: system.path("/run/docker.sock"),
+  }));
+  await importCaddy(engines, "current");
+  await Promise.all(
+    engines.map(async ({ system, socketPath }, index) => {
+      const image = index === 0 ? "python" : "postgres";
+      await system.write("/usr/bin/restic", restic, 0o755);
+      await run(["docker", "--host", `unix://${socketPath}`, "load", "--input", archives[image]]);
+      for (const tag of [tagOf(image), CADDY_IMAGES.current])
+        await system.sh(`docker tag ${tag} ${registry}/${tag}`);
+    }),
+  );
 }
 
-/** Stops at the first command that fails. */
-function runScript({ host, socket }: Daemon, script: string): Promise<string> {
-  return host.exec(["sh", "-ec", `PATH=$PWD/bin:$PATH\n${script}`], {
-    cwd: host.directory,
-    env: { SKEIN_HOST: `unix://${socket}` },
-    timeoutMs: 300_000,
-  });
+async function switchOff(scene: HostsScene): Promise<void> {
+  await scene.rig.network.cut(scene.rig.host(3).name);
+  await scene.rig.host(3).crash();
+  const isDown = async (): Promise<boolean> =>
+    /host3 +Down/.test((await scene.attempt("skein node ls")).stdout);
+  await until("host3 is down", isDown, { withinMs: 120_000, everyMs: 1000 });
 }
 
 /** Matches whole lines, in which `…` stands for any word. */

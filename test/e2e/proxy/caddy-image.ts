@@ -24,7 +24,10 @@ ldd root/bin/caddy /bin/sh | grep -o '\\s/\\S*' | sort -u | xargs cp -L --parent
 tar -cf image.tar -C root .`;
 
 /** The image is built once and cached. */
-export async function importCaddy(hosts: readonly Host[], release: Release): Promise<void> {
+export async function importCaddy(
+  hosts: readonly Pick<Host, "socketPath">[],
+  release: Release,
+): Promise<void> {
   const current = release === "current" ? await condaProgram("caddy") : undefined;
   const path = join(HOME, "cache", `caddy-${current ? "current" : "debian"}.tar`);
   if (!existsSync(path)) await build(path, release);
