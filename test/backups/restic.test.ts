@@ -49,7 +49,7 @@ testNeeding("micromamba", "CAP_SYS_ADMIN")(
     await killed;
     t.deepEqual(readdirSync(join(access.url, "locks")), []);
     await t.throwsAsync(save("large", randomBytes(4 << 20)), {
-      message: /no space left on device/,
+      message: /no space left on device: enlarge the storage/,
     });
     const other = new Restic({ ...volumeAccess(destination, "other"), url: access.url });
     await t.throwsAsync(other.snapshots(never), { code: "permissionDenied" });

@@ -8,6 +8,7 @@ const STATUS = { incomplete: 3, noRepository: 10, locked: 11, wrongPassword: 12 
 const MAX_LINES = 3;
 const MAX_LINE_CHARS = 300;
 const RETRY = /^(.+?) returned error, retrying after (\S+): (.*)/;
+const NO_SPACE = "no space left on device";
 const NO_CONFIG = "repository already contains keys";
 
 export const KILLED = "restic was killed: check the node's free memory";
@@ -52,6 +53,14 @@ export class ResticErrors {
     if (status === 0 || (status === STATUS.incomplete && !this.#hasUnreadFiles)) return;
     if (this.#storageError !== undefined)
       throw new OperationalError("failedPrecondition", `cannot use ${url}: ${this.#storageError}`);
+    const full = [...this.#lines].find((line) => line.endsWith(NO_SPACE));
+    if (full !== undefined) {
+      const isStore = full.startsWith("Save(") || full.includes(url);
+      const fix = isStore
+        ? `enlarge the storage of ${url}`
+        : `free some space (${full.replace(`: ${NO_SPACE}`, "")})`;
+      throw new OperationalError("failedPrecondition", `${NO_SPACE}: ${fix}`);
+    }
     if ([...this.#lines].some((line) => line.endsWith(NO_CONFIG)))
       throw new OperationalError(
         "failedPrecondition",
