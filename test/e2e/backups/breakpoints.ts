@@ -34,7 +34,9 @@ export class Breakpoints {
     const [hook, reached] = [join(this.#directory, "hook"), join(this.#directory, "reached")];
     rmSync(reached, { force: true });
     const stop = `kill -STOP $$; echo $$ > ${reached}.new; mv ${reached}.new ${reached}`;
-    const action = when ? `(until ${when}; do sleep 0.01; done; ${stop}) >&- 2>&- &` : `(${stop})`;
+    const action = when
+      ? `(until ${when}; do kill -0 $$ || exit; sleep 0.01; done; ${stop}) >&- 2>&- &`
+      : `(${stop})`;
     const call = "$(hostname),${0##*/},$*,$RESTIC_REPOSITORY";
     writeFileSync(hook, `IFS=,; case "${call}" in ${pattern}) ${action} ;; esac`);
     await until(`${pattern} runs`, () => existsSync(reached)).finally(() =>

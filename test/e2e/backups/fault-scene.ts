@@ -83,7 +83,13 @@ export class FaultScene {
 
   /** Returns the error output of a command that must fail. */
   async failure(t: ExecutionContext, line: string): Promise<string> {
-    const { code, stderr } = await this.leader.skein(...line.split(" "));
+    const { host, installation, socket } = this.leader;
+    // Restic retries a lost server for up to two minutes.
+    const options = { env: { SKEIN_HOST: `unix://${socket}` }, timeoutMs: 300_000 };
+    const { code, stderr } = await host.attempt(
+      [...installation.skein, ...line.split(" ")],
+      options,
+    );
     t.log(stderr.trim());
     t.is(code, 1);
     return stderr;

@@ -27,7 +27,7 @@ const MOVE = "volume move --replace shop_data h3";
 
 const RUNS = "grep -q restic /proc/$$/maps";
 const LOCKS = "ls $RESTIC_REPOSITORY/locks | grep -qx '[0-9a-f]*'";
-const WRITES = "ls -l /proc/$$/fd | grep -q _data/table";
+const WRITES = `test -e $(echo "$*" | sed 's/.*--target=//; s/,.*//')/_data`;
 const UPLOAD = { pattern: "h2,restic,*,backup,*" };
 const DOWNLOAD = { pattern: "h2,restic,*,restore,*" };
 const FIRST_PASS = { pattern: "h2,tar,*,--create,*" };
@@ -123,7 +123,7 @@ faultTest("backup: a full store fails it", async (t) => {
   await scene.onHome("head -c 4M /dev/urandom > shop_data/_data/index");
   const fill = "fallocate -l $(($(df --output=avail . | tail -1) - 1024))K filler";
   await run(["sh", "-c", fill], { cwd: scene.disk });
-  t.regex(await scene.failure(t, BACKUP), /no space left on device/);
+  t.regex(await scene.failure(t, BACKUP), /no space left on device: enlarge/);
   await run(["rm", "filler"], { cwd: scene.disk });
   await scene.check(t, "saved");
 });
@@ -136,7 +136,7 @@ for (const [name, line, step, directory, message] of [
     "*incoming*-0/.*incoming*",
     /has no room for a copy/,
   ],
-  ["restore", RESTORE, DOWNLOAD, "*incoming*-0/_data", /no space left on device/],
+  ["restore", RESTORE, DOWNLOAD, "*incoming*-0/_data", /no space left on device: free/],
 ] as const)
   faultTest(`${name}: a disk of the home that fills up fails it`, async (t) => {
     const shrink = () => scene.onHome(`mount -t tmpfs -o size=1m small ${directory}`);
@@ -196,7 +196,10 @@ faultTest("backup and restore: fail if an S3 server stops during the upload", as
 });
 
 faultTest("restore --from: succeeds after a wrong key, and a kill at each step", async (t) => {
-  const { leader, home, target, store, keyFile, directory } = scene;
+  const { leader, home, target, keyFile, directory } = scene;
+  const store = join(directory, "complete");
+  await scene.must(`backups enable ${store}`);
+  await scene.must("backups run");
   await Promise.all([home.kill(), target.kill(), scene.must("leave --force")]);
   const line = `restore --from ${store} --advertise-addr ${leader.host.address} --key-file`;
   writeFileSync(join(directory, "wrong"), "0123456789abcdef");
