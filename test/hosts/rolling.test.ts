@@ -1,12 +1,14 @@
 import test from "ava";
 import type { Service, ServiceSpec } from "../../src/cli/engine-api/service.ts";
 import type { Task } from "../../src/cli/engine-api/task.ts";
+import { parseFacts } from "../../src/hosts/core/host-facts.ts";
 import { pathProblems } from "../../src/hosts/core/nodes.ts";
 import { packageToUpgrade } from "../../src/hosts/core/packages.ts";
 import {
   hasRebooted,
   holdRefusal,
   servicesDown,
+  servicesEmptied,
   withHold,
   withoutHold,
   withoutRebootLabel,
@@ -163,4 +165,13 @@ test("pathProblems: ignores lost nodes and the paths between other nodes", (t) =
   }));
 
   t.deepEqual(pathProblems([{ NodeID: "a", Findings }], NODES, ["c", "w"]), ["a to w: closed"]);
+});
+
+test("servicesEmptied: names a service whose anonymous volume only the engine knows", (t) => {
+  const services = [service("pg", 1), service("db", 1)];
+  const tasks = services.map(({ ID }) => ({ ...task(ID, 1), ID: `${ID}1` }));
+  const lines = [`pg.1.pg1 /etc/pg,${"a".repeat(64)}`, "db.1.db1 data", `db ${"b".repeat(64)}`];
+  const host = parseFacts(lines.map((line) => `\nskein.container=${line}`).join(""));
+
+  t.deepEqual(servicesEmptied({ nodes: [], services, tasks }, host), ["pg"]);
 });

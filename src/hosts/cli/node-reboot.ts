@@ -12,6 +12,7 @@ import {
   hasRebooted,
   holdRefusal,
   servicesDown,
+  servicesEmptied,
   stopWait,
   withHold,
   withoutHold,
@@ -36,6 +37,7 @@ import {
 /** `ufw limit` blocks the sixth login in 30 s. */
 const LOGIN_PAUSES = { firstMs: 2_000, maxMs: 7_000 };
 const BOOT_ID = "/proc/sys/kernel/random/boot_id";
+const EMPTIED = "WARNING: anonymous volumes start empty, so first copy any data to a named volume";
 const NOTE = "A host's own addresses do not answer during its reboot. Its tasks wait for it.";
 
 export const reboot = defineCommand({
@@ -100,8 +102,12 @@ async function planStep(
       `${shell.name}: its reboot would end this command. Run it on another machine, or name only the other nodes`,
     );
   const down = await findServicesDown(context, node, workload);
-  const summary =
-    down.length > 0 ? `reboot; down meanwhile: ${down.join(", ")}` : "reboot; no service is down";
+  const emptied = servicesEmptied(workload, facts);
+  const summary = [
+    "reboot",
+    down.length > 0 ? `down meanwhile: ${down.join(", ")}` : "no service is down",
+    ...(emptied.length > 0 ? [`${EMPTIED}: ${emptied.join(", ")}`] : []),
+  ].join("; ");
   return { ...target, release, summary, restart: () => rebootHost(context, flags, target) };
 }
 

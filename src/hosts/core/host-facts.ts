@@ -1,4 +1,5 @@
 import type { SwarmInfo } from "../../cli/engine-api/swarm.ts";
+import { isAnonymousVolume } from "../../model/task/named-volumes.ts";
 
 export interface InterfaceAddress {
   readonly name: string;
@@ -24,6 +25,8 @@ export interface HostFacts {
   readonly hasDocker: boolean;
   readonly engineState: string;
   readonly engineNodeId: string;
+  /** Names of the running containers that mount an anonymous volume, such as an image's VOLUME. */
+  readonly anonymousVolumeUsers: readonly string[];
   readonly hasSkein: boolean;
   readonly packageVersion: string;
   /** False after an interrupted installation. */
@@ -50,6 +53,7 @@ export const PROBE_SCRIPT = `exec 2>/dev/null;
   p firewall "$(command -v firewall-cmd >/dev/null && echo firewalld || echo ufw)";
   p docker "$(command -v docker >/dev/null && { command -v dockerd || timeout 20 docker version --format "{{.Server.Version}}"; })";
   p engine "$(timeout 20 docker info --format "{{.Swarm.LocalNodeState}} {{.Swarm.NodeID}}")";
+  timeout 20 docker ps --no-trunc --format "skein.container={{.Names}} {{.Mounts}}";
   p skein "$(command -v skein)";
   p package "$(dpkg -l skein | tail -n 1)";
   p state "$(ls /var/lib/skein/state.json)";
@@ -84,6 +88,10 @@ export function parseFacts(output: string): HostFacts {
     hasDocker: text("docker") !== "",
     engineState,
     engineNodeId,
+    anonymousVolumeUsers: all("container").flatMap((line) => {
+      const [name = "", ...mounts] = line.split(/[ ,]/);
+      return mounts.some(isAnonymousVolume) ? name : [];
+    }),
     hasSkein: text("skein") !== "",
     packageVersion,
     isPackageComplete: state === "i",

@@ -7,6 +7,7 @@ import type { Service } from "../../cli/engine-api/service.ts";
 import { ENDED_STATES, type Task } from "../../cli/engine-api/task.ts";
 import { compareNames, counted } from "../../model/board/text.ts";
 import { LABELS } from "../../model/labels/table.ts";
+import type { HostFacts } from "./host-facts.ts";
 import { isLasting, isRunning, type Workload } from "./rolling.ts";
 
 /** After this, an unfinished run counts as abandoned, and its hosts are rebooted again. */
@@ -94,6 +95,19 @@ export function servicesDown(
         getsStandIn(service, nodes) && own.some(({ Slot = 0 }) => placeable.has(`${name}.${Slot}`));
       return moves || elsewhere.has(service.ID) ? [] : name;
     })
+    .sort(compareNames);
+}
+
+/** Names the services whose next task on the host gets new anonymous volumes. */
+export function servicesEmptied(
+  { services, tasks }: Workload,
+  facts: HostFacts,
+): readonly string[] {
+  const taskIds = new Set(facts.anonymousVolumeUsers.map((name) => name.split(".").at(-1)));
+  const ids = new Set(tasks.flatMap(({ ID, ServiceID }) => (taskIds.has(ID) ? ServiceID : [])));
+  return services
+    .filter(isLasting)
+    .flatMap(({ ID, Spec }) => (ids.has(ID) ? (Spec.Name ?? ID) : []))
     .sort(compareNames);
 }
 
