@@ -121,3 +121,11 @@ test("sshArgsOf: refuses options, paths and passwords, and does not repeat a pas
   }
   t.true(sshArgsOf("ops@[fd00::1]:2222").ok);
 });
+
+test("planAdd: a host that was added with --worker is not promoted when it is named again", (t) => {
+  const nodes = [LEADER, node("b", "worker", { Labels: { "skein.may-manage": "false" } })];
+  const hosts = [facts("b", { swarm: { NodeID: "b" } }), facts("c")];
+
+  t.notRegex(plan(hosts, nodes), /Promote/);
+  t.regex(plan([...hosts, facts("d")], nodes), /manager: c, d$/);
+});

@@ -6,7 +6,7 @@ import type { Info } from "../../cli/engine-api/system.ts";
 import { DEFAULT_LISTEN_ADDRESS } from "../../cli/flags/swarm-flags.ts";
 import { counted } from "../../model/board/text.ts";
 import { LABELS } from "../../model/labels/table.ts";
-import type { AddOptions, AddPlan, Addition } from "../core/add-plan.ts";
+import { staysWorker, type AddOptions, type AddPlan, type Addition } from "../core/add-plan.ts";
 import { addressOf, isVoting, nameOf } from "../core/nodes.ts";
 import { nodeWait } from "../core/rolling.ts";
 import { checkPaths, withPublishedPort } from "./check-paths.ts";
@@ -51,9 +51,8 @@ export async function addHost(
     nodeWait(await context.client.get<Node>(`/nodes/${id}`)),
   );
   await updateNode(context.client, id, ({ Spec: spec }) => {
-    const { [LABELS.mayManage.key]: _former, ...labels } = spec.Labels ?? {};
-    const role = adding.worker === true ? {} : { [LABELS.mayManage.key]: "true" };
-    return { ...spec, Labels: { ...labels, ...role, [LABELS.login.key]: login } };
+    const role = { [LABELS.mayManage.key]: String(adding.worker !== true && !staysWorker(spec)) };
+    return { ...spec, Labels: { ...spec.Labels, ...role, [LABELS.login.key]: login } };
   });
   shell.say("Ready");
   return id;

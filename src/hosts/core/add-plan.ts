@@ -1,6 +1,6 @@
 import { portOf } from "../../base/notation/host-port.ts";
 import { err, ok, type Result } from "../../base/result.ts";
-import type { Node } from "../../cli/engine-api/node.ts";
+import type { Node, NodeSpec } from "../../cli/engine-api/node.ts";
 import type { Cluster } from "../../cli/engine-api/swarm.ts";
 import { LABELS } from "../../model/labels/table.ts";
 import { isPublicAddress } from "../../model/node/public-address.ts";
@@ -148,13 +148,14 @@ function choosePromotions(
     ...nodes.filter((node) => node.ManagerStatus).map(nameOf),
     ...additions.filter(({ step }) => step === "init").map(({ name }) => name),
   ];
+  const workers = nodes.filter(({ Spec }) => staysWorker(Spec)).map(nameOf);
   const candidates = [
     ...new Set([
       ...nodes.filter((node) => node.Spec.Role === "manager" && isReady(node)).map(nameOf),
       ...additions.map(({ name }) => name),
       ...nodes.filter(mayManage).map(nameOf),
     ]),
-  ].filter((name) => !managers.includes(name));
+  ].filter((name) => !managers.includes(name) && !workers.includes(name));
   const missing = Math.max(0, MANAGER_COUNT - managers.length);
   return candidates.length >= missing ? candidates.slice(0, missing) : [];
 }
@@ -162,6 +163,11 @@ function choosePromotions(
 /** A manager holds every secret. So a worker that joined by hand, or with `--worker`, stays one. */
 function mayManage(node: Node): boolean {
   return isReady(node) && runsSkein(node) && LABELS.mayManage.isSet(node.Spec.Labels);
+}
+
+/** True after `--worker`, even if a later command names the host without that flag. */
+export function staysWorker({ Role: role, Labels: labels }: NodeSpec): boolean {
+  return role !== "manager" && LABELS.mayManage.read(labels) === "false";
 }
 
 export function addPlanLines({ additions, promotions, isEncrypted }: AddPlan): readonly string[] {

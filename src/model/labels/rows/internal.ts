@@ -54,7 +54,7 @@ export const INTERNAL_LABELS = {
   mayManage: internalLabel(
     "skein.may-manage",
     "node",
-    "Present if a later `node add` may promote the node",
+    "`true` if a later `node add` may promote the node, `false` after `--worker`",
   ),
   heldTask: internalLabel(
     "skein.held",
