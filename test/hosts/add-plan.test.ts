@@ -17,6 +17,7 @@ function plan(
     hosts: hosts.map((each, index) => ({ login: `login${index + 1}`, facts: each })),
     cluster: nodes.length > 0 ? { ...META, ID: "c", Spec: {} } : undefined,
     nodes,
+    networks: [],
     packages: PACKAGES,
     ...more,
   });
@@ -128,4 +129,16 @@ test("planAdd: a host that was added with --worker is not promoted when it is na
 
   t.notRegex(plan(hosts, nodes), /Promote/);
   t.regex(plan([...hosts, facts("d")], nodes), /manager: c, d$/);
+});
+
+test("planAdd: overlays and hosts never share a subnet", (t) => {
+  const IPAM = { Config: [{ Subnet: "10.0.0.0/24" }] };
+  const join = (Driver: string) =>
+    plan([facts("b")], [LEADER], { networks: [{ Name: "back", Driver, IPAM }] });
+
+  t.regex(plan([facts("a", PUBLIC)]), /networks$/);
+  t.regex(plan([facts("a", PUBLIC), facts("b")]), /networks in 10.160.0.0\/12/);
+  t.regex(plan([facts("a")], [], { defaultAddrPool: ["10.9.0.0/16"] }), /networks in 10.9.0.0/);
+  t.regex(join("overlay"), /login1: its address 10.0.0.9 is in .* network back/);
+  t.regex(join("bridge"), /join$/);
 });

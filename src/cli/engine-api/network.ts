@@ -36,5 +36,6 @@ export interface NetworkResource extends NetworkSummary {
   readonly Driver: string;
   readonly EnableIPv6: boolean;
   readonly Internal: boolean;
+  readonly IPAM?: { readonly Config?: readonly { readonly Subnet?: string }[] | null };
   readonly Labels?: Labels | null;
 }

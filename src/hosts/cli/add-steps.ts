@@ -59,7 +59,7 @@ export async function addHost(
 }
 
 async function createCluster(
-  { plan, encrypt, defaultAddrPool }: Adding,
+  { plan, encrypt }: Adding,
   shell: HostShell,
   { address }: Addition,
 ): Promise<void> {
@@ -70,7 +70,7 @@ async function createCluster(
   await shell.client.post("/swarm/init", {
     ListenAddr: DEFAULT_LISTEN_ADDRESS,
     AdvertiseAddr: address,
-    DefaultAddrPool: defaultAddrPool,
+    DefaultAddrPool: plan.pools,
     Spec: { Labels: isChosen ? { [LABELS.encrypt.key]: String(plan.isEncrypted) } : {} },
   });
 }

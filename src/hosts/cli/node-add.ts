@@ -2,6 +2,7 @@ import { must } from "../../base/assert.ts";
 import { ok } from "../../base/result.ts";
 import { defineCommand, orRefuse, refuse, type CommandContext } from "../../cli/command.ts";
 import { confirm } from "../../cli/commands/advice/confirm.ts";
+import type { NetworkResource } from "../../cli/engine-api/network.ts";
 import type { Node } from "../../cli/engine-api/node.ts";
 import type { Swarm } from "../../cli/engine-api/swarm.ts";
 import { listFlag, switchFlag, textFlag, valueFlag } from "../../cli/flags/flag.ts";
@@ -40,7 +41,7 @@ const FLAGS = {
   ),
   defaultAddrPool: listFlag(
     "default-addr-pool",
-    "Pool for a new cluster's networks, in CIDR form (default 10.0.0.0/8)",
+    "Pool for a new cluster's networks, in CIDR form (default: in 10/8)",
     ok<string>,
   ),
   plan: switchFlag("plan", "Check the logins and show the plan, and change nothing"),
@@ -85,7 +86,8 @@ async function run(
   const client = isSelected ? context.client : open(entry, entry).client;
   const cluster = isSelected || manager ? await client.get<Swarm>("/swarm") : undefined;
   const nodes = cluster ? await client.get<Node[]>("/nodes") : [];
-  const planned = planAdd({ ...flags, hosts, cluster, nodes, packages });
+  const networks = cluster ? await client.get<NetworkResource[]>("/networks") : [];
+  const planned = planAdd({ ...flags, hosts, cluster, nodes, networks, packages });
   const plan = planned.ok ? planned.value : refuse([...planned.error, UNCHANGED].join("\n"));
   const name = flags.new ?? DEFAULT_CONTEXT;
   const target = isSelected

@@ -8,6 +8,7 @@ import type { ClusterPorts } from "./firewall.ts";
 import { clusterAddressOf, isLocked, type HostFacts } from "./host-facts.ts";
 import { addressOf, isReady, nameOf, runsSkein } from "./nodes.ts";
 import { packageToAdd, type DebianPackage, type PackageFolder } from "./packages.ts";
+import { choosePools, subnetRefusal, type NetworkSubnets } from "./subnets.ts";
 
 const MANAGER_COUNT = 3;
 
@@ -28,6 +29,7 @@ export interface AddRequest extends AddOptions {
   /** Undefined if the first host creates the cluster. */
   readonly cluster: Cluster | undefined;
   readonly nodes: readonly Node[];
+  readonly networks: readonly NetworkSubnets[];
   readonly packages: PackageFolder;
 }
 
@@ -42,6 +44,8 @@ export interface AddPlan extends ClusterPorts {
   readonly additions: readonly Addition[];
   /** Host names of the workers that become managers once all hosts have joined. */
   readonly promotions: readonly string[];
+  /** Address pools of a new cluster. Undefined for the default. */
+  readonly pools: readonly string[] | undefined;
 }
 
 /** Returns the remaining work, or every reason why it cannot begin. */
@@ -61,6 +65,7 @@ export function planAdd(request: AddRequest): Result<AddPlan, readonly string[]>
   return ok({
     additions,
     promotions: request.worker === true ? [] : choosePromotions(nodes, additions),
+    pools: request.defaultAddrPool ?? choosePools(hosts.map(({ facts }) => facts)),
     managerPort: leader ? portOf(leader) : "2377",
     dataPathPort: cluster?.DataPathPort ?? 4789,
     isEncrypted: cluster
@@ -90,7 +95,7 @@ function planHost(request: AddRequest, host: ProbedHost): Result<Addition, strin
       install: undefined,
       step: "none",
     });
-  const refusal = membershipRefusal(facts);
+  const refusal = membershipRefusal(facts) ?? subnetRefusal(facts, request.networks);
   if (refusal !== undefined) return err(refusal);
   const namesake = nodes.find((node) => nameOf(node) === name);
   if (namesake) {
@@ -170,9 +175,14 @@ export function staysWorker({ Role: role, Labels: labels }: NodeSpec): boolean {
   return role !== "manager" && LABELS.mayManage.read(labels) === "false";
 }
 
-export function addPlanLines({ additions, promotions, isEncrypted }: AddPlan): readonly string[] {
+export function addPlanLines({
+  additions,
+  promotions,
+  isEncrypted,
+  pools,
+}: AddPlan): readonly string[] {
   const steps = {
-    init: `create a cluster with ${isEncrypted ? "encrypted" : "unencrypted"} networks`,
+    init: `create a cluster with ${isEncrypted ? "encrypted" : "unencrypted"} networks${pools ? ` in ${pools.join(" and ")}` : ""}`,
     join: "join",
     none: "already a node",
   };
