@@ -17,6 +17,7 @@ import {
   expectedCounts,
   isHostOf,
   losesQuorum,
+  quorumWarning,
   rollingOrder,
   servicesWait,
 } from "../../src/hosts/core/rolling.ts";
@@ -174,4 +175,12 @@ test("servicesEmptied: names a service whose anonymous volume only the engine kn
   const host = parseFacts(lines.map((line) => `\nskein.container=${line}`).join(""));
 
   t.deepEqual(servicesEmptied({ nodes: [], services, tasks }, host), ["pg"]);
+});
+
+test("quorumWarning: names the at-most-one services of all hosts", (t) => {
+  const Labels = { "skein.at-most-one": "true" };
+  const services = [service("db", 1, { Labels }), service("off", 0, { Labels }), service("web", 1)];
+  const tasks = [task("db", 1, "w"), task("web", 1)];
+
+  t.regex(quorumWarning({ nodes: NODES, services, tasks }), /patience: db$/);
 });

@@ -16,6 +16,7 @@ import {
   isHostOf,
   losesQuorum,
   nodeWait,
+  quorumWarning,
   rollingOrder,
   servicesWait,
   type Workload,
@@ -26,7 +27,6 @@ import type { HostShell, OpenShell } from "./host-shell.ts";
 import { DEFAULT_LOGIN, hookVariables, loginFor, parseLogin, type SwarmHost } from "./logins.ts";
 
 const DEFAULT_TIMEOUT_MS = 15 * 60_000;
-const NO_QUORUM = "the cluster loses its quorum, and cannot replace tasks until this host is back";
 export const UNCHANGED = "This run has changed nothing.";
 
 export const ROLLING_FLAGS = {
@@ -128,11 +128,12 @@ export async function roll(
   note: string,
 ): Promise<boolean> {
   const { client, stdout } = context;
-  const nodes = await client.get<Node[]>("/nodes");
+  const workload = await readWorkload(context);
+  const noQuorum = quorumWarning(workload);
   const remaining = steps.filter(({ restart }) => restart);
-  const risky = remaining.filter(({ node }) => losesQuorum(nodes, node.ID));
+  const risky = remaining.filter(({ node }) => losesQuorum(workload.nodes, node.ID));
   const lines = steps.map(
-    (step) => `${step.shell.name}: ${step.summary}${risky.includes(step) ? `; ${NO_QUORUM}` : ""}`,
+    (step) => `${step.shell.name}: ${step.summary}${risky.includes(step) ? `; ${noQuorum}` : ""}`,
   );
   if (remaining.length > 0) lines.push(note);
   if (await readUnlockKey(context))
@@ -150,7 +151,7 @@ export async function roll(
       !isAccepted &&
       losesQuorum(await client.get<Node[]>("/nodes"), step.node.ID)
     ) {
-      const warning = `${step.shell.name}: ${NO_QUORUM}.`;
+      const warning = `${step.shell.name}: ${noQuorum}.`;
       if ((await confirm(context, `${warning} Continue?`)) !== true)
         refuse(`${warning} That was not confirmed.`);
     }

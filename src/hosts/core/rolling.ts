@@ -34,6 +34,18 @@ export function losesQuorum(nodes: readonly Node[], nodeId: string): boolean {
   return others.length < managers.length && others.filter(isVoting).length * 2 <= managers.length;
 }
 
+/** Without a quorum, no node can renew the lease of an at-most-one task. */
+export function quorumWarning({ services, tasks }: Workload): string {
+  const running = new Set(tasks.map(({ ServiceID }) => ServiceID));
+  const leased = services
+    .filter(({ ID, Spec }) => running.has(ID) && LABELS.atMostOne.read(Spec.Labels))
+    .map(({ ID, Spec }) => Spec.Name ?? ID)
+    .sort(compareNames);
+  const warning = "the cluster loses its quorum, and cannot replace tasks until this host is back";
+  if (leased.length === 0) return warning;
+  return `${warning}; down on every host if that outlasts their patience: ${leased.join(", ")}`;
+}
+
 /** A locked or stopped daemon does not report its ID, so the host name must do. */
 export function isHostOf(facts: HostFacts, node: Node): boolean {
   if (nodeIdsOf(facts).includes(node.ID)) return true;
