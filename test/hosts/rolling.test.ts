@@ -5,6 +5,7 @@ import { parseFacts } from "../../src/hosts/core/host-facts.ts";
 import { pathProblems } from "../../src/hosts/core/nodes.ts";
 import { packageToUpgrade } from "../../src/hosts/core/packages.ts";
 import {
+  bootRefusal,
   hasRebooted,
   holdRefusal,
   servicesDown,
@@ -183,4 +184,14 @@ test("quorumWarning: names the at-most-one services of all hosts", (t) => {
   const tasks = [task("db", 1, "w"), task("web", 1)];
 
   t.regex(quorumWarning({ nodes: NODES, services, tasks }), /patience: db$/);
+});
+
+test("bootRefusal: names the units that were started by hand", (t) => {
+  const refusal = (...units: string[]) => {
+    const host = parseFacts(units.map((line) => `\nskein.unit.${line}`).join(""));
+    return bootRefusal({ ...host, hasSystemd: true }, NODES[0]!);
+  };
+
+  t.regex(refusal("docker=disabled", "skeind=disabled")!, /systemctl enable docker skeind/);
+  t.is(refusal("docker=disabled", "docker.socket=enabled", "skeind=enabled"), undefined);
 });

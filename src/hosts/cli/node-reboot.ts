@@ -9,6 +9,7 @@ import { counted } from "../../model/board/text.ts";
 import type { Plan } from "../../plans/cli/plan-types.ts";
 import { nameOf, runsSkein } from "../core/nodes.ts";
 import {
+  bootRefusal,
   hasRebooted,
   holdRefusal,
   servicesDown,
@@ -96,7 +97,8 @@ async function planStep(
   if (hasRebooted(node, facts.bootId, context.clock.wallMs()))
     return { ...target, release, restart: undefined, summary: "rebooted by an unfinished run" };
   const ownBootId = await context.readTextFile(BOOT_ID).catch(() => "");
-  if (!facts.hasSystemd) refuse(`${shell.name}: it has no systemd. Drain and reboot it by hand`);
+  const refusal = bootRefusal(facts, node);
+  if (refusal !== undefined) refuse(`${shell.name}: ${refusal}`);
   if (ownBootId.trim() === facts.bootId)
     refuse(
       `${shell.name}: its reboot would end this command. Run it on another machine, or name only the other nodes`,

@@ -12,6 +12,8 @@ export interface HostFacts {
   readonly bootId: string;
   readonly system: string;
   readonly hasSystemd: boolean;
+  /** Those of Docker's and Skein's units that do not start at boot. */
+  readonly disabledUnits: readonly string[];
   /** Debian's name of the architecture. Empty without apt. */
   readonly architecture: string;
   /** The login's user, if it needs sudo. */
@@ -46,6 +48,7 @@ export const PROBE_SCRIPT = `exec 2>/dev/null;
   p boot "$(cat /proc/sys/kernel/random/boot_id)";
   p system "$( (. /etc/os-release && echo "$PRETTY_NAME") || uname -s)";
   p systemd "$(ls -d /run/systemd/system)";
+  for unit in docker docker.socket skeind; do p "unit.$unit" "$(systemctl is-enabled $unit)"; done;
   p architecture "$(command -v apt-get >/dev/null && dpkg --print-architecture)";
   p user "$SUDO_USER";
   p connection "$1";
@@ -76,6 +79,10 @@ export function parseFacts(output: string): HostFacts {
     bootId: text("boot"),
     system: text("system"),
     hasSystemd: text("systemd") !== "",
+    disabledUnits: (text("unit.docker.socket") === "enabled"
+      ? ["skeind"]
+      : ["docker", "skeind"]
+    ).filter((unit) => text(`unit.${unit}`) === "disabled"),
     architecture: text("architecture"),
     sudoUser: text("user"),
     hasBanner: !output.startsWith("\nskein.") && output !== "",

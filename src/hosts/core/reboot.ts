@@ -8,6 +8,7 @@ import { ENDED_STATES, type Task } from "../../cli/engine-api/task.ts";
 import { compareNames, counted } from "../../model/board/text.ts";
 import { LABELS } from "../../model/labels/table.ts";
 import type { HostFacts } from "./host-facts.ts";
+import { runsSkein } from "./nodes.ts";
 import { isLasting, isRunning, type Workload } from "./rolling.ts";
 
 /** After this, an unfinished run counts as abandoned, and its hosts are rebooted again. */
@@ -36,6 +37,17 @@ export function holdRefusal(node: Node, selected: readonly Node[]): string | und
   return isSelected
     ? undefined
     : `its reboot is unfinished: name it too, or release it with 'skein node update --availability active ${node.ID}'`;
+}
+
+/** Returns the reason why the node would not return from a reboot. */
+export function bootRefusal(
+  { hasSystemd, disabledUnits }: HostFacts,
+  node: Node,
+): string | undefined {
+  if (!hasSystemd) return "it has no systemd. Drain and reboot it by hand";
+  const units = disabledUnits.filter((unit) => unit !== "skeind" || runsSkein(node));
+  if (units.length === 0) return undefined;
+  return `${units.join(" and ")} would not start at boot: run 'systemctl enable ${units.join(" ")}' there`;
 }
 
 /** A drained node has no tasks to hold. */
