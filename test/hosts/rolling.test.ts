@@ -8,6 +8,7 @@ import {
   bootRefusal,
   hasRebooted,
   holdRefusal,
+  rebootReport,
   servicesDown,
   servicesEmptied,
   withHold,
@@ -194,4 +195,9 @@ test("bootRefusal: names the units that were started by hand", (t) => {
 
   t.regex(refusal("docker=disabled", "skeind=disabled")!, /systemctl enable docker skeind/);
   t.is(refusal("docker=disabled", "docker.socket=enabled", "skeind=enabled"), undefined);
+});
+
+test("rebootReport: does not count the hosts of an earlier run", (t) => {
+  t.is(rebootReport(2, []), "Rebooted 2 hosts.");
+  t.regex(rebootReport(1, ["a"]), /^Rebooted 0 hosts. Skipped a.*'skein node reboot a'/);
 });

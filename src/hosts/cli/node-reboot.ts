@@ -5,13 +5,13 @@ import type { Node } from "../../cli/engine-api/node.ts";
 import type { Task } from "../../cli/engine-api/task.ts";
 import { filterQuery } from "../../cli/flags/filter-flag.ts";
 import { switchFlag } from "../../cli/flags/flag.ts";
-import { counted } from "../../model/board/text.ts";
 import type { Plan } from "../../plans/cli/plan-types.ts";
 import { nameOf, runsSkein } from "../core/nodes.ts";
 import {
   bootRefusal,
   hasRebooted,
   holdRefusal,
+  rebootReport,
   servicesDown,
   servicesEmptied,
   stopWait,
@@ -71,7 +71,8 @@ export const reboot = defineCommand({
       if (!(await roll(context, flags, steps, NOTE))) return;
       for (const { ID } of await client.get<Node[]>("/nodes"))
         await updateNode(client, ID, ({ Spec }) => withoutRebootLabel(Spec));
-      stdout.write(`\nRebooted ${counted(steps.length, "host")}.\n`);
+      const skipped = steps.flatMap(({ restart, shell }) => (restart ? [] : shell.name));
+      stdout.write(`\n${rebootReport(steps.length, skipped)}\n`);
     }),
 });
 

@@ -25,6 +25,13 @@ export function hasRebooted(
   return LABELS.hold.isSet(labels) || nowMs - Number(atMs) < RESUME_MS;
 }
 
+/** The unfinished run may be hours older than the update that needs this reboot. */
+export function rebootReport(hostCount: number, skipped: readonly string[]): string {
+  const report = `Rebooted ${counted(hostCount - skipped.length, "host")}.`;
+  if (skipped.length === 0) return report;
+  return `${report} Skipped ${skipped.join(", ")}, which an earlier run rebooted. For another reboot, run 'skein node reboot ${skipped.join(" ")}'.`;
+}
+
 /** Returns the reason why a hold of `node` prevents the reboot of `selected`. */
 export function holdRefusal(node: Node, selected: readonly Node[]): string | undefined {
   const { Labels: labels } = node.Spec;
