@@ -83,6 +83,12 @@ test("parseSshHost: passes user, port and host as separate arguments", (t) => {
   ]);
 });
 
+test("parseSshHost: overrides a RemoteCommand of the user's configuration", (t) => {
+  const target = parseSshHost("ssh://m1");
+
+  t.true(target.ok && target.value.args.includes("-oRemoteCommand=none"));
+});
+
 test("parseSshHost: rejects options, shell syntax and passwords without quoting them", (t) => {
   for (const rest of ["", "-v", "-v@m1", "m1/a;b", "m1/a b", "m1:70000", "me:hunter2@m1"]) {
     const target = parseSshHost(`ssh://${rest}`);

@@ -40,7 +40,8 @@ export function parseSshLogin(text: string): Result<SshTarget, string> {
     return err('invalid SSH host: use "ssh://[USER@]HOST[:PORT][/SOCKET]", without a password');
   }
   const args = [
-    ...["-T", "-o", "ConnectTimeout=30"],
+    // ssh refuses a command if the user's configuration has one too, such as tmux.
+    ...["-T", "-oConnectTimeout=30", "-oRemoteCommand=none"],
     ...(user === undefined ? [] : ["-l", user]),
     ...(port === undefined ? [] : ["-p", port]),
     ...["--", hostname],
