@@ -11,6 +11,7 @@ import {
   rebootReport,
   servicesDown,
   servicesEmptied,
+  servicesToKeep,
   withHold,
   withoutHold,
   withoutRebootLabel,
@@ -200,4 +201,11 @@ test("bootRefusal: names the units that were started by hand", (t) => {
 test("rebootReport: does not count the hosts of an earlier run", (t) => {
   t.is(rebootReport(2, []), "Rebooted 2 hosts.");
   t.regex(rebootReport(1, ["a"]), /^Rebooted 0 hosts. Skipped a.*'skein node reboot a'/);
+});
+
+test("servicesToKeep: omits services that the plan lists as down, or that also run elsewhere", (t) => {
+  const services = ["db", "web", "spread"].map((name) => service(name, 2));
+  const tasks = [...services.map(({ ID }) => task(ID, 1)), task("spread", 2, "b")];
+
+  t.deepEqual(servicesToKeep({ nodes: [], services, tasks }, "a", ["db"]), ["web"]);
 });

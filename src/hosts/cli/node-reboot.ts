@@ -5,15 +5,19 @@ import type { Node } from "../../cli/engine-api/node.ts";
 import type { Task } from "../../cli/engine-api/task.ts";
 import { filterQuery } from "../../cli/flags/filter-flag.ts";
 import { switchFlag } from "../../cli/flags/flag.ts";
+import type { FlagValues } from "../../cli/flags/parse-flags.ts";
+import { escapeForTerminal } from "../../cli/format/terminal-text.ts";
 import type { Plan } from "../../plans/cli/plan-types.ts";
 import { nameOf, runsSkein } from "../core/nodes.ts";
 import {
   bootRefusal,
+  cancellationOf,
   hasRebooted,
   holdRefusal,
   rebootReport,
   servicesDown,
   servicesEmptied,
+  servicesToKeep,
   stopWait,
   withHold,
   withoutHold,
@@ -30,7 +34,6 @@ import {
   readWorkload,
   roll,
   selectNodes,
-  type RollingFlags,
   type Step,
   type Target,
 } from "./rolling.ts";
@@ -40,6 +43,12 @@ const LOGIN_PAUSES = { firstMs: 2_000, maxMs: 7_000 };
 const BOOT_ID = "/proc/sys/kernel/random/boot_id";
 const EMPTIED = "WARNING: anonymous volumes start empty, so first copy any data to a named volume";
 const NOTE = "A host's own addresses do not answer during its reboot. Its tasks wait for it.";
+
+const FLAGS = {
+  all: switchFlag("all", "Reboot every node"),
+  force: switchFlag("force", "Reboot even if a service's replica fails to start on another host"),
+  ...ROLLING_FLAGS,
+};
 
 export const reboot = defineCommand({
   name: "reboot",
@@ -56,7 +65,7 @@ export const reboot = defineCommand({
   ],
   seeAlso: ["skein upgrade   upgrade Skein without a reboot"],
   arity: { least: 0, most: Infinity },
-  flags: { all: switchFlag("all", "Reboot every node"), ...ROLLING_FLAGS },
+  flags: FLAGS,
   run: (context, flags, names) =>
     withShells(context, async (open) => {
       const { client, stdout } = context;
@@ -89,7 +98,7 @@ async function checkHolds(
 
 async function planStep(
   context: CommandContext,
-  flags: RollingFlags,
+  flags: FlagValues<typeof FLAGS>,
   target: Target,
   workload: Workload,
 ): Promise<Step> {
@@ -111,7 +120,7 @@ async function planStep(
     down.length > 0 ? `down meanwhile: ${down.join(", ")}` : "no service is down",
     ...(emptied.length > 0 ? [`${EMPTIED}: ${emptied.join(", ")}`] : []),
   ].join("; ");
-  return { ...target, release, summary, restart: () => rebootHost(context, flags, target) };
+  return { ...target, release, summary, restart: () => rebootHost(context, flags, target, down) };
 }
 
 /** The plan of a drain tells which tasks fit on other nodes. */
@@ -134,22 +143,30 @@ async function findServicesDown(
 
 async function rebootHost(
   context: CommandContext,
-  flags: RollingFlags,
+  flags: FlagValues<typeof FLAGS>,
   { node, shell, facts: { bootId } }: Target,
+  down: readonly string[],
 ): Promise<void> {
   const { client, clock } = context;
   const advice = `${shell.name} stays held. To give up, run 'skein node update --availability active ${shell.name}'.`;
   const wait = { limitMs: limitMsOf(flags), advice };
   // Another operator may have begun a reboot.
   await checkHolds(context, [node], []);
+  const kept =
+    flags.force === true ? [] : servicesToKeep(await readWorkload(context), node.ID, down);
+  let cancellation: string | undefined;
   shell.say("Stopping its tasks");
-  await updateNode(client, node.ID, ({ Spec }) => withHold(Spec, bootId, clock.wallMs()));
+  await updateNode(client, node.ID, ({ Spec }) => withHold(Spec, bootId, clock.wallMs(), kept));
   await waitFor(context, { ...wait, what: "its tasks to stop" }, async () => {
-    if ((await client.get<Node>(`/nodes/${node.ID}`)).Status.State === "down") return undefined;
+    const { Status, Spec } = await client.get<Node>(`/nodes/${node.ID}`);
+    cancellation = cancellationOf(Spec);
+    if (Status.State === "down" || cancellation !== undefined) return undefined;
     return stopWait(
       await client.get<Task[]>("/tasks", { filters: filterQuery([["node", node.ID]]) }),
     );
   });
+  if (cancellation !== undefined)
+    refuse(`${shell.name} was not rebooted: ${escapeForTerminal(context.stderr, cancellation)}`);
   shell.say("Rebooting");
   const { exitCode, stderr } = await shell.attempt("systemctl reboot");
   // The shutdown may close the connection first.

@@ -57,10 +57,38 @@ export function bootRefusal(
   return `${units.join(" and ")} would not start at boot: run 'systemctl enable ${units.join(" ")}' there`;
 }
 
-/** A drained node has no tasks to hold. */
-export function withHold(spec: NodeSpec, bootId: string, nowMs: number): NodeSpec {
+/** Returns the IDs of the services that run only on the node, except those named in `down`. */
+export function servicesToKeep(
+  workload: Workload,
+  nodeId: string,
+  down: readonly string[],
+): readonly string[] {
+  const names = servicesDown(workload, nodeId, new Set()).filter((name) => !down.includes(name));
+  return workload.services.flatMap(({ ID, Spec }) => (names.includes(Spec.Name ?? ID) ? ID : []));
+}
+
+/** Returns the reason why the reboot must not go on, once its hold has ended. */
+export function cancellationOf({ Labels: labels, Availability }: NodeSpec): string | undefined {
+  if (Availability === "drain" || LABELS.hold.isSet(labels)) return undefined;
+  const failure = LABELS.rebootFailure.read(labels);
+  return failure === undefined
+    ? "another command has ended its hold"
+    : `${failure}. The tasks keep running. Fix that, or accept the outage with --force.`;
+}
+
+/** A drained node has no tasks to hold. The leader cancels a hold that would stop one of `keptIds`. */
+export function withHold(
+  spec: NodeSpec,
+  bootId: string,
+  nowMs: number,
+  keptIds: readonly string[] = [],
+): NodeSpec {
   const { Availability: availability = "active" } = spec;
-  const labels = { ...spec.Labels, [LABELS.reboot.key]: `${bootId} ${Math.round(nowMs)}` };
+  const { [LABELS.rebootFailure.key]: _former, ...others } = spec.Labels ?? {};
+  const labels = {
+    ...others,
+    [LABELS.reboot.key]: [bootId, Math.round(nowMs), ...keptIds].join(" "),
+  };
   if (availability === "drain") return { ...spec, Labels: labels };
   return { ...spec, Availability: "pause", Labels: { [LABELS.hold.key]: availability, ...labels } };
 }

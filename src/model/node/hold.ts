@@ -27,6 +27,18 @@ export function isRebooting(node: Node): boolean {
   return hasHoldLabel(node) && LABELS.reboot.isSet(node.spec.annotations.labels);
 }
 
+/** True if the plan of the node's reboot did not list the service as down. */
+export function mustStayUp({ spec }: Node, serviceId: string): boolean {
+  const [, , ...ids] = LABELS.reboot.read(spec.annotations.labels)?.split(" ") ?? [];
+  return ids.includes(serviceId);
+}
+
+export function cancelledRebootSpec(spec: NodeSpec, reason: string): NodeSpec {
+  const { [LABELS.reboot.key]: _cancelled, ...others } = spec.annotations.labels;
+  const labels = { ...others, [LABELS.rebootFailure.key]: reason };
+  return releasedSpec({ ...spec, annotations: { ...spec.annotations, labels } });
+}
+
 export function isHeld(node: Node | undefined): boolean {
   return node?.spec.availability === PAUSE && hasHoldLabel(node);
 }

@@ -1,4 +1,5 @@
 import { must } from "../../../base/assert.ts";
+import { shortened } from "../../../base/text.ts";
 import {
   NodeSpec_Availability,
   TaskState,
@@ -6,7 +7,13 @@ import {
   type Service,
   type Task,
 } from "../../../model/generated/types.ts";
-import { hasHoldLabel, isHeld, isRebooting, releasedSpec } from "../../../model/node/hold.ts";
+import {
+  cancelledRebootSpec,
+  hasHoldLabel,
+  isHeld,
+  isRebooting,
+  releasedSpec,
+} from "../../../model/node/hold.ts";
 import { displayName } from "../../../model/node/node-name.ts";
 import { tasksInSlotOf } from "../../orchestrator/explain/cluster-view.ts";
 import {
@@ -26,6 +33,7 @@ import { LABELS } from "../../../model/labels/table.ts";
 
 /** Each stop writes the old task and its successor. */
 const MAX_STOPS = MAX_WRITES / 2;
+const MAX_CAUSE_CHARS = 300;
 
 /**
  * Empties held nodes in three phases: starts stand-ins elsewhere, replaces the tasks with successors
@@ -67,15 +75,28 @@ export function holds(deps: LoopDeps): Reconciler {
 function startStandIns(tx: WriteTx, deps: LoopDeps, node: Node, ageMs: AgeOf): number | undefined {
   const waitsMs: number[] = [];
   let createdCount = 0;
-  for (const view of holdViewsOf(tx, node)) {
-    const step = nextStandInStep(view, ageMs);
+  const steps = holdViewsOf(tx, node).map((view) => nextStandInStep(view, ageMs));
+  for (const step of steps) {
     if (step.kind === "none") continue;
+    if (step.kind === "cancel") {
+      // Otherwise the next hold would find these failures, and not try again.
+      const failed = steps.flatMap((each) => (each.kind === "cancel" ? each.standIn : []));
+      for (const task of failed.slice(0, MAX_STOPS)) requestStop(tx, deps, task, TaskState.REMOVE);
+      cancelReboot(tx, node, step.standIn);
+      return 0;
+    }
     waitsMs.push(step.kind === "wait" ? step.inMs : 0);
     if (step.kind === "wait" || createdCount++ >= MAX_WRITES) continue;
     const reason = `all replicas run on ${displayName(node)}, which is held`;
     createHeldTask(tx, deps, step.task, "elsewhere", reason);
   }
   return waitsMs.length > 0 ? Math.min(...waitsMs) : undefined;
+}
+
+function cancelReboot(tx: WriteTx, node: Node, standIn: Task): void {
+  const cause = shortened(standIn.status.err || "it did not run in time", MAX_CAUSE_CHARS);
+  const reason = `${standIn.serviceAnnotations.name} does not start on another node: ${cause}`;
+  tx.update("node", { ...node, spec: cancelledRebootSpec(node.spec, reason) });
 }
 
 /** Returns 0 if tasks remain. Oldest first, so that the successors in a slot keep their order. */

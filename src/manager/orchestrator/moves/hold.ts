@@ -2,7 +2,12 @@ import { must } from "../../../base/assert.ts";
 import { satisfiesAll } from "../../../model/constraint.ts";
 import { TaskState, type Node, type Service, type Task } from "../../../model/generated/types.ts";
 import { drainLimitMs, drainsStartFirst } from "../../../model/labels/service-options.ts";
-import { heldTaskOf, isRebooting, isWaitingSuccessor } from "../../../model/node/hold.ts";
+import {
+  heldTaskOf,
+  isRebooting,
+  isWaitingSuccessor,
+  mustStayUp,
+} from "../../../model/node/hold.ts";
 import { needsLease } from "../../../model/node/leases.ts";
 import { mountsNamedVolume } from "../../../model/task/named-volumes.ts";
 import { constraintsOf } from "../../../model/task/requirements.ts";
@@ -39,6 +44,7 @@ export interface HoldView {
 export type StandInStep =
   | { readonly kind: "none" }
   | { readonly kind: "create"; readonly task: Task }
+  | { readonly kind: "cancel"; readonly standIn: Task }
   | { readonly kind: "wait"; readonly standIn: Task; readonly inMs: number };
 
 export interface HeldStop {
@@ -94,7 +100,7 @@ export function findReplicaToMove(view: HoldView): Task | undefined {
 
 /**
  * Starts a stand-in in that replica's slot, as a start-first drain does. The hold continues without
- * it if it fails, finds no node or exceeds the drain limit.
+ * it if it fails, finds no node or exceeds the drain limit, unless the service must stay up.
  */
 export function nextStandInStep(view: HoldView, ageMs: AgeOf): StandInStep {
   const task = findReplicaToMove(view);
@@ -103,13 +109,16 @@ export function nextStandInStep(view: HoldView, ageMs: AgeOf): StandInStep {
     (other) => heldTaskOf(other) === task.id && other.desiredState < TaskState.REMOVE,
   );
   if (!standIn) return { kind: "create", task };
-  if (!isWanted(standIn) || isTerminal(stateOf(standIn))) return { kind: "none" };
+  const failed: StandInStep = mustStayUp(view.node, view.service.id)
+    ? { kind: "cancel", standIn }
+    : { kind: "none" };
+  if (!isWanted(standIn) || isTerminal(stateOf(standIn))) return failed;
   const limitMs = Math.min(
     drainLimitMs(view.service),
     isUnassigned(standIn) ? SCHEDULING_LIMIT_MS : Infinity,
   );
   const inMs = limitMs - ageMs(standIn, createdAtMs(standIn));
-  return inMs > 0 ? { kind: "wait", standIn, inMs } : { kind: "none" };
+  return inMs > 0 ? { kind: "wait", standIn, inMs } : failed;
 }
 
 export function planHeldStop(view: MoveView): HeldStop {

@@ -44,7 +44,12 @@ export const INTERNAL_LABELS = {
   reboot: internalLabel(
     "skein.reboot",
     "node",
-    "Former boot ID and the time, until `node reboot` has finished its last host",
+    "Former boot ID, the time and the services that must stay up, until `node reboot` has finished",
+  ),
+  rebootFailure: internalLabel(
+    "skein.reboot.failure",
+    "node",
+    "Reason why the leader cancelled a reboot's hold",
   ),
   login: internalLabel(
     "skein.ssh",
