@@ -8,7 +8,7 @@ import type { Daemon } from "./skein/daemon.ts";
 
 const rigTest = await rigTests();
 
-/** Each task serves its version, the secret and its host name. */
+/** Each task serves its version, the secret and its host name, which an executable config prints. */
 const compose = (version: string): string => `
 services:
   web:
@@ -16,12 +16,14 @@ services:
     command:
       - sh
       - -c
-      - echo ${version} $$(cat /run/secrets/password) $$(hostname) > /tmp/index.html; exec httpd -f -p 8080 -h /tmp
+      - echo ${version} $$(cat /run/secrets/password) $$(/name) > /tmp/index.html; exec httpd -f -p 8080 -h /tmp
     ports: ["8000:8080"]
     secrets: [password]
+    configs: [{ source: name, mode: 0555 }]
     stop_grace_period: 1s
     deploy: { replicas: 4, update_config: { parallelism: 2, monitor: 1s } }
 secrets: { password: { file: ./password } }
+configs: { name: { content: "#!/bin/sh\\nhostname" } }
 `;
 
 async function deploy(manager: Daemon, version: string, password: string): Promise<void> {
