@@ -56,7 +56,7 @@ export const PROBE_SCRIPT = `exec 2>/dev/null;
   p firewall "$(command -v firewall-cmd >/dev/null && echo firewalld || echo ufw)";
   p docker "$(command -v docker >/dev/null && { command -v dockerd || timeout 20 docker version --format "{{.Server.Version}}"; })";
   p engine "$(timeout 20 docker info --format "{{.Swarm.LocalNodeState}} {{.Swarm.NodeID}}")";
-  timeout 20 docker ps --no-trunc --format "skein.container={{.Names}} {{.Mounts}}";
+  timeout 20 docker ps --no-trunc --format "{{.Names}} {{.Mounts}}" | while read -r line; do p container "$line"; done;
   p skein "$(command -v skein)";
   p package "$(dpkg -l skein | tail -n 1)";
   p state "$(ls /var/lib/skein/state.json)";
