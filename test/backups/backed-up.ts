@@ -3,8 +3,16 @@ import type { MountingOptions } from "../support/volumes.ts";
 import { runLine } from "../volumes/command-line.ts";
 import { VolumeScene } from "../volumes/scene.ts";
 
+interface BackedUp extends Pick<VolumeScene, "cluster"> {
+  readonly scene: VolumeScene;
+  readonly skein: (line: string) => Promise<string>;
+  readonly write: (text: string) => void;
+  readonly contents: (host?: string) => string;
+  readonly storage: SimRepositories;
+}
+
 /** Runs db on w1. Its volumes data and wal are backed up with "old", and now contain "new". */
-export async function backedUp(options: MountingOptions = {}) {
+export async function backedUp(options: MountingOptions = {}): Promise<BackedUp> {
   const scene = await VolumeScene.up();
   const { cluster } = scene;
   await scene.addCopy("data", "w1");

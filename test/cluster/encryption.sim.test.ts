@@ -49,7 +49,7 @@ async function createWeb(cluster: SimCluster): Promise<void> {
 
 async function encryptedNames(cluster: SimCluster): Promise<readonly string[]> {
   await cluster.sim.advance(1000);
-  const networks = cluster.view((tx) => tx.networks.all())!;
+  const networks = cluster.view((tx) => tx.networks.all());
   return networks
     .flatMap(({ spec, driverState }) => (isEncrypted(driverState) ? spec.annotations.name : []))
     .sort();

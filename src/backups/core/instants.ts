@@ -43,9 +43,15 @@ function commonSnapshot(
       );
 }
 
-export interface Choice {
+interface Choice {
   readonly snapshot: BackupSnapshot;
   readonly warning: string;
+}
+
+export interface ChosenBackup extends Choice {
+  /** The volume to write. It differs from `source` with `--as`. */
+  readonly name: string;
+  readonly source: string;
 }
 
 /**

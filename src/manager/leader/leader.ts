@@ -81,30 +81,31 @@ export async function followLeadership(
   }
 }
 
+const RECONCILERS: readonly ((deps: LoopDeps) => Reconciler)[] = [
+  replicaCounts,
+  replacements,
+  delayedStarts,
+  updates,
+  moves,
+  enforcement,
+  orphans,
+  reaping,
+  allocation,
+  networkKeys,
+  encryption,
+  featureUse,
+  volumeHomes,
+  returningHosts,
+  anchoredTasks,
+  leaseExpiry,
+  imageRetention,
+  holds,
+  schedules,
+  oneOffJobs,
+];
+
 /** Runs the control loops until `signal` aborts. A failed loop restarts alone. */
 export async function runLeader(leaderDeps: LeaderDeps, signal: AbortSignal): Promise<void> {
-  const reconcilers: readonly ((deps: LoopDeps) => Reconciler)[] = [
-    replicaCounts,
-    replacements,
-    delayedStarts,
-    updates,
-    moves,
-    enforcement,
-    orphans,
-    reaping,
-    allocation,
-    networkKeys,
-    encryption,
-    featureUse,
-    volumeHomes,
-    returningHosts,
-    anchoredTasks,
-    leaseExpiry,
-    imageRetention,
-    holds,
-    schedules,
-    oneOffJobs,
-  ];
   // The leader's services have just scanned the store in this turn.
   await leaderDeps.clock.sleep(0, signal);
   // Subscribe before the loops do, so that the allocator is up to date when they see a commit.
@@ -121,7 +122,7 @@ export async function runLeader(leaderDeps: LeaderDeps, signal: AbortSignal): Pr
     supervised(deps, name, (inner) => run({ ...deps, log: deps.log.child(name) }, inner))(signal);
   try {
     const running: Promise<void>[] = [];
-    for (const [index, createReconciler] of reconcilers.entries()) {
+    for (const [index, createReconciler] of RECONCILERS.entries()) {
       // Each loop starts with a full scan. Yield between scans so that heartbeats are sent.
       await deps.clock.sleep(0, signal);
       const { name } = createReconciler(deps);

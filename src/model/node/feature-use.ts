@@ -8,7 +8,7 @@ import { hasClient } from "../task/one-off.ts";
 
 export const NETWORK_NEEDS: readonly (readonly [Feature, (network: Network) => boolean])[] = [
   [FEATURES.ipv6Only, isIpv6Only],
-  [FEATURES.encryption, ({ driverState }) => isEncrypted(driverState)],
+  [FEATURES.encryption, ({ driverState }: Network): boolean => isEncrypted(driverState)],
   [FEATURES.clusterEncryption, isEncryptedByCluster],
 ];
 

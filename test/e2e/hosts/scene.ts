@@ -104,7 +104,8 @@ export class HostsScene {
     const names: string[] = [];
     let isWorking = true;
     const watch = async (system: SystemdHost): Promise<void> => {
-      for (; isWorking; await sleep(50)) {
+      while (isWorking) {
+        await sleep(50);
         if (!system.isOff) continue;
         names.push(system.host.name);
         await system.host.exec(["sh", "-ec", RESET_NETWORK]);

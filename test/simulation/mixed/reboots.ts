@@ -1,4 +1,5 @@
 import { assert } from "../../../src/base/assert.ts";
+import type { Prng } from "../../../src/base/prng.ts";
 import { LABELS } from "../../../src/model/labels/table.ts";
 import {
   hasHoldLabel,
@@ -39,7 +40,7 @@ export const REBOOT_HOLDS: Feature = {
     {
       name: "hold",
       weight: 1.5,
-      async run(scene, prng) {
+      run: async (scene: Scene, prng: Prng): Promise<void> => {
         await releaseAll(scene);
         await scene.operator.alterNode(prng.pick(await scene.operator.nodeIds()), (spec) =>
           labelled({ [LABELS.reboot.key]: "boot 0" })(heldSpec(spec)),

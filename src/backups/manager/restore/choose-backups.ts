@@ -1,15 +1,9 @@
 import { OperationalError, ignoreNotFound } from "../../../base/errors.ts";
 import type { BackupSnapshot } from "../../../model/generated/types.ts";
 import { BACKUP_RECORDS } from "../../../volumes/manager/backup-records.ts";
-import { chooseSnapshot, type Choice } from "../../core/instants.ts";
+import { chooseSnapshot, type ChosenBackup } from "../../core/instants.ts";
 import { accessOf, listSnapshots } from "../backup-call.ts";
 import type { RestoreCall } from "./plan-group.ts";
-
-export interface ChosenBackup extends Choice {
-  /** The volume to write. It differs from `source` with `--as`. */
-  readonly name: string;
-  readonly source: string;
-}
 
 /** Reports and omits the volumes without a usable backup. */
 export async function chooseBackups(

@@ -20,7 +20,7 @@ import { optionalNode, orPrecondition, summaryIn } from "../../../volumes/manage
 import { volumeView } from "../../../volumes/manager/volume-records.ts";
 import { accessOf } from "../backup-call.ts";
 import type { BackupSeams } from "../seams.ts";
-import type { ChosenBackup } from "./choose-backups.ts";
+import type { ChosenBackup } from "../../core/instants.ts";
 import { isLost } from "../../../volumes/core/backup-advice.ts";
 import { listNames } from "../../../base/text.ts";
 import { restoreTargets } from "../../core/restore-targets.ts";
