@@ -97,8 +97,8 @@ export const PROCEDURES: Readonly<Record<string, Procedure>> = {
     },
   },
   ingress: {
-    page: "troubleshoot/networks.md",
-    heading: "Subnet conflicts",
+    page: "network/networks.md",
+    heading: "Replace the ingress network",
     run: (scene, [steps]) => follow(scene, steps?.replaceAll(/\bweb\b/g, "shop_web")),
   },
   "state-directory": {
