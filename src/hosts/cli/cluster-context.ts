@@ -5,6 +5,7 @@ import { err, ok, type Result } from "../../base/result.ts";
 import { contextName } from "../../cli/client/connect.ts";
 import { contextPaths, currentContext, readContext, readJson } from "../../cli/client/context.ts";
 import { configFolder } from "../../cli/client/docker-config.ts";
+import { DEFAULT_HOST } from "../../cli/client/host.ts";
 import { refuse, type CommandContext } from "../../cli/command.ts";
 import type { Info } from "../../cli/engine-api/system.ts";
 
@@ -30,6 +31,19 @@ export async function hasSelectedCluster(context: CommandContext): Promise<boole
       `${messageOf(error)}\nIf that host is lost, add --new NAME, and name another manager too. Without one, that creates a new cluster.`,
     );
   }
+}
+
+/**
+ * Adds Skein's socket to an SSH address, because `docker` would otherwise reach the engine.
+ * Docker's CLI before 24 rejects a path, even in `docker context use default`.
+ */
+export async function contextHost(
+  context: Pick<CommandContext, "runProgram">,
+  host: string,
+): Promise<string> {
+  const version = await context.runProgram("docker", ["--version"], "").catch(() => undefined);
+  const isOld = Number(/^Docker version (\d+)/.exec(version?.stdout ?? "")?.[1]) < 24;
+  return isOld ? host : DEFAULT_HOST.replace("unix://", host);
 }
 
 /**

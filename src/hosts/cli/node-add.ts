@@ -13,6 +13,7 @@ import { addressOf } from "../core/nodes.ts";
 import { addHost, finishAdding } from "./add-steps.ts";
 import {
   DEFAULT_CONTEXT,
+  contextHost,
   hasSelectedCluster,
   parseContextName,
   planContext,
@@ -90,9 +91,8 @@ async function run(
   const planned = planAdd({ ...flags, hosts, cluster, nodes, networks, packages });
   const plan = planned.ok ? planned.value : refuse([...planned.error, UNCHANGED].join("\n"));
   const name = flags.new ?? DEFAULT_CONTEXT;
-  const target = isSelected
-    ? `Cluster: ${client.host}`
-    : await planContext(context, flags.new, client.host);
+  const host = isSelected ? client.host : await contextHost(context, client.host);
+  const target = isSelected ? `Cluster: ${host}` : await planContext(context, flags.new, host);
   stdout.write(`\n${[...addPlanLines(plan), target].join("\n")}\n`);
   if (flags.plan === true) return;
   // Nothing goes down, so a script needs no --yes.
@@ -109,7 +109,7 @@ async function run(
   const ids: string[] = [];
   await forEachHost(context, additions, async (addition) => {
     ids.push(await addHost(adding, addition.shell, addition));
-    if (!isSelected && addition.login === entry) await selectContext(context, name, client.host);
+    if (!isSelected && addition.login === entry) await selectContext(context, name, host);
   });
   await finishAdding(adding, ids);
 }

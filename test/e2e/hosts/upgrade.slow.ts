@@ -63,7 +63,7 @@ rigTest(
 async function checkLateHost(t: ExecutionContext, scene: HostsScene): Promise<void> {
   t.regex(
     await scene.sh("skein node add --new skein root@h2; skein version -f {{.Client.Host}}"),
-    /instead of ssh:..root@h1[^]*root@h2$/,
+    /instead of ssh:..root@h1[^]*root@h2(\/run\/skein\/skein\.sock)?$/,
   );
   const third = scene.systems[2]!;
   await scene.sh("skein node update --availability pause h3");
