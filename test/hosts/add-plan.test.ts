@@ -42,6 +42,7 @@ test("planAdd: promotes only if that gives three managers", (t) => {
   t.is(promoted("c", [LEADER, node("b", "worker")]), undefined);
   t.is(promoted("c d", [LEADER, node("b", "follower")]), "c");
   t.is(promoted("c d", [LEADER, node("b", "worker", { Role: "manager" })]), "b, c");
+  t.is(promoted("d", [LEADER, node("b", "follower"), node("c", "lost", { Role: "worker" })]), "d");
   t.is(promoted("d", [LEADER, node("b", "follower"), node("c", "lost")]), undefined);
 });
 

@@ -150,7 +150,7 @@ function choosePromotions(
   additions: readonly Addition[],
 ): readonly string[] {
   const managers = [
-    ...nodes.filter((node) => node.ManagerStatus).map(nameOf),
+    ...nodes.filter((node) => node.ManagerStatus && node.Spec.Role === "manager").map(nameOf),
     ...additions.filter(({ step }) => step === "init").map(({ name }) => name),
   ];
   const workers = nodes.filter(({ Spec }) => staysWorker(Spec)).map(nameOf);
