@@ -36,6 +36,7 @@ export interface NetworkResource extends NetworkSummary {
   readonly Driver: string;
   readonly EnableIPv6: boolean;
   readonly Internal: boolean;
+  readonly Options?: Labels | null;
   readonly IPAM?: { readonly Config?: readonly { readonly Subnet?: string }[] | null };
   readonly Labels?: Labels | null;
 }

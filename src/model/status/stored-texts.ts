@@ -20,6 +20,8 @@ export const PULL_FAILURE = "failure to pull the image on";
 export const ENFORCER_MESSAGE = "task rejected by constraint enforcer";
 /** Status message of a node that a restored cluster expects to reconnect. */
 export const AWAITING_ADOPTION = "waiting for the node after a restore";
+/** Ends the detail of a network in `network check`. */
+export const BY_WIREGUARD = ", encrypted by WireGuard";
 
 /** The latest scheduler filter comes first: it rejected the nodes that came closest. */
 const FILTER_TEXTS = [
@@ -86,6 +88,7 @@ export function pullFailureIn(message: string): string | undefined {
 export const isHealthOverdue = (error = ""): boolean => error === NOT_HEALTHY_YET;
 export const isVolumeInUse = (error: string): boolean => error.includes("volume is in use");
 export const namesSkeinMethod = (error: string): boolean => error.includes("skein.v1.");
+export const reportsEncryption = (detail: string): boolean => detail.endsWith(BY_WIREGUARD);
 export const describesRestart = (cause = ""): boolean => /^task \S+ ended/.test(cause);
 export const hasStopped = ({ err }: TaskStatus): boolean => err === CONTAINER_STOPPED;
 export const isShutDown = (status?: NodeStatus): boolean => status?.message === HOST_SHUTDOWN;

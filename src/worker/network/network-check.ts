@@ -4,6 +4,7 @@ import {
   type OverlayPeer,
 } from "../../model/generated/types.ts";
 import { isWireGuardKey } from "../../model/node/wireguard-keys.ts";
+import { BY_WIREGUARD } from "../../model/status/stored-texts.ts";
 import { bareAddress, preferIpv4 } from "../overlay/addresses.ts";
 import { withLikelyCauses } from "../overlay/failures/traffic-trials.ts";
 import type { NetworkPlan } from "../overlay/network-plan.ts";
@@ -55,7 +56,7 @@ export async function checkNetwork(
     ),
     ...(tunnel && !tunnel.up ? [`tunnel ${network.tunnel} is down`] : []),
   ];
-  const encrypted = network.encryption ? ", encrypted by WireGuard" : "";
+  const encrypted = network.encryption ? BY_WIREGUARD : "";
   const up = makeNetworkFinding({
     kind: "network",
     subject: network.name,

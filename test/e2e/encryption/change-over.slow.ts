@@ -53,6 +53,17 @@ rigTest(
   },
 );
 
+rigTest("change-over: a closed port is named, and the networks stay plain", async (t) => {
+  const rules = "chain in { type filter hook input priority 0; udp dport 4790 drop; };";
+  await h2.host.exec(["nft", `table inet site { ${rules} }`]);
+
+  t.regex((await h1.skein("swarm", "update", "--encrypt")).stderr, /off again[^]*UDP port 4790/);
+
+  await untilAnswered(paths(h1, h2));
+  t.regex(await doctor(), WARNING);
+  await h2.host.exec(["nft", "delete table inet site"]);
+});
+
 rigTest(
   "change-over: the manual's commands encrypt everything, and keep containers and connections",
   async (t) => {

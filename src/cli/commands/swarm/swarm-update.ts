@@ -25,6 +25,8 @@ import { updateSwarm } from "./update-request.ts";
 import { ok } from "../../../base/result.ts";
 import { LABELS } from "../../../model/labels/table.ts";
 import { GATES } from "../../../model/node/feature-gate.ts";
+import { recordPaths, type AwaitPaths } from "../../../hosts/cli/change-over.ts";
+import { EXIT, ExitError } from "../../exit.ts";
 
 const FLAGS = {
   autolock: switchFlag("autolock", "Require an unlock key to restart a manager (true|false)"),
@@ -101,21 +103,51 @@ export const update = defineCommand({
     const [encrypted, encrypts] = [spec, changed].map(({ Labels }) => LABELS.encrypt.read(Labels));
     if (encrypts && !encrypted) await checkGateSupport(client, [GATES.clusterEncryption]);
     const warnings = await swarmSupportWarnings(client, changed.Labels ?? {});
+    const isSwitched = (encrypts ?? false) !== (encrypted ?? false);
+    const awaitPaths = isSwitched && (await recordPaths(context, !encrypted));
     const write = encrypted && encrypts === undefined ? updateWithoutEncryption : updateSwarm;
     await write(context, version, await withCaFlags(context, changed, flags));
     for (const warning of warnings) stderr.write(`${warning}\n`);
     warnAboutLabels(context, "cluster", changed.Labels);
     stdout.write("Swarm updated.\n");
-    if ((encrypts ?? false) !== (encrypted ?? false))
-      stdout.write(
-        "Networks now use another UDP port. Test it with 'skein network check NETWORK'.\n",
-      );
     const wasLocked = spec.EncryptionConfig?.AutoLockManagers === true;
-    if (flags.autolock !== true || wasLocked) return;
-    stdout.write("\n");
-    await printUnlockKey(context);
+    if (flags.autolock === true && !wasLocked) {
+      stdout.write("\n");
+      await printUnlockKey(context);
+    }
+    if (awaitPaths) await checkChangeOver(context, awaitPaths, encrypted);
   },
 });
+
+/** Returns to the `former` encryption if the change has broken a path, as a closed port does. */
+async function checkChangeOver(
+  context: CommandContext,
+  awaitPaths: AwaitPaths,
+  former: boolean | undefined,
+): Promise<void> {
+  const { key } = LABELS.encrypt;
+  context.stdout.write("Networks now use another UDP port. Checking the tunnels in use\n");
+  try {
+    await awaitPaths(!former);
+  } catch (error) {
+    if (context.interrupt.aborted)
+      throw new ExitError(
+        "The new setting stays. Test it with 'skein network check NETWORK'.",
+        EXIT.interrupted,
+      );
+    const { Version, Spec } = await context.client.get<Swarm>("/swarm");
+    await updateSwarm(context, Version, {
+      ...Spec,
+      Labels: { ...Spec.Labels, [key]: String(former ?? false) },
+    });
+    context.stderr.write(
+      `The change cut the traffic, so encryption is ${former ? "on" : "off"} again.\n`,
+    );
+    await awaitPaths(former ?? false);
+    if (former === undefined) await removeEncryptLabel(context);
+    throw error;
+  }
+}
 
 /** The leader keeps the label if an update omits it, unless its value is false. */
 async function updateWithoutEncryption(
@@ -125,6 +157,11 @@ async function updateWithoutEncryption(
 ): Promise<void> {
   const { key } = LABELS.encrypt;
   await updateSwarm(context, version, { ...spec, Labels: { ...spec.Labels, [key]: "false" } });
+  await removeEncryptLabel(context);
+}
+
+async function removeEncryptLabel(context: CommandContext): Promise<void> {
+  const { key } = LABELS.encrypt;
   const stored = await context.client.get<Swarm>("/swarm");
   await updateSwarm(context, stored.Version, changedSpec(stored.Spec, { labelRm: [key] }));
 }

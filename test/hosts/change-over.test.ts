@@ -1,0 +1,25 @@
+import test from "ava";
+import type { NodeFindings } from "../../src/cli/engine-api/network.ts";
+import { changeOverProblems, workingPaths } from "../../src/hosts/core/change-over.ts";
+
+/** The results of a and b. The daemon of c is stopped. */
+function results(Detail: string, OK: boolean): readonly NodeFindings[] {
+  return ["abc", "bac"].map(([NodeID = "", ...peers]) => ({
+    NodeID,
+    Findings: [
+      { Kind: "network", Subject: "ingress", OK: true, Detail },
+      ...peers.map((Subject) => ({ Kind: "path", Subject, OK, Detail: "port" })),
+    ],
+  }));
+}
+
+test("changeOverProblems: each path that worked must work with the new setting", (t) => {
+  const [plain, encrypted] = ["MTU 1450", "MTU 1370, encrypted by WireGuard"];
+  const problems = (after: readonly NodeFindings[], worked = true): string =>
+    changeOverProblems(after, workingPaths(results(plain, worked)), true, new Map()).join();
+
+  t.regex(problems(results(plain, true)), /^a has not changed over/);
+  t.is(problems(results(encrypted, false)), "a to b: port,b to a: port");
+  t.is(problems(results(encrypted, true)), "");
+  t.is(problems(results(encrypted, false), false), "");
+});
