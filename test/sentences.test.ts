@@ -17,6 +17,7 @@ const FOREIGN_TEXTS = [
   "compose/cli/files/read-yaml.ts",
   "compose/cli/files/yaml-hints.ts",
   "cron/timetable.ts",
+  "hosts/cli/cluster-context.ts",
   "images/cli/image-digest.ts",
   "node/config/configuration.ts",
   "proxy/certificates/failures.ts",
