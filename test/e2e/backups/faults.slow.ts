@@ -50,7 +50,8 @@ const BACKUP_STEPS: Readonly<Record<string, Breakpoint & { readonly line?: strin
   "the merge of both passes": { pattern: "h2,tar,*,--create,*incoming*" },
   "the upload": { ...UPLOAD, when: LOCKS },
   "the upload of the state": { pattern: "h1,restic,*,backup,*", when: LOCKS },
-  pruning: { pattern: "h1,restic,*,forget,*/shop_data", when: LOCKS },
+  // With nothing expired, only the last volume of a group is locked.
+  pruning: { pattern: "h1,restic,*,forget,*/shop_wal", when: LOCKS },
   "a verification": {
     pattern: "h1,restic,*,check,*",
     when: RUNS,
