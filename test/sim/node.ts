@@ -96,7 +96,7 @@ export async function runNode(
     openManager,
     ...SimRepositories.on(network).connect(machine, clock),
     ...loadReporting(machine.engine, clock),
-    describe: async (signal) => describeSkein(await engine.describe(signal), machine),
+    describe: async (signal) => describeSkein(await engine.describe(signal), machine, facts.nodeId),
   };
   const member = new Member(deps, { ...membership, facts });
   const running = runMember(deps, member, signal);
@@ -121,14 +121,15 @@ export async function runNode(
 /** Adds the labels that distinguish Skein nodes from Docker Engines. */
 function describeSkein(
   description: NodeDescription,
-  { name, features }: SimMachine,
+  { features }: SimMachine,
+  nodeId: string,
 ): NodeDescription {
   const engine = description.engine ?? makeEngineDescription();
   const labels = {
     ...engine.labels,
     ...featureLabels(features),
     [LABELS.version.key]: "1",
-    [LABELS.wireGuardKey.key]: Buffer.from(name.padEnd(32)).toString("base64"),
+    [LABELS.wireGuardKey.key]: Buffer.from(nodeId.padEnd(32)).toString("base64"),
   };
   return { ...description, engine: { ...engine, labels } };
 }
