@@ -81,9 +81,10 @@ async function fetchFromNextPort(host: string, port: number): Promise<string> {
   try {
     return await fetchOnce(host, port, FIRST_PORT + (sequence % PORTS));
   } catch (error) {
-    // The port's previous connection is still open, so nothing was sent. If that connection hangs,
-    // its own timeout reports it.
-    if ((error as NodeJS.ErrnoException).code !== "EADDRNOTAVAIL") throw error;
+    // The port's previous connection or another program still has it, so nothing was sent. If that
+    // connection hangs, its own timeout reports it.
+    const { code } = error as NodeJS.ErrnoException;
+    if (code !== "EADDRNOTAVAIL" && code !== "EADDRINUSE") throw error;
     return fetchOnce(host, port, 0);
   }
 }
