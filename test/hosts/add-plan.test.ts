@@ -60,6 +60,18 @@ test("planAdd: a plain cluster with public addresses grows only with --encrypt=f
   t.regex(plan([facts("b")], nodes, { encrypt: false }), /join$/);
 });
 
+test("planAdd: a host with a public login joins a plain cluster only by a private route", (t) => {
+  const from = (sourceAddress: string, more: Partial<AddRequest> = {}): string =>
+    plan([], [LEADER], {
+      hosts: [{ login: "b", facts: facts("b", PUBLIC), sourceAddress }],
+      ...more,
+    });
+
+  t.regex(from("10.0.0.2"), /^b \(10.0.0.2\).*join$/);
+  t.regex(from("203.0.113.1"), /^203.0.113.1 is a public address/);
+  t.regex(from("10.0.0.2", { interface: "eth0" }), /^203.0.113.1 is a public address/);
+});
+
 test("planAdd: installs the newest package of the architecture, unless the host is complete", (t) => {
   const installed = { hasSkein: true, hasDocker: true, packageVersion: NEW };
 

@@ -115,6 +115,12 @@ export class HostShell {
     return refuse(`${this.name}: ${cause}\n  ${advice}`);
   }
 
+  /** Returns the host's address on its route to `target`, if it has one. */
+  async sourceAddress(target: string): Promise<string | undefined> {
+    const { stdout } = await this.attempt('ip -o route get to "$(cat)"', { input: target });
+    return / src (\S+)/.exec(stdout)?.[1];
+  }
+
   attempt(script: string, options: RunOptions = {}): Promise<ProgramResult> {
     return this.#spawn(this.#login === undefined ? "sh" : "ssh", this.#args(script), options);
   }

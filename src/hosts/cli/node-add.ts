@@ -88,7 +88,13 @@ async function run(
   const cluster = isSelected || manager ? await client.get<Swarm>("/swarm") : undefined;
   const nodes = cluster ? await client.get<Node[]>("/nodes") : [];
   const networks = cluster ? await client.get<NetworkResource[]>("/networks") : [];
-  const planned = planAdd({ ...flags, hosts, cluster, nodes, networks, packages });
+  const leader = nodes.find((node) => node.ManagerStatus?.Leader);
+  const routed = await checkEach(hosts, [UNCHANGED], async ({ login, facts }) => ({
+    login,
+    facts,
+    sourceAddress: leader && (await open(login, login).sourceAddress(addressOf(leader))),
+  }));
+  const planned = planAdd({ ...flags, hosts: routed, cluster, nodes, networks, packages });
   const plan = planned.ok ? planned.value : refuse([...planned.error, UNCHANGED].join("\n"));
   const name = flags.new ?? DEFAULT_CONTEXT;
   const host = isSelected ? client.host : await contextHost(context, client.host);

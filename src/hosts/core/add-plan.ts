@@ -15,6 +15,8 @@ const MANAGER_COUNT = 3;
 export interface ProbedHost {
   readonly login: string;
   readonly facts: HostFacts;
+  /** The address from which it reaches the leader of an existing cluster. */
+  readonly sourceAddress?: string | undefined;
 }
 
 export interface AddOptions {
@@ -52,7 +54,7 @@ export interface AddPlan extends ClusterPorts {
 export function planAdd(request: AddRequest): Result<AddPlan, readonly string[]> {
   const { hosts, cluster, nodes } = request;
   const additions: Addition[] = [];
-  const refusals = [...encryptionRefusals(request)];
+  const refusals: string[] = [];
   if (cluster && request.defaultAddrPool?.some((pool) => !cluster.DefaultAddrPool?.includes(pool)))
     refusals.push("--default-addr-pool cannot change an existing cluster: omit it");
   for (const host of hosts) {
@@ -60,6 +62,7 @@ export function planAdd(request: AddRequest): Result<AddPlan, readonly string[]>
     if (addition.ok) additions.push(addition.value);
     else refusals.push(`${host.login}: ${addition.error}`);
   }
+  refusals.push(...encryptionRefusals(request, additions));
   if (refusals.length > 0) return err(refusals);
   const leader = nodes.find((node) => node.ManagerStatus?.Leader)?.ManagerStatus?.Addr;
   return ok({
@@ -106,7 +109,9 @@ function planHost(request: AddRequest, host: ProbedHost): Result<Addition, strin
   }
   const install = packageToAdd(facts, request.packages);
   if (!install.ok) return install;
-  const address = clusterAddressOf(facts, request.interface);
+  const address =
+    (request.interface === undefined ? host.sourceAddress : undefined) ??
+    clusterAddressOf(facts, request.interface);
   if (address === undefined) {
     const names = [...new Set(facts.addresses.map((each) => each.name))].join(", ");
     return err(
@@ -131,16 +136,22 @@ function membershipRefusal(facts: HostFacts): string | undefined {
 }
 
 /** The setting of an existing cluster affects its running services, so it has its own command. */
-function encryptionRefusals({ cluster, nodes, encrypt }: AddRequest): readonly string[] {
+function encryptionRefusals(
+  { cluster, nodes, encrypt }: AddRequest,
+  additions: readonly Addition[],
+): readonly string[] {
   if (!cluster) return [];
   const setting = LABELS.encrypt.find(cluster.Spec.Labels);
   if (encrypt !== undefined && encrypt !== (setting ?? false))
     return [
       `--encrypt differs from the cluster's setting: first run 'skein swarm update --encrypt=${encrypt}'`,
     ];
-  if ((setting ?? encrypt) !== undefined || !nodes.map(addressOf).some(isPublicAddress)) return [];
+  const exposed = [...nodes.map(addressOf), ...additions.map(({ address }) => address)].find(
+    isPublicAddress,
+  );
+  if ((setting ?? encrypt) !== undefined || exposed === undefined) return [];
   return [
-    "The cluster has public addresses and does not encrypt its networks: first run 'skein swarm update --encrypt', or add --encrypt=false",
+    `${exposed} is a public address, and the cluster does not encrypt its networks: first run 'skein swarm update --encrypt', or add --encrypt=false`,
   ];
 }
 
