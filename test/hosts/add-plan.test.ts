@@ -1,7 +1,12 @@
 import test from "ava";
 import type { Node } from "../../src/cli/engine-api/node.ts";
 import { sshArgsOf } from "../../src/hosts/cli/logins.ts";
-import { addPlanLines, planAdd, type AddRequest } from "../../src/hosts/core/add-plan.ts";
+import {
+  addPlanLines,
+  planAdd,
+  promotedIds,
+  type AddRequest,
+} from "../../src/hosts/core/add-plan.ts";
 import { clusterAddressOf, parseFacts, type HostFacts } from "../../src/hosts/core/host-facts.ts";
 import { META, NEW, PACKAGES, facts, node } from "./support.ts";
 
@@ -44,6 +49,18 @@ test("planAdd: promotes only if that gives three managers", (t) => {
   t.is(promoted("c d", [LEADER, node("b", "worker", { Role: "manager" })]), "b, c");
   t.is(promoted("d", [LEADER, node("b", "follower"), node("c", "lost", { Role: "worker" })]), "d");
   t.is(promoted("d", [LEADER, node("b", "follower"), node("c", "lost")]), undefined);
+});
+
+test("promotedIds: omits other nodes with the same host name", (t) => {
+  const added = node("b", "worker", { Labels: { "skein.may-manage": "true" } });
+  const nodes = [
+    { ...added, ID: "down", Status: { State: "down" } },
+    { ...node("b", "worker"), ID: "by hand" },
+    { ...node("b", "worker", { Labels: { "skein.may-manage": "false" } }), ID: "--worker" },
+    added,
+  ];
+
+  t.deepEqual(promotedIds(nodes, ["b"]), ["b"]);
 });
 
 test("planAdd: one public address encrypts a new cluster, unless the flag says otherwise", (t) => {

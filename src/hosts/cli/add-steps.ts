@@ -6,7 +6,13 @@ import type { Info } from "../../cli/engine-api/system.ts";
 import { DEFAULT_LISTEN_ADDRESS } from "../../cli/flags/swarm-flags.ts";
 import { counted } from "../../model/board/text.ts";
 import { LABELS } from "../../model/labels/table.ts";
-import { staysWorker, type AddOptions, type AddPlan, type Addition } from "../core/add-plan.ts";
+import {
+  promotedIds,
+  staysWorker,
+  type AddOptions,
+  type AddPlan,
+  type Addition,
+} from "../core/add-plan.ts";
 import { addressOf, isVoting, nameOf } from "../core/nodes.ts";
 import { nodeWait } from "../core/rolling.ts";
 import { checkPaths, withPublishedPort } from "./check-paths.ts";
@@ -147,15 +153,18 @@ async function promote(
   advice: string,
 ): Promise<void> {
   const { client, stdout, interrupt } = context;
+  const ids = promotedIds(await client.get<Node[]>("/nodes"), names);
+  if (ids.length !== names.length)
+    refuse(`Cannot promote ${names.join(" and ")}: each must be one ready node in 'skein node ls'`);
   const setRoles = async (Role: string): Promise<void> => {
-    for (const name of names) await updateNode(client, name, ({ Spec }) => ({ ...Spec, Role }));
+    for (const id of ids) await updateNode(client, id, ({ Spec }) => ({ ...Spec, Role }));
   };
   stdout.write(`Promoting ${names.join(" and ")}\n`);
   try {
     await setRoles("manager");
     await waitFor(context, { what: "the new managers", limitMs: JOIN_MS, advice }, async () => {
       const nodes = await client.get<Node[]>("/nodes");
-      const late = nodes.find((node) => names.includes(nameOf(node)) && !isVoting(node));
+      const late = nodes.find((node) => ids.includes(node.ID) && !isVoting(node));
       return late && `the leader does not reach ${nameOf(late)} at ${addressOf(late)}`;
     });
   } catch (error) {

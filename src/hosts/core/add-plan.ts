@@ -176,9 +176,16 @@ function choosePromotions(
   return candidates.length >= missing ? candidates.slice(0, missing) : [];
 }
 
+/** Returns the IDs of the planned managers. A node chooses its own name, so the name alone proves nothing. */
+export function promotedIds(nodes: readonly Node[], names: readonly string[]): readonly string[] {
+  return nodes
+    .filter((node) => mayManage(node) || (node.Spec.Role === "manager" && isReady(node)))
+    .flatMap((node) => (names.includes(nameOf(node)) ? node.ID : []));
+}
+
 /** A manager holds every secret. So a worker that joined by hand, or with `--worker`, stays one. */
 function mayManage(node: Node): boolean {
-  return isReady(node) && runsSkein(node) && LABELS.mayManage.isSet(node.Spec.Labels);
+  return isReady(node) && runsSkein(node) && LABELS.mayManage.read(node.Spec.Labels) === "true";
 }
 
 /** True after `--worker`, even if a later command names the host without that flag. */
