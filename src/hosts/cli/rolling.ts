@@ -10,7 +10,7 @@ import { durationFlag, switchFlag, textFlag, valueFlag } from "../../cli/flags/f
 import type { FlagValues } from "../../cli/flags/parse-flags.ts";
 import { LABELS } from "../../model/labels/table.ts";
 import type { HostFacts } from "../core/host-facts.ts";
-import { addressOf, nameOf } from "../core/nodes.ts";
+import { addressOf, isReady, nameOf, removalCommands } from "../core/nodes.ts";
 import {
   expectedCounts,
   isHostOf,
@@ -85,7 +85,10 @@ export async function logIn(
   const ownId =
     client.host.startsWith("unix://") && (await client.get<Info>("/info")).Swarm?.NodeID;
   const advice = `${UNCHANGED} Set the login with --ssh, or name only the other nodes.`;
-  return checkEach(nodes, [advice], async (node) => {
+  const ifLost = nodes
+    .filter((node) => !isReady(node))
+    .map((node) => `${nameOf(node)} is down. If it is lost, run ${removalCommands(node)}.`);
+  return checkEach(nodes, [advice, ...ifLost], async (node) => {
     const {
       ID: NodeID,
       Spec: { Role = "", Labels: labels },

@@ -6,7 +6,7 @@ import { LABELS } from "../../model/labels/table.ts";
 import { isPublicAddress } from "../../model/node/public-address.ts";
 import type { ClusterPorts } from "./firewall.ts";
 import { clusterAddressOf, isLocked, type HostFacts } from "./host-facts.ts";
-import { addressOf, isReady, nameOf, runsSkein } from "./nodes.ts";
+import { addressOf, isReady, nameOf, removalCommands, runsSkein } from "./nodes.ts";
 import { packageToAdd, type DebianPackage, type PackageFolder } from "./packages.ts";
 import { choosePools, subnetRefusal, type NetworkSubnets } from "./subnets.ts";
 
@@ -102,9 +102,8 @@ function planHost(request: AddRequest, host: ProbedHost): Result<Addition, strin
   if (refusal !== undefined) return err(refusal);
   const namesake = nodes.find((node) => nameOf(node) === name);
   if (namesake) {
-    const demote = namesake.Spec.Role === "manager" ? `'skein node demote ${name}' and ` : "";
     return err(
-      `the cluster has another node called ${name}. If that node is lost, run ${demote}'skein node rm ${name}'. Otherwise, ${rename}`,
+      `the cluster has another node called ${name}. If that node is lost, run ${removalCommands(namesake, name)}. Otherwise, ${rename}`,
     );
   }
   const install = packageToAdd(facts, request.packages);

@@ -23,6 +23,11 @@ export function isVoting(node: Node): boolean {
   return node.ManagerStatus?.Reachability === "reachable";
 }
 
+export function removalCommands(node: Node, reference = node.ID): string {
+  const demote = node.Spec.Role === "manager" ? `'skein node demote ${reference}' and ` : "";
+  return `${demote}'skein node rm ${reference}'`;
+}
+
 /** Returns the failed checks of the tunnels between the nodes `ids` and the other ready nodes. */
 export function pathProblems(
   results: readonly NodeFindings[],

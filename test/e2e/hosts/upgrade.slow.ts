@@ -74,6 +74,10 @@ async function checkLateHost(t: ExecutionContext, scene: HostsScene): Promise<vo
     (await scene.attempt("skein node reboot --yes h2")).stderr,
     /h3: its reboot is unfinished/,
   );
+  t.regex(
+    (await scene.attempt("skein upgrade --plan")).stderr,
+    /h3 is down. If it is lost, run 'skein node demote \w+' and 'skein node rm \w+'/,
+  );
   await scene.booting(() => until("h3 boots", () => !third.isOff));
   t.log(await scene.sh("skein node reboot h3"));
   t.is(await scene.sh(LIST_NODES), "h1 Ready Active\nh2 Ready Active\nh3 Ready Pause");
