@@ -189,6 +189,8 @@ const REFUSALS: readonly (readonly [file: string, message: RegExp])[] = [
   [web("scale: 2, deploy: {replicas: 3}"), /scale: differs from deploy.replicas/],
   [web("cpus: 1, cpu_quota: 50000"), /cpu_quota: differs from cpus/],
   [web("memswap_limit: 1g"), /memswap_limit: .*set mem_limit/],
+  [web("volumes: ['d:/data']", "volumes: {d: }"), /give the volume a longer name/],
+  [web("volumes: ['d:/data:ro']", "volumes: {d: }"), /give the volume a longer name/],
   [web("platform: a/b/c"), /platform: is not a platform/],
   ...Object.keys(UNSUPPORTED_KEYS).map(
     (key) =>
