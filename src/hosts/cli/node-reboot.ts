@@ -41,12 +41,15 @@ import {
 /** `ufw limit` blocks the sixth login in 30 s. */
 const LOGIN_PAUSES = { firstMs: 2_000, maxMs: 7_000 };
 const BOOT_ID = "/proc/sys/kernel/random/boot_id";
-const EMPTIED = "WARNING: anonymous volumes start empty, so first copy any data to a named volume";
 const NOTE = "A host's own addresses do not answer during its reboot. Its tasks wait for it.";
 
 const FLAGS = {
   all: switchFlag("all", "Reboot every node"),
   force: switchFlag("force", "Reboot even if a service's replica fails to start on another host"),
+  renewAnonVolumes: switchFlag(
+    "renew-anon-volumes",
+    "Accept that services outside projects restart on empty anonymous volumes",
+  ),
   ...ROLLING_FLAGS,
 };
 
@@ -114,11 +117,15 @@ async function planStep(
       `${shell.name}: its reboot would end this command. Run it on another machine, or name only the other nodes`,
     );
   const down = await findServicesDown(context, node, workload);
-  const emptied = servicesEmptied(workload, facts);
+  const emptied = servicesEmptied(workload, facts).join(", ");
+  if (emptied !== "" && flags.renewAnonVolumes !== true)
+    refuse(
+      `${shell.name}: ${emptied} would restart on empty anonymous volumes. Copy the data to named volumes, or add --renew-anon-volumes`,
+    );
   const summary = [
     "reboot",
     down.length > 0 ? `down meanwhile: ${down.join(", ")}` : "no service is down",
-    ...(emptied.length > 0 ? [`${EMPTIED}: ${emptied.join(", ")}`] : []),
+    ...(emptied === "" ? [] : [`anonymous volumes start empty: ${emptied}`]),
   ].join("; ");
   return { ...target, release, summary, restart: () => rebootHost(context, flags, target, down) };
 }

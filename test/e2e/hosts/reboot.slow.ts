@@ -1,3 +1,4 @@
+import { IMAGE } from "../rig/engine-image.ts";
 import { rigTests } from "../rig/guard.ts";
 import { HostsScene } from "./scene.ts";
 import { deployShop } from "./shop.ts";
@@ -24,6 +25,16 @@ rigTest(
       /down meanwhile: shop_admin, shop_db, shop_web; the cluster loses its quorum/,
     );
     t.regex(unconfirmed.stderr, /add --yes/);
+
+    await scene.sh(
+      `skein service create --name cache --init --mount dst=/data --no-resolve-image ${IMAGE} sleep 86400`,
+    );
+    t.regex(
+      (await scene.attempt(REBOOT)).stderr,
+      /h1: cache would restart on empty[^]*changed nothing/,
+    );
+    t.regex(await scene.sh(`${REBOOT} --renew-anon-volumes --plan`), /start empty: cache/);
+    await scene.sh("skein service rm cache");
 
     const once = await scene.booting(async () => {
       await scene.interrupt(REBOOT, "Stopping its tasks", "SIGKILL", 300);
