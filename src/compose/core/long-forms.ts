@@ -127,9 +127,17 @@ function namesAsMap(valueAt: (at: Position) => Located): Edit {
   };
 }
 
+/** Such as `d:/data` or `d:/data:ro`, which has no target once `d:` counts as a drive. */
+const ONE_LETTER_VOLUME = /^[A-Za-z]:\/[^:]*(?::[\w,]+)?$/;
+
 const longVolume: Expand = (node, context) => {
   if (node.kind !== "scalar") return node;
   const { at } = node;
+  if (ONE_LETTER_VOLUME.test(node.text)) {
+    const message = "a single letter is read as a Windows drive: give the volume a longer name";
+    context.report.error(at, context.path, message);
+    return undefined;
+  }
   const parts = splitPaths(node.text);
   const options = parts.length === 3 ? (parts[2] ?? "").split(",") : [];
   const selinux = options.find((option) => /^z$/i.test(option));

@@ -6,15 +6,7 @@ import { childContext, flag, list, text, type Read } from "../fields/read.ts";
 import { scalarAt } from "../located.ts";
 import { Report } from "../report.ts";
 
-/** Such as `d:/data` or `d:/data:ro`, which has no target once `d:` counts as a drive. */
-const ONE_LETTER_VOLUME = /^[A-Za-z]:\/[^:]*(?::[\w,]+)?$/;
-
 const mount: Read<VolumeUse> = (node, context) => {
-  if (node.kind === "scalar" && ONE_LETTER_VOLUME.test(text(node, context) ?? "")) {
-    const message = "a single letter is read as a Windows drive: give the volume a longer name";
-    context.report.error(node.at, context.path, message);
-    return undefined;
-  }
   const bind = fieldOf(node, "bind");
   if (node.kind !== "map" || bind?.kind !== "map") return volumeUse(node, context);
   const option = <T>(key: string, read: Read<T>): T | undefined => {
