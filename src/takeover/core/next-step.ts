@@ -86,11 +86,11 @@ function nextToLeave(now: InSwarm): Step {
     return { kind: "refuse", refusal: "managerFirst" };
   const forLeader = nextForSkeinLeader(now);
   if (forLeader) return forLeader;
-  // Before the hold, because skeind restarts. Tasks then get the new socket with their one restart.
-  if (now.isSocketPending) return act("moveSocket");
+  // The move restarts skeind, so it happens while skeind answers no task's lookups.
+  if (now.isSocketPending && agent === "docker") return act("moveSocket");
   if (!swarm.isHeld || record !== "saved") return act("hold");
   if (swarm.live.length > 0) return wait("stopped", swarm.live);
-  if (agent === "skein") return act("leaveSkein");
+  if (agent === "skein") return act(now.isSocketPending ? "moveSocket" : "leaveSkein");
   // In the other order, a group of two would lose its quorum.
   return act(ownMember(swarm) ? "removeMember" : "leaveDocker");
 }
