@@ -193,10 +193,11 @@ function listenHostOf({ listenAddress, advertiseAddress }: EngineGossipDeps): st
   return hostOf(advertiseAddress).includes(":") ? "::" : "0.0.0.0";
 }
 
+/** After an election, an engine runs its tasks for many seconds before it is ready again. */
 function peersOf({ store, managers, advertiseAddress }: EngineGossipDeps): GossipAddress[] {
   const engines = store
     .view((tx) => tx.nodes.all())
-    .filter((node) => isDockerEngine(node) && node.status.state === NodeStatus_State.READY)
+    .filter((node) => isDockerEngine(node) && node.status.state !== NodeStatus_State.DOWN)
     .map(({ status }) => status.addr);
   const ownHost = hostOf(advertiseAddress);
   const hosts = new Set([...engines, ...managers().map(hostOf)]);

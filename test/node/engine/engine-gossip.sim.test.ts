@@ -107,6 +107,27 @@ test.serial(
   },
 );
 
+test.serial(
+  "engine gossip: contacts an engine before it registers, but none that is down",
+  async (t) => {
+    const sim = new Simulation(1);
+    const network = new SimGossipNetwork(sim);
+    const { store, end } = await startGossip(network, sim);
+    const contacted = new Set<string>();
+    const states = { "10.0.0.2": NodeStatus_State.UNKNOWN, "10.0.0.3": NodeStatus_State.DOWN };
+    for (const [addr, state] of Object.entries(states)) {
+      const engine = { packet: () => undefined, message: () => void contacted.add(addr) };
+      await network.of(sim.process(addr), addr).open({ host: "", port: 7946 }, engine);
+      const status = makeNodeStatus({ state, addr });
+      await store.write((tx) => tx.create("node", { ...node(addr, addr, {}), status }));
+    }
+    await sim.advance(10_000);
+
+    t.deepEqual([...contacted], ["10.0.0.2"]);
+    await end();
+  },
+);
+
 test.serial("engine gossip: starts while a node is held, before its engine joins", async (t) => {
   const sim = new Simulation(1);
   const { store, lines, end } = await startGossip(new SimGossipNetwork(sim), sim);
