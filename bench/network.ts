@@ -201,6 +201,8 @@ async function isResponding(host: string): Promise<boolean> {
 /** The server exits when the host is torn down. */
 async function serveOn(host: Host): Promise<void> {
   await host.spawn([process.execPath, `${PROGRAMS}/server.js`]);
+  const listeners = ["ss", "-Hltn", `sport = :${BULK_PORT}`];
+  await until("the server listens", async () => (await host.exec(listeners)) !== "");
 }
 
 async function client<T>(
