@@ -7,7 +7,8 @@ import { Introductions } from "../../gossip/introductions.ts";
 import type { PublishedState } from "../../gossip/publisher.ts";
 import type { ReplicatedStore } from "../../manager/replicated-store/replicated-store.ts";
 import { NetworkUsage } from "../../manager/assignment/network-usage.ts";
-import { NodeStatus_State, type Node } from "../../model/generated/types.ts";
+import { isDown } from "../../manager/orchestrator/node-fitness.ts";
+import type { Node } from "../../model/generated/types.ts";
 import { hasHoldLabel, isRebooting } from "../../model/node/hold.ts";
 import { childController } from "../../system/async/deadline.ts";
 import type { GossipAddress, GossipCipher, GossipNetwork } from "../../system/gossip-port.ts";
@@ -197,7 +198,7 @@ function listenHostOf({ listenAddress, advertiseAddress }: EngineGossipDeps): st
 function peersOf({ store, managers, advertiseAddress }: EngineGossipDeps): GossipAddress[] {
   const engines = store
     .view((tx) => tx.nodes.all())
-    .filter((node) => isDockerEngine(node) && node.status.state !== NodeStatus_State.DOWN)
+    .filter((node) => isDockerEngine(node) && !isDown(node))
     .map(({ status }) => status.addr);
   const ownHost = hostOf(advertiseAddress);
   const hosts = new Set([...engines, ...managers().map(hostOf)]);
