@@ -5,7 +5,7 @@ import { upDocker, upSkein, type Contender } from "./swarm/contender.ts";
 import { LoadConnection } from "./swarm/load-connection.ts";
 import { exactMedian, median } from "./swarm/statistics.ts";
 
-const IMAGE = "skein/busybox:1";
+const IMAGE = "rig.invalid/busybox:1";
 const CLIENTS = [1, 16, 64];
 const CREATES_MS = 5_000;
 /** On a shared machine, a single client's rate can halve or double within seconds. */

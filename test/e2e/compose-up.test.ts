@@ -315,13 +315,13 @@ rigTest("up: a crash loop shows its output at once, and is given up", async (t) 
 rigTest("up: warns of an image's volume, and -V renews an anonymous one", async (t) => {
   const worker = (await sharedCluster()).rig.host(2);
   await worker.docker("create", "--name", "template", IMAGE);
-  await worker.docker("commit", "--change", "VOLUME /state", "template", "skein/stateful:1");
+  await worker.docker("commit", "--change", "VOLUME /state", "template", "rig.invalid/stateful:1");
   const folder = await project(
     "renewing",
     `
   web:
     <<: *quick
-    image: skein/stateful:1
+    image: rig.invalid/stateful:1
     command: sh -c "echo >> /cache/starts; wc -l /cache/starts; sleep 999"
     volumes: [/cache]
     deploy: { update_config: { monitor: 200ms }, placement: { constraints: [node.hostname==h2] } }
@@ -343,20 +343,26 @@ rigTest(
     const [manager, worker] = (await sharedCluster()).rig.hosts as [Host, Host];
     for (const host of [manager, worker]) {
       await host.docker("create", "--name", "database", IMAGE);
-      await host.docker("commit", "--change", "VOLUME /state/", "database", "skein/database:1");
+      await host.docker(
+        "commit",
+        "--change",
+        "VOLUME /state/",
+        "database",
+        "rig.invalid/database:1",
+      );
     }
     const folder = await project(
       "lasting",
       `
   db:
     <<: *quick
-    image: skein/database:1
+    image: rig.invalid/database:1
     command: sh -c "echo >> /state/starts; wc -l /state/starts; sleep 999"
     deploy: { update_config: { monitor: 200ms }, placement: { constraints: [node.hostname==h2] } }
 `,
     );
     t.notRegex((await folder.attempt("skein up")).stderr, /keeps data in/);
-    await manager.docker("image", "rm", "skein/database:1");
+    await manager.docker("image", "rm", "rig.invalid/database:1");
 
     await folder.run("skein up --force-recreate");
 

@@ -26,7 +26,7 @@ rigTest("docker CLI: service commands behave the same against Skein and Docker",
   await using sides = await BothSides.withSwarms();
   await Promise.all(
     [...sides.ours.hosts, ...sides.theirs.hosts].map(({ socketPath }) =>
-      importImage(socketPath, ["skein/busybox:2"]),
+      importImage(socketPath, ["rig.invalid/busybox:2"]),
     ),
   );
   await assertSameOutput(t, sides, SERVICES);

@@ -8,7 +8,7 @@ import { Daemon } from "./skein/daemon.ts";
 
 const rigTest = await rigTests();
 
-const IMAGE = "skein/busybox:1";
+const IMAGE = "rig.invalid/busybox:1";
 /** Wraps a command so that it runs in a pseudo-terminal. */
 const terminal = (command: string): string => `script -qefc "${command}" /dev/null`;
 

@@ -98,11 +98,14 @@ rigTest("docker engine: containers get the same names and labels as in Docker Sw
 
 rigTest("docker engine: a failed pull reports the engine's error", async (t) => {
   await withEngine(async (engine) => {
-    const task = engineTask({ image: "nowhere/nothing:1" });
+    const task = engineTask({ image: "rig.invalid/nothing:1" });
 
     const error = await t.throwsAsync(engine.prepare(task, NEVER));
 
-    t.regex(error.message, /^No such image: nowhere\/nothing:1 \(it could not be pulled: .+\)$/);
+    t.regex(
+      error.message,
+      /^No such image: rig\.invalid\/nothing:1 \(it could not be pulled: .+\)$/,
+    );
     t.false(isTemporary(error));
   });
 });

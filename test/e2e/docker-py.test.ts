@@ -9,7 +9,7 @@ const rigTest = await rigTests();
 const SCRIPT = `
 import docker, sys, time
 leader, follower = (docker.DockerClient(base_url="unix://" + path, version="auto") for path in sys.argv[1:3])
-image = "skein/busybox:1"
+image = "rig.invalid/busybox:1"
 
 assert leader.swarm.attrs["JoinTokens"]["Worker"].startswith("SWMTKN-1-")
 assert follower.info()["Swarm"]["ControlAvailable"] and leader.version()["ApiVersion"]

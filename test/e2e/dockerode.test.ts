@@ -12,7 +12,7 @@ import { text } from "node:stream/consumers";
 import { setTimeout as sleep } from "node:timers/promises";
 import Docker from "dockerode";
 const [leader, follower] = process.argv.slice(1).map((socketPath) => new Docker({ socketPath }));
-const Image = "skein/busybox:1";
+const Image = "rig.invalid/busybox:1";
 const until = async (what, done) => {
   for (let at = 0; at < 900; at++) { if (await done()) return; await sleep(100); }
   throw new Error("it takes too long until " + what);

@@ -65,7 +65,7 @@ rigTest(
     // With a nonexistent image, the command waits for the rollback and reports it.
     const rolling = { code: 0, output: "" };
     const failing = await healthyDuring(cluster, "web", async () => {
-      const image = ["--no-resolve-image", "--image", "skein/nowhere:1"];
+      const image = ["--no-resolve-image", "--image", "rig.invalid/nowhere:1"];
       const { code, stdout, stderr } = await first.skein("service", "update", ...image, "web");
       Object.assign(rolling, { code, output: stdout + stderr });
     });

@@ -13,7 +13,7 @@ export interface ErrorCaseGroup {
   readonly cases: readonly ErrorCase[];
 }
 
-const IMAGE = "skein/busybox:1";
+const IMAGE = "rig.invalid/busybox:1";
 export const JSON_TYPE = { "Content-Type": "application/json" };
 
 export function get(what: string, path: string, better?: string): ErrorCase {

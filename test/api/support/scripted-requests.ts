@@ -25,7 +25,7 @@ const post = (path: string, body: unknown, keep?: string): ScriptedRequest => ({
 });
 const remove = (path: string): ScriptedRequest => ({ method: "DELETE", path });
 
-const IMAGE = "skein/busybox:1";
+const IMAGE = "rig.invalid/busybox:1";
 const template = (fields: object = {}, container: object = {}): object => ({
   ContainerSpec: { Image: IMAGE, Args: ["sleep", "1000"], ...container },
   ...fields,

@@ -1,6 +1,6 @@
 import type { Command } from "./command.ts";
 
-const IMAGE = "skein/busybox:1";
+const IMAGE = "rig.invalid/busybox:1";
 const QUICK = "--no-resolve-image --stop-grace-period 1s";
 const SPEC = "'{{json .Spec}}'";
 
@@ -108,8 +108,8 @@ const UPDATE: readonly Command[] = [
     "--endpoint-mode vip --publish-rm 80 --publish-add mode=host,target=81",
     "--entrypoint sleep --args '1000 1' --force",
     "--mount-rm /data --mount-add type=volume,source=more,target=/more --isolation default",
-    "--image skein/busybox:2 --with-registry-auth",
-    "--replicas 1 --args 1000 --image skein/busybox:1",
+    "--image rig.invalid/busybox:2 --with-registry-auth",
+    "--replicas 1 --args 1000 --image rig.invalid/busybox:1",
   ].flatMap((flags): readonly Command[] => [
     { line: `service update -d -q --no-resolve-image ${flags} full` },
     { line: `service inspect full --format ${SPEC}`, via: 3 },

@@ -23,7 +23,7 @@ export const SECRETS_AND_CONFIGS: readonly Command[] = [
     line:
       "service create -q --no-resolve-image --stop-grace-period 1s --name user --hostname box " +
       "--secret secret-one --secret source=secret-two,target=/t,uid=1,gid=2,mode=0400 " +
-      "--config config-one --config source=config-two,target=/etc/two,mode=0444 skein/busybox:1 " +
+      "--config config-one --config source=config-two,target=/etc/two,mode=0444 rig.invalid/busybox:1 " +
       "sh -c 'cat /run/secrets/secret-one /config-one /t /etc/two; exec sleep 1000'",
   },
   { line: "service inspect user --format '{{len .Spec.TaskTemplate.ContainerSpec.Configs}}'" },
@@ -33,7 +33,7 @@ export const SECRETS_AND_CONFIGS: readonly Command[] = [
   { line: "service update -d -q --secret-rm secret-one --config-rm config-one user" },
   { line: "service update -d -q --secret-add source=secret-one,target=again user" },
   { line: "service inspect user --format '{{len .Spec.TaskTemplate.ContainerSpec.Secrets}}'" },
-  { line: "service create -d --secret nothing skein/busybox:1", code: 1 },
+  { line: "service create -d --secret nothing rig.invalid/busybox:1", code: 1 },
   { line: "service rm user" },
   { line: "secret rm secret-one secret-two nobody", code: 1 },
   { line: "config rm config-one config-two", via: 1 },
@@ -66,7 +66,7 @@ export const NODES: readonly Command[] = [
   { line: "node inspect nobody", code: 1 },
   { line: "node promote {name}" },
   {
-    line: "service create -q --no-resolve-image --name spread --mode global --stop-grace-period 1s skein/busybox:1 sleep 1000",
+    line: "service create -q --no-resolve-image --name spread --mode global --stop-grace-period 1s rig.invalid/busybox:1 sleep 1000",
   },
   { line: "node ps self --format '{{.DesiredState}} {{.CurrentState}}'", settles: true },
   { line: "node ps {name} -f desired-state=shutdown --format {{.Name}}" },

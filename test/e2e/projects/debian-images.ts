@@ -105,7 +105,7 @@ export async function importImages(
 }
 
 export function tagOf(name: ImageName): string {
-  return `skein/${name}:debian`;
+  return `rig.invalid/${name}:debian`;
 }
 
 /** Returns the path of an archive for `docker load`. */

@@ -10,8 +10,8 @@ import { HOME } from "../rig/slots.ts";
 
 /** The test image plus Caddy. Without micromamba, `current` is Debian's too. */
 export const CADDY_IMAGES = {
-  current: "skein/caddy:current",
-  debian: "skein/caddy:debian",
+  current: "rig.invalid/caddy:current",
+  debian: "rig.invalid/caddy:debian",
 } as const;
 export type Release = keyof typeof CADDY_IMAGES;
 

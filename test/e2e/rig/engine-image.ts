@@ -5,8 +5,11 @@ import { staticBusybox } from "./prerequisites.ts";
 import { run } from "./shell.ts";
 import { HOME } from "./slots.ts";
 
-/** The image every engine of a rig has: busybox with all its applets. */
-export const IMAGE = "skein/busybox:1";
+/**
+ * The image every engine of a rig has: busybox with all its applets. A node tries to pull a task's
+ * image even if it has it, so the rig's images name a registry that cannot exist, not Docker Hub.
+ */
+export const IMAGE = "rig.invalid/busybox:1";
 
 /** Imports the image into an engine without a registry, also under `extraTags`. */
 export async function importImage(

@@ -1,9 +1,10 @@
 import test, { type ExecutionContext } from "ava";
+import { takePublicLookups } from "./lookups.ts";
 import { prerequisites } from "./prerequisites.ts";
 
 /**
  * Registers a test that uses a rig. These tests run serially, because their engines share this
- * machine.
+ * machine. Each fails if its rig looks up a public name.
  */
 export type RigTest = (title: string, body: (t: ExecutionContext) => Promise<void>) => void;
 
@@ -14,6 +15,13 @@ export type RigTest = (title: string, body: (t: ExecutionContext) => Promise<voi
  */
 export async function rigTests(): Promise<RigTest> {
   const reason = process.env["RIG_UNAVAILABLE"] ?? (await prerequisites());
-  if (reason === undefined) return (title, body) => test.serial(title, body);
-  return (title, body) => test.skip(`${title} (skipped: ${reason})`, body);
+  if (reason !== undefined)
+    return (title, body) => test.skip(`${title} (skipped: ${reason})`, body);
+  return (title, body) =>
+    test.serial(title, async (t) => {
+      await body(t);
+      const lookups = takePublicLookups();
+      if (lookups.length > 0)
+        t.fail(`The rig looked up ${lookups.join(", ")}: use a name below .invalid or .test`);
+    });
 }

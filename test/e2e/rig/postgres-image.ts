@@ -9,7 +9,7 @@ import { run } from "./shell.ts";
 import { HOME } from "./slots.ts";
 
 /** The test image plus `postgres`, `initdb` and `flock`. The user `postgres` owns /data. */
-export const POSTGRES_IMAGE = "skein/postgres:1";
+export const POSTGRES_IMAGE = "rig.invalid/postgres:1";
 
 /** Turns busybox.tar and the package of Postgres $1 in the working directory into image.tar. */
 const BUILD_SCRIPT = `umask 022

@@ -2,6 +2,7 @@ import "../../support/environment.ts";
 import { readFile, rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { Host, type HostRecord } from "./host.ts";
+import { recordLookups } from "./lookups.ts";
 import { addressOf, removeUplink, Switch, type Protocols } from "./network.ts";
 import { DEFAULT_ENGINE, engineTree, type EngineName } from "./newer-engine.ts";
 import { installMissing } from "./prerequisites.ts";
@@ -78,6 +79,14 @@ export class Rig {
         newHosts.map(({ record }) => record),
         protocols,
       );
+      const taps = newHosts.map(({ name, record }) => ({
+        place: name,
+        pid: record.anchorPid,
+        device: "lo",
+      }));
+      // An engine gives its containers public nameservers if the host has only a local one.
+      taps.push({ place: "the uplink", pid: network.pid, device: "uplink" });
+      await Promise.all(taps.map((tap) => recordLookups(slot, tap)));
       const saved: SavedRig = {
         switchPid: network.pid,
         hosts: newHosts.map(({ record }) => record),
