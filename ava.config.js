@@ -1,21 +1,25 @@
-// `npx ava` runs the unit tests and simulations. End-to-end tests, and the groups that `npm test`
-// generates, run only if a path on the command line names them.
+// `npx ava` runs the unit tests and simulations. End-to-end tests, long tests, and the groups that
+// `npm test` generates, run only if a path on the command line names them.
 import { writeSync } from "node:fs";
 
-const names = (folder) => process.argv.some((argument) => argument.includes(folder));
+const names = (part) => process.argv.some((argument) => argument.includes(part));
 
-const UNIT = { files: ["build/test/**/*.test.js", "!build/test/e2e/**"], timeout: "5m" };
+const LONG_FILES = "build/test/**/*.long.test.js";
+const UNIT = {
+  files: ["build/test/**/*.test.js", "!build/test/e2e/**", `!${LONG_FILES}`],
+  timeout: "5m",
+};
 const GROUPS = { ...UNIT, files: ["build/test-groups/**/*.js"], serial: true };
 const END_TO_END = {
-  files: ["build/test/e2e/**/*.test.js"],
+  files: ["build/test/e2e/**/*.test.js", `!${LONG_FILES}`],
   workerThreads: false,
   serial: true,
   timeout: "10m",
 };
-const SLOW = { ...END_TO_END, files: ["build/test/e2e/**/*.slow.js"], timeout: "30m" };
+const LONG = { ...END_TO_END, files: [LONG_FILES], timeout: "60m" };
 
 function suite() {
-  if (names("test/e2e/release") || names(".slow.")) return SLOW;
+  if (names(".long.")) return LONG;
   if (names("test/e2e")) return END_TO_END;
   return names("test-groups") ? GROUPS : UNIT;
 }

@@ -150,6 +150,15 @@ test("tidy: the search text of every mutant occurs exactly once", (t) => {
   }
 });
 
+test("tidy: every test file that a mutant names exists", (t) => {
+  const named = MUTANTS.flatMap(({ tests }) => tests).filter((path) => !path.includes("*"));
+
+  t.deepEqual(
+    named.filter((path) => !existsSync(path)),
+    [],
+  );
+});
+
 // dependency-cruiser crashes on the short form, `"bundleDependencies": true`.
 test("tidy: the npm package bundles every dependency", (t) => {
   const { dependencies, bundleDependencies } = JSON.parse(readFileSync("package.json", "utf8")) as {

@@ -1,18 +1,17 @@
 // Runs the end-to-end tests of containers, networks and the docker CLI on each engine of the rig:
 //   node build/tools/engines.js [local] [newer] [newest]
 import { spawnSync } from "node:child_process";
-import { basename } from "node:path";
 import { ENGINES, parseEngineName, type EngineName } from "../test/e2e/rig/newer-engine.ts";
 import { prerequisites } from "../test/e2e/rig/prerequisites.ts";
 import { Rig } from "../test/e2e/rig/rig.ts";
-import { testFiles } from "./test/suites.ts";
+import { isEndToEnd, nameOf, testFiles } from "./test/tiers.ts";
 
 const PREFIXES = [
   ...["agent", "container-fields", "docker-cli", "docker-engine", "engine-"],
   ...["logs", "network", "overlay", "reachability", "secrets", "services", "stacks"],
 ];
-const FILES = testFiles("test/e2e").filter((file) =>
-  PREFIXES.some((prefix) => basename(file).startsWith(prefix)),
+const FILES = testFiles("quick", "ci", "long").filter(
+  (file) => isEndToEnd(file) && PREFIXES.some((prefix) => nameOf(file).startsWith(prefix)),
 );
 
 const reason = await prerequisites();

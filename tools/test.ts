@@ -1,25 +1,42 @@
 /**
- * Runs a suite of checks and tests: `node build/tools/test.js [SUITE] [FILE...] [--no-skips]`.
+ * Runs a suite of checks and tests: `node build/tools/test.js [SUITE] [NAME...] [--no-skips]`.
  * The last line is `N passed, N failed, N skipped`. A static check counts as one test.
+ * The suite `long` omits the files that have passed with the same source, unless `--again` is given.
  */
 import "../test/support/environment.ts";
 import { availableParallelism } from "node:os";
+import { join } from "node:path";
 import { parseArgs } from "node:util";
+import { messageOf } from "../src/base/errors.ts";
 import { Rig } from "../test/e2e/rig/rig.ts";
+import { KeptResults, sourceState } from "./test/kept-results.ts";
 import { prepareRigs } from "./test/prepare-rigs.ts";
 import { Report } from "./test/report.ts";
+import { remainingSteps, runAndKeep } from "./test/resume.ts";
 import { runStep } from "./test/run-step.ts";
 import { runSteps } from "./test/schedule.ts";
+import type { Step } from "./test/step.ts";
 import { stepsOf } from "./test/suites.ts";
 
+const flag = { type: "boolean", default: false } as const;
 const { values, positionals } = parseArgs({
   allowPositionals: true,
-  options: { "no-skips": { type: "boolean", default: false } },
+  options: { "no-skips": flag, again: flag, list: flag },
 });
-const [suite = "default", ...files] = positionals;
+const [suite = "default", ...names] = positionals;
 const cores = Math.max(2, availableParallelism());
-const steps = stepsOf(suite, { cores, files, groupDirectory: "build/test-groups" });
 const report = new Report(console.log);
+const state = suite === "long" ? sourceState(".") : undefined;
+const results = state === undefined ? undefined : new KeptResults(join("build/long-tests", state));
+
+const selected = selectedSteps();
+const steps = results && !values.again ? remainingSteps(selected, results, report) : selected;
+if (values.list) {
+  for (const { name } of steps) console.log(`to run: ${name}`);
+  process.exit();
+}
+if (results)
+  console.log(`${steps.length} of ${selected.length} files to run. Results: ${results.directory}`);
 
 const rigs = steps.some(({ kind }) => kind === "end-to-end") ? await prepareRigs() : undefined;
 const interrupt = new AbortController();
@@ -29,11 +46,24 @@ const { signal } = interrupt;
 await runSteps(steps, cores, async (step) => {
   if (signal.aborted) return;
   // The shipped Node.js is almost twice as fast as release 20. The quick tests with real I/O cover this one.
-  const usesThisNode = step.kind === "unit" && suite !== "full";
-  await runStep(step, report, usesThisNode ? undefined : rigs, signal);
+  const usesThisNode = step.kind === "unit" && suite !== "ci";
+  const run = () => runStep(step, report, usesThisNode ? undefined : rigs, signal);
+  await (results ? runAndKeep(step, results, run, signal) : run());
 });
 // A test that was interrupted or timed out has left its rig running.
 if (rigs && !("RIG_UNAVAILABLE" in rigs.env)) await Rig.removeAbandoned();
 const passed = report.finish({ allowSkips: !values["no-skips"] });
-if (signal.aborted) console.error("Interrupted: not all tests have run");
+if (signal.aborted)
+  console.error(
+    `Interrupted: ${results ? "the same command continues" : "not all tests have run"}`,
+  );
 process.exitCode = passed && !signal.aborted ? 0 : 1;
+
+function selectedSteps(): readonly Step[] {
+  try {
+    return stepsOf(suite, { cores, names, groupDirectory: "build/test-groups" });
+  } catch (error) {
+    console.error(messageOf(error));
+    process.exit(2);
+  }
+}

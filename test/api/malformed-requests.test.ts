@@ -3,7 +3,6 @@ import { ApiScene } from "./support/api-scene.ts";
 import { MalformedClient, faultOf } from "./support/malformed-client.ts";
 import { BODY_ROUTES, REPORTED, malformedRequests } from "./support/malformed-requests.ts";
 
-/** For a longer run: `SKEIN_REQUESTS=10000 npx ava build/test/api/malformed-requests.test.js`. */
 const COUNT = Number(process.env["SKEIN_REQUESTS"] ?? 300);
 /** Status from `checkedRoutes` for a schema violation, which is expected here. */
 const NOT_AS_DESCRIBED = 599;

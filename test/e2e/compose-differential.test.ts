@@ -1,3 +1,4 @@
+// Load: busy
 import { readFile } from "node:fs/promises";
 import test from "ava";
 import { DIFFERENCES } from "./differential/differences.ts";

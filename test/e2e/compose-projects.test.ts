@@ -1,3 +1,4 @@
+// Load: busy
 import { get } from "node:http";
 import { join, resolve } from "node:path";
 import { text } from "node:stream/consumers";
@@ -13,7 +14,7 @@ import type { Daemon } from "./skein/daemon.ts";
 
 const rigTest = await rigTests();
 
-/** `npm run e2e:projects` sets "all". */
+/** The long tier sets "all". */
 const SELECTED = (process.env["PROJECTS"] ?? "shop,queue,assets").split(",");
 
 let started: Promise<Cluster> | undefined;

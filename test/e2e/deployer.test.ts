@@ -1,3 +1,4 @@
+// Load: busy
 import { join } from "node:path";
 import type { ExecutionContext } from "ava";
 import { sender } from "../access/scene.ts";

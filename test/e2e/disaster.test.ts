@@ -1,3 +1,4 @@
+// Load: busy
 import { mkdir, rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { backUp, deployShop, loseAllHosts, shopCluster, startLoad } from "./backups/shop.ts";

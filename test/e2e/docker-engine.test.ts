@@ -98,14 +98,11 @@ rigTest("docker engine: containers get the same names and labels as in Docker Sw
 
 rigTest("docker engine: a failed pull reports the engine's error", async (t) => {
   await withEngine(async (engine) => {
-    const task = engineTask({ image: "rig.invalid/nothing:1" });
+    const task = engineTask({ image: "rig.invalid/none:1" });
 
     const error = await t.throwsAsync(engine.prepare(task, NEVER));
 
-    t.regex(
-      error.message,
-      /^No such image: rig\.invalid\/nothing:1 \(it could not be pulled: .+\)$/,
-    );
+    t.regex(error.message, /^No such image: rig\.invalid\/none:1 \(it could not be pulled: .+\)$/);
     t.false(isTemporary(error));
   });
 });

@@ -101,7 +101,7 @@ rigTest("socket take: a running watchdog and doctor reach the engine without ske
   await until("the watchdog has stopped the task", async () => (await system.sh(running)) === "");
 });
 
-/** Ways to configure the engine that only `npm run e2e:socket` tries. */
+/** Ways to configure the engine that only the long tier tries. */
 const VARIANTS = {
   "-H unix:// with a path": withCommand("-H unix:///var/run/docker.sock -H tcp://127.0.0.1:2375"),
   "-H unix:// without a path": withCommand("-H unix://"),

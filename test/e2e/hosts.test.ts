@@ -1,3 +1,4 @@
+// Load: busy
 import { HostsScene } from "./hosts/scene.ts";
 import { LIST_NODES, deployShop, rebootUnderLoad } from "./hosts/shop.ts";
 import { rigTests } from "./rig/guard.ts";

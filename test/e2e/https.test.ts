@@ -1,3 +1,4 @@
+// Load: busy
 // Real Caddy and pebble on three hosts. The tests share one cluster, and each builds on the previous one.
 
 import { writeFile } from "node:fs/promises";

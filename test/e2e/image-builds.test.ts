@@ -1,3 +1,4 @@
+// Load: busy
 import { randomBytes } from "node:crypto";
 import { installBuildx, overSsh, skeinIn, writeFolder } from "./images/support.ts";
 import { IMAGE } from "./rig/engine-image.ts";

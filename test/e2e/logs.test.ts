@@ -1,3 +1,4 @@
+// Load: busy
 import { closeSync, openSync, readFileSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { IMAGE } from "./rig/engine-image.ts";

@@ -1,3 +1,4 @@
+// Load: busy
 import { readFileSync } from "node:fs";
 import { MALFORMED_FILES, argumentsFor } from "../api/support/malformed-files.ts";
 import { MalformedClient, faultOf } from "../api/support/malformed-client.ts";

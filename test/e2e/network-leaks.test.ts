@@ -1,3 +1,4 @@
+// Load: busy
 import { spawn, type ChildProcess } from "node:child_process";
 import { createInterface } from "node:readline";
 import type { ExecutionContext } from "ava";

@@ -1,3 +1,4 @@
+// Load: alone. It needs every core.
 import type { ExecutionContext } from "ava";
 import { IMAGE } from "./rig/engine-image.ts";
 import { rigTests } from "./rig/guard.ts";

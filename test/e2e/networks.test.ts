@@ -1,3 +1,4 @@
+// Load: busy
 import type { ExecutionContext } from "ava";
 import { IMAGE } from "./rig/engine-image.ts";
 import { rigTests } from "./rig/guard.ts";

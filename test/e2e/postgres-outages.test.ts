@@ -1,4 +1,4 @@
-// The short form of `npm run e2e:outages`.
+// The short form of `postgres/random-outages.long.test.ts`.
 import type { Fault } from "./postgres/faults.ts";
 import { PostgresScene } from "./postgres/scene.ts";
 import { rigTests } from "./rig/guard.ts";

@@ -1,3 +1,4 @@
+// Load: busy
 import { measure, unreachedListeners, violationsOf } from "./reachability/measure.ts";
 import { deployScene, RIG } from "./reachability/scene.ts";
 import { EXCEPTIONS } from "./reachability/table.ts";

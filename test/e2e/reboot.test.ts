@@ -1,3 +1,4 @@
+// Load: busy
 import type { ExecutionContext } from "ava";
 import { Connection } from "./postgres/connection.ts";
 import { Writer } from "./postgres/writer.ts";

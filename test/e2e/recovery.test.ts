@@ -1,3 +1,4 @@
+// Load: busy
 import test from "ava";
 import { must } from "../../src/base/assert.ts";
 import { PROCEDURES, runProcedure } from "./recovery/procedures.ts";

@@ -1,3 +1,4 @@
+// Load: busy
 import { readdir, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import type { ExecutionContext } from "ava";
@@ -9,7 +10,7 @@ import { Daemon } from "./skein/daemon.ts";
 
 const rigTest = await rigTests();
 
-/** Set by `npm run e2e:restore`, which adds managers, a time limit and a Docker Engine worker. */
+/** Set by the long tier, which adds managers, a time limit and a Docker Engine worker. */
 const IS_FULL = process.env["FULL_RESTORE"] === "1";
 const MANAGERS = IS_FULL ? 3 : 1;
 const SLOW = { withinMs: 150_000, everyMs: 250 };

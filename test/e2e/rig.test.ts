@@ -1,3 +1,4 @@
+// Load: alone. It inspects other rigs.
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { access } from "node:fs/promises";

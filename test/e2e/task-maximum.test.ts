@@ -1,3 +1,4 @@
+// Load: alone. It needs every core.
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";

@@ -1,3 +1,4 @@
+// Load: busy
 import { join } from "node:path";
 import type { Service } from "../../src/cli/engine-api/service.ts";
 import { writeFolder } from "./images/support.ts";

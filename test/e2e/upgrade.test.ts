@@ -1,3 +1,4 @@
+// Load: busy
 import { readFile } from "node:fs/promises";
 import { join } from "node:path";
 import { installBuildx, skeinIn, writeFolder } from "./images/support.ts";

@@ -1,3 +1,4 @@
+// Load: busy
 import { existsSync } from "node:fs";
 import { readFile, writeFile } from "node:fs/promises";
 import { join } from "node:path";

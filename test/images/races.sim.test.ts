@@ -7,7 +7,6 @@ import { KEEP_PUSH_MS } from "../../src/images/model/retention.ts";
 import { blobsOf } from "../sim/blobs.ts";
 import { ImageScene, imageOf } from "./scene.ts";
 
-/** `IMAGE_SEEDS=200 npx ava FILE` runs more. */
 const SEEDS = Number(process.env["IMAGE_SEEDS"] ?? 2);
 const STEPS = 150;
 /** Shared layers let the deletion of one image race with the push of another. */

@@ -90,20 +90,24 @@ export const ORCHESTRATION_MUTANTS: readonly Mutant[] = [
       replace: "if (false)",
     },
   ]),
-  ...inModule("manager/orchestrator/modes/replicated", [
-    {
-      name: "scale-down ignores nodes",
-      bug: "Scaling down leaves the replicas unevenly spread.",
-      find: "a.copy - b.copy",
-      replace: "0",
-    },
-    {
-      name: "exhausted slot refilled",
-      bug: "A slot without restart attempts left gets a new task.",
-      find: "mayRestart(last, slot.tasks) ? [] : [last]",
-      replace: "[]",
-    },
-  ]),
+  ...inModule(
+    "manager/orchestrator/modes/replicated",
+    [
+      {
+        name: "scale-down ignores nodes",
+        bug: "Scaling down leaves the replicas unevenly spread.",
+        find: "a.copy - b.copy",
+        replace: "0",
+      },
+      {
+        name: "exhausted slot refilled",
+        bug: "A slot without restart attempts left gets a new task.",
+        find: "mayRestart(last, slot.tasks) ? [] : [last]",
+        replace: "[]",
+      },
+    ],
+    ["manager/orchestrator/replicated"],
+  ),
   ...inModule(
     "manager/orchestrator/moves/drain",
     [

@@ -17,7 +17,7 @@ export const RECOVERY_MUTANTS: readonly Mutant[] = [
     file: "src/system/real/leveldb/level-log.ts",
     find: "if (endsRecord ||",
     replace: "if (true ||",
-    tests: ["build/test/system/real/leveldb/level-check.test.js"],
+    tests: ["build/test/system/real/leveldb/level-check.ci.test.js"],
     profile: "raft-only",
   },
   {

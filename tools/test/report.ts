@@ -28,14 +28,15 @@ export class Report {
     this.#print = print;
   }
 
-  addFile(result: FileResult): void {
+  /** `isKept` marks the result of an earlier run. */
+  addFile(result: FileResult, { isKept = false } = {}): void {
     const { file, counts, ms, unfinishedTitles } = result;
     this.#files.push(result);
     this.#counts = add(this.#counts, counts);
     const mark = counts.failed > 0 ? "✘" : counts.passed > 0 ? "✔" : "-";
     const numbers = Object.entries(counts).filter(([, count]) => count !== 0);
     const text = numbers.map(([outcome, count]) => `${String(count)} ${outcome}`).join(", ");
-    this.#print(`${mark} ${file}: ${text} (${seconds(ms)})`);
+    this.#print(`${mark} ${file}: ${text} (${seconds(ms)}${isKept ? ", earlier" : ""})`);
     for (const title of unfinishedTitles) this.#fail(`did not finish: ${file}: ${title}`, []);
   }
 
@@ -86,7 +87,7 @@ export class Report {
       }
     }
     const parts = [...filesByNeed].map(([need, files]) => {
-      const names = new Set(files.map((file) => file.replace(/^test\/|\.\w+\.ts$/g, "")));
+      const names = new Set(files.map((file) => file.replace(/^test\/|(\.\w+)+\.ts$/g, "")));
       return `${files.length} in ${[...names].join(", ")} (needs ${need})`;
     });
     return `Skipped tests: ${parts.join("; ")}. Run the same command as root on Debian, with apt and npm access, to get them`;

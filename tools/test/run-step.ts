@@ -6,7 +6,8 @@ import { createInterface } from "node:readline";
 import type { Readable } from "node:stream";
 import { shortTmpdir } from "../../test/support/environment.ts";
 import { removeWithProcesses } from "../../test/support/leftovers.ts";
-import { FileResults, type AvaEvent } from "./file-results.ts";
+import { FileResults, type AvaEvent, type FileResult } from "./file-results.ts";
+import type { StepOutcome } from "./kept-results.ts";
 import type { Report } from "./report.ts";
 import type { Step } from "./step.ts";
 
@@ -24,7 +25,7 @@ export async function runStep(
   report: Report,
   { node, env }: Runtime = { node: process.execPath, env: {} },
   signal?: AbortSignal,
-): Promise<void> {
+): Promise<StepOutcome> {
   const startMs = performance.now();
   const [program = "", ...args] = step.command;
   const directory = mkdtempSync(join(shortTmpdir("skein-XXXXXX"), "skein-"));
@@ -53,10 +54,10 @@ export async function runStep(
   const output: string[] = [];
   for (const descriptor of [1, 2]) linesOf(descriptor, (line) => output.push(line));
   const results = new FileResults({ isSerial: step.kind !== "unit" });
-  let failedFiles = 0;
+  const files: FileResult[] = [];
   const reportFiles = (testFile?: string): void => {
     for (const result of results.take(testFile)) {
-      if (result.counts.failed > 0) failedFiles++;
+      files.push(result);
       report.addFile(result);
     }
   };
@@ -69,5 +70,8 @@ export async function runStep(
   const [code] = (await once(child, "close")) as [number | null];
   reportFiles();
   const ms = performance.now() - startMs;
-  report.addStep(step, { passed: code === 0, hasFailedTests: failedFiles > 0, output, ms });
+  const passed = code === 0;
+  const hasFailedTests = files.some(({ counts }) => counts.failed > 0);
+  report.addStep(step, { passed, hasFailedTests, output, ms });
+  return { passed, files, output };
 }

@@ -4,7 +4,7 @@ export interface Step {
   /**
    * - `static`: a program that passes or fails as a whole.
    * - `unit`: ava with several files at a time.
-   * - `group`: ava with one generated file, whose tests run one at a time.
+   * - `group`: ava with one generated or long file, whose tests run one at a time.
    * - `end-to-end`: ava with one file.
    */
   readonly kind: "static" | "unit" | "group" | "end-to-end";

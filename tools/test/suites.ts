@@ -1,96 +1,8 @@
-import { readdirSync } from "node:fs";
-import { basename, join } from "node:path";
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
 import { canShareWorker, writeGroups } from "./groups.ts";
 import type { Step } from "./step.ts";
-
-/** The end-to-end tests of `npm test`. They use only this machine's engine. */
-const MAIN_JOB = ["stack-life", "project-life", "secrets"];
-/** Slow files and folders below `test/` that need no rig. `npm test` leaves them to the full suite. */
-const SLOW = [
-  "volumes/drains.sim",
-  "volumes/directories.sim",
-  "volumes/consistent-copies",
-  "simulation/simulation.sim",
-  "cluster/growth.sim",
-  "compat/released-modules",
-  "node/force-new-cluster",
-  "node/backup/",
-  "backups/",
-  "node/monitor/monitor",
-  "node/roles",
-  "node/root-rotation",
-  "node/disk-trouble",
-  "node/manager/autolock",
-  "node/swarm-requests",
-  "node/membership/leave",
-  "system/real/leveldb/level-check",
-  "system/real/log-writer",
-  "node/expired-certificate",
-  "node/disk-status",
-  "access/deployer.test",
-  "access/viewer.test",
-  "access/admit",
-  "access/deployer-property",
-  "access/routes-page",
-  "access/tokens.test",
-  "board/access",
-  "projects/commands/",
-  "tools/runner",
-  "volumes/advice.sim",
-  "cluster/chaos.sim",
-  "cluster/outages.sim",
-  "cluster/host-shutdown.sim",
-  "node/released-state",
-  "node/values-on-disk",
-  "node/demotion",
-  "node/worker-certificate",
-  "node/interrupted-changes",
-  "compose/cli/stack-",
-  "compose/cli/up-",
-  "cli/paths/",
-  "api/engine/",
-  "api/docker-cli",
-];
-/** These inspect other rigs or need every core. */
-const ALONE = ["rig", "network-load", "task-maximum"];
-/** These keep a core or more busy. Two of them would only slow each other down. */
-const BUSY = [
-  "compose-projects",
-  "compose-differential",
-  "services",
-  "main-job",
-  "networks",
-  "https",
-  "ipv6-hosts",
-  "network-leaks",
-  "logs",
-  "restore",
-  "disaster",
-  "tutorial",
-  "recovery",
-  "reboot",
-  "hosts",
-  "volume-moves",
-  "malformed-requests",
-  "image-builds",
-  "reachability",
-  "roles",
-  "deployer",
-  "upgrade",
-  "upgrade-paths",
-];
-/** These take long and mostly wait, so they run beside the busy ones. */
-const LONG = [
-  "quorum-loss",
-  "manager-outages",
-  "forced-cluster",
-  "at-most-one",
-  "swarm-workers",
-  "docker-engine",
-  "engine-overlay",
-  "docker-cli",
-];
-const RELEASE = ["alert-rules", "tools", "restore"];
+import { isEndToEnd, selectFiles, testFiles } from "./tiers.ts";
 
 const STATIC = [
   check("types", "tsc -p tsconfig.json --noEmit"),
@@ -100,42 +12,50 @@ const STATIC = [
 ];
 const STYLE = [check("lint", "eslint ."), check("format", "prettier --check --log-level warn .")];
 
+/** A test file's first lines may state its load. Most end-to-end tests mainly wait. */
+const LOAD = /^\/\/ Load: (busy|alone)\b/m;
+const CORES = { light: 0.5, busy: 1.5, alone: Infinity };
+
 export interface SuiteOptions {
   readonly cores: number;
   /** Receives the generated groups. */
   readonly groupDirectory: string;
-  /** Limits the suite `e2e` to these compiled files. */
-  readonly files?: readonly string[];
+  /** Limits the suites `e2e` and `long` to some files. See `selectFiles`. */
+  readonly names?: readonly string[];
 }
 
 /** Returns the steps of a suite in the order of their priority. */
 export function stepsOf(suite: string, options: SuiteOptions): readonly Step[] {
-  const { files = [] } = options;
-  const all = testFiles("test/e2e");
-  const main = MAIN_JOB.map(endToEndFile);
-  if (suite === "e2e") return endToEnd(files.length > 0 ? files : all);
-  if (files.length > 0) throw new Error(`Only the suite e2e takes files: use npx ava ${files[0]}`);
-  const units = testFiles("test").filter((file) => !all.includes(file));
-  const slow = units.filter((file) => SLOW.some((name) => file.startsWith(`build/test/${name}`)));
-  const quick = units.filter((file) => !slow.includes(file));
+  const { names = [], groupDirectory } = options;
+  if (suite === "long") return oneByOne(selectFiles(testFiles("long"), names));
+  if (suite === "e2e") {
+    const files = names.length > 0 ? testFiles("quick", "ci", "long") : testFiles("quick", "ci");
+    return oneByOne(selectFiles(files.filter(isEndToEnd), names));
+  }
+  if (names.length > 0)
+    throw new Error(`Only the suites e2e and long take names: use npx ava ${names[0]}`);
   switch (suite) {
     case "default":
-      return [...endToEnd(main), ...unit(quick, STATIC, options)];
+      return mixed(testFiles("quick"), STATIC, options);
+    case "ci":
+      return mixed(testFiles("ci"), STYLE, {
+        ...options,
+        groupDirectory: join(groupDirectory, "ci"),
+      });
     case "unit":
-      return unit(units, STATIC, options);
-    case "full":
-      // Rigs are the scarce resource. The other steps get the core that two light rigs leave free.
-      return [
-        ...endToEnd(all.filter((file) => !main.includes(file))),
-        ...unit(slow, STYLE, { ...options, groupDirectory: join(options.groupDirectory, "slow") }),
-      ];
-    case "release":
-      return endToEnd([...testFiles("test/e2e", ".slow"), ...RELEASE.map(endToEndFile)]).map(
-        (step) => ({ ...step, cores: Infinity }),
-      );
+      return unit(testFiles("quick", "ci"), STATIC, options);
     default:
-      throw new Error(`Unknown suite "${suite}": use default, unit, full, e2e or release`);
+      throw new Error(`Unknown suite "${suite}": use default, ci, long, unit or e2e`);
   }
+}
+
+/** Rigs are the scarce resource. The other steps get the core that two light rigs leave free. */
+function mixed(
+  files: readonly string[],
+  checks: readonly Step[],
+  options: SuiteOptions,
+): readonly Step[] {
+  return [...oneByOne(files.filter(isEndToEnd)), ...unit(files, checks, options)];
 }
 
 function unit(
@@ -143,8 +63,9 @@ function unit(
   checks: readonly Step[],
   { cores, groupDirectory }: SuiteOptions,
 ): readonly Step[] {
-  const shared = files.filter(canShareWorker);
-  const separate = files.filter((file) => !shared.includes(file));
+  const units = files.filter((file) => !isEndToEnd(file));
+  const shared = units.filter(canShareWorker);
+  const separate = units.filter((file) => !shared.includes(file));
   return [
     {
       name: "unit tests",
@@ -163,40 +84,24 @@ function unit(
   ];
 }
 
-function endToEnd(files: readonly string[]): readonly Step[] {
-  const order = [...BUSY, ...LONG];
-  const nameOf = (file: string): string => basename(file, ".test.js");
-  const rank = (file: string): number => {
-    if (ALONE.includes(nameOf(file))) return order.length + 1;
-    return order.includes(nameOf(file)) ? order.indexOf(nameOf(file)) : order.length;
-  };
+/** Returns a step for each file. Busy ones come first, so that each has a light one beside it. */
+function oneByOne(files: readonly string[]): readonly Step[] {
+  const order = [CORES.busy, CORES.light, CORES.alone];
   return files
-    .toSorted((a, b) => rank(a) - rank(b))
-    .map((file) => ({
+    .map((file): Step => ({
       name: file,
-      kind: "end-to-end",
+      kind: isEndToEnd(file) ? "end-to-end" : "group",
       command: ["ava", file],
-      cores: coresOf(nameOf(file)),
-    }));
+      cores: coresOf(file),
+    }))
+    .toSorted((a, b) => order.indexOf(a.cores) - order.indexOf(b.cores));
 }
 
-function coresOf(name: string): number {
-  if (ALONE.includes(name)) return Infinity;
-  return BUSY.includes(name) ? 1.5 : 0.5;
+function coresOf(file: string): number {
+  const source = readFileSync(file.replace(/^build\/(.*)\.js$/, "$1.ts"), "utf8");
+  return CORES[(LOAD.exec(source)?.[1] ?? "light") as keyof typeof CORES];
 }
 
 function check(name: string, command: string): Step {
   return { name, kind: "static", command: command.split(" "), cores: 1 };
-}
-
-function endToEndFile(name: string): string {
-  return `build/test/e2e/${name}.test.js`;
-}
-
-/** Lists compiled test files by their sources, because `build/` keeps the files of deleted tests. */
-export function testFiles(folder: string, suffix = ".test"): readonly string[] {
-  return readdirSync(folder, { recursive: true, encoding: "utf8" })
-    .filter((name) => name.endsWith(`${suffix}.ts`))
-    .map((name) => `build/${folder}/${name.replace(/\.ts$/, ".js")}`)
-    .sort();
 }

@@ -1,6 +1,6 @@
 import { CONTAINERS, type Exception } from "./table.ts";
 
-/** Cells in which Docker's swarm mode differs, as measured by `npm run e2e:reachability:docker`. */
+/** Cells in which Docker's swarm mode differs, as measured by `docker-swarm.long.test.ts`. */
 export const DOCKER_DIFFERENCES: readonly Exception[] = [
   {
     cells: [{ source: ["host"], target: ["task", "ingressTask", "internalTask"] }],

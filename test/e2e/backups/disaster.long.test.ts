@@ -1,9 +1,9 @@
 import { cp } from "node:fs/promises";
-import { backUp, deployShop, loseAllHosts, shopCluster, startLoad } from "./backups/shop.ts";
-import { s3Storage, sftpStorage } from "./backups/storage.ts";
-import { rigTests } from "./rig/guard.ts";
-import { importImages } from "./projects/debian-images.ts";
-import { installBuildx, skeinIn } from "./images/support.ts";
+import { backUp, deployShop, loseAllHosts, shopCluster, startLoad } from "./shop.ts";
+import { s3Storage, sftpStorage } from "./storage.ts";
+import { rigTests } from "../rig/guard.ts";
+import { importImages } from "../projects/debian-images.ts";
+import { installBuildx, skeinIn } from "../images/support.ts";
 
 const rigTest = await rigTests();
 

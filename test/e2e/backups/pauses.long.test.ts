@@ -1,12 +1,12 @@
 import { mkdirSync } from "node:fs";
 import { join } from "node:path";
-import { importImages, tagOf } from "./projects/debian-images.ts";
-import { ProjectFolder } from "./projects/project-folder.ts";
-import { useRestic } from "./rig/backup-programs.ts";
-import { IMAGE } from "./rig/engine-image.ts";
-import { rigTests } from "./rig/guard.ts";
-import { run, until } from "./rig/shell.ts";
-import { Cluster } from "./skein/cluster.ts";
+import { importImages, tagOf } from "../projects/debian-images.ts";
+import { ProjectFolder } from "../projects/project-folder.ts";
+import { useRestic } from "../rig/backup-programs.ts";
+import { IMAGE } from "../rig/engine-image.ts";
+import { rigTests } from "../rig/guard.ts";
+import { run, until } from "../rig/shell.ts";
+import { Cluster } from "../skein/cluster.ts";
 
 const rigTest = await rigTests();
 

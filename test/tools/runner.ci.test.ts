@@ -8,7 +8,6 @@ import { Report } from "../../tools/test/report.ts";
 import { runStep } from "../../tools/test/run-step.ts";
 import { runSteps } from "../../tools/test/schedule.ts";
 import type { Step } from "../../tools/test/step.ts";
-import { stepsOf, testFiles } from "../../tools/test/suites.ts";
 import { startTimeOf } from "../e2e/rig/processes.ts";
 
 /** Writes compiled test files into a new folder where ava finds groups. Returns the folder. */
@@ -168,17 +167,3 @@ test("runSteps: fills the cores in order, with at most two rigs, and runs a lone
     "alone",
   ]);
 });
-
-test("stepsOf: the default and the full suite run every test file exactly once", (t) => {
-  const directory = writeFiles(t, {});
-  const files = ["default", "full"]
-    .flatMap((suite) => stepsOf(suite, { cores: 2, groupDirectory: directory }))
-    .flatMap(({ kind, command }) => (kind === "group" ? membersOf(command[1]!) : command))
-    .filter((each) => each.endsWith(".test.js"));
-
-  t.deepEqual(files.sort(), testFiles("test"));
-});
-
-function membersOf(group: string): readonly string[] {
-  return [...readFileSync(group, "utf8").matchAll(/\?(.*)"/g)].map(([, file]) => file!);
-}

@@ -4,11 +4,11 @@ import { once } from "node:events";
 import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import test, { type ExecutionContext } from "ava";
-import { describeLoad, underLoad } from "./proxy/load.ts";
-import { ProxyScene } from "./proxy/scene.ts";
-import { IMAGE } from "./rig/engine-image.ts";
-import { rigTests } from "./rig/guard.ts";
-import { programVolumes } from "./skein/programs.ts";
+import { describeLoad, underLoad } from "./load.ts";
+import { ProxyScene } from "./scene.ts";
+import { IMAGE } from "../rig/engine-image.ts";
+import { rigTests } from "../rig/guard.ts";
+import { programVolumes } from "../skein/programs.ts";
 
 const rigTest = await rigTests();
 const SITE = "blog.example.org";

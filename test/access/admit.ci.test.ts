@@ -108,7 +108,7 @@ test("admit: every HTTP server of the daemon is one that these tests cover", (t)
     );
 
   t.deepEqual(servers.sort(), [
-    "access/api/token-server.ts", // In test/access/tokens.test.ts.
+    "access/api/token-server.ts", // In test/access/tokens.ci.test.ts.
     "api/board/board-server.ts",
     "api/engine/remote/container-server.ts",
     "api/server.ts",

@@ -1,12 +1,12 @@
 import { cp, readdir, writeFile } from "node:fs/promises";
 import { join } from "node:path";
-import { buildImage, installBuildx, skeinIn, writeFolder } from "./images/support.ts";
-import { IMAGE } from "./rig/engine-image.ts";
-import { rigTests } from "./rig/guard.ts";
-import { RECENT_ENGINE } from "./rig/newer-engine.ts";
-import { staticBusybox } from "./rig/prerequisites.ts";
-import { until } from "./rig/shell.ts";
-import { Cluster } from "./skein/cluster.ts";
+import { buildImage, installBuildx, skeinIn, writeFolder } from "./support.ts";
+import { IMAGE } from "../rig/engine-image.ts";
+import { rigTests } from "../rig/guard.ts";
+import { RECENT_ENGINE } from "../rig/newer-engine.ts";
+import { staticBusybox } from "../rig/prerequisites.ts";
+import { until } from "../rig/shell.ts";
+import { Cluster } from "../skein/cluster.ts";
 
 const rigTest = await rigTests();
 

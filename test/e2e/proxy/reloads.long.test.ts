@@ -1,11 +1,11 @@
 // Interrupted and failed reloads of a worker's proxy. Each test builds on the previous one.
 
 import test from "ava";
-import { echo, openWebSocket, send } from "./proxy/client.ts";
-import { holdConnections } from "./proxy/held.ts";
-import { ProxyScene } from "./proxy/scene.ts";
-import { rigTests } from "./rig/guard.ts";
-import { until } from "./rig/shell.ts";
+import { echo, openWebSocket, send } from "./client.ts";
+import { holdConnections } from "./held.ts";
+import { ProxyScene } from "./scene.ts";
+import { rigTests } from "../rig/guard.ts";
+import { until } from "../rig/shell.ts";
 
 const rigTest = await rigTests();
 const [SHOP, BLOG] = ["shop.example.org", "blog.example.org"];

@@ -3,14 +3,14 @@
 import { mkdir, readFile, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import test from "ava";
-import { LOGIN, USER_LINE } from "../proxy/users.ts";
-import { echo, send, type Target } from "./proxy/client.ts";
-import { ProxyScene } from "./proxy/scene.ts";
-import { IMAGE } from "./rig/engine-image.ts";
-import { rigTests } from "./rig/guard.ts";
-import { installPackages, onPath } from "./rig/prerequisites.ts";
-import { until } from "./rig/shell.ts";
-import { programVolumes } from "./skein/programs.ts";
+import { LOGIN, USER_LINE } from "../../proxy/users.ts";
+import { echo, send, type Target } from "./client.ts";
+import { ProxyScene } from "./scene.ts";
+import { IMAGE } from "../rig/engine-image.ts";
+import { rigTests } from "../rig/guard.ts";
+import { installPackages, onPath } from "../rig/prerequisites.ts";
+import { until } from "../rig/shell.ts";
+import { programVolumes } from "../skein/programs.ts";
 
 const rigTest = await rigTests();
 const [SITE, WWW] = ["a.preview.example.org", "www.preview.example.org"];

@@ -1,13 +1,17 @@
-// Boots the emulated machine twice with systemd and one disk: npm run e2e:socket:machine
+// Load: busy
+// Boots the emulated machine twice, with systemd and one disk.
 import { mkdtemp, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { IMAGE, imageArchive } from "../rig/engine-image.ts";
+import { rigTests } from "../rig/guard.ts";
 import { installMissing, installPackages, onPath } from "../rig/prerequisites.ts";
 import { run } from "../rig/shell.ts";
 import { INSTALL_SCRIPT, SYSTEMD, installSystemd } from "../rig/systemd-host.ts";
 import { SHARED, runOnDebianKernel } from "../rig/virtual-machine.ts";
 import { RUN_USER } from "./checks.ts";
+
+const rigTest = await rigTests();
 
 const CHECK_UNIT = `[Unit]
 After=docker.service skeind.service
@@ -44,21 +48,18 @@ const BOOTS = [
   test "$(stat -c '%a %U %G' /run/docker.sock)" = "660 root docker"`,
 ];
 
-await installMissing();
-await installSystemd();
-if (!(await onPath("mkfs.ext4"))) await installPackages(["e2fsprogs"]);
-const directory = await mkdtemp(join(tmpdir(), "skein-machine-"));
-try {
+rigTest("socket take: on Debian's kernel, the socket is Skein's after a reboot", async (t) => {
+  await installMissing();
+  await installSystemd();
+  if (!(await onPath("mkfs.ext4"))) await installPackages(["e2fsprogs"]);
+  const directory = await mkdtemp(join(tmpdir(), "skein-machine-"));
+  t.teardown(() => rm(directory, { recursive: true, force: true }));
   await run(["mkfs.ext4", "-q", join(directory, "disk"), "1G"]);
   await writeFile(join(directory, "image.tar"), await imageArchive());
   await writeFile(join(directory, "check.service"), CHECK_UNIT);
   const init = ["exec", "sh", "-c", INIT_SCRIPT, "init", process.cwd(), process.execPath];
   for (const [index, script] of BOOTS.entries()) {
     await writeFile(join(directory, "check.sh"), script);
-    const status = await runOnDebianKernel(init, directory);
-    if (status !== 0) throw new Error(`Boot ${index + 1} failed with status ${status}`);
+    t.is(await runOnDebianKernel(init, directory), 0, `boot ${index + 1}`);
   }
-  console.log("The socket is Skein's after a reboot.");
-} finally {
-  await rm(directory, { recursive: true, force: true });
-}
+});

@@ -1,0 +1,55 @@
+import { readdirSync } from "node:fs";
+import { basename } from "node:path";
+
+/** The run that a test file belongs to: `npm test`, `npm run test:ci` or `npm run test:long`. */
+export type Tier = "quick" | "ci" | "long";
+
+/** `NAME.test.js`, with an optional `.sim` and an optional tier before `.test`. */
+const TEST_FILE = /^[\w-]+(?:\.sim)?(?:\.(quick|ci|long))?\.test\.[jt]s$/;
+
+export function isEndToEnd(file: string): boolean {
+  return /(^|\/)test\/e2e\//.test(file);
+}
+
+/** Without a tier in its name, an end-to-end test is in `ci`, and any other test in `quick`. */
+export function tierOf(file: string): Tier | undefined {
+  const match = TEST_FILE.exec(basename(file));
+  if (match === null || !/^(build\/)?test\//.test(file)) return undefined;
+  return (match[1] as Tier | undefined) ?? (isEndToEnd(file) ? "ci" : "quick");
+}
+
+/** Lists compiled test files by their sources, because `build/` keeps the files of deleted tests. */
+export function testFiles(...tiers: readonly Tier[]): readonly string[] {
+  return readdirSync("test", { recursive: true, encoding: "utf8" })
+    .map((name) => `test/${name}`)
+    .filter((source) => source.endsWith(".ts") && tiers.some((tier) => tier === tierOf(source)))
+    .map((source) => `build/${source.replace(/\.ts$/, ".js")}`)
+    .sort();
+}
+
+/** Returns a file's path below `test/` without `e2e/` and suffixes, such as `takeover/workload`. */
+export function nameOf(file: string): string {
+  return file.replace(/^(\.\/)?(build\/)?test\/(e2e\/)?|\.[^/]*$/g, "");
+}
+
+/**
+ * Returns the files that any of `names` selects, or all without a name. A path selects one file.
+ * Other names must begin a word of `nameOf`: `backup` selects `backups/faults` and `node/backup`.
+ */
+export function selectFiles(files: readonly string[], names: readonly string[]): readonly string[] {
+  if (names.length === 0) return files;
+  const selected = names.flatMap((name) => {
+    const found = files.filter((file) => selects(name, file));
+    if (found.length > 0) return found;
+    const subjects = new Set(files.map((file) => nameOf(file).split("/")[0]));
+    throw new Error(`"${name}" selects no test file of this run. Use: ${[...subjects].join(", ")}`);
+  });
+  return files.filter((file) => selected.includes(file));
+}
+
+function selects(name: string, file: string): boolean {
+  if (/\.[jt]s$/.test(name))
+    return file === name.replace(/^(\.\/)?(build\/)?/, "build/").replace(/\.ts$/, ".js");
+  const own = `/${nameOf(file)}`;
+  return own.includes(`/${nameOf(name)}`) || own.includes(`-${name}`);
+}
