@@ -5,8 +5,10 @@ import { rigTests } from "./rig/guard.ts";
 import { attempt, until } from "./rig/shell.ts";
 import { Cluster } from "./skein/cluster.ts";
 import { Daemon } from "./skein/daemon.ts";
+import { shareCluster } from "./skein/shared-cluster.ts";
 
 const rigTest = await rigTests();
+const sharedCluster = shareCluster({ hosts: 2 }, { managers: 1, nodes: 2 });
 
 rigTest(
   "bad input: a rejected command names the problem, exits non-zero and changes nothing",
@@ -83,7 +85,7 @@ rigTest(
 );
 
 rigTest("bad input: an unschedulable task stays pending with a reason", async (t) => {
-  await using cluster = await Cluster.up({ hosts: 2 }, { managers: 1, nodes: 2 });
+  const cluster = await sharedCluster();
   const first = cluster.daemon(1);
   const reason = async (service: string): Promise<string> =>
     (await cluster.wanted(first, service))
@@ -127,7 +129,7 @@ rigTest("bad input: an unschedulable task stays pending with a reason", async (t
 rigTest(
   "bad input: a task with a missing image is rejected with the engine's error and retried",
   async (t) => {
-    await using cluster = await Cluster.up({ hosts: 1 }, { managers: 1, nodes: 1 });
+    const cluster = await sharedCluster();
     const first = cluster.daemon(1);
     await first.must(
       ...["service", "create", "--detach", "--name", "ghost", "--restart-delay", "1s"],

@@ -1,21 +1,14 @@
 import { writeFile } from "node:fs/promises";
-import test from "ava";
 import { ProjectFolder } from "./projects/project-folder.ts";
 import { IMAGE } from "./rig/engine-image.ts";
 import { rigTests } from "./rig/guard.ts";
 import { startRegistry } from "./rig/registry.ts";
 import { until } from "./rig/shell.ts";
-import { Cluster } from "./skein/cluster.ts";
+import { shareCluster } from "./skein/shared-cluster.ts";
 
 const rigTest = await rigTests();
 
-let started: Promise<Cluster> | undefined;
-
-function sharedCluster(): Promise<Cluster> {
-  return (started ??= Cluster.up({ hosts: 2 }, { managers: 1, nodes: 2 }));
-}
-
-test.after.always(async () => (await started)?.[Symbol.asyncDispose]());
+const sharedCluster = shareCluster({ hosts: 2 }, { managers: 1, nodes: 2 });
 
 function on(node?: string): string {
   const constraints = node === undefined ? "" : `node.hostname==${node}`;

@@ -1,18 +1,14 @@
 import { chmod, cp, mkdir, readFile, rm, symlink, writeFile } from "node:fs/promises";
 import { dirname, join } from "node:path";
-import test from "ava";
 import { IMAGE } from "./rig/engine-image.ts";
 import { rigTests } from "./rig/guard.ts";
 import { until, type Outcome } from "./rig/shell.ts";
-import { Cluster } from "./skein/cluster.ts";
 import { composeOverTcp } from "./skein/from-elsewhere.ts";
+import { shareCluster } from "./skein/shared-cluster.ts";
 
 const rigTest = await rigTests();
 
-let started: Promise<Cluster> | undefined;
-const sharedCluster = (): Promise<Cluster> =>
-  (started ??= Cluster.up({ hosts: [{}, { engine: "newer" }] }, { managers: 1, nodes: 2 }));
-test.after.always(async () => (await started)?.[Symbol.asyncDispose]());
+const sharedCluster = shareCluster({ hosts: [{}, { engine: "newer" }] }, { managers: 1, nodes: 2 });
 
 /** Writes a project with one service, `app`, and returns its folder. */
 async function project(

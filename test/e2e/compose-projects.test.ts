@@ -2,28 +2,22 @@
 import { get } from "node:http";
 import { join, resolve } from "node:path";
 import { text } from "node:stream/consumers";
-import test from "ava";
 import { PROJECTS, SHOP, type ProjectCase } from "./projects/catalog.ts";
 import { importImages, tagOf } from "./projects/debian-images.ts";
 import { ProjectFolder } from "./projects/project-folder.ts";
 import { rigTests } from "./rig/guard.ts";
 import type { Host } from "./rig/host.ts";
 import { run, until } from "./rig/shell.ts";
-import { Cluster } from "./skein/cluster.ts";
+import type { Cluster } from "./skein/cluster.ts";
 import type { Daemon } from "./skein/daemon.ts";
+import { shareCluster } from "./skein/shared-cluster.ts";
 
 const rigTest = await rigTests();
 
 /** The long tier sets "all". */
 const SELECTED = (process.env["PROJECTS"] ?? "shop,queue,assets").split(",");
 
-let started: Promise<Cluster> | undefined;
-
-function sharedCluster(): Promise<Cluster> {
-  return (started ??= Cluster.up({ hosts: 3 }, { managers: 3, nodes: 3 }));
-}
-
-test.after.always(async () => (await started)?.[Symbol.asyncDispose]());
+const sharedCluster = shareCluster({ hosts: 3 }, { managers: 3, nodes: 3 });
 
 /** Returns the body, or the error or status. Every request has its own connection. */
 function request(host: Host, port: number, path: string): Promise<string> {

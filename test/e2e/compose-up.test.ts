@@ -1,22 +1,15 @@
 import { join } from "node:path";
-import test, { type ExecutionContext } from "ava";
+import { type ExecutionContext } from "ava";
 import { ProjectFolder } from "./projects/project-folder.ts";
 import { IMAGE } from "./rig/engine-image.ts";
 import { rigTests } from "./rig/guard.ts";
 import type { Host } from "./rig/host.ts";
 import { until } from "./rig/shell.ts";
-import { Cluster } from "./skein/cluster.ts";
+import { shareCluster } from "./skein/shared-cluster.ts";
 
 const rigTest = await rigTests();
 
-let started: Promise<Cluster> | undefined;
-
-/** The tests share one cluster, each with its own project. */
-function sharedCluster(): Promise<Cluster> {
-  return (started ??= Cluster.up({ hosts: 2 }, { managers: 1, nodes: 2 }));
-}
-
-test.after.always(async () => (await started)?.[Symbol.asyncDispose]());
+const sharedCluster = shareCluster({ hosts: 2 }, { managers: 1, nodes: 2 });
 
 /** `*logged` services append to the file `events` in the project's folder. */
 async function project(name: string, services: string): Promise<ProjectFolder> {

@@ -3,9 +3,10 @@ import { join } from "node:path";
 import { IMAGE, importImage } from "./rig/engine-image.ts";
 import { rigTests } from "./rig/guard.ts";
 import { run, until } from "./rig/shell.ts";
-import { Cluster } from "./skein/cluster.ts";
+import { shareCluster } from "./skein/shared-cluster.ts";
 
 const rigTest = await rigTests();
+const sharedCluster = shareCluster({ hosts: 1 }, { managers: 1, nodes: 1 });
 
 const project = (version: string): string => `
 services:
@@ -25,7 +26,7 @@ secrets:
 `;
 
 rigTest("deployments: a project is planned, tried on a canary and rolled back", async (t) => {
-  await using cluster = await Cluster.up({ hosts: 1 }, { managers: 1, nodes: 1 });
+  const cluster = await sharedCluster();
   const manager = cluster.daemon(1);
   const file = join(manager.host.directory, "compose.yaml");
   const write = (version: string): void => {
@@ -85,11 +86,11 @@ rigTest("deployments: a project is planned, tried on a canary and rolled back", 
 });
 
 rigTest("deployments: a plan notices that a local image has changed", async (t) => {
-  await using cluster = await Cluster.up({ hosts: 1 }, { managers: 1, nodes: 1 });
+  const cluster = await sharedCluster();
   const { host, socket, installation } = cluster.daemon(1);
   const file = join(host.directory, "compose.yaml");
   const web = { image: "local:1", pull_policy: "never", deploy: { replicas: 0 } };
-  writeFileSync(file, JSON.stringify({ name: "shop", services: { web } }));
+  writeFileSync(file, JSON.stringify({ name: "local", services: { web } }));
   const env = { SKEIN_HOST: `unix://${socket}`, DOCKER_HOST: `unix://${host.socketPath}` };
   const up = (flag: string) =>
     host.attempt([...installation.skein, "up", "-f", file, flag], { env });

@@ -5,9 +5,10 @@ import type { Host } from "./rig/host.ts";
 import { publish } from "./rig/publish.ts";
 import { startRegistry } from "./rig/registry.ts";
 import { until } from "./rig/shell.ts";
-import { Cluster } from "./skein/cluster.ts";
+import { shareCluster } from "./skein/shared-cluster.ts";
 
 const rigTest = await rigTests();
+const sharedCluster = shareCluster({ hosts: 2 }, { managers: 1, nodes: 2 });
 
 /** `sleep` ignores SIGTERM as process 1, so the task takes its whole grace period to stop. */
 function project(volume: string): string {
@@ -24,7 +25,7 @@ volumes: { data: {} }
 }
 
 rigTest("down -v: deletes another host's volume only once the project has used it", async (t) => {
-  await using cluster = await Cluster.up({ hosts: 2 }, { managers: 1, nodes: 2 });
+  const cluster = await sharedCluster();
   const folder = await ProjectFolder.create(cluster.daemon(1), "shop");
   const worker = cluster.rig.host(2);
   await folder.write("compose.yaml", project("data:/data"));
@@ -43,7 +44,7 @@ rigTest("down -v: deletes another host's volume only once the project has used i
 rigTest(
   "down -v: after down, deletes the project's volumes and record, and no other copy",
   async (t) => {
-    await using cluster = await Cluster.up({ hosts: 2 }, { managers: 1, nodes: 2 });
+    const cluster = await sharedCluster();
     const folder = await ProjectFolder.create(cluster.daemon(1), "shop");
     const [manager, worker] = [cluster.rig.host(1), cluster.rig.host(2)];
     const image = `${await startRegistry(manager)}/db:1`;
@@ -74,7 +75,7 @@ rigTest(
 );
 
 rigTest("up -V: creates a service again although its stop outlasts the timeout", async (t) => {
-  await using cluster = await Cluster.up({ hosts: 2 }, { managers: 1, nodes: 2 });
+  const cluster = await sharedCluster();
   const folder = await ProjectFolder.create(cluster.daemon(1), "shop");
   await folder.write("compose.yaml", project("/data"));
   await folder.run("skein up");

@@ -1,25 +1,21 @@
-import test from "ava";
 import { Side } from "./differential/side.ts";
 import { ProjectFolder } from "./projects/project-folder.ts";
 import { rigTests } from "./rig/guard.ts";
 import { publish } from "./rig/publish.ts";
 import { startRegistry } from "./rig/registry.ts";
 import { until } from "./rig/shell.ts";
-import { Cluster } from "./skein/cluster.ts";
+import { shareCluster } from "./skein/shared-cluster.ts";
 
 const rigTest = await rigTests();
 
 const QUICK = "network_mode: host, deploy: { update_config: { monitor: 100ms } }";
 
-let started: Promise<Cluster> | undefined;
+const sharedCluster = shareCluster({ hosts: [{ engine: "newer" }] }, { managers: 1, nodes: 1 });
 let registry: Promise<string> | undefined;
-
-test.after.always(async () => (await started)?.[Symbol.asyncDispose]());
 
 /** In the services, `$IMAGE` is a published tag at version 16. */
 async function project(name: string, services: Readonly<Record<string, string>>) {
-  const hosts = [{ engine: "newer" }] as const;
-  const daemon = (await (started ??= Cluster.up({ hosts }, { managers: 1, nodes: 1 }))).daemon(1);
+  const daemon = (await sharedCluster()).daemon(1);
   const { host } = daemon;
   const image = `${await (registry ??= startRegistry(host))}/${name}:release`;
   const folder = await ProjectFolder.create(daemon, name);

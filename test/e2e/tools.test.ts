@@ -1,11 +1,11 @@
 import { readFileSync, statSync, writeFileSync } from "node:fs";
 import { join, resolve } from "node:path";
-import test from "ava";
 import { IMAGE } from "./rig/engine-image.ts";
 import { rigTests } from "./rig/guard.ts";
 import { prometheusProgram } from "./rig/prometheus.ts";
 import { attempt, run, until, type Outcome } from "./rig/shell.ts";
-import { Cluster } from "./skein/cluster.ts";
+import type { Cluster } from "./skein/cluster.ts";
+import { shareCluster } from "./skein/shared-cluster.ts";
 
 const rigTest = await rigTests();
 
@@ -22,16 +22,13 @@ const PROGRAM_VOLUMES = [
 
 const VIEWER_SOCKET = "/run/skein-view/docker.sock";
 
-let started: Promise<Cluster> | undefined;
+const SOCKETS = (UNIT.match(/--host \S+/g) ?? []).flatMap((option) => option.split(" "));
 
 /** One manager and one worker, listening on the sockets of the systemd unit. */
-function sharedCluster(): Promise<Cluster> {
-  const options = (UNIT.match(/--host \S+/g) ?? []).flatMap((option) => option.split(" "));
-  options.push("--metrics-addr", ":9324");
-  return (started ??= Cluster.up({ hosts: 2 }, { managers: 1, nodes: 2, options }));
-}
-
-test.after.always(async () => (await started)?.[Symbol.asyncDispose]());
+const sharedCluster = shareCluster(
+  { hosts: 2 },
+  { managers: 1, nodes: 2, options: [...SOCKETS, "--metrics-addr", ":9324"] },
+);
 
 function docker(cluster: Cluster, line: string): Promise<Outcome> {
   return attempt(["docker", "--host", `unix://${cluster.daemon(1).socket}`, ...line.split(" ")]);

@@ -1,10 +1,9 @@
-import { existsSync } from "node:fs";
-import { mkdir, mkdtemp, readFile, rename, rm } from "node:fs/promises";
+import { mkdir, readFile } from "node:fs/promises";
 import { join } from "node:path";
 import { aptGet } from "../rig/apt.ts";
+import { cached } from "../rig/cache.ts";
 import type { Host } from "../rig/host.ts";
 import { run, until } from "../rig/shell.ts";
-import { HOME } from "../rig/slots.ts";
 
 const PACKAGES = ["ufw", "firewalld", "dbus-daemon"];
 
@@ -56,16 +55,12 @@ export async function startFirewalld(host: Host): Promise<void> {
  * Returns a tree with the packages and the dependencies that this machine lacks. Only unpacks them,
  * because installing would start a firewall on this machine.
  */
-async function unpackedPackages(): Promise<string> {
-  const tree = join(HOME, "cache", "firewalls");
-  if (existsSync(tree)) return tree;
-  await mkdir(join(HOME, "cache"), { recursive: true });
-  const cwd = await mkdtemp(`${tree}-`);
-  await mkdir(join(cwd, "partial"));
-  const download = ["--download-only", "--reinstall", "-o", `Dir::Cache::archives=${cwd}`];
-  await aptGet(["install", "-y", "--no-install-recommends", ...download, ...PACKAGES]);
-  await run(["sh", "-ec", UNPACK_SCRIPT], { cwd });
-  // If another process finished first, keep its copy.
-  await rename(cwd, tree).catch(() => rm(cwd, { recursive: true, force: true }));
-  return tree;
+function unpackedPackages(): Promise<string> {
+  return cached("firewalls", async (cwd) => {
+    await mkdir(join(cwd, "partial"));
+    const download = ["--download-only", "--reinstall", "-o", `Dir::Cache::archives=${cwd}`];
+    await aptGet(["install", "-y", "--no-install-recommends", ...download, ...PACKAGES]);
+    await run(["sh", "-ec", UNPACK_SCRIPT], { cwd });
+    return ".";
+  });
 }

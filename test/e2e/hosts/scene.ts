@@ -1,7 +1,8 @@
-import { mkdir, readFile, writeFile } from "node:fs/promises";
-import { join, resolve } from "node:path";
+import { copyFile, mkdir, readFile, writeFile } from "node:fs/promises";
+import { basename, join, resolve } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import { RESET_NETWORK, buildPackage } from "../reboot/scene.ts";
+import { RESET_NETWORK } from "../reboot/scene.ts";
+import { currentPackage } from "../release/current-package.ts";
 import type { Host } from "../rig/host.ts";
 import { Rig } from "../rig/rig.ts";
 import { run, type Outcome } from "../rig/shell.ts";
@@ -173,6 +174,7 @@ export class HostsScene {
     );
     if (!isFresh) return;
     await Promise.all(this.systems.map((system) => system.sh(REMOVE_SKEIN)));
-    await buildPackage(laptop.directory);
+    const path = await currentPackage();
+    await copyFile(path, file(basename(path)));
   }
 }

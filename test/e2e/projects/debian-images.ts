@@ -1,12 +1,11 @@
 import { createHash } from "node:crypto";
-import { existsSync } from "node:fs";
-import { mkdir, mkdtemp, rename, rm, writeFile } from "node:fs/promises";
+import { writeFile } from "node:fs/promises";
 import { join, resolve } from "node:path";
 import { aptGet } from "../rig/apt.ts";
+import { cached } from "../rig/cache.ts";
 import { imageArchive } from "../rig/engine-image.ts";
 import type { Host } from "../rig/host.ts";
 import { run } from "../rig/shell.ts";
-import { HOME } from "../rig/slots.ts";
 
 interface Recipe {
   readonly packages: readonly string[];
@@ -113,37 +112,29 @@ export async function archiveOf(name: ImageName): Promise<string> {
   const extras = await run(["sh", "-c", "find . -type f | sort | xargs tail -v -n +1"], {
     cwd: join(EXTRAS, name),
   });
-  const inputs = JSON.stringify([RECIPES[name], BUILD_SCRIPT, extras]);
+  const inputs = JSON.stringify([tagOf(name), RECIPES[name], BUILD_SCRIPT, extras]);
   const digest = createHash("sha256").update(inputs).digest("hex").slice(0, 12);
-  const path = join(HOME, "cache", `project-${name}-${digest}.tar`);
-  if (!existsSync(path)) await build(name, path);
-  return path;
+  return cached(`project-${name}-${digest}.tar`, (cwd) => build(name, cwd));
 }
 
 /** Unpacks the packages instead of installing them, which would start their servers. */
-async function build(name: ImageName, path: string): Promise<void> {
+async function build(name: ImageName, cwd: string): Promise<string> {
   const { packages, files, config } = RECIPES[name];
-  await mkdir(join(HOME, "cache"), { recursive: true });
-  const cwd = await mkdtemp(`${path}-`);
-  try {
-    await aptGet(["download", ...(await withDependencies(packages))], cwd);
-    await writeFile(join(cwd, "busybox.tar"), await imageArchive());
-    const manifest = [{ Config: "config.json", RepoTags: [tagOf(name)], Layers: ["layer.tar"] }];
-    await writeFile(join(cwd, "manifest.json"), JSON.stringify(manifest));
-    const image = {
-      architecture: "ARCH",
-      os: "linux",
-      config: { Env: ["PATH=/usr/sbin:/usr/bin:/bin"], ...config },
-      rootfs: { type: "layers", diff_ids: ["sha256:LAYER"] },
-      history: [{ created_by: "Debian's packages" }],
-    };
-    await writeFile(join(cwd, "config.json"), JSON.stringify(image));
-    const script = ["sh", "-ec", BUILD_SCRIPT, "image", join(EXTRAS, name), files];
-    await run(script, { cwd, timeoutMs: 600_000 });
-    await rename(join(cwd, "image.tar"), path);
-  } finally {
-    await rm(cwd, { recursive: true });
-  }
+  await aptGet(["download", ...(await withDependencies(packages))], cwd);
+  await writeFile(join(cwd, "busybox.tar"), await imageArchive());
+  const manifest = [{ Config: "config.json", RepoTags: [tagOf(name)], Layers: ["layer.tar"] }];
+  await writeFile(join(cwd, "manifest.json"), JSON.stringify(manifest));
+  const image = {
+    architecture: "ARCH",
+    os: "linux",
+    config: { Env: ["PATH=/usr/sbin:/usr/bin:/bin"], ...config },
+    rootfs: { type: "layers", diff_ids: ["sha256:LAYER"] },
+    history: [{ created_by: "Debian's packages" }],
+  };
+  await writeFile(join(cwd, "config.json"), JSON.stringify(image));
+  const script = ["sh", "-ec", BUILD_SCRIPT, "image", join(EXTRAS, name), files];
+  await run(script, { cwd, timeoutMs: 600_000 });
+  return "image.tar";
 }
 
 /** Lists what apt would install on an empty system. */

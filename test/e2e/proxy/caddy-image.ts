@@ -1,12 +1,11 @@
-import { existsSync } from "node:fs";
-import { mkdir, mkdtemp, readFile, rename, rm, writeFile } from "node:fs/promises";
+import { readFile, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { aptGet } from "../rig/apt.ts";
+import { cached } from "../rig/cache.ts";
 import { condaProgram } from "../rig/conda.ts";
 import { imageArchive, importArchive } from "../rig/engine-image.ts";
 import type { Host } from "../rig/host.ts";
 import { run } from "../rig/shell.ts";
-import { HOME } from "../rig/slots.ts";
 
 /** The test image plus Caddy. Without micromamba, `current` is Debian's too. */
 export const CADDY_IMAGES = {
@@ -29,9 +28,8 @@ export async function importCaddy(
   release: Release,
 ): Promise<void> {
   const current = release === "current" ? await condaProgram("caddy") : undefined;
-  const path = join(HOME, "cache", `caddy-${current ? "current" : "debian"}.tar`);
-  if (!existsSync(path)) await build(path, release);
-  const archive = await readFile(path);
+  const name = `caddy-${current ? "current" : "debian"}.tar`;
+  const archive = await readFile(await cached(name, (cwd) => build(release, cwd)));
   await Promise.all(
     hosts.map(({ socketPath }) => importArchive(socketPath, CADDY_IMAGES[release], archive)),
   );
@@ -46,15 +44,9 @@ export async function caddyProgram(release: Release, cwd: string): Promise<strin
   return join(cwd, "package/usr/bin/caddy");
 }
 
-async function build(path: string, release: Release): Promise<void> {
-  await mkdir(join(HOME, "cache"), { recursive: true });
-  const cwd = await mkdtemp(`${path}-`);
-  try {
-    const program = await caddyProgram(release, cwd);
-    await writeFile(join(cwd, "busybox.tar"), await imageArchive());
-    await run(["sh", "-ec", BUILD_SCRIPT, "image", program], { cwd });
-    await rename(join(cwd, "image.tar"), path);
-  } finally {
-    await rm(cwd, { recursive: true });
-  }
+async function build(release: Release, cwd: string): Promise<string> {
+  const program = await caddyProgram(release, cwd);
+  await writeFile(join(cwd, "busybox.tar"), await imageArchive());
+  await run(["sh", "-ec", BUILD_SCRIPT, "image", program], { cwd });
+  return "image.tar";
 }

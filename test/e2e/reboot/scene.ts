@@ -1,9 +1,6 @@
-import { mkdtemp, readFile, rm } from "node:fs/promises";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
-import { buildDebianPackage } from "../../../tools/release/packages.ts";
-import { writePrefixTree } from "../../../tools/release/prefix-tree.ts";
+import { readFile } from "node:fs/promises";
 import { SERVER_SCRIPT } from "../postgres/database.ts";
+import { currentPackage } from "../release/current-package.ts";
 import { IMAGE } from "../rig/engine-image.ts";
 import { POSTGRES_IMAGE, importPostgres } from "../rig/postgres-image.ts";
 import type { Rig } from "../rig/rig.ts";
@@ -24,9 +21,7 @@ done`;
 
 /** Installs the Debian package of the current build on each host, and makes all of them managers. */
 export async function startCluster(rig: Rig): Promise<readonly SystemdHost[]> {
-  const file = join(rig.host(1).directory, "skein.deb");
-  await buildPackage(file);
-  const archive = await readFile(file);
+  const archive = await readFile(await currentPackage());
   const systems = await Promise.all(
     rig.hosts.map(async (host) => {
       const system = await SystemdHost.up(host);
@@ -44,18 +39,6 @@ export async function startCluster(rig: Rig): Promise<readonly SystemdHost[]> {
     ${CREATE} --name web --network net --replicas 3 --publish 8080:80 ${WEB_SERVER}
     ${CREATE} --name client --network net --mode global --stop-signal KILL --no-resolve-image ${IMAGE} sleep 86400`);
   return systems;
-}
-
-/** Writes the Debian package of the current build, without restic, to a file or into a directory. */
-export async function buildPackage(output: string): Promise<void> {
-  const root = await mkdtemp(join(tmpdir(), "skein-deb-"));
-  const architecture = process.arch === "arm64" ? "arm64" : "x64";
-  try {
-    await writePrefixTree(join(root, "package/usr"), architecture);
-    buildDebianPackage(join(root, "package"), architecture, output, "none");
-  } finally {
-    await rm(root, { recursive: true });
-  }
 }
 
 /** Uses the official image's stop signal. After SIGTERM, Postgres would wait for its clients. */

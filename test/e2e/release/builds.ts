@@ -1,8 +1,7 @@
 import { existsSync, readdirSync } from "node:fs";
-import { mkdir, rename, rm } from "node:fs/promises";
-import { dirname, join } from "node:path";
+import { join } from "node:path";
+import { CACHE, cached } from "../rig/cache.ts";
 import { attempt, run } from "../rig/shell.ts";
-import { HOME } from "../rig/slots.ts";
 import { BUILD_TIMEOUT } from "./fresh-root.ts";
 
 /** Links the dependencies if they are unchanged. */
@@ -72,19 +71,12 @@ export async function isAvailable(release: Release): Promise<boolean> {
 }
 
 function cloneOf(commit: string): string {
-  return join(HOME, "cache", `skein-${commit.slice(0, 8)}`);
+  return join(CACHE, `skein-${commit.slice(0, 8)}`);
 }
 
 /** Runs `script` in a clone at `commit`, and caches the result. */
-async function builtClone(
-  commit: string,
-  script: string,
-  clone = cloneOf(commit),
-): Promise<string> {
-  if (existsSync(clone)) return clone;
-  const draft = `${clone}.${process.pid}`;
-  await mkdir(dirname(clone), { recursive: true });
-  try {
+function builtClone(commit: string, script: string, clone = cloneOf(commit)): Promise<string> {
+  return cached(clone, async (draft) => {
     // Unlike `git clone`, this also finds a commit that a shallow clone has fetched.
     const hash = await run(["git", "rev-parse", commit]);
     await run(["git", "init", draft]);
@@ -94,9 +86,6 @@ async function builtClone(
       env: { CHECKOUT: process.cwd() },
       ...BUILD_TIMEOUT,
     });
-    await rename(draft, clone);
-  } finally {
-    await rm(draft, { recursive: true, force: true });
-  }
-  return clone;
+    return ".";
+  });
 }

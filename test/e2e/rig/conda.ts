@@ -1,10 +1,9 @@
 import { existsSync } from "node:fs";
-import { mkdir, mkdtemp, rename, rm } from "node:fs/promises";
 import { join } from "node:path";
+import { CACHE, cached } from "./cache.ts";
 import { trixieProgram } from "./newer-engine.ts";
 import { onPath } from "./prerequisites.ts";
 import { run } from "./shell.ts";
-import { HOME } from "./slots.ts";
 
 /** Pinned, because tests compare Skein with these programs. */
 const VERSIONS = {
@@ -31,27 +30,13 @@ export async function dockerPlugin(name: DockerPlugin): Promise<string> {
 
 /** Returns the path of a cached program from conda-forge, or undefined without micromamba. */
 export async function condaProgram(name: keyof typeof VERSIONS): Promise<string | undefined> {
-  const directory = join(HOME, "cache", `conda-${name}-${VERSIONS[name]}`);
-  const program = join(directory, "bin", name);
-  if (existsSync(program)) return program;
-  if (!(await onPath("micromamba"))) return undefined;
-  await mkdir(join(HOME, "cache"), { recursive: true });
-  const draft = await mkdtemp(`${directory}-`);
-  try {
-    const prefix = join(draft, "prefix");
+  const entry = `conda-${name}-${VERSIONS[name]}`;
+  if (!existsSync(join(CACHE, entry)) && !(await onPath("micromamba"))) return undefined;
+  const prefix = await cached(entry, async (cwd) => {
     const options = ["--yes", "--quiet", "--override-channels", "--channel", "conda-forge"];
-    await run(
-      ["micromamba", "create", ...options, "--prefix", prefix, `${name}=${VERSIONS[name]}`],
-      {
-        timeoutMs: 600_000,
-      },
-    );
-    await rename(prefix, directory).catch((error: unknown) => {
-      // If another process finished first, keep its copy.
-      if (!existsSync(program)) throw error;
-    });
-  } finally {
-    await rm(draft, { recursive: true, force: true });
-  }
-  return program;
+    const target = ["--prefix", join(cwd, "prefix"), `${name}=${VERSIONS[name]}`];
+    await run(["micromamba", "create", ...options, ...target], { timeoutMs: 600_000 });
+    return "prefix";
+  });
+  return join(prefix, "bin", name);
 }

@@ -1,9 +1,8 @@
-import { mkdir, readFile, rename, rm, access } from "node:fs/promises";
+import { readFile } from "node:fs/promises";
 import { request } from "node:http";
-import { join } from "node:path";
+import { cached } from "./cache.ts";
 import { staticBusybox } from "./prerequisites.ts";
 import { run } from "./shell.ts";
-import { HOME } from "./slots.ts";
 
 /**
  * The image every engine of a rig has: busybox with all its applets. A node tries to pull a task's
@@ -38,36 +37,21 @@ let cachedArchive: Promise<Buffer> | undefined;
 
 /** Returns the root file system of `IMAGE` as a tar archive. */
 export function imageArchive(): Promise<Buffer> {
-  cachedArchive ??= buildArchive();
+  cachedArchive ??= cached("busybox.tar", buildArchive).then((path) => readFile(path));
   return cachedArchive;
 }
 
-async function buildArchive(): Promise<Buffer> {
-  const cache = join(HOME, "cache");
-  const archive = join(cache, "busybox.tar");
-  const built = await access(archive).then(
-    () => true,
-    () => false,
-  );
-  if (!built) {
-    const tree = join(cache, `busybox-${process.pid}`);
-    await mkdir(tree, { recursive: true });
-    const script = [
-      "set -e; umask 022; chmod 755 .",
-      'mkdir -p bin tmp etc root var/run; chmod 1777 tmp; cp "$1" bin/busybox',
-      "for applet in $(bin/busybox --list); do [ -e bin/$applet ] || ln -s busybox bin/$applet; done",
-      "echo root:x:0:0:root:/root:/bin/sh > etc/passwd; echo nobody:x:65534:65534::/:/bin/sh >> etc/passwd",
-      "echo root:x:0: > etc/group; echo nogroup:x:65534: >> etc/group",
-      'tar -cf "$2" .',
-    ].join("\n");
-    const draft = `${tree}.tar`;
-    await run(["sh", "-c", script, "image", (await staticBusybox()) ?? "busybox", draft], {
-      cwd: tree,
-    });
-    await rename(draft, archive);
-    await rm(tree, { recursive: true });
-  }
-  return readFile(archive);
+async function buildArchive(cwd: string): Promise<string> {
+  const script = [
+    "set -e; umask 022; mkdir root; cd root",
+    'mkdir -p bin tmp etc root var/run; chmod 1777 tmp; cp "$1" bin/busybox',
+    "for applet in $(bin/busybox --list); do [ -e bin/$applet ] || ln -s busybox bin/$applet; done",
+    "echo root:x:0:0:root:/root:/bin/sh > etc/passwd; echo nobody:x:65534:65534::/:/bin/sh >> etc/passwd",
+    "echo root:x:0: > etc/group; echo nogroup:x:65534: >> etc/group",
+    "tar -cf ../image.tar .",
+  ].join("\n");
+  await run(["sh", "-c", script, "image", (await staticBusybox()) ?? "busybox"], { cwd });
+  return "image.tar";
 }
 
 function post(socketPath: string, path: string, body: Buffer): Promise<void> {

@@ -1,8 +1,8 @@
-import { access, mkdir, rename, rm, stat, writeFile } from "node:fs/promises";
+import { mkdir, rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
+import { cached } from "./cache.ts";
 import { installPackages, onPath } from "./prerequisites.ts";
-import { run, until } from "./shell.ts";
-import { HOME } from "./slots.ts";
+import { run } from "./shell.ts";
 
 /** This machine's engine, Debian 13's (26.1), and Debian unstable's (28.5 or newer). */
 export const ENGINES = ["local", "newer", "newest"] as const;
@@ -45,21 +45,11 @@ export function newestInstallable(
  * Returns the root file system of a Debian release with its Docker Engine. It is built once and
  * cached. Each host mounts a disposable overlay on top of it.
  */
-async function debianTree(release: string): Promise<string> {
-  const tree = join(HOME, "cache", `${release}-docker`);
-  if (await exists(tree)) return tree;
-  const lock = `${tree}.lock`;
-  await mkdir(join(HOME, "cache"), { recursive: true });
-  await until(`another process has built ${tree}`, () => tryLock(lock), {
-    withinMs: 600_000,
-    everyMs: 500,
+function debianTree(release: string): Promise<string> {
+  return cached(`${release}-docker`, async (cwd) => {
+    await (release === "sid" ? unpackEngine : bootstrap)(release, join(cwd, "root"));
+    return "root";
   });
-  try {
-    if (!(await exists(tree))) await build(release, tree);
-  } finally {
-    await rm(lock, { recursive: true, force: true });
-  }
-  return tree;
 }
 
 export function composeProgram(): Promise<string> {
@@ -72,18 +62,14 @@ export function dockerCliProgram(): Promise<string> {
 
 /** Unpacks a package of Debian 13 into the cache, and returns its program. Go programs also run on Debian 12. */
 export async function trixieProgram(name: string, path: string): Promise<string> {
-  const directory = join(HOME, "cache", `trixie-${name}`);
-  const program = join(directory, path);
-  if (await exists(program)) return program;
-  const tree = await debianTree("trixie");
-  const cwd = `${directory}-${process.pid}`;
-  await mkdir(cwd, { recursive: true });
-  const apt = aptWith(`${tree}/etc/apt/sources.list`, `${tree}/var/lib/apt/lists`, cwd);
-  await run([...apt, "download", name], { cwd });
-  await run(["sh", "-c", "dpkg -x *.deb . && rm -f *.deb *.bin"], { cwd });
-  // If another process finished first, keep its copy.
-  await rename(cwd, directory).catch(() => rm(cwd, { recursive: true, force: true }));
-  return program;
+  const directory = await cached(`trixie-${name}`, async (cwd) => {
+    const tree = await debianTree("trixie");
+    const apt = aptWith(`${tree}/etc/apt/sources.list`, `${tree}/var/lib/apt/lists`, cwd);
+    await run([...apt, "download", name], { cwd });
+    await run(["sh", "-c", "dpkg -x *.deb . && rm -f *.deb *.bin"], { cwd });
+    return ".";
+  });
+  return join(directory, path);
 }
 
 /** Returns an apt-get command that leaves this machine's sources, lists and cache alone. */
@@ -95,13 +81,6 @@ function aptWith(sources: string, lists: string, cache: string): readonly string
     `Cache=${cache}`,
   ];
   return ["apt-get", "-qq", ...options.flatMap((each) => ["-o", `Dir::${each}`])];
-}
-
-async function build(release: string, tree: string): Promise<void> {
-  const draft = `${tree}.draft`;
-  await rm(draft, { recursive: true, force: true });
-  await (release === "sid" ? unpackEngine : bootstrap)(release, draft);
-  await rename(draft, tree);
 }
 
 /** Unpacks the release's engine over a copy of Debian 13, because a bootstrap of unstable often fails. */
@@ -152,24 +131,4 @@ async function debianMirror(): Promise<string> {
   const sites = await run(["apt-get", "indextargets", "--format", "$(SITE)"]);
   const site = sites.split("\n").find((line) => /\/debian\/?$/.test(line));
   return site ?? "http://deb.debian.org/debian";
-}
-
-/** Uses an atomic mkdir as the lock. A stale lock is removed after ten minutes. */
-async function tryLock(lock: string): Promise<boolean> {
-  try {
-    await mkdir(lock);
-    return true;
-  } catch {
-    const stats = await stat(lock).catch(() => undefined);
-    const isStale = stats !== undefined && Date.now() - stats.mtimeMs > 600_000;
-    if (isStale) await rm(lock, { recursive: true, force: true });
-    return false;
-  }
-}
-
-function exists(path: string): Promise<boolean> {
-  return access(path).then(
-    () => true,
-    () => false,
-  );
 }

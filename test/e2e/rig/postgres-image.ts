@@ -1,12 +1,11 @@
-import { existsSync } from "node:fs";
-import { mkdir, mkdtemp, readFile, rename, rm, writeFile } from "node:fs/promises";
+import { readFile, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { aptGet } from "./apt.ts";
+import { cached } from "./cache.ts";
 import { imageArchive, importArchive } from "./engine-image.ts";
 import type { Host } from "./host.ts";
 import { installPackages } from "./prerequisites.ts";
 import { run } from "./shell.ts";
-import { HOME } from "./slots.ts";
 
 /** The test image plus `postgres`, `initdb` and `flock`. The user `postgres` owns /data. */
 export const POSTGRES_IMAGE = "rig.invalid/postgres:1";
@@ -29,33 +28,25 @@ tar -cf image.tar -C root .`;
 
 /** Imports Debian's Postgres into the engines. The image is built once and cached. */
 export async function importPostgres(hosts: readonly Pick<Host, "socketPath">[]): Promise<void> {
-  const path = join(HOME, "cache", "postgres.tar");
-  if (!existsSync(path)) await build(path);
-  const archive = await readFile(path);
+  const archive = await readFile(await cached("postgres.tar", build));
   await Promise.all(
     hosts.map(({ socketPath }) => importArchive(socketPath, POSTGRES_IMAGE, archive)),
   );
 }
 
 /** Installs only the libraries. The package itself is unpacked, because it would start a server. */
-async function build(path: string): Promise<void> {
-  await mkdir(join(HOME, "cache"), { recursive: true });
-  const cwd = await mkdtemp(`${path}-`);
-  try {
-    // Fetches the package lists if they are missing.
-    await aptGet(["install", "--simulate", "--reinstall", "postgresql"]);
-    const server = (await dependenciesOf("postgresql")).find((name) => /^postgresql-\d/.test(name));
-    if (server === undefined) throw new Error("The package postgresql depends on no server");
-    // LLVM is large, and only the optional JIT compiler needs it.
-    const libraries = (await dependenciesOf(server)).filter((name) => /^z?lib(?!llvm)/.test(name));
-    await installPackages(["--no-upgrade", ...libraries]);
-    await aptGet(["download", server], cwd);
-    await writeFile(join(cwd, "busybox.tar"), await imageArchive());
-    await run(["sh", "-ec", BUILD_SCRIPT, "image", server.replace("postgresql-", "")], { cwd });
-    await rename(join(cwd, "image.tar"), path);
-  } finally {
-    await rm(cwd, { recursive: true });
-  }
+async function build(cwd: string): Promise<string> {
+  // Fetches the package lists if they are missing.
+  await aptGet(["install", "--simulate", "--reinstall", "postgresql"]);
+  const server = (await dependenciesOf("postgresql")).find((name) => /^postgresql-\d/.test(name));
+  if (server === undefined) throw new Error("The package postgresql depends on no server");
+  // LLVM is large, and only the optional JIT compiler needs it.
+  const libraries = (await dependenciesOf(server)).filter((name) => /^z?lib(?!llvm)/.test(name));
+  await installPackages(["--no-upgrade", ...libraries]);
+  await aptGet(["download", server], cwd);
+  await writeFile(join(cwd, "busybox.tar"), await imageArchive());
+  await run(["sh", "-ec", BUILD_SCRIPT, "image", server.replace("postgresql-", "")], { cwd });
+  return "image.tar";
 }
 
 async function dependenciesOf(name: string): Promise<readonly string[]> {

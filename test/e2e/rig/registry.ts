@@ -1,9 +1,9 @@
-import { access, mkdir, rename, rm, writeFile } from "node:fs/promises";
+import { mkdir, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { aptGet } from "./apt.ts";
+import { cached } from "./cache.ts";
 import type { Host } from "./host.ts";
 import { run, until } from "./shell.ts";
-import { HOME } from "./slots.ts";
 
 const PORT = 5000;
 /** Credentials for a locked registry. `hash` is the bcrypt hash of the password. */
@@ -55,19 +55,10 @@ export async function startRegistry(
  * Unpacks Debian's registry into the cache. Installing the package would start a system service.
  */
 async function registryProgram(): Promise<string> {
-  const tree = join(HOME, "cache", "docker-registry");
-  const program = join(tree, "usr/bin/docker-registry");
-  const found = await access(program).then(
-    () => true,
-    () => false,
-  );
-  if (found) return program;
-  const draft = `${tree}-${process.pid}`;
-  await rm(draft, { recursive: true, force: true });
-  await mkdir(draft, { recursive: true });
-  await aptGet(["download", "docker-registry"], draft);
-  await run(["sh", "-c", "dpkg -x docker-registry_*.deb ."], { cwd: draft });
-  // If another process finished first, keep its copy.
-  await rename(draft, tree).catch(() => rm(draft, { recursive: true, force: true }));
-  return program;
+  const tree = await cached("docker-registry", async (cwd) => {
+    await aptGet(["download", "docker-registry"], cwd);
+    await run(["sh", "-c", "dpkg -x docker-registry_*.deb ."], { cwd });
+    return ".";
+  });
+  return join(tree, "usr/bin/docker-registry");
 }

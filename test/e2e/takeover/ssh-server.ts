@@ -1,28 +1,24 @@
 import { existsSync } from "node:fs";
-import { mkdir, mkdtemp, readFile, rename, rm } from "node:fs/promises";
+import { readFile } from "node:fs/promises";
 import { join } from "node:path";
 import { aptGet } from "../rig/apt.ts";
+import { CACHE, cached } from "../rig/cache.ts";
 import { installPackages, onPath } from "../rig/prerequisites.ts";
 import { run } from "../rig/shell.ts";
-import { HOME } from "../rig/slots.ts";
 import type { SystemdHost } from "../rig/systemd-host.ts";
 
-export const SSH_PACKAGE = join(HOME, "cache", "openssh-server");
+export const SSH_PACKAGE = join(CACHE, "openssh-server");
 export const SSH_PORT = 2222;
 
 /** Only unpacks Debian's server, because its package would start one on this machine. Call it before a host boots. */
 export async function installSsh(): Promise<void> {
   if (existsSync(SSH_PACKAGE) && (await onPath("ssh"))) return;
   await installPackages(["openssh-client", "libwrap0"]);
-  await mkdir(join(HOME, "cache"), { recursive: true });
-  const cwd = await mkdtemp(`${SSH_PACKAGE}-`);
-  try {
+  await cached(SSH_PACKAGE, async (cwd) => {
     await aptGet(["download", "openssh-server"], cwd);
     await run(["sh", "-ec", "dpkg --extract ./*.deb package"], { cwd });
-    if (!existsSync(SSH_PACKAGE)) await rename(join(cwd, "package"), SSH_PACKAGE);
-  } finally {
-    await rm(cwd, { recursive: true });
-  }
+    return "package";
+  });
 }
 
 /** Gives root on `client` a new key, and replaces the SSH settings that it inherited from this machine. */
