@@ -142,10 +142,17 @@ async function checkAdminsTasks(t: ExecutionContext, scene: Scene): Promise<void
 
 /** Only the node knows the options of an existing volume, and the labels of an image. */
 async function checkNodeRules({ leader: { host }, must, folder }: Scene): Promise<void> {
-  await host.docker("buildx", "build", "-q", "-t", "labelled", join(folder, "labelled"));
+  await host.docker(
+    "buildx",
+    "build",
+    "-q",
+    "-t",
+    "rig.invalid/labelled",
+    join(folder, "labelled"),
+  );
   for (const [name, rest, error] of [
     ["site_mount", `--mount src=site_bound,dst=/host ${IMAGE}`, "has a driver or a device"],
-    ["site_label", "labelled", "has the label skein.network"],
+    ["site_label", "rig.invalid/labelled", "has the label skein.network"],
   ] as const) {
     const flags = `-d --no-resolve-image --restart-condition none --constraint node.hostname==h1`;
     await must(`docker service create ${flags} ${STACK}=site --name ${name} ${rest} true`);

@@ -12,11 +12,11 @@ const FILES = {
 services:
   web:
     build: { context: app, target: final, args: { GREETING: "$\${literal}" }, secrets: [token] }
-    image: shop-app
+    image: rig.invalid/shop-app
     stop_signal: SIGKILL
     deploy: { replicas: 2, update_config: { monitor: 100ms } }
   worker:
-    image: shop-app:latest
+    image: rig.invalid/shop-app:latest
     stop_signal: SIGKILL
     deploy: { update_config: { monitor: 100ms } }
 secrets:
@@ -53,7 +53,10 @@ rigTest("build: over SSH, only a change of the source restarts tasks", async (t)
     return worker.host.docker("exec", container, "cat", path);
   };
 
-  t.regex(await up("--no-build"), /^exit 1.*does not have the image shop-app: omit --no-build/s);
+  t.regex(
+    await up("--no-build"),
+    /^exit 1.*does not have the image rig\.invalid\/shop-app: omit --no-build/s,
+  );
   await installBuildx(worker.host);
   t.regex(await up(), /^exit 0/);
   t.is(await readOnWorker("/greeting"), "${literal} 7");

@@ -95,7 +95,7 @@ rigTest(
     const [version] = await Promise.all([after("skein up"), moveTag()]);
 
     t.is(version, "production");
-    t.notRegex(await host.docker("images"), /\.invalid/);
+    t.notRegex(await host.docker("images"), /(?<!^rig)\.invalid/m);
   },
 );
 

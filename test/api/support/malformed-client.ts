@@ -40,7 +40,7 @@ export class MalformedClient {
   /** Creates the objects to change. */
   async prepare(): Promise<void> {
     const Name = this.#name;
-    const TaskTemplate = { ContainerSpec: { Image: "busybox" } };
+    const TaskTemplate = { ContainerSpec: { Image: "rig.invalid/busybox" } };
     const Mode = { Replicated: { Replicas: 0 } };
     await this.#create("services", { Name, TaskTemplate, Mode });
     await this.#create("secrets", { Name, Data: "YQ==" });

@@ -14,7 +14,8 @@ const STACK = ["stack", "deploy", "malformed", "-c"];
 const SERVICE = ["service", "create", "--name", "malformed", "--env-file"];
 
 const MIB = 2 ** 20;
-const services = (fields: string): string => `services:\n  web:\n    image: busybox\n${fields}`;
+const services = (fields: string): string =>
+  `services:\n  web:\n    image: rig.invalid/busybox\n${fields}`;
 const aliases = Array.from({ length: 9 }, (_, level) => {
   const items = Array<string>(10).fill(level === 0 ? "x" : `*a${level - 1}`);
   return `  a${level}: &a${level} [${items.join()}]\n`;
@@ -52,5 +53,7 @@ export const MALFORMED_FILES: readonly MalformedFile[] = [
 export function argumentsFor(file: MalformedFile, folder: string): readonly string[] {
   const path = join(folder, `malformed-${MALFORMED_FILES.indexOf(file)}`);
   writeFileSync(path, file.content);
-  return file.command === SERVICE ? [...SERVICE, path, "busybox"] : [...file.command, path];
+  return file.command === SERVICE
+    ? [...SERVICE, path, "rig.invalid/busybox"]
+    : [...file.command, path];
 }

@@ -65,7 +65,7 @@ const VALID: Readonly<Record<string, (name: string) => Json>> = {
 function service(name: string): Json {
   return {
     Name: name,
-    TaskTemplate: { ContainerSpec: { Image: "busybox", Command: ["sleep", "1000"] } },
+    TaskTemplate: { ContainerSpec: { Image: "rig.invalid/busybox", Command: ["sleep", "1000"] } },
     Mode: { Replicated: { Replicas: 0 } },
   };
 }
@@ -139,7 +139,7 @@ export const REPORTED: readonly MalformedRequest[] = [
     container: { Hostname: `{{${"word ".repeat(40_000)}}}` },
   },
 ].map(({ fault, container }, number) => {
-  const TaskTemplate = { ContainerSpec: { Image: "busybox", ...container } };
+  const TaskTemplate = { ContainerSpec: { Image: "rig.invalid/busybox", ...container } };
   const body = JSON.stringify({ Name: "reported", TaskTemplate });
   return { seed: 0, number, method: "POST", path: "/services/create", fault, body };
 });

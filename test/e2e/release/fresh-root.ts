@@ -14,6 +14,8 @@ const CLEAN_ENVIRONMENT = [
   "HOME=/root",
   "PATH=/usr/local/bin:/usr/sbin:/usr/bin",
   "DEBIAN_FRONTEND=noninteractive",
+  // Even with --offline, npm would ask its registry for a newer npm.
+  "npm_config_update_notifier=false",
 ];
 const CERTIFICATES = "/etc/ssl/certs/ca-certificates.crt";
 
