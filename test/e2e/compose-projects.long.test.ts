@@ -14,8 +14,8 @@ import { shareCluster } from "./skein/shared-cluster.ts";
 
 const rigTest = await rigTests();
 
-/** The long tier sets "all". */
-const SELECTED = (process.env["PROJECTS"] ?? "shop,queue,assets").split(",");
+/** Such as `lemp,notes`. */
+const SELECTED = (process.env["PROJECTS"] ?? "all").split(",");
 
 const sharedCluster = shareCluster({ hosts: 3 }, { managers: 3, nodes: 3 });
 

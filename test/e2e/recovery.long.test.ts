@@ -7,7 +7,7 @@ import { rigTests } from "./rig/guard.ts";
 
 const rigTest = await rigTests();
 
-const CHOSEN = process.env["RECOVERIES"] ?? "damaged-disk,remove-node";
+const CHOSEN = process.env["RECOVERIES"] ?? "all";
 const NAMES = Object.keys(PROCEDURES);
 
 /** Each procedure gets the cluster that the previous one has recovered. */
