@@ -5,9 +5,16 @@
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import test from "ava";
-import { importCaddy } from "./proxy/caddy-image.ts";
+import { CADDY_IMAGES, importCaddy } from "./proxy/caddy-image.ts";
 import { send } from "./proxy/client.ts";
-import { FIXTURE, prepareHost, servedSerial, skeinOn, type Facts } from "./release/fixture-host.ts";
+import {
+  FIXTURE,
+  prepareHost,
+  servedSerial,
+  skeinOn,
+  useStoredNames,
+  type Facts,
+} from "./release/fixture-host.ts";
 import { IMAGE } from "./rig/engine-image.ts";
 import { rigTests } from "./rig/guard.ts";
 import { Rig } from "./rig/rig.ts";
@@ -49,6 +56,7 @@ rigTest("state of 25dc23c: the project starts from its stored image, with its fi
   await prepareHost(host);
   await host.startEngine();
   await importCaddy([host], "current");
+  await useStoredNames(host, [IMAGE, CADDY_IMAGES.current]);
   // A canary fails if its container is lost.
   for (const flags of facts.containers)
     await host.docker("run", "--detach", "--stop-signal=SIGKILL", ...flags, IMAGE);

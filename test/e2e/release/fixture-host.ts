@@ -26,6 +26,18 @@ export async function prepareHost(host: Host, address = MANAGER_ADDRESS): Promis
   await host.exec(["sh", "-ec", script, "sh", host.directory, (await staticBusybox())!]);
 }
 
+/**
+ * Gives images the names under which the fixture has them, `skein/NAME`. These belong to Docker Hub,
+ * so its host names get an address without a route, and the engine needs no lookup.
+ */
+export async function useStoredNames(host: Host, images: readonly string[]): Promise<void> {
+  const script = `ip route add unreachable 198.51.100.1
+    { cat /etc/hosts; echo 198.51.100.1 docker.io registry-1.docker.io; } > "$1/hosts"
+    mount --bind "$1/hosts" /etc/hosts`;
+  await host.exec(["sh", "-ec", script, "sh", host.directory]);
+  for (const image of images) await host.docker("tag", image, image.replace(/^[^/]+/, "skein"));
+}
+
 /** Runs a command line in the project's folder, and throws if it fails. */
 export async function skeinOn(daemon: Daemon, line: string, env = {}): Promise<string> {
   const { code, stdout, stderr } = await skeinIn(daemon, PROJECT, line.split(" "), env);
