@@ -4,6 +4,7 @@ import { once } from "node:events";
 import { access } from "node:fs/promises";
 import { rigTests } from "./rig/guard.ts";
 import { IMAGE } from "./rig/engine-image.ts";
+import { takePublicLookups } from "./rig/lookups.ts";
 import { startTimeOf } from "./rig/processes.ts";
 import { Rig } from "./rig/rig.ts";
 import { until } from "./rig/shell.ts";
@@ -67,6 +68,25 @@ rigTest(
     t.notRegex(await host.exec(["env"]), /^(http_proxy|TMPDIR)=/m);
   },
 );
+
+rigTest("rig: records an engine's lookup of a public name, and of no reserved one", async (t) => {
+  const lookups = new Set<string>();
+  const take = (): number => {
+    for (const lookup of takePublicLookups()) lookups.add(lookup);
+    return lookups.size;
+  };
+  {
+    await using rig = await Rig.up({ hosts: 2 });
+
+    // No server listens at a host's resolver address, so neither query leaves its host.
+    await rig.host(1).attemptDocker("pull", IMAGE);
+    await rig.host(2).attemptDocker("pull", "registry.example.com/app");
+    await until("a lookup is recorded", () => take() > 0);
+  }
+  take(); // The engine repeats its query, and one that is left would fail this test.
+
+  t.deepEqual([...lookups], ["registry.example.com on h2"]);
+});
 
 rigTest("rig: a newer engine runs alongside the installed version", async (t) => {
   await using rig = await Rig.up({ hosts: [{ engine: "local" }, { engine: "newer" }] });
