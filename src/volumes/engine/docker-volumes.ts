@@ -193,10 +193,13 @@ export class DockerVolumes implements EngineVolumes {
     const volume = await this.#create(name, { ...labels, [LABELS.staging.key]: staging }, signal);
     // The engine returns an existing volume instead of an error.
     if (stagingOf(volume) !== staging) throw refusal(`a volume ${name} was created there just now`);
-    await rename(from, await directoryOf(volume));
+    const to = await directoryOf(volume);
+    await rename(from, to);
     await mkdir(from);
     await syncFileSystem(from, signal);
     await this.#delete(staging, signal);
+    // The engine does not sync a removal. If a power cut undid it, `discardStaging` would delete the data.
+    await syncFileSystem(to, signal);
   }
 
   async publishDirectory(
