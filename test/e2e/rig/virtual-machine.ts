@@ -3,6 +3,7 @@ import { once } from "node:events";
 import { existsSync } from "node:fs";
 import { mkdir, readFile, rename, rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
+import { createInterface } from "node:readline";
 import { aptGet } from "./apt.ts";
 import { installPackages, onPath, staticBusybox } from "./prerequisites.ts";
 import { environment, run } from "./shell.ts";
@@ -13,6 +14,8 @@ const MEMORY_MB = 4096;
 
 /** Where the guest sees the directory that it shares with this machine. */
 export const SHARED = "/run/shared";
+/** When the guest prints this line, qemu is killed, and the guest's page cache is lost. */
+export const POWER_CUT = "Cut the power now";
 
 /** Unpacks a kernel package, and builds an initramfs with the modules that mount the root. Argument: busybox. */
 const UNPACK_SCRIPT = `set -e
@@ -56,29 +59,38 @@ exec switch_root /new /bin/sh ${SHARED}/command.sh
 /**
  * Runs a command on Debian's kernel, which has IPVS, and returns its exit code. The guest is emulated
  * and has no network device, so everything that the command needs must be installed already. It can
- * write only to `directory`, which it sees as `SHARED`.
+ * write only to `directory`, which it sees as `SHARED`, and to `disks`, which are raw images.
  */
 export async function runOnDebianKernel(
   command: readonly string[],
   directory: string,
+  disks: readonly string[] = [],
 ): Promise<number> {
-  await prepareKernel();
-  const quote = (word: string): string => `'${word.replaceAll("'", "'\\''")}'`;
-  const script = [
-    `export HOME=/root PATH=${quote(environment()["PATH"] ?? "")}`,
-    `export RIG_ENGINE=${quote(process.env["RIG_ENGINE"] ?? "local")}`,
-    // An engine with its own root file system cannot load modules.
-    "modprobe -a br_netfilter vxlan ip_vs ip_vs_rr xt_ipvs",
-    // On a real host the engine sets this, and the namespaces of its load balancers inherit it.
-    "echo 1 > /proc/sys/net/ipv4/ip_forward",
-    `cd ${quote(process.cwd())} && ${command.map(quote).join(" ")}`,
-    `echo $? > ${SHARED}/status`,
-    "busybox poweroff -f",
-  ];
+  await boot(command, directory, disks);
   const status = join(directory, "status");
+  if (!existsSync(status)) throw new Error("The virtual machine ended before its command did");
+  return Number(await readFile(status, "utf8"));
+}
+
+/** Like `runOnDebianKernel`, for a command that prints `POWER_CUT`. Throws if it ends without. */
+export async function runUntilPowerCut(
+  command: readonly string[],
+  directory: string,
+  disks: readonly string[],
+): Promise<void> {
+  const { wasCut } = await boot(command, directory, disks);
+  if (!wasCut) throw new Error("The virtual machine ended before the power cut");
+}
+
+async function boot(
+  command: readonly string[],
+  directory: string,
+  disks: readonly string[],
+): Promise<{ readonly wasCut: boolean }> {
+  await prepareKernel();
   await mkdir(directory, { recursive: true });
-  await rm(status, { force: true });
-  await writeFile(join(directory, "command.sh"), script.join("\n"));
+  await rm(join(directory, "status"), { force: true });
+  await writeFile(join(directory, "command.sh"), commandScript(command));
   const share = "local,security_model=none,multidevs=remap";
   const qemu = spawn(
     "nice",
@@ -91,12 +103,32 @@ export async function runOnDebianKernel(
       ...["-append", "console=ttyS0 loglevel=1 panic=-1 mitigations=off"],
       ...["-virtfs", `${share},path=/,mount_tag=root,readonly=on`],
       ...["-virtfs", `${share},path=${directory},mount_tag=shared`],
+      // This machine's page cache outlives the guest, so the images need no flushes.
+      ...disks.flatMap((path) => ["-drive", `file=${path},format=raw,if=virtio,cache=unsafe`]),
     ],
-    { stdio: ["ignore", "inherit", "inherit"], env: environment() },
+    { stdio: ["ignore", "pipe", "inherit"], env: environment() },
   );
-  await once(qemu, "exit");
-  if (!existsSync(status)) throw new Error("The virtual machine ended before its command did");
-  return Number(await readFile(status, "utf8"));
+  createInterface(qemu.stdout).on("line", (line) => {
+    if (line === POWER_CUT) qemu.kill("SIGKILL");
+    console.log(line);
+  });
+  await once(qemu, "close");
+  return { wasCut: qemu.killed };
+}
+
+function commandScript(command: readonly string[]): string {
+  const quote = (word: string): string => `'${word.replaceAll("'", "'\\''")}'`;
+  return [
+    `export HOME=/root PATH=${quote(environment()["PATH"] ?? "")}`,
+    `export RIG_ENGINE=${quote(process.env["RIG_ENGINE"] ?? "local")}`,
+    // An engine with its own root file system cannot load modules.
+    "modprobe -a br_netfilter vxlan ip_vs ip_vs_rr xt_ipvs",
+    // On a real host the engine sets this, and the namespaces of its load balancers inherit it.
+    "echo 1 > /proc/sys/net/ipv4/ip_forward",
+    `cd ${quote(process.cwd())} && ${command.map(quote).join(" ")}`,
+    `echo $? > ${SHARED}/status`,
+    "busybox poweroff -f",
+  ].join("\n");
 }
 
 /** Downloads the kernel into the cache. It is not installed on this machine. */
