@@ -100,7 +100,8 @@ async function boot(
       ...["-icount", "shift=0"],
       ...["-nodefaults", "-nic", "none", "-display", "none", "-serial", "stdio", "-no-reboot"],
       ...["-kernel", join(KERNEL, "vmlinuz"), "-initrd", join(KERNEL, "initrd")],
-      ...["-append", "console=ttyS0 loglevel=1 panic=-1 mitigations=off"],
+      // Without random addresses, qemu can reuse more translated code between processes.
+      ...["-append", "console=ttyS0 loglevel=1 panic=-1 mitigations=off norandmaps"],
       ...["-virtfs", `${share},path=/,mount_tag=root,readonly=on`],
       ...["-virtfs", `${share},path=${directory},mount_tag=shared`],
       // This machine's page cache outlives the guest, so the images need no flushes.
@@ -121,6 +122,9 @@ function commandScript(command: readonly string[]): string {
   return [
     `export HOME=/root PATH=${quote(environment()["PATH"] ?? "")}`,
     `export RIG_ENGINE=${quote(process.env["RIG_ENGINE"] ?? "local")}`,
+    // On a real host, the init system creates these links.
+    "ln -s /proc/self/fd /dev/fd",
+    ...["stdin", "stdout", "stderr"].map((name, fd) => `ln -s /proc/self/fd/${fd} /dev/${name}`),
     // An engine with its own root file system cannot load modules.
     "modprobe -a br_netfilter vxlan ip_vs ip_vs_rr xt_ipvs",
     // On a real host the engine sets this, and the namespaces of its load balancers inherit it.
