@@ -1,6 +1,6 @@
 import { spawn } from "node:child_process";
 import { once } from "node:events";
-import type { Socket } from "node:net";
+import { Socket } from "node:net";
 import { createInterface } from "node:readline";
 import { groupOf, joinableDirectory } from "./processes.ts";
 import { environment } from "./shell.ts";
@@ -60,5 +60,6 @@ export async function recordLookups(slot: number, { place, pid, device }: Tap): 
   });
   if (!(await Promise.race([isListening, once(child, "close").then(() => false)])))
     throw new Error(`Cannot record the lookups on ${place}: ${stderr}`);
-  for (const handle of [child, child.stdout as Socket, child.stderr as Socket]) handle.unref();
+  child.unref();
+  for (const pipe of [child.stdout, child.stderr]) if (pipe instanceof Socket) pipe.unref();
 }
