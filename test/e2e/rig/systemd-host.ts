@@ -36,6 +36,16 @@ systemctl --quiet --root=. add-wants sysinit.target systemd-journald.service
 systemctl --quiet --root=. add-wants sockets.target docker.socket
 systemctl --quiet --root=. add-wants multi-user.target docker.service skeind.service`;
 
+/**
+ * The unit's `CPUWeight` needs a controller that the rig's cgroups may lack, and a kernel with
+ * autogroups applies `Nice` only within a session. Without this, skeind has no more CPU time than another rig.
+ */
+const PRIORITY_SCRIPT = `mkdir -p lib/systemd/system/skeind.service.d
+cat > lib/systemd/system/skeind.service.d/rig.conf <<'END'
+[Service]
+ExecStartPost=-/bin/sh -c 'echo -10 > /proc/$$MAINPID/autogroup'
+END`;
+
 /** Arguments: the host's directory, then the paths that may be on other file systems than the root. */
 const MOUNT_SCRIPT = `set -e
 directory=$1 root=$1/root; shift
@@ -99,7 +109,7 @@ export class SystemdHost {
     await installSystemd();
     const paths = [process.cwd(), dirname(process.execPath)];
     await host.exec(["sh", "-c", MOUNT_SCRIPT, "mount", host.directory, ...paths]);
-    const install = ["sh", "-c", `${INSTALL_SCRIPT}\n${prepare}`, "install"];
+    const install = ["sh", "-c", [INSTALL_SCRIPT, PRIORITY_SCRIPT, prepare].join("\n"), "install"];
     const root = join(host.directory, "root");
     await host.exec(["chroot", root, ...install, process.cwd(), process.execPath]);
     const system = new SystemdHost(host);
