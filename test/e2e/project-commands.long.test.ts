@@ -9,7 +9,7 @@ import { Cluster } from "./skein/cluster.ts";
 
 const rigTest = await rigTests();
 
-const DUMP_MB = Number(process.env["DUMP_MB"] ?? 10);
+const DUMP_MB = Number(process.env["DUMP_MB"] ?? 1000);
 /** Limit of the CLI's memory and of each daemon's growth, whatever the size of the dump. */
 const MAX_MB = 200;
 
