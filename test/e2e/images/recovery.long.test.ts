@@ -128,7 +128,9 @@ rigTest("build: the containerd image store pushes and pulls several platforms", 
     const digests = (): Promise<string> => host.docker("images", "--all", "--no-trunc", "--quiet");
     const has = async (image: string): Promise<boolean> =>
       (await digests()).includes(image.slice(image.indexOf("@") + 1));
-    await until(`${host.name} has deleted the first image`, async () => !(await has(first)));
+    // With containerd's store, a listing fails while an image is half deleted.
+    const isDeleted = async (): Promise<boolean> => !(await has(first).catch(() => true));
+    await until(`${host.name} has deleted the first image`, isDeleted);
     t.true(await has(second));
   }
 });
