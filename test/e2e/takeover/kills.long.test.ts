@@ -11,12 +11,12 @@ const rigTest = await rigTests();
 const STEP =
   /^(Started|Labelled|Made|Holding|Removed|The engine has|skeind has|Released|Checked|Asked)/;
 
-/** Kills the command at its first step that is not in `seen`. Returns false if it finished instead. */
-async function killAtNewStep(
+/** Kills the command after the first step that `isChosen` accepts. Returns false if it finished instead. */
+async function killAtStep(
   swarm: DockerSwarm,
   daemon: Daemon,
   command: string,
-  seen: Set<string>,
+  isChosen: (step: string) => boolean,
 ): Promise<boolean> {
   const child = await daemon.host.spawn([...daemon.installation.skein, command, "host", "--yes"], {
     stdio: ["ignore", "pipe", "inherit"],
@@ -26,8 +26,7 @@ async function killAtNewStep(
   const lines: string[] = [];
   for await (const line of createInterface({ input: child.stdout! })) {
     lines.push(line);
-    if (!STEP.test(line) || seen.has(line)) continue;
-    seen.add(line);
+    if (!STEP.test(line) || !isChosen(line)) continue;
     child.kill("SIGKILL");
     await exited;
     return true;
@@ -62,7 +61,8 @@ for (const victim of ["the command", "the command, the pilot and the leader"]) {
     ] as const) {
       for (const number of order) {
         const seen = new Set<string>();
-        while (await killAtNewStep(swarm, swarm.daemon(number), command, seen)) {
+        const isNew = (step: string): boolean => seen.size < seen.add(step).size;
+        while (await killAtStep(swarm, swarm.daemon(number), command, isNew)) {
           if (victim === "the command") continue;
           await swarm.daemon(1).kill();
           await swarm.daemon(1).start();
@@ -85,8 +85,8 @@ rigTest("takeover: handback ends a trial, and undoes a half-finished switch", as
   t.deepEqual([await stateOf(swarm), await first.host.docker("ps", "-q")], [before, containers]);
 
   for (const last of ["Holding the node", "The engine has left the swarm"]) {
-    const seen = new Set<string>();
-    while (!seen.has(last)) t.true(await killAtNewStep(swarm, first, "takeover", seen));
+    // After an earlier kill, the daemon could finish this step without a command to print it.
+    t.true(await killAtStep(swarm, first, "takeover", (step) => step === last), last);
     await first.must("handback", "--yes");
     t.deepEqual(await stateOf(swarm), before, last);
   }
