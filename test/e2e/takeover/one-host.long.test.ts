@@ -1,3 +1,4 @@
+// Load: alone. It asserts the length of an outage.
 import { condaProgram } from "../rig/conda.ts";
 import { IMAGE } from "../rig/engine-image.ts";
 import { rigTests } from "../rig/guard.ts";
