@@ -104,11 +104,10 @@ export class Gossip implements GossipListener {
     this.#port = port;
     try {
       await runConcurrently(signal, [
-        // First, so that the first push/pull already names this member's networks.
-        (inner) => this.#publisher.run(inner),
         (inner) => this.#gossipLoop(inner),
         (inner) => this.#pushPullLoop(inner),
         (inner) => this.#checkLoop(inner),
+        (inner) => this.#publisher.run(inner),
       ]);
     } finally {
       if (this.#publisher.isIdle || this.#deps.isDispensable?.() === true) {

@@ -55,7 +55,7 @@ const MAX_CONCURRENT_SENDS = 32;
 const TYPE = NetworkdbGossipMessage_Type;
 
 /**
- * Publishes table entries to Docker Engines. Joins each published network, sends its engines
+ * Publishes table entries to Docker Engines. Joins each network that has entries, sends its engines
  * a full sync followed by incremental updates, and responds to bulk sync requests.
  */
 export class Publisher {
@@ -80,7 +80,7 @@ export class Publisher {
   }
 
   get isIdle(): boolean {
-    return this.#localTables.isEmpty;
+    return this.#localTables.networks().length === 0;
   }
 
   /** Call this when the entries or their recipients may have changed. */
@@ -155,17 +155,13 @@ export class Publisher {
   async #publish(signal: AbortSignal): Promise<void> {
     const { clock } = this.#deps;
     while (!signal.aborted) {
-      this.#sendUpdates(signal);
+      // An unreachable engine must not delay the others, so the sends are not awaited.
+      for (const [node, updates] of this.#takeUpdates()) {
+        if (!this.#busyNodes.has(node)) this.#sends.start(this.#send(node, updates, signal));
+        else this.#busyNodes.set(node, true);
+      }
       await this.#changed.wait(signal, { clock, ms: RESYNC_INTERVAL_MS });
       await clock.sleep(BATCH_DELAY_MS, signal);
-    }
-  }
-
-  /** An unreachable engine must not delay the others, so the sends are not awaited. */
-  #sendUpdates(signal: AbortSignal): void {
-    for (const [node, updates] of this.#takeUpdates()) {
-      if (!this.#busyNodes.has(node)) this.#sends.start(this.#send(node, updates, signal));
-      else this.#busyNodes.set(node, true);
     }
   }
 
@@ -221,8 +217,6 @@ export class Publisher {
       await this.#syncRequested.wait(signal);
       const waiting = [...this.#syncRequests];
       this.#syncRequests.clear();
-      // An engine starts its first container on the response, which must not lag by a batch.
-      if (waiting.length > 0) this.#sendUpdates(signal);
       await Promise.all(
         waiting.map(([node, networkIds]) => {
           const nowMs = clock.monotonicMs();

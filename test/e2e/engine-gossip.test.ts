@@ -1,4 +1,3 @@
-import { readFile } from "node:fs/promises";
 import { rigTests } from "./rig/guard.ts";
 import type { Host } from "./rig/host.ts";
 import { run, until } from "./rig/shell.ts";
@@ -66,42 +65,5 @@ rigTest(
     const sandbox = `--net=${engine.enginePath("/run/docker/netns/ingress_sbox")}`;
     for (const address of addresses)
       t.not(await run(["nsenter", sandbox, "busybox", "wget", "-qO-", `${address}:8000`]), "");
-  },
-);
-
-rigTest(
-  "engine gossip: the first container on a network has its names from the start",
-  async (t) => {
-    await using cluster = await Cluster.up({ hosts: 2 }, { managers: 1, nodes: 1 });
-    const [manager, engine] = [cluster.daemon(1), cluster.rig.host(2)];
-    const create = [
-      "service",
-      "create",
-      "--detach",
-      "--network",
-      "back",
-      "--endpoint-mode",
-      "dnsrr",
-    ];
-    await manager.must("network", "create", "back");
-    await manager.must(...create, "--name", "web", IMAGE);
-    await cluster.untilRunning(manager, "web", 1);
-    // Without datagrams, neither side hears that the other has joined a network, as if that came late.
-    const drop = "chain in { type filter hook input priority 0; udp dport 7946 drop; }";
-    for (const host of cluster.rig.hosts) await host.exec(["nft", `table inet late { ${drop}; }`]);
-    const join = ["--advertise-addr", engine.address, "--token", await cluster.token("worker")];
-    await engine.docker("swarm", "join", ...join, `${manager.host.address}:2377`);
-    await until("the engine knows the manager", async () =>
-      /Node skein-\S+ joined/.test(await readFile(`${engine.directory}/engine.log`, "utf8")),
-    );
-
-    const caller = ["--name", "caller", "--constraint", "node.role==worker", IMAGE];
-    await manager.must(...create, ...caller, "sh", "-c", "ping -c 1 -W 1 web 2>&1; sleep 1000");
-    await cluster.untilRunning(manager, "caller", 1);
-
-    let output = "";
-    const id = await engine.docker("ps", "-q");
-    await until("ping has printed", async () => (output = await engine.docker("logs", id)) !== "");
-    t.regex(output, /^PING web \(10\./);
   },
 );

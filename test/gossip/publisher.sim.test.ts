@@ -181,20 +181,6 @@ test.serial("Publisher: responds to a bulk sync request, even for unknown networ
   await end();
 });
 
-test.serial("Publisher: a response has the entries that still wait for their batch", async (t) => {
-  const { networks, announced, publisher, takeMessages, end } = setUp();
-  networks.set("net", []);
-  await takeMessages();
-  t.deepEqual([announced, publisher.isIdle], [["joins net"], true]);
-
-  networks.set("net", [entry("a", 1)]);
-  const request = { unsolicited: true, nodeName: "e1", networks: ["net"] };
-  publisher.bulkSync(makeNetworkdbBulkSyncMessage(request));
-
-  t.deepEqual(await takeMessages(), ["e1: self is on net", "e1: sync of net", "e1: a a=1 in net"]);
-  await end();
-});
-
 test.serial("Publisher: republishes an entry that a previous leader overwrote", async (t) => {
   const { networks, publisher, addEngine, takeMessages, end } = setUp();
   networks.set("net", [entry("a", 1)]);

@@ -52,13 +52,6 @@ export class LocalTables {
     return this.#clock;
   }
 
-  /** True if there are only tombstones. */
-  get isEmpty(): boolean {
-    return [...this.#networks.values()].every((local) =>
-      [...local.values()].every(({ deletedAtMs }) => deletedAtMs !== undefined),
-    );
-  }
-
   networks(): readonly string[] {
     return [...this.#networks.keys()];
   }

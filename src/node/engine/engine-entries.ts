@@ -78,26 +78,6 @@ export function entriesForEngines(
   return entries;
 }
 
-/**
- * Adds an empty list for each network that has tasks but no Docker Engine. An engine waits for a
- * network's names before its first container starts, but only from members that it knows to be there.
- */
-export function networksForEngines(
-  tx: ReadTx,
-  usage: Pick<NetworkUsage, "on">,
-): ReadonlyMap<string, readonly TableEntry[]> {
-  const networks = new Map(entriesForEngines(tx, usage));
-  const engineIds = new Set(
-    tx.nodes.all().flatMap((node) => (isDockerEngine(node) ? node.id : [])),
-  );
-  for (const { id, driverState } of tx.networks.all()) {
-    const { nodes, tasks } = usage.on(id);
-    const hasEngine = [...nodes].some((nodeId) => engineIds.has(nodeId));
-    if (!hasEngine && tasks.size > 0 && vxlanIdsOf(driverState).length > 0) networks.set(id, []);
-  }
-  return networks;
-}
-
 function nodeEntries(tx: ReadTx, networkId: string, nodeId: string): readonly TableEntry[] {
   const peer = describePeer(tx, networkId, nodeId);
   return peer ? peerEntries(nodeId, peer.gateways, peer.nodeAddress) : [];

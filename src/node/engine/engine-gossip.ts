@@ -13,7 +13,7 @@ import { hasHoldLabel, isRebooting } from "../../model/node/hold.ts";
 import { childController } from "../../system/async/deadline.ts";
 import type { GossipAddress, GossipCipher, GossipNetwork } from "../../system/gossip-port.ts";
 import { Wake } from "../../system/async/wake.ts";
-import { networksForEngines } from "./engine-entries.ts";
+import { entriesForEngines } from "./engine-entries.ts";
 import { isDockerEngine } from "../../model/labels/engine-kind.ts";
 import type { Context } from "../../system/context.ts";
 import { isPilot } from "../../model/node/leadership.ts";
@@ -160,7 +160,7 @@ class PublishedEntries {
 
   read(): PublishedState {
     const { store } = this.#deps;
-    this.#cache ??= store.view((tx) => networksForEngines(tx, this.#usage));
+    this.#cache ??= store.view((tx) => entriesForEngines(tx, this.#usage));
     return { version: store.appliedIndex * TIMES_PER_VERSION, networks: this.#cache };
   }
 
