@@ -12,8 +12,12 @@ export interface StepOutcome {
   readonly output: readonly string[];
 }
 
-/** With another value, a test runs on other software, so its earlier result says nothing. */
-const SETTINGS = ["RIG_ENGINE", "TEST_NODE", "RELEASE_COMMIT"];
+/** These select other software or fewer cases, so such a run must not count for the usual one. */
+const SETTINGS = [
+  ...["RIG_ENGINE", "TEST_NODE", "RELEASE_COMMIT", "PROJECTS", "RECOVERIES", "BACKUPS", "DUMP_MB"],
+  ...["SEED", "SEEDS", "SEEDS_FROM", "IMAGE_SEEDS", "COPY_ROUNDS", "KILL_AFTER", "REBOOTS"],
+  ...["SKEIN_REQUESTS", "SKEIN_CYCLES", "SKEIN_HOSTS", "FULL_HTTPS", "FULL_RESTORE", "ALL_SOCKETS"],
+];
 
 /** The result and the output of each finished step, in a directory for one state of the source. */
 export class KeptResults {
