@@ -10,9 +10,10 @@ const PREFIXES = [
   ...["agent", "container-fields", "docker-cli", "docker-engine", "engine-"],
   ...["logs", "network", "overlay", "reachability", "secrets", "services", "stacks"],
 ];
-const FILES = testFiles("quick", "ci", "long").filter(
-  (file) => isEndToEnd(file) && PREFIXES.some((prefix) => nameOf(file).startsWith(prefix)),
-);
+/** Not those in folders: `reachability/` tests Docker itself, under emulation. */
+const FILES = testFiles("quick", "ci", "long")
+  .filter((file) => isEndToEnd(file) && !nameOf(file).includes("/"))
+  .filter((file) => PREFIXES.some((prefix) => nameOf(file).startsWith(prefix)));
 
 const reason = await prerequisites();
 if (reason !== undefined) throw new Error(`This machine ${reason}`);
