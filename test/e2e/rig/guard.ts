@@ -19,7 +19,10 @@ export async function rigTests(): Promise<RigTest> {
     return (title, body) => test.skip(`${title} (skipped: ${reason})`, body);
   return (title, body) =>
     test.serial(title, async (t) => {
-      await body(t);
+      await body(t).catch((error: unknown) => {
+        takePublicLookups(); // They would fail the next test.
+        throw error;
+      });
       const lookups = takePublicLookups();
       if (lookups.length > 0)
         t.fail(`The rig looked up ${lookups.join(", ")}: use a name below .invalid or .test`);
