@@ -22,12 +22,17 @@ const PAGE = readFileSync("docs/start/tutorial.md", "utf8");
 const STEPS = PAGE.split(/^## /m).slice(2);
 const BLOCK = /^```(\w*)\n([^]*?)^```/gm;
 const NAMES = ["host1", "host2", "host3"];
-/** Shortens the waits of each deployment. */
+/**
+ * Shortens the waits of each deployment. `web` keeps its monitor period: a replaced task serves
+ * until the nodes have withdrawn it, which may take 2 s, and the page expects the new version.
+ */
 const OVERRIDE = `services:
-  web: &quick
-    healthcheck: { interval: 1s, start_period: 1m }
-    deploy: { update_config: { parallelism: 2, monitor: 100ms } }
-  db: *quick
+  web:
+    healthcheck: &quick { interval: 1s, start_period: 1m }
+    deploy: { update_config: { parallelism: 2 } }
+  db:
+    healthcheck: *quick
+    deploy: { update_config: { monitor: 100ms } }
 `;
 
 rigTest("tutorial: every command succeeds and prints the output that the page shows", async (t) => {
