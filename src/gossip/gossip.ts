@@ -308,7 +308,8 @@ export class Gossip implements GossipListener {
     if (!this.#table.networkEvent(event, this.#isPeer(nodeName), this.#nowMs())) return;
     this.#announce(event);
     const hasLeft = this.#table.presenceOf(nodeName, networkId) === undefined;
-    if (hasLeft && this.#publisher.mayOwnEntries(nodeName)) this.#republishAll();
+    if (!hasLeft) this.#publisher.noteJoin(nodeName);
+    else if (this.#publisher.mayOwnEntries(nodeName)) this.#republishAll();
     this.#publisher.schedulePublish();
   }
 

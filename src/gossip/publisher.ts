@@ -51,6 +51,11 @@ interface Update {
 /** Changes within this delay are sent together. */
 const BATCH_DELAY_MS = 200;
 const RESYNC_INTERVAL_MS = 2_000;
+/**
+ * An engine that has joined a network is not asked for its tables for this long, because it may be
+ * joining the next. It would stop awaiting the response to its own request, and stall for 30 s.
+ */
+const QUIET_MS = 2_000;
 const MAX_CONCURRENT_SENDS = 32;
 const TYPE = NetworkdbGossipMessage_Type;
 
@@ -73,6 +78,8 @@ export class Publisher {
   readonly #sends = new WaitGroup();
   /** Other owners of the local entries. A leader of an earlier release has no manager's name. */
   readonly #otherOwners = new Set<string>();
+  /** End of `QUIET_MS`, by node. */
+  readonly #quietUntilMs = new Map<string, number>();
 
   constructor(deps: PublisherDeps) {
     this.#deps = deps;
@@ -86,6 +93,11 @@ export class Publisher {
   /** Call this when the entries or their recipients may have changed. */
   schedulePublish(): void {
     this.#changed.set();
+  }
+
+  /** Call this when `node` announces that it has joined a network. */
+  noteJoin(node: string): void {
+    this.#quietUntilMs.set(node, this.#deps.clock.monotonicMs() + QUIET_MS);
   }
 
   republishAll(): void {
@@ -167,7 +179,7 @@ export class Publisher {
 
   async #send(node: string, updates: readonly Update[], signal: AbortSignal): Promise<void> {
     const sendOne = async ({ networkId, events, isAll }: Update): Promise<void> => {
-      const message = this.#message([networkId], events, isAll);
+      const message = this.#message([networkId], events, isAll && !this.#quietUntilMs.has(node));
       if (await this.#deps.tell(node, message, signal)) return;
       this.#syncedNodes.get(networkId)?.delete(node);
     };
@@ -188,6 +200,8 @@ export class Publisher {
     const { table, published, announce, clock } = this.#deps;
     const { version, networks } = published();
     const nowMs = clock.monotonicMs();
+    for (const [node, untilMs] of this.#quietUntilMs)
+      if (untilMs <= nowMs) this.#quietUntilMs.delete(node);
     const joinedNetworks = new Set(this.#localTables.networks());
     for (const networkId of joinedNetworks) {
       if (networks.has(networkId)) continue;

@@ -227,3 +227,14 @@ test.serial("Publisher: republishAll repeats the full sync", async (t) => {
   t.deepEqual(await takeMessages(), all);
   await end();
 });
+
+test.serial("Publisher: an engine is not asked for its tables just after a join", async (t) => {
+  const { networks, publisher, addEngine, takeMessages, end } = setUp();
+  networks.set("net", [entry("a", 1)]);
+  publisher.noteJoin("e1");
+  addEngine("e1", "net");
+  t.deepEqual(await takeMessages(), ["e1: self is on net", "e1: sync of net", "e1: a a=1 in net"]);
+  publisher.republishTo("e1");
+  t.true((await takeMessages()).includes("e1: unsolicited sync of net"));
+  await end();
+});
