@@ -14,6 +14,8 @@ import type {
 } from "../../model/generated/types.ts";
 import { WithheldStarts } from "../../model/task/withheld-starts.ts";
 import type { ReadTx } from "../store/store.ts";
+import { isDockerEngine } from "../../model/labels/engine-kind.ts";
+import { NetworkJoins } from "../assignment/network-joins.ts";
 import { NodeAssignments } from "../assignment/node-assignments.ts";
 import type { Lookup } from "../assignment/node-assignments.ts";
 import { forwardAbort } from "../../system/async/deadline.ts";
@@ -103,8 +105,10 @@ export async function* assignmentMessages(
   const { signal } = feed.controller;
   const assignments = new NodeAssignments();
   // A node opens a new session when its description changes.
-  const description = store.view((tx) => tx.nodes.get(nodeId))?.description;
-  const target = { nodeId, assignments, stops, starts: new WithheldStarts(description) };
+  const node = store.view((tx) => tx.nodes.get(nodeId));
+  const target = { nodeId, assignments, stops, starts: new WithheldStarts(node?.description) };
+  // Not for the complete set: an agent removes the tasks that it lacks.
+  const joins = node && isDockerEngine(node) ? new NetworkJoins() : undefined;
   let sequence = 0;
   try {
     store.view((tx) => {
@@ -122,7 +126,7 @@ export async function* assignmentMessages(
       await clock.sleep(options.assignmentBatchMs, signal);
       // Backpressure: status reports also use up the limit, so a flood of them slows assignments.
       await sendLimit.wait(signal);
-      store.view((tx) => applyTaskChanges(tx, feed.takeDirty(), target));
+      store.view((tx) => applyTaskChanges(tx, feed.takeDirty(), target, joins));
       while (assignments.changed && !signal.aborted) {
         yield makeAssignmentsMessage({
           type: AssignmentsMessage_Type.INCREMENTAL,
@@ -150,6 +154,7 @@ function applyTaskChanges(
   tx: ReadTx,
   changedIds: readonly string[],
   { nodeId, assignments, starts, stops }: AssignmentTarget,
+  joins?: NetworkJoins,
 ): void {
   const lookup = lookupIn(tx);
   const find = (taskId: string): Task | undefined => {
@@ -157,12 +162,15 @@ function applyTaskChanges(
     return task?.nodeId === nodeId ? task : undefined;
   };
   // All stops must be known before the first start is decided.
-  const releasedIds = changedIds.flatMap((taskId) => starts.observe(taskId, find(taskId)));
+  const releasedIds = changedIds.flatMap((taskId) =>
+    starts.observe(taskId, find(taskId)).concat(joins?.observe(taskId, find(taskId)) ?? []),
+  );
   for (const taskId of changedIds.concat(releasedIds)) {
     const task = find(taskId);
+    const sent = assignments.get(taskId);
     if (task === undefined) assignments.remove(taskId);
-    else
-      assignments.put(withDeferredStop(starts.apply(task, assignments.get(taskId)), stops), lookup);
+    else if (sent !== undefined || joins?.admit(task) !== false)
+      assignments.put(withDeferredStop(starts.apply(task, sent), stops), lookup);
   }
 }
 
