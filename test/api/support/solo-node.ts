@@ -191,6 +191,8 @@ export class SoloNode implements NodeControl {
 
   control(): Channel {
     if (!this.#store) throw new OperationalError("unavailable", NO_SWARM);
+    // The routes subscribe to the store, so they are created only once.
+    if (this.#channel) return this.#channel;
     const member = {
       raftId: 1n,
       nodeId: this.#nodeId,
@@ -213,7 +215,7 @@ export class SoloNode implements NodeControl {
       this.#readLogs(request, signal),
     );
     const channel = localChannel([...routes, subscribe, ...this.extraRoutes], caller);
-    this.#channel ??= {
+    this.#channel = {
       ...channel,
       unary: async (method, request, options) => {
         this.#onControlCall(options.signal);
