@@ -338,6 +338,7 @@ export interface BackupRecord {
   readonly method: string;
   readonly seriesId: string;
   readonly nodeId: string;
+  readonly warning: string;
   /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
@@ -361,6 +362,7 @@ export function makeBackupRecord(fields: Partial<BackupRecord> = {}): BackupReco
     method: "",
     seriesId: "",
     nodeId: "",
+    warning: "",
     ...fields,
   };
 }
@@ -406,6 +408,7 @@ export interface BackupProgress {
   readonly totalBytes: number;
   readonly snapshot?: BackupSnapshot | undefined;
   readonly error: string;
+  readonly warning: string;
   /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
@@ -418,6 +421,7 @@ export function makeBackupProgress(fields: Partial<BackupProgress> = {}): Backup
     doneBytes: 0,
     totalBytes: 0,
     error: "",
+    warning: "",
     ...fields,
   };
 }
@@ -445,6 +449,7 @@ export interface BackupOrder {
   readonly identities: readonly string[];
   readonly timeMs: number;
   readonly restores: readonly RestoreItem[];
+  readonly tags: readonly string[];
   /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
@@ -456,6 +461,7 @@ export function makeBackupOrder(fields: Partial<BackupOrder> = {}): BackupOrder 
     identities: NOTHING,
     timeMs: 0,
     restores: NOTHING,
+    tags: NOTHING,
     ...fields,
   };
 }
@@ -468,6 +474,7 @@ export interface RestoreItem {
   readonly path: string;
   readonly inner: Readonly<Record<string, string>>;
   readonly replace: boolean;
+  readonly isRehearsal: boolean;
   /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
@@ -480,6 +487,7 @@ export function makeRestoreItem(fields: Partial<RestoreItem> = {}): RestoreItem 
     path: "",
     inner: NO_ENTRIES,
     replace: false,
+    isRehearsal: false,
     ...fields,
   };
 }
@@ -492,6 +500,7 @@ export interface RestoreVolumesRequest {
   readonly newName: string;
   readonly nodeId: string;
   readonly dryRun: boolean;
+  readonly snapshotIds: Readonly<Record<string, string>>;
   /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
@@ -506,6 +515,7 @@ export function makeRestoreVolumesRequest(fields: Partial<RestoreVolumesRequest>
     newName: "",
     nodeId: "",
     dryRun: false,
+    snapshotIds: NO_ENTRIES,
     ...fields,
   };
 }
@@ -1381,6 +1391,22 @@ export function makeSessionExtension(fields: Partial<SessionExtension> = {}): Se
   };
 }
 
+export interface SessionRequestExtension {
+  readonly instance: string;
+  readonly address: string;
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a SessionRequestExtension. Omitted fields are absent or zero. */
+export function makeSessionRequestExtension(fields: Partial<SessionRequestExtension> = {}): SessionRequestExtension {
+  return {
+    instance: "",
+    address: "",
+    ...fields,
+  };
+}
+
 export interface StatusExtension {
   readonly reason: string;
   /** Unknown fields from a newer peer, preserved for re-encoding. */
@@ -2038,6 +2064,7 @@ export interface VolumeHome {
   readonly hold?: VolumeHold | undefined;
   readonly path: string;
   readonly unfinishedNodeId: string;
+  readonly forgottenMs: number;
   /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
@@ -2055,6 +2082,7 @@ export function makeVolumeHome(fields: Partial<VolumeHome> = {}): VolumeHome {
     writers: NOTHING,
     path: "",
     unfinishedNodeId: "",
+    forgottenMs: 0,
     ...fields,
   };
 }

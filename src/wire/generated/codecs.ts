@@ -1029,6 +1029,10 @@ export function writeBackupRecord(w: Writer, m: model.BackupRecord): Writer {
     w.uint32(138);
     w.string(m.nodeId);
   }
+  if (m.warning !== "") {
+    w.uint32(146);
+    w.string(m.warning);
+  }
   if (m.unknownFields !== undefined) w.raw(m.unknownFields);
   return w;
 }
@@ -1052,6 +1056,7 @@ export function readBackupRecord(r: Reader, end: number, depth: number): model.B
   let method: model.BackupRecord["method"] = "";
   let seriesId: model.BackupRecord["seriesId"] = "";
   let nodeId: model.BackupRecord["nodeId"] = "";
+  let warning: model.BackupRecord["warning"] = "";
   let unknownFields: Uint8Array | undefined;
   while (r.pos < end) {
     const start = r.pos;
@@ -1142,6 +1147,11 @@ export function readBackupRecord(r: Reader, end: number, depth: number): model.B
         nodeId = r.string();
         break;
       }
+      case 18: {
+        rt.checkWire(tag, 2);
+        warning = r.string();
+        break;
+      }
       default:
         r.skipType(tag & 7);
         unknownFields = rt.keepUnknown(unknownFields, r, start);
@@ -1166,6 +1176,7 @@ export function readBackupRecord(r: Reader, end: number, depth: number): model.B
     method,
     seriesId,
     nodeId,
+    warning,
     ...(unknownFields === undefined ? undefined : { unknownFields }),
   };
 }
@@ -1302,6 +1313,10 @@ export function writeBackupProgress(w: Writer, m: model.BackupProgress): Writer 
     w.uint32(50);
     w.string(m.error);
   }
+  if (m.warning !== "") {
+    w.uint32(58);
+    w.string(m.warning);
+  }
   if (m.unknownFields !== undefined) w.raw(m.unknownFields);
   return w;
 }
@@ -1314,6 +1329,7 @@ export function readBackupProgress(r: Reader, end: number, depth: number): model
   let totalBytes: model.BackupProgress["totalBytes"] = 0;
   let snapshot: model.BackupProgress["snapshot"] = undefined;
   let error: model.BackupProgress["error"] = "";
+  let warning: model.BackupProgress["warning"] = "";
   let unknownFields: Uint8Array | undefined;
   while (r.pos < end) {
     const start = r.pos;
@@ -1349,6 +1365,11 @@ export function readBackupProgress(r: Reader, end: number, depth: number): model
         error = r.string();
         break;
       }
+      case 7: {
+        rt.checkWire(tag, 2);
+        warning = r.string();
+        break;
+      }
       default:
         r.skipType(tag & 7);
         unknownFields = rt.keepUnknown(unknownFields, r, start);
@@ -1362,6 +1383,7 @@ export function readBackupProgress(r: Reader, end: number, depth: number): model
     totalBytes,
     snapshot,
     error,
+    warning,
     ...(unknownFields === undefined ? undefined : { unknownFields }),
   };
 }
@@ -1443,6 +1465,10 @@ export function writeBackupOrder(w: Writer, m: model.BackupOrder): Writer {
     w.uint32(34);
     writeRestoreItem(w.fork(), item).ldelim();
   }
+  for (const item of m.tags) {
+    w.uint32(42);
+    w.string(item);
+  }
   if (m.unknownFields !== undefined) w.raw(m.unknownFields);
   return w;
 }
@@ -1453,6 +1479,7 @@ export function readBackupOrder(r: Reader, end: number, depth: number): model.Ba
   let identities: model.BackupOrder["identities"] = rt.NOTHING;
   let timeMs: model.BackupOrder["timeMs"] = 0;
   let restores: model.BackupOrder["restores"] = rt.NOTHING;
+  let tags: model.BackupOrder["tags"] = rt.NOTHING;
   let unknownFields: Uint8Array | undefined;
   while (r.pos < end) {
     const start = r.pos;
@@ -1478,6 +1505,11 @@ export function readBackupOrder(r: Reader, end: number, depth: number): model.Ba
         (restores = rt.grown(restores)).push(readRestoreItem(r, rt.readEnd(r), depth + 1));
         break;
       }
+      case 5: {
+        rt.checkWire(tag, 2);
+        (tags = rt.grown(tags)).push(r.string());
+        break;
+      }
       default:
         r.skipType(tag & 7);
         unknownFields = rt.keepUnknown(unknownFields, r, start);
@@ -1489,6 +1521,7 @@ export function readBackupOrder(r: Reader, end: number, depth: number): model.Ba
     identities,
     timeMs,
     restores,
+    tags,
     ...(unknownFields === undefined ? undefined : { unknownFields }),
   };
 }
@@ -1530,6 +1563,10 @@ export function writeRestoreItem(w: Writer, m: model.RestoreItem): Writer {
     w.uint32(56);
     w.bool(m.replace);
   }
+  if (m.isRehearsal) {
+    w.uint32(64);
+    w.bool(m.isRehearsal);
+  }
   if (m.unknownFields !== undefined) w.raw(m.unknownFields);
   return w;
 }
@@ -1543,6 +1580,7 @@ export function readRestoreItem(r: Reader, end: number, depth: number): model.Re
   let path: model.RestoreItem["path"] = "";
   let inner: model.RestoreItem["inner"] = rt.NO_ENTRIES;
   let replace: model.RestoreItem["replace"] = false;
+  let isRehearsal: model.RestoreItem["isRehearsal"] = false;
   let unknownFields: Uint8Array | undefined;
   while (r.pos < end) {
     const start = r.pos;
@@ -1583,6 +1621,11 @@ export function readRestoreItem(r: Reader, end: number, depth: number): model.Re
         replace = r.bool();
         break;
       }
+      case 8: {
+        rt.checkWire(tag, 0);
+        isRehearsal = r.bool();
+        break;
+      }
       default:
         r.skipType(tag & 7);
         unknownFields = rt.keepUnknown(unknownFields, r, start);
@@ -1597,6 +1640,7 @@ export function readRestoreItem(r: Reader, end: number, depth: number): model.Re
     path,
     inner,
     replace,
+    isRehearsal,
     ...(unknownFields === undefined ? undefined : { unknownFields }),
   };
 }
@@ -1632,6 +1676,13 @@ export function writeRestoreVolumesRequest(w: Writer, m: model.RestoreVolumesReq
     w.uint32(56);
     w.bool(m.dryRun);
   }
+  for (const key of Object.keys(m.snapshotIds).sort()) {
+    const item = m.snapshotIds[key];
+    if (item === undefined) continue;
+    w.uint32(66).fork().uint32(10).string(key).uint32(18);
+    w.string(item);
+    w.ldelim();
+  }
   if (m.unknownFields !== undefined) w.raw(m.unknownFields);
   return w;
 }
@@ -1645,6 +1696,7 @@ export function readRestoreVolumesRequest(r: Reader, end: number, depth: number)
   let newName: model.RestoreVolumesRequest["newName"] = "";
   let nodeId: model.RestoreVolumesRequest["nodeId"] = "";
   let dryRun: model.RestoreVolumesRequest["dryRun"] = false;
+  let snapshotIds: model.RestoreVolumesRequest["snapshotIds"] = rt.NO_ENTRIES;
   let unknownFields: Uint8Array | undefined;
   while (r.pos < end) {
     const start = r.pos;
@@ -1685,6 +1737,11 @@ export function readRestoreVolumesRequest(r: Reader, end: number, depth: number)
         dryRun = r.bool();
         break;
       }
+      case 8: {
+        rt.checkWire(tag, 2);
+        snapshotIds = rt.readEntry(r, snapshotIds, () => "", () => r.string());
+        break;
+      }
       default:
         r.skipType(tag & 7);
         unknownFields = rt.keepUnknown(unknownFields, r, start);
@@ -1699,6 +1756,7 @@ export function readRestoreVolumesRequest(r: Reader, end: number, depth: number)
     newName,
     nodeId,
     dryRun,
+    snapshotIds,
     ...(unknownFields === undefined ? undefined : { unknownFields }),
   };
 }
@@ -4564,6 +4622,53 @@ export function readSessionExtension(r: Reader, end: number, depth: number): mod
 
 export const SessionExtensionCodec: Codec<model.SessionExtension> = rt.codec("SessionExtension", writeSessionExtension, readSessionExtension);
 
+export function writeSessionRequestExtension(w: Writer, m: model.SessionRequestExtension): Writer {
+  if (m.instance !== "") {
+    w.uint32(8002);
+    w.string(m.instance);
+  }
+  if (m.address !== "") {
+    w.uint32(8010);
+    w.string(m.address);
+  }
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readSessionRequestExtension(r: Reader, end: number, depth: number): model.SessionRequestExtension {
+  rt.checkDepth(depth);
+  let instance: model.SessionRequestExtension["instance"] = "";
+  let address: model.SessionRequestExtension["address"] = "";
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1000: {
+        rt.checkWire(tag, 2);
+        instance = r.string();
+        break;
+      }
+      case 1001: {
+        rt.checkWire(tag, 2);
+        address = r.string();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+    instance,
+    address,
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const SessionRequestExtensionCodec: Codec<model.SessionRequestExtension> = rt.codec("SessionRequestExtension", writeSessionRequestExtension, readSessionRequestExtension);
+
 export function writeStatusExtension(w: Writer, m: model.StatusExtension): Writer {
   if (m.reason !== "") {
     w.uint32(8002);
@@ -6779,6 +6884,10 @@ export function writeVolumeHome(w: Writer, m: model.VolumeHome): Writer {
     w.uint32(98);
     w.string(m.unfinishedNodeId);
   }
+  if (m.forgottenMs !== 0) {
+    w.uint32(248);
+    rt.writeInt64(w, m.forgottenMs);
+  }
   if (m.unknownFields !== undefined) w.raw(m.unknownFields);
   return w;
 }
@@ -6796,6 +6905,7 @@ export function readVolumeHome(r: Reader, end: number, depth: number): model.Vol
   let hold: model.VolumeHome["hold"] = undefined;
   let path: model.VolumeHome["path"] = "";
   let unfinishedNodeId: model.VolumeHome["unfinishedNodeId"] = "";
+  let forgottenMs: model.VolumeHome["forgottenMs"] = 0;
   let unknownFields: Uint8Array | undefined;
   while (r.pos < end) {
     const start = r.pos;
@@ -6856,6 +6966,11 @@ export function readVolumeHome(r: Reader, end: number, depth: number): model.Vol
         unfinishedNodeId = r.string();
         break;
       }
+      case 31: {
+        rt.checkWire(tag, 0);
+        forgottenMs = rt.readUint64(r);
+        break;
+      }
       default:
         r.skipType(tag & 7);
         unknownFields = rt.keepUnknown(unknownFields, r, start);
@@ -6874,6 +6989,7 @@ export function readVolumeHome(r: Reader, end: number, depth: number): model.Vol
     hold,
     path,
     unfinishedNodeId,
+    forgottenMs,
     ...(unknownFields === undefined ? undefined : { unknownFields }),
   };
 }
