@@ -3,7 +3,13 @@ import { realpath, stat, writeFile } from "node:fs/promises";
 import { basename, dirname } from "node:path";
 import { OperationalError } from "../../base/errors.ts";
 import { freeBytes, diskFullError } from "./disk.ts";
-import { runToEnd, startPiped, type ProgramEnd, type RunningProgram } from "./programs.ts";
+import {
+  runToEnd,
+  startPiped,
+  type PipeOptions,
+  type ProgramEnd,
+  type RunningProgram,
+} from "./programs.ts";
 
 // The host's GNU tar reads and writes the files, because the engine's archive API drops extended
 // attributes and fills the holes of sparse files. ACLs and capabilities are extended attributes.
@@ -82,9 +88,11 @@ export async function copyTree(
   paths: readonly string[] | "live",
   signal: AbortSignal,
 ): Promise<void> {
-  const reader = await startPiped("tar", [...EXTRACT, "--no-unquote", `--directory=${to}`], signal);
+  const isBackground = paths === "live";
+  const reader = await startUnpacking(to, signal, { isBackground });
   try {
-    const writer = await startPacking(from, paths === "live" ? undefined : paths, signal, reader);
+    const listed = paths === "live" ? undefined : paths;
+    const writer = await startPacking(from, listed, signal, { reader, isBackground });
     const [packed, unpacked] = await Promise.all([writer.ended, reader.ended, reader.printed()]);
     signal.throwIfAborted();
     // The failure of either side also ends the other.
@@ -114,13 +122,26 @@ async function startPacking(
   directory: string,
   paths: readonly string[] | undefined,
   signal: AbortSignal,
-  reader?: RunningProgram,
+  options?: PipeOptions,
 ): Promise<RunningProgram> {
   const listed = ["--no-unquote", `--directory=${directory}`, "--no-recursion", "--null", "-T-"];
   const members = paths ? listed : await membersOf(directory);
-  const tar = await startPiped("tar", [...CREATE, ...members], signal, reader);
+  const tar = await startPiped("tar", [...CREATE, ...members], signal, options);
   if (paths) tar.input.end(`${paths.join("\0")}\0`, "latin1");
   return tar;
+}
+
+function startUnpacking(
+  directory: string,
+  signal: AbortSignal,
+  options?: PipeOptions,
+): Promise<RunningProgram> {
+  return startPiped(
+    "tar",
+    [...EXTRACT, "--no-unquote", `--directory=${directory}`],
+    signal,
+    options,
+  );
 }
 
 async function membersOf(path: string): Promise<readonly string[]> {
@@ -135,12 +156,9 @@ export async function unpack(
   directory: string,
   archive: AsyncIterable<Uint8Array>,
   signal: AbortSignal,
+  options?: PipeOptions,
 ): Promise<void> {
-  const tar = await startPiped(
-    "tar",
-    [...EXTRACT, "--no-unquote", `--directory=${directory}`],
-    signal,
-  );
+  const tar = await startUnpacking(directory, signal, options);
   try {
     const [length, printed] = await Promise.all([feed(tar, directory, archive), tar.printed()]);
     const end = await tar.ended;

@@ -2,6 +2,7 @@ import type { ChildProcess } from "node:child_process";
 import { Readable } from "node:stream";
 import { text } from "node:stream/consumers";
 import { must } from "../../base/assert.ts";
+import { backgroundPrefix } from "../../worker/engine/background.ts";
 import { startProgram } from "../../worker/engine/start-program.ts";
 
 /** Keeps the first lines, which have the cause. `tar` may complain about every file. */
@@ -23,18 +24,23 @@ export interface RunningProgram {
   stop(): Promise<void>;
 }
 
-/**
- * Starts one of the host's programs with pipes. It is killed when `signal` aborts. With `reader`, its
- * output goes directly to that program.
- */
+export interface PipeOptions {
+  /** Receives the output directly. */
+  readonly reader?: RunningProgram;
+  /** Yields CPU, disk and memory to the containers. Never set it while one is paused or stopped. */
+  readonly isBackground?: boolean;
+}
+
+/** Starts one of the host's programs with pipes. It is killed when `signal` aborts. */
 export async function startPiped(
   program: string,
   args: readonly string[],
   signal: AbortSignal,
-  reader?: RunningProgram,
+  { reader, isBackground = false }: PipeOptions = {},
 ): Promise<RunningProgram> {
+  const prefix = isBackground ? await backgroundPrefix() : [];
   // Callers match on English messages.
-  const command = ["-u", "TAR_OPTIONS", "LC_ALL=C", program, ...args];
+  const command = ["-u", "TAR_OPTIONS", "LC_ALL=C", ...prefix, program, ...args];
   const child = await startProgram("env", command, {
     signal,
     killSignal: "SIGKILL",

@@ -29,7 +29,7 @@ export async function copyByCommand(copy: CommandCopy, signal: AbortSignal): Pro
   const { name, subpath } = copy.source;
   try {
     await createParents(copy);
-    await unpack(join(copy.to, subpath), outputOf(copy, signal), signal);
+    await unpack(join(copy.to, subpath), outputOf(copy, signal), signal, { isBackground: true });
     const existing = new Set(await readdir(join(copy.from, subpath)));
     // A database would ignore such files after a restore, and start empty.
     if (!(await readdir(join(copy.to, subpath))).some((each) => existing.has(each)))
@@ -70,7 +70,7 @@ async function* outputOf(
   const { signal } = controller;
   const startTimer = (): (() => void) =>
     clock.after(SILENCE_MINUTES * 60_000, () =>
-      controller.abort(refusal(`it printed nothing for ${SILENCE_MINUTES} minutes`)),
+      controller.abort(refusal(`its archive has not grown for ${SILENCE_MINUTES} minutes`)),
     );
   let cancel = startTimer();
   try {
@@ -80,10 +80,14 @@ async function* outputOf(
     const bytes = await http.bytes({ method: "POST", path: `${path}/start`, body: {} }, signal);
     let message = "";
     for await (const { stream, payload } of framesOf(bytes)) {
+      // A loop that retries and logs is not progress.
+      if (stream !== LogStream.LOG_STREAM_STDOUT) {
+        message = (message + Buffer.from(payload).toString()).slice(-MAX_MESSAGE_CHARS);
+        continue;
+      }
       cancel();
       cancel = startTimer();
-      if (stream === LogStream.LOG_STREAM_STDOUT) yield payload;
-      else message = (message + Buffer.from(payload).toString()).slice(-MAX_MESSAGE_CHARS);
+      yield payload;
     }
     for (;;) {
       const exec = await http.call({ path: `${path}/json` }, signal);
