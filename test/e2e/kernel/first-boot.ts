@@ -10,7 +10,7 @@ import { HOME } from "../rig/slots.ts";
 import { Cluster } from "../skein/cluster.ts";
 import { volumeDirectory } from "../skein/volume-files.ts";
 import { DISKS } from "./disks.ts";
-import { checkCgroups, checkPause, checkWireGuard } from "./kernel-steps.ts";
+import { checkCgroups, checkPause, checkWireGuard, checkFailedPause } from "./kernel-steps.ts";
 import { PAGE, PATIENCE, VOLUMES, containerOf, runSteps, skein } from "./scene.ts";
 import { moveVolume, restoreVolume, writeUntilPowerCut } from "./write-steps.ts";
 
@@ -55,6 +55,7 @@ await runSteps(cluster, {
   "cgroup v2 only": checkCgroups,
   "three services on an encrypted overlay": deploy,
   "traffic through the kernel's WireGuard": checkWireGuard,
+  "a pause that fails": () => checkFailedPause(cluster, SCRATCH),
   "a backup's pause": () => checkPause(cluster, breakpoints),
   // Add new steps above: a later sync would hide a missing one in these three.
   "a move": moveVolume,

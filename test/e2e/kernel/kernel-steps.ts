@@ -46,6 +46,29 @@ async function wireGuardOf(host: Host): Promise<Link> {
   return link;
 }
 
+/** Arguments: a directory in memory, and a cgroup. The writer waits until the file system is thawed. */
+const STUCK_WRITER_SCRIPT = `cd "$1"
+modprobe loop
+truncate -s 16M slow.img && mkfs.ext4 -q slow.img && mkdir slow && mount -o loop slow.img slow
+fsfreeze --freeze slow
+(echo 0 > "$2/cgroup.procs"; echo row > slow/file) >/dev/null 2>&1 &
+until grep -q '^State:.D' /proc/$!/status; do sleep 0.1; done`;
+
+/** runc gives up on a process that waits for its disk, but the kernel would freeze it afterwards. */
+export async function checkFailedPause(cluster: Cluster, scratch: string): Promise<void> {
+  const h1 = cluster.daemon(1);
+  const id = await containerOf(cluster, h1, "restored");
+  await run(["sh", "-ec", STUCK_WRITER_SCRIPT, "sh", scratch, cgroupOf(h1.host, id)]);
+
+  const { code, stderr } = await h1.skein("backups", "run", "restored");
+  await run(["fsfreeze", "--unfreeze", join(scratch, "slow")]);
+
+  assert.equal(code, 1);
+  assert.match(stderr, /restored: failed: .*freez/);
+  assert.equal(await readFile(join(cgroupOf(h1.host, id), "cgroup.freeze"), "utf8"), "0\n");
+  await fetchAcrossHosts(cluster, "client");
+}
+
 /** Takes the backup that is restored later. */
 export async function checkPause(cluster: Cluster, breakpoints: Breakpoints): Promise<void> {
   const h1 = cluster.daemon(1);
@@ -63,7 +86,12 @@ export async function checkPause(cluster: Cluster, breakpoints: Breakpoints): Pr
 }
 
 /** Asks the kernel, because the engine's record of a pause can be wrong. */
-async function isFrozen({ record: { slot, name } }: Host, containerId: string): Promise<boolean> {
-  const group = join("/sys/fs/cgroup", groupOf(slot, name, "containers"), containerId);
-  return (await readFile(join(group, "cgroup.events"), "utf8")).includes("frozen 1");
+async function isFrozen(host: Host, containerId: string): Promise<boolean> {
+  return (await readFile(join(cgroupOf(host, containerId), "cgroup.events"), "utf8")).includes(
+    "frozen 1",
+  );
+}
+
+function cgroupOf({ record: { slot, name } }: Host, containerId: string): string {
+  return join("/sys/fs/cgroup", groupOf(slot, name, "containers"), containerId);
 }

@@ -10,6 +10,7 @@ import type { Clock } from "../../../system/clock.ts";
 import type { DockerHttp } from "../../../worker/engine/docker/docker-http.ts";
 import type { JsonView } from "../../../worker/engine/json-view.ts";
 import { startProgram } from "../../../worker/engine/start-program.ts";
+import { thaw } from "./thaw.ts";
 
 const WATCHDOG = fileURLToPath(new URL("../../../../bin/watchdog.js", import.meta.url));
 /** The watchdog prints this, or the engine's error. */
@@ -67,10 +68,17 @@ export async function resumeRecorded(http: DockerHttp, staging: JsonView): Promi
 
 /** Succeeds if the container is not paused. It cannot be cancelled. */
 export async function resume(http: DockerHttp, id: string): Promise<void> {
-  const request = { method: "POST", path: `/containers/${id}/unpause` } as const;
-  await http.call(request, new AbortController().signal).catch((error: unknown) => {
-    if (!/not paused|not running|no such container/i.test(messageOf(error))) throw error;
-  });
+  const [path, never] = [`/containers/${id}`, new AbortController().signal];
+  await http
+    .call({ method: "POST", path: `${path}/unpause` }, never)
+    .catch(async (error: unknown) => {
+      if (!/not paused/i.test(messageOf(error))) throw error;
+      const state = (await http.call({ path: `${path}/json` }, never)).at("State");
+      if (!state.at("Paused").isTrue()) await thaw(id, state.at("Pid").number());
+    })
+    .catch((error: unknown) => {
+      if (!/not running|no such container/i.test(messageOf(error))) throw error;
+    });
 }
 
 function recordPath(staging: JsonView): string {
