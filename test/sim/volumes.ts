@@ -20,6 +20,7 @@ const CHUNK_MS = 300;
 interface SimVolume extends EngineVolume {
   /** Stands for the files. */
   readonly data: string;
+  readonly isRehearsal?: boolean;
 }
 
 /** The named volumes of one host's engine. They survive a power loss. */
@@ -177,6 +178,8 @@ export class SimVolumes {
             if (isStaging(name) && !inUse.has(mainStagingOf(name))) this.remove(name);
         }),
       mark: (name, isSuperseded, signal) => request(signal, () => this.mark(name, isSuperseded)),
+      markRehearsal: (name, signal) =>
+        request(signal, () => this.change(name, { isSuperseded: false, isRehearsal: true })),
       guard: (names, signal) =>
         request(signal, () => {
           for (const name of this.names) this.change(name, { isGuarded: names.includes(name) });
@@ -234,7 +237,7 @@ export class SimVolumes {
 
   mark(name: string, isSuperseded: boolean): void {
     const volume = this.#byName.get(name);
-    if (volume) this.#byName.set(name, { ...volume, isSuperseded });
+    if (volume) this.#byName.set(name, { ...volume, isSuperseded, isRehearsal: false });
     this.#notify();
   }
 

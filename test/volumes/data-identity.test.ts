@@ -65,6 +65,6 @@ test("describe: a missing /tmp/NAME has not vanished, unlike a project's directo
     ["/tmp/skein-absent/data", false],
   ] as const) {
     const record = { Labels: { [LABELS.linkedPath.key]: device }, Options: { device } };
-    t.like(await describe(new JsonView(record)), { directory: { exists } });
+    t.like(await describe(new JsonView(record), "node"), { directory: { exists } });
   }
 });

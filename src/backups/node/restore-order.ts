@@ -63,7 +63,8 @@ async function restoreItems(call: OrderCall, download: Download, reply: Reply): 
     for (const [name, path] of Object.entries(item.inner))
       await volumes.link(name, path, lasting.signal);
     for (const name of [item.name, ...Object.keys(item.inner)]) {
-      await volumes.mark(name, false, lasting.signal);
+      if (item.isRehearsal) await volumes.markRehearsal(name, lasting.signal);
+      else await volumes.mark(name, false, lasting.signal);
       const volume = await volumes.inspect(name, lasting.signal);
       if (volume)
         reply({ facts: makeVolumeFacts({ name, identity: volume.identity ?? "", keptAs }) });

@@ -1,10 +1,10 @@
-import { mkdir, open, realpath, rename, rm } from "node:fs/promises";
-import { dirname, join } from "node:path";
+import { mkdir, realpath, rename } from "node:fs/promises";
+import { join } from "node:path";
 import { ignoreNotFound, messageOf } from "../../base/errors.ts";
 import { makeVolumeFacts, type CopySource, type VolumeFacts } from "../../model/generated/types.ts";
 import type { Labels } from "../../model/labels/schema/label.ts";
 import { LABELS } from "../../model/labels/table.ts";
-import { pathOf, type DockerHttp } from "../../worker/engine/docker/docker-http.ts";
+import type { DockerHttp } from "../../worker/engine/docker/docker-http.ts";
 import type {
   EngineVolume,
   EngineVolumes,
@@ -19,7 +19,6 @@ import { checkTar, pack, unpack } from "./archives.ts";
 import { diskUsage, freeBytes, syncFileSystem } from "./disk.ts";
 import { updateFiles } from "./update-files.ts";
 import { fingerprintOf } from "./fingerprint.ts";
-import { isInside } from "../../model/task/directories.ts";
 import {
   contentOf,
   createStaging,
@@ -35,13 +34,12 @@ import {
   isPlain,
   isStaging,
   linkOf,
-  markPath,
   nameOf,
   stagingOf,
   visible,
 } from "./volume-fields.ts";
 import { VolumeWatch } from "./volume-watch.ts";
-import { PruneGuard, isPruneGuard } from "./prune-guard.ts";
+import { PruneGuard } from "./prune-guard.ts";
 import type { Clock } from "../../system/clock.ts";
 import type { MeasuredDisk } from "../../disks/engine/measure.ts";
 import { mainStagingOf } from "../../model/task/named-volumes.ts";
@@ -49,6 +47,8 @@ import { SerialQueue } from "../../system/async/serial-queue.ts";
 import { moveReceiver, moveSender, type KnownChecksums } from "./copies/move-passes.ts";
 import { resumeRecorded } from "./copies/pause.ts";
 import { fillStaging, swapFiles } from "./restored-files.ts";
+import { writeMark } from "./marks.ts";
+import { VolumeMounts, checkNone, containerName } from "./volume-mounts.ts";
 
 /** Deleting many files takes long. */
 const REMOVE_MS = 3_600_000;
@@ -60,6 +60,7 @@ export class DockerVolumes implements EngineVolumes {
   readonly #owner: string;
   readonly #guard: PruneGuard;
   readonly #watch: VolumeWatch;
+  readonly #mounts: VolumeMounts;
   readonly #clock: Clock;
   readonly #pauses = new SerialQueue();
 
@@ -67,13 +68,14 @@ export class DockerVolumes implements EngineVolumes {
     this.#http = http;
     this.#owner = owner;
     this.#clock = clock;
+    this.#mounts = new VolumeMounts(http);
     this.#guard = new PruneGuard(http, owner);
-    this.#watch = new VolumeWatch({ http, guard: this.#guard, clock });
+    this.#watch = new VolumeWatch({ http, guard: this.#guard, clock, owner });
   }
 
   async inspect(name: string, signal: AbortSignal): Promise<EngineVolume | undefined> {
     const volume = await this.#find(name, signal);
-    const found = volume && (await describe(volume));
+    const found = volume && (await describe(volume, this.#owner));
     return found?.directory?.exists === false ? undefined : found;
   }
 
@@ -103,7 +105,7 @@ export class DockerVolumes implements EngineVolumes {
     await checkTar(signal);
     const volumes = await this.#root(signal);
     if (directory?.replace === true)
-      checkNone(await this.#binding(directory.path, signal), directory.path);
+      checkNone(await this.#mounts.binding(directory.path, signal), directory.path);
     return directory ? roomAt(directory) : freeBytes(volumes);
   }
 
@@ -208,7 +210,7 @@ export class DockerVolumes implements EngineVolumes {
     target: DirectoryTarget,
     signal: AbortSignal,
   ): Promise<string> {
-    checkNone(await this.#binding(target.path, signal), target.path);
+    checkNone(await this.#mounts.binding(target.path, signal), target.path);
     const register = async (): Promise<void> => {
       await this.link(name, target.path, signal);
       await this.mark(name, false, signal);
@@ -246,14 +248,18 @@ export class DockerVolumes implements EngineVolumes {
     }
   }
 
-  async mark(name: string, isSuperseded: boolean, signal: AbortSignal): Promise<void> {
+  mark(name: string, isSuperseded: boolean, signal: AbortSignal): Promise<void> {
+    return this.#writeMark(name, isSuperseded ? "" : undefined, signal);
+  }
+
+  markRehearsal(name: string, signal: AbortSignal): Promise<void> {
+    return this.#writeMark(name, this.#owner, signal);
+  }
+
+  async #writeMark(name: string, exemptId: string | undefined, signal: AbortSignal): Promise<void> {
     const volume = await this.#find(name, signal);
     if (!volume || !isPlain(volume)) return;
-    const path = markPath(await visible(volume.at("Mountpoint").text()));
-    if (isSuperseded) await (await open(path, "w")).close();
-    else await rm(path, { force: true });
-    const parent = await open(dirname(path));
-    await parent.sync().finally(() => parent.close());
+    await writeMark(await visible(volume.at("Mountpoint").text()), exemptId);
     this.#watch.changed();
   }
 
@@ -267,8 +273,8 @@ export class DockerVolumes implements EngineVolumes {
   }
 
   async remove(name: string, signal: AbortSignal): Promise<void> {
-    checkNone(await this.#containers(name, { all: false }, signal), `volume ${name}`);
-    const containers = await this.#containers(name, { all: true }, signal);
+    checkNone(await this.#mounts.containers(name, { all: false }, signal), `volume ${name}`);
+    const containers = await this.#mounts.containers(name, { all: true }, signal);
     const other = containers.find((each) => !each.at("Labels", TASK_LABEL).exists);
     if (other) throw refusal(`container ${containerName(other)} mounts volume ${name}: remove it`);
     for (const each of containers) await this.#removeContainer(each.at("Id").text(), signal);
@@ -347,52 +353,14 @@ export class DockerVolumes implements EngineVolumes {
   async #users(name: string, signal: AbortSignal): Promise<readonly JsonView[]> {
     const volume = await this.#find(name, signal);
     return volume && linkOf(volume)
-      ? this.#binding(linkOf(volume), signal)
-      : this.#containers(name, { all: false }, signal);
+      ? this.#mounts.binding(linkOf(volume), signal)
+      : this.#mounts.containers(name, { all: false }, signal);
   }
 
   async #writers(name: string, signal: AbortSignal): Promise<readonly JsonView[]> {
     const path = await directoryOf(await this.#get(name, signal));
-    return this.#binding(path, signal, (mount) => mount.at("RW").isTrue());
+    return this.#mounts.binding(path, signal, (mount) => mount.at("RW").isTrue());
   }
-
-  /** Ignores mounts of a parent, such as a monitor's `/`. The fingerprint detects their writes. */
-  async #binding(
-    path: string,
-    signal: AbortSignal,
-    counts: (mount: JsonView) => boolean = () => true,
-  ): Promise<readonly JsonView[]> {
-    const volumes = await this.#list(signal);
-    const devices = new Map(
-      volumes.map((each) => [
-        nameOf(each),
-        each.at("Options", "device").text() || each.at("Mountpoint").text(),
-      ]),
-    );
-    const isPart = (mount: JsonView): boolean =>
-      counts(mount) &&
-      isInside(devices.get(mount.at("Name").text()) ?? mount.at("Source").text(), path);
-    const containers = await this.#http.call({ path: "/containers/json" }, signal);
-    return containers.items().filter((each) => each.at("Mounts").items().some(isPart));
-  }
-
-  async #containers(
-    name: string,
-    { all }: { readonly all: boolean },
-    signal: AbortSignal,
-  ): Promise<readonly JsonView[]> {
-    const query = { filters: JSON.stringify({ volume: [name] }), all: String(all) };
-    const containers = await this.#http.call({ path: pathOf("/containers/json", query) }, signal);
-    return containers.items().filter((each) => !isPruneGuard(each));
-  }
-}
-
-function checkNone([user]: readonly JsonView[], used: string): void {
-  if (user) throw refusal(`container ${containerName(user)} uses ${used}: stop it`);
-}
-
-function containerName(container: JsonView): string {
-  return container.at("Names").items()[0]?.text().slice(1) ?? container.at("Id").text();
 }
 
 function volumePath(name: string): string {

@@ -1,5 +1,4 @@
 import { access } from "node:fs/promises";
-import { dirname, join } from "node:path";
 import { errnoOf } from "../../base/errors.ts";
 import { LABELS } from "../../model/labels/table.ts";
 import { STAGING_PREFIX } from "../../model/task/named-volumes.ts";
@@ -7,18 +6,12 @@ import type { EngineVolume } from "../../worker/engine/engine.ts";
 import type { JsonView } from "../../worker/engine/json-view.ts";
 import { exists, refusal } from "./directories.ts";
 import { inspectData } from "./identity.ts";
+import { isSuperseded } from "./marks.ts";
 
-/** A file beside the volume's data directory. Containers do not see it, and `volume rm` deletes it. */
-const MARK_FILE = "skein-superseded";
 /** A reboot deletes these paths, and their services must start anyway. */
 const SCRATCH_PATH = /^\/tmp\/[^/]+$/;
 
-export async function describe(volume: JsonView): Promise<EngineVolume> {
-  const isMarked = (): Promise<boolean> =>
-    access(markPath(volume.at("Mountpoint").text())).then(
-      () => true,
-      () => false,
-    );
+export async function describe(volume: JsonView, nodeId: string): Promise<EngineVolume> {
   const isLocal = isPlain(volume);
   const path = linkOf(volume);
   const isScratch = SCRATCH_PATH.test(path);
@@ -31,7 +24,7 @@ export async function describe(volume: JsonView): Promise<EngineVolume> {
     ...(path !== "" && { directory: { path, exists: isScratch || (await exists(path)) } }),
     ...data,
     isPlain: isLocal,
-    isSuperseded: isLocal && (await isMarked()),
+    isSuperseded: isLocal && (await isSuperseded(volume.at("Mountpoint").text(), nodeId)),
   };
 }
 
@@ -54,10 +47,6 @@ export async function visible(path: string): Promise<string> {
     );
   });
   return path;
-}
-
-export function markPath(directory: string): string {
-  return join(dirname(directory), MARK_FILE);
 }
 
 export function isPlain(volume: JsonView): boolean {

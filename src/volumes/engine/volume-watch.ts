@@ -18,6 +18,8 @@ interface Deps {
   readonly http: DockerHttp;
   readonly guard: PruneGuard;
   readonly clock: Clock;
+  /** This node's ID. */
+  readonly owner: string;
 }
 
 /** Polls only the files. The engine is asked after a change, because its list calls every volume plugin. */
@@ -65,7 +67,10 @@ export class VolumeWatch {
       mayGuard = guarded.size > 0;
       const described: EngineVolume[] = [];
       for (const volume of volumes)
-        described.push({ ...(await describe(volume)), isGuarded: guarded.has(nameOf(volume)) });
+        described.push({
+          ...(await describe(volume, this.#deps.owner)),
+          isGuarded: guarded.has(nameOf(volume)),
+        });
       yield described;
       this.disks = await measureDisks(paths.toSorted().map((path) => ({ use: "data", path })));
       if (version === this.#version)

@@ -190,6 +190,8 @@ export interface EngineVolumes {
   discardStaging(inUse: ReadonlySet<string>, signal: AbortSignal): Promise<void>;
   /** Sets or clears a mark that is stored with the data. Succeeds if the volume does not exist. */
   mark(name: string, isSuperseded: boolean, signal: AbortSignal): Promise<void>;
+  /** Like `mark`, but the data counts as superseded only once the host has another node ID. */
+  markRehearsal(name: string, signal: AbortSignal): Promise<void>;
   /** Protects exactly these volumes from a prune, also while this daemon is stopped. */
   guard(names: readonly string[], signal: AbortSignal): Promise<void>;
   /** Also removes the stopped tasks' containers that mount it. Succeeds if it does not exist. */

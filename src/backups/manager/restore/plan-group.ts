@@ -24,6 +24,7 @@ import type { ChosenBackup } from "../../core/instants.ts";
 import { isLost } from "../../../volumes/core/backup-advice.ts";
 import { listNames } from "../../../base/text.ts";
 import { restoreTargets } from "../../core/restore-targets.ts";
+import { isReadOnly } from "../settings.ts";
 
 export interface RestoreCall extends CommandCall {
   readonly seams: BackupSeams;
@@ -132,6 +133,6 @@ function itemOf(
     );
     // With a project's labels, the new volume would be removed with that project.
     const labels = source === name ? (record?.labels ?? {}) : {};
-    return { name, repository, snapshot, path, inner, labels };
+    return { name, repository, snapshot, path, inner, labels, isRehearsal: isReadOnly(tx) };
   });
 }
