@@ -6,6 +6,7 @@ import { FEATURES } from "../../src/model/node/features.ts";
 import { mounting, withDirectory } from "../support/volumes.ts";
 import type { VolumeScene } from "../volumes/scene.ts";
 import { ANCHOR_SUFFIX } from "../../src/model/task/named-volumes.ts";
+import { runLine } from "../volumes/command-line.ts";
 
 const failUploadOfWal: SimRepositories["onRequest"] = (action, { url }) => {
   if (action === "save" && url.endsWith("wal"))
@@ -159,3 +160,17 @@ test.serial(
     t.regex(await skein("backups ls"), /web:\/site is not covered: .*"skein up --force-recreate"/);
   },
 );
+
+test.serial("volume restore: a backup that follows the plan is not restored instead", async (t) => {
+  const { cluster, skein, contents, storage } = await backedUp();
+  const stores = ["data", "wal"].map((name) => storage.byUrl.get(`/store/volumes/${name}`)!);
+  const saveDamage = (): void => {
+    for (const { snapshots } of stores)
+      snapshots.push({ ...snapshots[0]!, id: "99", timeMs: snapshots[0]!.timeMs + 1, data: "bad" });
+  };
+
+  await runLine(cluster, "skein volume restore --at now data wal", { onQuestion: saveDamage });
+
+  t.regex(await skein("backups ls -q data"), /99/);
+  t.regex(contents(), /data=old .*wal=old/);
+});

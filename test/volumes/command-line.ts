@@ -18,7 +18,11 @@ export const ARCHIVE = "archived rows";
  * Runs a command through the real client and HTTP API on a simulated cluster, and returns its output.
  * Its input is `ARCHIVE`, and it gets "y" for any question.
  */
-export async function runLine(cluster: SimCluster, line: string): Promise<string> {
+export async function runLine(
+  cluster: SimCluster,
+  line: string,
+  { onQuestion }: { readonly onQuestion?: () => void } = {},
+): Promise<string> {
   await using api = await ApiScene.managing();
   const queue = new SerialQueue();
   api.node.control = () => steppingChannel(cluster, queue);
@@ -29,7 +33,11 @@ export async function runLine(cluster: SimCluster, line: string): Promise<string
     isTerminal: false,
   });
   const streamInput = () => Readable.from([Buffer.from(ARCHIVE)]);
-  const code = await runSkein(line.split(" ").slice(1), { ...cli, streamInput });
+  const ask = (prompt: string): Promise<string> => {
+    onQuestion?.();
+    return cli.ask!(prompt);
+  };
+  const code = await runSkein(line.split(" ").slice(1), { ...cli, streamInput, ask });
   await queue.idle();
   if (code !== 0) throw new Error(`${line}: ${cli.stderr.text}`);
   return cli.stdout.text + cli.stderr.text;

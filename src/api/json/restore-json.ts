@@ -8,7 +8,7 @@ import type { Destination } from "../../backups/model/location.ts";
 import type { PointInTime } from "../../backups/model/point-in-time.ts";
 import { backupSnapshot } from "./backups-json.ts";
 import { always, omitEmpty, record } from "./codec/json-codec.ts";
-import { count, flag, listOf, text } from "./codec/values.ts";
+import { count, flag, listOf, text, textMap } from "./codec/values.ts";
 
 const POINT_IN_TIME = {
   atMs: omitEmpty("AtUnixMs", count),
@@ -31,6 +31,7 @@ export const restoreVolumes = record<RestoreVolumesRequest>(makeRestoreVolumesRe
   lost: omitEmpty("Lost", flag),
   newName: omitEmpty("As", text),
   nodeId: omitEmpty("Node", text),
+  snapshotIds: omitEmpty("SnapshotIDs", textMap),
   dryRun: omitEmpty("DryRun", flag),
 });
 

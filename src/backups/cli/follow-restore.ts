@@ -9,6 +9,7 @@ import {
   makeRestoreVolumesRequest,
   type RestoreProgress,
   type RestoreVolumesRequest,
+  type BackupSnapshot,
 } from "../../model/generated/types.ts";
 import { resultLines } from "../../volumes/cli/volume-client.ts";
 import { BACKUPS_PATH } from "./follow.ts";
@@ -16,6 +17,8 @@ import { BACKUPS_PATH } from "./follow.ts";
 export interface RestoreOutcome {
   readonly planned: readonly string[];
   readonly failed: readonly string[];
+  /** The backup of each planned volume. */
+  readonly snapshots: ReadonlyMap<string, BackupSnapshot>;
 }
 
 /** Runs a restore of volumes, and prints its steps. */
@@ -24,7 +27,8 @@ export async function followRestore(
   request: Partial<RestoreVolumesRequest>,
 ): Promise<RestoreOutcome> {
   const body = restoreVolumes.write(makeRestoreVolumesRequest(request));
-  const outcome: { planned: string[]; failed: string[] } = { planned: [], failed: [] };
+  const snapshots = new Map<string, BackupSnapshot>();
+  const outcome = { planned: [] as string[], failed: [] as string[], snapshots };
   let shown = { name: "", bar: new TransferBar(stdout, clock) };
   try {
     for await (const line of resultLines(client.download(`${BACKUPS_PATH}/restore`, { body }))) {
@@ -37,6 +41,7 @@ export async function followRestore(
       }
       if (step === "copying") shown.bar.show(progress.doneBytes, progress.totalBytes);
       if (step === "planned" || step === "failed") outcome[step].push(name);
+      if (step === "planned" && progress.snapshot) snapshots.set(name, progress.snapshot);
       stdout.write(stepText(progress, clock.wallMs()));
       if (message !== "")
         stderr.write(`${step === "failed" ? "" : "WARNING: "}${name}: ${message}\n`);

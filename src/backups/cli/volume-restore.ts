@@ -48,14 +48,16 @@ export const restoreCommand = defineCommand({
         context,
         `Restore ${listNames(outcome.planned)}? Later writes will be missing.`,
       );
-      // A node may have gone down while the question was open.
-      outcome = await followRestore(context, {
+      const shown = [...outcome.snapshots];
+      const restored = await followRestore(context, {
         ...request,
+        // A node may have gone down while the question was open.
         ...(lost && { names: outcome.planned }),
-      }).then(({ planned, failed }) => ({
-        planned,
-        failed: lost ? [...outcome.failed, ...failed] : failed,
-      }));
+        snapshotIds: Object.fromEntries(shown.map(([name, { id }]) => [name, id])),
+        // For a leader that does not know the field above.
+        atMs: Math.max(...shown.map(([, { timeMs }]) => timeMs)),
+      });
+      outcome = { ...restored, failed: [...(lost ? outcome.failed : []), ...restored.failed] };
     }
     checkComplete(outcome);
     if (outcome.planned.length === 0) context.stdout.write("No volume needs a restore.\n");

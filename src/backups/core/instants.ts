@@ -75,3 +75,15 @@ export function chooseSnapshot(
   const warning = known.value === latest.value ? "" : `a later backup exists: ${advice}`;
   return ok({ snapshot: known.value, warning });
 }
+
+/** Returns the backup that the user has agreed to. A later one may have the damage that they want to undo. */
+export function shownSnapshot(
+  listings: Listings,
+  name: string,
+  id: string,
+): Result<Choice, string> {
+  const snapshot = listings.get(name)?.find((each) => each.id === id);
+  return snapshot
+    ? ok({ snapshot, warning: "" })
+    : err("the backup that was shown has been pruned since: repeat the command");
+}

@@ -1,9 +1,10 @@
 import { OperationalError, ignoreNotFound } from "../../../base/errors.ts";
 import type { BackupSnapshot } from "../../../model/generated/types.ts";
 import { BACKUP_RECORDS } from "../../../volumes/manager/backup-records.ts";
-import { chooseSnapshot, type ChosenBackup } from "../../core/instants.ts";
+import { chooseSnapshot, type ChosenBackup, shownSnapshot } from "../../core/instants.ts";
 import { accessOf, listSnapshots } from "../backup-call.ts";
 import type { RestoreCall } from "./plan-group.ts";
+import { ownValue } from "../../../base/object/own-value.ts";
 
 /** Reports and omits the volumes without a usable backup. */
 export async function chooseBackups(
@@ -25,7 +26,11 @@ export async function chooseBackups(
     }
   }
   return [...listings.keys()].flatMap((source) => {
-    const choice = chooseSnapshot(listings, source, request, recorded(source));
+    const shownId = ownValue(request.snapshotIds, source);
+    const choice =
+      shownId === undefined
+        ? chooseSnapshot(listings, source, request, recorded(source))
+        : shownSnapshot(listings, source, shownId);
     if (choice.ok) return { ...choice.value, source, name: request.newName || source };
     const isGone = request.lost && listings.get(source)?.length === 0;
     const message = isGone ? `it is not backed up: ${forgetAdvice(source)}` : choice.error;
