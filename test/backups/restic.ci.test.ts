@@ -1,6 +1,6 @@
 import { execFileSync } from "node:child_process";
 import { randomBytes } from "node:crypto";
-import { mkdirSync, readdirSync, rmSync, truncateSync, writeFileSync } from "node:fs";
+import { mkdirSync, readdirSync, rmSync, truncateSync, writeFileSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { text } from "node:stream/consumers";
 import { volumeAccess } from "../../src/backups/engine/layout.ts";
@@ -10,6 +10,7 @@ import { until } from "../e2e/rig/shell.ts";
 import { temporaryFolder } from "../node/backup/support.ts";
 import { testNeeding } from "../support/requirements.ts";
 import { resticOf } from "./restic-process.ts";
+import { getPriority } from "node:os";
 
 const never = new AbortController().signal;
 
@@ -45,7 +46,12 @@ testNeeding("micromamba", "CAP_SYS_ADMIN")(
     await until("restic has its lock", () =>
       readdirSync(join(access.url, "locks")).some((name) => name.length === 64),
     );
-    process.kill(resticOf(process.pid)!, "SIGKILL");
+    const pid = resticOf(process.pid)!;
+    t.deepEqual(
+      [getPriority(pid), readFileSync(`/proc/${pid}/oom_score_adj`, "utf8")],
+      [19, "1000\n"],
+    );
+    process.kill(pid, "SIGKILL");
     await killed;
     t.deepEqual(readdirSync(join(access.url, "locks")), []);
     await t.throwsAsync(save("large", randomBytes(4 << 20)), {
@@ -54,7 +60,13 @@ testNeeding("micromamba", "CAP_SYS_ADMIN")(
     const other = new Restic({ ...volumeAccess(destination, "other"), url: access.url });
     await t.throwsAsync(other.snapshots(never), { code: "permissionDenied" });
 
-    await restic.prune("last=1", never, [spared.timeMs]);
+    const snapshots = join(access.url, "snapshots");
+    execFileSync("mount", ["--bind", "-o", "ro", snapshots, snapshots]);
+    await t.throwsAsync(restic.prune("last=1", never), { message: /snapshots/ });
+    execFileSync("umount", [snapshots]);
+    t.is(await text(restic.dump(spared.id, "/old/file", never)), "old rows");
+
+    await restic.prune("last=1", never, () => [spared.timeMs]);
     t.deepEqual(await restic.snapshots(never), [spared, kept]);
     await restic.prune("last=1", never);
     t.deepEqual(await restic.snapshots(never), [kept]);

@@ -25,7 +25,10 @@ export class SimRepositories {
   readonly byUrl = new Map<string, SimRepository>();
   /** Called halfway through each request. It may throw. */
   onRequest: ((action: string, access: RepositoryAccess) => void) | undefined;
+  /** Returns how much longer an upload to the repository takes. */
+  uploadMs: (url: string) => number = () => 0;
   downloadMs = 0;
+  stateWarning = "";
   #savedCount = 0;
 
   static on(network: SimNetwork): SimRepositories {
@@ -51,7 +54,10 @@ export class SimRepositories {
           stateAccess,
           volumeAccess,
           open,
-          saveState: (access, ...rest) => open(access).save(() => "state", ...rest),
+          saveState: async (access, ...rest) => ({
+            snapshot: await open(access).save(() => "state", ...rest),
+            warning: this.stateWarning,
+          }),
         }),
       backupOrders: (call) =>
         call.order.action === "restore"
@@ -97,8 +103,9 @@ export class SimRepositories {
       },
       addPassword: async (added, signal) =>
         void (await request("key", signal)).passwords.push(added),
-      async prune(keep, signal, sparedMs = []) {
+      async prune(keep, signal, spare) {
         const found = await request("prune", signal);
+        const sparedMs = spare?.(found.snapshots) ?? [];
         const kept = found.snapshots.slice(-Number(/last=(\d+)/.exec(keep)?.[1]));
         found.snapshots = found.snapshots.filter(
           (each) => kept.includes(each) || sparedMs.includes(each.timeMs),
@@ -109,6 +116,7 @@ export class SimRepositories {
           fail("failedPrecondition", "it is damaged");
       },
       save: async (read, { timeMs, tags }, signal) => {
+        if (this.uploadMs(url) > 0) await clock.sleep(this.uploadMs(url), signal);
         const { snapshots } = await request("save", signal);
         const snapshot = { id: String(++this.#savedCount), timeMs, tags, bytes: read().length };
         snapshots.push({ ...snapshot, data: read() });

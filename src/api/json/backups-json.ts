@@ -45,6 +45,7 @@ export const backupRecord = named(
     verifyError: omitEmpty("VerifyError", text),
     verifiedMs: HIDDEN,
     pruneError: omitEmpty("PruneError", text),
+    warning: omitEmpty("Warning", text),
     sinceMs: HIDDEN,
     failedMs: HIDDEN,
     failureCount: HIDDEN,
@@ -96,4 +97,5 @@ export const backupProgress = record<BackupProgress>(makeBackupProgress, {
   totalBytes: omitEmpty("Total", count),
   snapshot: omitEmpty("Snapshot", backupSnapshot),
   error: omitEmpty("Failure", text),
+  warning: omitEmpty("Warning", text),
 });

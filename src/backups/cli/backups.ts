@@ -9,7 +9,7 @@ const run = defineCommand({
   summary: "Back up now",
   details:
     "Saves the volumes, by default all, and then the state and the stored images. Volumes that " +
-    "share a task are saved together. The exit status is 1 if any part fails. Ctrl-C cancels the rest.",
+    "share a task are saved together. Without arguments, it also names what is not covered. The exit status is 1 if any part fails. Ctrl-C cancels the rest.",
   examples: [
     ["skein backups run", "Back up everything"],
     ["skein backups run shop_db", "Back up a database before a migration"],
@@ -49,8 +49,10 @@ const disable = defineCommand({
   },
 });
 
+export const BACKUPS_COMMANDS = [enable, run, list, verify, disable];
+
 export const backups: CommandGroup = {
   name: "backups",
   summary: "Back up the state, images and volumes on a schedule",
-  commands: [enable, run, list, verify, disable].map(entryOf),
+  commands: BACKUPS_COMMANDS.map(entryOf),
 };

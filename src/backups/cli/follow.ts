@@ -7,7 +7,12 @@ import { escapeForTerminal } from "../../cli/format/terminal-text.ts";
 import { TransferBar } from "../../cli/progress/transfer-bar.ts";
 import { resultLines } from "../../volumes/cli/volume-client.ts";
 import { ExitError } from "../../cli/exit.ts";
-import type { BackupOverview, BackupSnapshot } from "../../model/generated/types.ts";
+import type {
+  BackupOverview,
+  BackupProgress,
+  BackupSnapshot,
+} from "../../model/generated/types.ts";
+import { DELETED } from "../../model/status/backup-status.ts";
 
 export const BACKUPS_PATH = "/skein/backups";
 
@@ -29,34 +34,51 @@ export async function fetchSnapshots(
 
 /** Prints the steps of a run or a verification. Throws if any has failed. */
 export async function followBackup(
-  { client, stdout, stderr, clock }: CommandContext,
+  context: CommandContext,
   action: "run" | "verify",
   names: readonly string[],
 ): Promise<void> {
+  const failed = await printSteps(context, action, names);
+  if (action === "run" && names.length === 0) {
+    const { records } = escapeForTerminal(context.stderr, await fetchOverview(context.client));
+    for (const { name, omission } of records)
+      if (omission !== "" && omission !== DELETED)
+        context.stderr.write(`${name} is not covered: ${omission}\n`);
+  }
+  if (failed.length > 0) throw new ExitError(`Failed for ${listNames(failed)}`);
+}
+
+/** Returns the names that have failed. */
+async function printSteps(
+  { client, stdout, stderr, clock }: CommandContext,
+  action: "run" | "verify",
+  names: readonly string[],
+): Promise<readonly string[]> {
   const query = names.length > 0 ? { volumes: names.join() } : {};
   const failed = new Set<string>();
-  let bar = new TransferBar(stdout, clock);
-  let shown = "";
+  /** The latest progress of each name. Nodes work in parallel, so one bar shows the sum. */
+  const latest = new Map<string, BackupProgress>();
+  const bar = new TransferBar(stdout, clock);
+  const sum = (key: "doneBytes" | "totalBytes"): number =>
+    [...latest.values()].reduce((total, each) => total + each[key], 0);
   try {
     for await (const line of resultLines(client.download(`${BACKUPS_PATH}/${action}`, { query }))) {
-      const { name, step, error, snapshot, doneBytes, totalBytes } = escapeForTerminal(
-        stdout,
-        backupProgress.read(line, ""),
-      );
-      if (step === "done" && failed.size === 0) return;
-      if (step === "done") throw new ExitError(`Failed for ${listNames([...failed])}`);
-      const text =
-        step === "waiting" ? "Waiting for another backup or verification" : `${name}: ${step}`;
-      if (text === shown) {
-        bar.show(doneBytes, totalBytes);
+      const progress = escapeForTerminal(stdout, backupProgress.read(line, ""));
+      const { name, step, error, warning } = progress;
+      if (step === "done") return [...failed];
+      const before = latest.get(name);
+      latest.set(name, step === "uploading" || !before ? progress : { ...before, step });
+      if (step === before?.step) {
+        if (step === "uploading") bar.show(sum("doneBytes"), sum("totalBytes"));
         continue;
       }
       bar.erase();
-      [shown, bar] = [text, new TransferBar(stdout, clock)];
       if (step === "failed") {
         failed.add(name);
-        stderr.write(`${text}: ${error}\n`);
-      } else stdout.write(snapshot ? `${text} ${formatBytes(snapshot.bytes)}\n` : `${text}\n`);
+        stderr.write(`${name}: failed: ${error}\n`);
+      } else stdout.write(`${stepText(progress)}\n`);
+      if (warning !== "")
+        stderr.write(`WARNING: the backup of ${name} is incomplete: ${warning}\n`);
     }
   } finally {
     bar.erase();
@@ -65,4 +87,9 @@ export async function followBackup(
     "unavailable",
     'The daemon is stopping: "skein backups ls" shows what is saved',
   );
+}
+
+function stepText({ name, step, snapshot }: BackupProgress): string {
+  if (step === "waiting") return "Waiting for another backup or verification";
+  return `${name}: ${step}${snapshot ? ` ${formatBytes(snapshot.bytes)}` : ""}`;
 }

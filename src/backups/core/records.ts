@@ -5,7 +5,7 @@ import {
   type BackupSnapshot,
 } from "../../model/generated/types.ts";
 import type { Timetable } from "../../model/labels/schema/schedule-types.ts";
-import { STATE_RECORD } from "../../model/status/backup-status.ts";
+import { DELETED, STATE_RECORD } from "../../model/status/backup-status.ts";
 import type { Coverage } from "./coverage.ts";
 
 const HOUR_MS = 3_600_000;
@@ -24,9 +24,12 @@ export function dueMs(record: BackupRecord, timetable: Timetable): number {
   if (omission !== "" || parent !== "" || sinceMs === 0) return Infinity;
   if (failureCount === 0) return timetable(sinceMs) ?? Infinity;
   const nextMs = timetable(failedMs);
-  return nextMs === undefined
-    ? Infinity
-    : Math.min(nextMs, failedMs + backoffMs(RETRY, failureCount));
+  return nextMs === undefined ? Infinity : Math.min(nextMs, retryMs(record));
+}
+
+/** Returns the earliest time of the next attempt. */
+export function retryMs({ failedMs, failureCount }: BackupRecord): number {
+  return failureCount === 0 ? 0 : failedMs + backoffMs(RETRY, failureCount);
 }
 
 /** Returns the records that the store should have now, sorted by name. */
@@ -57,7 +60,7 @@ export function currentRecords(
   const records = [
     ...stored
       .filter(({ last }) => last && nowMs < last.timeMs + DELETED_MS)
-      .map(({ name }) => inactive(name, { omission: "it no longer exists" })),
+      .map(({ name }) => inactive(name, { omission: DELETED })),
     ...[...omissions]
       .filter(([name], index) => index < MAX_OMISSIONS || byName.get(name)?.last)
       .map(([name, omission]) => inactive(name, { omission })),

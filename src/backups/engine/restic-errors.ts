@@ -5,7 +5,8 @@ import { parseCredentials } from "../model/location.ts";
 
 /** Source: restic's manual, "Scripting". */
 const STATUS = { incomplete: 3, noRepository: 10, locked: 11, wrongPassword: 12 };
-const MAX_LINES = 3;
+/** The cause may be at either end: the last line is restic's own conclusion. */
+const LINES_PER_END = 2;
 const MAX_LINE_CHARS = 300;
 const RETRY = /^(.+?) returned error, retrying after (\S+): (.*)/;
 const NO_SPACE = "no space left on device";
@@ -17,11 +18,16 @@ export const KILLED = "restic was killed: check the node's free memory";
 export class ResticErrors {
   readonly #access: RepositoryAccess;
   readonly #lines = new Set<string>();
+  readonly #mayMissFiles: boolean;
   #storageError: string | undefined;
   #hasUnreadFiles = false;
 
-  constructor(access: RepositoryAccess) {
+  constructor(
+    access: RepositoryAccess,
+    { mayMissFiles = false }: { readonly mayMissFiles?: boolean },
+  ) {
     this.#access = access;
+    this.#mayMissFiles = mayMissFiles;
   }
 
   /** Restic itself would retry for 15 minutes. */
@@ -39,7 +45,9 @@ export class ResticErrors {
     const text = this.#clean(fileError || json.at("message").text() || line);
     const [, request, delay = "", cause] = RETRY.exec(text) ?? [];
     if (request === undefined) {
-      if (text !== "" && this.#lines.size < MAX_LINES) this.#lines.add(text);
+      if (text !== "") this.#lines.add(text);
+      if (this.#lines.size > 2 * LINES_PER_END)
+        this.#lines.delete([...this.#lines][LINES_PER_END] ?? "");
       return;
     }
     // The delay doubles, so one of 30 s follows about as long a time of failures.
@@ -50,7 +58,8 @@ export class ResticErrors {
   /** `status` is null after a signal. */
   check(status: number | null): void {
     const { url } = this.#access;
-    if (status === 0 || (status === STATUS.incomplete && !this.#hasUnreadFiles)) return;
+    if (status === 0) return;
+    if (status === STATUS.incomplete && this.#mayMissFiles && !this.#hasUnreadFiles) return;
     if (this.#storageError !== undefined)
       throw new OperationalError("failedPrecondition", `cannot use ${url}: ${this.#storageError}`);
     const full = [...this.#lines].find((line) => line.endsWith(NO_SPACE));

@@ -4,7 +4,7 @@ import { OperationalError, errorCodeOf, messageOf } from "../../base/errors.ts";
 import type { BackupSnapshot, RepositoryAccess } from "../../model/generated/types.ts";
 import { MemoryFiles } from "../../system/real/child-inputs.ts";
 import { JsonView } from "../../worker/engine/json-view.ts";
-import type { OnProgress, Repository, SnapshotOptions } from "../manager/seams.ts";
+import type { OnProgress, Repository, SnapshotOptions, SparedTimes } from "../manager/seams.ts";
 import { KILLED } from "./restic-errors.ts";
 import { runRestic, type ResticCall } from "./run-restic.ts";
 
@@ -33,17 +33,7 @@ export class Restic implements Repository {
     await this.#run({ args: ["snapshots", "--no-lock"] }, signal, (list) =>
       listed.push(...list.items()),
     );
-    return listed
-      .map((each) => ({
-        id: each.at("id").text(),
-        timeMs: Date.parse(each.at("time").text()),
-        bytes: each.at("summary", "total_bytes_processed").number(),
-        tags: each
-          .at("tags")
-          .items()
-          .map((tag) => tag.text()),
-      }))
-      .sort((a, b) => a.timeMs - b.timeMs);
+    return snapshotsOf(listed);
   }
 
   create(signal: AbortSignal): Promise<void> {
@@ -80,7 +70,8 @@ export class Restic implements Repository {
     ];
     const saved = { id: "", timeMs, bytes: 0, tags };
     try {
-      await this.#runLocking({ args, directory, isBackground: true }, signal, (message) => {
+      const call = { args, directory, isBackground: true, mayMissFiles: true };
+      await this.#runLocking(call, signal, (message) => {
         const type = message.at("message_type").text();
         if (type === "status")
           onProgress(message.at("bytes_done").number(), message.at("total_bytes").number());
@@ -134,19 +125,27 @@ export class Restic implements Repository {
     );
   }
 
-  async prune(keep: string, signal: AbortSignal, sparedMs: readonly number[] = []): Promise<void> {
+  async prune(keep: string, signal: AbortSignal, spare: SparedTimes = () => []): Promise<void> {
     const policy = [UNGROUPED, ...keep.split(",").map((rule) => `--keep-${rule}`)];
-    const forget = (args: readonly string[]): Promise<void> =>
-      this.#runLocking({ args: ["forget", "--prune", ...args], isBackground: true }, signal);
-    if (sparedMs.length === 0) return forget(policy);
-    const expired: JsonView[] = [];
-    await this.#run({ args: ["forget", "--dry-run", "--no-lock", ...policy] }, signal, (groups) =>
-      expired.push(...groups.items().flatMap((group) => group.at("remove").items())),
+    const groups: JsonView[] = [];
+    await this.#run({ args: ["forget", "--dry-run", "--no-lock", ...policy] }, signal, (list) =>
+      groups.push(...list.items()),
     );
-    const ids = expired
-      .filter((each) => !sparedMs.includes(Date.parse(each.at("time").text())))
-      .map((each) => each.at("id").text());
-    if (ids.length > 0) await forget(["--", ...ids]);
+    const listed = (key: string): JsonView[] => groups.flatMap((group) => group.at(key).items());
+    const sparedMs = spare(snapshotsOf([...listed("keep"), ...listed("remove")]));
+    const ids = snapshotsOf(listed("remove")).flatMap(({ id, timeMs }) =>
+      sparedMs.includes(timeMs) ? [] : id,
+    );
+    if (ids.length === 0) return;
+    await this.#runLocking({ args: ["forget", "--", ...ids] }, signal);
+    // Restic 0.18 succeeds although it could not delete a snapshot. `--prune` would delete its data.
+    const left = (await this.snapshots(signal)).find(({ id }) => ids.includes(id));
+    if (left)
+      throw new OperationalError(
+        "failedPrecondition",
+        `${this.#access.url} still has the expired backup ${left.id.slice(0, 8)}: allow deletions below snapshots/`,
+      );
+    await this.#runLocking({ args: ["prune"], isBackground: true }, signal);
   }
 
   verify(percent: number, signal: AbortSignal): Promise<void> {
@@ -172,4 +171,19 @@ export class Restic implements Repository {
     const input = Readable.from(runRestic(this.#access, { ...call, args }, signal));
     for await (const line of createInterface({ input })) onMessage?.(JsonView.parse(line));
   }
+}
+
+/** Returns them oldest first. */
+function snapshotsOf(listed: readonly JsonView[]): readonly BackupSnapshot[] {
+  return listed
+    .map((each) => ({
+      id: each.at("id").text(),
+      timeMs: Date.parse(each.at("time").text()),
+      bytes: each.at("summary", "total_bytes_processed").number(),
+      tags: each
+        .at("tags")
+        .items()
+        .map((tag) => tag.text()),
+    }))
+    .sort((a, b) => a.timeMs - b.timeMs);
 }

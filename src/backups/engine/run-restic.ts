@@ -6,6 +6,7 @@ import { OperationalError } from "../../base/errors.ts";
 import type { RepositoryAccess } from "../../model/generated/types.ts";
 import { MemoryFiles, inheritedVariables } from "../../system/real/child-inputs.ts";
 import { realClock } from "../../system/real/clock.ts";
+import { backgroundPrefix } from "../../worker/engine/background.ts";
 import { startProgram } from "../../worker/engine/start-program.ts";
 import { locationProblem, parseCredentials } from "../model/location.ts";
 import { ResticErrors } from "./restic-errors.ts";
@@ -14,8 +15,10 @@ import { findRestic } from "../../system/real/restic-program.ts";
 export interface ResticCall {
   readonly args: readonly string[];
   readonly directory?: string;
-  /** Gives way to the services' use of the CPU and the disks. */
+  /** Yields CPU, disk and memory to the containers. */
   readonly isBackground?: boolean;
+  /** Files that vanish during the call are no error. */
+  readonly mayMissFiles?: boolean;
 }
 
 interface Relay {
@@ -49,7 +52,7 @@ export async function* runRestic(
     const command = [
       // An orphan would save a copy that the restarted daemon is deleting.
       ...["--pdeathsig", "INT"],
-      ...(call.isBackground ? ["nice", "-n", "10"] : []),
+      ...(call.isBackground ? await backgroundPrefix() : []),
       await resticProgram(),
       ...(await connectionFlags(access, files)),
       ...call.args,
@@ -71,7 +74,8 @@ export async function* runRestic(
       stdio: ["ignore", stdout.input, stderr.input],
     });
     for (const relay of [stdout, stderr]) relay.input.destroy();
-    yield* outputOf(child, [stdout.output, stderr.output], new ResticErrors(access), signal);
+    const errors = new ResticErrors(access, call);
+    yield* outputOf(child, [stdout.output, stderr.output], errors, signal);
   } finally {
     for (const relay of [stdout, stderr]) relay?.input.destroy();
     await files.close();
@@ -132,6 +136,8 @@ async function connectionFlags(
   if (!url.startsWith("sftp:"))
     return certificates ? [`--cacert=${await files.add(certificates)}`] : [];
   const options = ["BatchMode=yes", "ConnectTimeout=20", "ServerAliveInterval=20"];
+  // A server's banner or a warning would take the place of the error.
+  options.push("LogLevel=ERROR");
   if (privateKey) {
     options.push(`IdentityFile=${await files.add(privateKey)}`, "IdentitiesOnly=yes");
     options.push(`UserKnownHostsFile=${await files.add(knownHosts)}`, "StrictHostKeyChecking=yes");

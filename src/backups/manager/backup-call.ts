@@ -7,11 +7,15 @@ import type {
 import { STATE_RECORD } from "../../model/status/backup-status.ts";
 import { withDeadline } from "../../system/async/deadline.ts";
 import type { CommandCall } from "../../volumes/manager/command-call.ts";
+import { withLimits } from "./limits.ts";
 import type { BackupSeams } from "./seams.ts";
 import { destinationOf } from "./settings.ts";
+import type { Turns } from "./turns.ts";
 
 export interface BackupCall extends CommandCall {
   readonly seams: BackupSeams;
+  /** Lets one run or verification at a time work on a repository, which has the key of its name. */
+  readonly turns: Turns;
   readonly report: (progress: Partial<BackupProgress>) => void;
 }
 
@@ -20,7 +24,10 @@ const LIST_MS = 120_000;
 /** Errors are stored, and a node chooses their text. */
 const MAX_ERROR_CHARS = 1000;
 
-export function accessOf({ store, seams }: BackupCall, name: string): RepositoryAccess {
+export function accessOf(
+  { store, seams }: Pick<BackupCall, "store" | "seams">,
+  name: string,
+): RepositoryAccess {
   const destination = store.view(destinationOf);
   return name === STATE_RECORD
     ? seams.stateAccess(destination)
@@ -28,7 +35,7 @@ export function accessOf({ store, seams }: BackupCall, name: string): Repository
 }
 
 export function listSnapshots(
-  { seams, clock, signal }: BackupCall,
+  { seams, clock, signal }: Pick<BackupCall, "seams" | "clock" | "signal">,
   access: RepositoryAccess,
 ): Promise<readonly BackupSnapshot[]> {
   return withDeadline(clock, LIST_MS, signal, (inner) => seams.open(access).snapshots(inner)).catch(
@@ -44,13 +51,14 @@ export function listSnapshots(
 
 /** Reports a failure of `work` and returns its text, or "" after a success. A cancellation is thrown. */
 export async function attempt(
-  { signal, log, report }: BackupCall,
+  call: BackupCall,
   names: readonly string[],
-  work: () => Promise<unknown>,
+  work: (limited: BackupCall) => Promise<unknown>,
 ): Promise<string> {
+  const { signal, log, report } = call;
   try {
     signal.throwIfAborted();
-    await work();
+    await withLimits(call, work);
     return "";
   } catch (cause) {
     signal.throwIfAborted();

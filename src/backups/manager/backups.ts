@@ -12,8 +12,8 @@ import type {
 import { STATE_RECORD } from "../../model/status/backup-status.ts";
 import { volumeNameProblem } from "../../model/task/named-volumes.ts";
 import { childController } from "../../system/async/deadline.ts";
-import { runConcurrently } from "../../system/async/run-concurrently.ts";
 import { SerialQueue } from "../../system/async/serial-queue.ts";
+import { WaitGroup } from "../../system/async/wait-group.ts";
 import {
   BACKUP_RECORDS,
   BACKUP_SETTINGS,
@@ -25,42 +25,60 @@ import { dueMs } from "../core/records.ts";
 import { accessOf, listSnapshots, type BackupCall } from "./backup-call.ts";
 import { checkGate, prepareSetup } from "./enable.ts";
 import { overviewOf, recallBackups, syncRecords, timetableOf } from "./records.ts";
-import { runBackup, verifyBackup } from "./run.ts";
+import { runBackup } from "./run.ts";
 import type { BackupSeams } from "./seams.ts";
-import { isReadOnly, putSettings, removeSettings } from "./settings.ts";
+import { isReadOnly, putSettings, removeSettings, rootDigestOf } from "./settings.ts";
 import { restoreVolumes } from "./restore/restore-volumes.ts";
+import { Turns } from "./turns.ts";
+import { verifyBackup } from "./upkeep.ts";
+import { isDueAfterRotation } from "../core/root-rotation.ts";
 
 type Report = BackupCall["report"];
 
 /** Also gives the nodes time to connect to a new leader. */
 const POLL_MS = 15_000;
 const MAX_WAITING = 16;
+/** Limits commands only. The schedule has at most one run for each volume. */
+const MAX_ACTIVE = 64;
 const SETTINGS_CHANGED = new OperationalError(
   "aborted",
   "the backups were disabled, or their settings have changed",
 );
 
-/** The leader's backup commands and schedule. One run or verification works at a time. */
+/** The key of `Turns` that keeps runs from starting while the settings change. */
+const SETTINGS_TURN = "(settings)";
+
+/** The leader's backup commands and schedule. Runs work side by side, but never on the same volume. */
 export class Backups {
   readonly seams: BackupSeams;
-  readonly #queue = new SerialQueue(MAX_WAITING);
+  readonly #turns = new Turns();
   readonly #setups = new SerialQueue(MAX_WAITING);
-  readonly #queued = new Set<AbortController>();
+  /** Runs and verifications in progress. */
+  readonly #active = new Map<AbortController, Promise<void>>();
+  /** For each run, the names that it has not tried yet. The schedule leaves them to it. */
+  readonly #untried = new Set<Set<string>>();
 
   constructor(seams: BackupSeams) {
     this.seams = seams;
   }
 
-  /** Runs until the call's signal aborts. The records are updated during a long backup too. */
-  schedule(term: CommandCall): Promise<unknown> {
-    const poll = (work: (call: CommandCall) => Promise<void>) => async (signal: AbortSignal) => {
+  /** Runs until the call's signal aborts. */
+  async schedule(term: CommandCall): Promise<void> {
+    const runs = new WaitGroup((error) => {
+      if (error !== SETTINGS_CHANGED && !term.signal.aborted)
+        term.log.warn("a scheduled backup has stopped", { error });
+    });
+    const runDue = (call: BackupCall): Promise<void> => this.#runNames(call, this.#dueNames(call));
+    try {
       for (;;) {
-        await term.clock.sleep(POLL_MS, signal);
-        if (signal.aborted) return;
-        await work({ ...term, signal });
+        await term.clock.sleep(POLL_MS, term.signal);
+        if (term.signal.aborted) return;
+        await syncRecords(term);
+        if (this.#dueNames(term).length > 0) runs.start(this.#start(this.#extend(term), runDue));
       }
-    };
-    return runConcurrently(term.signal, [poll(syncRecords), poll((call) => this.#runDue(call))]);
+    } finally {
+      if (term.signal.aborted) await runs.settled();
+    }
   }
 
   enable(call: CommandCall, request: EnableBackupsRequest): Promise<BackupOverview> {
@@ -100,13 +118,13 @@ export class Backups {
   }
 
   run(command: CommandCall, names: readonly string[], report: Report): Promise<void> {
-    return this.#enqueue(this.#extend(command, report), async (call) => {
+    return this.#startCommand(this.#extend(command, report), async (call) => {
       if (call.store.view(isReadOnly))
         precondition(
           'this cluster is a copy, and only reads the backups: run "skein backups enable" with another location',
         );
       await syncRecords(call);
-      await runBackup(
+      await this.#runNames(
         call,
         call.store.view((tx) => select(tx, names, ({ omission }) => omission)),
       );
@@ -114,12 +132,15 @@ export class Backups {
   }
 
   verify(command: CommandCall, names: readonly string[], report: Report): Promise<void> {
-    return this.#enqueue(this.#extend(command, report), async (call) => {
+    return this.#startCommand(this.#extend(command, report), async (call) => {
       const selected = call.store.view((tx) =>
         select(tx, names, ({ last }) => (last ? "" : 'run "skein backups run" first')),
       );
       if (selected.length === 0) precondition('there is no backup yet: run "skein backups run"');
-      for (const name of selected) await verifyBackup(call, name, 100);
+      for (const name of selected) {
+        if (call.turns.isTaken([name])) call.report({ step: "waiting" });
+        await call.turns.during([name], call.signal, () => verifyBackup(call, name, 100));
+      }
     });
   }
 
@@ -131,53 +152,72 @@ export class Backups {
     return restoreVolumes(call, this.seams, request, report);
   }
 
-  async #runDue(term: CommandCall): Promise<void> {
-    if (this.#queued.size > 0) return;
-    await this.#enqueue(this.#extend(term), async (call) => {
-      const names = call.store.view((tx) => dueNames(tx, call));
-      if (names.length > 0) await runBackup(call, names);
-    }).catch((error: unknown) => {
-      if (error !== SETTINGS_CHANGED) throw error;
-    });
+  #dueNames(call: CommandCall): readonly string[] {
+    const untried = [...this.#untried];
+    return call.store
+      .view((tx) => dueNames(tx, call))
+      .filter((name) => !untried.some((names) => names.has(name)));
+  }
+
+  async #runNames(call: BackupCall, names: readonly string[]): Promise<void> {
+    if (names.length === 0) return;
+    const untried = new Set(names);
+    this.#untried.add(untried);
+    try {
+      await runBackup(call, names, (tried) => tried.forEach((name) => untried.delete(name)));
+    } finally {
+      this.#untried.delete(untried);
+    }
   }
 
   /** Ends the work that uses the former settings. The schedule repeats it. */
   async #reconfigure(call: CommandCall, change: () => Promise<void>): Promise<BackupOverview> {
-    for (const controller of this.#queued) controller.abort(SETTINGS_CHANGED);
-    await this.#queue.run(async () => {
+    await this.#turns.during([SETTINGS_TURN], call.signal, async () => {
+      for (const controller of this.#active.keys()) controller.abort(SETTINGS_CHANGED);
+      await Promise.allSettled(this.#active.values());
       await change();
       await syncRecords(call);
-    }, call.signal);
+    });
     return this.list(call);
   }
 
-  async #enqueue(call: BackupCall, work: (call: BackupCall) => Promise<void>): Promise<void> {
+  #startCommand(call: BackupCall, work: (call: BackupCall) => Promise<void>): Promise<void> {
+    if (this.#active.size >= MAX_ACTIVE) {
+      const message = `${this.#active.size} backups and verifications are in progress: try again later`;
+      return Promise.reject(new OperationalError("resourceExhausted", message));
+    }
+    return this.#start(call, work);
+  }
+
+  async #start(call: BackupCall, work: (call: BackupCall) => Promise<void>): Promise<void> {
+    const endTurn = await this.#turns.take([SETTINGS_TURN], call.signal);
     const { controller, release } = childController(call.signal);
-    const { signal } = controller;
-    if (this.#queued.size > 0) call.report({ step: "waiting" });
-    this.#queued.add(controller);
     try {
-      await this.#queue.run(async () => {
-        signal.throwIfAborted();
-        await work({ ...call, signal });
-      });
+      const done = work({ ...call, signal: controller.signal });
+      this.#active.set(controller, done);
+      endTurn();
+      await done;
     } finally {
-      this.#queued.delete(controller);
+      this.#active.delete(controller);
+      endTurn();
       release();
     }
   }
 
   #extend(call: CommandCall, report: Report = () => undefined): BackupCall {
-    return { ...call, seams: this.seams, report };
+    return { ...call, seams: this.seams, turns: this.#turns, report };
   }
 }
 
 /** A volume that is being moved or restored waits for its turn. */
 function dueNames(tx: ReadTx, { clock, locks }: CommandCall): readonly string[] {
-  if (!BACKUP_SETTINGS.get(tx, "")) return [];
+  if (!BACKUP_SETTINGS.get(tx, "") || isReadOnly(tx)) return [];
   const timetable = timetableOf(tx);
+  const isDue = (record: BackupRecord): boolean =>
+    dueMs(record, timetable) <= clock.wallMs() ||
+    (record.name === STATE_RECORD && isDueAfterRotation(record, rootDigestOf(tx), clock.wallMs()));
   return backupRecords(tx)
-    .filter((record) => dueMs(record, timetable) <= clock.wallMs())
+    .filter(isDue)
     .map(({ name }) => name)
     .filter((name) => !locks.has(name) && !VOLUME_HOMES.get(tx, name)?.hold);
 }

@@ -1,71 +1,118 @@
 import { precondition } from "../../manager/validation/refuse.ts";
 import { STATE_RECORD } from "../../model/status/backup-status.ts";
+import { Condition } from "../../system/async/condition.ts";
+import { runConcurrently } from "../../system/async/run-concurrently.ts";
 import { BACKUP_RECORDS } from "../../volumes/manager/backup-records.ts";
 import { volumeView } from "../../volumes/manager/volume-records.ts";
-import { coverageOf, groupsOf } from "../core/coverage.ts";
+import { coverageOf, groupsOf, type Target } from "../core/coverage.ts";
 import { accessOf, attempt, listSnapshots, type BackupCall } from "./backup-call.ts";
 import { changeRecord } from "./records.ts";
-import { saveVolumes, type Saved } from "./save-volumes.ts";
-import { clusterTag, settingsOf } from "./settings.ts";
-import { errorCodeOf } from "../../base/errors.ts";
+import { saveVolumes, type Saved, type Upload } from "./save-volumes.ts";
+import { clusterTag, settingsOf, rootDigestOf } from "./settings.ts";
+import { maintainGroup } from "./upkeep.ts";
+import { rootTag } from "../core/root-rotation.ts";
 
-const VERIFY_INTERVAL_MS = 7 * 24 * 3_600_000;
-const VERIFY_PERCENT = 10;
+/** A node saves one group at a time, to spare its disk. After this long, the next one starts anyway. */
+const NODE_TURN_MS = 10 * 60_000;
+/** Longest wait for further groups before the state is saved. */
+const ROUND_MS = 5 * 60_000;
 
 /**
  * Saves the volumes, then the state, and then prunes. In this order, the newest saved state always
- * names snapshots that exist.
+ * names snapshots that exist. Slow volumes get a later round of the last two steps. `onTried` receives
+ * the names whose outcome is stored.
  */
-export async function runBackup(call: BackupCall, names: readonly string[]): Promise<void> {
+export async function runBackup(
+  call: BackupCall,
+  names: readonly string[],
+  onTried: (names: readonly string[]) => void,
+): Promise<void> {
   const all = [...new Set([...names, STATE_RECORD])];
   // Nothing is paused for a store that is down, or created in a share that is not mounted.
-  if (!(await record(call, all, () => checkStore(call).then(() => [])))) return;
-  // A first backup leaves nothing to prune, and each start of restic derives a key for half a second.
-  const firstNames = call.store.view((tx) =>
-    all.filter((name) => !BACKUP_RECORDS.get(tx, name)?.last),
-  );
-  const saved = [[STATE_RECORD]];
-  const tried = new Set<string>();
-  for (const name of names) {
-    if (tried.has(name)) continue;
-    // Read for each group, because the uploads before it may have taken hours.
-    const { targets } = call.store.view((tx) =>
-      coverageOf(volumeView(tx), settingsOf(tx).location),
-    );
-    const group = groupsOf(targets).find((each) => each.some((target) => target.name === name));
-    if (!group) continue;
-    const members = group.map((target) => target.name);
-    for (const member of members) tried.add(member);
-    if (await record(call, members, () => saveVolumes(call, group))) saved.push(members);
-  }
-  // Retries of a failing volume must not push older states out of the retention.
-  if (saved.length === 1 && !names.includes(STATE_RECORD)) return;
-  if (!(await record(call, [STATE_RECORD], () => saveState(call)))) return;
-  for (const group of saved)
-    for (const name of group.toReversed())
-      if (!firstNames.includes(name)) await maintain(call, name, group.at(-1));
+  if (!(await record(call, all, (inner) => checkStore(inner).then(() => [])))) return;
+  const groups = failedLast(call, groupsWith(call, names));
+  const saved: (readonly Saved[])[] = [];
+  const changed = new Condition();
+  let leftCount = groups.length;
+  const save = (group: readonly Target[]) => async (signal: AbortSignal) => {
+    saved.push(...(await saveInTurn({ ...call, signal }, group)));
+    onTried(namesOf(group));
+    leftCount--;
+    changed.changed();
+  };
+  const completeRounds = async (signal: AbortSignal): Promise<void> => {
+    // Otherwise, retries of a failing volume would push older states out of the retention.
+    let isStateDue = names.includes(STATE_RECORD);
+    do {
+      const endMs = call.clock.monotonicMs() + ROUND_MS;
+      for (let ms = ROUND_MS; ms > 0 && leftCount > 0; ms = endMs - call.clock.monotonicMs()) {
+        await changed.wait(signal, { clock: call.clock, ms });
+        signal.throwIfAborted();
+      }
+      if (isStateDue || saved.length > 0)
+        await completeRound({ ...call, signal }, saved.splice(0), onTried);
+      isStateDue = false;
+    } while (leftCount > 0 || saved.length > 0);
+  };
+  await runConcurrently(call.signal, [...groups.map(save), completeRounds]);
 }
 
-/** Returns true if the repository is intact. */
-export async function verifyBackup(
+function groupsWith(
+  { store }: BackupCall,
+  names: readonly string[],
+): readonly (readonly Target[])[] {
+  const { targets } = store.view((tx) => coverageOf(volumeView(tx), settingsOf(tx).location));
+  return groupsOf(targets).filter((group) => group.some(({ name }) => names.includes(name)));
+}
+
+/** A group that has failed may be stuck again, and would delay the others of its node. */
+function failedLast(
+  { store }: BackupCall,
+  groups: readonly (readonly Target[])[],
+): readonly (readonly Target[])[] {
+  const hasFailed = (group: readonly Target[]): boolean =>
+    store.view((tx) => group.some(({ name }) => BACKUP_RECORDS.get(tx, name)?.error));
+  return [...groups.filter((group) => !hasFailed(group)), ...groups.filter(hasFailed)];
+}
+
+function namesOf(group: readonly Target[]): readonly string[] {
+  return group.map(({ name }) => name);
+}
+
+/** Returns the groups that were saved. The planned one may have changed during the wait. */
+async function saveInTurn(
   call: BackupCall,
-  name: string,
-  percent: number,
-): Promise<boolean> {
-  const { store, seams, clock, signal, report } = call;
-  report({ name, step: "verifying" });
-  const verifyError = await attempt(call, [name], async () => {
-    const access = accessOf(call, name);
-    const last = store.view((tx) => BACKUP_RECORDS.get(tx, name)?.last);
-    const snapshots = await listSnapshots(call, access);
-    if (last && !snapshots.some(({ timeMs }) => timeMs >= last.timeMs))
-      precondition(`the latest backup is missing from ${access.url}: run "skein backups run"`);
-    await seams.open(access).verify(percent, signal);
+  planned: readonly Target[],
+): Promise<readonly (readonly Saved[])[]> {
+  const { turns, clock, signal } = call;
+  const names = namesOf(planned);
+  if (turns.isTaken(names)) call.report({ step: "waiting" });
+  return turns.during(names, signal, async () => {
+    const endTurn = await turns.take([`node ${planned[0]?.nodeId ?? ""}`], signal);
+    const cancelTimer = clock.after(NODE_TURN_MS, endTurn);
+    try {
+      const saved: (readonly Saved[])[] = [];
+      for (const group of groupsWith(call, names)) {
+        const results = await record(call, namesOf(group), (inner) => saveVolumes(inner, group));
+        if (results) saved.push(results);
+      }
+      return saved;
+    } finally {
+      cancelTimer();
+      endTurn();
+    }
   });
-  const verifiedMs = Math.floor(clock.wallMs());
-  await call.update((tx) => changeRecord(tx, name, () => ({ verifyError, verifiedMs })));
-  if (verifyError === "") report({ name, step: "verified" });
-  return verifyError === "";
+}
+
+async function completeRound(
+  call: BackupCall,
+  groups: readonly (readonly Saved[])[],
+  onTried: (names: readonly string[]) => void,
+): Promise<void> {
+  const names = [STATE_RECORD];
+  const state = await call.turns.during(names, call.signal, () => record(call, names, saveState));
+  onTried(names);
+  for (const group of state ? [state, ...groups] : []) await maintainGroup(call, group);
 }
 
 async function checkStore(call: BackupCall): Promise<void> {
@@ -81,14 +128,14 @@ async function checkStore(call: BackupCall): Promise<void> {
     );
 }
 
-/** Stores the outcome of `save`. Returns true after a success. */
+/** Stores the outcome of `save`. Returns undefined after a failure. */
 async function record(
   call: BackupCall,
   names: readonly string[],
-  save: () => Promise<readonly Saved[]>,
-): Promise<boolean> {
-  let results: readonly Saved[] = [];
-  const error = await attempt(call, names, async () => (results = await save()));
+  save: (call: BackupCall) => Promise<readonly Upload[]>,
+): Promise<readonly Saved[] | undefined> {
+  let uploads: readonly Upload[] = [];
+  const error = await attempt(call, names, async (inner) => (uploads = await save(inner)));
   const nowMs = Math.floor(call.clock.wallMs());
   for (const name of error === "" ? [] : names) {
     await call.update((tx) =>
@@ -99,23 +146,26 @@ async function record(
       })),
     );
   }
+  const saved = call.store.view((tx) =>
+    uploads.map((each) => ({ ...each, isFirst: !BACKUP_RECORDS.get(tx, each.name)?.last })),
+  );
   const success = { error, sinceMs: nowMs, failedMs: 0, failureCount: 0, isOverdue: false };
   await call.update((tx) => {
-    for (const each of results)
+    for (const each of uploads)
       changeRecord(tx, each.name, ({ verifiedMs }) => ({
         ...each,
         ...success,
         verifiedMs: verifiedMs || nowMs,
       }));
   });
-  for (const { name, last } of results) {
+  for (const { name, last, warning } of uploads) {
     call.log.info("saved a backup", { volume: name });
-    call.report({ name, step: "saved", snapshot: last });
+    call.report({ name, step: "saved", snapshot: last, warning });
   }
-  return error === "";
+  return error === "" ? saved : undefined;
 }
 
-async function saveState(call: BackupCall): Promise<readonly Saved[]> {
+async function saveState(call: BackupCall): Promise<readonly Upload[]> {
   const { store, seams, clock, signal, report } = call;
   const name = STATE_RECORD;
   const onProgress = (doneBytes: number, totalBytes: number): void =>
@@ -123,45 +173,9 @@ async function saveState(call: BackupCall): Promise<readonly Saved[]> {
   onProgress(0, 0);
   const options = {
     timeMs: Math.floor(clock.wallMs()),
-    tags: [clusterTag(store.view(settingsOf))],
+    tags: [clusterTag(store.view(settingsOf)), rootTag(store.view(rootDigestOf))],
     onProgress,
   };
-  const last = await seams.saveState(accessOf(call, name), options, signal);
-  return [{ name, last, labels: {}, path: "", method: "", nodeId: "" }];
-}
-
-/**
- * `lastOfGroup` is uploaded last, so it has only the instants of complete runs. The others keep those
- * too, although failed runs count toward their own retention.
- */
-async function maintain(call: BackupCall, name: string, lastOfGroup = name): Promise<void> {
-  const { store, seams, locks, clock, signal, report } = call;
-  const stored = store.view((tx) => BACKUP_RECORDS.get(tx, name));
-  if (!stored) return;
-  // A sample could miss the damage that an earlier verification found.
-  const percent = stored.verifyError === "" ? VERIFY_PERCENT : 100;
-  const isDue = percent === 100 || clock.wallMs() > stored.verifiedMs + VERIFY_INTERVAL_MS;
-  if (isDue && !(await verifyBackup(call, name, percent))) return;
-  // A restore may be reading an old snapshot.
-  if (locks.has(name)) return;
-  report({ name, step: "pruning" });
-  const { keep } = store.view(settingsOf);
-  const pruneError = await attempt(call, [name], async () => {
-    const spared =
-      name === lastOfGroup ? [] : await listSnapshots(call, accessOf(call, lastOfGroup));
-    await seams
-      .open(accessOf(call, name))
-      .prune(
-        keep,
-        signal,
-        spared.map(({ timeMs }) => timeMs),
-      )
-      .catch((error: unknown) => {
-        // The lock of a host that has crashed expires, and a later run prunes.
-        if (errorCodeOf(error) !== "aborted") throw error;
-        call.log.warn("a repository is locked, not pruning", { volume: name });
-      });
-  });
-  if (pruneError !== stored.pruneError)
-    await call.update((tx) => changeRecord(tx, name, () => ({ pruneError })));
+  const { snapshot, warning } = await seams.saveState(accessOf(call, name), options, signal);
+  return [{ name, last: snapshot, warning, labels: {}, path: "", method: "", nodeId: "" }];
 }

@@ -10,21 +10,30 @@ import { sourceOf } from "../../volumes/core/move-plan.ts";
 import { BACKUP_RECORDS } from "../../volumes/manager/backup-records.ts";
 import { readOrder } from "../../volumes/manager/command-call.ts";
 import { orPrecondition } from "../../volumes/manager/record-routes.ts";
-import { volumeView } from "../../volumes/manager/volume-records.ts";
+import { dataSinceMs, volumeView } from "../../volumes/manager/volume-records.ts";
 import type { Target } from "../core/coverage.ts";
+import { sinceTag } from "../core/earlier-data.ts";
 import { accessOf, listSnapshots, type BackupCall } from "./backup-call.ts";
 import { changeRecord } from "./records.ts";
 import { destinationOf } from "./settings.ts";
 
-export type Saved = Pick<BackupRecord, "name" | "labels" | "path" | "method" | "nodeId"> & {
+export interface Upload extends Pick<
+  BackupRecord,
+  "name" | "labels" | "path" | "method" | "nodeId" | "warning"
+> {
   readonly last: NonNullable<BackupRecord["last"]>;
-};
+}
+
+export interface Saved extends Upload {
+  /** True if the record had no earlier backup. */
+  readonly isFirst: boolean;
+}
 
 /** Has the home node copy a group of volumes at one instant, and upload the copies. */
 export async function saveVolumes(
   call: BackupCall,
   group: readonly Target[],
-): Promise<readonly Saved[]> {
+): Promise<readonly Upload[]> {
   const { store, locks, relay, clock, signal, report } = call;
   const names = group.map(({ name }) => name);
   const sources = group.map(({ source }) => orPrecondition(source));
@@ -35,13 +44,14 @@ export async function saveVolumes(
     const timeMs = Math.floor(clock.wallMs());
     const repositories = names.map((name) => accessOf(call, name));
     const identities = names.map((name) => readOrder(call, node, name).identity ?? "");
+    const tags = names.map((name) => sinceTag(store.view((tx) => dataSinceMs(tx, name))));
     const order = {
       action: "backup",
       names,
       sources,
-      backup: makeBackupOrder({ repositories, identities, timeMs }),
+      backup: makeBackupOrder({ repositories, identities, timeMs, tags }),
     };
-    const saved = new Map<string, Pick<Saved, "last" | "labels">>();
+    const saved = new Map<string, Pick<Upload, "last" | "labels">>();
     report({ name: names.join(", "), step: "copying" });
     for await (const { backup, facts } of relay.stream(node, order, signal)) {
       if (!backup || !names.includes(backup.name)) continue;
@@ -58,6 +68,7 @@ export async function saveVolumes(
       name,
       path,
       nodeId: node.id,
+      warning: "",
       method: orPrecondition(source).method,
       ...(saved.get(name) ?? precondition(`${displayName(node)} did not save ${name}`)),
     }));

@@ -9,6 +9,8 @@ export interface SnapshotOptions {
   readonly onProgress: OnProgress;
 }
 
+export type SparedTimes = (snapshots: readonly BackupSnapshot[]) => readonly number[];
+
 /** Calls fail with `notFound` without a repository, and with `permissionDenied` for a wrong password. */
 export interface Repository {
   /** Oldest first. */
@@ -16,10 +18,10 @@ export interface Repository {
   create(signal: AbortSignal): Promise<void>;
   addPassword(password: string, signal: AbortSignal): Promise<void>;
   /**
-   * Deletes the snapshots that neither `keep` nor a time in `sparedMs` selects, and their data. Fails
-   * with `aborted` while locked.
+   * Deletes the snapshots that neither `keep` nor a time from `spare` selects, and their data. `spare`
+   * receives all snapshots. Fails with `aborted` while locked.
    */
-  prune(keep: string, signal: AbortSignal, sparedMs?: readonly number[]): Promise<void>;
+  prune(keep: string, signal: AbortSignal, spare?: SparedTimes): Promise<void>;
   /** Checks the structure, and a random part of the data. */
   verify(percent: number, signal: AbortSignal): Promise<void>;
 }
@@ -29,10 +31,10 @@ export interface BackupSeams {
   /** The password opens no other repository. */
   volumeAccess(destination: Destination, name: string): RepositoryAccess;
   open(access: RepositoryAccess): Repository;
-  /** Saves this manager's state and stored images. */
+  /** Saves this manager's state and stored images. The warning names what is missing, or is empty. */
   saveState(
     access: RepositoryAccess,
     options: SnapshotOptions,
     signal: AbortSignal,
-  ): Promise<BackupSnapshot>;
+  ): Promise<{ readonly snapshot: BackupSnapshot; readonly warning: string }>;
 }

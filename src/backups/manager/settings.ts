@@ -60,3 +60,7 @@ export function removeSettings(tx: WriteTx): void {
   if (tx.secrets.get(id)) tx.remove("secret", id);
   BACKUP_SETTINGS.remove(tx, "");
 }
+
+export function rootDigestOf(tx: ReadTx): string {
+  return tx.clusters.all()[0]?.rootCa?.caCertHash ?? "";
+}

@@ -28,10 +28,13 @@ export function backUpVolumes(
 
 async function copyAndUpload(call: OrderCall, upload: Upload, reply: Reply): Promise<void> {
   const { volumes, order, staging } = call;
-  const { repositories, identities, timeMs } = must(order.backup, "a backup order");
+  const { repositories, identities, timeMs, tags } = must(order.backup, "a backup order");
   const facts: VolumeFacts[] = [];
   for (const [index, name] of order.names.entries()) {
     await checkSource(call, name, identities[index] ?? "");
+    // A copy of a cluster that takes backups is no longer a rehearsal.
+    if ((await volumes.inspect(name, call.signal))?.isSuperseded === false)
+      await volumes.mark(name, false, call.signal);
     facts.push(await volumes.measure(name, call.signal));
   }
   const { paths } = await volumes.snapshot(staging, order.sources, call.signal);
@@ -44,7 +47,7 @@ async function copyAndUpload(call: OrderCall, upload: Upload, reply: Reply): Pro
     const snapshot = await upload(
       access,
       path,
-      { timeMs, tags: groupTags(name, order.names), onProgress },
+      { timeMs, tags: groupTags(name, order.names).concat(tags[index] ?? []), onProgress },
       call.signal,
     );
     reply({ backup: makeBackupProgress({ name, step: "saved", snapshot }), facts: facts[index] });

@@ -1,6 +1,6 @@
 import { rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
-import { OperationalError, notLeading } from "../../base/errors.ts";
+import { notLeading } from "../../base/errors.ts";
 import { listNames } from "../../base/text.ts";
 import { storedImages } from "../../images/manager/image-records.ts";
 import { imageKey } from "../../images/model/reference.ts";
@@ -37,11 +37,8 @@ export function openBackups(
         ? [STATE_FILE, IMAGES]
         : [STATE_FILE];
       const snapshot = await open(access).save(stateDirectory, entries, options, signal);
-      if (incomplete.length === 0) return snapshot;
-      throw new OperationalError(
-        "dataLoss",
-        `the state was saved without ${listNames(incomplete)}, which the leader lacks: see "skein image ls"`,
-      );
+      const lack = `the leader lacks ${listNames(incomplete)}: see "skein image ls"`;
+      return { snapshot, warning: incomplete.length === 0 ? "" : lack };
     } finally {
       pin.release();
       await rm(path, { force: true });

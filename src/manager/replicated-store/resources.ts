@@ -4,6 +4,7 @@ import {
   makeResource,
   type Resource,
 } from "../../model/generated/types.ts";
+import { timestampMs } from "../../model/time.ts";
 import type { Codec } from "../../system/rpc.ts";
 import type { Change, ReadTx, WriteTx } from "../store/store.ts";
 
@@ -33,6 +34,11 @@ export class ResourceKind<T> {
     const value = this.#decoded.get(payload) ?? this.#codec.decode(payload.value);
     this.#decoded.set(payload, value);
     return value;
+  }
+
+  /** Returns 0 if there is no such resource. */
+  createdMs(tx: ResourceReader, key: string): number {
+    return timestampMs(tx.resources.get(this.#idOf(key))?.meta.createdAt);
   }
 
   /** Reads the resources of all kinds, unless this kind has never been written. */

@@ -3,6 +3,9 @@ import type { BackupRecord, Resource } from "../generated/types.ts";
 /** Names the record of the state and the stored images. No volume can have this name. */
 export const STATE_RECORD = "(state)";
 
+/** The omission of a volume that is listed only for its earlier backups. */
+export const DELETED = "it no longer exists";
+
 export const BACKUP_SETTINGS_KIND = "skein.v1.BackupSettings";
 
 export function hasBackups(resources: readonly Resource[]): boolean {
@@ -14,12 +17,14 @@ export function backupProblem({
   error,
   verifyError,
   pruneError,
+  warning,
   isOverdue,
 }: BackupRecord): string | undefined {
   if (error !== "") return `failed: ${error}`;
   if (verifyError !== "") return `failed its verification: ${verifyError}`;
   if (isOverdue) return "is overdue";
-  return pruneError === "" ? undefined : `could not be pruned: ${pruneError}`;
+  if (pruneError !== "") return `could not be pruned: ${pruneError}`;
+  return warning === "" ? undefined : `is incomplete: ${warning}`;
 }
 
 /** Returns a short text for a table. */

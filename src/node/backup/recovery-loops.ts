@@ -43,10 +43,11 @@ async function runSchedule(
     return takeBackup(manager, { passphrase, allowStale: false }, context, signal);
   };
   const isManager = (): boolean => member.manager !== undefined;
+  const root = (): string => member.credentials.root;
   const { clusterId } = member.state;
   await runBackupSchedule(
     schedule,
-    { ...context, clusterId, status, isManager, takeBackup: take },
+    { ...context, clusterId, status, isManager, root, takeBackup: take },
     signal,
   );
 }

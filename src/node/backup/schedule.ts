@@ -15,6 +15,8 @@ export interface ScheduleDeps extends Pick<Context, "clock" | "log"> {
   /** Updated after each attempt. */
   readonly status: BackupStatus;
   readonly isManager: () => boolean;
+  /** The cluster's root certificate. A file from before its rotation is written again. */
+  readonly root: () => string;
   readonly takeBackup: (passphrase: Uint8Array) => Promise<AsyncIterable<Uint8Array>>;
 }
 
@@ -28,16 +30,18 @@ export async function runBackupSchedule(
   signal: AbortSignal,
 ): Promise<void> {
   const { clock, log, status } = deps;
-  let lastDay = "";
+  let [lastDay, lastRoot] = ["", deps.root()];
   for (;;) {
     await clock.sleep(POLL_MS, signal);
     if (signal.aborted) return;
     const day = dueDay(clock.wallMs(), schedule.time);
-    if (day === lastDay || !deps.isManager()) continue;
+    const root = deps.root();
+    if ((day === lastDay && root === lastRoot) || !deps.isManager()) continue;
     try {
-      status.lastSuccessMs = (await stat(await backUp(schedule, deps, day))).mtimeMs;
+      const path = await backUp(schedule, deps, day, { replace: root !== lastRoot });
+      status.lastSuccessMs = (await stat(path)).mtimeMs;
       status.isFailing = false;
-      lastDay = day;
+      [lastDay, lastRoot] = [day, root];
     } catch (error) {
       if (signal.aborted) return;
       status.isFailing = true;
@@ -63,10 +67,11 @@ async function backUp(
   { directory, keyFile, keep }: BackupSchedule,
   { clusterId, takeBackup, log }: ScheduleDeps,
   day: string,
+  { replace }: { readonly replace: boolean },
 ): Promise<string> {
   const name = `skein-${clusterId}-${day}.backup`;
   const path = join(directory, name);
-  if (await exists(path)) return path;
+  if (!replace && (await exists(path))) return path;
   await ensurePrivateDirectory(directory);
   const passphrase = await readKeyFile(keyFile);
   const { index } = await writeBackupFile(path, await takeBackup(passphrase), passphrase);

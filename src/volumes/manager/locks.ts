@@ -76,7 +76,7 @@ export function changeHome(
   const view = volumeView(tx);
   const uses = usesByName(view).get(name) ?? [];
   const { home, displaced } = orPrecondition(planHomeChange(view, name, node, uses));
-  putHome(tx, home);
+  putHome(tx, node ? home : { ...home, forgottenMs: Math.floor(call.clock.wallMs()) });
   replaceTasks(tx, call, displaced, `the home of volume ${name} changed`);
 }
 

@@ -30,6 +30,12 @@ export function volumeView(tx: ReadTx): VolumeView {
   };
 }
 
+/** Returns when the volume began: earlier data of this name was deleted or given up. 0 without a record. */
+export function dataSinceMs(tx: ReadTx, name: string): number {
+  const forgottenMs = VOLUME_HOMES.get(tx, name)?.forgottenMs ?? 0;
+  return Math.floor(Math.max(VOLUME_HOMES.createdMs(tx, name), forgottenMs));
+}
+
 /** Writes a record whose node may have changed. A directory's label follows it. */
 export function putHome(tx: WriteTx, home: VolumeHome): void {
   VOLUME_HOMES.put(tx, home.name, home);

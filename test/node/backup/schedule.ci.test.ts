@@ -47,11 +47,47 @@ test("backup schedule: catches up, writes daily, and prunes only its own files a
       clusterId: "c",
       status: { isFailing: false, lastSuccessMs: 0 },
       isManager: () => step?.isWorker !== true,
+      root: () => "root",
       takeBackup: async () =>
         Readable.from([step?.isTruncated === true ? file.subarray(0, 99) : file]),
     },
     controller.signal,
   );
+});
+
+test("backup schedule: writes the day's file again after a root rotation", async (t) => {
+  const [manager] = (await Machine.boot(t, 1)) as [Machine];
+  await manager.init();
+  const file = await backUp(manager);
+  const [directory, keyFile] = [temporaryFolder(t), join(temporaryFolder(t), "key")];
+  writeFileSync(keyFile, passphrase);
+  const [roots, saved] = [["old", "old", "new", "new"], [] as string[]];
+  let root = "old";
+  const controller = new AbortController();
+  const sleep = async (): Promise<void> => {
+    if (roots.length === 0) controller.abort();
+    root = roots.shift() ?? "";
+  };
+
+  await runBackupSchedule(
+    { directory, keyFile, keep: 2, time: "03:00" },
+    {
+      clock: { ...realClock, sleep, wallMs: () => Date.parse("2030-01-12T12:00") },
+      log: SILENT_LOG,
+      clusterId: "c",
+      status: { isFailing: false, lastSuccessMs: 0 },
+      isManager: () => true,
+      root: () => root,
+      takeBackup: async () => {
+        saved.push(root);
+        return Readable.from([file]);
+      },
+    },
+    controller.signal,
+  );
+
+  t.deepEqual(saved, ["old", "new"]);
+  t.deepEqual(readdirSync(directory), [nameOf(12)]);
 });
 
 for (const [line, message] of [
