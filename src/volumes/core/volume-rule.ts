@@ -15,6 +15,7 @@ import {
   mountsNeedingHome,
   usesOneCopy,
   namedVolumesOf,
+  PER_SLOT,
 } from "../../model/task/named-volumes.ts";
 import { isWaitingSuccessor } from "../../model/node/hold.ts";
 import type { Restriction } from "../../scheduler/filter.ts";
@@ -119,12 +120,25 @@ export function claims(view: VolumeView, use: VolumeUse): boolean {
   return isProtected(view, use) && !isExternal(view, use.name);
 }
 
-function isProtected(view: VolumeView, { name, service, mount, path }: VolumeUse): boolean {
+function isProtected(view: VolumeView, use: VolumeUse): boolean {
+  const { name, service, mount, path } = use;
   const { spec } = service;
   if (!spec.replicated && !spec.replicatedJob) return false;
   if (path !== undefined) return true;
   if (settingOf(view, service) !== "home") return false;
-  return groupOf(service, name) ? usesOneCopy(spec, mount) : needsHome(spec, mount);
+  if (groupOf(service, name)) return usesOneCopy(spec, mount);
+  return spec.replicated ? needsHome(spec, mount) : isSharedByRuns(view, use);
+}
+
+/**
+ * True if all runs of a job, such as a project's, must find the same files. A job that an earlier
+ * release has spread over several copies keeps running, until the user chooses one.
+ */
+function isSharedByRuns(view: VolumeView, { name, service, mount }: VolumeUse): boolean {
+  if (mount.readonly || PER_SLOT.test(mount.source)) return false;
+  if (!LABELS.sharedVolumes.read(service.spec.annotations.labels)) return false;
+  const supersededIds = supersededIdsOf(view, name);
+  return nodesWithCopy(view, name, []).filter((id) => !supersededIds.includes(id)).length <= 1;
 }
 
 /** True if the volume is about to get a home from another service. A copy elsewhere would compete with it. */

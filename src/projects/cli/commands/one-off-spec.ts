@@ -53,6 +53,10 @@ export function oneOffSpec(spec: ServiceSpec, run: OneOff): ServiceSpec {
     Labels: {
       ...filterLabels(spec.Labels, isKept),
       ...run.published?.labels,
+      // Gives the volume a home.
+      ...(run.mounts?.some(({ Type, Source }) => Type === "volume" && Source) === true && {
+        [LABELS.sharedVolumes.key]: "true",
+      }),
       [LABELS.oneOff.key]: run.detach === true ? "detached" : "attached",
     },
     Mode: { ReplicatedJob: { MaxConcurrent: 1, TotalCompletions: 1 } },
