@@ -4,7 +4,7 @@ import { Database } from "./postgres/database.ts";
 import { IMAGE } from "./rig/engine-image.ts";
 import { rigTests } from "./rig/guard.ts";
 import { importPostgres } from "./rig/postgres-image.ts";
-import { until } from "./rig/shell.ts";
+import { until, attempt } from "./rig/shell.ts";
 import { Cluster } from "./skein/cluster.ts";
 import type { Daemon } from "./skein/daemon.ts";
 
@@ -107,6 +107,11 @@ rigTest(
     await manager.must("volume", "choose", "shop_data", "h2");
     await untilRunningOn(worker);
     t.regex(await manager.must("volume", "ls"), /shop_data +h2 +\S+ +h1 \(superseded\) +shop_db/);
+    const runOnManager = (...flags: readonly string[]) =>
+      attempt(["docker", "-H", `unix://${manager.socket}`, "run", "--rm", ...flags, IMAGE, "true"]);
+    for (const flag of ["--volume=shop_data:/data:ro", "--mount=src=shop_data,dst=/data"])
+      t.regex((await runOnManager(flag)).stderr, /is on h2.*skein volume export shop_data/);
+    t.is((await runOnManager("--volume=/data", "--volume=/etc:/host:ro")).code, 0);
 
     await manager.must("stack", "rm", "shop");
     await deploy();

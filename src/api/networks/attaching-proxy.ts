@@ -8,7 +8,7 @@ import { forwardChanged, forwardRequest, forwardResponse } from "../engine/pass-
 import { CONTAINERS } from "../http/body-limits.ts";
 import { readBody } from "../http/request-body.ts";
 import { writeVersionHeaders } from "../http/write-response.ts";
-import type { ContainerAttachments } from "../node-control.ts";
+import type { ContainerAttachments, NodeControl } from "../node-control.ts";
 import { findNetwork, type NetworkMatch } from "./find-network.ts";
 import { LocalNetworks, type TaskSource } from "./local-networks.ts";
 import {
@@ -19,17 +19,19 @@ import {
   withNetworkNames,
   type Json,
   jsonIn,
+  fieldOf,
 } from "./networked-container.ts";
 import { waitUntilAttached } from "./await-attachment.ts";
 import type { LocalEngine } from "../engine/local-engine.ts";
 import type { ControlCall } from "../control-client.ts";
 import type { Clock } from "../../system/clock.ts";
+import { checkContainerVolumes } from "../../volumes/api/container-volumes.ts";
 
 interface AttachingProxyDeps {
   readonly engine: LocalEngine;
   readonly control: ControlCall;
   readonly clock: Clock;
-  readonly node: TaskSource;
+  readonly node: TaskSource & Pick<NodeControl, "status">;
 }
 
 const CREATE = /^POST \/containers\/create$/;
@@ -39,7 +41,7 @@ const REMOVE = /^DELETE \/containers\/([^/]+)$/;
 const CONNECT = /^POST \/networks\/([^/]+)\/(connect|disconnect)$/;
 const SWARM_ID = /^[0-9a-z]{12,25}$/;
 
-/** Intercepts the engine requests that put a standalone container on an overlay or take it off. */
+/** Intercepts the engine requests that create a standalone container, or put it on an overlay or take it off. */
 export class AttachingProxy {
   readonly #deps: AttachingProxyDeps;
   readonly #local: LocalNetworks;
@@ -62,20 +64,17 @@ export class AttachingProxy {
     if (![CREATE, START, STOP, REMOVE, CONNECT].some((route) => route.test(line))) return false;
     await node.attachmentsReady(signal);
     const attachments = node.attachments();
+    if (CREATE.test(line) && (attachments || node.status().controlAvailable)) {
+      await this.#create(attachments, incoming, response, signal);
+      return true;
+    }
     if (attachments === undefined) return false;
     const [, started] = START.exec(line) ?? [];
     const [, stopped] = STOP.exec(line) ?? REMOVE.exec(line) ?? [];
     const [, network, action = ""] = CONNECT.exec(line) ?? [];
     const forward = (): Promise<IncomingMessage> => forwardRequest(engine, incoming, signal);
     let upstream: IncomingMessage | undefined;
-    if (CREATE.test(line)) {
-      const { body, warnings } = await this.#createRequest(attachments, incoming, signal);
-      upstream = await forwardRequest(engine, incoming, signal, { body });
-      if (warnings.length > 0 && upstream.statusCode === 201) {
-        await forwardChanged(engine, upstream, response, (text) => withWarnings(text, warnings));
-        return true;
-      }
-    } else if (started !== undefined) {
+    if (started !== undefined) {
       upstream = await attachments.start(unescape(started), forward);
       if (upstream.statusCode === 204)
         await waitUntilAttached(this.#deps, `/containers/${started}`, signal);
@@ -90,14 +89,32 @@ export class AttachingProxy {
     return true;
   }
 
-  /** Replaces the ids of swarm networks, because the engine knows those networks only by name. */
-  async #createRequest(
-    attachments: ContainerAttachments,
+  async #create(
+    attachments: ContainerAttachments | undefined,
     incoming: IncomingMessage,
+    response: ServerResponse,
     signal: AbortSignal,
-  ): Promise<{ readonly body: Buffer; readonly warnings: readonly string[] }> {
+  ): Promise<void> {
+    const { engine } = this.#deps;
     const bytes = await readBody(incoming, CONTAINERS.bytes);
-    const body = jsonIn(bytes);
+    const json = jsonIn(bytes);
+    const doubts = await checkContainerVolumes(this.#deps, json, signal);
+    const networked = attachments && (await this.#withNetworks(attachments, json, signal));
+    const warnings = [...doubts, ...(networked?.warnings ?? [])];
+    const upstream = await forwardRequest(engine, incoming, signal, {
+      body: networked?.body ?? bytes,
+    });
+    if (warnings.length > 0 && upstream.statusCode === 201)
+      await forwardChanged(engine, upstream, response, (text) => withWarnings(text, warnings));
+    else await forwardResponse(upstream, response, signal);
+  }
+
+  /** Replaces the ids of swarm networks, because the engine knows those networks only by name. */
+  async #withNetworks(
+    attachments: ContainerAttachments,
+    body: Json,
+    signal: AbortSignal,
+  ): Promise<{ readonly body?: Buffer; readonly warnings: readonly string[] }> {
     const names = new Map<string, string>();
     const labels = Object.entries(membersOf(fieldOf(body, "labels")));
     const texts = Object.fromEntries(labels.map(([key, value]) => [key, textOf(value)]));
@@ -109,7 +126,7 @@ export class AttachingProxy {
       const name = mayBeId ? await attachments.networkName(reference) : found?.swarm && found.name;
       if (name !== undefined && name !== reference) names.set(reference, name);
     }
-    if (names.size === 0) return { body: bytes, warnings };
+    if (names.size === 0) return { warnings };
     return { body: Buffer.from(stringifyJson(withNetworkNames(body, names))), warnings };
   }
 
@@ -162,9 +179,4 @@ function mayBeOverlay(found: NetworkMatch | undefined): boolean {
 function withWarnings(text: string, warnings: readonly string[]): string {
   const created = jsonIn(Buffer.from(text));
   return stringifyJson({ ...created, Warnings: [created["Warnings"] ?? [], warnings].flat() });
-}
-
-/** The engine ignores the case of field names, and some clients rely on that. */
-function fieldOf(json: Json, lowerCaseName: string): unknown {
-  return Object.entries(json).find(([key]) => key.toLowerCase() === lowerCaseName)?.[1];
 }

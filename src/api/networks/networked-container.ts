@@ -64,3 +64,8 @@ export function jsonIn(bytes: Buffer): Json {
     return {};
   }
 }
+
+/** The engine ignores the case of field names, and some clients rely on that. */
+export function fieldOf(json: Json, lowerCaseName: string): unknown {
+  return Object.entries(json).find(([key]) => key.toLowerCase() === lowerCaseName)?.[1];
+}

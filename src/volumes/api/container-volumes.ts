@@ -1,0 +1,60 @@
+import { ApiError } from "../../api/api-error.ts";
+import type { ControlCall } from "../../api/control-client.ts";
+import { fieldOf, membersOf, textOf, type Json } from "../../api/networks/networked-container.ts";
+import type { NodeControl } from "../../api/node-control.ts";
+import { listNames, textBefore } from "../../base/text.ts";
+import { withDeadline } from "../../system/async/deadline.ts";
+import type { Clock } from "../../system/clock.ts";
+import { VolumesService } from "../../wire/generated/services.ts";
+
+/** A standalone container must start without a leader too. */
+const LIST_MS = 3_000;
+
+interface Deps {
+  readonly node: Pick<NodeControl, "status">;
+  readonly control: ControlCall;
+  readonly clock: Clock;
+}
+
+/**
+ * Refuses a standalone container that mounts a volume whose home is another node: the engine would give
+ * it an empty or stale one. Returns warnings. Only managers know the homes.
+ */
+export async function checkContainerVolumes(
+  { node, control, clock }: Deps,
+  body: Json,
+  signal: AbortSignal,
+): Promise<readonly string[]> {
+  const names = volumeNamesIn(body);
+  const { controlAvailable, nodeId } = node.status();
+  if (names.length === 0 || !controlAvailable) return [];
+  const listed = await withDeadline(clock, LIST_MS, signal, (inner) =>
+    control(VolumesService.List, {}, inner),
+  ).catch(() => undefined);
+  if (!listed)
+    return [
+      `the swarm cannot tell where volume ${listNames(names)} is: this node's copy may be empty`,
+    ];
+  for (const { name, copies } of listed.volumes.filter((each) => names.includes(each.name))) {
+    const home = copies.find(({ role }) => role === "home" || role === "missing");
+    if (home && home.nodeId !== nodeId)
+      throw new ApiError(
+        409,
+        `volume ${name} is on ${home.hostname}, so a container on this node would not see its data: ` +
+          `use "skein volume export ${name}", or run the container there`,
+      );
+  }
+  return [];
+}
+
+function volumeNamesIn(body: Json): readonly string[] {
+  const host = membersOf(fieldOf(body, "hostconfig"));
+  const itemsOf = (field: string): readonly unknown[] => [fieldOf(host, field) ?? []].flat();
+  const bound = itemsOf("binds").flatMap((each) =>
+    textOf(each).includes(":") ? textBefore(textOf(each), ":") : [],
+  );
+  const mounted = itemsOf("mounts")
+    .map(membersOf)
+    .flatMap((each) => (fieldOf(each, "type") === "volume" ? textOf(fieldOf(each, "source")) : []));
+  return [...bound, ...mounted].filter((name) => name !== "" && !name.startsWith("/"));
+}
