@@ -30,6 +30,8 @@ const REASONS = {
   notInSwarm: /Use "docker swarm init"/,
   nodeRemoved: /the node was removed from this cluster/,
   unknownNode: /is not part of this cluster/,
+  /** Another machine is connected with the identity of the caller. */
+  copiedNode: /is connected from another machine/,
   memberRemoved: /raft: member was removed from the cluster/,
   badToken: /^invalid join token/,
   /** An update tried to change the name or data of a secret or config. */

@@ -6,7 +6,7 @@ import type { RaftNodeOptions } from "../../src/raft/options.ts";
 import { isReplicating } from "../../src/raft/status.ts";
 import { Simulation } from "../sim/simulation.ts";
 import { forSeeds } from "../support/seeds.ts";
-import { RaftCluster, type RaftHost } from "./support/raft-cluster.ts";
+import { RaftCluster, RaftHost } from "./support/raft-cluster.ts";
 
 const LIMIT_MS = 20_000;
 
@@ -154,6 +154,24 @@ test.serial(
     }
   },
 );
+
+test.serial("address change: a copy of a running member never takes its place", async (t) => {
+  await forSeeds(t, 5, async (seed) => {
+    const cluster = await form(seed, 3);
+    const [original] = cluster.followers() as [RaftHost];
+    const copy = new RaftHost(Number(original.raftId), cluster.sim);
+    copy.address = "copy:2377";
+    const managers = (): readonly string[] => cluster.hosts.map(({ address }) => address);
+    await cluster.sim.finish(cluster.start(copy, "join", { address: copy.address, managers }));
+
+    for (let poll = 0; poll < 30; poll++) {
+      await cluster.sim.finish(cluster.propose(cluster.leader(), "write"));
+      await cluster.sim.advance(1000);
+      t.is(cluster.leader().running.memberOf(original.raftId)?.address, original.address);
+    }
+    t.deepEqual(copy.ledger.lines, []);
+  });
+});
 
 const FAULTS: Readonly<Record<string, (cluster: RaftCluster, host: RaftHost) => Promise<unknown>>> =
   {

@@ -16,6 +16,7 @@ import { LeadingDispatcher } from "./leading-dispatcher.ts";
 import { DISPATCHER_DEFAULTS } from "./core/options.ts";
 import type { DispatcherOptions } from "./core/options.ts";
 import { assignmentMessages, sessionMessages, taskLists } from "./streams.ts";
+import { SessionRequestExtensionCodec } from "../../wire/generated/codecs.ts";
 
 /** Serves agent sessions, heartbeats and assignments on the leader. */
 export interface Dispatcher {
@@ -54,7 +55,11 @@ function sessionRoutes(
         address: addressOf(context, deps),
         forwardedBy: context.forwardedBy,
       };
-      const session = await dispatcher.open(registration, request.sessionId);
+      const { instance, address: advertised } = SessionRequestExtensionCodec.decode(
+        request.unknownFields ?? new Uint8Array(),
+      );
+      const machine = { source: registration.address, instance, advertised };
+      const session = await dispatcher.open(registration, request.sessionId, machine);
       yield* sessionMessages(dispatcher, deps, session, context.signal);
     }),
     serve(DispatcherService.Heartbeat, async ({ sessionId }, context) => {

@@ -17,6 +17,8 @@ import type { DispatcherOptions } from "./core/options.ts";
 import { RegistrationLimit } from "./registration-limit.ts";
 import { Session, invalidSession } from "./session.ts";
 import { StatusWriter } from "./status-writer.ts";
+import { Incumbent, type Machine } from "./core/incumbent.ts";
+import { refuseRival } from "./rivals.ts";
 
 /**
  * Larger statuses are rejected, because they could push a batched write over the transaction limit.
@@ -121,13 +123,18 @@ export class LeadingDispatcher {
    * Resumes the session `sessionId` if it is still open, or opens a new one. Resolves once the node
    * is READY.
    */
-  async open(registration: Registration, sessionId: string): Promise<Session> {
-    const { store } = this.#deps;
+  async open(registration: Registration, sessionId: string, machine: Machine): Promise<Session> {
+    const { store, clock } = this.#deps;
     const { nodeId, forwardedBy } = registration;
     store.view((tx) => requireNode(tx, nodeId));
     const existing = this.#sessions.get(nodeId);
+    const incumbent = existing?.attachedCount ? existing.incumbent : undefined;
+    const verdict = incumbent?.judge(machine, clock.monotonicMs(), this.#periodMs()) ?? "admit";
+    if (incumbent && verdict !== "admit")
+      await refuseRival(this.#deps, nodeId, { verdict, connected: incumbent.machine, machine });
     const isResumed = existing?.id === sessionId;
     const session = isResumed ? existing : this.#register(nodeId);
+    session.incumbent = new Incumbent(machine, clock.monotonicMs());
     this.#failureDetector.onSessionOpened(nodeId);
     this.#failureDetector.onHeartbeat(nodeId, forwardedBy);
     try {
@@ -165,7 +172,8 @@ export class LeadingDispatcher {
   }
 
   /** Records a heartbeat and returns the jittered delay until the next one. */
-  heartbeat({ nodeId }: Session, forwardedBy?: string): Duration {
+  heartbeat({ nodeId, incumbent }: Session, forwardedBy?: string): Duration {
+    incumbent?.onHeartbeat(this.#deps.clock.monotonicMs());
     this.#failureDetector.onHeartbeat(nodeId, forwardedBy);
     const factor = 1 + this.#options.heartbeatJitter * (2 * this.#prng.unit() - 1);
     return durationOf(Math.round(this.#periodMs() * factor));

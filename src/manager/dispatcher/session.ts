@@ -1,5 +1,6 @@
 import { OperationalError } from "../../base/errors.ts";
 import { Wake } from "../../system/async/wake.ts";
+import type { Incumbent } from "./core/incumbent.ts";
 
 /** Change notifications for one open stream of a session. */
 export class Feed {
@@ -24,6 +25,8 @@ export class Feed {
 export class Session {
   readonly id: string;
   readonly nodeId: string;
+  /** Replaced each time the agent opens or resumes the session. */
+  incumbent: Incumbent | undefined;
   readonly #ended = new AbortController();
   readonly #sessionFeeds = new Set<Feed>();
   readonly #taskFeeds = new Set<Feed>();

@@ -39,6 +39,15 @@ export function addressChange(
   };
 }
 
+/** True if the machine had the advertised address once, but does not have it now. */
+export function hasLostAddress({ advertiseAddress, advertisedInterface }: NodeState): boolean {
+  const host = hostOf(advertiseAddress);
+  return (
+    advertisedInterface?.address === host &&
+    !machineAddresses().some(({ address }) => address === host)
+  );
+}
+
 export function hasChangedAddress({ advertisedInterface }: NodeState): boolean {
   return advertisedInterface?.originalAddress !== undefined;
 }

@@ -1,6 +1,6 @@
 import type { InitRequest } from "../../api/node-control.ts";
 import { OperationalError, errorCodeOf } from "../../base/errors.ts";
-import { NodeRole } from "../../model/generated/types.ts";
+import { NodeRole, makeListClustersRequest } from "../../model/generated/types.ts";
 import { withDeadline } from "../../system/async/deadline.ts";
 import { forcedAddresses } from "../addresses/resolve.ts";
 import { resolveDataPath } from "../addresses/data-path.ts";
@@ -17,6 +17,8 @@ import { loadMember, type DaemonDeps } from "../membership/start-member.ts";
 import type { NodeState } from "../state/state-file.ts";
 import { applyChanges, checkChanges } from "./forced-changes.ts";
 import type { Supervisor } from "./supervisor.ts";
+import { grpcDialer } from "../../rpc/dialer.ts";
+import { ControlService } from "../../wire/generated/services.ts";
 
 /** Several election timeouts, so that a majority that only lost its leader can elect another. */
 const QUORUM_MS = 3_000;
@@ -47,6 +49,7 @@ export async function forceNewCluster(
   const manager = supervisor.running?.member.manager;
   if (changes) checkChanges(changes, manager);
   if (manager) await confirmQuorumLost(manager, deps, signal);
+  await checkOthersLeaderless(current, manager, deps, signal);
   await restartAlone(supervisor, deps, current, request, signal);
   if (changes) await applyChanges(changes, supervisor.running?.member, signal);
 }
@@ -73,6 +76,42 @@ async function confirmQuorumLost(
     }
   }
   checkQuorumLost(manager.status());
+}
+
+/** A copied state directory has no leader, because the managers call the original. It would replace them. */
+async function checkOthersLeaderless(
+  { state, credentials }: MemberOptions,
+  manager: Manager | undefined,
+  { clock }: DaemonDeps,
+  signal: AbortSignal,
+): Promise<void> {
+  const members = manager?.status().members.map(({ address }) => address) ?? [];
+  const addresses = new Set([...members, ...state.managers, state.advertiseAddress]);
+  if (manager) addresses.delete(state.advertiseAddress);
+  const findLeader = async (address: string): Promise<readonly string[]> => {
+    const channel = grpcDialer(() => credentials).certified(address);
+    const request = makeListClustersRequest();
+    try {
+      await withDeadline(clock, QUORUM_MS, signal, (inner) =>
+        channel.unary(ControlService.ListClusters, request, { signal: inner }),
+      );
+      return [address];
+    } catch {
+      return [];
+    } finally {
+      channel.close();
+    }
+  };
+  // A manager that leads alone is the whole cluster.
+  if (manager?.status().leading === true && members.length === 1) return;
+  const [running] = (await Promise.all([...addresses].map(findLeader))).flat();
+  signal.throwIfAborted();
+  if (running === undefined) return;
+  throw new OperationalError(
+    "failedPrecondition",
+    `The swarm still has a quorum, with a manager at ${running}. --force-new-cluster would replace it with the state on this machine. ` +
+      "To do that anyway, shut its managers down permanently first",
+  );
 }
 
 /** Restarts this node as the only manager. Resumes the previous membership if that fails. */
@@ -110,7 +149,7 @@ function nextState(
   { listenAddress, advertiseAddress, dataPathAddress }: InitRequest,
 ): NodeState {
   const addresses = forcedAddresses(listenAddress, advertiseAddress, state);
-  const next = forcedClusterState(state, knownManagers, addresses);
+  const { isCopy: _isCopy, ...next } = forcedClusterState(state, knownManagers, addresses);
   if (dataPathAddress === undefined && state.dataPath?.isExplicit !== false) return next;
   return { ...next, dataPath: resolveDataPath(dataPathAddress, next.advertiseAddress) };
 }

@@ -31,6 +31,7 @@ import type { NodeState } from "../state/state-file.ts";
 import { FaultReporter } from "./fault-reporter.ts";
 import { undoJoin } from "./undo-join.ts";
 import { finishLeave, recordLeave, type LeaveOptions } from "./finish-leave.ts";
+import { COPIED, retireCopy, withCopyCheck } from "./copied-node.ts";
 
 /** How long `init`, `join` and `unlock` wait for this node's manager to become ready. */
 const READY_TIMEOUT_MS = 15_000;
@@ -99,9 +100,14 @@ export class Supervisor {
         return;
       }
       const { nodeId } = state;
-      if (await directory.isLocked()) {
+      if (state.isCopy !== true && (await directory.isLocked())) {
         this.#phase = { kind: "locked", state };
         log.warn("this manager is locked: unlock it with the swarm's key", { nodeId });
+        return;
+      }
+      if (state.isCopy !== true) state = await withCopyCheck(state, this.#deps);
+      if (state.isCopy === true) {
+        this.#becomeCopy(state);
         return;
       }
       const options = await loadMember(this.#deps, await withCurrentAddress(state, this.#deps));
@@ -199,6 +205,9 @@ export class Supervisor {
       onStatusChange: () => this.#progress.changed(),
       onAddressChange: () =>
         void this.transitions.run(() => (this.#restarting = this.#restart(running))),
+      onCopy: () => {
+        if (this.running === running) this.#becomeCopy(running.member.state, running);
+      },
       onManager: (manager) => {
         this.#lastError = "";
         if (manager.status().members.length > 1) {
@@ -276,6 +285,24 @@ export class Supervisor {
     this.#phase = { kind: "leaving" };
     await stopMember(running);
     await this.#finishLeave({ ...member.state, mustLeaveRaft: false });
+  }
+
+  /** Cleans up in the background, because containers may be slow to stop. */
+  #becomeCopy(former: NodeState, running?: RunningMember): void {
+    const { log } = this.#deps;
+    const state = { ...former, isCopy: true };
+    this.#phase = { kind: "failed", error: COPIED, state };
+    log.error("this machine is a copy of a node", { nodeId: state.nodeId, reason: COPIED });
+    void this.transitions.run(async () => {
+      if (running) await stopMember(running);
+      await retireCopy(state, this.#deps, this.#stopping.signal).catch((error: unknown) => {
+        if (this.#stopping.signal.aborted) return;
+        log.warn("cannot stop the tasks of this copy", {
+          error,
+          retryInMs: this.#retryTimer.schedule(),
+        });
+      });
+    });
   }
 
   /** Runs in the background, because containers may be slow to stop. `init` and `join` queue behind it. */

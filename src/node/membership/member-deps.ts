@@ -27,6 +27,8 @@ export interface MemberDeps extends RunManagerContext {
   readonly describeWithoutEngine?: () => NodeDescription;
   /** Set after an engine change. Called once all tasks assigned before the change are rejected. */
   readonly onEarlierTasksRejected?: (() => void) | undefined;
+  /** Called when the leader reports that another machine is this node. */
+  readonly onCopy?: () => void;
   /** Called whenever the manager starts. The returned function is called when it stops. */
   readonly onManager?: (manager: Manager) => () => void;
 }

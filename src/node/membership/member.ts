@@ -292,6 +292,7 @@ export class Member implements ManagerHost {
 
   onSessionError(error: unknown): void {
     if (this.#lastContactMs === Infinity) this.#lastContactMs = this.#deps.clock.monotonicMs();
+    if (reasonOf(error) === "copiedNode") this.#deps.onCopy?.();
     if (this.#isRemoved || !this.#isRemoval(error)) return;
     this.#isRemoved = true;
     this.#deps.onStatusChange?.();

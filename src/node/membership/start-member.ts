@@ -52,7 +52,10 @@ export interface RunningMember {
   readonly ended: Promise<unknown>;
 }
 
-export interface MemberListeners extends Pick<MemberDeps, "onManager" | "onStatusChange"> {
+export interface MemberListeners extends Pick<
+  MemberDeps,
+  "onManager" | "onStatusChange" | "onCopy"
+> {
   /** See `AddressWatchDeps`. */
   readonly onAddressChange?: () => void;
 }

@@ -41,6 +41,8 @@ export interface NodeState {
   readonly forcesNewCluster?: boolean;
   /** Only in an archive: the log is that of a removed member, not of a replaced cluster. */
   readonly wasRemoved?: boolean;
+  /** Set once another machine has been found to be this node. The member never starts again. */
+  readonly isCopy?: boolean;
   /** Folder of the newest archived log. */
   readonly replacedLog?: string;
 }

@@ -30,7 +30,7 @@ const CALL_TIMEOUT_MS = 3000;
 /**
  * Keeps the members' addresses up to date. A commit may need the member that moved, so peers switch
  * to its new address first, and the leader commits the address once the member replicates there.
- * An address is used only after the member itself has answered at it.
+ * An address is used only after the member itself has answered at it, and no longer at its old one.
  */
 export class AddressExchange {
   readonly #deps: AddressExchangeDeps;
@@ -109,7 +109,7 @@ export class AddressExchange {
         this.#ownAddresses(),
         { signal },
       );
-      if (sender?.address === address) this.#deps.peers.changeAddress(sender.raftId, address);
+      if (sender?.address === address) await this.#follow(sender.raftId, address);
       else if (sender) this.#noteReport(sender.raftId, sender.address);
       for (const peer of peers) this.#noteReport(peer.raftId, peer.address);
     } catch (error) {
@@ -117,6 +117,29 @@ export class AddressExchange {
       // The leader of an earlier release updates the address of a member that joins again.
       const request = makeJoinRequest({ addr: this.#deps.address ?? "" });
       await channel.unary(RaftMembershipService.Join, request, { signal });
+    }
+  }
+
+  /** A member that still answers at its known address has not moved: its disk was copied, and would vote twice. */
+  async #follow(raftId: RaftId, address: string): Promise<void> {
+    const { peers, log } = this.#deps;
+    const known = peers.addresses.get(raftId);
+    if (known !== undefined && known !== address && (await this.#answersAt(raftId, known)))
+      log.warn("two machines have one member's identity", { peer: String(raftId), address });
+    else peers.changeAddress(raftId, address);
+  }
+
+  async #answersAt(raftId: RaftId, address: string): Promise<boolean> {
+    const channel = this.#deps.dialer.certified(address);
+    try {
+      const { sender } = await this.#calls.run(this.#deps.clock, CALL_TIMEOUT_MS, (signal) =>
+        channel.unary(RaftTransportService.ExchangeAddresses, this.#ownAddresses(), { signal }),
+      );
+      return sender?.raftId === raftId && sender.address === address;
+    } catch {
+      return false;
+    } finally {
+      channel.close();
     }
   }
 

@@ -1,7 +1,12 @@
 import { backoffMs } from "../../base/backoff.ts";
 import { OperationalError, messageOf } from "../../base/errors.ts";
 import type { Prng } from "../../base/prng.ts";
-import type { NodeDescription, SessionMessage, Task } from "../../model/generated/types.ts";
+import type {
+  NodeDescription,
+  SessionMessage,
+  Task,
+  SessionRequestExtension,
+} from "../../model/generated/types.ts";
 import { attemptTimeoutMs } from "../../model/node/reconnect.ts";
 import { isTerminal } from "../../model/task/task-state.ts";
 import type { Log } from "../../system/log.ts";
@@ -165,6 +170,7 @@ class Sessions {
   readonly #backoff: SessionBackoff;
   readonly #descriptionChanged: Wake;
   readonly #describer: NodeDescriber;
+  readonly #machine: SessionRequestExtension;
   #description: NodeDescription | undefined;
   #sessionId = "";
   #lastAddress: string | undefined;
@@ -182,6 +188,7 @@ class Sessions {
     this.#descriptionChanged = deps.described ?? new Wake();
     this.#describer = new NodeDescriber({ ...deps, described: this.#descriptionChanged });
     this.#lastAddress = deps.ownAddress;
+    this.#machine = { instance: String(deps.clock.wallMs()), address: deps.ownAddress ?? "" };
     this.#lostAtMs = deps.clock.monotonicMs();
   }
 
@@ -244,6 +251,7 @@ class Sessions {
           described: this.#descriptionChanged,
           description,
           sessionId: this.#sessionId,
+          machine: this.#machine,
           openTimeoutMs: this.#openTimeoutMs(),
           onMessage,
           onAssignments: (message) => {

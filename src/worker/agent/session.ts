@@ -5,6 +5,7 @@ import {
   makeAssignmentsRequest,
   makeHeartbeatRequest,
   makeSessionRequest,
+  type SessionRequestExtension,
 } from "../../model/generated/types.ts";
 import type {
   AssignmentsMessage,
@@ -25,6 +26,7 @@ import { runConcurrently } from "../../system/async/run-concurrently.ts";
 import type { Context } from "../../system/context.ts";
 import { DispatcherService } from "../../wire/generated/services.ts";
 import type { AgentOptions } from "./agent-deps.ts";
+import { SessionRequestExtensionCodec } from "../../wire/generated/codecs.ts";
 
 /** Parameters of one session with one manager. */
 export interface SessionCall extends Pick<Context, "clock" | "log"> {
@@ -32,6 +34,8 @@ export interface SessionCall extends Pick<Context, "clock" | "log"> {
   readonly options: AgentOptions;
   /** Id of the previous session, which the leader resumes if it still exists. */
   readonly sessionId: string;
+  /** Lets the leader tell this node from a copy of its disk. */
+  readonly machine?: SessionRequestExtension;
   /** If undefined, the manager keeps its current description. */
   readonly description: NodeDescription | undefined;
   readonly describe: (signal: AbortSignal) => Promise<NodeDescription | undefined>;
@@ -80,7 +84,8 @@ export async function runSession(call: SessionCall, signal: AbortSignal): Promis
     STALL_TOLERANT,
   );
   try {
-    const request = makeSessionRequest({ description, sessionId });
+    const unknownFields = call.machine && SessionRequestExtensionCodec.encode(call.machine);
+    const request = makeSessionRequest({ description, sessionId, unknownFields });
     const options = { signal: controller.signal };
     const stream = channel.serverStream(DispatcherService.Session, request, options);
     const messages = stream[Symbol.asyncIterator]();

@@ -105,7 +105,7 @@ export function nodeProblems(situation: Situation, node: BoardNode): readonly Pr
   if (node.state === "down") return [downProblem(situation, node)];
   const { tx, facts, nowMs } = situation;
   const { id, name } = node;
-  const problems = [...diskProblems(situation, node)];
+  const problems = [...copyProblems(situation, node), ...diskProblems(situation, node)];
   const validity = facts.validity(tx.nodes.get(id)?.certificate?.certificate);
   if (validity && validity.toMs - nowMs < (validity.toMs - validity.fromMs) * OVERDUE_SHARE) {
     problems.push({
@@ -119,6 +119,23 @@ export function nodeProblems(situation: Situation, node: BoardNode): readonly Pr
     });
   }
   return problems;
+}
+
+function copyProblems({ tx }: Situation, { id, name }: BoardNode): readonly Problem[] {
+  const node = tx.nodes.get(id);
+  const address = LABELS.copy.read(node?.spec.annotations.labels);
+  if (!node || address === undefined) return [];
+  return [
+    {
+      key: `copy/${id}`,
+      tone: "waiting",
+      nodeIds: [id],
+      title: `A copy of the disk of ${name} has started at ${address}`,
+      detail: `The machine at ${node.status.addr} stays ${name}. The copy runs nothing, but has this node's keys and old data.`,
+      advice: `Switch the copy off, or run "skein leave" there. Then dismiss this:`,
+      command: `skein node update --label-rm ${LABELS.copy.key} ${nodeArgument(tx, id)}`,
+    },
+  ];
 }
 
 export function expiryText(remainingMs: number): string {

@@ -51,6 +51,11 @@ export const INTERNAL_LABELS = {
     "node",
     "Reason why the leader cancelled a reboot's hold",
   ),
+  copy: internalLabel(
+    "skein.copy",
+    "node",
+    "Address of a machine that started with a copy of the node's disk",
+  ),
   login: internalLabel(
     "skein.ssh",
     "node",

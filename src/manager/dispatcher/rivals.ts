@@ -1,0 +1,36 @@
+import { OperationalError } from "../../base/errors.ts";
+import { LABELS } from "../../model/labels/table.ts";
+import { withCopyLabel } from "../../model/node/copies.ts";
+import type { Machine, Verdict } from "./core/incumbent.ts";
+import type { DispatcherDeps } from "./dispatcher-deps.ts";
+import { requireNode } from "./node-writes.ts";
+
+interface Rivalry {
+  readonly verdict: Exclude<Verdict, "admit">;
+  readonly connected: Machine;
+  readonly machine: Machine;
+}
+
+/** Labels the node before a copy learns the verdict, because the copy never calls again. */
+export async function refuseRival(
+  { store, log }: DispatcherDeps,
+  nodeId: string,
+  { verdict, connected, machine }: Rivalry,
+): Promise<never> {
+  if (verdict === "undecided")
+    throw new OperationalError(
+      "unavailable",
+      `Node ${nodeId} still has a session from ${connected.source}: try again`,
+    );
+  await store.update((tx) => {
+    const node = requireNode(tx, nodeId);
+    if (LABELS.copy.read(node.spec.annotations.labels) === machine.source) return;
+    tx.update("node", { ...node, spec: withCopyLabel(node.spec, machine.source) });
+  });
+  log.warn("refused a copy of a node's disk", { nodeId, address: machine.source });
+  throw new OperationalError(
+    "failedPrecondition",
+    `Node ${nodeId} is connected from another machine, at ${connected.source}`,
+    { reason: "copiedNode" },
+  );
+}
