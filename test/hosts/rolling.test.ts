@@ -15,6 +15,7 @@ import {
   withHold,
   withoutHold,
   withoutRebootLabel,
+  jobsOn,
 } from "../../src/hosts/core/reboot.ts";
 import {
   expectedCounts,
@@ -130,6 +131,17 @@ test("servicesDown: names services with data, without room, or that must not run
   t.true(
     servicesDown({ nodes: NODES, services, tasks }, "a", new Set(["site.1"])).includes("site"),
   );
+});
+
+test("jobsOn: names the jobs whose tasks have not ended on the node", (t) => {
+  const job = (name: string): Service => service(name, 1, { Mode: { ReplicatedJob: {} } });
+  const services = [service("web", 1), job("dump"), job("done"), job("elsewhere")];
+  const tasks = [
+    ...[task("web", 1), task("dump", 1)],
+    ...[task("done", 1, "a", "complete"), task("elsewhere", 1, "b")],
+  ];
+
+  t.deepEqual(jobsOn({ services, tasks }, "a"), ["dump"]);
 });
 
 test("withHold: a repeated hold and its release restore each availability", (t) => {

@@ -22,6 +22,7 @@ import {
   withHold,
   withoutHold,
   withoutRebootLabel,
+  jobsOn,
 } from "../core/reboot.ts";
 import type { Workload } from "../core/rolling.ts";
 import { checkEach, waitFor } from "./host-loop.ts";
@@ -37,6 +38,7 @@ import {
   type Step,
   type Target,
 } from "./rolling.ts";
+import type { Service } from "../../cli/engine-api/service.ts";
 
 /** `ufw limit` blocks the sixth login in 30 s. */
 const LOGIN_PAUSES = { firstMs: 2_000, maxMs: 7_000 };
@@ -45,7 +47,10 @@ const NOTE = "A host's own addresses do not answer during its reboot. Its tasks 
 
 const FLAGS = {
   all: switchFlag("all", "Reboot every node"),
-  force: switchFlag("force", "Reboot even if a service's replica fails to start on another host"),
+  force: switchFlag(
+    "force",
+    "Reboot even if a job is running, or a service's replica fails to start on another host",
+  ),
   renewAnonVolumes: switchFlag(
     "renew-anon-volumes",
     "Accept that services outside projects restart on empty anonymous volumes",
@@ -58,7 +63,7 @@ export const reboot = defineCommand({
   usage: "[OPTIONS] NODE...|--all",
   summary: "Reboot hosts in turn, over SSH",
   details:
-    "Lists the services that will be down. A service without data that runs only on one host first " +
+    "Lists the services that will be down, and waits for running jobs. A service without data that runs only on one host first " +
     "gets a replica elsewhere. The other tasks stop, and return to their host. Waits for each node " +
     "and its services, and stops at the first failure. To continue, run the command again.",
   examples: [
@@ -122,12 +127,29 @@ async function planStep(
     refuse(
       `${shell.name}: ${emptied} would restart on empty anonymous volumes. Copy the data to named volumes, or add --renew-anon-volumes`,
     );
+  const jobs = (await findJobs(context, node)).join(", ");
   const summary = [
     "reboot",
+    ...(jobs === ""
+      ? []
+      : [`${flags.force === true ? "interrupts" : "first waits for"} job ${jobs}`]),
     down.length > 0 ? `down meanwhile: ${down.join(", ")}` : "no service is down",
     ...(emptied === "" ? [] : [`anonymous volumes start empty: ${emptied}`]),
   ].join("; ");
   return { ...target, release, summary, restart: () => rebootHost(context, flags, target, down) };
+}
+
+async function findJobs({ client }: CommandContext, { ID }: Node): Promise<readonly string[]> {
+  const tasks = await client.get<Task[]>("/tasks", { filters: filterQuery([["node", ID]]) });
+  return jobsOn({ services: await client.get<Service[]>("/services"), tasks }, ID);
+}
+
+function waitForJobs(context: CommandContext, node: Node, limitMs: number): Promise<void> {
+  const advice = "Try again later, raise --timeout, or interrupt the job with --force.";
+  return waitFor(context, { limitMs, advice, what: "its jobs" }, async () => {
+    const jobs = await findJobs(context, node);
+    return jobs.length > 0 ? `${jobs.join(", ")} still running` : undefined;
+  });
 }
 
 /** The plan of a drain tells which tasks fit on other nodes. */
@@ -157,6 +179,7 @@ async function rebootHost(
   const { client, clock } = context;
   const advice = `${shell.name} stays held. To give up, run 'skein node update --availability active ${shell.name}'.`;
   const wait = { limitMs: limitMsOf(flags), advice };
+  if (flags.force !== true) await waitForJobs(context, node, wait.limitMs);
   // Another operator may have begun a reboot.
   await checkHolds(context, [node], []);
   const kept =

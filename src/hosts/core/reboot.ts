@@ -109,12 +109,13 @@ export function withoutRebootLabel(spec: NodeSpec): NodeSpec | undefined {
   return label === undefined || LABELS.hold.isSet(labels) ? undefined : { ...spec, Labels: labels };
 }
 
+function isLive({ ServiceID, Status: { State } }: Task): boolean {
+  return !!ServiceID && !ENDED_STATES.includes(State) && !UNASSIGNED_STATES.includes(State);
+}
+
 /** `tasks` are those of a held node. */
 export function stopWait(tasks: readonly Task[]): string | undefined {
-  const { length } = tasks.filter(
-    ({ ServiceID, Status: { State } }) =>
-      ServiceID && !ENDED_STATES.includes(State) && !UNASSIGNED_STATES.includes(State),
-  );
+  const { length } = tasks.filter(isLive);
   return length > 0 ? `${counted(length, "task")} left` : undefined;
 }
 
@@ -137,11 +138,24 @@ export function servicesDown(
       const { Name: name = service.ID } = service.Spec;
       const own = here.filter(({ ServiceID }) => ServiceID === service.ID);
       if (own.length === 0) return [];
-      if (!isLasting(service)) return `${name} (interrupted)`;
+      if (!isLasting(service)) return [];
       const moves =
         getsStandIn(service, nodes) && own.some(({ Slot = 0 }) => placeable.has(`${name}.${Slot}`));
       return moves || elsewhere.has(service.ID) ? [] : name;
     })
+    .sort(compareNames);
+}
+
+/** Names the jobs that have a task on the node. A reboot would make them begin again, or end them. */
+export function jobsOn(
+  { services, tasks }: Omit<Workload, "nodes">,
+  nodeId: string,
+): readonly string[] {
+  const ids = new Set(
+    tasks.flatMap((task) => (task.NodeID === nodeId && isLive(task) ? task.ServiceID : [])),
+  );
+  return services
+    .flatMap((each) => (!isLasting(each) && ids.has(each.ID) ? (each.Spec.Name ?? each.ID) : []))
     .sort(compareNames);
 }
 
