@@ -42,21 +42,24 @@ export function withLongForms(document: LocatedMap, report: Report): LocatedMap 
   const keyed = (key: string): Edit => onText((text, at) => mapAt(at, { [key]: text }));
   const values = PAIRS.replaceAll(" ", ".* ") + ".* services.*.logging.options.*";
   return editAll(document, [
-    ["services.*.{dns,dns_search,tmpfs,env_file,label_file}", asList],
+    ["services.*.{dns,dns_search,tmpfs,env_file,label_file} services.*.pre_start.*.tmpfs", asList],
     ["services.*.env_file.* include.*", keyed("path")],
     ["include.*.{path,env_file}", asList],
     ["services.*.build", keyed("context")],
     ["services.*.extends", keyed("service")],
     ["services.*.{secrets,configs}.* services.*.build.secrets.*", keyed("source")],
     ["services.*.{secrets,configs}.*.mode", octalIfQuoted],
-    ["services.*.{command,entrypoint} services.*.pre_start.*.command", reporting(commandWords)],
+    [
+      "services.*.{command,entrypoint} services.*.pre_start.*.{command,entrypoint}",
+      reporting(commandWords),
+    ],
     ["services.*.healthcheck.test", onText((line, at) => listAt(at, ["CMD-SHELL", line]))],
     [PAIRS, reporting(pairsAsMap)],
     [values, reporting(valueAsText)],
     ["services.*.extra_hosts services.*.build.extra_hosts", reporting(hostLines)],
     ["services.*.networks", namesAsMap((at) => nodeAt(at, null))],
     ["services.*.depends_on", namesAsMap((at) => mapAt(at, STARTED))],
-    ["services.*.volumes.*", reporting(longVolume)],
+    ["services.*.volumes.* services.*.pre_start.*.volumes.*", reporting(longVolume)],
     ["services.*.ports", reporting(longPorts)],
     ["services.*.ports.*", addDefaults({ mode: "ingress", protocol: "tcp" })],
     ["{networks,volumes,secrets,configs}.*", onMap(externalByName)],

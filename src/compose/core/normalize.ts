@@ -148,7 +148,8 @@ function usedOnly(
   const used = new Set(
     [...entriesOf(valueOf(document, "services")).values()].flatMap(({ value: service }) => {
       if (kind === "networks") return [...entriesOf(fieldOf(service, kind)).keys()];
-      const uses = [service, fieldOf(service, "build")].flatMap((each) =>
+      const steps = itemsOf(fieldOf(service, "pre_start"));
+      const uses = [service, fieldOf(service, "build"), ...steps].flatMap((each) =>
         itemsOf(fieldOf(each, kind)),
       );
       return uses.map((use) => textOf(fieldOf(use, "source")));

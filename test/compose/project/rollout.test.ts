@@ -102,11 +102,46 @@ test("rollout: a step shares its service's data, but gets none of its traffic", 
   t.like(spec("web-pre-start-1").Labels, { "skein.privileged": "true" });
   t.deepEqual(
     [TaskTemplate.ContainerSpec?.CapabilityDrop, TaskTemplate.Resources],
-    [undefined, {}],
+    [["ALL"], { Limits: { MemoryBytes: 64 << 20 } }],
   );
   t.deepEqual(TaskTemplate.Networks, [{ Target: "shop_default", Aliases: ["web-pre-start-1"] }]);
   t.deepEqual([Mode, EndpointSpec, Hostname], [{ ReplicatedJob: {} }, {}, undefined]);
 });
+
+test("rollout: a step inherits its service's settings, and may change them", async (t) => {
+  const web =
+    "user: '1000', working_dir: /app, entrypoint: [wrap], dns: [10.0.0.1], read_only: true, pre_start: [" +
+    "{command: [migrate]}, " +
+    "{command: [seed], entrypoint: [env], dns: [10.0.0.2], volumes: ['seeds:/seeds']}, " +
+    "{image: tool}]";
+  const { spec } = await translate(file({ web }, "volumes: {seeds: {}}"));
+  const [plain, own, foreign] = [1, 2, 3].map(
+    (step) => spec(`web-pre-start-${step}`).TaskTemplate.ContainerSpec,
+  );
+
+  t.like(plain, {
+    User: "1000",
+    Dir: "/app",
+    Command: ["wrap"],
+    Args: ["migrate"],
+    ReadOnly: true,
+  });
+  t.like(own, {
+    Command: ["env"],
+    DNSConfig: { Nameservers: ["10.0.0.1", "10.0.0.2"] },
+    Mounts: [{ Source: "shop_seeds" }],
+  });
+  t.like(foreign, { Image: "tool:latest", User: undefined, Command: undefined, Dir: "/app" });
+});
+
+for (const [keys, message] of [
+  ["secrets: [key]", /pre_start.0.secrets.*set it on the service/],
+  ["volumes: ['./dumps:/dumps']", /pre_start.0.volumes.*top-level volumes/],
+] as const) {
+  test(`rollout: a step with ${keys} is refused`, async (t) => {
+    await t.throwsAsync(translate(file({ web: `pre_start: [{${keys}}]` })), { message });
+  });
+}
 
 const RESTARTS = [
   ["", "on-failure"],

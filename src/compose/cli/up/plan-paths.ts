@@ -62,7 +62,9 @@ export async function planPaths(
   stored?: RecordedPaths,
 ): Promise<PathPlan> {
   const { name, model } = project;
-  const uses = [...model.services.values()].flatMap(({ volumes = [] }) => volumes);
+  const uses = [...model.services.values()]
+    .flatMap((service) => [service, ...(service.pre_start ?? [])])
+    .flatMap(({ volumes = [] }) => volumes);
   const unchanged = {
     project,
     confirm: () => Promise.resolve(),

@@ -1,16 +1,10 @@
-import { omitUndefined } from "../../../base/object/omit-undefined.ts";
-import { LABELS } from "../../../model/labels/table.ts";
-import type { VolumeUse } from "../fields/read-volume.ts";
 import { keyAt } from "../fields/read.ts";
 import type { Dependency } from "../project/depends-on.ts";
 import type { PreStartStep } from "../project/pre-start.ts";
 import type { ProjectModel, ProjectService } from "../project/project-service.ts";
 import type { Report } from "../report.ts";
 import type { Services } from "./order.ts";
-import { serviceLabelsOf } from "./service-labels.ts";
-
-/** Container labels that complete the description of the mounts. */
-const MOUNT_LABELS = [LABELS.archives.key, LABELS.directories.key, LABELS.sentFiles.key];
+import { stepService } from "./step-service.ts";
 
 /** Returns the service that a step's job belongs to, or the name itself if it is not such a job. */
 export function ownerOf(name: string): string {
@@ -21,19 +15,29 @@ function jobName(service: string, index: number): string {
   return `${service}-pre-start-${index + 1}`;
 }
 
-export function checkPreStart({ services, disabledServices }: ProjectModel, report: Report): void {
+export function checkPreStart(model: ProjectModel, report: Report): void {
+  const { services, disabledServices } = model;
   for (const [name, service] of services) {
     const owner = ownerOf(name);
     if (owner !== name && (services.has(owner) || disabledServices.has(owner))) {
       const message = `this name is reserved for a pre_start step of ${owner}: rename the service`;
       report.error(service.at, `services.${name}`, message);
     }
-    for (const [index, step] of (service.pre_start ?? []).entries()) {
-      if (step.per_replica !== true) continue;
-      const message = "a step runs once for all replicas: move this one into the entrypoint";
-      const path = `services.${name}.pre_start.${index}.per_replica`;
-      report.error(keyAt(step, "per_replica"), path, message);
-    }
+    for (const [index, step] of (service.pre_start ?? []).entries())
+      checkStep(model, step, `services.${name}.pre_start.${index}`, report);
+  }
+}
+
+function checkStep(model: ProjectModel, step: PreStartStep, path: string, report: Report): void {
+  if (step.per_replica === true) {
+    const message = "a step runs once for all replicas: move this one into the entrypoint";
+    report.error(keyAt(step, "per_replica"), `${path}.per_replica`, message);
+  }
+  for (const { at, type, source = "" } of step.volumes ?? []) {
+    if (type === "tmpfs" || (type === "volume" && model.volumes.has(source))) continue;
+    const message =
+      "a step's own mount must be one of the top-level volumes: add it there, or mount it in the service";
+    report.error(at, `${path}.volumes`, message);
   }
 }
 
@@ -57,38 +61,4 @@ export function withPreStartJobs(services: Services): Services {
     expanded.set(name, { ...service, depends_on: dependencies });
   }
   return expanded;
-}
-
-/**
- * As in Compose, a step shares its service's environment, networks and mounts. It has none of the
- * service's names, ports or labels, so it gets no traffic, and none of its limits or privileges.
- */
-function stepService(service: ProjectService, step: PreStartStep): ProjectService {
-  const { at, command, image = service.image, user, working_dir: folder, privileged } = step;
-  const { secrets, configs, pull_policy: pullPolicy, deploy } = service;
-  const volumeSetting = LABELS.volumes.find(serviceLabelsOf(service));
-  const labels = [...(service.labels ?? [])].filter(([key]) => MOUNT_LABELS.includes(key));
-  return {
-    at,
-    ...omitUndefined({ command, image, user, working_dir: folder }),
-    ...omitUndefined({ secrets, configs, pull_policy: pullPolicy }),
-    environment: new Map([...(service.environment ?? []), ...(step.environment ?? [])]),
-    networks: new Map(
-      [...(service.networks ?? [])].map(([key, use]) => [key, { ...use, aliases: [] }]),
-    ),
-    volumes: (service.volumes ?? []).map(withFirstSlot),
-    ...(labels.length > 0 && { labels: new Map(labels) }),
-    "x-skein": {
-      ...(privileged === true && { [LABELS.privileged.key]: "true" }),
-      ...(volumeSetting !== undefined && { [LABELS.volumes.key]: volumeSetting }),
-    },
-    deploy: { at, mode: "replicated-job", ...omitUndefined({ placement: deploy?.placement }) },
-  };
-}
-
-/** A job has its own slots, but must prepare the volume of the service's first replica. */
-function withFirstSlot(use: VolumeUse): VolumeUse {
-  return use.source === undefined
-    ? use
-    : { ...use, source: use.source.replace("{{.Task.Slot}}", "1") };
 }
