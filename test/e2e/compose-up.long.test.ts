@@ -305,13 +305,21 @@ rigTest("up: a crash loop shows its output at once, and is given up", async (t) 
   await folder.run("skein down");
 });
 
-rigTest("up: warns of an image's volume, and -V renews an anonymous one", async (t) => {
-  const worker = (await sharedCluster()).rig.host(2);
-  await worker.docker("create", "--name", "template", IMAGE);
-  await worker.docker("commit", "--change", "VOLUME /state", "template", "rig.invalid/stateful:1");
-  const folder = await project(
-    "renewing",
-    `
+rigTest(
+  "up: fails for an image's volume that would be lost, and -V renews an anonymous one",
+  async (t) => {
+    const worker = (await sharedCluster()).rig.host(2);
+    await worker.docker("create", "--name", "template", IMAGE);
+    await worker.docker(
+      "commit",
+      "--change",
+      "VOLUME /state",
+      "template",
+      "rig.invalid/stateful:1",
+    );
+    const folder = await project(
+      "renewing",
+      `
   web:
     <<: *quick
     image: rig.invalid/stateful:1
@@ -319,16 +327,24 @@ rigTest("up: warns of an image's volume, and -V renews an anonymous one", async 
     volumes: [/cache]
     deploy: { update_config: { monitor: 200ms }, placement: { constraints: [node.hostname==h2] } }
 `,
-  );
-  const { stderr } = await folder.attempt("skein up");
-  t.deepEqual(stderr.match(/keeps data in [^,]+/g), ["keeps data in /state"]);
-  await folder.run("skein up --force-recreate");
-  t.regex(await logsWith(folder, "2 /cache"), /1 \/cache/);
+    );
+    for (const attempt of ["first", "second"]) {
+      const { code, stderr } = await folder.attempt("skein up");
+      t.deepEqual(
+        [code, stderr.match(/keeps data in [^,]+/g)],
+        [1, ["keeps data in /state"]],
+        attempt,
+      );
+    }
+    await folder.replace("compose.yaml", "[/cache]", "[/cache, /state]");
+    await folder.run("skein up --force-recreate");
+    t.regex(await logsWith(folder, "2 /cache"), /1 \/cache/);
 
-  await folder.run("skein up -V");
-  t.notRegex(await logsWith(folder, "/cache"), /[23] \/cache/);
-  await folder.run("skein down -v");
-});
+    await folder.run("skein up -V");
+    t.notRegex(await logsWith(folder, "/cache"), /[23] \/cache/);
+    await folder.run("skein down -v");
+  },
+);
 
 rigTest(
   "up: an image's volume lasts through updates, also if the image cannot be read",

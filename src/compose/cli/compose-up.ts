@@ -63,9 +63,13 @@ export const up = defineCommand({
     ),
     scale: listFlag("scale", "Override a replica count: SERVICE=REPLICAS", parseReplicas),
     ...ROLLOUT_FLAGS,
-    yes: switchFlag("yes", "Deploy a path even if its data may be in another folder", {
-      short: "y",
-    }),
+    yes: switchFlag(
+      "yes",
+      "Do not ask before a path starts without its data or changes, or a job runs without its schedule",
+      {
+        short: "y",
+      },
+    ),
     detach: switchFlag("detach", "Leave the services running", { short: "d", ...ACCEPTED }),
     wait: switchFlag("wait", "Wait until the services are ready", ACCEPTED),
   },

@@ -64,11 +64,13 @@ export async function compareVolume(
   const old = [...there].filter(([, { time }]) => time <= (sent?.time ?? 0));
   const isIntact = fileSetOf(old).digest === sent?.digest;
   const outdated = old.find(([path, { digest }]) => here.get(path)?.digest !== digest)?.[0];
+  const hasAllLocal = [...here].every(([path, { digest }]) => there.get(path)?.digest === digest);
+  const isFuller = old.length > 2 * here.size;
   return {
     local,
     listed: [...new Set([...(unfinished ?? linesOf(there)), ...linesOf(here)])],
     isUnfinished: unfinished !== undefined,
-    volume: { ...fileSetOf([...there]), isIntact, isFuller: old.length > 2 * here.size, outdated },
+    volume: { ...fileSetOf([...there]), isIntact, isFuller, hasAllLocal, outdated },
   };
 }
 

@@ -7,12 +7,13 @@ import {
   volumePath,
 } from "../../../volumes/cli/volume-client.ts";
 import type { Volume, VolumeCopy } from "../../../volumes/cli/volume-types.ts";
-import type { CommandContext } from "../../../cli/command.ts";
+import { type CommandContext, refuse } from "../../../cli/command.ts";
 import type { Services } from "../../core/up/order.ts";
 import type { Service } from "../../../cli/engine-api/service.ts";
-import type { Task } from "../../../cli/engine-api/task.ts";
 import { forEachItem } from "../../../cli/exit.ts";
 import { isVolumeInUse } from "../../../model/status/stored-texts.ts";
+import { LABELS } from "../../../model/labels/table.ts";
+import type { Observation } from "../../../cli/progress/stall-detector.ts";
 
 const SLOT = "{{.Task.Slot}}";
 /** After this, the container that uses a volume is assumed not to belong to the project. */
@@ -101,10 +102,9 @@ interface Container {
 }
 
 /** For an image that only its node has: `withImageVolumes` could not read it. */
-export async function warnOfImageVolumes(
+export async function checkImageVolumes(
   { client, stderr }: CommandContext,
-  service: string,
-  tasks: readonly Task[],
+  { service: { Spec: spec }, tasks }: Pick<Observation, "service" | "tasks">,
 ): Promise<void> {
   const id = tasks.find(({ Status: status }) => status.State === "running")?.Status.ContainerStatus
     ?.ContainerID;
@@ -115,11 +115,13 @@ export async function warnOfImageVolumes(
       // A Docker Engine worker does not show its containers to the managers.
       if (!(error instanceof OperationalError) || error.code === "cancelled") throw error;
     });
-  for (const { Name: name = "", Destination: path } of container?.Mounts ?? []) {
-    if (!isAnonymousVolume(name)) continue;
-    stderr.write(
-      `WARNING: the image of ${service} keeps data in ${path}, which starts empty after every update or restart. ` +
-        `To keep it, add ${path} to the service's volumes\n`,
-    );
-  }
+  const paths = (container?.Mounts ?? [])
+    .flatMap(({ Name: name = "", Destination: path }) => (isAnonymousVolume(name) ? path : []))
+    .join(", ");
+  if (paths === "") return;
+  const problem =
+    `the image of ${spec.Name ?? ""} keeps data in ${paths}, which starts empty after every update or restart, and has no backup. ` +
+    `To keep it, add ${paths} to the service's volumes`;
+  if (LABELS.volumes.find(spec.Labels) === "any") stderr.write(`WARNING: ${problem}\n`);
+  else refuse(`${problem}. If it is disposable, set x-skein: { volumes: any }`);
 }

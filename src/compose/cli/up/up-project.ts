@@ -31,6 +31,7 @@ import type { HeldProject } from "../../../projects/cli/held-project.ts";
 import { withProject } from "../../../projects/cli/project-lock.ts";
 import { refuseWindows, withLoginHint } from "./laptop-hints.ts";
 import { keepSpreadTraefik } from "./spread-traefik.ts";
+import { confirmSchedules } from "./confirm-schedules.ts";
 
 const NO_RECORD =
   "The managers keep no record of projects, so this deployment has no lock and no history: upgrade them\n";
@@ -151,6 +152,8 @@ async function resolveProject(
     checkComposeContainers(context, written.name),
   ]);
   await checkExisting(context.client, written, selected);
+  if (options.yes !== true && options.plan !== true && !options.runInstead)
+    await confirmSchedules(context, withServices(written, withSteps(written, selected)), existing);
 
   // These steps see all services, so that a spec does not depend on which of them are selected.
   const joined = await keepSpreadTraefik(context, written, options);

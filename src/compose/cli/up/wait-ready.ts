@@ -6,7 +6,7 @@ import { pollPauseMs } from "../../../cli/progress/poll.ts";
 import type { Observation } from "../../../cli/progress/stall-detector.ts";
 import { describeCauses, hasFailed } from "../../../cli/progress/task-failure.ts";
 import { waitForService, type WaitOptions } from "../../../cli/progress/wait.ts";
-import { warnOfImageVolumes } from "./project-volumes.ts";
+import { checkImageVolumes } from "./project-volumes.ts";
 import { hasExited } from "./service-state.ts";
 import { canaryOf } from "../../../cli/engine-api/service.ts";
 import { failureIn } from "../../../model/status/stored-texts.ts";
@@ -73,7 +73,7 @@ export async function waitUntilReady(
     await waitForService(context, name, { ...options, quiet: true, isDone, pauseMs: pollPauseMs });
     if (!last) return "scheduled"; // Only the wait for a scheduled job ends without a look at its tasks.
     const state = finalState(name, last);
-    if (!options.unchanged) await warnOfImageVolumes(context, name, last.tasks);
+    if (options.isStable !== true) await checkImageVolumes(context, last);
     return state;
   } catch (error) {
     if (exitCodeOf(error) === EXIT.interrupted || !last) throw error;

@@ -49,7 +49,9 @@ export interface VolumeState {
     readonly isIntact: boolean;
     /** True if the directory has fewer than half as many files, as a checkout without its ignored ones. */
     readonly isFuller: boolean;
-    /** One of those files that has changed locally. */
+    /** True if the volume has each of the directory's files, with the same contents. */
+    readonly hasAllLocal?: boolean;
+    /** One of the files last sent that has changed locally. */
     readonly outdated: string | undefined;
   };
 }

@@ -3,6 +3,8 @@ import { displayName } from "../../../model/node/node-name.ts";
 import { rootsOf, type Comparisons, type PathDecision } from "./decide-paths.ts";
 import type { HostPath } from "./host-path.ts";
 import { COMPOSE_PROJECT, type Traces } from "./path-history.ts";
+import { replacingAdvice } from "./path-changes.ts";
+import { UNKNOWN } from "./path-records.ts";
 
 /** Paths whose data may exist where the command cannot see it. */
 export interface Substitution {
@@ -69,4 +71,24 @@ export function missingSubstitutions(
         `${use.source ?? ""} had its data in ${decision.cluster.data.get(name)?.directory ?? name}, which is missing, ` +
         "and the files here do not seem to come from there. To keep that data, mount its disk or restore it",
     }));
+}
+
+/**
+ * Describes the directories whose edits an earlier deployment sent, and this one would not. The files
+ * of a volume that began empty, or a checkout that only lacks some, are no edits.
+ */
+export function unsentChanges(
+  decision: PathDecision,
+  { volumes, recorded = [] }: Comparisons,
+): readonly string[] {
+  return rootsOf(decision).flatMap(([{ use }, { name }]) => {
+    const digest = recorded.find((each) => each.name === name)?.digest ?? "";
+    const isUnsent =
+      decision.actions.get(name) === "withhold" &&
+      !["", UNKNOWN].includes(digest) &&
+      volumes.get(name)?.volume?.hasAllLocal !== true;
+    return isUnsent
+      ? `${use.source ?? ""} has changes that are not sent, because its volume may hold data. To keep the volume as it is, add :rw to the mount. ${replacingAdvice(name)}`
+      : [];
+  });
 }
