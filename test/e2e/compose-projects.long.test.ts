@@ -74,10 +74,11 @@ for (const project of PROJECTS.filter(
       await local.run("docker compose up --build --detach");
       await check(cluster.rig.host(1), project);
       await local.run("docker compose down --volumes --timeout 0");
-      await until(
-        "h1 has reported that its volumes are gone",
-        async () => (await cluster.daemon(1).must("volume", "ls", "-q")) === "",
-      );
+      // The directories of earlier projects stay listed: `down -v` does not delete them.
+      await until("h1 has reported that its volumes are gone", async () => {
+        const names = (await cluster.daemon(1).must("volume", "ls", "-q")).split("\n");
+        return !names.some((name) => name.startsWith(`${project.name}_`));
+      });
 
       const folder = await copyOf(cluster, project);
       await folder.run("skein up");
