@@ -112,6 +112,19 @@ test("restore --from --at: records its backup, and does not continue with anothe
   t.regex(await run(`${restore} ${time.trim()}`), /already restored/);
 });
 
+test("skein backup run: means backups run, unless it has a passphrase option", async (t) => {
+  const { folder, run } = await startManager(t);
+  await run("backup run", 1, /backups are off/);
+  writeFileSync(join(folder, "key"), await run(`backup enable ${folder}/store --schedule off`));
+
+  t.regex(await run("backup run"), /\(state\): saved/);
+  t.is(await run("backup ls -q"), await run("backups ls -q"));
+  t.regex(await run("backup verify"), /\(state\): verified/);
+  t.deepEqual(readdirSync(folder), ["key", "store"]);
+  t.regex(await run("backup --key-file key run"), /A state file has no volumes/);
+  t.deepEqual(readdirSync(folder), ["key", "run", "store"]);
+});
+
 test("a cluster without backups runs no module of src/backups", async (t) => {
   const modulesAfter = async (line: string, code: number): Promise<readonly string[]> => {
     const coverage = temporaryFolder(t);

@@ -29,6 +29,7 @@ const REPORT = objectOf({
   Addr: TEXT,
   BackupCreatedAt: TEXT,
   Workers: { type: "array", items: WORKER },
+  Tokens: { type: "array", items: TEXT },
 });
 
 const OVERVIEW = {

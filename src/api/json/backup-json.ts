@@ -9,6 +9,8 @@ export interface RestoreReport {
   readonly BackupCreatedAt: string;
   /** Empty unless the restore adopts workers. */
   readonly Workers: readonly WorkerReport[];
+  /** The API tokens that are valid again, even if they were revoked since. Absent in older releases. */
+  readonly Tokens?: readonly string[];
 }
 
 export interface WorkerReport {

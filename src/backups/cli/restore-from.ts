@@ -19,6 +19,8 @@ interface RestoreFromOptions {
   readonly credentialsFile: string | undefined;
   readonly at: string | undefined;
   readonly noVolumes: boolean | undefined;
+  /** Runs before the state is restored. */
+  readonly confirm: () => Promise<void>;
   readonly query: Readonly<Record<string, string | boolean | undefined>>;
 }
 
@@ -42,6 +44,7 @@ export async function restoreFrom(
     const credentials = await credentialsOf(context, options);
     const problem = locationProblem(location, credentials);
     if (problem !== undefined) refuse(problem);
+    await options.confirm();
     const key = Buffer.from(await readPassphrase(context, options.keyFile)).toString();
     const body = restoreSource.write({ ...point, location, credentials, key });
     await printReport(await restoreState(context, body, options).catch(adviseAddress));
@@ -72,7 +75,7 @@ async function checkSameState(
   );
   if (id !== records.find(({ name }) => name === STATE_RECORD)?.last?.id)
     refuse(
-      '--at: this node has the state of another backup: omit --at to continue, or run "skein leave --force" to start again',
+      "--at: this node has the state of another backup: omit --at to continue, or restore on a host that is in no swarm",
     );
 }
 

@@ -10,8 +10,8 @@ export const down = defineCommand({
   summary: "Remove the Compose project in this directory",
   details:
     "Stops each service before those that it depends on, then removes configs, secrets and " +
-    "networks. With -p and without -f, no file is read, and the whole stack is removed. There " +
-    "is no confirmation prompt.",
+    "networks. With -p and without -f, no file is read, and the whole stack is removed. From " +
+    "another machine, a terminal asks before --volumes deletes data.",
   examples: [
     ["skein compose down", "Remove the project and keep its data"],
     ["skein compose down -v", "Delete its data too"],
@@ -31,10 +31,11 @@ export const down = defineCommand({
       },
     ),
     plan: PLAN_FLAG,
+    yes: switchFlag("yes", "Do not ask", { short: "y" }),
   },
   run: async (context, flags, services) => {
-    const { removeOrphans = false, volumes = false, plan = false } = flags;
+    const { removeOrphans = false, volumes = false, plan = false, yes = false } = flags;
     const { stack, project } = await readProjectOrName(context, flags, "down", services);
-    await downProject(context, stack, project, { services, removeOrphans, volumes, plan });
+    await downProject(context, stack, project, { services, removeOrphans, volumes, plan, yes });
   },
 });

@@ -23,6 +23,7 @@ import type { NodeState } from "../state/state-file.ts";
 import { createFirstManager } from "./first-manager.ts";
 import { readBackup, type Backup } from "./read-backup.ts";
 import { checkManagersLost, surveyWorkers, type Survey } from "./survey.ts";
+import { TOKENS } from "../../access/manager/token-records.ts";
 
 /** Object versions are raft indexes. The gap avoids reusing those issued after the backup. */
 export const INDEX_GAP = 100_000_000;
@@ -95,6 +96,9 @@ export async function prepareRestore(
     Addr: advertise,
     BackupCreatedAt: backup.manifest.createdAt,
     Workers: workers,
+    Tokens: TOKENS.valuesIn(store.resources)
+      .flatMap(({ name, expiresMs }) => (expiresMs > clock.wallMs() ? name : []))
+      .sort(),
   };
   return { options: { state, credentials, facts }, report, commit };
 }

@@ -13,6 +13,10 @@ export const PREPARING =
 export const IN_SWARM =
   'This node is already part of a swarm. Use "docker swarm leave" to leave this swarm and join another one.';
 
+/** Only the first sentence is Docker's. */
+export const IN_USED_SWARM =
+  "This node is already part of a swarm. That swarm is in use: run this command on another host, or select one with --host.";
+
 export const NO_TOKEN =
   "rpc error: code = InvalidArgument desc = A valid join token is necessary to join this cluster";
 

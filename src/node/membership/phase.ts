@@ -3,7 +3,7 @@ import { OperationalError } from "../../base/errors.ts";
 import { hostOf } from "../../base/notation/host-port.ts";
 import { REMOVED_SUFFIX } from "../state/replaced-logs.ts";
 import type { NodeState } from "../state/state-file.ts";
-import { IN_SWARM, LOCKED } from "./docker-errors.ts";
+import { IN_SWARM, LOCKED, IN_USED_SWARM } from "./docker-errors.ts";
 import type { Member } from "./member.ts";
 import type { RunningMember } from "./start-member.ts";
 
@@ -63,7 +63,18 @@ export function checkOutside(phase: Phase): void {
   if (phase.kind === "outside") return;
   // Without a readable state file it is unknown whether the node is in a swarm.
   const isUnknown = phase.kind === "failed" && !phase.running && !phase.state;
-  throw new OperationalError("unavailable", isUnknown ? phase.error : IN_SWARM);
+  throw new OperationalError("unavailable", isUnknown ? phase.error : inSwarmText(phase));
+}
+
+/** Docker's advice to leave would erase a manager's services, or stop those of a worker. */
+function inSwarmText(phase: Phase): string {
+  const member = "running" in phase ? phase.running?.member : undefined;
+  const hasServices =
+    member?.manager?.store.view((tx) => tx.services.size > 0) ??
+    (phase.kind === "locked" ||
+      member?.hasManagerRole === true ||
+      !!member?.assignedTasks().length);
+  return hasServices ? IN_USED_SWARM : IN_SWARM;
 }
 
 /** True until a manager has opened its log and found a leader, or has failed. */

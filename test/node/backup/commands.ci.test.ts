@@ -34,7 +34,7 @@ test("skein backup, verify and restore: refusals change nothing, and a killed re
   t.is(statSync(join(folder, "good")).mode & 0o777, 0o600);
   await refused(["backup", "good"], /too short/, "short");
   await refused(["backup", "key"], /is not a backup file/);
-  await refused(["backup", "verify"], /name one file/);
+  await refused(["backup", "verify", "--key-file", "key"], /name one file/);
   t.regex((await run(["backup", "verify", "--key-file", "key", "good"], "")).stdout, /is intact/);
   t.deepEqual(readdirSync(folder), ["good", "key"]);
   await refused([...RESTORE, "good"], /already part of a swarm/);

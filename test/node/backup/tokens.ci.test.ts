@@ -15,8 +15,9 @@ test("restore: API tokens keep their stacks and their CA, and a revoked one stay
   await admin("DELETE /skein/tokens/revoked");
   const [, copy] = (await Machine.boot(t, 2)) as [Machine, Machine];
 
-  await restore(copy, await backUp(machine));
+  const report = await restore(copy, await backUp(machine));
 
+  t.deepEqual(report.Tokens, ["kept"]);
   const rootOf = (each: Machine): Promise<unknown> =>
     each.control(TokensService.Root, { rotate: false });
   t.deepEqual(await rootOf(copy), await rootOf(machine));

@@ -20,3 +20,14 @@ export async function requireConsent(context: CommandContext, question: string):
   if (isConfirmed === undefined) refuse(`${text} To confirm, add --yes`);
   if (!isConfirmed) refuse("Nothing was changed");
 }
+
+/** Explains and asks, but only on a terminal: scripts that were written before the question continue. */
+export async function askOnTerminal(
+  context: CommandContext,
+  explanation: string,
+  question: string,
+): Promise<void> {
+  if (!context.ask) return;
+  context.stderr.write(escapeForTerminal(context.stderr, `${explanation}\n`));
+  await requireConsent(context, question);
+}

@@ -5,18 +5,22 @@ import {
   writeBackupFile,
 } from "../../../security/backup/backup-file.ts";
 import type { Manifest } from "../../../security/backup/manifest.ts";
-import { defineCommand, refuse } from "../../command.ts";
+import { defineCommand, refuse, type CommandDefinition } from "../../command.ts";
 import { switchFlag } from "../../flags/flag.ts";
 import { KEY_FILE_FLAG, passphraseHeaders, readPassphrase } from "./backup-passphrase.ts";
+import { BACKUPS_COMMANDS } from "../../../backups/cli/backups.ts";
 
-export const backup = defineCommand({
+export const NO_VOLUMES = 'A state file has no volumes or images: "skein backups" saves those too.';
+
+const stateFile = defineCommand({
   name: "backup",
   usage: "[verify] [OPTIONS] FILE",
   summary: "Write or verify an encrypted backup of the swarm",
   details:
     "Works on any manager while the swarm runs. The file contains services, secrets, configs, " +
     "networks, nodes, join tokens and the root key, but no volumes or images. With 'verify', " +
-    "checks every byte of an existing file, without a daemon.",
+    "checks every byte of an existing file, without a daemon. Without --key-file or --stale, " +
+    "a subcommand of 'skein backups' in place of FILE runs that command.",
   examples: [
     ["skein backup swarm.backup", "Back up with a passphrase"],
     ["skein backup --key-file backup.key swarm.backup", "Back up from a script"],
@@ -55,6 +59,21 @@ export const backup = defineCommand({
   },
 });
 
+/** One missing letter must not write a file called "run", which looks like a backup of the data. */
+export const backup: CommandDefinition = {
+  ...stateFile,
+  prepare: (line) => {
+    const [first = "", ...rest] = line;
+    const isForFile = (word: string): boolean => /^--(key-file|stale)(=|$)/.test(word);
+    const meant = BACKUPS_COMMANDS.find(({ name, aliases = [] }) =>
+      [name, ...aliases].includes(first),
+    );
+    // `backup verify FILE` has its own meaning.
+    const isOwn = rest.some(isForFile) || (first === "verify" && rest.length > 0);
+    return meant && !isOwn ? meant.prepare(rest) : stateFile.prepare(line);
+  },
+};
+
 function describe({ clusterId, createdAt, skeinVersion, index, counts }: Manifest): string {
   const contents = Object.entries(counts).map(
     ([kind, count]) => `${count} ${count === 1 ? kind.slice(0, -1) : kind}`,
@@ -63,6 +82,6 @@ function describe({ clusterId, createdAt, skeinVersion, index, counts }: Manifes
     `  Cluster:   ${clusterId}\n` +
     `  Created:   ${createdAt} by Skein ${skeinVersion}\n` +
     `  Index:     ${index}\n` +
-    `  Contents:  ${contents.join(", ")}\n`
+    `  Contents:  ${contents.join(", ")}\n${NO_VOLUMES}\n`
   );
 }

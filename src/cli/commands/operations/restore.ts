@@ -11,6 +11,9 @@ import { printUnlockKey } from "../swarm/unlock-key.ts";
 import { KEY_FILE_FLAG, passphraseHeaders, readPassphrase } from "./backup-passphrase.ts";
 import { AT_FLAG } from "../../../backups/cli/point-in-time.ts";
 import { restoreFrom } from "../../../backups/cli/restore-from.ts";
+import type { Info } from "../../engine-api/system.ts";
+import { askOnTerminal } from "../advice/confirm.ts";
+import { NO_VOLUMES } from "./backup.ts";
 
 export const restore = defineCommand({
   name: "restore",
@@ -50,30 +53,56 @@ export const restore = defineCommand({
     dataPathAddr: ADDRESS_FLAGS.dataPathAddr,
     listenAddr: ADDRESS_FLAGS.listenAddr,
     availability: ADDRESS_FLAGS.availability,
+    yes: switchFlag("yes", "Do not ask before a copy starts the services", { short: "y" }),
   },
-  run: async (context, { from, keyFile, credentialsFile, at, noVolumes, ...query }, [file]) => {
-    const { client, folder } = context;
+  run: async (context, flags, [file]) => {
+    const { from, keyFile, credentialsFile, at, noVolumes, yes, ...query } = flags;
+    const { client, folder, stdout } = context;
+    const isIdle = query.dryRun === true || (query.availability ?? "active") !== "active";
+    const confirm = async (): Promise<void> => {
+      if (query.adopt !== true && !isIdle && yes !== true) await confirmCopy(context);
+    };
     const print = (report: RestoreReport): Promise<void> => printReport(context, report, query);
     if (from !== undefined && file === undefined)
-      return restoreFrom(context, { from, keyFile, credentialsFile, at, noVolumes, query }, print);
+      return restoreFrom(
+        context,
+        { from, keyFile, credentialsFile, at, noVolumes, query, confirm },
+        print,
+      );
     if (file === undefined || from !== undefined) refuse("give either a FILE or --from LOCATION");
     if ((credentialsFile ?? at ?? noVolumes) !== undefined)
       refuse("--credentials-file, --at and --no-volumes need --from");
+    await confirm();
     const headers = passphraseHeaders(await readPassphrase(context, keyFile));
     const upload = readBackupFile(resolve(folder, file));
     const report = await client
       .post<RestoreReport>("/swarm/restore", undefined, { query, headers, upload })
       .catch(adviseAddress);
     await print(report);
+    stdout.write(`\n${NO_VOLUMES}\n`);
   },
 });
+
+/** In a swarm, the daemon refuses the restore, and a question would only alarm. */
+async function confirmCopy(context: CommandContext): Promise<void> {
+  if (!context.ask) return;
+  const { Name: host = context.client.host, Swarm: swarm } =
+    await context.client.get<Info>("/info");
+  if (swarm?.LocalNodeState !== "inactive") return;
+  await askOnTerminal(
+    context,
+    `Without --adopt, this starts a second copy of all services on ${host}, with their real secrets. ` +
+      "They may send mail or charge cards. To rehearse without them, add --availability drain.",
+    "Start the services?",
+  );
+}
 
 async function printReport(
   context: CommandContext,
   report: RestoreReport,
   query: { readonly dryRun?: boolean | undefined; readonly adopt?: boolean | undefined },
 ): Promise<void> {
-  const { client, stdout, program } = context;
+  const { client, stdout, stderr, program } = context;
   const source = `the backup of ${report.BackupCreatedAt}`;
   stdout.write(
     query.dryRun === true
@@ -83,6 +112,12 @@ async function printReport(
   for (const worker of report.Workers) {
     stdout.write(`  ${worker.Hostname}: ${describeWorker(worker, report.Addr, program)}\n`);
   }
+  const { Tokens: tokens = [] } = report;
+  if (tokens.length > 0)
+    stderr.write(
+      `WARNING: the backup's tokens are valid again, even if they were revoked since: ${tokens.join(", ")}. ` +
+        `To revoke one, run '${program} token revoke NAME'\n`,
+    );
   if (query.dryRun === true) return;
   stdout.write(`\nTo add managers, run '${program} join-token manager'.\n`);
   if (query.adopt === true)

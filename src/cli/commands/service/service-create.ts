@@ -12,6 +12,8 @@ import { newEnvironment, parseEnvironmentFile } from "../../spec/environment.ts"
 import type { CliEnvironment } from "../../cli-environment.ts";
 import { checkFeatureSupport } from "../../spec/feature-support.ts";
 import { showPlan } from "../../../plans/cli/show-plan.ts";
+import { textBefore } from "../../../base/text.ts";
+import type { Flag } from "../../flags/flag.ts";
 
 export const create = defineCommand({
   name: "create",
@@ -58,6 +60,11 @@ export const create = defineCommand({
   flags: CREATE_FLAGS,
   run: async (context, flags, [image = "", ...args]) => {
     const { client, stdout, stderr, env } = context;
+    const flag = ownFlagIn(args[0] ?? "");
+    if (flag !== undefined)
+      stderr.write(
+        `WARNING: ${flag} follows the image, so the container gets it as an argument. If it is meant for the service, put it before ${image}\n`,
+      );
     const fromFiles = await readEnvironmentFiles(flags.envFile ?? [], context);
     const environment = newEnvironment(fromFiles, flags.env ?? [], env);
     const spec = orRefuse(newServiceSpec({ flags, image, args, environment }));
@@ -85,6 +92,13 @@ export const create = defineCommand({
     await waitForService(context, created.ID, { quiet, timeout });
   },
 });
+
+function ownFlagIn(word: string): string | undefined {
+  const flag = textBefore(word, "=");
+  const isOwn = ({ name, short }: Flag<unknown>): boolean =>
+    flag === `--${name}` || (short !== undefined && flag === `-${short}`);
+  return Object.values<Flag<unknown>>(CREATE_FLAGS).some(isOwn) ? flag : undefined;
+}
 
 interface CreateResponse {
   readonly ID: string;

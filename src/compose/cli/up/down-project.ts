@@ -8,7 +8,13 @@ import type { Project } from "../files/read-project.ts";
 import { removeServices, removeStack } from "../stack/remove-stack.ts";
 import { WITH_ONE_OFFS, isOneOff, listStackObjects } from "../stack/stack-labels.ts";
 import { isDisabled, isOrphan, composeNameOf, warnOfOrphans } from "./project-services.ts";
-import { chooseVolumes, forgetDeletedData, mountsUnlistedData } from "./down-volumes.ts";
+import {
+  chooseVolumes,
+  forgetDeletedData,
+  mountsUnlistedData,
+  confirmDeletion,
+  type DownScope,
+} from "./down-volumes.ts";
 import { mountsAny, removeVolumes } from "./project-volumes.ts";
 import { declaredVolumes, readVolumeState, volumesToRecord } from "./recorded-volumes.ts";
 import { planRemoval } from "../../../plans/cli/plan-removal.ts";
@@ -22,6 +28,7 @@ export interface DownOptions {
   readonly volumes: boolean;
   /** Prints the changes instead of making them. */
   readonly plan?: boolean;
+  readonly yes?: boolean;
 }
 
 /**
@@ -70,17 +77,8 @@ async function removeProject(
       volumes: volumes.map(({ Name: name }) => name),
     });
   }
-  const groups = project ? stopOrder(project.model.services) : [];
-  // Services outside the order go first: they can depend on those in it, but not the reverse.
-  const turnOf = (service: Service): number =>
-    groups.findIndex((keys) => keys.includes(composeNameOf(stack, service)));
-  for (let turn = -1; turn < groups.length; turn++) {
-    await removeServices(
-      context,
-      stack,
-      removed.filter((each) => turnOf(each) === turn),
-    );
-  }
+  if (options.volumes && options.yes !== true) await confirmDeletion(context, scope);
+  await removeInOrder(context, scope);
   if (project && kept.length > 0)
     warnOfOrphans(
       context,
@@ -98,6 +96,23 @@ async function removeProject(
   await held.confirm();
   await removeVolumes(context, await chooseVolumes(context, scope));
   await forgetDeletedData(context, held, scope, kept);
+}
+
+async function removeInOrder(
+  context: CommandContext,
+  { stack, project, removed }: DownScope,
+): Promise<void> {
+  const groups = project ? stopOrder(project.model.services) : [];
+  // Services outside the order go first: they can depend on those in it, but not the reverse.
+  const turnOf = (service: Service): number =>
+    groups.findIndex((keys) => keys.includes(composeNameOf(stack, service)));
+  for (let turn = -1; turn < groups.length; turn++) {
+    await removeServices(
+      context,
+      stack,
+      removed.filter((each) => turnOf(each) === turn),
+    );
+  }
 }
 
 function keptServices(

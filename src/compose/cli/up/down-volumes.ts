@@ -12,6 +12,9 @@ import { isPathName } from "./host-paths.ts";
 import { composeNameOf, isDisabled } from "./project-services.ts";
 import { isAmong, otherUserOf, type VolumeRemoval } from "./project-volumes.ts";
 import { declaredVolumes, isEntryOf } from "./recorded-volumes.ts";
+import { askOnTerminal } from "../../../cli/commands/advice/confirm.ts";
+import { describeCluster, mustNameCluster } from "../../../cli/commands/advice/remote-cluster.ts";
+import { NULL_OUTPUT } from "../../../cli/progress/wait.ts";
 
 export interface DownScope {
   readonly stack: string;
@@ -57,6 +60,20 @@ export async function chooseVolumes(
     if (kept.length === 0 || kept.length < volume.Copies.length) chosen.push({ ...volume, kept });
   }
   return chosen;
+}
+
+/** Names the cluster and the volumes, and asks, if the command is typed on another machine. */
+export async function confirmDeletion(context: CommandContext, scope: DownScope): Promise<void> {
+  if (!mustNameCluster(context)) return;
+  const volumes = await chooseVolumes({ ...context, stderr: NULL_OUTPUT }, scope);
+  if (volumes.length === 0) return;
+  const lines = volumes.map(({ Name: name, Copies: copies, kept = [] }) => {
+    const hosts = copies.flatMap((copy) => (kept.includes(copy) ? [] : copy.Hostname));
+    return hosts.length === 0 ? `  ${name}` : `  ${name} on ${hosts.join(", ")}`;
+  });
+  const cluster = describeCluster(context, await context.client.get<Info>("/info"));
+  const headline = `This deletes the data of project ${scope.stack} in ${cluster}:`;
+  await askOnTerminal(context, [headline, ...lines].join("\n"), "Delete these volumes?");
 }
 
 async function connectedIdOf({ client }: CommandContext): Promise<string | undefined> {
