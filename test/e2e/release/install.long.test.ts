@@ -104,7 +104,7 @@ rigTest(
   "Debian package: installs with a valid unit, runs a service, upgrades and purges",
   async (t) => {
     await using root = await FreshRoot.up();
-    await root.aptInstall("systemd man-db");
+    await root.aptInstall("systemd man-db wireguard-tools");
     await root.copyIn(await releaseFile("amd64.deb"));
     await root.sh("groupdel docker; apt install -y --no-install-recommends ./skein_*.deb");
     t.is(await root.sh(`systemd-analyze verify ${DEBIAN_UNIT} 2>&1; dpkg --verify skein`), "");
@@ -178,7 +178,7 @@ async function importBaseImage(t: ExecutionContext, root: FreshRoot, clone: stri
       `unix://${root.host.socketPath}`,
       "import",
       "--change",
-      "ENV npm_config_offline=true",
+      "ENV npm_config_offline=true npm_config_update_notifier=false npm_config_audit=false",
       archive,
       "base",
     ],

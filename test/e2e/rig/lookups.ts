@@ -5,7 +5,7 @@ import { createInterface } from "node:readline";
 import { groupOf, joinableDirectory } from "./processes.ts";
 import { environment } from "./shell.ts";
 
-/** Names that the Internet's DNS never delegates (RFC 6761, 6762 and 8375, and ICANN's `internal`). */
+/** Reserved names (RFC 6761, 6762 and 8375, and ICANN's `internal`), and reverse lookups of the rig's addresses. */
 const RESERVED = /\.(test|invalid|example|localhost|local|internal|arpa)$/;
 /** The question in a line of tcpdump, as in `12+ [1au] AAAA? registry.example. (34)`. */
 const QUESTION = /\? (\S+)\. \(\d+\)$/;
