@@ -47,3 +47,16 @@ test.serial("backups run: names what it skips, unless it is given volumes", asyn
   t.regex(await skein("backups run"), /\ncache:\/data0 is not covered.*\nscratch is not covered/);
   t.notRegex(await skein("backups run data"), /not covered/);
 });
+
+test.serial("backups run: also saves a volume that appears during the run", async (t) => {
+  const { scene, cluster, skein, storage } = await backedUp();
+  storage.uploadMs = () => 10_000;
+  storage.onRequest = (action) => {
+    if (action !== "save") return;
+    storage.onRequest = undefined;
+    void cluster.operator.declare(job("dump", "dumps", OF_A_PROJECT));
+  };
+
+  t.regex(await skein("backups run"), /dumps: saved/);
+  t.is(scene.hostsWith("dumps").length, 1);
+});

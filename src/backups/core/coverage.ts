@@ -120,7 +120,7 @@ function including(outer: Target, inner: Target): Target {
 
 function omittedMounts(
   view: VolumeView,
-  { spec: { annotations, task } }: Service,
+  { spec: { annotations, task, global, globalJob } }: Service,
 ): readonly (readonly [string, string])[] {
   const reasonOf = (mount: Mount): string | undefined => {
     const path = hostPathOf(mount);
@@ -136,6 +136,8 @@ function omittedMounts(
             isInside(path, home.path) &&
             constraintsOf(task).includes(`node.id==${home.nodeId}`),
         );
+      // A global service always has one.
+      if (tied && (global ?? globalJob)) return undefined;
       return tied
         ? `its files are in ${tied.name}, but the service would not follow them to another host: run "skein up --force-recreate"`
         : "it is a host path without a home";

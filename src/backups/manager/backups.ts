@@ -123,10 +123,17 @@ export class Backups {
         precondition(
           'this cluster is a copy, and only reads the backups: run "skein backups enable" with another location',
         );
-      await syncRecords(call);
+      const covered = async (): Promise<readonly string[]> => {
+        await syncRecords(call);
+        return call.store.view((tx) => select(tx, names, ({ omission }) => omission));
+      };
+      const first = await covered();
+      await this.#runNames(call, first);
+      if (names.length > 0) return;
+      // A volume that has appeared meanwhile would be neither saved nor named as not covered.
       await this.#runNames(
         call,
-        call.store.view((tx) => select(tx, names, ({ omission }) => omission)),
+        (await covered()).filter((name) => !first.includes(name)),
       );
     });
   }

@@ -1,5 +1,5 @@
 // Load: busy
-import { readdir } from "node:fs/promises";
+import { readdir, mkdir } from "node:fs/promises";
 import { dirname, join } from "node:path";
 import { volumeAccess } from "../../../src/backups/engine/layout.ts";
 import { ProjectFolder } from "../projects/project-folder.ts";
@@ -16,8 +16,8 @@ const restic = await useRestic();
 const sharedCluster = shareCluster({ hosts: 2 }, { managers: 1, nodes: 2 });
 
 const MARK = /mark\.\w+\.\w+\.\w+/g;
-/** It ends with its container. */
-const OWN_LAYER = /\.tmpfs\./;
+/** These end with their container. */
+const OWN_LAYER = /\.tmpfs\.|\.oneoff\.(anonymous|image)\./;
 /** Naming these as not covered is not enough. */
 const MUST_BE_SAVED =
   /^mark\.(single|replicas|stepped|job|scheduled|oneoff)\.(named|renamed|second|relative|absolute)\./;
@@ -49,6 +49,9 @@ for (let variant = 0; variant < VARIANT_COUNT; variant++) {
     }
     const location = join(dirname(manager.host.directory), `store-${name}`);
     const { file, commands } = generateProject(name, manager.host.directory, variant);
+    // Skein creates no path for a service that may run anywhere.
+    for (const key of ["anywhere", "global", "globaljob"])
+      await mkdir(join(manager.host.directory, `${name}-${key}`));
     const folder = await ProjectFolder.create(manager, name);
     await folder.write("compose.yaml", JSON.stringify(file));
     t.teardown(() => folder.attempt("skein down -v"));
@@ -58,7 +61,7 @@ for (let variant = 0; variant < VARIANT_COUNT; variant++) {
     const key = await manager.must("backups", "enable", location, "--schedule=off");
     t.teardown(() => manager.skein("backups", "disable"));
 
-    const { code, stderr } = await manager.skein("backups", "run");
+    const { code, stderr } = await folder.attempt("skein backups run");
 
     t.is(code, 0, stderr);
     const saved = await savedFiles(location, key);
