@@ -13,11 +13,9 @@ import { isActive } from "../../scheduler/node-info.ts";
 import { hasCopy, type VolumeView } from "./volume-view.ts";
 import { identityOn } from "./identity.ts";
 
-/** Returns "" for a volume. After a restore, only a node may know the directory. */
+/** Returns "" for a volume. Never the path that a node reports: it would choose files on other hosts. */
 export function directoryPath(view: VolumeView, name: string): string {
-  const paths = (): readonly string[] =>
-    view.nodes.all().flatMap(({ id }) => linkedPath(view, id, name) ?? []);
-  return view.homes.get(name)?.path ?? paths()[0] ?? "";
+  return view.homes.get(name)?.path ?? "";
 }
 
 /** Returns the path that the node watches under this name, whether or not it exists. */
