@@ -155,7 +155,10 @@ test("sshArgsOf: refuses options, paths and passwords, and does not repeat a pas
 
 test("planAdd: a host that was added with --worker is not promoted when it is named again", (t) => {
   const nodes = [LEADER, node("b", "worker", { Labels: { "skein.may-manage": "false" } })];
-  const hosts = [facts("b", { swarm: { NodeID: "b" } }), facts("c")];
+  const hosts = [
+    facts("b", { swarm: { NodeID: "b" }, addresses: [{ name: "eth0", address: "10.0.0.1" }] }),
+    facts("c"),
+  ];
 
   t.notRegex(plan(hosts, nodes), /Promote/);
   t.regex(plan([...hosts, facts("d")], nodes), /manager: c, d$/);
@@ -171,4 +174,15 @@ test("planAdd: overlays and hosts never share a subnet", (t) => {
   t.regex(plan([facts("a")], [], { defaultAddrPool: ["10.9.0.0/16"] }), /networks in 10.9.0.0/);
   t.regex(join("overlay"), /login1: its address 10.0.0.9 is in .* network back/);
   t.regex(join("bridge"), /join$/);
+});
+
+test("planAdd: a host cannot claim to be a node that is elsewhere", (t) => {
+  const claiming = (address: string) =>
+    facts("evil", { swarm: { NodeID: "a" }, addresses: [{ name: "eth0", address }] });
+  const added = node("a", "leader", { Labels: { "skein.ssh": "root@a.example.org" } });
+
+  t.regex(plan([claiming("10.0.0.9")], [LEADER]), /claims to be node a, which is at 10.0.0.1/);
+  t.regex(plan([claiming("10.0.0.1")], [LEADER], { worker: true }), /claims to be node a/);
+  t.regex(plan([claiming("10.0.0.1")], [added]), /which is at root@a.example.org/);
+  t.notRegex(plan([claiming("10.0.0.1")], [LEADER]), /claims/);
 });

@@ -50,8 +50,16 @@ export async function addHost(
   }
   await shell.run("the start of Docker and skeind", START_SCRIPT);
   if (step === "init") await createCluster(adding, shell, addition);
-  if (step === "join") await join(adding, shell, addition);
-  const id = (await shell.client.get<Info>("/info")).Swarm?.NodeID ?? "";
+  const formerIds = step === "join" ? await join(adding, shell, addition) : [];
+  // The plan has checked the ID of a member.
+  const swarm =
+    step === "none" ? addition.facts.swarm : (await shell.client.get<Info>("/info")).Swarm;
+  const id = swarm?.NodeID ?? "";
+  // A lookup also accepts a name or a prefix.
+  if (!/^[a-z0-9]{25}$/.test(id) || formerIds.includes(id))
+    refuse(
+      `${name} has joined, but does not report a new node ID: do not trust this host, and check 'skein node ls'`,
+    );
   const wait = { what: name, limitMs: JOIN_MS, advice: `Run 'skein doctor' on ${name}.` };
   await waitFor(context, wait, async () =>
     nodeWait(await context.client.get<Node>(`/nodes/${id}`)),
@@ -81,7 +89,12 @@ async function createCluster(
   });
 }
 
-async function join(adding: Adding, shell: HostShell, { address }: Addition): Promise<void> {
+/** Returns the IDs of the nodes before. */
+async function join(
+  adding: Adding,
+  shell: HostShell,
+  { address }: Addition,
+): Promise<readonly string[]> {
   const {
     context: { client },
     plan,
@@ -110,6 +123,7 @@ async function join(adding: Adding, shell: HostShell, { address }: Addition): Pr
     RemoteAddrs: [leader],
     JoinToken: (await client.get<Swarm>("/swarm")).JoinTokens.Worker,
   });
+  return nodes.map(({ ID: id }) => id);
 }
 
 /** Checks the tunnels of the nodes `ids`, and only then promotes: a stop must not leave two managers. */

@@ -90,6 +90,11 @@ function planHost(request: AddRequest, host: ProbedHost): Result<Addition, strin
   if (twin && twin !== host)
     return err(`${twin.login} is also called ${name}: name each host once, or ${rename}`);
   const own = nodes.find(({ ID }) => ID === facts.swarm?.NodeID);
+  if (own && !mayBeHostOf(own, host, request))
+    return err(
+      `it claims to be node ${nameOf(own)}, which is at ${LABELS.login.read(own.Spec.Labels) ?? addressOf(own)}. ` +
+        `If that is the same machine, run 'skein node update --label-add ${LABELS.login.key}=${host.login} ${own.ID}' first`,
+    );
   if (own)
     return ok({
       ...host,
@@ -215,4 +220,14 @@ export function addPlanLines({
     }),
     ...(promotions.length > 0 ? [`Promote to manager: ${promotions.join(", ")}`] : []),
   ];
+}
+
+/** A host could name any node, and would then get that node's upgrades and the unlock key. */
+function mayBeHostOf(node: Node, { login, facts }: ProbedHost, { worker }: AddOptions): boolean {
+  const machineOf = (each: string): string => each.replace(/^.*@/, "").replace(/^\[(.*)\]$/, "$1");
+  const recorded = LABELS.login.read(node.Spec.Labels);
+  if ([addressOf(node), machineOf(recorded ?? "")].includes(machineOf(login))) return true;
+  // The rest is only the host's word, which must not give a worker more.
+  if (recorded !== undefined || (worker === true && node.Spec.Role === "manager")) return false;
+  return facts.addresses.some(({ address }) => address === addressOf(node));
 }
