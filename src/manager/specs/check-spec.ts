@@ -20,6 +20,7 @@ import { checkRouteSettings } from "../validation/validate-route-settings.ts";
 import { checkPorts } from "../validation/validate-service.ts";
 import { checkTaskCount } from "../validation/validate-task-count.ts";
 import { publishRules } from "../../model/labels/port-addresses.ts";
+import { checkMountLimits } from "../validation/validate-mounts.ts";
 
 /** Checks a spec against the cluster's other objects. `stored` is the service before a change. */
 export function checkSpec(tx: ReadTx, id: string, spec: ServiceSpec, stored?: Service): void {
@@ -28,6 +29,7 @@ export function checkSpec(tx: ReadTx, id: string, spec: ServiceSpec, stored?: Se
     deepEqual(spec.endpoint, old?.endpoint) &&
     deepEqual(publishRules(spec.annotations.labels), publishRules(old?.annotations.labels));
   if (!keepsPorts) checkPorts(tx, id, spec.endpoint, spec.annotations);
+  checkMountLimits(spec, old);
   checkFeatures(tx, spec, old);
   checkReferences(tx, spec.task);
   checkAddresses(spec, stored);

@@ -10,6 +10,8 @@ import type { Labels } from "../labels/schema/label.ts";
 import { LABELS } from "../labels/table.ts";
 import { withExpandedSources } from "./task-templates.ts";
 import { directoriesOf, hostPathOf, isInside } from "./directories.ts";
+import { memoize } from "../../base/object/memoize.ts";
+import { groupBy } from "../../base/object/group-by.ts";
 
 export const PER_SLOT = /\{\{[^{}]*\.Task\.Slot\b/;
 export const PER_TASK = /\{\{[^{}]*\.Task\.(?:ID|Name)\b/;
@@ -19,6 +21,9 @@ const PER_NODE = /\{\{[^{}]*\.Node\b/;
 export const MAX_INVENTORY_NAMES = 2000;
 /** A local volume is a directory, so only a plugin's volume can have a longer name. */
 export const MAX_VOLUME_NAME_CHARS = 255;
+
+/** Of one service. */
+export const MAX_MOUNTS = 250;
 
 /** Starts the name of every volume that is still receiving its data. */
 export const STAGING_PREFIX = "skein-incoming-";
@@ -47,13 +52,21 @@ export interface NamedVolume {
 }
 
 export function namedVolumesOf(task: Task): readonly NamedVolume[] {
-  if (!mountsNamedVolume(task.spec)) return [];
+  return mountsNamedVolume(task.spec) ? expandedVolumesOf(task) : [];
+}
+
+/** The same by name. Placement looks up each of a task's volumes, which must not read them all. */
+export const volumesByName = memoize((task: Task) =>
+  groupBy(namedVolumesOf(task), ({ name }) => name),
+);
+
+const expandedVolumesOf = memoize((task: Task): readonly NamedVolume[] => {
   const expanded = withExpandedSources(task, ANY_NODE)?.container?.mounts;
   const volumes = mountsOf(task.spec).flatMap((mount, index) =>
     isNamedVolume(mount) ? { name: expanded?.[index]?.source ?? mount.source, mount } : [],
   );
   return [...volumes, ...mountedDirectories(task.spec)];
-}
+});
 
 /** Returns the volumes that every task of the spec mounts. */
 export function plainVolumeNamesOf(spec: TaskSpec): readonly string[] {
@@ -62,6 +75,14 @@ export function plainVolumeNamesOf(spec: TaskSpec): readonly string[] {
   );
   return [...names, ...mountedDirectories(spec).map(({ name }) => name)];
 }
+
+/** The same as a set. */
+export const plainVolumesOf = memoize((spec: TaskSpec) => new Set(plainVolumeNamesOf(spec)));
+
+/** Returns the sources of all mounts, with their templates. */
+export const mountSourcesOf = memoize(
+  (spec: TaskSpec) => new Set(mountsOf(spec).map(({ source }) => source)),
+);
 
 export function mountsNamedVolume(spec: TaskSpec): boolean {
   return mountsOf(spec).some(isNamedVolume) || mountedDirectories(spec).length > 0;

@@ -6,7 +6,8 @@ import {
 } from "../../model/generated/types.ts";
 import {
   PER_SLOT,
-  mountsOf,
+  mountSourcesOf,
+  volumesByName,
   namedVolumesOf,
   type NamedVolume,
 } from "../../model/task/named-volumes.ts";
@@ -26,13 +27,15 @@ export function usesBy(service: Service, tasks: readonly Task[]): readonly Volum
 /** Returns all uses of the same volume. Reads only the tasks of the services that mount it. */
 export function usesLike(view: VolumeView, { name, mount, task }: VolumeUse): readonly VolumeUse[] {
   return view.services.all().flatMap((service) => {
-    const sources = mountsOf(service.spec.task).map(({ source }) => source);
-    if (!sources.includes(name) && !sources.includes(mount.source)) return [];
+    const sources = mountSourcesOf(service.spec.task);
+    if (!sources.has(name) && !sources.has(mount.source)) return [];
     const tasks =
-      PER_SLOT.test(mount.source) && !sources.includes(name)
+      PER_SLOT.test(mount.source) && !sources.has(name)
         ? view.tasks.inSlot(service.id, task.slot)
         : view.tasks.ofService(service.id);
-    return usesBy(service, tasks).filter((use) => use.name === name);
+    return tasks.flatMap((each) =>
+      (volumesByName(each).get(name) ?? []).map((volume) => ({ ...volume, service, task: each })),
+    );
   });
 }
 

@@ -9,6 +9,8 @@ import { LABELS } from "../../model/labels/table.ts";
 import { directoriesOf, hostPathOf, isInside } from "../../model/task/directories.ts";
 import { isNamedVolume, mountsOf } from "../../model/task/named-volumes.ts";
 import type { VolumeUse } from "./copies.ts";
+import { memoize } from "../../base/object/memoize.ts";
+import { groupBy } from "../../base/object/group-by.ts";
 
 const STRONGEST_FIRST = ["pause", "live", "off"] as const;
 
@@ -29,13 +31,20 @@ export function copySourceOf(
   services: readonly Service[],
   uses: readonly VolumeUse[] = [],
 ): Result<CopySource, string> {
-  const isMount = (each: DataMount): boolean =>
-    each.name === name ||
-    uses.some(
-      (use) =>
-        use.name === name && use.service.id === each.service.id && use.mount.source === each.name,
+  const all = [...new Set(services)].flatMap((service) => {
+    const sources = uses.flatMap((use) =>
+      use.name === name && use.service.id === service.id ? use.mount.source : [],
     );
-  const mounts = [...new Set(services)].flatMap(dataMountsOf).filter(isMount);
+    return [...new Set([name, ...sources])].flatMap(
+      (each) => dataMountsByName(service).get(each) ?? [],
+    );
+  });
+  const isDirectory = all.some(({ mount }) => !isNamedVolume(mount));
+  const mounts = all.filter(({ service, mount }) => {
+    // A deployer does not decide how the data of others is saved.
+    const shared = service.spec.annotations.labels[LABELS.confined.key]?.split(",");
+    return !shared || !(isDirectory || shared.includes(mount.source));
+  });
   const writers = mounts.filter(({ mount }) => !mount.readonly);
   const labels = (writers.length > 0 ? writers : mounts).map(
     ({ service }) => service.spec.annotations.labels,
@@ -75,6 +84,10 @@ function commandOf({
   const inner = normal(`${subpath}/${path.slice(innermost.length)}`).slice(1);
   return ok({ method: "command", command, serviceId: service.id, subpath: inner });
 }
+
+const dataMountsByName = memoize((service: Service) =>
+  groupBy(dataMountsOf(service), ({ name }) => name),
+);
 
 function dataMountsOf(service: Service): readonly DataMount[] {
   return mountsOf(service.spec.task).flatMap((mount) => {

@@ -1,15 +1,21 @@
 import { satisfiesAll } from "../../model/constraint.ts";
-import type { Node, Service } from "../../model/generated/types.ts";
+import type { Node, Service, ServiceSpec } from "../../model/generated/types.ts";
 import type { VolumeGroup } from "../../model/labels/schema/volume-types.ts";
 import { LABELS } from "../../model/labels/table.ts";
 import { nodesWithCopy, type VolumeUse } from "./copies.ts";
 import { currentHome, hasCopy, type VolumeView } from "./volume-view.ts";
 import { namedVolumesOf, plainVolumeNamesOf } from "../../model/task/named-volumes.ts";
 import { isReady } from "../../scheduler/filters.ts";
+import { memoize } from "../../base/object/memoize.ts";
+
+const parsedGroupOf = memoize(({ annotations }: ServiceSpec) => {
+  const group = LABELS.volumeGroup.read(annotations.labels);
+  return { group, names: new Set(group?.names) };
+});
 
 export function groupOf({ spec }: Service, name: string): VolumeGroup | undefined {
-  const group = LABELS.volumeGroup.read(spec.annotations.labels);
-  return group?.names.includes(name) === true ? group : undefined;
+  const { group, names } = parsedGroupOf(spec);
+  return names.has(name) ? group : undefined;
 }
 
 /** Returns those of the volumes that are on a member of the cluster, each with its node. */

@@ -6,7 +6,7 @@ import {
   type VolumeSummary,
 } from "../../model/generated/types.ts";
 import { displayName } from "../../model/node/node-name.ts";
-import { mountsNamedVolume, plainVolumeNamesOf } from "../../model/task/named-volumes.ts";
+import { mountsNamedVolume, plainVolumesOf } from "../../model/task/named-volumes.ts";
 import { isInUse, nodesWithCopy, usesBy, type VolumeUse } from "./copies.ts";
 import { choiceProblem, homeProblem } from "./problems.ts";
 import { claims } from "./volume-rule.ts";
@@ -48,7 +48,7 @@ export function summaryOf(
   const users = uses.filter((use) => isInUse(use) || use.task.nodeId === "");
   const services = [
     ...users.map(({ service }) => service),
-    ...view.services.all().filter(({ spec }) => plainVolumeNamesOf(spec.task).includes(name)),
+    ...view.services.all().filter(({ spec }) => plainVolumesOf(spec.task).has(name)),
   ];
   return makeVolumeSummary({
     name,

@@ -5,6 +5,7 @@ import {
   type Task,
   type VolumeHome,
   type VolumeWriter,
+  type ServiceSpec,
 } from "../../model/generated/types.ts";
 import { LABELS } from "../../model/labels/table.ts";
 import { displayName, nodeArgument } from "../../model/node/node-name.ts";
@@ -44,6 +45,7 @@ import { listNames } from "../../base/text.ts";
 import { pathProblem } from "./directories.ts";
 import { excludedIds, groupOf, located } from "./groups.ts";
 import { dataBeside, keptNodeId } from "./anchors.ts";
+import { memoize } from "../../base/object/memoize.ts";
 
 /** Where a task's volumes let it run. */
 export interface VolumeRule extends Restriction {
@@ -141,6 +143,10 @@ function isSharedByRuns(view: VolumeView, { name, service, mount }: VolumeUse): 
   return nodesWithCopy(view, name, []).filter((id) => !supersededIds.includes(id)).length <= 1;
 }
 
+const homedSourcesOf = memoize(
+  (spec: ServiceSpec) => new Set(mountsNeedingHome(spec).map(({ source }) => source)),
+);
+
 /** True if the volume is about to get a home from another service. A copy elsewhere would compete with it. */
 function awaitsClaim(view: VolumeView, use: VolumeUse): boolean {
   const { name, service } = use;
@@ -150,7 +156,7 @@ function awaitsClaim(view: VolumeView, use: VolumeUse): boolean {
     .some(
       (other) =>
         other.id !== service.id &&
-        mountsNeedingHome(other.spec).some(({ source }) => source === name) &&
+        homedSourcesOf(other.spec).has(name) &&
         settingOf(view, other) === "home",
     );
 }
