@@ -27,6 +27,8 @@ export class SimRepositories {
   onRequest: ((action: string, access: RepositoryAccess) => void) | undefined;
   /** Returns how much longer an upload to the repository takes. */
   uploadMs: (url: string) => number = () => 0;
+  /** Returns further tags that an upload reports. */
+  tagsOf: (url: string) => readonly string[] = () => [];
   downloadMs = 0;
   stateWarning = "";
   #savedCount = 0;
@@ -120,7 +122,7 @@ export class SimRepositories {
         const { snapshots } = await request("save", signal);
         const snapshot = { id: String(++this.#savedCount), timeMs, tags, bytes: read().length };
         snapshots.push({ ...snapshot, data: read() });
-        return snapshot;
+        return { ...snapshot, tags: [...tags, ...this.tagsOf(url)] };
       },
     };
   }

@@ -11,7 +11,7 @@ import {
   isAnchor,
   isNamedVolume,
   mountsOf,
-  plainVolumeNamesOf,
+  plainVolumesOf,
 } from "../../model/task/named-volumes.ts";
 import { isInUse, type VolumeUse } from "../../volumes/core/copies.ts";
 import { copySourceOf } from "../../volumes/core/copy-method.ts";
@@ -23,6 +23,9 @@ import {
   type VolumeView,
 } from "../../volumes/core/volume-view.ts";
 import { constraintsOf } from "../../model/task/requirements.ts";
+import { STACK_LABEL } from "../../model/labels/stack-labels.ts";
+import { shortened } from "../../base/text.ts";
+import { groupBy } from "../../base/object/group-by.ts";
 
 /** A volume or directory with a repository of its own. */
 export interface Target {
@@ -38,24 +41,34 @@ export interface Coverage {
   readonly targets: readonly Target[];
   /** The target that contains each nested directory. */
   readonly parents: ReadonlyMap<string, string>;
-  /** Reasons by volume, or by `SERVICE:PATH` for other mounts. */
+  /** Reasons by volume, or by `SERVICE:PATH` for other mounts. The stacks take turns, so that none can fill a shortened list. */
   readonly omissions: ReadonlyMap<string, string>;
 }
 
+interface Omission {
+  readonly name: string;
+  readonly reason: string;
+  readonly stack: string | undefined;
+}
+
+/** Each omission is a record, and many are written in one transaction. */
+const MAX_NAME_CHARS = 320;
+const MAX_REASON_CHARS = 500;
 const EXTERNAL = "it has a driver or options";
 const WITHOUT_DATA = /^\/(dev|proc|sys|run|var\/run|etc\/(localtime|timezone))(\/|$)|\.sock$/;
 
 export function coverageOf(view: VolumeView, location: string): Coverage {
   const services = view.services.all();
-  const omissions = new Map(services.flatMap((service) => omittedMounts(view, service)));
+  const omitted: Omission[] = [];
   const covered: Target[] = [];
   for (const [name, uses] of usesByName(view)) {
     // It has no data, and would put all of its services into one pause.
     if (isAnchor(name)) continue;
     const target = targetOf(view, name, uses, services);
-    if (typeof target === "string") omissions.set(name, target);
+    const stack = uses[0]?.service.spec.annotations.labels[STACK_LABEL];
+    if (typeof target === "string") omitted.push({ name, reason: target, stack });
     else if (target.path !== "" && isInside(location, target.path))
-      omissions.set(name, "it contains the backups: give them another location");
+      omitted.push({ name, reason: "it contains the backups: give them another location", stack });
     else covered.push(target);
   }
   const targets: Target[] = [];
@@ -70,7 +83,20 @@ export function coverageOf(view: VolumeView, location: string): Coverage {
       targets[targets.indexOf(outer)] = including(outer, inner);
     } else targets.push(inner);
   }
+  const omissions = inTurns([...omitted, ...services.flatMap((each) => omittedMounts(view, each))]);
   return { targets, parents, omissions };
+}
+
+function inTurns(omitted: readonly Omission[]): Coverage["omissions"] {
+  const ranked = [...groupBy(omitted, ({ stack }) => stack).values()]
+    .flatMap((own) => own.map((each, rank) => ({ ...each, rank })))
+    .sort((a, b) => a.rank - b.rank);
+  return new Map(
+    ranked.map(({ name, reason }) => [
+      shortened(name, MAX_NAME_CHARS),
+      shortened(reason, MAX_REASON_CHARS),
+    ]),
+  );
 }
 
 /** Volumes that share a task are copied at one instant: a database may keep its log in another. */
@@ -104,7 +130,7 @@ function targetOf(
     isInUse(use) && use.task.nodeId === nodeId ? use.task.id : [],
   );
   for (const { id, spec } of services)
-    if (plainVolumeNamesOf(spec.task).includes(name)) userIds.push(`${id}/${nodeId}`);
+    if (plainVolumesOf(spec.task).has(name)) userIds.push(`${id}/${nodeId}`);
   return { name, nodeId, path, source, userIds };
 }
 
@@ -121,7 +147,7 @@ function including(outer: Target, inner: Target): Target {
 function omittedMounts(
   view: VolumeView,
   { spec: { annotations, task, global, globalJob } }: Service,
-): readonly (readonly [string, string])[] {
+): readonly Omission[] {
   const reasonOf = (mount: Mount): string | undefined => {
     const path = hostPathOf(mount);
     if (path !== undefined) {
@@ -147,6 +173,7 @@ function omittedMounts(
   };
   return (isProxy(annotations) ? [] : mountsOf(task)).flatMap((mount) => {
     const reason = mount.readonly ? undefined : reasonOf(mount);
-    return reason === undefined ? [] : [[`${annotations.name}:${mount.target}`, reason] as const];
+    const [name, stack] = [`${annotations.name}:${mount.target}`, annotations.labels[STACK_LABEL]];
+    return reason === undefined ? [] : { name, reason, stack };
   });
 }

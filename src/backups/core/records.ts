@@ -17,6 +17,7 @@ const GRACE_MS = 6 * HOUR_MS;
 const DELETED_MS = 90 * 24 * HOUR_MS;
 /** Nodes can have thousands of volumes that no service uses. */
 const MAX_OMISSIONS = 500;
+const OTHERS_RECORD = "(others)";
 
 export function dueMs(record: BackupRecord, timetable: Timetable): number {
   const { omission, parent, sinceMs, failedMs, failureCount } = record;
@@ -64,6 +65,9 @@ export function currentRecords(
     ...[...omissions]
       .filter(([name], index) => index < MAX_OMISSIONS || byName.get(name)?.last)
       .map(([name, omission]) => inactive(name, { omission })),
+    ...(omissions.size > MAX_OMISSIONS
+      ? [inactive(OTHERS_RECORD, { omission: `only ${MAX_OMISSIONS} such places are listed` })]
+      : []),
     ...[...parents].map(([name, parent]) => nested(name, parent)),
     ...[STATE_RECORD, ...targets.map(({ name }) => name)].map(active),
   ];

@@ -1,6 +1,5 @@
 import { deepEqual } from "../../base/object/deep-equal.ts";
 import { parseTimetable } from "../../cron/timetable.ts";
-import { MAX_WRITES } from "../../manager/leader/reconciler.ts";
 import type { ReadTx, WriteTx } from "../../manager/store/store.ts";
 import {
   makeBackupOverview,
@@ -20,6 +19,9 @@ import { coverageOf } from "../core/coverage.ts";
 import { currentRecords, dueMs } from "../core/records.ts";
 import { isReadOnly, settingsOf } from "./settings.ts";
 import { accessOf, listSnapshots, type BackupCall } from "./backup-call.ts";
+
+/** The largest records must fit into one transaction. */
+export const RECORDS_PER_WRITE = 32;
 
 export function timetableOf(tx: ReadTx): Timetable {
   const { schedule, timeZone } = settingsOf(tx);
@@ -55,12 +57,12 @@ export async function syncRecords({ update, clock }: CommandCall): Promise<void>
     const changed = [...new Set([...BACKUP_RECORDS.keys(tx), ...wanted.keys()])].filter(
       (name) => !deepEqual(wanted.get(name), BACKUP_RECORDS.get(tx, name)),
     );
-    for (const name of changed.slice(0, MAX_WRITES)) {
+    for (const name of changed.slice(0, RECORDS_PER_WRITE)) {
       const record = wanted.get(name);
       if (record) BACKUP_RECORDS.put(tx, name, record);
       else BACKUP_RECORDS.remove(tx, name);
     }
-    return changed.length > MAX_WRITES;
+    return changed.length > RECORDS_PER_WRITE;
   };
   while (await update(writeSome)) continue;
 }

@@ -6,7 +6,7 @@ import { BACKUP_RECORDS } from "../../volumes/manager/backup-records.ts";
 import { volumeView } from "../../volumes/manager/volume-records.ts";
 import { coverageOf, groupsOf, type Target } from "../core/coverage.ts";
 import { accessOf, attempt, listSnapshots, type BackupCall } from "./backup-call.ts";
-import { changeRecord } from "./records.ts";
+import { changeRecord, RECORDS_PER_WRITE } from "./records.ts";
 import { saveVolumes, type Saved, type Upload } from "./save-volumes.ts";
 import { clusterTag, settingsOf, rootDigestOf } from "./settings.ts";
 import { maintainGroup } from "./upkeep.ts";
@@ -150,14 +150,16 @@ async function record(
     uploads.map((each) => ({ ...each, isFirst: !BACKUP_RECORDS.get(tx, each.name)?.last })),
   );
   const success = { error, sinceMs: nowMs, failedMs: 0, failureCount: 0, isOverdue: false };
-  await call.update((tx) => {
-    for (const each of uploads)
-      changeRecord(tx, each.name, ({ verifiedMs }) => ({
-        ...each,
-        ...success,
-        verifiedMs: verifiedMs || nowMs,
-      }));
-  });
+  for (let at = 0; at < uploads.length; at += RECORDS_PER_WRITE) {
+    await call.update((tx) => {
+      for (const each of uploads.slice(at, at + RECORDS_PER_WRITE))
+        changeRecord(tx, each.name, ({ verifiedMs }) => ({
+          ...each,
+          ...success,
+          verifiedMs: verifiedMs || nowMs,
+        }));
+    });
+  }
   for (const { name, last, warning } of uploads) {
     call.log.info("saved a backup", { volume: name });
     call.report({ name, step: "saved", snapshot: last, warning });

@@ -2,7 +2,12 @@ import { must } from "../../base/assert.ts";
 import { errorCodeOf } from "../../base/errors.ts";
 import type { ReadTx } from "../../manager/store/store.ts";
 import { precondition } from "../../manager/validation/refuse.ts";
-import { makeBackupOrder, type BackupRecord, type Node } from "../../model/generated/types.ts";
+import {
+  makeBackupOrder,
+  type BackupRecord,
+  type Node,
+  makeBackupRecord,
+} from "../../model/generated/types.ts";
 import { LABELS } from "../../model/labels/table.ts";
 import { FEATURES, hasFeature } from "../../model/node/features.ts";
 import { displayName } from "../../model/node/node-name.ts";
@@ -16,6 +21,10 @@ import { sinceTag } from "../core/earlier-data.ts";
 import { accessOf, listSnapshots, type BackupCall } from "./backup-call.ts";
 import { changeRecord } from "./records.ts";
 import { destinationOf } from "./settings.ts";
+import { BackupRecordCodec } from "../../wire/generated/codecs.ts";
+
+/** What a node reports about a volume is stored. */
+const MAX_REPLY_BYTES = 32 * 1024;
 
 export interface Upload extends Pick<
   BackupRecord,
@@ -57,12 +66,17 @@ export async function saveVolumes(
       if (!backup || !names.includes(backup.name)) continue;
       // The upload of a copy need not block a move or a restore.
       if (sources.every(({ method }) => method !== "live")) unlock();
-      if (backup.snapshot)
-        saved.set(backup.name, {
-          last: { ...backup.snapshot, timeMs },
-          labels: facts?.labels ?? {},
-        });
-      else report(backup);
+      const { name, snapshot, doneBytes, totalBytes } = backup;
+      if (!snapshot) {
+        report({ name, step: "uploading", doneBytes, totalBytes });
+        continue;
+      }
+      const upload = { last: { ...snapshot, timeMs }, labels: facts?.labels ?? {} };
+      if (BackupRecordCodec.encode(makeBackupRecord(upload)).length > MAX_REPLY_BYTES)
+        precondition(
+          `the labels of ${name} and the description of its backup exceed ${MAX_REPLY_BYTES} bytes: create the volume with fewer labels`,
+        );
+      saved.set(name, upload);
     }
     return group.map(({ name, path, source }) => ({
       name,

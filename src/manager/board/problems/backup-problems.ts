@@ -1,6 +1,6 @@
 import { listNames, textBefore } from "../../../base/text.ts";
 import type { Problem } from "../../../model/board/messages.ts";
-import { backupProblem } from "../../../model/status/backup-status.ts";
+import { backupProblem, splitCommandOutput } from "../../../model/status/backup-status.ts";
 import type { Situation } from "../situation.ts";
 
 /** Backups with the same cause, such as a store that is down, are one problem. */
@@ -10,12 +10,17 @@ export function backupProblems({ tx, facts }: Situation): readonly Problem[] {
     const cause = backupProblem(record);
     if (cause !== undefined) byCause.set(cause, [...(byCause.get(cause) ?? []), record.name]);
   }
-  return [...byCause].map(([cause, names]) => ({
-    key: `backup/${names[0] ?? ""}`,
-    tone: "waiting",
-    title: `The backup of ${listNames(names)} ${textBefore(cause, ":")}`,
-    detail: `It ${cause}.`,
-    advice: "To try again now:",
-    command: "skein backups run",
-  }));
+  return [...byCause].map(([cause, names]) => {
+    // The webhook gets the detail, but not the output.
+    const [own, output] = splitCommandOutput(cause);
+    return {
+      key: `backup/${names[0] ?? ""}`,
+      tone: "waiting",
+      title: `The backup of ${listNames(names)} ${textBefore(cause, ":")}`,
+      detail: `It ${own}.`,
+      ...(output !== "" && { output: [output] }),
+      advice: "To try again now:",
+      command: "skein backups run",
+    };
+  });
 }
