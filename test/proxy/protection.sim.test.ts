@@ -67,6 +67,7 @@ function update(scene: RolloutScene, labels: Labels, container = {}): Promise<un
 
 test("route settings: a lost secret closes only its routes, until it is created again", async (t) => {
   const scene = await start();
+  await scene.addNetwork("blog", "10.0.2.0/24");
   await scene.route("blog", "blog.example.org");
   await update(scene, AUTH);
   await scene.settle();
@@ -241,6 +242,26 @@ test("trusted proxies: a wide range excludes the overlays, and no range includes
 
   t.deepEqual(await trusted("10.0.0.0/8"), ["10.0.2.0", "10.255.0.1"]);
   t.deepEqual(await trusted("10.0.0.0/24,10.0.1.0/24"), ["10.0.1.255"]);
+});
+
+test("allowed addresses: a wide range excludes other routed networks, and an exact one does not", async (t) => {
+  const scene = await start();
+  await scene.addNetwork("blog", "10.0.2.0/24");
+  await scene.route("blog", "blog.example.org", ["blog"]);
+  const excluded = async (allowed: string): Promise<string | undefined> => {
+    await update(scene, { "skein.route.allow": allowed });
+    await scene.settle();
+    const config = scene.configOf(scene.proxyTasks[0]!);
+    return /"not":.*?\]\}\}\]\},\{"remote_ip":\{.*?\}\}(?:,\{"remote_ip":\{"ranges":\["(.*?)"\])?/.exec(
+      config,
+    )![1];
+  };
+
+  const subnet = await excluded("10.0.0.0/8");
+
+  t.is(subnet, "10.0.2.0/24");
+  t.is(await excluded(`10.0.0.0/8,${subnet}`), undefined);
+  t.is(await excluded("192.0.2.0/24"), undefined);
 });
 
 test("route settings: the status names a lost node whose proxy lacks a new protection", async (t) => {

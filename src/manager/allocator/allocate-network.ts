@@ -120,6 +120,17 @@ function subnetsOf({ spec, ipam, driverState }: Network): readonly UsedSubnet[] 
   });
 }
 
+/** The proxy would believe a container there about its clients. It removes networks from wider ranges itself. */
+function trustedSubnets(cluster: PoolSettings | undefined): readonly UsedSubnet[] {
+  const labels = cluster?.spec?.annotations.labels;
+  const size =
+    parseIpSubnet(`0.0.0.0/${cluster?.subnetSize || DEFAULT_SUBNET_SIZE}`)?.prefixBits ?? 0;
+  return [LABELS.trustedProxies, LABELS.proxyProtocolSenders]
+    .flatMap((row) => row.read(labels) ?? [])
+    .flatMap((text) => parseIpSubnet(text) ?? [])
+    .flatMap((subnet) => (subnet.prefixBits >= size ? { subnet, owner: "a trusted proxy" } : []));
+}
+
 function chooseConfigs(
   network: Network,
   usedSubnets: readonly UsedSubnet[],
@@ -131,7 +142,7 @@ function chooseConfigs(
   for (const requested of spec.ipam?.configs ?? []) {
     const config =
       requested.subnet === ""
-        ? fromPools(requested, inUse, cluster)
+        ? fromPools(requested, [...inUse, ...trustedSubnets(cluster)], cluster)
         : checkRequestedSubnet(requested, inUse);
     if (!config.ok) return config;
     chosen.push(config.value);
@@ -139,7 +150,7 @@ function chooseConfigs(
     if (subnet) inUse.push({ subnet, owner: "the network itself" });
   }
   if (!chosen.some(isVersion4) && !disablesIpv4(network)) {
-    const config = fromPools(makeIPAMConfig(), inUse, cluster);
+    const config = fromPools(makeIPAMConfig(), [...inUse, ...trustedSubnets(cluster)], cluster);
     if (!config.ok) return config;
     chosen.unshift(config.value);
   }

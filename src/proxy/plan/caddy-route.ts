@@ -54,17 +54,28 @@ function handlersOf(site: Site, route: ServedRoute): readonly object[] {
 }
 
 /** The address comes first, so that other clients cannot try passwords. */
-function guardsOf(site: Site, { protection }: ServedRoute): readonly object[] {
+function guardsOf(site: Site, { protection, excluded = [] }: ServedRoute): readonly object[] {
   const { allowed, users } = protection?.ok ? protection.value : {};
-  const guards = [...(allowed ? [allowOnly(site, allowed)] : []), ...(users ? logIn(users) : [])];
+  const guards = [
+    ...(allowed ? [allowOnly(site, allowed, excluded)] : []),
+    ...(users ? logIn(users) : []),
+  ];
   return guards.length > 0 ? [PRIVATE, ...guards] : [];
 }
 
-function allowOnly({ trustedProxies, meshSubnets = [] }: Site, allowed: readonly string[]): object {
+function allowOnly(
+  { trustedProxies, meshSubnets = [] }: Site,
+  allowed: readonly string[],
+  excluded: readonly string[],
+): object {
   // Caddy 2.6 has no `client_ip`, and one route must not make it reject the configuration.
   const matcher = trustedProxies ? "client_ip" : "remote_ip";
   return when(
-    [{ not: [{ [matcher]: { ranges: allowed } }] }, { remote_ip: { ranges: meshSubnets } }],
+    [
+      { not: [{ [matcher]: { ranges: allowed } }] },
+      { remote_ip: { ranges: meshSubnets } },
+      ...(excluded.length > 0 ? [{ [matcher]: { ranges: excluded } }] : []),
+    ],
     respond(403, "This address is not allowed.\n"),
   );
 }

@@ -27,6 +27,8 @@ export interface RouteSettings {
 export interface ServedRoute extends Route, RouteSettings {
   /** Undefined if the proxy cannot reach the service. */
   readonly upstream: Upstream | undefined;
+  /** Subnets that are refused although an allowed range contains them. */
+  readonly excluded?: readonly string[];
   /** For the tasks that an update of the port or network has not replaced yet. */
   readonly earlierPort?: number;
   /** Goes with `earlierPort`. Default: `upstream`. */

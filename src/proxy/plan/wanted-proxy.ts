@@ -4,11 +4,12 @@ import {
   parseIpSubnet,
   subtractSubnets,
   type IpSubnet,
+  overlap,
 } from "../../model/ip-address.ts";
 import type { ProxySettings } from "../../model/proxy/settings.ts";
 import { renderCaddyConfig } from "./caddy-config.ts";
 import type { Revision } from "./proxy-spec.ts";
-import type { RouteTable } from "./route-table.ts";
+import type { RouteTable, PlannedRoute } from "./route-table.ts";
 import { isProtected, type Certificate } from "./site.ts";
 
 /** Keeps the secret below the 1.5 MiB of a transaction. */
@@ -37,7 +38,9 @@ export function wantedProxy(
   thumbprint: string | undefined,
 ): WantedProxy {
   const site = {
-    routes: table.routes.filter(({ isIncluded }) => isIncluded),
+    routes: table.routes
+      .filter(({ isIncluded }) => isIncluded)
+      .map((route) => ({ ...route, excluded: excludedSubnets(route, table) })),
     thumbprint,
     healthPath,
     accessLog,
@@ -61,14 +64,32 @@ export function wantedProxy(
  * forwards. A range within a routed network stays, for a tunnel that runs as a service.
  */
 function withoutOverlays(ranges: readonly string[], table: RouteTable): readonly string[] {
-  const parse = (texts: readonly string[]): readonly IpSubnet[] =>
-    texts.flatMap((text) => parseIpSubnet(text) ?? []);
   const [mesh, joined] = [parse(table.meshSubnets), parse(table.joinedSubnets)];
   return parse(ranges).flatMap((range) => {
     const holes = [...mesh, ...joined.filter(({ prefixBits }) => prefixBits > range.prefixBits)];
     const ofFamily = holes.filter(({ address }) => isIpv4(address) === isIpv4(range.address));
     return subtractSubnets(range, ofFamily).map(formatSubnet);
   });
+}
+
+/** An allowed range such as 10.0.0.0/8 means the user's own network, and not other stacks' containers. */
+function excludedSubnets(
+  { protection, network }: PlannedRoute,
+  table: RouteTable,
+): readonly string[] {
+  const allowed = parse((protection?.ok ? protection.value.allowed : undefined) ?? []);
+  const own = network?.ipam?.configs.map(({ subnet }) => subnet) ?? [];
+  return parse(table.joinedSubnets.filter((each) => !own.includes(each))).flatMap((joined) => {
+    const ranges = allowed.filter((each) => overlap(each, joined));
+    const explicit = ranges.filter(({ prefixBits }) => prefixBits >= joined.prefixBits);
+    return explicit.length < ranges.length
+      ? subtractSubnets(joined, explicit).map(formatSubnet)
+      : [];
+  });
+}
+
+function parse(texts: readonly string[]): readonly IpSubnet[] {
+  return texts.flatMap((text) => parseIpSubnet(text) ?? []);
 }
 
 /** Leaves out the largest certificates until the others fit. */

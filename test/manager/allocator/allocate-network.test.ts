@@ -135,3 +135,18 @@ test("allocateNetwork: a node-local network gets no subnet or VXLAN id", (t) => 
   t.deepEqual(subnetsOf(host), []);
   t.deepEqual(host.driverState, { name: "host", options: {} });
 });
+
+test("allocateNetwork: an automatic subnet avoids a trusted proxy's address, but not a wide range", (t) => {
+  const trusting = (ranges: string): readonly string[] => {
+    const annotations = {
+      ...CLUSTER.spec.annotations,
+      labels: { "skein.proxy.trusted-proxies": ranges },
+    };
+    return subnetsOf(
+      allocate(unallocatedNetwork("a"), [], { ...CLUSTER, spec: { ...CLUSTER.spec, annotations } }),
+    );
+  };
+
+  t.deepEqual(trusting("10.20.0.7"), ["10.20.1.0/24 10.20.1.1"]);
+  t.deepEqual(trusting("10.0.0.0/8"), ["10.20.0.0/24 10.20.0.1"]);
+});
