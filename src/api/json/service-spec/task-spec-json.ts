@@ -10,6 +10,7 @@ import {
   type Placement,
   type RestartPolicy,
   type TaskSpec,
+  makeResourceRequirements,
 } from "../../../model/generated/types.ts";
 import { badRequest } from "../../api-error.ts";
 import { containerSpec } from "./container-json.ts";
@@ -136,7 +137,10 @@ function toShape(spec: TaskSpec, runtime: string): TaskSpecShape {
   return {
     container,
     attachment,
-    requirements: resources || pidsLimit !== 0 ? { resources, pidsLimit } : undefined,
+    requirements:
+      resources || pidsLimit !== 0
+        ? { resources: resources ?? makeResourceRequirements(), pidsLimit }
+        : undefined,
     restart,
     placement: taskPlacement,
     networks: spec.networks,
