@@ -1,7 +1,7 @@
-import { TaskState, type Task } from "../../model/generated/types.ts";
+import { TaskState, type Task, type Service } from "../../model/generated/types.ts";
 import { taskName } from "../../model/task/task-name.ts";
 import type { ReadTx } from "../store/store.ts";
-import { STACK_LABEL } from "../../model/labels/stack-labels.ts";
+import { STACK_LABEL, serviceKeyOf } from "../../model/labels/stack-labels.ts";
 import { LABELS } from "../../model/labels/table.ts";
 
 /** Shorter hex strings, such as `db`, are more likely names than id prefixes. */
@@ -24,38 +24,78 @@ export function containerIdOf({ spec, status }: Task): string | undefined {
 
 /**
  * Finds a task by container id or task name. The container id or task id may be abbreviated. Source
- * of the order: moby container store, pkg/truncindex.
+ * of the order: moby container store, pkg/truncindex. `stacks` are those of a deployer that asks.
  */
-export function findContainer(tx: ReadTx, reference: string): ContainerMatch {
+export function findContainer(
+  tx: ReadTx,
+  reference: string,
+  stacks: readonly string[] = [],
+): ContainerMatch {
   const name = reference.startsWith("/") ? reference.slice(1) : reference;
   const match = byEngineName(tx, name);
-  return match === "none" ? inProjects(tx, name) : match;
+  return match === "none" ? inProjects(tx, name, stacks) : match;
 }
 
 /**
  * Accepts Compose's container names, and the task IDs of `compose ps -q`. Other tasks are left out:
  * `docker inspect` tries containers first, so it would no longer show the task.
  */
-function inProjects(tx: ReadTx, name: string): ContainerMatch {
-  const matches = tx.services.all().flatMap(({ id, spec: { annotations } }) => {
-    const { labels } = annotations;
-    const key = LABELS.composeService.read(labels);
-    if (key === undefined && !LABELS.oneOff.isSet(labels)) return [];
-    const tasks = (): Task[] =>
-      tx.tasks.ofService(id).filter((task) => containerIdOf(task) !== undefined);
-    const [, prefix, slot] = /^(.+)-(\d+)$/.exec(name) ?? [];
-    const isNumbered = prefix === `${labels[STACK_LABEL]}-${key}`;
-    if (!isNumbered && LABELS.containerName.read(labels) !== name)
-      return TASK_ID.test(name) ? tasks().filter((task) => task.id.startsWith(name)) : [];
-    return tasks()
-      .filter(
-        (task) => task.desiredState < TaskState.SHUTDOWN && task.status.state <= TaskState.RUNNING,
-      )
-      .filter((task) => !isNumbered || Math.max(task.slot, 1) === Number(slot))
-      .sort((a, b) => b.status.state - a.status.state || a.slot - b.slot)
-      .slice(0, 1);
+function inProjects(tx: ReadTx, name: string, stacks: readonly string[]): ContainerMatch {
+  const services = tx.services
+    .all()
+    .filter(({ spec: { annotations } }) =>
+      [LABELS.composeService, LABELS.oneOff].some((row) => row.isSet(annotations.labels)),
+    );
+  const tasksOf = ({ id }: Service): Task[] =>
+    tx.tasks.ofService(id).filter((task) => containerIdOf(task) !== undefined);
+  const [, prefix = "", slot] = /^(.+)-(\d+)$/.exec(name) ?? [];
+  const numbered = withNumberedName(services, prefix);
+  // The owner of a name keeps it while it has no task.
+  const owners = numbered.length > 0 ? numbered : withContainerName(services, name, stacks);
+  if (owners.length === 0 && TASK_ID.test(name))
+    return uniqueMatch(services.flatMap(tasksOf).filter((task) => task.id.startsWith(name)));
+  return uniqueMatch(
+    owners.flatMap((service) =>
+      tasksOf(service)
+        .filter(
+          (task) =>
+            task.desiredState < TaskState.SHUTDOWN && task.status.state <= TaskState.RUNNING,
+        )
+        .filter((task) => numbered.length === 0 || Math.max(task.slot, 1) === Number(slot))
+        .sort((a, b) => b.status.state - a.status.state || a.slot - b.slot)
+        .slice(0, 1),
+    ),
+  );
+}
+
+/** `shop-x-db` fits the stacks `shop` and `shop-x`. As with other names, the longer one has it. */
+function withNumberedName(services: readonly Service[], prefix: string): readonly Service[] {
+  const stackOf = ({ spec }: Service): string => spec.annotations.labels[STACK_LABEL] ?? "";
+  return services
+    .filter((service) => {
+      const { name, labels } = service.spec.annotations;
+      const key = serviceKeyOf(stackOf(service), name, labels);
+      return LABELS.composeService.isSet(labels) && prefix === `${stackOf(service)}-${key}`;
+    })
+    .sort((a, b) => stackOf(b).length - stackOf(a).length)
+    .slice(0, 1);
+}
+
+/** A name that a deployer chose counts only for that deployer, unless it begins with its stack's. */
+function withContainerName(
+  services: readonly Service[],
+  name: string,
+  stacks: readonly string[],
+): readonly Service[] {
+  const named = services.filter(
+    ({ spec }) => LABELS.containerName.read(spec.annotations.labels) === name,
+  );
+  const ofAdmins = named.filter(({ spec }) => !(LABELS.confined.key in spec.annotations.labels));
+  if (ofAdmins.length > 0) return ofAdmins;
+  return named.filter(({ spec }) => {
+    const stack = spec.annotations.labels[STACK_LABEL] ?? "";
+    return stacks.includes(stack) || ["-", "_"].some((mark) => name.startsWith(stack + mark));
   });
-  return uniqueMatch(matches);
 }
 
 function byEngineName(tx: ReadTx, name: string): ContainerMatch {

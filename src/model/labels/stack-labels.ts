@@ -41,7 +41,8 @@ export function serviceNameOf(stack: string, key: string): string {
 /** Returns the name that a service has in the Compose files. */
 export function serviceKeyOf(stack: string, name: string, labels: Labels | undefined): string {
   const key = LABELS.composeService.read(labels);
-  if (key !== undefined && serviceNameOf(stack, key) === name) return key;
+  // A deployer chooses the label, and a long name does not show all of it.
+  if (key !== undefined && /^[\w.-]+$/.test(key) && serviceNameOf(stack, key) === name) return key;
   return name.startsWith(`${stack}_`) ? name.slice(stack.length + 1) : name;
 }
 

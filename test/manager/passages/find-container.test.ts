@@ -50,3 +50,39 @@ test("findContainer: Compose's names and task IDs select only a project's contai
     t.is(typeof match === "string" ? match : match.id[0], expected, name);
   }
 });
+
+test("findContainer: a deployer's container name takes nothing from another project", async (t) => {
+  const store = new MemoryStore();
+  await store.update((tx) => {
+    for (const [name, containerName] of [
+      ["bank_db", ""],
+      ["shop_a", "bank-db-1"],
+      ["shop_b", "postgres"],
+      ["shop_c", "shop-cache"],
+    ] as const) {
+      const [stack = "", key = ""] = name.split("_");
+      const labels = {
+        ...{ [STACK_LABEL]: stack, [LABELS.composeService.key]: key },
+        ...(containerName && {
+          [LABELS.containerName.key]: containerName,
+          [LABELS.confined.key]: "",
+        }),
+      };
+      const spec = makeServiceSpec({ annotations: makeAnnotations({ name, labels }) });
+      tx.create("service", makeService({ id: name, spec }));
+      if (stack === "bank") continue;
+      const made = task(key.repeat(25), { serviceId: name, slot: 1, state: TaskState.RUNNING });
+      const container = makeContainerStatus({ containerId: key });
+      tx.create("task", { ...made, status: { ...made.status, container } });
+    }
+  });
+  const find = (name: string, stacks: readonly string[] = []): string => {
+    const match = store.view((tx) => findContainer(tx, name, stacks));
+    return typeof match === "string" ? match : match.serviceId;
+  };
+
+  t.deepEqual(
+    [find("bank-db-1"), find("postgres"), find("postgres", ["shop"]), find("shop-cache")],
+    ["none", "none", "shop_b", "shop_c"],
+  );
+});
