@@ -26,7 +26,13 @@ const name = "shop";
 const FAULTS = ["kill", "power", "pause", "split", "isolate", "reset", "slowDisk"] as const;
 
 function lock({ operator }: SimCluster, lockId: string): Promise<LockProjectResponse> {
-  return operator.call(ProjectsService.Lock, { name, lockId, command: "up", author: lockId });
+  return operator.call(ProjectsService.Lock, {
+    name,
+    lockId,
+    command: "up",
+    author: lockId,
+    take: false,
+  });
 }
 
 async function update(

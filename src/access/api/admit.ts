@@ -1,7 +1,7 @@
 import type { IncomingMessage } from "node:http";
 import type { Socket } from "node:net";
 import { TLSSocket, type PeerCertificate } from "node:tls";
-import { formatCaller, type Caller } from "../model/caller.ts";
+import { formatCaller, type Caller, LOCK_KEY } from "../model/caller.ts";
 import type { Log } from "../../system/log.ts";
 import { ApiError } from "../../api/api-error.ts";
 import type { Access } from "./access.ts";
@@ -61,7 +61,13 @@ export function admit(
   if (refusal !== undefined) forbid(`Access denied: ${refusal}`);
   log.debug("admitted a request", { caller: formatCaller(caller), access, method, path });
   const { kind, name } = caller;
-  return stacks ? { kind, name, role, stacks } : { kind, name, role };
+  return { kind, name, role, ...(stacks && { stacks }), ...lockOf(request) };
+}
+
+function lockOf({ headers: { [LOCK_KEY]: lock } }: IncomingMessage): Pick<Caller, "lock"> {
+  if (lock === undefined) return {};
+  if (typeof lock === "string" && /^[!-~]{1,255} [!-~]{1,255}$/.test(lock)) return { lock };
+  throw new ApiError(400, "Skein-Lock: give the project's name, a space and the LockID");
 }
 
 /** Access is granted unless a rule here refuses it. The API's listeners authenticate their clients. */

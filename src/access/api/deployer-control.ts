@@ -1,5 +1,5 @@
 import { errorCodeOf, messageOf } from "../../base/errors.ts";
-import type { Service } from "../../model/generated/types.ts";
+import type { Service, Config, Secret } from "../../model/generated/types.ts";
 import { LABELS } from "../../model/labels/table.ts";
 import { ApiError, withoutRpcPrefix } from "../../api/api-error.ts";
 import { namesSkeinMethod } from "../../model/status/stored-texts.ts";
@@ -20,4 +20,11 @@ export function withoutConfinedLabel(service: Service): Service {
   const { spec } = service;
   const { [LABELS.confined.key]: _confined, ...labels } = spec.annotations.labels;
   return { ...service, spec: { ...spec, annotations: { ...spec.annotations, labels } } };
+}
+
+/** Like `withoutConfinedLabel`, for a secret or config. */
+export function withoutWriterLabel<T extends Secret | Config>(stored: T): T {
+  const { spec } = stored;
+  const { [LABELS.writer.key]: _writer, ...labels } = spec.annotations.labels;
+  return { ...stored, spec: { ...spec, annotations: { ...spec.annotations, labels } } };
 }

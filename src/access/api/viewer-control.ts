@@ -29,7 +29,7 @@ import type { ControlCall } from "../../api/control-client.ts";
 import type { Labels } from "../../model/labels/schema/label.ts";
 import { isInStacks } from "../core/scope.ts";
 import { deployerMethod } from "../../wire/deployer-methods.ts";
-import { asDeployerError, withoutConfinedLabel } from "./deployer-control.ts";
+import { asDeployerError, withoutConfinedLabel, withoutWriterLabel } from "./deployer-control.ts";
 import { taskFor, tasksFor } from "./task-views.ts";
 
 /** The stacks whose objects are not redacted. A viewer has none. */
@@ -68,7 +68,7 @@ const VIEWS = new Map<unknown, View>([
   // The fingerprint of a pending change would confirm a guess of a variable's value.
   view(ProjectsService.List, ({ projects }, stacks) => ({
     projects: projects.map((each) =>
-      stacks.includes(each.name) ? each : { ...each, state: undefined },
+      stacks.includes(each.name) ? each : { ...each, state: undefined, adminState: undefined },
     ),
   })),
   view(ProjectsService.GetRelease, (release, stacks) => ({
@@ -130,7 +130,9 @@ function serviceFor(stacks: Stacks, service: Service): Service {
 }
 
 function dataFor<T extends Secret | Config>(stacks: Stacks, stored: T): T {
-  return isInStacks(stacks, stored.spec.annotations) ? stored : redactData(stored);
+  return isInStacks(stacks, stored.spec.annotations)
+    ? withoutWriterLabel(stored)
+    : redactData(stored);
 }
 
 /** A filter must not confirm a label that is hidden. */

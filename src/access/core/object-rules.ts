@@ -13,9 +13,19 @@ import { ENABLE_IPV4_OPTION, ENCRYPTED_OPTION, MTU_OPTION } from "../../model/ov
 import { mountsOf } from "../../model/task/named-volumes.ts";
 import { checkLabels, checkNames, onlyFields } from "./allow-lists.ts";
 import { checkImage, withoutForeignLogin } from "./image-rules.ts";
-import { deny, isShared, nameProblem, type StackScope } from "./scope.ts";
+import {
+  deny,
+  isShared,
+  nameProblem,
+  type StackScope,
+  refusalIn,
+  stackOf,
+  type ClusterFacts,
+} from "./scope.ts";
 import { checkRights } from "./task-rules.ts";
-import { checkPorts, checkRoutes, confinedAttachment } from "./traffic-rules.ts";
+import { checkPorts, checkRoutes, confinedAttachment, checkRouteReserve } from "./traffic-rules.ts";
+import { checkVolumeGroup } from "./volume-rules.ts";
+import { versionLabelsIn } from "../../model/labels/stack-versions.ts";
 
 const NETWORK_OPTIONS = [ENCRYPTED_OPTION, MTU_OPTION, ENABLE_IPV4_OPTION];
 
@@ -28,13 +38,15 @@ const checkNetworkFields = onlyFields<NetworkSpec>(
 
 /** Refuses a service or task to which an admin has given more rights than a deployer can. */
 export function checkUnprivileged(scope: StackScope, spec: ServiceSpec): void {
-  try {
-    checkRights(scope, spec);
-  } catch (error) {
-    if (!(error instanceof OperationalError)) throw error;
-    const message = `${error.message}. ${spec.annotations.name} already has this setting, so it needs the role admin`;
-    throw new OperationalError(error.code, message);
-  }
+  const privilege = privilegeOf(scope, spec);
+  if (privilege === undefined) return;
+  const message = `${privilege}. ${spec.annotations.name} already has this setting, so it needs the role admin`;
+  throw new OperationalError("permissionDenied", message);
+}
+
+/** Returns why the spec needs an admin, or undefined if the stack's deployer may change it. */
+export function privilegeOf(scope: StackScope, spec: ServiceSpec): string | undefined {
+  return refusalIn(() => checkRights(scope, spec));
 }
 
 /** Checks a new or changed spec, and returns the spec to store. */
@@ -44,6 +56,8 @@ export function confinedSpec(scope: StackScope, spec: ServiceSpec, stored?: Serv
   checkRights(scope, spec);
   checkPorts(scope, spec, stored?.spec);
   checkRoutes(scope, spec, stored?.spec);
+  checkRouteReserve(scope, spec, stored?.spec);
+  checkVolumeGroup(scope, spec, stored?.spec);
   const earlier = [stored?.spec, stored?.previousSpec].flatMap(
     (each) => each?.task.container ?? [],
   );
@@ -69,20 +83,35 @@ export function withConfinedLabel(scope: StackScope, spec: ServiceSpec): Service
   return { ...spec, annotations: { ...annotations, labels } };
 }
 
-export function checkDataSpec(
+/** Checks a secret or config, and returns the annotations to store. `by` names the deployer. */
+export function confinedData(
   scope: StackScope,
   spec: SecretSpec | ConfigSpec,
-  stored?: Annotations,
-): void {
+  stored: Annotations | undefined,
+  by: string,
+): Annotations {
   const { name, labels } = spec.annotations;
-  const { stackBase, stackDigest } = LABELS;
+  const { stackBase, stackDigest, writer } = LABELS;
   if (!stored) checkName(scope, "Name", name);
   checkDataFields(spec);
-  checkLabels(scope, "Labels", labels, [stackBase, stackDigest]);
+  checkLabels(scope, "Labels", labels, [stackBase, stackDigest, writer]);
   // Lookups of the base name return its newest version.
   const base = stackBase.read(labels) ?? name;
   if (base !== name && base !== stackBase.read(stored?.labels))
     checkName(scope, `Labels[${stackBase.key}]`, base);
+  if (!stored || writer.key in stored.labels)
+    return {
+      ...spec.annotations,
+      labels: { ...labels, [writer.key]: writer.read(stored?.labels) ?? by },
+    };
+  // An admin's deployment finds the data by these labels.
+  const free = Object.entries(labels).filter(
+    ([key]) => ![stackBase, stackDigest, writer].some((row) => row.key === key),
+  );
+  return {
+    ...spec.annotations,
+    labels: { ...Object.fromEntries(free), ...versionLabelsIn(stored.labels) },
+  };
 }
 
 export function checkNetworkSpec(scope: StackScope, spec: NetworkSpec): void {
@@ -102,4 +131,32 @@ export function checkNetworkSpec(scope: StackScope, spec: NetworkSpec): void {
 function checkName(scope: StackScope, field: string, name: string): void {
   const problem = nameProblem(scope, name);
   if (problem !== undefined) deny(field, problem);
+}
+
+/** Refuses to give a deployer's secret or config to a service of its stack that needs an admin. */
+export function checkDataWriters(
+  facts: ClusterFacts,
+  spec: ServiceSpec,
+  stored?: ServiceSpec,
+): void {
+  const dataOf = ({ task: { container } }: ServiceSpec): readonly Annotations[] =>
+    [
+      ...(container?.secrets ?? []).flatMap(({ secretId }) => facts.secrets.get(secretId) ?? []),
+      ...(container?.configs ?? []).flatMap(({ configId }) => facts.configs.get(configId) ?? []),
+    ].map((each) => each.spec.annotations);
+  const stack = stackOf(spec.annotations);
+  const written = dataOf(spec).filter(
+    (each) => LABELS.writer.key in each.labels && stackOf(each) === stack,
+  );
+  if (stack === undefined || written.length === 0) return;
+  const isPrivileged = (each: ServiceSpec): boolean =>
+    privilegeOf({ stack, facts }, each) !== undefined;
+  const kept = stored && isPrivileged(stored) ? dataOf(stored) : [];
+  const added = written.find((each) => !kept.includes(each));
+  if (!added || !isPrivileged(spec)) return;
+  throw new OperationalError(
+    "failedPrecondition",
+    `${spec.annotations.name} needs an admin, but ${added.name} was created by the deployer ${LABELS.writer.read(added.labels) ?? ""}. ` +
+      "Create that secret or config as an admin, under another name",
+  );
 }

@@ -16,7 +16,7 @@ import type { Grant } from "./role.ts";
 
 const MAX_QUOTED_CHARS = 200;
 
-interface Objects<T> {
+export interface Objects<T> {
   get(id: string): T | undefined;
   byName(name: string): T | undefined;
   all(): readonly T[];
@@ -33,6 +33,8 @@ export interface ClusterFacts {
   readonly images: () => readonly StoredImage[];
   readonly volumeNames: () => readonly string[];
   readonly volumeOwner: (family: string) => string | undefined;
+  /** True if the volume's name stands for a directory of a host. */
+  readonly isDirectory: (name: string) => boolean;
 }
 
 /** One stack of a deployer. The rules keep its other stacks apart from this one too. */
@@ -44,6 +46,17 @@ export interface StackScope {
 /** The audit log records the message, so it may quote names but no other values. */
 export function deny(field: string, rule: string): never {
   throw new OperationalError("permissionDenied", `Access denied: ${quoted(field)}: ${rule}`);
+}
+
+/** Returns the message of the check's refusal, if it has one. */
+export function refusalIn(check: () => void): string | undefined {
+  try {
+    check();
+    return undefined;
+  } catch (error) {
+    if (!(error instanceof OperationalError)) throw error;
+    return error.message;
+  }
 }
 
 export function quoted(name: string): string {

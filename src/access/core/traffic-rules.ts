@@ -1,7 +1,7 @@
 // Ports, routes and DNS names, with which a service could receive traffic that is meant for others.
 
 import type { NetworkAttachmentConfig, ServiceSpec } from "../../model/generated/types.ts";
-import { routeKey, routesOf } from "../../model/proxy/routes.ts";
+import { routeKey, routesOf, MAX_ROUTES } from "../../model/proxy/routes.ts";
 import {
   deny,
   isShared,
@@ -13,12 +13,14 @@ import {
 } from "./scope.ts";
 import { CONTAINER, isOwnOverlay } from "./task-rules.ts";
 import { isAutomaticAlias } from "../../model/labels/stack-labels.ts";
+import { MAX_PROTECTION_ENTRIES, entryCount, protectionOf } from "../../model/proxy/protection.ts";
 
 /** The routing mesh takes a port from the programs of every host, such as sshd. */
 const FREE_PORTS = [
   [8000, 8999],
   [30_000, 32_767],
 ] as const;
+const DEPLOYERS_SHARE = 0.8;
 /** Templates whose values a deployer cannot choose. */
 const PLAIN_TEMPLATE = /\{\{\s*\.(Task\.Slot|Task\.ID|Node\.ID|Node\.Hostname|Service\.ID)\s*\}\}/g;
 
@@ -47,6 +49,30 @@ export function checkRoutes(scope: StackScope, spec: ServiceSpec, stored?: Servi
     if (host !== wildcard && !foreign.includes(host) && !foreign.includes(wildcard)) continue;
     const problem = host === wildcard ? "is a wildcard" : "is routed to another stack";
     requireShare(scope, ["route", host], "Labels[skein.route]", `${host} ${problem}`);
+  }
+}
+
+/** Keeps a fifth of the cluster's routes, and of their users and addresses, for admins. */
+export function checkRouteReserve(
+  { facts }: StackScope,
+  spec: ServiceSpec,
+  stored?: ServiceSpec,
+): void {
+  const routeCountOf = (each: ServiceSpec): number => routesOf(each).length;
+  const entriesOf = (each: ServiceSpec): number =>
+    routeCountOf(each) * entryCount(protectionOf(each, facts.secrets));
+  for (const [countOf, max, what] of [
+    [routeCountOf, MAX_ROUTES, "routes"],
+    [entriesOf, MAX_PROTECTION_ENTRIES, "users and allowed addresses"],
+  ] as const) {
+    const added = countOf(spec) - (stored ? countOf(stored) : 0);
+    if (added <= 0) continue;
+    const total = facts.services.all().reduce((sum, each) => sum + countOf(each.spec), added);
+    if (total > DEPLOYERS_SHARE * max)
+      deny(
+        "Labels[skein.route]",
+        `the cluster would have ${total} ${what}, and those beyond ${DEPLOYERS_SHARE * max} need an admin`,
+      );
   }
 }
 

@@ -11,6 +11,8 @@ import {
   stackOf,
   type StackScope,
 } from "./scope.ts";
+import { LABELS } from "../../model/labels/table.ts";
+import type { ServiceSpec } from "../../model/generated/types.ts";
 
 /** Any other template could expand to a volume of another stack. */
 const SOURCE = /^[a-zA-Z0-9][\w.-]*(?:(?<=[._-])\{\{\.Task\.Slot\}\})?$/;
@@ -33,9 +35,18 @@ export function checkVolume(scope: StackScope, field: string, source: string): v
   if (problem !== undefined) requireShare(scope, ["volume", source], field, problem);
 }
 
+/** A group decides where its volumes are created and restored. Names that the service already has may stay. */
+export function checkVolumeGroup(scope: StackScope, spec: ServiceSpec, stored?: ServiceSpec): void {
+  const namesOf = (each?: ServiceSpec): readonly string[] =>
+    LABELS.volumeGroup.read(each?.annotations.labels)?.names ?? [];
+  for (const name of namesOf(spec).filter((each) => !namesOf(stored).includes(each)))
+    checkVolume(scope, `Labels[${LABELS.volumeGroup.key}]`, name);
+}
+
 /** Returns why the volume is not the stack's own. */
 export function volumeProblem(scope: StackScope, name: string): string | undefined {
   const { stack, facts } = scope;
+  if (facts.isDirectory(name)) return `${quoted(name)} is a directory of a host`;
   if (!name.startsWith(`${stack}_`) || !fitsSeveralStacks(name)) return nameProblem(scope, name);
   const family = volumeFamily(name);
   const users = facts.services

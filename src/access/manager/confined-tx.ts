@@ -5,7 +5,8 @@ import { mountsOf } from "../../model/task/named-volumes.ts";
 import { checkOwnImage } from "../core/image-rules.ts";
 import {
   withConfinedLabel,
-  checkDataSpec,
+  checkDataWriters,
+  confinedData,
   checkNetworkSpec,
   checkUnprivileged,
   confinedSpec,
@@ -27,16 +28,35 @@ import { checkGates } from "../../manager/validation/validate-features.ts";
 import { claimVolumes, factsOf } from "./deployer-facts.ts";
 import { projectChangedBy } from "../../manager/replicated-store/records/project-records.ts";
 import { ONE_OFF_LEASES } from "../../manager/replicated-store/records/one-off-leases.ts";
+import { formatCaller } from "../model/caller.ts";
+import { checkNotTaken } from "./fencing-store.ts";
 
-/** Returns a store that confines the transactions of deployers. */
+/** Returns a store that confines the transactions of deployers, and keeps their data out of an admin's specs. */
 export function confiningStore(store: Store): Store {
   return {
     view: (read) => store.view(read),
     onCommit: (listener) => store.onCommit(listener),
     update: (change, options) => {
-      const stacks = options?.caller?.stacks;
-      return store.update(stacks ? (tx) => change(confinedTx(tx, stacks)) : change, options);
+      const { caller } = options ?? {};
+      const wrap = (tx: WriteTx): WriteTx =>
+        caller?.stacks ? confinedTx(tx, caller.stacks, formatCaller(caller)) : adminTx(tx);
+      return store.update((tx) => change(wrap(tx)), options);
     },
+  };
+}
+
+function adminTx(tx: WriteTx): WriteTx {
+  const checked = <T>(kind: ObjectKind, object: T): T => {
+    if (kind !== "service") return object;
+    const { id, spec } = object as Service; // An object has the type of its kind.
+    checkDataWriters(factsOf(tx), spec, tx.services.get(id)?.spec);
+    return object;
+  };
+  return {
+    ...tx,
+    create: (kind, object, newerThan) => tx.create(kind, checked(kind, object), newerThan),
+    update: (kind, object) => tx.update(kind, checked(kind, object)),
+    remove: (kind, id) => tx.remove(kind, id),
   };
 }
 
@@ -44,7 +64,7 @@ export function confiningStore(store: Store): Store {
  * Checks each write against the state that it changes. So the rules also hold for a spec that the
  * request does not contain, as in a rollback, and no other write can come between check and write.
  */
-export function confinedTx(tx: WriteTx, stacks: readonly string[]): WriteTx {
+export function confinedTx(tx: WriteTx, stacks: readonly string[], by: string): WriteTx {
   const storedOf = (kind: ObjectKind, id: string): ObjectTypes[ObjectKind] =>
     must<ObjectTypes[ObjectKind]>(tx[`${kind}s`].get(id), "routes write only objects that exist");
   // The casts are safe: an object has the type of its kind.
@@ -53,7 +73,7 @@ export function confinedTx(tx: WriteTx, stacks: readonly string[]): WriteTx {
     kind: ObjectKind,
     object: T,
     previous?: unknown,
-  ): T => checkedObject(tx, stacks, { action, kind, object, previous } as Change) as T;
+  ): T => checkedObject(tx, stacks, { action, kind, object, previous } as Change, by) as T;
   return {
     ...tx,
     create: (kind, object, newerThan) =>
@@ -69,7 +89,12 @@ export function scopeOf(tx: ReadTx, stacks: readonly string[], owned: Annotation
 }
 
 /** Returns the object to write. */
-function checkedObject(tx: WriteTx, stacks: readonly string[], change: Change): Change["object"] {
+function checkedObject(
+  tx: WriteTx,
+  stacks: readonly string[],
+  change: Change,
+  by: string,
+): Change["object"] {
   const { kind, action, object } = change;
   if (kind === "resource") checkRecord(tx, stacks, change);
   // An extension only declares a kind of record.
@@ -77,14 +102,18 @@ function checkedObject(tx: WriteTx, stacks: readonly string[], change: Change): 
   if (kind !== "service" && kind !== "network" && kind !== "secret" && kind !== "config")
     deny(kind, "this needs the role admin");
   const scope = scopeOf(tx, stacks, object.spec.annotations);
+  checkNotTaken(tx, scope.stack);
   const stored = tx[`${kind}s`].get(object.id)?.spec.annotations;
   if (stored && ownStackOf(stacks, stored) !== scope.stack)
     deny("Labels", "a deployer cannot move an object to another stack");
   if (kind === "service") return checkedService(tx, scope, object, action === "remove");
   if (action === "remove") return object;
-  if (kind === "network") checkNetworkSpec(scope, object.spec);
-  else checkDataSpec(scope, object.spec, stored);
-  return object;
+  if (kind === "network") {
+    checkNetworkSpec(scope, object.spec);
+    return object;
+  }
+  const annotations = confinedData(scope, object.spec, stored, by);
+  return { ...object, spec: { ...object.spec, annotations } } as Change["object"]; // Of the same kind.
 }
 
 function checkedService(
@@ -133,6 +162,7 @@ function checkRecord(tx: WriteTx, stacks: readonly string[], change: Change): vo
 
 /** A run writes no spec, but starts tasks. */
 function confineJob(tx: WriteTx, scope: StackScope, job: Service): void {
+  checkNotTaken(tx, scope.stack);
   checkUnprivileged(scope, job.spec);
   const spec = withConfinedLabel(scope, job.spec);
   if (!GATES.deployers.isAddedBy(spec, job.spec)) return;

@@ -6,6 +6,7 @@ import { ResourceKind } from "../../manager/replicated-store/resources.ts";
 import { VOLUME_HOMES, VOLUME_INVENTORIES } from "../../volumes/manager/volume-records.ts";
 import type { ReadTx, WriteTx } from "../../manager/store/store.ts";
 import { TOKENS } from "./token-records.ts";
+import { LABELS } from "../../model/labels/table.ts";
 
 /** By `volumeFamily`. Never removed, because a node that is down may still have a copy. */
 const VOLUME_OWNERS = new ResourceKind("skein.v1.VolumeOwner", VolumeOwnerCodec);
@@ -28,6 +29,9 @@ export function factsOf(tx: ReadTx): ClusterFacts {
         .flatMap(({ names, otherNames }) => [...names, ...otherNames]),
     ],
     volumeOwner: (family) => VOLUME_OWNERS.get(tx, family)?.stack,
+    isDirectory: (name) =>
+      !!VOLUME_HOMES.get(tx, name)?.path ||
+      tx.nodes.all().some(({ spec }) => LABELS.tiedPath.key + name in spec.annotations.labels),
   };
 }
 

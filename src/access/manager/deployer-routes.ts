@@ -4,6 +4,8 @@ import type {
   FindOwnTaskRequest,
   PlanRequest,
   RemoveVolumeCopiesRequest,
+  LockProjectRequest,
+  UpdateProjectRequest,
 } from "../../model/generated/types.ts";
 import { checkExecTarget } from "../core/exec-rules.ts";
 import { checkOwnProject, deny, ownStackOf, quoted } from "../core/scope.ts";
@@ -24,6 +26,10 @@ import { scopeOf } from "./confined-tx.ts";
 import { claimVolumes, factsOf } from "./deployer-facts.ts";
 import { VOLUME_INVENTORIES } from "../../volumes/manager/volume-records.ts";
 import { hasClient } from "../../model/task/one-off.ts";
+import { confinedUpdate } from "../core/record-rules.ts";
+import { reviewRoute } from "./review-route.ts";
+import { checkNotTaken } from "./fencing-store.ts";
+import { PROJECTS } from "../../manager/replicated-store/records/project-records.ts";
 
 const OWNED_KINDS = ["service", "network", "secret", "config"] as const;
 
@@ -31,7 +37,7 @@ type Targets = Partial<Record<`${(typeof OWNED_KINDS)[number]}Id`, string>>;
 
 /** Serves those of `routes` that a deployer may call. Their store must be a `confiningStore`. */
 export function deployerRoutes(store: Store, routes: readonly Route[]): readonly Route[] {
-  const confined = routes.flatMap(({ method, handler }) => {
+  const ownRoutes = routes.flatMap(({ method, handler }) => {
     const own = deployerMethod(method);
     if (!own) return [];
     // The casts are safe: the path determines the types.
@@ -41,13 +47,17 @@ export function deployerRoutes(store: Store, routes: readonly Route[]): readonly
         const { name } = request as RemoveVolumeCopiesRequest;
         await store.update((tx) => claimVolume(tx, stacks, name), onBehalfOf(context));
       } else store.view((tx) => checkRequest(tx, stacks, method.path, request));
-      return (handler as UnaryHandler<unknown, unknown>)(request, context);
+      const confined =
+        method.path === ProjectsService.Update.path
+          ? store.view((tx) => confinedRecord(tx, request as UpdateProjectRequest))
+          : request;
+      return (handler as UnaryHandler<unknown, unknown>)(confined, context);
     });
   });
   const findTask = serve(DeployersService.FindOwnTask, async (request, context) => ({
     containerId: store.view((tx) => ownContainerId(tx, stacksOf(context), request)),
   }));
-  return [...confined, findTask];
+  return [...ownRoutes, findTask, reviewRoute(store)];
 }
 
 function stacksOf(context: CallContext): readonly string[] {
@@ -76,8 +86,15 @@ function checkRequest(tx: ReadTx, stacks: readonly string[], path: string, reque
     for (const spec of (request as CheckStackRequest).services)
       ownStackOf(stacks, spec.annotations);
   } else if (path === ProjectsService.Lock.path || path === ProjectsService.Update.path) {
-    checkOwnProject(stacks, (request as { readonly name: string }).name);
+    const { name, take } = request as LockProjectRequest;
+    checkOwnProject(stacks, name);
+    if (take) deny("Take", "this needs the role admin");
   } else checkTargets(request as Targets);
+}
+
+function confinedRecord(tx: ReadTx, request: UpdateProjectRequest): UpdateProjectRequest {
+  const { name: stack } = request;
+  return confinedUpdate({ stack, facts: factsOf(tx) }, request, PROJECTS.get(tx, stack)?.state);
 }
 
 /** An owner never changes, so the check still holds while the nodes delete their copies. */
@@ -86,6 +103,7 @@ function claimVolume(tx: WriteTx, stacks: readonly string[], name: string): void
     .map((stack) => ({ stack, facts: factsOf(tx) }))
     .find((each) => volumeProblem(each, name) === undefined);
   if (!scope) deny("name", `${quoted(name)} is not a volume of ${stacks.join(" or ")}`);
+  checkNotTaken(tx, scope.stack);
   claimVolumes(tx, scope, [name]);
 }
 
@@ -94,7 +112,7 @@ function ownContainerId(
   stacks: readonly string[],
   { container, taskId, forExec, forAttach }: FindOwnTaskRequest,
 ): string {
-  const task = taskId === "" ? findContainer(tx, container) : tx.tasks.get(taskId);
+  const task = taskId === "" ? findContainer(tx, container, stacks) : tx.tasks.get(taskId);
   const id = typeof task === "object" ? containerIdOf(task) : undefined;
   if (typeof task !== "object" || id === undefined)
     throw new OperationalError("notFound", `No such container: ${quoted(container || taskId)}`);

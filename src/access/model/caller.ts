@@ -19,7 +19,12 @@ export interface Caller {
   readonly via?: string;
   /** The only stacks that the caller may change. Absent unless it is a deployer. */
   readonly stacks?: readonly string[];
+  /** `PROJECT LOCKID`, if its writes must fail once it has lost that lock. */
+  readonly lock?: string;
 }
+
+/** HTTP header and gRPC metadata for `Caller.lock`. */
+export const LOCK_KEY = "skein-lock";
 
 /** gRPC metadata in which a manager states a caller. Older leaders ignore it. */
 export const CALLER_KEY = "skein-caller";
@@ -29,17 +34,23 @@ const STACKS_KEY = "skein-caller-stacks";
 type Metadata = Readonly<Record<string, string>>;
 
 export function callerMetadata(caller: Caller): Metadata {
-  const text = formatCaller(caller);
-  if (!caller.stacks) return { [CALLER_KEY]: text };
-  return { [CALLER_KEY]: text, [STACKS_KEY]: caller.stacks.join() };
+  const { stacks, lock } = caller;
+  return {
+    [CALLER_KEY]: formatCaller(caller),
+    ...(stacks && { [STACKS_KEY]: stacks.join() }),
+    ...(lock !== undefined && { [LOCK_KEY]: lock }),
+  };
 }
 
 /** Returns undefined if `metadata` states no caller. */
 export function statedCaller(metadata: Metadata): Caller | undefined {
-  const { [CALLER_KEY]: text, [STACKS_KEY]: stacks } = metadata;
+  const { [CALLER_KEY]: text, [STACKS_KEY]: stacks, [LOCK_KEY]: lock } = metadata;
   if (text === undefined) return undefined;
-  const caller = parseCaller(text);
-  return stacks === undefined ? caller : { ...caller, stacks: stacks.split(",") };
+  return {
+    ...parseCaller(text),
+    ...(stacks !== undefined && { stacks: stacks.split(",") }),
+    ...(lock !== undefined && { lock }),
+  };
 }
 
 /** Returns `kind:name` in printable ASCII, as gRPC metadata requires. */

@@ -72,6 +72,8 @@ export class EngineClient {
   readonly #streamAgent: Agent;
   readonly #openingStreams = new Semaphore(MAX_OPENING_STREAMS);
   #pingResponse: Promise<ApiResponse> | undefined;
+  /** Added to every request. */
+  headers: Readonly<Record<string, string>> = {};
 
   /** `signal` aborts all requests in flight. `tls` applies only to TCP addresses. With `token`, `newAgent` must provide TLS. */
   constructor(
@@ -259,7 +261,13 @@ export class EngineClient {
       return await send(this.#transport(agent), {
         method: call.method,
         path: call.path + queryText(call.query),
-        headers: { Host: host, "User-Agent": "skein", ...this.#authorization, ...call.headers },
+        headers: {
+          Host: host,
+          "User-Agent": "skein",
+          ...this.#authorization,
+          ...this.headers,
+          ...call.headers,
+        },
         body: call.body,
         isUpgrade: call.isUpgrade,
         bytes: call.upload && Readable.from(call.upload),

@@ -2,7 +2,7 @@ import { defineCommand, PLAN_FLAG } from "../../cli/command.ts";
 import { switchFlag } from "../../cli/flags/flag.ts";
 import { readProjectOrName } from "./files/read-project.ts";
 import { downProject } from "./up/down-project.ts";
-import { PROJECT_FLAGS } from "./project-flags.ts";
+import { PROJECT_FLAGS, TAKE_LOCK_FLAG } from "./project-flags.ts";
 
 export const down = defineCommand({
   name: "down",
@@ -31,11 +31,25 @@ export const down = defineCommand({
       },
     ),
     plan: PLAN_FLAG,
+    takeLock: TAKE_LOCK_FLAG,
     yes: switchFlag("yes", "Do not ask", { short: "y" }),
   },
   run: async (context, flags, services) => {
-    const { removeOrphans = false, volumes = false, plan = false, yes = false } = flags;
+    const {
+      removeOrphans = false,
+      volumes = false,
+      plan = false,
+      yes = false,
+      takeLock = false,
+    } = flags;
     const { stack, project } = await readProjectOrName(context, flags, "down", services);
-    await downProject(context, stack, project, { services, removeOrphans, volumes, plan, yes });
+    await downProject(context, stack, project, {
+      services,
+      removeOrphans,
+      volumes,
+      plan,
+      yes,
+      takeLock,
+    });
   },
 });

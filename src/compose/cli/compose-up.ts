@@ -2,7 +2,7 @@ import { defineCommand, orRefuse, PLAN_FLAG } from "../../cli/command.ts";
 import { choiceFlag, listFlag, switchFlag } from "../../cli/flags/flag.ts";
 import { readProject } from "./files/read-project.ts";
 import { upProject, withServices } from "./up/up-project.ts";
-import { PROJECT_FLAGS, ROLLOUT_FLAGS, timeoutOf } from "./project-flags.ts";
+import { PROJECT_FLAGS, ROLLOUT_FLAGS, timeoutOf, TAKE_LOCK_FLAG } from "./project-flags.ts";
 import { parseReplicas, withScales } from "../core/up/scale.ts";
 import { refuseWindows } from "./up/laptop-hints.ts";
 
@@ -63,6 +63,7 @@ export const up = defineCommand({
     ),
     scale: listFlag("scale", "Override a replica count: SERVICE=REPLICAS", parseReplicas),
     ...ROLLOUT_FLAGS,
+    takeLock: TAKE_LOCK_FLAG,
     yes: switchFlag(
       "yes",
       "Do not ask before a path starts without its data or changes, or a job runs without its schedule",
@@ -94,6 +95,7 @@ export const up = defineCommand({
       renewAnonVolumes: flags.renewAnonVolumes === true,
       plan: flags.plan === true,
       yes: flags.yes === true,
+      takeLock: flags.takeLock === true,
       pull: flags.pull,
       timeout: timeoutOf(flags),
     });

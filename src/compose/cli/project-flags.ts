@@ -28,6 +28,11 @@ export const PROJECT_FLAGS = {
   profile: listFlag("profile", "Enable a profile (* for all)", ok<string>, { takes: "name" }),
 } as const;
 
+export const TAKE_LOCK_FLAG = switchFlag(
+  "take-lock",
+  "End another command on the project instead of waiting for it; only for admins",
+);
+
 export const ROLLOUT_FLAGS = {
   waitTimeout: countFlag(
     "wait-timeout",

@@ -5,6 +5,8 @@ import { deployStack } from "./stack/deploy-stack.ts";
 import { readStackFiles } from "./files/stack-files.ts";
 import { waitForStack } from "./stack/wait-stack.ts";
 import { checkStackName, STACK_FILE_FLAGS } from "./stack-flags.ts";
+import { TAKE_LOCK_FLAG } from "./project-flags.ts";
+import { withLockIfProject } from "../../projects/cli/project-lock.ts";
 
 export const deploy = defineCommand({
   name: "deploy",
@@ -51,6 +53,7 @@ export const deploy = defineCommand({
       "Send the registry's credentials from docker's config.json to the nodes",
     ),
     plan: PLAN_FLAG,
+    takeLock: TAKE_LOCK_FLAG,
     ...WAIT_FLAGS,
   },
   run: async (context, flags, [stack = ""]) => {
@@ -61,10 +64,18 @@ export const deploy = defineCommand({
       resolveImage = "always",
       withRegistryAuth = false,
       plan = false,
+      takeLock = false,
+      quiet = false,
+      timeout,
     } = flags;
-    await deployStack(context, stack, files, { prune, resolveImage, withRegistryAuth, plan });
+    await withLockIfProject(
+      context,
+      stack,
+      { command: "stack deploy", plan, timeout, takeLock },
+      (locked) =>
+        deployStack(locked, stack, files, { prune, resolveImage, withRegistryAuth, plan }),
+    );
     if (plan || flags.detach === true) return;
-    const { quiet = false, timeout } = flags;
     // Wait for unchanged services too: they may still be converging from an earlier deployment.
     const services = [...files.model.services.keys()].map((name) => `${stack}_${name}`);
     await waitForStack(context, stack, services, { quiet, timeout });

@@ -6,6 +6,8 @@ import { checkStackName } from "./stack-flags.ts";
 import { planRemoval } from "../../plans/cli/plan-removal.ts";
 import type { Service } from "../../cli/engine-api/service.ts";
 import { WITH_ONE_OFFS, listStackObjects } from "./stack/stack-labels.ts";
+import { TAKE_LOCK_FLAG } from "./project-flags.ts";
+import { withLockIfProject } from "../../projects/cli/project-lock.ts";
 
 export const remove = defineCommand({
   name: "rm",
@@ -21,8 +23,13 @@ export const remove = defineCommand({
   ],
   seeAlso: ["skein stack ls   list all stacks"],
   arity: { least: 1, most: Infinity },
-  flags: { detach: WAIT_FLAGS.detach, timeout: WAIT_FLAGS.timeout, plan: PLAN_FLAG },
-  run: async (context, { detach = false, timeout, plan = false }, stacks) => {
+  flags: {
+    detach: WAIT_FLAGS.detach,
+    timeout: WAIT_FLAGS.timeout,
+    plan: PLAN_FLAG,
+    takeLock: TAKE_LOCK_FLAG,
+  },
+  run: async (context, { detach = false, timeout, plan = false, takeLock = false }, stacks) => {
     if (plan) {
       const services: Service[] = [];
       for (const stack of new Set(stacks)) {
@@ -35,8 +42,13 @@ export const remove = defineCommand({
     }
     await forEachItem(stacks, async (stack) => {
       checkStackName(stack);
-      if (await removeStack(context, stack, { detach, timeout })) return;
-      context.stderr.write(`Nothing found in stack: ${stack}\n`);
+      const isFound = await withLockIfProject(
+        context,
+        stack,
+        { command: "stack rm", timeout, takeLock },
+        (locked) => removeStack(locked, stack, { detach, timeout }),
+      );
+      if (!isFound) context.stderr.write(`Nothing found in stack: ${stack}\n`);
     });
   },
 });

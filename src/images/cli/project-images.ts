@@ -15,6 +15,7 @@ import { pullAndInspect } from "./inspect-image.ts";
 import { storeNameOf } from "./own-engine.ts";
 import { ProjectPins } from "./project-pins.ts";
 import { listImages } from "./push-image.ts";
+import type { ProjectTrust } from "../../projects/cli/project-trust.ts";
 
 export interface ImageOptions extends BuildOptions {
   /** Builds also the images that `pull_policy` takes from a registry. */
@@ -27,6 +28,7 @@ export interface ImageOptions extends BuildOptions {
   readonly recorded: readonly ProjectImage[];
   readonly imageVolumes?: ProjectState["imageVolumes"] | undefined;
   readonly existing: readonly Service[];
+  readonly trust?: ProjectTrust | undefined;
 }
 
 export interface PreparedImages {
@@ -44,11 +46,12 @@ export async function prepareImages(
   project: Project,
   options: ImageOptions,
 ): Promise<PreparedImages> {
-  const { selected, written, recorded, existing, withRegistryAuth } = options;
-  const pins = new ProjectPins(context, recorded, existing, withRegistryAuth);
+  const { selected, written, recorded, withRegistryAuth, trust } = options;
+  const pins = new ProjectPins(context, recorded, options.existing, options);
+  const existing = options.existing.filter((each) => trust?.keeps(each) !== false);
   const local = await servicesWithLocalImage(context, project, pins, options);
   const built = await buildProject(context, project, { ...options, selected: local });
-  const chosen = await pinServices(context, built.project, pins, { ...options, local });
+  const chosen = await pinServices(context, built.project, pins, { ...options, existing, local });
   const [inspections, unpulled] = [new Map(built.inspections), new Map<string, string>()];
   const pulled = [...chosen].filter(([key]) => selected.has(key) && !local.has(key));
   // A digest's volumes never change, so an image that is deployed needs no request.

@@ -17,6 +17,11 @@ import { TASK_IMAGE_HEADER, isStoredImage, splitReference } from "../model/refer
 import { lookUpImage, pinOfSpec } from "./image-digest.ts";
 import { ignoreFailure, inspectOnManager } from "./inspect-image.ts";
 
+interface PinOptions {
+  readonly withRegistryAuth?: boolean;
+  readonly trust?: { sharesImage(service: Service): boolean } | undefined;
+}
+
 /** The digest of each tag of a project, during one command. Tags are canonical. */
 export class ProjectPins {
   readonly #context: CommandContext;
@@ -29,7 +34,7 @@ export class ProjectPins {
     context: CommandContext,
     recorded: readonly ProjectImage[],
     services: readonly Service[],
-    withRegistryAuth = false,
+    { withRegistryAuth = false, trust }: PinOptions = {},
   ) {
     // If the services of a tag differ, the oldest one with data decides.
     // Jobs come last, because a rollback leaves them at the newer image.
@@ -37,7 +42,10 @@ export class ProjectPins {
       `${Number(isJobService({ Spec: spec }))} ${spec.TaskTemplate.ContainerSpec?.Mounts?.length ? 0 : 1} ${time}`;
     const deployed = services
       .toSorted((a, b) => (rank(a) < rank(b) ? -1 : 1))
-      .map(({ Spec: spec }) => taggedPinOf(spec));
+      .map((each) => ({
+        ...taggedPinOf(each.Spec),
+        isPrivate: trust?.sharesImage(each) === false,
+      }));
     this.#context = context;
     this.#withRegistryAuth = withRegistryAuth;
     this.#deployed = deployed.map(({ pin }) => pin);

@@ -25,21 +25,29 @@ export function isPinOf(tag: string, { reference }: Pin): boolean {
 /**
  * Adds the images of the deployed services to the record's. They are newer than the record if an
  * older CLI or `service update` has set them. Of several for one tag, the first in `deployed` wins.
+ * A private one counts only for its own service.
  */
 export function currentPins(
   recorded: readonly ProjectImage[],
-  deployed: readonly { readonly tag: string; readonly pin: Pin }[],
+  deployed: readonly { readonly tag: string; readonly pin: Pin; readonly isPrivate?: boolean }[],
 ): ReadonlyMap<string, ProjectImage> {
-  const pins = new Map(recorded.map((each) => [each.name, each]));
+  const pins = new Map(
+    recorded.filter((each) => isPinOf(each.name, each)).map((each) => [each.name, each]),
+  );
   for (const tag of new Set(deployed.map((each) => each.tag))) {
     const inUse = deployed.flatMap((each) => (each.tag === tag ? each.pin : []));
     const known = pins.get(tag);
     const replaces = (known?.replaces ?? []).filter((old) =>
       inUse.some(({ reference }) => reference === old),
     );
-    const live = inUse.find(
-      (pin) => isPinOf(tag, pin) && hasDigest(pin.reference) && !replaces.includes(pin.reference),
-    );
+    const live = deployed.find(
+      ({ tag: own, pin, isPrivate = false }) =>
+        own === tag &&
+        !isPrivate &&
+        isPinOf(tag, pin) &&
+        hasDigest(pin.reference) &&
+        !replaces.includes(pin.reference),
+    )?.pin;
     const pin = live ?? known;
     pins.delete(tag); // Moves it to the end.
     if (pin) pins.set(tag, { ...pin, name: tag, replaces });

@@ -3279,6 +3279,8 @@ export interface ProjectRecord {
   readonly state?: ProjectState | undefined;
   readonly releases: readonly Release[];
   readonly lock?: ProjectLock | undefined;
+  readonly adminState?: ProjectState | undefined;
+  readonly deployer: string;
   /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
@@ -3288,6 +3290,7 @@ export function makeProjectRecord(fields: Partial<ProjectRecord> = {}): ProjectR
   return {
     name: "",
     releases: NOTHING,
+    deployer: "",
     ...fields,
   };
 }
@@ -3387,6 +3390,7 @@ export interface ProjectLock {
   readonly renewals: number;
   readonly isReleased: boolean;
   readonly release: number;
+  readonly isTaken: boolean;
   /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
@@ -3401,6 +3405,7 @@ export function makeProjectLock(fields: Partial<ProjectLock> = {}): ProjectLock 
     renewals: 0,
     isReleased: false,
     release: 0,
+    isTaken: false,
     ...fields,
   };
 }
@@ -3416,6 +3421,7 @@ export interface Release {
   readonly changed: readonly string[];
   readonly inherited: readonly string[];
   readonly deferred: readonly string[];
+  readonly isByDeployer: boolean;
   /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
@@ -3432,6 +3438,7 @@ export function makeRelease(fields: Partial<Release> = {}): Release {
     changed: NOTHING,
     inherited: NOTHING,
     deferred: NOTHING,
+    isByDeployer: false,
     ...fields,
   };
 }
@@ -3520,6 +3527,7 @@ export interface LockProjectRequest {
   readonly lockId: string;
   readonly command: string;
   readonly author: string;
+  readonly take: boolean;
   /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
@@ -3531,6 +3539,7 @@ export function makeLockProjectRequest(fields: Partial<LockProjectRequest> = {})
     lockId: "",
     command: "",
     author: "",
+    take: false,
     ...fields,
   };
 }
@@ -3558,6 +3567,7 @@ export interface UpdateProjectRequest {
   readonly dependencies: readonly ReleaseDependency[];
   readonly clear: boolean;
   readonly unlock: boolean;
+  readonly adminState?: ProjectState | undefined;
   /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }

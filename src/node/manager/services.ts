@@ -53,6 +53,7 @@ import { confiningStore } from "../../access/manager/confined-tx.ts";
 import { deployerRoutes } from "../../access/manager/deployer-routes.ts";
 import { supervised, type Loop } from "../../manager/leader/supervise.ts";
 import { LazyBackups } from "../backup/lazy-backups.ts";
+import { fencingStore } from "../../access/manager/fencing-store.ts";
 
 /** All managers have the same weight when an agent picks one. Source: swarmkit remotes. */
 const PEER_WEIGHT = 10;
@@ -95,7 +96,13 @@ export class ManagerServices {
     this.#logs = createLogBroker({ store, clock, entropy });
     this.#passages = createPassages({ store, clock, entropy });
     this.images = this.#createImageReplica(link);
-    this.#volumes = new VolumeCommands({ store, clock, entropy, log: log.child("volumes") });
+    const fenced = fencingStore(store);
+    this.#volumes = new VolumeCommands({
+      store: fenced,
+      clock,
+      entropy,
+      log: log.child("volumes"),
+    });
     this.#backups = new LazyBackups(this.#volumes, deps.openBackups);
     this.#autoscaler = new Autoscaler({ store, clock, entropy, log: log.child("autoscaling") });
     this.rebalancer = new Rebalancer(deps);
@@ -103,13 +110,13 @@ export class ManagerServices {
       raft.status().members.map((member) => ({ ...member, reachable: isReplicating(member) }));
     const usage = usageRoutes(deps);
     const control = [
-      ...controlRoutes({ ...deps, members, store: confiningStore(store) }),
+      ...controlRoutes({ ...deps, members, store: confiningStore(fenced) }),
       ...changeRoutes({ ...deps, members }),
       ...proxyRoutes(deps, this.#overlays.findListeners),
       ...tokenRoutes(deps),
       ...rebalanceRoutes(deps, this.rebalancer),
     ];
-    control.push(...deployerRoutes(store, [...control, ...this.#volumes.clientRoutes]));
+    control.push(...deployerRoutes(fenced, [...control, ...this.#volumes.clientRoutes]));
     const self = { nodeId, role: NodeRole.MANAGER, organization: clusterId };
     const clientRoutes = [
       ...usage,

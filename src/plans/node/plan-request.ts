@@ -63,7 +63,7 @@ export async function planRequest(
   const changeProxy = await loadProxyPlanner(deps, cluster);
   let objects: readonly ObjectChange[] = [];
   const change = (batch: WriteTx): void => {
-    const tx = deployerStacks ? confinedTx(batch, deployerStacks) : batch;
+    const tx = deployerStacks ? confinedTx(batch, deployerStacks, "plan") : batch;
     const settings = cluster ? changeCluster(tx, cluster) : [];
     const moved = moveVolumes(tx, deps, volumes);
     objects = [

@@ -9,7 +9,7 @@ import {
 } from "../../model/generated/types.ts";
 import { untilAborted } from "../../system/async/deadline.ts";
 import type { Clock } from "../../system/clock.ts";
-import { ProjectsService } from "../../wire/generated/services.ts";
+import { ProjectsService, DeployersService } from "../../wire/generated/services.ts";
 import {
   lockRequest,
   lockResponse,
@@ -17,11 +17,27 @@ import {
   projectUpdate,
   releaseContents,
 } from "../json/project-json.ts";
+import { SPECS } from "../../api/http/body-limits.ts";
+import { stackChanges, stackProblem } from "../../api/json/stack-check-json.ts";
+import { specOf } from "../../api/json/network-resource-json.ts";
 
 const POLL_MS = 250;
 /** For calls that outlive the client: a grant that it never receives must still be released. */
 const NEVER = new AbortController().signal;
 const onOldLeader = adviseUpgrade("record projects");
+
+const REVIEW_ROUTE: ApiRoute = {
+  method: "POST",
+  path: "/swarm/review-stack",
+  access: "read service",
+  body: SPECS,
+  handle: async (request) => {
+    const changes = stackChanges.read(await request.json(), "");
+    const review = { ...changes, networks: changes.networks.map(specOf) };
+    const call = request.control(DeployersService.Review, review, request.signal);
+    return list(stackProblem, (await call.catch(adviseUpgrade("review stacks"))).problems);
+  },
+};
 
 /** Routes for the records of Compose projects. Not part of Docker's API. */
 export function projectRoutes(clock: Clock): readonly ApiRoute[] {
@@ -50,6 +66,7 @@ export function projectRoutes(clock: Clock): readonly ApiRoute[] {
       method: "POST",
       path: "/skein/projects/{name}/update",
       access: "update service",
+      body: SPECS,
       handle: async (request) => {
         const name = param(request, "name");
         const update = { ...projectUpdate.read(await request.json(), ""), name };
@@ -57,6 +74,7 @@ export function projectRoutes(clock: Clock): readonly ApiRoute[] {
         return OK;
       },
     },
+    REVIEW_ROUTE,
     {
       method: "GET",
       path: "/skein/projects/{name}/releases/{number}",

@@ -9,11 +9,13 @@ import { composeNameOf } from "../../compose/cli/up/project-services.ts";
 import type { Release } from "../../model/generated/types.ts";
 import { hasSucceeded, rollbackTargets } from "../model/releases.ts";
 import { readRelease } from "./project-client.ts";
+import type { HeldProject } from "./held-project.ts";
+import { LABELS } from "../../model/labels/table.ts";
 
 /** Returns the release that a rollback restores. Refuses if the current release is unknown. */
 export async function chooseRelease(
   client: EngineClient,
-  releases: readonly Release[],
+  { releases, trust }: HeldProject,
   observed: ReadonlyMap<string, Observation>,
   { name, to }: { readonly name: string; readonly to: number | undefined },
 ): Promise<Release> {
@@ -25,7 +27,10 @@ export async function chooseRelease(
       refuse(`--to: release ${to} is not kept or did not succeed: use one of ${numbers}`)
     );
   }
-  const none = `project ${name} has no earlier release that succeeded: see 'skein compose history'`;
+  const none =
+    trust && usable.length > 1 && releases.some(({ isByDeployer }) => isByDeployer)
+      ? `the releases of ${trust.deployer} lead to no earlier one: choose from 'skein compose history' with --to`
+      : `project ${name} has no earlier release that succeeded: see 'skein compose history'`;
   const [newest, targets] = [releases.at(-1), rollbackTargets(releases)];
   if (!newest || !hasSucceeded(newest)) return targets[0] ?? refuse(none);
   const specsOf = async ({ number }: Release): Promise<Readonly<Record<string, ServiceSpec>>> => {
@@ -38,9 +43,9 @@ export async function chooseRelease(
   const current = await specsOf(newest);
   const drifted = [...observed].flatMap(([fullName, { service }]) => {
     const [key, spec] = [composeNameOf(name, service), current[fullName]];
-    return newest.inherited.includes(key) || (spec && hasSameContainer(spec, service.Spec))
-      ? []
-      : key;
+    if (newest.inherited.includes(key) || (spec && hasSameContainer(spec, service.Spec))) return [];
+    const isDeployers = trust && LABELS.confined.key in (service.Spec.Labels ?? {});
+    return isDeployers ? `${key} (by ${trust.deployer})` : key;
   });
   if (drifted.length > 0) {
     refuse(

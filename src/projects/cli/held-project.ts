@@ -7,6 +7,8 @@ import {
   type ReleaseDependency,
   type UpdateProjectRequest,
 } from "../../model/generated/types.ts";
+import { trustedState, withChange } from "../model/delegation.ts";
+import type { ProjectTrust } from "./project-trust.ts";
 
 export interface RecordWriter {
   send(update: Partial<UpdateProjectRequest>): Promise<void>;
@@ -15,24 +17,42 @@ export interface RecordWriter {
 
 /** A project's record during one command. Without a writer, changes stay in memory. */
 export class HeldProject {
-  /** Undefined if the managers keep no records. */
-  record: ProjectState | undefined;
   /** The releases before this command, oldest first. */
   readonly releases: readonly Release[];
+  /** Set for an admin's command in a project that deployers change too. */
+  readonly trust: ProjectTrust | undefined;
   readonly #writer: RecordWriter | undefined;
+  #states: { readonly state: ProjectState; readonly adminState?: ProjectState } | undefined;
 
-  constructor(project: ProjectRecord | undefined, writer?: RecordWriter) {
-    this.record = project && (project.state ?? makeProjectState());
+  constructor(project: ProjectRecord | undefined, writer?: RecordWriter, trust?: ProjectTrust) {
+    const adminState = trust && project?.adminState;
+    this.#states = project && {
+      state: project.state ?? makeProjectState(),
+      ...(adminState && { adminState }),
+    };
     this.releases = project?.releases ?? [];
+    this.trust = trust;
     this.#writer = writer;
+  }
+
+  /** Undefined if the managers keep no records. */
+  get record(): ProjectState | undefined {
+    const { state, adminState } = this.#states ?? {};
+    return state && adminState && this.trust
+      ? trustedState({ state, adminState }, this.trust)
+      : state;
+  }
+
+  /** The images that a deployer's command would use. */
+  get deployersImages(): ProjectState["images"] {
+    return this.#states?.state.images ?? [];
   }
 
   /** Replaces the given lists. */
   async update(lists: Partial<ProjectState>): Promise<void> {
-    const state = this.record && { ...this.record, ...lists };
-    if (deepEqual(state, this.record)) return;
-    this.record = state;
-    await this.#writer?.send({ state });
+    const before = this.#states;
+    this.#apply(lists);
+    if (!deepEqual(before, this.#states)) await this.#writer?.send({ ...this.#states });
   }
 
   /** Begins this command's release or sets its result, and replaces the given lists atomically. */
@@ -41,17 +61,26 @@ export class HeldProject {
     lists: Partial<ProjectState>,
     dependencies: readonly ReleaseDependency[],
   ): Promise<void> {
-    this.record &&= { ...this.record, ...lists };
-    await this.#writer?.send({ state: this.record, release, dependencies });
+    this.#apply(lists);
+    await this.#writer?.send({ ...this.#states, release, dependencies });
   }
 
   async remove(): Promise<void> {
-    this.record &&= makeProjectState();
+    this.#states &&= { state: makeProjectState() };
     await this.#writer?.send({ clear: true });
   }
 
   /** Rejects if the lock is lost, as after a laptop's sleep. Call it before a change. */
   async confirm(): Promise<void> {
     await this.#writer?.confirm();
+  }
+
+  #apply(lists: Partial<ProjectState>): void {
+    const { record, trust } = this;
+    if (!record) return;
+    const next = { ...record, ...lists };
+    const { state = next, adminState } = this.#states ?? {};
+    this.#states =
+      adminState && trust ? withChange({ state, adminState }, next, trust) : { state: next };
   }
 }

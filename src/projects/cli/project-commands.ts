@@ -6,7 +6,12 @@ import { ago } from "../../cli/format/ago.ts";
 import { LISTING_FLAGS } from "../../cli/format/listing-flags.ts";
 import { printListing, type ListingStyle, type Row } from "../../cli/format/listing.ts";
 import { readProjectName } from "../../compose/cli/files/read-project.ts";
-import { PROJECT_FLAGS, ROLLOUT_FLAGS, timeoutOf } from "../../compose/cli/project-flags.ts";
+import {
+  PROJECT_FLAGS,
+  ROLLOUT_FLAGS,
+  timeoutOf,
+  TAKE_LOCK_FLAG,
+} from "../../compose/cli/project-flags.ts";
 import type { ProjectRecord, Release } from "../../model/generated/types.ts";
 import { STACK_LABEL } from "../../model/labels/stack-labels.ts";
 import { timestampMs } from "../../model/time.ts";
@@ -86,15 +91,19 @@ export const rollback = defineCommand({
     to: countFlag("to", "Return to this release", { takes: "release" }),
     plan: PLAN_FLAG,
     ...ROLLOUT_FLAGS,
+    takeLock: TAKE_LOCK_FLAG,
   },
   run: async (context, flags) => {
-    const { to, plan = false, withRegistryAuth = false } = flags;
+    const { to, plan = false, withRegistryAuth = false, takeLock = false } = flags;
     const name = await readProjectName(context, flags);
     const options = { name, to, plan, withRegistryAuth, timeout: timeoutOf(flags) };
     const { withProject } = await import("./project-lock.ts");
     const { rollBack } = await import("./roll-back.ts");
-    await withProject(context, name, { ...options, command: "rollback" }, (held, locked) =>
-      held.record ? rollBack(locked, held, options) : refuse(NO_RECORDS),
+    await withProject(
+      context,
+      name,
+      { ...options, takeLock, command: "rollback" },
+      (held, locked) => (held.record ? rollBack(locked, held, options) : refuse(NO_RECORDS)),
     );
   },
 });

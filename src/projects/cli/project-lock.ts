@@ -14,8 +14,10 @@ import { childController } from "../../system/async/deadline.ts";
 import { lockRequest, lockResponse, projectUpdate } from "../json/project-json.ts";
 import { LOCK_TTL_MS, authorOf } from "../model/releases.ts";
 import { HeldProject, type RecordWriter } from "./held-project.ts";
-import { projectPath, readProjectRecord } from "./project-client.ts";
+import { projectPath, readProjectRecord, listProjects } from "./project-client.ts";
 import { retry } from "../../system/async/retry.ts";
+import { ProjectTrust } from "./project-trust.ts";
+import { LOCK_KEY } from "../../access/model/caller.ts";
 
 const RENEW_MS = LOCK_TTL_MS / 3;
 const RETRY_MS = 500;
@@ -30,6 +32,8 @@ export interface LockOptions {
   readonly plan?: boolean | undefined;
   /** Limits the wait for the lock. In nanoseconds. */
   readonly timeout?: number | undefined;
+  /** Undefined for a command without that flag. */
+  readonly takeLock?: boolean | undefined;
 }
 
 /** Runs `work` while no other command changes the project. Its context aborts if the lock is lost. */
@@ -39,12 +43,15 @@ export async function withProject<T>(
   options: LockOptions,
   work: (held: HeldProject, context: CommandContext) => Promise<T>,
 ): Promise<T> {
-  const found = await readProjectRecord(context.client, name);
-  if (!found || options.plan === true) return work(new HeldProject(found), context);
+  const { client } = context;
+  const found = await readProjectRecord(client, name);
+  if (!found || options.plan === true)
+    return work(new HeldProject(found, undefined, await ProjectTrust.of(client, found)), context);
   const { controller, release } = childController(context.interrupt);
   const lock = new LockClient(context, name, controller);
   try {
-    const held = new HeldProject(await lock.acquire(options), lock);
+    const project = await lock.acquire(options);
+    const held = new HeldProject(project, lock, await ProjectTrust.of(client, project));
     return await work(held, { ...context, interrupt: controller.signal });
   } catch (error) {
     throw controller.signal.aborted && !context.interrupt.aborted
@@ -54,6 +61,22 @@ export async function withProject<T>(
     release();
     await lock.release();
   }
+}
+
+/** Like `withProject`, for a command that also works on stacks. Those have no record, and get none. */
+export async function withLockIfProject<T>(
+  context: CommandContext,
+  name: string,
+  options: LockOptions,
+  work: (context: CommandContext) => Promise<T>,
+): Promise<T> {
+  const isProject =
+    options.plan !== true &&
+    (await context.client.identifiesAsSkein()) &&
+    (await listProjects(context.client, name))?.length;
+  return isProject
+    ? withProject(context, name, options, (_, locked) => work(locked))
+    : work(context);
 }
 
 /** The open response frees the lock as soon as the process dies. The renewals cover a silent loss. */
@@ -77,7 +100,9 @@ class LockClient implements RecordWriter {
   async acquire(options: LockOptions): Promise<ProjectRecord | undefined> {
     const { clock } = this.#context;
     const deadlineMs = clock.monotonicMs() + (options.timeout ?? Infinity) / NS_PER_MS;
-    const project = await this.#retried(() => this.#awaitGrant(options.command, deadlineMs));
+    const project = await this.#retried(() => this.#awaitGrant(options, deadlineMs));
+    // The leader refuses each write after a takeover, without waiting for the next renewal.
+    this.#context.client.headers = { [LOCK_KEY]: `${this.#name} ${this.#lockId}` };
     this.#scheduleRenewal();
     return project;
   }
@@ -91,6 +116,7 @@ class LockClient implements RecordWriter {
   }
 
   async release(): Promise<void> {
+    this.#context.client.headers = {};
     await this.#renewal;
     this.#cancelRenewal?.();
     // Closing the response unlocks too, but the next command could come first.
@@ -98,12 +124,21 @@ class LockClient implements RecordWriter {
     await this.#lines?.return(undefined);
   }
 
-  async #awaitGrant(command: string, deadlineMs: number): Promise<ProjectRecord | undefined> {
+  async #awaitGrant(
+    { command, takeLock }: LockOptions,
+    deadlineMs: number,
+  ): Promise<ProjectRecord | undefined> {
     const { client, clock, env, stderr, program } = this.#context;
     const author = `${env["SUDO_USER"] ?? env["USER"] ?? env["LOGNAME"] ?? "unknown"}@${hostname()}`;
     // The end of an earlier attempt must not release this one's grant.
     this.#lockId = randomUUID();
-    const body = lockRequest.write({ name: this.#name, lockId: this.#lockId, command, author });
+    const body = lockRequest.write({
+      name: this.#name,
+      lockId: this.#lockId,
+      command,
+      author,
+      take: takeLock === true,
+    });
     this.#lines = jsonLines(client.download(`${projectPath(this.#name)}/lock`, { body }));
     for (let shown = ""; ;) {
       this.#renewedMs = clock.wallMs();
@@ -113,8 +148,11 @@ class LockClient implements RecordWriter {
       const { isGranted, project } = lockResponse.read(line.value, "");
       if (isGranted || !project?.lock) return project;
       const lock = escapeForTerminal(stderr, project.lock);
-      const holder = `'${program} compose ${lock.command}' by ${authorOf(lock)}`;
+      const words = lock.command.startsWith("stack ") ? lock.command : `compose ${lock.command}`;
+      const holder = `'${program} ${words}' by ${authorOf(lock)}`;
       if (holder !== shown) stderr.write(`Waiting for ${holder} to finish with ${this.#name}\n`);
+      if (holder !== shown && takeLock !== undefined && !(await client.isDeployer()))
+        stderr.write("To end that command, repeat this one with --take-lock\n");
       shown = holder;
       if (clock.monotonicMs() >= deadlineMs)
         refuse(`project ${this.#name} is still locked: try again later. Nothing was changed`);

@@ -30,6 +30,7 @@ import type { HeldProject } from "./held-project.ts";
 import { readRelease } from "./project-client.ts";
 import { sentFilesNote } from "../../compose/core/up/path-records.ts";
 import { inheritedServices, inOrder, isScript } from "./release-services.ts";
+import { reviewRelease } from "./review-release.ts";
 
 export interface RollbackOptions {
   readonly name: string;
@@ -42,6 +43,7 @@ export interface RollbackOptions {
 
 interface CompareOptions extends RollbackOptions, Pick<Release, "inherited"> {
   readonly kinds: ProjectState["kinds"] | undefined;
+  readonly trust: HeldProject["trust"];
 }
 
 interface Comparison {
@@ -61,7 +63,7 @@ export async function rollBack(
   const { name, timeout } = options;
   const observer = new StackObserver(client, name);
   const observed = await observer.all();
-  const chosen = await chooseRelease(client, held.releases, observed, options);
+  const chosen = await chooseRelease(client, held, observed, options);
   const { number: restored, commit, inherited } = chosen;
   const contents = await readRelease(client, name, restored);
   const { missing, dependencies } = contents;
@@ -71,10 +73,12 @@ export async function rollBack(
         `Run '${context.program} up' with its files, or choose another release`,
     );
   }
+  await reviewRelease(context, held, { ...options, chosen, contents, observed });
   const { wanted, removed, skipped } = await compare(context, contents, observed, {
     ...options,
     inherited,
     kinds: held.record?.kinds,
+    trust: held.trust,
   });
   const plan = planProject(wanted, held.record, observed);
   const changes = projectChanges(plan);
@@ -88,11 +92,7 @@ export async function rollBack(
     return showPlan(context, { Stack, Services }, { Notes: [note] });
   }
   stdout.write(`${note}\n`);
-  const images = contents.images.length > 0 ? contents.images : imagesOf(wanted);
-  const others = held.record?.images.filter((each) =>
-    images.every((own) => own.name !== each.name),
-  );
-  const prepare = (): Promise<void> => held.update({ images: [...images, ...(others ?? [])] });
+  const prepare = (): Promise<void> => held.update({ images: imagesAfter(held, contents, wanted) });
   const release = {
     commit,
     restored,
@@ -106,7 +106,7 @@ async function compare(
   context: CommandContext,
   { specs, dependencies }: ReleaseContents,
   observed: ReadonlyMap<string, Observation>,
-  { name: stack, withRegistryAuth, inherited, kinds }: CompareOptions,
+  { name: stack, withRegistryAuth, inherited, kinds, trust }: CompareOptions,
 ): Promise<Comparison> {
   const networks = await networkNames(context.client);
   const removed = new Set([...observed.values()].map(({ service }) => service));
@@ -120,7 +120,15 @@ async function compare(
       before && modeOf(before.service.Spec) === modeOf(released) ? before.service : undefined;
     if (current) removed.delete(current);
     const isJob = isJobService({ Spec: released }) && !LABELS.schedule.isSet(labels);
-    if (isJob || isScript(key, released, current && before, kinds)) {
+    if (
+      isJob ||
+      isScript(
+        key,
+        released,
+        current && trust?.keeps(current) !== false ? before : undefined,
+        kinds,
+      )
+    ) {
       skipped.push(key);
       continue;
     }
@@ -139,6 +147,23 @@ async function compare(
 
 function modeOf({ Mode: mode = {} }: ServiceSpec): string {
   return Object.keys(mode).join();
+}
+
+function imagesAfter(
+  { record, trust }: HeldProject,
+  { images: released }: ReleaseContents,
+  wanted: readonly WantedService[],
+): readonly ProjectImage[] {
+  const listed = released.length > 0 ? released : imagesOf(wanted);
+  // A deployer may have written the release's list.
+  const images = trust
+    ? [
+        ...listed.filter(({ name }) => trust.tags.has(name)),
+        ...imagesOf(wanted.filter(({ key }) => !trust.keys.has(key))),
+      ]
+    : listed;
+  const others = record?.images.filter((each) => images.every((own) => own.name !== each.name));
+  return [...images, ...(others ?? [])];
 }
 
 /** The release of services that preceded the record has its digests only in the specs. */

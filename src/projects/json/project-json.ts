@@ -1,4 +1,4 @@
-import { HIDDEN, always, named, record } from "../../api/json/codec/json-codec.ts";
+import { HIDDEN, always, named, omitEmpty, record } from "../../api/json/codec/json-codec.ts";
 import { choice, flag, listOf, text, textMap, uint32 } from "../../api/json/codec/values.ts";
 import { serviceSpec } from "../../api/json/service-spec/service-spec-json.ts";
 import { time } from "../../api/json/time-json.ts";
@@ -65,6 +65,7 @@ const lock = record(makeProjectLock, {
   renewals: HIDDEN,
   isReleased: HIDDEN,
   release: HIDDEN,
+  isTaken: HIDDEN,
 });
 
 const release = named(
@@ -80,6 +81,7 @@ const release = named(
     changed: always("Changed", listOf(text)),
     deferred: always("Deferred", listOf(text)),
     inherited: always("Inherited", listOf(text)),
+    isByDeployer: omitEmpty("ByDeployer", flag),
   }),
 );
 
@@ -98,6 +100,8 @@ export const projectRecord = named(
     state: always("State", state),
     releases: always("Releases", listOf(release)),
     lock: always("Lock", lock),
+    adminState: always("AdminState", state),
+    deployer: omitEmpty("Deployer", text),
   }),
 );
 
@@ -106,6 +110,7 @@ export const lockRequest = record(makeLockProjectRequest, {
   lockId: always("LockID", text),
   command: always("Command", text),
   author: always("Author", text),
+  take: omitEmpty("Take", flag),
 });
 
 export const lockResponse = record(makeLockProjectResponse, {
@@ -121,6 +126,7 @@ export const projectUpdate = record(makeUpdateProjectRequest, {
   dependencies: always("Dependencies", listOf(dependency)),
   clear: always("Clear", flag),
   unlock: always("Unlock", flag),
+  adminState: always("AdminState", state),
 });
 
 export const releaseContents = record(makeReleaseContents, {

@@ -1,4 +1,4 @@
-import { formatCaller } from "../../access/model/caller.ts";
+import { formatCaller, type Caller } from "../../access/model/caller.ts";
 import { onBehalfOf, type ControlDeps } from "../../manager/control-api/control-deps.ts";
 import { PROJECTS, SNAPSHOTS } from "../../manager/replicated-store/records/project-records.ts";
 import type { ReadTx, WriteTx } from "../../manager/store/store.ts";
@@ -9,6 +9,8 @@ import {
   type LockProjectRequest,
   type LockProjectResponse,
   type ProjectRecord,
+  makeProjectState,
+  type Service,
 } from "../../model/generated/types.ts";
 import { STACK_LABEL } from "../../model/labels/stack-labels.ts";
 import { timestampOf } from "../../model/time.ts";
@@ -16,8 +18,9 @@ import type { Clock } from "../../system/clock.ts";
 import { serve, type Route } from "../../system/rpc.ts";
 import { ProjectsService } from "../../wire/generated/services.ts";
 import { LOCK_TTL_MS, reportedRecord } from "../model/releases.ts";
-import { readSnapshot, withPromotion } from "./snapshots.ts";
+import { readSnapshot, withPromotion, servicesOf } from "./snapshots.ts";
 import { updateProject } from "./update-project.ts";
+import { LABELS } from "../../model/labels/table.ts";
 
 /** Each project is a series of the metrics. */
 const MAX_PROJECTS = 1000;
@@ -31,14 +34,16 @@ export function projectRoutes({ store, clock }: ControlDeps): readonly Route[] {
   return [
     serve(ProjectsService.List, async ({ name }) => ({
       projects: store.view((tx) =>
-        (name === "" ? withUnrecorded(tx) : [PROJECTS.get(tx, name) ?? []].flat()).map((each) =>
-          reportedRecord(withPromotion(tx, each), locks.isHeld(each)),
-        ),
+        (name === "" ? withUnrecorded(tx) : [PROJECTS.get(tx, name) ?? []].flat()).map((each) => {
+          // A plan takes no lock.
+          const record = name === "" ? each : withAdminState(tx, each);
+          return reportedRecord(withPromotion(tx, record), locks.isHeld(each));
+        }),
       ),
     })),
     serve(ProjectsService.Lock, async (request, context) => {
       const options = onBehalfOf(context);
-      const caller = formatCaller(options.caller);
+      const { caller } = options;
       const response = await store.update((tx) => locks.acquire(tx, request, caller), options);
       noteRenewal(request.name);
       return response;
@@ -46,7 +51,7 @@ export function projectRoutes({ store, clock }: ControlDeps): readonly Route[] {
     serve(ProjectsService.Update, async (request, context) => {
       // The specs of a release can exceed one log entry. They are written before the record.
       const options = { ...onBehalfOf(context), divisible: true };
-      await store.update((tx) => updateProject(tx, request), options);
+      await store.update((tx) => updateProject(tx, request, options.caller), options);
       noteRenewal(request.name);
       return {};
     }),
@@ -57,6 +62,14 @@ export function projectRoutes({ store, clock }: ControlDeps): readonly Route[] {
       }),
     ),
   ];
+}
+
+/** Sets the admins' state aside before a deployer can change it, or an admin's command adopts a deployer's services. */
+function withAdminState(tx: ReadTx, project: ProjectRecord): ProjectRecord {
+  if (project.adminState) return project;
+  const isConfined = ({ spec }: Service): boolean => LABELS.confined.key in spec.annotations.labels;
+  if (project.deployer === "" && !servicesOf(tx, project.name).some(isConfined)) return project;
+  return { ...project, adminState: project.state ?? makeProjectState() };
 }
 
 /** A project of an older client has no record, and nothing distinguishes it from a stack. */
@@ -87,7 +100,7 @@ class ProjectLocks {
     return nowMs - seenAtMs < LOCK_TTL_MS;
   }
 
-  acquire(tx: WriteTx, request: LockProjectRequest, caller: string): LockProjectResponse {
+  acquire(tx: WriteTx, request: LockProjectRequest, by: Caller): LockProjectResponse {
     const { name, lockId: id, command, author } = request;
     const texts = { name, LockID: id, Command: command, Author: author };
     for (const [field, { length }] of Object.entries(texts)) {
@@ -97,15 +110,18 @@ class ProjectLocks {
     if (!PROJECT_NAME.test(name))
       invalid("name: use lowercase letters, digits, dashes and underscores");
     const stored = PROJECTS.get(tx, name);
-    if (stored && stored.lock?.id !== id && this.isHeld(stored))
+    const isTaken = stored?.lock?.id !== id && this.isHeld(stored);
+    if (stored && isTaken && !request.take)
       return { isGranted: false, project: makeProjectRecord({ name, lock: stored.lock }) };
     if (!stored && PROJECTS.keys(tx).length >= MAX_PROJECTS)
       precondition(
         `a cluster has at most ${MAX_PROJECTS} projects: run skein down -v for old ones`,
       );
     const at = timestampOf(this.#clock.wallMs());
-    const lock = makeProjectLock({ id, command, author, caller, at });
-    const project = { ...withPromotion(tx, stored ?? makeProjectRecord({ name })), lock };
+    const caller = formatCaller(by);
+    const lock = makeProjectLock({ id, command, author, caller, at, isTaken });
+    const locked = { ...withPromotion(tx, stored ?? makeProjectRecord({ name })), lock };
+    const project = withAdminState(tx, by.stacks ? { ...locked, deployer: caller } : locked);
     PROJECTS.put(tx, name, project);
     return { isGranted: true, project: reportedRecord(project, true) };
   }

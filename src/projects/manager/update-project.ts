@@ -21,8 +21,10 @@ import {
   hasCycle,
   hasSucceeded,
   nextToExpire,
+  lostLockText,
 } from "../model/releases.ts";
 import { isAtLastRelease, pruneSnapshots, servicesOf, takeSnapshot } from "./snapshots.ts";
+import type { Caller } from "../../access/model/caller.ts";
 
 /** With these limits, a record fits into one log entry. */
 const MAX_REQUEST_BYTES = 256 * 1024;
@@ -31,19 +33,24 @@ const MAX_RELEASE_BYTES = 32 * 1024;
 type LockedRecord = ProjectRecord & { readonly lock: ProjectLock };
 
 /** An expired or released lock is still valid until another command takes it. */
-export function updateProject(tx: WriteTx, request: UpdateProjectRequest): void {
-  const { name, release, unlock } = request;
-  if (UpdateProjectRequestCodec.encode(request).length > MAX_REQUEST_BYTES)
-    invalid(`State, Dependencies: at most ${MAX_REQUEST_BYTES} bytes: split the project`);
+export function updateProject(tx: WriteTx, request: UpdateProjectRequest, caller: Caller): void {
+  const { name, unlock } = request;
+  const isByDeployer = caller.stacks !== undefined;
+  const release = request.release && { ...request.release, isByDeployer };
+  const adminState = isByDeployer ? undefined : request.adminState;
+  // An admin must be able to add to a state that a deployer has filled.
+  const maxBytes = (adminState ? 3 : 1) * MAX_REQUEST_BYTES;
+  if (UpdateProjectRequestCodec.encode(request).length > maxBytes)
+    invalid(`State, Dependencies: at most ${maxBytes} bytes: split the project`);
   if (release && ReleaseCodec.encode(release).length > MAX_RELEASE_BYTES)
     invalid(`Release: at most ${MAX_RELEASE_BYTES} bytes: deploy fewer services at once`);
   if (hasCycle(request.dependencies)) invalid("Dependencies: they form a cycle: remove one");
   const stored = PROJECTS.get(tx, name);
-  if (stored?.lock?.id !== request.lockId)
-    precondition(`this command has lost the lock of project ${name}: run it again`);
+  if (stored?.lock?.id !== request.lockId) precondition(lostLockText(name));
   const lock = { ...stored.lock, renewals: stored.lock.renewals + 1, isReleased: unlock };
   let next: LockedRecord = { ...stored, state: request.state ?? stored.state, lock };
-  if (request.clear) next = { ...next, state: undefined, releases: [] };
+  if (stored.adminState && adminState) next = { ...next, adminState };
+  if (request.clear) next = cleared(next, isByDeployer);
   else if (release) {
     if (release.result === RESULTS.running)
       next = withEarlierDeployment(tx, next, request.dependencies);
@@ -52,6 +59,12 @@ export function updateProject(tx: WriteTx, request: UpdateProjectRequest): void 
   if (unlock && isEmpty(next)) PROJECTS.remove(tx, name);
   else PROJECTS.put(tx, name, next);
   pruneSnapshots(tx, stored, next);
+}
+
+function cleared(project: LockedRecord, isByDeployer: boolean): LockedRecord {
+  const releases = project.releases.filter((each) => isByDeployer && !each.isByDeployer);
+  const admins = isByDeployer ? {} : { adminState: undefined, deployer: "" };
+  return { ...project, ...admins, state: undefined, releases };
 }
 
 /** Services that precede the record become its first release, so that a rollback can return to them. */
@@ -83,7 +96,7 @@ function withRelease(
   const number = own?.number ?? (releases.at(-1)?.number ?? 0) + 1;
   if (hasSucceeded(reported) || awaitsPromotion(reported))
     takeSnapshot(tx, project, { ...reported, number }, dependencies);
-  const replaced = own ?? nextToExpire(releases);
+  const replaced = own ?? nextToExpire(releases, reported);
   const release = { ...reported, number, at: lock.at, author: lock.author, caller: lock.caller };
   return {
     ...project,
@@ -92,6 +105,9 @@ function withRelease(
   };
 }
 
-function isEmpty({ state, releases }: ProjectRecord): boolean {
-  return releases.length === 0 && (!state || ProjectStateCodec.encode(state).length === 0);
+function isEmpty({ state, adminState, releases }: ProjectRecord): boolean {
+  const hasEntries = [state, adminState].some(
+    (each) => each && ProjectStateCodec.encode(each).length > 0,
+  );
+  return releases.length === 0 && !hasEntries;
 }

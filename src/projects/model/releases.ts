@@ -33,10 +33,22 @@ export function awaitsPromotion({ result, deferred }: Release): boolean {
   return result === CANARY && deferred.length === 0;
 }
 
-/** Returns the release that the next one displaces. A series of failures keeps the last success. */
-export function nextToExpire(releases: readonly Release[]): Release | undefined {
+export function lostLockText(name: string): string {
+  return `this command has lost the lock of project ${name}: run it again`;
+}
+
+/**
+ * Returns the release that `next` displaces. A series of failures keeps the last success, and a deployer's
+ * series keeps what an admin's rollback needs.
+ */
+export function nextToExpire(
+  releases: readonly Release[],
+  next?: Pick<Release, "isByDeployer">,
+): Release | undefined {
   if (releases.length < MAX_RELEASES) return undefined;
-  return releases.find((each) => each !== releases.findLast(hasSucceeded));
+  const own = next?.isByDeployer === true ? releases.filter((each) => !each.isByDeployer) : [];
+  const kept = [releases, own].map((each) => each.findLast(hasSucceeded));
+  return releases.find((each) => ![...kept, rollbackTargets(own)[0]].includes(each));
 }
 
 /** Returns the record as clients see it. */

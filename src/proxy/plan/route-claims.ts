@@ -22,8 +22,8 @@ export interface Claim {
 }
 
 export interface MoveRecords {
-  /** Returns the unfinished changes of a project's deployment. */
-  readonly pending: (stack: string) => readonly PendingChange[];
+  /** Returns the unfinished changes of a project's deployment that may affect this service. */
+  readonly pending: (stack: string, service: Service) => readonly PendingChange[];
   /** Returns the service's specs that have routes, oldest first. */
   readonly routedSpecs: (service: Service) => readonly ServiceSpec[];
 }
@@ -82,7 +82,7 @@ function droppedClaims(service: Service, specs: readonly ServiceSpec[]): readonl
 
 function awaitedSuccessor(
   tx: ReadTx,
-  { route, spec }: Claim,
+  { route, spec, service: former }: Claim,
   wanted: readonly Claim[],
   pending: MoveRecords["pending"],
 ): string | undefined {
@@ -98,7 +98,7 @@ function awaitedSuccessor(
   }
   const stack = spec.annotations.labels[STACK_LABEL];
   if (stack === undefined) return undefined;
-  return pending(stack)
+  return pending(stack, former)
     .filter(({ routes }) => routes.includes(key))
     .map(({ service }) => serviceNameOf(stack, service))
     .find((name) => name !== spec.annotations.name);

@@ -10,6 +10,8 @@ import {
   type Secret,
   type Service,
   type ServiceSpec,
+  type PendingChange,
+  type ProjectRecord,
 } from "../../model/generated/types.ts";
 import { LABELS } from "../../model/labels/table.ts";
 import { findProxy } from "../../model/proxy/proxy-service.ts";
@@ -31,7 +33,7 @@ const routedSpecsCache = new WeakMap<Service, readonly ServiceSpec[]>();
 export function readWanted(tx: ReadTx, settings: ProxySettings, nowMs: number): WantedProxy {
   const current = tx.secrets.get(configIdOf(findProxy(tx.services)?.spec.task) ?? "");
   const table = planRoutes(tx, settings.constraints, current && contentsOf(current), {
-    pending: (stack) => PROJECTS.get(tx, stack)?.state?.pending ?? [],
+    pending: (stack, service) => pendingChanges(PROJECTS.get(tx, stack), service),
     routedSpecs: (service) => routedSpecs(tx, service),
   });
   const hosts = new Set(table.routes.flatMap(({ host, http }) => (http === "only" ? [] : host)));
@@ -40,6 +42,18 @@ export function readWanted(tx: ReadTx, settings: ProxySettings, nowMs: number): 
     table,
     servedCertificates(tx, [...hosts].sort(), nowMs),
     accountThumbprint(tx),
+  );
+}
+
+/** A deployer's plan must not keep a route that an admin has removed. */
+function pendingChanges(
+  project: ProjectRecord | undefined,
+  { spec }: Service,
+): readonly PendingChange[] {
+  const all = project?.state?.pending ?? [];
+  if (!project?.adminState || LABELS.confined.key in spec.annotations.labels) return all;
+  return project.adminState.pending.filter(({ service }) =>
+    all.some((each) => each.service === service),
   );
 }
 

@@ -10856,6 +10856,14 @@ export function writeProjectRecord(w: Writer, m: model.ProjectRecord): Writer {
     w.uint32(34);
     writeProjectLock(w.fork(), m.lock).ldelim();
   }
+  if (m.adminState !== undefined) {
+    w.uint32(42);
+    writeProjectState(w.fork(), m.adminState).ldelim();
+  }
+  if (m.deployer !== "") {
+    w.uint32(50);
+    w.string(m.deployer);
+  }
   if (m.unknownFields !== undefined) w.raw(m.unknownFields);
   return w;
 }
@@ -10866,6 +10874,8 @@ export function readProjectRecord(r: Reader, end: number, depth: number): model.
   let state: model.ProjectRecord["state"] = undefined;
   let releases: model.ProjectRecord["releases"] = rt.NOTHING;
   let lock: model.ProjectRecord["lock"] = undefined;
+  let adminState: model.ProjectRecord["adminState"] = undefined;
+  let deployer: model.ProjectRecord["deployer"] = "";
   let unknownFields: Uint8Array | undefined;
   while (r.pos < end) {
     const start = r.pos;
@@ -10891,6 +10901,16 @@ export function readProjectRecord(r: Reader, end: number, depth: number): model.
         lock = readProjectLock(r, rt.readEnd(r), depth + 1);
         break;
       }
+      case 5: {
+        rt.checkWire(tag, 2);
+        adminState = readProjectState(r, rt.readEnd(r), depth + 1);
+        break;
+      }
+      case 6: {
+        rt.checkWire(tag, 2);
+        deployer = r.string();
+        break;
+      }
       default:
         r.skipType(tag & 7);
         unknownFields = rt.keepUnknown(unknownFields, r, start);
@@ -10902,6 +10922,8 @@ export function readProjectRecord(r: Reader, end: number, depth: number): model.
     state,
     releases,
     lock,
+    adminState,
+    deployer,
     ...(unknownFields === undefined ? undefined : { unknownFields }),
   };
 }
@@ -11259,6 +11281,10 @@ export function writeProjectLock(w: Writer, m: model.ProjectLock): Writer {
     w.uint32(64);
     w.uint32(m.release);
   }
+  if (m.isTaken) {
+    w.uint32(72);
+    w.bool(m.isTaken);
+  }
   if (m.unknownFields !== undefined) w.raw(m.unknownFields);
   return w;
 }
@@ -11273,6 +11299,7 @@ export function readProjectLock(r: Reader, end: number, depth: number): model.Pr
   let renewals: model.ProjectLock["renewals"] = 0;
   let isReleased: model.ProjectLock["isReleased"] = false;
   let release: model.ProjectLock["release"] = 0;
+  let isTaken: model.ProjectLock["isTaken"] = false;
   let unknownFields: Uint8Array | undefined;
   while (r.pos < end) {
     const start = r.pos;
@@ -11318,6 +11345,11 @@ export function readProjectLock(r: Reader, end: number, depth: number): model.Pr
         release = r.uint32();
         break;
       }
+      case 9: {
+        rt.checkWire(tag, 0);
+        isTaken = r.bool();
+        break;
+      }
       default:
         r.skipType(tag & 7);
         unknownFields = rt.keepUnknown(unknownFields, r, start);
@@ -11333,6 +11365,7 @@ export function readProjectLock(r: Reader, end: number, depth: number): model.Pr
     renewals,
     isReleased,
     release,
+    isTaken,
     ...(unknownFields === undefined ? undefined : { unknownFields }),
   };
 }
@@ -11380,6 +11413,10 @@ export function writeRelease(w: Writer, m: model.Release): Writer {
     w.uint32(82);
     w.string(item);
   }
+  if (m.isByDeployer) {
+    w.uint32(88);
+    w.bool(m.isByDeployer);
+  }
   if (m.unknownFields !== undefined) w.raw(m.unknownFields);
   return w;
 }
@@ -11396,6 +11433,7 @@ export function readRelease(r: Reader, end: number, depth: number): model.Releas
   let changed: model.Release["changed"] = rt.NOTHING;
   let inherited: model.Release["inherited"] = rt.NOTHING;
   let deferred: model.Release["deferred"] = rt.NOTHING;
+  let isByDeployer: model.Release["isByDeployer"] = false;
   let unknownFields: Uint8Array | undefined;
   while (r.pos < end) {
     const start = r.pos;
@@ -11451,6 +11489,11 @@ export function readRelease(r: Reader, end: number, depth: number): model.Releas
         (deferred = rt.grown(deferred)).push(r.string());
         break;
       }
+      case 11: {
+        rt.checkWire(tag, 0);
+        isByDeployer = r.bool();
+        break;
+      }
       default:
         r.skipType(tag & 7);
         unknownFields = rt.keepUnknown(unknownFields, r, start);
@@ -11468,6 +11511,7 @@ export function readRelease(r: Reader, end: number, depth: number): model.Releas
     changed,
     inherited,
     deferred,
+    isByDeployer,
     ...(unknownFields === undefined ? undefined : { unknownFields }),
   };
 }
@@ -11718,6 +11762,10 @@ export function writeLockProjectRequest(w: Writer, m: model.LockProjectRequest):
     w.uint32(34);
     w.string(m.author);
   }
+  if (m.take) {
+    w.uint32(40);
+    w.bool(m.take);
+  }
   if (m.unknownFields !== undefined) w.raw(m.unknownFields);
   return w;
 }
@@ -11728,6 +11776,7 @@ export function readLockProjectRequest(r: Reader, end: number, depth: number): m
   let lockId: model.LockProjectRequest["lockId"] = "";
   let command: model.LockProjectRequest["command"] = "";
   let author: model.LockProjectRequest["author"] = "";
+  let take: model.LockProjectRequest["take"] = false;
   let unknownFields: Uint8Array | undefined;
   while (r.pos < end) {
     const start = r.pos;
@@ -11753,6 +11802,11 @@ export function readLockProjectRequest(r: Reader, end: number, depth: number): m
         author = r.string();
         break;
       }
+      case 5: {
+        rt.checkWire(tag, 0);
+        take = r.bool();
+        break;
+      }
       default:
         r.skipType(tag & 7);
         unknownFields = rt.keepUnknown(unknownFields, r, start);
@@ -11764,6 +11818,7 @@ export function readLockProjectRequest(r: Reader, end: number, depth: number): m
     lockId,
     command,
     author,
+    take,
     ...(unknownFields === undefined ? undefined : { unknownFields }),
   };
 }
@@ -11846,6 +11901,10 @@ export function writeUpdateProjectRequest(w: Writer, m: model.UpdateProjectReque
     w.uint32(56);
     w.bool(m.unlock);
   }
+  if (m.adminState !== undefined) {
+    w.uint32(66);
+    writeProjectState(w.fork(), m.adminState).ldelim();
+  }
   if (m.unknownFields !== undefined) w.raw(m.unknownFields);
   return w;
 }
@@ -11859,6 +11918,7 @@ export function readUpdateProjectRequest(r: Reader, end: number, depth: number):
   let dependencies: model.UpdateProjectRequest["dependencies"] = rt.NOTHING;
   let clear: model.UpdateProjectRequest["clear"] = false;
   let unlock: model.UpdateProjectRequest["unlock"] = false;
+  let adminState: model.UpdateProjectRequest["adminState"] = undefined;
   let unknownFields: Uint8Array | undefined;
   while (r.pos < end) {
     const start = r.pos;
@@ -11899,6 +11959,11 @@ export function readUpdateProjectRequest(r: Reader, end: number, depth: number):
         unlock = r.bool();
         break;
       }
+      case 8: {
+        rt.checkWire(tag, 2);
+        adminState = readProjectState(r, rt.readEnd(r), depth + 1);
+        break;
+      }
       default:
         r.skipType(tag & 7);
         unknownFields = rt.keepUnknown(unknownFields, r, start);
@@ -11913,6 +11978,7 @@ export function readUpdateProjectRequest(r: Reader, end: number, depth: number):
     dependencies,
     clear,
     unlock,
+    adminState,
     ...(unknownFields === undefined ? undefined : { unknownFields }),
   };
 }

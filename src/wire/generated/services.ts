@@ -621,6 +621,13 @@ export const DeployersService = {
     response: codecs.FindOwnTaskResponseCodec,
     authorized: [NodeRole.MANAGER],
   } satisfies UnaryMethod<model.FindOwnTaskRequest, model.FindOwnTaskResponse>,
+  Review: {
+    path: "/skein.v1.Deployers/Review",
+    kind: "unary",
+    request: codecs.CheckStackRequestCodec,
+    response: codecs.CheckStackResponseCodec,
+    authorized: [NodeRole.MANAGER],
+  } satisfies UnaryMethod<model.CheckStackRequest, model.CheckStackResponse>,
 } as const;
 
 export const RaftTransportService = {

@@ -51,18 +51,9 @@ export async function checkStack(
   const data = await readStackData(context, stack, files);
   throwErrors(validateStack(stack, files, data));
   const existing = await listStackObjects<Service>(client, "services", stack);
-  const externals = await findExternals(context, stack, files);
-  const { model, merged, folder } = files;
+  const { model, merged } = files;
   const removed = existing.filter(options.isRemoved);
-  const planned: StackContext = {
-    stack,
-    model,
-    folder,
-    cli: context,
-    environments: data.environments,
-    ...externals,
-    missingNetworks: new Set(),
-  };
+  const planned = await plannedContext(context, stack, files, data);
   await checkFeatures(client, planned, existing);
   const removedServiceIds = removed.map(({ ID: id }) => id);
   throwErrors(await dryRun(context, { context: planned, merged, data, removedServiceIds }));
@@ -72,6 +63,26 @@ export async function checkStack(
     logins.set(name, await registryAuthHeader(image, context));
   }
   return { planned, data, existing, removed, logins };
+}
+
+/** Returns a context with only the external secrets and configs. */
+export async function plannedContext(
+  context: CommandContext,
+  stack: string,
+  files: StackFiles,
+  { environments }: StackData,
+): Promise<StackContext> {
+  const { model, folder } = files;
+  const externals = await findExternals(context, stack, files);
+  return {
+    stack,
+    model,
+    folder,
+    cli: context,
+    environments,
+    ...externals,
+    missingNetworks: new Set(),
+  };
 }
 
 async function checkFeatures(

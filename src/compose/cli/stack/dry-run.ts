@@ -52,7 +52,7 @@ export async function dryRun(
     for (const [key, each] of model[kind])
       keys.set(`${kind}/${clusterNameOf(scopedName(stack, key, each))}`, key);
   }
-  const { created, stackContext } = await plannedObjects(client, context, data);
+  const { created, stackContext } = await plannedObjects(client, context, data, { isCheck: true });
   for (const kind of ["secrets", "configs"] as const) {
     for (const [key, { name }] of stackContext[kind]) keys.set(`${kind}/${name}`, key);
   }
@@ -78,6 +78,7 @@ export async function plannedObjects(
   client: EngineClient,
   context: StackContext,
   data: StackData,
+  options?: { readonly isCheck: boolean },
 ): Promise<{ created: Omit<StackChanges, "RemovedServiceIDs">; stackContext: StackContext }> {
   const { stack, model } = context;
   const ids = { secrets: new Map(context.secrets), configs: new Map(context.configs) };
@@ -85,7 +86,7 @@ export async function plannedObjects(
     if (data[kind].length === 0) return [];
     const existing = await listStackObjects<Secret | Config>(client, kind, stack);
     return data[kind].flatMap((desired) => {
-      const { id, name } = planVersion(kind, existing, desired);
+      const { id, name } = planVersion(kind, existing, desired, options);
       ids[kind].set(desired.key, { id: id ?? name, name });
       const Labels = { ...desired.labels, [STACK_LABEL]: stack };
       return id === undefined ? [{ Name: name, Labels, ...driversOf(desired) }] : [];

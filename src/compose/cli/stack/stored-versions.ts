@@ -53,7 +53,9 @@ export async function applyVersions(
     const versions = versionsOf(existing, desired);
     const same =
       versions.find((version) => hasSameContent(kind, version, desired)) ??
-      (kind === "secrets" ? await compareOnDaemon(client, stack, versions[0], desired) : undefined);
+      (kind === "secrets"
+        ? await compareOnDaemon(client, stack, likelySame(versions, desired), desired)
+        : undefined);
     const labels = labelsOf(kind, stack, desired);
     const applied = same
       ? await updateLabels(client, kind, same, labels)
@@ -87,17 +89,21 @@ function versionsOf(
     .sort((a, b) => Date.parse(b.CreatedAt) - Date.parse(a.CreatedAt));
 }
 
-/** Predicts the name that `applyVersions` will use. Returns the ID too if that version exists. */
+/**
+ * Predicts the name that `applyVersions` will use. Returns the ID too if that version exists. A check
+ * gets a new version for a deployer's, which the leader refuses to some services until it is compared.
+ */
 export function planVersion(
   kind: Kind,
   existing: readonly SecretOrConfig[],
   desired: DataSpec,
+  { isCheck = false }: { readonly isCheck?: boolean } = {},
 ): { readonly name: string; readonly id?: string } {
   const versions = versionsOf(existing, desired);
   const same =
     versions.find((version) => hasSameContent(kind, version, desired)) ??
-    (kind === "secrets" && lacksDigest(versions[0], desired) ? versions[0] : undefined);
-  return same
+    (kind === "secrets" ? likelySame(versions, desired) : undefined);
+  return same && !(isCheck && isDeployers(same))
     ? { name: same.Spec.Name, id: same.ID }
     : { name: newVersion(versions, desired).name };
 }
@@ -108,13 +114,22 @@ function newVersion(versions: readonly SecretOrConfig[], desired: DataSpec): Sta
   return nextVersion(desired.base, digestOf(desired), taken);
 }
 
-function lacksDigest(secret: Secret | undefined, desired: DataSpec): secret is Secret {
-  if (!secret || secret.Spec.Templating?.Name !== desired.templateDriver) return false;
-  return LABELS.stackDigest.read(secret.Spec.Labels) === undefined;
+/** Only admins see this label. */
+function isDeployers({ Spec: spec }: SecretOrConfig): boolean {
+  return LABELS.writer.isSet(spec.Labels);
+}
+
+/** Returns a secret that may have the desired data, although its digest is missing or a deployer's word. */
+function likelySame(versions: readonly Secret[], desired: DataSpec): Secret | undefined {
+  return versions.find((each, index) => {
+    const digest = LABELS.stackDigest.read(each.Spec.Labels);
+    if (each.Spec.Templating?.Name !== desired.templateDriver) return false;
+    return digest === undefined ? index === 0 : isDeployers(each) && digest === digestOf(desired);
+  });
 }
 
 /**
- * Returns the version with the desired data if `secret` came from Docker's CLI, which adds no digest.
+ * Returns the version with the desired data if `secret` has no digest that can be trusted.
  * An update with the same data succeeds. With other data, Docker rejects it and Skein creates a version.
  */
 async function compareOnDaemon(
@@ -123,7 +138,7 @@ async function compareOnDaemon(
   secret: Secret | undefined,
   desired: DataSpec,
 ): Promise<Secret | undefined> {
-  if (!desired.data || !lacksDigest(secret, desired)) return undefined;
+  if (!desired.data || !secret) return undefined;
   const { ID: id, Version: version, Spec: spec } = secret;
   try {
     const update = { ...spec, Data: Buffer.from(desired.data).toString("base64") };
@@ -176,7 +191,7 @@ async function updateLabels(
   { ID: id, Version: version, Spec: spec }: SecretOrConfig,
   labels: Labels,
 ): Promise<StoredId> {
-  const update = { ...spec, Labels: { ...labels, ...versionLabelsIn(spec.Labels ?? {}) } };
+  const update = { ...spec, Labels: { ...versionLabelsIn(spec.Labels ?? {}), ...labels } };
   if (!deepEqual(update, spec))
     await client.post(`/${kind}/${id}/update`, update, { query: { version: version.Index } });
   return { id, name: spec.Name };
@@ -186,7 +201,10 @@ function hasSameContent(kind: Kind, { Spec: spec }: SecretOrConfig, desired: Dat
   if (spec.Templating?.Name !== desired.templateDriver) return false;
   if (kind === "secrets") {
     if (!desired.data) return "Driver" in spec && spec.Driver.Name === desired.driver?.Name;
-    return LABELS.stackDigest.read(spec.Labels) === digestOf(desired);
+    return (
+      !LABELS.writer.isSet(spec.Labels) &&
+      LABELS.stackDigest.read(spec.Labels) === digestOf(desired)
+    );
   }
   return (spec.Data ?? "") === Buffer.from(desired.data ?? []).toString("base64");
 }

@@ -29,6 +29,7 @@ export interface DownOptions {
   /** Prints the changes instead of making them. */
   readonly plan?: boolean;
   readonly yes?: boolean;
+  readonly takeLock?: boolean;
 }
 
 /**
@@ -64,7 +65,7 @@ async function removeProject(
   // The services are the only source for what an older CLI has deployed, and the tasks for their nodes.
   const state = await readVolumeState(context.client, stack, existing);
   const recorded = volumesToRecord(held.record?.volumes ?? [], state);
-  const pins = new ProjectPins(context, held.record?.images ?? [], existing);
+  const pins = new ProjectPins(context, held.record?.images ?? [], existing, { trust: held.trust });
   const hasUnlistedData = held.record?.hasUnlistedData === true || mountsUnlistedData(stack, all);
   await held.update({ images: pins.recorded, volumes: recorded, hasUnlistedData });
   const mounted = named && volumesOfServices(keys, named, recorded);

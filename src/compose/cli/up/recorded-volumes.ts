@@ -12,6 +12,7 @@ import type { Project } from "../files/read-project.ts";
 import { listStackObjects } from "../stack/stack-labels.ts";
 import { composeNameOf } from "./project-services.ts";
 import { isAmong } from "./project-volumes.ts";
+import { LABELS } from "../../../model/labels/table.ts";
 
 export interface VolumeState {
   readonly stack: string;
@@ -76,8 +77,11 @@ export function declaredVolumes(project: Project | undefined, external: boolean)
 
 /** The mount of an external volume has no labels. */
 function mountedVolumes(stack: string, service: Service): readonly ProjectVolume[] {
+  // A deployer could label another stack's volume that is shared with it.
+  const shared = LABELS.confined.read(service.Spec.Labels)?.split(",") ?? [];
   return (service.Spec.TaskTemplate.ContainerSpec?.Mounts ?? [])
     .filter(({ VolumeOptions: options }) => options?.Labels?.[STACK_LABEL] === stack)
+    .filter(({ Source = "" }) => !shared.includes(Source))
     .map(({ Source = "", Target }) =>
       entryOf(stack, composeNameOf(stack, service), Source, Target),
     );

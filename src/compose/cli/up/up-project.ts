@@ -32,6 +32,7 @@ import { withProject } from "../../../projects/cli/project-lock.ts";
 import { refuseWindows, withLoginHint } from "./laptop-hints.ts";
 import { keepSpreadTraefik } from "./spread-traefik.ts";
 import { confirmSchedules } from "./confirm-schedules.ts";
+import { confirmOwnImages, reviewProject } from "./privileged-services.ts";
 
 const NO_RECORD =
   "The managers keep no record of projects, so this deployment has no lock and no history: upgrade them\n";
@@ -49,6 +50,7 @@ export interface UpOptions extends Pick<UpRequest, "timeout"> {
   readonly removeOrphans: boolean;
   readonly renewAnonVolumes: boolean;
   readonly yes?: boolean;
+  readonly takeLock?: boolean;
   /** Prints the changes instead of making them. */
   readonly plan?: boolean;
   /** Replaces the rollout, for `run`. The named service is prepared, but never removed. */
@@ -165,12 +167,18 @@ async function resolveProject(
   if (options.yes !== true) await paths.confirm();
   await checkOrphans(context, paths.project, existing, options);
   await checkOtherStacks(context, paths.project, selected);
-  const known = { written, selected, existing, recorded: held.record?.images ?? [] };
+  const { trust } = held;
+  const withJobs = withServices(paths.project, withPreStartJobs(paths.project.model.services));
+  const reviewed = withServices(withJobs, withSteps(withJobs, selected));
+  if (trust) await reviewProject(context, trust, reviewed);
+  const known = { written, selected, existing, trust, recorded: held.record?.images ?? [] };
   const images = await prepareImages(context, paths.project, {
     ...held.record,
     ...options,
     ...known,
   });
+  if (trust && options.yes !== true && options.plan !== true)
+    await confirmOwnImages(context, held, images, { existing, selected });
   let { project } = images;
   project = withServices(project, withLifecycles(withPreStartJobs(project.model.services)));
   project = paths.withSharing(project);

@@ -13,7 +13,7 @@ export function isInScope(
   services: readonly string[] | undefined,
 ): boolean {
   // A volume with a name of its own may be meant for other projects too.
-  return services?.includes(service) ?? (!isAdopted && name.startsWith(`${stack}_`));
+  return name.startsWith(`${stack}_`) && (services?.includes(service) ?? !isAdopted);
 }
 
 /** A copy that no task has used may belong to a Compose project of the same name on that host. */

@@ -1,6 +1,7 @@
 import { err, ok } from "../../../base/result.ts";
 import { listOf } from "../schema/container-types.ts";
 import { internalLabel, label } from "../schema/label.ts";
+import { TEXT } from "../schema/value-types.ts";
 
 const SHARE_KINDS = [
   ...(["network", "secret", "config", "volume", "image"] as const),
@@ -43,6 +44,12 @@ export const ACCESS_LABELS = {
     "service",
     "Present if a deployer wrote the spec; lists its volumes that an admin has shared",
   ),
+  writer: label({
+    key: "skein.writer",
+    scopes: ["secret", "config"],
+    type: TEXT,
+    description: "The deployer that created it, until an admin deploys the same data",
+  }),
   deployerSupport: internalLabel(
     "io.skein.access.deployers",
     "engine",

@@ -104,7 +104,10 @@ export const pull = defineCommand({
             "The managers cannot record images: upgrade them, or use 'skein up --pull always'",
           );
         const services = await listStackObjects<Service>(context.client, "services", project.name);
-        const pins = new ProjectPins(context, held.record.images, services, withRegistryAuth);
+        const pins = new ProjectPins(context, held.record.images, services, {
+          withRegistryAuth,
+          trust: held.trust,
+        });
         for (const [tag, isBuildable] of pullableTags(project, named)) {
           if (isBuildable && flags.ignoreBuildable === true) continue;
           const pin = (await pins.pull(tag)) ? pins.get(tag) : undefined;
