@@ -44,7 +44,7 @@ export async function runLine(
 }
 
 /** Real I/O must not overlap with the simulation, which therefore runs only during a call. */
-function steppingChannel(cluster: SimCluster, queue: SerialQueue): Channel {
+export function steppingChannel(cluster: SimCluster, queue: SerialQueue): Channel {
   const channel = cluster.managers[0]!.control();
   const step = <T>(call: () => Promise<T>): Promise<T> =>
     queue.run(async () => {

@@ -19,6 +19,7 @@ import { isWanted } from "../sim/checkers/tasks.ts";
 import { SimCluster } from "../sim/cluster.ts";
 import type { SimVolumes } from "../sim/volumes.ts";
 import { mounting } from "../support/volumes.ts";
+import type { EngineOptions } from "../sim/engine.ts";
 
 /** Longer than the default patience and a restart delay. */
 const SETTLE_MS = 45_000;
@@ -32,8 +33,8 @@ export class VolumeScene {
     this.cluster = cluster;
   }
 
-  static async up(managers = 1): Promise<VolumeScene> {
-    const scene = new VolumeScene(await SimCluster.boot(1, { managers, workers: 3 }));
+  static async up(managers = 1, engine: Partial<EngineOptions> = {}): Promise<VolumeScene> {
+    const scene = new VolumeScene(await SimCluster.boot(1, { managers, workers: 3, engine }));
     for (let at = 1; at <= managers; at++)
       await scene.setAvailability(`m${at}`, NodeSpec_Availability.PAUSE);
     return scene;

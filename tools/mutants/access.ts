@@ -46,6 +46,37 @@ export const ACCESS_MUTANTS: readonly Mutant[] = [
     ],
     ["rpc/grpc", "rpc/demotion"],
   ),
+  ...inModule(
+    "projects/model/delegation",
+    [
+      {
+        name: "deployer's pins trusted",
+        bug: "A deployer chooses the image of a privileged service.",
+        find: "tags.has(tag)",
+        replace: "true",
+      },
+      {
+        name: "deployer's kinds trusted",
+        bug: "A deployer exempts a privileged service from a rollback.",
+        find: "kinds: (key, { keys }) => keys.has(key)",
+        replace: "kinds: () => true",
+      },
+    ],
+    ["access/hostile.sim.long"],
+  ),
+  ...inModule(
+    "volumes/core/directories",
+    [
+      {
+        name: "node's path trusted",
+        bug: "A worker chooses a path on other hosts.",
+        find: 'return view.homes.get(name)?.path ?? "";',
+        replace:
+          'return view.homes.get(name)?.path ?? view.nodes.all().flatMap(({ id }) => linkedPath(view, id, name) ?? [])[0] ?? "";',
+      },
+    ],
+    ["access/hostile.sim.long"],
+  ),
   ...inModule("api/http/browser-guard", [
     {
       name: "foreign origin accepted",

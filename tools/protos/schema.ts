@@ -48,6 +48,12 @@ export type Definition = Message | Enum | Service;
 
 /** Loads all definitions in `folder`, plus the well-known types that they use, in file order. */
 export function loadSchema(folder: string): readonly Definition[] {
+  const definitions: Definition[] = [];
+  visit(loadRoot(folder), definitions);
+  return definitions;
+}
+
+export function loadRoot(folder: string): protobuf.Root {
   const root = new protobuf.Root();
   root.resolvePath = (_origin, target) =>
     target.startsWith("google/protobuf/")
@@ -59,10 +65,7 @@ export function loadSchema(folder: string): readonly Definition[] {
     { keepCase: true },
   );
   root.resolveAll();
-
-  const definitions: Definition[] = [];
-  visit(root, definitions);
-  return definitions;
+  return root;
 }
 
 function visit(namespace: protobuf.NamespaceBase, into: Definition[]): void {

@@ -46,6 +46,7 @@ export class ApiScene implements AsyncDisposable {
     engineSocket?: string,
     log: Log = SILENT_LOG,
     prepare?: (node: SoloNode) => void,
+    listenerOptions = "",
   ): Promise<ApiScene> {
     const folder = mkdtempSync(join(tmpdir(), "skein-api-"));
     const deps = {
@@ -56,7 +57,7 @@ export class ApiScene implements AsyncDisposable {
     const node = new SoloNode(deps);
     node.socket = engineSocket;
     prepare?.(node);
-    const hosts = [`unix://${folder}/daemon.sock`];
+    const hosts = [`unix://${folder}/daemon.sock${listenerOptions}`];
     const server = await ApiServer.open({ ...deps, node }, hosts, undefined, checkedRoutes);
     return new ApiScene(node, folder, server);
   }
