@@ -30,7 +30,9 @@ function observe(shop: SharedCluster): unknown {
     bank: specs.filter(({ annotations }) => annotations.labels[STACK_LABEL] === "bank").length,
     bankData: hosts.map((host) => scene.volumesOn(host).get("bank_db")?.data),
     homePaths: cluster.view((tx) =>
-      VOLUME_HOMES.keys(tx).flatMap((name) => VOLUME_HOMES.get(tx, name)?.path || []),
+      VOLUME_HOMES.keys(tx)
+        .flatMap((name) => VOLUME_HOMES.get(tx, name)?.path ?? [])
+        .filter(Boolean),
     ),
     paths: hosts.map((host) => [...scene.volumesOn(host).paths]),
   };

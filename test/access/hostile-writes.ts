@@ -135,7 +135,8 @@ export async function workerWrites(shop: SharedCluster, prng: Prng): Promise<voi
     .dialer(machine.process!, () => cluster.memberOf(machine)?.credentials)
     .certified(cluster.memberOf(cluster.machine("m1"))!.state.advertiseAddress);
   const own = METHODS.filter(
-    ({ authorized }) => Array.isArray(authorized) && authorized.includes(NodeRole.WORKER),
+    ({ authorized }) =>
+      Array.isArray(authorized) && (authorized as readonly NodeRole[]).includes(NodeRole.WORKER),
   );
   // The node's own agent reports again after it has lost a stream, so the other calls come last.
   for (const isUnary of [false, true]) {
@@ -164,12 +165,11 @@ async function send(
   request: unknown,
   signal: AbortSignal,
 ): Promise<void> {
-  // The request was built for this method.
-  if (method.kind === "unary") await channel.unary(method as Unary, request, { signal });
+  if (method.kind === "unary") await channel.unary(method, request, { signal });
   else if (method.kind === "serverStream")
-    for await (const _ of channel.serverStream(method as never, request, { signal })) continue;
+    for await (const _ of channel.serverStream(method, request, { signal })) continue;
   else {
-    const stream = channel.clientStream(method as never, { signal });
+    const stream = channel.clientStream(method, { signal });
     await stream.send(request);
     await stream.finish();
   }

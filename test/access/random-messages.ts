@@ -10,9 +10,9 @@ export type AnyMethod = Extract<Values<Values<typeof services>>, { path: string 
 type Values<T> = T extends unknown ? T[keyof T] : never;
 type Plain = Record<string, unknown>;
 
-export const METHODS = Object.values(services).flatMap((each) =>
-  Object.values(each),
-) as readonly AnyMethod[];
+export const METHODS = Object.values<Readonly<Record<string, AnyMethod>>>(services).flatMap(
+  (each) => Object.values(each),
+);
 
 const ROOT = loadRoot("proto");
 const MAX_DEPTH = 6;

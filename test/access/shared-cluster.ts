@@ -11,6 +11,7 @@ import {
   type ContainerSpec,
   type ProjectState,
   type UpdateProjectRequest,
+  type LockProjectResponse,
 } from "../../src/model/generated/types.ts";
 import { SerialQueue } from "../../src/system/async/serial-queue.ts";
 import type { UnaryMethod } from "../../src/system/rpc.ts";
@@ -149,7 +150,7 @@ export class SharedCluster implements AsyncDisposable {
     );
   }
 
-  lock(role: "admin" | "deployer", take = false) {
+  lock(role: "admin" | "deployer", take = false): Promise<LockProjectResponse> {
     const request = makeLockProjectRequest({
       name: "shop",
       lockId: role,

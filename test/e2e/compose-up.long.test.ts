@@ -328,13 +328,9 @@ rigTest(
     deploy: { update_config: { monitor: 200ms }, placement: { constraints: [node.hostname==h2] } }
 `,
     );
-    for (const attempt of ["first", "second"]) {
+    for (const _ of ["first", "repeated"]) {
       const { code, stderr } = await folder.attempt("skein up");
-      t.deepEqual(
-        [code, stderr.match(/keeps data in [^,]+/g)],
-        [1, ["keeps data in /state"]],
-        attempt,
-      );
+      t.deepEqual([code, stderr.match(/keeps data in [^,]+/g)], [1, ["keeps data in /state"]]);
     }
     await folder.replace("compose.yaml", "[/cache]", "[/cache, /state]");
     await folder.run("skein up --force-recreate");

@@ -123,8 +123,8 @@ function subnetsOf({ spec, ipam, driverState }: Network): readonly UsedSubnet[] 
 /** The proxy would believe a container there about its clients. It removes networks from wider ranges itself. */
 function trustedSubnets(cluster: PoolSettings | undefined): readonly UsedSubnet[] {
   const labels = cluster?.spec?.annotations.labels;
-  const size =
-    parseIpSubnet(`0.0.0.0/${cluster?.subnetSize || DEFAULT_SUBNET_SIZE}`)?.prefixBits ?? 0;
+  const bits = cluster?.subnetSize ?? 0;
+  const size = parseIpSubnet(`0.0.0.0/${bits > 0 ? bits : DEFAULT_SUBNET_SIZE}`)?.prefixBits ?? 0;
   return [LABELS.trustedProxies, LABELS.proxyProtocolSenders]
     .flatMap((row) => row.read(labels) ?? [])
     .flatMap((text) => parseIpSubnet(text) ?? [])

@@ -243,10 +243,7 @@ class Sessions {
     try {
       await runSession(
         {
-          channel,
-          clock,
-          log,
-          options,
+          ...{ channel, clock, log, options },
           describe: (inner) => this.#describer.describe(inner),
           described: this.#descriptionChanged,
           description,

@@ -1,4 +1,5 @@
 import { once } from "node:events";
+import { env } from "node:process";
 import { startProgram } from "./start-program.ts";
 
 /** A container has a weight of 100. A child of skeind's unit would share the unit's 1000. */
@@ -17,7 +18,7 @@ const LOW_PRIORITY = [
  */
 export async function backgroundPrefix(): Promise<readonly string[]> {
   // systemd sets this variable for its services.
-  for (const scope of process.env["INVOCATION_ID"] === undefined ? [] : SCOPE_VARIANTS)
+  for (const scope of env["INVOCATION_ID"] === undefined ? [] : SCOPE_VARIANTS)
     if (await succeeds([...scope, "true"])) return [...scope, ...LOW_PRIORITY];
   return LOW_PRIORITY;
 }
