@@ -119,6 +119,15 @@ test.serial(
   },
 );
 
+test.serial("a deployer: cannot multiply volumes by replicas", async (t) => {
+  await using shop = await SharedCluster.up();
+  const sources = times(250, (at) => `shop_${at}-{{.Task.Slot}}`);
+
+  await t.throwsAsync(create(shop, idle("shop_a", sources, { replicas: 500 })), {
+    message: /can be 2000, not 125000/,
+  });
+});
+
 test.serial("a node's oversized reply: fails only its own volume", async (t) => {
   await using shop = await SharedCluster.up();
   for (const name of ["aa", "bb"]) await shop.scene.create(name, [name]);

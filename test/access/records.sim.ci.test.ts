@@ -6,10 +6,13 @@ import {
   makeProjectVolume,
   makeRelease,
   makeSecretSpec,
+  makeCreateServiceRequest,
 } from "../../src/model/generated/types.ts";
 import { RESULTS } from "../../src/projects/model/releases.ts";
 import { ControlService } from "../../src/wire/generated/services.ts";
 import { IMAGES, SharedCluster, digest, plain, privileged } from "./shared-cluster.ts";
+import { mounting } from "../support/volumes.ts";
+import { STACK_LABEL } from "../../src/model/labels/stack-labels.ts";
 
 const version = (V: number): object => ({ environment: { V: String(V) } });
 const pin = (name: string, letter: string) =>
@@ -131,6 +134,11 @@ test.serial(
       { secrets: { key: { external: true, name: "shop_copy" } } },
     );
     t.regex((await shop.run("admin", "up")).text, /shop_copy was created by the deployer token:ci/);
+    const outside = await shop.run(
+      "admin",
+      `service create --detach --secret shop_key ${IMAGES.tool}`,
+    );
+    t.regex(outside.text, /was created by the deployer token:ci/);
     shop.write({ agent: privileged({ secrets: ["key"] }) }, secrets);
     await shop.must("admin", "up");
 
@@ -158,6 +166,35 @@ test.serial(
       /may no longer deploy it.*volume:bank_db/,
     );
 
+    t.regex((await shop.run("admin", "service rollback --detach shop_web")).text, /volume:bank_db/);
     t.deepEqual(shop.container("shop_web")?.mounts, []);
+  },
+);
+
+test.serial(
+  "a deployer's image: reaches no privileged service through an admin's stack deploy",
+  async (t) => {
+    await using shop = await SharedCluster.up();
+    const deploy = "stack deploy --detach --resolve-image changed -c compose.yaml shop";
+    const labels = { [STACK_LABEL]: "shop", "com.docker.stack.image": IMAGES.tool };
+    for (const name of ["shop_agent", "shop_web"]) {
+      const spec = mounting(name, [], { labels });
+      const container = { ...spec.task.container!, image: IMAGES.tool + digest("b") };
+      const request = makeCreateServiceRequest({
+        spec: { ...spec, task: { ...spec.task, container } },
+      });
+      await shop.call("deployer", ControlService.CreateService, request);
+    }
+    const web = { image: IMAGES.tool };
+    shop.write({ web, agent: { ...web, cap_add: ["SYS_ADMIN"] } });
+
+    await shop.must("admin", deploy);
+    t.is(shop.container("shop_agent")?.image, IMAGES.tool + digest("a"));
+    t.is(shop.container("shop_web")?.image, IMAGES.tool + digest("b"));
+
+    await shop.scene.remove("shop_agent");
+    shop.write({ web: plain(web), later: privileged() });
+    await shop.must("admin", "up");
+    t.is(shop.container("shop_later")?.image, IMAGES.tool + digest("a"));
   },
 );

@@ -13,18 +13,10 @@ import { ENABLE_IPV4_OPTION, ENCRYPTED_OPTION, MTU_OPTION } from "../../model/ov
 import { mountsOf } from "../../model/task/named-volumes.ts";
 import { checkLabels, checkNames, onlyFields } from "./allow-lists.ts";
 import { checkImage, withoutForeignLogin } from "./image-rules.ts";
-import {
-  deny,
-  isShared,
-  nameProblem,
-  type StackScope,
-  refusalIn,
-  stackOf,
-  type ClusterFacts,
-} from "./scope.ts";
+import { deny, isShared, nameProblem, type StackScope, refusalIn } from "./scope.ts";
 import { checkRights } from "./task-rules.ts";
 import { checkPorts, checkRoutes, confinedAttachment, checkRouteReserve } from "./traffic-rules.ts";
-import { checkVolumeGroup } from "./volume-rules.ts";
+import { checkVolumeGroup, checkVolumeCount } from "./volume-rules.ts";
 import { versionLabelsIn } from "../../model/labels/stack-versions.ts";
 
 const NETWORK_OPTIONS = [ENCRYPTED_OPTION, MTU_OPTION, ENABLE_IPV4_OPTION];
@@ -58,6 +50,7 @@ export function confinedSpec(scope: StackScope, spec: ServiceSpec, stored?: Serv
   checkRoutes(scope, spec, stored?.spec);
   checkRouteReserve(scope, spec, stored?.spec);
   checkVolumeGroup(scope, spec, stored?.spec);
+  checkVolumeCount(spec, stored?.spec);
   const earlier = [stored?.spec, stored?.previousSpec].flatMap(
     (each) => each?.task.container ?? [],
   );
@@ -131,32 +124,4 @@ export function checkNetworkSpec(scope: StackScope, spec: NetworkSpec): void {
 function checkName(scope: StackScope, field: string, name: string): void {
   const problem = nameProblem(scope, name);
   if (problem !== undefined) deny(field, problem);
-}
-
-/** Refuses to give a deployer's secret or config to a service of its stack that needs an admin. */
-export function checkDataWriters(
-  facts: ClusterFacts,
-  spec: ServiceSpec,
-  stored?: ServiceSpec,
-): void {
-  const dataOf = ({ task: { container } }: ServiceSpec): readonly Annotations[] =>
-    [
-      ...(container?.secrets ?? []).flatMap(({ secretId }) => facts.secrets.get(secretId) ?? []),
-      ...(container?.configs ?? []).flatMap(({ configId }) => facts.configs.get(configId) ?? []),
-    ].map((each) => each.spec.annotations);
-  const stack = stackOf(spec.annotations);
-  const written = dataOf(spec).filter(
-    (each) => LABELS.writer.key in each.labels && stackOf(each) === stack,
-  );
-  if (stack === undefined || written.length === 0) return;
-  const isPrivileged = (each: ServiceSpec): boolean =>
-    privilegeOf({ stack, facts }, each) !== undefined;
-  const kept = stored && isPrivileged(stored) ? dataOf(stored) : [];
-  const added = written.find((each) => !kept.includes(each));
-  if (!added || !isPrivileged(spec)) return;
-  throw new OperationalError(
-    "failedPrecondition",
-    `${spec.annotations.name} needs an admin, but ${added.name} was created by the deployer ${LABELS.writer.read(added.labels) ?? ""}. ` +
-      "Create that secret or config as an admin, under another name",
-  );
 }

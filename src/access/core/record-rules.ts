@@ -16,13 +16,16 @@ export function confinedUpdate(
   stored: ProjectState | undefined,
 ): UpdateProjectRequest {
   const { state, release, dependencies } = request;
-  const privileged = new Set(
-    scope.facts.services
-      .all()
-      .filter(({ spec }) => spec.annotations.name.startsWith(scope.stack))
-      .flatMap(({ spec }) => (privilegeOf(scope, spec) === undefined ? [] : spec.annotations.name)),
-  );
-  const mayChange = (key: string): boolean => !privileged.has(serviceNameOf(scope.stack, key));
+  const isPrivileged = (key: string): boolean => {
+    const service = scope.facts.services.byName(serviceNameOf(scope.stack, key));
+    return service !== undefined && privilegeOf(scope, service.spec) !== undefined;
+  };
+  const keys = new Set([
+    ...(release?.inherited ?? []),
+    ...dependencies.map(({ service }) => service),
+  ]);
+  const privileged = new Set([...keys].filter(isPrivileged));
+  const mayChange = (key: string): boolean => !privileged.has(key);
   return {
     ...request,
     state: state && confinedState(scope, state, stored),
@@ -39,6 +42,7 @@ function confinedState(
   const isOwn = ({ name }: { readonly name: string }): boolean =>
     volumeProblem(scope, name) === undefined;
   const foreign = stored?.volumes.filter((each) => !isOwn(each)) ?? [];
+  const pins = new Map(stored?.images.map((each) => [each.name, each]));
   return {
     ...state,
     volumes: [...state.volumes.filter(isOwn), ...foreign].sort((a, b) =>
@@ -46,7 +50,7 @@ function confinedState(
     ),
     images: state.images.filter(
       (pin) =>
-        stored?.images.some((each) => deepEqual(each, pin)) === true ||
+        deepEqual(pins.get(pin.name), pin) ||
         refusalIn(() => checkImage(scope, pin.reference)) === undefined,
     ),
   };

@@ -13,6 +13,7 @@ import type { Labels } from "../../model/labels/schema/label.ts";
 import { STACK_LABEL } from "../../model/labels/stack-labels.ts";
 import { LABELS } from "../../model/labels/table.ts";
 import type { Grant } from "./role.ts";
+import { memoize } from "../../base/object/memoize.ts";
 
 const MAX_QUOTED_CHARS = 200;
 
@@ -129,11 +130,11 @@ export function nameProblem({ stack, facts }: StackScope, name: string): string 
   return rival && `${quoted(name)} is a name of the stack ${rival}`;
 }
 
-function knownStacks(facts: ClusterFacts): readonly string[] {
+const knownStacks = memoize((facts: ClusterFacts): readonly string[] => {
   const { services, networks, secrets, configs } = facts;
   const objects = [...services.all(), ...networks.all(), ...secrets.all(), ...configs.all()];
   return [
     ...new Set(objects.flatMap(({ spec }) => stackOf(spec.annotations) ?? [])),
     ...facts.tokenStacks(),
   ];
-}
+});

@@ -5,7 +5,6 @@ import { mountsOf } from "../../model/task/named-volumes.ts";
 import { checkOwnImage } from "../core/image-rules.ts";
 import {
   withConfinedLabel,
-  checkDataWriters,
   confinedData,
   checkNetworkSpec,
   checkUnprivileged,
@@ -26,10 +25,14 @@ import type {
 } from "../../manager/store/store.ts";
 import { checkGates } from "../../manager/validation/validate-features.ts";
 import { claimVolumes, factsOf } from "./deployer-facts.ts";
-import { projectChangedBy } from "../../manager/replicated-store/records/project-records.ts";
+import {
+  projectChangedBy,
+  STACK_DEPLOYERS,
+} from "../../manager/replicated-store/records/project-records.ts";
 import { ONE_OFF_LEASES } from "../../manager/replicated-store/records/one-off-leases.ts";
 import { formatCaller } from "../model/caller.ts";
 import { checkNotTaken } from "./fencing-store.ts";
+import { checkDataWriters, checkReturningSpec } from "../core/admin-rules.ts";
 
 /** Returns a store that confines the transactions of deployers, and keeps their data out of an admin's specs. */
 export function confiningStore(store: Store): Store {
@@ -49,7 +52,9 @@ function adminTx(tx: WriteTx): WriteTx {
   const checked = <T>(kind: ObjectKind, object: T): T => {
     if (kind !== "service") return object;
     const { id, spec } = object as Service; // An object has the type of its kind.
-    checkDataWriters(factsOf(tx), spec, tx.services.get(id)?.spec);
+    const [facts, stored] = [factsOf(tx), tx.services.get(id)];
+    checkDataWriters(facts, spec, stored?.spec);
+    checkReturningSpec(facts, spec, stored);
     return object;
   };
   return {
@@ -106,14 +111,19 @@ function checkedObject(
   const stored = tx[`${kind}s`].get(object.id)?.spec.annotations;
   if (stored && ownStackOf(stacks, stored) !== scope.stack)
     deny("Labels", "a deployer cannot move an object to another stack");
-  if (kind === "service") return checkedService(tx, scope, object, action === "remove");
+  if (kind === "service") {
+    const checked = checkedService(tx, scope, object, action === "remove");
+    if (STACK_DEPLOYERS.get(tx, scope.stack)?.caller !== by)
+      STACK_DEPLOYERS.put(tx, scope.stack, { caller: by });
+    return checked;
+  }
   if (action === "remove") return object;
   if (kind === "network") {
     checkNetworkSpec(scope, object.spec);
     return object;
   }
   const annotations = confinedData(scope, object.spec, stored, by);
-  return { ...object, spec: { ...object.spec, annotations } } as Change["object"]; // Of the same kind.
+  return { ...object, spec: { ...object.spec, annotations } };
 }
 
 function checkedService(

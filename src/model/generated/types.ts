@@ -3979,6 +3979,20 @@ export function makeFindOwnTaskResponse(fields: Partial<FindOwnTaskResponse> = {
   };
 }
 
+export interface StackDeployer {
+  readonly caller: string;
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a StackDeployer. Omitted fields are absent or zero. */
+export function makeStackDeployer(fields: Partial<StackDeployer> = {}): StackDeployer {
+  return {
+    caller: "",
+    ...fields,
+  };
+}
+
 export interface VolumeOwner {
   readonly stack: string;
   /** Unknown fields from a newer peer, preserved for re-encoding. */

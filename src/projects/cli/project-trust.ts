@@ -88,7 +88,10 @@ export class ProjectTrust implements Delegation {
 
   /** True if a deployed service may give its image to other services with that tag. */
   sharesImage({ Spec: spec }: Service): boolean {
-    return this.#isAdmins(spec) || this.tags.has(taggedPinOf(spec).tag);
+    const key = serviceKeyOf(this.#stack, spec.Name ?? "", spec.Labels);
+    // A deployer's service needs an admin for as long as it uses a revoked share.
+    const staysPrivileged = this.#reviewed.every((each) => each.key !== key || each.isPrivileged);
+    return (this.#isAdmins(spec) && staysPrivileged) || this.tags.has(taggedPinOf(spec).tag);
   }
 
   #isAdmins({ Name: name = "", Labels: labels = {} }: ServiceSpec): boolean {

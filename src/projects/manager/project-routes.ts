@@ -1,6 +1,10 @@
 import { formatCaller, type Caller } from "../../access/model/caller.ts";
 import { onBehalfOf, type ControlDeps } from "../../manager/control-api/control-deps.ts";
-import { PROJECTS, SNAPSHOTS } from "../../manager/replicated-store/records/project-records.ts";
+import {
+  PROJECTS,
+  SNAPSHOTS,
+  STACK_DEPLOYERS,
+} from "../../manager/replicated-store/records/project-records.ts";
 import type { ReadTx, WriteTx } from "../../manager/store/store.ts";
 import { invalid, notFound, precondition } from "../../manager/validation/refuse.ts";
 import {
@@ -66,10 +70,12 @@ export function projectRoutes({ store, clock }: ControlDeps): readonly Route[] {
 
 /** Sets the admins' state aside before a deployer can change it, or an admin's command adopts a deployer's services. */
 function withAdminState(tx: ReadTx, project: ProjectRecord): ProjectRecord {
-  if (project.adminState) return project;
+  const deployer = project.deployer || (STACK_DEPLOYERS.get(tx, project.name)?.caller ?? "");
+  if (project.adminState) return { ...project, deployer };
+  // Earlier releases left only this label.
   const isConfined = ({ spec }: Service): boolean => LABELS.confined.key in spec.annotations.labels;
-  if (project.deployer === "" && !servicesOf(tx, project.name).some(isConfined)) return project;
-  return { ...project, adminState: project.state ?? makeProjectState() };
+  if (deployer === "" && !servicesOf(tx, project.name).some(isConfined)) return project;
+  return { ...project, deployer, adminState: project.state ?? makeProjectState() };
 }
 
 /** A project of an older client has no record, and nothing distinguishes it from a stack. */

@@ -13207,6 +13207,42 @@ export function readFindOwnTaskResponse(r: Reader, end: number, depth: number): 
 
 export const FindOwnTaskResponseCodec: Codec<model.FindOwnTaskResponse> = rt.codec("FindOwnTaskResponse", writeFindOwnTaskResponse, readFindOwnTaskResponse);
 
+export function writeStackDeployer(w: Writer, m: model.StackDeployer): Writer {
+  if (m.caller !== "") {
+    w.uint32(10);
+    w.string(m.caller);
+  }
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readStackDeployer(r: Reader, end: number, depth: number): model.StackDeployer {
+  rt.checkDepth(depth);
+  let caller: model.StackDeployer["caller"] = "";
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        rt.checkWire(tag, 2);
+        caller = r.string();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+    caller,
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const StackDeployerCodec: Codec<model.StackDeployer> = rt.codec("StackDeployer", writeStackDeployer, readStackDeployer);
+
 export function writeVolumeOwner(w: Writer, m: model.VolumeOwner): Writer {
   if (m.stack !== "") {
     w.uint32(10);

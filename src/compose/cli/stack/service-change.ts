@@ -11,6 +11,10 @@ import type { PreparedStack } from "./stack-objects.ts";
 import { effectiveReplicas } from "../../../model/labels/autoscaling.ts";
 import { isAutomaticAlias } from "../../../model/labels/stack-labels.ts";
 import { asEarlierRelease } from "./earlier-release.ts";
+import { LABELS } from "../../../model/labels/table.ts";
+import { canonicalImage, isPinOf } from "../../../images/model/pins.ts";
+import { reviewSpecs } from "../../../projects/cli/project-trust.ts";
+import { ignoreNotFound } from "../../../base/errors.ts";
 
 /** When to ask the registry for an image's digest. */
 export type ResolveImage = "always" | "changed" | "never";
@@ -44,11 +48,15 @@ export async function planService(
   const headers = logins.get(key) ?? {};
   // A service that is removed and created again keeps its digest.
   const former = current ?? existing.find((each) => each.Spec.Name === spec.Name);
-  const isImageUnchanged = former?.Spec.Labels?.[IMAGE_LABEL] === spec.Labels?.[IMAGE_LABEL];
+  const { pins } = stackContext.model;
+  const isImageUnchanged =
+    former?.Spec.Labels?.[IMAGE_LABEL] === spec.Labels?.[IMAGE_LABEL] &&
+    (pins !== undefined ||
+      resolveImage === "always" ||
+      !(await distrustsImage(context, former, spec)));
   const shouldResolve =
     resolveImage === "always" || (resolveImage === "changed" && !isImageUnchanged);
   const kept = former && isImageUnchanged ? pinOfSpec(former.Spec) : undefined;
-  const { pins } = stackContext.model;
   const pin = pins?.get(key) ?? kept;
   const pinned =
     shouldResolve && !pins
@@ -63,6 +71,18 @@ export async function planService(
   const earlier = asEarlierRelease(next, current.Spec, isRunning);
   const isSame = isSameSpec(compared(earlier), compared(current.Spec), namesOfNetworks);
   return { spec: next, current, isSame, headers };
+}
+
+/** True if a deployer chose the image, and it is another repository's or `spec` needs an admin. Only admins see the label. */
+async function distrustsImage(
+  { client }: CommandContext,
+  former: Service | undefined,
+  spec: ServiceSpec,
+): Promise<boolean> {
+  if (!(LABELS.confined.key in (former?.Spec.Labels ?? {}))) return false;
+  if (!isPinOf(canonicalImage(spec.Labels?.[IMAGE_LABEL] ?? ""), pinOfSpec(former?.Spec ?? spec)))
+    return true;
+  return (await reviewSpecs(client, [spec]).catch(ignoreNotFound))?.size === 1;
 }
 
 /** The leader drops them on a deployer's shared networks. */

@@ -3,6 +3,7 @@ import {
   ProjectRecordCodec,
   ReleaseSnapshotCodec,
   ServiceSpecCodec,
+  StackDeployerCodec,
 } from "../../../wire/generated/codecs.ts";
 import type { Change, ReadTx } from "../../store/store.ts";
 import { ResourceKind } from "../resources.ts";
@@ -13,6 +14,9 @@ export const PROJECTS = new ResourceKind("skein.v1.ProjectRecord", ProjectRecord
 export const SNAPSHOTS = new ResourceKind("skein.v1.ReleaseSnapshot", ReleaseSnapshotCodec);
 /** By project, number of the first release with the spec, and service name. */
 export const RELEASE_SPECS = new ResourceKind("skein.v1.ReleaseSpec", ServiceSpecCodec);
+
+/** By stack. Never removed: an admin's deployment removes the services' labels, but may keep their images. */
+export const STACK_DEPLOYERS = new ResourceKind("skein.v1.StackDeployer", StackDeployerCodec);
 
 export function allProjects(tx: ReadTx): readonly ProjectRecord[] {
   return PROJECTS.keys(tx)
