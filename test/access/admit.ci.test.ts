@@ -94,7 +94,13 @@ test("access: every route declares it, and GET and HEAD only read", (t) => {
   }
   t.deepEqual(
     routes.filter((r) => r.method === "POST" && r.access.startsWith("read ")).map((r) => r.path),
-    ["/networks/{id}/check", "/swarm/check-stack", "/swarm/plan", "/board/api/plan"],
+    [
+      "/networks/{id}/check",
+      "/swarm/check-stack",
+      "/swarm/plan",
+      "/swarm/review-stack",
+      "/board/api/plan",
+    ],
   );
 });
 

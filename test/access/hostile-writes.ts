@@ -144,12 +144,9 @@ export async function workerWrites(shop: SharedCluster, prng: Prng): Promise<voi
     const calls = prng
       .shuffle(own.filter(({ kind }) => (kind === "unary") === isUnary))
       .map((method) =>
-        send(
-          channel,
-          method,
-          random.vary(method as Unary, undefined, 0.7),
-          controller.signal,
-        ).catch(ignoreRefusal),
+        send(channel, method, random.vary(method, undefined, 0.7), controller.signal).catch(
+          ignoreRefusal,
+        ),
       );
     await cluster.sim.advance(1000);
     controller.abort();
@@ -165,11 +162,12 @@ async function send(
   request: unknown,
   signal: AbortSignal,
 ): Promise<void> {
-  if (method.kind === "unary") await channel.unary(method, request, { signal });
-  else if (method.kind === "serverStream")
-    for await (const _ of channel.serverStream(method, request, { signal })) continue;
+  const { kind } = method;
+  if (kind === "unary") await channel.unary({ ...method, kind }, request, { signal });
+  else if (kind === "serverStream")
+    for await (const _ of channel.serverStream({ ...method, kind }, request, { signal })) continue;
   else {
-    const stream = channel.clientStream(method, { signal });
+    const stream = channel.clientStream({ ...method, kind }, { signal });
     await stream.send(request);
     await stream.finish();
   }

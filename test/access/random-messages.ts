@@ -2,12 +2,11 @@
 
 import protobuf from "protobufjs";
 import type { Prng } from "../../src/base/prng.ts";
-import type { Codec } from "../../src/system/rpc.ts";
+import type { Codec, Method } from "../../src/system/rpc.ts";
 import * as services from "../../src/wire/generated/services.ts";
 import { loadRoot } from "../../tools/protos/schema.ts";
 
-export type AnyMethod = Extract<Values<Values<typeof services>>, { path: string }>;
-type Values<T> = T extends unknown ? T[keyof T] : never;
+export type AnyMethod = Method<unknown, unknown>;
 type Plain = Record<string, unknown>;
 
 export const METHODS = Object.values<Readonly<Record<string, AnyMethod>>>(services).flatMap(
