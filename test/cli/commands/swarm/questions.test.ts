@@ -68,7 +68,7 @@ const WITH_VOLUME: Routes = {
   ),
   "GET /info": { json: { Name: "prod1", Swarm: MANAGER } },
   [`GET ${VOLUMES_PATH}`]: {
-    json: [{ Name: "shop_data", Copies: [{ NodeID: "n1", Hostname: "prod1" }] }],
+    json: [{ Name: "shop_data", Copies: [{ NodeID: "n1", Hostname: "prod1", Role: "home" }] }],
   },
   [`DELETE ${VOLUMES_PATH}/shop_data`]: { json: {} },
 };
