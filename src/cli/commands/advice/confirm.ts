@@ -24,10 +24,10 @@ export async function requireConsent(context: CommandContext, question: string):
 /** Explains and asks, but only on a terminal: scripts that were written before the question continue. */
 export async function askOnTerminal(
   context: CommandContext,
-  explanation: string,
+  lines: readonly string[],
   question: string,
 ): Promise<void> {
   if (!context.ask) return;
-  context.stderr.write(escapeForTerminal(context.stderr, `${explanation}\n`));
+  for (const line of lines) context.stderr.write(`${escapeForTerminal(context.stderr, line)}\n`);
   await requireConsent(context, question);
 }

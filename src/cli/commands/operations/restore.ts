@@ -91,8 +91,10 @@ async function confirmCopy(context: CommandContext): Promise<void> {
   if (swarm?.LocalNodeState !== "inactive") return;
   await askOnTerminal(
     context,
-    `Without --adopt, this starts a second copy of all services on ${host}, with their real secrets. ` +
-      "They may send mail or charge cards. To rehearse without them, add --availability drain.",
+    [
+      `Without --adopt, this starts a second copy of all services on ${host}, with their real secrets. ` +
+        "They may send mail or charge cards. To rehearse without them, add --availability drain.",
+    ],
     "Start the services?",
   );
 }

@@ -54,8 +54,10 @@ async function confirmErasure(context: CommandContext): Promise<void> {
     : "all services";
   await askOnTerminal(
     context,
-    `This ${swarm?.Managers === 1 ? "is" : "may be"} the last manager of ${describeCluster(context, info)}. ` +
-      `Leaving erases ${lost}, with all secrets, configs and stored images. Volumes stay.`,
+    [
+      `This ${swarm?.Managers === 1 ? "is" : "may be"} the last manager of ${describeCluster(context, info)}. ` +
+        `Leaving erases ${lost}, with all secrets, configs and stored images. Volumes stay.`,
+    ],
     "Erase the cluster?",
   );
 }

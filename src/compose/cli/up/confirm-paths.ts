@@ -19,7 +19,7 @@ export async function confirmPaths(
   traces: Traces,
 ): Promise<void> {
   const unsent = unsentChanges(decision, compared);
-  for (const text of unsent) context.stderr.write(escapeForTerminal(context.stderr, `${text}.\n`));
+  for (const text of unsent) context.stderr.write(`${escapeForTerminal(context.stderr, text)}.\n`);
   if (unsent.length > 0 && (await confirm(context, "Continue without these changes?")) !== true)
     refuse('Nothing was changed. To continue without these changes, run "skein up --yes"');
   const unseen = unseenPaths(decision, compared, traces);

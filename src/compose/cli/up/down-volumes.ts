@@ -73,7 +73,7 @@ export async function confirmDeletion(context: CommandContext, scope: DownScope)
   });
   const cluster = describeCluster(context, await context.client.get<Info>("/info"));
   const headline = `This deletes the data of project ${scope.stack} in ${cluster}:`;
-  await askOnTerminal(context, [headline, ...lines].join("\n"), "Delete these volumes?");
+  await askOnTerminal(context, [headline, ...lines], "Delete these volumes?");
 }
 
 async function connectedIdOf({ client }: CommandContext): Promise<string | undefined> {

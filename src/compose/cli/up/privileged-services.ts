@@ -59,7 +59,7 @@ export async function confirmOwnImages(
     if (!losesImage && !losesVolumes) continue;
     const lost = losesImage ? `the image ${former}` : "the volumes that are not in the files";
     const text = `${key} or its image needs an admin, so it does not keep ${lost}, which ${trust?.deployer ?? ""} may have chosen. To keep that, write it in the file.`;
-    context.stderr.write(escapeForTerminal(context.stderr, `${text}\n`));
+    context.stderr.write(`${escapeForTerminal(context.stderr, text)}\n`);
     if ((await confirm(context, "Continue without it?")) !== true)
       refuse('Nothing was changed. To continue without it, run "skein up --yes"');
   }
