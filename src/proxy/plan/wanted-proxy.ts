@@ -78,14 +78,21 @@ function excludedSubnets(
   table: RouteTable,
 ): readonly string[] {
   const allowed = parse((protection?.ok ? protection.value.allowed : undefined) ?? []);
+  if (allowed.length === 0) return [];
   const own = network?.ipam?.configs.map(({ subnet }) => subnet) ?? [];
-  return parse(table.joinedSubnets.filter((each) => !own.includes(each))).flatMap((joined) => {
-    const ranges = allowed.filter((each) => overlap(each, joined));
-    const explicit = ranges.filter(({ prefixBits }) => prefixBits >= joined.prefixBits);
-    return explicit.length < ranges.length
-      ? subtractSubnets(joined, explicit).map(formatSubnet)
-      : [];
+  const holes = parse(table.joinedSubnets.filter((each) => !own.includes(each))).flatMap(
+    (joined) => {
+      const ranges = allowed.filter((each) => overlap(each, joined));
+      const explicit = ranges.filter(({ prefixBits }) => prefixBits >= joined.prefixBits);
+      return explicit.length < ranges.length ? subtractSubnets(joined, explicit) : [];
+    },
+  );
+  // Subtracting twice merges adjacent networks, which keeps the configuration small.
+  const merged = allowed.flatMap((range) => {
+    const inside = holes.filter((each) => overlap(each, range));
+    return inside.length === 0 ? [] : subtractSubnets(range, subtractSubnets(range, inside));
   });
+  return [...new Set(merged.map(formatSubnet))];
 }
 
 function parse(texts: readonly string[]): readonly IpSubnet[] {
