@@ -85,6 +85,8 @@ async function checkOthersLeaderless(
   { clock }: DaemonDeps,
   signal: AbortSignal,
 ): Promise<void> {
+  // `checkManagersDown` covers a worker.
+  if (!manager && state.raftId === undefined) return;
   const members = manager?.status().members.map(({ address }) => address) ?? [];
   const addresses = new Set([...members, ...state.managers, state.advertiseAddress]);
   if (manager) addresses.delete(state.advertiseAddress);
