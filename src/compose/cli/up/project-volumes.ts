@@ -1,3 +1,4 @@
+import { posix } from "node:path";
 import { messageOf, OperationalError } from "../../../base/errors.ts";
 import { isAnonymousVolume } from "../../../model/task/named-volumes.ts";
 import {
@@ -115,7 +116,12 @@ export async function checkImageVolumes(
       // A Docker Engine worker does not show its containers to the managers.
       if (!(error instanceof OperationalError) || error.code === "cancelled") throw error;
     });
+  // A tmpfs with an owner is an anonymous volume too.
+  const declared = spec.TaskTemplate.ContainerSpec?.Mounts?.map(({ Target = "" }) =>
+    posix.resolve("/", Target),
+  );
   const paths = (container?.Mounts ?? [])
+    .filter(({ Destination: path }) => declared?.includes(path) !== true)
     .flatMap(({ Name: name = "", Destination: path }) => (isAnonymousVolume(name) ? path : []))
     .join(", ");
   if (paths === "") return;
