@@ -35,14 +35,3 @@ export function lastBackupText(record: BackupRecord, timeText: (ms: number) => s
   const note = error || verifyError ? " (failed)" : isOverdue ? " (overdue)" : "";
   return (last ? timeText(last.timeMs) : "never") + note;
 }
-
-/** What follows this in an error may come from the container. */
-export function commandFailure(volume: string): string {
-  return `the backup command of volume ${volume} failed`;
-}
-
-/** Returns Skein's own part of an error, and the rest. Nodes of earlier releases use the same words. */
-export function splitCommandOutput(error: string): readonly [own: string, output: string] {
-  const [own = error] = /^.*?the backup command of volume \S+ failed/s.exec(error) ?? [];
-  return [own, error.slice(own.length + ": ".length)];
-}

@@ -99,3 +99,14 @@ export const awaitsAdoption = ({ message }: NodeStatus): boolean => message === 
 export function failedBeforeRunning({ message }: TaskStatus): boolean {
   return message === "accepted" || message === "preparing" || message === "starting";
 }
+
+/** What follows this in an error may come from the container. */
+export function backupCommandFailure(volume: string): string {
+  return `the backup command of volume ${volume} failed`;
+}
+
+/** Returns Skein's own part of an error, and the rest. Nodes of earlier releases use the same words. */
+export function splitCommandOutput(error: string): readonly [own: string, output: string] {
+  const [own = error] = /^.*?the backup command of volume \S+ failed/s.exec(error) ?? [];
+  return [own, error.slice(own.length + ": ".length)];
+}

@@ -1,7 +1,8 @@
 import { listNames, textBefore } from "../../../base/text.ts";
 import type { Problem } from "../../../model/board/messages.ts";
-import { backupProblem, splitCommandOutput } from "../../../model/status/backup-status.ts";
+import { backupProblem } from "../../../model/status/backup-status.ts";
 import type { Situation } from "../situation.ts";
+import { splitCommandOutput } from "../../../model/status/stored-texts.ts";
 
 /** Backups with the same cause, such as a store that is down, are one problem. */
 export function backupProblems({ tx, facts }: Situation): readonly Problem[] {

@@ -9,7 +9,7 @@ import { framesOf } from "../../../worker/engine/docker-logs.ts";
 import type { DockerHttp } from "../../../worker/engine/docker/docker-http.ts";
 import { unpack } from "../archives.ts";
 import { refusal } from "../directories.ts";
-import { commandFailure } from "../../../model/status/backup-status.ts";
+import { backupCommandFailure } from "../../../model/status/stored-texts.ts";
 
 /** Postgres may wait minutes for a checkpoint before it prints anything. */
 const SILENCE_MINUTES = 30;
@@ -39,7 +39,7 @@ export async function copyByCommand(copy: CommandCopy, signal: AbortSignal): Pro
       );
   } catch (error) {
     if (signal.aborted || errorCodeOf(error) === "resourceExhausted") throw error;
-    throw refusal(`${commandFailure(name)}: ${messageOf(error)}`);
+    throw refusal(`${backupCommandFailure(name)}: ${messageOf(error)}`);
   }
 }
 
