@@ -29,8 +29,8 @@ async function project(
   return folder;
 }
 
-async function onNode(folder: string, command: string): Promise<string> {
-  return (await sharedCluster()).daemon(1).must(command, "-f", join(folder, "compose.yaml"));
+async function onNode(folder: string, ...args: readonly string[]): Promise<string> {
+  return (await sharedCluster()).daemon(1).must(...args, "-f", join(folder, "compose.yaml"));
 }
 
 async function fromElsewhere(folder: string, ...args: readonly string[]): Promise<Outcome> {
@@ -132,8 +132,9 @@ rigTest(
 
     await fromElsewhere(folder, "down", "-v");
     await project("filled", { volumes }, { "data/part/rows": "local" });
+    await t.throwsAsync(onNode(folder, "up"), { message: /data has changes that are not sent/ });
     t.regex(
-      await onNode(folder, "up"),
+      await onNode(folder, "up", "--yes"),
       /^app: .\/data is volume filled_data-\w+ on h2; local changes/m,
     );
     t.is(await inApp(2, "filled", "cat /part/rows; ls /new"), "kept\na");
