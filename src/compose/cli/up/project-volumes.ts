@@ -117,7 +117,7 @@ export async function checkImageVolumes(
       if (!(error instanceof OperationalError) || error.code === "cancelled") throw error;
     });
   // A tmpfs with an owner is an anonymous volume too.
-  const declared = spec.TaskTemplate.ContainerSpec?.Mounts?.map(({ Target = "" }) =>
+  const declared = spec.TaskTemplate.ContainerSpec?.Mounts?.map(({ Target }) =>
     posix.resolve("/", Target),
   );
   const paths = (container?.Mounts ?? [])
