@@ -251,6 +251,14 @@ test("connections: the client's deadline aborts the handler", async (t) => {
   await until(() => seen[0]?.signal.aborted === true, "the handler's signal");
 });
 
+/** Returns a clock whose timers of this length end only when the test calls them. */
+function holdingTimers(heldMs: number): { clock: Clock; waits: (() => void)[] } {
+  const waits: (() => void)[] = [];
+  const after: Clock["after"] = (ms, wake) =>
+    ms === heldMs ? (waits.push(wake), () => undefined) : realClock.after(ms, wake);
+  return { clock: { ...realClock, after }, waits };
+}
+
 test("stopping: ends streams, drains unary calls and aborts stuck ones", async (t) => {
   let letFinish: () => void = () => undefined;
   const mayFinish = new Promise<void>((resolve) => (letFinish = resolve));
@@ -265,7 +273,8 @@ test("stopping: ends streams, drains unary calls and aborts stuck ones", async (
       return makeHeartbeatResponse({ period: { seconds: 7, nanos: 0 } });
     }),
   ];
-  const { server, address } = await listen(t, { routes });
+  const { clock, waits: graceTimers } = holdingTimers(1000);
+  const { server, address } = await listen(t, { routes, clock });
   const channel = dial(t, worker, address);
   const stream = await openSession(channel);
   const call = (sessionId: string): Promise<unknown> =>
@@ -284,6 +293,7 @@ test("stopping: ends streams, drains unary calls and aborts stuck ones", async (
   letFinish();
   t.like(await finishing, { period: { seconds: 7 } });
   t.false(stuck[0]?.signal.aborted);
+  graceTimers[0]?.();
   t.is(errorCodeOf(await aborted), "unavailable");
   await closed;
   t.true(stuck[0]?.signal.aborted);
@@ -321,15 +331,7 @@ test("stopping: a connection without a handshake does not block shutdown", async
 });
 
 test("connections: are closed after a failed handshake or if no data follows the handshake", async (t) => {
-  const waits: (() => void)[] = [];
-  const clock: Clock = {
-    ...realClock,
-    after: (ms, wake) => {
-      if (ms !== 15_000) return realClock.after(ms, wake);
-      waits.push(wake);
-      return () => undefined;
-    },
-  };
+  const { clock, waits } = holdingTimers(15_000);
   const { address } = await listen(t, { routes: [beat], clock });
   const [host, port] = address.split(":") as [string, string];
   const closed = (socket: NodeJS.EventEmitter): Promise<unknown> =>
