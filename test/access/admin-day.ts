@@ -38,7 +38,10 @@ function observe(shop: SharedCluster): unknown {
   };
 }
 
-/** Runs the day with `interfere` before each command. It ends early if a command fails for good. */
+/**
+ * Runs a fixed list of admin commands and calls `interfere` before each. Retries a failed rollback
+ * once with `--to`, and stops at any other failure.
+ */
 export async function adminDay(
   interfere: (shop: SharedCluster) => Promise<void>,
 ): Promise<readonly Step[]> {
