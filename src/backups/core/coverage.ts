@@ -162,7 +162,7 @@ function omittedMounts(
             isInside(path, home.path) &&
             constraintsOf(task).includes(`node.id==${home.nodeId}`),
         );
-      // A global service always has one.
+      // A global service keeps that constraint, so the advice below would not help.
       if (tied && (global ?? globalJob)) return undefined;
       return tied
         ? `its files are in ${tied.name}, but the service would not follow them to another host: run "skein up --force-recreate"`

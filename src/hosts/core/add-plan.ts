@@ -227,7 +227,7 @@ function mayBeHostOf(node: Node, { login, facts }: ProbedHost, { worker }: AddOp
   const machineOf = (each: string): string => each.replace(/^.*@/, "").replace(/^\[(.*)\]$/, "$1");
   const recorded = LABELS.login.read(node.Spec.Labels);
   if ([addressOf(node), machineOf(recorded ?? "")].includes(machineOf(login))) return true;
-  // The rest is only the host's word, which must not give a worker more.
+  // The host reports these addresses itself, so a worker could claim a manager's address.
   if (recorded !== undefined || (worker === true && node.Spec.Role === "manager")) return false;
   return facts.addresses.some(({ address }) => address === addressOf(node));
 }

@@ -22,7 +22,7 @@ export const MAX_INVENTORY_NAMES = 2000;
 /** A local volume is a directory, so only a plugin's volume can have a longer name. */
 export const MAX_VOLUME_NAME_CHARS = 255;
 
-/** Of one service. */
+/** The most mounts that one service may have. */
 export const MAX_MOUNTS = 250;
 
 /** Starts the name of every volume that is still receiving its data. */
@@ -55,7 +55,7 @@ export function namedVolumesOf(task: Task): readonly NamedVolume[] {
   return mountsNamedVolume(task.spec) ? expandedVolumesOf(task) : [];
 }
 
-/** The same by name. Placement looks up each of a task's volumes, which must not read them all. */
+/** Indexes a task's volumes by name, so that placement finds each without a scan. */
 export const volumesByName = memoize((task: Task) =>
   groupBy(namedVolumesOf(task), ({ name }) => name),
 );
@@ -76,7 +76,7 @@ export function plainVolumeNamesOf(spec: TaskSpec): readonly string[] {
   return [...names, ...mountedDirectories(spec).map(({ name }) => name)];
 }
 
-/** The same as a set. */
+/** Returns the names of the volumes that every task of the spec mounts, as a cached set. */
 export const plainVolumesOf = memoize((spec: TaskSpec) => new Set(plainVolumeNamesOf(spec)));
 
 /** Returns the sources of all mounts, with their templates. */
