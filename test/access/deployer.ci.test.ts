@@ -1,7 +1,7 @@
 import test, { type ExecutionContext } from "ava";
 import { bindCaller, controlOf } from "../../src/api/control-client.ts";
 import { controlFor } from "../../src/access/api/viewer-control.ts";
-import { controlRoutes } from "../../src/manager/control-api/control.ts";
+import { controlCalls } from "../../src/manager/control-api/control.ts";
 import { NodeRole, makeListServicesRequest } from "../../src/model/generated/types.ts";
 import { localChannel } from "../../src/node/manager/local-channel.ts";
 import { x509Certificates } from "../../src/security/certificates.ts";
@@ -259,7 +259,7 @@ test.serial(
 test.serial("deployer: a leader without the rules receives none of its changes", async (t) => {
   const deps = { ...testStore(), clock, entropy, certificates: x509Certificates(clock) };
   const self = { nodeId: "m1", role: NodeRole.MANAGER, organization: "c" };
-  const leader = localChannel(controlRoutes({ ...deps, members: () => [] }), self);
+  const leader = localChannel(controlCalls({ ...deps, members: () => [] }), self);
   const caller = { kind: "token", name: "ci", role: "deployer", stacks: ["shop"] } as const;
   const control = controlFor(
     caller,

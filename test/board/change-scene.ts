@@ -1,4 +1,4 @@
-import { controlRoutes } from "../../src/manager/control-api/control.ts";
+import { controlCalls } from "../../src/manager/control-api/control.ts";
 import {
   NodeRole,
   makeAnnotations,
@@ -12,7 +12,7 @@ import {
   type ServiceSpec,
   type UpdateServiceRequest,
 } from "../../src/model/generated/types.ts";
-import { changeRoutes } from "../../src/plans/node/change-routes.ts";
+import { changeCalls } from "../../src/plans/node/change-routes.ts";
 import { localChannel } from "../../src/node/manager/local-channel.ts";
 import type { Channel, UnaryMethod } from "../../src/system/rpc.ts";
 import { ControlService } from "../../src/wire/generated/services.ts";
@@ -30,7 +30,7 @@ export class ChangeScene extends TestCluster {
     const certificates = new SimCertificates(clock, entropy);
     const deps = { store: this.store, clock, entropy, log, certificates, members: () => [] };
     const caller = { nodeId: "n1", role: NodeRole.MANAGER, organization: "cluster" };
-    this.#channel = localChannel([...controlRoutes(deps), ...changeRoutes(deps)], caller);
+    this.#channel = localChannel([...controlCalls(deps), ...changeCalls(deps)], caller);
   }
 
   call<Request, Response>(

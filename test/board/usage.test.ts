@@ -1,6 +1,6 @@
 import test from "ava";
 import { UsageHistory } from "../../src/manager/dispatcher/usage/usage-history.ts";
-import { usageRoutes } from "../../src/manager/dispatcher/usage/usage-routes.ts";
+import { usageCalls } from "../../src/manager/dispatcher/usage/usage-routes.ts";
 import { NodeRole, makeUsageTotal } from "../../src/model/generated/types.ts";
 import { localChannel } from "../../src/node/manager/local-channel.ts";
 import { UsageService } from "../../src/wire/generated/services.ts";
@@ -16,7 +16,7 @@ test("usage: sums by service, and ignores foreign, repeated, invalid and old fig
     for (const id of ["m1", "w1", "w2"]) tx.create("task", task(id, { nodeId: id[0]! }));
   });
   let nowMs = 0;
-  const routes = usageRoutes({ store, clock: { ...FROZEN_CLOCK, monotonicMs: () => nowMs } });
+  const routes = usageCalls({ store, clock: { ...FROZEN_CLOCK, monotonicMs: () => nowMs } });
   const report = async (nodeId: string, ...figures: [string, number][]) => {
     const channel = localChannel(routes, {
       nodeId,

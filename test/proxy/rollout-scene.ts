@@ -1,5 +1,5 @@
 import { must } from "../../src/base/assert.ts";
-import { controlRoutes } from "../../src/manager/control-api/control.ts";
+import { controlCalls } from "../../src/manager/control-api/control.ts";
 import { runReconciler } from "../../src/manager/leader/reconciler.ts";
 import {
   NodeRole,
@@ -146,7 +146,7 @@ export class RolloutScene extends TestCluster {
   ): Promise<Response> {
     const { clock, entropy } = this.process;
     const certificates = new SimCertificates(clock, entropy);
-    const routes = controlRoutes({
+    const routes = controlCalls({
       store: this.store,
       clock,
       entropy,

@@ -12,7 +12,7 @@ import { LABELS } from "../../src/model/labels/table.ts";
 import { explainProxy } from "../../src/api/swarm/proxy.ts";
 import { controlOf } from "../../src/api/control-client.ts";
 import { localChannel } from "../../src/node/manager/local-channel.ts";
-import { proxyRoutes } from "../../src/node/proxy/lazy-proxy.ts";
+import { proxyCalls } from "../../src/node/proxy/lazy-proxy.ts";
 import { explainRoutes, isBroken } from "../../src/model/proxy/status-text.ts";
 import { ControlService } from "../../src/wire/generated/services.ts";
 import { withImage, withReplicas } from "../manager/support/cluster.ts";
@@ -141,7 +141,7 @@ test("routes: one in a container label is explained, unless the service has its 
   const scene = await RolloutScene.start();
   const { clock, entropy, log } = scene.process;
   const peer = { nodeId: "n1", role: NodeRole.MANAGER, organization: "c" };
-  const channel = localChannel(proxyRoutes({ store: scene.store, clock, entropy, log }), peer);
+  const channel = localChannel(proxyCalls({ store: scene.store, clock, entropy, log }), peer);
   const control = controlOf({ control: () => channel }, clock);
   const explained = async (id: string): Promise<string> =>
     (await explainProxy(control, scene.service(id), new AbortController().signal)).join();

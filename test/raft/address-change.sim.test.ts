@@ -1,7 +1,7 @@
 import test from "ava";
 import { must } from "../../src/base/assert.ts";
 import { membershipRoutes } from "../../src/raft/membership-service.ts";
-import { healthRoutes } from "../../src/node/manager/health.ts";
+import { healthCalls } from "../../src/node/manager/health.ts";
 import type { RaftNodeOptions } from "../../src/raft/options.ts";
 import { isReplicating } from "../../src/raft/status.ts";
 import { Simulation } from "../sim/simulation.ts";
@@ -17,7 +17,7 @@ async function form(seed: number, size: number, { isOld = false } = {}): Promise
     {},
     {},
     (host, process, id) => [
-      ...healthRoutes(),
+      ...healthCalls(),
       ...membershipRoutes({
         refusal: () => undefined,
         node: host.running,

@@ -4,7 +4,7 @@ import { followLeadership } from "../../src/manager/leader/leader.ts";
 import { ReplicatedStore } from "../../src/manager/replicated-store/replicated-store.ts";
 import { NodeRole } from "../../src/model/generated/types.ts";
 import { Leadership } from "../../src/node/lifecycle/leadership.ts";
-import { healthRoutes } from "../../src/node/manager/health.ts";
+import { healthCalls } from "../../src/node/manager/health.ts";
 import { openRaft } from "../../src/node/manager/open-raft.ts";
 import { runLearnerPromotion } from "../../src/raft/learner-promotion.ts";
 import { membershipRoutes } from "../../src/raft/membership-service.ts";
@@ -97,7 +97,7 @@ export class ManagerHost {
       network.listen(process, this.address, { routes, identity });
     const plainDialer = network.dialer(process, identity);
     const dialer = isDocker ? dockerDialer(plainDialer) : plainDialer;
-    const closeHealthPort = listen(isDocker ? [DOCKER_HEALTH] : healthRoutes());
+    const closeHealthPort = listen(isDocker ? [DOCKER_HEALTH] : healthCalls());
     const { raft, store } = await this.#open(process, dialer, mode);
     if (!process.isAlive) return;
     const hasJustJoined = mode === "join" && !this.#hasLog;
@@ -116,7 +116,7 @@ export class ManagerHost {
       return;
     }
     const leadership = new Leadership(deps);
-    listen([...raft.routes(), ...healthRoutes(), ...membershipRoutes(deps)]);
+    listen([...raft.routes(), ...healthCalls(), ...membershipRoutes(deps)]);
     this.manager = { raft, store, leadership };
     const promote = (signal: AbortSignal): Promise<void> => runLearnerPromotion(deps, signal);
     const source = { leading: () => raft.leading, observe: raft.observe.bind(raft) };

@@ -27,7 +27,7 @@ import { claimVolumes, factsOf } from "./deployer-facts.ts";
 import { VOLUME_INVENTORIES } from "../../volumes/manager/volume-records.ts";
 import { hasClient } from "../../model/task/one-off.ts";
 import { confinedUpdate } from "../core/record-rules.ts";
-import { reviewRoute } from "./review-route.ts";
+import { reviewCall } from "./review-route.ts";
 import { checkNotTaken } from "./fencing-store.ts";
 import { PROJECTS } from "../../manager/replicated-store/records/project-records.ts";
 
@@ -36,7 +36,7 @@ const OWNED_KINDS = ["service", "network", "secret", "config"] as const;
 type Targets = Partial<Record<`${(typeof OWNED_KINDS)[number]}Id`, string>>;
 
 /** Serves those of `routes` that a deployer may call. Their store must be a `confiningStore`. */
-export function deployerRoutes(store: Store, routes: readonly Route[]): readonly Route[] {
+export function deployerCalls(store: Store, routes: readonly Route[]): readonly Route[] {
   const ownRoutes = routes.flatMap(({ method, handler }) => {
     const own = deployerMethod(method);
     if (!own) return [];
@@ -57,7 +57,7 @@ export function deployerRoutes(store: Store, routes: readonly Route[]): readonly
   const findTask = serve(DeployersService.FindOwnTask, async (request, context) => ({
     containerId: store.view((tx) => ownContainerId(tx, stacksOf(context), request)),
   }));
-  return [...ownRoutes, findTask, reviewRoute(store)];
+  return [...ownRoutes, findTask, reviewCall(store)];
 }
 
 function stacksOf(context: CallContext): readonly string[] {

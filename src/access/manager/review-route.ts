@@ -14,7 +14,7 @@ import { stackOf, type Objects } from "../core/scope.ts";
 import { factsOf } from "./deployer-facts.ts";
 
 /** Tells an admin's command which services must not depend on anything that a deployer wrote. */
-export function reviewRoute(store: Store): Route {
+export function reviewCall(store: Store): Route {
   return serve(DeployersService.Review, async (request) => ({
     problems: store.view((tx) => review(tx, request)),
   }));

@@ -20,7 +20,7 @@ const MAX_TOKENS = 1000;
 
 type Deps = Omit<ControlDeps, "members">;
 
-export function tokenRoutes(deps: Deps): readonly Route[] {
+export function tokenCalls(deps: Deps): readonly Route[] {
   const { store, clock } = deps;
   return [
     serve(TokensService.Create, async (request, context) => {

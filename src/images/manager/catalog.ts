@@ -36,7 +36,7 @@ export const MAX_PLATFORMS = 32;
 /** The oldest tag is dropped beyond this. */
 export const MAX_TAGS = 32;
 
-export function imageRoutes({ store, clock, members }: ControlDeps): readonly Route[] {
+export function imageCalls({ store, clock, members }: ControlDeps): readonly Route[] {
   const write = async (context: CallContext, change: (tx: WriteTx) => void) => {
     await store.update(change, onBehalfOf(context));
     return makeImageResponse();

@@ -30,7 +30,7 @@ import { updateTask } from "../store/update-task.ts";
  * is allocated like any other task. Attaching is idempotent.
  * Source: swarmkit manager/resourceapi/allocator.go.
  */
-export function attachmentRoutes({
+export function attachmentCalls({
   store,
   clock,
   entropy,

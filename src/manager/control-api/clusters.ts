@@ -39,7 +39,7 @@ const HOUR_MS = 3_600_000;
 const NO_KEY = new Uint8Array(0);
 
 /** Routes for the cluster object. Responses never contain private keys. */
-export function clusterRoutes(deps: ControlDeps): readonly Route[] {
+export function clusterCalls(deps: ControlDeps): readonly Route[] {
   const { store, entropy } = deps;
   const specVersions = new SpecVersions(store, "cluster");
   const getCluster = (id: string): Cluster =>

@@ -17,7 +17,7 @@ import { validateConfigSpec } from "../validation/validate-data.ts";
 import { checkOnlyLabels, checkUnused, nameTaken, withLabels, selectData } from "./stored-data.ts";
 
 /** Routes for configs. Unlike secrets, configs are returned with their data. */
-export function configRoutes({ store, entropy }: ControlDeps): readonly Route[] {
+export function configCalls({ store, entropy }: ControlDeps): readonly Route[] {
   const getConfig = (id: string): Config =>
     store.view((tx) => tx.configs.get(id)) ?? notFound("config", id);
   return [

@@ -37,7 +37,7 @@ const MAX_SUBNETS = 64;
  * caller receives allocation errors. The error texts are Swarm's: clients match on them.
  * Source: swarmkit manager/controlapi/network.go.
  */
-export function networkRoutes(deps: ControlDeps): readonly Route[] {
+export function networkCalls(deps: ControlDeps): readonly Route[] {
   const { store, entropy } = deps;
   return [
     serve(ControlService.CreateNetwork, async ({ spec }, context) => {

@@ -36,7 +36,7 @@ import { adoptDirectories } from "../../volumes/manager/directory-homes.ts";
 const TASKS_PER_WRITE = 200;
 const DEFAULT_VALIDITY_MS = 90 * 24 * 3_600_000;
 
-export function nodeRoutes(deps: ControlDeps): readonly Route[] {
+export function nodeCalls(deps: ControlDeps): readonly Route[] {
   const { store } = deps;
   const specVersions = new SpecVersions(store, "node");
   return [

@@ -12,7 +12,7 @@ import type { ControlDeps } from "./control-deps.ts";
 import { notFound, unimplemented } from "../validation/refuse.ts";
 
 /** Volumes, resources and extensions can be read, but writing them is not supported yet. */
-export function readOnlyObjectRoutes({ store }: ControlDeps): readonly Route[] {
+export function readOnlyObjectCalls({ store }: ControlDeps): readonly Route[] {
   const find: Find = (kind, id, read) => store.view(read) ?? notFound(kind, id);
   return [...extensionRoutes(find, store), ...unimplementedRoutes()];
 }

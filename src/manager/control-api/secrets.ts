@@ -23,7 +23,7 @@ const NO_DATA = new Uint8Array(0);
  * Routes for secrets. Responses never contain secret data; only nodes whose tasks need it receive
  * it. Internal secrets, such as the keys of the proxy, are not listed.
  */
-export function secretRoutes({ store, entropy }: ControlDeps): readonly Route[] {
+export function secretCalls({ store, entropy }: ControlDeps): readonly Route[] {
   const getSecret = (id: string): Secret =>
     withoutData(store.view((tx) => tx.secrets.get(id)) ?? notFound("secret", id));
   return [

@@ -19,7 +19,7 @@ import { hasChangedAddress } from "../addresses/address-change.ts";
 import { sourceAddressFor } from "../addresses/resolve.ts";
 import type { Member } from "../membership/member.ts";
 import { CALL_MS, MAX_CALLS, callWorker, canCall } from "./call-worker.ts";
-import { inviteRoute } from "./invite-route.ts";
+import { inviteCall } from "./invite-route.ts";
 import { awaitsAdoption } from "../../model/status/stored-texts.ts";
 
 /** Two polls without a session open a worker's port, so an election does not. */
@@ -99,7 +99,7 @@ function adoptionRoutes(member: Member, clock: Context["clock"]): readonly Route
       const bridges = member.bridges && withDeadline(clock, CALL_MS / 2, signal, member.bridges);
       return surveyOf(member, (await bridges?.catch(() => undefined)) ?? []);
     }),
-    inviteRoute((address) => member.addManager?.(address)),
+    inviteCall((address) => member.addManager?.(address)),
   ];
 }
 

@@ -14,7 +14,7 @@ const SERVICES = ["", RAFT_HEALTH, LEARNER_HEALTH];
  * Serves Health.Check. The empty service name stands for the whole server. Source: swarmkit
  * manager/health, gRPC health checking protocol.
  */
-export function healthRoutes(): readonly Route[] {
+export function healthCalls(): readonly Route[] {
   return [
     serve(HealthService.Check, async ({ service }) =>
       makeHealthCheckResponse({

@@ -13,7 +13,7 @@ import { runConcurrently } from "../../system/async/run-concurrently.ts";
 import { gauge, type MetricFamily } from "../../system/metrics.ts";
 import type { Channel, Route } from "../../system/rpc.ts";
 import type { Storage } from "../../system/storage/storage.ts";
-import { inviteRoute } from "../backup/invite-route.ts";
+import { inviteCall } from "../backup/invite-route.ts";
 import { runEngineGossip } from "../engine/engine-gossip.ts";
 import { guardDowngrades } from "../lifecycle/downgrade-guard.ts";
 import { RaftMetrics } from "../monitor/raft-metrics.ts";
@@ -23,7 +23,7 @@ import { UsageHistory } from "../../manager/dispatcher/usage/usage-history.ts";
 import { followAutolock } from "./autolock.ts";
 import { followCompactionSettings } from "./compaction-settings.ts";
 import { demoteOthers } from "./force-new-cluster.ts";
-import { healthRoutes } from "./health.ts";
+import { healthCalls } from "./health.ts";
 import { writeInitialObjects } from "./initial-objects.ts";
 import { LeaderLink } from "./leader-link.ts";
 import type { ManagerContext, ManagerDeps, ManagerOptions } from "./manager-deps.ts";
@@ -60,7 +60,7 @@ export async function openManager(
     credentials: deps.credentials(),
     organization: clusterId,
     // A replaced manager waits here for admission until a session brings its worker certificate.
-    routes: [...healthRoutes(), inviteRoute(deps.onInvited)],
+    routes: [...healthCalls(), inviteCall(deps.onInvited)],
     isRemoved: (id) => manager?.isRemoved(id) === true,
     isDemoted: (id, issuedAtMs) => manager?.isDemoted(id, issuedAtMs) === true,
     log: log.child("rpc"),

@@ -6,17 +6,17 @@ import {
 } from "../../manager/ca/certificate-authority.ts";
 import { runRoleReconciliation, type Membership } from "../../manager/ca/role-reconciliation.ts";
 import { runRootRotation } from "../../manager/ca/root-rotation.ts";
-import { attachmentRoutes } from "../../manager/control-api/attachments.ts";
-import { controlRoutes } from "../../manager/control-api/control.ts";
-import { leaseRoutes } from "../../manager/control-api/services/leases.ts";
-import { inventoryRoutes } from "../../volumes/manager/record-routes.ts";
+import { attachmentCalls } from "../../manager/control-api/attachments.ts";
+import { controlCalls } from "../../manager/control-api/control.ts";
+import { leaseCalls } from "../../manager/control-api/services/leases.ts";
+import { inventoryCalls } from "../../volumes/manager/record-routes.ts";
 import { VolumeCommands } from "../../volumes/manager/volume-commands.ts";
 import { createDispatcher, type Dispatcher } from "../../manager/dispatcher/dispatcher.ts";
 import { LeaderOutage } from "../../manager/dispatcher/leader-outage.ts";
 import { createLogBroker, type LogBroker } from "../../manager/logbroker/log-broker.ts";
 import { createOverlays, type Overlays } from "../../manager/overlays/overlays.ts";
 import { createPassages, type Passages } from "../../manager/passages/passages.ts";
-import { tokenRoutes } from "../../access/manager/token-routes.ts";
+import { tokenCalls } from "../../access/manager/token-routes.ts";
 import { managerRefusal } from "../../manager/validation/validate-features.ts";
 import {
   NodeRole,
@@ -33,24 +33,24 @@ import { NO_LEADER, forwardToLeader, leadersOnly } from "../../rpc/forward.ts";
 import { StallMonitor } from "../../system/async/stall-monitor.ts";
 import type { MetricFamily } from "../../system/metrics.ts";
 import type { Channel, Route } from "../../system/rpc.ts";
-import { usageRoutes } from "../../manager/dispatcher/usage/usage-routes.ts";
+import { usageCalls } from "../../manager/dispatcher/usage/usage-routes.ts";
 import { steerToLeader } from "../../manager/dispatcher/steer-to-leader.ts";
 import { ManagerAddresses } from "../lifecycle/manager-addresses.ts";
 import { Leadership } from "../lifecycle/leadership.ts";
-import { proxyRoutes, runLazyProxy } from "../proxy/lazy-proxy.ts";
-import { takeoverRoutes } from "../../takeover/node/worker-routes.ts";
+import { proxyCalls, runLazyProxy } from "../proxy/lazy-proxy.ts";
+import { takeoverCalls } from "../../takeover/node/worker-routes.ts";
 import { runDeadManagers } from "./dead-managers.ts";
-import { healthRoutes } from "./health.ts";
+import { healthCalls } from "./health.ts";
 import type { LeaderLink } from "./leader-link.ts";
 import { localChannel } from "./local-channel.ts";
 import type { ManagerDeps } from "./manager-deps.ts";
 import { ImageReplica } from "../../images/node/store/replica.ts";
 import { Autoscaler } from "../../manager/leader/automation/autoscaler.ts";
-import { changeRoutes } from "../../plans/node/change-routes.ts";
-import { loadRoutes, rebalanceRoutes } from "../../manager/control-api/services/balancing.ts";
+import { changeCalls } from "../../plans/node/change-routes.ts";
+import { loadCalls, rebalanceCalls } from "../../manager/control-api/services/balancing.ts";
 import { Rebalancer } from "../../manager/leader/automation/rebalancer.ts";
 import { confiningStore } from "../../access/manager/confined-tx.ts";
-import { deployerRoutes } from "../../access/manager/deployer-routes.ts";
+import { deployerCalls } from "../../access/manager/deployer-routes.ts";
 import { supervised, type Loop } from "../../manager/leader/supervise.ts";
 import { LazyBackups } from "../backup/lazy-backups.ts";
 import { fencingStore } from "../../access/manager/fencing-store.ts";
@@ -108,15 +108,15 @@ export class ManagerServices {
     this.rebalancer = new Rebalancer(deps);
     const members = (): RaftStatus["members"] =>
       raft.status().members.map((member) => ({ ...member, reachable: isReplicating(member) }));
-    const usage = usageRoutes(deps);
+    const usage = usageCalls(deps);
     const control = [
-      ...controlRoutes({ ...deps, members, store: confiningStore(fenced) }),
-      ...changeRoutes({ ...deps, members }),
-      ...proxyRoutes(deps, this.#overlays.findListeners),
-      ...tokenRoutes(deps),
-      ...rebalanceRoutes(deps, this.rebalancer),
+      ...controlCalls({ ...deps, members, store: confiningStore(fenced) }),
+      ...changeCalls({ ...deps, members }),
+      ...proxyCalls(deps, this.#overlays.findListeners),
+      ...tokenCalls(deps),
+      ...rebalanceCalls(deps, this.rebalancer),
     ];
-    control.push(...deployerRoutes(fenced, [...control, ...this.#volumes.clientRoutes]));
+    control.push(...deployerCalls(fenced, [...control, ...this.#volumes.clientRoutes]));
     const self = { nodeId, role: NodeRole.MANAGER, organization: clusterId };
     const clientRoutes = [
       ...usage,
@@ -130,7 +130,7 @@ export class ManagerServices {
     const leaderRoutes = [...clientRoutes, ...this.#nodeRoutes()];
     this.routes = [
       ...raft.routes(),
-      ...healthRoutes(),
+      ...healthCalls(),
       ...this.images.routes,
       ...this.#membershipRoutes(link),
       // Control calls are not forwarded: other managers call the leader directly.
@@ -194,11 +194,11 @@ export class ManagerServices {
       ...this.#logs.agentRoutes,
       ...this.#passages.agentRoutes,
       ...this.#volumes.agentRoutes,
-      ...loadRoutes(this.#autoscaler),
-      ...inventoryRoutes({ store }),
-      ...takeoverRoutes(() => this.local),
-      ...leaseRoutes({ store, clock, epoch: () => epochOf(raft.status().term) }),
-      ...attachmentRoutes({ store, clock, entropy }),
+      ...loadCalls(this.#autoscaler),
+      ...inventoryCalls({ store }),
+      ...takeoverCalls(() => this.local),
+      ...leaseCalls({ store, clock, epoch: () => epochOf(raft.status().term) }),
+      ...attachmentCalls({ store, clock, entropy }),
     ];
   }
 

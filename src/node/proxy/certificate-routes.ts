@@ -6,7 +6,7 @@ import { SiteCertificatesService as Service } from "../../wire/generated/service
 import type { ProxyDeps } from "./proxy-deps.ts";
 
 /** The handlers load only once the proxy is enabled. */
-export function certificateRoutes(base: ProxyDeps): readonly Route[] {
+export function certificateCalls(base: ProxyDeps): readonly Route[] {
   const load = async () => {
     if (!base.loadIssuance || !base.store.view((tx) => proxySettings(tx.clusters.all()[0]))) {
       precondition('the proxy is not enabled: run "skein proxy enable" first');

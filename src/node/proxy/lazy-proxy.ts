@@ -11,7 +11,7 @@ import { Condition } from "../../system/async/condition.ts";
 import { DISABLED } from "../../model/proxy/status-text.ts";
 import { serve, type Route } from "../../system/rpc.ts";
 import { ProxyService } from "../../wire/generated/services.ts";
-import { certificateRoutes } from "./certificate-routes.ts";
+import { certificateCalls } from "./certificate-routes.ts";
 import type { ProxyDeps } from "./proxy-deps.ts";
 import type { Overlays } from "../../manager/overlays/overlays.ts";
 
@@ -39,11 +39,11 @@ export async function runLazyProxy(deps: ProxyDeps, signal: AbortSignal): Promis
 
 type StatusDeps = Pick<LeaderDeps, "store" | "clock">;
 
-export function proxyRoutes(deps: ProxyDeps, find?: Overlays["findListeners"]): readonly Route[] {
+export function proxyCalls(deps: ProxyDeps, find?: Overlays["findListeners"]): readonly Route[] {
   const status = serve(ProxyService.GetStatus, (_request, { signal }) =>
     readProxyStatus(deps, find && ((request) => find(request, signal))),
   );
-  return [status, ...certificateRoutes(deps)];
+  return [status, ...certificateCalls(deps)];
 }
 
 /** Without `observe`, the status has only what the store shows. */

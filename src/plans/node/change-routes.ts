@@ -4,7 +4,7 @@ import type { ChangeDeps } from "./change-deps.ts";
 import { onBehalfOf } from "../../manager/control-api/control-deps.ts";
 
 /** Serves the board's previews and histories to the CLI. Their code loads with the first call. */
-export function changeRoutes(deps: ChangeDeps): readonly Route[] {
+export function changeCalls(deps: ChangeDeps): readonly Route[] {
   return [
     serve(ChangesService.Plan, async (request, context) =>
       (await import("./plan-request.ts")).planRequest(

@@ -31,7 +31,7 @@ const MAX_PROJECTS = 1000;
 const MAX_TEXT_CHARS = 255;
 const PROJECT_NAME = /^[a-z0-9][a-z0-9_-]*$/;
 
-export function projectRoutes({ store, clock }: ControlDeps): readonly Route[] {
+export function projectCalls({ store, clock }: ControlDeps): readonly Route[] {
   const locks = new ProjectLocks(clock);
   const noteRenewal = (name: string): void =>
     store.view((tx) => void locks.isHeld(PROJECTS.get(tx, name)));

@@ -3,7 +3,7 @@ import { TakeoverService } from "../../wire/generated/services.ts";
 import type { ControlCall } from "./gather-facts.ts";
 
 /** The leader makes the Control calls that a worker's switch needs, for the caller's node only. */
-export function takeoverRoutes(control: () => Channel): readonly Route[] {
+export function takeoverCalls(control: () => Channel): readonly Route[] {
   const calls = () => import("./control-calls.ts");
   const callFor =
     ({ signal }: CallContext): ControlCall =>

@@ -19,7 +19,7 @@ import { invalid, notFound, precondition } from "../../manager/validation/refuse
 import { MAX_IDENTITY_CHARS } from "../../model/task/data-identity.ts";
 import { withReportedIdentity } from "../core/identity.ts";
 
-export function volumeListRoutes({
+export function volumeListCalls({
   store,
 }: {
   readonly store: Pick<Store, "view">;
@@ -36,7 +36,7 @@ export function volumeListRoutes({
 }
 
 /** The routes that agents call, which followers forward. */
-export function inventoryRoutes({ store }: { readonly store: Store }): readonly Route[] {
+export function inventoryCalls({ store }: { readonly store: Store }): readonly Route[] {
   return [
     serve(VolumesService.Report, async (inventory, context) => {
       const { otherNames, supersededNames, fullNames, guardedNames, identities } = inventory;

@@ -8,8 +8,8 @@ import type {
   TaskChange,
   ClusterChange,
 } from "../../../src/api/node-control.ts";
-import { changeRoutes } from "../../../src/plans/node/change-routes.ts";
-import { controlRoutes } from "../../../src/manager/control-api/control.ts";
+import { changeCalls } from "../../../src/plans/node/change-routes.ts";
+import { controlCalls } from "../../../src/manager/control-api/control.ts";
 import type { ManagerMember } from "../../../src/manager/control-api/control-deps.ts";
 import { ReplicatedStore } from "../../../src/manager/replicated-store/replicated-store.ts";
 import type { WriteTx } from "../../../src/manager/store/store.ts";
@@ -205,7 +205,7 @@ export class SoloNode implements NodeControl {
     const certificates = new SimCertificates(clock, entropy);
     const members = (): readonly ManagerMember[] => [member];
     const deps = { store: this.#store, clock, entropy, certificates, members, log: this.#deps.log };
-    const routes = [...controlRoutes(deps), ...changeRoutes(deps)];
+    const routes = [...controlCalls(deps), ...changeCalls(deps)];
     const caller = {
       nodeId: this.#nodeId,
       role: NodeRole.MANAGER,

@@ -1,6 +1,6 @@
 import test from "ava";
 import { Prng } from "../../../src/base/prng.ts";
-import { attachmentRoutes } from "../../../src/manager/control-api/attachments.ts";
+import { attachmentCalls } from "../../../src/manager/control-api/attachments.ts";
 import type { Store } from "../../../src/manager/store/store.ts";
 import {
   NodeRole,
@@ -35,7 +35,7 @@ async function newScene(): Promise<Scene> {
     tx.create("network", unallocatedNetwork("closed", ["10.0.2.0/24"]));
   });
   const entropy = new SimEntropy(new Prng(7));
-  const routes = attachmentRoutes({ store, clock: FROZEN_CLOCK, entropy });
+  const routes = attachmentCalls({ store, clock: FROZEN_CLOCK, entropy });
   const channelOf = (nodeId: string): ReturnType<typeof localChannel> =>
     localChannel(routes, { nodeId, role: NodeRole.WORKER, organization: "c" });
   return {

@@ -1,6 +1,6 @@
 import { OperationalError } from "../../../src/base/errors.ts";
 import { Prng } from "../../../src/base/prng.ts";
-import { controlRoutes } from "../../../src/manager/control-api/control.ts";
+import { controlCalls } from "../../../src/manager/control-api/control.ts";
 import type { ManagerMember } from "../../../src/manager/control-api/control-deps.ts";
 import type { ReplicatedStore } from "../../../src/manager/replicated-store/replicated-store.ts";
 import {
@@ -41,7 +41,7 @@ export class ControlScene {
     ({ store: this.store, raft: this.raft } = testStore());
     const entropy = new SimEntropy(new Prng(7));
     this.certificates = new SimCertificates(FROZEN_CLOCK, entropy);
-    const routes = controlRoutes({
+    const routes = controlCalls({
       store: this.store,
       clock: FROZEN_CLOCK,
       entropy,

@@ -1,4 +1,4 @@
-import { controlRoutes } from "../../../src/manager/control-api/control.ts";
+import { controlCalls } from "../../../src/manager/control-api/control.ts";
 import { JOB_HISTORIES } from "../../../src/manager/replicated-store/records/job-histories.ts";
 import {
   JobRun_State,
@@ -136,7 +136,7 @@ export class JobScene extends BoardScene {
   ): Promise<Response> {
     const { clock, entropy } = this.process;
     const certificates = new SimCertificates(clock, entropy);
-    const routes = controlRoutes({
+    const routes = controlCalls({
       store: this.store,
       clock,
       entropy,

@@ -1,4 +1,4 @@
-import { rebalanceRoutes } from "../../../src/manager/control-api/services/balancing.ts";
+import { rebalanceCalls } from "../../../src/manager/control-api/services/balancing.ts";
 import { isDirty } from "../../../src/manager/orchestrator/dirty.ts";
 import { isWanted, stateOf } from "../../../src/manager/orchestrator/task-order.ts";
 import { rebalanceStateOf } from "../../../src/manager/replicated-store/records/balancing-records.ts";
@@ -24,7 +24,7 @@ export class BalancingCluster extends TestCluster {
   readonly nodeIds: readonly string[];
   /** Every task that rebalancing has created. */
   readonly created: model.Task[] = [];
-  readonly #channel = localChannel(rebalanceRoutes(this, this.rebalancer), MANAGER);
+  readonly #channel = localChannel(rebalanceCalls(this, this.rebalancer), MANAGER);
 
   constructor(seed: number, nodeCount: number) {
     const nodeIds = Array.from({ length: nodeCount }, (_, at) => `n${at + 1}`);

@@ -1,6 +1,6 @@
 import { tmpdir } from "node:os";
 import test from "ava";
-import { usageRoutes } from "../../../src/manager/dispatcher/usage/usage-routes.ts";
+import { usageCalls } from "../../../src/manager/dispatcher/usage/usage-routes.ts";
 import { NodeRole, TaskState } from "../../../src/model/generated/types.ts";
 import { localChannel } from "../../../src/node/manager/local-channel.ts";
 import { realClock } from "../../../src/system/real/clock.ts";
@@ -31,7 +31,7 @@ async function firstReportMs(runningAtMs: number): Promise<number> {
         controller.abort();
       },
     },
-    localChannel(usageRoutes({ store: testStore().store, clock }), caller),
+    localChannel(usageCalls({ store: testStore().store, clock }), caller),
     controller.signal,
   );
   return reportedAtMs;

@@ -15,7 +15,7 @@ import {
 import { onBehalfOf, type ControlDeps } from "../control-deps.ts";
 
 /** Passes the agents' samples to the leader's autoscaler. */
-export function loadRoutes(autoscaler: {
+export function loadCalls(autoscaler: {
   report(nodeId: string, usages: readonly TaskUsage[]): void;
 }): readonly Route[] {
   return [
@@ -32,7 +32,7 @@ interface Planner {
 }
 
 /** A request is only a flag in the store. The leader's loop makes the moves. */
-export function rebalanceRoutes(
+export function rebalanceCalls(
   { store }: Pick<ControlDeps, "store">,
   planner: Planner,
 ): readonly Route[] {

@@ -35,7 +35,7 @@ const MAX_VOLUME_NOTES = 10;
  * Explains the state of tasks and services. Reads only the store, so all managers return the same
  * text.
  */
-export function explanationRoutes({ store, clock }: ControlDeps): readonly Route[] {
+export function explanationCalls({ store, clock }: ControlDeps): readonly Route[] {
   return [
     serve(ExplanationsService.Explain, async ({ taskId, serviceId }) => {
       if ((taskId === "") === (serviceId === "")) {

@@ -21,7 +21,7 @@ import { invalid, notFound, precondition } from "../../validation/refuse.ts";
 import { onBehalfOf, type ControlDeps } from "../control-deps.ts";
 import { ONE_OFF_LEASES } from "../../replicated-store/records/one-off-leases.ts";
 
-export function jobRoutes({ store }: ControlDeps): readonly Route[] {
+export function jobCalls({ store }: ControlDeps): readonly Route[] {
   return [
     serve(JobsService.List, async ({ serviceId }) =>
       store.view((tx) => {

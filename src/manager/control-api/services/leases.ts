@@ -39,7 +39,7 @@ export interface LeaseDeps {
 }
 
 /** The route that agents call. Create it when the manager starts, also on a follower. */
-export function leaseRoutes(deps: LeaseDeps): readonly Route[] {
+export function leaseCalls(deps: LeaseDeps): readonly Route[] {
   const leases = new Leases(deps);
   return [
     serve(AgentsService.RenewLeases, async (request, context) => {

@@ -19,7 +19,7 @@ import { imageKeyOf } from "../../../images/model/reference.ts";
 import { IMAGES } from "../../../images/manager/image-records.ts";
 
 /** Routes for canaries and revisions. */
-export function rolloutRoutes(deps: ControlDeps): readonly Route[] {
+export function rolloutCalls(deps: ControlDeps): readonly Route[] {
   const { store, clock } = deps;
   return [
     serve(ChangesService.Promote, async ({ serviceId }, context) => {

@@ -49,7 +49,7 @@ import { checkServiceVersion } from "../spec-versions.ts";
 const MAX_AUTHOR_LENGTH = 200;
 
 /** Routes for services. Checks against other objects run inside the transaction. */
-export function serviceRoutes(deps: ControlDeps): readonly Route[] {
+export function serviceCalls(deps: ControlDeps): readonly Route[] {
   const { store } = deps;
   return [
     ...createRoutes(deps),

@@ -34,7 +34,7 @@ export const MAX_OBJECTS = 500;
 const PLACEHOLDER_DATA = new Uint8Array(1);
 
 /** Dry run of a stack deployment, with the same functions as the real writes. */
-export function stackRoutes({ store, clock }: ControlDeps): readonly Route[] {
+export function stackCalls({ store, clock }: ControlDeps): readonly Route[] {
   return [
     serve(StacksService.Check, async (request, context) => {
       const { networks, secrets, configs, services, removedServiceIds } = request;

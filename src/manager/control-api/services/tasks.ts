@@ -14,7 +14,7 @@ import { anyOf, labelsOf, matchesCommon } from "../../store/filters.ts";
 import { notFound } from "../../validation/refuse.ts";
 import { isUpToDate } from "../../orchestrator/dirty.ts";
 
-export function taskRoutes({ store }: ControlDeps): readonly Route[] {
+export function taskCalls({ store }: ControlDeps): readonly Route[] {
   return [
     serve(ControlService.GetTask, async ({ taskId }) => {
       const task = store.view((tx) => tx.tasks.get(taskId)) ?? notFound("task", taskId);

@@ -29,7 +29,7 @@ interface NodeUsage {
 }
 
 /** Collects the latest report of each node on the leader. */
-export function usageRoutes({
+export function usageCalls({
   store,
   clock,
 }: {

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import test from "ava";
 import { OperationalError } from "../../../../src/base/errors.ts";
-import { attachmentRoutes } from "../../../../src/manager/control-api/attachments.ts";
+import { attachmentCalls } from "../../../../src/manager/control-api/attachments.ts";
 import { LeadingOverlays } from "../../../../src/manager/overlays/leading-overlays.ts";
 import { NodeRole, TaskState, type Task } from "../../../../src/model/generated/types.ts";
 import { configuredAddresses } from "../../../../src/model/labels/reservation.ts";
@@ -109,7 +109,7 @@ class Scene {
       process: { clock, entropy },
     } = this.cluster;
     const caller = { nodeId: "n1", role: NodeRole.WORKER, organization: "c" };
-    const channel = localChannel(attachmentRoutes({ store, clock, entropy }), caller);
+    const channel = localChannel(attachmentCalls({ store, clock, entropy }), caller);
     return {
       ...channel,
       unary: async (...call) => {
