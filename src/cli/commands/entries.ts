@@ -162,7 +162,7 @@ export const ENTRIES: readonly Entry[] = [
     name: "volume",
     summary: "Find, move, back up and remove the services' data",
     heading: RUN,
-    load: async () => (await import("../../volumes/cli/volume.ts")).volume,
+    load: async () => (await import("./objects/volume.ts")).volume,
   },
   {
     name: "node",

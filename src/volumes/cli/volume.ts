@@ -1,5 +1,5 @@
 import { VOLUMES_PATH, homeOf, removeVolume, volumePath, listVolumes } from "./volume-client.ts";
-import { defineCommand, entryOf, refuse, type CommandGroup } from "../../cli/command.ts";
+import { defineCommand, refuse } from "../../cli/command.ts";
 import type { Volume, VolumeCopy } from "./volume-types.ts";
 import { gather } from "../../cli/exit.ts";
 import { switchFlag, textFlag } from "../../cli/flags/flag.ts";
@@ -14,7 +14,6 @@ import { move } from "./volume-move.ts";
 import { backupRecord } from "../../api/json/backups-json.ts";
 import { humanDuration } from "../../cli/format/ago.ts";
 import { lastBackupText } from "../../model/status/backup-status.ts";
-import { restoreCommand } from "../../backups/cli/volume-restore.ts";
 
 const STYLE: ListingStyle = {
   table: "{{.Name}}\t{{.Home}}\t{{.Size}}\t{{.Copies}}\t{{.Services}}",
@@ -159,21 +158,16 @@ const remove = defineCommand({
   },
 });
 
-export const volume: CommandGroup = {
-  name: "volume",
-  summary: "Find, move, back up and remove the services' data",
-  commands: [
-    list,
-    inspect,
-    move,
-    exportCommand,
-    importCommand,
-    restoreCommand,
-    choose,
-    forget,
-    remove,
-  ].map(entryOf),
-};
+export const VOLUME_COMMANDS = [
+  list,
+  inspect,
+  move,
+  exportCommand,
+  importCommand,
+  choose,
+  forget,
+  remove,
+];
 
 function choiceQuestion(chosen: Volume, node: string): string | undefined {
   const isNamed = (copy: VolumeCopy): boolean => copy.Hostname === node || copy.NodeID === node;
