@@ -27,6 +27,7 @@ import { realClock } from "../src/system/real/clock.ts";
 import { realEntropy } from "../src/system/real/entropy.ts";
 import { stopFreezing } from "../src/base/object/deep-freeze.ts";
 import { formManagers, silent } from "./managers.ts";
+import { FEATURE_LOOPS } from "../src/node/manager/features.ts";
 
 // Times a service from creation until all its tasks are assigned, on the leader of three managers.
 // Covers the orchestrator, allocator, scheduler and store, including encoding, LevelDB syncs and
@@ -72,7 +73,7 @@ async function measure(replicas: number): Promise<Timings> {
   const { store, ended } = await formManagers(3, directory, managersLifetime.signal);
   const leadership = new AbortController();
   const deps = { store, clock: realClock, entropy: realEntropy, log: silent };
-  const leading = runLeader(deps, leadership.signal);
+  const leading = runLeader(deps, leadership.signal, FEATURE_LOOPS);
   try {
     await prepare(store);
     return await deploy(store, replicas);

@@ -25,6 +25,7 @@ import { until } from "../../test/e2e/rig/shell.ts";
 import { webService } from "../../test/manager/support/cluster.ts";
 import { SILENT_LOG, testStore } from "../../test/manager/support/test-store.ts";
 import { node } from "../../test/support/build.ts";
+import { FEATURE_LOOPS } from "../../src/node/manager/features.ts";
 
 const SERVICES = [
   "search",
@@ -72,7 +73,7 @@ export class SimulatedCluster implements Disposable {
         );
       }
     });
-    void runLeader({ ...CONTEXT, store }, this.#lifetime.signal);
+    void runLeader({ ...CONTEXT, store }, this.#lifetime.signal, FEATURE_LOOPS);
     await until("all tasks run", () => this.#running().length === taskCount, {
       withinMs: 120_000,
       everyMs: 500,

@@ -14,6 +14,8 @@ import type { assignmentMessages } from "../../src/manager/dispatcher/streams.ts
 import type { createOverlays } from "../../src/manager/overlays/overlays.ts";
 import type { waitingTask } from "../../src/manager/allocator/allocate.ts";
 import { TurnLimit } from "../../src/system/async/pacing.ts";
+import type { runLeader } from "../../src/manager/leader/leader.ts";
+import { imageRetention } from "../../src/images/manager/image-retention.ts";
 
 export function wrapRunReconciler(current: typeof runReconciler): typeof runReconciler {
   return mapArguments(current, (reconciler, deps, signal, resyncOffsetMs = 0) => [
@@ -21,6 +23,14 @@ export function wrapRunReconciler(current: typeof runReconciler): typeof runReco
     deps,
     signal,
     resyncOffsetMs,
+  ]);
+}
+
+export function wrapRunLeader(current: typeof runLeader): typeof runLeader {
+  return mapArguments(current, (deps, signal, featureLoops = [imageRetention]) => [
+    deps,
+    signal,
+    featureLoops,
   ]);
 }
 

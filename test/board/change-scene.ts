@@ -19,6 +19,7 @@ import { ControlService } from "../../src/wire/generated/services.ts";
 import { TestCluster } from "../manager/support/cluster.ts";
 import { SimCertificates } from "../sim/certificates.ts";
 import { never } from "./scene.ts";
+import { featureCalls } from "../../src/node/manager/features.ts";
 
 /** A simulated cluster with the leader's routes for services and their changes. */
 export class ChangeScene extends TestCluster {
@@ -30,7 +31,10 @@ export class ChangeScene extends TestCluster {
     const certificates = new SimCertificates(clock, entropy);
     const deps = { store: this.store, clock, entropy, log, certificates, members: () => [] };
     const caller = { nodeId: "n1", role: NodeRole.MANAGER, organization: "cluster" };
-    this.#channel = localChannel([...controlCalls(deps), ...changeCalls(deps)], caller);
+    this.#channel = localChannel(
+      [...controlCalls(deps), ...featureCalls(deps), ...changeCalls(deps)],
+      caller,
+    );
   }
 
   call<Request, Response>(

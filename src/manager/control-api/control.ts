@@ -10,14 +10,12 @@ import { secretCalls } from "./secrets.ts";
 import { serviceCalls } from "./services/services.ts";
 import { stackCalls } from "./services/stacks.ts";
 import { taskCalls } from "./services/tasks.ts";
-import { imageCalls } from "../../images/manager/catalog.ts";
 import { volumeListCalls } from "../../volumes/manager/record-routes.ts";
 import { jobCalls } from "./services/jobs.ts";
 import { rolloutCalls } from "./services/rollouts.ts";
-import { projectCalls } from "../../projects/manager/project-routes.ts";
 
 /**
- * All routes of the Control service. Writes succeed only on the leader. Source of the behaviour:
+ * The core's calls of the Control API. Writes succeed only on the leader. Source of the behaviour:
  * swarmkit manager/controlapi.
  */
 export function controlCalls(deps: ControlDeps): readonly Route[] {
@@ -32,8 +30,6 @@ export function controlCalls(deps: ControlDeps): readonly Route[] {
     ...secretCalls(deps),
     ...configCalls(deps),
     ...stackCalls(deps),
-    ...projectCalls(deps),
-    ...imageCalls(deps),
     ...volumeListCalls(deps),
     ...explanationCalls(deps),
     ...readOnlyObjectCalls(deps),

@@ -8,7 +8,6 @@ import { allocation } from "./loops/allocation.ts";
 import { delayedStarts } from "./loops/delayed-starts.ts";
 import { enforcement } from "./loops/enforcement.ts";
 import { featureUse } from "./upkeep/feature-use.ts";
-import { imageRetention } from "../../images/manager/image-retention.ts";
 import { holds } from "./loops/holds.ts";
 import { moves } from "./loops/moves.ts";
 import { networkKeys } from "./loops/network-keys.ts";
@@ -81,7 +80,9 @@ export async function followLeadership(
   }
 }
 
-const RECONCILERS: readonly ((deps: LoopDeps) => Reconciler)[] = [
+export type CreateReconciler = (deps: LoopDeps) => Reconciler;
+
+const CORE_LOOPS: readonly CreateReconciler[] = [
   replicaCounts,
   replacements,
   delayedStarts,
@@ -98,14 +99,17 @@ const RECONCILERS: readonly ((deps: LoopDeps) => Reconciler)[] = [
   returningHosts,
   anchoredTasks,
   leaseExpiry,
-  imageRetention,
   holds,
   schedules,
   oneOffJobs,
 ];
 
 /** Runs the control loops until `signal` aborts. A failed loop restarts alone. */
-export async function runLeader(leaderDeps: LeaderDeps, signal: AbortSignal): Promise<void> {
+export async function runLeader(
+  leaderDeps: LeaderDeps,
+  signal: AbortSignal,
+  featureLoops: readonly CreateReconciler[],
+): Promise<void> {
   // The leader's services have just scanned the store in this turn.
   await leaderDeps.clock.sleep(0, signal);
   // Subscribe before the loops do, so that the allocator is up to date when they see a commit.
@@ -122,7 +126,7 @@ export async function runLeader(leaderDeps: LeaderDeps, signal: AbortSignal): Pr
     supervised(deps, name, (inner) => run({ ...deps, log: deps.log.child(name) }, inner))(signal);
   try {
     const running: Promise<void>[] = [];
-    for (const [index, createReconciler] of RECONCILERS.entries()) {
+    for (const [index, createReconciler] of [...CORE_LOOPS, ...featureLoops].entries()) {
       // Each loop starts with a full scan. Yield between scans so that heartbeats are sent.
       await deps.clock.sleep(0, signal);
       const { name } = createReconciler(deps);

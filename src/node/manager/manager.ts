@@ -35,6 +35,7 @@ import type { ImageReplica } from "../../images/node/store/replica.ts";
 import type { LeaderDeps } from "../../manager/leader/loop-deps.ts";
 import { supervised } from "../../manager/leader/supervise.ts";
 import { volumeBackupMetrics } from "../backup/backup-metrics.ts";
+import { FEATURE_LOOPS } from "./features.ts";
 
 /** With more nodes, a follower lists them from its own store. */
 const MAX_FORWARDED_NODES = 100;
@@ -260,7 +261,9 @@ export class Manager {
     };
     await runConcurrently(leaderSignal, [
       ...this.#services.leaderLoops(),
-      supervised(this.#deps, "orchestration", (signal) => runLeader(leaderDeps, signal)),
+      supervised(this.#deps, "orchestration", (signal) =>
+        runLeader(leaderDeps, signal, FEATURE_LOOPS),
+      ),
     ]);
   }
 

@@ -54,6 +54,7 @@ import { deployerCalls } from "../../access/manager/deployer-routes.ts";
 import { supervised, type Loop } from "../../manager/leader/supervise.ts";
 import { LazyBackups } from "../backup/lazy-backups.ts";
 import { fencingStore } from "../../access/manager/fencing-store.ts";
+import { featureCalls } from "./features.ts";
 
 /** All managers have the same weight when an agent picks one. Source: swarmkit remotes. */
 const PEER_WEIGHT = 10;
@@ -109,8 +110,10 @@ export class ManagerServices {
     const members = (): RaftStatus["members"] =>
       raft.status().members.map((member) => ({ ...member, reachable: isReplicating(member) }));
     const usage = usageCalls(deps);
+    const confined = { ...deps, members, store: confiningStore(fenced) };
     const control = [
-      ...controlCalls({ ...deps, members, store: confiningStore(fenced) }),
+      ...controlCalls(confined),
+      ...featureCalls(confined),
       ...changeCalls({ ...deps, members }),
       ...proxyCalls(deps, this.#overlays.findListeners),
       ...tokenCalls(deps),

@@ -44,6 +44,7 @@ import { serve, type Channel, type Route } from "../../../src/system/rpc.ts";
 import { LogsService } from "../../../src/wire/generated/services.ts";
 import { SimCertificates } from "../../sim/certificates.ts";
 import { ROOT_PEM } from "./root-certificate.ts";
+import { featureCalls } from "../../../src/node/manager/features.ts";
 
 const NO_SWARM =
   'This node is not a swarm manager. Use "docker swarm init" or "docker swarm join" to connect this node to swarm and try again.';
@@ -205,7 +206,7 @@ export class SoloNode implements NodeControl {
     const certificates = new SimCertificates(clock, entropy);
     const members = (): readonly ManagerMember[] => [member];
     const deps = { store: this.#store, clock, entropy, certificates, members, log: this.#deps.log };
-    const routes = [...controlCalls(deps), ...changeCalls(deps)];
+    const routes = [...controlCalls(deps), ...featureCalls(deps), ...changeCalls(deps)];
     const caller = {
       nodeId: this.#nodeId,
       role: NodeRole.MANAGER,

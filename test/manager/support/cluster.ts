@@ -25,6 +25,7 @@ import { Agents } from "./agents.ts";
 import type { LocalRaft } from "./local-raft.ts";
 import { testStore } from "./test-store.ts";
 import { Rebalancer } from "../../../src/manager/leader/automation/rebalancer.ts";
+import { FEATURE_LOOPS } from "../../../src/node/manager/features.ts";
 
 /** Runs the leader's loops on a single-member store with simulated agents. */
 export class TestCluster {
@@ -64,6 +65,7 @@ export class TestCluster {
     this.#leading = runLeader(
       { store: this.store, clock, entropy, log, rebalance },
       this.#leadership.signal,
+      FEATURE_LOOPS,
     );
   }
 

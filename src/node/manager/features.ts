@@ -1,0 +1,14 @@
+// The features' parts of a manager. Their HTTP routes are listed in ../features.ts.
+import { imageCalls } from "../../images/manager/catalog.ts";
+import { imageRetention } from "../../images/manager/image-retention.ts";
+import type { ControlDeps } from "../../manager/control-api/control-deps.ts";
+import type { CreateReconciler } from "../../manager/leader/leader.ts";
+import { projectCalls } from "../../projects/manager/project-routes.ts";
+import type { Route } from "../../system/rpc.ts";
+
+/** Lists the features' calls that need only the store. `ManagerServices` lists those with state of their own. */
+export function featureCalls(deps: ControlDeps): readonly Route[] {
+  return [...projectCalls(deps), ...imageCalls(deps)];
+}
+
+export const FEATURE_LOOPS: readonly CreateReconciler[] = [imageRetention];
