@@ -93,7 +93,16 @@ export const MEMBERS = {
     "projects/node",
     "takeover/node",
   ],
-  api: ["access/api", "images/api", "plans/api", "projects/api", "takeover/api", "volumes/api"],
+  api: [
+    "access/api",
+    "backups/api",
+    "images/api",
+    "plans/api",
+    "projects/api",
+    "proxy/api",
+    "takeover/api",
+    "volumes/api",
+  ],
   cli: [
     "access/cli",
     "backups/cli",

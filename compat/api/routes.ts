@@ -4,6 +4,8 @@ import { controlOf, withElectionRetry, type ControlCall } from "../../src/api/co
 import type { ApiRequest, ApiRoute } from "../../src/api/http/request.ts";
 import type { apiRoutes } from "../../src/api/routes.ts";
 import type { runAction } from "../../src/node/board/actions.ts";
+import { featureRoutes } from "../../src/node/features.ts";
+import { withMembers } from "../wrap.ts";
 
 /** Released requests have no caller, and every client had full access. */
 const ADMIN: ApiRequest["caller"] = { kind: "local", name: "socket", role: "admin" };
@@ -30,14 +32,15 @@ function withControl(route: ApiRoute, control: ControlCall | undefined): ApiRout
   };
 }
 
-/** Released requests have no `control`. */
+/** Released callers list no features, and their requests have no `control` or `engine`. */
 export function wrapApiRoutes(current: typeof apiRoutes): typeof apiRoutes {
   return (deps, engine, ring) => {
     const control = withElectionRetry(controlOf(deps.node, deps.clock), deps.clock);
-    return current(deps, engine, ring).map((route) => ({
+    const { features = featureRoutes(deps) }: Partial<typeof deps> = deps;
+    return current(withMembers(deps, { features }), engine, ring).map((route) => ({
       ...route,
       handle: (request: Omit<ApiRequest, "control" | "caller">) =>
-        route.handle({ control, caller: ADMIN, ...request }),
+        route.handle({ control, engine, caller: ADMIN, ...request }),
     }));
   };
 }

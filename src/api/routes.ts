@@ -8,7 +8,6 @@ import type { EventRing } from "./events/event-ring.ts";
 import { apiDocument } from "./description/document.ts";
 import { eventRoutes } from "./events/events.ts";
 import { backupRoutes } from "./swarm/backup.ts";
-import { checkStackRoute } from "../plans/api/check-stack.ts";
 import { explainRoutes } from "./swarm/explain.ts";
 import { jobRoutes } from "./automation/jobs.ts";
 import { logRoutes } from "./objects/logs.ts";
@@ -20,22 +19,12 @@ import { serviceRoutes } from "./objects/services.ts";
 import { monitoringRoutes, type NodeMonitor } from "./swarm/monitoring.ts";
 import { swarmRoutes } from "./swarm/swarm.ts";
 import { systemRoutes } from "./swarm/system.ts";
-import { volumeDataRoutes } from "../volumes/api/volume-data.ts";
-import { volumeRoutes } from "../volumes/api/volumes.ts";
 import type { TokenAccess } from "../access/api/token-access.ts";
 import { tokenRoutes } from "../access/api/token-routes.ts";
 import { taskRoutes } from "./objects/tasks.ts";
-import { imageRoutes } from "../images/api/images.ts";
-import { switchRoutes, type HostSwitch } from "../takeover/api/switch-routes.ts";
-import { proxyRoutes } from "./swarm/proxy.ts";
 import type { Client } from "../access/api/admit.ts";
-import { planRoute } from "../plans/api/plan.ts";
 import { rebalanceRoutes } from "./automation/rebalance.ts";
-import { rolloutRoutes } from "../plans/api/rollouts.ts";
 import type { Context } from "../system/context.ts";
-import { projectRoutes } from "../projects/api/projects.ts";
-import { scheduledBackupRoutes } from "./swarm/backups.ts";
-import { restoreRoutes } from "./swarm/restore.ts";
 
 export type BoardHandler = (
   request: IncomingMessage,
@@ -46,10 +35,10 @@ export type BoardHandler = (
 
 export interface ApiDeps extends Pick<Context, "clock" | "entropy" | "log"> {
   readonly node: NodeControl;
+  /** The routes that features add to those of the core. */
+  readonly features: readonly ApiRoute[];
   readonly metrics?: Metrics | undefined;
   readonly monitor?: NodeMonitor;
-  /** Absent without a Docker Engine. */
-  readonly hostSwitch?: HostSwitch | undefined;
   /** Host names, besides loopback, that clients may use over plain TCP. */
   readonly allowedHosts?: readonly string[] | undefined;
   /** Name or id of the group that may use the Unix socket. Defaults to `docker` if that exists. */
@@ -71,8 +60,8 @@ export function apiRoutes(
     clock,
     entropy,
     monitor,
-    hostSwitch,
-  }: Pick<ApiDeps, "hostSwitch" | "monitor" | "node" | "clock" | "entropy">,
+    features,
+  }: Pick<ApiDeps, "features" | "monitor" | "node" | "clock" | "entropy">,
   engine: LocalEngine | undefined,
   ring: EventRing,
 ): readonly ApiRoute[] {
@@ -83,9 +72,6 @@ export function apiRoutes(
     ...swarmRoutes({ node }),
     ...tokenRoutes(entropy),
     ...backupRoutes(node),
-    ...restoreRoutes(node),
-    ...scheduledBackupRoutes(node),
-    ...switchRoutes(hostSwitch),
     ...serviceRoutes({ entropy, engine }),
     ...jobRoutes(),
     ...taskRoutes(clock),
@@ -93,17 +79,10 @@ export function apiRoutes(
     ...networkRoutes({ engine, node }),
     ...secretRoutes(),
     ...configRoutes(),
-    checkStackRoute(),
-    planRoute(engine),
-    ...rolloutRoutes(),
-    ...projectRoutes(clock),
     ...explainRoutes(),
-    ...volumeRoutes(),
-    ...imageRoutes({ node, clock }),
-    ...proxyRoutes(),
-    ...volumeDataRoutes(node),
     ...rebalanceRoutes(),
     ...logRoutes({ node, clock }),
+    ...features,
     {
       method: "GET",
       path: "/skein/openapi.json",

@@ -246,6 +246,7 @@ export class ApiServer {
     const apiRequest: ApiRequest = {
       caller,
       control: request.method === "GET" ? control : audited(record, control),
+      engine: this.#engine,
       version: requestedVersion(match.version),
       url,
       params: match.params,

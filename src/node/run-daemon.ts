@@ -35,6 +35,7 @@ import { Monitor } from "./monitor/monitor.ts";
 import { StateDirectory } from "./state/state-directory.ts";
 import { lazyTakeover, type LazyTakeover } from "../takeover/node/lazy-takeover.ts";
 import { listenersOf } from "../access/api/listener.ts";
+import { featureRoutes } from "./features.ts";
 
 /**
  * Runs a node and its API until `signal` aborts. After a disk failure the daemon stays up in state
@@ -115,12 +116,13 @@ async function serveApi(
   const hosts = [...options.hosts, ...[...inheritedSockets.keys()].map((path) => `unix://${path}`)];
   const access = { allowedHosts, socketGroup, inheritedSockets };
   const tokens = tokenAccess(daemon, context.clock, allowedHosts ?? []);
+  const features = featureRoutes({ ...context, node: daemon });
   let markStarted = (): void => undefined;
   const started = new Promise<void>((resolve) => (markStarted = resolve));
   // Open the API first: if its port is taken, a crash-looping daemon must not disturb the
   // cluster.
   const api = await ApiServer.open(
-    { ...context, ...access, node: daemon, tokens, started, board: board.serve },
+    { ...context, ...access, node: daemon, features, tokens, started, board: board.serve },
     hosts,
     tls,
   );

@@ -27,6 +27,7 @@ import { ApiScene } from "../api/support/api-scene.ts";
 import { SoloNode } from "../api/support/solo-node.ts";
 import { StandInEngine } from "../api/support/stand-in-engine.ts";
 import { TestCa } from "../api/support/tls-files.ts";
+import { withFeatures } from "../api/support/with-features.ts";
 
 const CONTEXT = { clock: realClock, entropy: realEntropy, log: SILENT_LOG };
 const UPGRADE = { Connection: "Upgrade", Upgrade: "tcp" };
@@ -56,7 +57,11 @@ async function serve(t: ExecutionContext, { daemon, path }: Machine) {
   const board = await lazyBoard({ ...context, daemon, options, tls });
   const [socketPath, port] = [`${path}/api.sock`, await reservePort()];
   const hosts = [`unix://${socketPath}`, `tcp://127.0.0.1:${port}`];
-  const api = await ApiServer.open({ ...context, node: daemon, board: board.serve }, hosts, tls);
+  const api = await ApiServer.open(
+    withFeatures({ ...context, node: daemon, board: board.serve }),
+    hosts,
+    tls,
+  );
   t.teardown(async () => {
     board[Symbol.dispose]();
     ca[Symbol.dispose]();
@@ -80,7 +85,7 @@ test("access: every route declares it, and GET and HEAD only read", (t) => {
   const engine = new LocalEngine("/nowhere.sock", realClock);
   const ring = new EventRing(node, realClock);
   const routes = [
-    ...apiRoutes({ ...CONTEXT, node }, engine, ring),
+    ...apiRoutes(withFeatures({ ...CONTEXT, node }), engine, ring),
     ...boardRoutes(CONTEXT as Parameters<typeof boardRoutes>[0]),
   ];
   ring.close();

@@ -12,6 +12,7 @@ import { realClock } from "../../src/system/real/clock.ts";
 import { realEntropy } from "../../src/system/real/entropy.ts";
 import { SILENT_LOG } from "../manager/support/test-store.ts";
 import { SoloNode } from "../api/support/solo-node.ts";
+import { withFeatures } from "../api/support/with-features.ts";
 
 export const PAGE = "docs/reference/role-routes.md";
 
@@ -38,7 +39,7 @@ export function allRoutes(): readonly Route[] {
   const ring = new EventRing(node, realClock);
   ring.close();
   const board = boardRoutes(context as Parameters<typeof boardRoutes>[0]);
-  return [...apiRoutes({ ...context, node }, undefined, ring), ...board];
+  return [...apiRoutes(withFeatures({ ...context, node }), undefined, ring), ...board];
 }
 
 export function engineRoutes(): readonly Route[] {

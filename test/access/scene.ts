@@ -16,6 +16,7 @@ import { Machine, until } from "../node/machines.ts";
 import { reservePort } from "../support/addresses.ts";
 import { RecordingLog } from "../support/recording-log.ts";
 import { TestCa } from "../api/support/tls-files.ts";
+import { withFeatures } from "../api/support/with-features.ts";
 
 export interface Answer {
   readonly status: number;
@@ -91,7 +92,7 @@ export async function openRoleScene(t: ExecutionContext): Promise<RoleScene> {
   ];
   const tokens = tokenAccess(daemon, realClock, []);
   const api = await ApiServer.open(
-    { ...context, node: daemon, tokens, board: board.serve },
+    withFeatures({ ...context, node: daemon, tokens, board: board.serve }),
     hosts,
     tls,
   );

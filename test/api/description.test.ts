@@ -11,13 +11,14 @@ import { SimEntropy } from "../sim/entropy.ts";
 import { ApiScene } from "./support/api-scene.ts";
 import { keyOf } from "./support/checked-routes.ts";
 import { SoloNode } from "./support/solo-node.ts";
+import { withFeatures } from "./support/with-features.ts";
 
 test("OpenAPI: describes exactly the registered routes", (t) => {
   const deps = { clock: realClock, entropy: new SimEntropy(new Prng(1)), log: SILENT_LOG };
   const node = new SoloNode(deps);
   const engine = new LocalEngine("/nowhere.sock", realClock);
   const ring = new EventRing(node, realClock);
-  const routes = apiRoutes({ ...deps, node }, engine, ring);
+  const routes = apiRoutes(withFeatures({ ...deps, node }), engine, ring);
   ring.close();
   engine.close();
 

@@ -13,6 +13,7 @@ import { SILENT_LOG } from "../manager/support/test-store.ts";
 import { SimEntropy } from "../sim/entropy.ts";
 import { ApiScene, openStream } from "./support/api-scene.ts";
 import { SoloNode } from "./support/solo-node.ts";
+import { withFeatures } from "./support/with-features.ts";
 
 const message = (text: string): string => `${JSON.stringify({ message: text })}\n`;
 
@@ -289,7 +290,7 @@ test("listen: replaces the stale socket of a killed daemon", async (t) => {
 
 function deps(): Parameters<typeof ApiServer.open>[0] {
   const base = { clock: realClock, entropy: new SimEntropy(new Prng(1)), log: SILENT_LOG };
-  return { ...base, node: new SoloNode(base) };
+  return withFeatures({ ...base, node: new SoloNode(base) });
 }
 
 async function listenError(host: string): Promise<string> {

@@ -23,6 +23,7 @@ import { TestCa, type TlsIdentity } from "../api/support/tls-files.ts";
 import { skein } from "../cli/run-in-process.ts";
 import { SILENT_LOG } from "../manager/support/test-store.ts";
 import { Machine, never, until } from "../node/machines.ts";
+import { withFeatures } from "../api/support/with-features.ts";
 
 const boardListen = "127.0.0.1:0";
 
@@ -47,7 +48,7 @@ async function serve(
   });
   const socket = `${path}/api.sock`;
   const [host, plain] = [`unix://${socket}`, address.replace(/\d+$/, "4379")];
-  const api = await ApiServer.open({ ...context, node: daemon, board: board.serve }, [
+  const api = await ApiServer.open(withFeatures({ ...context, node: daemon, board: board.serve }), [
     host,
     `tcp://${plain}`,
   ]);

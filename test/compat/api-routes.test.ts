@@ -14,6 +14,7 @@ import { realClock as clock } from "../../src/system/real/clock.ts";
 import { realEntropy as entropy } from "../../src/system/real/entropy.ts";
 import { ApiScene } from "../api/support/api-scene.ts";
 import { SILENT_LOG as log } from "../manager/support/test-store.ts";
+import { readText, send, transportTo } from "../../src/rpc/engine-api/http-client.ts";
 
 const { signal } = new AbortController();
 
@@ -46,7 +47,9 @@ test("compat: route factories use the control that they are given", async (t) =>
   t.is(await handle(released(nodeRoutes, control), "/nodes"), "list");
   t.is(await handle(released(serviceRoutes, { control, entropy }), "/services"), "list");
   t.is(await handle([released(checkStackRoute, control)], "/swarm/check-stack"), "list");
-  t.is(await handle(apiRoutes({ node, clock, entropy }, undefined, ring), "/tasks"), "list");
+  const all = released(apiRoutes, { node, clock, entropy }, undefined, ring);
+  t.is(await handle(all, "/tasks"), "list");
+  t.is(await handle(all, "/swarm/check-stack"), "list");
 });
 
 test("compat: the API server serves a route that declares no access", async (t) => {
@@ -55,9 +58,19 @@ test("compat: the API server serves a route that declares no access", async (t) 
   const path = `${scene.socket}2`;
   const deps = { node: scene.node, clock, entropy, log };
   const routes = (): readonly ApiRoute[] => [route as unknown as ApiRoute];
-  await using _server = await ApiServer.open(deps, [`unix://${path}`], undefined, routes);
+  await using _server = await ApiServer.open(deps as never, [`unix://${path}`], undefined, routes);
 
   t.deepEqual(await queryDocker(path, "/own", signal), { own: true });
+});
+
+test("compat: an API server that is given no features serves the routes of all", async (t) => {
+  await using scene = await ApiScene.managing();
+  const path = `${scene.socket}2`;
+  const deps = { node: scene.node, clock, entropy, log };
+  await using _server = await ApiServer.open(deps as never, [`unix://${path}`]);
+  const response = await send(transportTo({ socketPath: path }), { path: "/skein/volumes" });
+
+  t.is((await readText(response)).trim(), "[]");
 });
 
 test("compat: the routes of a read-only board refuse writes without a server", async (t) => {

@@ -9,7 +9,7 @@ import {
   type Cluster,
 } from "../../src/model/generated/types.ts";
 import { LABELS } from "../../src/model/labels/table.ts";
-import { explainProxy } from "../../src/api/swarm/proxy.ts";
+import { explainProxy } from "../../src/api/swarm/explain.ts";
 import { controlOf } from "../../src/api/control-client.ts";
 import { localChannel } from "../../src/node/manager/local-channel.ts";
 import { proxyCalls } from "../../src/node/proxy/lazy-proxy.ts";

@@ -9,11 +9,14 @@ import type { ApiVersion } from "../../rpc/engine-api/version.ts";
 import { badRequest } from "../api-error.ts";
 import type { BodyLimits } from "./body-limits.ts";
 import type { JsonCodec } from "../json/codec/json-codec.ts";
+import type { LocalEngine } from "../engine/local-engine.ts";
 
 export interface ApiRequest {
   readonly caller: Client;
   /** Calls the leader on behalf of `caller`. */
   readonly control: ControlCall;
+  /** This node's Docker Engine, if it has one. */
+  readonly engine?: LocalEngine | undefined;
   readonly version: ApiVersion;
   /** Raw path and query, including the version prefix. */
   readonly url: string;

@@ -25,7 +25,7 @@ import { waitUntilAttached } from "./await-attachment.ts";
 import type { LocalEngine } from "../engine/local-engine.ts";
 import type { ControlCall } from "../control-client.ts";
 import type { Clock } from "../../system/clock.ts";
-import { checkContainerVolumes } from "../../volumes/api/container-volumes.ts";
+import { checkContainerVolumes } from "../engine/container-volumes.ts";
 
 interface AttachingProxyDeps {
   readonly engine: LocalEngine;

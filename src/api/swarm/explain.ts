@@ -2,15 +2,22 @@ import {
   makeExplainRequest,
   makeListTasksRequest_Filters,
   type Task,
+  type Service,
 } from "../../model/generated/types.ts";
-import { ControlService, ExplanationsService } from "../../wire/generated/services.ts";
+import {
+  ControlService,
+  ExplanationsService,
+  ProxyService,
+} from "../../wire/generated/services.ts";
 import { ApiError } from "../api-error.ts";
 import type { ControlCall } from "../control-client.ts";
 import { findService, findTask, ignoreNotFound } from "../objects/lookup.ts";
 import { json, param, type ApiResponse, type ApiRequest, type ApiRoute } from "../http/request.ts";
-import { explainProxy } from "./proxy.ts";
 import { findPortConflicts } from "../objects/port-conflicts.ts";
 import { isProxy } from "../../model/proxy/proxy-service.ts";
+import { hasMisplacedRoute, routesOf } from "../../model/proxy/routes.ts";
+import { explainRoutes as explainProxyRoutes } from "../../model/proxy/status-text.ts";
+import { ignoreUnimplemented } from "./old-leader.ts";
 
 /**
  * Skein extension that explains the state of a service or task. Besides the usual references, it
@@ -50,6 +57,18 @@ async function explain(request: ApiRequest): Promise<ApiResponse> {
   if (!task) throw new ApiError(404, `no such task or service: ${input}`);
   const sentences = await sentencesOf(control, { taskId: task.id }, signal);
   return json({ Kind: "task", ID: task.id, Name: taskName(task), Sentences: sentences });
+}
+
+/** Returns nothing for a service that has no routes, and under a leader without the proxy. */
+export async function explainProxy(
+  control: ControlCall,
+  { id, spec }: Service,
+  signal: AbortSignal,
+): Promise<readonly string[]> {
+  const isOwn = isProxy(spec.annotations);
+  if (!isOwn && routesOf(spec).length === 0 && !hasMisplacedRoute(spec)) return [];
+  const status = await control(ProxyService.GetStatus, {}, signal).catch(ignoreUnimplemented);
+  return status ? explainProxyRoutes(status, isOwn ? undefined : id) : [];
 }
 
 async function sentencesOf(

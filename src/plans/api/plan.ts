@@ -7,7 +7,6 @@ import {
 } from "../../model/generated/types.ts";
 import { ChangesService } from "../../wire/generated/services.ts";
 import { badRequest } from "../../api/api-error.ts";
-import type { LocalEngine } from "../../api/engine/local-engine.ts";
 import { SPECS } from "../../api/http/body-limits.ts";
 import { json, type ApiRequest, type ApiRoute } from "../../api/http/request.ts";
 import { specOf } from "../../api/json/network-resource-json.ts";
@@ -27,8 +26,7 @@ interface ResolvedService extends ServiceChange {
 }
 
 /** Predicts the effect of changes without making them. Not part of Docker's API. */
-export function planRoute(engine: LocalEngine | undefined): ApiRoute {
-  const local = engine && new LocalNetworks(engine);
+export function planRoute(): ApiRoute {
   return {
     method: "POST",
     path: "/swarm/plan",
@@ -40,6 +38,7 @@ export function planRoute(engine: LocalEngine | undefined): ApiRoute {
         badRequest("Stack.Services: list them under Services, each with an Action");
       const stack = input.stack && { ...input.stack, networks: input.stack.networks.map(specOf) };
       const planned = new Set(input.stack?.networks.map(({ name }) => name));
+      const local = request.engine && new LocalNetworks(request.engine);
       const withIds = (spec: ServiceSpec): Promise<ServiceSpec> =>
         withNetworkIds(request.control, spec, request.signal, local, planned);
       const [nodes, services]: [NodeChange[], ResolvedService[]] = [[], []];

@@ -1,4 +1,4 @@
-import { OperationalError, errorCodeOf, messageOf, reasonOf } from "../../base/errors.ts";
+import { errorCodeOf } from "../../base/errors.ts";
 import { parseJson } from "../../base/json.ts";
 import {
   makeImportVolumeRequest,
@@ -6,10 +6,8 @@ import {
   type ImportVolumeRequest,
   type VolumeProgress,
 } from "../../model/generated/types.ts";
-import { callerMetadata } from "../../access/model/caller.ts";
-import type { CallOptions } from "../../system/rpc.ts";
 import { VolumesService } from "../../wire/generated/services.ts";
-import { ApiError, badRequest } from "../../api/api-error.ts";
+import { badRequest } from "../../api/api-error.ts";
 import { list, param, strictFlag, type ApiRequest, type ApiRoute } from "../../api/http/request.ts";
 import { textMap } from "../../api/json/codec/values.ts";
 import type { NodeControl } from "../../api/node-control.ts";
@@ -18,6 +16,7 @@ import { volumeCopy, volumeProgress, volumeSummary } from "./volume-json.ts";
 import { must } from "../../base/assert.ts";
 import { dataOf } from "../../system/async/streams.ts";
 import { deployerMethod } from "../../wire/deployer-methods.ts";
+import { errorLine, optionsOf, rethrow, started } from "../../api/http/long-calls.ts";
 
 type Leader = Pick<NodeControl, "control">;
 
@@ -116,23 +115,6 @@ function updateOf(request: ApiRequest): boolean {
   return isUpdate;
 }
 
-export function optionsOf({ signal, caller }: ApiRequest): CallOptions {
-  return { signal, metadata: callerMetadata(caller) };
-}
-
-/** Waits for the first message, so that a refusal gets its own HTTP status. */
-export async function started<T>(messages: AsyncIterable<T>): Promise<AsyncIterable<T>> {
-  const iterator = messages[Symbol.asyncIterator]();
-  const first = await iterator.next().catch(rethrow);
-  return (async function* (): AsyncGenerator<T> {
-    try {
-      for (let next = first; next.done !== true; next = await iterator.next()) yield next.value;
-    } finally {
-      await iterator.return?.();
-    }
-  })();
-}
-
 async function* progressLines(steps: AsyncIterable<VolumeProgress>, name: string): AsyncGenerator {
   try {
     for await (const step of steps) yield volumeProgress.write(step);
@@ -174,24 +156,4 @@ function labelsOf({ query }: ApiRequest): Readonly<Record<string, string>> {
     badRequest("labels: give a JSON object of strings");
   }
   return textMap.read(labels, "labels");
-}
-
-export function errorLine(error: unknown, advice?: string): { readonly Error: string } {
-  if (!(error instanceof OperationalError || error instanceof ApiError)) throw error;
-  const message = messageOf(translate(error));
-  return { Error: advice === undefined ? message : `${message.replace(/\.$/, "")}. ${advice}` };
-}
-
-export function rethrow(error: unknown): never {
-  throw translate(error);
-}
-
-function translate(error: unknown): unknown {
-  if (errorCodeOf(error) === "unimplemented")
-    return new ApiError(404, "the leader cannot reach volumes: upgrade it", {
-      reason: "unknownRoute",
-    });
-  if (reasonOf(error) === "notLeader")
-    return new ApiError(503, "the leader has changed: try again");
-  return error;
 }

@@ -17,6 +17,7 @@ import { ApiScene } from "../support/api-scene.ts";
 import { SoloNode } from "../support/solo-node.ts";
 import { StandInEngine } from "../support/stand-in-engine.ts";
 import { TestCa } from "../support/tls-files.ts";
+import { withFeatures } from "../support/with-features.ts";
 
 const MIB = 1024 * 1024;
 const CHUNKED = "Transfer-Encoding: chunked";
@@ -106,7 +107,11 @@ const TARGETS: Record<string, (use: (target: Target) => Promise<void>) => Promis
     node.socket = engine.socket;
     const [host, port] = ["127.0.0.1", await reservePort()];
     const tls = await mutualTls(identity);
-    await using _server = await ApiServer.open({ ...deps, node }, [`tcp://${host}:${port}`], tls);
+    await using _server = await ApiServer.open(
+      withFeatures({ ...deps, node }),
+      [`tcp://${host}:${port}`],
+      tls,
+    );
     const options = {
       host,
       port,
@@ -174,7 +179,9 @@ for (const protocol of ["h2c", "tcp"]) {
     const board = async (request: IncomingMessage, response: ServerResponse): Promise<void> =>
       void response.end(`<${await text(request)}>`);
     const path = `${engine.socket}.api`;
-    await using _server = await ApiServer.open({ ...deps, node, board }, [`unix://${path}`]);
+    await using _server = await ApiServer.open(withFeatures({ ...deps, node, board }), [
+      `unix://${path}`,
+    ]);
     for (const [header, encoded] of framingsOf(BODY))
       for (const pieces of deliveriesOf(offer(protocol, "/board/api/link", header), encoded))
         t.true((await exchange(connect(path), pieces)).endsWith(`<${BODY}>`));

@@ -9,6 +9,7 @@ import { SILENT_LOG } from "../../manager/support/test-store.ts";
 import { SimEntropy } from "../../sim/entropy.ts";
 import { reservePort } from "../../support/addresses.ts";
 import { SoloNode } from "../support/solo-node.ts";
+import { withFeatures } from "../support/with-features.ts";
 
 const PLAIN = { secured: false, allowedHosts: ["proxy.internal"] };
 const SECURED = { secured: true, allowedHosts: [] };
@@ -64,7 +65,10 @@ async function startApi(): Promise<{ readonly api: ApiServer; readonly port: num
   const port = await reservePort();
   const deps = { clock: realClock, entropy: new SimEntropy(new Prng(1)), log: SILENT_LOG };
   const hosts = [`tcp://127.0.0.1:${port}`];
-  return { port, api: await ApiServer.open({ ...deps, node: new SoloNode(deps) }, hosts) };
+  return {
+    port,
+    api: await ApiServer.open(withFeatures({ ...deps, node: new SoloNode(deps) }), hosts),
+  };
 }
 
 test("API over TCP: rejects cross-site leave and upgrade requests", async (t) => {

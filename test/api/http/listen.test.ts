@@ -9,6 +9,7 @@ import { SILENT_LOG } from "../../manager/support/test-store.ts";
 import { SimEntropy } from "../../sim/entropy.ts";
 import { reservePort } from "../../support/addresses.ts";
 import { SoloNode } from "../support/solo-node.ts";
+import { withFeatures } from "../support/with-features.ts";
 
 test("addressesOf: localhost means the loopback addresses, without IPv6 only 127.0.0.1", (t) => {
   const hosts = ["unix:///x", "tcp://LocalHost:1", "tcp://localhost.example.org:1"];
@@ -26,7 +27,9 @@ test("listen: tcp://localhost is served on every loopback address of this machin
   const port = await reservePort();
   const deps = { clock: realClock, entropy: new SimEntropy(new Prng(1)), log: SILENT_LOG };
   const host = `tcp://localhost:${port}`;
-  await using api = await ApiServer.open({ ...deps, node: new SoloNode(deps) }, [host]);
+  await using api = await ApiServer.open(withFeatures({ ...deps, node: new SoloNode(deps) }), [
+    host,
+  ]);
   t.truthy(api);
 
   for (const address of addressesOf([host])) {

@@ -17,6 +17,7 @@ import { dockerTest } from "../support/docker-cli.ts";
 import { SoloNode } from "../support/solo-node.ts";
 import { StandInEngine } from "../support/stand-in-engine.ts";
 import { TestCa, type TlsIdentity } from "../support/tls-files.ts";
+import { withFeatures } from "../support/with-features.ts";
 
 /** Starts the API with TLS on a free port. */
 async function serve(
@@ -29,7 +30,7 @@ async function serve(
   const port = await reservePort();
   const tls = await mutualTls(identity);
   return {
-    server: await ApiServer.open({ ...deps, node }, [`tcp://127.0.0.1:${port}`], tls),
+    server: await ApiServer.open(withFeatures({ ...deps, node }), [`tcp://127.0.0.1:${port}`], tls),
     port,
   };
 }
@@ -152,7 +153,9 @@ test("tls: plain TCP is allowed only on loopback addresses", async (t) => {
   const deps = { clock: realClock, entropy: new SimEntropy(new Prng(1)), log: SILENT_LOG };
   const open = async (host: string): Promise<string> => {
     try {
-      const server = await ApiServer.open({ ...deps, node: new SoloNode(deps) }, [host]);
+      const server = await ApiServer.open(withFeatures({ ...deps, node: new SoloNode(deps) }), [
+        host,
+      ]);
       await server.close();
       return "listens";
     } catch (error) {

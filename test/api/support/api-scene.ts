@@ -11,6 +11,7 @@ import { SimEntropy } from "../../sim/entropy.ts";
 import { SILENT_LOG } from "../../manager/support/test-store.ts";
 import { checkedRoutes } from "./checked-routes.ts";
 import { SoloNode } from "./solo-node.ts";
+import { withFeatures } from "./with-features.ts";
 
 export interface HttpResponse {
   readonly status: number;
@@ -58,7 +59,12 @@ export class ApiScene implements AsyncDisposable {
     node.socket = engineSocket;
     prepare?.(node);
     const hosts = [`unix://${folder}/daemon.sock${listenerOptions}`];
-    const server = await ApiServer.open({ ...deps, node }, hosts, undefined, checkedRoutes);
+    const server = await ApiServer.open(
+      withFeatures({ ...deps, node }),
+      hosts,
+      undefined,
+      checkedRoutes,
+    );
     return new ApiScene(node, folder, server);
   }
 

@@ -1,21 +1,13 @@
 import { isRecord } from "../../base/object/is-record.ts";
-import type { CertificateSummary, ProxyStatus, Service } from "../../model/generated/types.ts";
-import { isProxy } from "../../model/proxy/proxy-service.ts";
-import { hasMisplacedRoute, routesOf } from "../../model/proxy/routes.ts";
-import {
-  explainRoutes,
-  isBroken,
-  problemText,
-  brokenRouteKey,
-} from "../../model/proxy/status-text.ts";
+import type { CertificateSummary, ProxyStatus } from "../../model/generated/types.ts";
+import { isBroken, problemText, brokenRouteKey } from "../../model/proxy/status-text.ts";
 import {
   ProxyService,
   SiteCertificatesService as Certificates,
 } from "../../wire/generated/services.ts";
-import { badRequest } from "../api-error.ts";
-import type { ControlCall } from "../control-client.ts";
-import { OK, json, param, type ApiRoute } from "../http/request.ts";
-import { adviseUpgrade, ignoreUnimplemented } from "./old-leader.ts";
+import { badRequest } from "../../api/api-error.ts";
+import { OK, json, param, type ApiRoute } from "../../api/http/request.ts";
+import { adviseUpgrade } from "../../api/swarm/old-leader.ts";
 
 /** The state of the HTTPS proxy. Its settings are labels, which `POST /swarm/update` changes. */
 export function proxyRoutes(): readonly ApiRoute[] {
@@ -31,18 +23,6 @@ export function proxyRoutes(): readonly ApiRoute[] {
     },
     ...certificateRoutes(),
   ];
-}
-
-/** Returns nothing for a service that has no routes, and under a leader without the proxy. */
-export async function explainProxy(
-  control: ControlCall,
-  { id, spec }: Service,
-  signal: AbortSignal,
-): Promise<readonly string[]> {
-  const isOwn = isProxy(spec.annotations);
-  if (!isOwn && routesOf(spec).length === 0 && !hasMisplacedRoute(spec)) return [];
-  const status = await control(ProxyService.GetStatus, {}, signal).catch(ignoreUnimplemented);
-  return status ? explainRoutes(status, isOwn ? undefined : id) : [];
 }
 
 function statusJson(status: ProxyStatus): object {

@@ -1,12 +1,12 @@
 import { progressOf } from "../../system/async/progress.ts";
-import { errorLine, optionsOf, started } from "../../volumes/api/volume-data.ts";
+import { errorLine, optionsOf, started } from "../../api/http/long-calls.ts";
 import { BackupsService } from "../../wire/generated/services.ts";
-import type { ApiRequest, ApiResponse, ApiRoute } from "../http/request.ts";
-import type { RestoreLine } from "../json/backup-json.ts";
-import { restoreProgress, restoreSource, restoreVolumes } from "../json/restore-json.ts";
-import type { NodeControl } from "../node-control.ts";
-import { findNode } from "../objects/lookup.ts";
-import { restoreOptions } from "./backup.ts";
+import type { ApiRequest, ApiResponse, ApiRoute } from "../../api/http/request.ts";
+import type { RestoreLine } from "../../api/json/backup-json.ts";
+import { restoreProgress, restoreSource, restoreVolumes } from "../../api/json/restore-json.ts";
+import type { NodeControl } from "../../api/node-control.ts";
+import { findNode } from "../../api/objects/lookup.ts";
+import { restoreOptions } from "../../api/swarm/backup.ts";
 
 /** Routes of `skein volume restore` and `skein restore --from`. They have no deadline. */
 export function restoreRoutes(node: NodeControl): readonly ApiRoute[] {

@@ -1,15 +1,15 @@
 import type { BackupProgress } from "../../model/generated/types.ts";
-import { errorLine, optionsOf, rethrow, started } from "../../volumes/api/volume-data.ts";
+import { errorLine, optionsOf, rethrow, started } from "../../api/http/long-calls.ts";
 import { BackupsService as Service } from "../../wire/generated/services.ts";
-import { OK, json, list, param, type ApiRoute } from "../http/request.ts";
+import { OK, json, list, param, type ApiRoute } from "../../api/http/request.ts";
 import {
   backupOverview,
   backupProgress,
   backupSnapshot,
   enableBackups,
-} from "../json/backups-json.ts";
-import type { NodeControl } from "../node-control.ts";
-import { adviseUpgrade } from "./old-leader.ts";
+} from "../../api/json/backups-json.ts";
+import type { NodeControl } from "../../api/node-control.ts";
+import { adviseUpgrade } from "../../api/swarm/old-leader.ts";
 
 const PATH = "/skein/backups";
 

@@ -1,7 +1,7 @@
-import { ApiError } from "../../api/api-error.ts";
-import type { ControlCall } from "../../api/control-client.ts";
-import { fieldOf, membersOf, textOf, type Json } from "../../api/networks/networked-container.ts";
-import type { NodeControl } from "../../api/node-control.ts";
+import { ApiError } from "../api-error.ts";
+import type { ControlCall } from "../control-client.ts";
+import { fieldOf, membersOf, textOf, type Json } from "../networks/networked-container.ts";
+import type { NodeControl } from "../node-control.ts";
 import { listNames, textBefore } from "../../base/text.ts";
 import { withDeadline } from "../../system/async/deadline.ts";
 import type { Clock } from "../../system/clock.ts";
