@@ -77,7 +77,8 @@ function applyChange(tx: ReadTx, service: Service, change: SpecChange, now: Time
       return rollingBack(next, `manually requested rollback to revision ${change.revision}`, now);
     }
     case "reconfigureProxy": {
-      // Only a spec that has served becomes the target of a rollback. A canary would delay renewals.
+      // A rollback must return to a configuration that worked, so one that never served is not kept.
+      // The change skips any canary: waiting for a promotion would delay renewed certificates.
       const { previousSpec, previousSpecVersion } = service;
       const next = withNewSpec(service, change.spec, now);
       return change.hasServed || !previousSpec

@@ -27,7 +27,10 @@ export function ownPortsIn(sockets: string): readonly number[] {
     .filter((port) => port >= OWN_PORTS.first && port < OWN_PORTS.first + OWN_PORTS.count);
 }
 
-/** Depends on the configuration, because one that a crashed daemon wrote may be about to load. */
+/**
+ * Chooses two free ports for a configuration, from a hash of its id. The first free ones would not do:
+ * Caddy may be about to open them for a configuration that the daemon wrote before a crash.
+ */
 export function chooseOwnPorts(configId: string, open: readonly number[]): OwnPorts {
   const http = OWN_PORTS.first + 2 * Number(fnv1a(configId) % BigInt(OWN_PORTS.count / 2));
   return open.includes(http) ? chooseOwnPorts(`${configId}+`, open) : { http, https: http + 1 };

@@ -62,7 +62,10 @@ function dataOf(volume: Volume): ClusterData {
   };
 }
 
-/** A node's label precedes the directory's home, and is all that older managers have. */
+/**
+ * Returns the directories that node labels tie to their nodes. The label is written before the leader
+ * records the directory's home, and older managers record no home at all.
+ */
 function labelledDirectories(nodes: readonly Node[]): ReadonlyMap<string, ClusterData> {
   const found = new Map<string, ClusterData>();
   for (const { id, spec } of nodes) {

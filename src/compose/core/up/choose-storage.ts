@@ -32,7 +32,10 @@ export interface StorageInput extends PathInput {
   readonly obstacles: ReadonlyMap<HostPath, string>;
 }
 
-/** Paths that need the same node, with the services and existing data that need it too. */
+/**
+ * Host paths that must be on one node, because their services share a path or a local volume.
+ * `locations` are the nodes that already have data of these services.
+ */
 interface PathGroup {
   readonly paths: readonly ProjectMount[];
   readonly services: readonly string[];

@@ -20,7 +20,8 @@ export function unseenPaths(
   { services, containers }: Traces,
 ): readonly HostPath[] {
   if (cluster.isOnNode || host.folder !== "") return [];
-  // The mounts of such a service have been examined.
+  // A service that exists in the cluster, or as a container of `docker compose`, shows its mounts.
+  // So the location of its data is already known.
   const isKnown = (key: string): boolean =>
     services.some(({ Spec }) => Spec.Name === serviceNameOf(project, key)) ||
     containers.some(
