@@ -13,7 +13,7 @@ function contents({ nodes, services, tasks, byNode, byService }: BoardState): un
 }
 
 test.serial(
-  "board feed: after random changes, fast and stalled viewers match a new snapshot",
+  "board feed: after random changes, fast and stalled viewers match a new viewer",
   async (t) => {
     for (let seed = 1; seed <= 4; seed++) {
       const prng = new Prng(seed);
@@ -57,7 +57,7 @@ test.serial(
       t.is(fresh.state.services.size, 2);
       t.deepEqual(contents(fast.state), contents(fresh.state));
       t.deepEqual(contents(stalled.state), contents(fresh.state));
-      t.deepEqual([fast.snapshots, stalled.snapshots], [1, 2]);
+      t.deepEqual([fast.resets, stalled.resets], [1, 2]);
     }
   },
 );

@@ -70,15 +70,15 @@ export class BoardScene extends TestCluster {
   }
 
   /** Follows the stream like a page. Pauses for `delayMs()` after each event. */
-  view(board = this.board, delayMs = (): number => 0): { state: BoardState; snapshots: number } {
-    const viewer = { state: EMPTY_STATE, snapshots: 0 };
+  view(board = this.board, delayMs = (): number => 0): { state: BoardState; resets: number } {
+    const viewer = { state: EMPTY_STATE, resets: 0 };
     const follow = async (): Promise<void> => {
       for await (const event of board.events(never)) {
         const update = JSON.parse(
           Buffer.from(event).toString().slice("data: ".length),
         ) as BoardUpdate;
         viewer.state = applyUpdate(viewer.state, update);
-        if (update.isReset === true) viewer.snapshots++;
+        if (update.isReset === true) viewer.resets++;
         await this.process.clock.sleep(delayMs(), never);
       }
     };

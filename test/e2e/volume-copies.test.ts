@@ -19,7 +19,7 @@ const WRITER = `mkdir -m 700 /one/db; chown 70 /one/db
 while :; do echo >> /one/db/log; echo >> /two/log; sleep 0.005; done`;
 
 rigTest(
-  "snapshot: a pause copies a group at one instant, and no failure leaves it paused",
+  "copyForBackup: a pause copies a group at one instant, and no failure leaves it paused",
   async (t) => {
     await using rig = await Rig.up({ hosts: 1 });
     const host = rig.hosts[0]!;
@@ -28,11 +28,11 @@ rigTest(
     const volumes = new DockerVolumes(http, "node", realClock);
     const { signal } = new AbortController();
     let count = 0;
-    const snapshot = async (...sources: readonly Partial<CopySource>[]) => {
+    const copyVolumes = async (...sources: readonly Partial<CopySource>[]) => {
       const all = sources.map((each) =>
         makeCopySource({ name: "one", method: "pause", pauseLimitMs: 60_000, ...each }),
       );
-      return (await volumes.snapshot(`${STAGING_PREFIX}a${++count}`, all, signal)).paths;
+      return (await volumes.copyForBackup(`${STAGING_PREFIX}a${++count}`, all, signal)).paths;
     };
     const pausedCount = async () => (await host.containerIds({ status: ["paused"] })).length;
     const [directory, file] = [join(host.directory, "uploads"), join(host.directory, "single")];
@@ -62,18 +62,18 @@ rigTest(
     await volumes.link("two", directory, signal);
     await volumes.link("file", file, signal);
 
-    const [one, two, single] = await snapshot({}, { name: "two" }, { name: "file" });
+    const [one, two, single] = await copyVolumes({}, { name: "two" }, { name: "file" });
     await host.docker("volume", "prune", "-f");
     t.true([0, 1].includes(statSync(`${one}/db/log`).size - statSync(`${two}/log`).size));
     t.is(readFileSync(single!, "utf8"), "text");
-    t.deepEqual(await snapshot({ method: "live" }), [volumeDirectory(host, "one")]);
-    await t.throwsAsync(snapshot({ pauseLimitMs: 1 }), {
+    t.deepEqual(await copyVolumes({ method: "live" }), [volumeDirectory(host, "one")]);
+    await t.throwsAsync(copyVolumes({ pauseLimitMs: 1 }), {
       message: /raise skein.backup.pause-limit/,
     });
     t.is(await pausedCount(), 0);
 
     const run = (command: string, subpath = "db") =>
-      snapshot({ method: "command", serviceId: "db", command, subpath });
+      copyVolumes({ method: "command", serviceId: "db", command, subpath });
     const dump = "cd /tmp; echo dump > log; tar -c log";
     const [dumped] = await run(dump);
     t.is(readFileSync(`${dumped}/db/log`, "utf8"), "dump\n");
@@ -90,13 +90,13 @@ rigTest(
       await shellIn("/", `umount ${disk}`);
     });
     await volumes.link("full", `${disk}/data`, signal);
-    await t.throwsAsync(snapshot({ name: "full" }), { message: /no room for a copy of full/ });
+    await t.throwsAsync(copyVolumes({ name: "full" }), { message: /no room for a copy of full/ });
 
     await host.docker("pause", "db");
-    await snapshot({});
+    await copyVolumes({});
     const hostWriter = setInterval(() => writeFileSync(file, "other"), 1);
     await t.throwsAsync(
-      snapshot({ name: "file" }, {}).finally(() => clearInterval(hostWriter)),
+      copyVolumes({ name: "file" }, {}).finally(() => clearInterval(hostWriter)),
       { message: /file changed while its containers were paused/ },
     );
     await volumes.discardStaging(new Set(), signal);

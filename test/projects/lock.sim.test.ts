@@ -3,7 +3,7 @@ import { must } from "../../src/base/assert.ts";
 import {
   PROJECTS,
   RELEASE_SPECS,
-  SNAPSHOTS,
+  ROLLBACK_POINTS,
 } from "../../src/manager/replicated-store/records/project-records.ts";
 import { neededSpecs } from "../../src/manager/replicated-store/records/needed-specs.ts";
 import {
@@ -141,7 +141,9 @@ test.serial(
 
     await command("last", { clear: true });
     t.deepEqual(
-      cluster.view((tx) => [PROJECTS, SNAPSHOTS, RELEASE_SPECS].flatMap((kind) => kind.keys(tx))),
+      cluster.view((tx) =>
+        [PROJECTS, ROLLBACK_POINTS, RELEASE_SPECS].flatMap((kind) => kind.keys(tx)),
+      ),
       [],
     );
   },

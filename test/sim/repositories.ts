@@ -1,6 +1,6 @@
 import { stateAccess, volumeAccess } from "../../src/backups/engine/layout.ts";
 import { Backups } from "../../src/backups/manager/backups.ts";
-import type { Repository, SnapshotOptions } from "../../src/backups/manager/seams.ts";
+import type { Repository, SaveOptions } from "../../src/backups/manager/seams.ts";
 import { backUpVolumes } from "../../src/backups/node/backup-order.ts";
 import { must } from "../../src/base/assert.ts";
 import { OperationalError, type ErrorCode } from "../../src/base/errors.ts";
@@ -77,11 +77,7 @@ export class SimRepositories {
     access: RepositoryAccess,
     clock: Clock,
   ): Repository & {
-    save(
-      read: () => string,
-      options: SnapshotOptions,
-      signal: AbortSignal,
-    ): Promise<BackupSnapshot>;
+    save(read: () => string, options: SaveOptions, signal: AbortSignal): Promise<BackupSnapshot>;
   } {
     const { url, password } = access;
     const request = async (action: string, signal: AbortSignal): Promise<SimRepository> => {

@@ -147,7 +147,7 @@ export class SimVolumes {
       },
       fingerprint: (name, signal) => request(signal, () => `=${dataOf(name)}`, CHUNK_MS),
       stage: (staging, archive, signal) => this.#stage(request, staging, archive, signal),
-      snapshot: (staging, sources, signal) =>
+      copyForBackup: (staging, sources, signal) =>
         request(
           signal,
           () => {

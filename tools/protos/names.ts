@@ -9,12 +9,17 @@ const PACKAGES: readonly (readonly [prefix: string, replacement: string])[] = [
   ["libnetwork.", "Libnetwork"],
 ];
 
+const RENAMED_TYPES = new Map([
+  ["Object", "StoreObject"], // Avoid shadowing the global `Object`.
+  ["ReleaseSnapshot", "RollbackPoint"], // The message keeps its name, which is a stored kind.
+]);
+
 /** The TypeScript name of a message or an enum: `NodeSpec.Availability` is `NodeSpec_Availability`. */
 export function typeName(fullName: string): string {
   for (const [prefix, replacement] of PACKAGES) {
     if (!fullName.startsWith(prefix)) continue;
     const name = `${replacement}${fullName.slice(prefix.length).replaceAll(".", "_")}`;
-    return name === "Object" ? "StoreObject" : name; // Avoid shadowing the global `Object`.
+    return RENAMED_TYPES.get(name) ?? name;
   }
   throw new Error(`No TypeScript name for ${fullName}`);
 }

@@ -24,7 +24,7 @@ export async function fetchOverview(client: CommandContext["client"]): Promise<B
   return backupOverview.read(json, "");
 }
 
-export async function fetchSnapshots(
+export async function fetchBackups(
   client: CommandContext["client"],
   name: string,
 ): Promise<readonly BackupSnapshot[]> {

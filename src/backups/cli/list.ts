@@ -6,7 +6,7 @@ import { formatBytes } from "../../cli/format/quantity.ts";
 import { escapeForTerminal } from "../../cli/format/terminal-text.ts";
 import type { BackupOverview, BackupRecord, BackupSnapshot } from "../../model/generated/types.ts";
 import { backupProblem, lastBackupText } from "../../model/status/backup-status.ts";
-import { fetchOverview, fetchSnapshots } from "./follow.ts";
+import { fetchOverview, fetchBackups } from "./follow.ts";
 import { switchFlag } from "../../cli/flags/flag.ts";
 
 const RECORDS: ListingStyle = {
@@ -21,7 +21,7 @@ const RECORDS: ListingStyle = {
     Problem: "PROBLEM",
   },
 };
-const SNAPSHOTS: ListingStyle = {
+const BACKUPS: ListingStyle = {
   table: "{{.ID}}\t{{.Time}}\t{{.Size}}",
   headings: { ID: "ID", Time: "TIME", Size: "SIZE" },
 };
@@ -44,8 +44,8 @@ export const list = defineCommand({
   run: async (context, { quiet, format }, [name]) => {
     const { client, stdout, clock } = context;
     if (name !== undefined) {
-      const snapshots = await fetchSnapshots(client, name);
-      printListing(stdout, snapshots.map(snapshotRow), SNAPSHOTS, quiet ? "{{.ID}}" : format);
+      const snapshots = await fetchBackups(client, name);
+      printListing(stdout, snapshots.map(backupRow), BACKUPS, quiet ? "{{.ID}}" : format);
       return;
     }
     const overview = await fetchOverview(client);
@@ -90,6 +90,6 @@ function recordRow(record: BackupRecord, nowMs: number): Row {
   };
 }
 
-function snapshotRow({ id, timeMs, bytes }: BackupSnapshot): Row {
+function backupRow({ id, timeMs, bytes }: BackupSnapshot): Row {
   return { ID: id.slice(0, 8), Time: new Date(timeMs).toISOString(), Size: formatBytes(bytes) };
 }

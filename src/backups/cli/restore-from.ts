@@ -8,10 +8,10 @@ import type { BackupOverview } from "../../model/generated/types.ts";
 import { resultLines } from "../../volumes/cli/volume-client.ts";
 import { locationProblem } from "../model/location.ts";
 import { checkComplete, followRestore } from "./follow-restore.ts";
-import { fetchOverview, fetchSnapshots } from "./follow.ts";
+import { fetchOverview, fetchBackups } from "./follow.ts";
 import { parsePointInTime } from "./point-in-time.ts";
 import { STATE_RECORD } from "../../model/status/backup-status.ts";
-import { snapshotAt, type PointInTime } from "../model/point-in-time.ts";
+import { backupAt, type PointInTime } from "../model/point-in-time.ts";
 
 interface RestoreFromOptions {
   readonly from: string;
@@ -70,9 +70,7 @@ async function checkSameState(
   records: BackupOverview["records"],
   point: PointInTime,
 ): Promise<void> {
-  const { id } = orRefuse(
-    snapshotAt(await fetchSnapshots(client, STATE_RECORD), point, "the cluster"),
-  );
+  const { id } = orRefuse(backupAt(await fetchBackups(client, STATE_RECORD), point, "the cluster"));
   if (id !== records.find(({ name }) => name === STATE_RECORD)?.last?.id)
     refuse(
       "--at: this node has the state of another backup: omit --at to continue, or restore on a host that is in no swarm",

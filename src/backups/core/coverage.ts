@@ -54,7 +54,7 @@ interface Omission {
 /** Each omission is a record, and many are written in one transaction. */
 const MAX_NAME_CHARS = 320;
 const MAX_REASON_CHARS = 500;
-const EXTERNAL = "it has a driver or options";
+const DRIVER_REASON = "it has a driver or options";
 const WITHOUT_DATA = /^\/(dev|proc|sys|run|var\/run|etc\/(localtime|timezone))(\/|$)|\.sock$/;
 
 export function coverageOf(view: VolumeView, location: string): Coverage {
@@ -121,7 +121,7 @@ function targetOf(
   if (source.ok && source.value.method === "off") return "a label turns its backups off";
   if (!home)
     return isExternal(view, name)
-      ? EXTERNAL
+      ? DRIVER_REASON
       : `it has no home: "skein volume choose ${name} NODE" gives it one`;
   const { nodeId, path } = home;
   if (!home.isCreated && hasCopy(view, nodeId, name) === false)
@@ -169,7 +169,9 @@ function omittedMounts(
         : "it is a host path without a home";
     }
     if (mount.type !== Mount_Type.VOLUME || isNamedVolume(mount)) return undefined;
-    return mount.volumeOptions?.driverConfig ? EXTERNAL : "each task or node has its own volume";
+    return mount.volumeOptions?.driverConfig
+      ? DRIVER_REASON
+      : "each task or node has its own volume";
   };
   return (isProxy(annotations) ? [] : mountsOf(task)).flatMap((mount) => {
     const reason = mount.readonly ? undefined : reasonOf(mount);

@@ -5,12 +5,12 @@ import type { BackupSnapshot } from "../../model/generated/types.ts";
 
 const SINCE = "since=";
 
-/** Marks a snapshot with the time at which its volume began, so that the mark outlives the records. */
+/** Marks a backup with the time at which its volume began, so that the mark outlives the records. */
 export function sinceTag(sinceMs: number): string {
   return `${SINCE}${sinceMs}`;
 }
 
-/** Returns the time of the last snapshot before each new beginning. `snapshots` are oldest first. */
+/** Returns the time of the last backup before each new beginning. `snapshots` are oldest first. */
 export function lastTimesOfEarlierData(
   snapshots: readonly BackupSnapshot[],
   sinceMs: number,

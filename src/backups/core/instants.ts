@@ -1,11 +1,11 @@
-// Each volume has its own repository, so a failed run can leave snapshots of only a part of a group.
+// Each volume has its own repository, so a failed run can leave backups of only a part of a group.
 
 import { err, ok, type Result } from "../../base/result.ts";
 import { listNames } from "../../base/text.ts";
 import type { BackupSnapshot } from "../../model/generated/types.ts";
-import { snapshotAt, type PointInTime } from "../model/point-in-time.ts";
+import { backupAt, type PointInTime } from "../model/point-in-time.ts";
 
-/** The snapshots of the volumes that one command restores, by name. */
+/** The backups of the volumes that one command restores, by name. */
 export type Listings = ReadonlyMap<string, readonly BackupSnapshot[]>;
 
 const tagOf = (name: string): string => `with=${name}`;
@@ -15,8 +15,8 @@ export function groupTags(name: string, group: readonly string[]): readonly stri
   return group.filter((other) => other !== name).map(tagOf);
 }
 
-/** Skips the snapshots whose instant another listed volume lacks. */
-function commonSnapshot(
+/** Skips the backups whose instant another listed volume lacks. */
+function commonBackup(
   listings: Listings,
   name: string,
   point: PointInTime,
@@ -29,9 +29,9 @@ function commonSnapshot(
           tags.includes(tagOf(other)) && !list.some((each) => each.timeMs === timeMs),
       )
       .map(([other]) => other);
-  const nearest = snapshotAt(own, point, `volume ${name}`);
+  const nearest = backupAt(own, point, `volume ${name}`);
   if (!nearest.ok || lacking(nearest.value).length === 0) return nearest;
-  const common = snapshotAt(
+  const common = backupAt(
     own.filter((each) => lacking(each).length === 0),
     point,
     name,
@@ -58,18 +58,18 @@ export interface ChosenBackup extends Choice {
  * By default, chooses the backup that the cluster has recorded. After a restore of an older state, the
  * repository has later ones, and may no longer have that one.
  */
-export function chooseSnapshot(
+export function chooseBackup(
   listings: Listings,
   name: string,
   point: PointInTime,
   recorded: BackupSnapshot | undefined,
 ): Result<Choice, string> {
-  const latest = commonSnapshot(listings, name, point);
+  const latest = commonBackup(listings, name, point);
   if (!latest.ok) return latest;
   if (!recorded || point.atMs !== 0 || point.snapshotId !== "")
     return ok({ snapshot: latest.value, warning: "" });
   const advice = `for the latest, add "--at now" to "skein volume restore"`;
-  const known = commonSnapshot(listings, name, { ...point, atMs: recorded.timeMs });
+  const known = commonBackup(listings, name, { ...point, atMs: recorded.timeMs });
   if (!known.ok || !listings.get(name)?.some(({ timeMs }) => timeMs === recorded.timeMs))
     return err(`the backup that this cluster recorded is no longer stored: ${advice}`);
   const warning = known.value === latest.value ? "" : `a later backup exists: ${advice}`;
@@ -77,11 +77,7 @@ export function chooseSnapshot(
 }
 
 /** Returns the backup that the user has agreed to. A later one may have the damage that they want to undo. */
-export function shownSnapshot(
-  listings: Listings,
-  name: string,
-  id: string,
-): Result<Choice, string> {
+export function shownBackup(listings: Listings, name: string, id: string): Result<Choice, string> {
   const snapshot = listings.get(name)?.find((each) => each.id === id);
   return snapshot
     ? ok({ snapshot, warning: "" })

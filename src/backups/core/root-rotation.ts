@@ -5,7 +5,7 @@ import { retryMs } from "./records.ts";
 
 const ROOT = "root=";
 
-/** Marks a snapshot of the state with its root certificate. */
+/** Marks a backup of the state with its root certificate. */
 export function rootTag(digest: string): string {
   return ROOT + digest;
 }

@@ -2,7 +2,7 @@ import { createHmac } from "node:crypto";
 import type { RepositoryAccess } from "../../model/generated/types.ts";
 import type { Destination } from "../model/location.ts";
 
-/** Beside `images` in the snapshots of the state. Its passphrase is the key. */
+/** Beside `images` in the backups of the state. Its passphrase is the key. */
 export const STATE_FILE = "state.backup";
 
 export function stateAccess({ location, credentials, key }: Destination): RepositoryAccess {

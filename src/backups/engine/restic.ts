@@ -4,7 +4,7 @@ import { OperationalError, errorCodeOf, messageOf } from "../../base/errors.ts";
 import type { BackupSnapshot, RepositoryAccess } from "../../model/generated/types.ts";
 import { MemoryFiles } from "../../system/real/child-inputs.ts";
 import { JsonView } from "../../worker/engine/json-view.ts";
-import type { OnProgress, Repository, SnapshotOptions, SparedTimes } from "../manager/seams.ts";
+import type { OnProgress, Repository, SaveOptions, SparedTimes } from "../manager/seams.ts";
 import { KILLED } from "./restic-errors.ts";
 import { runRestic, type ResticCall } from "./run-restic.ts";
 
@@ -56,7 +56,7 @@ export class Restic implements Repository {
   async save(
     directory: string,
     entries: readonly string[],
-    { timeMs, tags, onProgress }: SnapshotOptions,
+    { timeMs, tags, onProgress }: SaveOptions,
     signal: AbortSignal,
   ): Promise<BackupSnapshot> {
     const time = new Date(timeMs).toISOString().replace("T", " ").slice(0, -1);

@@ -34,7 +34,7 @@ export function accessOf(
     : seams.volumeAccess(destination, name);
 }
 
-export function listSnapshots(
+export function listBackups(
   { seams, clock, signal }: Pick<BackupCall, "seams" | "clock" | "signal">,
   access: RepositoryAccess,
 ): Promise<readonly BackupSnapshot[]> {

@@ -22,7 +22,7 @@ import {
 import type { CommandCall } from "../../volumes/manager/command-call.ts";
 import { VOLUME_HOMES } from "../../volumes/manager/volume-records.ts";
 import { dueMs } from "../core/records.ts";
-import { accessOf, listSnapshots, type BackupCall } from "./backup-call.ts";
+import { accessOf, listBackups, type BackupCall } from "./backup-call.ts";
 import { checkGate, prepareSetup } from "./enable.ts";
 import { overviewOf, recallBackups, syncRecords, timetableOf } from "./records.ts";
 import { runBackup } from "./run.ts";
@@ -110,7 +110,7 @@ export class Backups {
     const problem = name === STATE_RECORD || record?.last ? undefined : volumeNameProblem(name);
     if (problem !== undefined) invalid(problem);
     const owner = record && record.parent !== "" ? record.parent : name;
-    return listSnapshots(call, accessOf(call, owner)).catch((error: unknown) => {
+    return listBackups(call, accessOf(call, owner)).catch((error: unknown) => {
       ignoreNotFound(error);
       if (record?.last) throw error;
       return record ? [] : notFound("volume", name);

@@ -13,7 +13,7 @@ import { newId } from "../../system/entropy.ts";
 import { BACKUP_SETTINGS } from "../../volumes/manager/backup-records.ts";
 import { locationProblem, type Destination } from "../model/location.ts";
 import { DEFAULT_KEEP, keepProblem } from "../model/retention.ts";
-import { listSnapshots, type BackupCall } from "./backup-call.ts";
+import { listBackups, type BackupCall } from "./backup-call.ts";
 import { clusterTag, destinationOf } from "./settings.ts";
 
 const DEFAULTS = makeBackupSettings({ schedule: "0 3 * * *", timeZone: "UTC", keep: DEFAULT_KEEP });
@@ -34,7 +34,7 @@ export async function prepareSetup(
   const { store, seams, entropy, signal } = call;
   const setup = store.view((tx) => setupOf(tx, request, newId(entropy)));
   const access = seams.stateAccess(setup.destination);
-  const snapshots = await listSnapshots(call, access).catch(ignoreNotFound);
+  const snapshots = await listBackups(call, access).catch(ignoreNotFound);
   if (!snapshots) await seams.open(access).create(signal);
   else if (
     snapshots.at(-1)?.tags.includes(clusterTag(setup.settings)) === false &&

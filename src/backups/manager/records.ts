@@ -18,7 +18,7 @@ import { volumeView } from "../../volumes/manager/volume-records.ts";
 import { coverageOf } from "../core/coverage.ts";
 import { currentRecords, dueMs } from "../core/records.ts";
 import { isReadOnly, settingsOf } from "./settings.ts";
-import { accessOf, listSnapshots, type BackupCall } from "./backup-call.ts";
+import { accessOf, listBackups, type BackupCall } from "./backup-call.ts";
 
 /** The largest records must fit into one transaction. */
 export const RECORDS_PER_WRITE = 32;
@@ -83,7 +83,7 @@ export async function recallBackups(call: BackupCall): Promise<void> {
     .filter(({ last, omission, parent }) => !last && omission === "" && parent === "");
   for (const { name } of unknown) {
     // The next run reports a repository that cannot be read.
-    const last = (await listSnapshots(call, accessOf(call, name)).catch(() => [])).at(-1);
+    const last = (await listBackups(call, accessOf(call, name)).catch(() => [])).at(-1);
     if (last)
       await call.update((tx) =>
         changeRecord(tx, name, (record) => ({ last: record.last ?? last })),

@@ -5,7 +5,7 @@ import { runConcurrently } from "../../system/async/run-concurrently.ts";
 import { BACKUP_RECORDS } from "../../volumes/manager/backup-records.ts";
 import { volumeView } from "../../volumes/manager/volume-records.ts";
 import { coverageOf, groupsOf, type Target } from "../core/coverage.ts";
-import { accessOf, attempt, listSnapshots, type BackupCall } from "./backup-call.ts";
+import { accessOf, attempt, listBackups, type BackupCall } from "./backup-call.ts";
 import { changeRecord, RECORDS_PER_WRITE } from "./records.ts";
 import { saveVolumes, type Saved, type Upload } from "./save-volumes.ts";
 import { clusterTag, settingsOf, rootDigestOf } from "./settings.ts";
@@ -19,7 +19,7 @@ const ROUND_MS = 5 * 60_000;
 
 /**
  * Saves the volumes, then the state, and then prunes. In this order, the newest saved state always
- * names snapshots that exist. Slow volumes get a later round of the last two steps. `onTried` receives
+ * names backups that exist. Slow volumes get a later round of the last two steps. `onTried` receives
  * the names whose outcome is stored.
  */
 export async function runBackup(
@@ -116,7 +116,7 @@ async function completeRound(
 }
 
 async function checkStore(call: BackupCall): Promise<void> {
-  const newest = (await listSnapshots(call, accessOf(call, STATE_RECORD))).at(-1);
+  const newest = (await listBackups(call, accessOf(call, STATE_RECORD))).at(-1);
   const settings = call.store.view(settingsOf);
   const own = call.store.view((tx) => BACKUP_RECORDS.get(tx, STATE_RECORD)?.last);
   if (

@@ -18,7 +18,7 @@ import { orPrecondition } from "../../volumes/manager/record-routes.ts";
 import { dataSinceMs, volumeView } from "../../volumes/manager/volume-records.ts";
 import type { Target } from "../core/coverage.ts";
 import { sinceTag } from "../core/earlier-data.ts";
-import { accessOf, listSnapshots, type BackupCall } from "./backup-call.ts";
+import { accessOf, listBackups, type BackupCall } from "./backup-call.ts";
 import { changeRecord } from "./records.ts";
 import { destinationOf } from "./settings.ts";
 import { BackupRecordCodec } from "../../wire/generated/codecs.ts";
@@ -49,7 +49,7 @@ export async function saveVolumes(
   for (const name of names) await prepareRepository(call, name);
   const unlock = await locks.lock(names, signal);
   try {
-    const node = store.view((tx) => homeOf(tx, names));
+    const node = store.view((tx) => requireReadableHome(tx, names));
     const timeMs = Math.floor(clock.wallMs());
     const repositories = names.map((name) => accessOf(call, name));
     const identities = names.map((name) => readOrder(call, node, name).identity ?? "");
@@ -91,7 +91,7 @@ export async function saveVolumes(
   }
 }
 
-function homeOf(tx: ReadTx, names: readonly string[]): Node {
+function requireReadableHome(tx: ReadTx, names: readonly string[]): Node {
   if (LABELS.remoteContainers.read(tx.clusters.all()[0]?.spec.annotations.labels) === "off")
     precondition(
       'this swarm forbids reading volumes: "skein swarm update --remote-containers on" allows it',
@@ -120,7 +120,7 @@ async function prepareRepository(call: BackupCall, name: string): Promise<void> 
   call.report({ name, step: "preparing" });
   const access = accessOf(call, name);
   try {
-    await listSnapshots(call, access);
+    await listBackups(call, access);
   } catch (error) {
     const repository = seams.open({ ...access, password: store.view(destinationOf).key });
     if (errorCodeOf(error) === "notFound") {

@@ -3,7 +3,7 @@ import type { Destination } from "../model/location.ts";
 
 export type OnProgress = (doneBytes: number, totalBytes: number) => void;
 
-export interface SnapshotOptions {
+export interface SaveOptions {
   readonly timeMs: number;
   readonly tags: readonly string[];
   readonly onProgress: OnProgress;
@@ -18,8 +18,8 @@ export interface Repository {
   create(signal: AbortSignal): Promise<void>;
   addPassword(password: string, signal: AbortSignal): Promise<void>;
   /**
-   * Deletes the snapshots that neither `keep` nor a time from `spare` selects, and their data. `spare`
-   * receives all snapshots. Fails with `aborted` while locked.
+   * Deletes the backups that neither `keep` nor a time from `spare` selects, and their data. `spare`
+   * receives all backups. Fails with `aborted` while locked.
    */
   prune(keep: string, signal: AbortSignal, spare?: SparedTimes): Promise<void>;
   /** Checks the structure, and a random part of the data. */
@@ -34,7 +34,7 @@ export interface BackupSeams {
   /** Saves this manager's state and stored images. The warning names what is missing, or is empty. */
   saveState(
     access: RepositoryAccess,
-    options: SnapshotOptions,
+    options: SaveOptions,
     signal: AbortSignal,
   ): Promise<{ readonly snapshot: BackupSnapshot; readonly warning: string }>;
 }

@@ -50,7 +50,7 @@ export function putSettings(tx: WriteTx, settings: BackupSettings, destination: 
   BACKUP_SETTINGS.put(tx, "", { ...settings, location });
 }
 
-/** Marks the snapshots of the state with their owner. */
+/** Marks the backups of the state with their owner. */
 export function clusterTag({ clusterId }: BackupSettings): string {
   return `cluster=${clusterId}`;
 }

@@ -3,7 +3,7 @@ import { precondition } from "../../manager/validation/refuse.ts";
 import { BACKUP_RECORDS } from "../../volumes/manager/backup-records.ts";
 import { dataSinceMs } from "../../volumes/manager/volume-records.ts";
 import { lastTimesOfEarlierData } from "../core/earlier-data.ts";
-import { accessOf, attempt, listSnapshots, type BackupCall } from "./backup-call.ts";
+import { accessOf, attempt, listBackups, type BackupCall } from "./backup-call.ts";
 import { changeRecord } from "./records.ts";
 import type { Saved } from "./save-volumes.ts";
 import { settingsOf } from "./settings.ts";
@@ -22,7 +22,7 @@ export async function verifyBackup(
   const verifyError = await attempt(call, [name], async (inner) => {
     const access = accessOf(call, name);
     const last = store.view((tx) => BACKUP_RECORDS.get(tx, name)?.last);
-    const snapshots = await listSnapshots(inner, access);
+    const snapshots = await listBackups(inner, access);
     if (last && !snapshots.some(({ timeMs }) => timeMs >= last.timeMs))
       precondition(`the latest backup is missing from ${access.url}: run "skein backups run"`);
     await seams.open(access).verify(percent, inner.signal);
@@ -34,7 +34,7 @@ export async function verifyBackup(
 }
 
 /**
- * Verifies and prunes the repositories of a group whose snapshots a saved state names. If another run
+ * Verifies and prunes the repositories of a group whose backups a saved state names. If another run
  * has reached the group since, that run does it, after it has saved its own state.
  */
 export async function maintainGroup(call: BackupCall, group: readonly Saved[]): Promise<void> {
@@ -62,14 +62,14 @@ async function maintain(call: BackupCall, name: string, lastOfGroup = name): Pro
   const percent = stored.verifyError === "" ? VERIFY_PERCENT : 100;
   const isDue = percent === 100 || clock.wallMs() > stored.verifiedMs + VERIFY_INTERVAL_MS;
   if (isDue && !(await verifyBackup(call, name, percent))) return;
-  // A restore may be reading an old snapshot.
+  // A restore may be reading an old backup.
   if (locks.has(name)) return;
   report({ name, step: "pruning" });
   const { keep } = store.view(settingsOf);
   const sinceMs = store.view((tx) => dataSinceMs(tx, name));
   const pruneError = await attempt(call, [name], async (inner) => {
     const complete =
-      name === lastOfGroup ? [] : await listSnapshots(inner, accessOf(call, lastOfGroup));
+      name === lastOfGroup ? [] : await listBackups(inner, accessOf(call, lastOfGroup));
     await seams
       .open(accessOf(call, name))
       .prune(keep, inner.signal, (snapshots) => [

@@ -10,7 +10,7 @@ export interface PointInTime {
 }
 
 /** `snapshots` are oldest first. */
-export function snapshotAt(
+export function backupAt(
   snapshots: readonly BackupSnapshot[],
   { atMs, snapshotId }: PointInTime,
   subject: string,

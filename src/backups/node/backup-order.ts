@@ -7,14 +7,14 @@ import {
   type VolumeReply,
 } from "../../model/generated/types.ts";
 import { checkSource, type OrderCall } from "../../volumes/agent/carry-out.ts";
-import type { SnapshotOptions } from "../manager/seams.ts";
-import { repliesOf, type Reply } from "./replies.ts";
+import type { SaveOptions } from "../manager/seams.ts";
+import { repliesOf, type SendReply } from "./replies.ts";
 import { groupTags } from "../core/instants.ts";
 
 export type Upload = (
   access: RepositoryAccess,
   path: string,
-  options: SnapshotOptions,
+  options: SaveOptions,
   signal: AbortSignal,
 ) => Promise<BackupSnapshot>;
 
@@ -26,7 +26,7 @@ export function backUpVolumes(
   return repliesOf(call, (inner, reply) => copyAndUpload(inner, upload, reply));
 }
 
-async function copyAndUpload(call: OrderCall, upload: Upload, reply: Reply): Promise<void> {
+async function copyAndUpload(call: OrderCall, upload: Upload, reply: SendReply): Promise<void> {
   const { volumes, order, staging } = call;
   const { repositories, identities, timeMs, tags } = must(order.backup, "a backup order");
   const facts: VolumeFacts[] = [];
@@ -37,7 +37,7 @@ async function copyAndUpload(call: OrderCall, upload: Upload, reply: Reply): Pro
       await volumes.mark(name, false, call.signal);
     facts.push(await volumes.measure(name, call.signal));
   }
-  const { paths } = await volumes.snapshot(staging, order.sources, call.signal);
+  const { paths } = await volumes.copyForBackup(staging, order.sources, call.signal);
   for (const [index, name] of order.names.entries()) {
     const access = must(repositories[index], "a repository");
     const path = must(paths[index], "a copy");

@@ -5,12 +5,12 @@ import { progressOf } from "../../system/async/progress.ts";
 import type { OrderCall } from "../../volumes/agent/carry-out.ts";
 
 /** A slow reader may miss replies without `facts`. */
-export type Reply = (reply: Partial<VolumeReply>) => void;
+export type SendReply = (reply: Partial<VolumeReply>) => void;
 
 /** Yields the replies of `work`, which has stopped when the generator ends. */
 export async function* repliesOf(
   call: OrderCall,
-  work: (call: OrderCall, reply: Reply) => Promise<void>,
+  work: (call: OrderCall, reply: SendReply) => Promise<void>,
 ): AsyncGenerator<Partial<VolumeReply>> {
   const { controller, release } = childController(call.signal);
   let done: Promise<void> | undefined;

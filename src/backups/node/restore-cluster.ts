@@ -11,7 +11,7 @@ import { STATE_FILE, stateAccess } from "../engine/layout.ts";
 import { Restic } from "../engine/restic.ts";
 import { secretDataOf } from "../manager/settings.ts";
 import type { Destination } from "../model/location.ts";
-import { snapshotAt } from "../model/point-in-time.ts";
+import { backupAt } from "../model/point-in-time.ts";
 
 interface RestoringNode {
   readonly stateDirectory: string;
@@ -26,9 +26,7 @@ export async function restoreFromLocation(
 ): Promise<RestoreReport> {
   const { destination, onProgress, ...options } = request;
   const restic = new Restic(stateAccess(destination));
-  const snapshot = orPrecondition(
-    snapshotAt(await restic.snapshots(signal), request, "the cluster"),
-  );
+  const snapshot = orPrecondition(backupAt(await restic.snapshots(signal), request, "the cluster"));
   const { id } = snapshot;
   const file = restic.dump(id, `/${STATE_FILE}`, signal);
   const hooks: RestoreHooks = {

@@ -7,9 +7,9 @@ import {
 } from "../../model/generated/types.ts";
 import type { OrderCall } from "../../volumes/agent/carry-out.ts";
 import type { OnProgress } from "../manager/seams.ts";
-import { repliesOf, type Reply } from "./replies.ts";
+import { repliesOf, type SendReply } from "./replies.ts";
 
-/** Writes the entry at the root of the item's snapshot into `directory`. */
+/** Writes the entry at the root of the item's backup into `directory`. */
 export type Download = (
   item: RestoreItem,
   directory: string,
@@ -28,7 +28,7 @@ export function carryOutRestore(
   return repliesOf(call, (inner, reply) => restoreItems(inner, download, reply));
 }
 
-async function restoreItems(call: OrderCall, download: Download, reply: Reply): Promise<void> {
+async function restoreItems(call: OrderCall, download: Download, reply: SendReply): Promise<void> {
   const { volumes, order, input, signal } = call;
   const items = (order.backup?.restores ?? []).map((item, at) => ({
     item,

@@ -3452,7 +3452,7 @@ export const Release_Result = {
 } as const;
 export type Release_Result = (typeof Release_Result)[keyof typeof Release_Result];
 
-export interface ReleaseSnapshot {
+export interface RollbackPoint {
   readonly specKeys: Readonly<Record<string, string>>;
   readonly contents: Readonly<Record<string, string>>;
   readonly images: readonly ProjectImage[];
@@ -3461,8 +3461,8 @@ export interface ReleaseSnapshot {
   readonly unknownFields?: Uint8Array | undefined;
 }
 
-/** Creates a ReleaseSnapshot. Omitted fields are absent or zero. */
-export function makeReleaseSnapshot(fields: Partial<ReleaseSnapshot> = {}): ReleaseSnapshot {
+/** Creates a RollbackPoint. Omitted fields are absent or zero. */
+export function makeRollbackPoint(fields: Partial<RollbackPoint> = {}): RollbackPoint {
   return {
     specKeys: NO_ENTRIES,
     contents: NO_ENTRIES,

@@ -14,7 +14,7 @@ const FLUSH_MS = 250;
 const SUMMARY_MS = 1000;
 /** The feed stops after this long without a reader. Clients that poll keep it running. */
 const LINGER_MS = 30_000;
-/** A viewer that falls further behind receives a new snapshot. */
+/** A viewer that falls further behind receives the full state again. */
 const BACKLOG_EVENTS = 50;
 const TASKS_PER_EVENT = 2000;
 
@@ -64,7 +64,7 @@ export class Feed {
     };
   }
 
-  /** Yields a snapshot, then every update. */
+  /** Yields the full state, then every update. */
   async *events(signal: AbortSignal): AsyncGenerator<Uint8Array> {
     let sentCount = -Infinity;
     while (!signal.aborted && !this.hasEnded) {
@@ -76,11 +76,11 @@ export class Feed {
       const next = this.#backlog.at(sentCount - this.#eventCount);
       sentCount = next ? sentCount + 1 : this.#eventCount;
       if (next) yield next;
-      else yield* this.#snapshot(signal);
+      else yield* this.#fullState(signal);
     }
   }
 
-  async *#snapshot(signal: AbortSignal): AsyncGenerator<Uint8Array> {
+  async *#fullState(signal: AbortSignal): AsyncGenerator<Uint8Array> {
     const { clock } = this.#deps;
     const { nodes, services } = this.#projection;
     const tasks = [...this.#projection.tasks.values()];

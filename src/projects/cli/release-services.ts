@@ -13,10 +13,15 @@ import type { Requirement } from "../../compose/core/up/plan-rollout.ts";
 const MAX_KINDS = 500;
 const WAITS = ["service_healthy", "service_completed_successfully"] as const;
 
-type Kinds = ProjectState["kinds"];
+/** "script" or "server", by the name that the service has in the Compose files. */
+type ServiceKinds = ProjectState["kinds"];
 
 /** Notes how services behave before `up` replaces them: a faulty script may fail, and a faulty server exit with 0. */
-export function kindsBefore(stack: string, plan: ProjectPlan, recorded: Kinds = {}): Kinds {
+export function kindsBefore(
+  stack: string,
+  plan: ProjectPlan,
+  recorded: ServiceKinds = {},
+): ServiceKinds {
   const kinds = new Map(Object.entries(recorded));
   for (const each of plan.observed.values()) {
     if (each.assessment.isJob || alwaysRestarts(each.service)) continue;
@@ -34,7 +39,7 @@ export function isScript(
   key: string,
   released: ServiceSpec,
   now: Observation | undefined,
-  kinds: Kinds = {},
+  kinds: ServiceKinds = {},
 ): boolean {
   if (alwaysRestarts({ Spec: released })) return false;
   const kind = ownValue(kinds, key);

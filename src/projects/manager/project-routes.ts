@@ -2,7 +2,7 @@ import { formatCaller, type Caller } from "../../access/model/caller.ts";
 import { onBehalfOf, type ControlDeps } from "../../manager/control-api/control-deps.ts";
 import {
   PROJECTS,
-  SNAPSHOTS,
+  ROLLBACK_POINTS,
   STACK_DEPLOYERS,
 } from "../../manager/replicated-store/records/project-records.ts";
 import type { ReadTx, WriteTx } from "../../manager/store/store.ts";
@@ -22,7 +22,7 @@ import type { Clock } from "../../system/clock.ts";
 import { serve, type Route } from "../../system/rpc.ts";
 import { ProjectsService } from "../../wire/generated/services.ts";
 import { LOCK_TTL_MS, reportedRecord } from "../model/releases.ts";
-import { readSnapshot, withPromotion, servicesOf } from "./snapshots.ts";
+import { readRollbackPoint, withPromotion, servicesOf } from "./rollback-points.ts";
 import { updateProject } from "./update-project.ts";
 import { LABELS } from "../../model/labels/table.ts";
 
@@ -61,8 +61,8 @@ export function projectCalls({ store, clock }: ControlDeps): readonly Route[] {
     }),
     serve(ProjectsService.GetRelease, async ({ name, number }) =>
       store.view((tx) => {
-        const snapshot = SNAPSHOTS.get(tx, `${name}.${number}`);
-        return readSnapshot(tx, snapshot ?? notFound("successful release", String(number)));
+        const point = ROLLBACK_POINTS.get(tx, `${name}.${number}`);
+        return readRollbackPoint(tx, point ?? notFound("successful release", String(number)));
       }),
     ),
   ];

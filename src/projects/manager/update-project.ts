@@ -23,7 +23,12 @@ import {
   nextToExpire,
   lostLockText,
 } from "../model/releases.ts";
-import { isAtLastRelease, pruneSnapshots, servicesOf, takeSnapshot } from "./snapshots.ts";
+import {
+  isAtLastRelease,
+  pruneRollbackPoints,
+  servicesOf,
+  writeRollbackPoint,
+} from "./rollback-points.ts";
 import type { Caller } from "../../access/model/caller.ts";
 
 /** With these limits, a record fits into one log entry. */
@@ -58,7 +63,7 @@ export function updateProject(tx: WriteTx, request: UpdateProjectRequest, caller
   }
   if (unlock && isEmpty(next)) PROJECTS.remove(tx, name);
   else PROJECTS.put(tx, name, next);
-  pruneSnapshots(tx, stored, next);
+  pruneRollbackPoints(tx, stored, next);
 }
 
 function cleared(project: LockedRecord, isByDeployer: boolean): LockedRecord {
@@ -78,7 +83,7 @@ function withEarlierDeployment(
   const at = timestampOf(Math.max(...services.map(({ meta }) => timestampMs(meta.updatedAt))));
   const release = makeRelease({ number: 1, at, result: RESULTS.succeeded });
   // The state already has the images of the new release.
-  takeSnapshot(tx, { ...project, state: undefined }, release, dependencies);
+  writeRollbackPoint(tx, { ...project, state: undefined }, release, dependencies);
   return { ...project, releases: [release] };
 }
 
@@ -95,7 +100,7 @@ function withRelease(
     return project;
   const number = own?.number ?? (releases.at(-1)?.number ?? 0) + 1;
   if (hasSucceeded(reported) || awaitsPromotion(reported))
-    takeSnapshot(tx, project, { ...reported, number }, dependencies);
+    writeRollbackPoint(tx, project, { ...reported, number }, dependencies);
   const replaced = own ?? nextToExpire(releases, reported);
   const release = { ...reported, number, at: lock.at, author: lock.author, caller: lock.caller };
   return {

@@ -2,7 +2,7 @@ import { allProjects } from "../../manager/replicated-store/records/project-reco
 import type { ReadTx } from "../../manager/store/store.ts";
 import { gauge, type MetricFamily, type Sample } from "../../system/metrics.ts";
 import { hasSucceeded } from "../model/releases.ts";
-import { withPromotion } from "../manager/snapshots.ts";
+import { withPromotion } from "../manager/rollback-points.ts";
 
 export function projectMetrics(tx: ReadTx): MetricFamily {
   return gauge(

@@ -68,8 +68,8 @@ export async function openLevelStorage(
   const commit = (changes: readonly StorageChange[], sync: boolean): Promise<void> =>
     write(level, changes, sync || onTorn !== undefined).catch(failOn("write"));
   const batch: Storage["batch"] = (changes, { sync }) => {
-    const snapshot = [...changes];
-    return writes.run(() => failStop.write(() => commit(snapshot, sync)));
+    const copied = [...changes];
+    return writes.run(() => failStop.write(() => commit(copied, sync)));
   };
   const compact = (): Promise<void> =>
     compactable(level).compactRange(FIRST_KEY, LAST_KEY).catch(failOn("write"));

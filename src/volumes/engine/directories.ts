@@ -48,7 +48,7 @@ export async function removeStaging(path: string, signal: AbortSignal): Promise<
 }
 
 /** Returns the unpacked file, if the archive was that of a single one. */
-export async function contentOf(staged: string): Promise<string> {
+export async function unpackedPath(staged: string): Promise<string> {
   const [first, ...others] = await readdir(staged, { withFileTypes: true });
   const isSingle = first?.name === SINGLE_FILE && first.isFile() && others.length === 0;
   return isSingle ? join(staged, SINGLE_FILE) : staged;
@@ -70,7 +70,7 @@ export async function putInPlace(
     await rename(real, kept);
   }
   await register();
-  await rename(await contentOf(staged), real);
+  await rename(await unpackedPath(staged), real);
   await syncFileSystem(real, signal);
   return kept;
 }

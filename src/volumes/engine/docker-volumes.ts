@@ -12,7 +12,7 @@ import type {
   FileSource,
   MoveReceiver,
   MoveSender,
-  VolumeSnapshot,
+  BackupCopies,
 } from "../../worker/engine/engine.ts";
 import type { JsonView } from "../../worker/engine/json-view.ts";
 import { checkTar, pack, unpack } from "./archives.ts";
@@ -20,7 +20,7 @@ import { diskUsage, freeBytes, syncFileSystem } from "./disk.ts";
 import { updateFiles } from "./update-files.ts";
 import { fingerprintOf } from "./fingerprint.ts";
 import {
-  contentOf,
+  unpackedPath,
   createStaging,
   putInPlace,
   refusal,
@@ -121,7 +121,7 @@ export class DockerVolumes implements EngineVolumes {
   async fingerprint(name: string, signal: AbortSignal, known?: KnownChecksums): Promise<string> {
     const volume = await this.#get(name, signal);
     const path = await directoryOf(volume);
-    const root = isStaging(name) && linkOf(volume) ? await contentOf(path) : path;
+    const root = isStaging(name) && linkOf(volume) ? await unpackedPath(path) : path;
     return fingerprintOf(root, signal, known);
   }
 
@@ -152,12 +152,12 @@ export class DockerVolumes implements EngineVolumes {
     return moveReceiver({ root, fingerprint, signal }, scratch);
   }
 
-  async snapshot(
+  async copyForBackup(
     staging: string,
     sources: readonly CopySource[],
     signal: AbortSignal,
-  ): Promise<VolumeSnapshot> {
-    const { scratchNeighbour, takeSnapshot } = await import("./copies/snapshot.ts");
+  ): Promise<BackupCopies> {
+    const { scratchNeighbour, makeBackupCopies } = await import("./copies/backup-copies.ts");
     const deps = {
       http: this.#http,
       clock: this.#clock,
@@ -170,7 +170,7 @@ export class DockerVolumes implements EngineVolumes {
         return this.#createScratch(name, beside, signal);
       },
     };
-    return takeSnapshot(deps, sources, signal);
+    return makeBackupCopies(deps, sources, signal);
   }
 
   async stageFiles(

@@ -11518,7 +11518,7 @@ export function readRelease(r: Reader, end: number, depth: number): model.Releas
 
 export const ReleaseCodec: Codec<model.Release> = rt.codec("Release", writeRelease, readRelease);
 
-export function writeReleaseSnapshot(w: Writer, m: model.ReleaseSnapshot): Writer {
+export function writeRollbackPoint(w: Writer, m: model.RollbackPoint): Writer {
   for (const key of Object.keys(m.specKeys).sort()) {
     const item = m.specKeys[key];
     if (item === undefined) continue;
@@ -11545,12 +11545,12 @@ export function writeReleaseSnapshot(w: Writer, m: model.ReleaseSnapshot): Write
   return w;
 }
 
-export function readReleaseSnapshot(r: Reader, end: number, depth: number): model.ReleaseSnapshot {
+export function readRollbackPoint(r: Reader, end: number, depth: number): model.RollbackPoint {
   rt.checkDepth(depth);
-  let specKeys: model.ReleaseSnapshot["specKeys"] = rt.NO_ENTRIES;
-  let contents: model.ReleaseSnapshot["contents"] = rt.NO_ENTRIES;
-  let images: model.ReleaseSnapshot["images"] = rt.NOTHING;
-  let dependencies: model.ReleaseSnapshot["dependencies"] = rt.NOTHING;
+  let specKeys: model.RollbackPoint["specKeys"] = rt.NO_ENTRIES;
+  let contents: model.RollbackPoint["contents"] = rt.NO_ENTRIES;
+  let images: model.RollbackPoint["images"] = rt.NOTHING;
+  let dependencies: model.RollbackPoint["dependencies"] = rt.NOTHING;
   let unknownFields: Uint8Array | undefined;
   while (r.pos < end) {
     const start = r.pos;
@@ -11591,7 +11591,7 @@ export function readReleaseSnapshot(r: Reader, end: number, depth: number): mode
   };
 }
 
-export const ReleaseSnapshotCodec: Codec<model.ReleaseSnapshot> = rt.codec("ReleaseSnapshot", writeReleaseSnapshot, readReleaseSnapshot);
+export const RollbackPointCodec: Codec<model.RollbackPoint> = rt.codec("RollbackPoint", writeRollbackPoint, readRollbackPoint);
 
 export function writeReleaseDependency(w: Writer, m: model.ReleaseDependency): Writer {
   if (m.service !== "") {

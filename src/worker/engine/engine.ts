@@ -155,11 +155,11 @@ export interface EngineVolumes {
     directory?: DirectoryTarget,
   ): Promise<void>;
   /** Copies volumes into `STAGING-N`. Those with the method "pause" are copied at one instant. */
-  snapshot(
+  copyForBackup(
     staging: string,
     sources: readonly CopySource[],
     signal: AbortSignal,
-  ): Promise<VolumeSnapshot>;
+  ): Promise<BackupCopies>;
   /** Like `stage`, for files that another program writes. Checks the free space first. */
   stageFiles(
     staging: string,
@@ -219,7 +219,7 @@ export interface MoveChanges {
   readonly archive: AsyncIterable<Uint8Array>;
 }
 
-export interface VolumeSnapshot {
+export interface BackupCopies {
   /** A directory or file for each source. For the method "live", it is the original. */
   readonly paths: readonly string[];
   readonly pausedMs: number;

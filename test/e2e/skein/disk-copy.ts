@@ -3,7 +3,7 @@ import type { Host } from "../rig/host.ts";
 import { run } from "../rig/shell.ts";
 import { Daemon } from "./daemon.ts";
 
-/** Starts a daemon on `host` with a snapshot of the state and the volumes of `original`. */
+/** Starts a daemon on `host` with a copy of the state and the volumes of `original`. */
 export async function startCopy(original: Daemon, host: Host): Promise<Daemon> {
   const copy = new Daemon(host);
   await host.stopEngine();

@@ -1,8 +1,8 @@
 import { OperationalError, ignoreNotFound } from "../../../base/errors.ts";
 import type { BackupSnapshot } from "../../../model/generated/types.ts";
 import { BACKUP_RECORDS } from "../../../volumes/manager/backup-records.ts";
-import { chooseSnapshot, type ChosenBackup, shownSnapshot } from "../../core/instants.ts";
-import { accessOf, listSnapshots } from "../backup-call.ts";
+import { chooseBackup, type ChosenBackup, shownBackup } from "../../core/instants.ts";
+import { accessOf, listBackups } from "../backup-call.ts";
 import type { RestoreCall } from "./plan-group.ts";
 import { ownValue } from "../../../base/object/own-value.ts";
 
@@ -17,7 +17,7 @@ export async function chooseBackups(
   const listings = new Map<string, readonly BackupSnapshot[]>();
   for (const name of sources) {
     try {
-      const listed = listSnapshots(call, accessOf(call, name));
+      const listed = listBackups(call, accessOf(call, name));
       // A repository that has disappeared may be on a share that is not mounted.
       listings.set(name, (await (recorded(name) ? listed : listed.catch(ignoreNotFound))) ?? []);
     } catch (error) {
@@ -29,8 +29,8 @@ export async function chooseBackups(
     const shownId = ownValue(request.snapshotIds, source);
     const choice =
       shownId === undefined
-        ? chooseSnapshot(listings, source, request, recorded(source))
-        : shownSnapshot(listings, source, shownId);
+        ? chooseBackup(listings, source, request, recorded(source))
+        : shownBackup(listings, source, shownId);
     if (choice.ok) return { ...choice.value, source, name: request.newName || source };
     const isGone = request.lost && listings.get(source)?.length === 0;
     const message = isGone ? `it is not backed up: ${forgetAdvice(source)}` : choice.error;

@@ -8,7 +8,7 @@ import type { Observation } from "../../../cli/progress/stall-detector.ts";
 import { withPulls } from "../../../cli/progress/wait.ts";
 import { listStackObjects } from "../stack/stack-labels.ts";
 
-interface Snapshot {
+interface Poll {
   readonly byName: ReadonlyMap<string, Observation>;
   readonly nodes: readonly Node[];
 }
@@ -17,7 +17,7 @@ interface Snapshot {
 export class StackObserver {
   readonly stack: string;
   readonly #client: EngineClient;
-  #latest: Promise<Snapshot> | undefined;
+  #latest: Promise<Poll> | undefined;
   /** True until the latest poll sends its first request. */
   #isQueued = false;
   /** Services that have seen the latest poll, or have changed since it began. */
@@ -49,7 +49,7 @@ export class StackObserver {
     this.#outdated.add(name);
   }
 
-  #poll(): Promise<Snapshot> {
+  #poll(): Promise<Poll> {
     if (this.#latest && this.#isQueued) return this.#latest;
     this.#isQueued = true;
     this.#outdated.clear();
@@ -57,7 +57,7 @@ export class StackObserver {
     return this.#latest;
   }
 
-  async #read(): Promise<Snapshot> {
+  async #read(): Promise<Poll> {
     this.#isQueued = false;
     const [services, nodes] = await Promise.all([
       listStackObjects<Service>(this.#client, "services", this.stack),

@@ -1,7 +1,7 @@
 import type { ProjectRecord, ServiceSpec } from "../../../model/generated/types.ts";
 import {
   ProjectRecordCodec,
-  ReleaseSnapshotCodec,
+  RollbackPointCodec,
   ServiceSpecCodec,
   StackDeployerCodec,
 } from "../../../wire/generated/codecs.ts";
@@ -10,8 +10,8 @@ import { ResourceKind } from "../resources.ts";
 
 /** By name, which contains no dot. */
 export const PROJECTS = new ResourceKind("skein.v1.ProjectRecord", ProjectRecordCodec);
-/** By project and number. */
-export const SNAPSHOTS = new ResourceKind("skein.v1.ReleaseSnapshot", ReleaseSnapshotCodec);
+/** The specs, data and images that a release needs for a rollback, by project and number. */
+export const ROLLBACK_POINTS = new ResourceKind("skein.v1.ReleaseSnapshot", RollbackPointCodec);
 /** By project, number of the first release with the spec, and service name. */
 export const RELEASE_SPECS = new ResourceKind("skein.v1.ReleaseSpec", ServiceSpecCodec);
 
@@ -25,8 +25,10 @@ export function allProjects(tx: ReadTx): readonly ProjectRecord[] {
 }
 
 export function specKeysOf(tx: ReadTx, { name, releases }: ProjectRecord): ReadonlySet<string> {
-  const snapshots = releases.flatMap(({ number }) => SNAPSHOTS.get(tx, `${name}.${number}`) ?? []);
-  return new Set(snapshots.flatMap(({ specKeys }) => Object.values(specKeys)));
+  const points = releases.flatMap(
+    ({ number }) => ROLLBACK_POINTS.get(tx, `${name}.${number}`) ?? [],
+  );
+  return new Set(points.flatMap(({ specKeys }) => Object.values(specKeys)));
 }
 
 export function releasedSpecs(tx: ReadTx, project: ProjectRecord): readonly ServiceSpec[] {
@@ -35,6 +37,6 @@ export function releasedSpecs(tx: ReadTx, project: ProjectRecord): readonly Serv
 
 /** Returns undefined for a change of another kind. */
 export function projectChangedBy(change: Change): string | undefined {
-  const kinds = [PROJECTS, SNAPSHOTS, RELEASE_SPECS];
+  const kinds = [PROJECTS, ROLLBACK_POINTS, RELEASE_SPECS];
   return kinds.flatMap((kind) => kind.keyChangedBy(change) ?? [])[0]?.split(".")[0];
 }

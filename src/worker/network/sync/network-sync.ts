@@ -17,7 +17,7 @@ export interface SyncDeps {
   readonly alias: string;
 }
 
-/** Snapshot of the host at the start of a pass. */
+/** State of the host at the start of a pass. */
 export interface HostState {
   readonly links: readonly Link[];
   readonly engineNetworks: readonly EngineNetwork[];

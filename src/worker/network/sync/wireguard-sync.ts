@@ -29,7 +29,7 @@ export interface WireGuardDeps extends Pick<Context, "clock" | "entropy" | "log"
   readonly alias: string;
 }
 
-/** Snapshot of the host at the start of a pass. */
+/** State of the host at the start of a pass. */
 export interface Underlay {
   readonly links: readonly Link[];
   readonly underlayMtu: number;

@@ -5,7 +5,7 @@ import { IMAGES } from "../../images/manager/image-records.ts";
 import { imageKeyOf } from "../../images/model/reference.ts";
 import {
   RELEASE_SPECS,
-  SNAPSHOTS,
+  ROLLBACK_POINTS,
   specKeysOf,
 } from "../../manager/replicated-store/records/project-records.ts";
 import { isHalted, replacesTasks } from "../../manager/orchestrator/update/canary-specs.ts";
@@ -18,7 +18,7 @@ import type {
   Release,
   ReleaseContents,
   ReleaseDependency,
-  ReleaseSnapshot,
+  RollbackPoint,
   Secret,
   Service,
   ServiceSpec,
@@ -53,9 +53,9 @@ function releasedSpec(tx: ReadTx, { spec }: Service): ServiceSpec {
 export function withPromotion(tx: ReadTx, project: ProjectRecord): ProjectRecord {
   const { name, releases } = project;
   const last = releases.at(-1);
-  const snapshot = last && awaitsPromotion(last) && SNAPSHOTS.get(tx, `${name}.${last.number}`);
-  if (!snapshot) return project;
-  const isPromoted = Object.entries(snapshot.specKeys).every(([serviceName, key]) => {
+  const point = last && awaitsPromotion(last) && ROLLBACK_POINTS.get(tx, `${name}.${last.number}`);
+  if (!point) return project;
+  const isPromoted = Object.entries(point.specKeys).every(([serviceName, key]) => {
     const [spec, service] = [RELEASE_SPECS.get(tx, key), tx.services.byName(serviceName)];
     if (!spec || !LABELS.canary.isSet(spec.annotations.labels)) return true;
     if (!service || isHalted(service) || isUpdating(service)) return false;
@@ -65,13 +65,16 @@ export function withPromotion(tx: ReadTx, project: ProjectRecord): ProjectRecord
   return { ...project, releases: releases.with(-1, { ...last, result: RESULTS.succeeded }) };
 }
 
-function lastSnapshot(tx: ReadTx, { name, releases }: ProjectRecord): ReleaseSnapshot | undefined {
+function lastRollbackPoint(
+  tx: ReadTx,
+  { name, releases }: ProjectRecord,
+): RollbackPoint | undefined {
   const number = releases.findLast(hasSucceeded)?.number ?? 0;
-  return SNAPSHOTS.get(tx, `${name}.${number}`);
+  return ROLLBACK_POINTS.get(tx, `${name}.${number}`);
 }
 
-function lastSpecKeys(tx: ReadTx, project: ProjectRecord): ReleaseSnapshot["specKeys"] {
-  return lastSnapshot(tx, project)?.specKeys ?? {};
+function lastSpecKeys(tx: ReadTx, project: ProjectRecord): RollbackPoint["specKeys"] {
+  return lastRollbackPoint(tx, project)?.specKeys ?? {};
 }
 
 /** Returns the current specs, but for inherited services those of the last successful release. */
@@ -111,7 +114,7 @@ export function isAtLastRelease(tx: ReadTx, project: ProjectRecord, release: Rel
 }
 
 /** Copies the specs from the services, so that a deployer cannot plant one for an admin's rollback. */
-export function takeSnapshot(
+export function writeRollbackPoint(
   tx: WriteTx,
   project: ProjectRecord,
   release: Release,
@@ -127,37 +130,48 @@ export function takeSnapshot(
     if (shared === undefined) RELEASE_SPECS.put(tx, specKeys[name], spec);
     mapData(spec, (kind, id) => {
       const stored = tx[`${kind}s`].get(id);
-      contents[id] ??= stored ? contentOf(stored) : (lastSnapshot(tx, project)?.contents[id] ?? "");
+      contents[id] ??= stored
+        ? checksumOf(stored)
+        : (lastRollbackPoint(tx, project)?.contents[id] ?? "");
       return stored;
     });
   }
   const images = project.state?.images ?? [];
-  SNAPSHOTS.put(tx, `${project.name}.${number}`, { specKeys, contents, images, dependencies });
+  ROLLBACK_POINTS.put(tx, `${project.name}.${number}`, {
+    specKeys,
+    contents,
+    images,
+    dependencies,
+  });
 }
 
-/** Removes the snapshots and specs that only `before` needs. */
-export function pruneSnapshots(tx: WriteTx, before: ProjectRecord, after: ProjectRecord): void {
+/** Removes the rollback points and specs that only `before` needs. */
+export function pruneRollbackPoints(
+  tx: WriteTx,
+  before: ProjectRecord,
+  after: ProjectRecord,
+): void {
   if (before.releases === after.releases) return;
   const needed = specKeysOf(tx, after);
   for (const key of specKeysOf(tx, before)) if (!needed.has(key)) RELEASE_SPECS.remove(tx, key);
   for (const { number } of before.releases) {
     if (!after.releases.some((each) => each.number === number))
-      SNAPSHOTS.remove(tx, `${before.name}.${number}`);
+      ROLLBACK_POINTS.remove(tx, `${before.name}.${number}`);
   }
 }
 
 /** A secret or config that was created again with the same data takes the place of the removed one. */
-export function readSnapshot(tx: ReadTx, snapshot: ReleaseSnapshot): ReleaseContents {
+export function readRollbackPoint(tx: ReadTx, point: RollbackPoint): ReleaseContents {
   const missing = new Set<string>();
   const find = (kind: DataKind, id: string, name: string): Secret | Config | undefined => {
-    const content = snapshot.contents[id] ?? "";
+    const checksum = point.contents[id] ?? "";
     const isSame = (each: Secret | Config): boolean =>
-      content.startsWith(familyOf(each)) && content === contentOf(each);
+      checksum.startsWith(familyOf(each)) && checksum === checksumOf(each);
     const found = tx[`${kind}s`].get(id) ?? tx[`${kind}s`].all().find(isSame);
     if (!found) missing.add(`${kind} ${name}`);
     return found;
   };
-  const specs = Object.values(snapshot.specKeys).flatMap((key) => RELEASE_SPECS.get(tx, key) ?? []);
+  const specs = Object.values(point.specKeys).flatMap((key) => RELEASE_SPECS.get(tx, key) ?? []);
   for (const { task } of specs) {
     const image = imageKeyOf(task);
     if (image !== undefined && !IMAGES.get(tx, image)) missing.add(`image ${image}`);
@@ -166,7 +180,7 @@ export function readSnapshot(tx: ReadTx, snapshot: ReleaseSnapshot): ReleaseCont
   }
   const pathOf = (name: string): string | undefined => labelledPath(tx, name);
   const resolved = specs.map((spec) => withCurrentPaths(mapData(spec, find), pathOf));
-  const { images, dependencies } = snapshot;
+  const { images, dependencies } = point;
   return { specs: resolved, images, dependencies, missing: [...missing] };
 }
 
@@ -177,7 +191,7 @@ function familyOf({ spec: { annotations } }: Secret | Config): string {
 }
 
 /** No response may contain it: it would confirm a guess of a secret. */
-function contentOf(stored: Secret | Config): string {
+function checksumOf(stored: Secret | Config): string {
   const { data } = stored.spec;
   return `${familyOf(stored)}${data.length}.${crc32c(data)}`;
 }

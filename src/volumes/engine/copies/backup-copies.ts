@@ -6,7 +6,7 @@ import { LABELS } from "../../../model/labels/table.ts";
 import type { SerialQueue } from "../../../system/async/serial-queue.ts";
 import type { Clock } from "../../../system/clock.ts";
 import type { DockerHttp } from "../../../worker/engine/docker/docker-http.ts";
-import type { VolumeSnapshot } from "../../../worker/engine/engine.ts";
+import type { BackupCopies } from "../../../worker/engine/engine.ts";
 import type { JsonView } from "../../../worker/engine/json-view.ts";
 import { checkClean, checkTar } from "../archives.ts";
 import { refusal } from "../directories.ts";
@@ -20,7 +20,7 @@ import { whilePaused } from "./pause.ts";
 const SERVICE_LABEL = "com.docker.swarm.service.id";
 const LIVE = `${LABELS.backupMethod.key}=live if the files are no database`;
 
-export interface SnapshotDeps {
+export interface BackupCopyDeps {
   readonly http: DockerHttp;
   readonly clock: Clock;
   /** One pause at a time: the end of one would resume a container that another shares. */
@@ -38,11 +38,11 @@ interface PausedCopy {
   readonly copy: LocalCopy;
 }
 
-export async function takeSnapshot(
-  deps: SnapshotDeps,
+export async function makeBackupCopies(
+  deps: BackupCopyDeps,
   sources: readonly CopySource[],
   signal: AbortSignal,
-): Promise<VolumeSnapshot> {
+): Promise<BackupCopies> {
   await checkTar(signal);
   const [paths, paused] = [[] as string[], [] as PausedCopy[]];
   const commands: (() => Promise<void>)[] = [];
@@ -104,7 +104,7 @@ export async function scratchNeighbour(
 
 /** The files of a service that is not running are copied as they are. */
 async function commandContainer(
-  deps: SnapshotDeps,
+  deps: BackupCopyDeps,
   { name, method, serviceId }: CopySource,
 ): Promise<string | undefined> {
   const writers = method === "command" ? await deps.writersOf(name) : [];
@@ -126,7 +126,7 @@ function spaceChecker(): (directory: string, bytes: number) => Promise<void> {
 
 /** Returns the length of the pause. A container that the user has paused stays paused. */
 async function capture(
-  deps: SnapshotDeps,
+  deps: BackupCopyDeps,
   copies: readonly PausedCopy[],
   signal: AbortSignal,
 ): Promise<number> {
