@@ -2,6 +2,7 @@
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { posix } from "node:path";
 import { findStoredParameters, type StoredParameters } from "./compat/stored-parameters.ts";
+import { expandFolderRows, parseReleasedModules } from "./compat/folder-rows.ts";
 
 const MARKER = "\n// Generated from compat/moved.tsv.\n";
 /** Wrappers cost time in every call, so benchmarks turn them off. */
@@ -22,12 +23,21 @@ for (const module of new Set(found.map((each) => each.module))) {
   append(module, `import { completeArguments as $complete } from "${from}";`);
 }
 for (const each of found) append(each.module, completion(each));
-const rows = readFileSync("compat/moved.tsv", "utf8").trim().split(/\r?\n/).slice(1);
-for (const row of rows) {
-  const cells = row.split("\t");
+const rows = expandFolderRows(
+  readFileSync("compat/moved.tsv", "utf8")
+    .trim()
+    .split(/\r?\n/)
+    .slice(1)
+    .map((line) => line.split("\t")),
+  parseReleasedModules(readFileSync("compat/released-modules.txt", "utf8")),
+  (module) => existsSync(`${module}.ts`),
+);
+for (const cells of rows) {
   const [released, current] = cells.map(parseReference);
   if (!released || !current || !existsSync(`${current.module}.ts`)) {
-    throw new Error(`compat/moved.tsv: the second column must name an existing module: ${row}`);
+    throw new Error(
+      `compat/moved.tsv: the second column must name an existing module: ${cells.join(" ")}`,
+    );
   }
   if (cells[2] === "wrap") append(released.module, wrapper(released, current));
   // An alias goes beside its class, because callers can get an instance without importing the class.
