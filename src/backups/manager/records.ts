@@ -13,12 +13,12 @@ import {
   backupRecords,
 } from "../../volumes/manager/backup-records.ts";
 import type { CommandCall } from "../../volumes/manager/command-call.ts";
-import { orPrecondition } from "../../volumes/manager/record-routes.ts";
 import { volumeView } from "../../volumes/manager/volume-records.ts";
 import { coverageOf } from "../core/coverage.ts";
 import { currentRecords, dueMs } from "../core/records.ts";
 import { isReadOnly, settingsOf } from "./settings.ts";
 import { accessOf, listBackups, type BackupCall } from "./backup-call.ts";
+import { orPrecondition } from "../../manager/validation/refuse.ts";
 
 /** The largest records must fit into one transaction. */
 export const RECORDS_PER_WRITE = 32;

@@ -1,7 +1,7 @@
 import { must } from "../../base/assert.ts";
 import { errorCodeOf } from "../../base/errors.ts";
 import type { ReadTx } from "../../manager/store/store.ts";
-import { precondition } from "../../manager/validation/refuse.ts";
+import { precondition, orPrecondition } from "../../manager/validation/refuse.ts";
 import {
   makeBackupOrder,
   type BackupRecord,
@@ -14,7 +14,6 @@ import { displayName } from "../../model/node/node-name.ts";
 import { sourceOf } from "../../volumes/core/move-plan.ts";
 import { BACKUP_RECORDS } from "../../volumes/manager/backup-records.ts";
 import { readOrder } from "../../volumes/manager/command-call.ts";
-import { orPrecondition } from "../../volumes/manager/record-routes.ts";
 import { dataSinceMs, volumeView } from "../../volumes/manager/volume-records.ts";
 import type { Target } from "../core/coverage.ts";
 import { sinceTag } from "../core/earlier-data.ts";

@@ -1,11 +1,10 @@
 import type { RestoreReport } from "../../api/json/backup-json.ts";
 import type { RestoreFromRequest, RestoreRequest } from "../../api/node-control.ts";
-import { precondition } from "../../manager/validation/refuse.ts";
+import { precondition, orPrecondition } from "../../manager/validation/refuse.ts";
 import type { StoreSnapshot } from "../../model/generated/types.ts";
 import type { RestoreHooks } from "../../node/backup/restore.ts";
 import { syncFileSystem } from "../../volumes/engine/disk.ts";
 import { BACKUP_RECORDS, BACKUP_SETTINGS } from "../../volumes/manager/backup-records.ts";
-import { orPrecondition } from "../../volumes/manager/record-routes.ts";
 import { restoredRecord } from "../core/records.ts";
 import { STATE_FILE, stateAccess } from "../engine/layout.ts";
 import { Restic } from "../engine/restic.ts";

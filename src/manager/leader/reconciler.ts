@@ -26,9 +26,6 @@ export interface Reconciler {
   readonly batchDelayMs?: number;
 }
 
-/** Write limit per transaction, which keeps log entries small. */
-export const MAX_WRITES = 250;
-
 /** Keys reconciled concurrently, so that their writes share a group commit. */
 const KEYS_PER_BATCH = 256;
 

@@ -14,6 +14,9 @@ import type {
   Timestamp,
 } from "../../model/generated/types.ts";
 
+/** Write limit per transaction of the leader's loops, which keeps log entries small. */
+export const MAX_WRITES = 250;
+
 /** Maps each table name to its object type. */
 export interface ObjectTypes {
   readonly node: Node;

@@ -1,4 +1,5 @@
 import { OperationalError, type Reason } from "../../base/errors.ts";
+import type { Result } from "../../base/result.ts";
 
 /** Rejects a malformed request. The message should name the field. */
 export function invalid(message: string, reason?: Reason): never {
@@ -8,6 +9,10 @@ export function invalid(message: string, reason?: Reason): never {
 /** Rejects a valid request that the cluster's current state does not allow. */
 export function precondition(message: string): never {
   throw new OperationalError("failedPrecondition", message);
+}
+
+export function orPrecondition<T>(result: Result<T, string>): T {
+  return result.ok ? result.value : precondition(result.error);
 }
 
 export function notFound(kind: string, id: string): never {

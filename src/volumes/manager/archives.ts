@@ -16,18 +16,16 @@ import { usesByName } from "../core/summaries.ts";
 import { newId } from "../../system/entropy.ts";
 import { VOLUME_HOMES, volumeView } from "./volume-records.ts";
 import type { ReadTx, WriteTx } from "../../manager/store/store.ts";
-import { invalid, notFound, precondition } from "../../manager/validation/refuse.ts";
-import { chooseTarget, destinationOf } from "./choose-target.ts";
-import { readOrder, untilListed, type CommandCall } from "./command-call.ts";
 import {
-  changeHome,
-  checkLock,
-  putLock,
-  recordHome,
-  interruptUses,
-  untilStopped,
-} from "./locks.ts";
-import { optionalNode, orPrecondition, summaryIn, usesOf } from "./record-routes.ts";
+  invalid,
+  notFound,
+  precondition,
+  orPrecondition,
+} from "../../manager/validation/refuse.ts";
+import { chooseTarget, destinationOf } from "./choose-target.ts";
+import { readOrder, untilListed, type CommandCall, untilStopped } from "./command-call.ts";
+import { changeHome, checkLock, putLock, recordHome, interruptUses } from "./locks.ts";
+import { optionalNode, summaryIn, usesOf } from "./record-routes.ts";
 import { nodeOfOthers } from "../core/groups.ts";
 import { OperationalError } from "../../base/errors.ts";
 

@@ -15,11 +15,12 @@ import { newTask } from "../../manager/orchestrator/new-task.ts";
 import { volumeView } from "./volume-records.ts";
 import type { ReadTx } from "../../manager/store/store.ts";
 import type { CommandCall } from "./command-call.ts";
-import { optionalNode, orPrecondition } from "./record-routes.ts";
+import { optionalNode } from "./record-routes.ts";
 import { LABELS } from "../../model/labels/table.ts";
 import { plainVolumeNamesOf } from "../../model/task/named-volumes.ts";
 import { directoriesOf } from "../../model/task/directories.ts";
 import { directoryPath } from "../core/directories.ts";
+import { orPrecondition } from "../../manager/validation/refuse.ts";
 
 /** Bounds the time of the check. */
 const MAX_CHECKED_REPLICAS = 200;

@@ -1,5 +1,10 @@
 import { OperationalError, errorCodeOf } from "../../base/errors.ts";
-import type { Node, VolumeReply } from "../../model/generated/types.ts";
+import {
+  type Node,
+  type VolumeReply,
+  NodeStatus_State,
+  type Task,
+} from "../../model/generated/types.ts";
 import { displayName } from "../../model/node/node-name.ts";
 import { hasCopy, isMarked } from "../core/volume-view.ts";
 import { withDeadline } from "../../system/async/deadline.ts";
@@ -11,6 +16,9 @@ import type { OrderRelay, OrderRequest } from "./order-relay.ts";
 import type { VolumeLocks } from "./volume-locks.ts";
 import { isOtherData } from "../../model/task/data-identity.ts";
 import { identityOn } from "../core/identity.ts";
+import { namedVolumesOf } from "../../model/task/named-volumes.ts";
+import { isTerminal } from "../../model/task/task-state.ts";
+import { isWanted } from "../../manager/orchestrator/task-order.ts";
 
 /** The leader's parts that one `skein volume` command works with. */
 export interface CommandCall extends Pick<Context, "clock" | "entropy" | "log"> {
@@ -72,4 +80,25 @@ export async function untilListed(
     const message = `${displayName(node)} has not listed its volumes: check its daemon, and try again`;
     throw new OperationalError("unavailable", message);
   });
+}
+
+/** Waits until the node has stopped every task that mounts one of the volumes and is meant to stop. */
+export function untilStopped(
+  { store, signal }: CommandCall,
+  node: Node,
+  names: readonly string[],
+): Promise<void> {
+  const isStopping = (task: Task): boolean =>
+    !isWanted(task) &&
+    !isTerminal(task.status.state) &&
+    namedVolumesOf(task).some(({ name }) => names.includes(name));
+  const isStopped = (tx: ReadTx): boolean => {
+    if (!tx.tasks.onNode(node.id).some(isStopping)) return true;
+    if (tx.nodes.get(node.id)?.status.state === NodeStatus_State.READY) return false;
+    throw new OperationalError(
+      "unavailable",
+      `${displayName(node)} is down: start it, and try again`,
+    );
+  };
+  return untilStored(store, isStopped, signal);
 }

@@ -11,10 +11,10 @@ import { isMarked, hasCopy } from "../core/volume-view.ts";
 import { withDeadline } from "../../system/async/deadline.ts";
 import { Semaphore } from "../../system/async/semaphore.ts";
 import { VOLUME_HOMES, volumeView, removeHome } from "./volume-records.ts";
-import { precondition } from "../../manager/validation/refuse.ts";
-import { untilListed, type CommandCall } from "./command-call.ts";
-import { changeHome, untilStopped } from "./locks.ts";
-import { optionalNode, orPrecondition, usesOf } from "./record-routes.ts";
+import { precondition, orPrecondition } from "../../manager/validation/refuse.ts";
+import { untilListed, type CommandCall, untilStopped } from "./command-call.ts";
+import { changeHome } from "./locks.ts";
+import { optionalNode, usesOf } from "./record-routes.ts";
 import { markCopies, linkDirectory } from "./tidy.ts";
 import { directoryPath, linkedPath, unsupportedProblem } from "../core/directories.ts";
 

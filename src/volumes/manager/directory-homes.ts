@@ -1,5 +1,4 @@
-import { MAX_WRITES } from "../../manager/leader/reconciler.ts";
-import type { WriteTx } from "../../manager/store/store.ts";
+import { type WriteTx, MAX_WRITES } from "../../manager/store/store.ts";
 import { GATES, gateRefusal, gatedNode } from "../../model/node/feature-gate.ts";
 import { labelledHomes } from "../core/directories.ts";
 import { VOLUME_HOMES, volumeView } from "./volume-records.ts";

@@ -1,6 +1,5 @@
 import { OperationalError } from "../../base/errors.ts";
 import {
-  NodeStatus_State,
   TaskState,
   makeVolumeHome,
   type Node,
@@ -10,9 +9,7 @@ import {
 import { LABELS } from "../../model/labels/table.ts";
 import { withTaskLabel } from "../../model/labels/task-cause.ts";
 import { GATES } from "../../model/node/feature-gate.ts";
-import { displayName } from "../../model/node/node-name.ts";
-import { needsHome, namedVolumesOf } from "../../model/task/named-volumes.ts";
-import { isTerminal } from "../../model/task/task-state.ts";
+import { needsHome } from "../../model/task/named-volumes.ts";
 import { timestampOf } from "../../model/time.ts";
 import type { VolumeUse } from "../core/copies.ts";
 import { planHomeChange } from "../core/home-change.ts";
@@ -24,17 +21,16 @@ import { isWanted, newestOf } from "../../manager/orchestrator/task-order.ts";
 import { VOLUME_HOMES, volumeView, putHome } from "./volume-records.ts";
 import type { ReadTx, WriteTx } from "../../manager/store/store.ts";
 import { updateTask } from "../../manager/store/update-task.ts";
-import { precondition } from "../../manager/validation/refuse.ts";
+import { precondition, orPrecondition } from "../../manager/validation/refuse.ts";
 import { checkGates } from "../../manager/validation/validate-features.ts";
-import { untilStored, type CommandCall } from "./command-call.ts";
-import { orPrecondition } from "./record-routes.ts";
 import { hasAllObjects, splitSlot, successorTask } from "../../manager/specs/successor.ts";
 import { directoryPath } from "../core/directories.ts";
+import type { Context } from "../../system/context.ts";
 
 // The transactions of the volume commands. No command ends its lock when it fails: `tidy` ends every
 // lock that has no running command, which also covers the loss of the leader. Its stored name is `hold`.
 
-type TaskDeps = Pick<CommandCall, "clock" | "entropy">;
+type TaskDeps = Pick<Context, "clock" | "entropy">;
 
 /** Until the home changes, a copy that appears on `target` counts as superseded. */
 export function putLock(tx: WriteTx, name: string, lock: VolumeHold, target?: Node): void {
@@ -124,25 +120,4 @@ export function replaceTasks(
     const returning = withTaskLabel(successor, LABELS.returnsTo.key, task.nodeId);
     tx.create("task", returning, newestOf([...slotTasks, ...trials])?.meta.createdAt);
   }
-}
-
-/** Waits until the node has stopped every task that mounts one of the volumes and is meant to stop. */
-export function untilStopped(
-  { store, signal }: CommandCall,
-  node: Node,
-  names: readonly string[],
-): Promise<void> {
-  const isStopping = (task: Task): boolean =>
-    !isWanted(task) &&
-    !isTerminal(task.status.state) &&
-    namedVolumesOf(task).some(({ name }) => names.includes(name));
-  const isStopped = (tx: ReadTx): boolean => {
-    if (!tx.tasks.onNode(node.id).some(isStopping)) return true;
-    if (tx.nodes.get(node.id)?.status.state === NodeStatus_State.READY) return false;
-    throw new OperationalError(
-      "unavailable",
-      `${displayName(node)} is down: start it, and try again`,
-    );
-  };
-  return untilStored(store, isStopped, signal);
 }

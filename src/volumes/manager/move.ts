@@ -14,18 +14,10 @@ import { usesByName } from "../core/summaries.ts";
 import { newId } from "../../system/entropy.ts";
 import { volumeView, VOLUME_HOMES } from "./volume-records.ts";
 import type { ReadTx, WriteTx } from "../../manager/store/store.ts";
-import { notFound, precondition } from "../../manager/validation/refuse.ts";
+import { notFound, precondition, orPrecondition } from "../../manager/validation/refuse.ts";
 import { chooseTarget, destinationOf } from "./choose-target.ts";
-import { untilListed, type CommandCall } from "./command-call.ts";
-import {
-  changeHome,
-  checkLock,
-  putLock,
-  recordHome,
-  interruptUses,
-  untilStopped,
-} from "./locks.ts";
-import { orPrecondition } from "./record-routes.ts";
+import { untilListed, type CommandCall, untilStopped } from "./command-call.ts";
+import { changeHome, checkLock, putLock, recordHome, interruptUses } from "./locks.ts";
 import { markCopies, linkDirectory } from "./tidy.ts";
 import { inheritedService } from "../../manager/specs/successor.ts";
 import { hasCopy } from "../core/volume-view.ts";

@@ -1,5 +1,4 @@
 import { deepEqual } from "../../base/object/deep-equal.ts";
-import type { Result } from "../../base/result.ts";
 import {
   makeListVolumeSummariesResponse,
   makeReportVolumesResponse,
@@ -15,7 +14,7 @@ import { callerIdOf, serve, type Route } from "../../system/rpc.ts";
 import { VolumesService } from "../../wire/generated/services.ts";
 import { VOLUME_HOMES, VOLUME_INVENTORIES, volumeView } from "./volume-records.ts";
 import type { ReadTx, Store, WriteTx } from "../../manager/store/store.ts";
-import { invalid, notFound, precondition } from "../../manager/validation/refuse.ts";
+import { invalid, notFound } from "../../manager/validation/refuse.ts";
 import { MAX_IDENTITY_CHARS } from "../../model/task/data-identity.ts";
 import { withReportedIdentity } from "../core/identity.ts";
 
@@ -94,8 +93,4 @@ export function summaryIn(tx: ReadTx, name: string): VolumeSummary {
 /** An empty id means that the request names no node. */
 export function optionalNode(tx: ReadTx, nodeId: string): Node | undefined {
   return nodeId === "" ? undefined : (tx.nodes.get(nodeId) ?? notFound("node", nodeId));
-}
-
-export function orPrecondition<T>(result: Result<T, string>): T {
-  return result.ok ? result.value : precondition(result.error);
 }

@@ -1,9 +1,9 @@
 import { mountsNamedVolume, mountsNeedingHome } from "../../model/task/named-volumes.ts";
 import { observedHomes } from "../core/homes.ts";
 import { VOLUME_HOMES, VOLUME_INVENTORIES, volumeView } from "./volume-records.ts";
-import type { ReadTx } from "../../manager/store/store.ts";
+import { type ReadTx, MAX_WRITES } from "../../manager/store/store.ts";
 import type { LoopDeps } from "../../manager/leader/loop-deps.ts";
-import { MAX_WRITES, type Reconciler } from "../../manager/leader/reconciler.ts";
+import type { Reconciler } from "../../manager/leader/reconciler.ts";
 import { NodeRole } from "../../model/generated/types.ts";
 import { adoptDirectories } from "./directory-homes.ts";
 

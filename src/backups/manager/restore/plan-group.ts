@@ -1,5 +1,5 @@
 import type { ReadTx } from "../../../manager/store/store.ts";
-import { precondition } from "../../../manager/validation/refuse.ts";
+import { precondition, orPrecondition } from "../../../manager/validation/refuse.ts";
 import type {
   Node,
   RestoreItem,
@@ -16,7 +16,7 @@ import { isExternalOn, supersededIdsOf } from "../../../volumes/core/volume-view
 import { BACKUP_RECORDS } from "../../../volumes/manager/backup-records.ts";
 import { firstWithRoom, followerTasks } from "../../../volumes/manager/choose-target.ts";
 import type { CommandCall } from "../../../volumes/manager/command-call.ts";
-import { optionalNode, orPrecondition, summaryIn } from "../../../volumes/manager/record-routes.ts";
+import { optionalNode, summaryIn } from "../../../volumes/manager/record-routes.ts";
 import { volumeView } from "../../../volumes/manager/volume-records.ts";
 import { accessOf } from "../backup-call.ts";
 import type { BackupSeams } from "../seams.ts";

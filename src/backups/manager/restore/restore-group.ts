@@ -14,14 +14,13 @@ import { newId } from "../../../system/entropy.ts";
 import { homeOn } from "../../../volumes/core/homes.ts";
 import { identityOn } from "../../../volumes/core/identity.ts";
 import { hasCopy, isMarked } from "../../../volumes/core/volume-view.ts";
-import { untilStored } from "../../../volumes/manager/command-call.ts";
+import { untilStored, untilStopped } from "../../../volumes/manager/command-call.ts";
 import {
   changeHome,
   checkLock,
   interruptUses,
   putLock,
   recordHome,
-  untilStopped,
 } from "../../../volumes/manager/locks.ts";
 import { putHome, volumeView } from "../../../volumes/manager/volume-records.ts";
 import { checkPlan, type GroupPlan, type RestoreCall } from "./plan-group.ts";

@@ -3,8 +3,9 @@ import { timestampOf } from "../../../model/time.ts";
 import { findNoncompliantTasks } from "../../orchestrator/enforce.ts";
 import { updateTask } from "../../store/update-task.ts";
 import type { LoopDeps } from "../loop-deps.ts";
-import { MAX_WRITES, type Reconciler } from "../reconciler.ts";
+import type { Reconciler } from "../reconciler.ts";
 import { ENFORCER_MESSAGE } from "../../../model/status/stored-texts.ts";
+import { MAX_WRITES } from "../../store/store.ts";
 
 /**
  * Marks tasks REJECTED when their node no longer satisfies their constraints or reservations. The

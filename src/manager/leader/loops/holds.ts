@@ -24,9 +24,9 @@ import {
 } from "../../orchestrator/moves/hold.ts";
 import { availabilityOf } from "../../orchestrator/node-fitness.ts";
 import { byAge, isLive, type AgeOf } from "../../orchestrator/task-order.ts";
-import type { WriteTx } from "../../store/store.ts";
+import { type WriteTx, MAX_WRITES } from "../../store/store.ts";
 import type { LoopDeps } from "../loop-deps.ts";
-import { MAX_WRITES, type Reconciler } from "../reconciler.ts";
+import type { Reconciler } from "../reconciler.ts";
 import { storedAges } from "../stored-ages.ts";
 import { createHeldTask, requestStop, endMove } from "../task-writes.ts";
 import { LABELS } from "../../../model/labels/table.ts";

@@ -1,10 +1,10 @@
 import { TaskState, makeTaskStatus, type Task } from "../../../model/generated/types.ts";
 import { timestampOf } from "../../../model/time.ts";
 import { isLive } from "../../orchestrator/task-order.ts";
-import type { ReadTx } from "../../store/store.ts";
+import { type ReadTx, MAX_WRITES } from "../../store/store.ts";
 import { updateTask } from "../../store/update-task.ts";
 import type { LoopDeps } from "../loop-deps.ts";
-import { MAX_WRITES, type Reconciler } from "../reconciler.ts";
+import type { Reconciler } from "../reconciler.ts";
 
 /**
  * Marks the tasks of removed nodes ORPHANED, since no agent will report on them again. Writes in

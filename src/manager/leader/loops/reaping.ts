@@ -3,8 +3,8 @@ import { isTerminal } from "../../../model/task/task-state.ts";
 import { tasksInSlotOf } from "../../orchestrator/explain/cluster-view.ts";
 import { reapable } from "../../orchestrator/reap.ts";
 import { isWanted, stateOf } from "../../orchestrator/task-order.ts";
-import type { ReadTx } from "../../store/store.ts";
-import { MAX_WRITES, type Reconciler } from "../reconciler.ts";
+import { type ReadTx, MAX_WRITES } from "../../store/store.ts";
+import type { Reconciler } from "../reconciler.ts";
 
 /** Source: swarmkit manager/manager.go defaultTaskHistoryRetentionLimit. */
 const DEFAULT_HISTORY_LIMIT = 5;

@@ -16,10 +16,10 @@ import {
 } from "../../orchestrator/modes/replicated.ts";
 import { isOfIteration, isWanted } from "../../orchestrator/task-order.ts";
 import { volumeView } from "../../../volumes/manager/volume-records.ts";
-import type { ChangeOf, ReadTx, WriteTx } from "../../store/store.ts";
+import { type ChangeOf, type ReadTx, type WriteTx, MAX_WRITES } from "../../store/store.ts";
 import { tasksInSlotOf } from "../../orchestrator/explain/cluster-view.ts";
 import type { LoopDeps } from "../loop-deps.ts";
-import { MAX_WRITES, type Reconciler } from "../reconciler.ts";
+import type { Reconciler } from "../reconciler.ts";
 import { TaskLimitReports } from "./task-limit-reports.ts";
 import { requestStop, createTask, tryAllocateService } from "../task-writes.ts";
 import { isScheduledJob } from "../../../model/task/service-mode.ts";

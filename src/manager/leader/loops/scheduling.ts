@@ -7,10 +7,9 @@ import { Scheduler, type UnschedulableTask, type Placement } from "../../../sche
 import { Wake } from "../../../system/async/wake.ts";
 import { replacesTaskOn } from "../../orchestrator/moves/replacement.ts";
 import { isWanted, stateOf } from "../../orchestrator/task-order.ts";
-import type { Change, ReadTx, WriteTx } from "../../store/store.ts";
+import { type Change, type ReadTx, type WriteTx, MAX_WRITES } from "../../store/store.ts";
 import { updateTask } from "../../store/update-task.ts";
 import type { LeaderDeps } from "../loop-deps.ts";
-import { MAX_WRITES } from "../reconciler.ts";
 import {
   affectsVolumes,
   claimVolumes,

@@ -22,10 +22,10 @@ import {
   type UpdateView,
 } from "../../orchestrator/update/update.ts";
 import { START_TOLERANCE_MS, UpdateSlots } from "../../orchestrator/update/update-slots.ts";
-import type { ChangeOf, ReadTx, WriteTx } from "../../store/store.ts";
+import { type ChangeOf, type ReadTx, type WriteTx, MAX_WRITES } from "../../store/store.ts";
 import { updateTask } from "../../store/update-task.ts";
 import type { LoopDeps } from "../loop-deps.ts";
-import { MAX_WRITES, type Reconciler } from "../reconciler.ts";
+import type { Reconciler } from "../reconciler.ts";
 import { storedAges } from "../stored-ages.ts";
 import { startIfDue } from "./replacements.ts";
 import { requestStop, createTask, tryAllocateService } from "../task-writes.ts";
