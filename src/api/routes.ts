@@ -5,11 +5,10 @@ import type { NodeControl } from "./node-control.ts";
 import { configRoutes } from "./objects/configs.ts";
 import type { LocalEngine } from "./engine/local-engine.ts";
 import type { EventRing } from "./events/event-ring.ts";
-import { apiDocument } from "./description/document.ts";
 import { eventRoutes } from "./events/events.ts";
 import { backupRoutes } from "./swarm/backup.ts";
 import { explainRoutes } from "./swarm/explain.ts";
-import { jobRoutes } from "./automation/jobs.ts";
+import { JOB_ROUTES } from "./automation/jobs.ts";
 import { logRoutes } from "./objects/logs.ts";
 import { networkRoutes } from "./networks/networks.ts";
 import { nodeRoutes } from "./objects/nodes.ts";
@@ -23,8 +22,9 @@ import type { TokenAccess } from "../access/api/token-access.ts";
 import { tokenRoutes } from "../access/api/token-routes.ts";
 import { taskRoutes } from "./objects/tasks.ts";
 import type { Client } from "../access/api/admit.ts";
-import { rebalanceRoutes } from "./automation/rebalance.ts";
+import { REBALANCE_ROUTES } from "./automation/rebalance.ts";
 import type { Context } from "../system/context.ts";
+import { returns, anyObject } from "./description/operation.ts";
 
 export type BoardHandler = (
   request: IncomingMessage,
@@ -65,7 +65,7 @@ export function apiRoutes(
   engine: LocalEngine | undefined,
   ring: EventRing,
 ): readonly ApiRoute[] {
-  return [
+  const routes: readonly ApiRoute[] = [
     ...systemRoutes({ node, clock, engine }),
     ...eventRoutes({ ring, engine, clock }),
     ...monitoringRoutes(monitor),
@@ -73,23 +73,27 @@ export function apiRoutes(
     ...tokenRoutes(entropy),
     ...backupRoutes(node),
     ...serviceRoutes({ entropy, engine }),
-    ...jobRoutes(),
+    ...JOB_ROUTES,
     ...taskRoutes(clock),
     ...nodeRoutes(),
     ...networkRoutes({ engine, node }),
     ...secretRoutes(),
     ...configRoutes(),
     ...explainRoutes(),
-    ...rebalanceRoutes(),
+    ...REBALANCE_ROUTES,
     ...logRoutes({ node, clock }),
     ...features,
     {
       method: "GET",
       path: "/skein/openapi.json",
       access: "read system",
-      handle: async () => json(apiDocument()),
+      summary: "Get this document.",
+      answers: returns("OpenAPI 3.1.", anyObject),
+      // Loaded on demand, because it brings the board's routes with it.
+      handle: async () => json((await import("./description/openapi.ts")).openApiDocument(routes)),
     },
   ];
+  return routes;
 }
 
 const CLUSTER_PATH = /^\/(swarm|services|nodes|tasks|secrets|configs|explanations|board)(\/|$)/;

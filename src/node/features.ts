@@ -6,13 +6,13 @@ import { restoreRoutes } from "../backups/api/restore.ts";
 import { imageRoutes } from "../images/api/images.ts";
 import { checkStackRoute } from "../plans/api/check-stack.ts";
 import { planRoute } from "../plans/api/plan.ts";
-import { rolloutRoutes } from "../plans/api/rollouts.ts";
+import { ROLLOUT_ROUTES } from "../plans/api/rollouts.ts";
 import { projectRoutes } from "../projects/api/projects.ts";
-import { proxyRoutes } from "../proxy/api/proxy.ts";
+import { CERTIFICATE_ROUTES, PROXY_ROUTES } from "../proxy/api/proxy.ts";
 import type { Clock } from "../system/clock.ts";
 import { switchRoutes, type HostSwitch } from "../takeover/api/switch-routes.ts";
 import { volumeDataRoutes } from "../volumes/api/volume-data.ts";
-import { volumeRoutes } from "../volumes/api/volumes.ts";
+import { VOLUME_ROUTES } from "../volumes/api/volumes.ts";
 
 interface RouteDeps {
   readonly node: NodeControl;
@@ -24,15 +24,16 @@ interface RouteDeps {
 /** Lists the HTTP routes of all features. */
 export function featureRoutes({ node, clock, hostSwitch }: RouteDeps): readonly ApiRoute[] {
   return [
-    ...volumeRoutes(),
+    ...VOLUME_ROUTES,
     ...volumeDataRoutes(node),
     ...imageRoutes({ node, clock }),
-    ...proxyRoutes(),
+    ...PROXY_ROUTES,
+    ...CERTIFICATE_ROUTES,
     ...scheduledBackupRoutes(node),
     ...restoreRoutes(node),
     checkStackRoute(),
     planRoute(),
-    ...rolloutRoutes(),
+    ...ROLLOUT_ROUTES,
     ...projectRoutes(clock),
     ...switchRoutes(hostSwitch),
   ];

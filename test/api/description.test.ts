@@ -1,28 +1,18 @@
 import { readFileSync } from "node:fs";
 import test from "ava";
-import { OPERATIONS, apiDocument } from "../../src/api/description/document.ts";
-import { LocalEngine } from "../../src/api/engine/local-engine.ts";
-import { EventRing } from "../../src/api/events/event-ring.ts";
-import { apiRoutes } from "../../src/api/routes.ts";
-import { Prng } from "../../src/base/prng.ts";
-import { realClock } from "../../src/system/real/clock.ts";
-import { SILENT_LOG } from "../manager/support/test-store.ts";
-import { SimEntropy } from "../sim/entropy.ts";
+import { apiDocument, daemonRoutes } from "./support/all-routes.ts";
 import { ApiScene } from "./support/api-scene.ts";
 import { keyOf } from "./support/checked-routes.ts";
-import { SoloNode } from "./support/solo-node.ts";
-import { withFeatures } from "./support/with-features.ts";
+import { BOARD_ROUTES } from "../../src/api/board/board-routes.ts";
 
 test("OpenAPI: describes exactly the registered routes", (t) => {
-  const deps = { clock: realClock, entropy: new SimEntropy(new Prng(1)), log: SILENT_LOG };
-  const node = new SoloNode(deps);
-  const engine = new LocalEngine("/nowhere.sock", realClock);
-  const ring = new EventRing(node, realClock);
-  const routes = apiRoutes(withFeatures({ ...deps, node }), engine, ring);
-  ring.close();
-  engine.close();
+  const { paths } = apiDocument() as { paths: Record<string, object> };
+  const described = Object.entries(paths).flatMap(([path, methods]) =>
+    Object.keys(methods).map((method) => `${method.toUpperCase()} ${path}`),
+  );
+  const keys = [...daemonRoutes(), ...BOARD_ROUTES].map((each) => keyOf(each).replace("*}", "}"));
 
-  t.deepEqual([...new Set(routes.map(keyOf))].sort(), Object.keys(OPERATIONS).sort());
+  t.deepEqual([...new Set(keys)].sort(), described.sort());
 });
 
 test("docs/reference/openapi.json: is up to date (regenerate with npm run docs)", (t) => {

@@ -6,7 +6,7 @@ import type { AddressInfo } from "node:net";
 import { json, text } from "node:stream/consumers";
 import test, { type ExecutionContext } from "ava";
 import { isValidToken, signToken } from "../../src/api/board/links.ts";
-import { BOARD_OPERATIONS } from "../../src/api/description/board-operations.ts";
+import { BOARD_ROUTES } from "../../src/api/board/board-routes.ts";
 import { mutualTls } from "../../src/api/http/tls.ts";
 import { ApiServer } from "../../src/api/server.ts";
 import { openBoardTunnel } from "../../src/cli/client/board-tunnel.ts";
@@ -120,7 +120,10 @@ test.serial(
     // This agent resumes its TLS session from the second request on.
     const agent = new Agent();
 
-    for (const key of ["GET /board", ...Object.keys(BOARD_OPERATIONS)]) {
+    for (const key of [
+      "GET /board",
+      ...BOARD_ROUTES.map(({ method, path }) => `${method} ${path}`),
+    ]) {
       const [method, path = ""] = key.replace("{id}", "x").split(" ");
       t.is(await status(bare, path, { method, agent }), 401, key);
       const response = (await send(link, path, { method })).destroy();

@@ -16,11 +16,31 @@ import {
 import { adviseUpgrade } from "../../api/swarm/old-leader.ts";
 import { hashOfSecret } from "./bearer.ts";
 import { tokenRequest } from "./token-json.ts";
+import {
+  returns,
+  arrayOf,
+  objectOf,
+  TEXT,
+  TEXTS,
+  booleanParameter,
+  DONE,
+} from "../../api/description/operation.ts";
+import type { SchemaBuilder } from "../../api/json/codec/schema.ts";
 
 const MAX_DAYS = 3650;
 const SECRET_BYTES = 32;
 
 const needsUpgrade = adviseUpgrade("manage tokens");
+
+const TOKEN: SchemaBuilder = () =>
+  objectOf({
+    Name: TEXT,
+    Role: TEXT,
+    Stacks: TEXTS,
+    CreatedAt: TEXT,
+    CreatedBy: TEXT,
+    ExpiresAt: TEXT,
+  });
 
 /** Tokens for this API. Not part of Docker's API. */
 export function tokenRoutes(entropy: Entropy): readonly ApiRoute[] {
@@ -29,6 +49,8 @@ export function tokenRoutes(entropy: Entropy): readonly ApiRoute[] {
       method: "GET",
       path: "/skein/tokens",
       access: "read credential",
+      summary: "List the API tokens, without their secrets.",
+      answers: returns("The tokens.", arrayOf(TOKEN)),
       handle: async ({ control, signal }) => {
         const { tokens } = await control(TokensService.List, {}, signal).catch(needsUpgrade);
         return json(tokens.map(tokenJson));
@@ -38,12 +60,22 @@ export function tokenRoutes(entropy: Entropy): readonly ApiRoute[] {
       method: "POST",
       path: "/skein/tokens",
       access: "create credential",
+      summary: "Create an API token.",
+      accepts: tokenRequest.schema,
+      answers: returns(
+        "The token, which no other response contains.",
+        () => objectOf({ Name: TEXT, Token: TEXT, ExpiresAt: TEXT }),
+        201,
+      ),
       handle: async (request) => json(await createToken(request, entropy), 201),
     },
     {
       method: "POST",
       path: "/skein/tokens/ca",
       access: "update credential",
+      summary: "Get the CA of token listeners, creating it if needed.",
+      query: { rotate: booleanParameter("Replace the CA and revoke all tokens.") },
+      answers: returns("The certificate in PEM.", () => objectOf({ Certificate: TEXT })),
       handle: async (request) => {
         const { certificate } = await request
           .control(TokensService.Root, { rotate: strictFlag(request, "rotate") }, request.signal)
@@ -55,6 +87,8 @@ export function tokenRoutes(entropy: Entropy): readonly ApiRoute[] {
       method: "DELETE",
       path: "/skein/tokens/{name}",
       access: "delete credential",
+      summary: "Revoke an API token.",
+      answers: DONE,
       handle: async (request) => {
         const name = checkedName(param(request, "name"));
         await request.control(TokensService.Revoke, { name }, request.signal).catch(needsUpgrade);

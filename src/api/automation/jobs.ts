@@ -4,56 +4,98 @@ import { json, param, type ApiRequest, type ApiRoute } from "../http/request.ts"
 import { findService } from "../objects/lookup.ts";
 import { adviseUpgrade } from "../swarm/old-leader.ts";
 import { badRequest } from "../api-error.ts";
+import {
+  returns,
+  arrayOf,
+  TEXT,
+  COUNT,
+  stringParameter,
+  objectOf,
+} from "../description/operation.ts";
+import type { JsonSchema, SchemaBuilder } from "../json/codec/schema.ts";
+
+const RUN: JsonSchema = {
+  type: "object",
+  properties: {
+    Number: COUNT,
+    State: TEXT,
+    ScheduledAt: TEXT,
+    StartedAt: TEXT,
+    EndedAt: TEXT,
+    RequestedBy: TEXT,
+    Reason: TEXT,
+  },
+};
+
+const JOB: SchemaBuilder = () => ({
+  type: "object",
+  properties: {
+    ID: TEXT,
+    Name: TEXT,
+    Schedule: TEXT,
+    TimeZone: TEXT,
+    NextAt: TEXT,
+    Error: TEXT,
+    Runs: { type: "array", items: RUN },
+  },
+});
 
 /** Scheduled jobs and their runs. Not part of Docker's API. */
-export function jobRoutes(): readonly ApiRoute[] {
-  return [
-    {
-      method: "GET",
-      path: "/skein/jobs",
-      access: "read service",
-      handle: async (request) => json((await listJobs(request, "")).map(jobJson)),
+export const JOB_ROUTES: readonly ApiRoute[] = [
+  {
+    method: "GET",
+    path: "/skein/jobs",
+    access: "read service",
+    summary: "List the scheduled jobs with their last runs.",
+    answers: returns("The jobs.", arrayOf(JOB)),
+    handle: async (request) => json((await listJobs(request, "")).map(jobJson)),
+  },
+  {
+    method: "GET",
+    path: "/skein/jobs/{id}",
+    access: "read service",
+    summary: "Inspect a scheduled job.",
+    answers: returns("The job, with its oldest run first.", JOB),
+    handle: async (request) => {
+      const jobs = await listJobs(request, await serviceIdOf(request));
+      return json(jobs.map(jobJson)[0]);
     },
-    {
-      method: "GET",
-      path: "/skein/jobs/{id}",
-      access: "read service",
-      handle: async (request) => {
-        const jobs = await listJobs(request, await serviceIdOf(request));
-        return json(jobs.map(jobJson)[0]);
-      },
+  },
+  {
+    method: "POST",
+    path: "/skein/jobs/{id}/run",
+    access: "update service",
+    summary: "Run a scheduled job now.",
+    query: { replace: stringParameter("With true, a run in progress is stopped first.") },
+    answers: returns("The number of the run.", () => objectOf({ Number: COUNT })),
+    handle: async (request) => {
+      const replace = request.query.get("replace") ?? "false";
+      if (replace !== "true" && replace !== "false") badRequest("replace must be true or false");
+      const call = { serviceId: await serviceIdOf(request), replace: replace === "true" };
+      const { number } = await request
+        .control(JobsService.Run, call, request.signal)
+        .catch(adviseUpgrade("run scheduled jobs"));
+      return json({ Number: number });
     },
-    {
-      method: "POST",
-      path: "/skein/jobs/{id}/run",
-      access: "update service",
-      handle: async (request) => {
-        const replace = request.query.get("replace") ?? "false";
-        if (replace !== "true" && replace !== "false") badRequest("replace must be true or false");
-        const call = { serviceId: await serviceIdOf(request), replace: replace === "true" };
-        const { number } = await request
-          .control(JobsService.Run, call, request.signal)
-          .catch(adviseUpgrade("run scheduled jobs"));
-        return json({ Number: number });
-      },
+  },
+  {
+    method: "POST",
+    path: "/skein/jobs/{id}/renew",
+    access: "update service",
+    summary: "Keep the job of `compose run` for another 30 s.",
+    query: { attached: stringParameter("With true, the job's container may start.") },
+    answers: returns("The job is renewed.", () => objectOf({})),
+    handle: async (request) => {
+      const attached = request.query.get("attached") ?? "false";
+      if (attached !== "true" && attached !== "false") badRequest("attached must be true or false");
+      const call = { serviceId: await serviceIdOf(request), isAttached: attached === "true" };
+      await request
+        .control(JobsService.Renew, call, request.signal)
+        .catch(adviseUpgrade("run one-off jobs"));
+      return json({});
     },
-    {
-      method: "POST",
-      path: "/skein/jobs/{id}/renew",
-      access: "update service",
-      handle: async (request) => {
-        const attached = request.query.get("attached") ?? "false";
-        if (attached !== "true" && attached !== "false")
-          badRequest("attached must be true or false");
-        const call = { serviceId: await serviceIdOf(request), isAttached: attached === "true" };
-        await request
-          .control(JobsService.Renew, call, request.signal)
-          .catch(adviseUpgrade("run one-off jobs"));
-        return json({});
-      },
-    },
-  ];
-}
+  },
+];
 
 async function serviceIdOf(request: ApiRequest): Promise<string> {
   return (await findService(request.control, param(request, "id"), request.signal)).id;

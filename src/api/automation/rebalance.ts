@@ -2,24 +2,71 @@ import { makeSetRebalanceRequest, type TaskMove } from "../../model/generated/ty
 import { RebalancingService } from "../../wire/generated/services.ts";
 import { OK, json, type ApiRequest, type ApiResponse, type ApiRoute } from "../http/request.ts";
 import { adviseUpgrade } from "../swarm/old-leader.ts";
+import { returns, objectOf, TEXT, COUNT, TEXTS, DONE } from "../description/operation.ts";
+import type { JsonSchema } from "../json/codec/schema.ts";
 
-const PATH = "/skein/rebalance";
 const onOldLeader = adviseUpgrade("rebalance tasks");
 
+const MOVES: JsonSchema = {
+  type: "array",
+  items: objectOf({
+    Name: TEXT,
+    TaskID: TEXT,
+    NewTaskID: TEXT,
+    From: TEXT,
+    To: TEXT,
+    Reason: TEXT,
+    State: { type: "string", enum: ["planned", "moving", "moved", "cancelled", "failed"] },
+    Error: TEXT,
+  }),
+};
+
 /** Routes of `skein rebalance`. The moves continue in the background. */
-export function rebalanceRoutes(): readonly ApiRoute[] {
-  return [
-    { method: "GET", path: PATH, access: "read task", handle: status },
-    { method: "GET", path: `${PATH}/plan`, access: "read task", handle: plan },
-    { method: "POST", path: PATH, access: "update swarm", handle: (request) => set(request, true) },
-    {
-      method: "POST",
-      path: `${PATH}/stop`,
-      access: "update swarm",
-      handle: (request) => set(request, false),
-    },
-  ];
-}
+export const REBALANCE_ROUTES: readonly ApiRoute[] = [
+  {
+    method: "GET",
+    path: "/skein/rebalance",
+    access: "read task",
+    summary: "Get the progress of rebalancing, with the last 40 moves.",
+    answers: returns("The progress.", () =>
+      objectOf({
+        Requested: { type: "boolean" },
+        Wait: TEXT,
+        Moved: COUNT,
+        Failed: COUNT,
+        Moves: MOVES,
+        Notes: TEXTS,
+      }),
+    ),
+    handle: status,
+  },
+  {
+    method: "GET",
+    path: "/skein/rebalance/plan",
+    access: "read task",
+    summary: "List the moves that rebalancing would make.",
+    answers: returns("The moves, and why other tasks stay.", () =>
+      objectOf({ Moves: MOVES, Notes: TEXTS }),
+    ),
+    handle: plan,
+  },
+  {
+    method: "POST",
+    path: "/skein/rebalance",
+    access: "update swarm",
+    summary: "Start to move tasks to emptier nodes.",
+    answers: DONE,
+    handle: (request) => set(request, true),
+  },
+  {
+    method: "POST",
+    path: "/skein/rebalance/stop",
+    access: "update swarm",
+    summary: "End requested rebalancing after the moves in progress.",
+    answers: DONE,
+    handle: (request) => set(request, false),
+  },
+];
 
 async function status({ control, signal }: ApiRequest): Promise<ApiResponse> {
   const { state, wait } = await control(RebalancingService.GetStatus, {}, signal).catch(

@@ -1,14 +1,38 @@
 import { isRecord } from "../../base/object/is-record.ts";
-import type { BoardLink } from "../../model/board/details.ts";
-import { ACTION_KINDS, type BoardAction } from "../../model/board/messages.ts";
-import type { Access } from "../../access/api/access.ts";
+import {
+  LINK,
+  LOG_LINE,
+  NODE_DETAILS,
+  PLAN,
+  PROJECT_LIST,
+  SERVICE_DETAILS,
+  SHELL_INPUT,
+  SHELL_OUTPUT,
+  type BoardLink,
+} from "../../model/board/details.ts";
+import {
+  ACTION_KINDS,
+  ACTION,
+  OVERVIEW,
+  UPDATE,
+  type BoardAction,
+} from "../../model/board/messages.ts";
 import { badRequest } from "../api-error.ts";
-import { OK, json, param, type ApiRequest, type ApiRoute } from "../http/request.ts";
+import {
+  OK,
+  json,
+  param,
+  type ApiRequest,
+  type ApiRoute,
+  type ApiResponse,
+} from "../http/request.ts";
 import type { BoardApiDeps } from "./board-source.ts";
 import { encodeEvents, eventStream } from "./event-stream.ts";
 import { logLines } from "./log-lines.ts";
 import type { Shells } from "./shells.ts";
 import { boardProjects } from "../../projects/api/board-projects.ts";
+import { DONE, returns } from "../description/operation.ts";
+import type { JsonSchema, SchemaBuilder } from "../json/codec/schema.ts";
 
 /** Earlier lines per task at the start of a log stream. */
 const LOG_TAIL = 20;
@@ -20,73 +44,153 @@ interface RouteDeps extends BoardApiDeps {
   readonly client: string;
 }
 
-export function boardRoutes(deps: RouteDeps): readonly ApiRoute[] {
-  const { source, clock, shells, client } = deps;
-  const audit = deps.log.child("audit");
-  return [
-    route("GET", "overview", "read board", async ({ signal }) =>
-      json(await source().overview(signal)),
-    ),
-    route("GET", "events", "read board", async ({ signal }) =>
-      eventStream(source().events(signal)),
-    ),
-    route("GET", "nodes/{id}", "read node", async (request) =>
+interface BoardRoute extends Omit<ApiRoute, "handle"> {
+  readonly handle: (request: ApiRequest, deps: RouteDeps) => Promise<ApiResponse>;
+}
+
+export const BOARD_ROUTES: readonly BoardRoute[] = [
+  {
+    method: "GET",
+    path: "/board/api/overview",
+    access: "read board",
+    summary: "List the cluster's problems and nodes",
+    answers: success("Overview", OVERVIEW),
+    handle: async ({ signal }, { source }) => json(await source().overview(signal)),
+  },
+  {
+    method: "GET",
+    path: "/board/api/events",
+    access: "read board",
+    summary: "Stream a snapshot of the cluster, then its changes",
+    answers: events("Update", UPDATE),
+    handle: async ({ signal }, { source }) => eventStream(source().events(signal)),
+  },
+  {
+    method: "GET",
+    path: "/board/api/nodes/{id}",
+    access: "read node",
+    summary: "Describe a node and its usage",
+    answers: success("Node", NODE_DETAILS),
+    handle: async (request, { source }) =>
       json(await source().node(param(request, "id"), request.signal)),
-    ),
-    route("GET", "services/{id}", "read service", async (request) => {
+  },
+  {
+    method: "GET",
+    path: "/board/api/services/{id}",
+    access: "read service",
+    summary: "Describe a service's rollout, spec and usage",
+    answers: success("Service", SERVICE_DETAILS),
+    handle: async (request, { source }) => {
       const id = param(request, "id");
       return json({ ...source().service(id), routes: await source().routes(id) });
-    }),
-    route("GET", "services/{id}/logs", "read log", async (request) => {
-      const query = {
-        selector: { serviceIds: [param(request, "id")] },
-        tail: LOG_TAIL,
-        follow: true,
-      };
+    },
+  },
+  {
+    method: "GET",
+    path: "/board/api/services/{id}/logs",
+    access: "read log",
+    summary: "Follow the logs of a service",
+    answers: events("LogLine", LOG_LINE),
+    handle: async (request, { source, clock }) => {
+      const selector = { serviceIds: [param(request, "id")] };
+      const query = { selector, tail: LOG_TAIL, follow: true };
       return eventStream(encodeEvents(logLines({ node: source(), clock }, query, request.signal)));
-    }),
-    route("GET", "projects", "read service", async (request) => json(await boardProjects(request))),
-    route("POST", "plan", "read board", async (request) =>
+    },
+  },
+  {
+    method: "GET",
+    path: "/board/api/projects",
+    access: "read service",
+    summary: "List projects and releases",
+    answers: success("Projects", PROJECT_LIST),
+    handle: async (request) => json(await boardProjects(request)),
+  },
+  {
+    method: "POST",
+    path: "/board/api/plan",
+    access: "read board",
+    summary: "Preview an action",
+    accepts: named("Action", ACTION),
+    answers: success("Plan", PLAN),
+    handle: async (request, { source }) =>
       json(await source().plan(await readAction(request), request.signal)),
-    ),
-    route("POST", "link", "create link", async () => {
-      const link = deps.createLink();
-      audit.info("created a link to the board", { client });
+  },
+  {
+    method: "POST",
+    path: "/board/api/link",
+    access: "create link",
+    summary: "Create a link that is valid for 12 hours",
+    answers: success("Link", LINK),
+    handle: async (_, { createLink, log, client }) => {
+      const link = createLink();
+      log.child("audit").info("created a link to the board", { client });
       return json(link);
-    }),
-    route("POST", "run", "update board", async (request) => {
+    },
+  },
+  {
+    method: "POST",
+    path: "/board/api/run",
+    access: "update board",
+    summary: "Run an action; requires --board-write",
+    accepts: named("Action", ACTION),
+    answers: DONE,
+    handle: async (request, { source, log, client }) => {
       const action = await readAction(request);
       if (action.version === undefined)
         badRequest("version is missing: copy it from the action's plan");
-      audit.info("ran an action from the board", {
-        client,
-        command: await source().run(action, request.signal, request.control),
-      });
+      const command = await source().run(action, request.signal, request.control);
+      log.child("audit").info("ran an action from the board", { client, command });
       return OK;
-    }),
-    route("POST", "tasks/{id}/shell", "exec container", async (request) => {
+    },
+  },
+  {
+    method: "POST",
+    path: "/board/api/tasks/{id}/shell",
+    access: "exec container",
+    summary: "Open a shell; requires --board-write",
+    answers: events("ShellOutput", SHELL_OUTPUT),
+    handle: async (request, { shells, log, client }) => {
       const taskId = param(request, "id");
       const output = await shells.open(taskId, client, request.signal);
-      audit.info("opened a shell from the board", { client, taskId });
+      log.child("audit").info("opened a shell from the board", { client, taskId });
       return eventStream(encodeEvents(output));
-    }),
-    route("POST", "shells/{id}", "exec container", async (request) => {
+    },
+  },
+  {
+    method: "POST",
+    path: "/board/api/shells/{id}",
+    access: "exec container",
+    summary: "Send text or a new size to a shell",
+    accepts: named("ShellInput", SHELL_INPUT),
+    answers: DONE,
+    handle: async (request, { shells }) => {
       const { text, columns, rows } = await readObject(request);
       const shell = shells.get(param(request, "id"));
       if (typeof text === "string") await shell.write(text);
       else await shell.resize(wholeNumber("columns", columns), wholeNumber("rows", rows));
       return OK;
-    }),
-  ];
+    },
+  },
+];
+
+export function boardRoutes(deps: RouteDeps): readonly ApiRoute[] {
+  return BOARD_ROUTES.map((route) => ({
+    ...route,
+    handle: (request) => route.handle(request, deps),
+  }));
 }
 
-function route(
-  method: "GET" | "POST",
-  path: string,
-  access: Access,
-  handle: ApiRoute["handle"],
-): ApiRoute {
-  return { method, path: `/board/api/${path}`, access, handle };
+function named(name: string, schema: JsonSchema): SchemaBuilder {
+  return (registry) => registry.refer(`Board${name}`, () => schema);
+}
+
+function success(name: string, schema: JsonSchema): ApiRoute["answers"] {
+  return returns("Success.", named(name, schema));
+}
+
+function events(name: string, schema: JsonSchema): ApiRoute["answers"] {
+  const description = "Server-sent events. The schema describes the data of each.";
+  return { 200: { description, type: "text/event-stream", json: named(name, schema) } };
 }
 
 async function readObject(request: ApiRequest): Promise<Readonly<Record<string, unknown>>> {

@@ -1,11 +1,16 @@
 import type { SchemaBuilder, JsonSchema } from "../json/codec/schema.ts";
 
-/** OpenAPI description of one route. */
+/** The part of a route that the OpenAPI document shows. */
 export interface Operation {
+  readonly method: "GET" | "HEAD" | "POST" | "DELETE" | "PUT";
+  /** Path pattern. `{name}` matches one segment, `{name*}` all remaining ones. */
+  readonly path: string;
+  /** Below `/skein`, the document adds that the route is not part of Docker's API. */
   readonly summary: string;
   readonly query?: Readonly<Record<string, JsonSchema>>;
   readonly headers?: Readonly<Record<string, JsonSchema>>;
-  readonly body?: SchemaBuilder;
+  /** Schema of the JSON body. */
+  readonly accepts?: SchemaBuilder;
   /** Successful responses by status. All routes share one error format. */
   readonly answers: Readonly<Record<number, ResponseDescription>>;
 }
@@ -18,8 +23,21 @@ export interface ResponseDescription {
   readonly type?: string;
 }
 
-/** Keyed by `METHOD /path`. */
-export type Operations = Readonly<Record<string, Operation>>;
+type Answers = Operation["answers"];
+
+/** Describes a response with one JSON value. */
+export function returns(description: string, json: SchemaBuilder, status = 200): Answers {
+  return { [status]: { description, json } };
+}
+
+export function created(schema: JsonSchema): Answers {
+  return returns("Id of the new object.", () => schema, 201);
+}
+
+/** Describes a response in another format. The default stands for JSON lines. */
+export function sends(description: string, type = "application/json", status = 200): Answers {
+  return { [status]: { description, type } };
+}
 
 export const anyObject: SchemaBuilder = () => ({ type: "object" });
 
@@ -33,6 +51,8 @@ export function arrayOf(item: SchemaBuilder): SchemaBuilder {
 }
 
 export const TEXT: JsonSchema = { type: "string" };
+export const TEXTS: JsonSchema = { type: "array", items: TEXT };
+export const COUNT: JsonSchema = { type: "integer", minimum: 0 };
 
 export const booleanParameter = (description: string): JsonSchema => ({
   type: "boolean",
@@ -44,17 +64,17 @@ export const stringParameter = (description: string): JsonSchema => ({
   description,
 });
 
-export const objectVersion: JsonSchema = {
+export const VERSION_PARAMETER: JsonSchema = {
   type: "integer",
   minimum: 0,
   description: "Version.Index of the object that the update starts from.",
 };
 
-export function filters(keys: readonly string[]): JsonSchema {
+export function filtersParameter(keys: readonly string[]): JsonSchema {
   return stringParameter(
     `JSON object that maps each filter to an array or object of values. Filters: ${keys.toSorted().join(", ")}.`,
   );
 }
 
-export const DONE: Operations[string]["answers"] = { 200: { description: "Done." } };
-export const REMOVED: Operations[string]["answers"] = { 204: { description: "Removed." } };
+export const DONE: Answers = { 200: { description: "Done." } };
+export const REMOVED: Answers = { 204: { description: "Removed." } };

@@ -15,6 +15,7 @@ import { eventResponse } from "./event-format.ts";
 import { EventQueue } from "./event-queue.ts";
 import type { EventRing } from "./event-ring.ts";
 import type { SwarmEvent } from "./swarm-event.ts";
+import { stringParameter, sends } from "../description/operation.ts";
 
 /** Queue length at which reading from the engine pauses. */
 const MAX_QUEUED = 1024;
@@ -33,6 +34,15 @@ export function eventRoutes(deps: Deps): readonly ApiRoute[] {
       method: "GET",
       path: "/events",
       access: "read event",
+      summary: "Stream engine and cluster events.",
+      query: {
+        since: stringParameter("Replay events from this Unix time."),
+        until: stringParameter("End at this Unix time."),
+        filters: stringParameter(
+          "JSON object that maps each filter to an array or object of values.",
+        ),
+      },
+      answers: sends("One JSON object per line."),
       handle: async (request) => {
         const query = readEventQuery(request, deps.clock);
         // The engine would ignore this filter and send all its events.

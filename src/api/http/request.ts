@@ -10,6 +10,7 @@ import { badRequest } from "../api-error.ts";
 import type { BodyLimits } from "./body-limits.ts";
 import type { JsonCodec } from "../json/codec/json-codec.ts";
 import type { LocalEngine } from "../engine/local-engine.ts";
+import type { Operation } from "../description/operation.ts";
 
 export interface ApiRequest {
   readonly caller: Client;
@@ -53,10 +54,7 @@ export type ApiResponse =
       readonly chunks: AsyncIterable<Uint8Array>;
     };
 
-export interface ApiRoute {
-  readonly method: "GET" | "HEAD" | "POST" | "DELETE" | "PUT";
-  /** Path pattern. `{name}` matches one segment, `{name*}` all remaining ones. */
-  readonly path: string;
+export interface ApiRoute extends Operation {
   readonly access: Access;
   /** Defaults to `SETTINGS`. */
   readonly body?: BodyLimits;

@@ -1,7 +1,6 @@
 import { messageOf, reasonOf } from "../../base/errors.ts";
 import {
   makeAnnotations,
-  makeCheckNetworkRequest,
   makeCreateNetworkRequest,
   makeRemoveNetworkRequest,
   type Network,
@@ -9,7 +8,7 @@ import {
 } from "../../model/generated/types.ts";
 import { labelWarnings } from "../../model/labels/schema/checks.ts";
 import { splitVersion } from "../../rpc/engine-api/version.ts";
-import { ControlService, OverlaysService } from "../../wire/generated/services.ts";
+import { ControlService } from "../../wire/generated/services.ts";
 import { ApiError, badRequest, withoutRpcPrefix } from "../api-error.ts";
 import type { ControlCall } from "../control-client.ts";
 import type { LocalEngine } from "../engine/local-engine.ts";
@@ -19,6 +18,7 @@ import { checkAddresses } from "./ipam-check.ts";
 import {
   networkCreateRequest,
   specOf,
+  networkDescription,
   type NetworkCreateRequest,
 } from "../json/network-resource-json.ts";
 import {
@@ -48,11 +48,37 @@ import {
   refuseName,
 } from "./create-checks.ts";
 import { checkStack, deny } from "../../access/core/scope.ts";
+import {
+  filtersParameter,
+  returns,
+  arrayOf,
+  TEXT,
+  stringParameter,
+  booleanParameter,
+  REMOVED,
+  anyObject,
+  created,
+} from "../description/operation.ts";
+import type { SchemaBuilder } from "../json/codec/schema.ts";
+import { checkRoute } from "./check-route.ts";
 
 interface Deps {
   readonly engine: LocalEngine | undefined;
   readonly node: TaskSource;
 }
+
+/** A swarm network, or a local network in the engine's own format. */
+const anyNetwork: SchemaBuilder = (registry) => ({
+  anyOf: [
+    networkDescription(registry),
+    {
+      type: "object",
+      properties: { Scope: { type: "string", enum: ["local", "host", "global"] } },
+      required: ["Scope"],
+      additionalProperties: {},
+    },
+  ],
+});
 
 /**
  * Routes of `docker network`, covering swarm and local networks.
@@ -60,37 +86,51 @@ interface Deps {
  */
 export function networkRoutes({ engine, node }: Deps): readonly ApiRoute[] {
   const local = engine && new LocalNetworks(engine, node);
-  const list = (request: ApiRequest): Promise<ApiResponse> => listNetworks(local, request);
+  const list: ApiRoute = {
+    method: "GET",
+    path: "/networks",
+    access: "read network",
+    summary: "List swarm and local networks.",
+    query: { filters: filtersParameter(NETWORK_FILTERS) },
+    answers: returns("The networks.", arrayOf(anyNetwork)),
+    handle: (request) => listNetworks(local, request),
+  };
   return [
-    { method: "GET", path: "/networks", access: "read network", handle: list },
-    { method: "GET", path: "/networks/", access: "read network", handle: list },
+    list,
+    { ...list, path: "/networks/" },
     {
       method: "POST",
       path: "/networks/create",
       access: "create network",
+      summary: "Create a network. Scope `swarm` or driver `overlay` creates a swarm network.",
+      accepts: networkCreateRequest.schema,
+      answers: created({
+        type: "object",
+        properties: { Id: TEXT, Warning: TEXT },
+        required: ["Id"],
+      }),
       handle: (request) => createNetwork(local, request),
     },
     checkRoute(local),
-    ...(local
-      ? [
-          {
-            method: "POST" as const,
-            path: "/networks/prune",
-            access: "delete network" as const,
-            handle: (request: ApiRequest) => prune(local, request),
-          },
-        ]
-      : []),
+    ...(local ? [pruneRoute(local)] : []),
     {
       method: "GET",
       path: "/networks/{id*}",
       access: "read network",
+      summary: "Inspect a network by id, name or id prefix.",
+      query: {
+        scope: stringParameter("Limit the lookup to `swarm` or `local` networks."),
+        verbose: booleanParameter("Include services and tasks (local networks only)."),
+      },
+      answers: returns("The network.", anyNetwork),
       handle: (request) => inspect(local, request),
     },
     {
       method: "DELETE",
       path: "/networks/{id*}",
       access: "delete network",
+      summary: "Remove a network.",
+      answers: REMOVED,
       handle: (request) => remove(local, request),
     },
   ];
@@ -275,36 +315,15 @@ function asEngineError(error: unknown): ApiError | undefined {
   return new ApiError(409, withoutRpcPrefix(message), { reason, cause: error });
 }
 
-/** Runs diagnostics on every node that uses the network. Not part of Docker's API. */
-function checkRoute(local: LocalNetworks | undefined): ApiRoute {
+function pruneRoute(local: LocalNetworks): ApiRoute {
   return {
     method: "POST",
-    path: "/networks/{id}/check",
-    access: "read network",
-    handle: async (request) => {
-      const { control } = request;
-      const input = param(request, "id");
-      const { id, swarm } = await findNetwork(control, local, input, request.signal);
-      if (swarm === undefined) {
-        throw new ApiError(
-          400,
-          `network ${input} is local to this host: only swarm networks can be checked`,
-        );
-      }
-      const rpcRequest = makeCheckNetworkRequest({ networkId: id });
-      const { nodes } = await control(OverlaysService.Check, rpcRequest, request.signal);
-      return json(
-        nodes.map(({ nodeId, findings }) => ({
-          NodeID: nodeId,
-          Findings: findings.map(({ kind, subject, ok, detail }) => ({
-            Kind: kind,
-            Subject: subject,
-            OK: ok,
-            Detail: detail,
-          })),
-        })),
-      );
-    },
+    path: "/networks/prune",
+    access: "delete network",
+    summary: "Remove unused networks.",
+    query: { filters: filtersParameter(["label", "until"]) },
+    answers: returns("The removed networks.", anyObject),
+    handle: (request) => prune(local, request),
   };
 }
 

@@ -28,11 +28,28 @@ import {
   type ApiRoute,
 } from "../http/request.ts";
 import { checkStack } from "../../access/core/scope.ts";
+import { booleanParameter, stringParameter, sends } from "../description/operation.ts";
 
 interface Deps {
   readonly node: Pick<NodeControl, "control">;
   readonly clock: Clock;
 }
+
+const LOGS = {
+  summary: "Get task logs.",
+  query: {
+    follow: booleanParameter("Keep streaming new output."),
+    stdout: booleanParameter("Include stdout."),
+    stderr: booleanParameter("Include stderr."),
+    since: stringParameter("Only return lines since this Unix time."),
+    until: stringParameter("Accepted but ignored."),
+    timestamps: booleanParameter("Prefix each line with its timestamp."),
+    details: booleanParameter("Prefix each line with its node, service and task."),
+    tail: stringParameter("Number of most recent lines per task, or `all`."),
+    notices: booleanParameter("Report missing logs in separate frames. Not part of Docker's API."),
+  },
+  answers: sends("Multiplexed frames, or raw bytes for a TTY.", "*/*"),
+};
 
 /** Routes of `docker service logs`. Source: moby swarmLogs. */
 export function logRoutes(deps: Deps): readonly ApiRoute[] {
@@ -41,6 +58,7 @@ export function logRoutes(deps: Deps): readonly ApiRoute[] {
       method: "GET",
       path: "/services/{id}/logs",
       access: "read log",
+      ...LOGS,
       handle: async (request) => {
         const options = optionsOf(request);
         const service = await findService(request.control, param(request, "id"), request.signal);
@@ -53,6 +71,7 @@ export function logRoutes(deps: Deps): readonly ApiRoute[] {
       method: "GET",
       path: "/tasks/{id}/logs",
       access: "read log",
+      ...LOGS,
       handle: async (request) => {
         const options = optionsOf(request);
         const task = await findTask(request.control, param(request, "id"), request.signal);

@@ -22,6 +22,14 @@ import {
   type ApiRoute,
 } from "../http/request.ts";
 import { TextCache } from "../json/codec/text-cache.ts";
+import {
+  filtersParameter,
+  returns,
+  arrayOf,
+  VERSION_PARAMETER,
+  DONE,
+  booleanParameter,
+} from "../description/operation.ts";
 
 const ROLES: ReadonlyMap<string, NodeRole> = new Map([
   ["worker", NodeRole.WORKER],
@@ -39,11 +47,21 @@ export const NODE_FILTERS = ["id", "label", "name", "node.label", "role", "membe
 /** Routes of `docker node`. Source: moby daemon/cluster/nodes.go. */
 export function nodeRoutes(): readonly ApiRoute[] {
   return [
-    { method: "GET", path: "/nodes", access: "read node", handle: listNodes },
+    {
+      method: "GET",
+      path: "/nodes",
+      access: "read node",
+      summary: "List nodes.",
+      query: { filters: filtersParameter(NODE_FILTERS) },
+      answers: returns("The nodes.", arrayOf(node.schema)),
+      handle: listNodes,
+    },
     {
       method: "GET",
       path: "/nodes/{id}",
       access: "read node",
+      summary: "Inspect a node by id, name or id prefix.",
+      answers: returns("The node.", node.schema),
       handle: async (request) =>
         json(node.write(await findNode(request.control, param(request, "id"), request.signal))),
     },
@@ -51,12 +69,19 @@ export function nodeRoutes(): readonly ApiRoute[] {
       method: "POST",
       path: "/nodes/{id}/update",
       access: "update node",
+      summary: "Change a node's role, availability or labels.",
+      query: { version: VERSION_PARAMETER },
+      accepts: nodeSpec.schema,
+      answers: DONE,
       handle: updateNode,
     },
     {
       method: "DELETE",
       path: "/nodes/{id}",
       access: "delete node",
+      summary: "Remove a node that is down.",
+      query: { force: booleanParameter("Remove it even if it is up.") },
+      answers: DONE,
       handle: async (request) => {
         const { control } = request;
         const { id } = await findNode(control, param(request, "id"), request.signal);

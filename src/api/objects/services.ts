@@ -44,6 +44,20 @@ import { checkManagerFeatures } from "./manager-features.ts";
 import { withAutoscaledCount } from "../../model/labels/autoscaling.ts";
 import { isSameRegistry } from "../../access/core/image-rules.ts";
 import { deepEqual } from "../../base/object/deep-equal.ts";
+import {
+  filtersParameter,
+  booleanParameter,
+  returns,
+  arrayOf,
+  stringParameter,
+  objectOf,
+  TEXT,
+  TEXTS,
+  VERSION_PARAMETER,
+  DONE,
+  created,
+} from "../description/operation.ts";
+import type { JsonSchema } from "../json/codec/schema.ts";
 
 interface Deps {
   readonly entropy: Entropy;
@@ -51,6 +65,10 @@ interface Deps {
 }
 
 export const SERVICE_FILTERS = ["name", "id", "label", "mode", "runtime"];
+
+const REGISTRY_AUTH = stringParameter("Credentials for the image's registry: JSON in base64url.");
+
+const WARNINGS: JsonSchema = { anyOf: [TEXTS, { type: "null" }] };
 
 /** Routes of `docker service`. Source: moby daemon/cluster/services.go. */
 export function serviceRoutes({ entropy, engine }: Deps): readonly ApiRoute[] {
@@ -60,19 +78,22 @@ export function serviceRoutes({ entropy, engine }: Deps): readonly ApiRoute[] {
       method: "GET",
       path: "/services",
       access: "read service",
+      summary: "List services.",
+      query: {
+        filters: filtersParameter(SERVICE_FILTERS),
+        status: booleanParameter("Include running and desired task counts."),
+        insertDefaults: booleanParameter("Accepted but ignored."),
+      },
+      answers: returns("The services.", arrayOf(serviceView.schema)),
       handle: (request) => listServices(local, request),
-    },
-    {
-      method: "POST",
-      path: "/services/create",
-      access: "create service",
-      body: SPECS,
-      handle: (request) => createService(local, entropy, request),
     },
     {
       method: "GET",
       path: "/services/{id}",
       access: "read service",
+      summary: "Inspect a service by id, name or id prefix.",
+      query: { insertDefaults: booleanParameter("Fill in defaults for unset fields.") },
+      answers: returns("The service.", serviceView.schema),
       handle: async (request) => {
         const { control } = request;
         const options = { insertDefaults: strictFlag(request, "insertDefaults") };
@@ -81,17 +102,47 @@ export function serviceRoutes({ entropy, engine }: Deps): readonly ApiRoute[] {
         return json(serviceView.write({ service }));
       },
     },
+    ...changingRoutes(local, entropy),
+  ];
+}
+
+function changingRoutes(local: LocalNetworks | undefined, entropy: Entropy): readonly ApiRoute[] {
+  return [
+    {
+      method: "POST",
+      path: "/services/create",
+      access: "create service",
+      body: SPECS,
+      summary: "Create a service.",
+      headers: { "X-Registry-Auth": REGISTRY_AUTH },
+      accepts: serviceSpec.schema,
+      answers: created(objectOf({ ID: TEXT, Warnings: WARNINGS })),
+      handle: (request) => createService(local, entropy, request),
+    },
     {
       method: "POST",
       path: "/services/{id}/update",
       access: "update service",
       body: SPECS,
+      summary: "Update or roll back a service.",
+      headers: { "X-Registry-Auth": REGISTRY_AUTH },
+      query: {
+        version: VERSION_PARAMETER,
+        registryAuthFrom: stringParameter(
+          "Source of the registry credentials: spec or previous-spec.",
+        ),
+        rollback: stringParameter("Set to `previous` to roll back."),
+      },
+      accepts: serviceSpec.schema,
+      answers: returns("Done.", () => objectOf({ Warnings: WARNINGS })),
       handle: (request) => updateService(local, request),
     },
     {
       method: "DELETE",
       path: "/services/{id}",
       access: "delete service",
+      summary: "Remove a service and its tasks.",
+      answers: DONE,
       handle: async (request) => {
         const { control } = request;
         const { id } = await findService(control, param(request, "id"), request.signal);

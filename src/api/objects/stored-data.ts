@@ -25,6 +25,17 @@ import {
 } from "./stack-rotation.ts";
 import { ChangesService } from "../../wire/generated/services.ts";
 import { ignoreUnimplemented } from "../swarm/old-leader.ts";
+import {
+  DONE,
+  REMOVED,
+  TEXT,
+  VERSION_PARAMETER,
+  arrayOf,
+  filtersParameter,
+  objectOf,
+  returns,
+  created,
+} from "../description/operation.ts";
 
 export interface StoredFilters {
   readonly names?: readonly string[];
@@ -67,6 +78,9 @@ export function storedRoutes<
       method: "GET",
       path,
       access: `read ${noun}`,
+      summary: `List ${noun}s.`,
+      query: { filters: filtersParameter(kind.filters) },
+      answers: returns(`The ${noun}s.`, arrayOf(form.schema)),
       handle: (request) => listObjects(kind, request),
     },
     {
@@ -74,6 +88,9 @@ export function storedRoutes<
       path: `${path}/create`,
       access: `create ${noun}`,
       body: SPECS,
+      summary: `Create a ${noun}.`,
+      accepts: kind.spec.schema,
+      answers: created(objectOf({ ID: TEXT })),
       handle: async (request) => {
         const spec = kind.spec.read(await request.json(), "");
         refuseEarlyTemplating(request.version, noun, spec.templating);
@@ -84,29 +101,28 @@ export function storedRoutes<
       method: "GET",
       path: `${path}/{id}`,
       access: `read ${noun}`,
-      handle: async (request) => {
-        const found = await find(kind, request);
-        return json(
-          form.write(await newestVersion(access(kind, request), found, param(request, "id"))),
-        );
-      },
+      summary: `Inspect a ${noun} by id, name or id prefix.`,
+      answers: returns(`The ${noun}.`, form.schema),
+      handle: async (request) => json(form.write(await findNewest(kind, request))),
     },
     {
       method: "POST",
       path: `${path}/{id}/update`,
       access: `update ${noun}`,
       body: SPECS,
+      summary: `Change a ${noun}'s labels. In a stack, new data creates a new version.`,
+      query: { version: VERSION_PARAMETER },
+      accepts: kind.spec.schema,
+      answers: DONE,
       handle: (request) => update(kind, request),
     },
     {
       method: "DELETE",
       path: `${path}/{id}`,
       access: `delete ${noun}`,
-      handle: async (request) => {
-        const { id } = await find(kind, request);
-        await kind.calls(request.signal, request.control).remove(id);
-        return { kind: "empty", status: 204 };
-      },
+      summary: `Remove a ${noun} that no service uses.`,
+      answers: REMOVED,
+      handle: (request) => removeObject(kind, request),
     },
   ];
 }
@@ -166,6 +182,23 @@ function find<Spec extends StoredSpec, T extends Stored<Spec>>(
     },
     param(request, "id"),
   );
+}
+
+async function findNewest<Spec extends StoredSpec, T extends Stored<Spec>>(
+  kind: StoredKind<Spec, T>,
+  request: ApiRequest,
+): Promise<T> {
+  const found = await find(kind, request);
+  return newestVersion(access(kind, request), found, param(request, "id"));
+}
+
+async function removeObject<Spec extends StoredSpec, T extends Stored<Spec>>(
+  kind: StoredKind<Spec, T>,
+  request: ApiRequest,
+): Promise<ApiResponse> {
+  const { id } = await find(kind, request);
+  await kind.calls(request.signal, request.control).remove(id);
+  return { kind: "empty", status: 204 };
 }
 
 async function update<Spec extends StoredSpec, T extends Stored<Spec>>(

@@ -12,6 +12,7 @@ import { task } from "../json/task-json.ts";
 import { TextCache } from "../json/codec/text-cache.ts";
 import { findNode, findService, findTask } from "./lookup.ts";
 import { json, param, textsOf, type ApiRequest, type ApiRoute } from "../http/request.ts";
+import { filtersParameter, returns, arrayOf } from "../description/operation.ts";
 
 export const TASK_FILTERS = [
   ...["name", "id", "label", "service", "node", "desired-state", "_up-to-date", "runtime"],
@@ -29,6 +30,9 @@ export function taskRoutes(clock: Clock): readonly ApiRoute[] {
       method: "GET",
       path: "/tasks",
       access: "read task",
+      summary: "List tasks.",
+      query: { filters: filtersParameter(TASK_FILTERS) },
+      answers: returns("The tasks.", arrayOf(task.schema)),
       handle: async (request) => {
         const filters = await readTaskFilters(request, clock);
         const { tasks } = await request.control(
@@ -44,6 +48,8 @@ export function taskRoutes(clock: Clock): readonly ApiRoute[] {
       method: "GET",
       path: "/tasks/{id}",
       access: "read task",
+      summary: "Inspect a task by id or id prefix.",
+      answers: returns("The task.", task.schema),
       handle: async (request) =>
         json(task.write(await findTask(request.control, param(request, "id"), request.signal))),
     },

@@ -11,11 +11,51 @@ import { PASSPHRASE_HEADER } from "../json/backup-json.ts";
 import { choice } from "../json/codec/values.ts";
 import { AVAILABILITIES } from "../json/node-json.ts";
 import type { NodeControl, RestoreOptions } from "../node-control.ts";
+import {
+  stringParameter,
+  booleanParameter,
+  sends,
+  returns,
+  objectOf,
+  TEXT,
+  TEXTS,
+  DONE,
+} from "../description/operation.ts";
 
 const availability = choice(AVAILABILITIES, {
   empty: AVAILABILITIES.active,
   unknown: (word) =>
     badRequest(`invalid availability ${JSON.stringify(word)}: use active, pause or drain`),
+});
+
+const HEADERS = {
+  [PASSPHRASE_HEADER]: stringParameter("The backup's passphrase, in base64. Required."),
+};
+
+const RESTORE_QUERY = {
+  listenAddr: stringParameter("Address to listen on for other nodes."),
+  advertiseAddr: stringParameter("Address advertised to other nodes."),
+  dataPathAddr: stringParameter("Address or interface for overlay traffic."),
+  availability: stringParameter("Availability of this node: active, pause or drain."),
+  adopt: booleanParameter("Replace the original swarm and take over its workers."),
+  dryRun: booleanParameter("Return the report without changing anything."),
+};
+
+const WORKER = objectOf({
+  ID: TEXT,
+  Hostname: TEXT,
+  State: stringParameter("adopted, docker or unreachable."),
+  Error: TEXT,
+  KeptTasks: { type: "integer" },
+  StoppedTasks: { type: "array", items: objectOf({ ID: TEXT, Service: TEXT, Reason: TEXT }) },
+});
+
+const REPORT = objectOf({
+  NodeID: TEXT,
+  Addr: TEXT,
+  BackupCreatedAt: TEXT,
+  Workers: { type: "array", items: WORKER },
+  Tokens: TEXTS,
 });
 
 /** Routes of `skein backup`, `restore` and `rejoin`. All use POST, which read-only proxies block. */
@@ -25,18 +65,29 @@ export function backupRoutes(node: NodeControl): readonly ApiRoute[] {
       method: "POST",
       path: "/swarm/backup",
       access: "create backup",
+      summary: "Download an encrypted backup of the swarm, including its secrets and root key.",
+      headers: HEADERS,
+      query: { stale: booleanParameter("Use this manager's state without contacting the leader.") },
+      answers: sends("The backup file.", "application/octet-stream"),
       handle: (request) => backup(node, request),
     },
     {
       method: "POST",
       path: "/swarm/restore",
       access: "create swarm",
+      summary: "Create a swarm from the backup file in the request body.",
+      headers: HEADERS,
+      query: RESTORE_QUERY,
+      answers: returns("The new manager and the workers.", () => REPORT),
       handle: (request) => restore(node, request),
     },
     {
       method: "POST",
       path: "/swarm/rejoin",
       access: "update swarm",
+      summary: "Add an address to the managers that this node tries.",
+      query: { addr: stringParameter("The manager's host:port. Required.") },
+      answers: DONE,
       handle: async ({ query }) => {
         const address = query.get("addr") ?? badRequest("addr is required: a manager's host:port");
         node.rejoin(address);

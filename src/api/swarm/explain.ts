@@ -18,6 +18,7 @@ import { isProxy } from "../../model/proxy/proxy-service.ts";
 import { hasMisplacedRoute, routesOf } from "../../model/proxy/routes.ts";
 import { explainRoutes as explainProxyRoutes } from "../../model/proxy/status-text.ts";
 import { ignoreUnimplemented } from "./old-leader.ts";
+import { returns, objectOf, TEXT, TEXTS } from "../description/operation.ts";
 
 /**
  * Skein extension that explains the state of a service or task. Besides the usual references, it
@@ -29,6 +30,15 @@ export function explainRoutes(): readonly ApiRoute[] {
       method: "GET",
       path: "/skein/explain/{object}",
       access: "read task",
+      summary: "Explain the state of a service or task.",
+      answers: returns("The explanation.", () =>
+        objectOf({
+          Kind: { type: "string", enum: ["service", "task"] },
+          ID: TEXT,
+          Name: TEXT,
+          Sentences: TEXTS,
+        }),
+      ),
       handle: explain,
     },
   ];

@@ -1,6 +1,7 @@
 import { Readable } from "node:stream";
 import { ApiError } from "../api-error.ts";
 import type { ApiResponse, ApiRoute } from "../http/request.ts";
+import { sends, stringParameter, type Operation } from "../description/operation.ts";
 
 export interface ReadinessCheck {
   readonly name: string;
@@ -24,23 +25,38 @@ type Probe = (
 
 const METRICS_TYPE = "text/plain; version=0.0.4; charset=utf-8";
 
-/** The paths that the metrics port also serves, without authentication. */
-export const PROBES: ReadonlyMap<string, Probe> = new Map<string, Probe>([
-  [
-    "/metrics",
-    async (monitor) => ({
+const PROBE_ROUTES: readonly (Omit<Operation, "method"> & { readonly probe: Probe })[] = [
+  {
+    path: "/metrics",
+    summary: "Get this node's metrics. Not part of Docker's API.",
+    answers: sends("Prometheus' text format.", "text/plain"),
+    probe: async (monitor) => ({
       kind: "text",
       text: await monitor.metrics(),
       headers: {},
       contentType: METRICS_TYPE,
     }),
-  ],
-  ["/livez", async () => ({ kind: "text", text: "ok\n", headers: {} })],
-  [
-    "/readyz",
-    async (monitor, query, signal) => report(await monitor.readiness(signal), query.has("verbose")),
-  ],
-]);
+  },
+  {
+    path: "/livez",
+    summary: "Check that the daemon responds. Not part of Docker's API.",
+    answers: sends("Alive.", "text/plain"),
+    probe: async () => ({ kind: "text", text: "ok\n", headers: {} }),
+  },
+  {
+    path: "/readyz",
+    summary: "Check that this node is a working member of a swarm. Not part of Docker's API.",
+    query: { verbose: stringParameter("If present, list every check.") },
+    answers: { ...sends("Ready.", "text/plain"), ...sends("Not ready.", "text/plain", 503) },
+    probe: async (monitor, query, signal) =>
+      report(await monitor.readiness(signal), query.has("verbose")),
+  },
+];
+
+/** The paths that the metrics port also serves, without authentication. */
+export const PROBES: ReadonlyMap<string, Probe> = new Map(
+  PROBE_ROUTES.map(({ path, probe }) => [path, probe]),
+);
 
 export function monitoringRoutes(monitor: NodeMonitor | undefined): readonly ApiRoute[] {
   const required = (): NodeMonitor => {
@@ -48,9 +64,9 @@ export function monitoringRoutes(monitor: NodeMonitor | undefined): readonly Api
     return monitor;
   };
   return [
-    ...[...PROBES].map(([path, probe]): ApiRoute => ({
+    ...PROBE_ROUTES.map(({ probe, ...described }): ApiRoute => ({
+      ...described,
       method: "GET",
-      path,
       access: "read metrics",
       handle: async ({ query, signal }) => probe(required(), query, signal),
     })),
@@ -58,6 +74,8 @@ export function monitoringRoutes(monitor: NodeMonitor | undefined): readonly Api
       method: "GET",
       path: "/skein/support-dump",
       access: "read diagnostics",
+      summary: "Get this node's diagnostics, without secrets.",
+      answers: sends("A gzipped tar archive.", "application/gzip"),
       handle: async ({ signal }) => ({
         kind: "bytes",
         contentType: "application/gzip",

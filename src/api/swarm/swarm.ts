@@ -6,8 +6,8 @@ import { formatUnlockKey } from "../../system/unlock-key.ts";
 import { CAService, ControlService } from "../../wire/generated/services.ts";
 import { ApiError, badRequest } from "../api-error.ts";
 import type { ControlCall } from "../control-client.ts";
-import { readInit, readJoin, readUnlock } from "./init-request.ts";
-import { mergedSpec, swarm, swarmSpec } from "../json/swarm-json.ts";
+import { readInit, readJoin, readUnlock, initBody, joinBody, unlockBody } from "./init-request.ts";
+import { mergedSpec, swarm, swarmSpec, clusterDescription } from "../json/swarm-json.ts";
 import type { NodeControl } from "../node-control.ts";
 import {
   OK,
@@ -19,10 +19,28 @@ import {
   type ApiRequest,
   type ApiRoute,
 } from "../http/request.ts";
+import {
+  returns,
+  objectOf,
+  TEXT,
+  DONE,
+  booleanParameter,
+  VERSION_PARAMETER,
+} from "../description/operation.ts";
+import type { SchemaBuilder } from "../json/codec/schema.ts";
 
 interface Deps {
   readonly node: NodeControl;
 }
+
+const SWARM: SchemaBuilder = (registry) =>
+  registry.refer("Swarm", () => ({
+    type: "object",
+    properties: {
+      ...clusterDescription(registry).properties,
+      JoinTokens: objectOf({ Worker: TEXT, Manager: TEXT }),
+    },
+  }));
 
 /** Routes of `docker swarm`. Source: moby daemon/cluster/swarm.go. */
 export function swarmRoutes({ node }: Deps): readonly ApiRoute[] {
@@ -31,37 +49,32 @@ export function swarmRoutes({ node }: Deps): readonly ApiRoute[] {
       method: "GET",
       path: "/swarm",
       access: "read credential",
+      summary: "Inspect the swarm, including its join tokens.",
+      answers: returns("The swarm.", SWARM),
       handle: async ({ control, signal }) => json(swarm(await getCluster(control, signal))),
     },
+    ...membershipRoutes(node),
     {
       method: "POST",
-      path: "/swarm/init",
-      access: "create swarm",
-      handle: async (request) => {
-        const body = readInit(await request.json(), request.version, node.defaultClusterSpec);
-        return json(await node.init(body, request.signal));
-      },
-    },
-    {
-      method: "POST",
-      path: "/swarm/join",
+      path: "/swarm/update",
       access: "update swarm",
-      handle: (request) => join(node, request),
-    },
-    {
-      method: "POST",
-      path: "/swarm/leave",
-      access: "update swarm",
-      handle: async (request) => {
-        await node.leave({ force: lenientFlag(request, "force") }, request.signal);
-        return OK;
+      summary: "Update the swarm's settings, or rotate its tokens or unlock key.",
+      query: {
+        version: VERSION_PARAMETER,
+        rotateWorkerToken: booleanParameter("Rotate the worker join token."),
+        rotateManagerToken: booleanParameter("Rotate the manager join token."),
+        rotateManagerUnlockKey: booleanParameter("Rotate the unlock key."),
       },
+      accepts: swarmSpec.schema,
+      answers: DONE,
+      handle: update,
     },
-    { method: "POST", path: "/swarm/update", access: "update swarm", handle: update },
     {
       method: "GET",
       path: "/swarm/unlockkey",
       access: "read credential",
+      summary: "Get the unlock key, which is empty if autolock is off.",
+      answers: returns("The key.", () => objectOf({ UnlockKey: TEXT })),
       handle: async ({ control, signal }) => {
         const { spec } = await getCluster(control, signal);
         if (spec.encryptionConfig?.autoLockManagers !== true) return json({ UnlockKey: "" });
@@ -73,7 +86,50 @@ export function swarmRoutes({ node }: Deps): readonly ApiRoute[] {
       method: "POST",
       path: "/swarm/unlock",
       access: "update swarm",
+      summary: "Unlock this manager after a restart.",
+      accepts: unlockBody,
+      answers: DONE,
       handle: (request) => unlock(node, request),
+    },
+  ];
+}
+
+function membershipRoutes(node: NodeControl): readonly ApiRoute[] {
+  return [
+    {
+      method: "POST",
+      path: "/swarm/init",
+      access: "create swarm",
+      summary: "Create a swarm with this node as its first manager.",
+      accepts: initBody,
+      answers: returns("The id of the node.", () => TEXT),
+      handle: async (request) => {
+        const body = readInit(await request.json(), request.version, node.defaultClusterSpec);
+        return json(await node.init(body, request.signal));
+      },
+    },
+    {
+      method: "POST",
+      path: "/swarm/join",
+      access: "update swarm",
+      summary: "Join a swarm. The token determines the role.",
+      accepts: joinBody,
+      answers: DONE,
+      handle: (request) => join(node, request),
+    },
+    {
+      method: "POST",
+      path: "/swarm/leave",
+      access: "update swarm",
+      summary: "Leave the swarm.",
+      query: {
+        force: booleanParameter("Leave even if this node is a manager, including the last one."),
+      },
+      answers: DONE,
+      handle: async (request) => {
+        await node.leave({ force: lenientFlag(request, "force") }, request.signal);
+        return OK;
+      },
     },
   ];
 }

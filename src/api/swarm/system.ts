@@ -6,12 +6,20 @@ import { info } from "./info.ts";
 import type { NodeControl } from "../node-control.ts";
 import { SKEIN_COMMIT, SKEIN_VERSION } from "../../base/version.ts";
 import { type ApiRequest, json, type ApiResponse, type ApiRoute } from "../http/request.ts";
+import { sends, returns, anyObject } from "../description/operation.ts";
 
 interface Deps {
   readonly node: NodeControl;
   readonly clock: Clock;
   readonly engine: LocalEngine | undefined;
 }
+
+const PING = {
+  path: "/_ping",
+  access: "read system",
+  summary: "Check that the daemon is running. Headers report the API version and swarm state.",
+  answers: sends("The daemon is running.", "text/plain"),
+} as const;
 
 export function systemRoutes({ node, clock, engine }: Deps): readonly ApiRoute[] {
   const ping = async ({ caller }: ApiRequest): Promise<ApiResponse> => {
@@ -32,18 +40,22 @@ export function systemRoutes({ node, clock, engine }: Deps): readonly ApiRoute[]
     };
   };
   return [
-    { method: "GET", path: "/_ping", access: "read system", handle: ping },
-    { method: "HEAD", path: "/_ping", access: "read system", handle: ping },
+    { ...PING, method: "GET", handle: ping },
+    { ...PING, method: "HEAD", handle: ping },
     {
       method: "GET",
       path: "/version",
       access: "read system",
+      summary: "Get the versions of the daemon and its engine.",
+      answers: returns("The versions.", anyObject),
       handle: async ({ signal }) => json(await version(node, await engine?.facts(), signal)),
     },
     {
       method: "GET",
       path: "/info",
       access: "read system",
+      summary: "Get host information and this node's swarm state.",
+      answers: returns("System information.", anyObject),
       handle: async ({ signal, caller }) => json(await info(node, clock, signal, caller.role)),
     },
   ];

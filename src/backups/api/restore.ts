@@ -7,6 +7,16 @@ import { restoreProgress, restoreSource, restoreVolumes } from "../../api/json/r
 import type { NodeControl } from "../../api/node-control.ts";
 import { findNode } from "../../api/objects/lookup.ts";
 import { restoreOptions } from "../../api/swarm/backup.ts";
+import { sends, stringParameter, booleanParameter } from "../../api/description/operation.ts";
+
+const RESTORE_QUERY = {
+  listenAddr: stringParameter("Address to listen on for other nodes."),
+  advertiseAddr: stringParameter("Address advertised to other nodes."),
+  dataPathAddr: stringParameter("Address or interface for overlay traffic."),
+  availability: stringParameter("Availability of this node: active, pause or drain."),
+  adopt: booleanParameter("Replace the original swarm and take over its workers."),
+  dryRun: booleanParameter("Return the report without changing anything."),
+};
 
 /** Routes of `skein volume restore` and `skein restore --from`. They have no deadline. */
 export function restoreRoutes(node: NodeControl): readonly ApiRoute[] {
@@ -15,12 +25,22 @@ export function restoreRoutes(node: NodeControl): readonly ApiRoute[] {
       method: "POST",
       path: "/skein/backups/restore",
       access: "update backup",
+      summary: "Restore volumes, and keep the data that they replace.",
+      accepts: restoreVolumes.schema,
+      answers: sends(
+        'JSON lines of progress. A part that fails has the `Step` "failed". The last line has "done", or an `Error`.',
+      ),
       handle: (request) => volumes(node, request),
     },
     {
       method: "POST",
       path: "/swarm/restore-from",
       access: "create swarm",
+      summary:
+        "Create a swarm from the state and the images at a backup location. Its volumes are then lost ones.",
+      query: RESTORE_QUERY,
+      accepts: restoreSource.schema,
+      answers: sends("JSON lines of progress. The last has a `Report` or an `Error`."),
       handle: (request) => cluster(node, request),
     },
   ];

@@ -26,6 +26,19 @@ import { imageJson, pushedJson, type PushLine } from "./image-json.ts";
 import type { ImagePushRequest, NodeControl, PushProgress } from "../../api/node-control.ts";
 import { adviseUpgrade } from "../../api/swarm/old-leader.ts";
 import { checkOwnImage } from "../../access/core/image-rules.ts";
+import {
+  returns,
+  arrayOf,
+  objectOf,
+  TEXT,
+  TEXTS,
+  COUNT,
+  stringParameter,
+  sends,
+  DONE,
+  anyObject,
+} from "../../api/description/operation.ts";
+import type { SchemaBuilder } from "../../api/json/codec/schema.ts";
 
 const PROGRESS_MS = 250;
 
@@ -34,6 +47,22 @@ interface ImageDeps {
   readonly clock: Clock;
 }
 
+const IMAGE: SchemaBuilder = () =>
+  objectOf({
+    Reference: TEXT,
+    Name: TEXT,
+    Tags: TEXTS,
+    Digest: TEXT,
+    Size: COUNT,
+    Platforms: TEXTS,
+    PushedAt: TEXT,
+    Services: TEXTS,
+    Holders: TEXTS,
+    ManagerCount: COUNT,
+  });
+
+const PUSH_ANSWERS = sends("One JSON object per line: Progress, and finally Pushed or Error.");
+
 /** The cluster's image store. Not part of Docker's API, whose `/images` reaches one engine. */
 export function imageRoutes(deps: ImageDeps): readonly ApiRoute[] {
   return [
@@ -41,6 +70,8 @@ export function imageRoutes(deps: ImageDeps): readonly ApiRoute[] {
       method: "GET",
       path: "/skein/images",
       access: "read image",
+      summary: "List the images of the cluster's store.",
+      answers: returns("The images.", arrayOf(IMAGE)),
       handle: async (request) => {
         const { images, managerCount } = await listImages(request);
         return json(images.map((each) => imageJson(each, managerCount)));
@@ -50,12 +81,18 @@ export function imageRoutes(deps: ImageDeps): readonly ApiRoute[] {
       method: "POST",
       path: "/skein/images",
       access: "create image",
+      summary: "Push an image of this manager's engine to the store.",
+      query: { image: stringParameter("NAME or NAME:TAG in the engine.") },
+      answers: PUSH_ANSWERS,
       handle: (request) => startPush(deps, request),
     },
     {
       method: "POST",
       path: "/skein/images/archive",
       access: "create image",
+      summary: "Push the body, an archive of `docker image save` with one image, to the store.",
+      query: { image: stringParameter("NAME or NAME:TAG in the store.") },
+      answers: PUSH_ANSWERS,
       handle: (request) =>
         startPush(deps, request, request.bytes ?? badRequest("the body must be an image archive")),
     },
@@ -63,6 +100,8 @@ export function imageRoutes(deps: ImageDeps): readonly ApiRoute[] {
       method: "DELETE",
       path: "/skein/images/{reference*}",
       access: "delete image",
+      summary: "Remove an image that no service needs from the store.",
+      answers: DONE,
       handle: async (request) => {
         const key = imageKey(await findImage(request));
         await request.control(ImagesService.Remove, { key }, request.signal);
@@ -74,6 +113,8 @@ export function imageRoutes(deps: ImageDeps): readonly ApiRoute[] {
       method: "GET",
       path: `/distribution/${STORE_HOST}/{reference*}/json`,
       access: "read image",
+      summary: "Resolve a tag of the store to its digest and platforms.",
+      answers: returns("The descriptor and the platforms.", anyObject),
       handle: async (request) => {
         const { digest, blobs, platforms } = await findImage(request);
         const size = blobs.find((blob) => blob.digest === digest)?.size;

@@ -10,6 +10,7 @@ import { stackChanges, stackProblem } from "../../api/json/stack-check-json.ts";
 import { checkAddresses } from "../../api/networks/ipam-check.ts";
 import { isSwarmScoped } from "../../api/networks/networks.ts";
 import { adviseUpgrade } from "../../api/swarm/old-leader.ts";
+import { returns, arrayOf } from "../../api/description/operation.ts";
 
 /** Dry run of a stack deployment. Not part of Docker's API. */
 export function checkStackRoute(): ApiRoute {
@@ -18,6 +19,10 @@ export function checkStackRoute(): ApiRoute {
     path: "/swarm/check-stack",
     access: "read service",
     body: SPECS,
+    summary:
+      "Check the changes of a stack deployment without applying them. Not part of Docker's API.",
+    accepts: stackChanges.schema,
+    answers: returns("The changes that would be rejected.", arrayOf(stackProblem.schema)),
     handle: async (request) => {
       const changes = stackChanges.read(await request.json(), "");
       const early = changes.networks.flatMap(networkProblems);

@@ -17,6 +17,7 @@ import { environmentWarnings, serviceWarnings } from "../../api/objects/service-
 import { updatedSpec } from "../../api/objects/services.ts";
 import { adviseUpgrade } from "../../api/swarm/old-leader.ts";
 import { changePlan, changes } from "./change-json.ts";
+import { returns } from "../../api/description/operation.ts";
 
 /** Stands for the random name of a service that is created without one. */
 const UNNAMED = "new-service";
@@ -32,6 +33,10 @@ export function planRoute(): ApiRoute {
     path: "/swarm/plan",
     access: "read service",
     body: SPECS,
+    summary:
+      "Predict the effect of changes to services, nodes, volumes and the cluster's labels without making them. Not part of Docker's API.",
+    accepts: changes.schema,
+    answers: returns("The plan.", changePlan.schema),
     handle: async (request) => {
       const input = changes.read(await request.json(), "");
       if (input.stack?.services.length)

@@ -2,9 +2,15 @@ import { OperationalError } from "../../base/errors.ts";
 import { MAX_PORT } from "../../base/notation/host-port.ts";
 import { badRequest } from "../../api/api-error.ts";
 import { json, strictFlag, type ApiRequest, type ApiRoute } from "../../api/http/request.ts";
+import {
+  anyObject,
+  booleanParameter,
+  returns,
+  stringParameter,
+} from "../../api/description/operation.ts";
 
-export const GOALS = ["trial", "skein", "docker", "undo"] as const;
-export const UNLOCK_KEY_HEADER = "X-Skein-Unlock-Key";
+const GOALS = ["trial", "skein", "docker", "undo"] as const;
+const UNLOCK_KEY_HEADER = "X-Skein-Unlock-Key";
 /** 2378 is the image store's, and the next two are etcd's. */
 const PILOT_PORT = 2381;
 
@@ -45,16 +51,32 @@ export interface HostSwitch {
 
 /** Routes of `skein takeover` and `skein handback`. A step may return the unlock key. */
 export function switchRoutes(host: HostSwitch | undefined): readonly ApiRoute[] {
-  return (["plan", "step"] as const).map((name) => ({
+  const route = (name: keyof HostSwitch, summary: string): ApiRoute => ({
     method: "POST",
     path: `/swarm/switch/${name}`,
     access: "update credential",
+    summary: `${summary} Only for the skein command of the same release.`,
+    headers: {
+      [UNLOCK_KEY_HEADER]: stringParameter("The swarm's unlock key, if a step has asked for it."),
+    },
+    query: {
+      goal: stringParameter(`One of ${GOALS.join(", ")}. Required.`),
+      pilotPort: stringParameter("The port of a new pilot. Default: 2381."),
+      all: booleanParameter("Plan for all hosts. Only on a manager."),
+      preview: booleanParameter("Plan for a worker although no manager runs Skein yet."),
+      socketPending: booleanParameter("The client has yet to move Docker's socket."),
+    },
+    answers: returns(`The ${name}.`, anyObject),
     handle: async (request) => {
       const parsed = switchRequestOf(request);
       if (host) return json(await host[name](parsed));
       throw new OperationalError("failedPrecondition", "This node has no Docker Engine");
     },
-  }));
+  });
+  return [
+    route("plan", "Plan a takeover or hand-back."),
+    route("step", "Take the next step of this host's switch."),
+  ];
 }
 
 function switchRequestOf(request: ApiRequest): SwitchRequest {

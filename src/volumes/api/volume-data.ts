@@ -17,8 +17,17 @@ import { must } from "../../base/assert.ts";
 import { dataOf } from "../../system/async/streams.ts";
 import { deployerMethod } from "../../wire/deployer-methods.ts";
 import { errorLine, optionsOf, rethrow, started } from "../../api/http/long-calls.ts";
+import {
+  stringParameter,
+  booleanParameter,
+  returns,
+  arrayOf,
+  sends,
+} from "../../api/description/operation.ts";
 
 type Leader = Pick<NodeControl, "control">;
+
+const TARGET_NODE = stringParameter("Name or ID of the node. By default, the leader chooses.");
 
 /** The routes that reach a volume's files. They take as long as those need, without a deadline. */
 export function volumeDataRoutes(node: Leader): readonly ApiRoute[] {
@@ -27,6 +36,12 @@ export function volumeDataRoutes(node: Leader): readonly ApiRoute[] {
       method: "DELETE",
       path: "/skein/volumes/{name}",
       access: "delete volume",
+      summary: "Delete a volume's copies and their data.",
+      query: {
+        node: stringParameter("Delete only the copy on this node."),
+        superseded: booleanParameter("Delete only superseded copies."),
+      },
+      answers: returns("The deleted copies.", arrayOf(volumeCopy.schema)),
       handle: async (request) => {
         const removal = {
           ...(await targetOf(request)),
@@ -44,17 +59,37 @@ export function volumeDataRoutes(node: Leader): readonly ApiRoute[] {
       method: "POST",
       path: "/skein/volumes/{name}/move",
       access: "update volume",
+      summary: "Move a volume. Disconnecting cancels the move.",
+      query: {
+        node: TARGET_NODE,
+        replace: booleanParameter("Overwrite a superseded copy on the node."),
+      },
+      answers: sends('JSON lines of progress. The last one has the `Step` "moved", or an `Error`.'),
       handle: async (request) => {
         const move = { ...(await targetOf(request)), replace: strictFlag(request, "replace") };
         const call = node.control().serverStream(VolumesService.Move, move, optionsOf(request));
         return { kind: "lines", objects: progressLines(await started(call), move.name) };
       },
     },
+    ...archiveRoutes(node),
+    drainRoute(node),
+  ];
+}
+
+function archiveRoutes(node: Leader): readonly ApiRoute[] {
+  return [
     {
       method: "POST",
       path: "/skein/volumes/{name}/export",
       // The files are as private as those in a container.
       access: "exec volume",
+      summary: "Stream a volume as a tar archive.",
+      query: {
+        node: stringParameter("Read the copy on this node instead of the home."),
+        stop: booleanParameter("Stop the volume's tasks until the export ends."),
+        live: booleanParameter("Read the files while tasks may write them."),
+      },
+      answers: sends("The archive. A failure resets the connection.", "application/x-tar"),
       handle: async (request) => {
         const [stop, live] = [strictFlag(request, "stop"), strictFlag(request, "live")];
         const source = { ...(await targetOf(request)), stop, live };
@@ -70,9 +105,20 @@ export function volumeDataRoutes(node: Leader): readonly ApiRoute[] {
       method: "POST",
       path: "/skein/volumes/{name}/import",
       access: "create volume",
+      summary: "Create a volume from the tar archive in the request body.",
+      query: {
+        node: TARGET_NODE,
+        replace: booleanParameter("Supersede the volume's copies, and overwrite a superseded one."),
+        update: booleanParameter(
+          "For `skein up`: the archive replaces the files that its `.skein-update` lists, also while the volume is in use.",
+        ),
+        labels: stringParameter("JSON object with the labels of the new volume."),
+      },
+      answers: sends(
+        "One JSON line with the volume, or with an `Error`, which may precede the end of the upload.",
+      ),
       handle: async (request) => ({ kind: "lines", objects: importLines(node, request) }),
     },
-    drainRoute(node),
   ];
 }
 
@@ -81,6 +127,10 @@ function drainRoute(node: Leader): ApiRoute {
     method: "POST",
     path: "/skein/nodes/{id}/drain",
     access: "update node",
+    summary: "Move a node's volumes, then drain it. Disconnecting does not cancel this.",
+    answers: sends(
+      'JSON lines of progress. Unless the last one has the `Step` "drained" or an `Error`, repeat the request.',
+    ),
     handle: async (request) => {
       const { id: nodeId } = await findNode(request.control, param(request, "id"), request.signal);
       const call = node

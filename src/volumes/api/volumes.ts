@@ -13,47 +13,66 @@ import {
 import { findNode } from "../../api/objects/lookup.ts";
 import { adviseUpgrade } from "../../api/swarm/old-leader.ts";
 import { volumeSummary } from "./volume-json.ts";
+import {
+  returns,
+  arrayOf,
+  booleanParameter,
+  stringParameter,
+} from "../../api/description/operation.ts";
+
+const SIZE = booleanParameter("Add `UsageData` to each copy whose node measures it in time.");
+
+const VOLUME = returns("The volume.", volumeSummary.schema);
 
 /** The volumes of all nodes. Not part of Docker's API, whose `/volumes` reaches one engine. */
-export function volumeRoutes(): readonly ApiRoute[] {
-  return [
-    {
-      method: "GET",
-      path: "/skein/volumes",
-      access: "read volume",
-      handle: async (request) =>
-        list(volumeSummary, await withSizes(request, await listVolumes(request), "")),
+export const VOLUME_ROUTES: readonly ApiRoute[] = [
+  {
+    method: "GET",
+    path: "/skein/volumes",
+    access: "read volume",
+    summary: "List the named local volumes of all nodes.",
+    answers: returns("The volumes.", arrayOf(volumeSummary.schema)),
+    query: { size: SIZE },
+    handle: async (request) =>
+      list(volumeSummary, await withSizes(request, await listVolumes(request), "")),
+  },
+  {
+    method: "GET",
+    path: "/skein/volumes/{name}",
+    access: "read volume",
+    summary: "Inspect a volume on all nodes.",
+    query: { size: SIZE },
+    answers: VOLUME,
+    handle: async (request) => {
+      const name = param(request, "name");
+      const found = (await listVolumes(request)).filter((each) => each.name === name);
+      const [volume] = await withSizes(request, found, name);
+      if (!volume) throw new ApiError(404, `volume ${name} not found`);
+      return json(volumeSummary.write(volume));
     },
-    {
-      method: "GET",
-      path: "/skein/volumes/{name}",
-      access: "read volume",
-      handle: async (request) => {
-        const name = param(request, "name");
-        const found = (await listVolumes(request)).filter((each) => each.name === name);
-        const [volume] = await withSizes(request, found, name);
-        if (!volume) throw new ApiError(404, `volume ${name} not found`);
-        return json(volumeSummary.write(volume));
-      },
+  },
+  {
+    method: "POST",
+    path: "/skein/volumes/{name}/home",
+    access: "update volume",
+    summary: "Make a node's copy the volume's home.",
+    query: { node: stringParameter("Name or ID of the node.") },
+    answers: VOLUME,
+    handle: async (request) => {
+      const node = request.query.get("node") ?? "";
+      if (node === "") badRequest("node: give the name or ID of the node that has the volume");
+      return setHome(request, (await findNode(request.control, node, request.signal)).id);
     },
-    {
-      method: "POST",
-      path: "/skein/volumes/{name}/home",
-      access: "update volume",
-      handle: async (request) => {
-        const node = request.query.get("node") ?? "";
-        if (node === "") badRequest("node: give the name or ID of the node that has the volume");
-        return setHome(request, (await findNode(request.control, node, request.signal)).id);
-      },
-    },
-    {
-      method: "DELETE",
-      path: "/skein/volumes/{name}/home",
-      access: "delete volume",
-      handle: (request) => setHome(request, ""),
-    },
-  ];
-}
+  },
+  {
+    method: "DELETE",
+    path: "/skein/volumes/{name}/home",
+    access: "delete volume",
+    summary: "Give up all copies, so that the next task starts empty.",
+    answers: VOLUME,
+    handle: (request) => setHome(request, ""),
+  },
+];
 
 async function listVolumes({ control, signal }: ApiRequest): Promise<readonly VolumeSummary[]> {
   const { volumes } = await control(VolumesService.List, {}, signal).catch(

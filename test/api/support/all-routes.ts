@@ -7,6 +7,7 @@ import { realEntropy } from "../../../src/system/real/entropy.ts";
 import { SILENT_LOG } from "../../manager/support/test-store.ts";
 import { SoloNode } from "./solo-node.ts";
 import { withFeatures } from "./with-features.ts";
+import { openApiDocument } from "../../../src/api/description/openapi.ts";
 
 /** Lists the routes of a daemon with an engine, in their order. They cannot be called. */
 export function daemonRoutes(): readonly ApiRoute[] {
@@ -17,4 +18,8 @@ export function daemonRoutes(): readonly ApiRoute[] {
   ring.close();
   engine.close();
   return apiRoutes(withFeatures({ ...context, node }), engine, ring);
+}
+
+export function apiDocument(): object {
+  return openApiDocument(daemonRoutes());
 }

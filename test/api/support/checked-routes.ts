@@ -1,6 +1,6 @@
 import { Ajv2020, type ValidateFunction } from "ajv/dist/2020.js";
 import { ApiError } from "../../../src/api/api-error.ts";
-import { OPERATIONS, apiDocument } from "../../../src/api/description/document.ts";
+import { apiDocument } from "./all-routes.ts";
 import type { Operation } from "../../../src/api/description/operation.ts";
 import type { JsonSchema } from "../../../src/api/json/codec/schema.ts";
 import { stringifyJson } from "../../../src/base/json.ts";
@@ -39,7 +39,7 @@ export function checkedRoutes(...args: Parameters<typeof apiRoutes>): readonly A
   }));
 }
 
-/** Returns the route's key in `OPERATIONS`. */
+/** Returns the route's method and its path in the OpenAPI document. */
 export function keyOf({ method, path }: Pick<ApiRoute, "method" | "path">): string {
   return `${method} ${path === "/networks/" ? "/networks" : path}`;
 }
@@ -51,16 +51,15 @@ function checked(
   response: ApiResponse,
 ): ApiResponse {
   const key = keyOf(route);
-  const operation = OPERATIONS[key] ?? fail(`${key} is not described`);
-  checkParameters(key, operation, request);
+  checkParameters(key, route, request);
   if (body !== undefined) {
-    if (!operation.body) fail(`${key} takes a body that is not described`);
+    if (!route.accepts) fail(`${key} takes a body that is not described`);
     // ajv does not support bigint.
     const plain: unknown = JSON.parse(stringifyJson(body));
     check(REQUESTS(key, "requestBody"), plain, `${key}, the request`);
   }
   const status = "status" in response ? response.status : 200;
-  const described = operation.answers[status] ?? fail(`${key} answers ${status}: not described`);
+  const described = route.answers[status] ?? fail(`${key} answers ${status}: not described`);
   if (response.kind === "json" || response.kind === "list") {
     if (!described.json) fail(`${key} answers JSON that is not described`);
     const texts = response.kind === "list" ? [...response.texts] : [stringifyJson(response.value)];

@@ -1,4 +1,4 @@
-import { apiDocument } from "../../../src/api/description/document.ts";
+import { apiDocument } from "./all-routes.ts";
 import type { JsonSchema } from "../../../src/api/json/codec/schema.ts";
 import { must } from "../../../src/base/assert.ts";
 import { Prng } from "../../../src/base/prng.ts";
@@ -38,7 +38,7 @@ interface BodyOperation {
   };
 }
 
-const DOCUMENT = apiDocument() as unknown as ApiDocument;
+const DOCUMENT = apiDocument() as ApiDocument;
 
 /** Every route of the API's description that reads a body. */
 export const BODY_ROUTES: readonly BodyRoute[] = Object.entries(DOCUMENT.paths).flatMap(

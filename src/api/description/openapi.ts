@@ -1,51 +1,15 @@
 import { NEWEST } from "../../rpc/engine-api/version.ts";
 import type { JsonSchema } from "../json/codec/schema.ts";
-import { BACKUP_OPERATIONS } from "./backup-operations.ts";
-import { BOARD_OPERATIONS } from "./board-operations.ts";
-import { CLUSTER_OPERATIONS } from "./cluster-operations.ts";
-import { MONITORING_OPERATIONS } from "./monitoring-operations.ts";
-import { IMAGE_OPERATIONS } from "../../images/api/image-operations.ts";
-import { JOB_OPERATIONS } from "./job-operations.ts";
-import { OBJECT_OPERATIONS } from "./object-operations.ts";
-import { TOKEN_OPERATIONS } from "../../access/api/token-operations.ts";
-import { VOLUME_OPERATIONS } from "../../volumes/api/volume-operations.ts";
-import {
-  TEXT,
-  objectOf,
-  type ResponseDescription,
-  type Operation,
-  type Operations,
-} from "./operation.ts";
-import { SWITCH_OPERATIONS } from "../../takeover/api/switch-operations.ts";
-import { PROXY_OPERATIONS } from "./proxy-operations.ts";
-import { CHANGE_OPERATIONS } from "../../plans/api/change-operations.ts";
-import { REBALANCE_OPERATIONS } from "./rebalance-operations.ts";
-import { PROJECT_OPERATIONS } from "../../projects/api/project-operations.ts";
-
-/** Routes that the daemon serves itself. Routes forwarded to the engine are not described. */
-export const OPERATIONS: Operations = {
-  ...CLUSTER_OPERATIONS,
-  ...OBJECT_OPERATIONS,
-  ...CHANGE_OPERATIONS,
-  ...PROJECT_OPERATIONS,
-  ...VOLUME_OPERATIONS,
-  ...IMAGE_OPERATIONS,
-  ...REBALANCE_OPERATIONS,
-  ...JOB_OPERATIONS,
-  ...PROXY_OPERATIONS,
-  ...TOKEN_OPERATIONS,
-  ...BACKUP_OPERATIONS,
-  ...SWITCH_OPERATIONS,
-  ...MONITORING_OPERATIONS,
-};
+import { TEXT, objectOf, type ResponseDescription, type Operation } from "./operation.ts";
+import { BOARD_ROUTES } from "../board/board-routes.ts";
 
 type Json = Readonly<Record<string, unknown>>;
 
 const JSON_TYPE = "application/json";
 const ERROR_BODY: JsonSchema = objectOf({ message: TEXT });
 
-/** Builds the OpenAPI document from the JSON codecs. Source: OpenAPI 3.1.1. */
-export function apiDocument(): Json {
+/** Builds the OpenAPI document of `routes` and the board. Source: OpenAPI 3.1.1. */
+export function openApiDocument(routes: readonly Operation[]): Json {
   const schemas = new Map<string, JsonSchema>();
   const registry = {
     refer: (name: string, describe: () => JsonSchema): JsonSchema => {
@@ -62,11 +26,11 @@ export function apiDocument(): Json {
       : type === undefined
         ? {}
         : { content: { [type]: {} } };
-  const operation = (key: string, { summary, body, answers, ...parameters }: Operation): Json => ({
-    operationId: operationId(key),
-    summary,
-    ...parametersOf(key, parameters),
-    ...(body && { requestBody: { content: { [JSON_TYPE]: { schema: body(registry) } } } }),
+  const operation = ({ accepts, answers, ...route }: Operation): Json => ({
+    operationId: operationId(route),
+    summary: summaryOf(route),
+    ...parametersOf(route),
+    ...(accepts && { requestBody: { content: { [JSON_TYPE]: { schema: accepts(registry) } } } }),
     responses: {
       ...Object.fromEntries(
         Object.entries(answers).map(([status, answer]) => [
@@ -81,10 +45,8 @@ export function apiDocument(): Json {
     },
   });
   const paths: Record<string, Record<string, Json>> = {};
-  for (const [key, each] of Object.entries({ ...OPERATIONS, ...BOARD_OPERATIONS })) {
-    const [method = "", path = ""] = key.split(" ");
-    (paths[pathOf(path)] ??= {})[method.toLowerCase()] = operation(key, each);
-  }
+  for (const route of [...routes, ...BOARD_ROUTES].filter((each) => !isAlias(each)))
+    (paths[pathOf(route.path)] ??= {})[route.method.toLowerCase()] = operation(route);
   return {
     openapi: "3.1.1",
     info: {
@@ -103,13 +65,22 @@ export function apiDocument(): Json {
   };
 }
 
+/** A path that ends with a slash is another spelling of the one without it. */
+export function isAlias({ path }: Operation): boolean {
+  return path.endsWith("/");
+}
+
+export function summaryOf({ path, summary }: Pick<Operation, "path" | "summary">): string {
+  return path.startsWith("/skein/") ? `${summary} Not part of Docker's API.` : summary;
+}
+
 /** OpenAPI does not support multi-segment path parameters. */
 function pathOf(path: string): string {
   return path.replaceAll("*}", "}");
 }
 
-function parametersOf(key: string, { query = {}, headers = {} }: Partial<Operation>): Json {
-  const names = [...key.matchAll(/\{(\w+)\*?\}/g)].map(([, name = ""]) => name);
+function parametersOf({ path, query = {}, headers = {} }: Omit<Operation, "answers">): Json {
+  const names = [...path.matchAll(/\{(\w+)\*?\}/g)].map(([, name = ""]) => name);
   const parameters = [
     ...names.map((name) => ({ name, in: "path", required: true, schema: TEXT })),
     ...parametersIn("query", query),
@@ -132,8 +103,8 @@ function parametersIn(
 }
 
 /** Converts `GET /services/{id}/logs` to `getServicesIdLogs`. */
-function operationId(key: string): string {
-  const [first = "", ...words] = key
+function operationId({ method, path }: Pick<Operation, "method" | "path">): string {
+  const [first = "", ...words] = `${method} ${path}`
     .toLowerCase()
     .split(/[^a-z0-9]+/)
     .filter(Boolean);
