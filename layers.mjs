@@ -303,7 +303,6 @@ export const SHELL = {
     "proxy/plan",
     "proxy/certificates",
     "proxy/issuance",
-    "images/manager",
   ],
   node: ["*"],
   board: ["base", "model"],

@@ -1,5 +1,6 @@
 // A running proxy that gets the service's new spec is up to date, so the update replaces only the others.
 
+import { must } from "../../base/assert.ts";
 import { deepEqual } from "../../base/object/deep-equal.ts";
 import { isDirty } from "../../manager/orchestrator/dirty.ts";
 import type { WriteTx } from "../../manager/store/store.ts";
@@ -18,12 +19,8 @@ import type { RouteTable } from "../plan/route-table.ts";
 import { exposesRoutes } from "./exposure.ts";
 
 /** A stricter protection needs new proxies, because a reload would keep the route's WebSockets open. */
-export function startReloads(
-  tx: WriteTx,
-  before: Service,
-  after: Service,
-  table: RouteTable,
-): void {
+export function startReloads(tx: WriteTx, before: Service, table: RouteTable): void {
+  const after = must(tx.services.get(before.id), "the proxy has been updated");
   const { task: spec, annotations: serviceAnnotations } = after.spec;
   if (!deepEqual(fixedPartOf(before.spec.task), fixedPartOf(spec))) return;
   const configId = configIdOf(before.spec.task);

@@ -1,6 +1,5 @@
 import { deepEqual } from "../../base/object/deep-equal.ts";
-import { pinStoredImage } from "../../images/manager/image-use.ts";
-import { createService } from "../../manager/control-api/services/services.ts";
+import { createService, storeService } from "../../manager/control-api/services/services.ts";
 import type { LeaderDeps } from "../../manager/leader/loop-deps.ts";
 import type { Reconciler } from "../../manager/leader/reconciler.ts";
 import { requestStop } from "../../manager/leader/task-writes.ts";
@@ -110,15 +109,11 @@ function maintain(
         )
       : retryMs - nowMs;
   if (waitMs > 0) return waitMs;
-  const spec = pinStoredImage(tx, withRevision(proxy.spec, wanted, secretId()));
-  const change = {
-    kind: "reconfigureProxy",
-    spec,
-    hasServed: servesCurrentSpec(tx, proxy),
-  } as const;
-  const next = changeSpec(tx, proxy, change, timestampOf(nowMs));
-  tx.update("service", next);
-  if (retryMs === undefined) startReloads(tx, proxy, next, wanted);
+  const spec = withRevision(proxy.spec, wanted, secretId());
+  const hasServed = servesCurrentSpec(tx, proxy);
+  const change = { kind: "reconfigureProxy", spec, hasServed } as const;
+  storeService(tx, proxy, changeSpec(tx, proxy, change, timestampOf(nowMs)));
+  if (retryMs === undefined) startReloads(tx, proxy, wanted);
   deps.onUpdate?.(
     retryMs === undefined ? "updating the proxy" : "retrying the update of the proxy",
   );
