@@ -1,6 +1,6 @@
 import { errorCodeOf } from "../../../base/errors.ts";
 import type { ReadTx, WriteTx } from "../../../manager/store/store.ts";
-import { notFound, precondition } from "../../../manager/validation/refuse.ts";
+import { notFound, orPrecondition, precondition } from "../../../manager/validation/refuse.ts";
 import {
   makeBackupOrder,
   makeVolumeChunk,
@@ -23,7 +23,8 @@ import {
   recordHome,
 } from "../../../volumes/manager/locks.ts";
 import { putHome, volumeView } from "../../../volumes/manager/volume-records.ts";
-import { checkPlan, type GroupPlan, type RestoreCall } from "./plan-group.ts";
+import { usesToStop, type GroupPlan } from "../../core/group-plan.ts";
+import type { RestoreCall } from "./plan-group.ts";
 
 const INVENTORY_MS = 30_000;
 
@@ -87,7 +88,7 @@ export function restoreGroup(call: RestoreCall, plan: GroupPlan): Promise<void> 
 }
 
 function begin(tx: WriteTx, call: RestoreCall, plan: GroupPlan, lock: VolumeHold): void {
-  const running = checkPlan(tx, call.request, plan);
+  const running = orPrecondition(usesToStop(volumeView(tx), call.request, plan));
   for (const name of plan.names) {
     if (running.some((use) => use.name === name)) recordHome(tx, name, plan.target, running);
     putLock(tx, name, lock, plan.target);

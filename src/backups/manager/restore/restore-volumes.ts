@@ -4,6 +4,7 @@ import { invalid, notFound, precondition } from "../../../manager/validation/ref
 import {
   NodeStatus_State,
   makeRestoreProgress,
+  type Node,
   type RestoreProgress,
   type RestoreVolumesRequest,
 } from "../../../model/generated/types.ts";
@@ -22,6 +23,7 @@ import { restoreGroup } from "./restore-group.ts";
 import { isLost } from "../../../volumes/core/backup-advice.ts";
 import { chooseBackups, forgetAdvice } from "./choose-backups.ts";
 
+const { READY, DOWN } = NodeStatus_State;
 const MAX_NAMES = 1000;
 /** Above the time after which an adopted node that does not connect is down. */
 const SETTLE_MS = 150_000;
@@ -93,17 +95,10 @@ function checkRequest(
 async function untilSettled({ store, clock, signal, report }: RestoreCall): Promise<void> {
   const isSettled = (tx: ReadTx): boolean => {
     const view = volumeView(tx);
-    const states = tx.nodes.all().map(({ status }) => status.state);
+    const isKnown = ({ description, status: { state } }: Node): boolean =>
+      state === DOWN || (state === READY && description !== undefined);
     return (
-      states.every(
-        (state) => state === NodeStatus_State.READY || state === NodeStatus_State.DOWN,
-      ) &&
-      tx.nodes
-        .all()
-        .every(
-          ({ description, status }) =>
-            description !== undefined || status.state === NodeStatus_State.DOWN,
-        ) &&
+      tx.nodes.all().every(isKnown) &&
       inventoryProblem(view, "") === undefined &&
       !view.homes.all().some((home) => returnedHost(view, home))
     );
