@@ -1,6 +1,22 @@
 import type { NodeFindings } from "../../cli/engine-api/network.ts";
 import { reportsEncryption } from "../../model/status/stored-texts.ts";
 
+export interface EncryptionStep {
+  readonly encrypts: boolean;
+  /** The leader keeps the label if an update omits it, unless it is false. So it goes in a second update. */
+  readonly removesLabel: boolean;
+}
+
+/** Undefined is a cluster without the label. Only a step that moves the traffic has an undo. */
+export function planChangeOver(
+  former: boolean | undefined,
+  wanted: boolean | undefined,
+): { readonly step: EncryptionStep; readonly undo: EncryptionStep | undefined } {
+  const step = { encrypts: wanted ?? false, removesLabel: former === true && wanted === undefined };
+  const undo = { encrypts: former ?? false, removesLabel: former === undefined };
+  return { step, undo: step.encrypts === undo.encrypts ? undefined : undo };
+}
+
 /** Returns the working paths of a network as "FROM TO". A stopped daemon cannot follow a change, so it has none. */
 export function workingPaths(results: readonly NodeFindings[]): ReadonlySet<string> {
   const upIds = results.flatMap(({ NodeID, Findings }) =>

@@ -26,6 +26,7 @@ import { ok } from "../../../base/result.ts";
 import { LABELS } from "../../../model/labels/table.ts";
 import { GATES } from "../../../model/node/feature-gate.ts";
 import { recordPaths, type AwaitPaths } from "../../../hosts/cli/change-over.ts";
+import { planChangeOver, type EncryptionStep } from "../../../hosts/core/change-over.ts";
 import { EXIT, ExitError } from "../../exit.ts";
 
 const FLAGS = {
@@ -100,13 +101,14 @@ export const update = defineCommand({
     const { client, stdout, stderr } = context;
     const { Spec: spec, Version: version } = await client.get<Swarm>("/swarm");
     const changed = changedSpec(spec, flags);
-    const [encrypted, encrypts] = [spec, changed].map(({ Labels }) => LABELS.encrypt.read(Labels));
-    if (encrypts && !encrypted) await checkGateSupport(client, [GATES.clusterEncryption]);
+    const [former, wanted] = [spec, changed].map(({ Labels }) => LABELS.encrypt.read(Labels));
+    const { step, undo } = planChangeOver(former, wanted);
+    if (undo && step.encrypts) await checkGateSupport(client, [GATES.clusterEncryption]);
     const warnings = await swarmSupportWarnings(client, changed.Labels ?? {});
-    const isSwitched = (encrypts ?? false) !== (encrypted ?? false);
-    const awaitPaths = isSwitched && (await recordPaths(context, !encrypted));
-    const write = encrypted && encrypts === undefined ? updateWithoutEncryption : updateSwarm;
-    await write(context, version, await withCaFlags(context, changed, flags));
+    const awaitPaths = undo && (await recordPaths(context, step.encrypts));
+    const next = await withCaFlags(context, changed, flags);
+    await updateSwarm(context, version, step.removesLabel ? withEncryptLabel(next, step) : next);
+    if (step.removesLabel) await removeEncryptLabel(context);
     for (const warning of warnings) stderr.write(`${warning}\n`);
     warnAboutLabels(context, "cluster", changed.Labels);
     stdout.write("Swarm updated.\n");
@@ -115,20 +117,19 @@ export const update = defineCommand({
       stdout.write("\n");
       await printUnlockKey(context);
     }
-    if (awaitPaths) await checkChangeOver(context, awaitPaths, encrypted);
+    if (awaitPaths) await checkChangeOver(context, awaitPaths, undo);
   },
 });
 
-/** Returns to the `former` encryption if the change has broken a path, as a closed port does. */
+/** Takes the step `undo` if the change has broken a path, as a closed port does. */
 async function checkChangeOver(
   context: CommandContext,
   awaitPaths: AwaitPaths,
-  former: boolean | undefined,
+  undo: EncryptionStep,
 ): Promise<void> {
-  const { key } = LABELS.encrypt;
   context.stdout.write("Networks now use another UDP port. Checking the tunnels in use\n");
   try {
-    await awaitPaths(!former);
+    await awaitPaths(!undo.encrypts);
   } catch (error) {
     if (context.interrupt.aborted)
       throw new ExitError(
@@ -136,34 +137,23 @@ async function checkChangeOver(
         EXIT.interrupted,
       );
     const { Version, Spec } = await context.client.get<Swarm>("/swarm");
-    await updateSwarm(context, Version, {
-      ...Spec,
-      Labels: { ...Spec.Labels, [key]: String(former ?? false) },
-    });
+    await updateSwarm(context, Version, withEncryptLabel(Spec, undo));
     context.stderr.write(
-      `The change cut the traffic, so encryption is ${former ? "on" : "off"} again.\n`,
+      `The change cut the traffic, so encryption is ${undo.encrypts ? "on" : "off"} again.\n`,
     );
-    await awaitPaths(former ?? false);
-    if (former === undefined) await removeEncryptLabel(context);
+    await awaitPaths(undo.encrypts);
+    if (undo.removesLabel) await removeEncryptLabel(context);
     throw error;
   }
 }
 
-/** The leader keeps the label if an update omits it, unless its value is false. */
-async function updateWithoutEncryption(
-  context: CommandContext,
-  version: Swarm["Version"],
-  spec: SwarmSpec,
-): Promise<void> {
-  const { key } = LABELS.encrypt;
-  await updateSwarm(context, version, { ...spec, Labels: { ...spec.Labels, [key]: "false" } });
-  await removeEncryptLabel(context);
+function withEncryptLabel(spec: SwarmSpec, { encrypts }: EncryptionStep): SwarmSpec {
+  return { ...spec, Labels: { ...spec.Labels, [LABELS.encrypt.key]: String(encrypts) } };
 }
 
 async function removeEncryptLabel(context: CommandContext): Promise<void> {
-  const { key } = LABELS.encrypt;
-  const stored = await context.client.get<Swarm>("/swarm");
-  await updateSwarm(context, stored.Version, changedSpec(stored.Spec, { labelRm: [key] }));
+  const { Version, Spec } = await context.client.get<Swarm>("/swarm");
+  await updateSwarm(context, Version, changedSpec(Spec, { labelRm: [LABELS.encrypt.key] }));
 }
 
 function changedSpec(spec: SwarmSpec, flags: SwarmFlags): SwarmSpec {
