@@ -1,6 +1,7 @@
 import { mkdtemp, rm } from "node:fs/promises";
 import { createInterface } from "node:readline";
 import { Readable } from "node:stream";
+import { assert } from "../../base/assert.ts";
 import { messageOf } from "../../base/errors.ts";
 import type { ProgramResult, TextOutput } from "../../cli/cli-environment.ts";
 import { EngineClient } from "../../cli/client/client.ts";
@@ -163,6 +164,7 @@ export class HostShell {
   }
 
   #args(script: string): readonly string[] {
+    assert(!/['\\]/.test(script), "a script has no single quote or backslash");
     const line = `${OWN_DAEMONS} ${script.replace(/\n */g, " ")}`;
     if (this.#login === undefined) return ["-c", AS_ROOT, line];
     return [...this.#options, ...orRefuse(sshArgsOf(this.#login)), `sh -c '${AS_ROOT}' '${line}'`];
