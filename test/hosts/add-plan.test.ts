@@ -1,13 +1,18 @@
 import test from "ava";
-import type { Node } from "../../src/cli/engine-api/node.ts";
+import { ok } from "../../src/base/result.ts";
+import type { Node, NodeSpec } from "../../src/cli/engine-api/node.ts";
 import { sshArgsOf } from "../../src/hosts/cli/logins.ts";
 import {
   addPlanLines,
+  addedSpec,
+  isNewNodeId,
+  oldNodeRefusal,
   planAdd,
   promotedIds,
   type AddRequest,
 } from "../../src/hosts/core/add-plan.ts";
 import { clusterAddressOf, parseFacts, type HostFacts } from "../../src/hosts/core/host-facts.ts";
+import { LABELS } from "../../src/model/labels/table.ts";
 import { META, NEW, PACKAGES, facts, node } from "./support.ts";
 
 const PUBLIC = { addresses: [{ name: "eth0", address: "203.0.113.1" }] };
@@ -60,7 +65,45 @@ test("promotedIds: omits other nodes with the same host name", (t) => {
     added,
   ];
 
-  t.deepEqual(promotedIds(nodes, ["b"]), ["b"]);
+  t.deepEqual(promotedIds(nodes, ["b"]), ok(["b"]));
+});
+
+test("promotedIds: refuses all if a name has no node, or two", (t) => {
+  const added = node("b", "worker", { Labels: { "skein.may-manage": "true" } });
+
+  t.like(promotedIds([added], ["b", "c"]), {
+    error: "Cannot promote b and c: each must be one ready node in 'skein node ls'",
+  });
+  t.false(promotedIds([added, { ...added, ID: "twin" }], ["b"]).ok);
+});
+
+test("isNewNodeId: refuses a former ID, a prefix and a name", (t) => {
+  const [former, fresh] = ["a".repeat(25), "b".repeat(25)];
+
+  t.deepEqual(
+    [fresh, former, "aaaa", "host-1", ""].filter((id) => isNewNodeId(id, [former])),
+    [fresh],
+  );
+});
+
+test("addedSpec: --worker lasts until the node is promoted by hand", (t) => {
+  const worker = addedSpec({ Labels: { disk: "ssd" } }, "root@b", { worker: true });
+  const mayManage = (spec: NodeSpec) => addedSpec(spec, "root@b", {}).Labels?.["skein.may-manage"];
+
+  t.deepEqual(worker.Labels, { disk: "ssd", "skein.may-manage": "false", "skein.ssh": "root@b" });
+  t.deepEqual([{}, worker, { ...worker, Role: "manager" }].map(mayManage), [
+    "true",
+    "false",
+    "true",
+  ]);
+});
+
+test("oldNodeRefusal: names the node that cannot encrypt all networks", (t) => {
+  const Engine = { Labels: { [LABELS.encryptSupport.key]: "true" } };
+  const current = { ...LEADER, Description: { Engine } };
+
+  t.is(oldNodeRefusal([current]), undefined);
+  t.regex(oldNodeRefusal([current, node("b", "worker")])!, /^b: its skeind is too old/);
 });
 
 test("planAdd: one public address encrypts a new cluster, unless the flag says otherwise", (t) => {

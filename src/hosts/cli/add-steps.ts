@@ -1,4 +1,4 @@
-import { refuse, type CommandContext } from "../../cli/command.ts";
+import { orRefuse, refuse, type CommandContext } from "../../cli/command.ts";
 import { updateNode } from "../../cli/client/nodes.ts";
 import type { Node } from "../../cli/engine-api/node.ts";
 import type { Swarm } from "../../cli/engine-api/swarm.ts";
@@ -7,8 +7,10 @@ import { DEFAULT_LISTEN_ADDRESS } from "../../cli/flags/swarm-flags.ts";
 import { counted } from "../../model/board/text.ts";
 import { LABELS } from "../../model/labels/table.ts";
 import {
+  addedSpec,
+  isNewNodeId,
+  oldNodeRefusal,
   promotedIds,
-  staysWorker,
   type AddOptions,
   type AddPlan,
   type Addition,
@@ -55,8 +57,7 @@ export async function addHost(
   const swarm =
     step === "none" ? addition.facts.swarm : (await shell.client.get<Info>("/info")).Swarm;
   const id = swarm?.NodeID ?? "";
-  // A lookup also accepts a name or a prefix.
-  if (!/^[a-z0-9]{25}$/.test(id) || formerIds.includes(id))
+  if (!isNewNodeId(id, formerIds))
     refuse(
       `${name} has joined, but does not report a new node ID: do not trust this host, and check 'skein node ls'`,
     );
@@ -64,10 +65,7 @@ export async function addHost(
   await waitFor(context, wait, async () =>
     nodeWait(await context.client.get<Node>(`/nodes/${id}`)),
   );
-  await updateNode(context.client, id, ({ Spec: spec }) => {
-    const role = { [LABELS.mayManage.key]: String(adding.worker !== true && !staysWorker(spec)) };
-    return { ...spec, Labels: { ...spec.Labels, ...role, [LABELS.login.key]: login } };
-  });
+  await updateNode(context.client, id, ({ Spec }) => addedSpec(Spec, login, adding));
   shell.say("Ready");
   return id;
 }
@@ -95,10 +93,8 @@ async function join(
   shell: HostShell,
   { address }: Addition,
 ): Promise<readonly string[]> {
-  const {
-    context: { client },
-    plan,
-  } = adding;
+  const { context, plan } = adding;
+  const { client } = context;
   const nodes = await client.get<Node[]>("/nodes");
   const leader = nodes.find((node) => node.ManagerStatus?.Leader)?.ManagerStatus?.Addr;
   if (leader === undefined) refuse("The cluster has no leader: see 'skein node ls'");
@@ -133,14 +129,8 @@ export async function finishAdding(
 ): Promise<void> {
   const { client, stdout } = context;
   const nodes = await client.get<Node[]>("/nodes");
-  const old = nodes.find(
-    (node) =>
-      ids.includes(node.ID) && !LABELS.encryptSupport.isSet(node.Description.Engine?.Labels),
-  );
-  if (plan.isEncrypted && old)
-    refuse(
-      `${nameOf(old)}: its skeind is too old to encrypt all networks. Run 'skein upgrade' with a newer package, then this command again`,
-    );
+  const refusal = oldNodeRefusal(nodes.filter(({ ID }) => ids.includes(ID)));
+  if (plan.isEncrypted && refusal !== undefined) refuse(refusal);
   const advice = `${firewall(nodes)}\nThen run this command again.`;
   stdout.write("\nChecking the network\n");
   await withPublishedPort(context, () =>
@@ -167,9 +157,7 @@ async function promote(
   advice: string,
 ): Promise<void> {
   const { client, stdout, interrupt } = context;
-  const ids = promotedIds(await client.get<Node[]>("/nodes"), names);
-  if (ids.length !== names.length)
-    refuse(`Cannot promote ${names.join(" and ")}: each must be one ready node in 'skein node ls'`);
+  const ids = orRefuse(promotedIds(await client.get<Node[]>("/nodes"), names));
   const setRoles = async (Role: string): Promise<void> => {
     for (const id of ids) await updateNode(client, id, ({ Spec }) => ({ ...Spec, Role }));
   };

@@ -181,10 +181,35 @@ function choosePromotions(
 }
 
 /** Returns the IDs of the planned managers. A node chooses its own name, so the name alone proves nothing. */
-export function promotedIds(nodes: readonly Node[], names: readonly string[]): readonly string[] {
-  return nodes
+export function promotedIds(
+  nodes: readonly Node[],
+  names: readonly string[],
+): Result<readonly string[], string> {
+  const ids = nodes
     .filter((node) => mayManage(node) || (node.Spec.Role === "manager" && isReady(node)))
     .flatMap((node) => (names.includes(nameOf(node)) ? node.ID : []));
+  if (ids.length === names.length) return ok(ids);
+  return err(
+    `Cannot promote ${names.join(" and ")}: each must be one ready node in 'skein node ls'`,
+  );
+}
+
+/** Checks the ID that a host reports. It must be complete, because a lookup also accepts a name or a prefix. */
+export function isNewNodeId(id: string, formerIds: readonly string[]): boolean {
+  return /^[a-z0-9]{25}$/.test(id) && !formerIds.includes(id);
+}
+
+/** Records the node's login, and whether a later command may promote it. */
+export function addedSpec(spec: NodeSpec, login: string, { worker }: AddOptions): NodeSpec {
+  const role = { [LABELS.mayManage.key]: String(worker !== true && !staysWorker(spec)) };
+  return { ...spec, Labels: { ...spec.Labels, ...role, [LABELS.login.key]: login } };
+}
+
+/** Returns the reason why one of the added nodes cannot be in an encrypted cluster. */
+export function oldNodeRefusal(added: readonly Node[]): string | undefined {
+  const old = added.find((node) => !LABELS.encryptSupport.isSet(node.Description.Engine?.Labels));
+  if (!old) return undefined;
+  return `${nameOf(old)}: its skeind is too old to encrypt all networks. Run 'skein upgrade' with a newer package, then this command again`;
 }
 
 /** A manager holds every secret. So a worker that joined by hand, or with `--worker`, stays one. */
@@ -193,7 +218,7 @@ function mayManage(node: Node): boolean {
 }
 
 /** True after `--worker`, even if a later command names the host without that flag. */
-export function staysWorker({ Role: role, Labels: labels }: NodeSpec): boolean {
+function staysWorker({ Role: role, Labels: labels }: NodeSpec): boolean {
   return role !== "manager" && LABELS.mayManage.read(labels) === "false";
 }
 
