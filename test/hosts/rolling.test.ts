@@ -8,8 +8,8 @@ import {
   bootRefusal,
   hasRebooted,
   holdRefusal,
+  planReboot,
   rebootReport,
-  servicesDown,
   servicesEmptied,
   servicesToKeep,
   withHold,
@@ -110,27 +110,48 @@ test("servicesWait: awaits held tasks, but not broken or scaled-down services", 
   );
 });
 
-test("servicesDown: names services with data, without room, or that must not run twice", (t) => {
-  const Mounts = [{ Type: "volume", Source: "data", Target: "/data" }];
-  const services = [
-    service("db", 2, { TaskTemplate: { ContainerSpec: { Image: "db", Mounts } } }),
-    service("site", 1, { Labels: { "skein.drain": "start-first" } }),
-    service("cron", 1),
-    ...["web", "pinned", "spread"].map((name) => service(name, 2)),
-  ];
-  const tasks = [...services.map(({ ID }) => task(ID, 1)), task("spread", 2, "b")];
+/** Returns the summary or the refusal for a host that runs db, web and a replica of spread. */
+function rebootLine(more: Partial<Parameters<typeof planReboot>[0]>): string {
+  const services = [service("db", 1), service("web", 2), service("spread", 2)];
+  const own = services.map(({ ID }) => ({ ...task(ID, 1), ID: `${ID}1` }));
+  const tasks = [...own, task("spread", 2, "b")];
+  const plan = planReboot({
+    node: NODES[1]!,
+    facts: facts("a", { bootId: "boot1" }),
+    ownBootId: "",
+    workload: { nodes: NODES, services, tasks },
+    changes: [
+      { Name: "db.1", From: "a" },
+      { Name: "db.2", To: "b" },
+      { Name: "web.1", From: "a", To: "b" },
+    ],
+    jobs: [],
+    ...more,
+  });
+  return plan.ok ? plan.value.summary : `refused: ${plan.error}`;
+}
 
-  t.deepEqual(
-    servicesDown(
-      { nodes: [], services, tasks },
-      "a",
-      new Set(["db.1", "site.1", "cron.1", "web.1"]),
-    ),
-    ["cron", "db", "pinned"],
-  );
-  t.true(
-    servicesDown({ nodes: NODES, services, tasks }, "a", new Set(["site.1"])).includes("site"),
-  );
+test("planReboot: lists the jobs, and the services that neither move nor run elsewhere", (t) => {
+  t.is(rebootLine({}), "reboot; down meanwhile: db");
+  t.is(rebootLine({ jobs: ["dump"] }), "reboot; first waits for job dump; down meanwhile: db");
+  t.regex(rebootLine({ jobs: ["dump"], force: true }), /; interrupts job dump;/);
+  t.is(rebootLine({ node: NODES[0]! }), "reboot; no service is down");
+});
+
+test("planReboot: promises no move if the leader cannot plan a hold", (t) => {
+  t.is(rebootLine({ changes: [] }), "reboot; possibly down meanwhile: db, web");
+});
+
+test("planReboot: refuses the command's own host, and one without systemd", (t) => {
+  t.regex(rebootLine({ ownBootId: "boot1" }), /^refused: its reboot would end this command/);
+  t.regex(rebootLine({ facts: facts("a", { hasSystemd: false }) }), /^refused: it has no systemd/);
+});
+
+test("planReboot: anonymous volumes need --renew-anon-volumes", (t) => {
+  const host = facts("a", { bootId: "boot1", anonymousVolumeUsers: ["db.1.db1"] });
+
+  t.regex(rebootLine({ facts: host }), /^refused: db would restart on empty anonymous volumes/);
+  t.regex(rebootLine({ facts: host, renewAnonVolumes: true }), /^reboot; .*start empty: db$/);
 });
 
 test("jobsOn: names the jobs whose tasks have not ended on the node", (t) => {

@@ -10,13 +10,11 @@ import { escapeForTerminal } from "../../cli/format/terminal-text.ts";
 import type { Plan } from "../../plans/cli/plan-types.ts";
 import { nameOf, runsSkein } from "../core/nodes.ts";
 import {
-  bootRefusal,
   cancellationOf,
   hasRebooted,
   holdRefusal,
+  planReboot,
   rebootReport,
-  servicesDown,
-  servicesEmptied,
   servicesToKeep,
   stopWait,
   withHold,
@@ -114,28 +112,11 @@ async function planStep(
   const release = () => updateNode(context.client, node.ID, ({ Spec }) => withoutHold(Spec));
   if (hasRebooted(node, facts.bootId, context.clock.wallMs()))
     return { ...target, release, restart: undefined, summary: "rebooted by an unfinished run" };
-  const ownBootId = await context.readTextFile(BOOT_ID).catch(() => "");
-  const refusal = bootRefusal(facts, node);
-  if (refusal !== undefined) refuse(`${shell.name}: ${refusal}`);
-  if (ownBootId.trim() === facts.bootId)
-    refuse(
-      `${shell.name}: its reboot would end this command. Run it on another machine, or name only the other nodes`,
-    );
-  const down = await findServicesDown(context, node, workload);
-  const emptied = servicesEmptied(workload, facts).join(", ");
-  if (emptied !== "" && flags.renewAnonVolumes !== true)
-    refuse(
-      `${shell.name}: ${emptied} would restart on empty anonymous volumes. Copy the data to named volumes, or add --renew-anon-volumes`,
-    );
-  const jobs = (await findJobs(context, node)).join(", ");
-  const summary = [
-    "reboot",
-    ...(jobs === ""
-      ? []
-      : [`${flags.force === true ? "interrupts" : "first waits for"} job ${jobs}`]),
-    down.length > 0 ? `down meanwhile: ${down.join(", ")}` : "no service is down",
-    ...(emptied === "" ? [] : [`anonymous volumes start empty: ${emptied}`]),
-  ].join("; ");
+  const ownBootId = (await context.readTextFile(BOOT_ID).catch(() => "")).trim();
+  const { Tasks: changes } = await planHold(context, target);
+  const jobs = await findJobs(context, node);
+  const plan = planReboot({ ...flags, node, facts, ownBootId, workload, changes, jobs });
+  const { summary, down } = plan.ok ? plan.value : refuse(`${shell.name}: ${plan.error}`);
   return { ...target, release, summary, restart: () => rebootHost(context, flags, target, down) };
 }
 
@@ -152,22 +133,13 @@ function waitForJobs(context: CommandContext, node: Node, limitMs: number): Prom
   });
 }
 
-/** The plan of a drain tells which tasks fit on other nodes. */
-async function findServicesDown(
-  { client }: CommandContext,
-  { ID, Spec }: Node,
-  workload: Workload,
-): Promise<readonly string[]> {
-  const drain = { Nodes: [{ ID, Spec: { ...Spec, Availability: "drain" } }] };
-  const { Tasks: moves } = await client.post<Plan>("/swarm/plan", drain).catch((error: unknown) => {
+function planHold({ client, clock }: CommandContext, { node, facts }: Target): Promise<Plan> {
+  const hold = { ID: node.ID, Spec: withHold(node.Spec, facts.bootId, clock.wallMs()) };
+  return client.post<Plan>("/swarm/plan", { Nodes: [hold] }).catch((error: unknown) => {
     if (reasonOf(error) !== "unknownRoute") throw error;
+    // Managers without plans have no holds either.
     return refuse("The managers need skeind 0.2.0 or newer: run 'skein upgrade'");
   });
-  return servicesDown(
-    workload,
-    ID,
-    new Set(moves.flatMap(({ Name, To, Reason }) => (To && !Reason ? Name : []))),
-  );
 }
 
 async function rebootHost(

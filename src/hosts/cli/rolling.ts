@@ -89,18 +89,10 @@ export async function logIn(
     .filter((node) => !isReady(node))
     .map((node) => `${nameOf(node)} is down. If it is lost, run ${removalCommands(node)}.`);
   return checkEach(nodes, [advice, ...ifLost], async (node) => {
-    const {
-      ID: NodeID,
-      Spec: { Role = "", Labels: labels },
-    } = node;
-    const host = {
-      NodeID,
-      Hostname: nameOf(node),
-      Address: addressOf(node),
-      Role,
-      IsLocal: NodeID === ownId,
-    };
-    const login = loginFor(ssh ?? LABELS.login.read(labels) ?? DEFAULT_LOGIN, host);
+    const { ID: NodeID, Spec: spec } = node;
+    const [Role, IsLocal] = [spec.Role ?? "", NodeID === ownId];
+    const host = { NodeID, Hostname: nameOf(node), Address: addressOf(node), Role, IsLocal };
+    const login = loginFor(ssh ?? LABELS.login.read(spec.Labels) ?? DEFAULT_LOGIN, host);
     const shell = open(host.Hostname, host.IsLocal ? undefined : login);
     stdout.write(`Checking ${host.IsLocal ? "this host" : `SSH to ${login}`}\n`);
     const facts = await shell.probe();

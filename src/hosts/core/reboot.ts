@@ -1,28 +1,68 @@
 // A reboot holds the node, and labels it with its boot ID. The labels stay until the last host is
 // done, so that a repeated command skips the hosts whose boot ID has changed.
 
-import type { Mount } from "../../cli/engine-api/container.ts";
+import { err, ok, type Result } from "../../base/result.ts";
 import type { Node, NodeSpec } from "../../cli/engine-api/node.ts";
-import type { Service } from "../../cli/engine-api/service.ts";
 import { ENDED_STATES, type Task } from "../../cli/engine-api/task.ts";
-import { compareNames, counted } from "../../model/board/text.ts";
+import { counted } from "../../model/board/text.ts";
+import { NodeSpec_Availability, makeNodeSpec } from "../../model/generated/types.ts";
 import { LABELS } from "../../model/labels/table.ts";
+import { AVAILABILITIES, heldSpec, releasedSpec } from "../../model/node/hold.ts";
 import type { HostFacts } from "./host-facts.ts";
 import { runsSkein } from "./nodes.ts";
-import { isLasting, isRunning, type Workload } from "./rolling.ts";
+import { isLasting, isRunning, namesOf, type Workload } from "./rolling.ts";
 
 /** After this, an unfinished run counts as abandoned, and its hosts are rebooted again. */
 const RESUME_MS = 24 * 3_600_000;
 const UNASSIGNED_STATES = ["new", "allocated", "pending"];
 
-export function hasRebooted(
-  { Spec: { Labels: labels } }: Node,
-  bootId: string,
-  nowMs: number,
-): boolean {
-  const [formerId, atMs] = LABELS.reboot.read(labels)?.split(" ") ?? [];
+interface RebootRequest {
+  readonly node: Node;
+  readonly facts: HostFacts;
+  /** Of the machine that runs the command. */
+  readonly ownBootId: string;
+  readonly workload: Workload;
+  /** The tasks in the leader's plan of the hold. Leaders of earlier releases list none. */
+  readonly changes: readonly { Name: string; From?: string; To?: string }[];
+  readonly jobs: readonly string[];
+  readonly force?: boolean;
+  readonly renewAnonVolumes?: boolean;
+}
+
+/** Returns the host's line in the plan and the services that will be down, or a refusal. */
+export function planReboot(
+  request: RebootRequest,
+): Result<{ readonly summary: string; readonly down: readonly string[] }, string> {
+  const { node, facts, workload, changes, jobs, force = false } = request;
+  const refusal = bootRefusal(facts, node);
+  if (refusal !== undefined) return err(refusal);
+  if (request.ownBootId === facts.bootId)
+    return err(
+      "its reboot would end this command. Run it on another machine, or name only the other nodes",
+    );
+  const emptied = servicesEmptied(workload, facts).join(", ");
+  if (emptied !== "" && request.renewAnonVolumes !== true)
+    return err(
+      `${emptied} would restart on empty anonymous volumes. Copy the data to named volumes, or add --renew-anon-volumes`,
+    );
+  // A task's name is its service's name and its slot, such as "web.1".
+  const moved = changes.flatMap(({ Name, From, To }) =>
+    From && To ? Name.replace(/\.\d+$/, "") : [],
+  );
+  const down = servicesOnlyOn(workload, node.ID).filter((name) => !moved.includes(name));
+  const outage = changes.some(({ From }) => From) ? "down meanwhile" : "possibly down meanwhile";
+  const parts = [
+    jobs.length > 0 && `${force ? "interrupts" : "first waits for"} job ${jobs.join(", ")}`,
+    down.length > 0 ? `${outage}: ${down.join(", ")}` : "no service is down",
+    emptied !== "" && `anonymous volumes start empty: ${emptied}`,
+  ];
+  return ok({ down, summary: ["reboot", ...parts.filter(Boolean)].join("; ") });
+}
+
+export function hasRebooted({ Spec: spec }: Node, bootId: string, nowMs: number): boolean {
+  const [formerId, atMs] = LABELS.reboot.read(spec.Labels)?.split(" ") ?? [];
   if (formerId === undefined || formerId === bootId) return false;
-  return LABELS.hold.isSet(labels) || nowMs - Number(atMs) < RESUME_MS;
+  return LABELS.hold.isSet(spec.Labels) || nowMs - Number(atMs) < RESUME_MS;
 }
 
 /** The unfinished run may be hours older than the update that needs this reboot. */
@@ -63,7 +103,7 @@ export function servicesToKeep(
   nodeId: string,
   down: readonly string[],
 ): readonly string[] {
-  const names = servicesDown(workload, nodeId, new Set()).filter((name) => !down.includes(name));
+  const names = servicesOnlyOn(workload, nodeId).filter((name) => !down.includes(name));
   return workload.services.flatMap(({ ID, Spec }) => (names.includes(Spec.Name ?? ID) ? ID : []));
 }
 
@@ -83,25 +123,25 @@ export function withHold(
   nowMs: number,
   keptIds: readonly string[] = [],
 ): NodeSpec {
-  const { Availability: availability = "active" } = spec;
-  const { [LABELS.rebootFailure.key]: _former, ...others } = spec.Labels ?? {};
-  const labels = {
-    ...others,
-    [LABELS.reboot.key]: [bootId, Math.round(nowMs), ...keptIds].join(" "),
-  };
-  if (availability === "drain") return { ...spec, Labels: labels };
-  return { ...spec, Availability: "pause", Labels: { [LABELS.hold.key]: availability, ...labels } };
+  const held = spec.Availability === "drain" ? spec : changedBy(heldSpec, spec);
+  const { [LABELS.rebootFailure.key]: _former, ...labels } = held.Labels ?? {};
+  const reboot = [bootId, Math.round(nowMs), ...keptIds].join(" ");
+  return { ...held, Labels: { ...labels, [LABELS.reboot.key]: reboot } };
 }
 
-/** An availability that the operator has set during the hold stays. */
 export function withoutHold(spec: NodeSpec): NodeSpec | undefined {
-  const { [LABELS.hold.key]: former, ...labels } = spec.Labels ?? {};
-  if (former === undefined) return undefined;
-  return {
-    ...spec,
-    Labels: labels,
-    ...(spec.Availability === "pause" && { Availability: former }),
-  };
+  return LABELS.hold.isSet(spec.Labels) ? changedBy(releasedSpec, spec) : undefined;
+}
+
+/** Applies a change of a stored spec to the API's form of it. */
+function changedBy(change: typeof heldSpec, spec: NodeSpec): NodeSpec {
+  const blank = makeNodeSpec();
+  const all = Object.values(NodeSpec_Availability);
+  const availability = all.find((each) => AVAILABILITIES[each] === spec.Availability);
+  const annotations = { ...blank.annotations, labels: spec.Labels ?? {} };
+  const next = change({ ...blank, annotations, availability: availability ?? blank.availability });
+  const { labels } = next.annotations;
+  return { ...spec, Availability: AVAILABILITIES[next.availability], Labels: labels };
 }
 
 export function withoutRebootLabel(spec: NodeSpec): NodeSpec | undefined {
@@ -119,31 +159,11 @@ export function stopWait(tasks: readonly Task[]): string | undefined {
   return length > 0 ? `${counted(length, "task")} left` : undefined;
 }
 
-/**
- * Names the services that have no task while the node is held. `placeable` has the names of the
- * node's tasks, such as "web.1", for which another node has room.
- */
-export function servicesDown(
-  { nodes, services, tasks }: Workload,
-  nodeId: string,
-  placeable: ReadonlySet<string>,
-): readonly string[] {
+/** Names the services that run only on the node. */
+function servicesOnlyOn({ services, tasks }: Workload, nodeId: string): readonly string[] {
   const running = tasks.filter(isRunning);
-  const here = running.filter(({ NodeID }) => NodeID === nodeId);
-  const elsewhere = new Set(
-    running.flatMap((task) => (task.NodeID === nodeId ? [] : task.ServiceID)),
-  );
-  return services
-    .flatMap((service) => {
-      const { Name: name = service.ID } = service.Spec;
-      const own = here.filter(({ ServiceID }) => ServiceID === service.ID);
-      if (own.length === 0) return [];
-      if (!isLasting(service)) return [];
-      const moves =
-        getsStandIn(service, nodes) && own.some(({ Slot = 0 }) => placeable.has(`${name}.${Slot}`));
-      return moves || elsewhere.has(service.ID) ? [] : name;
-    })
-    .sort(compareNames);
+  const upIds = new Set(running.flatMap((task) => (task.NodeID === nodeId ? [] : task.ServiceID)));
+  return namesOf(services, running, (service) => isLasting(service) && !upIds.has(service.ID));
 }
 
 /** Names the jobs that have a task on the node. A reboot would make them begin again, or end them. */
@@ -151,37 +171,13 @@ export function jobsOn(
   { services, tasks }: Omit<Workload, "nodes">,
   nodeId: string,
 ): readonly string[] {
-  const ids = new Set(
-    tasks.flatMap((task) => (task.NodeID === nodeId && isLive(task) ? task.ServiceID : [])),
-  );
-  return services
-    .flatMap((each) => (!isLasting(each) && ids.has(each.ID) ? (each.Spec.Name ?? each.ID) : []))
-    .sort(compareNames);
+  const live = tasks.filter((task) => task.NodeID === nodeId && isLive(task));
+  return namesOf(services, live, (service) => !isLasting(service));
 }
 
 /** Names the services whose next task on the host gets new anonymous volumes. */
-export function servicesEmptied(
-  { services, tasks }: Workload,
-  facts: HostFacts,
-): readonly string[] {
+export function servicesEmptied(workload: Workload, facts: HostFacts): readonly string[] {
   const taskIds = new Set(facts.anonymousVolumeUsers.map((name) => name.split(".").at(-1)));
-  const ids = new Set(tasks.flatMap(({ ID, ServiceID }) => (taskIds.has(ID) ? ServiceID : [])));
-  return services
-    .filter(isLasting)
-    .flatMap(({ ID, Spec }) => (ids.has(ID) ? (Spec.Name ?? ID) : []))
-    .sort(compareNames);
-}
-
-/** Predicts the leader's `findReplicaToMove`. */
-function getsStandIn({ Spec: spec }: Service, nodes: readonly Node[]): boolean {
-  const isData = ({ Type, Source = "", ReadOnly = false }: Mount): boolean =>
-    Source !== "" && (Type === "volume" || (!ReadOnly && !Source.endsWith(".sock")));
-  if (!spec.Mode?.Replicated || LABELS.atMostOne.read(spec.Labels)) return false;
-  if (spec.TaskTemplate.ContainerSpec?.Mounts?.some(isData)) return false;
-  const order = LABELS.drain.read(spec.Labels) ?? spec.UpdateConfig?.Order;
-  // Leaders move a single replica since the release that has this label.
-  const movesSingle = nodes.every(
-    (node) => !node.ManagerStatus || LABELS.encryptSupport.isSet(node.Description.Engine?.Labels),
-  );
-  return Number(spec.Mode.Replicated.Replicas) > 1 || (movesSingle && order === "start-first");
+  const users = workload.tasks.filter(({ ID }) => taskIds.has(ID));
+  return namesOf(workload.services, users, isLasting);
 }

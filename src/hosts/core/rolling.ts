@@ -34,13 +34,20 @@ export function losesQuorum(nodes: readonly Node[], nodeId: string): boolean {
   return others.length < managers.length && others.filter(isVoting).length * 2 <= managers.length;
 }
 
+/** Returns the sorted names of the matching services that have one of `tasks`. */
+export function namesOf(
+  services: readonly Service[],
+  tasks: readonly Task[],
+  matches: (service: Service) => boolean,
+): readonly string[] {
+  const ids = new Set(tasks.map(({ ServiceID }) => ServiceID));
+  const found = services.filter((service) => ids.has(service.ID) && matches(service));
+  return found.map(({ ID, Spec }) => Spec.Name ?? ID).sort(compareNames);
+}
+
 /** Without a quorum, no node can renew the lease of an at-most-one task. */
 export function quorumWarning({ services, tasks }: Workload): string {
-  const running = new Set(tasks.map(({ ServiceID }) => ServiceID));
-  const leased = services
-    .filter(({ ID, Spec }) => running.has(ID) && LABELS.atMostOne.read(Spec.Labels))
-    .map(({ ID, Spec }) => Spec.Name ?? ID)
-    .sort(compareNames);
+  const leased = namesOf(services, tasks, ({ Spec }) => LABELS.atMostOne.read(Spec.Labels));
   const warning = "the cluster loses its quorum, and cannot replace tasks until this host is back";
   if (leased.length === 0) return warning;
   return `${warning}; down on every host if that outlasts their patience: ${leased.join(", ")}`;

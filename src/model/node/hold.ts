@@ -12,7 +12,7 @@ import { LABELS } from "../labels/table.ts";
 import { failedBeforeRunning } from "../status/stored-texts.ts";
 
 const { ACTIVE, PAUSE, DRAIN } = NodeSpec_Availability;
-const NAMES = { [ACTIVE]: "active", [PAUSE]: "pause", [DRAIN]: "drain" } as const;
+export const AVAILABILITIES = { [ACTIVE]: "active", [PAUSE]: "pause", [DRAIN]: "drain" } as const;
 
 /** A new agent creates all networks and containers at once, and an engine may lose a race there. */
 const MAX_ATTEMPTS = 3;
@@ -47,7 +47,7 @@ export function isHeld(node: Node | undefined): boolean {
 export function heldSpec(spec: NodeSpec): NodeSpec {
   if (spec.availability !== ACTIVE && hasHoldLabel({ spec })) return spec;
   const { [LABELS.reboot.key]: _abandoned, ...others } = spec.annotations.labels;
-  const labels = { ...others, [LABELS.hold.key]: NAMES[spec.availability] };
+  const labels = { ...others, [LABELS.hold.key]: AVAILABILITIES[spec.availability] };
   const availability = spec.availability === DRAIN ? DRAIN : PAUSE;
   return { ...spec, annotations: { ...spec.annotations, labels }, availability };
 }
@@ -56,7 +56,7 @@ export function heldSpec(spec: NodeSpec): NodeSpec {
 export function releasedSpec(spec: NodeSpec): NodeSpec {
   const { [LABELS.hold.key]: former, ...labels } = spec.annotations.labels;
   if (former === undefined) return spec;
-  const wasPausedByHold = former === NAMES[ACTIVE] && spec.availability === PAUSE;
+  const wasPausedByHold = former === AVAILABILITIES[ACTIVE] && spec.availability === PAUSE;
   const availability = wasPausedByHold ? ACTIVE : spec.availability;
   return { ...spec, annotations: { ...spec.annotations, labels }, availability };
 }

@@ -1,10 +1,16 @@
 import type { Move } from "../../model/board/details.ts";
 import { TaskState, type Service, type Task } from "../../model/generated/types.ts";
+import { isHeld } from "../../model/node/hold.ts";
 import { timestampOf } from "../../model/time.ts";
 import { TASKS_PER_TURN, forEachInTurns } from "../../system/async/pacing.ts";
 import { AddressAllocator } from "../../manager/allocator/address-allocator.ts";
 import { slotName, tasksInSlotOf } from "../../manager/orchestrator/explain/cluster-view.ts";
 import { isCompletedJobTask, isPerNode, isJob } from "../../manager/orchestrator/mode.ts";
+import {
+  findReplicaToMove,
+  holdViewsOf,
+  isStoppedByHold,
+} from "../../manager/orchestrator/moves/hold.ts";
 import {
   currentUpdateConfig,
   updatesStartFirst,
@@ -17,7 +23,7 @@ import type { LeaderDeps, LoopDeps } from "../../manager/leader/loop-deps.ts";
 import { moves as moveLoop } from "../../manager/leader/loops/moves.ts";
 import { replacements } from "../../manager/leader/loops/replacements.ts";
 import { replicaCounts } from "../../manager/leader/loops/replicas.ts";
-import { createTask } from "../../manager/leader/task-writes.ts";
+import { createHeldTask, createTask } from "../../manager/leader/task-writes.ts";
 import { PlannedPlacements, type SlotChange, type Wave } from "../core/planned-placements.ts";
 import { PlannedRollouts } from "./planned-rollouts.ts";
 import { PlannedVolumes } from "../core/planned-volumes.ts";
@@ -126,7 +132,21 @@ function runLoops(tx: Transaction, deps: LoopDeps, serviceIds: readonly string[]
   for (const id of [...serviceIds, ...perNode.map((service) => service.id)]) {
     while (tx.actions.length < MAX_PLANNED_WRITES) if (replicas.reconcile(tx, id) !== 0) break;
   }
-  return slotChangesOf(tx, deps);
+  return [...slotChangesOf(tx, deps), ...nodeIds.flatMap((id) => heldChanges(tx, deps, id))];
+}
+
+/** The loop of holds waits until its stand-ins run, so its changes are derived here. */
+function heldChanges(tx: WriteTx, deps: LoopDeps, nodeId: string): Wave {
+  const node = tx.nodes.get(nodeId);
+  if (!node || !isHeld(node)) return [];
+  const movedIds = new Set(holdViewsOf(tx, node).map((view) => findReplicaToMove(view)?.id));
+  const tasks = tx.tasks.onNode(nodeId).filter((task) => isStoppedByHold(tx, task));
+  return tasks.map((stopped) => {
+    const change = { serviceId: stopped.serviceId, name: planName(tx, stopped), stopped };
+    if (!movedIds.has(stopped.id)) return change;
+    const created = createHeldTask(tx, deps, stopped, "elsewhere", "its node is held");
+    return { ...change, created, isStartFirst: true };
+  });
 }
 
 function slotChangesOf(tx: Transaction, deps: LeaderDeps): Wave {
