@@ -60,3 +60,26 @@ test.serial("backups run: also saves a volume that appears during the run", asyn
   t.regex(await skein("backups run"), /dumps: saved/);
   t.is(scene.hostsWith("dumps").length, 1);
 });
+
+test.serial("backups run: names a volume with a driver once, also without a service", async (t) => {
+  const { scene, skein } = await backedUp();
+  const create = (name: string, options: string): Promise<string> =>
+    skein(
+      `service create -d --no-resolve-image --name ${name} --mount src=share,dst=/share,volume-opt=type=nfs${options} web`,
+    );
+  const named = async (): Promise<unknown> =>
+    (await skein("backups run")).match(/\S+(?= is not covered: it has a driver)/g);
+
+  await create("writer", "");
+  t.deepEqual(await named(), ["writer:/share"]);
+
+  await scene.remove("writer");
+  t.deepEqual(await named(), ["share"]);
+
+  await create("reader", ",readonly");
+  t.deepEqual(await named(), ["share"]);
+
+  await scene.remove("reader");
+  for (const host of scene.hostsWith("share")) scene.volumesOn(host).remove("share");
+  t.is(await named(), null);
+});

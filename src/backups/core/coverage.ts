@@ -61,7 +61,8 @@ export function coverageOf(view: VolumeView, location: string): Coverage {
   const services = view.services.all();
   const omitted: Omission[] = [];
   const covered: Target[] = [];
-  for (const [name, uses] of usesByName(view)) {
+  const usesOf = usesByName(view);
+  for (const [name, uses] of usesOf) {
     // It has no data, and would put all of its services into one pause.
     if (isAnchor(name)) continue;
     const target = targetOf(view, name, uses, services);
@@ -83,8 +84,22 @@ export function coverageOf(view: VolumeView, location: string): Coverage {
       targets[targets.indexOf(outer)] = including(outer, inner);
     } else targets.push(inner);
   }
-  const omissions = inTurns([...omitted, ...services.flatMap((each) => omittedMounts(view, each))]);
+  const omissions = inTurns([
+    ...omitted,
+    ...services.flatMap((each) => omittedMounts(view, each)),
+    ...idleExternalVolumes(view).filter(({ name }) => !usesOf.has(name)),
+  ]);
   return { targets, parents, omissions };
+}
+
+/** Returns the volumes with a driver that no service writes now. Their data outlives a service, such as that of `compose run`. */
+function idleExternalVolumes(view: VolumeView): readonly Omission[] {
+  const mounts = view.services.all().flatMap(({ spec }) => mountsOf(spec.task));
+  const written = new Set(mounts.flatMap(({ source, readonly }) => (readonly ? [] : source)));
+  const names = view.nodes.all().flatMap(({ id }) => view.inventoryOf(id)?.otherNames ?? []);
+  return [...new Set(names)]
+    .filter((name) => !written.has(name))
+    .map((name) => ({ name, reason: DRIVER_REASON, stack: undefined }));
 }
 
 function inTurns(omitted: readonly Omission[]): Coverage["omissions"] {
