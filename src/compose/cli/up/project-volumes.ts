@@ -17,13 +17,15 @@ import { LABELS } from "../../../model/labels/table.ts";
 import type { Observation } from "../../../cli/progress/stall-detector.ts";
 
 const SLOT = "{{.Task.Slot}}";
+/** Replaces `SLOT` for a task without a slot, or in slot 0: that of a global service or a job. */
+const NODE_ID = /(?<![\da-z])[\da-z]{25}$/;
 /** After this, the container that uses a volume is assumed not to belong to the project. */
 const IN_USE_TIMEOUT_MS = 30_000;
 const POLL_MS = 500;
 
 /** A name in `names` can end with the template of the slot. */
 export function isAmong(names: ReadonlySet<string>, name: string): boolean {
-  return names.has(name) || names.has(name.replace(/\d+$/, SLOT));
+  return names.has(name) || [/\d+$/, NODE_ID].some((slot) => names.has(name.replace(slot, SLOT)));
 }
 
 export function mountsAny({ Spec: spec }: Service, names: ReadonlySet<string>): boolean {
