@@ -161,6 +161,8 @@ export interface NodeControl {
    * not a manager or there is no leader.
    */
   control(): Channel;
+  /** Returns the agent's channel, for calls that workers may make. Throws `unavailable` without a session. */
+  sessionChannel(): Channel;
   /**
    * Subscribes to cluster changes, delivered while this node is a manager that has caught up. The
    * listener must only record them. Returns a function that unsubscribes.

@@ -96,6 +96,12 @@ export class Daemon implements NodeControl {
     return this.#requireManager().control();
   }
 
+  sessionChannel(): Channel {
+    const { member } = this;
+    if (member?.hasSession === true && member.sessionChannel) return member.sessionChannel;
+    throw new OperationalError("unavailable", "This node has no session with a manager");
+  }
+
   #requireManager(): Manager {
     const member = this.#supervisor.running?.member;
     if (member?.manager) return member.manager;

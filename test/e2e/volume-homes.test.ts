@@ -99,6 +99,7 @@ rigTest(
         `the task runs on ${daemon.name}`,
         async () => (await cluster.containersOn(daemon, "shop_db")).length === 1,
       );
+    await manager.host.docker("volume", "create", "logs");
     for (const { host } of cluster.daemons) await host.docker("volume", "create", "shop_data");
     await untilPrinted(manager, "volume ls", /shop_data +\S+ +h1, h2/);
 
@@ -107,11 +108,13 @@ rigTest(
     await manager.must("volume", "choose", "shop_data", "h2");
     await untilRunningOn(worker);
     t.regex(await manager.must("volume", "ls"), /shop_data +h2 +\S+ +h1 \(superseded\) +shop_db/);
-    const runOnManager = (...flags: readonly string[]) =>
-      attempt(["docker", "-H", `unix://${manager.socket}`, "run", "--rm", ...flags, IMAGE, "true"]);
+    const runOn = ({ socket }: Daemon, ...flags: readonly string[]) =>
+      attempt(["docker", "-H", `unix://${socket}`, "run", "--rm", ...flags, IMAGE, "true"]);
     for (const flag of ["--volume=shop_data:/data:ro", "--mount=src=shop_data,dst=/data"])
-      t.regex((await runOnManager(flag)).stderr, /is on h2.*skein volume export shop_data/);
-    t.is((await runOnManager("--volume=/data", "--volume=/etc:/host:ro")).code, 0);
+      t.regex((await runOn(manager, flag)).stderr, /is on h2.*skein volume export shop_data/);
+    t.is((await runOn(manager, "--volume=/data", "--volume=/etc:/host:ro")).code, 0);
+    await manager.must("volume", "choose", "logs", "h1");
+    t.regex((await runOn(worker, "--volume=logs:/logs")).stderr, /volume logs is on h1/);
 
     await manager.must("stack", "rm", "shop");
     await deploy();

@@ -44,8 +44,11 @@ export async function runLine(
 }
 
 /** Real I/O must not overlap with the simulation, which therefore runs only during a call. */
-export function steppingChannel(cluster: SimCluster, queue: SerialQueue): Channel {
-  const channel = cluster.managers[0]!.control();
+export function steppingChannel(
+  cluster: SimCluster,
+  queue: SerialQueue,
+  channel = cluster.managers[0]!.control(),
+): Channel {
   const step = <T>(call: () => Promise<T>): Promise<T> =>
     queue.run(async () => {
       for (let turn = 0; turn < IDLE_TURNS; turn++) await setImmediate();

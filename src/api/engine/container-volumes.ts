@@ -2,6 +2,7 @@ import { ApiError } from "../api-error.ts";
 import type { ControlCall } from "../control-client.ts";
 import { fieldOf, membersOf, textOf, type Json } from "../networks/networked-container.ts";
 import type { NodeControl } from "../node-control.ts";
+import { errorCodeOf } from "../../base/errors.ts";
 import { listNames, textBefore } from "../../base/text.ts";
 import { withDeadline } from "../../system/async/deadline.ts";
 import type { Clock } from "../../system/clock.ts";
@@ -11,14 +12,14 @@ import { VolumesService } from "../../wire/generated/services.ts";
 const LIST_MS = 3_000;
 
 interface Deps {
-  readonly node: Pick<NodeControl, "status">;
+  readonly node: Pick<NodeControl, "status" | "sessionChannel">;
   readonly control: ControlCall;
   readonly clock: Clock;
 }
 
 /**
  * Refuses a standalone container that mounts a volume whose home is another node: the engine would give
- * it an empty or stale one. Returns warnings. Only managers know the homes.
+ * it an empty or stale one. Returns warnings.
  */
 export async function checkContainerVolumes(
   { node, control, clock }: Deps,
@@ -27,10 +28,15 @@ export async function checkContainerVolumes(
 ): Promise<readonly string[]> {
   const names = volumeNamesIn(body);
   const { controlAvailable, nodeId } = node.status();
-  if (names.length === 0 || !controlAvailable) return [];
-  const listed = await withDeadline(clock, LIST_MS, signal, (inner) =>
-    control(VolumesService.List, {}, inner),
-  ).catch(() => undefined);
+  if (names.length === 0) return [];
+  const listed = await withDeadline(clock, LIST_MS, signal, async (inner) =>
+    controlAvailable
+      ? control(VolumesService.List, {}, inner)
+      : node.sessionChannel().unary(VolumesService.Locate, { names }, { signal: inner }),
+  ).catch((error: unknown) =>
+    // Docker's managers and those of earlier releases cannot tell, and a warning would never end.
+    errorCodeOf(error) === "unimplemented" ? { volumes: [] } : undefined,
+  );
   if (!listed)
     return [
       `the swarm cannot tell where volume ${listNames(names)} is: this node's copy may be empty`,
@@ -41,7 +47,7 @@ export async function checkContainerVolumes(
       throw new ApiError(
         409,
         `volume ${name} is on ${home.hostname}, so a container on this node would not see its data: ` +
-          `use "skein volume export ${name}", or run the container there`,
+          `use "skein volume export ${name}" on a manager, or run the container there`,
       );
   }
   return [];

@@ -31,7 +31,7 @@ interface AttachingProxyDeps {
   readonly engine: LocalEngine;
   readonly control: ControlCall;
   readonly clock: Clock;
-  readonly node: TaskSource & Pick<NodeControl, "status">;
+  readonly node: TaskSource & Pick<NodeControl, "status" | "sessionChannel">;
 }
 
 const CREATE = /^POST \/containers\/create$/;
@@ -64,7 +64,7 @@ export class AttachingProxy {
     if (![CREATE, START, STOP, REMOVE, CONNECT].some((route) => route.test(line))) return false;
     await node.attachmentsReady(signal);
     const attachments = node.attachments();
-    if (CREATE.test(line) && (attachments || node.status().controlAvailable)) {
+    if (CREATE.test(line) && (attachments || node.status().nodeId !== "")) {
       await this.#create(attachments, incoming, response, signal);
       return true;
     }

@@ -1587,6 +1587,20 @@ export function makeListVolumeSummariesRequest(fields: Partial<ListVolumeSummari
   };
 }
 
+export interface LocateVolumesRequest {
+  readonly names: readonly string[];
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a LocateVolumesRequest. Omitted fields are absent or zero. */
+export function makeLocateVolumesRequest(fields: Partial<LocateVolumesRequest> = {}): LocateVolumesRequest {
+  return {
+    names: NOTHING,
+    ...fields,
+  };
+}
+
 export interface ListVolumeSummariesResponse {
   readonly volumes: readonly VolumeSummary[];
   /** Unknown fields from a newer peer, preserved for re-encoding. */

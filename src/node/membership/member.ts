@@ -69,6 +69,8 @@ export class Member implements ManagerHost {
   /** Stops all tasks for a shutdown of the host. Undefined until the agent has started. */
   shutDown: ((extendTimeout: (ms: number) => Promise<void>) => Promise<void>) | undefined;
   attachments: ContainerAttachments | undefined;
+  /** Channel of the agent's latest session, which closes it. */
+  sessionChannel: Channel | undefined;
   networkMembers: (networkId: string) => NetworkMembers | undefined = () => undefined;
   /** Lists the overlay networks on the engine. */
   bridges: ((signal: AbortSignal) => Promise<readonly SurveyedBridge[]>) | undefined;

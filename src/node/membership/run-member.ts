@@ -84,7 +84,10 @@ function runMemberAgent(
     describe: (inner) => describe(deps, member, inner),
     describeWithoutEngine: withoutEngine && (() => withTlsInfo(member, withoutEngine())),
     described: member.descriptionChanged,
-    onSession: (message) => member.onSessionMessage(message),
+    onSession: (message, channel) => {
+      member.sessionChannel = channel;
+      member.onSessionMessage(message);
+    },
     onNoSession: (error) => member.onSessionError(error),
   };
   return runAgent(agentDeps, signal);

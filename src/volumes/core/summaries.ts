@@ -62,6 +62,12 @@ export function summaryOf(
   });
 }
 
+/** Returns a summary with only the name and the home, or undefined without a home. */
+export function locationOf(view: VolumeView, name: string): VolumeSummary | undefined {
+  const home = currentHome(view, name);
+  return home && makeVolumeSummary({ name, copies: [homeCopy(view, home)] });
+}
+
 function homeCopy(view: VolumeView, { name, nodeId, hostname, isCreated }: VolumeHome): VolumeCopy {
   const node = view.nodes.get(nodeId);
   const isMissing = !node || (isCreated && hasCopy(view, nodeId, name) === false);

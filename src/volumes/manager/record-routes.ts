@@ -9,7 +9,7 @@ import {
 import { MAX_INVENTORY_NAMES, MAX_VOLUME_NAME_CHARS } from "../../model/task/named-volumes.ts";
 import type { VolumeUse } from "../core/copies.ts";
 import { withoutLostMark } from "../core/home-change.ts";
-import { summaryOf, usesByName } from "../core/summaries.ts";
+import { locationOf, summaryOf, usesByName } from "../core/summaries.ts";
 import { callerIdOf, serve, type Route } from "../../system/rpc.ts";
 import { VolumesService } from "../../wire/generated/services.ts";
 import { VOLUME_HOMES, VOLUME_INVENTORIES, volumeView } from "./volume-records.ts";
@@ -55,6 +55,14 @@ export function inventoryCalls({ store }: { readonly store: Store }): readonly R
         divisible: true,
       });
       return makeReportVolumesResponse();
+    }),
+    serve(VolumesService.Locate, async ({ names }) => {
+      if (names.length > MAX_INVENTORY_NAMES) invalid(`names: at most ${MAX_INVENTORY_NAMES}`);
+      return store.view((tx) => {
+        const view = volumeView(tx);
+        const volumes = names.flatMap((name) => locationOf(view, name) ?? []);
+        return makeListVolumeSummariesResponse({ volumes });
+      });
     }),
   ];
 }

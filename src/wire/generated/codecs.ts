@@ -5209,6 +5209,42 @@ export function readListVolumeSummariesRequest(r: Reader, end: number, depth: nu
 
 export const ListVolumeSummariesRequestCodec: Codec<model.ListVolumeSummariesRequest> = rt.codec("ListVolumeSummariesRequest", writeListVolumeSummariesRequest, readListVolumeSummariesRequest);
 
+export function writeLocateVolumesRequest(w: Writer, m: model.LocateVolumesRequest): Writer {
+  for (const item of m.names) {
+    w.uint32(10);
+    w.string(item);
+  }
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readLocateVolumesRequest(r: Reader, end: number, depth: number): model.LocateVolumesRequest {
+  rt.checkDepth(depth);
+  let names: model.LocateVolumesRequest["names"] = rt.NOTHING;
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        rt.checkWire(tag, 2);
+        (names = rt.grown(names)).push(r.string());
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+    names,
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const LocateVolumesRequestCodec: Codec<model.LocateVolumesRequest> = rt.codec("LocateVolumesRequest", writeLocateVolumesRequest, readLocateVolumesRequest);
+
 export function writeListVolumeSummariesResponse(w: Writer, m: model.ListVolumeSummariesResponse): Writer {
   for (const item of m.volumes) {
     w.uint32(10);

@@ -249,6 +249,13 @@ export const VolumesService = {
     response: codecs.ListVolumeSummariesResponseCodec,
     authorized: [NodeRole.MANAGER],
   } satisfies UnaryMethod<model.ListVolumeSummariesRequest, model.ListVolumeSummariesResponse>,
+  Locate: {
+    path: "/skein.v1.Volumes/Locate",
+    kind: "unary",
+    request: codecs.LocateVolumesRequestCodec,
+    response: codecs.ListVolumeSummariesResponseCodec,
+    authorized: [NodeRole.WORKER, NodeRole.MANAGER],
+  } satisfies UnaryMethod<model.LocateVolumesRequest, model.ListVolumeSummariesResponse>,
   SetHome: {
     path: "/skein.v1.Volumes/SetHome",
     kind: "unary",

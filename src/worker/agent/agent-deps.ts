@@ -71,9 +71,9 @@ export interface AgentDeps extends Pick<Context, "clock" | "entropy" | "log"> {
   readonly described?: Wake;
   /**
    * Called with each session message: managers, root certificate, keys, and this node with its
-   * role.
+   * role. `channel` closes with the session.
    */
-  readonly onSession: (message: SessionMessage) => void;
+  readonly onSession: (message: SessionMessage, channel: Channel) => void;
   /** Called with the error whenever a session fails or cannot be opened. */
   readonly onNoSession?: (error: unknown) => void;
   /** Called once the journal is read, with a function that returns the current tasks. */

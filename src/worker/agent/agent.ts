@@ -238,7 +238,7 @@ class Sessions {
         managers.observe(address, "success");
         log.info("session opened", { sessionId: message.sessionId, address });
       }
-      this.#onMessage(message);
+      this.#onMessage(message, channel);
     };
     try {
       await runSession(
@@ -307,13 +307,13 @@ class Sessions {
     return backoffMs({ firstMs, maxMs, factor: 1.5 }, this.#failedOpens + 1);
   }
 
-  #onMessage(message: SessionMessage): void {
+  #onMessage(message: SessionMessage, channel: Channel): void {
     const { managers, journal, tasks } = this.#components;
     if (message.node?.description) tasks.setNode(message.node.description);
     this.#sessionId = message.sessionId;
     this.isShutdownStored = isShutDown(message.node?.status);
     if (managers.replace(message.managers)) journal.putManagers(managers.addresses);
-    this.#deps.onSession(message);
+    this.#deps.onSession(message, channel);
   }
 
   /** Updates the manager's weight, the open timeout and the backoff after a session fails. */

@@ -270,6 +270,10 @@ export class SoloNode implements NodeControl {
     throw new OperationalError("unimplemented", "This node does not support backups");
   }
 
+  sessionChannel(): Channel {
+    return this.control();
+  }
+
   assignedTasks(): [] {
     return [];
   }
