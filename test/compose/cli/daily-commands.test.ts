@@ -112,3 +112,12 @@ test("oneOffSpec: keeps a service's data, but none of its traffic", (t) => {
   t.notRegex(JSON.stringify(job), /traefik|"web"|EndpointSpec/);
   t.like(job.TaskTemplate.ContainerSpec?.Mounts, [{ Source: "data1" }, { Source: undefined }]);
 });
+
+test("oneOffSpec: keeps the backup method, so that a backup does not pause a live service", (t) => {
+  const Labels = { "skein.backup": "live", "skein.backup.command": "dump" };
+  const run = { stack: "zz", key: "web", name: "once", command: [], env: [] };
+
+  const job = oneOffSpec({ Labels, TaskTemplate: {} }, { ...run, hasInput: false, hasTty: false });
+
+  t.deepEqual(job.Labels, { "skein.backup": "live", "skein.one-off": "attached" });
+});

@@ -134,6 +134,20 @@ test("rollout: a step inherits its service's settings, and may change them", asy
   t.like(foreign, { Image: "tool:latest", User: undefined, Command: undefined, Dir: "/app" });
 });
 
+test("rollout: a step has its service's backup method, but not its command", async (t) => {
+  const labelsWith = async (setting: string): Promise<unknown> => {
+    const web = `x-skein: {${setting}}, volumes: ['data:/data'], pre_start: [{command: [migrate]}]`;
+    const { spec } = await translate(file({ web }, "volumes: {data: {}}"));
+    return Object.entries(spec("web-pre-start-1").Labels ?? {}).filter(([key]) =>
+      key.startsWith("skein.backup"),
+    );
+  };
+
+  t.deepEqual(await labelsWith("backup: live"), [["skein.backup", "live"]]);
+  t.deepEqual(await labelsWith("backup: 'off'"), [["skein.backup", "off"]]);
+  t.deepEqual(await labelsWith("backup_command: dump"), []);
+});
+
 for (const [keys, message] of [
   ["secrets: [key]", /pre_start.0.secrets.*set it on the service/],
   ["volumes: ['./dumps:/dumps']", /pre_start.0.volumes.*top-level volumes/],

@@ -9,6 +9,8 @@ import { serviceLabelsOf } from "./service-labels.ts";
 const MOUNT_LABELS = [LABELS.archives, LABELS.directories, LABELS.sentFiles, LABELS.relabel].map(
   ({ key }) => key,
 );
+/** A finished step still counts as a writer, so without the method it would override `live` and `off`. */
+const DATA_LABELS = [LABELS.volumes, LABELS.backupMethod].map(({ key }) => key);
 /** A step gets no traffic, and is not a replica. */
 const NOT_INHERITED: readonly (keyof ProjectService)[] = [
   ...(["ports", "expose", "container_name", "hostname", "links", "labels", "healthcheck"] as const),
@@ -66,7 +68,7 @@ function settingsOf(service: ProjectService, { privileged }: PreStartStep): Reco
   const inherited = Object.entries(serviceLabelsOf(service)).filter(([key, value]) =>
     key === LABELS.privileged.key
       ? privileged === undefined
-      : key === LABELS.volumes.key || usesContainerOptions({ [key]: value }),
+      : DATA_LABELS.includes(key) || usesContainerOptions({ [key]: value }),
   );
   return {
     ...Object.fromEntries(inherited),

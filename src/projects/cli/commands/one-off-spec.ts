@@ -44,7 +44,7 @@ export function oneOffSpec(spec: ServiceSpec, run: OneOff): ServiceSpec {
     LABELS.directories.isSet(task.ContainerSpec?.Labels) || LABELS.volumeGroup.isSet(spec.Labels);
   const isPinned = !hasHome || run.mounts?.some(({ Type: type }) => type === "bind") === true;
   const isKept = (key: string, value: string): boolean =>
-    [STACK_LABEL, IMAGE_LABEL].includes(key) ||
+    [STACK_LABEL, IMAGE_LABEL, LABELS.backupMethod.key].includes(key) ||
     key.startsWith(LABELS.volumes.key) ||
     usesContainerOptions({ [key]: value }) ||
     (run.servicePorts === true && LABELS.publish.matches(key));
