@@ -1,5 +1,5 @@
 import test from "ava";
-import { parseDotEnv } from "../../src/compose/core/dotenv.ts";
+import { parseDotEnvAs } from "../../src/compose/core/dotenv.ts";
 import { decodeText } from "../../src/cli/format/decode-text.ts";
 import { readYaml } from "../../src/compose/cli/files/read-yaml.ts";
 import { parseEnvironmentFile } from "../../src/cli/spec/environment.ts";
@@ -29,13 +29,16 @@ test("decodeText: rejects other encodings and reports the line number", (t) => {
 });
 
 test("parseDotEnv: quoted values can span lines, with LF or CRLF", (t) => {
-  t.deepEqual(parseDotEnv(FILE), { ok: true, value: VARIABLES });
-  t.deepEqual(parseDotEnv(FILE.replaceAll("\n", "\r\n")), { ok: true, value: VARIABLES });
+  t.deepEqual(parseDotEnvAs("stack", FILE, undefined), { ok: true, value: VARIABLES });
+  t.deepEqual(parseDotEnvAs("stack", FILE.replaceAll("\n", "\r\n"), undefined), {
+    ok: true,
+    value: VARIABLES,
+  });
 });
 
 test("parseDotEnv: rejects an unclosed quote and reports the line number", (t) => {
   const error = 'line 2: the value begins with ", which is never closed';
-  t.deepEqual(parseDotEnv('A=1\nB="x\nC=2\n'), { ok: false, error });
+  t.deepEqual(parseDotEnvAs("stack", 'A=1\nB="x\nC=2\n', undefined), { ok: false, error });
 });
 
 test("parseEnvironmentFile: rejects an invalid name without quoting the line", (t) => {

@@ -3,12 +3,16 @@ import { Socket } from "node:net";
 import test from "ava";
 import { readJson } from "../../compat/api/request-body.ts";
 import { parseDotEnv } from "../../compat/cli/compose/dot-env.ts";
+import * as stack from "../../compat/cli/compose/stack-dialect.ts";
 import { authorize } from "../../compat/rpc/authorize.ts";
 import { adaptKernel, type ReleasedKernel } from "../../compat/worker/network/released-kernel.ts";
 import { queryCredentialHelper } from "../../src/cli/client/credential-helper.ts";
 import { parseEnvironmentFile } from "../../src/cli/spec/environment.ts";
+import { plainOf, type LocatedMap } from "../../src/compose/core/located.ts";
+import { Report } from "../../src/compose/core/report.ts";
 import { makeGenericResource, NodeRole } from "../../src/model/generated/types.ts";
 import { GenericPool } from "../../src/scheduler/generic-resources.ts";
+import { yaml } from "../compose/support.ts";
 import { released } from "./released.ts";
 
 test("compat: GenericPool.freeCount needs only the kind", (t) => {
@@ -20,6 +24,17 @@ test("compat: GenericPool.freeCount needs only the kind", (t) => {
 test("compat: parseDotEnv returns a map, even with an unclosed quote", (t) => {
   const variables = parseDotEnv('A="x y" # note\r\nB="open\nnot a name=1\nexport C=3');
   t.deepEqual(Object.fromEntries(variables), { A: "x y", B: '"open', C: "3" });
+});
+
+test("compat: interpolation and merging without a dialect follow a stack's rules", (t) => {
+  const report = new Report();
+  t.false(stack.interpolate("5 $", () => undefined).ok);
+  stack.interpolateAll(yaml("a: 5 $"), "services", () => undefined, report);
+  t.like(report.errors, [{ path: "services.a" }]);
+  const file = (value: string) => yaml(`services: {web: {labels: [a=${value}]}}`) as LocatedMap;
+  t.deepEqual(plainOf(stack.mergeFiles(file("1"), file("2"))), {
+    services: { web: { labels: { a: "2" } } },
+  });
 });
 
 test("compat: parseEnvironmentFile needs no file name", (t) => {

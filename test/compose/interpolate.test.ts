@@ -1,6 +1,6 @@
 import test from "ava";
 import fc from "fast-check";
-import { interpolate } from "../../src/compose/core/interpolate.ts";
+import { interpolateAs } from "../../src/compose/core/interpolate.ts";
 import { holds } from "../support/properties.ts";
 
 const VARIABLES: Readonly<Record<string, string>> = { A: "one", EMPTY: "", B_2: "two" };
@@ -39,7 +39,7 @@ const REPLACED: Readonly<Record<string, string>> = {
 
 for (const [text, expected] of Object.entries(REPLACED)) {
   test(`interpolate: ${text} is ${JSON.stringify(expected)}`, (t) => {
-    t.deepEqual(interpolate(text, lookup), {
+    t.deepEqual(interpolateAs("stack", text, lookup), {
       ok: true,
       value: { text: expected, unset: [] },
     });
@@ -61,14 +61,14 @@ const REFUSED: Readonly<Record<string, RegExp>> = {
 
 for (const [text, expected] of Object.entries(REFUSED)) {
   test(`interpolate: refuses ${text}`, (t) => {
-    const { ok, error } = interpolate(text, lookup) as { ok: boolean; error: string };
+    const { ok, error } = interpolateAs("stack", text, lookup) as { ok: boolean; error: string };
     t.false(ok);
     t.regex(error, expected);
   });
 }
 
 test("interpolate: rejects defaults nested more than 100 levels deep", (t) => {
-  const { ok, error } = interpolate("${A:-".repeat(100_000), lookup) as {
+  const { ok, error } = interpolateAs("stack", "${A:-".repeat(100_000), lookup) as {
     ok: boolean;
     error: string;
   };
@@ -77,7 +77,7 @@ test("interpolate: rejects defaults nested more than 100 levels deep", (t) => {
 });
 
 test("interpolate: reports unset variables that have no default", (t) => {
-  t.deepEqual(interpolate("$NONE ${NOR} ${NONE} ${A:-$UNUSED}", lookup), {
+  t.deepEqual(interpolateAs("stack", "$NONE ${NOR} ${NONE} ${A:-$UNUSED}", lookup), {
     ok: true,
     value: { text: "   one", unset: ["NONE", "NOR"] },
   });
@@ -87,7 +87,7 @@ test("interpolate: text with escaped dollar signs round-trips", (t) => {
   holds(
     t,
     fc.property(fc.string(), (text) => {
-      const read = interpolate(text.replaceAll("$", "$$$$"), lookup);
+      const read = interpolateAs("stack", text.replaceAll("$", "$$$$"), lookup);
       return read.ok && read.value.text === text;
     }),
   );
@@ -98,7 +98,7 @@ test("interpolate: nested defaults expand to the innermost text", (t) => {
     t,
     fc.property(fc.stringMatching(/^[^${}]*$/), fc.nat(20), (text, depth) => {
       const nested = "${NONE:-".repeat(depth) + text + "}".repeat(depth);
-      const read = interpolate(nested, lookup);
+      const read = interpolateAs("stack", nested, lookup);
       return read.ok && read.value.text === text;
     }),
   );
@@ -109,7 +109,7 @@ test("interpolate: never throws or hangs on arbitrary input", (t) => {
   holds(
     t,
     fc.property(fc.array(piece, { maxLength: 30 }), (pieces) => {
-      interpolate(pieces.join(""), lookup);
+      interpolateAs("stack", pieces.join(""), lookup);
     }),
   );
 });

@@ -1,7 +1,7 @@
 import test from "ava";
 import fc from "fast-check";
 import { plainOf, valueOf } from "../../src/compose/core/located.ts";
-import { mergeFiles } from "../../src/compose/core/merge.ts";
+import { mergeAs } from "../../src/compose/core/merge.ts";
 import { load, yaml } from "./support.ts";
 import { holds } from "../support/properties.ts";
 
@@ -10,7 +10,7 @@ function merged(earlier: string, later: string): unknown {
   const files = [earlier, later].map((body) => yaml(`services: {web: {${body}}}`));
   const [first, second] = files;
   if (first?.kind !== "map" || second?.kind !== "map") throw new Error("not a map");
-  const web = valueOf(valueOf(mergeFiles(first, second), "services"), "web");
+  const web = valueOf(valueOf(mergeAs("stack", first, second, []), "services"), "web");
   return web && plainOf(web);
 }
 
@@ -93,18 +93,18 @@ const CASES: readonly (readonly [title: string, earlier: string, later: string, 
 ];
 
 for (const [title, earlier, later, one] of CASES) {
-  test(`mergeFiles: ${title}`, (t) => {
+  test(`mergeAs: ${title}`, (t) => {
     t.deepEqual(merged(earlier, later), one);
   });
 }
 
-test("mergeFiles: keeps the services of both files", (t) => {
+test("mergeAs: keeps the services of both files", (t) => {
   const { model } = load(["services: {a: {image: x}}", "services: {b: {image: y}}"]);
 
   t.deepEqual([...model.services.keys()], ["a", "b"]);
 });
 
-test("mergeFiles: an error points to the file that contains the invalid key", (t) => {
+test("mergeAs: an error points to the file that contains the invalid key", (t) => {
   const { errors } = load(["services: {a: {image: x}}", "services:\n  a:\n    replicas: 3"]);
 
   t.deepEqual(errors[0]?.at, { file: "over-1.yaml", line: 3, column: 5 });
@@ -128,19 +128,19 @@ function mergedTrees(...trees: readonly unknown[]): unknown {
   return plainOf(
     files.reduce((earlier, later) => {
       if (earlier.kind !== "map" || later.kind !== "map") throw new Error("not a map");
-      return mergeFiles(earlier, later);
+      return mergeAs("stack", earlier, later, []);
     }),
   );
 }
 
-test("mergeFiles: is idempotent for maps and scalars", (t) => {
+test("mergeAs: is idempotent for maps and scalars", (t) => {
   holds(
     t,
     fc.property(tree, (a) => t.deepEqual(mergedTrees(a, a), a)),
   );
 });
 
-test("mergeFiles: merging with an empty file changes nothing", (t) => {
+test("mergeAs: merging with an empty file changes nothing", (t) => {
   holds(
     t,
     fc.property(tree, (a) => {
@@ -150,7 +150,7 @@ test("mergeFiles: merging with an empty file changes nothing", (t) => {
   );
 });
 
-test("mergeFiles: is associative", (t) => {
+test("mergeAs: is associative", (t) => {
   holds(
     t,
     fc.property(tree, tree, tree, (a, b, c) =>

@@ -1,7 +1,7 @@
 import { readdirSync, readFileSync } from "node:fs";
 import test from "ava";
 import fc from "fast-check";
-import { parseDotEnv } from "../../src/compose/core/dotenv.ts";
+import { parseDotEnvAs } from "../../src/compose/core/dotenv.ts";
 import { loadCompose } from "../../src/compose/core/load.ts";
 import { scalarAt } from "../../src/compose/core/located.ts";
 import { ports } from "../../src/compose/core/fields/read-port.ts";
@@ -96,7 +96,7 @@ const doubleQuoted = (value: string): string =>
 
 testParser({
   name: "parseDotEnv",
-  parse: parseDotEnv,
+  parse: (text) => parseDotEnvAs("stack", text, undefined),
   valid: fc
     .uniqueArray(fc.tuple(fc.stringMatching(/^[A-Za-z_][A-Za-z0-9_]{0,8}$/), fc.string()), {
       selector: ([name]) => name,

@@ -1,6 +1,6 @@
 import { isIP } from "node:net";
 import fc from "fast-check";
-import { interpolate } from "../../src/compose/core/interpolate.ts";
+import { interpolateAs } from "../../src/compose/core/interpolate.ts";
 import { formatCpus } from "../../src/cli/format/quantity.ts";
 import { parseDuration, formatDuration } from "../../src/base/notation/duration.ts";
 import {
@@ -98,7 +98,7 @@ testParser({
 
 testParser({
   name: "interpolate",
-  parse: (text) => interpolate(text, (name) => (name === "A" ? "one" : undefined)),
+  parse: (text) => interpolateAs("stack", text, (name) => (name === "A" ? "one" : undefined)),
   valid: fc
     .tuple(fc.stringMatching(/^[^${}]*$/), fc.stringMatching(/^[^${}]*$/))
     .map(([before, word]) => [

@@ -1,4 +1,4 @@
-import { parseDotEnv as parse } from "../../../src/compose/core/dotenv.ts";
+import { parseDotEnv as parse } from "./stack-dialect.ts";
 
 /** As released, this never fails: values end with their line, and an unclosed quote is literal. */
 export function parseDotEnv(text: string): ReadonlyMap<string, string> {

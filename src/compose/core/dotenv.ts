@@ -43,13 +43,6 @@ interface RawValue {
  * Messages never quote a value.
  * Source: Compose Specification, .env file syntax.
  */
-export function parseDotEnv(
-  text: string,
-  options?: DotEnvOptions,
-): Result<ReadonlyMap<string, string>, string> {
-  return parseDotEnvAs("stack", text, options);
-}
-
 export function parseDotEnvAs(
   dialect: Dialect,
   text: string,

@@ -3,6 +3,9 @@ import { mapValues } from "./edit.ts";
 import { scalarAt, type Located } from "./located.ts";
 import type { Report } from "./report.ts";
 
+/** The rules of `docker stack deploy`, or those of `docker compose`. */
+export type Dialect = "stack" | "project";
+
 /** The value of a variable, or undefined when it is not set. */
 export type Lookup = (name: string) => string | undefined;
 
@@ -26,13 +29,10 @@ export function isPasswordHash(text: string): boolean {
 
 /**
  * Expands `$A`, `${A}`, `${A:-default}`, `${A-default}`, `${A:?message}`, `${A?message}`,
- * `${A:+instead}` and `${A+instead}`, recursively. `$$` is a literal dollar sign.
+ * `${A:+instead}` and `${A+instead}`, recursively. `$$` is a literal dollar sign. In a project, so
+ * is a dollar that begins no variable, and braces in a default can nest.
  * Source: Compose Specification, interpolation.
  */
-export function interpolate(text: string, lookup: Lookup): Result<InterpolationResult, string> {
-  return interpolateAs("stack", text, lookup);
-}
-
 export function interpolateAs(
   dialect: Dialect,
   text: string,
@@ -40,9 +40,6 @@ export function interpolateAs(
 ): Result<InterpolationResult, string> {
   return new Interpolator(text, lookup, dialect).readAll();
 }
-
-/** In a project, a dollar that begins no variable is literal, and braces in a default can nest. */
-export type Dialect = "stack" | "project";
 
 class Interpolator {
   readonly unset = new Set<string>();
@@ -172,21 +169,8 @@ class Interpolator {
   }
 }
 
-/** Interpolates all string values of a document. Keys are not interpolated. */
-export function interpolateAll(
-  node: Located,
-  path: string,
-  lookup: Lookup,
-  report: Report,
-): Located {
-  return interpolateNode(node, path, { lookup, report, dialect: "stack" });
-}
-
-export function interpolateProject(node: Located, lookup: Lookup, report: Report): Located {
-  return interpolateNode(node, "", { lookup, report, dialect: "project" });
-}
-
-function interpolateNode(
+/** Interpolates all string values below a node. Keys are not interpolated. */
+export function interpolateNode(
   node: Located,
   path: string,
   options: { readonly lookup: Lookup; readonly report: Report; readonly dialect: Dialect },

@@ -1,6 +1,7 @@
 import { textBefore } from "../../base/text.ts";
 import { cut } from "../../cli/notation/key-value.ts";
 import { mapValues, nodeAt } from "./edit.ts";
+import type { Dialect } from "./interpolate.ts";
 import {
   isNull,
   plainOf,
@@ -33,7 +34,7 @@ const OVERWRITING: Rule = { by: "overwriting" };
 /** `*` matches one path segment. Source: Compose Specification, merge. */
 type Rules = readonly (readonly [path: string, rule: Rule])[];
 
-const RULES: Rules = [
+const STACK_RULES: Rules = [
   ["services.*.command", REPLACING],
   ["services.*.entrypoint", REPLACING],
   ["services.*.healthcheck.test", REPLACING],
@@ -70,21 +71,19 @@ const PROJECT_RULES: Rules = [
   ["networks.*.ipam.config", REPLACING],
 ];
 
+const RULES: Readonly<Record<Dialect, Rules>> = { stack: STACK_RULES, project: PROJECT_RULES };
+
 /**
  * Merges maps, concatenates lists and replaces scalars, unless `RULES`, `!reset` or `!override`
- * applies to the field.
+ * applies to the field. `path` is the position of both maps in their documents.
  */
-export function mergeFiles(earlier: LocatedMap, later: LocatedMap): LocatedMap {
-  return mergeMaps(earlier, later, [], RULES);
-}
-
-/** Like `mergeFiles`, by the rules of `docker compose`. `path` is the position of both maps. */
-export function mergeProjectMaps(
+export function mergeAs(
+  dialect: Dialect,
   earlier: LocatedMap,
   later: LocatedMap,
   path: readonly string[],
 ): LocatedMap {
-  return mergeMaps(earlier, later, path, PROJECT_RULES);
+  return mergeMaps(earlier, later, path, RULES[dialect]);
 }
 
 function mergeMaps(
@@ -166,12 +165,12 @@ function mergeLogging(earlier: Located, later: Located): Located {
   if (earlier.kind !== "map" || later.kind !== "map") return later;
   const [before, after] = [field(earlier, "driver"), field(later, "driver")];
   if (before !== "" && after !== "" && before !== after) return later;
-  return mergeMaps(earlier, later, ["services", "*", "logging"], RULES);
+  return mergeMaps(earlier, later, ["services", "*", "logging"], STACK_RULES);
 }
 
 function mergeHosts(earlier: Located, later: Located): Located {
   if (earlier.kind === "map" && later.kind === "map") {
-    return mergeMaps(earlier, later, ["services", "*", "extra_hosts"], RULES);
+    return mergeMaps(earlier, later, ["services", "*", "extra_hosts"], STACK_RULES);
   }
   const items = [earlier, later].flatMap((node) =>
     node.kind !== "map"

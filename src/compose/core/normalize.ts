@@ -1,6 +1,5 @@
 import { textBefore } from "../../base/text.ts";
 import type { Lookup } from "./interpolate.ts";
-import { isEnabled } from "./load.ts";
 import { isNull, plainOf, valueOf, type Located, type LocatedMap } from "./located.ts";
 import { withoutResets } from "./merge.ts";
 import {
@@ -44,7 +43,7 @@ export function normalize(
   const active = [...profiles, ...targets.flatMap((key) => profilesOf(fieldOf(services, key)))];
   const disabledServices = new Set<string>();
   const ifEnabled: Edit = (service, [, key = ""]) => {
-    if (isEnabled({ profiles: profilesOf(service) }, active)) return service;
+    if (isEnabled(profilesOf(service), active)) return service;
     disabledServices.add(key);
     return undefined;
   };
@@ -62,6 +61,12 @@ export function normalize(
     document: withFields(document, { version: undefined, name, ...used }),
     disabledServices,
   };
+}
+
+/** A service without profiles is always enabled. */
+export function isEnabled(profiles: readonly string[], active: readonly string[]): boolean {
+  if (profiles.length === 0 || active.includes("*")) return true;
+  return profiles.some((profile) => active.includes(profile));
 }
 
 function profilesOf(service: Located | undefined): readonly string[] {

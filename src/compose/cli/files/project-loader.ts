@@ -1,16 +1,14 @@
 import { dirname, relative, resolve } from "node:path";
 import type { CliEnvironment } from "../../../cli/cli-environment.ts";
 import { orRefuse, refuse } from "../../../cli/command.ts";
-import { entriesOf, fieldOf, mapAt, withFields } from "../../core/edit.ts";
-import { withLongForms } from "../../core/long-forms.ts";
-import { withInheritedValues } from "../../core/normalize.ts";
+import { entriesOf, fieldOf, withFields } from "../../core/edit.ts";
 import { isRelativePath, mapPaths, withBuildContexts } from "../../core/paths.ts";
 import { list, record, text } from "../../core/fields/read.ts";
-import { interpolateProject, type Lookup } from "../../core/interpolate.ts";
+import type { Lookup } from "../../core/interpolate.ts";
 import type { Located, LocatedMap, Position } from "../../core/located.ts";
-import { mergeProjectMaps, withoutResets } from "../../core/merge.ts";
+import { mergeAs, withoutResets } from "../../core/merge.ts";
 import { findingText, type Report } from "../../core/report.ts";
-import { NOT_COMPOSE } from "../../core/load.ts";
+import { NOT_COMPOSE, mergeDocuments, prepareDocument } from "../../core/load.ts";
 import { readYamlDocuments } from "./read-yaml.ts";
 import { expandHome } from "./stack-data.ts";
 import { readVariables, readComposeFile } from "./read-files.ts";
@@ -35,7 +33,7 @@ interface Reference {
   readonly path: string;
 }
 
-/** Reads Compose files with those that they include or extend, and merges them into one document. */
+/** Reads a project's files, and those that they include or extend, for the steps of `core/load.ts`. */
 export class ProjectLoader {
   readonly #cli: CliEnvironment;
   readonly #folder: string;
@@ -66,22 +64,16 @@ export class ProjectLoader {
 
   /** Later files override earlier ones, and each file overrides those that it includes. */
   async load(paths: readonly string[], scope: Scope, reference?: Reference): Promise<LocatedMap> {
-    let merged: LocatedMap | undefined;
+    const documents: LocatedMap[] = [];
     for (const path of paths) {
       for (const written of await this.parse(path, reference)) {
         const document = this.#prepare(written, scope);
         const included = await this.#loadIncluded(document, scope);
-        const own = await this.#withBases(
-          withFields(document, { include: undefined }),
-          included,
-          scope,
-        );
-        for (const each of [...included, own])
-          merged = merged ? mergeProjectMaps(merged, each, []) : each;
+        const own = withFields(document, { include: undefined });
+        documents.push(...included, await this.#withBases(own, included, scope));
       }
     }
-    const [first = ""] = paths;
-    return merged ?? mapAt({ file: this.#nameOf(first), line: 1, column: 1 }, {});
+    return mergeDocuments("project", documents, this.#nameOf(paths[0] ?? ""));
   }
 
   /** Returns a file's name for messages. */
@@ -92,9 +84,7 @@ export class ProjectLoader {
   }
 
   #prepare(written: LocatedMap, { folder, lookup }: Scope): LocatedMap {
-    const interpolated = interpolateProject(written, lookup, this.#report);
-    const long = withLongForms(interpolated.kind === "map" ? interpolated : written, this.#report);
-    const document = withInheritedValues(long, lookup);
+    const document = prepareDocument("project", written, lookup, this.#report);
     return folder === this.#folder
       ? document
       : mapPaths(document, (path) => this.#rebase(folder, path));
@@ -181,7 +171,8 @@ export class ProjectLoader {
     const inherited = await this.#extend(baseName, found, documents, baseScope, depth + 1);
     const own = withFields(service, { extends: undefined });
     if (inherited.kind !== "map") return own;
-    return { ...mergeProjectMaps(withoutResets(inherited), own, ["services", name]), at: own.at };
+    const merged = mergeAs("project", withoutResets(inherited), own, ["services", name]);
+    return { ...merged, at: own.at };
   }
 }
 

@@ -4,7 +4,7 @@ import { refuse } from "../../../cli/command.ts";
 import { fieldOf, textOf } from "../../core/edit.ts";
 import { normalize } from "../../core/normalize.ts";
 import { normalizeProjectName, parseProjectName } from "../../core/project-name.ts";
-import { interpolateProject, type Lookup } from "../../core/interpolate.ts";
+import { interpolateNode, type Lookup } from "../../core/interpolate.ts";
 import { loadProject } from "../../core/project/load-project.ts";
 import type { ProjectModel } from "../../core/project/project-service.ts";
 import { findingText, ProjectReport, Report } from "../../core/report.ts";
@@ -106,7 +106,7 @@ async function nameOf(
       if (!node) continue;
       // A wrong name would select another project's stack.
       const report = new Report();
-      written = textOf(interpolateProject(node, lookup, report)) ?? "";
+      written = textOf(interpolateNode(node, "", { lookup, report, dialect: "project" })) ?? "";
       if (report.errors.length > 0) refuse(report.errors.map(findingText).join("\n"));
     }
   }

@@ -1,6 +1,6 @@
 import { entriesOf, fieldOf } from "../edit.ts";
-import { mapOf, record, text } from "../fields/read.ts";
-import { serviceNameProblem, COMMON_KEYS } from "../load.ts";
+import { text } from "../fields/read.ts";
+import { readModel } from "../load.ts";
 import { positionOf, type Located, type LocatedMap } from "../located.ts";
 import { checkReferences } from "../references.ts";
 import { Report } from "../report.ts";
@@ -28,15 +28,16 @@ export interface LoadedProject {
   readonly readService: (name: string, node: Located) => ProjectService | undefined;
 }
 
-const file = record(
-  { name: text, services: mapOf(projectService, serviceNameProblem), ...COMMON_KEYS },
-  { refused: { models: UNSUPPORTED_KEYS.models } },
-);
+const PROJECT_SYNTAX = {
+  header: { name: text },
+  service: projectService,
+  refused: { models: UNSUPPORTED_KEYS.models },
+};
 
 /** Reads a normalized document, and translates it to a stack. */
 export function loadProject(merged: LocatedMap, options: ProjectOptions): LoadedProject {
   const { name: project, report } = options;
-  const written = readModel(merged, options);
+  const written = writtenModel(merged, options);
   const translate = (name: string, service: ProjectService, into: Report): ProjectService =>
     translateService(service, {
       project,
@@ -69,29 +70,27 @@ export function loadProject(merged: LocatedMap, options: ProjectOptions): Loaded
   };
 }
 
-function readModel(merged: LocatedMap, { disabledServices, report }: ProjectOptions): ProjectModel {
-  const document = file(merged, { path: "", report });
+function writtenModel(
+  merged: LocatedMap,
+  { disabledServices, report }: ProjectOptions,
+): ProjectModel {
+  const model = readModel(PROJECT_SYNTAX, merged, report);
   if (entriesOf(fieldOf(merged, "services")).size === 0 && report.errors.length === 0) {
     const remedy =
       disabledServices.size > 0 ? "enable a profile with --profile" : "define at least one service";
     report.error(positionOf(merged, ["services"]), "services", `is empty: ${remedy}`);
   }
-  const services = document?.services ?? new Map<string, ProjectService>();
-  for (const [name, { at, image, build }] of services) {
+  for (const [name, { at, image, build }] of model.services) {
     if (image === undefined && !build)
       report.error(at, `services.${name}`, "has no image: set image or build");
   }
   const secretsOf = (uses: readonly { readonly source?: string }[]): ProjectModel["secrets"] =>
-    new Map(
-      [...(document?.secrets ?? [])].filter(([key]) => uses.some(({ source }) => source === key)),
-    );
+    new Map([...model.secrets].filter(([key]) => uses.some(({ source }) => source === key)));
+  const services = [...model.services.values()];
   return {
-    services,
+    ...model,
     disabledServices,
-    networks: document?.networks ?? new Map(),
-    volumes: document?.volumes ?? new Map(),
-    secrets: secretsOf([...services.values()].flatMap((service) => service.secrets ?? [])),
-    buildSecrets: secretsOf([...services.values()].flatMap(({ build }) => build?.secrets ?? [])),
-    configs: document?.configs ?? new Map(),
+    secrets: secretsOf(services.flatMap((service) => service.secrets ?? [])),
+    buildSecrets: secretsOf(services.flatMap(({ build }) => build?.secrets ?? [])),
   };
 }
