@@ -1,4 +1,5 @@
 import { scrypt } from "node:crypto";
+import { promisify } from "node:util";
 import { reasonOf } from "../../base/errors.ts";
 import { makeAnnotations, type Annotations, type Meta } from "../../model/generated/types.ts";
 import {
@@ -7,13 +8,18 @@ import {
   stackDigestSalt,
 } from "../../model/labels/stack-labels.ts";
 import { LABELS } from "../../model/labels/table.ts";
+import { timestampMs } from "../../model/time.ts";
 import { ApiError } from "../api-error.ts";
 import {
   baseNameOf,
   nextVersion,
   versionLabelsIn,
+  versionsOf,
   type StackVersion,
+  type StoredVersion,
 } from "../../model/labels/stack-versions.ts";
+
+const slowHash = promisify<Uint8Array, string, number, Buffer>(scrypt);
 
 /** Fields common to secret and config specs. */
 export interface StoredSpec {
@@ -50,7 +56,7 @@ export async function newestVersion<Spec extends StoredSpec, T extends Stored<Sp
   const stack = labels[STACK_LABEL];
   if (name !== reference || stack === undefined) return stored;
   const versions = await access.withLabels({ [LABELS.stackBase.key]: name, [STACK_LABEL]: stack });
-  return versions.reduce((newest, each) => (isNewer(each, newest) ? each : newest), stored);
+  return versionsOf(name, [stored, ...versions].map(versionOf))[0]?.stored ?? stored;
 }
 
 /** Replaces each object listed in `names` with its newest version, shown under the base name. */
@@ -83,7 +89,7 @@ export async function updateOrRotate<Spec extends StoredSpec, T extends Stored<S
   current: T,
   spec: Spec,
 ): Promise<void> {
-  const { name, labels } = annotationsOf(current);
+  const { name, labels, createdAtMs } = versionOf(current);
   const base = baseNameOf(name, labels);
   const asked = spec.annotations ?? makeAnnotations();
   if (asked.name !== base) return access.update(current, spec);
@@ -100,13 +106,11 @@ export async function updateOrRotate<Spec extends StoredSpec, T extends Stored<S
   } catch (error) {
     if (labels[STACK_LABEL] === undefined || reasonOf(error) !== "labelsOnly") throw error;
   }
-  const digest = await slowDigest(spec.data, stackDigestSalt(base));
-  const versions = await access.withLabels({ [LABELS.stackBase.key]: base });
-  const taken = versions.map((each) => annotationsOf(each).name);
-  await access.create(specOf(nextVersion(base, digest, taken)));
-  const older = versions.filter((each) => isNewer(current, each));
-  for (const { id } of older) {
-    await access.remove(id).catch((error: unknown) => {
+  const digest = await slowHash(spec.data, stackDigestSalt(base), STACK_DIGEST_BYTES);
+  const versions = (await access.withLabels({ [LABELS.stackBase.key]: base })).map(versionOf);
+  await access.create(specOf(nextVersion(base, digest.toString("hex"), versions)));
+  for (const { stored } of versions.filter((each) => each.createdAtMs < createdAtMs)) {
+    await access.remove(stored.id).catch((error: unknown) => {
       if (!(error instanceof ApiError)) throw error; // Skip versions that a service still uses.
     });
   }
@@ -116,21 +120,6 @@ function annotationsOf<Spec extends StoredSpec>({ spec }: Stored<Spec>): Annotat
   return spec?.annotations ?? makeAnnotations();
 }
 
-function isNewer(one: Stored<StoredSpec>, than: Stored<StoredSpec>): boolean {
-  return createdAt(one) > createdAt(than);
-}
-
-function createdAt({ meta }: Stored<StoredSpec>): number {
-  const { seconds = 0, nanos = 0 } = meta?.createdAt ?? {};
-  return seconds + nanos / 1e9;
-}
-
-/** Uses scrypt because the digest is visible to users who may not read the secret. */
-function slowDigest(data: Uint8Array, salt: string): Promise<string> {
-  return new Promise((resolve, reject) => {
-    scrypt(data, salt, STACK_DIGEST_BYTES, (error, key) => {
-      if (error) reject(error);
-      else resolve(key.toString("hex"));
-    });
-  });
+function versionOf<T extends Stored<StoredSpec>>(stored: T): StoredVersion & { stored: T } {
+  return { ...annotationsOf(stored), createdAtMs: timestampMs(stored.meta?.createdAt), stored };
 }

@@ -14,8 +14,11 @@ import type { DataSpec } from "../files/stack-data.ts";
 import { listStackObjects } from "./stack-labels.ts";
 import {
   baseNameOf,
+  matchDigest,
   nextVersion,
   versionLabelsIn,
+  versionsOf,
+  type DataMatch,
   type StackVersion,
 } from "../../../model/labels/stack-versions.ts";
 import { deepEqual } from "../../../base/object/deep-equal.ts";
@@ -50,22 +53,12 @@ export async function applyVersions(
   const existing = await listStackObjects<SecretOrConfig>(client, kind, stack);
   const byKey = new Map<string, StoredId>();
   for (const desired of options.specs) {
-    const versions = versionsOf(existing, desired);
-    const same =
-      versions.find((version) => hasSameContent(kind, version, desired)) ??
-      (kind === "secrets"
-        ? await compareOnDaemon(client, stack, likelySame(versions, desired), desired)
-        : undefined);
+    const { same, likely, next } = choose(kind, existing, desired);
+    const kept = same ?? (await compareOnDaemon(client, stack, likely, desired));
     const labels = labelsOf(kind, stack, desired);
-    const applied = same
-      ? await updateLabels(client, kind, same, labels)
-      : await create(
-          client,
-          kind,
-          { ...desired, labels },
-          newVersion(versions, desired),
-          options.say,
-        );
+    const applied = kept
+      ? await updateLabels(client, kind, kept, labels)
+      : await create(client, kind, { ...desired, labels }, next(), options.say);
     byKey.set(desired.key, applied);
   }
   const used = new Set([...byKey.values()].map(({ id }) => id));
@@ -79,14 +72,42 @@ export async function applyVersions(
   return { byKey, old };
 }
 
-/** Returns the versions of a secret or config, newest first. */
-function versionsOf(
-  existing: readonly SecretOrConfig[],
-  { base }: DataSpec,
-): readonly SecretOrConfig[] {
-  return existing
-    .filter(({ Spec: spec }) => [spec.Name, LABELS.stackBase.read(spec.Labels)].includes(base))
-    .sort((a, b) => Date.parse(b.CreatedAt) - Date.parse(a.CreatedAt));
+/** The newest versions that have, or may have, the desired data. `next` names a new one. */
+interface Choice {
+  readonly same: SecretOrConfig | undefined;
+  readonly likely: SecretOrConfig | undefined;
+  readonly next: () => StackVersion;
+}
+
+function choose(kind: Kind, existing: readonly SecretOrConfig[], desired: DataSpec): Choice {
+  const { base } = desired;
+  const all = existing.map((stored) => {
+    const { Name: name, Labels: labels = {} } = stored.Spec;
+    return { name, labels, createdAtMs: Date.parse(stored.CreatedAt), stored };
+  });
+  const versions = versionsOf(base, all);
+  const find = (match: DataMatch): SecretOrConfig | undefined =>
+    versions.find(({ stored }, index) => matchOf(kind, stored, desired, index === 0) === match)
+      ?.stored;
+  const next = (): StackVersion =>
+    versions.length === 0
+      ? { name: base, labels: {} }
+      : nextVersion(base, digestOf(desired), versions);
+  return { same: find("same"), likely: find("likely"), next };
+}
+
+function matchOf(
+  kind: Kind,
+  { Spec: spec }: SecretOrConfig,
+  desired: DataSpec,
+  isNewest: boolean,
+): DataMatch {
+  const { data, driver, templateDriver } = desired;
+  if (spec.Templating?.Name !== templateDriver) return "other";
+  if (kind === "configs")
+    return (spec.Data ?? "") === Buffer.from(data ?? []).toString("base64") ? "same" : "other";
+  if (!data && "Driver" in spec && spec.Driver.Name === driver?.Name) return "same";
+  return matchDigest(spec.Labels, digestOf(desired), isNewest);
 }
 
 /**
@@ -99,33 +120,12 @@ export function planVersion(
   desired: DataSpec,
   { isCheck = false }: { readonly isCheck?: boolean } = {},
 ): { readonly name: string; readonly id?: string } {
-  const versions = versionsOf(existing, desired);
-  const same =
-    versions.find((version) => hasSameContent(kind, version, desired)) ??
-    (kind === "secrets" ? likelySame(versions, desired) : undefined);
-  return same && !(isCheck && isDeployers(same))
-    ? { name: same.Spec.Name, id: same.ID }
-    : { name: newVersion(versions, desired).name };
-}
-
-function newVersion(versions: readonly SecretOrConfig[], desired: DataSpec): StackVersion {
-  if (versions.length === 0) return { name: desired.base, labels: {} };
-  const taken = versions.map(({ Spec: spec }) => spec.Name);
-  return nextVersion(desired.base, digestOf(desired), taken);
-}
-
-/** Only admins see this label. */
-function isDeployers({ Spec: spec }: SecretOrConfig): boolean {
-  return LABELS.writer.isSet(spec.Labels);
-}
-
-/** Returns a secret that may have the desired data, although its digest is missing or a deployer's word. */
-function likelySame(versions: readonly Secret[], desired: DataSpec): Secret | undefined {
-  return versions.find((each, index) => {
-    const digest = LABELS.stackDigest.read(each.Spec.Labels);
-    if (each.Spec.Templating?.Name !== desired.templateDriver) return false;
-    return digest === undefined ? index === 0 : isDeployers(each) && digest === digestOf(desired);
-  });
+  const { same, likely, next } = choose(kind, existing, desired);
+  const kept = same ?? likely;
+  // Only admins see the label of the writer.
+  return kept && !(isCheck && LABELS.writer.isSet(kept.Spec.Labels))
+    ? { name: kept.Spec.Name, id: kept.ID }
+    : { name: next().name };
 }
 
 /**
@@ -147,10 +147,10 @@ async function compareOnDaemon(
     if (reasonOf(error) === "labelsOnly") return undefined;
     throw error;
   }
-  const versions = versionsOf(await listStackObjects<Secret>(client, "secrets", stack), desired);
+  const existing = await listStackObjects<Secret>(client, "secrets", stack);
   return (
-    versions.find((each) => hasSameContent("secrets", each, desired)) ??
-    versions.find((each) => each.ID === id && each.Version.Index !== version.Index)
+    choose("secrets", existing, desired).same ??
+    existing.find((each) => each.ID === id && each.Version.Index !== version.Index)
   );
 }
 
@@ -195,18 +195,6 @@ async function updateLabels(
   if (!deepEqual(update, spec))
     await client.post(`/${kind}/${id}/update`, update, { query: { version: version.Index } });
   return { id, name: spec.Name };
-}
-
-function hasSameContent(kind: Kind, { Spec: spec }: SecretOrConfig, desired: DataSpec): boolean {
-  if (spec.Templating?.Name !== desired.templateDriver) return false;
-  if (kind === "secrets") {
-    if (!desired.data) return "Driver" in spec && spec.Driver.Name === desired.driver?.Name;
-    return (
-      !LABELS.writer.isSet(spec.Labels) &&
-      LABELS.stackDigest.read(spec.Labels) === digestOf(desired)
-    );
-  }
-  return (spec.Data ?? "") === Buffer.from(desired.data ?? []).toString("base64");
 }
 
 /** Cached because scrypt is slow, and each digest is compared with every version. */
