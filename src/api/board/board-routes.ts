@@ -61,7 +61,7 @@ export const BOARD_ROUTES: readonly BoardRoute[] = [
     method: "GET",
     path: "/board/api/events",
     access: "read board",
-    summary: "Stream a snapshot of the cluster, then its changes",
+    summary: "Stream the state of the cluster, then its changes",
     answers: events("Update", UPDATE),
     handle: async ({ signal }, { source }) => eventStream(source().events(signal)),
   },

@@ -8,7 +8,7 @@ export const MAX_CLUSTER_TASKS = 200_000;
 export const MAX_STORED_TASKS = 2 * MAX_CLUSTER_TASKS;
 /** No further tasks are created for a service while this many of its tasks wait for a node. */
 export const MAX_UNASSIGNED_TASKS = 10_000;
-/** Snapshots store a copy of the spec in each task, and a manager accepts snapshots up to 1 GiB. */
+/** A Raft snapshot stores a copy of the spec in each task, and a manager accepts at most 1 GiB. */
 export const MAX_CLUSTER_SPEC_BYTES = 512 * 1024 * 1024;
 /** The scheduler evaluates each constraint of a service on each node. */
 export const MAX_CONSTRAINTS = 1_000;

@@ -37,7 +37,7 @@ const SMALL_SERVICE_BYTES = 256 * 1024;
 const sizes = new WeakMap<ServiceSpec, number>();
 
 /**
- * Rejects a spec whose copies in tasks would not fit in a snapshot. An oversized service can still
+ * Rejects a spec whose copies in tasks would not fit in a Raft snapshot. An oversized service can still
  * be updated, unless its task count grows or its size doubles.
  */
 export function checkTaskBytes(tx: ReadTx, spec: ServiceSpec, previous?: ServiceSpec): void {
