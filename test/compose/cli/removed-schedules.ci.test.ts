@@ -82,3 +82,16 @@ test("compose up: does not ask about a schedule if the job would not run", async
   }
   t.is(await scheduleOf(swarm), "off");
 });
+
+test("compose run: asks about a dependency that has lost its schedule, not about its own service", async (t) => {
+  await using swarm = await withScheduledJob();
+  const image = 'image: "localhost:1/a"';
+  const text = `services: {purge: {${image}, ${AS_JOB}}, tool: {${image}, depends_on: [purge]}}`;
+  const options = { files: { "/zz/compose.yaml": text }, folder: "/zz", interruptAfterMs: 1000 };
+  const run = async (key: string): Promise<string> =>
+    (await swarm.run(["compose", "run", "--detach", key], options)).stderr;
+
+  t.regex(await run("tool"), QUESTION);
+  t.notRegex(await run("purge"), QUESTION);
+  t.is(await scheduleOf(swarm), "0 3 * * *");
+});

@@ -154,8 +154,12 @@ async function resolveProject(
     checkComposeContainers(context, written.name),
   ]);
   await checkExisting(context.client, written, selected);
-  if (options.yes !== true && options.plan !== true && !options.runInstead)
-    await confirmSchedules(context, withServices(written, withSteps(written, selected)), existing);
+  // `compose run` deploys only the dependencies of its service.
+  const deployed = new Set(
+    [...selected].filter((key) => !options.runInstead || !options.services.includes(key)),
+  );
+  if (options.yes !== true && options.plan !== true)
+    await confirmSchedules(context, withServices(written, withSteps(written, deployed)), existing);
 
   // These steps see all services, so that a spec does not depend on which of them are selected.
   const joined = await keepSpreadTraefik(context, written, options);
