@@ -81,7 +81,7 @@ export const CODEC = { wire: ["base", "model", "system"], "api/json": ["base", "
  */
 export const MEMBERS = {
   model: ["access/model", "backups/model", "disks/model", "images/model", "projects/model"],
-  "api/json": ["api/api-error", "projects/json"],
+  "api/json": ["api/api-error", "projects/json", "volumes/json"],
   "manager/control-api": ["projects/manager"],
   "worker/agent": ["volumes/agent"],
   "worker/engine": ["disks/engine", "volumes/engine"],

@@ -26,6 +26,7 @@ import {
   servicesWait,
 } from "../../src/hosts/core/rolling.ts";
 import { META, NEW, OLD, PACKAGES, facts, node } from "./support.ts";
+import { makeTaskChange } from "../../src/model/generated/types.ts";
 
 const WEEK_MS = 7 * 86_400_000;
 const NODES = [node("w", "worker"), node("a", "leader"), node("b", "follower"), node("c", "lost")];
@@ -121,9 +122,9 @@ function rebootLine(more: Partial<Parameters<typeof planReboot>[0]>): string {
     ownBootId: "",
     workload: { nodes: NODES, services, tasks },
     changes: [
-      { Name: "db.1", From: "a" },
-      { Name: "db.2", To: "b" },
-      { Name: "web.1", From: "a", To: "b" },
+      makeTaskChange({ name: "db.1", from: "a" }),
+      makeTaskChange({ name: "db.2", to: "b" }),
+      makeTaskChange({ name: "web.1", from: "a", to: "b" }),
     ],
     jobs: [],
     ...more,

@@ -5,12 +5,6 @@ import {
   makeBackupSettings,
   makeBackupSnapshot,
   makeEnableBackupsRequest,
-  type BackupOverview,
-  type BackupProgress,
-  type BackupRecord,
-  type BackupSettings,
-  type BackupSnapshot,
-  type EnableBackupsRequest,
 } from "../../model/generated/types.ts";
 import { HIDDEN, always, named, omitEmpty, record, type JsonCodec } from "./codec/json-codec.ts";
 import { count, flag, listOf, text } from "./codec/values.ts";
@@ -24,7 +18,7 @@ const time: JsonCodec<number> = {
 
 export const backupSnapshot = named(
   "BackupSnapshot",
-  record<BackupSnapshot>(makeBackupSnapshot, {
+  record(makeBackupSnapshot, {
     id: always("ID", text),
     timeMs: always("Time", time),
     bytes: always("Size", count),
@@ -34,7 +28,7 @@ export const backupSnapshot = named(
 
 export const backupRecord = named(
   "BackupRecord",
-  record<BackupRecord>(makeBackupRecord, {
+  record(makeBackupRecord, {
     name: always("Name", text),
     last: omitEmpty("Last", backupSnapshot),
     method: omitEmpty("Method", text),
@@ -65,10 +59,10 @@ const SETTINGS = {
 
 export const backupOverview = named(
   "Backups",
-  record<BackupOverview>(makeBackupOverview, {
+  record(makeBackupOverview, {
     settings: omitEmpty(
       "Settings",
-      record<BackupSettings>(makeBackupSettings, {
+      record(makeBackupSettings, {
         ...SETTINGS,
         clusterId: HIDDEN,
         secretId: HIDDEN,
@@ -82,7 +76,7 @@ export const backupOverview = named(
   }),
 );
 
-export const enableBackups = record<EnableBackupsRequest>(makeEnableBackupsRequest, {
+export const enableBackups = record(makeEnableBackupsRequest, {
   ...SETTINGS,
   credentials: omitEmpty("Credentials", text),
   credentialsSecret: omitEmpty("CredentialsSecret", text),
@@ -90,7 +84,7 @@ export const enableBackups = record<EnableBackupsRequest>(makeEnableBackupsReque
   adopt: omitEmpty("Adopt", flag),
 });
 
-export const backupProgress = record<BackupProgress>(makeBackupProgress, {
+export const backupProgress = record(makeBackupProgress, {
   name: always("Name", text),
   step: always("Step", text),
   doneBytes: omitEmpty("Done", count),

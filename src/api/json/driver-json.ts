@@ -4,7 +4,7 @@ import { text, textMap } from "./codec/values.ts";
 
 export const driver: JsonCodec<Driver> = named(
   "Driver",
-  record<Driver>(makeDriver, {
+  record(makeDriver, {
     name: omitEmpty("Name", text),
     options: omitEmpty("Options", textMap),
   }),

@@ -20,7 +20,7 @@ import { text, textMap, count } from "./codec/values.ts";
 
 export const version: JsonCodec<Version> = named(
   "ObjectVersion",
-  record<Version>(makeVersion, {
+  record(makeVersion, {
     index: omitEmpty("Index", count),
   }),
 );

@@ -47,7 +47,7 @@ const ipam: JsonCodec<IPAMOptions> = named(
       configs: omitEmpty(
         "Configs",
         listOf(
-          record<IPAMConfig>(makeIPAMConfig, {
+          record(makeIPAMConfig, {
             subnet: omitEmpty("Subnet", text),
             range: omitEmpty("Range", text),
             gateway: omitEmpty("Gateway", text),

@@ -40,7 +40,7 @@ const ipam: JsonCodec<IpamShape> = named(
     configs: always(
       "Config",
       listOf(
-        record<IPAMConfig>(makeIPAMConfig, {
+        record(makeIPAMConfig, {
           subnet: omitEmpty("Subnet", text),
           range: omitEmpty("IPRange", text),
           gateway: omitEmpty("Gateway", text),

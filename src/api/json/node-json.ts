@@ -25,9 +25,7 @@ import {
   type NodeStatus,
   type NodeTLSInfo,
   type Platform,
-  type PluginDescription,
   type Resources,
-  type Topology,
 } from "../../model/generated/types.ts";
 import { badRequest } from "../api-error.ts";
 import {
@@ -101,7 +99,7 @@ export const nodeSpec: JsonCodec<NodeSpec> = named(
 
 export const tlsInfo: JsonCodec<NodeTLSInfo> = named(
   "TLSInfo",
-  record<NodeTLSInfo>(makeNodeTLSInfo, {
+  record(makeNodeTLSInfo, {
     trustRoot: omitEmpty("TrustRoot", textBytes),
     certIssuerSubject: omitEmpty("CertIssuerSubject", base64),
     certIssuerPublicKey: omitEmpty("CertIssuerPublicKey", base64),
@@ -110,13 +108,13 @@ export const tlsInfo: JsonCodec<NodeTLSInfo> = named(
 
 const engine: JsonCodec<EngineDescription> = named(
   "EngineDescription",
-  record<EngineDescription>(makeEngineDescription, {
+  record(makeEngineDescription, {
     engineVersion: omitEmpty("EngineVersion", text),
     labels: omitEmpty("Labels", textMap),
     plugins: omitEmpty(
       "Plugins",
       listOf(
-        record<PluginDescription>(makePluginDescription, {
+        record(makePluginDescription, {
           type: omitEmpty("Type", text),
           name: omitEmpty("Name", text),
         }),
@@ -125,13 +123,13 @@ const engine: JsonCodec<EngineDescription> = named(
   }),
 );
 
-const csiInfo: JsonCodec<NodeCSIInfo> = record<NodeCSIInfo>(makeNodeCSIInfo, {
+const csiInfo: JsonCodec<NodeCSIInfo> = record(makeNodeCSIInfo, {
   pluginName: omitEmpty("PluginName", text),
   nodeId: omitEmpty("NodeID", text),
   maxVolumesPerNode: omitEmpty("MaxVolumesPerNode", int64),
   accessibleTopology: omitEmpty(
     "AccessibleTopology",
-    record<Topology>(makeTopology, { segments: omitEmpty("Segments", textMap) }),
+    record(makeTopology, { segments: omitEmpty("Segments", textMap) }),
   ),
 });
 
@@ -178,7 +176,7 @@ const description: JsonCodec<NodeDescription> = named(
   ),
 );
 
-const status: JsonCodec<NodeStatus> = record<NodeStatus>(makeNodeStatus, {
+const status: JsonCodec<NodeStatus> = record(makeNodeStatus, {
   state: omitEmpty(
     "State",
     choice(
@@ -195,7 +193,7 @@ const status: JsonCodec<NodeStatus> = record<NodeStatus>(makeNodeStatus, {
   addr: omitEmpty("Addr", text),
 });
 
-const managerStatus: JsonCodec<ManagerStatus> = record<ManagerStatus>(makeManagerStatus, {
+const managerStatus: JsonCodec<ManagerStatus> = record(makeManagerStatus, {
   leader: omitEmpty("Leader", flag),
   reachability: omitEmpty(
     "Reachability",

@@ -1,9 +1,4 @@
-import {
-  makeRestoreProgress,
-  makeRestoreVolumesRequest,
-  type RestoreProgress,
-  type RestoreVolumesRequest,
-} from "../../model/generated/types.ts";
+import { makeRestoreProgress, makeRestoreVolumesRequest } from "../../model/generated/types.ts";
 import type { Destination } from "../../backups/model/location.ts";
 import type { PointInTime } from "../../backups/model/point-in-time.ts";
 import { backupSnapshot } from "./backups-json.ts";
@@ -25,7 +20,7 @@ export const restoreSource = record<Destination & PointInTime>(
   },
 );
 
-export const restoreVolumes = record<RestoreVolumesRequest>(makeRestoreVolumesRequest, {
+export const restoreVolumes = record(makeRestoreVolumesRequest, {
   ...POINT_IN_TIME,
   names: omitEmpty("Volumes", listOf(text)),
   lost: omitEmpty("Lost", flag),
@@ -35,7 +30,7 @@ export const restoreVolumes = record<RestoreVolumesRequest>(makeRestoreVolumesRe
   dryRun: omitEmpty("DryRun", flag),
 });
 
-export const restoreProgress = record<RestoreProgress>(makeRestoreProgress, {
+export const restoreProgress = record(makeRestoreProgress, {
   name: always("Name", text),
   step: always("Step", text),
   snapshot: omitEmpty("Snapshot", backupSnapshot),

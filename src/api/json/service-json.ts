@@ -64,7 +64,7 @@ const endpoint: JsonCodec<Endpoint> = named(
       virtualIps: omitEmpty(
         "VirtualIPs",
         listOf(
-          record<Endpoint_VirtualIP>(makeEndpoint_VirtualIP, {
+          record(makeEndpoint_VirtualIP, {
             networkId: omitEmpty("NetworkID", text),
             addr: omitEmpty("Addr", text),
           }),

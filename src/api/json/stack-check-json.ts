@@ -27,7 +27,7 @@ export const stackChanges: JsonCodec<StackChanges> = named(
 
 export const stackProblem: JsonCodec<StackProblem> = named(
   "StackProblem",
-  record<StackProblem>(makeStackProblem, {
+  record(makeStackProblem, {
     kind: always("Kind", text),
     name: always("Name", text),
     field: always("Field", text),

@@ -53,7 +53,7 @@ const raft: JsonCodec<Patch<RaftConfig>> = record<Patch<RaftConfig>>(identity, {
   heartbeatTick: always("HeartbeatTick", uint32),
 });
 
-const externalCa: JsonCodec<ExternalCA> = record<ExternalCA>(makeExternalCA, {
+const externalCa: JsonCodec<ExternalCA> = record(makeExternalCA, {
   protocol: always(
     "Protocol",
     choice(

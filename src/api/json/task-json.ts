@@ -97,7 +97,7 @@ const taskStatus: JsonCodec<TaskStatus> = named(
         err: omitEmpty("Err", text),
         container: omitEmpty(
           "ContainerStatus",
-          record<ContainerStatus>(makeContainerStatus, {
+          record(makeContainerStatus, {
             containerId: always("ContainerID", text),
             pid: always("PID", int32),
             exitCode: always("ExitCode", int32),
@@ -105,7 +105,7 @@ const taskStatus: JsonCodec<TaskStatus> = named(
         ),
         portStatus: always(
           "PortStatus",
-          record<PortStatus>(makePortStatus, { ports: omitEmpty("Ports", listOf(portConfig)) }),
+          record(makePortStatus, { ports: omitEmpty("Ports", listOf(portConfig)) }),
         ),
       },
     ),
@@ -152,14 +152,11 @@ interface TaskShape extends MetaShape, AnnotationsShape {
   readonly volumes?: readonly VolumeAttachment[] | undefined;
 }
 
-const volumeAttachment: JsonCodec<VolumeAttachment> = record<VolumeAttachment>(
-  makeVolumeAttachment,
-  {
-    id: omitEmpty("ID", text),
-    source: omitEmpty("Source", text),
-    target: omitEmpty("Target", text),
-  },
-);
+const volumeAttachment: JsonCodec<VolumeAttachment> = record(makeVolumeAttachment, {
+  id: omitEmpty("ID", text),
+  source: omitEmpty("Source", text),
+  target: omitEmpty("Target", text),
+});
 
 const shape: JsonCodec<TaskShape> = record<TaskShape>(
   (fields) => ({

@@ -7,7 +7,6 @@ import { filterQuery } from "../../cli/flags/filter-flag.ts";
 import { switchFlag } from "../../cli/flags/flag.ts";
 import type { FlagValues } from "../../cli/flags/parse-flags.ts";
 import { escapeForTerminal } from "../../cli/format/terminal-text.ts";
-import type { Plan } from "../../plans/cli/plan-types.ts";
 import { nameOf, runsSkein } from "../core/nodes.ts";
 import {
   cancellationOf,
@@ -37,6 +36,8 @@ import {
   type Target,
 } from "./rolling.ts";
 import type { Service } from "../../cli/engine-api/service.ts";
+import { changePlan } from "../../api/json/plan-json.ts";
+import type { ChangePlan } from "../../model/generated/types.ts";
 
 /** `ufw limit` blocks the sixth login in 30 s. */
 const LOGIN_PAUSES = { firstMs: 2_000, maxMs: 7_000 };
@@ -113,7 +114,7 @@ async function planStep(
   if (hasRebooted(node, facts.bootId, context.clock.wallMs()))
     return { ...target, release, restart: undefined, summary: "rebooted by an unfinished run" };
   const ownBootId = (await context.readTextFile(BOOT_ID).catch(() => "")).trim();
-  const { Tasks: changes } = await planHold(context, target);
+  const { tasks: changes } = await planHold(context, target);
   const jobs = await findJobs(context, node);
   const plan = planReboot({ ...flags, node, facts, ownBootId, workload, changes, jobs });
   const { summary, down } = plan.ok ? plan.value : refuse(`${shell.name}: ${plan.error}`);
@@ -133,13 +134,17 @@ function waitForJobs(context: CommandContext, node: Node, limitMs: number): Prom
   });
 }
 
-function planHold({ client, clock }: CommandContext, { node, facts }: Target): Promise<Plan> {
+async function planHold(
+  { client, clock }: CommandContext,
+  { node, facts }: Target,
+): Promise<ChangePlan> {
   const hold = { ID: node.ID, Spec: withHold(node.Spec, facts.bootId, clock.wallMs()) };
-  return client.post<Plan>("/swarm/plan", { Nodes: [hold] }).catch((error: unknown) => {
+  const plan = await client.post("/swarm/plan", { Nodes: [hold] }).catch((error: unknown) => {
     if (reasonOf(error) !== "unknownRoute") throw error;
     // Managers without plans have no holds either.
     return refuse("The managers need skeind 0.2.0 or newer: run 'skein upgrade'");
   });
+  return changePlan.read(plan, "");
 }
 
 async function rebootHost(

@@ -5,7 +5,11 @@ import { err, ok, type Result } from "../../base/result.ts";
 import type { Node, NodeSpec } from "../../cli/engine-api/node.ts";
 import { ENDED_STATES, type Task } from "../../cli/engine-api/task.ts";
 import { counted } from "../../model/board/text.ts";
-import { NodeSpec_Availability, makeNodeSpec } from "../../model/generated/types.ts";
+import {
+  NodeSpec_Availability,
+  makeNodeSpec,
+  type TaskChange,
+} from "../../model/generated/types.ts";
 import { LABELS } from "../../model/labels/table.ts";
 import { AVAILABILITIES, heldSpec, releasedSpec } from "../../model/node/hold.ts";
 import type { HostFacts } from "./host-facts.ts";
@@ -23,7 +27,7 @@ interface RebootRequest {
   readonly ownBootId: string;
   readonly workload: Workload;
   /** The tasks in the leader's plan of the hold. Leaders of earlier releases list none. */
-  readonly changes: readonly { Name: string; From?: string; To?: string }[];
+  readonly changes: readonly TaskChange[];
   readonly jobs: readonly string[];
   readonly force?: boolean;
   readonly renewAnonVolumes?: boolean;
@@ -46,11 +50,11 @@ export function planReboot(
       `${emptied} would restart on empty anonymous volumes. Copy the data to named volumes, or add --renew-anon-volumes`,
     );
   // A task's name is its service's name and its slot, such as "web.1".
-  const moved = changes.flatMap(({ Name, From, To }) =>
-    From && To ? Name.replace(/\.\d+$/, "") : [],
+  const moved = changes.flatMap(({ name, from, to }) =>
+    from && to ? name.replace(/\.\d+$/, "") : [],
   );
   const down = servicesOnlyOn(workload, node.ID).filter((name) => !moved.includes(name));
-  const outage = changes.some(({ From }) => From) ? "down meanwhile" : "possibly down meanwhile";
+  const outage = changes.some(({ from }) => from) ? "down meanwhile" : "possibly down meanwhile";
   const parts = [
     jobs.length > 0 && `${force ? "interrupts" : "first waits for"} job ${jobs.join(", ")}`,
     down.length > 0 ? `${outage}: ${down.join(", ")}` : "no service is down",

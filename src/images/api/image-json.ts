@@ -5,29 +5,27 @@ import {
 } from "../../model/generated/types.ts";
 import { storeReference } from "../model/reference.ts";
 import { NO_TIME, time } from "../../api/json/time-json.ts";
-import type { PushedImage } from "../../api/node-control.ts";
-
-/** One line of the response to a push. The last one is `Pushed` or `Error`. */
-export type PushLine = Readonly<Partial<Record<"Progress" | "Pushed" | "Error", unknown>>>;
+import type { PushedImage as PushResult } from "../../api/node-control.ts";
+import type { Image, ImageContents, PushedImage } from "../model/image-types.ts";
 
 export function imageJson(
   { image = makeStoredImage(), services, holders }: ImageSummary,
   managerCount: number,
-): object {
+): Image {
   return {
     ...contentsJson(image),
-    PushedAt: time.write(image.pushedAt ?? NO_TIME),
+    PushedAt: String(time.write(image.pushedAt ?? NO_TIME)),
     Services: services,
     Holders: holders,
     ManagerCount: managerCount,
   };
 }
 
-export function pushedJson({ image, sentBytes }: PushedImage): object {
+export function pushedJson({ image, sentBytes }: PushResult): PushedImage {
   return { ...contentsJson(image), SentBytes: sentBytes };
 }
 
-function contentsJson({ name, tags, digest, blobs, platforms }: StoredImage): object {
+function contentsJson({ name, tags, digest, blobs, platforms }: StoredImage): ImageContents {
   return {
     Reference: storeReference({ name, tag: tags.at(-1) ?? "", digest }),
     Name: name,

@@ -22,7 +22,7 @@ import {
   type ApiResponse,
   type ApiRoute,
 } from "../../api/http/request.ts";
-import { imageJson, pushedJson, type PushLine } from "./image-json.ts";
+import { imageJson, pushedJson } from "./image-json.ts";
 import type { ImagePushRequest, NodeControl, PushProgress } from "../../api/node-control.ts";
 import { adviseUpgrade } from "../../api/swarm/old-leader.ts";
 import { checkOwnImage } from "../../access/core/image-rules.ts";
@@ -39,6 +39,7 @@ import {
   anyObject,
 } from "../../api/description/operation.ts";
 import type { SchemaBuilder } from "../../api/json/codec/schema.ts";
+import type { PushLine } from "../model/image-types.ts";
 
 const PROGRESS_MS = 250;
 

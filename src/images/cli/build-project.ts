@@ -1,7 +1,7 @@
 import { must } from "../../base/assert.ts";
 import { isStoredImage, splitReference, storeReference } from "../model/reference.ts";
 import { refuse, type CommandContext } from "../../cli/command.ts";
-import type { Image, PushedImage } from "./image-types.ts";
+import type { Image, PushedImage } from "../model/image-types.ts";
 import type { Project } from "../../compose/cli/files/read-project.ts";
 import { planBuild, type BuildPlan } from "./bake-file.ts";
 import { withBuiltImages } from "./bake.ts";

@@ -1,5 +1,5 @@
 import { defineCommand, entryOf, type CommandGroup } from "../../cli/command.ts";
-import type { Image } from "./image-types.ts";
+import type { Image } from "../model/image-types.ts";
 import { forEachItem } from "../../cli/exit.ts";
 import { switchFlag } from "../../cli/flags/flag.ts";
 import { ago } from "../../cli/format/ago.ts";

@@ -2,7 +2,7 @@ import { OperationalError, ignoreNotFound, reasonOf } from "../../base/errors.ts
 import { jsonLines } from "../../cli/client/json-lines.ts";
 import { goArchitecture } from "../../model/task/requirements.ts";
 import { refuse, type CommandContext } from "../../cli/command.ts";
-import type { Image, PushLine, PushProgress, PushedImage } from "./image-types.ts";
+import type { Image, PushLine, PushProgress, PushedImage } from "../model/image-types.ts";
 import type { Node } from "../../cli/engine-api/node.ts";
 import { formatBytes } from "../../cli/format/quantity.ts";
 import { escapeForTerminal } from "../../cli/format/terminal-text.ts";

@@ -16,8 +16,9 @@ import { findNode, findService } from "../../api/objects/lookup.ts";
 import { environmentWarnings, serviceWarnings } from "../../api/objects/service-warnings.ts";
 import { updatedSpec } from "../../api/objects/services.ts";
 import { adviseUpgrade } from "../../api/swarm/old-leader.ts";
-import { changePlan, changes } from "./change-json.ts";
+import { changes } from "./change-json.ts";
 import { returns } from "../../api/description/operation.ts";
+import { changePlan } from "../../api/json/plan-json.ts";
 
 /** Stands for the random name of a service that is created without one. */
 const UNNAMED = "new-service";

@@ -3,8 +3,8 @@ import { badRequest } from "../../api/api-error.ts";
 import { OK, list, param, type ApiRequest, type ApiRoute } from "../../api/http/request.ts";
 import { findService } from "../../api/objects/lookup.ts";
 import { adviseUpgrade } from "../../api/swarm/old-leader.ts";
-import { revision, dataUse } from "./change-json.ts";
 import { returns, arrayOf, DONE } from "../../api/description/operation.ts";
+import { dataUse, revision } from "../../api/json/plan-json.ts";
 
 /** Routes for revisions and canaries. Not part of Docker's API. */
 export const ROLLOUT_ROUTES: readonly ApiRoute[] = [

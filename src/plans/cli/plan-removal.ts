@@ -1,10 +1,10 @@
 import type { CommandContext } from "../../cli/command.ts";
-import type { ObjectChange } from "./plan-types.ts";
 import type { Service } from "../../cli/engine-api/service.ts";
 import type { Config, Secret } from "../../cli/engine-api/stored-data.ts";
 import { networksOf } from "../../compose/cli/stack/remove-stack.ts";
 import { listStackObjects } from "../../compose/cli/stack/stack-labels.ts";
 import { showPlan } from "./show-plan.ts";
+import type { ObjectChange } from "../../model/generated/types.ts";
 
 export interface Removal {
   readonly services: readonly Service[];
@@ -26,10 +26,10 @@ export async function planRemoval(context: CommandContext, removal: Removal): Pr
   await showPlan(
     context,
     { Stack: { RemovedServiceIDs: removal.services.map(({ ID: id }) => id) } },
-    { Objects: [...objects, ...removal.volumes.map((name) => removalOf("volume", name))] },
+    { objects: [...objects, ...removal.volumes.map((name) => removalOf("volume", name))] },
   );
 }
 
 export function removalOf(kind: string, name: string): ObjectChange {
-  return { Kind: kind, Name: name, Action: "remove" };
+  return { kind, name, action: "remove", fields: [] };
 }

@@ -1,6 +1,6 @@
 import { deepEqual } from "../../base/object/deep-equal.ts";
 import type { CommandContext } from "../../cli/command.ts";
-import type { ObjectChange, PlannedNode, PlannedService } from "./plan-types.ts";
+import type { PlannedNode, PlannedService } from "./plan-types.ts";
 import type { Config, Secret } from "../../cli/engine-api/stored-data.ts";
 import { plannedObjects } from "../../compose/cli/stack/dry-run.ts";
 import type { CheckedStack } from "../../compose/cli/stack/check-stack.ts";
@@ -10,6 +10,7 @@ import { networkNames } from "../../compose/cli/stack/stack-networks.ts";
 import { listDataUses } from "../../compose/cli/stack/stored-versions.ts";
 import { showPlan } from "./show-plan.ts";
 import { baseNameOf } from "../../model/labels/stack-versions.ts";
+import type { ObjectChange } from "../../model/generated/types.ts";
 
 export interface OrderedChange extends ServiceChange {
   /** The names of the services that the deployment waits for first. */
@@ -41,9 +42,9 @@ export async function planStack(
   );
   if (isRelease && changes.some(({ isSame }) => !isSame)) updatedIds.push("");
   const lasting = (await listDataUses(client))
-    .filter((use) => !checked.removed.some(({ ID: id }) => id === use.ServiceID))
-    .filter((use) => !(use.EndsWithUpdate === true && updatedIds.includes(use.ServiceID)));
-  const used = new Set(lasting.map(({ ID: id }) => id));
+    .filter((use) => !checked.removed.some(({ ID: id }) => id === use.serviceId))
+    .filter((use) => !(use.endsWithUpdate && updatedIds.includes(use.serviceId)));
+  const used = new Set(lasting.map(({ id }) => id));
   const removed: ObjectChange[] = [];
   for (const kind of ["secrets", "configs"] as const) {
     for (const { id } of stackContext[kind].values()) used.add(id);
@@ -51,14 +52,14 @@ export async function planStack(
     for (const { ID: id, Spec: spec } of stored) {
       const base = baseNameOf(spec.Name, spec.Labels);
       if (!used.has(id) && (prune || checked.data[kind].some((each) => each.base === base)))
-        removed.push({ Kind: kind.slice(0, -1), Name: spec.Name, Action: "remove" });
+        removed.push({ kind: kind.slice(0, -1), name: spec.Name, action: "remove", fields: [] });
     }
   }
   const stack = { RemovedServiceIDs: checked.removed.map(({ ID: id }) => id), ...created };
   await showPlan(
     context,
     { Nodes: nodes, Stack: stack, Services: changes.map(plannedService) },
-    { Objects: [...objects, ...removed] },
+    { objects: [...objects, ...removed] },
   );
 }
 

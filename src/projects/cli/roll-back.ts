@@ -89,7 +89,7 @@ export async function rollBack(
   if (options.plan) {
     // With dependencies, the leader would predict a stop at each canary.
     const Services = changes.map((each) => plannedService({ ...each, dependsOn: [] }));
-    return showPlan(context, { Stack, Services }, { Notes: [note] });
+    return showPlan(context, { Stack, Services }, { notes: [note] });
   }
   stdout.write(`${note}\n`);
   const prepare = (): Promise<void> => held.update({ images: imagesAfter(held, contents, wanted) });

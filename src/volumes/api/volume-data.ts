@@ -12,7 +12,7 @@ import { list, param, strictFlag, type ApiRequest, type ApiRoute } from "../../a
 import { textMap } from "../../api/json/codec/values.ts";
 import type { NodeControl } from "../../api/node-control.ts";
 import { findNode } from "../../api/objects/lookup.ts";
-import { volumeCopy, volumeProgress, volumeSummary } from "./volume-json.ts";
+import { volumeCopy, volumeProgress, volumeSummary } from "../json/volume-json.ts";
 import { must } from "../../base/assert.ts";
 import { dataOf } from "../../system/async/streams.ts";
 import { deployerMethod } from "../../wire/deployer-methods.ts";

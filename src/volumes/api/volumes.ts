@@ -12,7 +12,7 @@ import {
 } from "../../api/http/request.ts";
 import { findNode } from "../../api/objects/lookup.ts";
 import { adviseUpgrade } from "../../api/swarm/old-leader.ts";
-import { volumeSummary } from "./volume-json.ts";
+import { volumeSummary } from "../json/volume-json.ts";
 import {
   returns,
   arrayOf,

@@ -18,11 +18,9 @@ export async function untilGuarded(
     const exposed = (await volumesAt(client, node))
       .filter(
         (each) =>
-          each.Path === undefined &&
-          homeOf(each)?.Role === "home" &&
-          homeOf(each)?.Guarded !== true,
+          each.path === "" && homeOf(each)?.role === "home" && homeOf(each)?.isGuarded !== true,
       )
-      .map(({ Name: name }) => name);
+      .map(({ name }) => name);
     if (exposed.length === 0) return;
     if (clock.monotonicMs() >= endMs) {
       const names = escapeForTerminal(stderr, listNames(exposed));

@@ -86,7 +86,7 @@ export const importCommand = defineCommand({
       labels,
     }).finally(() => bar.erase());
     stdout.write(
-      escapeForTerminal(stdout, `Imported ${name} on ${homeOf(volume)?.Hostname ?? ""}.\n`),
+      escapeForTerminal(stdout, `Imported ${name} on ${homeOf(volume)?.hostname ?? ""}.\n`),
     );
   },
 });

@@ -13,7 +13,7 @@ import { TransferBar } from "../../cli/progress/transfer-bar.ts";
 import { observe, waitForService } from "../../cli/progress/wait.ts";
 import { showPlan } from "../../plans/cli/show-plan.ts";
 import { drainNode, moveVolume, volumesAt } from "./volume-client.ts";
-import type { VolumeProgress } from "./volume-types.ts";
+import type { VolumeProgress } from "../../model/generated/types.ts";
 
 const RETRY_MS = 500;
 /** A request that has lasted this long had reached the leader. */
@@ -43,7 +43,7 @@ export const move = defineCommand({
   },
   run: async (context, { replace, detach = false, plan = false }, [name = "", node]) => {
     if (plan) return showPlan(context, { Volumes: [{ Name: name, Node: node, Replace: replace }] });
-    const { Services: services } = await moveAndShow(context, name, { node, replace });
+    const { services } = await moveAndShow(context, name, { node, replace });
     if (!detach) await waitForAll(context, services);
   },
 });
@@ -54,7 +54,7 @@ export async function usedVolumesAt(
   node: string,
 ): Promise<readonly string[]> {
   const volumes = await volumesAt(client, node);
-  return volumes.flatMap(({ Name: name, Services: users }) => (users.length > 0 ? name : []));
+  return volumes.flatMap(({ name, services: users }) => (users.length > 0 ? name : []));
 }
 
 /** Has the leader move the node's volumes and drain it, and shows the progress. */
@@ -80,7 +80,7 @@ export async function moveVolumesOff(context: CommandContext, node: string): Pro
       context,
       { intervalMs: RETRY_MS, interrupted },
       follow,
-      ({ Step }) => Step === "drained",
+      ({ step }) => step === "drained",
     ).catch((error: unknown) => {
       if (errorCodeOf(error) !== "notFound") throw error;
       return moveEach(context, node);
@@ -100,8 +100,8 @@ async function moveEach(context: CommandContext, node: string): Promise<void> {
   for (const name of await usedVolumesAt(context, node)) {
     if (moved.has(name)) continue;
     const result = await moveAndShow(context, name, {});
-    for (const each of result.Volumes) moved.add(each);
-    await waitForAll(context, result.Services);
+    for (const each of result.volumes) moved.add(each);
+    await waitForAll(context, result.services);
   }
 }
 
@@ -124,24 +124,25 @@ async function moveAndShow(
 async function showSteps(
   { stdout, clock }: CommandContext,
   steps: AsyncIterable<VolumeProgress>,
-  lastStep: VolumeProgress["Step"],
+  lastStep: string,
 ): Promise<VolumeProgress | undefined> {
   let bar: TransferBar | undefined;
   let step = "";
   let hasFirstPass = false;
   try {
     for await (const progress of steps) {
-      if (progress.Step !== step || step === "waiting") {
+      if (progress.step !== step || step === "waiting") {
         bar?.erase();
         stdout.write(stepText(escapeForTerminal(stdout, progress), step, hasFirstPass));
       }
-      step = progress.Step;
+      step = progress.step;
       if (step === lastStep) return progress;
-      hasFirstPass = progress.Live === true || (hasFirstPass && step !== "pulling");
+      hasFirstPass = progress.isLive || (hasFirstPass && step !== "pulling");
       if (step === "pulling" || step === "stopping") bar = undefined;
       // The size of the changes is unknown.
-      const total = hasFirstPass && progress.Live !== true ? undefined : progress.Total;
-      if (step === "copying") (bar ??= new TransferBar(stdout, clock)).show(progress.Copied, total);
+      const total = hasFirstPass && !progress.isLive ? undefined : progress.totalBytes;
+      if (step === "copying")
+        (bar ??= new TransferBar(stdout, clock)).show(progress.copiedBytes, total);
     }
     return undefined;
   } finally {
@@ -154,12 +155,12 @@ function whereNow(name: string): string {
 }
 
 function stepText(progress: VolumeProgress, previous: string, hasFirstPass: boolean): string {
-  const { Services: services, Source: source, Target: target, Total: total } = progress;
-  const volumes = progress.Volumes.join(", ");
+  const { services, source, target, totalBytes: total } = progress;
+  const volumes = progress.volumes.join(", ");
   const heading = hasFirstPass
     ? ""
     : `Moving ${volumes} (${formatBytes(total)}) from ${source} to ${target}\n`;
-  switch (progress.Step) {
+  switch (progress.step) {
     case "pulling":
       return services.length === 0
         ? ""
@@ -168,19 +169,19 @@ function stepText(progress: VolumeProgress, previous: string, hasFirstPass: bool
       return services.length === 0 ? heading : `${heading}Stopping ${services.join(", ")}\n`;
     case "copying":
       if (previous === "verifying") return "Copying the next volume\n";
-      if (progress.Live === true) return `${heading}Copying while the services run\n`;
+      if (progress.isLive) return `${heading}Copying while the services run\n`;
       return hasFirstPass ? "Copying the changes\n" : "Copying\n";
     case "verifying":
       return "Verifying\n";
     case "waiting":
       return `Waiting for ${services.join(", ") || "nodes to reconnect, or another volume command to end"}\n`;
-    case "drained":
-      return "";
     case "moved":
       return (
         `Moved ${volumes} to ${target}. To delete the old data on ${source}: ` +
-        `skein volume rm --superseded ${progress.Volumes.join(" ")}\n`
+        `skein volume rm --superseded ${progress.volumes.join(" ")}\n`
       );
+    default:
+      return "";
   }
 }
 

@@ -1,6 +1,5 @@
-import { VOLUMES_PATH, homeOf, removeVolume, volumePath, listVolumes } from "./volume-client.ts";
+import { homeOf, removeVolume, volumePath, listVolumes, getVolumes } from "./volume-client.ts";
 import { defineCommand, refuse } from "../../cli/command.ts";
-import type { Volume, VolumeCopy } from "./volume-types.ts";
 import { gather } from "../../cli/exit.ts";
 import { switchFlag, textFlag } from "../../cli/flags/flag.ts";
 import { printListing, type ListingStyle, type Row } from "../../cli/format/listing.ts";
@@ -11,9 +10,10 @@ import { INSPECT_FLAGS, inspection } from "../../cli/commands/objects/inspection
 import { LISTING_FLAGS } from "../../cli/format/listing-flags.ts";
 import { exportCommand, importCommand } from "./volume-data.ts";
 import { move } from "./volume-move.ts";
-import { backupRecord } from "../../api/json/backups-json.ts";
 import { humanDuration } from "../../cli/format/ago.ts";
 import { lastBackupText } from "../../model/status/backup-status.ts";
+import type { VolumeSummary, VolumeCopy } from "../../model/generated/types.ts";
+import { volumeSummary } from "../json/volume-json.ts";
 
 const STYLE: ListingStyle = {
   table: "{{.Name}}\t{{.Home}}\t{{.Size}}\t{{.Copies}}\t{{.Services}}",
@@ -47,15 +47,15 @@ const list = defineCommand({
   arity: { least: 0, most: 0 },
   flags: { ...LISTING_FLAGS, quiet: switchFlag("quiet", "Print only names", { short: "q" }) },
   run: async ({ client, stdout, stderr, clock }, { quiet = false, format }) => {
-    const volumes = await client.get<Volume[]>(VOLUMES_PATH, { size: !quiet });
+    const volumes = await getVolumes(client, { size: !quiet });
     const table =
       STYLE.table +
-      (volumes.some(({ Backup }) => Backup) ? "\t{{.Backup}}" : "") +
-      (volumes.some(({ Path }) => Path) ? "\t{{.Path}}" : "");
+      (volumes.some(({ backup }) => backup) ? "\t{{.Backup}}" : "") +
+      (volumes.some(({ path }) => path) ? "\t{{.Path}}" : "");
     const rows = volumes.map((each) => volumeRow(each, clock.wallMs()));
     printListing(stdout, rows, { ...STYLE, table }, quiet ? "{{.Name}}" : format);
     if (quiet || format !== undefined) return;
-    for (const { Problem: problem } of escapeForTerminal(stderr, volumes))
+    for (const { problem } of escapeForTerminal(stderr, volumes))
       if (problem !== "") stderr.write(`WARNING: ${problem}\n`);
   },
 });
@@ -68,7 +68,7 @@ const inspect = defineCommand({
   seeAlso: ["skein volume ls   list all volumes"],
   arity: { least: 1, most: Infinity },
   flags: { format: INSPECT_FLAGS.format },
-  run: inspection((client, name) => client.get<Volume>(volumePath(name), { size: true })),
+  run: inspection((client, name) => client.get<object>(volumePath(name), { size: true })),
 });
 
 const choose = defineCommand({
@@ -84,7 +84,10 @@ const choose = defineCommand({
   flags: { yes: YES_FLAG },
   run: async (context, { yes = false }, [name = "", node = ""]) => {
     const { client, stdout } = context;
-    const question = choiceQuestion(await client.get<Volume>(volumePath(name)), node);
+    const question = choiceQuestion(
+      volumeSummary.read(await client.get(volumePath(name)), ""),
+      node,
+    );
     if (!yes && question !== undefined) await requireConsent(context, question);
     await client.post(`${volumePath(name)}/home`, undefined, { query: { node } });
     stdout.write(`${name}\n`);
@@ -104,9 +107,9 @@ const forget = defineCommand({
   flags: { yes: YES_FLAG },
   run: async (context, { yes = false }, [name = ""]) => {
     const { client, stdout } = context;
-    const { Copies: copies } = await client.get<Volume>(volumePath(name));
+    const { copies } = volumeSummary.read(await client.get(volumePath(name)), "");
     const where =
-      copies.length === 0 ? "" : ` on ${copies.map((each) => each.Hostname).join(", ")}`;
+      copies.length === 0 ? "" : ` on ${copies.map((each) => each.hostname).join(", ")}`;
     if (!yes)
       await requireConsent(
         context,
@@ -141,7 +144,7 @@ const remove = defineCommand({
     const { client, stdout, stderr } = context;
     if (node === "") refuse("--node: give the name or ID of a node");
     const what = superseded ? "the superseded copies" : "all data";
-    const paths = new Map((await listVolumes(client)).map(({ Name, Path }) => [Name, Path]));
+    const paths = new Map((await listVolumes(client)).map(({ name, path }) => [name, path]));
     const verb = names.every((name) => paths.get(name)) ? "Stop tracking" : "Delete";
     const question = `${verb} ${what} of ${names.join(", ")} on ${node ?? "all nodes"}?`;
     if (!yes) await requireConsent(context, question);
@@ -169,40 +172,37 @@ export const VOLUME_COMMANDS = [
   remove,
 ];
 
-function choiceQuestion(chosen: Volume, node: string): string | undefined {
-  const isNamed = (copy: VolumeCopy): boolean => copy.Hostname === node || copy.NodeID === node;
+function choiceQuestion(chosen: VolumeSummary, node: string): string | undefined {
+  const isNamed = (copy: VolumeCopy): boolean => copy.hostname === node || copy.nodeId === node;
   const home = homeOf(chosen);
   if (!home || isNamed(home)) return undefined;
-  const isOld = chosen.Copies.find(isNamed)?.Role === "superseded";
+  const isOld = chosen.copies.find(isNamed)?.role === "superseded";
   const warning = isOld ? `The copy on ${node} is superseded, and lacks all later writes. ` : "";
-  return `${warning}Use the data of ${chosen.Name} on ${node} instead of that on ${home.Hostname}?`;
+  return `${warning}Use the data of ${chosen.name} on ${node} instead of that on ${home.hostname}?`;
 }
 
-function volumeRow(each: Volume, nowMs: number): Row {
+function volumeRow(each: VolumeSummary, nowMs: number): Row {
   const home = homeOf(each);
   const texts = new Map(
-    each.Copies.map((copy) => {
-      const isMarked = copy.Role === "missing" || copy.Role === "superseded";
-      return [copy, isMarked ? `${copy.Hostname} (${copy.Role})` : copy.Hostname];
+    each.copies.map((copy) => {
+      const isMarked = copy.role === "missing" || copy.role === "superseded";
+      return [copy, isMarked ? `${copy.hostname} (${copy.role})` : copy.hostname];
     }),
   );
-  const size = (home ?? each.Copies[0])?.UsageData?.Size;
+  const size = (home ?? each.copies[0])?.size?.bytes;
   return {
-    Name: each.Name,
+    Name: each.name,
     Home: (home && texts.get(home)) ?? "",
     Size: size === undefined ? "N/A" : formatBytes(size),
     Copies: [...texts]
       .flatMap(([copy, text]) => (copy === home ? [] : text))
       .sort()
       .join(", "),
-    Services: each.Services.join(", "),
-    Problem: each.Problem,
-    Path: each.Path ?? "",
-    Backup: each.Backup
-      ? lastBackupText(
-          backupRecord.read(each.Backup, ""),
-          (ms) => `${humanDuration(nowMs - ms)} ago`,
-        )
+    Services: each.services.join(", "),
+    Problem: each.problem,
+    Path: each.path,
+    Backup: each.backup
+      ? lastBackupText(each.backup, (ms) => `${humanDuration(nowMs - ms)} ago`)
       : "",
   };
 }

@@ -4,12 +4,12 @@ import { readFile } from "node:fs/promises";
 import { join } from "node:path";
 import { STAGING_PREFIX } from "../../../src/model/task/named-volumes.ts";
 import { homeOf, volumePath } from "../../../src/volumes/cli/volume-client.ts";
-import type { Volume } from "../../../src/volumes/cli/volume-types.ts";
 import { until } from "../rig/shell.ts";
 import { Cluster } from "../skein/cluster.ts";
 import { DISKS } from "./disks.ts";
 import { record } from "./records.ts";
 import { PATIENCE, UNSYNCED, VOLUMES, checksumsOf, fetchAcrossHosts, runSteps } from "./scene.ts";
+import { volumeSummary } from "../../../src/volumes/json/volume-json.ts";
 
 async function recordUnsynced(): Promise<void> {
   for (const { label, path } of DISKS) {
@@ -32,7 +32,9 @@ async function recordVolumes(cluster: Cluster): Promise<void> {
     await until(`${host.name} has no staging volumes`, isClean, PATIENCE);
   }
   for (const name of VOLUMES) {
-    const home = homeOf(await cluster.daemon(1).read<Volume>(volumePath(name)))?.Hostname ?? "";
+    const home =
+      homeOf(volumeSummary.read(await cluster.daemon(1).read(volumePath(name)), ""))?.hostname ??
+      "";
     const host = cluster.rig.hosts.find((each) => each.name === home);
     record("after", "volume", { name, home, checksums: host ? await checksumsOf(host, name) : "" });
   }

@@ -1,7 +1,6 @@
 import { cp, mkdir, rm } from "node:fs/promises";
 import { join } from "node:path";
 import { messageOf } from "../../../src/base/errors.ts";
-import type { Volume } from "../../../src/volumes/cli/volume-types.ts";
 import { importImages, tagOf } from "../projects/debian-images.ts";
 import { CADDY_IMAGES, importCaddy } from "../proxy/caddy-image.ts";
 import { send } from "../proxy/client.ts";
@@ -12,6 +11,7 @@ import type { Daemon } from "../skein/daemon.ts";
 import { IMAGE } from "../rig/engine-image.ts";
 import { startRegistry } from "../rig/registry.ts";
 import { installBuildx } from "../images/support.ts";
+import { volumeSummary } from "../../../src/volumes/json/volume-json.ts";
 
 /** Every host has its own copy of the project at this path. */
 export const FOLDER = "/srv/shop";
@@ -64,8 +64,8 @@ export class RecoveryScene {
 
   /** Adds a row, and names the hosts for the next procedure. */
   async begin(): Promise<void> {
-    const { Copies: copies } = await this.hosts[0].read<Volume>("/skein/volumes/shop_db");
-    const home = this.hosts.find(({ name }) => name === copies[0]?.Hostname)!;
+    const { copies } = volumeSummary.read(await this.hosts[0].read("/skein/volumes/shop_db"), "");
+    const home = this.hosts.find(({ name }) => name === copies[0]?.hostname)!;
     const [first, third] = this.hosts.filter((each) => each !== home);
     this.hosts = [first!, home, third!];
     this.ids = await Promise.all(this.hosts.map(idOf));

@@ -53,23 +53,17 @@ const healthcheck: JsonCodec<HealthConfig> = named(
   ),
 );
 
-const dnsConfig: JsonCodec<ContainerSpec_DNSConfig> = record<ContainerSpec_DNSConfig>(
-  makeContainerSpec_DNSConfig,
-  {
-    nameservers: omitEmpty("Nameservers", texts),
-    search: omitEmpty("Search", texts),
-    options: omitEmpty("Options", texts),
-  },
-);
+const dnsConfig: JsonCodec<ContainerSpec_DNSConfig> = record(makeContainerSpec_DNSConfig, {
+  nameservers: omitEmpty("Nameservers", texts),
+  search: omitEmpty("Search", texts),
+  options: omitEmpty("Options", texts),
+});
 
-const ulimit: JsonCodec<ContainerSpec_Ulimit> = record<ContainerSpec_Ulimit>(
-  makeContainerSpec_Ulimit,
-  {
-    name: always("Name", text),
-    hard: always("Hard", int64),
-    soft: always("Soft", int64),
-  },
-);
+const ulimit: JsonCodec<ContainerSpec_Ulimit> = record(makeContainerSpec_Ulimit, {
+  name: always("Name", text),
+  hard: always("Hard", int64),
+  soft: always("Soft", int64),
+});
 
 const isolation = choice(
   {
@@ -83,7 +77,7 @@ const isolation = choice(
 /** Fields are in Docker's order. */
 export const containerSpec: JsonCodec<ContainerSpec> = named(
   "ContainerSpec",
-  record<ContainerSpec>(makeContainerSpec, {
+  record(makeContainerSpec, {
     image: omitEmpty("Image", text),
     labels: omitEmpty("Labels", textMap),
     command: omitEmpty("Command", texts),

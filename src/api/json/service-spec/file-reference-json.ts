@@ -20,18 +20,18 @@ import {
 } from "../codec/json-codec.ts";
 import { text, uint32 } from "../codec/values.ts";
 
-const fileTarget: JsonCodec<FileTarget> = record<FileTarget>(makeFileTarget, {
+const fileTarget: JsonCodec<FileTarget> = record(makeFileTarget, {
   name: always("Name", text),
   uid: always("UID", text),
   gid: always("GID", text),
   mode: always("Mode", uint32),
 });
 
-const runtimeTarget: JsonCodec<RuntimeTarget> = record<RuntimeTarget>(makeRuntimeTarget, {});
+const runtimeTarget: JsonCodec<RuntimeTarget> = record(makeRuntimeTarget, {});
 
 export const secretReference: JsonCodec<SecretReference> = named(
   "SecretReference",
-  record<SecretReference>(makeSecretReference, {
+  record(makeSecretReference, {
     file: nullable("File", fileTarget),
     secretId: always("SecretID", text),
     secretName: always("SecretName", text),
@@ -41,7 +41,7 @@ export const secretReference: JsonCodec<SecretReference> = named(
 export const configReference: JsonCodec<ConfigReference> = named(
   "ConfigReference",
   mapped(
-    record<ConfigReference>(makeConfigReference, {
+    record(makeConfigReference, {
       file: omitEmpty("File", fileTarget),
       runtime: omitEmpty("Runtime", runtimeTarget),
       configId: always("ConfigID", text),

@@ -56,7 +56,7 @@ const propagation = choice(
   },
 );
 
-const bindOptions: JsonCodec<Mount_BindOptions> = record<Mount_BindOptions>(makeMount_BindOptions, {
+const bindOptions: JsonCodec<Mount_BindOptions> = record(makeMount_BindOptions, {
   propagation: omitEmpty("Propagation", propagation),
   nonrecursive: omitEmpty("NonRecursive", flag),
   createmountpoint: omitEmpty("CreateMountpoint", flag),
@@ -64,15 +64,12 @@ const bindOptions: JsonCodec<Mount_BindOptions> = record<Mount_BindOptions>(make
   readonlyforcerecursive: omitEmpty("ReadOnlyForceRecursive", flag),
 });
 
-const volumeOptions: JsonCodec<Mount_VolumeOptions> = record<Mount_VolumeOptions>(
-  makeMount_VolumeOptions,
-  {
-    nocopy: omitEmpty("NoCopy", flag),
-    labels: omitEmpty("Labels", textMap),
-    subpath: omitEmpty("Subpath", text),
-    driverConfig: omitEmpty("DriverConfig", driver),
-  },
-);
+const volumeOptions: JsonCodec<Mount_VolumeOptions> = record(makeMount_VolumeOptions, {
+  nocopy: omitEmpty("NoCopy", flag),
+  labels: omitEmpty("Labels", textMap),
+  subpath: omitEmpty("Subpath", text),
+  driverConfig: omitEmpty("DriverConfig", driver),
+});
 
 const tmpfsOptionList: JsonCodec<string> = mapped(
   listOf(listOf(text)),
@@ -80,14 +77,11 @@ const tmpfsOptionList: JsonCodec<string> = mapped(
   tmpfsOptionsOf,
 );
 
-const tmpfsOptions: JsonCodec<Mount_TmpfsOptions> = record<Mount_TmpfsOptions>(
-  makeMount_TmpfsOptions,
-  {
-    sizeBytes: omitEmpty("SizeBytes", int64),
-    mode: omitEmpty("Mode", uint32),
-    options: omitEmpty("Options", tmpfsOptionList),
-  },
-);
+const tmpfsOptions: JsonCodec<Mount_TmpfsOptions> = record(makeMount_TmpfsOptions, {
+  sizeBytes: omitEmpty("SizeBytes", int64),
+  mode: omitEmpty("Mode", uint32),
+  options: omitEmpty("Options", tmpfsOptionList),
+});
 
 export const mount: JsonCodec<Mount> = named(
   "Mount",

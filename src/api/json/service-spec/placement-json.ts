@@ -6,28 +6,24 @@ import {
   type Placement,
   type PlacementPreference,
   type Platform,
-  type SpreadOver,
 } from "../../../model/generated/types.ts";
 import { always, named, nullable, omitEmpty, record, type JsonCodec } from "../codec/json-codec.ts";
 import { listOf, text, uint64 } from "../codec/values.ts";
 
 export const platform: JsonCodec<Platform> = named(
   "Platform",
-  record<Platform>(makePlatform, {
+  record(makePlatform, {
     architecture: omitEmpty("Architecture", text),
     os: omitEmpty("OS", text),
   }),
 );
 
-const preference: JsonCodec<PlacementPreference> = record<PlacementPreference>(
-  makePlacementPreference,
-  {
-    spread: nullable(
-      "Spread",
-      record<SpreadOver>(makeSpreadOver, { spreadDescriptor: always("SpreadDescriptor", text) }),
-    ),
-  },
-);
+const preference: JsonCodec<PlacementPreference> = record(makePlacementPreference, {
+  spread: nullable(
+    "Spread",
+    record(makeSpreadOver, { spreadDescriptor: always("SpreadDescriptor", text) }),
+  ),
+});
 
 /** Empty preferences are dropped. */
 export const placement: JsonCodec<Placement> = named(

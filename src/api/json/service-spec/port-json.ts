@@ -35,7 +35,7 @@ const resolutionMode = choice(
 
 export const portConfig: JsonCodec<PortConfig> = named(
   "PortConfig",
-  record<PortConfig>(makePortConfig, {
+  record(makePortConfig, {
     name: omitEmpty("Name", text),
     protocol: omitEmpty("Protocol", protocol),
     targetPort: omitEmpty("TargetPort", uint32),
@@ -46,7 +46,7 @@ export const portConfig: JsonCodec<PortConfig> = named(
 
 export const endpointSpec: JsonCodec<EndpointSpec> = named(
   "EndpointSpec",
-  record<EndpointSpec>(makeEndpointSpec, {
+  record(makeEndpointSpec, {
     mode: omitEmpty("Mode", resolutionMode),
     ports: omitEmpty("Ports", listOf(portConfig)),
   }),

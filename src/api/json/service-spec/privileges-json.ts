@@ -60,60 +60,51 @@ function refuse(problem: string): never {
   return badRequest(`invalid CredentialSpec: ${problem}`);
 }
 
-const selinuxContext: JsonCodec<Privileges_SELinuxContext> = record<Privileges_SELinuxContext>(
-  makePrivileges_SELinuxContext,
-  {
-    disable: always("Disable", flag),
-    user: always("User", text),
-    role: always("Role", text),
-    type: always("Type", text),
-    level: always("Level", text),
-  },
-);
+const selinuxContext: JsonCodec<Privileges_SELinuxContext> = record(makePrivileges_SELinuxContext, {
+  disable: always("Disable", flag),
+  user: always("User", text),
+  role: always("Role", text),
+  type: always("Type", text),
+  level: always("Level", text),
+});
 
-const seccomp: JsonCodec<Privileges_SeccompOpts> = record<Privileges_SeccompOpts>(
-  makePrivileges_SeccompOpts,
-  {
-    mode: omitEmpty(
-      "Mode",
-      choice(
-        {
-          default: Privileges_SeccompOpts_SeccompMode.DEFAULT,
-          unconfined: Privileges_SeccompOpts_SeccompMode.UNCONFINED,
-          custom: Privileges_SeccompOpts_SeccompMode.CUSTOM,
-        },
-        {
-          empty: Privileges_SeccompOpts_SeccompMode.DEFAULT,
-          unknown: (word) => `invalid SeccompMode: ${JSON.stringify(word)}`,
-        },
-      ),
+const seccomp: JsonCodec<Privileges_SeccompOpts> = record(makePrivileges_SeccompOpts, {
+  mode: omitEmpty(
+    "Mode",
+    choice(
+      {
+        default: Privileges_SeccompOpts_SeccompMode.DEFAULT,
+        unconfined: Privileges_SeccompOpts_SeccompMode.UNCONFINED,
+        custom: Privileges_SeccompOpts_SeccompMode.CUSTOM,
+      },
+      {
+        empty: Privileges_SeccompOpts_SeccompMode.DEFAULT,
+        unknown: (word) => `invalid SeccompMode: ${JSON.stringify(word)}`,
+      },
     ),
-    profile: omitEmpty("Profile", base64),
-  },
-);
+  ),
+  profile: omitEmpty("Profile", base64),
+});
 
-const apparmor: JsonCodec<Privileges_AppArmorOpts> = record<Privileges_AppArmorOpts>(
-  makePrivileges_AppArmorOpts,
-  {
-    mode: omitEmpty(
-      "Mode",
-      choice(
-        {
-          default: Privileges_AppArmorOpts_AppArmorMode.DEFAULT,
-          disabled: Privileges_AppArmorOpts_AppArmorMode.DISABLED,
-        },
-        {
-          empty: Privileges_AppArmorOpts_AppArmorMode.DEFAULT,
-          unknown: (word) => `invalid AppArmorMode: ${JSON.stringify(word)}`,
-        },
-      ),
+const apparmor: JsonCodec<Privileges_AppArmorOpts> = record(makePrivileges_AppArmorOpts, {
+  mode: omitEmpty(
+    "Mode",
+    choice(
+      {
+        default: Privileges_AppArmorOpts_AppArmorMode.DEFAULT,
+        disabled: Privileges_AppArmorOpts_AppArmorMode.DISABLED,
+      },
+      {
+        empty: Privileges_AppArmorOpts_AppArmorMode.DEFAULT,
+        unknown: (word) => `invalid AppArmorMode: ${JSON.stringify(word)}`,
+      },
     ),
-  },
-);
+  ),
+});
 
 export const privileges: JsonCodec<Privileges> = named(
   "Privileges",
-  record<Privileges>(makePrivileges, {
+  record(makePrivileges, {
     credentialSpec: nullable("CredentialSpec", credentialSpec),
     selinuxContext: nullable("SELinuxContext", selinuxContext),
     seccomp: omitEmpty("Seccomp", seccomp),

@@ -5,9 +5,7 @@ import {
   makeNamedGenericResource,
   makeResourceRequirements,
   makeResources,
-  type DiscreteGenericResource,
   type GenericResource,
-  type NamedGenericResource,
   type ResourceRequirements,
   type Resources,
 } from "../../../model/generated/types.ts";
@@ -16,17 +14,17 @@ import { int64, int64IfSet, listOf, text } from "../codec/values.ts";
 
 const genericResource: JsonCodec<GenericResource> = named(
   "GenericResource",
-  record<GenericResource>(makeGenericResource, {
+  record(makeGenericResource, {
     namedResourceSpec: omitEmpty(
       "NamedResourceSpec",
-      record<NamedGenericResource>(makeNamedGenericResource, {
+      record(makeNamedGenericResource, {
         kind: omitEmpty("Kind", text),
         value: omitEmpty("Value", text),
       }),
     ),
     discreteResourceSpec: omitEmpty(
       "DiscreteResourceSpec",
-      record<DiscreteGenericResource>(makeDiscreteGenericResource, {
+      record(makeDiscreteGenericResource, {
         kind: omitEmpty("Kind", text),
         value: omitEmpty("Value", int64),
       }),
@@ -37,7 +35,7 @@ const genericResource: JsonCodec<GenericResource> = named(
 export const genericResources: JsonCodec<readonly GenericResource[]> = listOf(genericResource);
 
 /** Used for node capacity and task reservations. */
-export const resources: JsonCodec<Resources> = record<Resources>(makeResources, {
+export const resources: JsonCodec<Resources> = record(makeResources, {
   nanoCpus: omitEmpty("NanoCPUs", int64),
   memoryBytes: omitEmpty("MemoryBytes", int64),
   generic: omitEmpty("GenericResources", genericResources),

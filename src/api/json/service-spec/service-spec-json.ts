@@ -50,7 +50,7 @@ const mode: JsonCodec<Mode> = named(
           replicas: omitEmpty("Replicas", uint64IfSet),
         }),
       ),
-      global: omitEmpty("Global", record<GlobalService>(makeGlobalService, {})),
+      global: omitEmpty("Global", record(makeGlobalService, {})),
       replicatedJob: omitEmpty(
         "ReplicatedJob",
         record<ReplicatedJob>(
@@ -62,7 +62,7 @@ const mode: JsonCodec<Mode> = named(
           },
         ),
       ),
-      globalJob: omitEmpty("GlobalJob", record<GlobalJob>(makeGlobalJob, {})),
+      globalJob: omitEmpty("GlobalJob", record(makeGlobalJob, {})),
     }),
     (modes) => {
       const modeCount = Object.values(modes).filter((each) => each !== undefined).length;

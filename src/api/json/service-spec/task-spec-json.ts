@@ -34,7 +34,7 @@ const MISMATCHED = "mismatched Runtime and *Spec fields";
 /** `Target` is a network name or id. Clients cannot choose addresses. */
 export const networkAttachmentConfig: JsonCodec<NetworkAttachmentConfig> = named(
   "NetworkAttachmentConfig",
-  record<NetworkAttachmentConfig>(makeNetworkAttachmentConfig, {
+  record(makeNetworkAttachmentConfig, {
     target: omitEmpty("Target", text),
     aliases: omitEmpty("Aliases", listOf(text)),
     driverAttachmentOpts: omitEmpty("DriverOpts", textMap),
@@ -70,7 +70,7 @@ const shape: JsonCodec<TaskSpecShape> = record<TaskSpecShape>(
     plugin: omitEmpty("PluginSpec", anything),
     attachment: omitEmpty(
       "NetworkAttachmentSpec",
-      record<NetworkAttachmentSpec>(makeNetworkAttachmentSpec, {
+      record(makeNetworkAttachmentSpec, {
         containerId: always("ContainerID", text),
       }),
     ),

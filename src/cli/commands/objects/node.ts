@@ -148,11 +148,11 @@ const update = defineCommand({
     await updateNode(client, name, change);
     warnAboutLabels(context, "node", Object.fromEntries(flags.labelAdd ?? []));
     stdout.write(`${name}\n`);
-    for (const { Name: volume, Services: users } of escapeForTerminal(stderr, volumes)) {
+    for (const { name: volume, services: users } of escapeForTerminal(stderr, volumes)) {
       for (const user of users)
         stderr.write(`WARNING: ${user} will wait for ${name}, the home of volume ${volume}\n`);
     }
-    if (volumes.some(({ Services: users }) => users.length > 0))
+    if (volumes.some(({ services: users }) => users.length > 0))
       stderr.write("To take them along, repeat the command with --move-volumes.\n");
     if (volumes.length > 0) await untilGuarded(context, name);
     if (flags.wait !== true) return;
@@ -248,10 +248,7 @@ const remove = defineCommand({
       const volumes = await volumesAt(client, name);
       await client.delete(nodePath(name), force ? { force: 1 } : {});
       stdout.write(`${name}\n`);
-      for (const { Name: volume, Path: path, Backup: backup } of escapeForTerminal(
-        stderr,
-        volumes,
-      )) {
+      for (const { name: volume, path, backup } of escapeForTerminal(stderr, volumes)) {
         stderr.write(
           `WARNING: volume ${volume}${path ? ` (${path})` : ""} was on ${name}. Its tasks wait until you run ` +
             (backup ? `"${program} volume restore --lost", ` : "") +

@@ -56,9 +56,15 @@ export const rebalance = defineCommand({
     const { client } = context;
     if (plan && stop) refuse("--plan and --stop cannot be combined");
     if (plan) {
-      const { Moves: moves, Notes } = await client.get<Moves>(`${PATH}/plan`);
-      const Tasks = moves.map(({ Name, From, To }) => ({ Name, From, To, Action: "move" }));
-      printPlan(context, { Objects: [], Tasks, Notes });
+      const { Moves: moves, Notes: notes } = await client.get<Moves>(`${PATH}/plan`);
+      const tasks = moves.map(({ Name: name, From: from, To: to }) => ({
+        name,
+        action: "move",
+        from,
+        to,
+        reason: "",
+      }));
+      printPlan(context, { objects: [], tasks, notes });
       return;
     }
     await client.post(stop ? `${PATH}/stop` : PATH, undefined);

@@ -1,13 +1,15 @@
 import { fieldText, missingText } from "../../../model/board/text.ts";
 import { servicePath } from "../../client/services.ts";
 import { PLAN_FLAG, defineCommand } from "../../command.ts";
-import type { Revision } from "../../../plans/cli/plan-types.ts";
 import { WAIT_FLAGS } from "../../flags/service-create-flags.ts";
 import { ago } from "../../format/ago.ts";
 import { printListing, type ListingStyle } from "../../format/listing.ts";
 import { showPlan } from "../../../plans/cli/show-plan.ts";
 import { waitForService } from "../../progress/wait.ts";
 import { LISTING_FLAGS } from "../../format/listing-flags.ts";
+import { revision } from "../../../api/json/plan-json.ts";
+import { time } from "../../../api/json/time-json.ts";
+import { listOf } from "../../../api/json/codec/values.ts";
 
 const STYLE: ListingStyle = {
   table: "{{.Revision}}\t{{.CreatedAt}}\t{{.Author}}\t{{.Changes}}",
@@ -24,24 +26,19 @@ export const history = defineCommand({
   arity: { least: 1, most: 1 },
   flags: { format: LISTING_FLAGS.format },
   run: async ({ client, stdout, clock }, { format }, [name = ""]) => {
-    const revisions = await client.get<Revision[]>(`${servicePath(name)}/revisions`);
-    const rows = revisions.map(
-      ({ Number: number, CreatedAt: time, Author, Cause, Fields, Missing }) => ({
-        Revision: String(number),
-        CreatedAt: time === undefined ? "unknown" : ago(time, clock.wallMs()),
-        CreatedTime: time ?? "",
-        Author: Author ?? "unknown",
-        Changes: [
-          Cause ?? [],
-          Fields.map(({ Name, Before, After }) =>
-            fieldText({ name: Name, before: Before, after: After }),
-          ),
-          missingText(Missing),
-        ]
-          .flat()
-          .join("; "),
-      }),
-    );
+    const revisions = await client.get(`${servicePath(name)}/revisions`);
+    const rows = listOf(revision)
+      .read(revisions, "")
+      .map(({ number, at, author, cause, fields, missing }) => {
+        const created = at && String(time.write(at));
+        return {
+          Revision: String(number),
+          CreatedAt: created === undefined ? "unknown" : ago(created, clock.wallMs()),
+          CreatedTime: created ?? "",
+          Author: author || "unknown",
+          Changes: [cause || [], fields.map(fieldText), missingText(missing)].flat().join("; "),
+        };
+      });
     printListing(stdout, rows, STYLE, format);
   },
 });

@@ -23,6 +23,9 @@ import {
 } from "../../../model/labels/stack-versions.ts";
 import { deepEqual } from "../../../base/object/deep-equal.ts";
 import type { Labels } from "../../../model/labels/schema/label.ts";
+import type { DataUse } from "../../../model/generated/types.ts";
+import { dataUse } from "../../../api/json/plan-json.ts";
+import { listOf } from "../../../api/json/codec/values.ts";
 
 type SecretOrConfig = Secret | Config;
 type Kind = "secrets" | "configs";
@@ -216,33 +219,27 @@ export async function removeUnused(
   old: readonly StoredId[],
 ): Promise<readonly string[]> {
   if (old.length === 0) return [];
-  const used = new Set((await listDataUses(client)).map(({ ID: id }) => id));
+  const used = new Set((await listDataUses(client)).map(({ id }) => id));
   const unused = old.filter(({ id }) => !used.has(id));
   for (const { id } of unused) await client.delete(`/${kind}/${id}`);
   return unused.map(({ name }) => name);
 }
 
-interface DataUse {
-  readonly ID: string;
-  readonly ServiceID: string;
-  readonly EndsWithUpdate?: boolean;
-}
-
 /** Docker and older leaders lack the route, and reveal only the last two specs. */
 export async function listDataUses(client: EngineClient): Promise<readonly DataUse[]> {
-  const uses = await client.get<DataUse[]>("/swarm/data-uses").catch((error: unknown) => {
+  const uses = await client.get<unknown[]>("/swarm/data-uses").catch((error: unknown) => {
     // An older daemon takes it for a request to the engine, which a deployer may not make.
     if (!["notFound", "permissionDenied"].includes(errorCodeOf(error))) throw error;
     return undefined;
   });
-  if (uses) return uses;
+  if (uses) return listOf(dataUse).read(uses, "");
   return (await client.get<Service[]>("/services")).flatMap((service) =>
     [service.Spec, service.PreviousSpec].flatMap((spec) => {
       const container = spec?.TaskTemplate.ContainerSpec;
       return [
         ...(container?.Secrets ?? []).map(({ SecretID }) => SecretID),
         ...(container?.Configs ?? []).map(({ ConfigID }) => ConfigID),
-      ].map((ID) => ({ ID, ServiceID: service.ID, EndsWithUpdate: spec !== service.Spec }));
+      ].map((id) => ({ id, serviceId: service.ID, endsWithUpdate: spec !== service.Spec }));
     }),
   );
 }

@@ -91,7 +91,7 @@ async function checkExternalVolumes(
   const services = await listStackObjects<Service>(client, "services", stack);
   for (const [key, volume] of externals) {
     const name = scopedName(stack, key, volume);
-    if (name.includes("{{") || listed.some(({ Name }) => Name === name)) continue;
+    if (name.includes("{{") || listed.some((each) => each.name === name)) continue;
     if (services.some((service) => mountsAny(service, new Set([name])))) continue;
     // The list omits volumes with a driver or options.
     if (await client.isDeployer()) continue;

@@ -75,7 +75,7 @@ async function removeProject(
     return planRemoval(context, {
       services: removed,
       stacks: named || kept.length > 0 ? [] : [stack],
-      volumes: volumes.map(({ Name: name }) => name),
+      volumes: volumes.map(({ name }) => name),
     });
   }
   if (options.volumes && options.yes !== true) await confirmDeletion(context, scope);

@@ -36,7 +36,7 @@ export async function chooseVolumes(
   const services = servicesOf(scope);
   const chosen: VolumeRemoval[] = [];
   for (const volume of await listVolumes(client)) {
-    const { Name: name } = volume;
+    const { name } = volume;
     if (scope.named && !isAmong(scope.named, name)) continue;
     const entries = scope.recorded.filter((each) => isEntryOf(each, volume));
     if (isAmong(external, name) || (entries.length === 0 && !isAmong(declared, name))) continue;
@@ -48,16 +48,16 @@ export async function chooseVolumes(
       stderr.write(`Keeping volume ${name}: to delete it, ${first}run 'skein volume rm ${name}'\n`);
       continue;
     }
-    const foreign = foreignCopies(volume, entries);
+    const foreign = foreignCopies(volume.copies, entries);
     const kept =
-      foreign.length > 0 ? keptCopies(volume.Copies, entries, await connectedIdOf(context)) : [];
+      foreign.length > 0 ? keptCopies(volume.copies, entries, await connectedIdOf(context)) : [];
     if (kept.length > 0) {
-      const hosts = kept.map(({ Hostname }) => Hostname).join(", ");
+      const hosts = kept.map(({ hostname }) => hostname).join(", ");
       stderr.write(
         `Keeping volume ${name} on ${hosts}, where it may belong to another project: to delete it, run 'skein volume rm ${name}'\n`,
       );
     }
-    if (kept.length === 0 || kept.length < volume.Copies.length) chosen.push({ ...volume, kept });
+    if (kept.length === 0 || kept.length < volume.copies.length) chosen.push({ ...volume, kept });
   }
   return chosen;
 }
@@ -67,8 +67,8 @@ export async function confirmDeletion(context: CommandContext, scope: DownScope)
   if (!mustNameCluster(context)) return;
   const volumes = await chooseVolumes({ ...context, stderr: NULL_OUTPUT }, scope);
   if (volumes.length === 0) return;
-  const lines = volumes.map(({ Name: name, Copies: copies, kept = [] }) => {
-    const hosts = copies.flatMap((copy) => (kept.includes(copy) ? [] : copy.Hostname));
+  const lines = volumes.map(({ name, copies, kept = [] }) => {
+    const hosts = copies.flatMap((copy) => (kept.includes(copy) ? [] : copy.hostname));
     return hosts.length === 0 ? `  ${name}` : `  ${name} on ${hosts.join(", ")}`;
   });
   const cluster = describeCluster(context, await context.client.get<Info>("/info"));
@@ -91,10 +91,10 @@ export async function forgetDeletedData(
   const listed = await listVolumes(client);
   const volumes = recorded.filter((entry) =>
     listed.some(
-      (each) => isEntryOf(entry, each) && each.Copies.some((copy) => isOwn(copy, [entry])),
+      (each) => isEntryOf(entry, each) && each.copies.some((copy) => isOwn(copy, [entry])),
     ),
   );
-  const hasDirectory = listed.some(({ Name: name }) => isPathName(stack, name));
+  const hasDirectory = listed.some(({ name }) => isPathName(stack, name));
   const hasUnlisted = [...(project?.model.volumes.values() ?? [])].some(
     (each) =>
       isExternal(each) || each.driver_opts !== undefined || (each.driver ?? "local") !== "local",

@@ -8,11 +8,10 @@ import type { Task } from "../../../cli/engine-api/task.ts";
 import type { Traces } from "../../core/up/path-history.ts";
 import type { Swarm } from "../../../cli/engine-api/swarm.ts";
 import type { Info } from "../../../cli/engine-api/system.ts";
-import type { Node } from "../../../model/generated/types.ts";
+import type { Node, VolumeSummary } from "../../../model/generated/types.ts";
 import { LABELS } from "../../../model/labels/table.ts";
 import { GATES, gatedNode, gateRefusal } from "../../../model/node/feature-gate.ts";
 import { homeOf, listVolumes } from "../../../volumes/cli/volume-client.ts";
-import type { Volume } from "../../../volumes/cli/volume-types.ts";
 import type { ClusterData, PathCluster } from "../../core/up/host-path.ts";
 import { listStackObjects } from "../stack/stack-labels.ts";
 
@@ -32,7 +31,7 @@ export async function readPathCluster(client: EngineClient): Promise<PathCluster
     .map((each) => nodeJson.read(each, ""))
     .map((node) => ({ ...node, role: node.spec.desiredRole }));
   const existing = volumes
-    .map((each) => [each.Name, dataOf(each)] as const)
+    .map((each) => [each.name, dataOf(each)] as const)
     .filter(([, { nodeIds }]) => nodeIds.length > 0);
   const data = new Map(existing);
   for (const [name, labelled] of labelledDirectories(nodes))
@@ -47,17 +46,17 @@ export async function readPathCluster(client: EngineClient): Promise<PathCluster
   };
 }
 
-function dataOf(volume: Volume): ClusterData {
+function dataOf(volume: VolumeSummary): ClusterData {
   const home = homeOf(volume);
-  const copies = home ? [home] : volume.Copies.filter(({ Role: role }) => role === "other");
-  const nodeIds = copies.map(({ NodeID: id }) => id);
+  const copies = home ? [home] : volume.copies.filter(({ role }) => role === "other");
+  const nodeIds = copies.map(({ nodeId }) => nodeId);
   return {
     nodeIds,
-    directory: volume.Path,
-    isMounted: volume.Services.length > 0,
-    identity: volume.Identity ?? "",
-    supersededIds: volume.Copies.flatMap(({ Role, NodeID }) =>
-      Role === "superseded" ? NodeID : [],
+    directory: volume.path || undefined,
+    isMounted: volume.services.length > 0,
+    identity: volume.identity,
+    supersededIds: volume.copies.flatMap(({ role, nodeId }) =>
+      role === "superseded" ? nodeId : [],
     ),
   };
 }

@@ -7,7 +7,6 @@ import {
   removeVolume,
   volumePath,
 } from "../../../volumes/cli/volume-client.ts";
-import type { Volume, VolumeCopy } from "../../../volumes/cli/volume-types.ts";
 import { type CommandContext, refuse } from "../../../cli/command.ts";
 import type { Services } from "../../core/up/order.ts";
 import type { Service } from "../../../cli/engine-api/service.ts";
@@ -15,6 +14,7 @@ import { forEachItem } from "../../../cli/exit.ts";
 import { isVolumeInUse } from "../../../model/status/stored-texts.ts";
 import { LABELS } from "../../../model/labels/table.ts";
 import type { Observation } from "../../../cli/progress/stall-detector.ts";
+import type { VolumeSummary, VolumeCopy } from "../../../model/generated/types.ts";
 
 const SLOT = "{{.Task.Slot}}";
 /** Replaces `SLOT` for a task without a slot, or in slot 0: that of a global service or a job. */
@@ -46,20 +46,20 @@ export function anonymousVolumesOf(services: Services): ReadonlySet<string> {
 export async function existingVolumes(
   { client }: CommandContext,
   names: ReadonlySet<string>,
-): Promise<readonly Volume[]> {
+): Promise<readonly VolumeSummary[]> {
   if (names.size === 0) return [];
-  return (await listVolumes(client)).filter(({ Name: name }) => isAmong(names, name));
+  return (await listVolumes(client)).filter(({ name }) => isAmong(names, name));
 }
 
 /** Returns a service of any stack that still mounts the volume once `removed` are gone. */
 export function otherUserOf(
-  { Services: users = [] }: Partial<Volume>,
+  { services: users }: VolumeSummary,
   removed: readonly Service[],
 ): string | undefined {
   return users.find((name) => !removed.some(({ Spec: spec }) => spec.Name === name));
 }
 
-export interface VolumeRemoval extends Volume {
+export interface VolumeRemoval extends VolumeSummary {
   readonly kept?: readonly VolumeCopy[];
 }
 
@@ -68,14 +68,14 @@ export async function removeVolumes(
   context: CommandContext,
   volumes: readonly VolumeRemoval[],
 ): Promise<void> {
-  const byName = new Map(volumes.map((each) => [each.Name, each]));
+  const byName = new Map(volumes.map((each) => [each.name, each]));
   await forEachItem([...byName.keys()], async (name) => {
     context.stdout.write(`Removing volume ${name}\n`);
     const volume = byName.get(name);
     if (!volume?.kept?.length) return removeWhenUnused(context, name);
-    for (const copy of volume.Copies.toReversed()) {
-      if (copy.Role !== "missing" && !volume.kept.includes(copy))
-        await removeWhenUnused(context, name, copy.NodeID);
+    for (const copy of volume.copies.toReversed()) {
+      if (copy.role !== "missing" && !volume.kept.includes(copy))
+        await removeWhenUnused(context, name, copy.nodeId);
     }
     // The next deployment must neither wait for the deleted home nor take a kept copy.
     if (homeOf(volume)) await context.client.delete(`${volumePath(name)}/home`);

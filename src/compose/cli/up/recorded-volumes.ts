@@ -1,10 +1,13 @@
 import type { EngineClient } from "../../../cli/client/client.ts";
 import type { Service } from "../../../cli/engine-api/service.ts";
 import type { Task } from "../../../cli/engine-api/task.ts";
-import { makeProjectVolume, type ProjectVolume } from "../../../model/generated/types.ts";
+import {
+  makeProjectVolume,
+  type ProjectVolume,
+  type VolumeSummary,
+} from "../../../model/generated/types.ts";
 import { STACK_LABEL } from "../../../model/labels/stack-labels.ts";
 import { listVolumes } from "../../../volumes/cli/volume-client.ts";
-import type { Volume } from "../../../volumes/cli/volume-types.ts";
 import { isExternal } from "../../core/fields/read-resources.ts";
 import { scopedName } from "../../core/model.ts";
 import { anonymousVolumeName } from "../../core/project/volumes.ts";
@@ -19,7 +22,7 @@ export interface VolumeState {
   readonly services: readonly Service[];
   readonly tasks: readonly Task[];
   /** Of the whole cluster. */
-  readonly volumes: readonly Volume[];
+  readonly volumes: readonly VolumeSummary[];
 }
 
 export async function readVolumeState(
@@ -65,8 +68,8 @@ export function volumesToRecord(
     .sort((a, b) => (a.name < b.name ? -1 : 1));
 }
 
-export function isEntryOf({ name }: ProjectVolume, volume: Volume): boolean {
-  return isAmong(new Set([name]), volume.Name);
+export function isEntryOf({ name }: ProjectVolume, volume: VolumeSummary): boolean {
+  return isAmong(new Set([name]), volume.name);
 }
 
 export function declaredVolumes(project: Project | undefined, external: boolean): Set<string> {

@@ -108,7 +108,7 @@ async function deployProject(
   for (const volume of volumes) {
     const user = otherUserOf(volume, checked.removed);
     if (user !== undefined)
-      refuse(`-V cannot renew volume ${volume.Name}: remove it from service ${user} first`);
+      refuse(`-V cannot renew volume ${volume.name}: remove it from service ${user} first`);
   }
   const recreated = new Set(options.forceRecreate || options.renewAnonVolumes ? named.keys() : []);
   const request = { ...options, held, project, deployed, recreated, removed: checked.removed };
@@ -118,7 +118,7 @@ async function deployProject(
       isRelease: true,
       prune: options.removeOrphans,
       nodes: await paths.nodeChanges(),
-      objects: volumes.map(({ Name: name }) => removalOf("volume", name)),
+      objects: volumes.map(({ name }) => removalOf("volume", name)),
     });
   }
   await held.confirm();

@@ -1,10 +1,5 @@
 import type { Service } from "../../../cli/engine-api/service.ts";
-import type { ProjectVolume } from "../../../model/generated/types.ts";
-
-interface Copy {
-  readonly Role: string;
-  readonly NodeID: string;
-}
+import type { ProjectVolume, VolumeCopy } from "../../../model/generated/types.ts";
 
 /** True if `down -v` deletes a recorded volume that the files do not declare. Without files, `services` is undefined. */
 export function isInScope(
@@ -18,32 +13,32 @@ export function isInScope(
 
 /** A copy that no task has used may belong to a Compose project of the same name on that host. */
 export function isOwn(
-  { Role: role, NodeID: id }: Copy,
+  { role, nodeId: id }: VolumeCopy,
   entries: readonly ProjectVolume[],
 ): boolean {
   if (role === "home" || role === "missing") return true;
   return entries.some(({ service, nodeIds }) => service !== "" || nodeIds.includes(id));
 }
 
-export function foreignCopies<T extends Copy>(
-  { Copies: copies = [] }: { readonly Copies?: readonly T[] },
+export function foreignCopies(
+  copies: readonly VolumeCopy[],
   entries: readonly ProjectVolume[],
-): readonly T[] {
+): readonly VolumeCopy[] {
   return copies.filter((copy) => !isOwn(copy, entries));
 }
 
 /** Returns the copies that `down -v` keeps if some are foreign. A deployer has no `connectedId`. */
-export function keptCopies<T extends Copy>(
-  copies: readonly T[],
+export function keptCopies(
+  copies: readonly VolumeCopy[],
   entries: readonly ProjectVolume[],
   connectedId: string | undefined,
-): readonly T[] {
-  const foreign = foreignCopies({ Copies: copies }, entries);
+): readonly VolumeCopy[] {
+  const foreign = foreignCopies(copies, entries);
   // Deleting only the home includes `volume forget`, which a deployer may not run.
   if (connectedId === undefined) return copies;
   if (entries.length > 0 || foreign.length < copies.length) return foreign;
   // The project has not been deployed yet: delete what `docker compose down -v` would.
-  return foreign.filter(({ NodeID: id, Role: role }) => id !== connectedId || role !== "other");
+  return foreign.filter(({ nodeId: id, role }) => id !== connectedId || role !== "other");
 }
 
 /** Returns the volumes of the services `keys`. After a `down`, only the record knows their anonymous ones. */

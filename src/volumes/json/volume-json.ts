@@ -3,29 +3,18 @@ import {
   makeVolumeProgress,
   makeVolumeSize,
   makeVolumeSummary,
-  type VolumeCopy,
-  type VolumeProgress,
-  type VolumeSize,
-  type VolumeSummary,
 } from "../../model/generated/types.ts";
-import {
-  HIDDEN,
-  always,
-  named,
-  omitEmpty,
-  record,
-  type JsonCodec,
-} from "../../api/json/codec/json-codec.ts";
+import { HIDDEN, always, named, omitEmpty, record } from "../../api/json/codec/json-codec.ts";
 import { count, flag, listOf, text } from "../../api/json/codec/values.ts";
 import { backupRecord } from "../../api/json/backups-json.ts";
 
-const volumeSize = record<VolumeSize>(makeVolumeSize, {
+const volumeSize = record(makeVolumeSize, {
   name: HIDDEN,
   nodeId: HIDDEN,
   bytes: always("Size", count),
 });
 
-export const volumeCopy = record<VolumeCopy>(makeVolumeCopy, {
+export const volumeCopy = record(makeVolumeCopy, {
   nodeId: always("NodeID", text),
   hostname: always("Hostname", text),
   role: always("Role", text),
@@ -33,9 +22,9 @@ export const volumeCopy = record<VolumeCopy>(makeVolumeCopy, {
   isGuarded: omitEmpty("Guarded", flag),
 });
 
-export const volumeSummary: JsonCodec<VolumeSummary> = named(
+export const volumeSummary = named(
   "VolumeSummary",
-  record<VolumeSummary>(makeVolumeSummary, {
+  record(makeVolumeSummary, {
     name: always("Name", text),
     path: omitEmpty("Path", text),
     identity: omitEmpty("Identity", text),
@@ -46,7 +35,7 @@ export const volumeSummary: JsonCodec<VolumeSummary> = named(
   }),
 );
 
-export const volumeProgress = record<VolumeProgress>(makeVolumeProgress, {
+export const volumeProgress = record(makeVolumeProgress, {
   step: always("Step", text),
   volumes: always("Volumes", listOf(text)),
   services: always("Services", listOf(text)),

@@ -1,4 +1,5 @@
-interface ImageContents {
+/** The JSON of `/skein/images`, for the daemon and the client. */
+export interface ImageContents {
   /** Names the image in a service's spec. */
   readonly Reference: string;
   readonly Name: string;
@@ -25,9 +26,10 @@ export interface PushedImage extends ImageContents {
 export interface PushProgress {
   readonly Step: "upload" | "replicate";
   readonly Bytes: number;
-  readonly TotalBytes?: number;
+  readonly TotalBytes?: number | undefined;
 }
 
+/** One line of the response to a push. The last one is `Pushed` or `Error`. */
 export interface PushLine {
   readonly Progress?: PushProgress;
   readonly Pushed?: PushedImage;
