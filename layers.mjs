@@ -288,7 +288,6 @@ export const SHELL = {
     "proxy/plan",
     "manager/leader",
   ],
-  "proxy/real": ["base", "system", "security", "proxy/issuance"],
   "proxy/rollout": [
     "base",
     "model",
@@ -333,7 +332,6 @@ export const EDGE = [
   "system/real",
   "security",
   "security/backup",
-  "proxy/real",
   "backups/engine",
   "rpc",
   "rpc/engine-api",

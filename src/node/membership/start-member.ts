@@ -144,7 +144,7 @@ function hostSeams(
       yield* (await import("../../backups/node/orders.ts")).carryOutBackup(call, path);
     },
     gossip: { network: gossipSockets, cipher: gossipCipher },
-    loadIssuance: async () => (await import("../../proxy/real/site-crypto.ts")).realSeams(clock),
+    loadIssuance: async () => (await import("../proxy/site-crypto.ts")).realSeams(clock),
   };
 }
 

@@ -1,4 +1,4 @@
-// The network and the cryptography of issuance. `src/proxy/real` implements them.
+// The network and the cryptography of issuance. `src/node/proxy` implements them.
 
 import type { LeaderDeps } from "../../manager/leader/loop-deps.ts";
 import type { SiteCertificate } from "../../model/generated/types.ts";

@@ -3,7 +3,7 @@ import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import test from "ava";
-import { realSeams } from "../../../src/proxy/real/site-crypto.ts";
+import { realSeams } from "../../../src/node/proxy/site-crypto.ts";
 import { realClock } from "../../../src/system/real/clock.ts";
 import { testNeeding } from "../../support/requirements.ts";
 import { selfSigned } from "./openssl.ts";

@@ -4,7 +4,7 @@ import { X509Certificate, createPrivateKey, type KeyObject } from "node:crypto";
 import { OperationalError } from "../../base/errors.ts";
 import { splitBundle, withNewline } from "../../security/pem.ts";
 import { x509 } from "../../security/x509.ts";
-import type { KeyedChain } from "../issuance/seams.ts";
+import type { KeyedChain } from "../../proxy/issuance/seams.ts";
 import { rejectedPart } from "./caddy-rules.ts";
 
 const MAX_CHAIN_LENGTH = 32_768;

@@ -6,7 +6,7 @@ import { KEY_ALGORITHM, importSigningKey } from "../../security/keys.ts";
 import { issueServerCertificate, publicKeyOf } from "../../security/server-certificate.ts";
 import { x509 } from "../../security/x509.ts";
 import type { Clock } from "../../system/clock.ts";
-import type { IssuanceSeams, SiteCrypto } from "../issuance/seams.ts";
+import type { IssuanceSeams, SiteCrypto } from "../../proxy/issuance/seams.ts";
 import { sendHttps } from "./https.ts";
 import { inspectChain } from "./inspect-chain.ts";
 

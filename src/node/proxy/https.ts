@@ -2,7 +2,7 @@ import type { IncomingMessage } from "node:http";
 import { request } from "node:https";
 import { OperationalError, errnoOf, messageOf } from "../../base/errors.ts";
 import { SKEIN_VERSION } from "../../base/version.ts";
-import type { WebRequest, WebResponse } from "../issuance/seams.ts";
+import type { WebRequest, WebResponse } from "../../proxy/issuance/seams.ts";
 
 const MAX_RESPONSE_BYTES = 256 * 1024;
 /** Node.js gives each address 250 ms by default, which is too little for a distant server. */
