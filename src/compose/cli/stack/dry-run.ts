@@ -14,6 +14,7 @@ import type { StackData } from "../files/stack-data.ts";
 import { listStackObjects } from "./stack-labels.ts";
 import { networksToCreate } from "./stack-networks.ts";
 import { driversOf, planVersion } from "./stored-versions.ts";
+import { withPin } from "../../../images/cli/image-digest.ts";
 import type { StackChanges } from "../../../plans/cli/plan-types.ts";
 import { STACK_LABEL, clusterNameOf } from "../../../model/labels/stack-labels.ts";
 
@@ -59,7 +60,11 @@ export async function dryRun(
   const changes = {
     RemovedServiceIDs: removedServiceIds,
     ...created,
-    Services: [...model.services].map(([name, each]) => stackServiceSpec(name, each, stackContext)),
+    Services: [...model.services].map(([key, each]) => {
+      const [spec, pin] = [stackServiceSpec(key, each, stackContext), model.pins?.get(key)];
+      // The store may have the pinned image, but no longer its tag.
+      return pin ? withPin(spec, pin) : spec;
+    }),
   };
   try {
     const problems = await client.post<readonly unknown[]>("/swarm/check-stack", changes);
