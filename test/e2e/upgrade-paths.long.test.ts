@@ -2,7 +2,7 @@
 import { join } from "node:path";
 import type { Service } from "../../src/cli/engine-api/service.ts";
 import { writeFolder } from "./images/support.ts";
-import { isAvailable, releasedClone } from "./release/builds.ts";
+import { upgradeSource } from "./release/builds.ts";
 import { IMAGE } from "./rig/engine-image.ts";
 import { rigTests } from "./rig/guard.ts";
 import { until } from "./rig/shell.ts";
@@ -12,9 +12,7 @@ import { composeOverTcp } from "./skein/from-elsewhere.ts";
 
 const rigTest = await rigTests();
 
-const RELEASE = "25dc23c";
-const hasRelease = await isAvailable(RELEASE);
-const SOURCE = hasRelease ? RELEASE : `this build, because the checkout has no commit ${RELEASE}`;
+const { name: SOURCE, build } = await upgradeSource();
 
 function service(volumes: readonly string[], deploy: object = {}): object {
   const quick = {
@@ -38,7 +36,7 @@ function filesOf(services: object): Record<string, string> {
 }
 
 rigTest(`upgrade from ${SOURCE}: each kind of path keeps its data and its node`, async (t) => {
-  const installation = builtIn(hasRelease ? await releasedClone(RELEASE) : ".");
+  const installation = builtIn(await build());
   await using cluster = await Cluster.up({ hosts: 2 }, { managers: 1, nodes: 2, installation });
   const manager = cluster.daemon(1);
   const disk = await writeFolder(manager.host, "disk", { "media/film": "film" });

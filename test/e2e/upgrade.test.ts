@@ -2,7 +2,7 @@
 import { readFile } from "node:fs/promises";
 import { join } from "node:path";
 import { installBuildx, skeinIn, writeFolder } from "./images/support.ts";
-import { isAvailable, releasedClone } from "./release/builds.ts";
+import { upgradeSource } from "./release/builds.ts";
 import { commitsIn } from "./release/first-service.ts";
 import { IMAGE } from "./rig/engine-image.ts";
 import { rigTests } from "./rig/guard.ts";
@@ -12,9 +12,7 @@ import { builtIn, type Daemon } from "./skein/daemon.ts";
 
 const rigTest = await rigTests();
 
-const RELEASE = "25dc23c";
-const hasRelease = await isAvailable(RELEASE);
-const SOURCE = hasRelease ? RELEASE : `this build, because the checkout has no commit ${RELEASE}`;
+const { release: RELEASE, name: SOURCE, build } = await upgradeSource();
 
 const FILES = {
   "compose.yaml": `
@@ -52,10 +50,10 @@ secrets: { password: { file: password } }
 };
 
 rigTest(`rolling upgrade from ${SOURCE}: a project keeps its containers and data`, async (t) => {
-  const installation = builtIn(hasRelease ? await releasedClone(RELEASE) : ".");
+  const installation = builtIn(await build());
   await using cluster = await Cluster.up({ hosts: 4 }, { managers: 3, nodes: 4, installation });
   const first = cluster.daemon(1);
-  if (hasRelease) t.true(commitsIn(await first.must("version"))[1]?.startsWith(RELEASE));
+  if (RELEASE) t.true(commitsIn(await first.must("version"))[1]?.startsWith(RELEASE));
   await installBuildx(first.host);
   const folder = await writeFolder(first.host, "shop", FILES);
   const up = async (flags: readonly string[] = [], env = {}): Promise<void> => {
@@ -77,13 +75,14 @@ rigTest(`rolling upgrade from ${SOURCE}: a project keeps its containers and data
   }
   t.is(await readFile(join(folder, "uploads/log"), "utf8"), "ran\n");
 
-  // This adds labels to the services, which replace no task.
-  const unlabelled = await snapshot(cluster, { Labels: {} });
+  // After 25dc23c, this adds labels to the services, which replace no task.
+  const masked = RELEASE === "25dc23c" ? { Labels: {} } : {};
+  const upgraded = await snapshot(cluster, masked);
   await up();
-  t.deepEqual(await snapshot(cluster, { Labels: {} }), unlabelled, "after the next up");
+  t.deepEqual(await snapshot(cluster, masked), upgraded, "after the next up");
 
   await up([], { ROUND: "2" });
-  t.notDeepEqual(await snapshot(cluster, { Labels: {} }), unlabelled);
+  t.notDeepEqual(await snapshot(cluster, masked), upgraded);
   await untilServed(cluster);
 });
 

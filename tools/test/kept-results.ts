@@ -17,6 +17,7 @@ const SETTINGS = [
   ...["RIG_ENGINE", "TEST_NODE", "RELEASE_COMMIT", "PROJECTS", "RECOVERIES", "BACKUPS", "DUMP_MB"],
   ...["SEED", "SEEDS", "SEEDS_FROM", "IMAGE_SEEDS", "COPY_ROUNDS", "KILL_AFTER", "REBOOTS"],
   ...["SKEIN_REQUESTS", "SKEIN_CYCLES", "SKEIN_HOSTS", "FULL_HTTPS", "FULL_RESTORE", "ALL_SOCKETS"],
+  "UPGRADE_FROM",
 ];
 
 /** The result and the output of each finished step, in a directory for one state of the source. */

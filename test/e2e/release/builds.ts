@@ -8,6 +8,13 @@ import { BUILD_TIMEOUT } from "./fresh-root.ts";
 const DEPENDENCIES = `{ cmp package-lock.json "$CHECKOUT/package-lock.json" && cp -al "$CHECKOUT/node_modules/." node_modules; } ||
   npm ci --ignore-scripts --prefer-offline --no-audit`;
 
+/** Builds only the programs, with the release's own bundler. `tools` are the scripts that it runs. */
+function programsScript(...tools: readonly string[]): string {
+  return `${DEPENDENCIES}
+    npx esbuild tools/bundle.ts ${tools.join(" ")} --bundle --packages=external --platform=node --format=esm --outdir=build/tools
+    mkdir build/bin; node build/tools/bundle.js`;
+}
+
 /** The released commits and their build commands, which check no types. */
 const RELEASES = {
   "1659a7a": ["1659a7a9120730c910fdd109610da2810bc8b16e", "npm ci; npx tsc --noCheck"],
@@ -15,12 +22,10 @@ const RELEASES = {
     "9667c15dea1cf0497a1b592cf014d84711bad786",
     "npm ci --ignore-scripts; npx tsc --noCheck; npm run bundle",
   ],
-  // Only the programs, with that release's own bundler.
-  "25dc23c": [
-    "25dc23c8793f67680b1a7efa782e418cdaa23e8c",
-    `${DEPENDENCIES}
-    npx esbuild tools/bundle.ts --bundle --packages=external --platform=node --format=esm --outdir=build/tools
-    mkdir build/bin; node build/tools/bundle.js`,
+  "25dc23c": ["25dc23c8793f67680b1a7efa782e418cdaa23e8c", programsScript()],
+  eae472f5: [
+    "eae472f5aeab8822b012bff821d2ec69e5268c61",
+    programsScript("tools/release/warm-up.ts"),
   ],
 } as const;
 export type Release = keyof typeof RELEASES;
@@ -59,8 +64,30 @@ export async function releasedPackages(): Promise<string> {
   return join(await builtClone(commit, script, `${cloneOf(commit)}-packages`), "dist");
 }
 
+interface UpgradeSource {
+  /** Undefined if the checkout lacks the commit. The current build then takes its place. */
+  readonly release: Release | undefined;
+  /** For the titles of tests. */
+  readonly name: string;
+  /** Returns the folder that contains `build/bin`. */
+  readonly build: () => Promise<string>;
+}
+
+/** Returns the release from which a test upgrades: by default the last one, or `UPGRADE_FROM`. */
+export async function upgradeSource(): Promise<UpgradeSource> {
+  const name = process.env["UPGRADE_FROM"] ?? "eae472f5";
+  const release = RELEASED.find((each) => each === name);
+  if (release === undefined) throw new Error(`${name} is not one of ${RELEASED.join(", ")}`);
+  if (await isAvailable(release)) return { release, name, build: () => releasedClone(release) };
+  return {
+    release: undefined,
+    name: `this build, because the checkout has no commit ${release}`,
+    build: () => Promise.resolve("."),
+  };
+}
+
 /** False for an unpacked archive, and for a shallow clone that cannot reach its origin. */
-export async function isAvailable(release: Release): Promise<boolean> {
+async function isAvailable(release: Release): Promise<boolean> {
   const [commit] = RELEASES[release];
   if (existsSync(cloneOf(commit))) return true;
   const script = 'git cat-file -e "$1" || git fetch --no-tags --depth=1 origin "$1"';

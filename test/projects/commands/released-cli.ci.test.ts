@@ -1,14 +1,12 @@
 import { join } from "node:path";
 import test from "ava";
-import { isAvailable, releasedClone } from "../../e2e/release/builds.ts";
+import { upgradeSource } from "../../e2e/release/builds.ts";
 import { run } from "../../e2e/rig/shell.ts";
 import { COMPLETED, ProjectScene, script, server } from "./scene.ts";
 import { init, start } from "../../node/skeind.ts";
 
-const RELEASE = "25dc23c";
-const hasRelease = await isAvailable(RELEASE);
-const SOURCE = hasRelease ? RELEASE : `this build, because the checkout has no commit ${RELEASE}`;
-const BIN = join(hasRelease ? await releasedClone(RELEASE) : ".", "build/bin");
+const { release: RELEASE, name: SOURCE, build } = await upgradeSource();
+const BIN = join(await build(), "build/bin");
 
 test.serial(`up: alternates with the skein of ${SOURCE}`, async (t) => {
   const program = join(BIN, "skein.js");
@@ -45,15 +43,19 @@ test.serial(`up: alternates with the skein of ${SOURCE}`, async (t) => {
   t.is(await scene.versions("db", "app"), "3,3");
 });
 
-test.serial(`up: works without a record on the manager of ${SOURCE}`, async (t) => {
+test.serial(`up: works with or without a record on the manager of ${SOURCE}`, async (t) => {
   const scene = await ProjectScene.open(t);
   const daemon = start(t, scene.path("state"), "", [], join(BIN, "skeind.js"));
   await init(daemon);
   const app = server("1", { scale: 0, depends_on: { migrate: COMPLETED } });
   scene.write({ migrate: script(scene.log("run")), app });
 
+  const lacksRecords = RELEASE === "25dc23c";
   for (const line of ["up", "up --with-registry-auth"])
-    t.is((await scene.run(line, 0, daemon.socket)).includes("no lock and no history"), hasRelease);
+    t.is(
+      (await scene.run(line, 0, daemon.socket)).includes("no lock and no history"),
+      lacksRecords,
+    );
 
   t.is(scene.events, "run");
   await scene.run("down", 0, daemon.socket);
