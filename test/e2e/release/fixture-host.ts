@@ -9,6 +9,15 @@ export const FIXTURE = "test/fixtures/state/third-release.tar.gz";
 export const PROJECT = "/srv/shop";
 export const MANAGER_ADDRESS = "192.0.2.1";
 
+export const PAST_MS = Date.parse("2025-01-01T12:00Z");
+/** Sets the daemon's clock back, so that everything with a normal lifetime has already expired. */
+export const IN_THE_PAST = [
+  "env",
+  `NODE_OPTIONS=--import=data:text/javascript,${encodeURIComponent(
+    `const now = Date.now; Date.now = () => now() - ${Date.now() - PAST_MS}`,
+  )}`,
+];
+
 /** The contents of `facts.json` in the fixture. */
 export interface Facts {
   readonly tokens: Readonly<Record<"deployer" | "expired", string>>;

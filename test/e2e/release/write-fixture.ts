@@ -14,21 +14,15 @@ import { Daemon, builtIn } from "../skein/daemon.ts";
 import { releasedClone } from "./builds.ts";
 import {
   FIXTURE,
+  IN_THE_PAST,
   MANAGER_ADDRESS,
+  PAST_MS,
   prepareHost,
   servedSerial,
   skeinOn,
   type Facts,
 } from "./fixture-host.ts";
 
-const PAST_MS = Date.parse("2025-01-01T12:00Z");
-/** Sets the daemon's clock back, so that everything with a normal lifetime has already expired. */
-const IN_THE_PAST = [
-  "env",
-  `NODE_OPTIONS=--import=data:text/javascript,${encodeURIComponent(
-    `const now = Date.now; Date.now = () => now() - ${Date.now() - PAST_MS}`,
-  )}`,
-];
 const CREATE = "service create -q --no-resolve-image --stop-signal SIGKILL --restart-delay 100ms";
 const QUICK = "--update-monitor 100ms --rollback-monitor 100ms";
 const NAMES = ["shop.internal", "shop.example.org", "own.example.org"];

@@ -13,6 +13,11 @@ export const ACCOUNT = {
   hash: "$2y$04$rEtC6bft4as2rxirn2MAb.6fEvhgZ7uqHPNYjnGr7CjyhVkxsPLz2",
 };
 
+interface RegistryOptions {
+  readonly locked?: boolean;
+  readonly listen?: string;
+}
+
 /**
  * Starts an empty image registry on a host and returns its address, `10.77.N.I:5000`. All engines
  * of the rig can use it until the rig goes down. With `locked`, it listens on 5001 and requires
@@ -20,7 +25,7 @@ export const ACCOUNT = {
  */
 export async function startRegistry(
   host: Host,
-  { locked = false }: { readonly locked?: boolean } = {},
+  { locked = false, listen = host.address }: RegistryOptions = {},
 ): Promise<string> {
   const port = locked ? PORT + 1 : PORT;
   const program = await registryProgram();
@@ -35,7 +40,7 @@ export async function startRegistry(
       "version: 0.1",
       "log: { accesslog: { disabled: true }, level: error }",
       `storage: { filesystem: { rootdirectory: ${directory}/data }, delete: { enabled: true } }`,
-      `http: { addr: "${host.address}:${port}" }`,
+      `http: { addr: "${listen}:${port}" }`,
       ...(locked ? [`auth: { htpasswd: { realm: rig, path: ${accounts} } }`] : []),
     ].join("\n"),
   );

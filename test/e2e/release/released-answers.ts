@@ -1,0 +1,72 @@
+import { until } from "../rig/shell.ts";
+import type { Daemon } from "../skein/daemon.ts";
+import type { ProjectFacts } from "./project-fixture.ts";
+
+const IMAGES = "/skein/images";
+
+interface Image {
+  readonly Services: readonly string[];
+  readonly Holders: readonly string[];
+}
+
+/** The fields that a restart changes, by the path of the answer. */
+const CHANGING: Readonly<Record<string, readonly string[]>> = {
+  "/swarm": ["Version", "UpdatedAt"],
+  "/nodes": ["Version", "UpdatedAt", "Description"],
+  "/tasks": ["Version", "UpdatedAt", "Labels", "Status", "DesiredState"],
+  "/skein/volumes": ["Identity"],
+};
+
+/** Returns the daemon's answer and the released one. They are equal if the records have stayed. */
+export async function answerPair(
+  daemon: Daemon,
+  { answers }: ProjectFacts,
+  path: string,
+): Promise<readonly [current: unknown, released: unknown]> {
+  const released =
+    path === IMAGES
+      ? await untilUnusedAreDeleted(daemon, answers[path] as Image[])
+      : without(answers[path], CHANGING[path] ?? []);
+  const current = await daemon.read(path);
+  if (path !== "/tasks") return [knownFields(current, released), released];
+  // The lost containers have successors.
+  const tasks = (released as { ID: string }[]).map(({ ID }) =>
+    (current as { ID: string }[]).find((task) => task.ID === ID),
+  );
+  return [knownFields(tasks, released), released];
+}
+
+/** The fixture's unused image has expired. Returns the others, once a manager has found their files. */
+async function untilUnusedAreDeleted(
+  daemon: Daemon,
+  released: readonly Image[],
+): Promise<readonly Image[]> {
+  const isUsed = ({ Services }: Image): boolean => Services.length > 0;
+  await until("the store has only used images", async () =>
+    (await daemon.read<Image[]>(IMAGES)).every((each) => isUsed(each) && each.Holders.length > 0),
+  );
+  return released.filter(isUsed);
+}
+
+function without(value: unknown, fields: readonly string[]): unknown {
+  if (Array.isArray(value)) return value.map((each) => without(each, fields));
+  if (!isObject(value)) return value;
+  return Object.fromEntries(Object.entries(value).filter(([name]) => !fields.includes(name)));
+}
+
+/** Drops the fields that later releases have added. Further items and labels stay. */
+function knownFields(current: unknown, released: unknown): unknown {
+  if (Array.isArray(current) && Array.isArray(released))
+    return current.map((each, at) => knownFields(each, released[at]));
+  if (!isObject(current) || !isObject(released)) return current;
+  return Object.fromEntries(
+    Object.entries(released).map(([name, value]) => [
+      name,
+      name === "Labels" ? current[name] : knownFields(current[name], value),
+    ]),
+  );
+}
+
+function isObject(value: unknown): value is Readonly<Record<string, unknown>> {
+  return typeof value === "object" && value !== null;
+}
