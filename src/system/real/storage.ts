@@ -1,4 +1,3 @@
-import { access } from "node:fs/promises";
 import { dirname, join } from "node:path";
 import { Level } from "level";
 import { OperationalError, errnoOf, messageOf } from "../../base/errors.ts";
@@ -10,7 +9,7 @@ import {
   type StorageRange,
 } from "../storage/storage.ts";
 import { SerialQueue } from "../async/serial-queue.ts";
-import { syncDirectory } from "./files.ts";
+import { exists, syncDirectory } from "./files.ts";
 import { DamagedFiles, checkLevelFiles, type TornTail } from "./leveldb/level-check.ts";
 
 export interface OpenOptions {
@@ -138,7 +137,7 @@ async function check(
   remedy: string,
 ): Promise<void> {
   try {
-    if (create && !(await pathExists(join(directory, "CURRENT")))) return; // A new database.
+    if (create && !(await exists(join(directory, "CURRENT")))) return; // A new database.
     for (const tail of await checkLevelFiles(directory)) onTorn(tail);
   } catch (error) {
     if (!(error instanceof DamagedFiles)) throw describeFailure("read", error, directory, remedy);
@@ -151,13 +150,6 @@ function damagedDatabase(directory: string, cause: unknown, remedy: string): Ope
     "dataLoss",
     `The database ${directory} is damaged: ${messageOf(cause)}. ${remedy}`,
     { cause },
-  );
-}
-
-async function pathExists(path: string): Promise<boolean> {
-  return access(path).then(
-    () => true,
-    () => false,
   );
 }
 
