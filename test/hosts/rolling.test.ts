@@ -111,12 +111,14 @@ test("servicesWait: awaits held tasks, but not broken or scaled-down services", 
   );
 });
 
-/** Returns the summary or the refusal for a host that runs db, web and a replica of spread. */
-function rebootLine(more: Partial<Parameters<typeof planReboot>[0]>): string {
+type RebootOptions = Partial<Parameters<typeof planReboot>[0]>;
+
+/** Plans the reboot of a host that runs db, web and a replica of spread. */
+function rebootPlan(more: RebootOptions): ReturnType<typeof planReboot> {
   const services = [service("db", 1), service("web", 2), service("spread", 2)];
   const own = services.map(({ ID }) => ({ ...task(ID, 1), ID: `${ID}1` }));
   const tasks = [...own, task("spread", 2, "b")];
-  const plan = planReboot({
+  return planReboot({
     node: NODES[1]!,
     facts: facts("a", { bootId: "boot1" }),
     ownBootId: "",
@@ -129,6 +131,10 @@ function rebootLine(more: Partial<Parameters<typeof planReboot>[0]>): string {
     jobs: [],
     ...more,
   });
+}
+
+function rebootLine(more: RebootOptions): string {
+  const plan = rebootPlan(more);
   return plan.ok ? plan.value.summary : `refused: ${plan.error}`;
 }
 
@@ -141,6 +147,14 @@ test("planReboot: lists the jobs, and the services that neither move nor run els
 
 test("planReboot: promises no move if the leader cannot plan a hold", (t) => {
   t.is(rebootLine({ changes: [] }), "reboot; possibly down meanwhile: db, web");
+});
+
+test("planReboot: accepts only the outages that the leader has planned", (t) => {
+  t.like(rebootPlan({}), { value: { down: ["db"] } });
+  t.deepEqual(rebootPlan({ changes: [] }), {
+    ok: true,
+    value: { summary: rebootLine({ changes: [] }), down: [] },
+  });
 });
 
 test("planReboot: refuses the command's own host, and one without systemd", (t) => {

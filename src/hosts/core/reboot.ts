@@ -33,7 +33,7 @@ interface RebootRequest {
   readonly renewAnonVolumes?: boolean;
 }
 
-/** Returns the host's line in the plan and the services that will be down, or a refusal. */
+/** Returns the host's line in the plan and the services that are known to be down, or a refusal. */
 export function planReboot(
   request: RebootRequest,
 ): Result<{ readonly summary: string; readonly down: readonly string[] }, string> {
@@ -54,13 +54,18 @@ export function planReboot(
     from && to ? name.replace(/\.\d+$/, "") : [],
   );
   const down = servicesOnlyOn(workload, node.ID).filter((name) => !moved.includes(name));
-  const outage = changes.some(({ from }) => from) ? "down meanwhile" : "possibly down meanwhile";
+  const isPlanned = changes.some(({ from }) => from);
+  const outage = isPlanned ? "down meanwhile" : "possibly down meanwhile";
   const parts = [
     jobs.length > 0 && `${force ? "interrupts" : "first waits for"} job ${jobs.join(", ")}`,
     down.length > 0 ? `${outage}: ${down.join(", ")}` : "no service is down",
     emptied !== "" && `anonymous volumes start empty: ${emptied}`,
   ];
-  return ok({ down, summary: ["reboot", ...parts.filter(Boolean)].join("; ") });
+  // Without a plan no outage is expected, so any stand-in that fails cancels the reboot.
+  return ok({
+    down: isPlanned ? down : [],
+    summary: ["reboot", ...parts.filter(Boolean)].join("; "),
+  });
 }
 
 export function hasRebooted({ Spec: spec }: Node, bootId: string, nowMs: number): boolean {
