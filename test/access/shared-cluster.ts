@@ -48,6 +48,13 @@ export interface Result {
   readonly text: string;
 }
 
+interface RunOptions {
+  readonly project?: string;
+  /** Runs before each request to the leader. */
+  readonly onCall?: (path: string) => Promise<void>;
+  readonly onRead?: (path: string) => void;
+}
+
 /** A simulated cluster on which an admin and the deployer of `shop` run the real commands. */
 export class SharedCluster implements AsyncDisposable {
   readonly scene: VolumeScene;
@@ -91,11 +98,10 @@ export class SharedCluster implements AsyncDisposable {
     this.writeFile(`${project}/compose.yaml`, JSON.stringify({ services, ...more }));
   }
 
-  /** `onCall` runs before each request to the leader. */
   async run(
     role: "admin" | "deployer",
     line: string,
-    { project = "shop", onCall = (_path: string): Promise<void> => Promise.resolve() } = {},
+    { project = "shop", onCall = () => Promise.resolve(), onRead }: RunOptions = {},
   ): Promise<Result> {
     const options = role === "deployer" ? ",role=deployer,stack=shop" : "";
     await using api = await ApiScene.open(
@@ -114,7 +120,10 @@ export class SharedCluster implements AsyncDisposable {
     const folder = join(this.#root, project);
     mkdirSync(folder, { recursive: true });
     const cli = inProcessCli({ host: `unix://${api.socket}`, folder });
-    const read = (path: string): Promise<Buffer> => readFile(resolve(folder, path));
+    const read = (path: string): Promise<Buffer> => {
+      onRead?.(path);
+      return readFile(resolve(folder, path));
+    };
     const code = await runSkein(line.split(" "), {
       ...cli,
       readFile: read,

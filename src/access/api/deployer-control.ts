@@ -15,10 +15,13 @@ export function asDeployerError(error: unknown): never {
   throw new ApiError(error.status, withoutRpcPrefix(messageOf(error)), { cause: error.cause });
 }
 
-/** Hides the label that the leader adds, so that a client finds an unchanged service unchanged. */
+/** Hides the labels that only admins read, so that a client finds an unchanged service unchanged. */
 export function withoutConfinedLabel(service: Service): Service {
   const { spec } = service;
-  const { [LABELS.confined.key]: _confined, ...labels } = spec.annotations.labels;
+  const hidden = [LABELS.confined.key, LABELS.deployersImage.key];
+  const labels = Object.fromEntries(
+    Object.entries(spec.annotations.labels).filter(([key]) => !hidden.includes(key)),
+  );
   return { ...service, spec: { ...spec, annotations: { ...spec.annotations, labels } } };
 }
 

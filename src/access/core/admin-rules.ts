@@ -6,6 +6,7 @@ import type { Annotations, Service, ServiceSpec } from "../../model/generated/ty
 import { LABELS } from "../../model/labels/table.ts";
 import { privilegeOf } from "./object-rules.ts";
 import { stackOf, type ClusterFacts } from "./scope.ts";
+import { hasDeployersImage } from "../../model/labels/stack-labels.ts";
 
 /** Refuses to give a deployer's secret or config to a service that needs an admin. */
 export function checkDataWriters(
@@ -30,10 +31,10 @@ export function checkDataWriters(
   );
 }
 
-/** Refuses a rollback to a deployer's spec that has lost a share since. */
+/** Refuses a rollback to a spec with a deployer's image that has lost a share since. */
 export function checkReturningSpec(facts: ClusterFacts, spec: ServiceSpec, stored?: Service): void {
   const { previousSpec: previous } = stored ?? {};
-  if (!stored || !previous || !(LABELS.confined.key in spec.annotations.labels)) return;
+  if (!stored || !previous || !hasDeployersImage(spec.annotations.labels)) return;
   if (
     !deepEqual(spec.task.container, previous.task.container) ||
     privilegeIn(facts, stored.spec) !== undefined
@@ -41,7 +42,7 @@ export function checkReturningSpec(facts: ClusterFacts, spec: ServiceSpec, store
     return;
   const privilege = privilegeIn(facts, spec);
   if (privilege === undefined) return;
-  const message = `a deployer wrote the previous spec of ${spec.annotations.name}, but may no longer deploy it. ${privilege}`;
+  const message = `a deployer chose the image in the previous spec of ${spec.annotations.name}, but may no longer deploy it. ${privilege}`;
   throw new OperationalError("failedPrecondition", message);
 }
 

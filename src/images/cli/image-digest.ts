@@ -3,7 +3,6 @@ import { isOlder } from "../../rpc/engine-api/version.ts";
 import { withDeadline } from "../../system/async/deadline.ts";
 import type { CommandContext } from "../../cli/command.ts";
 import type { ServiceSpec } from "../../cli/engine-api/service.ts";
-import { familiarImage } from "../../model/task/equivalent-container.ts";
 import { hasDigest, type Pin } from "../model/pins.ts";
 
 /** From this API version on, the client resolves image digests instead of the daemon. */
@@ -78,15 +77,6 @@ export function withPin(spec: ServiceSpec, { reference, platforms }: Pin): Servi
       ContainerSpec: { ...task.ContainerSpec, Image: reference },
       Placement: { ...task.Placement, ...(Platforms.length > 0 && { Platforms }) },
     },
-  };
-}
-
-export function pinOfSpec({ TaskTemplate: task }: ServiceSpec): Pin {
-  return {
-    reference: familiarImage(task.ContainerSpec?.Image ?? ""),
-    platforms: (task.Placement?.Platforms ?? []).map(
-      ({ OS = "", Architecture = "" }) => `${OS}/${Architecture}`,
-    ),
   };
 }
 

@@ -4,18 +4,19 @@ import type { Project } from "../../compose/cli/files/read-project.ts";
 import { withImageVolumes } from "../../compose/cli/up/image-volumes.ts";
 import { composeNameOf } from "../../compose/cli/up/project-services.ts";
 import { defaultImageName } from "../../compose/core/project/image.ts";
+import { pinOfSpec } from "../../compose/core/spec-image.ts";
+import type { StackTrust } from "../../compose/core/trust/stack-trust.ts";
 import { ownerOf, withPreStartJobs } from "../../compose/core/up/pre-start-jobs.ts";
 import type { ProjectImage, ProjectState } from "../../model/generated/types.ts";
 import { canonicalImage, hasDigest, pullsAlways, type Pin } from "../model/pins.ts";
 import { isStoredImage } from "../model/reference.ts";
 import { planBuild } from "./bake-file.ts";
 import { buildProject, findStored, localImages, type BuildOptions } from "./build-project.ts";
-import { digestWarning, pinOfSpec } from "./image-digest.ts";
+import { digestWarning } from "./image-digest.ts";
 import { pullAndInspect } from "./inspect-image.ts";
 import { storeNameOf } from "./own-engine.ts";
 import { ProjectPins } from "./project-pins.ts";
 import { listImages } from "./push-image.ts";
-import type { ProjectTrust } from "../../projects/cli/project-trust.ts";
 
 export interface ImageOptions extends BuildOptions {
   /** Builds also the images that `pull_policy` takes from a registry. */
@@ -28,7 +29,7 @@ export interface ImageOptions extends BuildOptions {
   readonly recorded: readonly ProjectImage[];
   readonly imageVolumes?: ProjectState["imageVolumes"] | undefined;
   readonly existing: readonly Service[];
-  readonly trust?: ProjectTrust | undefined;
+  readonly trust?: StackTrust | undefined;
 }
 
 export interface PreparedImages {

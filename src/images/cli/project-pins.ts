@@ -1,8 +1,9 @@
 import type { CommandContext } from "../../cli/command.ts";
 import type { Service } from "../../cli/engine-api/service.ts";
 import { registryAuthHeader } from "../../cli/spec/registry-auth.ts";
-import { IMAGE_LABEL } from "../../compose/cli/stack/stack-labels.ts";
 import { isJobService } from "../../compose/cli/up/project-services.ts";
+import { pinOfSpec, taggedPinOf } from "../../compose/core/spec-image.ts";
+import type { StackTrust } from "../../compose/core/trust/stack-trust.ts";
 import type { ProjectImage } from "../../model/generated/types.ts";
 import {
   canonicalImage,
@@ -14,18 +15,19 @@ import {
   type Pin,
 } from "../model/pins.ts";
 import { TASK_IMAGE_HEADER, isStoredImage, splitReference } from "../model/reference.ts";
-import { lookUpImage, pinOfSpec } from "./image-digest.ts";
+import { lookUpImage } from "./image-digest.ts";
 import { ignoreFailure, inspectOnManager } from "./inspect-image.ts";
 
 interface PinOptions {
   readonly withRegistryAuth?: boolean;
-  readonly trust?: { sharesImage(service: Service): boolean } | undefined;
+  readonly trust?: StackTrust | undefined;
 }
 
 /** The digest of each tag of a project, during one command. Tags are canonical. */
 export class ProjectPins {
   readonly #context: CommandContext;
   readonly #withRegistryAuth: boolean;
+  readonly #trust: StackTrust | undefined;
   readonly #deployed: readonly Pin[];
   readonly #pins: Map<string, ProjectImage>;
   readonly #lookups = new Map<string, Promise<Pin | undefined>>();
@@ -48,6 +50,7 @@ export class ProjectPins {
       }));
     this.#context = context;
     this.#withRegistryAuth = withRegistryAuth;
+    this.#trust = trust;
     this.#deployed = deployed.map(({ pin }) => pin);
     this.#pins = new Map(currentPins(recorded, deployed));
   }
@@ -128,16 +131,13 @@ export class ProjectPins {
     const ask = async (): Promise<Pin | undefined> => {
       const headers = this.#withRegistryAuth ? await registryAuthHeader(image, this.#context) : {};
       const pin = await lookUpImage(this.#context, image, headers);
+      if (pin) this.#trust?.addLookup(pin);
       return pin && hasDigest(pin.reference) ? pin : undefined;
     };
     const lookup = this.#lookups.get(image) ?? ask();
     this.#lookups.set(image, lookup);
     return lookup;
   }
-}
-
-export function taggedPinOf(spec: Service["Spec"]): { readonly tag: string; readonly pin: Pin } {
-  return { tag: canonicalImage(spec.Labels?.[IMAGE_LABEL] ?? ""), pin: pinOfSpec(spec) };
 }
 
 function repositoryOf(tag: string): string {

@@ -5,6 +5,14 @@ import { LABELS } from "./table.ts";
 /** Name of the stack that owns the object. Source: docker, cli/compose/convert. */
 export const STACK_LABEL = "com.docker.stack.namespace";
 
+/** Service label that records the image as written in the Compose file. */
+export const IMAGE_LABEL = "com.docker.stack.image";
+
+/** True if a deployer wrote the spec, or if an admin's spec kept a digest that a deployer may have chosen. */
+export function hasDeployersImage(labels: Labels = {}): boolean {
+  return LABELS.confined.key in labels || LABELS.deployersImage.key in labels;
+}
+
 /** The digest uses scrypt, because it is visible to users without access to the secret. */
 export const STACK_DIGEST_BYTES = 16;
 

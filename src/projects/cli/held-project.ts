@@ -8,7 +8,7 @@ import {
   type UpdateProjectRequest,
 } from "../../model/generated/types.ts";
 import { trustedState, withChange } from "../model/delegation.ts";
-import type { ProjectTrust } from "./project-trust.ts";
+import type { StackTrust } from "../../compose/core/trust/stack-trust.ts";
 
 export interface RecordWriter {
   send(update: Partial<UpdateProjectRequest>): Promise<void>;
@@ -20,11 +20,11 @@ export class HeldProject {
   /** The releases before this command, oldest first. */
   readonly releases: readonly Release[];
   /** Set for an admin's command in a project that deployers change too. */
-  readonly trust: ProjectTrust | undefined;
+  readonly trust: StackTrust | undefined;
   readonly #writer: RecordWriter | undefined;
   #states: { readonly state: ProjectState; readonly adminState?: ProjectState } | undefined;
 
-  constructor(project: ProjectRecord | undefined, writer?: RecordWriter, trust?: ProjectTrust) {
+  constructor(project: ProjectRecord | undefined, writer?: RecordWriter, trust?: StackTrust) {
     const adminState = trust && project?.adminState;
     this.#states = project && {
       state: project.state ?? makeProjectState(),

@@ -16,7 +16,7 @@ import { LOCK_TTL_MS, authorOf } from "../model/releases.ts";
 import { HeldProject, type RecordWriter } from "./held-project.ts";
 import { projectPath, readProjectRecord, listProjects } from "./project-client.ts";
 import { retry } from "../../system/async/retry.ts";
-import { ProjectTrust } from "./project-trust.ts";
+import { projectTrust } from "./project-trust.ts";
 import { LOCK_KEY } from "../../access/model/caller.ts";
 
 const RENEW_MS = LOCK_TTL_MS / 3;
@@ -46,12 +46,12 @@ export async function withProject<T>(
   const { client } = context;
   const found = await readProjectRecord(client, name);
   if (!found || options.plan === true)
-    return work(new HeldProject(found, undefined, await ProjectTrust.of(client, found)), context);
+    return work(new HeldProject(found, undefined, await projectTrust(client, found)), context);
   const { controller, release } = childController(context.interrupt);
   const lock = new LockClient(context, name, controller);
   try {
     const project = await lock.acquire(options);
-    const held = new HeldProject(project, lock, await ProjectTrust.of(client, project));
+    const held = new HeldProject(project, lock, await projectTrust(client, project));
     return await work(held, { ...context, interrupt: controller.signal });
   } catch (error) {
     throw controller.signal.aborted && !context.interrupt.aborted

@@ -10,8 +10,7 @@ import { keepAutoscaledCount, keepTasks } from "../../compose/cli/stack/service-
 import { networkNames } from "../../compose/cli/stack/stack-networks.ts";
 import { isJobService } from "../../compose/cli/up/project-services.ts";
 import { StackObserver } from "../../compose/cli/up/stack-observer.ts";
-import { taggedPinOf } from "../../images/cli/project-pins.ts";
-import { currentPins, pinsToRecord } from "../../images/model/pins.ts";
+import { restoredPins } from "../../compose/core/trust/release-rules.ts";
 import type {
   ProjectImage,
   ProjectState,
@@ -154,26 +153,10 @@ function imagesAfter(
   { images: released }: ReleaseContents,
   wanted: readonly WantedService[],
 ): readonly ProjectImage[] {
-  const listed = released.length > 0 ? released : imagesOf(wanted);
-  // A deployer may have written the release's list.
-  const images = trust
-    ? [
-        ...listed.filter(({ name }) => trust.tags.has(name)),
-        ...imagesOf(wanted.filter(({ key }) => !trust.keys.has(key))),
-      ]
-    : listed;
+  const specs = wanted.map(({ change }) => change.spec);
+  const images = restoredPins(trust, released, specs);
   const others = record?.images.filter((each) => images.every((own) => own.name !== each.name));
   return [...images, ...(others ?? [])];
-}
-
-/** The release of services that preceded the record has its digests only in the specs. */
-function imagesOf(wanted: readonly WantedService[]): readonly ProjectImage[] {
-  return pinsToRecord(
-    currentPins(
-      [],
-      wanted.map(({ change }) => taggedPinOf(change.spec)),
-    ),
-  );
 }
 
 /** Another service may have taken a port or a route since the release. */

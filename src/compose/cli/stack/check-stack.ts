@@ -23,13 +23,19 @@ export interface CheckOptions {
   /** Selects the stack's existing services that the deployment removes first. */
   readonly isRemoved: (service: Service) => boolean;
   readonly withRegistryAuth: boolean;
+  /** Set if the command has already read them for the same services. */
+  readonly inputs?: StackInputs | undefined;
 }
 
-/** A deployment that has passed all checks, and has changed nothing yet. */
-export interface CheckedStack {
+/** The files and the external objects that a stack refers to. */
+export interface StackInputs {
   /** Holds only the external secrets and configs. */
   readonly planned: StackContext;
   readonly data: StackData;
+}
+
+/** A deployment that has passed all checks, and has changed nothing yet. */
+export interface CheckedStack extends StackInputs {
   readonly existing: readonly Service[];
   readonly removed: readonly Service[];
   /** Request headers with registry credentials, by service key. */
@@ -48,12 +54,12 @@ export async function checkStack(
 ): Promise<CheckedStack> {
   const { client } = context;
   if (!files.model.isProject) checkNames(stack, files);
-  const data = await readStackData(context, stack, files);
-  throwErrors(validateStack(stack, files, data));
-  const existing = await listStackObjects<Service>(client, "services", stack);
   const { model, merged } = files;
+  const { data, planned: read } = options.inputs ?? (await readInputs(context, stack, files));
+  if (options.inputs) throwErrors(validateStack(stack, files, data));
+  const planned = { ...read, model };
+  const existing = await listStackObjects<Service>(client, "services", stack);
   const removed = existing.filter(options.isRemoved);
-  const planned = await plannedContext(context, stack, files, data);
   await checkFeatures(client, planned, existing);
   const removedServiceIds = removed.map(({ ID: id }) => id);
   throwErrors(await dryRun(context, { context: planned, merged, data, removedServiceIds }));
@@ -65,24 +71,25 @@ export async function checkStack(
   return { planned, data, existing, removed, logins };
 }
 
-/** Returns a context with only the external secrets and configs. */
-export async function plannedContext(
+/** Rejects with all errors in the files, or else with all missing external objects. */
+export async function readInputs(
   context: CommandContext,
   stack: string,
   files: StackFiles,
-  { environments }: StackData,
-): Promise<StackContext> {
+): Promise<StackInputs> {
   const { model, folder } = files;
-  const externals = await findExternals(context, stack, files);
-  return {
+  const data = await readStackData(context, stack, files);
+  throwErrors(validateStack(stack, files, data));
+  const planned = {
     stack,
     model,
     folder,
     cli: context,
-    environments,
-    ...externals,
-    missingNetworks: new Set(),
+    environments: data.environments,
+    ...(await findExternals(context, stack, files)),
+    missingNetworks: new Set<string>(),
   };
+  return { planned, data };
 }
 
 async function checkFeatures(

@@ -1,5 +1,6 @@
 import type { CommandContext } from "../../../cli/command.ts";
 import { checkStack } from "./check-stack.ts";
+import { stackTrust } from "./review-stack.ts";
 import {
   applyChange,
   planService,
@@ -39,9 +40,10 @@ export async function deployStack(
     isRemoved: ({ Spec: spec }) => prune && !names.has(spec.Name ?? ""),
     withRegistryAuth,
   });
+  const trust = resolveImage === "always" ? undefined : await stackTrust(context.client, checked);
   const changeOf = (inputs: SpecInputs, key: string): Promise<ServiceChange> => {
     const current = checked.existing.find(({ Spec: spec }) => spec.Name === `${stack}_${key}`);
-    return planService(context, inputs, key, { current, resolveImage });
+    return planService(context, inputs, key, { current, resolveImage, trust });
   };
   if (plan) {
     const changesOf = async (inputs: SpecInputs): Promise<readonly ServiceChange[]> => {

@@ -1,20 +1,18 @@
 import { must } from "../../../base/assert.ts";
 import { labelWarnings } from "../../../model/labels/schema/checks.ts";
-import { pinImage, pinOfSpec, withPin } from "../../../images/cli/image-digest.ts";
+import { pinImage, withPin } from "../../../images/cli/image-digest.ts";
 import { updateService } from "../../../cli/client/services.ts";
 import type { CommandContext } from "../../../cli/command.ts";
 import type { Service, ServiceSpec } from "../../../cli/engine-api/service.ts";
+import { escapeForTerminal } from "../../../cli/format/terminal-text.ts";
 import { hasSameContainer, isSameSpec } from "./same-spec.ts";
 import { stackServiceSpec } from "./service-spec.ts";
-import { IMAGE_LABEL } from "./stack-labels.ts";
 import type { PreparedStack } from "./stack-objects.ts";
 import { effectiveReplicas } from "../../../model/labels/autoscaling.ts";
-import { isAutomaticAlias } from "../../../model/labels/stack-labels.ts";
+import { IMAGE_LABEL, isAutomaticAlias } from "../../../model/labels/stack-labels.ts";
 import { asEarlierRelease } from "./earlier-release.ts";
-import { LABELS } from "../../../model/labels/table.ts";
-import { canonicalImage, isPinOf } from "../../../images/model/pins.ts";
-import { reviewSpecs } from "../../../projects/cli/project-trust.ts";
-import { ignoreNotFound } from "../../../base/errors.ts";
+import { pinOfSpec, taggedPinOf } from "../../core/spec-image.ts";
+import type { StackTrust } from "../../core/trust/stack-trust.ts";
 
 /** When to ask the registry for an image's digest. */
 export type ResolveImage = "always" | "changed" | "never";
@@ -32,16 +30,20 @@ export type SpecInputs = Pick<
   "stackContext" | "existing" | "logins" | "namesOfNetworks"
 >;
 
+interface PlanOptions {
+  readonly current: Service | undefined;
+  readonly resolveImage: ResolveImage;
+  /** Set for an admin's command in a stack that deployers change too. */
+  readonly trust: StackTrust | undefined;
+  readonly isRunning?: boolean;
+}
+
 /** Builds the spec of the service with this Compose key, and compares it with `current`. */
 export async function planService(
   context: CommandContext,
   { stackContext, existing, logins, namesOfNetworks }: SpecInputs,
   key: string,
-  {
-    current,
-    resolveImage,
-    isRunning = false,
-  }: { current: Service | undefined; resolveImage: ResolveImage; isRunning?: boolean },
+  { current, resolveImage, trust, isRunning = false }: PlanOptions,
 ): Promise<ServiceChange> {
   const service = must(stackContext.model.services.get(key), "the stack has this service");
   const spec = stackServiceSpec(key, service, stackContext);
@@ -49,19 +51,18 @@ export async function planService(
   // A service that is removed and created again keeps its digest.
   const former = current ?? existing.find((each) => each.Spec.Name === spec.Name);
   const { pins } = stackContext.model;
-  const isImageUnchanged =
-    former?.Spec.Labels?.[IMAGE_LABEL] === spec.Labels?.[IMAGE_LABEL] &&
-    (pins !== undefined ||
-      resolveImage === "always" ||
-      !(await distrustsImage(context, former, spec)));
+  const hasSameTag = former?.Spec.Labels?.[IMAGE_LABEL] === spec.Labels?.[IMAGE_LABEL];
+  const isImageUnchanged = former && hasSameTag && trust?.keepsImage(former) !== false;
+  if (former && hasSameTag && !isImageUnchanged && !pins) warnOfLostImage(context, former);
   const shouldResolve =
     resolveImage === "always" || (resolveImage === "changed" && !isImageUnchanged);
-  const kept = former && isImageUnchanged ? pinOfSpec(former.Spec) : undefined;
+  const kept = isImageUnchanged ? pinOfSpec(former.Spec) : undefined;
   const pin = pins?.get(key) ?? kept;
+  const stored = pin ? withPin(spec, pin) : spec;
   const pinned =
     shouldResolve && !pins
       ? await pinImage(context, spec, headers)
-      : { spec: pin ? withPin(spec, pin) : spec, warnings: [] };
+      : { spec: trust?.withOrigin(stored, former) ?? stored, warnings: [] };
   printWarnings(context, spec, pinned.warnings);
   if (!current) return { spec: pinned.spec, current, isSame: false, headers };
   const next = keepTasks(keepAutoscaledCount(pinned.spec, current.Spec), current.Spec);
@@ -73,16 +74,11 @@ export async function planService(
   return { spec: next, current, isSame, headers };
 }
 
-/** True if a deployer chose the image, and it is another repository's or `spec` needs an admin. Only admins see the label. */
-async function distrustsImage(
-  { client }: CommandContext,
-  former: Service | undefined,
-  spec: ServiceSpec,
-): Promise<boolean> {
-  if (!(LABELS.confined.key in (former?.Spec.Labels ?? {}))) return false;
-  if (!isPinOf(canonicalImage(spec.Labels?.[IMAGE_LABEL] ?? ""), pinOfSpec(former?.Spec ?? spec)))
-    return true;
-  return (await reviewSpecs(client, [spec]).catch(ignoreNotFound))?.size === 1;
+function warnOfLostImage({ stderr }: CommandContext, { Spec: spec }: Service): void {
+  const { tag, pin } = taggedPinOf(spec);
+  if (pin.reference === tag) return;
+  const text = `WARNING: ${spec.Name ?? ""} does not keep the image ${pin.reference}, which a deployer may have chosen. To keep it, write it in the file`;
+  stderr.write(`${escapeForTerminal(stderr, text)}\n`);
 }
 
 /** The leader drops them on a deployer's shared networks. */

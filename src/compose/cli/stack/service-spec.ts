@@ -7,10 +7,10 @@ import type { ServiceMode, ServiceSpec, UpdateConfig } from "../../../cli/engine
 import type { RestartPolicy, TaskSpec } from "../../../cli/engine-api/task.ts";
 import { nonEmpty } from "../../../cli/spec/create-spec.ts";
 import { containerSpec, type StackContext } from "./container-spec.ts";
-import { IMAGE_LABEL, stackLabels } from "./stack-labels.ts";
+import { stackLabels } from "./stack-labels.ts";
 import { labelPorts, type LabelledPorts } from "../../../cli/spec/publish-labels.ts";
 import { ExitError } from "../../../cli/exit.ts";
-import { serviceNameOf } from "../../../model/labels/stack-labels.ts";
+import { IMAGE_LABEL, serviceNameOf } from "../../../model/labels/stack-labels.ts";
 import { LABELS } from "../../../model/labels/table.ts";
 
 /** The engine's built-in networks, which do not support service aliases. */

@@ -4,9 +4,6 @@ import { filterQuery, type Filters } from "../../../cli/flags/filter-flag.ts";
 import type { Service } from "../../../cli/engine-api/service.ts";
 import { LABELS } from "../../../model/labels/table.ts";
 
-/** Service label that records the image as written in the Compose file. */
-export const IMAGE_LABEL = "com.docker.stack.image";
-
 export function stackLabels(
   stack: string,
   labels: ReadonlyMap<string, string> | undefined,

@@ -3,13 +3,13 @@ import type { Mount } from "../../../cli/engine-api/container.ts";
 import type { Service } from "../../../cli/engine-api/service.ts";
 import type { Task, TaskSpec } from "../../../cli/engine-api/task.ts";
 import { isScheduled } from "../../../cli/progress/assess.ts";
-import { STACK_LABEL, serviceNameOf } from "../../../model/labels/stack-labels.ts";
+import { IMAGE_LABEL, STACK_LABEL, serviceNameOf } from "../../../model/labels/stack-labels.ts";
 import { isInside } from "../../../model/task/directories.ts";
 import { SYSTEM_PATH } from "../../core/up/staying-paths.ts";
 import type { Project } from "../files/read-project.ts";
 import { mountOf } from "../stack/container-spec.ts";
 import { isLive } from "../stack/remove-stack.ts";
-import { IMAGE_LABEL, listStackObjects } from "../stack/stack-labels.ts";
+import { listStackObjects } from "../stack/stack-labels.ts";
 import { isDisabled, isOrphan, composeNameOf } from "./project-services.ts";
 
 /** A renamed service stays as an orphan, and two databases on the same files corrupt them. */

@@ -43,6 +43,7 @@ export async function planUp(
     const change = await planService(context, inputs, key, {
       current,
       resolveImage: "never",
+      trust: held.trust,
       isRunning,
     });
     const dependencies = dependenciesOf(deployed, key);

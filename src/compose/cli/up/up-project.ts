@@ -4,7 +4,8 @@ import { isJob, withLifecycles } from "../../core/up/lifecycle.ts";
 import { withDependencies, type Services } from "../../core/up/order.ts";
 import { ownerOf, withPreStartJobs } from "../../core/up/pre-start-jobs.ts";
 import type { Service } from "../../../cli/engine-api/service.ts";
-import { checkStack } from "../stack/check-stack.ts";
+import { checkStack, readInputs, type StackInputs } from "../stack/check-stack.ts";
+import { reviewFiles } from "../stack/review-stack.ts";
 import { prepareStack, removeOldVersions, type PreparedStack } from "../stack/stack-objects.ts";
 import { prepareImages, type PreparedImages } from "../../../images/cli/project-images.ts";
 import { planPaths, type PathPlan } from "./plan-paths.ts";
@@ -32,7 +33,7 @@ import { withProject } from "../../../projects/cli/project-lock.ts";
 import { refuseWindows, withLoginHint } from "./laptop-hints.ts";
 import { keepSpreadTraefik } from "./spread-traefik.ts";
 import { confirmSchedules } from "./confirm-schedules.ts";
-import { confirmOwnImages, reviewProject } from "./privileged-services.ts";
+import { confirmOwnImages } from "./privileged-services.ts";
 
 const NO_RECORD =
   "The managers keep no record of projects, so this deployment has no lock and no history: upgrade them\n";
@@ -82,10 +83,8 @@ async function deployProject(
   // Destructive flags do not reach the dependencies.
   const targets = options.services.length > 0 ? new Set(options.services) : selected;
   const renewing = new Set(options.renewAnonVolumes ? targets : []);
-  const { project, paths, images, existing } = await resolveProject(context, held, written, {
-    ...options,
-    selected,
-  });
+  const resolved = await resolveProject(context, held, written, { ...options, selected });
+  const { project, paths, images, existing, inputs: read } = resolved;
   const deployed = withSteps(project, selected);
   const named = withSteps(project, targets);
   const renewed = anonymousVolumesOf(withSteps(project, renewing));
@@ -100,6 +99,7 @@ async function deployProject(
   const checked = await checkStack(context, written.name, withServices(project, deployed), {
     isRemoved: (each) => isReplaced(each) || (options.removeOrphans && isOrphan(written, each)),
     withRegistryAuth: options.withRegistryAuth,
+    inputs: read,
   });
   if (options.renewAnonVolumes) checkUnpulled(images.unpulled, checked, "-V");
   if (options.removeOrphans) checkUnpulled(images.unpulled, checked, "--remove-orphans");
@@ -139,6 +139,8 @@ interface ResolvedProject {
   readonly paths: PathPlan;
   readonly images: PreparedImages;
   readonly existing: readonly Service[];
+  /** Set if the leader had to review the files. */
+  readonly inputs: StackInputs | undefined;
 }
 
 /** Decides on paths, images and lifecycles. Builds images, but changes no service. */
@@ -174,19 +176,20 @@ async function resolveProject(
   const { trust } = held;
   const withJobs = withServices(paths.project, withPreStartJobs(paths.project.model.services));
   const reviewed = withServices(withJobs, withSteps(withJobs, selected));
-  if (trust) await reviewProject(context, trust, reviewed);
+  const inputs = trust && (await readInputs(context, written.name, reviewed));
+  if (inputs) trust.addSpecs(await reviewFiles(context.client, inputs));
   const known = { written, selected, existing, trust, recorded: held.record?.images ?? [] };
   const images = await prepareImages(context, paths.project, {
     ...held.record,
     ...options,
     ...known,
   });
-  if (trust && options.yes !== true && options.plan !== true)
+  if (options.yes !== true && options.plan !== true)
     await confirmOwnImages(context, held, images, { existing, selected });
   let { project } = images;
   project = withServices(project, withLifecycles(withPreStartJobs(project.model.services)));
   project = paths.withSharing(project);
-  return { project, paths, images, existing };
+  return { project, paths, images, existing, inputs };
 }
 
 /** Precedes the first change, so that `down` and a repeated `up` know of an interrupted deployment. */

@@ -44,6 +44,12 @@ export const ACCESS_LABELS = {
     "service",
     "Present if a deployer wrote the spec; lists its volumes that an admin has shared",
   ),
+  // Older leaders let a deployer change a service with a label of this prefix.
+  deployersImage: internalLabel(
+    "app.skein-compose.deployers-image",
+    "service",
+    "Present if an admin's deployment kept an image digest that a deployer may have chosen",
+  ),
   writer: label({
     key: "skein.writer",
     scopes: ["secret", "config"],

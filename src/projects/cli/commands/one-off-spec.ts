@@ -3,11 +3,10 @@ import type { ContainerSpec, Mount } from "../../../cli/engine-api/container.ts"
 import type { ServiceSpec } from "../../../cli/engine-api/service.ts";
 import { changedEnvironment } from "../../../cli/spec/environment.ts";
 import type { LabelledPorts } from "../../../cli/spec/publish-labels.ts";
-import { IMAGE_LABEL } from "../../../compose/cli/stack/stack-labels.ts";
 import { withoutTemplates } from "../../../compose/core/project/process.ts";
 import { anonymousVolumeName } from "../../../compose/core/project/volumes.ts";
 import type { Labels } from "../../../model/labels/schema/label.ts";
-import { STACK_LABEL, serviceNameOf } from "../../../model/labels/stack-labels.ts";
+import { IMAGE_LABEL, STACK_LABEL, serviceNameOf } from "../../../model/labels/stack-labels.ts";
 import { LABELS, usesContainerOptions } from "../../../model/labels/table.ts";
 import type { Streams } from "./attach.ts";
 

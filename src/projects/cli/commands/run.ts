@@ -1,7 +1,7 @@
 import { randomBytes } from "node:crypto";
 import { servicePath } from "../../../cli/client/services.ts";
 import { defineCommand, orRefuse, refuse, type CommandContext } from "../../../cli/command.ts";
-import type { Service } from "../../../cli/engine-api/service.ts";
+import type { Service, ServiceSpec } from "../../../cli/engine-api/service.ts";
 import { listFlag, switchFlag, textFlag, valueFlag } from "../../../cli/flags/flag.ts";
 import type { FlagValues } from "../../../cli/flags/parse-flags.ts";
 import { parseLabel } from "../../../cli/notation/key-value.ts";
@@ -27,7 +27,9 @@ import { parsePublish } from "../../../cli/flags/publish.ts";
 import { labelPorts } from "../../../cli/spec/publish-labels.ts";
 import { mountOf } from "../../../compose/cli/stack/container-spec.ts";
 import { listStackObjects } from "../../../compose/cli/stack/stack-labels.ts";
+import { reviewSpecs } from "../project-trust.ts";
 import { nodeWithMounts, nodeWithPaths, parseVolume } from "./run-mounts.ts";
+import { hasDeployersImage } from "../../../model/labels/stack-labels.ts";
 
 /** After this, the removal is left to the leader. */
 const DISCARD_MS = 5_000;
@@ -127,6 +129,19 @@ async function checkRequest(
   };
 }
 
+/** Flags such as `--volume` can give the job more rights than its service has. */
+async function refusePrivileges(
+  { client }: CommandContext,
+  key: string,
+  job: ServiceSpec,
+): Promise<void> {
+  const [privilege] = (await reviewSpecs(client, [job])).privileges.values();
+  if (privilege === undefined) return;
+  refuse(
+    `a deployer may have chosen the image of ${key}, and this job needs an admin (${privilege}): add --pull always, or name the image by digest`,
+  );
+}
+
 async function createJob(
   context: CommandContext,
   key: string,
@@ -161,6 +176,7 @@ async function createJob(
       const { spec, headers } = await planService(context, prepared, key, {
         current: undefined,
         resolveImage: "never",
+        trust: up.held.trust,
       });
       const nodeId = pathNodeId ?? (await nodeWithMounts(context, current));
       const here = { ...prepared.stackContext, folder: context.folder };
@@ -175,6 +191,7 @@ async function createJob(
         published,
         mounts: volume.map((use) => mountOf(use, here)),
       });
+      if (hasDeployersImage(spec.Labels)) await refusePrivileges(context, key, job);
       ({ ID: id } = await context.client.post<{ ID: string }>("/services/create", job, {
         headers,
       }));
