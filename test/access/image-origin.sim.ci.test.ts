@@ -1,5 +1,7 @@
 import test from "ava";
-import { makeProjectImage } from "../../src/model/generated/types.ts";
+import { makeCheckStackRequest, makeProjectImage } from "../../src/model/generated/types.ts";
+import { DeployersService } from "../../src/wire/generated/services.ts";
+import { mounting } from "../support/volumes.ts";
 import { IMAGES, SharedCluster, digest, plain, privileged } from "./shared-cluster.ts";
 
 const [OF_REGISTRY, OF_DEPLOYER] = [IMAGES.tool + digest("a"), IMAGES.tool + digest("b")];
@@ -119,3 +121,31 @@ test.serial("up: reads the files once, although the leader reviews them", async 
 
   t.is(paths.filter((path) => path.endsWith("/key")).length, 1);
 });
+
+test.serial(
+  "a review: covers at most 500 objects, so a larger project takes several",
+  async (t) => {
+    await using shop = await pinned(web());
+    const services = Array.from({ length: 501 }, (_, at) => mounting(`shop_${at}`, []));
+    await t.throwsAsync(
+      shop.call("admin", DeployersService.Review, makeCheckStackRequest({ services })),
+      { message: /at most 500 objects/ },
+    );
+    const networks = (prefix: string): string[] =>
+      Array.from({ length: 260 }, (_, at) => prefix + at);
+    const [one, other] = [networks("a"), networks("b")];
+    shop.write(
+      { web: web({ networks: one }), agent: privileged({ image: IMAGES.later, networks: other }) },
+      { networks: Object.fromEntries([...one, ...other].map((name) => [name, {}])) },
+    );
+    let reviews = 0;
+    const onCall = (path: string): Promise<void> => {
+      if (path === DeployersService.Review.path) reviews++;
+      return Promise.resolve();
+    };
+
+    await shop.run("admin", "up --plan", { onCall });
+
+    t.is(reviews, 4, "the deployed services, the whole project, and its halves");
+  },
+);

@@ -1,4 +1,4 @@
-import { withNetworkIds } from "../../manager/control-api/services/stacks.ts";
+import { checkObjectCount, withNetworkIds } from "../../manager/control-api/services/stacks.ts";
 import type { ReadTx, Store } from "../../manager/store/store.ts";
 import {
   makeConfig,
@@ -21,6 +21,7 @@ export function reviewCall(store: Store): Route {
 }
 
 function review(tx: ReadTx, request: CheckStackRequest): readonly StackProblem[] {
+  checkObjectCount(request);
   const facts = {
     ...factsOf(tx),
     networks: withPlanned(

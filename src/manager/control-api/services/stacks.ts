@@ -37,13 +37,8 @@ const PLACEHOLDER_DATA = new Uint8Array(1);
 export function stackCalls({ store, clock }: ControlDeps): readonly Route[] {
   return [
     serve(StacksService.Check, async (request, context) => {
-      const { networks, secrets, configs, services, removedServiceIds } = request;
-      if ([networks, secrets, configs, services, removedServiceIds].flat().length > MAX_OBJECTS) {
-        invalid(
-          `The stack is too large: at most ${MAX_OBJECTS} objects can be checked`,
-          "tooLarge",
-        );
-      }
+      checkObjectCount(request);
+      const { networks, services } = request;
       const problems = [...problemsOf("networks", networks, validateNetworkSpec)];
       for (const spec of services) {
         problems.push(...problemsOf("services", [spec], (each) => validateServiceSpec(each)));
@@ -62,6 +57,12 @@ export function stackCalls({ store, clock }: ControlDeps): readonly Route[] {
       return makeCheckStackResponse({ problems });
     }),
   ];
+}
+
+export function checkObjectCount(request: CheckStackRequest): void {
+  const { networks, secrets, configs, services, removedServiceIds } = request;
+  if ([networks, secrets, configs, services, removedServiceIds].flat().length > MAX_OBJECTS)
+    invalid(`The stack is too large: at most ${MAX_OBJECTS} objects can be checked`, "tooLarge");
 }
 
 export function applyStack(
