@@ -34,6 +34,7 @@ import { withEncryption } from "../../model/labels/encryption.ts";
 /** Docker's default for `--default-addr-pool`. Source: swarmkit. */
 const DEFAULT_POOLS = ["10.0.0.0/8"];
 const DEFAULT_SUBNET_SIZE = 24;
+const IPV6_SUBNET_SIZE = 64;
 
 /** Lower ids are reserved for manual assignment. Source: moby libnetwork overlay. */
 const FIRST_VXLAN_ID = 4096;
@@ -123,12 +124,12 @@ function subnetsOf({ spec, ipam, driverState }: Network): readonly UsedSubnet[] 
 /** The proxy would believe a container there about its clients. It removes networks from wider ranges itself. */
 function trustedSubnets(cluster: PoolSettings | undefined): readonly UsedSubnet[] {
   const labels = cluster?.spec?.annotations.labels;
-  const bits = cluster?.subnetSize ?? 0;
-  const size = parseIpSubnet(`0.0.0.0/${bits > 0 ? bits : DEFAULT_SUBNET_SIZE}`)?.prefixBits ?? 0;
+  const isNarrow = ({ address, prefixBits }: IpSubnet): boolean =>
+    prefixBits >= (isIpv4(address) ? 96 + sizeOf(cluster) : IPV6_SUBNET_SIZE);
   return [LABELS.trustedProxies, LABELS.proxyProtocolSenders]
     .flatMap((row) => row.read(labels) ?? [])
     .flatMap((text) => parseIpSubnet(text) ?? [])
-    .flatMap((subnet) => (subnet.prefixBits >= size ? { subnet, owner: "a trusted proxy" } : []));
+    .flatMap((subnet) => (isNarrow(subnet) ? { subnet, owner: "a trusted proxy" } : []));
 }
 
 function chooseConfigs(
@@ -142,7 +143,7 @@ function chooseConfigs(
   for (const requested of spec.ipam?.configs ?? []) {
     const config =
       requested.subnet === ""
-        ? fromPools(requested, [...inUse, ...trustedSubnets(cluster)], cluster)
+        ? fromPools(requested, inUse, cluster)
         : checkRequestedSubnet(requested, inUse);
     if (!config.ok) return config;
     chosen.push(config.value);
@@ -150,7 +151,7 @@ function chooseConfigs(
     if (subnet) inUse.push({ subnet, owner: "the network itself" });
   }
   if (!chosen.some(isVersion4) && !disablesIpv4(network)) {
-    const config = fromPools(makeIPAMConfig(), [...inUse, ...trustedSubnets(cluster)], cluster);
+    const config = fromPools(makeIPAMConfig(), inUse, cluster);
     if (!config.ok) return config;
     chosen.unshift(config.value);
   }
@@ -247,9 +248,10 @@ function fromPools(
   const declared = cluster?.defaultAddressPool.filter((pool) => !pool.includes(":")) ?? [];
   const pools = declared.length > 0 ? declared : DEFAULT_POOLS;
   const prefixBits = 96 + sizeOf(cluster);
+  const avoided = [...inUse, ...trustedSubnets(cluster)];
   for (const text of pools) {
     const pool = parseIpSubnet(text);
-    const subnet = pool && firstFree(pool, Math.max(prefixBits, pool.prefixBits), inUse);
+    const subnet = pool && firstFree(pool, Math.max(prefixBits, pool.prefixBits), avoided);
     if (subnet) return withGateway(requested, subnet);
   }
   return err(
@@ -303,8 +305,9 @@ function fromIpv6Pools(
     text.includes(":") ? (parseIpSubnet(text) ?? []) : [],
   );
   const pools = declared.length > 0 ? declared : [uniqueLocal];
+  const avoided = [...inUse, ...trustedSubnets(cluster)];
   for (const pool of pools) {
-    const subnet = firstFree(pool, 64, inUse);
+    const subnet = firstFree(pool, IPV6_SUBNET_SIZE, avoided);
     if (subnet) return withGateway(makeIPAMConfig(), subnet);
   }
   return err(

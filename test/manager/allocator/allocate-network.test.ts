@@ -150,3 +150,20 @@ test("allocateNetwork: an automatic subnet avoids a trusted proxy's address, but
   t.deepEqual(trusting("10.20.0.7"), ["10.20.1.0/24 10.20.1.1"]);
   t.deepEqual(trusting("10.0.0.0/8"), ["10.20.0.0/24 10.20.0.1"]);
 });
+
+test("allocateNetwork: an automatic IPv6 subnet avoids a trusted proxy's address too", (t) => {
+  const trusting = (ranges: string): string | undefined => {
+    const labels = { "skein.proxy.trusted-proxies": ranges };
+    const spec = { ...CLUSTER.spec, annotations: { ...CLUSTER.spec.annotations, labels } };
+    const cluster = { ...CLUSTER, spec, defaultAddressPool: ["10.20.0.0/16", "fd00:1::/48"] };
+    const network = unallocatedNetwork("a");
+    const dual = { ...network, spec: { ...network.spec, ipv6Enabled: true } };
+    return subnetsOf(allocate(dual, [], cluster))
+      .at(-1)
+      ?.split(" ")[0];
+  };
+
+  t.is(trusting("fd00:1::7"), "fd00:1:0:1::/64");
+  t.is(trusting("fd00:1::/64"), "fd00:1:0:1::/64");
+  t.is(trusting("fd00::/8"), "fd00:1::/64");
+});
