@@ -71,3 +71,17 @@ for (const [line, env] of [
     t.deepEqual(shop.container("shop_web")?.env, env && [...env]);
   });
 }
+
+test.serial("--take-lock: works with every command that waits for the lock", async (t) => {
+  await using shop = await deployed();
+  for (const command of ["stop", "start", "restart", "pull", "build", "run --detach"]) {
+    t.true((await shop.lock("deployer")).isGranted);
+
+    await shop.run("admin", `compose ${command} --take-lock web`);
+
+    const renewal = makeUpdateProjectRequest({ name: "shop", lockId: "deployer" });
+    await t.throwsAsync(shop.call("deployer", ProjectsService.Update, renewal), {
+      message: /lost the lock/,
+    });
+  }
+});

@@ -34,6 +34,7 @@ type Command = "stop" | "start" | "restart";
 
 interface Flags extends ProjectFlags {
   readonly noDeps?: boolean;
+  readonly takeLock?: boolean;
   readonly timeout?: number;
   readonly waitTimeout?: number;
 }
@@ -48,7 +49,8 @@ export async function changeState(
   const { stack, project } = await readProjectOrName(outer, flags, command, keys);
   const graph: Services = project?.model.services ?? new Map();
   const timeout = flags.waitTimeout ? flags.waitTimeout * NS_PER_S : undefined;
-  await withProject(outer, stack, { command, timeout }, async (held, context) => {
+  const options = { command, timeout, takeLock: flags.takeLock };
+  await withProject(outer, stack, options, async (held, context) => {
     const existing = await listStackObjects<Service>(context.client, "services", stack);
     const deployed = new Map(existing.map((each) => [composeNameOf(stack, each), each]));
     // A script can run `stop web` before every `up`, also before the first.

@@ -5,7 +5,7 @@ import { listFlag, switchFlag } from "../../../cli/flags/flag.ts";
 import { cut } from "../../../cli/notation/key-value.ts";
 import { newEnvironment } from "../../../cli/spec/environment.ts";
 import { readProject, type Project } from "../../../compose/cli/files/read-project.ts";
-import { PROJECT_FLAGS } from "../../../compose/cli/project-flags.ts";
+import { PROJECT_FLAGS, TAKE_LOCK_FLAG } from "../../../compose/cli/project-flags.ts";
 import { listStackObjects } from "../../../compose/cli/stack/stack-labels.ts";
 import { selectServices, withServices } from "../../../compose/cli/up/up-project.ts";
 import { buildProject, localImages } from "../../../images/cli/build-project.ts";
@@ -39,6 +39,7 @@ export const build = defineCommand({
     noCache: switchFlag("no-cache", "Run every step again"),
     pull: switchFlag("pull", "Pull newer base images"),
     quiet,
+    takeLock: TAKE_LOCK_FLAG,
     withDependencies: switchFlag("with-dependencies", "Include the services' dependencies"),
   },
   run: async (context, flags, keys) => {
@@ -59,8 +60,12 @@ export const build = defineCommand({
     }
     const selected = new Set([...named].filter((key) => services.get(key)?.build));
     if (selected.size === 0) context.stderr.write("No services to build\n");
-    await withProject(quieted(context, flags), project.name, { command: "build" }, (_held, inner) =>
-      buildProject(inner, withServices(project, services), { selected, noBuild: false }),
+    await withProject(
+      quieted(context, flags),
+      project.name,
+      { command: "build", takeLock: flags.takeLock },
+      (_held, inner) =>
+        buildProject(inner, withServices(project, services), { selected, noBuild: false }),
     );
     if (args.length > 0)
       context.stderr.write(
@@ -85,6 +90,7 @@ export const pull = defineCommand({
     ),
     includeDeps: switchFlag("include-deps", "Include the services' dependencies"),
     quiet,
+    takeLock: TAKE_LOCK_FLAG,
     withRegistryAuth: switchFlag(
       "with-registry-auth",
       "Use the registry's credentials from docker's config.json",
@@ -97,7 +103,7 @@ export const pull = defineCommand({
     await withProject(
       quieted(outer, flags),
       project.name,
-      { command: "pull" },
+      { command: "pull", takeLock: flags.takeLock },
       async (held, context) => {
         if (!held.record)
           refuse(

@@ -1,9 +1,11 @@
 import { defineCommand } from "../../../cli/command.ts";
 import { countFlag, switchFlag } from "../../../cli/flags/flag.ts";
-import { PROJECT_FLAGS } from "../../../compose/cli/project-flags.ts";
+import { PROJECT_FLAGS, TAKE_LOCK_FLAG } from "../../../compose/cli/project-flags.ts";
 import { changeState } from "./change-state.ts";
 
 const SHARED = { usage: "[OPTIONS] [SERVICE...]", arity: { least: 0, most: Infinity } };
+
+const FLAGS = { ...PROJECT_FLAGS, takeLock: TAKE_LOCK_FLAG };
 
 const timeout = countFlag(
   "timeout",
@@ -25,7 +27,7 @@ export const stop = defineCommand({
     ["skein compose stop web worker", "Keep them away from the database during a restore"],
   ],
   seeAlso: ["skein compose start   start them again"],
-  flags: { ...PROJECT_FLAGS, timeout },
+  flags: { ...FLAGS, timeout },
   run: (context, flags, keys) => changeState(context, "stop", flags, keys),
 });
 
@@ -37,7 +39,7 @@ export const start = defineCommand({
   examples: [["skein compose start", "Start all services"]],
   seeAlso: ["skein compose up   also apply changes in the files"],
   flags: {
-    ...PROJECT_FLAGS,
+    ...FLAGS,
     wait: switchFlag("wait", "Wait until the services are ready; always in effect"),
     waitTimeout: countFlag("wait-timeout", "Stop waiting after this many seconds", {
       takes: "seconds",
@@ -56,7 +58,7 @@ export const restart = defineCommand({
   examples: [["skein compose restart web", "Restart one service"]],
   seeAlso: ["skein compose up   apply changes in the files"],
   flags: {
-    ...PROJECT_FLAGS,
+    ...FLAGS,
     noDeps: switchFlag("no-deps", "Do not restart dependent services"),
     timeout,
   },

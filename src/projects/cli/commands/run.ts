@@ -9,7 +9,7 @@ import { parseShellWords } from "../../../cli/notation/shell-words.ts";
 import { newEnvironment } from "../../../cli/spec/environment.ts";
 import { IMAGE_FLAGS } from "../../../compose/cli/compose-up.ts";
 import { readProject, type Project } from "../../../compose/cli/files/read-project.ts";
-import { PROJECT_FLAGS } from "../../../compose/cli/project-flags.ts";
+import { PROJECT_FLAGS, TAKE_LOCK_FLAG } from "../../../compose/cli/project-flags.ts";
 import { selectServices, upProject } from "../../../compose/cli/up/up-project.ts";
 import { PROCESS_FLAGS, streamsOf, type Streams } from "./attach.ts";
 import { containerIdOf } from "./containers.ts";
@@ -53,6 +53,7 @@ const FLAGS = {
   }),
   rm: switchFlag("rm", "Remove the container afterwards; always in effect"),
   servicePorts: switchFlag("service-ports", "Publish the service's ports", { short: "P" }),
+  takeLock: TAKE_LOCK_FLAG,
   useAliases: switchFlag("use-aliases", "Answer to the service's names on its networks"),
   volume: listFlag("volume", "Mount a volume or a path, as SOURCE:TARGET[:ro]", parseVolume, {
     short: "v",
@@ -162,6 +163,7 @@ async function createJob(
     noBuild: request.noBuild ?? false,
     noDeps: request.noDeps ?? false,
     withRegistryAuth: request.withRegistryAuth ?? false,
+    takeLock: request.takeLock ?? false,
     forceRecreate: false,
     removeOrphans: false,
     renewAnonVolumes: false,
