@@ -85,3 +85,14 @@ test.serial("--take-lock: works with every command that waits for the lock", asy
     });
   }
 });
+
+test.serial("a taken lock: a deployer's plan gets only the advice to try again", async (t) => {
+  await using shop = await deployed();
+  await shop.lock("deployer");
+  await shop.lock("admin", true);
+
+  t.regex(
+    (await shop.run("deployer", "up --plan")).text,
+    /has taken the lock.*: try again later$/m,
+  );
+});

@@ -133,7 +133,10 @@ test.serial(
       { agent: privileged({ secrets: ["key"] }) },
       { secrets: { key: { external: true, name: "shop_copy" } } },
     );
-    t.regex((await shop.run("admin", "up")).text, /shop_copy was created by the deployer token:ci/);
+    t.regex(
+      (await shop.run("admin", "up")).text,
+      /shop_copy was created by the deployer token:ci.* under another name$/m,
+    );
     const outside = await shop.run(
       "admin",
       `service create --detach --secret shop_key ${IMAGES.tool}`,

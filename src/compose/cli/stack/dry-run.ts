@@ -30,6 +30,8 @@ interface Deployment {
 const FIELDS: Readonly<Record<string, readonly [keys: readonly string[], remedy: string]>> = {
   name: [["name"], "rename it, or remove the existing one"],
   role: [[], "change it, or deploy as an admin"],
+  // The leader's message has the remedy.
+  state: [[], ""],
   size: [[], "move large values into configs"],
   ports: [["ports"], "publish another port, or free this one first"],
   addresses: [["ports"], "or publish the port on all addresses"],
@@ -115,7 +117,8 @@ function findingOf(
   const path = [kind, keys.get(`${kind}/${name}`) ?? name, ...fieldKeys];
   const advice =
     field === "name" && kind !== "services" ? "rename it, or set external: true" : remedy;
-  return { at: positionOf(merged, path), path: path.join("."), message: `${message}: ${advice}` };
+  const text = advice === "" ? message : `${message}: ${advice}`;
+  return { at: positionOf(merged, path), path: path.join("."), message: text };
 }
 
 async function isSkein(client: EngineClient): Promise<boolean> {

@@ -119,7 +119,9 @@ function applyService(tx: WriteTx, spec: ServiceSpec, nowMs: number): readonly S
   });
   return problems.map((each) => ({
     ...each,
-    field: each.field || fieldOf(tx, spec, current, each.message),
+    field:
+      (["", "state"].includes(each.field) && fieldOf(tx, spec, current, each.message)) ||
+      each.field,
   }));
 }
 
@@ -168,6 +170,8 @@ function problemsOf<Spec extends { readonly annotations?: Annotations | undefine
     if (!error) return [];
     if (error.code === "permissionDenied")
       return [{ kind, name, field: "role", message: error.message }];
+    if (error.code === "failedPrecondition")
+      return [{ kind, name, field: "state", message: error.message }];
     if (error.reason === "tooLarge") return [{ kind, name, field: "size", message: error.message }];
     return [
       { kind, name, field: error.code === "alreadyExists" ? "name" : "", message: error.message },
