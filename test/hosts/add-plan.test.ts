@@ -197,7 +197,8 @@ test("sshArgsOf: refuses options, paths and passwords, and does not repeat a pas
 });
 
 test("planAdd: a host that was added with --worker is not promoted when it is named again", (t) => {
-  const nodes = [LEADER, node("b", "worker", { Labels: { "skein.may-manage": "false" } })];
+  const Labels = { "skein.may-manage": "false", "skein.ssh": "login1" };
+  const nodes = [LEADER, node("b", "worker", { Labels })];
   const hosts = [
     facts("b", { swarm: { NodeID: "b" }, addresses: [{ name: "eth0", address: "10.0.0.1" }] }),
     facts("c"),
@@ -227,5 +228,14 @@ test("planAdd: a host cannot claim to be a node that is elsewhere", (t) => {
   t.regex(plan([claiming("10.0.0.9")], [LEADER]), /claims to be node a, which is at 10.0.0.1/);
   t.regex(plan([claiming("10.0.0.1")], [LEADER], { worker: true }), /claims to be node a/);
   t.regex(plan([claiming("10.0.0.1")], [added]), /which is at root@a.example.org/);
-  t.notRegex(plan([claiming("10.0.0.1")], [LEADER]), /claims/);
+  t.regex(plan([claiming("10.0.0.1")], [LEADER]), /claims to be node a/);
+});
+
+test("planAdd: a node without a recorded login is recognized by the address that SSH uses", (t) => {
+  const host = { login: "root@a", facts: facts("a", { swarm: { NodeID: "a" } }) };
+  const planned = (more: object) => plan([], [LEADER], { hosts: [{ ...host, ...more }] });
+
+  t.regex(planned({ loginAddresses: ["10.0.0.1"] }), /already a node/);
+  t.regex(planned({ isEntry: true }), /already a node/);
+  t.regex(planned({ loginAddresses: ["10.0.0.9"] }), /claims to be node a/);
 });

@@ -22,6 +22,7 @@ import {
 import { checkEach, forEachHost } from "./host-loop.ts";
 import { withShells, type OpenShell } from "./host-shell.ts";
 import { FROM_FLAG, findPackages } from "./install.ts";
+import { loginAddresses } from "./login-addresses.ts";
 import { sshArgsOf } from "./logins.ts";
 
 const UNCHANGED = "Nothing was changed.";
@@ -93,6 +94,8 @@ async function run(
     login,
     facts,
     sourceAddress: leader && (await open(login, login).sourceAddress(addressOf(leader))),
+    loginAddresses: facts.swarm?.NodeID ? await loginAddresses(context, login) : [],
+    isEntry: !isSelected && login === entry,
   }));
   const planned = planAdd({ ...flags, hosts: routed, cluster, nodes, networks, packages });
   const plan = planned.ok ? planned.value : refuse([...planned.error, UNCHANGED].join("\n"));

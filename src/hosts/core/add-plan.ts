@@ -17,6 +17,10 @@ export interface ProbedHost {
   readonly facts: HostFacts;
   /** The address from which it reaches the leader of an existing cluster. */
   readonly sourceAddress?: string | undefined;
+  /** The addresses that SSH connects to, as the admin's machine resolves them. */
+  readonly loginAddresses?: readonly string[];
+  /** True if the nodes were listed by this host itself. */
+  readonly isEntry?: boolean;
 }
 
 export interface AddOptions {
@@ -90,7 +94,7 @@ function planHost(request: AddRequest, host: ProbedHost): Result<Addition, strin
   if (twin && twin !== host)
     return err(`${twin.login} is also called ${name}: name each host once, or ${rename}`);
   const own = nodes.find(({ ID }) => ID === facts.swarm?.NodeID);
-  if (own && !mayBeHostOf(own, host, request))
+  if (own && !isHostOf(own, host))
     return err(
       `it claims to be node ${nameOf(own)}, which is at ${LABELS.login.read(own.Spec.Labels) ?? addressOf(own)}. ` +
         `If that is the same machine, run 'skein node update --label-add ${LABELS.login.key}=${host.login} ${own.ID}' first`,
@@ -247,12 +251,10 @@ export function addPlanLines({
   ];
 }
 
-/** A host could name any node, and would then get that node's upgrades and the unlock key. */
-function mayBeHostOf(node: Node, { login, facts }: ProbedHost, { worker }: AddOptions): boolean {
+/** A host could report any node's ID and addresses, and would then get that node's upgrades and the unlock key. */
+function isHostOf(node: Node, { login, loginAddresses = [], isEntry }: ProbedHost): boolean {
   const machineOf = (each: string): string => each.replace(/^.*@/, "").replace(/^\[(.*)\]$/, "$1");
   const recorded = LABELS.login.read(node.Spec.Labels);
   if ([addressOf(node), machineOf(recorded ?? "")].includes(machineOf(login))) return true;
-  // The host reports these addresses itself, so a worker could claim a manager's address.
-  if (recorded !== undefined || (worker === true && node.Spec.Role === "manager")) return false;
-  return facts.addresses.some(({ address }) => address === addressOf(node));
+  return recorded === undefined && (isEntry === true || loginAddresses.includes(addressOf(node)));
 }
