@@ -1,3 +1,4 @@
+import { memoize } from "../base/object/memoize.ts";
 import {
   X509Certificate,
   createHash,
@@ -33,7 +34,7 @@ const ROOT_VALIDITY_MS = 630_720_000_000; // 20 years. Source: swarmkit ca/certi
 const CONCURRENT_SIGNATURES = 3;
 
 /** Loading a root costs about as much as signing, and a batch of requests shares one root object. */
-const loadedRoots = new WeakMap<SigningRoot, ReturnType<typeof readRoot>>();
+const loadRoot = memoize(readRoot);
 
 /** X.509 certificates that Docker's own nodes accept. Times come from `clock`. */
 export function x509Certificates(clock: Clock): Certificates {
@@ -112,9 +113,7 @@ async function sign(
 ): Promise<string> {
   const lib = await x509();
   const publicKey = await readRequest(csr);
-  const loaded = loadedRoots.get(root) ?? readRoot(root);
-  loadedRoots.set(root, loaded);
-  const { issuer, key, algorithm } = await loaded;
+  const { issuer, key, algorithm } = await loadRoot(root);
   const role = unitOf(subject.role);
   const certificate = await lib.X509CertificateGenerator.create(
     {

@@ -1,6 +1,7 @@
 import type { IncomingMessage } from "node:http";
 import type { Socket } from "node:net";
 import { TLSSocket, type PeerCertificate } from "node:tls";
+import { memoize } from "../../base/object/memoize.ts";
 import { formatCaller, type Caller, LOCK_KEY } from "../model/caller.ts";
 import type { Log } from "../../system/log.ts";
 import { ApiError } from "../../api/api-error.ts";
@@ -108,16 +109,16 @@ function forbid(message: string): never {
 }
 
 /** Reading a certificate costs more than a typical request. */
-const tlsCallers = new WeakMap<TLSSocket, Identity>();
+const tlsCallerAt = memoize(
+  (socket: TLSSocket): Identity => certifiedCaller(socket) ?? anonymousAt(socket),
+);
 
 /** Identifies a client of the API by its connection. Without TLS, the API listens only locally. */
 export function callerAt(socket: Socket): Identity {
   const { remoteAddress } = socket;
   if (!(socket instanceof TLSSocket))
     return remoteAddress === undefined ? SOCKET_CALLER : { kind: "local", name: remoteAddress };
-  const caller = tlsCallers.get(socket) ?? certifiedCaller(socket) ?? anonymousAt(socket);
-  tlsCallers.set(socket, caller);
-  return caller;
+  return tlsCallerAt(socket);
 }
 
 export function anonymousAt({ remoteAddress = "" }: Socket): Caller {

@@ -1,6 +1,7 @@
 import { createHash, timingSafeEqual } from "node:crypto";
 import type { IncomingMessage } from "node:http";
 import type { Socket } from "node:net";
+import { memoize } from "../../base/object/memoize.ts";
 import { OperationalError } from "../../base/errors.ts";
 import type { ApiToken } from "../../model/generated/types.ts";
 import { TOKEN_PREFIX, parseToken, type TokenParts } from "../model/api-token.ts";
@@ -53,19 +54,13 @@ interface Connection {
   last?: { readonly header: Buffer; readonly name: string; readonly hash: string };
 }
 
-const connections = new WeakMap<Socket, Connection>();
-
-function connectionOf(socket: Socket): Connection {
-  const known = connections.get(socket);
-  if (known) return known;
+const connectionOf = memoize((socket: Socket): Connection => {
   const controller = new AbortController();
   socket.once("close", () =>
     controller.abort(new OperationalError("cancelled", "The client disconnected")),
   );
-  const connection = { signal: controller.signal };
-  connections.set(socket, connection);
-  return connection;
-}
+  return { signal: controller.signal };
+});
 
 /** For other listeners. Ignoring a token would give its client the listener's rights instead. */
 export function callerWithoutToken({ headers, socket }: IncomingMessage): Identity {

@@ -1,5 +1,6 @@
 // The cluster's objects as a restricted role sees them. Names stay, so that clients can still list them.
 
+import { memoize } from "../../base/object/memoize.ts";
 import type {
   Annotations,
   Cluster,
@@ -37,7 +38,7 @@ export function redactService(service: Service): Service {
 }
 
 /** Returns the same copy each time, so that its JSON can be cached like the original's. */
-export const redactTask = memoized((task: Task): Task => ({
+export const redactTask = memoize((task: Task): Task => ({
   ...task,
   spec: redactTaskSpec(task.spec),
   logDriver: redactDriver(task.logDriver),
@@ -68,7 +69,7 @@ function redactSpec(spec: ServiceSpec): ServiceSpec {
 }
 
 /** The tasks of a service share one spec. */
-const redactTaskSpec = memoized((spec: TaskSpec): TaskSpec => {
+const redactTaskSpec = memoize((spec: TaskSpec): TaskSpec => {
   const { container, logDriver } = spec;
   return {
     ...spec,
@@ -98,15 +99,4 @@ function redactDriver(driver: Driver | undefined): Driver | undefined {
 function withoutDigest(annotations: Annotations): Annotations {
   const { [LABELS.stackDigest.key]: _digest, ...labels } = annotations.labels;
   return { ...annotations, labels };
-}
-
-function memoized<T extends object>(change: (value: T) => T): (value: T) => T {
-  const results = new WeakMap<T, T>();
-  return (value) => {
-    const known = results.get(value);
-    if (known) return known;
-    const result = change(value);
-    results.set(value, result);
-    return result;
-  };
 }

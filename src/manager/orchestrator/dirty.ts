@@ -1,3 +1,4 @@
+import { memoize } from "../../base/object/memoize.ts";
 import { deepEqual } from "../../base/object/deep-equal.ts";
 import { satisfiesAll } from "../../model/constraint.ts";
 import {
@@ -80,18 +81,15 @@ type Difference = "none" | "placement" | "other";
 type Differences = Readonly<Record<"beforePull" | "afterPull", Difference>>;
 
 /** Keyed by the wanted spec, then the actual one. Thousands of tasks share the same two objects. */
-const comparedSpecs = new WeakMap<TaskSpec, WeakMap<TaskSpec, Differences>>();
-
-function differencesOf(wanted: TaskSpec, actual: TaskSpec): Differences {
-  const byActual = comparedSpecs.get(wanted) ?? new WeakMap<TaskSpec, Differences>();
-  const cached = byActual.get(actual);
-  if (cached) return cached;
-  const differences = {
+const comparerOf = memoize((wanted: TaskSpec) =>
+  memoize((actual: TaskSpec): Differences => ({
     beforePull: compare(wanted, actual),
     afterPull: compare(withPullOptionsOf(actual, wanted), actual),
-  };
-  comparedSpecs.set(wanted, byActual.set(actual, differences));
-  return differences;
+  })),
+);
+
+function differencesOf(wanted: TaskSpec, actual: TaskSpec): Differences {
+  return comparerOf(wanted)(actual);
 }
 
 function compare(wanted: TaskSpec, actual: TaskSpec): Difference {

@@ -1,3 +1,4 @@
+import { memoize } from "../../base/object/memoize.ts";
 import {
   makeAnnotations,
   makeExtension,
@@ -20,7 +21,9 @@ export interface ResourceReader {
 export class ResourceKind<T> {
   readonly #kind: string;
   readonly #codec: Codec<T>;
-  readonly #decoded = new WeakMap<object, T>();
+  readonly #decode = memoize(({ value }: { readonly value: Uint8Array }): T =>
+    this.#codec.decode(value),
+  );
 
   /** `kind` is the full name of the payload's protobuf message. */
   constructor(kind: string, codec: Codec<T>) {
@@ -30,10 +33,7 @@ export class ResourceKind<T> {
 
   get(tx: ResourceReader, key: string): T | undefined {
     const payload = tx.resources.get(this.#idOf(key))?.payload;
-    if (!payload) return undefined;
-    const value = this.#decoded.get(payload) ?? this.#codec.decode(payload.value);
-    this.#decoded.set(payload, value);
-    return value;
+    return payload && this.#decode(payload);
   }
 
   /** Returns 0 if there is no such resource. */

@@ -1,3 +1,4 @@
+import { memoize } from "../../base/object/memoize.ts";
 import type {
   Annotations,
   PortConfig_Protocol,
@@ -105,11 +106,7 @@ export function serviceReferences({ spec }: Service): readonly string[] {
 }
 
 /** Cached per spec object, which all tasks of a service share. */
-const referencesOfSpec = new WeakMap<TaskSpec, readonly string[]>();
-
-function specReferences(spec: TaskSpec): readonly string[] {
-  const cached = referencesOfSpec.get(spec);
-  if (cached) return cached;
+const specReferences = memoize((spec: TaskSpec): readonly string[] => {
   const keys = new Set<string>();
   for (const { secretId } of spec.container?.secrets ?? []) {
     keys.add(referenceKey("secret", secretId));
@@ -118,7 +115,5 @@ function specReferences(spec: TaskSpec): readonly string[] {
     keys.add(referenceKey("config", configId));
   }
   for (const { target } of spec.networks) keys.add(referenceKey("network", target));
-  const references = keys.size === 0 ? NO_KEYS : [...keys];
-  referencesOfSpec.set(spec, references);
-  return references;
-}
+  return keys.size === 0 ? NO_KEYS : [...keys];
+});

@@ -1,3 +1,4 @@
+import { memoize } from "../../base/object/memoize.ts";
 import { deepEqual } from "../../base/object/deep-equal.ts";
 import type { Service, ServiceSpec } from "../generated/types.ts";
 import type { Labels } from "./schema/label.ts";
@@ -106,11 +107,6 @@ export function withReplicaCount(spec: ServiceSpec, replicas: number): ServiceSp
 }
 
 /** Keyed by the store's list of services, which every node's report would otherwise scan. */
-const idsByList = new WeakMap<readonly Service[], readonly string[]>();
-
-export function autoscaledIds(services: readonly Service[]): readonly string[] {
-  const ids =
-    idsByList.get(services) ?? services.flatMap(({ id, spec }) => (replicaRangeOf(spec) ? id : []));
-  idsByList.set(services, ids);
-  return ids;
-}
+export const autoscaledIds = memoize((services: readonly Service[]): readonly string[] =>
+  services.flatMap(({ id, spec }) => (replicaRangeOf(spec) ? id : [])),
+);

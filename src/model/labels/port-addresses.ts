@@ -1,3 +1,4 @@
+import { memoize } from "../../base/object/memoize.ts";
 import { MAX_PORT } from "../../base/notation/host-port.ts";
 import { isAllAddresses } from "./schema/host-subnets.ts";
 import type { Labels } from "./schema/label.ts";
@@ -36,19 +37,16 @@ export interface PublishRule {
 }
 
 /** Thousands of tasks share one labels object. */
-const cachedRules = new WeakMap<Labels, readonly PublishRule[]>();
+const rulesOf = memoize((labels: Labels): readonly PublishRule[] =>
+  Object.keys(labels)
+    .filter((label) => LABELS.publish.matches(label))
+    .sort()
+    .flatMap((label) => ruleOf(label, labels[label] ?? "") ?? []),
+);
 
 /** Returns the rules of the labels with a valid key, sorted by key. */
 export function publishRules(labels: Labels | undefined): readonly PublishRule[] {
-  if (!labels) return [];
-  const cached = cachedRules.get(labels);
-  if (cached) return cached;
-  const rules = Object.keys(labels)
-    .filter((label) => LABELS.publish.matches(label))
-    .sort()
-    .flatMap((label) => ruleOf(label, labels[label] ?? "") ?? []);
-  cachedRules.set(labels, rules);
-  return rules;
+  return labels ? rulesOf(labels) : [];
 }
 
 export function isPublishLabel(label: string): boolean {

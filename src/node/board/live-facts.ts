@@ -1,4 +1,5 @@
 import { X509Certificate } from "node:crypto";
+import { memoize } from "../../base/object/memoize.ts";
 import { logLines } from "../../api/board/log-lines.ts";
 import { NetworkPool } from "../../manager/allocator/network-pool.ts";
 import type { Capacity, Facts, Validity } from "../../manager/board/situation.ts";
@@ -36,20 +37,18 @@ const LOOKUP_TIMEOUT_MS = 5000;
 /** The board must also open without a leader. */
 const BRIEF_LOOKUP_TIMEOUT_MS = 1500;
 
-const validities = new WeakMap<Uint8Array, Validity | undefined>();
+const parseValidity = memoize((pem: Uint8Array): Validity | undefined => {
+  try {
+    const { validFrom, validTo } = new X509Certificate(pem);
+    return { fromMs: Date.parse(validFrom), toMs: Date.parse(validTo) };
+  } catch {
+    return undefined; // Not issued yet.
+  }
+});
 
 /** Returns undefined if the certificate is missing or cannot be parsed. */
 export function validityOf(pem: Uint8Array | undefined): Validity | undefined {
-  if (!pem) return undefined;
-  if (!validities.has(pem)) {
-    try {
-      const { validFrom, validTo } = new X509Certificate(pem);
-      validities.set(pem, { fromMs: Date.parse(validFrom), toMs: Date.parse(validTo) });
-    } catch {
-      validities.set(pem, undefined); // Not issued yet.
-    }
-  }
-  return validities.get(pem);
+  return pem && parseValidity(pem);
 }
 
 export interface LiveFacts extends Facts {
@@ -62,7 +61,7 @@ export function liveFacts(deps: BoardDeps, signal: AbortSignal): LiveFacts {
   const { manager, clock } = deps;
   const { allocator, stop } = watchAddresses(manager.store);
   signal.addEventListener("abort", stop);
-  const sizes = new WeakMap<Network, number>();
+  const sizeOf = memoize((network: Network) => new NetworkPool(network).freeCount);
   const outputs = backgroundCache<readonly string[]>(deps, OUTPUT_REFRESH_MS, signal);
   const fits = backgroundCache<boolean>(deps, PLAN_REFRESH_MS, signal);
   const unreachable = backgroundCache<readonly string[]>(deps, 0, signal);
@@ -88,11 +87,10 @@ export function liveFacts(deps: BoardDeps, signal: AbortSignal): LiveFacts {
     image: (tx, key) => IMAGES.get(tx, key),
     scaling: (tx, serviceId) => SCALING_RECORDS.get(tx, serviceId),
     rebalancing: rebalanceStateOf,
-    addresses: (network): Capacity => {
-      const total = sizes.get(network) ?? new NetworkPool(network).freeCount;
-      sizes.set(network, total);
-      return { free: allocator.freeCount(network.id), total };
-    },
+    addresses: (network): Capacity => ({
+      free: allocator.freeCount(network.id),
+      total: sizeOf(network),
+    }),
     lastOutput: (taskId) =>
       // Cached per service, so that a fast restart loop neither flickers nor floods its nodes.
       outputs(

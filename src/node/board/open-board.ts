@@ -1,4 +1,5 @@
 import type { ServerOptions } from "node:https";
+import { memoize } from "../../base/object/memoize.ts";
 import { BoardServer } from "../../api/board/board-server.ts";
 import type { BoardSource } from "../../api/board/board-source.ts";
 import { OperationalError } from "../../base/errors.ts";
@@ -21,18 +22,17 @@ export async function openBoard(deps: OpenBoardDeps, signal: AbortSignal): Promi
   const { daemon, tls } = deps;
   const { boardListen, boardWrite: isWritable = false, boardWebhook } = deps.options;
   const log = deps.log.child("board");
-  const sources = new WeakMap<BoardHost, BoardSource>();
+  const sourceOf = memoize((manager: BoardHost): BoardSource => {
+    const isCurrent = (): boolean => daemon.member?.manager === manager && !signal.aborted;
+    return boardSource({ ...deps, log, manager, isWritable, isCurrent });
+  });
   const source = (): BoardSource => {
     const manager = daemon.member?.manager;
     if (!manager) {
       daemon.control(); // Throws a more specific error.
       throw new OperationalError("unavailable", "Only a manager serves the board");
     }
-    const isCurrent = (): boolean => daemon.member?.manager === manager && !signal.aborted;
-    const found =
-      sources.get(manager) ?? boardSource({ ...deps, log, manager, isWritable, isCurrent });
-    sources.set(manager, found);
-    return found;
+    return sourceOf(manager);
   };
   const server = new BoardServer({
     ...deps,

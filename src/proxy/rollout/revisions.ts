@@ -1,5 +1,6 @@
 // Each revision of the proxy has one secret with Caddy's configuration.
 
+import { memoize } from "../../base/object/memoize.ts";
 import { equalBytes } from "../../base/bytes/bytes.ts";
 import { fnv1a } from "../../base/bytes/fnv.ts";
 import type { ReadTx, WriteTx } from "../../manager/store/store.ts";
@@ -88,14 +89,9 @@ export function loadedConfigs(tx: ReadTx): readonly ConfigContents[] {
 }
 
 /** Every pass and every status reads them, and a configuration can have 1.5 MB. */
-const parsedConfigs = new WeakMap<Secret, ConfigContents>();
-
-export function contentsOf(secret: Secret): ConfigContents {
-  const contents =
-    parsedConfigs.get(secret) ?? readCaddyConfig(new TextDecoder().decode(secret.spec.data));
-  parsedConfigs.set(secret, contents);
-  return contents;
-}
+export const contentsOf = memoize((secret: Secret): ConfigContents =>
+  readCaddyConfig(new TextDecoder().decode(secret.spec.data)),
+);
 
 /** Returns `id`. */
 export function storeRevision(tx: WriteTx, id: string, wanted: WantedProxy): string {

@@ -1,3 +1,4 @@
+import { memoize } from "../../../base/object/memoize.ts";
 import { isRecord } from "../../../base/object/is-record.ts";
 import { badRequest } from "../../api-error.ts";
 import { orNull, type SchemaBuilder, type JsonSchema } from "./schema.ts";
@@ -117,17 +118,7 @@ export function mapped<T, Shape>(
  * output.
  */
 export function memoized<T extends object>(codec: JsonCodec<T>): JsonCodec<T> {
-  const output = new WeakMap<T, unknown>();
-  return {
-    ...codec,
-    write: (value) => {
-      const cached = output.get(value);
-      if (cached !== undefined) return cached;
-      const fresh = codec.write(value);
-      output.set(value, fresh);
-      return fresh;
-    },
-  };
+  return { ...codec, write: memoize((value: T) => codec.write(value)) };
 }
 
 /** Indexes an object's fields by lowercase name. The last duplicate wins. */

@@ -1,3 +1,4 @@
+import { memoize } from "../../../base/object/memoize.ts";
 import {
   NodeStatus_State,
   TaskState,
@@ -50,14 +51,10 @@ export function serviceStatus(
 
 const NO_IDS: ReadonlySet<string> = new Set();
 /** Keyed by the store's list of nodes. Reading each task's node took most of `service ls`. */
-const downIdsCache = new WeakMap<readonly Node[], ReadonlySet<string>>();
-
-function downNodeIds(nodes: readonly Node[]): ReadonlySet<string> {
-  const isDown = ({ status }: Node): boolean => status.state === NodeStatus_State.DOWN;
-  const ids = downIdsCache.get(nodes) ?? new Set(nodes.filter(isDown).map(({ id }) => id));
-  downIdsCache.set(nodes, ids);
-  return ids.size === 0 ? NO_IDS : ids;
-}
+const downNodeIds = memoize((nodes: readonly Node[]): ReadonlySet<string> => {
+  const down = nodes.filter(({ status }) => status.state === NodeStatus_State.DOWN);
+  return down.length === 0 ? NO_IDS : new Set(down.map(({ id }) => id));
+});
 
 /** Keyed by the store's list of a service's tasks, so that an unchanged service is not scanned. */
 const runningCache = new WeakMap<

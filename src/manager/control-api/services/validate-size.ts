@@ -1,3 +1,4 @@
+import { memoize } from "../../../base/object/memoize.ts";
 import type { Service, ServiceSpec } from "../../../model/generated/types.ts";
 import {
   MAX_CLUSTER_SPEC_BYTES,
@@ -23,7 +24,7 @@ export function checkSize({ spec, previousSpec }: Service): void {
       "tooLarge",
     );
   }
-  const both = size + sizeOf(previousSpec);
+  const both = size + (previousSpec ? sizeOf(previousSpec) : 0);
   if (both <= MAX_SPEC_BYTES) return;
   invalid(
     `The service is too large: its spec and the previous one, which is kept for rollbacks, have ${both} bytes, ` +
@@ -34,7 +35,6 @@ export function checkSize({ spec, previousSpec }: Service): void {
 
 /** Smaller services skip the cluster-wide check, which reads every service. */
 const SMALL_SERVICE_BYTES = 256 * 1024;
-const sizes = new WeakMap<ServiceSpec, number>();
 
 /**
  * Rejects a spec whose copies in tasks would not fit in a Raft snapshot. An oversized service can still
@@ -57,13 +57,8 @@ function taskBytesOf(spec: ServiceSpec | undefined): number {
   return spec ? sizeOf(spec) * Math.min(requestedTasks(spec), MAX_SERVICE_TASKS) : 0;
 }
 
-function sizeOf(spec: ServiceSpec | undefined): number {
-  if (spec === undefined) return 0;
-  const cached = sizes.get(spec);
-  if (cached !== undefined) return cached;
+const sizeOf = memoize((spec: ServiceSpec): number => {
   const ports = spec.endpoint ? EndpointSpecCodec.encode(spec.endpoint).length : 0;
   // Published ports are stored three times.
-  const size = ServiceSpecCodec.encode(spec).length + 2 * ports;
-  sizes.set(spec, size);
-  return size;
-}
+  return ServiceSpecCodec.encode(spec).length + 2 * ports;
+});

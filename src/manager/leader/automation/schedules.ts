@@ -1,3 +1,4 @@
+import { memoize } from "../../../base/object/memoize.ts";
 import { deepEqual } from "../../../base/object/deep-equal.ts";
 import type { Result } from "../../../base/result.ts";
 import { parseTimetable } from "../../../cron/timetable.ts";
@@ -33,7 +34,7 @@ const BLOCKED_RECHECK_MS = 1000;
 
 /** Starts and ends the runs of scheduled jobs. The loop "replication" creates and stops their tasks. */
 export function schedules({ clock }: LoopDeps): Reconciler {
-  const timetables = new WeakMap<ServiceSpec, Result<Timetable, string>>();
+  const cachedTimetableOf = memoize(timetableOf);
   return {
     name: "schedules",
 
@@ -50,8 +51,7 @@ export function schedules({ clock }: LoopDeps): Reconciler {
         JOB_HISTORIES.remove(tx, serviceId);
         return undefined;
       }
-      const timetable = timetables.get(service.spec) ?? timetableOf(service.spec);
-      timetables.set(service.spec, timetable);
+      const timetable = cachedTimetableOf(service.spec);
       const nowMs = Math.floor(clock.wallMs());
       const stored = JOB_HISTORIES.get(tx, serviceId) ?? makeJobHistory();
       const { history, run } = nextScheduleStep({

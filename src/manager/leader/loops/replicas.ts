@@ -1,3 +1,4 @@
+import { memoize } from "../../../base/object/memoize.ts";
 import { TaskState, type Node, type Service, type Task } from "../../../model/generated/types.ts";
 import { unreachable } from "../../../base/assert.ts";
 import { MAX_STORED_TASKS } from "../../../model/task/task-limits.ts";
@@ -209,11 +210,10 @@ function stateAndAddress({ status }: Node): string {
 }
 
 /** Keyed by the store's list of services, so that a burst of node changes scans it once. */
-const globalIds = new WeakMap<readonly Service[], readonly string[]>();
+const globalIds = memoize((services: readonly Service[]): readonly string[] =>
+  services.filter(isPerNode).map(({ id }) => id),
+);
 
 function globalServices(tx: ReadTx): readonly string[] {
-  const services = tx.services.all();
-  const ids = globalIds.get(services) ?? services.filter(isPerNode).map(({ id }) => id);
-  globalIds.set(services, ids);
-  return ids;
+  return globalIds(tx.services.all());
 }
