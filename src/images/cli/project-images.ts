@@ -5,7 +5,7 @@ import { withImageVolumes } from "../../compose/cli/up/image-volumes.ts";
 import { composeNameOf } from "../../compose/cli/up/project-services.ts";
 import { defaultImageName } from "../../compose/core/project/image.ts";
 import { pinOfSpec } from "../../compose/core/spec-image.ts";
-import type { StackTrust } from "../../compose/core/trust/stack-trust.ts";
+import type { StackTrust } from "../../compose/core/up/stack-trust.ts";
 import { ownerOf, withPreStartJobs } from "../../compose/core/up/pre-start-jobs.ts";
 import type { ProjectImage, ProjectState } from "../../model/generated/types.ts";
 import { canonicalImage, hasDigest, pullsAlways, type Pin } from "../model/pins.ts";

@@ -3,7 +3,7 @@ import type { Service } from "../../cli/engine-api/service.ts";
 import { registryAuthHeader } from "../../cli/spec/registry-auth.ts";
 import { isJobService } from "../../compose/cli/up/project-services.ts";
 import { pinOfSpec, taggedPinOf } from "../../compose/core/spec-image.ts";
-import type { StackTrust } from "../../compose/core/trust/stack-trust.ts";
+import type { StackTrust } from "../../compose/core/up/stack-trust.ts";
 import type { ProjectImage } from "../../model/generated/types.ts";
 import {
   canonicalImage,

@@ -8,7 +8,7 @@ import {
   type UpdateProjectRequest,
 } from "../../model/generated/types.ts";
 import { trustedState, withChange } from "../model/delegation.ts";
-import type { StackTrust } from "../../compose/core/trust/stack-trust.ts";
+import type { StackTrust } from "../../compose/core/up/stack-trust.ts";
 
 export interface RecordWriter {
   send(update: Partial<UpdateProjectRequest>): Promise<void>;

@@ -3,7 +3,7 @@ import { reasonOf } from "../../base/errors.ts";
 import type { EngineClient } from "../../cli/client/client.ts";
 import type { Service, ServiceSpec } from "../../cli/engine-api/service.ts";
 import { listStackObjects } from "../../compose/cli/stack/stack-labels.ts";
-import { StackTrust, type ReviewedSpecs } from "../../compose/core/trust/stack-trust.ts";
+import { StackTrust, type ReviewedSpecs } from "../../compose/core/up/stack-trust.ts";
 import type { ProjectRecord, StackProblem } from "../../model/generated/types.ts";
 
 /** The objects that specs use, and that do not exist yet. */

@@ -9,7 +9,7 @@ import {
   adminsTarget,
   hasSamePrivilegedSpecs,
   regainedPrivilege,
-} from "../../compose/core/trust/release-rules.ts";
+} from "../../compose/core/up/release-rules.ts";
 import type { Release, ReleaseContents } from "../../model/generated/types.ts";
 import type { HeldProject } from "./held-project.ts";
 import { readRelease } from "./project-client.ts";

@@ -10,7 +10,7 @@ import { keepAutoscaledCount, keepTasks } from "../../compose/cli/stack/service-
 import { networkNames } from "../../compose/cli/stack/stack-networks.ts";
 import { isJobService } from "../../compose/cli/up/project-services.ts";
 import { StackObserver } from "../../compose/cli/up/stack-observer.ts";
-import { restoredPins } from "../../compose/core/trust/release-rules.ts";
+import { restoredPins } from "../../compose/core/up/release-rules.ts";
 import type {
   ProjectImage,
   ProjectState,

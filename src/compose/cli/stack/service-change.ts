@@ -12,7 +12,7 @@ import { effectiveReplicas } from "../../../model/labels/autoscaling.ts";
 import { IMAGE_LABEL, isAutomaticAlias } from "../../../model/labels/stack-labels.ts";
 import { asEarlierRelease } from "./earlier-release.ts";
 import { pinOfSpec, taggedPinOf } from "../../core/spec-image.ts";
-import type { StackTrust } from "../../core/trust/stack-trust.ts";
+import type { StackTrust } from "../../core/up/stack-trust.ts";
 
 /** When to ask the registry for an image's digest. */
 export type ResolveImage = "always" | "changed" | "never";

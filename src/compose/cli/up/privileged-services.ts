@@ -4,7 +4,7 @@ import { escapeForTerminal } from "../../../cli/format/terminal-text.ts";
 import type { PreparedImages } from "../../../images/cli/project-images.ts";
 import { ProjectPins } from "../../../images/cli/project-pins.ts";
 import type { HeldProject } from "../../../projects/cli/held-project.ts";
-import { lostChoices, type PinnedProject } from "../../core/trust/lost-choices.ts";
+import { lostChoices, type PinnedProject } from "../../core/up/lost-choices.ts";
 
 /** A service that needs an admin keeps nothing that a deployer chose. Its data may depend on that. */
 export async function confirmOwnImages(

@@ -2,7 +2,7 @@ import type { Service } from "../../../cli/engine-api/service.ts";
 import { canonicalImage, hasDigest, type Pin } from "../../../images/model/pins.ts";
 import type { VolumeUse } from "../fields/read-volume.ts";
 import type { ProjectModel } from "../project/project-service.ts";
-import { SYSTEM_PATH } from "../up/staying-paths.ts";
+import { SYSTEM_PATH } from "./staying-paths.ts";
 import type { StackTrust } from "./stack-trust.ts";
 
 export interface PinnedProject {
