@@ -1,19 +1,30 @@
-import { CODEC, EDGE, MEMBERS, PURE, SEAMS, SHELL } from "./layers.mjs";
+import { CODEC, EDGE, FLOORS, PURE, SEAMS, SHELL } from "./layers.mjs";
 
-const LAYERS = { ...PURE, ...SEAMS, ...CODEC, ...SHELL };
+const LAYERS = { ...PURE, ...SEAMS, ...CODEC, ...SHELL, ...EDGE };
 const PACKAGES = ["npm", "npm-dev", "npm-peer", "npm-optional", "npm-no-pkg"];
 
-/** Matches the files of one layer and not those of a layer nested inside it. */
+/** Matches the files of a layer, and not those of a layer nested inside it. */
 const filesOf = (layer) => {
   const nested = Object.keys(LAYERS).filter((other) => other.startsWith(`${layer}/`));
-  const except = nested.map((other) => `(?!${other.slice(layer.length + 1)}/)`).join("");
-  const members = (MEMBERS[layer] ?? []).map((member) => `|^src/${member}[./]`).join("");
-  const others = Object.values(MEMBERS).flat().join("|");
-  return `^src/(?!(?:${others})[.]ts$)${layer}/${except}${members}`;
+  const except = nested.map((other) => `(?!${other}[./])`).join("");
+  return `^src/${except}${layer.replace("*", "[^/]+")}[./]`;
 };
 
+const floors = FLOORS.flatMap((folders, floor) =>
+  folders.map((folder) => ({
+    name: `floor:${folder}`,
+    comment: `src/${folder} may import only lower floors, so that no folders form a circle. See layers.mjs.`,
+    severity: "error",
+    from: { path: `^src/${folder}/` },
+    to: {
+      path: "^src/",
+      pathNot: [folder, ...FLOORS.slice(0, floor).flat()].map((each) => `^src/${each}/`),
+    },
+  })),
+);
+
 const layering = Object.entries(LAYERS)
-  .filter(([, allowed]) => !allowed.includes("*"))
+  .filter(([, allowed]) => !allowed.includes("**"))
   .map(([layer, allowed]) => ({
     name: `layer:${layer}`,
     comment: `src/${layer} may import only itself and: ${allowed.join(", ")}. See layers.mjs.`,
@@ -24,6 +35,7 @@ const layering = Object.entries(LAYERS)
 
 export default {
   forbidden: [
+    ...floors,
     ...layering,
     {
       name: "pure-stays-pure",
@@ -37,14 +49,14 @@ export default {
       name: "io-at-the-edge",
       comment: "Only the layers in EDGE import Node.js; the others use a seam from src/system.",
       severity: "error",
-      from: { path: "^src/", pathNot: EDGE.map(filesOf) },
+      from: { path: "^src/", pathNot: Object.keys(EDGE).map(filesOf) },
       to: { dependencyTypes: ["core"] },
     },
     {
       name: "packages-at-the-edge",
       comment: "A package enters the program in one place: an EDGE layer or the codec.",
       severity: "error",
-      from: { path: "^src/", pathNot: [...EDGE, ...Object.keys(CODEC)].map(filesOf) },
+      from: { path: "^src/", pathNot: Object.keys({ ...EDGE, ...CODEC }).map(filesOf) },
       to: { dependencyTypes: PACKAGES },
     },
     {
@@ -52,6 +64,13 @@ export default {
       comment: "Every folder of src/ has a row in layers.mjs. There is no src/utils.",
       severity: "error",
       from: { path: "^src/", pathNot: Object.keys(LAYERS).map(filesOf) },
+      to: {},
+    },
+    {
+      name: "unlisted-floor",
+      comment: "Every top-level folder of src/, and every feature, has a floor in layers.mjs.",
+      severity: "error",
+      from: { path: "^src/", pathNot: FLOORS.flat().map((folder) => `^src/${folder}/`) },
       to: {},
     },
     { name: "no-cycles", severity: "error", from: {}, to: { circular: true } },

@@ -1,7 +1,7 @@
 import tseslint from "typescript-eslint";
-import { PURE_FOLDERS } from "./layers.mjs";
+import { PURE } from "./layers.mjs";
 
-const pureFiles = PURE_FOLDERS.map((folder) => `src/${folder}/**/*.ts`);
+const pureFiles = Object.keys(PURE).map((folder) => `src/${folder}/**/*.ts`);
 
 const AMBIENT_TIME_AND_RANDOMNESS = [
   { object: "Date", property: "now", message: "Take a Clock." },

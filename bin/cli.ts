@@ -5,7 +5,7 @@ import { Writable } from "node:stream";
 import { isatty } from "node:tty";
 import { buffer, text } from "node:stream/consumers";
 import { decodeText } from "../src/cli/format/decode-text.ts";
-import { runSkein } from "../src/cli/program.ts";
+import { runSkein } from "../src/commands/program.ts";
 import type { TextOutput, CliEnvironment } from "../src/cli/cli-environment.ts";
 import { realClock } from "../src/system/real/clock.ts";
 

@@ -1,6 +1,6 @@
 import { readFileSync } from "node:fs";
 import test from "ava";
-import { findCommand } from "../src/cli/commands/entries.ts";
+import { findCommand } from "../src/commands/entries.ts";
 import { projectFiles } from "./support/project-files.ts";
 
 const CODE_BLOCK = /^ *```\w*\n([^]*?)^ *```/gm;

@@ -8,11 +8,25 @@ import { projectFiles } from "./support/project-files.ts";
 type Layers = Readonly<Record<string, readonly string[]>>;
 // The table is plain JavaScript at the root, two folders up from the compiled test.
 const table = new URL("../../layers.mjs", import.meta.url).href;
-const { CODEC, PURE, PURE_FOLDERS, SEAMS, SHELL } = (await import(table)) as Readonly<
-  Record<"CODEC" | "PURE" | "SEAMS" | "SHELL", Layers> & { PURE_FOLDERS: readonly string[] }
+const { CODEC, EDGE, FLOORS, PURE, SEAMS, SHELL } = (await import(table)) as Readonly<
+  Record<"CODEC" | "EDGE" | "PURE" | "SEAMS" | "SHELL", Layers> & {
+    FLOORS: readonly (readonly string[])[];
+  }
 >;
 
-const SUBJECTS = ["access", "compose", "disks", "images", "plans", "proxy", "takeover", "volumes"];
+/** The folders of test/ that have no counterpart in src/. */
+const UNMIRRORED = [
+  "compat",
+  "conformance",
+  "e2e",
+  "fixtures",
+  "parsers",
+  "random-runs",
+  "scripted-runs",
+  "simulator",
+  "support",
+  "tools",
+];
 
 const sources = projectFiles().filter(
   (path) =>
@@ -24,20 +38,28 @@ test("tidy: tsconfig.pure.json includes exactly the pure layers", (t) => {
   const config = readFileSync("tsconfig.pure.json", "utf8").replace(/^\s*\/\/.*$/gm, "");
   const { include } = JSON.parse(config) as { include: string[] };
 
-  t.deepEqual(include.sort(), PURE_FOLDERS.map((folder) => `src/${folder}`).sort());
+  t.deepEqual(
+    include.sort(),
+    Object.keys(PURE)
+      .map((folder) => `src/${folder}`)
+      .sort(),
+  );
 });
 
 test("tidy: layers.mjs names only layers and folders that exist", (t) => {
-  const layers: Layers = {
-    ...PURE,
-    ...SEAMS,
-    ...CODEC,
-    ...SHELL,
+  const layers: Layers = { ...PURE, ...SEAMS, ...CODEC, ...SHELL, ...EDGE };
+  const names = new Set([...Object.keys(layers), "manager/*", "**"]);
+  const exists = (layer: string): boolean => {
+    const pattern = new RegExp(`^src/${layer.replace("*", "[^/]+")}[./]`);
+    return sources.some((path) => pattern.test(path));
   };
-  const names = new Set([...Object.keys(layers), "*"]);
 
+  t.deepEqual(
+    FLOORS.flat().filter((folder) => !exists(folder)),
+    [],
+  );
   for (const [layer, allowed] of Object.entries(layers)) {
-    t.true(existsSync(`src/${layer}`), `src/${layer} does not exist`);
+    t.true(exists(layer), `src/${layer} does not exist`);
     t.deepEqual(
       allowed.filter((name) => !names.has(name)),
       [],
@@ -66,17 +88,28 @@ test("tidy: no file exceeds 400 lines, and the median in src is below 130", (t) 
   t.true((ofSource[Math.floor(ofSource.length / 2)] ?? 0) < 130);
 });
 
-test("tidy: a subject has at most eight folders, and src is at most three levels deep", (t) => {
+test("tidy: a feature's folder has at most eight folders, and src is at most three levels deep", (t) => {
   const folders = [...new Set(sources.filter((path) => path.startsWith("src/")).map(dirname))];
+  const parents = folders.filter((folder) => folder.startsWith("src/features/")).map(dirname);
 
   t.deepEqual(
-    SUBJECTS.filter(
-      (name) => folders.filter((folder) => folder.split("/").includes(name)).length > 8,
-    ),
+    parents.filter((parent) => parents.filter((each) => each === parent).length > 8),
     [],
   );
   t.deepEqual(
-    folders.filter((folder) => folder.split("/").length > 4),
+    folders.filter((folder) => folder.replace("features/", "").split("/").length > 4),
+    [],
+  );
+});
+
+test("tidy: the top-level folders of test mirror those of src", (t) => {
+  const folders = sources.flatMap(
+    (path) => /^test\/((?:features\/)?[^/]+)\//.exec(path)?.[1] ?? [],
+  );
+  const known = [...FLOORS.flat(), ...UNMIRRORED];
+
+  t.deepEqual(
+    [...new Set(folders)].filter((folder) => !known.includes(folder)),
     [],
   );
 });

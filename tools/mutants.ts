@@ -114,7 +114,7 @@ async function failingTest(tests: readonly string[]): Promise<string | undefined
 async function seedsUntilCaught(profile: string): Promise<number | undefined> {
   if (options.seeds === "0") return undefined;
   let failingSeed: string | undefined;
-  const main = "build/test/simulation/main.js";
+  const main = "build/test/random-runs/main.js";
   const args = ["--profile", profile, "--seeds", options.seeds, "--jobs", "1", "--no-shrink"];
   const code = await run([main, ...args, "--until-first"], (line) => {
     failingSeed ??= /^seed (\d+):/.exec(line)?.[1];

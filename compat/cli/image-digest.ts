@@ -1,5 +1,5 @@
 import type { EngineClient } from "../../src/cli/client/client.ts";
-import { pinImage as pin } from "../../src/images/cli/image-digest.ts";
+import { pinImage as pin } from "../../src/features/images/cli/image-digest.ts";
 import type { ServiceSpec } from "../../src/cli/engine-api/service.ts";
 import { realClock } from "../../src/system/real/clock.ts";
 

@@ -1,6 +1,6 @@
-import { isExternal } from "../../src/compose/core/fields/read-resources.ts";
-import type { Report } from "../../src/compose/core/report.ts";
-import type { ProjectModel } from "../../src/compose/core/project/project-service.ts";
+import { isExternal } from "../../src/features/compose/core/fields/read-resources.ts";
+import type { Report } from "../../src/features/compose/core/report.ts";
+import type { ProjectModel } from "../../src/features/compose/core/project/project-service.ts";
 
 /** Source: swarmkit, manager/controlapi. */
 const MAX_LENGTHS = { services: 63, networks: 63, secrets: 64, configs: 64 } as const;

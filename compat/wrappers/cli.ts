@@ -1,15 +1,15 @@
 /** Defaults for arguments that released callers omit. */
-import type { runSkein } from "../../src/cli/program.ts";
+import type { runSkein } from "../../src/commands/program.ts";
 import { mapArguments, withDefaults, withMembers, renamed } from "../wrap.ts";
 import type { contextName } from "../../src/cli/client/connect.ts";
 import type { currentContext, readContext } from "../../src/cli/client/context.ts";
 import type { queryCredentialHelper } from "../../src/cli/client/credential-helper.ts";
 import type { parseEnvironmentFile } from "../../src/cli/spec/environment.ts";
 import type { renderListing } from "../../src/cli/format/listing.ts";
-import type { containerSpec } from "../../src/compose/cli/stack/container-spec.ts";
-import type { validateStack } from "../../src/compose/cli/stack/validate-stack.ts";
-import { readStackService } from "../../src/compose/cli/files/stack-files.ts";
-import type { applyVersions } from "../../src/compose/cli/stack/stored-versions.ts";
+import type { containerSpec } from "../../src/features/compose/cli/stack/container-spec.ts";
+import type { validateStack } from "../../src/features/compose/cli/stack/validate-stack.ts";
+import { readStackService } from "../../src/features/compose/cli/files/stack-files.ts";
+import type { applyVersions } from "../../src/features/compose/cli/stack/stored-versions.ts";
 
 /** Without `after`, requests never time out. */
 export function wrapRunSkein(current: typeof runSkein): typeof runSkein {

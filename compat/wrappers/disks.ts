@@ -1,5 +1,5 @@
-import { measureDisks } from "../../src/disks/engine/measure.ts";
-import { disksOf } from "../../src/disks/model/space.ts";
+import { measureDisks } from "../../src/worker/engine/disks/measure.ts";
+import { disksOf } from "../../src/model/disks/space.ts";
 import type { nodeProblems } from "../../src/manager/board/problems/cluster-problems.ts";
 import type { Capacity, Facts } from "../../src/manager/board/situation.ts";
 import type { reportUsage } from "../../src/worker/usage/report-usage.ts";

@@ -15,7 +15,7 @@ import type { createOverlays } from "../../src/manager/overlays/overlays.ts";
 import type { waitingTask } from "../../src/manager/allocator/allocate.ts";
 import { TurnLimit } from "../../src/system/async/pacing.ts";
 import type { runLeader } from "../../src/manager/leader/leader.ts";
-import { imageRetention } from "../../src/images/manager/image-retention.ts";
+import { imageRetention } from "../../src/features/images/manager/image-retention.ts";
 
 export function wrapRunReconciler(current: typeof runReconciler): typeof runReconciler {
   return mapArguments(current, (reconciler, deps, signal, resyncOffsetMs = 0) => [

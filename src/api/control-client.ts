@@ -1,5 +1,5 @@
 import { OperationalError, messageOf, reasonOf } from "../base/errors.ts";
-import { callerMetadata, type Caller } from "../access/model/caller.ts";
+import { callerMetadata, type Caller } from "../model/access/caller.ts";
 import type { Clock } from "../system/clock.ts";
 import { withDeadline } from "../system/async/deadline.ts";
 import { retry } from "../system/async/retry.ts";

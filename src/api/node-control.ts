@@ -13,8 +13,8 @@ import type {
 import type { Channel, UnaryMethod } from "../system/rpc.ts";
 import type { RestoreReport } from "./json/backup-json.ts";
 import type { EndpointSettings } from "../model/labels/reservation.ts";
-import type { Destination } from "../backups/model/location.ts";
-import type { PointInTime } from "../backups/model/point-in-time.ts";
+import type { Destination } from "../model/backups/location.ts";
+import type { PointInTime } from "../model/backups/point-in-time.ts";
 
 /** Membership state, as shown by `docker info`. */
 export type LocalNodeState = "inactive" | "pending" | "active" | "error" | "locked";

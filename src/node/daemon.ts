@@ -221,7 +221,7 @@ export class Daemon implements NodeControl {
   }
 
   async backup(request: BackupRequest, signal: AbortSignal): Promise<AsyncIterable<Uint8Array>> {
-    const { takeBackup } = await import("./backup/take-backup.ts");
+    const { takeBackup } = await import("./state-backup/take-backup.ts");
     return takeBackup(this.#requireManager(), request, this.#deps, signal);
   }
 

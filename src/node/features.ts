@@ -1,18 +1,18 @@
 /** The features that the daemon adds to the core, which imports none of them. */
 import type { ApiRoute } from "../api/http/request.ts";
 import type { NodeControl } from "../api/node-control.ts";
-import { scheduledBackupRoutes } from "../backups/api/backups.ts";
-import { restoreRoutes } from "../backups/api/restore.ts";
-import { imageRoutes } from "../images/api/images.ts";
-import { checkStackRoute } from "../plans/api/check-stack.ts";
-import { planRoute } from "../plans/api/plan.ts";
-import { ROLLOUT_ROUTES } from "../plans/api/rollouts.ts";
-import { projectRoutes } from "../projects/api/projects.ts";
-import { CERTIFICATE_ROUTES, PROXY_ROUTES } from "../proxy/api/proxy.ts";
+import { scheduledBackupRoutes } from "../features/backups/api/backups.ts";
+import { restoreRoutes } from "../features/backups/api/restore.ts";
+import { imageRoutes } from "../features/images/api/images.ts";
+import { checkStackRoute } from "../features/plans/api/check-stack.ts";
+import { planRoute } from "../features/plans/api/plan.ts";
+import { ROLLOUT_ROUTES } from "../features/plans/api/rollouts.ts";
+import { projectRoutes } from "../features/compose/api/projects.ts";
+import { CERTIFICATE_ROUTES, PROXY_ROUTES } from "../features/proxy/api/proxy.ts";
 import type { Clock } from "../system/clock.ts";
-import { switchRoutes, type HostSwitch } from "../takeover/api/switch-routes.ts";
-import { volumeDataRoutes } from "../volumes/api/volume-data.ts";
-import { VOLUME_ROUTES } from "../volumes/api/volumes.ts";
+import { switchRoutes, type HostSwitch } from "../features/takeover/api/switch-routes.ts";
+import { volumeDataRoutes } from "../features/volumes/api/volume-data.ts";
+import { VOLUME_ROUTES } from "../features/volumes/api/volumes.ts";
 
 interface RouteDeps {
   readonly node: NodeControl;

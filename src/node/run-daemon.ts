@@ -33,8 +33,8 @@ import { checkOverlaySupport } from "./engine/host-networks.ts";
 import { captureLibraryLogs } from "./monitor/library-logs.ts";
 import { Monitor } from "./monitor/monitor.ts";
 import { StateDirectory } from "./state/state-directory.ts";
-import { lazyTakeover, type LazyTakeover } from "../takeover/node/lazy-takeover.ts";
-import { listenersOf } from "../access/api/listener.ts";
+import { lazyTakeover, type LazyTakeover } from "./takeover/lazy-takeover.ts";
+import { listenersOf } from "../api/access/listener.ts";
 import { featureRoutes } from "./features.ts";
 
 /**

@@ -17,7 +17,7 @@ import { countOf } from "./figures.ts";
 import { isReady } from "./filters.ts";
 import { admitsAll, checksOf } from "./fit.ts";
 import { NodeInfo, isActive } from "./node-info.ts";
-import { fullDiskOf } from "../disks/model/space.ts";
+import { fullDiskOf } from "../model/disks/space.ts";
 
 export interface BalancingMove {
   readonly task: Task;

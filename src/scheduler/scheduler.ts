@@ -10,7 +10,7 @@ import { groupKey, isActive, NodeInfo } from "./node-info.ts";
 import { spreadTree } from "./spread.ts";
 import { WaitingTasks } from "./waiting-tasks.ts";
 import type { WaitReason } from "../model/status/stored-texts.ts";
-import { fullDiskOf } from "../disks/model/space.ts";
+import { fullDiskOf } from "../model/disks/space.ts";
 import { sharedStorageOf } from "../model/task/shared-storage.ts";
 
 export interface Placement {

@@ -10,7 +10,7 @@ import { OperationalError, messageOf, type ErrorCode } from "../../src/base/erro
 import { Prng } from "../../src/base/prng.ts";
 import { realClock } from "../../src/system/real/clock.ts";
 import { SILENT_LOG } from "../manager/support/test-store.ts";
-import { SimEntropy } from "../sim/entropy.ts";
+import { SimEntropy } from "../simulator/entropy.ts";
 import { ApiScene, openStream } from "./support/api-scene.ts";
 import { SoloNode } from "./support/solo-node.ts";
 import { withFeatures } from "./support/with-features.ts";

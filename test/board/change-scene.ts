@@ -12,12 +12,12 @@ import {
   type ServiceSpec,
   type UpdateServiceRequest,
 } from "../../src/model/generated/types.ts";
-import { changeCalls } from "../../src/plans/node/change-routes.ts";
+import { changeCalls } from "../../src/features/plans/node/change-calls.ts";
 import { localChannel } from "../../src/node/manager/local-channel.ts";
 import type { Channel, UnaryMethod } from "../../src/system/rpc.ts";
 import { ControlService } from "../../src/wire/generated/services.ts";
 import { TestCluster } from "../manager/support/cluster.ts";
-import { SimCertificates } from "../sim/certificates.ts";
+import { SimCertificates } from "../simulator/certificates.ts";
 import { never } from "./scene.ts";
 import { featureCalls } from "../../src/node/manager/features.ts";
 

@@ -15,7 +15,7 @@ import {
   type PlanRequest,
   type ServiceSpec,
 } from "../../src/model/generated/types.ts";
-import "../../src/plans/node/plan-request.ts"; // The simulation cannot wait for an import.
+import "../../src/features/plans/node/plan-request.ts"; // The simulation cannot wait for an import.
 import { ChangesService, ControlService, JobsService } from "../../src/wire/generated/services.ts";
 import { webService, withImage, withReplicas } from "../manager/support/cluster.ts";
 import { node } from "../support/build.ts";

@@ -1,7 +1,7 @@
 import test from "ava";
-import { IMAGES } from "../../src/images/manager/image-records.ts";
-import { imageKey } from "../../src/images/model/reference.ts";
-import { imageOf } from "../images/scene.ts";
+import { IMAGES } from "../../src/manager/images/image-records.ts";
+import { imageKey } from "../../src/model/images/reference.ts";
+import { imageOf } from "../features/images/scene.ts";
 import { webService, withImage } from "../manager/support/cluster.ts";
 import { node } from "../support/build.ts";
 import { BoardScene } from "./scene.ts";

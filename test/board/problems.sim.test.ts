@@ -1,5 +1,5 @@
 import test from "ava";
-import { topLines } from "../../src/cli/commands/operations/top.ts";
+import { topLines } from "../../src/commands/operations/top.ts";
 import {
   NodeSpec_Availability,
   TaskState,

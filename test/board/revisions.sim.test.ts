@@ -7,7 +7,7 @@ import {
   makeSecretReference,
   makeSecretSpec,
 } from "../../src/model/generated/types.ts";
-import { historyOf } from "../../src/plans/node/history.ts";
+import { historyOf } from "../../src/features/plans/node/history.ts";
 import { ChangesService, ControlService } from "../../src/wire/generated/services.ts";
 import { webService, withImage } from "../manager/support/cluster.ts";
 import { node } from "../support/build.ts";

@@ -1,6 +1,6 @@
 import test from "ava";
 import { UsageHistory } from "../../src/manager/dispatcher/usage/usage-history.ts";
-import { usageCalls } from "../../src/manager/dispatcher/usage/usage-routes.ts";
+import { usageCalls } from "../../src/manager/dispatcher/usage/usage-calls.ts";
 import { NodeRole, makeUsageTotal } from "../../src/model/generated/types.ts";
 import { localChannel } from "../../src/node/manager/local-channel.ts";
 import { UsageService } from "../../src/wire/generated/services.ts";

@@ -1,4 +1,4 @@
-import { runSkein } from "../../src/cli/program.ts";
+import { runSkein } from "../../src/commands/program.ts";
 import { runProgram } from "../../src/cli/client/run-program.ts";
 import type { TextOutput, CliEnvironment } from "../../src/cli/cli-environment.ts";
 import type { Clock } from "../../src/system/clock.ts";

@@ -1,7 +1,7 @@
 import test from "ava";
-import { parseDotEnvAs } from "../../src/compose/core/dotenv.ts";
+import { parseDotEnvAs } from "../../src/features/compose/core/dotenv.ts";
 import { decodeText } from "../../src/cli/format/decode-text.ts";
-import { readYaml } from "../../src/compose/cli/files/read-yaml.ts";
+import { readYaml } from "../../src/features/compose/cli/files/read-yaml.ts";
 import { parseEnvironmentFile } from "../../src/cli/spec/environment.ts";
 
 // Tests for encodings, line endings and common mistakes in user-edited files.

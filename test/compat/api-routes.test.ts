@@ -7,7 +7,7 @@ import { nodeRoutes } from "../../src/api/objects/nodes.ts";
 import { serviceRoutes } from "../../src/api/objects/services.ts";
 import { apiRoutes } from "../../src/api/routes.ts";
 import { ApiServer } from "../../src/api/server.ts";
-import { checkStackRoute } from "../../src/plans/api/check-stack.ts";
+import { checkStackRoute } from "../../src/features/plans/api/check-stack.ts";
 import { runAction } from "../../src/node/board/actions.ts";
 import { queryDocker } from "../../src/node/engine/docker-socket.ts";
 import { realClock as clock } from "../../src/system/real/clock.ts";

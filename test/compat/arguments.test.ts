@@ -8,11 +8,11 @@ import { authorize } from "../../compat/rpc/authorize.ts";
 import { adaptKernel, type ReleasedKernel } from "../../compat/worker/network/released-kernel.ts";
 import { queryCredentialHelper } from "../../src/cli/client/credential-helper.ts";
 import { parseEnvironmentFile } from "../../src/cli/spec/environment.ts";
-import { plainOf, type LocatedMap } from "../../src/compose/core/located.ts";
-import { Report } from "../../src/compose/core/report.ts";
+import { plainOf, type LocatedMap } from "../../src/features/compose/core/located.ts";
+import { Report } from "../../src/features/compose/core/report.ts";
 import { makeGenericResource, NodeRole } from "../../src/model/generated/types.ts";
 import { GenericPool } from "../../src/scheduler/generic-resources.ts";
-import { yaml } from "../compose/support.ts";
+import { yaml } from "../features/compose/core/support.ts";
 import { released } from "./released.ts";
 
 test("compat: GenericPool.freeCount needs only the kind", (t) => {

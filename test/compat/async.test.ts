@@ -9,7 +9,7 @@ import { Waiters } from "../../compat/worker/network/waiters.ts";
 import { BytePipe } from "../../compat/system/byte-pipe.ts";
 import { LogQueue } from "../../compat/system/log-queue.ts";
 import { makeLogMessage } from "../../src/model/generated/types.ts";
-import { Simulation } from "../sim/simulation.ts";
+import { Simulation } from "../simulator/simulation.ts";
 
 const NEVER = new AbortController().signal;
 

@@ -8,7 +8,7 @@ import { NameServer, type NameServerDeps } from "../../src/worker/network/dns/na
 import { exchangeByUdp } from "../../src/worker/network/dns/udp-exchange.ts";
 import { OverlayNames } from "../../src/worker/overlay/dns/overlay-names.ts";
 import { planNetwork } from "../../src/worker/overlay/network-plan.ts";
-import { SimEntropy } from "../sim/entropy.ts";
+import { SimEntropy } from "../simulator/entropy.ts";
 import { reservePort } from "../support/addresses.ts";
 import { parseAnswer, queryFor } from "../support/dns.ts";
 

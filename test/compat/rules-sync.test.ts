@@ -1,6 +1,6 @@
 import test from "ava";
 import { RulesSync } from "../../src/worker/network/sync/rules-sync.ts";
-import { SimKernel } from "../sim/kernel.ts";
+import { SimKernel } from "../simulator/kernel.ts";
 import { Machine, container } from "../worker/network/machine.ts";
 import { WireGuardSync } from "../../src/worker/network/sync/wireguard-sync.ts";
 

@@ -1,6 +1,6 @@
 import type { ExecutionContext } from "ava";
 import type { Page } from "playwright-core";
-import { ProjectScene, script, server } from "../projects/commands/scene.ts";
+import { ProjectScene, script, server } from "../features/compose/cli/releases/scene.ts";
 import { IMAGE } from "./rig/engine-image.ts";
 import { rigTests } from "./rig/guard.ts";
 import { until } from "./rig/shell.ts";

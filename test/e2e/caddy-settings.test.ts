@@ -7,7 +7,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import test from "ava";
 import { err, ok } from "../../src/base/result.ts";
-import { LOGIN, USER } from "../proxy/users.ts";
+import { LOGIN, USER } from "../features/proxy/users.ts";
 import { reservePort } from "../support/addresses.ts";
 import { caddyProgram, type Release } from "./proxy/caddy-image.ts";
 import { connectHttp2, echo, open, openWebSocket, send, type Target } from "./proxy/client.ts";

@@ -3,8 +3,8 @@
 import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import test from "ava";
-import type { Certificate } from "../../src/cli/commands/proxy/cert.ts";
-import { selfSigned } from "../proxy/certificates/openssl.ts";
+import type { Certificate } from "../../src/features/proxy/cli/cert.ts";
+import { selfSigned } from "../features/proxy/certificates/openssl.ts";
 import { send, type Target } from "./proxy/client.ts";
 import { ProxyScene } from "./proxy/scene.ts";
 import { rigTests } from "./rig/guard.ts";

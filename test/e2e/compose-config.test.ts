@@ -2,8 +2,13 @@ import { mkdir, mkdtemp, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { isRecord } from "../../src/base/object/is-record.ts";
-import { DIRECTORY, FILE_RULES, SYNTAX, type Sample } from "../compose/project/samples.ts";
-import { composeConfig, HOME } from "../compose/project/support.ts";
+import {
+  DIRECTORY,
+  FILE_RULES,
+  SYNTAX,
+  type Sample,
+} from "../features/compose/core/project/samples.ts";
+import { composeConfig, HOME } from "../features/compose/core/project/support.ts";
 import { testNeeding } from "../support/requirements.ts";
 import { dockerPlugin } from "./rig/conda.ts";
 import { run } from "./rig/shell.ts";

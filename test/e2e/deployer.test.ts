@@ -1,7 +1,7 @@
 // Load: busy
 import { join } from "node:path";
 import type { ExecutionContext } from "ava";
-import { sender } from "../access/scene.ts";
+import { sender } from "../api/access/scene.ts";
 import { installBuildx, writeFolder } from "./images/support.ts";
 import { IMAGE } from "./rig/engine-image.ts";
 import { rigTests } from "./rig/guard.ts";

@@ -1,4 +1,4 @@
-import { pruneEngine } from "../../src/images/node/prune-engine.ts";
+import { pruneEngine } from "../../src/features/images/node/prune-engine.ts";
 import { Mount_Type, makeMount } from "../../src/model/generated/types.ts";
 import { realClock } from "../../src/system/real/clock.ts";
 import { DockerHttp } from "../../src/worker/engine/docker/docker-http.ts";

@@ -2,9 +2,9 @@ import { readFile, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { STAGING_PREFIX } from "../../src/model/task/named-volumes.ts";
 import { realClock } from "../../src/system/real/clock.ts";
-import { DockerVolumes } from "../../src/volumes/engine/docker-volumes.ts";
+import { DockerVolumes } from "../../src/worker/engine/volumes/docker-volumes.ts";
 import { DockerHttp } from "../../src/worker/engine/docker/docker-http.ts";
-import { scratchDirectory } from "../volumes/changing-tree.ts";
+import { scratchDirectory } from "../worker/engine/volumes/changing-tree.ts";
 import { rigTests } from "./rig/guard.ts";
 import { Rig } from "./rig/rig.ts";
 

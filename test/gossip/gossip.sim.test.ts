@@ -16,9 +16,9 @@ import {
   NetworkdbNetworkEventCodec,
   NetworkdbNetworkPushPullCodec,
 } from "../../src/wire/generated/codecs.ts";
-import { SimGossipNetwork, simGossipCipher } from "../sim/gossip-network.ts";
-import type { SimProcess } from "../sim/process.ts";
-import { Simulation } from "../sim/simulation.ts";
+import { SimGossipNetwork, simGossipCipher } from "../simulator/gossip-network.ts";
+import type { SimProcess } from "../simulator/process.ts";
+import { Simulation } from "../simulator/simulation.ts";
 import { holds } from "../support/properties.ts";
 
 const PORT = 7946;

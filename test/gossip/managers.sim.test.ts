@@ -11,10 +11,10 @@ import {
 } from "../../src/model/generated/types.ts";
 import type { GossipAddress } from "../../src/system/gossip-port.ts";
 import { NetworkdbTableEventCodec } from "../../src/wire/generated/codecs.ts";
-import { SimGossipEngine } from "../sim/gossip-engine.ts";
-import { SimGossipNetwork, simGossipCipher } from "../sim/gossip-network.ts";
-import type { SimProcess } from "../sim/process.ts";
-import { Simulation } from "../sim/simulation.ts";
+import { SimGossipEngine } from "../simulator/gossip-engine.ts";
+import { SimGossipNetwork, simGossipCipher } from "../simulator/gossip-network.ts";
+import type { SimProcess } from "../simulator/process.ts";
+import { Simulation } from "../simulator/simulation.ts";
 import { forSeeds } from "../support/seeds.ts";
 
 // Several managers publish the same entries to simulated engines.

@@ -18,7 +18,7 @@ import {
   NetworkdbNetworkEventCodec,
   NetworkdbTableEventCodec,
 } from "../../src/wire/generated/codecs.ts";
-import { Simulation } from "../sim/simulation.ts";
+import { Simulation } from "../simulator/simulation.ts";
 
 const TYPE = NetworkdbGossipMessage_Type;
 

@@ -1,5 +1,5 @@
 import test from "ava";
-import { SimCluster } from "../sim/cluster.ts";
+import { SimCluster } from "../simulator/cluster.ts";
 
 test.serial("Manager: control() returns the same channel until the leader changes", async (t) => {
   const cluster = await SimCluster.boot(1);

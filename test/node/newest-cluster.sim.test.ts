@@ -4,8 +4,8 @@ import { NodeRole, makeHeartbeatRequest, type RaftEpoch } from "../../src/model/
 import { newestClusterOnly } from "../../src/node/lifecycle/newest-cluster.ts";
 import { serve, type Route } from "../../src/system/rpc.ts";
 import { DispatcherService, RaftTransportService } from "../../src/wire/generated/services.ts";
-import { SimNetwork } from "../sim/network.ts";
-import { Simulation } from "../sim/simulation.ts";
+import { SimNetwork } from "../simulator/network.ts";
+import { Simulation } from "../simulator/simulation.ts";
 
 const WORKER = { nodeId: "worker", role: NodeRole.WORKER, organization: "swarm" };
 

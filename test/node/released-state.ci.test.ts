@@ -17,7 +17,7 @@ import { StateDirectory } from "../../src/node/state/state-directory.ts";
 import { realClock } from "../../src/system/real/clock.ts";
 import { ControlService } from "../../src/wire/generated/services.ts";
 import { TaskJournal } from "../../src/worker/agent/tasks/task-journal.ts";
-import { restore } from "./backup/support.ts";
+import { restore } from "./state-backup/support.ts";
 import { Machine, until } from "./machines.ts";
 
 // State directories written by commit 1659a7a, the first release: every later version opens them completely.

@@ -1,19 +1,19 @@
 import { readdirSync, readFileSync } from "node:fs";
 import test from "ava";
 import fc from "fast-check";
-import { parseDotEnvAs } from "../../src/compose/core/dotenv.ts";
-import { loadCompose } from "../../src/compose/core/load.ts";
-import { scalarAt } from "../../src/compose/core/located.ts";
-import { ports } from "../../src/compose/core/fields/read-port.ts";
-import { findingText, Report } from "../../src/compose/core/report.ts";
+import { parseDotEnvAs } from "../../src/features/compose/core/dotenv.ts";
+import { loadCompose } from "../../src/features/compose/core/load.ts";
+import { scalarAt } from "../../src/features/compose/core/located.ts";
+import { ports } from "../../src/features/compose/core/fields/read-port.ts";
+import { findingText, Report } from "../../src/features/compose/core/report.ts";
 import { parsePublish } from "../../src/cli/flags/publish.ts";
-import { readYaml } from "../../src/compose/cli/files/read-yaml.ts";
+import { readYaml } from "../../src/features/compose/cli/files/read-yaml.ts";
 import { parseEnvironmentFile } from "../../src/cli/spec/environment.ts";
 import { nearly, stretched } from "../support/mutations.ts";
 import { holds } from "../support/properties.ts";
 import { hasInvalidValue, orThrown, testParser } from "./text-parser.ts";
 
-const FOLDER = "test/compose/stacks";
+const FOLDER = "test/features/compose/stacks";
 const STACKS = readdirSync(FOLDER)
   .filter((name) => name.endsWith(".yaml"))
   .map((name) => readFileSync(`${FOLDER}/${name}`, "utf8"));

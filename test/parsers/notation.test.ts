@@ -1,6 +1,6 @@
 import { isIP } from "node:net";
 import fc from "fast-check";
-import { interpolateAs } from "../../src/compose/core/interpolate.ts";
+import { interpolateAs } from "../../src/features/compose/core/interpolate.ts";
 import { formatCpus } from "../../src/cli/format/quantity.ts";
 import { parseDuration, formatDuration } from "../../src/base/notation/duration.ts";
 import {

@@ -10,7 +10,7 @@ import {
   unpackSnapshotMeta,
 } from "../../src/raft/disk/records.ts";
 import { formatIp } from "../../src/model/ip-address.ts";
-import { framesOf } from "../../src/cli/commands/service/log-frames.ts";
+import { framesOf } from "../../src/cli/logs/log-frames.ts";
 import { makeLogAttr } from "../../src/model/generated/types.ts";
 import { liveFiles } from "../../src/system/real/leveldb/level-manifest.ts";
 import { readLog } from "../../src/system/real/leveldb/level-log.ts";

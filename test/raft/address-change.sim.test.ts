@@ -4,7 +4,7 @@ import { membershipRoutes } from "../../src/raft/membership-service.ts";
 import { healthCalls } from "../../src/node/manager/health.ts";
 import type { RaftNodeOptions } from "../../src/raft/options.ts";
 import { isReplicating } from "../../src/raft/status.ts";
-import { Simulation } from "../sim/simulation.ts";
+import { Simulation } from "../simulator/simulation.ts";
 import { forSeeds } from "../support/seeds.ts";
 import { RaftCluster, RaftHost } from "./support/raft-cluster.ts";
 

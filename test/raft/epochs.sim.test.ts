@@ -3,7 +3,7 @@ import type { Prng } from "../../src/base/prng.ts";
 import { NodeRole, type RaftEpoch } from "../../src/model/generated/types.ts";
 import { epochOf } from "../../src/raft/core/epoch.ts";
 import type { UnaryHandler } from "../../src/system/rpc.ts";
-import { Simulation } from "../sim/simulation.ts";
+import { Simulation } from "../simulator/simulation.ts";
 import { forSeeds } from "../support/seeds.ts";
 import { RaftCluster, type RaftHost } from "./support/raft-cluster.ts";
 import { between, chance } from "../support/random.ts";

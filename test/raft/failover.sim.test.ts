@@ -1,6 +1,6 @@
 import test from "ava";
-import { CALM_DISK } from "../sim/disk.ts";
-import { Simulation } from "../sim/simulation.ts";
+import { CALM_DISK } from "../simulator/disk.ts";
+import { Simulation } from "../simulator/simulation.ts";
 import { forSeeds } from "../support/seeds.ts";
 import { RaftCluster } from "./support/raft-cluster.ts";
 

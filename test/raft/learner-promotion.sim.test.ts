@@ -1,6 +1,6 @@
 import test from "ava";
 import { runLearnerPromotion } from "../../src/raft/learner-promotion.ts";
-import { Simulation } from "../sim/simulation.ts";
+import { Simulation } from "../simulator/simulation.ts";
 import { RaftCluster, type RaftHost } from "./support/raft-cluster.ts";
 
 /** Runs the promotion loop on `host` until the simulation ends. */

@@ -1,6 +1,6 @@
 import test from "ava";
 import { errorCodeOf } from "../../src/base/errors.ts";
-import { Simulation } from "../sim/simulation.ts";
+import { Simulation } from "../simulator/simulation.ts";
 import { RaftCluster } from "./support/raft-cluster.ts";
 
 test.serial("RaftNode: a removed member stops and the cluster keeps working", async (t) => {

@@ -4,8 +4,8 @@ import { HealthCheckResponse_ServingStatus, NodeRole } from "../../src/model/gen
 import { membershipRoutes } from "../../src/raft/membership-service.ts";
 import { serve, type Channel, type Route } from "../../src/system/rpc.ts";
 import { HealthService, RaftMembershipService } from "../../src/wire/generated/services.ts";
-import type { SimProcess } from "../sim/process.ts";
-import { Simulation } from "../sim/simulation.ts";
+import type { SimProcess } from "../simulator/process.ts";
+import { Simulation } from "../simulator/simulation.ts";
 import { RaftCluster, type RaftHost } from "./support/raft-cluster.ts";
 
 const { SERVING, NOT_SERVING } = HealthCheckResponse_ServingStatus;

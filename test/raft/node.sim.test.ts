@@ -1,6 +1,6 @@
 import test from "ava";
 import { errorCodeOf, messageOf } from "../../src/base/errors.ts";
-import { Simulation } from "../sim/simulation.ts";
+import { Simulation } from "../simulator/simulation.ts";
 import { forSeeds } from "../support/seeds.ts";
 import { RaftCluster, type RaftHost } from "./support/raft-cluster.ts";
 

@@ -1,5 +1,5 @@
 import test from "ava";
-import { SimRun } from "../simulation/run.ts";
+import { SimRun } from "../random-runs/run.ts";
 import { forSeeds } from "../support/seeds.ts";
 import { NodeSim } from "./support/node-sim.ts";
 

@@ -7,7 +7,7 @@ import { crc32c } from "../../src/base/bytes/crc32c.ts";
 import { verifyBackup } from "../../src/security/backup/backup-file.ts";
 import { readKeyFile } from "../../src/security/backup/passphrase.ts";
 import { openRecords } from "../../src/security/backup/records.ts";
-import { passphrase, temporaryFolder } from "../node/backup/support.ts";
+import { passphrase, temporaryFolder } from "../node/state-backup/support.ts";
 
 /** A file of format 1 with the records "one" and "two". It must stay readable. */
 const [HEADER, ONE, TWO, END] = [

@@ -1,7 +1,7 @@
 import type { Proposer } from "../../src/manager/replicated-store/raft-seam.ts";
 import { ReplicatedStore } from "../../src/manager/replicated-store/replicated-store.ts";
 import type { WriteTx } from "../../src/manager/store/store.ts";
-import type { SimProcess } from "../sim/process.ts";
+import type { SimProcess } from "../simulator/process.ts";
 
 /** The real store of a simulated manager, committing locally without raft. */
 export class LocalStore extends ReplicatedStore implements Proposer {

@@ -3,10 +3,10 @@ import { clockConformance } from "../conformance/clock.ts";
 import { storageConformance } from "../conformance/storage.ts";
 import { CLUSTER, rpcConformance } from "../conformance/rpc.ts";
 import { NodeRole } from "../../src/model/generated/types.ts";
-import { credentialsFor } from "../sim/certificates.ts";
-import { SimNetwork } from "../sim/network.ts";
-import { SimDisk } from "../sim/disk.ts";
-import { Simulation } from "../sim/simulation.ts";
+import { credentialsFor } from "../simulator/certificates.ts";
+import { SimNetwork } from "../simulator/network.ts";
+import { SimDisk } from "../simulator/disk.ts";
+import { Simulation } from "../simulator/simulation.ts";
 
 storageConformance("simulated", test.serial, () => {
   const sim = new Simulation(1);

@@ -1,6 +1,6 @@
-import { commandHelp } from "../../src/cli/commands/command-tree.ts";
+import { commandHelp } from "../../src/commands/command-tree.ts";
 import type { CommandDefinition } from "../../src/cli/command.ts";
-import { ENTRIES } from "../../src/cli/commands/entries.ts";
+import { ENTRIES } from "../../src/commands/entries.ts";
 
 const INTRODUCTION = [
   "# Command reference\n\n",

@@ -47,7 +47,7 @@ export const ACCESS_MUTANTS: readonly Mutant[] = [
     ["rpc/grpc", "rpc/demotion"],
   ),
   ...inModule(
-    "projects/model/delegation",
+    "model/projects/delegation",
     [
       {
         name: "deployer's pins trusted",
@@ -62,10 +62,10 @@ export const ACCESS_MUTANTS: readonly Mutant[] = [
         replace: "kinds: () => true",
       },
     ],
-    ["access/hostile.sim.long"],
+    ["manager/access/hostile.sim.long"],
   ),
   ...inModule(
-    "volumes/core/directories",
+    "manager/volumes/core/directories",
     [
       {
         name: "node's path trusted",
@@ -75,7 +75,7 @@ export const ACCESS_MUTANTS: readonly Mutant[] = [
           'return view.homes.get(name)?.path ?? view.nodes.all().flatMap(({ id }) => linkedPath(view, id, name) ?? [])[0] ?? "";',
       },
     ],
-    ["access/hostile.sim.long"],
+    ["manager/access/hostile.sim.long"],
   ),
   ...inModule("api/http/browser-guard", [
     {

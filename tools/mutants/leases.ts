@@ -1,7 +1,7 @@
 import type { Mutant } from "./mutant.ts";
 
 const LEASES = {
-  tests: ["build/test/cluster/at-most-one/leases.sim.test.js"],
+  tests: ["build/test/scripted-runs/at-most-one/leases.sim.test.js"],
   profile: "at-most-one",
 };
 const RULES = { ...LEASES, file: "src/manager/orchestrator/moves/leases.ts" };

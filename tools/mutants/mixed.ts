@@ -7,7 +7,7 @@ export const MIXED_MUTANTS: readonly Mutant[] = [
   {
     name: "mixed: export applies a paused update",
     bug: "After a volume command, a database gets the spec of its paused update and stays down.",
-    file: "src/volumes/manager/locks.ts",
+    file: "src/manager/volumes/locks.ts",
     find: 'nodeId: "", spec: task',
     replace: 'nodeId: "", spec: "current"',
     ...PROFILE_ONLY,

@@ -125,7 +125,7 @@ export const RECOVERY_MUTANTS: readonly Mutant[] = [
     file: "src/system/real/leveldb/level-log.ts",
     find: " || to === bytes.length",
     replace: "",
-    tests: ["build/test/sim/log-image.test.js"],
+    tests: ["build/test/simulator/log-image.test.js"],
     profile: "raft-only",
   },
   {
@@ -160,6 +160,6 @@ export const RECOVERY_MUTANTS: readonly Mutant[] = [
         replace: "",
       },
     ],
-    ["cluster/feature-gate.sim"],
+    ["scripted-runs/feature-gate.sim"],
   ),
 ];

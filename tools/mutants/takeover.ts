@@ -1,6 +1,9 @@
 import type { Mutant } from "./mutant.ts";
 
-const COMMON = { tests: ["build/test/takeover/takeover.sim.test.js"], profile: "takeover" };
+const COMMON = {
+  tests: ["build/test/features/takeover/takeover.sim.test.js"],
+  profile: "takeover",
+};
 
 export const TAKEOVER_MUTANTS: readonly Mutant[] = [
   {

@@ -121,7 +121,7 @@ export const TASK_DELIVERY_MUTANTS: readonly Mutant[] = [
     find: "if (this.#occupants.size === 0)",
     replace: "if (true)",
     // Left to the simulation, which checks the engines.
-    tests: ["build/test/sim/checkers/checkers.test.js"],
+    tests: ["build/test/simulator/checkers/checkers.test.js"],
     profile: "databases",
   },
   ...inModule(

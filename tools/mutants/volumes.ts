@@ -1,14 +1,14 @@
 import type { Mutant } from "./mutant.ts";
 
-const HOMES = { tests: ["build/test/volumes/homes.sim.test.js"], profile: "homes" };
-const MOVES = { tests: ["build/test/volumes/moves.sim.test.js"], profile: "homes" };
+const HOMES = { tests: ["build/test/manager/volumes/homes.sim.test.js"], profile: "homes" };
+const MOVES = { tests: ["build/test/features/volumes/moves.sim.test.js"], profile: "homes" };
 
 /** Bugs that start a task on an empty or stale volume. */
 export const VOLUME_MUTANTS: readonly Mutant[] = [
   {
     name: "volume rule unchecked at assignment",
     bug: "Two services that share a new volume are assigned to different nodes in one round.",
-    file: "src/volumes/manager/volume-placement.ts",
+    file: "src/manager/volumes/volume-placement.ts",
     find: "!rule.admits(node.id)",
     replace: "false",
     ...HOMES,
@@ -16,7 +16,7 @@ export const VOLUME_MUTANTS: readonly Mutant[] = [
   {
     name: "volume home ignored",
     bug: "A task's successor is placed without regard to its volume.",
-    file: "src/volumes/core/volume-rule.ts",
+    file: "src/manager/volumes/core/volume-rule.ts",
     find: "!follows(view, use, home)",
     replace: "true",
     ...HOMES,
@@ -32,7 +32,7 @@ export const VOLUME_MUTANTS: readonly Mutant[] = [
   {
     name: "volume hold ignored",
     bug: "A task starts on the source while its volume is being moved.",
-    file: "src/volumes/manager/locks.ts",
+    file: "src/manager/volumes/locks.ts",
     find: "supersededNodeIds, hold: lock }",
     replace: "supersededNodeIds }",
     ...MOVES,
@@ -40,7 +40,7 @@ export const VOLUME_MUTANTS: readonly Mutant[] = [
   {
     name: "volume hold kept",
     bug: "Tasks wait permanently after an interrupted move.",
-    file: "src/volumes/manager/tidy.ts",
+    file: "src/features/volumes/manager/tidy.ts",
     find: "unlock(tx, name))",
     replace: "undefined)",
     ...MOVES,
@@ -48,7 +48,7 @@ export const VOLUME_MUTANTS: readonly Mutant[] = [
   {
     name: "volume copy not verified",
     bug: "A damaged copy becomes the home.",
-    file: "src/volumes/agent/carry-out.ts",
+    file: "src/worker/agent/volumes/carry-out.ts",
     find: "own !== (await nextChunk(chunks)).fingerprint",
     replace: "false",
     ...MOVES,

@@ -27,13 +27,13 @@ export function canShareWorker(file: string): boolean {
   return true;
 }
 
-/** Writes one file for each top-level folder of tests. Returns the paths, largest group first. */
+/** Writes one file for each top-level folder or feature. Returns the paths, largest group first. */
 export function writeGroups(files: readonly string[], directory: string): readonly string[] {
   rmSync(directory, { recursive: true, force: true });
   mkdirSync(directory, { recursive: true });
   const groups = new Map<string, string[]>();
   for (const file of files) {
-    const [, folder = "root"] = /\btest\/([^/]+)\//.exec(file) ?? [];
+    const [, folder = "root"] = /\btest\/(?:features\/)?([^/]+)\//.exec(file) ?? [];
     const path = join(directory, `${folder}.js`);
     groups.set(path, [...(groups.get(path) ?? []), file]);
   }

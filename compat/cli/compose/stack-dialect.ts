@@ -1,13 +1,13 @@
 /** The released functions know only the rules of a stack. */
-import { parseDotEnvAs, type DotEnvOptions } from "../../../src/compose/core/dotenv.ts";
+import { parseDotEnvAs, type DotEnvOptions } from "../../../src/features/compose/core/dotenv.ts";
 import {
   interpolateAs,
   interpolateNode,
   type Lookup,
-} from "../../../src/compose/core/interpolate.ts";
-import type { Located, LocatedMap } from "../../../src/compose/core/located.ts";
-import { mergeAs } from "../../../src/compose/core/merge.ts";
-import type { Report } from "../../../src/compose/core/report.ts";
+} from "../../../src/features/compose/core/interpolate.ts";
+import type { Located, LocatedMap } from "../../../src/features/compose/core/located.ts";
+import { mergeAs } from "../../../src/features/compose/core/merge.ts";
+import type { Report } from "../../../src/features/compose/core/report.ts";
 
 export function interpolate(text: string, lookup: Lookup): ReturnType<typeof interpolateAs> {
   return interpolateAs("stack", text, lookup);

@@ -30,7 +30,7 @@ import type { BoardApiDeps } from "./board-source.ts";
 import { encodeEvents, eventStream } from "./event-stream.ts";
 import { logLines } from "./log-lines.ts";
 import type { Shells } from "./shells.ts";
-import { boardProjects } from "../../projects/api/board-projects.ts";
+import { boardProjects } from "./board-projects.ts";
 import { DONE, returns } from "../description/operation.ts";
 import type { JsonSchema, SchemaBuilder } from "../json/codec/schema.ts";
 

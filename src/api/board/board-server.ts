@@ -4,10 +4,10 @@ import type { AddressInfo, Socket } from "node:net";
 import { ErrorWithReason, reasonOf } from "../../base/errors.ts";
 import { isUnspecified } from "../../base/notation/host-port.ts";
 import type { BoardLink } from "../../model/board/details.ts";
-import { ADMIN, type Grant } from "../../access/core/role.ts";
+import { ADMIN, type Grant } from "../../model/access/rules/role.ts";
 import { controlOf, bindCaller } from "../control-client.ts";
-import type { Access } from "../../access/api/access.ts";
-import { admit, callerAt, type Entrance, type Identity } from "../../access/api/admit.ts";
+import type { Access } from "../access/access.ts";
+import { admit, callerAt, type Entrance, type Identity } from "../access/admit.ts";
 import { splitVersion } from "../../rpc/engine-api/version.ts";
 import { ApiError, badRequest, errorResponseOf } from "../api-error.ts";
 import { SETTINGS } from "../http/body-limits.ts";
@@ -22,8 +22,8 @@ import { boardRoutes } from "./board-routes.ts";
 import type { BoardApiDeps } from "./board-source.ts";
 import { LINK_LIFETIME_MS, isValidToken, linkHost, signToken } from "./links.ts";
 import { Shells } from "./shells.ts";
-import { controlFor } from "../../access/api/viewer-control.ts";
-import { AuditRecord } from "../../access/api/audit.ts";
+import { controlFor } from "../access/viewer-control.ts";
+import { AuditRecord } from "../access/audit.ts";
 
 /** Open streams end this soon after their link expires or is revoked. */
 const RECHECK_MS = 2000;

@@ -1,11 +1,11 @@
 import type { IncomingMessage, ServerResponse } from "node:http";
 import type { Duplex } from "node:stream";
 import { textBefore } from "../../base/text.ts";
-import { TASK_IMAGE_HEADER } from "../../images/model/reference.ts";
+import { TASK_IMAGE_HEADER } from "../../model/images/reference.ts";
 import { splitVersion } from "../../rpc/engine-api/version.ts";
 import { bindCaller, type ControlCall } from "../control-client.ts";
 import { requestedVersion } from "../http/api-version.ts";
-import { passForViewer } from "../../access/api/viewer-engine.ts";
+import { passForViewer } from "../access/viewer-engine.ts";
 import { writeResponse, writeVersionHeaders } from "../http/write-response.ts";
 import { AttachingProxy } from "../networks/attaching-proxy.ts";
 import { ContainerNetworkIds } from "../networks/container-network-ids.ts";
@@ -15,9 +15,9 @@ import type { ApiDeps } from "../routes.ts";
 import type { LocalEngine } from "./local-engine.ts";
 import { passUpgrade, refuseUpgrade } from "./upgrade.ts";
 import { noEngine, withoutEngine } from "./without-engine.ts";
-import type { Client } from "../../access/api/admit.ts";
-import { confineToOwnTask, type ConfinedRequest } from "../../access/api/deployer-engine.ts";
-import { isTagLookup } from "../../access/core/permissions.ts";
+import type { Client } from "../access/admit.ts";
+import { confineToOwnTask, type ConfinedRequest } from "../access/deployer-engine.ts";
+import { isTagLookup } from "../../model/access/rules/permissions.ts";
 
 /** Passes the requests that match none of Skein's routes to the engine of this node or of a task. */
 export class EngineProxy {

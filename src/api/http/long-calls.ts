@@ -1,5 +1,5 @@
 /** Helpers for calls to the leader that bypass `request.control`, because they have no deadline. */
-import { callerMetadata } from "../../access/model/caller.ts";
+import { callerMetadata } from "../../model/access/caller.ts";
 import { OperationalError, errorCodeOf, messageOf, reasonOf } from "../../base/errors.ts";
 import type { CallOptions } from "../../system/rpc.ts";
 import { ApiError } from "../api-error.ts";

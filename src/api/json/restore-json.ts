@@ -1,6 +1,6 @@
 import { makeRestoreProgress, makeRestoreVolumesRequest } from "../../model/generated/types.ts";
-import type { Destination } from "../../backups/model/location.ts";
-import type { PointInTime } from "../../backups/model/point-in-time.ts";
+import type { Destination } from "../../model/backups/location.ts";
+import type { PointInTime } from "../../model/backups/point-in-time.ts";
 import { backupSnapshot } from "./backups-json.ts";
 import { always, omitEmpty, record } from "./codec/json-codec.ts";
 import { count, flag, listOf, text, textMap } from "./codec/values.ts";

@@ -47,7 +47,7 @@ import {
   refuseGlobalPlugin,
   refuseName,
 } from "./create-checks.ts";
-import { checkStack, deny } from "../../access/core/scope.ts";
+import { checkStack, deny } from "../../model/access/rules/scope.ts";
 import {
   filtersParameter,
   returns,

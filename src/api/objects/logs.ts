@@ -27,7 +27,7 @@ import {
   type ApiRequest,
   type ApiRoute,
 } from "../http/request.ts";
-import { checkStack } from "../../access/core/scope.ts";
+import { checkStack } from "../../model/access/rules/scope.ts";
 import { booleanParameter, stringParameter, sends } from "../description/operation.ts";
 
 interface Deps {

@@ -42,7 +42,7 @@ import { serviceWarnings, clusterWarnings } from "./service-warnings.ts";
 import { withoutNewerThan } from "./spec-versions.ts";
 import { checkManagerFeatures } from "./manager-features.ts";
 import { withAutoscaledCount } from "../../model/labels/autoscaling.ts";
-import { isSameRegistry } from "../../access/core/image-rules.ts";
+import { isSameRegistry } from "../../model/access/rules/image-rules.ts";
 import { deepEqual } from "../../base/object/deep-equal.ts";
 import {
   filtersParameter,

@@ -15,8 +15,8 @@ import { RELEASE_FEATURES, hasFeature } from "../../model/node/features.ts";
 import { labelWarnings, nodeLabelWarnings } from "../../model/labels/schema/checks.ts";
 import { supportChecks, supportWarnings } from "../../model/labels/schema/support-warnings.ts";
 import { displayName } from "../../model/node/node-name.ts";
-import { redactSettings } from "../../access/core/redact.ts";
-import type { Role } from "../../access/core/role.ts";
+import { redactSettings } from "../../model/access/rules/redact.ts";
+import type { Role } from "../../model/access/rules/role.ts";
 import { exposedNodes, plainOverlaysWarning } from "../../model/labels/encryption.ts";
 import { listNames } from "../../base/text.ts";
 

@@ -26,7 +26,7 @@ export async function connect(
     name === "default" ? undefined : await (await import("./context.ts")).readContext(name, cli);
   const host = context?.host ?? chooseHost(flags.host, cli.env);
   const token = cli.env["SKEIN_TOKEN"]?.trim();
-  if (token) return (await import("../../access/cli/token-agent.ts")).tokenClient(host, token, cli);
+  if (token) return (await import("./token-agent.ts")).tokenClient(host, token, cli);
   if (host.startsWith("ssh://")) {
     const { parseSshHost } = await import("./remote/ssh.ts");
     const { SshLogin } = await import("./remote/ssh-login.ts");

@@ -9,7 +9,7 @@ import type { CREATE_FLAGS } from "../flags/service-create-flags.ts";
 import { withLabelFlags } from "../flags/label-flags.ts";
 import { newCapabilities } from "./capabilities.ts";
 import { changedUlimits } from "./changed-lists.ts";
-import { withDefaultTag } from "../../images/cli/spec-image.ts";
+import { withDefaultTag } from "./spec-image.ts";
 import { newMode } from "./mode.ts";
 import { healthcheck, resources, restartPolicy, rollbackPolicy, updatePolicy } from "./policies.ts";
 import { labelPorts } from "./publish-labels.ts";

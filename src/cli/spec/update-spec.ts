@@ -23,7 +23,7 @@ import {
 } from "./changed-lists.ts";
 import { labelsOf, nonEmpty } from "./create-spec.ts";
 import { changedEnvironment } from "./environment.ts";
-import { withDefaultTag } from "../../images/cli/spec-image.ts";
+import { withDefaultTag } from "./spec-image.ts";
 import { healthcheck, resources, restartPolicy, rollbackPolicy, updatePolicy } from "./policies.ts";
 import { labelPorts, type LabelledPorts } from "./publish-labels.ts";
 

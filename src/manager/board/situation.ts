@@ -10,7 +10,7 @@ import type {
   StoredImage,
   Disk,
 } from "../../model/generated/types.ts";
-import type { VolumeView } from "../../volumes/core/volume-view.ts";
+import type { VolumeView } from "../volumes/core/volume-view.ts";
 import type { ReadTx } from "../store/store.ts";
 import type { Projection } from "./projection.ts";
 

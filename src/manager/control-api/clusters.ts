@@ -29,7 +29,7 @@ import { checkGates } from "../validation/validate-features.ts";
 import { SpecVersions } from "./spec-versions.ts";
 import type { ReadTx } from "../store/store.ts";
 import { checkProxySettings } from "../validation/validate-proxy.ts";
-import { checkProxyImage } from "../../images/manager/image-use.ts";
+import { checkProxyImage } from "../images/image-use.ts";
 import { encryptsOverlays } from "../../model/labels/encryption.ts";
 import { LABELS } from "../../model/labels/table.ts";
 import { displayName } from "../../model/node/node-name.ts";

@@ -1,4 +1,4 @@
-import { statedCaller, type Caller } from "../../access/model/caller.ts";
+import { statedCaller, type Caller } from "../../model/access/caller.ts";
 import { NodeRole } from "../../model/generated/types.ts";
 import type { Certificates, ExternalSigner } from "../../system/certificates.ts";
 import type { Context } from "../../system/context.ts";

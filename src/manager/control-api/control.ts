@@ -10,7 +10,7 @@ import { secretCalls } from "./secrets.ts";
 import { serviceCalls } from "./services/services.ts";
 import { stackCalls } from "./services/stacks.ts";
 import { taskCalls } from "./services/tasks.ts";
-import { volumeListCalls } from "../../volumes/manager/record-routes.ts";
+import { volumeListCalls } from "./volumes.ts";
 import { jobCalls } from "./services/jobs.ts";
 import { rolloutCalls } from "./services/rollouts.ts";
 

@@ -27,10 +27,10 @@ import { updateTask } from "../store/update-task.ts";
 import { invalid, notFound, precondition } from "../validation/refuse.ts";
 import { SpecVersions } from "./spec-versions.ts";
 import { checkPromotion } from "../validation/validate-features.ts";
-import { checkImagesKept } from "../../images/manager/image-use.ts";
+import { checkImagesKept } from "../images/image-use.ts";
 import { nodeName } from "../orchestrator/explain/cluster-view.ts";
-import { labelledDirectories } from "../../volumes/core/directories.ts";
-import { adoptDirectories } from "../../volumes/manager/directory-homes.ts";
+import { labelledDirectories } from "../volumes/core/directories.ts";
+import { adoptDirectories } from "../volumes/directory-homes.ts";
 
 /** Keeps log entries small when a node with many tasks is removed. */
 const TASKS_PER_WRITE = 200;

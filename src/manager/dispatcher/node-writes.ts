@@ -9,7 +9,7 @@ import { LABELS } from "../../model/labels/table.ts";
 import { displayName } from "../../model/node/node-name.ts";
 import type { ReadTx, Store } from "../store/store.ts";
 import { updateTask } from "../store/update-task.ts";
-import { fullDiskOf, withFullDisk } from "../../disks/model/space.ts";
+import { fullDiskOf, withFullDisk } from "../../model/disks/space.ts";
 
 // The dispatcher's writes to node objects. Each resolves once its change is committed.
 

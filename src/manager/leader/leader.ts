@@ -17,14 +17,14 @@ import { replacements } from "./loops/replacements.ts";
 import { replicaCounts } from "./loops/replicas.ts";
 import { runScheduling } from "./loops/scheduling.ts";
 import { updates } from "./loops/updates.ts";
-import { volumeHomes } from "../../volumes/manager/volume-homes.ts";
+import { volumeHomes } from "./volumes/volume-homes.ts";
 import { runReconciler, type Reconciler } from "./reconciler.ts";
 import { supervised } from "./supervise.ts";
 import { loadAddresses } from "./watch-addresses.ts";
 import { removeOrphanedRevisions } from "./upkeep/orphaned-revisions.ts";
 import { oneOffJobs } from "./upkeep/one-off-jobs.ts";
-import { anchoredTasks } from "../../volumes/manager/anchored-tasks.ts";
-import { returningHosts } from "../../volumes/manager/returning-hosts.ts";
+import { anchoredTasks } from "./volumes/anchored-tasks.ts";
+import { returningHosts } from "./volumes/returning-hosts.ts";
 import { encryption } from "./loops/encryption.ts";
 
 /** Delay before `lead` restarts after a failure. */

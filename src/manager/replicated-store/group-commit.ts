@@ -1,5 +1,5 @@
 import { OperationalError } from "../../base/errors.ts";
-import type { Caller } from "../../access/model/caller.ts";
+import type { Caller } from "../../model/access/caller.ts";
 import type { Action } from "../store/action.ts";
 import type { Batch } from "../store/batch.ts";
 import { Transaction, type Stamp } from "../store/transaction.ts";

@@ -1,4 +1,4 @@
-import { formatCaller, type Caller } from "../../access/model/caller.ts";
+import { formatCaller, type Caller } from "../../model/access/caller.ts";
 import { OperationalError, errorCodeOf } from "../../base/errors.ts";
 import { ok } from "../../base/result.ts";
 import { timestampOf } from "../../model/time.ts";

@@ -22,7 +22,7 @@ import { LABELS } from "../../model/labels/table.ts";
 import { unreachable } from "../../base/assert.ts";
 import { deepEqual } from "../../base/object/deep-equal.ts";
 import { withoutCredentials } from "../../model/task/registry-credentials.ts";
-import { withCurrentPaths } from "../../projects/model/restored-spec.ts";
+import { withCurrentPaths } from "../../model/projects/restored-spec.ts";
 import { hasStop, onlyStopsOrStarts, withoutStop } from "../../model/task/stopped.ts";
 import { tasksInSlotOf } from "../orchestrator/explain/cluster-view.ts";
 import { isJob } from "../orchestrator/mode.ts";

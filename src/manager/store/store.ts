@@ -1,4 +1,4 @@
-import type { Caller } from "../../access/model/caller.ts";
+import type { Caller } from "../../model/access/caller.ts";
 import type {
   Cluster,
   Config,

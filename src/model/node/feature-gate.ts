@@ -7,14 +7,14 @@ import {
   type Service,
   type ServiceSpec,
 } from "../generated/types.ts";
-import { imageKeyOf } from "../../images/model/reference.ts";
+import { imageKeyOf } from "../images/reference.ts";
 import { newlyRestrictedPort } from "../labels/restricted-ports.ts";
 import { LISTENER_SETTINGS, ROUTE_SETTINGS } from "../labels/rows/proxy.ts";
 import type { Labels } from "../labels/schema/label.ts";
 import { LABELS, usesContainerOptions } from "../labels/table.ts";
 import { isProxy } from "../proxy/proxy-service.ts";
 import { recordsHomes } from "../task/named-volumes.ts";
-import { tokenNames } from "../../access/model/api-token.ts";
+import { tokenNames } from "../access/api-token.ts";
 import { FEATURES, announces, type Feature } from "./features.ts";
 import { isScheduledJob } from "../task/service-mode.ts";
 import { listNames } from "../../base/text.ts";

@@ -2,7 +2,7 @@ import type { Network, Task } from "../generated/types.ts";
 import { isEncrypted, isEncryptedByCluster, isIpv6Only } from "../overlay-options.ts";
 import { FEATURES, type Feature } from "./features.ts";
 import { labelFeatures } from "../labels/schema/effects.ts";
-import { imageKeyOf } from "../../images/model/reference.ts";
+import { imageKeyOf } from "../images/reference.ts";
 import { LABELS } from "../labels/table.ts";
 import { hasClient } from "../task/one-off.ts";
 

@@ -3,7 +3,7 @@ import { OperationalError } from "../../base/errors.ts";
 import { serviceName } from "../../manager/board/rows.ts";
 import { nodeArgument } from "../../model/node/node-name.ts";
 import { updateService } from "../../manager/control-api/services/services.ts";
-import { planChange, type Plan } from "../../plans/manager/plan.ts";
+import { planChange, type Plan } from "../../features/plans/manager/plan.ts";
 import { missing } from "../../manager/store/batch.ts";
 import type { ReadTx, WriteTx } from "../../manager/store/store.ts";
 import type { BoardPlan, Move } from "../../model/board/details.ts";

@@ -3,7 +3,7 @@ import type { SpecRow } from "../../model/board/details.ts";
 import type { Service } from "../../model/generated/types.ts";
 import { lastBackupText } from "../../model/status/backup-status.ts";
 import { mountsOf, namedVolumesOf, plainVolumeNamesOf } from "../../model/task/named-volumes.ts";
-import { BACKUP_RECORDS, BACKUP_SETTINGS } from "../../volumes/manager/backup-records.ts";
+import { BACKUP_RECORDS, BACKUP_SETTINGS } from "../../manager/volumes/backup-records.ts";
 
 /** Returns the last backup of each of the service's mounts. */
 export function backupRows(tx: ReadTx, { id, spec }: Service): readonly SpecRow[] {

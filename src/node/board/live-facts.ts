@@ -4,8 +4,8 @@ import { logLines } from "../../api/board/log-lines.ts";
 import { NetworkPool } from "../../manager/allocator/network-pool.ts";
 import type { Capacity, Facts, Validity } from "../../manager/board/situation.ts";
 import { watchAddresses } from "../../manager/leader/watch-addresses.ts";
-import { IMAGES } from "../../images/manager/image-records.ts";
-import { volumeView } from "../../volumes/manager/volume-records.ts";
+import { IMAGES } from "../../manager/images/image-records.ts";
+import { volumeView } from "../../manager/volumes/volume-records.ts";
 import type { BoardManager } from "../../model/board/messages.ts";
 import {
   NodeStatus_State,
@@ -26,7 +26,7 @@ import {
   rebalanceStateOf,
 } from "../../manager/replicated-store/records/balancing-records.ts";
 import { JOB_HISTORIES } from "../../manager/replicated-store/records/job-histories.ts";
-import { backupRecords } from "../../volumes/manager/backup-records.ts";
+import { backupRecords } from "../../manager/volumes/backup-records.ts";
 
 const OUTPUT_LINES = 3;
 const OUTPUT_REFRESH_MS = 10_000;

@@ -16,10 +16,10 @@ import { planAction, runAction } from "./actions.ts";
 import type { BoardDeps } from "./board-deps.ts";
 import { Feed } from "./feed.ts";
 import { validityOf } from "./live-facts.ts";
-import { specRows } from "./spec-rows.ts";
+import { specRows } from "../../features/plans/node/spec-rows.ts";
 import { explainBalancing } from "../../manager/control-api/services/explanations.ts";
-import { boardHistory } from "../../plans/node/history.ts";
-import { disksOf, percentFull } from "../../disks/model/space.ts";
+import { boardHistory } from "../../features/plans/node/history.ts";
+import { disksOf, percentFull } from "../../model/disks/space.ts";
 import { backupRows } from "./backup-rows.ts";
 
 const USAGE_TIMEOUT_MS = 2000;

@@ -3,7 +3,7 @@ import { parseListenAddress, socketGroupId } from "../../api/http/listen.ts";
 import { mutualTls, type TlsFiles } from "../../api/http/tls.ts";
 import { OperationalError, errnoOf, messageOf } from "../../base/errors.ts";
 import type { Configuration } from "./configuration.ts";
-import { listenersOf } from "../../access/api/listener.ts";
+import { listenersOf } from "../../api/access/listener.ts";
 
 interface ApiOptions {
   readonly stateDirectory: string;

@@ -6,7 +6,7 @@ import {
   addBackupOptions,
   backupScheduleOf,
   type BackupSchedule,
-} from "../backup/schedule-options.ts";
+} from "../state-backup/schedule-options.ts";
 import { addBoardOptions, readBoardOptions, type BoardOptions } from "../board/board-options.ts";
 import { checkConfiguration } from "./check-config.ts";
 import { DEFAULT_CONFIG, loadConfiguration, type Configuration } from "./configuration.ts";

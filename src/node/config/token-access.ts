@@ -1,6 +1,6 @@
-import type { TokenAccess } from "../../access/api/token-access.ts";
+import type { TokenAccess } from "../../api/access/token-access.ts";
 import { OperationalError } from "../../base/errors.ts";
-import type { TokenChecker } from "../../access/manager/token-checker.ts";
+import type { TokenChecker } from "../../manager/access/token-checker.ts";
 import { generateKeys, keyPem } from "../../security/keys.ts";
 import { issueServerCertificate } from "../../security/server-certificate.ts";
 import type { SigningRoot } from "../../system/certificates.ts";

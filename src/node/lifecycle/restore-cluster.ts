@@ -1,7 +1,7 @@
 import type { RestoreReport } from "../../api/json/backup-json.ts";
 import type { RestoreFromRequest, RestoreRequest } from "../../api/node-control.ts";
 import { errorCodeOf } from "../../base/errors.ts";
-import { prepareRestore, type RestoreHooks } from "../backup/restore.ts";
+import { prepareRestore, type RestoreHooks } from "../state-backup/restore.ts";
 import { leadsNewCluster } from "../membership/create-cluster.ts";
 import { checkOutside } from "../membership/phase.ts";
 import type { DaemonDeps } from "../membership/start-member.ts";
@@ -16,7 +16,7 @@ export async function restoreCluster(
   hooks?: RestoreHooks,
 ): Promise<RestoreReport> {
   if ("destination" in request) {
-    const { restoreFromLocation } = await import("../../backups/node/restore-cluster.ts");
+    const { restoreFromLocation } = await import("../backups/restore-cluster.ts");
     const restore = (file: RestoreRequest, own: RestoreHooks): Promise<RestoreReport> =>
       restoreCluster(supervisor, deps, file, signal, own);
     return restoreFromLocation({ stateDirectory: deps.directory.path, restore }, request, signal);

@@ -1,9 +1,9 @@
 // The features' parts of a manager. Their HTTP routes are listed in ../features.ts.
-import { imageCalls } from "../../images/manager/catalog.ts";
-import { imageRetention } from "../../images/manager/image-retention.ts";
+import { imageCalls } from "../../features/images/manager/catalog.ts";
+import { imageRetention } from "../../features/images/manager/image-retention.ts";
 import type { ControlDeps } from "../../manager/control-api/control-deps.ts";
 import type { CreateReconciler } from "../../manager/leader/leader.ts";
-import { projectCalls } from "../../projects/manager/project-routes.ts";
+import { projectCalls } from "../../features/compose/manager/project-calls.ts";
 import type { Route } from "../../system/rpc.ts";
 
 /** Lists the features' calls that need only the store. `ManagerServices` lists those with state of their own. */

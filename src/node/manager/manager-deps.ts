@@ -11,7 +11,7 @@ import type { ProxyDeps } from "../proxy/proxy-deps.ts";
 import type { MemberFiles } from "../state/member-files.ts";
 import type { NodeState, StateVersion } from "../state/state-file.ts";
 import type { InitialObjects } from "./initial-objects.ts";
-import type { Backups } from "../../backups/manager/backups.ts";
+import type { Backups } from "../../features/backups/manager/backups.ts";
 
 /** Dependencies that stay the same across restarts of this node's manager. */
 export interface ManagerContext extends Context {

@@ -1,8 +1,8 @@
 import { Demotions } from "../../manager/ca/demotions.ts";
 import { followLeadership, runLeader } from "../../manager/leader/leader.ts";
 import type { ReplicatedStore } from "../../manager/replicated-store/replicated-store.ts";
-import { tokenMetrics } from "../../access/manager/token-records.ts";
-import { TokenChecker } from "../../access/manager/token-checker.ts";
+import { tokenMetrics } from "../../manager/access/token-records.ts";
+import { TokenChecker } from "../../manager/access/token-checker.ts";
 import type { RunOutcome } from "../../raft/driver/driver.ts";
 import type { NewerCluster } from "../../raft/peers/epoch-watch.ts";
 import type { RaftStatus } from "../../raft/status.ts";
@@ -13,7 +13,7 @@ import { runConcurrently } from "../../system/async/run-concurrently.ts";
 import { gauge, type MetricFamily } from "../../system/metrics.ts";
 import type { Channel, Route } from "../../system/rpc.ts";
 import type { Storage } from "../../system/storage/storage.ts";
-import { inviteCall } from "../backup/invite-route.ts";
+import { inviteCall } from "../state-backup/invite-call.ts";
 import { runEngineGossip } from "../engine/engine-gossip.ts";
 import { guardDowngrades } from "../lifecycle/downgrade-guard.ts";
 import { RaftMetrics } from "../monitor/raft-metrics.ts";
@@ -30,11 +30,11 @@ import type { ManagerContext, ManagerDeps, ManagerOptions } from "./manager-deps
 import { openRaft } from "./open-raft.ts";
 import { ManagerServices } from "./services.ts";
 import { isBlacklisted } from "../../model/node/blacklist.ts";
-import { imageMetrics } from "../../images/node/store/image-metrics.ts";
-import type { ImageReplica } from "../../images/node/store/replica.ts";
+import { imageMetrics } from "../../features/images/node/store/image-metrics.ts";
+import type { ImageReplica } from "../../features/images/node/store/replica.ts";
 import type { LeaderDeps } from "../../manager/leader/loop-deps.ts";
 import { supervised } from "../../manager/leader/supervise.ts";
-import { volumeBackupMetrics } from "../backup/backup-metrics.ts";
+import { volumeBackupMetrics } from "../state-backup/backup-metrics.ts";
 import { FEATURE_LOOPS } from "./features.ts";
 
 /** With more nodes, a follower lists them from its own store. */

@@ -9,7 +9,7 @@ import type { Manager } from "../manager/manager.ts";
 import type { NodeState } from "../state/state-file.ts";
 import type { Channel } from "../../system/rpc.ts";
 import type { RunManagerContext } from "./run-manager.ts";
-import type { BackupOrders } from "../../volumes/agent/carry-out.ts";
+import type { BackupOrders } from "../../worker/agent/volumes/carry-out.ts";
 
 export interface MemberDeps extends RunManagerContext {
   readonly engine: Engine;

@@ -15,7 +15,7 @@ import type { CertificateInfo } from "../../system/certificates.ts";
 import type { Channel, Dialer } from "../../system/rpc.ts";
 import { StorageFailure } from "../../system/storage/storage.ts";
 import { DependencyStore } from "../../worker/agent/tasks/dependency-store.ts";
-import type { BackupStatus } from "../backup/schedule-options.ts";
+import type { BackupStatus } from "../state-backup/schedule-options.ts";
 import type { InitialObjects } from "../manager/initial-objects.ts";
 import type { ManagerOptions } from "../manager/manager-deps.ts";
 import type { Manager, ManagerHandle } from "../manager/manager.ts";

@@ -5,7 +5,7 @@ import { gossipCipher } from "../../security/gossip-cipher.ts";
 import type { Context } from "../../system/context.ts";
 import { gossipSockets } from "../../system/real/gossip-sockets.ts";
 import type { Engine } from "../../worker/engine/engine.ts";
-import { recoveryLoops } from "../backup/recovery-loops.ts";
+import { recoveryLoops } from "../state-backup/recovery-loops.ts";
 import { watchAddress } from "../addresses/address-change.ts";
 import { isBehindNat, withDataPath } from "../addresses/data-path.ts";
 import type { DaemonOptions } from "../config/daemon-options.ts";
@@ -19,11 +19,11 @@ import { reportUsage, type UsageDeps } from "../../worker/usage/report-usage.ts"
 import type { MemberDeps, MemberOptions } from "./member-deps.ts";
 import { Member } from "./member.ts";
 import { runMember } from "./run-member.ts";
-import { NodeImages } from "../../images/node/node-images.ts";
+import { NodeImages } from "../images/node-images.ts";
 import { clearEngine } from "../engine/clear-engine.ts";
 import { FormerIdentities } from "../engine/former-identities.ts";
-import { NodeCleanup } from "../../disks/node/node-cleanup.ts";
-import { nodeDisks } from "../../disks/node/node-disks.ts";
+import { NodeCleanup } from "../disks/node-cleanup.ts";
+import { nodeDisks } from "../disks/node-disks.ts";
 
 export interface DaemonDeps extends Context {
   readonly options: DaemonOptions;
@@ -135,16 +135,13 @@ function hostSeams(
   const path = resolve(deps.options.stateDirectory);
   return {
     openBackups: async () =>
-      (await import("../../backups/node/open-backups.ts")).openBackups(
-        deps,
-        path,
-        () => member().manager,
-      ),
+      (await import("../backups/open-backups.ts")).openBackups(deps, path, () => member().manager),
     async *backupOrders(call) {
-      yield* (await import("../../backups/node/orders.ts")).carryOutBackup(call, path);
+      yield* (await import("../backups/orders.ts")).carryOutBackup(call, path);
     },
     gossip: { network: gossipSockets, cipher: gossipCipher },
-    loadIssuance: async () => (await import("../proxy/site-crypto.ts")).realSeams(clock),
+    loadIssuance: async () =>
+      (await import("../../features/proxy/node/site-crypto.ts")).realSeams(clock),
   };
 }
 

@@ -1,6 +1,6 @@
 import { once } from "node:events";
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from "node:http";
-import { admit, anonymousAt, type Entrance } from "../../access/api/admit.ts";
+import { admit, anonymousAt, type Entrance } from "../../api/access/admit.ts";
 import { parseListenAddress } from "../../api/http/listen.ts";
 import { writeError, writeResponse } from "../../api/http/write-response.ts";
 import { PROBES, type NodeMonitor } from "../../api/swarm/monitoring.ts";

@@ -5,7 +5,7 @@ import { serveMetrics } from "./metrics-server.ts";
 import { nodeMetrics } from "./node-metrics.ts";
 import { checkReadiness } from "./readiness.ts";
 import type { DumpDeps } from "./support-dump.ts";
-import { diskMetrics } from "../../disks/node/node-disks.ts";
+import { diskMetrics } from "../disks/node-disks.ts";
 
 interface MonitorDeps extends DumpDeps {
   readonly metrics: PrometheusMetrics;

@@ -24,7 +24,7 @@ import {
 import { jobMetrics } from "./job-metrics.ts";
 import { canaryPhase } from "../../model/status/reasons.ts";
 import { CANARY_PHASES } from "../../model/status/stored-texts.ts";
-import { projectMetrics } from "../../projects/node/project-metrics.ts";
+import { projectMetrics } from "../../features/compose/manager/project-metrics.ts";
 
 /** Limit of series per metric with a service or network label. The most alarming are kept. */
 const MAX_SERIES = 1000;

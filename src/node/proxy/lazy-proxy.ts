@@ -11,7 +11,7 @@ import { Condition } from "../../system/async/condition.ts";
 import { DISABLED } from "../../model/proxy/status-text.ts";
 import { serve, type Route } from "../../system/rpc.ts";
 import { ProxyService } from "../../wire/generated/services.ts";
-import { certificateCalls } from "./certificate-routes.ts";
+import { certificateCalls } from "./certificate-calls.ts";
 import type { ProxyDeps } from "./proxy-deps.ts";
 import type { Overlays } from "../../manager/overlays/overlays.ts";
 
@@ -53,7 +53,8 @@ export async function readProxyStatus(
 ): Promise<ProxyStatus> {
   const settings = store.view((tx) => proxySettings(tx.clusters.all()[0]));
   if (settings) {
-    const { listenerRequest, proxyStatus } = await import("../../proxy/rollout/status.ts");
+    const { listenerRequest, proxyStatus } =
+      await import("../../features/proxy/manager/rollout/status.ts");
     const observed = await observe?.(store.view(listenerRequest));
     return store.view((tx) => proxyStatus(tx, settings, clock.wallMs(), observed?.namespaces));
   }

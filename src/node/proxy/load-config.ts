@@ -10,7 +10,7 @@ import {
   ownPortsIn,
   reloadableConfig,
   steeringRules,
-} from "../../proxy/plan/caddy-reload.ts";
+} from "../../features/proxy/core/plan/caddy-reload.ts";
 
 const POLL_MS = 25;
 /** Caddy reports a rejected configuration only in its log. */

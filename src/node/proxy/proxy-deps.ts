@@ -1,5 +1,5 @@
 import type { LeaderDeps } from "../../manager/leader/loop-deps.ts";
-import type { IssuanceSeams } from "../../proxy/issuance/seams.ts";
+import type { IssuanceSeams } from "../../features/proxy/manager/issuance/seams.ts";
 import type { MetricFamily } from "../../system/metrics.ts";
 
 export interface ProxyDeps extends LeaderDeps {

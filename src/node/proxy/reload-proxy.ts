@@ -7,7 +7,7 @@ import type { DockerOptions, ProxyReload } from "../../worker/engine/docker/dock
 import { containerSpecOf } from "../../worker/engine/engine.ts";
 import { nsenterPrefix } from "../../worker/network/kernel/namespaces.ts";
 import type { Run } from "../../worker/network/kernel/programs.ts";
-import { canReload } from "../../proxy/plan/caddy-reload.ts";
+import { canReload } from "../../features/proxy/core/plan/caddy-reload.ts";
 import { loadConfig, type LoadDeps } from "./load-config.ts";
 import { bareAddress } from "../../worker/overlay/addresses.ts";
 import { OperationalError } from "../../base/errors.ts";

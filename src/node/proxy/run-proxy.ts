@@ -1,8 +1,8 @@
 import { runReconciler } from "../../manager/leader/reconciler.ts";
-import { runIssuance } from "../../proxy/issuance/issuance.ts";
-import { certificateMetrics } from "../../proxy/issuance/metrics.ts";
-import { rolloutMetrics } from "../../proxy/rollout/metrics.ts";
-import { proxyRollout } from "../../proxy/rollout/rollout.ts";
+import { runIssuance } from "../../features/proxy/manager/issuance/issuance.ts";
+import { certificateMetrics } from "../../features/proxy/manager/issuance/metrics.ts";
+import { rolloutMetrics } from "../../features/proxy/manager/rollout/metrics.ts";
+import { proxyRollout } from "../../features/proxy/manager/rollout/rollout.ts";
 import { runConcurrently } from "../../system/async/run-concurrently.ts";
 import type { ProxyDeps } from "./proxy-deps.ts";
 

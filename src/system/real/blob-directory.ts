@@ -3,7 +3,7 @@ import { setMaxListeners } from "node:events";
 import { open, readdir, rename, rm, stat, statfs, type FileHandle } from "node:fs/promises";
 import { dirname, join } from "node:path";
 import { OperationalError, errnoOf, messageOf, errorCodeOf } from "../../base/errors.ts";
-import { isDigest } from "../../images/model/reference.ts";
+import { isDigest } from "../../model/images/reference.ts";
 import { Semaphore } from "../async/semaphore.ts";
 import type { BlobFiles, BlobWriter } from "../storage/blob-files.ts";
 import { makeDirectories, syncDirectory } from "./files.ts";

@@ -10,7 +10,7 @@ import type { DependencyStore } from "./tasks/dependency-store.ts";
 import type { PassageServer } from "./passages.ts";
 import type { StandaloneNetworks } from "./standalone/standalone-networks.ts";
 import type { ShutDown } from "./shut-down.ts";
-import type { BackupOrders } from "../../volumes/agent/carry-out.ts";
+import type { BackupOrders } from "./volumes/carry-out.ts";
 
 export interface AgentOptions {
   /** Deadline of each call to a manager. Source: swarmkit agent. */

@@ -17,7 +17,7 @@ import type {
 import { needsLease, type Deadline } from "../../model/node/leases.ts";
 import type { Labels } from "../../model/labels/schema/label.ts";
 import type { TaskFile } from "../../model/task/task-file.ts";
-import type { MeasuredDisk } from "../../disks/engine/measure.ts";
+import type { MeasuredDisk } from "./disks/measure.ts";
 
 /**
  * Runs tasks on this node. Implemented with Docker Engine, with plain processes and in the

@@ -19,7 +19,7 @@ import {
   type ReadingDeps,
   type Readings,
 } from "./readings.ts";
-import { measureDisks } from "../../disks/engine/measure.ts";
+import { measureDisks } from "../engine/disks/measure.ts";
 
 /** Keeps sampling out of the busy seconds after a leader change. */
 const FIRST_DELAY_MS = 5000;

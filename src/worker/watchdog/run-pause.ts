@@ -1,6 +1,6 @@
 import { messageOf } from "../../base/errors.ts";
 import { realClock as clock } from "../../system/real/clock.ts";
-import { EXPIRED_STATUS, PAUSED, resume } from "../../volumes/engine/copies/pause.ts";
+import { EXPIRED_STATUS, PAUSED, resume } from "../engine/volume-copies/pause.ts";
 import { DockerHttp } from "../engine/docker/docker-http.ts";
 
 const RETRY_MS = 500;

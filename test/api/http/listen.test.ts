@@ -6,7 +6,7 @@ import { ApiServer } from "../../../src/api/server.ts";
 import { Prng } from "../../../src/base/prng.ts";
 import { realClock } from "../../../src/system/real/clock.ts";
 import { SILENT_LOG } from "../../manager/support/test-store.ts";
-import { SimEntropy } from "../../sim/entropy.ts";
+import { SimEntropy } from "../../simulator/entropy.ts";
 import { reservePort } from "../../support/addresses.ts";
 import { SoloNode } from "../support/solo-node.ts";
 import { withFeatures } from "../support/with-features.ts";

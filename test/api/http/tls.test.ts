@@ -11,7 +11,7 @@ import { messageOf } from "../../../src/base/errors.ts";
 import { Prng } from "../../../src/base/prng.ts";
 import { realClock } from "../../../src/system/real/clock.ts";
 import { SILENT_LOG } from "../../manager/support/test-store.ts";
-import { SimEntropy } from "../../sim/entropy.ts";
+import { SimEntropy } from "../../simulator/entropy.ts";
 import { reservePort } from "../../support/addresses.ts";
 import { dockerTest } from "../support/docker-cli.ts";
 import { SoloNode } from "../support/solo-node.ts";

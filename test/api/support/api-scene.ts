@@ -7,7 +7,7 @@ import { ApiServer } from "../../../src/api/server.ts";
 import { Prng } from "../../../src/base/prng.ts";
 import type { Log } from "../../../src/system/log.ts";
 import { realClock } from "../../../src/system/real/clock.ts";
-import { SimEntropy } from "../../sim/entropy.ts";
+import { SimEntropy } from "../../simulator/entropy.ts";
 import { SILENT_LOG } from "../../manager/support/test-store.ts";
 import { checkedRoutes } from "./checked-routes.ts";
 import { SoloNode } from "./solo-node.ts";

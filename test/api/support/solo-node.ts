@@ -8,7 +8,7 @@ import type {
   TaskChange,
   ClusterChange,
 } from "../../../src/api/node-control.ts";
-import { changeCalls } from "../../../src/plans/node/change-routes.ts";
+import { changeCalls } from "../../../src/features/plans/node/change-calls.ts";
 import { controlCalls } from "../../../src/manager/control-api/control.ts";
 import type { ManagerMember } from "../../../src/manager/control-api/control-deps.ts";
 import { ReplicatedStore } from "../../../src/manager/replicated-store/replicated-store.ts";
@@ -42,7 +42,7 @@ import { newId, type Entropy } from "../../../src/system/entropy.ts";
 import type { Log } from "../../../src/system/log.ts";
 import { serve, type Channel, type Route } from "../../../src/system/rpc.ts";
 import { LogsService } from "../../../src/wire/generated/services.ts";
-import { SimCertificates } from "../../sim/certificates.ts";
+import { SimCertificates } from "../../simulator/certificates.ts";
 import { ROOT_PEM } from "./root-certificate.ts";
 import { featureCalls } from "../../../src/node/manager/features.ts";
 

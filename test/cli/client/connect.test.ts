@@ -8,7 +8,7 @@ import { SshAgent, parseSshHost } from "../../../src/cli/client/remote/ssh.ts";
 import { service } from "../cluster.ts";
 import { RecordedDaemon } from "../recorded-daemon.ts";
 import { skein } from "../run-in-process.ts";
-import { openRoleScene } from "../../access/scene.ts";
+import { openRoleScene } from "../../api/access/scene.ts";
 
 /** Directory that `docker context create prod` uses. */
 const ID = "6754af9632a2745e85c293e5aac0863370d9bd3330b9938c00cadfd215227d77";

@@ -1,6 +1,6 @@
 import test from "ava";
 import { parseExtraHost, parseIp } from "../../../src/cli/flags/extra-host.ts";
-import { load } from "../../compose/support.ts";
+import { load } from "../../features/compose/core/support.ts";
 
 test("--dns and --host: malformed and unreachable link-local addresses are refused", (t) => {
   const addresses = ["fd00::1", "fe80::1%eth0", "FE80::1", "fd00::1::2"];

@@ -1,6 +1,6 @@
 import test from "ava";
 import { sinceQuery } from "../../../src/cli/flags/since.ts";
-import { framesOf } from "../../../src/cli/commands/service/log-frames.ts";
+import { framesOf } from "../../../src/cli/logs/log-frames.ts";
 
 const NOW_MS = Date.parse("2026-01-02T03:04:05.250Z");
 

@@ -1,7 +1,7 @@
 // Load: busy
 import { readdir, mkdir } from "node:fs/promises";
 import { dirname, join } from "node:path";
-import { volumeAccess } from "../../../src/backups/engine/layout.ts";
+import { volumeAccess } from "../../../src/features/backups/node/restic/layout.ts";
 import { ProjectFolder } from "../projects/project-folder.ts";
 import { useRestic } from "../rig/backup-programs.ts";
 import { IMAGE } from "../rig/engine-image.ts";

@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { ExecutionContext } from "ava";
 import { STAGING_PREFIX } from "../../../src/model/task/named-volumes.ts";
-import { commandOf } from "../../backups/restic-process.ts";
+import { commandOf } from "../../features/backups/restic-process.ts";
 import { useRestic } from "../rig/backup-programs.ts";
 import { IMAGE } from "../rig/engine-image.ts";
 import { attempt, run, until } from "../rig/shell.ts";

@@ -1,14 +1,14 @@
 import { mkdtemp } from "node:fs/promises";
 import { join } from "node:path";
 import { realClock } from "../../../src/system/real/clock.ts";
-import { LocalCopy } from "../../../src/volumes/engine/copies/local-copy.ts";
+import { LocalCopy } from "../../../src/worker/engine/volume-copies/local-copy.ts";
 import { testNeeding } from "../../support/requirements.ts";
 import {
   describeTree,
   scratchDirectory,
   shellIn,
   startWriter,
-} from "../../volumes/changing-tree.ts";
+} from "../../worker/engine/volumes/changing-tree.ts";
 import { installPackages, onPath } from "../rig/prerequisites.ts";
 
 const test = testNeeding("CAP_SYS_ADMIN", "python3");

@@ -3,13 +3,13 @@
 import { readFile } from "node:fs/promises";
 import { join } from "node:path";
 import { STAGING_PREFIX } from "../../../src/model/task/named-volumes.ts";
-import { homeOf, volumePath } from "../../../src/volumes/cli/volume-client.ts";
+import { homeOf, volumePath } from "../../../src/features/volumes/cli/volume-client.ts";
 import { until } from "../rig/shell.ts";
 import { Cluster } from "../skein/cluster.ts";
 import { DISKS } from "./disks.ts";
 import { record } from "./records.ts";
 import { PATIENCE, UNSYNCED, VOLUMES, checksumsOf, fetchAcrossHosts, runSteps } from "./scene.ts";
-import { volumeSummary } from "../../../src/volumes/json/volume-json.ts";
+import { volumeSummary } from "../../../src/features/volumes/json/volume-json.ts";
 
 async function recordUnsynced(): Promise<void> {
   for (const { label, path } of DISKS) {

@@ -1,13 +1,13 @@
 import { spawn, type ChildProcess } from "node:child_process";
 import { once } from "node:events";
 import { createServer, type Server } from "node:http";
-import { PORTS, renderCaddyConfig } from "../../../src/proxy/plan/caddy-config.ts";
-import type { ServedRoute, Site } from "../../../src/proxy/plan/site.ts";
-import { selfSigned } from "../../proxy/certificates/openssl.ts";
+import { PORTS, renderCaddyConfig } from "../../../src/features/proxy/core/plan/caddy-config.ts";
+import type { ServedRoute, Site } from "../../../src/features/proxy/core/plan/site.ts";
+import { selfSigned } from "../../features/proxy/certificates/openssl.ts";
 import { reservePort } from "../../support/addresses.ts";
 import { run, until } from "../rig/shell.ts";
 import { send, type Target } from "./client.ts";
-import { canReload, reloadableConfig } from "../../../src/proxy/plan/caddy-reload.ts";
+import { canReload, reloadableConfig } from "../../../src/features/proxy/core/plan/caddy-reload.ts";
 
 const HOST = "shop.example.org";
 const ADDRESS = "127.0.0.1";

@@ -1,4 +1,4 @@
-import type { ProxyStatus } from "../../../src/cli/commands/proxy/proxy-status.ts";
+import type { ProxyStatus } from "../../../src/features/proxy/cli/proxy-status.ts";
 import type { Host } from "../rig/host.ts";
 import { until } from "../rig/shell.ts";
 import { Cluster } from "../skein/cluster.ts";

@@ -3,7 +3,7 @@
 import { mkdir, readFile, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import test from "ava";
-import { LOGIN, USER_LINE } from "../../proxy/users.ts";
+import { LOGIN, USER_LINE } from "../../features/proxy/users.ts";
 import { echo, send, type Target } from "./client.ts";
 import { ProxyScene } from "./scene.ts";
 import { IMAGE } from "../rig/engine-image.ts";

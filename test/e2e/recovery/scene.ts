@@ -11,7 +11,7 @@ import type { Daemon } from "../skein/daemon.ts";
 import { IMAGE } from "../rig/engine-image.ts";
 import { startRegistry } from "../rig/registry.ts";
 import { installBuildx } from "../images/support.ts";
-import { volumeSummary } from "../../../src/volumes/json/volume-json.ts";
+import { volumeSummary } from "../../../src/features/volumes/json/volume-json.ts";
 
 /** Every host has its own copy of the project at this path. */
 export const FOLDER = "/srv/shop";

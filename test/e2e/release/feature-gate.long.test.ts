@@ -1,6 +1,6 @@
 import { createReadStream, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { readBackup } from "../../../src/node/backup/read-backup.ts";
+import { readBackup } from "../../../src/node/state-backup/read-backup.ts";
 import { IMAGE } from "../rig/engine-image.ts";
 import { rigTests } from "../rig/guard.ts";
 import { until } from "../rig/shell.ts";

@@ -2,7 +2,7 @@
 
 import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
-import { realSeams } from "../../../src/node/proxy/site-crypto.ts";
+import { realSeams } from "../../../src/features/proxy/node/site-crypto.ts";
 import { realClock } from "../../../src/system/real/clock.ts";
 import { installBuildx, writeFolder } from "../images/support.ts";
 import { CADDY_IMAGES, importCaddy } from "../proxy/caddy-image.ts";

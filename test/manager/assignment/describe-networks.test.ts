@@ -11,7 +11,7 @@ import {
   makeTask,
   makeTaskStatus,
 } from "../../../src/model/generated/types.ts";
-import { Simulation } from "../../sim/simulation.ts";
+import { Simulation } from "../../simulator/simulation.ts";
 import { LocalStore } from "../../support/local-store.ts";
 
 type Step = keyof typeof NodeStatus_State | `desired ${"COMPLETE" | "SHUTDOWN" | "REMOVE"}`;

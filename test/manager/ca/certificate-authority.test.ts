@@ -23,8 +23,8 @@ import type {
 import type { Certificates } from "../../../src/system/certificates.ts";
 import type { Channel, Identity } from "../../../src/system/rpc.ts";
 import { CAService, NodeCAService } from "../../../src/wire/generated/services.ts";
-import { SimNetwork } from "../../sim/network.ts";
-import { Simulation } from "../../sim/simulation.ts";
+import { SimNetwork } from "../../simulator/network.ts";
+import { Simulation } from "../../simulator/simulation.ts";
 import { LocalStore } from "../../support/local-store.ts";
 
 const NEVER = new AbortController().signal;

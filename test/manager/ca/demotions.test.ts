@@ -2,7 +2,7 @@ import test from "ava";
 import { Demotions } from "../../../src/manager/ca/demotions.ts";
 import { DEMOTION_GRACE_MS } from "../../../src/model/node/demotion.ts";
 import { NodeRole, makeNode } from "../../../src/model/generated/types.ts";
-import { Simulation } from "../../sim/simulation.ts";
+import { Simulation } from "../../simulator/simulation.ts";
 import { LocalStore } from "../../support/local-store.ts";
 
 const { MANAGER, WORKER } = NodeRole;

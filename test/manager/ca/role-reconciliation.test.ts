@@ -10,7 +10,7 @@ import {
   makeNodeSpec,
 } from "../../../src/model/generated/types.ts";
 import type { Change } from "../../../src/manager/store/store.ts";
-import { Simulation } from "../../sim/simulation.ts";
+import { Simulation } from "../../simulator/simulation.ts";
 import { LocalStore } from "../../support/local-store.ts";
 
 const { MANAGER, WORKER } = NodeRole;

@@ -12,7 +12,7 @@ import {
 import { taskName } from "../../../src/model/task/task-name.ts";
 import { localChannel } from "../../../src/node/manager/local-channel.ts";
 import { ResourceAllocatorService } from "../../../src/wire/generated/services.ts";
-import { SimEntropy } from "../../sim/entropy.ts";
+import { SimEntropy } from "../../simulator/entropy.ts";
 import { node } from "../../support/build.ts";
 import { unallocatedNetwork } from "../allocator/scene.ts";
 import { FROZEN_CLOCK, testStore } from "../support/test-store.ts";

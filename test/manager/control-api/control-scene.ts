@@ -21,8 +21,8 @@ import {
 import { localChannel } from "../../../src/node/manager/local-channel.ts";
 import type { Channel, UnaryMethod } from "../../../src/system/rpc.ts";
 import { ControlService } from "../../../src/wire/generated/services.ts";
-import { SimCertificates } from "../../sim/certificates.ts";
-import { SimEntropy } from "../../sim/entropy.ts";
+import { SimCertificates } from "../../simulator/certificates.ts";
+import { SimEntropy } from "../../simulator/entropy.ts";
 import type { LocalRaft } from "../support/local-raft.ts";
 import { FROZEN_CLOCK, testStore } from "../support/test-store.ts";
 

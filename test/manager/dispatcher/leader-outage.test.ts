@@ -1,6 +1,6 @@
 import test from "ava";
 import { LeaderOutage } from "../../../src/manager/dispatcher/leader-outage.ts";
-import { Simulation } from "../../sim/simulation.ts";
+import { Simulation } from "../../simulator/simulation.ts";
 
 /** Replays `[leader, durationMs]` pairs, where 0 means no leader. Returns the outage's length. */
 async function outageAfter(...history: readonly (readonly [number, number])[]): Promise<number> {

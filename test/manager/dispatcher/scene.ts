@@ -32,9 +32,9 @@ import { durationMs } from "../../../src/model/time.ts";
 import type { Channel, Identity } from "../../../src/system/rpc.ts";
 import { forwardToLeader } from "../../../src/rpc/forward.ts";
 import { AgentsService, DispatcherService } from "../../../src/wire/generated/services.ts";
-import { SimNetwork } from "../../sim/network.ts";
-import type { SimProcess } from "../../sim/process.ts";
-import { Simulation } from "../../sim/simulation.ts";
+import { SimNetwork } from "../../simulator/network.ts";
+import type { SimProcess } from "../../simulator/process.ts";
+import { Simulation } from "../../simulator/simulation.ts";
 import { LocalStore } from "../../support/local-store.ts";
 
 const CLUSTER_ID = "cluster";

@@ -2,7 +2,7 @@ import test from "ava";
 import { OperationalError } from "../../../src/base/errors.ts";
 import { runReconciler } from "../../../src/manager/leader/reconciler.ts";
 import type { Clock } from "../../../src/system/clock.ts";
-import { Simulation } from "../../sim/simulation.ts";
+import { Simulation } from "../../simulator/simulation.ts";
 import { node } from "../../support/build.ts";
 import { SILENT_LOG, testStore } from "../support/test-store.ts";
 

@@ -1,7 +1,7 @@
 import test from "ava";
 import { runReconciler } from "../../../src/manager/leader/reconciler.ts";
 import { realClock } from "../../../src/system/real/clock.ts";
-import { SimEntropy } from "../../sim/entropy.ts";
+import { SimEntropy } from "../../simulator/entropy.ts";
 import { Prng } from "../../../src/base/prng.ts";
 import { SILENT_LOG, testStore } from "../support/test-store.ts";
 import { task } from "../../support/build.ts";

@@ -1,6 +1,6 @@
 import test from "ava";
 import { WorkQueue } from "../../../src/manager/leader/work-queue.ts";
-import { Simulation } from "../../sim/simulation.ts";
+import { Simulation } from "../../simulator/simulation.ts";
 
 function scene(): { readonly queue: WorkQueue<string>; readonly sim: Simulation } {
   const sim = new Simulation(1);

@@ -27,8 +27,8 @@ import type {
 } from "../../../src/model/generated/types.ts";
 import type { Channel, ClientStream, Identity } from "../../../src/system/rpc.ts";
 import { LogBrokerService, LogsService } from "../../../src/wire/generated/services.ts";
-import { SimNetwork } from "../../sim/network.ts";
-import { Simulation } from "../../sim/simulation.ts";
+import { SimNetwork } from "../../simulator/network.ts";
+import { Simulation } from "../../simulator/simulation.ts";
 import { LocalStore } from "../../support/local-store.ts";
 
 const ADDRESS = "m1:2377";

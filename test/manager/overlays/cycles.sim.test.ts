@@ -24,7 +24,7 @@ import {
 } from "../../../src/worker/overlay/mesh-rules.ts";
 import { OverlayPlan } from "../../../src/worker/overlay/overlay-plan.ts";
 import { entryKey } from "../../../src/worker/overlay/tunnel-entries.ts";
-import { NftModel } from "../../sim/nft-model.ts";
+import { NftModel } from "../../simulator/nft-model.ts";
 import { node } from "../../support/build.ts";
 import { forSeeds } from "../../support/seeds.ts";
 import { unallocatedNetwork } from "../allocator/scene.ts";

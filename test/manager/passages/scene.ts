@@ -27,8 +27,8 @@ import {
   type IncomingPassage,
   type PassageServer,
 } from "../../../src/worker/agent/passages.ts";
-import { SimNetwork } from "../../sim/network.ts";
-import { Simulation } from "../../sim/simulation.ts";
+import { SimNetwork } from "../../simulator/network.ts";
+import { Simulation } from "../../simulator/simulation.ts";
 import { LocalStore } from "../../support/local-store.ts";
 
 export const identity = (nodeId: string, role: NodeRole): Identity => ({

@@ -1,6 +1,6 @@
 import test from "ava";
 import { makeNode } from "../../../src/model/generated/types.ts";
-import { Simulation } from "../../sim/simulation.ts";
+import { Simulation } from "../../simulator/simulation.ts";
 import { testStore } from "../support/test-store.ts";
 
 interface Outcome {

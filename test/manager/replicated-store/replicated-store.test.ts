@@ -16,7 +16,7 @@ import {
 } from "../../../src/model/generated/types.ts";
 import { makeContainerSpec } from "../../../src/model/generated/types.ts";
 import { InternalRaftRequestCodec, SnapshotCodec } from "../../../src/wire/generated/codecs.ts";
-import { SimEntropy } from "../../sim/entropy.ts";
+import { SimEntropy } from "../../simulator/entropy.ts";
 import { FROZEN_CLOCK, SILENT_LOG, testStore } from "../support/test-store.ts";
 
 const nodeIds = (store: ReplicatedStore): readonly string[] =>

@@ -19,8 +19,8 @@ import {
   type Task,
 } from "../../../src/model/generated/types.ts";
 import { isTerminal } from "../../../src/model/task/task-state.ts";
-import type { SimProcess } from "../../sim/process.ts";
-import { Simulation } from "../../sim/simulation.ts";
+import type { SimProcess } from "../../simulator/process.ts";
+import { Simulation } from "../../simulator/simulation.ts";
 import { Agents } from "./agents.ts";
 import type { LocalRaft } from "./local-raft.ts";
 import { testStore } from "./test-store.ts";

@@ -23,7 +23,7 @@ import {
   JobsService,
 } from "../../../src/wire/generated/services.ts";
 import { BoardScene, never } from "../../board/scene.ts";
-import { SimCertificates } from "../../sim/certificates.ts";
+import { SimCertificates } from "../../simulator/certificates.ts";
 import { node } from "../../support/build.ts";
 import { webService } from "./cluster.ts";
 

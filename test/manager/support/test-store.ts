@@ -4,7 +4,7 @@ import type { Action } from "../../../src/manager/store/action.ts";
 import type { WriteTx } from "../../../src/manager/store/store.ts";
 import type { Clock } from "../../../src/system/clock.ts";
 import type { Log } from "../../../src/system/log.ts";
-import { SimEntropy } from "../../sim/entropy.ts";
+import { SimEntropy } from "../../simulator/entropy.ts";
 import { LocalRaft } from "./local-raft.ts";
 
 /** For code that needs only timestamps. Its timers never fire. */

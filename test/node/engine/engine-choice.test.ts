@@ -12,8 +12,8 @@ import { LABELS } from "../../../src/model/labels/table.ts";
 import { openContainers } from "../../../src/node/engine/container-access.ts";
 import { daemonCommand, type DaemonOptions } from "../../../src/node/config/daemon-options.ts";
 import { describeNode } from "../../../src/node/engine/engine-choice.ts";
-import { SimEngineHost } from "../../sim/engine.ts";
-import { Simulation } from "../../sim/simulation.ts";
+import { SimEngineHost } from "../../simulator/engine.ts";
+import { Simulation } from "../../simulator/simulation.ts";
 
 const NEVER = new AbortController().signal;
 const FULL_SUPPORT = { lack: undefined, encryption: undefined };

@@ -36,7 +36,7 @@ import {
   LibnetworkEndpointRecordCodec,
   LibnetworkPeerRecordCodec,
 } from "../../../src/wire/generated/codecs.ts";
-import { Simulation } from "../../sim/simulation.ts";
+import { Simulation } from "../../simulator/simulation.ts";
 import { LocalStore } from "../../support/local-store.ts";
 
 const OPTIONS = { [VXLAN_IDS_OPTION]: "4097" };

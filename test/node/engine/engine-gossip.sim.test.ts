@@ -13,9 +13,9 @@ import {
 import { LABELS } from "../../../src/model/labels/table.ts";
 import { heldSpec } from "../../../src/model/node/hold.ts";
 import { runEngineGossip } from "../../../src/node/engine/engine-gossip.ts";
-import { SimGossipEngine } from "../../sim/gossip-engine.ts";
-import { SimGossipNetwork, simGossipCipher } from "../../sim/gossip-network.ts";
-import { Simulation } from "../../sim/simulation.ts";
+import { SimGossipEngine } from "../../simulator/gossip-engine.ts";
+import { SimGossipNetwork, simGossipCipher } from "../../simulator/gossip-network.ts";
+import { Simulation } from "../../simulator/simulation.ts";
 import { LocalStore } from "../../support/local-store.ts";
 
 const MANAGER = "10.0.0.1:2377";

@@ -2,7 +2,7 @@ import test from "ava";
 import { NodeRole, makeNode, makeNodeSpec } from "../../../src/model/generated/types.ts";
 import { runDeadManagers } from "../../../src/node/manager/dead-managers.ts";
 import type { RaftStatus } from "../../../src/raft/status.ts";
-import { Simulation } from "../../sim/simulation.ts";
+import { Simulation } from "../../simulator/simulation.ts";
 import { LocalStore } from "../../support/local-store.ts";
 
 /** Runs the loop against a raft status in which tests can mark managers unreachable. */

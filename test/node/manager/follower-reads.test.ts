@@ -17,7 +17,7 @@ import { localChannel } from "../../../src/node/manager/local-channel.ts";
 import { realClock } from "../../../src/system/real/clock.ts";
 import { serve, type Channel } from "../../../src/system/rpc.ts";
 import { ControlService } from "../../../src/wire/generated/services.ts";
-import { Simulation } from "../../sim/simulation.ts";
+import { Simulation } from "../../simulator/simulation.ts";
 
 const NEVER = new AbortController().signal;
 

@@ -10,7 +10,7 @@ import { localChannel } from "../../../src/node/manager/local-channel.ts";
 import { serve } from "../../../src/system/rpc.ts";
 import { DispatcherService } from "../../../src/wire/generated/services.ts";
 import { RaftCluster, type RaftHost } from "../../raft/support/raft-cluster.ts";
-import { Simulation } from "../../sim/simulation.ts";
+import { Simulation } from "../../simulator/simulation.ts";
 
 const SELF = { nodeId: "self", role: NodeRole.MANAGER, organization: "swarm" };
 const LOCAL = localChannel([], SELF);

@@ -2,8 +2,8 @@ import test from "ava";
 import { durationOf } from "../../../src/model/time.ts";
 import { checkTasksStopped, clearTasks } from "../../../src/node/membership/leave.ts";
 import { engineTask } from "../../conformance/engine-fixture.ts";
-import { SimEngineHost } from "../../sim/engine.ts";
-import { Simulation } from "../../sim/simulation.ts";
+import { SimEngineHost } from "../../simulator/engine.ts";
+import { Simulation } from "../../simulator/simulation.ts";
 
 const NEVER = new AbortController().signal;
 const HOUR_MS = 3_600_000;

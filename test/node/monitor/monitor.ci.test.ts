@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { gunzipSync } from "node:zlib";
 import test, { type ExecutionContext } from "ava";
-import { passphrase, temporaryFolder } from "../backup/support.ts";
+import { passphrase, temporaryFolder } from "../state-backup/support.ts";
 import { address, call, init, start, untilResponse, untilSwarm, type Skeind } from "../skeind.ts";
 import { useRestic } from "../../e2e/rig/backup-programs.ts";
 

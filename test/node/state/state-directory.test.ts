@@ -16,7 +16,7 @@ import { OperationalError } from "../../../src/base/errors.ts";
 import { NodeRole } from "../../../src/model/generated/types.ts";
 import { StateDirectory } from "../../../src/node/state/state-directory.ts";
 import type { NodeState } from "../../../src/node/state/state-file.ts";
-import { Pilot } from "../../../src/takeover/node/pilot.ts";
+import { Pilot } from "../../../src/node/takeover/pilot.ts";
 import { x509Certificates } from "../../../src/security/certificates.ts";
 import { realClock } from "../../../src/system/real/clock.ts";
 import { realLog } from "../../../src/system/real/log.ts";

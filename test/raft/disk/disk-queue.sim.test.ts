@@ -4,8 +4,8 @@ import type { Write } from "../../../src/raft/core/ready.ts";
 import { DiskQueue } from "../../../src/raft/disk/disk-queue.ts";
 import { LogStore } from "../../../src/raft/disk/log-store.ts";
 import type { Storage } from "../../../src/system/storage/storage.ts";
-import { SimDisk } from "../../sim/disk.ts";
-import { Simulation } from "../../sim/simulation.ts";
+import { SimDisk } from "../../simulator/disk.ts";
+import { Simulation } from "../../simulator/simulation.ts";
 
 const write = (index: number): Write => ({
   hardState: { term: 1, vote: undefined, commitIndex: 0 },

@@ -5,7 +5,7 @@ import type { Entry } from "../../../src/raft/core/messages.ts";
 import type { Write } from "../../../src/raft/core/ready.ts";
 import { mergeWrites } from "../../../src/raft/disk/log-store.ts";
 import { seal } from "../../../src/raft/disk/records.ts";
-import { CALM_DISK } from "../../sim/disk.ts";
+import { CALM_DISK } from "../../simulator/disk.ts";
 import { holdsLater } from "../../support/properties.ts";
 import {
   entry,

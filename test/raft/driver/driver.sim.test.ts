@@ -1,5 +1,5 @@
 import test from "ava";
-import { Simulation } from "../../sim/simulation.ts";
+import { Simulation } from "../../simulator/simulation.ts";
 import { RaftCluster } from "../support/raft-cluster.ts";
 
 test.serial("Driver: proposals made during a write form the next batch", async (t) => {

@@ -1,8 +1,8 @@
 import test from "ava";
 import { LogStore } from "../../../src/raft/disk/log-store.ts";
 import { encodeMembershipChange } from "../../../src/raft/wire/membership-codec.ts";
-import { CALM_DISK } from "../../sim/disk.ts";
-import { Simulation } from "../../sim/simulation.ts";
+import { CALM_DISK } from "../../simulator/disk.ts";
+import { Simulation } from "../../simulator/simulation.ts";
 import { forSeeds } from "../../support/seeds.ts";
 import { RaftCluster, type RaftHost } from "../support/raft-cluster.ts";
 

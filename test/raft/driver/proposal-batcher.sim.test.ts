@@ -1,6 +1,6 @@
 import test from "ava";
 import { ProposalBatcher } from "../../../src/raft/driver/proposal-batcher.ts";
-import { Simulation } from "../../sim/simulation.ts";
+import { Simulation } from "../../simulator/simulation.ts";
 
 function setup(): { sim: Simulation; batcher: ProposalBatcher; wakeCount: () => number } {
   const sim = new Simulation(1);

@@ -1,7 +1,7 @@
 import test from "ava";
 import { Ticker, type Tick } from "../../../src/raft/driver/ticker.ts";
-import type { SimProcess } from "../../sim/process.ts";
-import { Simulation } from "../../sim/simulation.ts";
+import type { SimProcess } from "../../simulator/process.ts";
+import { Simulation } from "../../simulator/simulation.ts";
 
 function setup(): { sim: Simulation; process: SimProcess; ticks: Tick[]; ticker: Ticker } {
   const sim = new Simulation(1);

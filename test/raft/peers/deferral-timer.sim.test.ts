@@ -1,6 +1,6 @@
 import test from "ava";
 import { DeferralTimer } from "../../../src/raft/peers/deferral-timer.ts";
-import { Simulation } from "../../sim/simulation.ts";
+import { Simulation } from "../../simulator/simulation.ts";
 
 /** Calls `step` every 7 ms. Returns the time of the first flush. */
 async function flushTimeMs(

@@ -8,7 +8,7 @@ import {
 } from "../../../src/raft/core/reconfiguration.ts";
 import type { Message, RaftId } from "../../../src/raft/core/messages.ts";
 import type { RaftOptions } from "../../../src/raft/core/role-context.ts";
-import type { SimRun } from "../../simulation/run.ts";
+import type { SimRun } from "../../random-runs/run.ts";
 import { Checker } from "./checker.ts";
 import { encodeChange, LabDisk, LabMember, text } from "./lab-member.ts";
 import { chance } from "../../support/random.ts";

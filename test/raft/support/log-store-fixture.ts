@@ -2,8 +2,8 @@ import type { Entry, Snapshot } from "../../../src/raft/core/messages.ts";
 import type { Write } from "../../../src/raft/core/ready.ts";
 import { LogStore } from "../../../src/raft/disk/log-store.ts";
 import type { Storage } from "../../../src/system/storage/storage.ts";
-import { SimDisk } from "../../sim/disk.ts";
-import { Simulation } from "../../sim/simulation.ts";
+import { SimDisk } from "../../simulator/disk.ts";
+import { Simulation } from "../../simulator/simulation.ts";
 import { text } from "./lab-member.ts";
 
 export const entry = (index: number, term: number): Entry => ({

@@ -1,8 +1,8 @@
 import { errorCodeOf, OperationalError } from "../../../src/base/errors.ts";
 import type { Prng } from "../../../src/base/prng.ts";
 import type { RaftNode } from "../../../src/raft/node.ts";
-import { CALM_DISK } from "../../sim/disk.ts";
-import type { SimRun } from "../../simulation/run.ts";
+import { CALM_DISK } from "../../simulator/disk.ts";
+import type { SimRun } from "../../random-runs/run.ts";
 import type { RaftCluster, RaftHost } from "./raft-cluster.ts";
 import { chance } from "../../support/random.ts";
 

@@ -6,9 +6,9 @@ import { CHUNK_BYTES, type SnapshotData } from "../../../src/raft/disk/snapshot-
 import type { Member } from "../../../src/raft/state-machine.ts";
 import type { Clock } from "../../../src/system/clock.ts";
 import type { Channel, Dialer } from "../../../src/system/rpc.ts";
-import { SimNetwork } from "../../sim/network.ts";
-import type { SimProcess } from "../../sim/process.ts";
-import { Simulation } from "../../sim/simulation.ts";
+import { SimNetwork } from "../../simulator/network.ts";
+import type { SimProcess } from "../../simulator/process.ts";
+import { Simulation } from "../../simulator/simulation.ts";
 
 export const member = (raftId: bigint, address = `m${raftId}:2377`): Member => ({
   raftId,

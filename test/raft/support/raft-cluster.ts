@@ -7,10 +7,10 @@ import type { RaftNodeOptions } from "../../../src/raft/options.ts";
 import type { Member, Membership, StateMachine } from "../../../src/raft/state-machine.ts";
 import { memberToWire } from "../../../src/raft/wire/member-wire.ts";
 import type { Identity, Route } from "../../../src/system/rpc.ts";
-import { SimDisk } from "../../sim/disk.ts";
-import { SimNetwork, type NetworkOptions } from "../../sim/network.ts";
-import type { SimProcess } from "../../sim/process.ts";
-import type { Simulation } from "../../sim/simulation.ts";
+import { SimDisk } from "../../simulator/disk.ts";
+import { SimNetwork, type NetworkOptions } from "../../simulator/network.ts";
+import type { SimProcess } from "../../simulator/process.ts";
+import type { Simulation } from "../../simulator/simulation.ts";
 import { text } from "./lab-member.ts";
 
 /** A state machine that records all applied entries as text. */

@@ -1,6 +1,6 @@
 import test from "ava";
 import { Condition } from "../../../src/system/async/condition.ts";
-import { Simulation } from "../../sim/simulation.ts";
+import { Simulation } from "../../simulator/simulation.ts";
 
 const NEVER = new AbortController().signal;
 

@@ -1,7 +1,7 @@
 import test from "ava";
 import { errorCodeOf } from "../../../src/base/errors.ts";
 import { STALL_TOLERANT, unlessAborted, withDeadline } from "../../../src/system/async/deadline.ts";
-import { Simulation } from "../../sim/simulation.ts";
+import { Simulation } from "../../simulator/simulation.ts";
 
 const NEVER = new AbortController().signal;
 

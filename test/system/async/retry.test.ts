@@ -1,7 +1,7 @@
 import test from "ava";
 import { Prng } from "../../../src/base/prng.ts";
 import { SessionBackoff, retry, stepRetryMs } from "../../../src/system/async/retry.ts";
-import { Simulation } from "../../sim/simulation.ts";
+import { Simulation } from "../../simulator/simulation.ts";
 
 test("SessionBackoff: retries quickly for about a second, then backs off", (t) => {
   for (let seed = 0; seed < 50; seed++) {

@@ -1,6 +1,6 @@
 import test from "ava";
 import { Semaphore } from "../../../src/system/async/semaphore.ts";
-import { Simulation } from "../../sim/simulation.ts";
+import { Simulation } from "../../simulator/simulation.ts";
 
 const NEVER = new AbortController().signal;
 

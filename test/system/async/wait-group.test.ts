@@ -1,7 +1,7 @@
 import test from "ava";
 import { untilAborted } from "../../../src/system/async/deadline.ts";
 import { WaitGroup } from "../../../src/system/async/wait-group.ts";
-import { Simulation } from "../../sim/simulation.ts";
+import { Simulation } from "../../simulator/simulation.ts";
 
 const hang = (signal: AbortSignal): Promise<void> =>
   untilAborted(signal).then(() => signal.throwIfAborted());

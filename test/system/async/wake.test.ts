@@ -1,7 +1,7 @@
 import { getEventListeners } from "node:events";
 import test from "ava";
 import { Wake } from "../../../src/system/async/wake.ts";
-import { Simulation } from "../../sim/simulation.ts";
+import { Simulation } from "../../simulator/simulation.ts";
 
 const never = new AbortController().signal;
 

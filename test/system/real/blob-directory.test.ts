@@ -7,7 +7,7 @@ import test, { type ExecutionContext } from "ava";
 import { BlobDirectory } from "../../../src/system/real/blob-directory.ts";
 import { realClock } from "../../../src/system/real/clock.ts";
 import { writeBlob, type BlobFiles } from "../../../src/system/storage/blob-files.ts";
-import { SimBlobs, digestOf } from "../../sim/blobs.ts";
+import { SimBlobs, digestOf } from "../../simulator/blobs.ts";
 
 const BYTES = randomBytes(600_000);
 const DIGEST = digestOf(BYTES);

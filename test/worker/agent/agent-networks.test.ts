@@ -14,7 +14,7 @@ import {
   type AgentNetworks,
   type AppliedVersion,
 } from "../../../src/worker/agent/agent-networks.ts";
-import { Simulation } from "../../sim/simulation.ts";
+import { Simulation } from "../../simulator/simulation.ts";
 
 /** Streams `changes`, then keeps the stream open. */
 function fakeManager(changes: readonly OverlayChange[] | OperationalError): {

@@ -8,7 +8,7 @@ import {
   makeTask,
 } from "../../../src/model/generated/types.ts";
 import { Scene } from "../../manager/dispatcher/scene.ts";
-import { SimEngine } from "../../sim/engine-client.ts";
+import { SimEngine } from "../../simulator/engine-client.ts";
 import { WorkerHost } from "./scene.ts";
 import { assign, setDesiredState, startCluster, stateOf, untilState } from "./fixtures.ts";
 import { chance } from "../../support/random.ts";

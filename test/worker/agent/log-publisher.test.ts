@@ -9,7 +9,7 @@ import {
 } from "../../../src/model/generated/types.ts";
 import { LogPublisher } from "../../../src/worker/agent/log-publisher.ts";
 import { LogScene } from "../../manager/logbroker/scene.ts";
-import { SimEngineHost } from "../../sim/engine.ts";
+import { SimEngineHost } from "../../simulator/engine.ts";
 
 const NEVER = new AbortController().signal;
 

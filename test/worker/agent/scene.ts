@@ -4,9 +4,9 @@ import type { AgentDeps, AgentOptions } from "../../../src/worker/agent/agent-de
 import { DependencyStore } from "../../../src/worker/agent/tasks/dependency-store.ts";
 import type { Scene } from "../../manager/dispatcher/scene.ts";
 import { identity } from "../../manager/dispatcher/scene.ts";
-import { SimDisk } from "../../sim/disk.ts";
-import { SimEngineHost } from "../../sim/engine.ts";
-import type { SimProcess } from "../../sim/process.ts";
+import { SimDisk } from "../../simulator/disk.ts";
+import { SimEngineHost } from "../../simulator/engine.ts";
+import type { SimProcess } from "../../simulator/process.ts";
 
 /** A simulated worker host. Its engine and disk survive agent restarts. */
 export class WorkerHost {

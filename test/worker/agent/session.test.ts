@@ -18,9 +18,9 @@ import { AGENT_DEFAULTS } from "../../../src/worker/agent/agent-deps.ts";
 import { LogPublisher } from "../../../src/worker/agent/log-publisher.ts";
 import { DescriptionChanged, runSession } from "../../../src/worker/agent/session.ts";
 import { identity } from "../../manager/dispatcher/scene.ts";
-import { SimEngineHost } from "../../sim/engine.ts";
-import { SimNetwork } from "../../sim/network.ts";
-import { Simulation } from "../../sim/simulation.ts";
+import { SimEngineHost } from "../../simulator/engine.ts";
+import { SimNetwork } from "../../simulator/network.ts";
+import { Simulation } from "../../simulator/simulation.ts";
 
 const COMPLETE = AssignmentsMessage_Type.COMPLETE;
 const INCREMENTAL = AssignmentsMessage_Type.INCREMENTAL;

@@ -1,9 +1,9 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import test, { type ExecutionContext } from "ava";
-import { runToEnd } from "../../../src/volumes/engine/programs.ts";
+import { runToEnd } from "../../../src/worker/engine/volumes/programs.ts";
 import { backgroundPrefix } from "../../../src/worker/engine/background.ts";
-import { temporaryFolder } from "../../node/backup/support.ts";
+import { temporaryFolder } from "../../node/state-backup/support.ts";
 
 const { PATH } = process.env;
 const WEIGHTS = "--scope --quiet --collect -pCPUWeight=10 -pIOWeight=10";

@@ -1,6 +1,6 @@
 import test from "ava";
 import { BackendPicker } from "../../../src/worker/network/backend-picker.ts";
-import { Simulation } from "../../sim/simulation.ts";
+import { Simulation } from "../../simulator/simulation.ts";
 
 test("BackendPicker: an active client with affinity keeps its backend while the backend exists", async (t) => {
   const sim = new Simulation(1);

@@ -15,9 +15,9 @@ import { tableScript } from "../../../src/worker/overlay/firewall/table-script.t
 import { meshScript, meshTable } from "../../../src/worker/overlay/mesh-rules.ts";
 import { wireGuardRules, wireGuardTable } from "../../../src/worker/overlay/wireguard-plan.ts";
 import { OverlayPlan } from "../../../src/worker/overlay/overlay-plan.ts";
-import { SimEngineNetworks, SimHostNetworks, SimKernel } from "../../sim/kernel.ts";
-import { NftModel } from "../../sim/nft-model.ts";
-import { Simulation } from "../../sim/simulation.ts";
+import { SimEngineNetworks, SimHostNetworks, SimKernel } from "../../simulator/kernel.ts";
+import { NftModel } from "../../simulator/nft-model.ts";
+import { Simulation } from "../../simulator/simulation.ts";
 
 export const LOCAL_NODE = "n1";
 

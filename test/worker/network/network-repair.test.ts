@@ -3,7 +3,7 @@ import { NodeNetworks } from "../../../src/worker/network/sync/node-networks.ts"
 import { CONTAINER_TABLE } from "../../../src/worker/overlay/container-rules.ts";
 import { meshTable } from "../../../src/worker/overlay/mesh-rules.ts";
 import { wireGuardTable } from "../../../src/worker/overlay/wireguard-plan.ts";
-import { SimEngineNetworks, SimHostNetworks, SimKernel } from "../../sim/kernel.ts";
+import { SimEngineNetworks, SimHostNetworks, SimKernel } from "../../simulator/kernel.ts";
 import { forSeeds } from "../../support/seeds.ts";
 import {
   LOCAL_NODE,

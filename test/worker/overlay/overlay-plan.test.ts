@@ -24,7 +24,7 @@ import { OverlayPlan, type PlanChange } from "../../../src/worker/overlay/overla
 import { OverlayTables } from "../../../src/worker/overlay/overlay-tables.ts";
 import { entryKey, type TunnelEntry } from "../../../src/worker/overlay/tunnel-entries.ts";
 import { arbitraryChange } from "./arbitraries.ts";
-import { NftModel } from "../../sim/nft-model.ts";
+import { NftModel } from "../../simulator/nft-model.ts";
 import { holds } from "../../support/properties.ts";
 
 const LOCAL_NODE = "n1";

@@ -12,7 +12,7 @@ import {
   portSharers,
 } from "../../../src/worker/overlay/mesh-rules.ts";
 import { OverlayPlan } from "../../../src/worker/overlay/overlay-plan.ts";
-import { NftModel } from "../../sim/nft-model.ts";
+import { NftModel } from "../../simulator/nft-model.ts";
 import { LOCAL_NODE, endpoint, network, service } from "../network/machine.ts";
 
 /** Network 0 is `ingress`. Task 1 is local and starting, 2 is local, and 3 is remote. */

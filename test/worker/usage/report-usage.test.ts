@@ -1,6 +1,6 @@
 import { tmpdir } from "node:os";
 import test from "ava";
-import { usageCalls } from "../../../src/manager/dispatcher/usage/usage-routes.ts";
+import { usageCalls } from "../../../src/manager/dispatcher/usage/usage-calls.ts";
 import { NodeRole, TaskState } from "../../../src/model/generated/types.ts";
 import { localChannel } from "../../../src/node/manager/local-channel.ts";
 import { realClock } from "../../../src/system/real/clock.ts";

@@ -1,5 +1,5 @@
 import type { Socket } from "node:net";
-import { callerAt } from "../../../access/api/admit.ts";
+import { callerAt } from "../../access/admit.ts";
 
 /** Describes a client for the audit log by certificate name and address. */
 export function clientName(socket: Socket): string {

@@ -2,8 +2,8 @@ import { createServer, type IncomingMessage, type Server, type ServerResponse } 
 import type { Duplex } from "node:stream";
 import { OperationalError, reasonOf } from "../../../base/errors.ts";
 import type { PassageCall } from "../../../model/generated/types.ts";
-import { engineAccess } from "../../../access/api/access.ts";
-import { admit, type Entrance } from "../../../access/api/admit.ts";
+import { engineAccess } from "../../access/access.ts";
+import { admit, type Entrance } from "../../access/admit.ts";
 import type { Log } from "../../../system/log.ts";
 import { ApiError, errorResponseOf } from "../../api-error.ts";
 import { callEngine } from "../call-engine.ts";

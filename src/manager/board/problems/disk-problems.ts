@@ -4,7 +4,7 @@ import {
   fullDiskOf,
   percentFull,
   shortageOf,
-} from "../../../disks/model/space.ts";
+} from "../../../model/disks/space.ts";
 import type { BoardNode, Problem } from "../../../model/board/messages.ts";
 import type { Disk } from "../../../model/generated/types.ts";
 import { LABELS } from "../../../model/labels/table.ts";

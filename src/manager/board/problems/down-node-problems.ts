@@ -3,7 +3,7 @@ import { serviceHeadline, taskLabel } from "../../../model/board/text.ts";
 import { durationText } from "../../../model/duration-text.ts";
 import type { Service } from "../../../model/generated/types.ts";
 import { writesStorage } from "../../../model/task/shared-storage.ts";
-import { isBound } from "../../../volumes/core/volume-rule.ts";
+import { isBound } from "../../volumes/core/volume-rule.ts";
 import { nodeName } from "../../orchestrator/explain/cluster-view.ts";
 import { isPerNode } from "../../orchestrator/mode.ts";
 import { downPatienceMs, isPinned } from "../../orchestrator/moves/down-node.ts";

@@ -1,7 +1,7 @@
 import type { BoardService, Problem } from "../../../model/board/messages.ts";
 import type { Service } from "../../../model/generated/types.ts";
-import { availabilityOf } from "../../../images/model/availability.ts";
-import { imageKeyOf } from "../../../images/model/reference.ts";
+import { availabilityOf } from "../../../model/images/availability.ts";
+import { imageKeyOf } from "../../../model/images/reference.ts";
 import type { Situation } from "../situation.ts";
 
 /** Reports a stored image that no node can pull, also while the service still runs. */

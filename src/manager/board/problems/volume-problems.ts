@@ -6,11 +6,11 @@ import {
   fullDiskNotes,
   volumeNotes,
   volumesAtRisk,
-} from "../../../volumes/core/notes.ts";
+} from "../../volumes/core/notes.ts";
 import { serviceName } from "../rows.ts";
 import type { Situation } from "../situation.ts";
 import { LABELS } from "../../../model/labels/table.ts";
-import { isMovingVolumes } from "../../../volumes/core/drain.ts";
+import { isMovingVolumes } from "../../volumes/core/drain.ts";
 import { displayName, nodeArgument } from "../../../model/node/node-name.ts";
 
 /** Keeps the problem readable. `explain` warns about every service. */

@@ -11,11 +11,11 @@ import {
   fullDiskNotes,
   volumeNotes,
   volumesAtRisk,
-} from "../../../volumes/core/notes.ts";
-import { isBound } from "../../../volumes/core/volume-rule.ts";
-import { volumeView } from "../../../volumes/manager/volume-records.ts";
+} from "../../volumes/core/notes.ts";
+import { isBound } from "../../volumes/core/volume-rule.ts";
+import { volumeView } from "../../volumes/volume-records.ts";
 import type { ReadTx } from "../../store/store.ts";
-import { explainImage } from "../../../images/manager/image-use.ts";
+import { explainImage } from "../../images/image-use.ts";
 import { explainScaling } from "../../orchestrator/explain/explain-scaling.ts";
 import {
   SCALING_RECORDS,
@@ -25,7 +25,7 @@ import { explainRebalance } from "../../orchestrator/explain/explain-rebalance.t
 import { isScheduledJob } from "../../../model/task/service-mode.ts";
 import { JOB_HISTORIES } from "../../replicated-store/records/job-histories.ts";
 import { explainSchedule } from "../../orchestrator/schedules/run-text.ts";
-import { backupAdvice } from "../../../volumes/core/backup-advice.ts";
+import { backupAdvice } from "../../volumes/core/backup-advice.ts";
 import { isWanted } from "../../orchestrator/task-order.ts";
 
 /** Keeps the explanation short for a service with a volume per slot. */

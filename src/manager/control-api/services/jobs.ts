@@ -10,7 +10,7 @@ import {
 } from "../../../model/generated/types.ts";
 import { labelsSetBy } from "../../../model/labels/schema/checks.ts";
 import { LABELS } from "../../../model/labels/table.ts";
-import { formatCaller } from "../../../access/model/caller.ts";
+import { formatCaller } from "../../../model/access/caller.ts";
 import { isJobSpec, isScheduledJob } from "../../../model/task/service-mode.ts";
 import { serve, type Route } from "../../../system/rpc.ts";
 import { JobsService } from "../../../wire/generated/services.ts";

@@ -15,8 +15,8 @@ import { onBehalfOf, type ControlDeps } from "../control-deps.ts";
 import { changeService, storeService } from "./services.ts";
 import { changeSpec } from "../../specs/change-spec.ts";
 import { dataUses } from "../../replicated-store/records/needed-specs.ts";
-import { imageKeyOf } from "../../../images/model/reference.ts";
-import { IMAGES } from "../../../images/manager/image-records.ts";
+import { imageKeyOf } from "../../../model/images/reference.ts";
+import { IMAGES } from "../../images/image-records.ts";
 
 /** Routes for canaries and revisions. */
 export function rolloutCalls(deps: ControlDeps): readonly Route[] {

@@ -15,7 +15,7 @@ import {
   type ServiceSpec,
   type UpdateServiceRequest,
 } from "../../../model/generated/types.ts";
-import type { Caller } from "../../../access/model/caller.ts";
+import type { Caller } from "../../../model/access/caller.ts";
 import { isJobSpec, modeOf } from "../../../model/task/service-mode.ts";
 import { timestampOf } from "../../../model/time.ts";
 import { newId } from "../../../system/entropy.ts";
@@ -30,7 +30,7 @@ import { serviceStatus } from "./service-status.ts";
 import { validateServiceSpec } from "../../validation/validate-service.ts";
 import { TimeSlice } from "../../../system/async/pacing.ts";
 import { checkSize, checkTaskBytes } from "./validate-size.ts";
-import { pinStoredImage } from "../../../images/manager/image-use.ts";
+import { pinStoredImage } from "../../images/image-use.ts";
 import { checkProxyRemoval } from "../../validation/validate-proxy.ts";
 import { withAutoscaledCount } from "../../../model/labels/autoscaling.ts";
 import { checkSchedule } from "./jobs.ts";

@@ -1,6 +1,6 @@
 import type { UsageSample } from "../../../model/board/details.ts";
 import type { DiskUsage, UsageTotal, Disk } from "../../../model/generated/types.ts";
-import { disksOf } from "../../../disks/model/space.ts";
+import { disksOf } from "../../../model/disks/space.ts";
 
 const RETENTION_MS = 2 * 3_600_000;
 /** Bounds the memory if the clock jumps back or sessions restart often. */

@@ -8,12 +8,12 @@ import {
 import { LABELS } from "../../../model/labels/table.ts";
 import { mountsNamedVolume } from "../../../model/task/named-volumes.ts";
 import { Balance, type BalancingMove } from "../../../scheduler/balance.ts";
-import { volumeRuleOf } from "../../../volumes/core/volume-rule.ts";
+import { volumeRuleOf } from "../../volumes/core/volume-rule.ts";
 import { TASKS_PER_TURN, TimeSlice, forEachInTurns } from "../../../system/async/pacing.ts";
 import { nodeName, slotName } from "../../orchestrator/explain/cluster-view.ts";
 import { findObstacle, isBlocked, type Obstacle } from "../../orchestrator/moves/rebalance.ts";
 import { isWanted } from "../../orchestrator/task-order.ts";
-import { volumeView } from "../../../volumes/manager/volume-records.ts";
+import { volumeView } from "../../volumes/volume-records.ts";
 import type { ReadTx } from "../../store/store.ts";
 import type { LeaderDeps } from "../loop-deps.ts";
 import { STEADY_MS } from "./node-returns.ts";

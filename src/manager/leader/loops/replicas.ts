@@ -3,7 +3,7 @@ import { TaskState, type Node, type Service, type Task } from "../../../model/ge
 import { unreachable } from "../../../base/assert.ts";
 import { MAX_STORED_TASKS } from "../../../model/task/task-limits.ts";
 import { isHeld } from "../../../model/node/hold.ts";
-import { homeSlotsOf } from "../../../volumes/core/homes.ts";
+import { homeSlotsOf } from "../../volumes/core/homes.ts";
 import { isThrottled } from "../../orchestrator/creation-limit.ts";
 import { reconcileGlobal } from "../../orchestrator/modes/global.ts";
 import { reconcileJob } from "../../orchestrator/modes/jobs.ts";
@@ -16,7 +16,7 @@ import {
   type Decision,
 } from "../../orchestrator/modes/replicated.ts";
 import { isOfIteration, isWanted } from "../../orchestrator/task-order.ts";
-import { volumeView } from "../../../volumes/manager/volume-records.ts";
+import { volumeView } from "../../volumes/volume-records.ts";
 import { type ChangeOf, type ReadTx, type WriteTx, MAX_WRITES } from "../../store/store.ts";
 import { tasksInSlotOf } from "../../orchestrator/explain/cluster-view.ts";
 import type { LoopDeps } from "../loop-deps.ts";

@@ -10,11 +10,7 @@ import { isWanted, stateOf } from "../../orchestrator/task-order.ts";
 import { type Change, type ReadTx, type WriteTx, MAX_WRITES } from "../../store/store.ts";
 import { updateTask } from "../../store/update-task.ts";
 import type { LeaderDeps } from "../loop-deps.ts";
-import {
-  affectsVolumes,
-  claimVolumes,
-  followVolumes,
-} from "../../../volumes/manager/volume-placement.ts";
+import { affectsVolumes, claimVolumes, followVolumes } from "../../volumes/volume-placement.ts";
 import { encodeReason } from "../../../model/status/reasons.ts";
 import { differsOnlyInDetail } from "../../../model/status/stored-texts.ts";
 

@@ -1,4 +1,4 @@
-import { TOKEN_KIND } from "../../../access/model/api-token.ts";
+import { TOKEN_KIND } from "../../../model/access/api-token.ts";
 import {
   conflictOf,
   featureUses,

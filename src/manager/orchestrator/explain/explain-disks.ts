@@ -1,4 +1,4 @@
-import { fullDiskOf } from "../../../disks/model/space.ts";
+import { fullDiskOf } from "../../../model/disks/space.ts";
 import type { Task } from "../../../model/generated/types.ts";
 import { nodeName, type ClusterView } from "./cluster-view.ts";
 

@@ -8,7 +8,7 @@ import {
 import type { ReadTx } from "../../store/store.ts";
 import { MAX_REVISIONS, revisionsOf } from "./revision-records.ts";
 import { allProjects, releasedSpecs } from "./project-records.ts";
-import { nextToExpire } from "../../../projects/model/releases.ts";
+import { nextToExpire } from "../../../model/projects/releases.ts";
 
 /**
  * Returns the specs that a task can still start from: after a restart, or a rollback to any of the

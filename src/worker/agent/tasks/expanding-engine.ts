@@ -7,7 +7,7 @@ import type {
   Task,
 } from "../../../model/generated/types.ts";
 import { needsLease } from "../../../model/node/leases.ts";
-import { checkVolumes } from "../../../volumes/agent/check-volumes.ts";
+import { checkVolumes } from "../volumes/check-volumes.ts";
 import type { TaskFile } from "../../../model/task/task-file.ts";
 import { LEASE_EXPIRED, holdsLease, isTemporary } from "../../engine/engine.ts";
 import type {

@@ -8,7 +8,7 @@ import { createdView } from "../docker/docker-views.ts";
 import { describePullFailure, type ImagePulls } from "./image-pulls.ts";
 import { containerSpecOf, isTemporary } from "../engine.ts";
 import { checkConfinedTask } from "./confined-task.ts";
-import type { Cleanup } from "../../../disks/engine/cleanup.ts";
+import type { Cleanup } from "../disks/cleanup.ts";
 
 export interface CreateDeps {
   readonly http: DockerHttp;

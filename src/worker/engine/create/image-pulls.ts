@@ -6,8 +6,8 @@ import { childController, unlessAborted } from "../../../system/async/deadline.t
 import { retry } from "../../../system/async/retry.ts";
 import { pathOf, type DockerHttp } from "../docker/docker-http.ts";
 import { isTemporary } from "../engine.ts";
-import { isStoredImage } from "../../../images/model/reference.ts";
-import type { Cleanup } from "../../../disks/engine/cleanup.ts";
+import { isStoredImage } from "../../../model/images/reference.ts";
+import type { Cleanup } from "../disks/cleanup.ts";
 
 /**
  * Delays between pull attempts. After the last attempt the task fails and its restart policy

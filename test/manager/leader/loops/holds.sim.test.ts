@@ -22,9 +22,9 @@ import {
 import { explainService } from "../../../../src/manager/orchestrator/explain/explain.ts";
 import { countRestarts } from "../../../../src/manager/orchestrator/restart.ts";
 import { isWanted } from "../../../../src/manager/orchestrator/task-order.ts";
-import { withHold } from "../../../../src/hosts/core/reboot.ts";
+import { withHold } from "../../../../src/features/hosts/core/reboot.ts";
 import { attemptOf } from "../../../../src/model/node/hold.ts";
-import { missingServices, swarmViewOf } from "../../../../src/takeover/core/observed.ts";
+import { missingServices, swarmViewOf } from "../../../../src/features/takeover/core/observed.ts";
 import { node } from "../../../support/build.ts";
 import { TestCluster, webService, withImage, withReplicas } from "../../support/cluster.ts";
 import {

@@ -1,5 +1,5 @@
 import test from "ava";
-import { cancellationOf, withHold } from "../../../../src/hosts/core/reboot.ts";
+import { cancellationOf, withHold } from "../../../../src/features/hosts/core/reboot.ts";
 import { NodeSpec_Availability } from "../../../../src/model/generated/types.ts";
 import { node } from "../../../support/build.ts";
 import { TestCluster, webService } from "../../support/cluster.ts";

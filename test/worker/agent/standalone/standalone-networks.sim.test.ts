@@ -15,8 +15,8 @@ import type { Endpoint } from "../../../../src/worker/engine/standalone/containe
 import { bareAddress } from "../../../../src/worker/overlay/addresses.ts";
 import { unallocatedNetwork } from "../../../manager/allocator/scene.ts";
 import { TestCluster } from "../../../manager/support/cluster.ts";
-import { SimDisk } from "../../../sim/disk.ts";
-import { SimEndpoints } from "../../../sim/endpoints.ts";
+import { SimDisk } from "../../../simulator/disk.ts";
+import { SimEndpoints } from "../../../simulator/endpoints.ts";
 import { node } from "../../../support/build.ts";
 import { forSeeds } from "../../../support/seeds.ts";
 

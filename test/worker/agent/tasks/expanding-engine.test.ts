@@ -13,8 +13,8 @@ import {
 import { DependencyStore } from "../../../../src/worker/agent/tasks/dependency-store.ts";
 import { ExpandingEngine } from "../../../../src/worker/agent/tasks/expanding-engine.ts";
 import { isTemporary } from "../../../../src/worker/engine/engine.ts";
-import { SimEngineHost } from "../../../sim/engine.ts";
-import { Simulation } from "../../../sim/simulation.ts";
+import { SimEngineHost } from "../../../simulator/engine.ts";
+import { Simulation } from "../../../simulator/simulation.ts";
 
 const NEVER = new AbortController().signal;
 

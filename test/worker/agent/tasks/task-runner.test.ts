@@ -2,8 +2,8 @@ import test from "ava";
 import { TaskState } from "../../../../src/model/generated/types.ts";
 import { Semaphore } from "../../../../src/system/async/semaphore.ts";
 import { TaskRunner } from "../../../../src/worker/agent/tasks/task-runner.ts";
-import { SimEngineHost } from "../../../sim/engine.ts";
-import { Simulation } from "../../../sim/simulation.ts";
+import { SimEngineHost } from "../../../simulator/engine.ts";
+import { Simulation } from "../../../simulator/simulation.ts";
 import { task } from "../../../support/build.ts";
 
 const NEVER = new AbortController().signal;

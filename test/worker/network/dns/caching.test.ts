@@ -13,10 +13,10 @@ import { realClock } from "../../../../src/system/real/clock.ts";
 import { DnsForwarder } from "../../../../src/worker/network/dns/dns-forwarder.ts";
 import { NameServer, type DnsClient } from "../../../../src/worker/network/dns/name-server.ts";
 import { OverlayPlan } from "../../../../src/worker/overlay/overlay-plan.ts";
-import { SimEntropy } from "../../../sim/entropy.ts";
+import { SimEntropy } from "../../../simulator/entropy.ts";
 import { reservePort } from "../../../support/addresses.ts";
 import { addressRecord, parseAnswer, queryFor, responseTo } from "../../../support/dns.ts";
-import { temporaryFolder } from "../../../node/backup/support.ts";
+import { temporaryFolder } from "../../../node/state-backup/support.ts";
 
 const silent = { debug() {}, info() {}, warn() {}, error() {}, child: () => silent };
 const clientOf = (containerId: string): DnsClient => ({

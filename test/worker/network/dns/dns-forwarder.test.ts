@@ -3,7 +3,7 @@ import { Prng } from "../../../../src/base/prng.ts";
 import { realClock } from "../../../../src/system/real/clock.ts";
 import { DnsForwarder } from "../../../../src/worker/network/dns/dns-forwarder.ts";
 import { upstreamTimeoutMs } from "../../../../src/worker/overlay/dns/upstreams.ts";
-import { SimEntropy } from "../../../sim/entropy.ts";
+import { SimEntropy } from "../../../simulator/entropy.ts";
 import { runWithFewDescriptors } from "../../../support/exhausted-process.ts";
 
 test("DnsForwarder: an unroutable nameserver fails the query without crashing", async (t) => {

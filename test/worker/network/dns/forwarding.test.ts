@@ -10,7 +10,7 @@ import { DnsForwarder } from "../../../../src/worker/network/dns/dns-forwarder.t
 import { NameServer, type DnsClient } from "../../../../src/worker/network/dns/name-server.ts";
 import { OverlayNames } from "../../../../src/worker/overlay/dns/overlay-names.ts";
 import { planNetwork } from "../../../../src/worker/overlay/network-plan.ts";
-import { SimEntropy } from "../../../sim/entropy.ts";
+import { SimEntropy } from "../../../simulator/entropy.ts";
 import { reservePort } from "../../../support/addresses.ts";
 import { parseAnswer, queryFor } from "../../../support/dns.ts";
 

@@ -13,7 +13,7 @@ import { realClock } from "../../../../src/system/real/clock.ts";
 import { DnsForwarder } from "../../../../src/worker/network/dns/dns-forwarder.ts";
 import { NameServer } from "../../../../src/worker/network/dns/name-server.ts";
 import { OverlayPlan } from "../../../../src/worker/overlay/overlay-plan.ts";
-import { SimEntropy } from "../../../sim/entropy.ts";
+import { SimEntropy } from "../../../simulator/entropy.ts";
 import { reservePort } from "../../../support/addresses.ts";
 import { parseAnswer, queryFor, type ParsedAnswer } from "../../../support/dns.ts";
 

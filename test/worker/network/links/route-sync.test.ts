@@ -8,8 +8,8 @@ import { SubnetGuard } from "../../../../src/worker/network/sync/subnet-guard.ts
 import { planNetwork } from "../../../../src/worker/overlay/network-plan.ts";
 import type { PolicyRule } from "../../../../src/worker/overlay/firewall/policy-routes.ts";
 import { OverlayPlan } from "../../../../src/worker/overlay/overlay-plan.ts";
-import { SimEngineNetworks, SimHostNetworks, SimKernel } from "../../../sim/kernel.ts";
-import { Simulation } from "../../../sim/simulation.ts";
+import { SimEngineNetworks, SimHostNetworks, SimKernel } from "../../../simulator/kernel.ts";
+import { Simulation } from "../../../simulator/simulation.ts";
 import { endpoint, network } from "../machine.ts";
 import { SILENT_LOG } from "../../../manager/support/test-store.ts";
 

@@ -1,0 +1,157 @@
+import { errorCodeOf } from "../../base/errors.ts";
+import type { EngineClient, Query } from "../client/client.ts";
+import { defineCommand, orRefuse, refuse, type CommandContext } from "../command.ts";
+import type { Service } from "../engine-api/service.ts";
+import type { Task } from "../engine-api/task.ts";
+import { EXIT, ExitError } from "../exit.ts";
+import { switchFlag, textFlag } from "../flags/flag.ts";
+import type { FlagValues } from "../flags/parse-flags.ts";
+import { sinceQuery } from "../flags/since.ts";
+import { escapeLogLine } from "../format/terminal-text.ts";
+import { framesOf } from "./log-frames.ts";
+import { LogLines, continuations } from "./log-lines.ts";
+import { servicePath } from "../client/services.ts";
+
+export const LOG_FLAGS = {
+  details: switchFlag("details", "Show extra attributes from the logging driver"),
+  follow: switchFlag("follow", "Follow log output", { short: "f" }),
+  noResolve: switchFlag("no-resolve", "Show IDs instead of names"),
+  noTaskIds: switchFlag("no-task-ids", "Omit task IDs"),
+  noTrunc: switchFlag("no-trunc", "Do not truncate task IDs"),
+  raw: switchFlag("raw", "Print lines without a prefix"),
+  since: textFlag("since", 'Show logs since a time ("2026-01-02T13:23:37Z" or "42m")'),
+  tail: textFlag("tail", "Number of recent lines to show per task (default all)", {
+    short: "n",
+  }),
+  timestamps: switchFlag("timestamps", "Show timestamps", { short: "t" }),
+} as const;
+
+type LogFlags = FlagValues<typeof LOG_FLAGS>;
+
+export const logs = defineCommand({
+  name: "logs",
+  usage: "[OPTIONS] SERVICE|TASK",
+  summary: "Fetch the logs of a service or task",
+  details:
+    "Shows the logs of all tasks, including finished tasks whose logs are still on their " +
+    "nodes. Missing logs are reported on stderr. --follow continues across rescheduled tasks " +
+    "and leader changes until you press Ctrl-C.",
+  examples: [
+    ["skein service logs web", "Logs of all tasks"],
+    [
+      "skein service logs --follow --tail 10 web",
+      "The last ten lines of each task, then the new ones",
+    ],
+    ["skein service logs --since 5m --timestamps web", "Logs of the last five minutes"],
+    ["skein service logs --raw --no-trunc job", "Raw output for a script"],
+  ],
+  seeAlso: [
+    "skein service ps   find the ID of a task",
+    "skein explain      find out why a task has no output",
+  ],
+  arity: { least: 1, most: 1 },
+  flags: LOG_FLAGS,
+  run: (context, flags, [name = ""]) => printLogs(context, flags, name),
+});
+
+/** `name` is a service or a task. */
+export async function printLogs(
+  context: CommandContext,
+  flags: LogFlags,
+  name: string,
+): Promise<void> {
+  const { client } = context;
+  const target = await findTarget(client, name);
+  if (target.tty && flags.raw !== true) {
+    refuse("tty service logs only supported with --raw");
+  }
+  const chunks = client.stream(`${target.path}/logs`, queryOf(flags, context), context.interrupt);
+  try {
+    if (target.tty) for await (const chunk of chunks) await context.stdout.writeBytes(chunk);
+    else await printFrames(context, flags, target, chunks);
+  } catch (error) {
+    if (errorCodeOf(error) !== "cancelled") throw error;
+    throw new ExitError("", EXIT.interrupted, { cause: error }); // Ctrl-C needs no message.
+  }
+}
+
+interface Target {
+  readonly path: string;
+  readonly tty: boolean;
+  /** Highest slot number, used for padding. */
+  readonly lastSlot: number;
+}
+
+async function findTarget(client: EngineClient, name: string): Promise<Target> {
+  try {
+    const { ID, Spec } = await client.get<Service>(servicePath(name));
+    return {
+      path: servicePath(ID),
+      tty: Spec.TaskTemplate.ContainerSpec?.TTY === true,
+      lastSlot: Number(Spec.Mode?.Replicated?.Replicas ?? 1),
+    };
+  } catch (error) {
+    if (errorCodeOf(error) !== "notFound") throw error;
+  }
+  try {
+    const { ID, Spec, Slot = 0 } = await client.get<Task>(`/tasks/${encodeURIComponent(name)}`);
+    return { path: `/tasks/${ID}`, tty: Spec.ContainerSpec?.TTY === true, lastSlot: Slot };
+  } catch (error) {
+    if (errorCodeOf(error) !== "notFound") throw error;
+    throw new ExitError(`no such task or service: ${name}`, EXIT.failed, { cause: error });
+  }
+}
+
+function queryOf(flags: LogFlags, { clock }: CommandContext): Query {
+  const { since, raw = false, details = false } = flags;
+  return {
+    stdout: 1,
+    stderr: 1,
+    tail: flags.tail ?? "all",
+    // The details identify the task of each line.
+    ...((details || !raw) && { details: 1 }),
+    ...(flags.follow === true && { follow: 1 }),
+    ...(flags.timestamps === true && { timestamps: 1 }),
+    ...(since !== undefined && { since: orRefuse(sinceQuery(since, clock.wallMs())) }),
+    notices: 1,
+  };
+}
+
+async function printFrames(
+  context: CommandContext,
+  flags: LogFlags,
+  { lastSlot }: Target,
+  chunks: AsyncIterable<Uint8Array>,
+): Promise<void> {
+  const { client, stdout, stderr, env } = context;
+  const lines = new LogLines(client, {
+    timestamps: flags.timestamps === true,
+    details: flags.details === true,
+    resolve: flags.noResolve !== true,
+    truncate: flags.noTrunc !== true,
+    taskIds: flags.noTaskIds !== true,
+    colors: stdout.isTerminal && (env["NO_COLOR"] ?? "") === "",
+    slotDigits: String(lastSlot).length,
+  });
+  const { raw = false, details = false, timestamps = false } = flags;
+  const continuationOf = continuations(Number(timestamps) + Number(details || !raw));
+  const failures: string[] = [];
+  for await (const { from, bytes } of framesOf(chunks)) {
+    if (from === "daemon") {
+      const text = Buffer.from(bytes).toString("utf8");
+      if (text.startsWith(FAILURE)) failures.push(text.trim());
+      else stderr.write(text);
+      continue;
+    }
+    const output = from === "stdout" ? stdout : stderr;
+    const text = continuationOf(from, bytes);
+    if (text === undefined)
+      await output.writeBytes(raw ? bytes : await lines.format(bytes, output.isTerminal));
+    else if (raw || !output.isTerminal) await output.writeBytes(text);
+    else await output.writeBytes(Buffer.from(escapeLogLine(Buffer.from(text).toString("utf8"))));
+  }
+  if (failures.length > 0) throw new ExitError(failures.join("\n"));
+}
+
+/** Prefix of the daemon's message when a log stream ends early. */
+const FAILURE = "Error grabbing logs:";

@@ -1,0 +1,77 @@
+import { escapeForTerminal } from "../../cli/format/terminal-text.ts";
+import { defineCommand, orRefuse, WATCH_FLAG } from "../../cli/command.ts";
+import { errorCodeOf, reasonOf } from "../../base/errors.ts";
+import { ExitError, gather } from "../../cli/exit.ts";
+import { textFlag } from "../../cli/flags/flag.ts";
+import { renderInspection } from "../../cli/format/inspect.ts";
+import { lastOutput, type LastOutput } from "../../cli/logs/last-output.ts";
+
+/** Response of `GET /skein/explain/{name}`. */
+interface Explanation {
+  readonly Kind: "service" | "task";
+  readonly ID: string;
+  readonly Name: string;
+  readonly Sentences: readonly string[];
+  /** Added by this command. */
+  readonly LastOutput?: LastOutput;
+}
+
+export const explain = defineCommand({
+  name: "explain",
+  usage: "[OPTIONS] SERVICE|TASK [SERVICE|TASK...]",
+  summary: "Explain the current state of a service or task",
+  details:
+    "Shows the current state and its age, why tasks were created, moved or stopped, and what " +
+    "happens next. For a pending task, shows how many nodes each filter ruled out. After a " +
+    "crash, shows the restart count, the exit code and the last lines of output. Specify a " +
+    "task by ID or as SERVICE.SLOT, as printed by 'service ps'.",
+  examples: [
+    ["skein explain web", "Explain a service and its tasks that are not running"],
+    ["skein explain web.3", "The newest task of a slot"],
+    ["skein explain --format json web", "For a script"],
+  ],
+  seeAlso: [
+    "skein service ps     list the tasks with their errors",
+    "skein service logs   show the containers' output",
+  ],
+  arity: { least: 1, most: Infinity },
+  flags: {
+    format: textFlag("format", "Print with a Go template, json or yaml", { short: "f" }),
+    watch: WATCH_FLAG,
+  },
+  run: async (context, { format }, names) => {
+    const { client, stdout } = context;
+    const { found, failure } = await gather(names, async (name) => {
+      try {
+        const object = await client.get<Explanation>(`/skein/explain/${encodeURIComponent(name)}`);
+        const output = await lastOutput(context, object.Kind, object.ID);
+        return { ...object, ...(output && { LastOutput: output }) };
+      } catch (cause) {
+        if (reasonOf(cause) !== "unknownRoute" || errorCodeOf(cause) !== "notFound") {
+          throw cause;
+        }
+        throw new ExitError(
+          `the daemon at ${client.host} does not support explain: it is not skeind, or it is too old`,
+          undefined,
+          { cause },
+        );
+      }
+    });
+    stdout.write(
+      format === undefined || format === "table"
+        ? escapeForTerminal(stdout, found).map(paragraph).join("\n")
+        : orRefuse(renderInspection(found, format, stdout)),
+    );
+    if (failure) throw failure;
+  },
+});
+
+function paragraph(explanation: Explanation): string {
+  const { Kind: kind, Name: name, ID: id, Sentences: sentences, LastOutput: output } = explanation;
+  const lines = sentences.map((sentence) => `  ${sentence}\n`);
+  if (output) {
+    lines.push(`  Last output of task ${output.TaskID}:\n`);
+    lines.push(...output.Lines.map((line) => `    ${line}\n`));
+  }
+  return `${kind} ${name} (${id})\n${lines.join("")}`;
+}

@@ -1,0 +1,48 @@
+import { errorCodeOf, messageOf, OperationalError, reasonOf } from "../../base/errors.ts";
+import { EXIT, ExitError, exitCodeOf } from "../../cli/exit.ts";
+
+const LISTED_KINDS = ["service", "node", "stack", "network", "secret", "config"];
+const SUGGESTED_COMMAND = /(^ +|["'`])skein [a-z]/m;
+
+/** Appends a command to try next, unless the message has one. `path` is such as "skein node rm". */
+export function withNextCommand(error: unknown, path: string, host: string): unknown {
+  const message = messageOf(error);
+  const exitCode = exitCodeOf(error);
+  if (message === "" || exitCode === EXIT.interrupted || SUGGESTED_COMMAND.test(message))
+    return error;
+  const next = nextCommand(operationalCause(error), path, host);
+  if (next === undefined) return error;
+  return new ExitError(`${message}\n\n${next[0]}:\n  ${next[1]}`, exitCode, { cause: error });
+}
+
+function operationalCause(error: unknown): OperationalError | undefined {
+  if (error instanceof OperationalError) return error;
+  return error instanceof Error ? operationalCause(error.cause) : undefined;
+}
+
+function nextCommand(
+  error: OperationalError | undefined,
+  path: string,
+  host: string,
+): readonly [purpose: string, command: string] | undefined {
+  const [, group = "", verb = ""] = path.split(" ");
+  const kind = group === "explain" ? "service" : group;
+  const [code, reason] = [errorCodeOf(error), reasonOf(error)];
+  // Diagnostic commands print their own remedies.
+  if (error === undefined && (group === "doctor" || verb === "check")) return undefined;
+  if (reason === "unreachable" && error?.cause !== undefined) {
+    const where = host.startsWith("unix://") ? "" : " on that machine";
+    return [`Check the daemon${where}`, "systemctl status skeind"];
+  }
+  if (reason === "badToken") return ["Print the token on a manager", "skein join-token worker"];
+  if (reason === "noLeader" || code === "unavailable") {
+    return group === "info" ? undefined : ["Check this node and its managers", "skein info"];
+  }
+  if (reason === "outdated") return ["Another change came first. Repeat the command", `${path} …`];
+  // A missing object of `create` or `deploy` is of another kind, such as a network.
+  const isMissing = code === "notFound" && !["create", "deploy", "ls"].includes(verb);
+  if ((isMissing || code === "alreadyExists") && LISTED_KINDS.includes(kind)) {
+    return [`List the ${kind}s`, `skein ${kind} ls`];
+  }
+  return ["See examples and all options", `${path} --help`];
+}

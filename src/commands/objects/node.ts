@@ -1,0 +1,336 @@
+import { ok } from "../../base/result.ts";
+import { findNode, nodePath, updateNode } from "../../cli/client/nodes.ts";
+import {
+  defineCommand,
+  entryOf,
+  refuse,
+  PLAN_FLAG,
+  type CommandContext,
+  type CommandGroup,
+} from "../../cli/command.ts";
+import type { Labels } from "../../cli/engine-api/common.ts";
+import type { Node, NodeSpec } from "../../cli/engine-api/node.ts";
+import type { Info } from "../../cli/engine-api/system.ts";
+import type { Task } from "../../cli/engine-api/task.ts";
+import { forEachItem, gather } from "../../cli/exit.ts";
+import { filterFlag, filterQuery } from "../../cli/flags/filter-flag.ts";
+import { choiceFlag, durationFlag, listFlag, switchFlag } from "../../cli/flags/flag.ts";
+import { parseLabel } from "../../cli/notation/key-value.ts";
+import { AVAILABILITIES } from "../../cli/flags/swarm-flags.ts";
+import { warnAboutLabels } from "../../cli/flags/label-flags.ts";
+import { printListing } from "../../cli/format/listing.ts";
+import { escapeForTerminal } from "../../cli/format/terminal-text.ts";
+import { nodePretty } from "../../cli/format/objects/node-pretty.ts";
+import { nodeRow, NODE_STYLE, sortNodes } from "../../cli/format/objects/node-rows.ts";
+import { waitUntilDrained } from "../../cli/progress/wait-drained.ts";
+import { changedLabels } from "../../cli/spec/changed-lists.ts";
+import { volumesAt } from "../../features/volumes/cli/volume-client.ts";
+import { moveVolumesOff, usedVolumesAt } from "../../features/volumes/cli/volume-move.ts";
+import { nameTasks } from "../../cli/client/task-names.ts";
+import { LISTING_FLAGS, printTasks, TASK_LISTING_FLAGS } from "../../cli/format/listing-flags.ts";
+import { showPlan } from "../../cli/plan/show-plan.ts";
+import type { PlannedNode } from "../../cli/plan/plan-types.ts";
+import { INSPECT_FLAGS, inspection } from "../../cli/objects/inspection.ts";
+import { LABELS } from "../../model/labels/table.ts";
+import { untilGuarded } from "../../features/volumes/cli/drained-homes.ts";
+
+const ANY_NUMBER = Infinity;
+const ROLES = ["worker", "manager"] as const;
+
+const list = defineCommand({
+  name: "ls",
+  aliases: ["list"],
+  usage: "[OPTIONS]",
+  summary: "List nodes in the swarm",
+  details: "The current node is marked with *.",
+  examples: [
+    ["skein node ls", "All nodes"],
+    ["skein node ls --filter role=manager", "The managers"],
+    ["skein node ls --format '{{.Hostname}} {{.Status}}'", "Two columns, for a script"],
+  ],
+  seeAlso: [
+    "skein node ps        list the tasks of a node",
+    "skein node inspect   show the details of a node",
+  ],
+  arity: { least: 0, most: 0 },
+  flags: {
+    filter: filterFlag(["id", "label", "membership", "name", "node.label", "role"]),
+    ...LISTING_FLAGS,
+  },
+  run: async ({ client, stdout }, { filter, quiet = false, format }) => {
+    const nodes = sortNodes(await client.get<Node[]>("/nodes", { filters: filterQuery(filter) }));
+    if (quiet) {
+      stdout.write(nodes.map(({ ID: id }) => `${id}\n`).join(""));
+      return;
+    }
+    const info = await client.get<Info>("/info");
+    const rows = nodes.map((each) => nodeRow(each, info));
+    printListing(stdout, rows, NODE_STYLE, format);
+  },
+});
+
+const inspect = defineCommand({
+  name: "inspect",
+  usage: "[OPTIONS] self|NODE [NODE...]",
+  summary: "Display detailed information on one or more nodes",
+  examples: [
+    ["skein node inspect --pretty self", "Show the current node in human-readable form"],
+    ["skein node inspect --format '{{.Status.Addr}}' worker1", "One value, for a script"],
+  ],
+  seeAlso: ["skein node update   change labels, role or availability"],
+  arity: { least: 1, most: ANY_NUMBER },
+  flags: INSPECT_FLAGS,
+  run: inspection(findNode, (nodes) => nodes.map(nodePretty).join("\n")),
+});
+
+const update = defineCommand({
+  name: "update",
+  usage: "[OPTIONS] NODE",
+  summary: "Update a node",
+  details:
+    "Draining a node moves its tasks to other nodes. A paused node keeps its tasks but " +
+    "receives no new ones. The leader finishes --move-volumes even if the command is " +
+    "interrupted. Setting the availability again cancels it.",
+  examples: [
+    ["skein node update --availability drain worker1", "Drain a node before maintenance"],
+    [
+      "skein node update --availability drain --wait --timeout 5m worker1",
+      "Drain a node and wait until it is empty",
+    ],
+    [
+      "skein node update --availability drain --move-volumes worker1",
+      "Drain a node and take its databases along",
+    ],
+    ["skein node update --availability active worker1", "Allow new tasks again"],
+    ["skein node update --label-add disk=ssd worker1", "Add a label for placement constraints"],
+  ],
+  seeAlso: [
+    "skein node promote      make a worker a manager",
+    "skein service create    place tasks by label: --constraint node.labels.disk==ssd",
+  ],
+  arity: { least: 1, most: 1 },
+  flags: {
+    availability: choiceFlag("availability", "Availability of the node", AVAILABILITIES),
+    role: choiceFlag("role", "Role of the node", ROLES),
+    labelAdd: listFlag("label-add", "Add or update a node label (key=value)", parseLabel),
+    labelRm: listFlag("label-rm", "Remove a node label", ok<string>),
+    moveVolumes: switchFlag(
+      "move-volumes",
+      "With --availability drain: first move the volumes that services use to other nodes",
+    ),
+    wait: switchFlag("wait", "With --availability drain: wait until no task is left on the node"),
+    timeout: durationFlag("timeout", "With --wait: stop waiting after this time and exit with 1"),
+    plan: PLAN_FLAG,
+  },
+  run: async (context, flags, [name = ""]) => {
+    const { client, stdout, stderr } = context;
+    const isDrain = flags.availability === "drain";
+    if (flags.wait === true && !isDrain)
+      refuse("--wait can only be used with --availability drain");
+    if (flags.timeout !== undefined && flags.wait !== true) refuse("--timeout needs --wait");
+    if (flags.moveVolumes === true && !isDrain)
+      refuse("--move-volumes can only be used with --availability drain");
+    const change = ({ Spec: spec }: Node): NodeSpec => ({
+      ...spec,
+      ...(flags.role !== undefined && { Role: flags.role }),
+      ...(flags.availability !== undefined && { Availability: flags.availability }),
+      Labels: changedNodeLabels(spec.Labels ?? {}, flags.labelAdd ?? [], [
+        ...(flags.labelRm ?? []),
+        ...(flags.availability === undefined ? [] : moveLabelsOf(spec)),
+      ]),
+    });
+    if (flags.plan === true) return planUpdates(context, [name], change, flags);
+    if (flags.moveVolumes === true) {
+      change(await client.get<Node>(nodePath(name))); // Refuses an unknown label before anything moves.
+      await moveVolumesOff(context, name);
+    }
+    const volumes = isDrain ? await volumesAt(client, name) : [];
+    await updateNode(client, name, change);
+    warnAboutLabels(context, "node", Object.fromEntries(flags.labelAdd ?? []));
+    stdout.write(`${name}\n`);
+    for (const { name: volume, services: users } of escapeForTerminal(stderr, volumes)) {
+      for (const user of users)
+        stderr.write(`WARNING: ${user} will wait for ${name}, the home of volume ${volume}\n`);
+    }
+    if (volumes.some(({ services: users }) => users.length > 0))
+      stderr.write("To take them along, repeat the command with --move-volumes.\n");
+    if (volumes.length > 0) await untilGuarded(context, name);
+    if (flags.wait !== true) return;
+    await waitUntilDrained(context, await client.get<Node>(nodePath(name)), flags.timeout);
+  },
+});
+
+const promote = defineCommand({
+  name: "promote",
+  usage: "[OPTIONS] NODE [NODE...]",
+  summary: "Promote one or more nodes to manager in the swarm",
+  details: "Use an odd number of managers: three tolerate one failure, and five tolerate two.",
+  examples: [["skein node promote worker1 worker2", "Promote two workers"]],
+  seeAlso: ["skein node demote   make a manager a worker"],
+  arity: { least: 1, most: ANY_NUMBER },
+  flags: { plan: PLAN_FLAG },
+  run: async (context, { plan = false }, names) =>
+    setRoles(context, names, {
+      plan,
+      role: "manager",
+      done: (name) => `Node ${name} promoted to a manager in the swarm.`,
+    }),
+});
+
+const demote = defineCommand({
+  name: "demote",
+  usage: "[OPTIONS] NODE [NODE...]",
+  summary: "Demote one or more nodes from manager in the swarm",
+  details: "The node keeps running tasks as a worker.",
+  examples: [["skein node demote manager3", "Make a manager a worker"]],
+  seeAlso: [
+    "skein node promote   make a worker a manager",
+    "skein node rm        remove a node permanently",
+  ],
+  arity: { least: 1, most: ANY_NUMBER },
+  flags: { plan: PLAN_FLAG },
+  run: async (context, { plan = false }, names) =>
+    setRoles(context, names, {
+      plan,
+      role: "worker",
+      done: (name) => `Manager ${name} demoted in the swarm.`,
+    }),
+});
+
+const ps = defineCommand({
+  name: "ps",
+  usage: "[OPTIONS] [NODE...]",
+  summary: "List tasks running on one or more nodes, defaults to current node",
+  examples: [
+    ["skein node ps", "Tasks of the current node"],
+    ["skein node ps --filter desired-state=running worker1", "Hide finished tasks"],
+  ],
+  seeAlso: ["skein service ps   list the tasks of a service"],
+  arity: { least: 0, most: ANY_NUMBER },
+  flags: { filter: filterFlag(["desired-state", "id", "label", "name"]), ...TASK_LISTING_FLAGS },
+  run: async (context, flags, names) => {
+    const { client } = context;
+    const { found, failure } = await gather(names.length === 0 ? ["self"] : names, async (name) => {
+      const { ID: id } = await findNode(client, name);
+      const filters = filterQuery([...(flags.filter ?? []), ["node", id]]);
+      return client.get<Task[]>("/tasks", { filters });
+    });
+    const named = await nameTasks(client, found.flat(), { resolve: flags.noResolve !== true });
+    if (!failure || named.length > 0) printTasks(context, named, flags);
+    if (failure) throw failure;
+  },
+});
+
+const remove = defineCommand({
+  name: "rm",
+  aliases: ["remove"],
+  usage: "[OPTIONS] NODE [NODE...]",
+  summary: "Remove one or more nodes from the swarm",
+  details:
+    "The node must be down, so run 'leave' on it first. Demote a manager before removing it.",
+  examples: [
+    ["skein node rm worker1", "Remove a node that has left"],
+    ["skein node rm --force worker1", "Remove a running node and revoke its access"],
+  ],
+  seeAlso: [
+    "skein leave         run this on the node first",
+    "skein node demote   demote a manager first",
+  ],
+  arity: { least: 1, most: ANY_NUMBER },
+  flags: {
+    force: switchFlag("force", "Remove a node that is not down", { short: "f" }),
+    plan: PLAN_FLAG,
+  },
+  run: async (context, { force = false, plan = false }, names) => {
+    const { client, stdout, stderr, program } = context;
+    if (plan) return showPlan(context, { Nodes: names.map((ID) => ({ ID, Force: force })) });
+    await forEachItem(names, async (name) => {
+      const volumes = await volumesAt(client, name);
+      await client.delete(nodePath(name), force ? { force: 1 } : {});
+      stdout.write(`${name}\n`);
+      for (const { name: volume, path, backup } of escapeForTerminal(stderr, volumes)) {
+        stderr.write(
+          `WARNING: volume ${volume}${path ? ` (${path})` : ""} was on ${name}. Its tasks wait until you run ` +
+            (backup ? `"${program} volume restore --lost", ` : "") +
+            `"${program} volume import", "${program} volume choose" or "${program} volume forget"\n`,
+        );
+      }
+    });
+  },
+});
+
+export const node: CommandGroup = {
+  name: "node",
+  summary: "Add, list, change, reboot and remove nodes",
+  commands: [
+    ...[list, inspect, ps, update, promote, demote, remove].map(entryOf),
+    {
+      name: "add",
+      summary: "Install Skein on hosts over SSH, and join them",
+      load: async () => (await import("../../features/hosts/cli/node-add.ts")).add,
+    },
+    {
+      name: "reboot",
+      summary: "Reboot hosts in turn, over SSH",
+      load: async () => (await import("../../features/hosts/cli/node-reboot.ts")).reboot,
+    },
+  ],
+};
+
+/** Setting the availability cancels `--move-volumes`, and clears its failure. */
+function moveLabelsOf({ Labels: labels }: NodeSpec): readonly string[] {
+  return [LABELS.movingVolumes, LABELS.moveFailure].flatMap((row) =>
+    row.isSet(labels) ? row.key : [],
+  );
+}
+
+function changedNodeLabels(
+  labels: Labels,
+  added: readonly (readonly [key: string, value: string])[],
+  removed: readonly string[],
+): Labels {
+  const known = new Set([...Object.keys(labels), ...added.map(([key]) => key)]);
+  const unknown = removed.find((key) => !known.has(key));
+  if (unknown !== undefined) refuse(`key ${unknown} doesn't exist in node's labels`);
+  return changedLabels(labels, added, removed) ?? {};
+}
+
+async function planUpdates(
+  context: CommandContext,
+  names: readonly string[],
+  change: (current: Node) => NodeSpec,
+  { moveVolumes = false }: { readonly moveVolumes?: boolean } = {},
+): Promise<void> {
+  const volumes: string[] = [];
+  const nodes: PlannedNode[] = [];
+  for (const name of names) {
+    const current = await context.client.get<Node>(nodePath(name));
+    nodes.push({ ID: current.ID, Spec: change(current) });
+    if (moveVolumes) volumes.push(...(await usedVolumesAt(context, name)));
+  }
+  await showPlan(context, { Volumes: volumes.map((name) => ({ Name: name })), Nodes: nodes });
+}
+
+interface RoleChange {
+  readonly role: (typeof ROLES)[number];
+  readonly done: (name: string) => string;
+  readonly plan: boolean;
+}
+
+async function setRoles(
+  context: CommandContext,
+  names: readonly string[],
+  { role, done, plan }: RoleChange,
+): Promise<void> {
+  const { client, stdout } = context;
+  if (plan) return planUpdates(context, names, ({ Spec: spec }) => ({ ...spec, Role: role }));
+  await forEachItem(names, async (name) => {
+    let outcome = done(name);
+    await updateNode(client, name, ({ ID: id, Spec: spec }) => {
+      if (spec.Role !== role) return { ...spec, Role: role };
+      outcome = `Node ${id} is already a ${role}.`;
+      return undefined;
+    });
+    stdout.write(`${outcome}\n`);
+  });
+}

@@ -1,0 +1,170 @@
+import { resolve } from "node:path";
+import type { RestoreReport, WorkerReport } from "../../api/json/backup-json.ts";
+import { readBackupFile } from "../../security/backup/backup-file.ts";
+import { defineCommand, orRefuse, refuse, type CommandContext } from "../../cli/command.ts";
+import type { Swarm } from "../../cli/engine-api/swarm.ts";
+import { switchFlag, textFlag } from "../../cli/flags/flag.ts";
+import { ADDRESS_FLAGS } from "../../cli/flags/swarm-flags.ts";
+import { parseManagerAddress } from "../../cli/notation/node-address.ts";
+import { adviseAddress } from "../../cli/prompts/advise-address.ts";
+import { printUnlockKey } from "../swarm/unlock-key.ts";
+import {
+  KEY_FILE_FLAG,
+  passphraseHeaders,
+  readPassphrase,
+} from "../../cli/prompts/backup-passphrase.ts";
+import { AT_FLAG } from "../../features/backups/cli/point-in-time.ts";
+import { restoreFrom } from "../../features/backups/cli/restore-from.ts";
+import type { Info } from "../../cli/engine-api/system.ts";
+import { askOnTerminal } from "../../cli/prompts/confirm.ts";
+import { NO_VOLUMES } from "./backup.ts";
+
+export const restore = defineCommand({
+  name: "restore",
+  usage: "[OPTIONS] [FILE]",
+  summary: "Create a swarm from a backup",
+  details:
+    "Run it on one machine that is not in a swarm, at any address. It becomes the only manager. " +
+    "Without --adopt, the result is an independent copy that starts all services again. " +
+    "--from also restores the images and the volumes, and continues if it is repeated.",
+  examples: [
+    [
+      "skein restore --adopt --from /mnt/backups --key-file backup.key",
+      "Recover from the loss of all hosts",
+    ],
+    ["skein restore --adopt --dry-run swarm.backup", "List the workers that can be adopted"],
+    ["skein restore --adopt swarm.backup", "Recover from the loss of all managers"],
+    ["skein restore --availability drain swarm.backup", "Test a backup without starting tasks"],
+  ],
+  seeAlso: [
+    "skein backup   write or verify a backup",
+    "skein rejoin   give a worker the new manager's address",
+  ],
+  arity: { least: 0, most: 1 },
+  flags: {
+    from: textFlag("from", 'Restore from this location of "skein backups" instead of a file'),
+    keyFile: KEY_FILE_FLAG,
+    credentialsFile: textFlag(
+      "credentials-file",
+      "File with the storage's credentials (default for S3: the AWS_* variables)",
+      { takes: "file" },
+    ),
+    at: AT_FLAG,
+    noVolumes: switchFlag("no-volumes", "Restore the volumes later, when more hosts have joined"),
+    adopt: switchFlag("adopt", "Take over the workers that still run, and keep their containers"),
+    dryRun: switchFlag("dry-run", "Print the outcome without changing anything"),
+    advertiseAddr: ADDRESS_FLAGS.advertiseAddr,
+    dataPathAddr: ADDRESS_FLAGS.dataPathAddr,
+    listenAddr: ADDRESS_FLAGS.listenAddr,
+    availability: ADDRESS_FLAGS.availability,
+    yes: switchFlag("yes", "Do not ask before a copy starts the services", { short: "y" }),
+  },
+  run: async (context, flags, [file]) => {
+    const { from, keyFile, credentialsFile, at, noVolumes, yes, ...query } = flags;
+    const { client, folder, stdout } = context;
+    const isIdle = query.dryRun === true || (query.availability ?? "active") !== "active";
+    const confirm = async (): Promise<void> => {
+      if (query.adopt !== true && !isIdle && yes !== true) await confirmCopy(context);
+    };
+    const print = (report: RestoreReport): Promise<void> => printReport(context, report, query);
+    if (from !== undefined && file === undefined)
+      return restoreFrom(
+        context,
+        { from, keyFile, credentialsFile, at, noVolumes, query, confirm },
+        print,
+      );
+    if (file === undefined || from !== undefined) refuse("give either a FILE or --from LOCATION");
+    if ((credentialsFile ?? at ?? noVolumes) !== undefined)
+      refuse("--credentials-file, --at and --no-volumes need --from");
+    await confirm();
+    const headers = passphraseHeaders(await readPassphrase(context, keyFile));
+    const upload = readBackupFile(resolve(folder, file));
+    const report = await client
+      .post<RestoreReport>("/swarm/restore", undefined, { query, headers, upload })
+      .catch(adviseAddress);
+    await print(report);
+    stdout.write(`\n${NO_VOLUMES}\n`);
+  },
+});
+
+/** In a swarm, the daemon refuses the restore, and a question would only alarm. */
+async function confirmCopy(context: CommandContext): Promise<void> {
+  if (!context.ask) return;
+  const { Name: host = context.client.host, Swarm: swarm } =
+    await context.client.get<Info>("/info");
+  if (swarm?.LocalNodeState !== "inactive") return;
+  await askOnTerminal(
+    context,
+    [
+      `Without --adopt, this starts a second copy of all services on ${host}, with their real secrets. ` +
+        "They may send mail or charge cards. To rehearse without them, add --availability drain.",
+    ],
+    "Start the services?",
+  );
+}
+
+async function printReport(
+  context: CommandContext,
+  report: RestoreReport,
+  query: { readonly dryRun?: boolean | undefined; readonly adopt?: boolean | undefined },
+): Promise<void> {
+  const { client, stdout, stderr, program } = context;
+  const source = `the backup of ${report.BackupCreatedAt}`;
+  stdout.write(
+    query.dryRun === true
+      ? `Dry run: ${source} can be restored. Nothing was changed.\n`
+      : `Restored ${source}: current node (${report.NodeID}) is now the only manager.\n`,
+  );
+  for (const worker of report.Workers) {
+    stdout.write(`  ${worker.Hostname}: ${describeWorker(worker, report.Addr, program)}\n`);
+  }
+  const { Tokens: tokens = [] } = report;
+  if (tokens.length > 0)
+    stderr.write(
+      `WARNING: the backup's tokens are valid again, even if they were revoked since: ${tokens.join(", ")}. ` +
+        `To revoke one, run '${program} token revoke NAME'\n`,
+    );
+  if (query.dryRun === true) return;
+  stdout.write(`\nTo add managers, run '${program} join-token manager'.\n`);
+  if (query.adopt === true)
+    stdout.write(`To remove lost machines, run '${program} node rm NODE'.\n`);
+  const { Spec: spec } = await client.get<Swarm>("/swarm");
+  if (spec.EncryptionConfig?.AutoLockManagers !== true) return;
+  stdout.write("\n");
+  await printUnlockKey(context);
+}
+
+function describeWorker(worker: WorkerReport, address: string, program: string): string {
+  switch (worker.State) {
+    case "docker":
+      return `Docker Engine. Redirect the old managers' addresses to ${address} there (docs/operate/state-files.md)`;
+    case "unreachable":
+      return `no response. If it is up, run '${program} rejoin ${address}' there\n    ${worker.Error}`.trimEnd();
+    case "adopted":
+      return [
+        `keeps ${worker.KeptTasks} of ${worker.KeptTasks + worker.StoppedTasks.length} tasks`,
+        ...worker.StoppedTasks.map(
+          ({ ID, Service, Reason }) => `stops ${Service} (${ID}): ${Reason}`,
+        ),
+      ].join("\n    ");
+  }
+}
+
+export const rejoin = defineCommand({
+  name: "rejoin",
+  usage: "HOST:PORT",
+  summary: "Give this node the new address of a manager",
+  details:
+    "For a node that knows no current manager address, as after a restore or after all managers " +
+    "changed their addresses. The node keeps its identity and tries " +
+    "the address until a manager of its swarm responds, so this can run before the restore.",
+  examples: [["skein rejoin 192.168.1.20:2377", "Connect to a restored manager"]],
+  seeAlso: ["skein restore   create a swarm from a backup"],
+  arity: { least: 1, most: 1 },
+  flags: {},
+  run: async ({ client, stdout }, _flags, [manager = ""]) => {
+    const addr = orRefuse(parseManagerAddress(manager));
+    await client.post("/swarm/rejoin", undefined, { query: { addr } });
+    stdout.write(`This node tries ${addr} until it reaches a manager of its swarm.\n`);
+  },
+});

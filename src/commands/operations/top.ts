@@ -1,0 +1,111 @@
+import { text } from "node:stream/consumers";
+import { errorCodeOf } from "../../base/errors.ts";
+import type { Overview, Problem } from "../../model/board/messages.ts";
+import { bytesText, cpusText } from "../../model/board/text.ts";
+import { withDeadline } from "../../system/async/deadline.ts";
+import type { TextOutput } from "../../cli/cli-environment.ts";
+import type { EngineClient } from "../../cli/client/client.ts";
+import { defineCommand, refuse } from "../../cli/command.ts";
+import { switchFlag } from "../../cli/flags/flag.ts";
+import { alignColumns } from "../../cli/format/table.ts";
+import { escapeForTerminal, wrapForTerminal } from "../../cli/format/terminal-text.ts";
+import { watchOutput } from "../../cli/progress/watch-output.ts";
+
+/** After this long without a response, the output is marked as stale. */
+const TIMEOUT_MS = 10_000;
+
+export const top = defineCommand({
+  name: "top",
+  usage: "[OPTIONS]",
+  summary: "Show the cluster's problems and nodes, live",
+  details: "Refreshes until Ctrl-C. Prints once if the output is not a terminal.",
+  examples: [["skein top", "Watch the cluster"]],
+  seeAlso: ["skein board   the same in the browser, with tasks, logs and charts"],
+  arity: { least: 0, most: 0 },
+  flags: { noStream: switchFlag("no-stream", "Print once and exit") },
+  run: async (context, { noStream = false }) => {
+    const { client, clock, interrupt, stdout } = context;
+    const isLive = stdout.isTerminal && !noStream;
+    const print = async (output: TextOutput): Promise<void> => {
+      const overview = await withDeadline(clock, TIMEOUT_MS, interrupt, (signal) =>
+        readOverview(client, signal),
+      );
+      const room = isLive ? Math.max(1, (stdout.rows ?? Infinity) - 3) : Infinity;
+      const escaped = escapeForTerminal({ ...output, isTerminal: true }, overview);
+      const lines = topLines(output, escaped, room);
+      output.write(`${lines.join("\n")}\n`);
+    };
+    await (isLive ? watchOutput(context, "\n", print) : print(stdout));
+  },
+});
+
+export async function readOverview(client: EngineClient, signal?: AbortSignal): Promise<Overview> {
+  try {
+    return JSON.parse(await text(client.stream("/board/api/overview", {}, signal))) as Overview;
+  } catch (error) {
+    if (errorCodeOf(error) !== "notFound") throw error;
+    return refuse(
+      `The daemon at ${client.host} has no board: connect to a manager with a newer skeind`,
+    );
+  }
+}
+
+/** Fills at most `room` rows, plus one that points to the rest. Nodes may take half of a full screen. */
+export function topLines(output: TextOutput, overview: Overview, room: number): readonly string[] {
+  const { headline, detail, problems } = overview.summary;
+  const describe = (expanded: number): readonly string[] => {
+    const titles = problems.slice(expanded).map(({ title }) => `! ${title}`);
+    const paragraphs = [
+      `${headline}\n${detail}`,
+      ...problems.slice(0, expanded).map(problemText),
+      titles.join("\n"),
+    ];
+    return wrapForTerminal(output, paragraphs.filter(Boolean).join("\n\n")).split("\n");
+  };
+  const table = ["", ...nodeTable(overview)];
+  const all = [...describe(problems.length), ...table];
+  if (height(output, all) <= room) return all;
+  const textRoom = room - Math.min(height(output, table), Math.floor(room / 2));
+  // The worst problems come first, and keep their details longest.
+  let expanded = Math.min(problems.length, textRoom);
+  while (expanded > 0 && height(output, describe(expanded)) > textRoom) expanded--;
+  const shown = [...clip(output, describe(expanded), textRoom), ...table];
+  return [...clip(output, shown, room), "More: skein top --no-stream"];
+}
+
+/** Counts screen rows: the terminal wraps long commands and table rows. */
+function height({ columns }: TextOutput, lines: readonly string[]): number {
+  return lines.reduce((sum, { length }) => sum + Math.ceil(Math.max(1, length) / columns), 0);
+}
+
+function clip(output: TextOutput, lines: readonly string[], room: number): readonly string[] {
+  const kept = lines.slice(0, room);
+  while (height(output, kept) > room) kept.pop();
+  return kept;
+}
+
+function nodeTable({ summary, nodes }: Overview): readonly string[] {
+  const leaderId = summary.managers.find(({ isLeader }) => isLeader)?.nodeId;
+  const rows = nodes.map((node) => [
+    node.name,
+    node.id === leaderId ? "leader" : node.isManager ? "manager" : "worker",
+    node.state,
+    node.running,
+    `${bytesText(node.reservedMemory)} of ${bytesText(node.memory)}`,
+    `${cpusText(node.reservedCpus)} of ${cpusText(node.cpus)}`,
+  ]);
+  const table = [["NODE", "ROLE", "STATE", "TASKS", "MEMORY RESERVED", "CPUS RESERVED"], ...rows];
+  const aligned = alignColumns(table.map((row) => `${row.join("\t")}\n`).join(""));
+  return aligned.trimEnd().split("\n");
+}
+
+function problemText({ title, detail, output = [], advice, command }: Problem): string {
+  const lines = [
+    `! ${title}`,
+    detail,
+    ...output.map((line) => `  | ${line}`),
+    advice,
+    command && `  ${command}`,
+  ];
+  return lines.filter(Boolean).join("\n");
+}

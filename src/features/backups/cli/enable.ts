@@ -1,0 +1,83 @@
+import { randomBytes } from "node:crypto";
+import { resolve } from "node:path";
+import { backupOverview } from "../../../api/json/backups-json.ts";
+import { errorCodeOf } from "../../../base/errors.ts";
+import { defineCommand, refuse, type CommandContext } from "../../../cli/command.ts";
+import { switchFlag, textFlag } from "../../../cli/flags/flag.ts";
+import { readKeyFile } from "../../../security/backup/passphrase.ts";
+import { DEFAULT_KEEP } from "../../../model/backups/retention.ts";
+import { BACKUPS_PATH, fetchOverview } from "./follow.ts";
+import { printNotes } from "./list.ts";
+
+const KEY_BYTES = 32;
+
+export const enable = defineCommand({
+  name: "enable",
+  usage: "[OPTIONS] [LOCATION]",
+  summary: "Turn on backups, or change their settings",
+  details:
+    "LOCATION is s3:https://HOST/BUCKET, sftp:USER@HOST:/PATH, or a directory that all nodes share. " +
+    "The first call prints a new key, once. Later calls change only the settings that they name. " +
+    "Credentials for S3 are the lines AWS_ACCESS_KEY_ID=… and AWS_SECRET_ACCESS_KEY=…; for SFTP, " +
+    "a private key and the server's lines of known_hosts.",
+  examples: [
+    [
+      "skein backups enable s3:https://s3.example.com/shop --credentials-file s3.env",
+      "Back up every night",
+    ],
+    ["skein backups enable --schedule @hourly --keep hourly=24,daily=30", "Back up more often"],
+  ],
+  seeAlso: ["skein backups run   take the first backup now"],
+  arity: { least: 0, most: 1 },
+  flags: {
+    credentials: textFlag("credentials", "Copy the storage's credentials from this secret"),
+    credentialsFile: textFlag("credentials-file", "Read the storage's credentials from this file"),
+    keyFile: textFlag("key-file", "Use the key in this file instead of a new one"),
+    schedule: textFlag("schedule", 'Cron expression, or "off" (default "0 3 * * *")'),
+    timezone: textFlag("timezone", "Time zone of the schedule (default UTC)"),
+    keep: textFlag("keep", `Backups to keep (default ${DEFAULT_KEEP})`),
+    adopt: switchFlag("adopt", "Continue and prune the backups of a cluster that is gone"),
+  },
+  run: async (context, flags, [location]) => {
+    const { client, stdout, stderr } = context;
+    if ([location, ...Object.values(flags)].includes(""))
+      refuse("an argument is empty: give a value, or omit it");
+    const { settings } = await fetchOverview(client);
+    const newKey = (settings ?? flags.keyFile) ? undefined : randomBytes(KEY_BYTES).toString("hex");
+    const printKey = (note: string): void => {
+      if (newKey === undefined) return;
+      stderr.write(`${note}\n`);
+      stdout.write(`${newKey}\n`);
+    };
+    const body = {
+      Location: location,
+      Credentials: flags.credentialsFile && (await context.readTextFile(flags.credentialsFile)),
+      CredentialsSecret: flags.credentials,
+      Key: flags.keyFile ? await readKey(context, flags.keyFile) : newKey,
+      Schedule: flags.schedule,
+      TimeZone: flags.timezone,
+      Keep: flags.keep,
+      Adopt: flags.adopt,
+    };
+    if (body.Credentials === "") refuse("--credentials-file: the file is empty");
+    const response = await client.post<unknown>(BACKUPS_PATH, body).catch((error: unknown) => {
+      if (["cancelled", "unavailable", "deadlineExceeded"].includes(errorCodeOf(error)))
+        printKey(
+          "The location may have this key already. Save it, and repeat the command with --key-file:",
+        );
+      throw error;
+    });
+    printKey("Save this key outside the cluster. It is not shown again, and a restore needs it:");
+    const overview = backupOverview.read(response, "");
+    printNotes(context, overview);
+    if (!overview.records.some(({ last }) => last))
+      stderr.write('To back up now, run "skein backups run".\n');
+  },
+});
+
+async function readKey({ folder }: CommandContext, path: string): Promise<string> {
+  return (
+    Buffer.from(await readKeyFile(resolve(folder, path))).toString() ||
+    refuse("--key-file: the file is empty")
+  );
+}

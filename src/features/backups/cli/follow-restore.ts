@@ -1,0 +1,80 @@
+import { restoreProgress, restoreVolumes } from "../../../api/json/restore-json.ts";
+import { listNames } from "../../../base/text.ts";
+import { refuse, type CommandContext } from "../../../cli/command.ts";
+import { humanDuration } from "../../../cli/format/ago.ts";
+import { formatBytes } from "../../../cli/format/quantity.ts";
+import { escapeForTerminal } from "../../../cli/format/terminal-text.ts";
+import { TransferBar } from "../../../cli/progress/transfer-bar.ts";
+import {
+  makeRestoreVolumesRequest,
+  type RestoreProgress,
+  type RestoreVolumesRequest,
+  type BackupSnapshot,
+} from "../../../model/generated/types.ts";
+import { resultLines } from "../../volumes/cli/volume-client.ts";
+import { BACKUPS_PATH } from "./follow.ts";
+
+export interface RestoreOutcome {
+  readonly planned: readonly string[];
+  readonly failed: readonly string[];
+  /** The backup of each planned volume. */
+  readonly snapshots: ReadonlyMap<string, BackupSnapshot>;
+}
+
+/** Runs a restore of volumes, and prints its steps. */
+export async function followRestore(
+  { client, stdout, stderr, clock }: CommandContext,
+  request: Partial<RestoreVolumesRequest>,
+): Promise<RestoreOutcome> {
+  const body = restoreVolumes.write(makeRestoreVolumesRequest(request));
+  const snapshots = new Map<string, BackupSnapshot>();
+  const outcome = { planned: [] as string[], failed: [] as string[], snapshots };
+  let shown = { name: "", bar: new TransferBar(stdout, clock) };
+  try {
+    for await (const line of resultLines(client.download(`${BACKUPS_PATH}/restore`, { body }))) {
+      const progress = escapeForTerminal(stdout, restoreProgress.read(line, ""));
+      const { name, step, message } = progress;
+      if (step === "done") return outcome;
+      if (step !== "copying" || name !== shown.name) {
+        shown.bar.erase();
+        shown = { name, bar: new TransferBar(stdout, clock) };
+      }
+      if (step === "copying") shown.bar.show(progress.doneBytes, progress.totalBytes);
+      if (step === "planned" || step === "failed") outcome[step].push(name);
+      if (step === "planned" && progress.snapshot) snapshots.set(name, progress.snapshot);
+      stdout.write(stepText(progress, clock.wallMs()));
+      if (message !== "")
+        stderr.write(`${step === "failed" ? "" : "WARNING: "}${name}: ${message}\n`);
+    }
+  } finally {
+    shown.bar.erase();
+  }
+  return refuse("The daemon is stopping: repeat the command");
+}
+
+export function checkComplete({ failed }: RestoreOutcome): void {
+  if (failed.length > 0) refuse(`Not restored: ${listNames(failed)}`);
+}
+
+function stepText(progress: RestoreProgress, nowMs: number): string {
+  const {
+    name,
+    step,
+    hostname,
+    services,
+    keptAs,
+    snapshot: { timeMs = 0, bytes = 0 } = {},
+  } = progress;
+  const stops = services.length === 0 ? "" : `, with a restart of ${listNames(services)}`;
+  const time = `${new Date(timeMs).toISOString()} (${humanDuration(nowMs - timeMs).toLowerCase()} ago)`;
+  switch (step) {
+    case "waiting":
+      return "Waiting for the nodes to list their volumes\n";
+    case "planned":
+      return `${name}: backup of ${time}, ${formatBytes(bytes)}, to ${hostname}${stops}\n`;
+    case "restored":
+      return `Restored ${name} on ${hostname}.${keptAs && ` Its former data is kept as ${keptAs}`}\n`;
+    default:
+      return "";
+  }
+}

@@ -1,0 +1,65 @@
+import { listNames } from "../../../base/text.ts";
+import { defineCommand, orRefuse, refuse } from "../../../cli/command.ts";
+import { requireConsent } from "../../../cli/prompts/confirm.ts";
+import { switchFlag, textFlag } from "../../../cli/flags/flag.ts";
+import { checkComplete, followRestore } from "./follow-restore.ts";
+import { AT_FLAG, parsePointInTime } from "./point-in-time.ts";
+
+export const restoreCommand = defineCommand({
+  name: "restore",
+  usage: "[OPTIONS] [VOLUME...]",
+  summary: "Restore volumes from their backups",
+  details:
+    "Services keep running during the download, and then restart on the restored data. Their former " +
+    "data is kept as VOLUME.replaced-ID. Volumes that are named together and share a service change together.",
+  examples: [
+    ["skein volume restore db --at yesterday", "Return a database to yesterday's last backup"],
+    ["skein volume restore db --as db-copy", "Look at a backup beside the running database"],
+    ["skein volume restore --lost", "Restore the volumes of a lost node on the other nodes"],
+  ],
+  seeAlso: ["skein backups ls   list a volume's backups"],
+  arity: { least: 0, most: Infinity },
+  flags: {
+    at: AT_FLAG,
+    newName: textFlag("as", "Create a volume of this name, and leave the original as it is"),
+    nodeId: textFlag("node", "Restore on this node"),
+    lost: switchFlag(
+      "lost",
+      "Restore all volumes whose node is down, was removed or has lost them",
+    ),
+    dryRun: switchFlag("dry-run", "Print the backups and their nodes without changing anything"),
+    yes: switchFlag("yes", "Do not ask", { short: "y" }),
+  },
+  run: async (context, flags, names) => {
+    // An unset variable in `--as "$NAME"` must not restore in place.
+    if (Object.values(flags).includes("")) refuse("an option is empty: give a value, or omit it");
+    const { at, newName = "", nodeId = "", lost = false, dryRun = false, yes = false } = flags;
+    const request = {
+      ...orRefuse(parsePointInTime(at, context.clock.wallMs())),
+      names,
+      newName,
+      nodeId,
+      lost,
+    };
+    const mustAsk = !yes && !dryRun && newName === "";
+    let outcome = await followRestore(context, { ...request, dryRun: dryRun || mustAsk });
+    if (mustAsk && outcome.planned.length > 0) {
+      await requireConsent(
+        context,
+        `Restore ${listNames(outcome.planned)}? Later writes will be missing.`,
+      );
+      const shown = [...outcome.snapshots];
+      const restored = await followRestore(context, {
+        ...request,
+        // A node may have gone down while the question was open.
+        ...(lost && { names: outcome.planned }),
+        snapshotIds: Object.fromEntries(shown.map(([name, { id }]) => [name, id])),
+        // For a leader that does not know the field above.
+        atMs: Math.max(...shown.map(([, { timeMs }]) => timeMs)),
+      });
+      outcome = { ...restored, failed: [...(lost ? outcome.failed : []), ...restored.failed] };
+    }
+    checkComplete(outcome);
+    if (outcome.planned.length === 0) context.stdout.write("No volume needs a restore.\n");
+  },
+});

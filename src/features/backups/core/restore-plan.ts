@@ -1,0 +1,108 @@
+import { NodeStatus_State, type Node, type Service } from "../../../model/generated/types.ts";
+import { LABELS } from "../../../model/labels/table.ts";
+import { displayName, nodeArgument } from "../../../model/node/node-name.ts";
+import { isInside } from "../../../model/task/directories.ts";
+import { namedVolumesOf, plainVolumeNamesOf } from "../../../model/task/named-volumes.ts";
+import { directoryPath } from "../../../manager/volumes/core/directories.ts";
+import {
+  currentHome,
+  hasCopy,
+  supersededIdsOf,
+  type VolumeView,
+} from "../../../manager/volumes/core/volume-view.ts";
+import { isInUse } from "../../../manager/volumes/core/copies.ts";
+import { usesByName } from "../../../manager/volumes/core/summaries.ts";
+
+/** Volumes that must be on one node, and the services that need them there. */
+export interface DataGroup {
+  readonly names: readonly string[];
+  readonly services: readonly Service[];
+}
+
+/** Returns the groups that contain the volumes. */
+export function dataGroupsOf(view: VolumeView, names: readonly string[]): readonly DataGroup[] {
+  const ties = [
+    ...view.services.all().flatMap((service) => tiesOf(view, service)),
+    ...names.map((name) => ({ names: [name, ...innerDirectories(view, name)], services: [] })),
+  ];
+  const groups: DataGroup[] = [];
+  for (const name of names) {
+    if (groups.some((group) => group.names.includes(name))) continue;
+    const [members, services] = [new Set([name]), new Set<Service>()];
+    for (const member of members) {
+      for (const tie of ties.filter((each) => each.names.includes(member))) {
+        for (const other of tie.names) if (currentHome(view, other)) members.add(other);
+        for (const service of tie.services) services.add(service);
+      }
+    }
+    groups.push({ names: [...members], services: [...services] });
+  }
+  return groups;
+}
+
+function tiesOf(view: VolumeView, service: Service): readonly DataGroup[] {
+  const { task, annotations, replicated } = service.spec;
+  if (!replicated) return [];
+  const shared = [
+    ...plainVolumeNamesOf(task),
+    ...(LABELS.volumeGroup.read(annotations.labels)?.names ?? []),
+  ];
+  // Only tasks know the volumes that have a slot in their name.
+  const ofTasks = view.tasks
+    .ofService(service.id)
+    .map((each) => namedVolumesOf(each).map(({ name }) => name));
+  return [shared, ...ofTasks].flatMap((names) =>
+    names.length > 0 ? { names, services: [service] } : [],
+  );
+}
+
+/** Returns the directories whose files a restore of this one replaces too. */
+export function innerDirectories(view: VolumeView, name: string): readonly string[] {
+  const [path, nodeId] = [directoryPath(view, name), view.homes.get(name)?.nodeId];
+  if (path === "") return [];
+  return view.homes
+    .all()
+    .filter((home) => home.name !== name && home.path !== "" && isInside(home.path, path))
+    .filter(
+      (home) =>
+        home.nodeId === nodeId ||
+        (view.backupOf?.(home.name)?.parent === name && !readyHome(view, home.name)),
+    )
+    .map((home) => home.name);
+}
+
+export function readyHome(view: VolumeView, name: string): Node | undefined {
+  const node = view.nodes.get(currentHome(view, name)?.nodeId ?? "");
+  return node?.status.state === NodeStatus_State.READY ? node : undefined;
+}
+
+/** A copy that is not known to be stale may be newer than the backup, so the user must decide. */
+export function survivorProblem(view: VolumeView, name: string): string | undefined {
+  // If the volume has left a node since its backup there, that node's copy has later writes.
+  const isLater = (id: string): boolean =>
+    id === view.backupOf?.(name)?.nodeId && id !== currentHome(view, name)?.nodeId;
+  const superseded = supersededIdsOf(view, name).filter((id) => !isLater(id));
+  const node = view.nodes
+    .all()
+    .filter(({ id, status }) => status.state === NodeStatus_State.READY && !superseded.includes(id))
+    .find(({ id }) => hasCopy(view, id, name) === true);
+  return (
+    node &&
+    `${displayName(node)} has a copy that may be newer than the backup: use it with "skein volume choose ${name} ${nodeArgument(view, node.id)}", or run "skein volume restore ${name}"`
+  );
+}
+
+/** Names the services that run on the target's copies, or on the homes that it replaces. */
+export function restartedServices(
+  view: VolumeView,
+  names: readonly string[],
+  target: Node,
+): readonly string[] {
+  const uses = usesByName(view);
+  const running = names
+    .flatMap((name) => uses.get(name) ?? [])
+    .filter(
+      (use) => isInUse(use) && [target.id, readyHome(view, use.name)?.id].includes(use.task.nodeId),
+    );
+  return [...new Set(running.map(({ service }) => service.spec.annotations.name))];
+}

@@ -1,0 +1,56 @@
+import { orPrecondition } from "../../../../manager/validation/refuse.ts";
+import type { RestoreProgress, RestoreVolumesRequest } from "../../../../model/generated/types.ts";
+import { displayName } from "../../../../model/node/node-name.ts";
+import { firstWithRoom, followerTasks } from "../../../volumes/manager/choose-target.ts";
+import type { CommandCall } from "../../../volumes/manager/command-call.ts";
+import { optionalNode } from "../../../../manager/control-api/volumes.ts";
+import { volumeView } from "../../../../manager/volumes/volume-records.ts";
+import { partialText, planOn, restoredVolume, type GroupPlan } from "../../core/group-plan.ts";
+import type { ChosenBackup } from "../../core/instants.ts";
+import { restartedServices, type DataGroup } from "../../core/restore-plan.ts";
+import { restoreTargets } from "../../core/restore-targets.ts";
+import { accessOf } from "../backup-call.ts";
+import type { BackupSeams } from "../seams.ts";
+import { isReadOnly } from "../settings.ts";
+
+export interface RestoreCall extends CommandCall {
+  readonly seams: BackupSeams;
+  readonly request: RestoreVolumesRequest;
+  readonly report: (progress: Partial<RestoreProgress>) => void;
+}
+
+/** Chooses the node, and reports the plan. Changes nothing. */
+export async function planGroup(
+  call: RestoreCall,
+  backups: readonly ChosenBackup[],
+  group: DataGroup,
+): Promise<GroupPlan> {
+  const { store, request, clock, report } = call;
+  const found = backups.map(({ name, source, snapshot }) => ({
+    snapshot,
+    repository: accessOf(call, source),
+    isRehearsal: store.view(isReadOnly),
+    ...orPrecondition(store.view((tx) => restoredVolume(volumeView(tx), name, source))),
+  }));
+  const names = [...new Set(found.flatMap(({ name, inner }) => [name, ...Object.keys(inner)]))];
+  const tasks = followerTasks({ names, services: group.services }, clock.wallMs());
+  const { nodes, warning: unfit } = store.view((tx) => {
+    const needs = { names, group: group.names, tasks, node: optionalNode(tx, request.nodeId) };
+    return orPrecondition(restoreTargets(volumeView(tx), needs));
+  });
+  const copies = found.flatMap(({ name, path, snapshot }) =>
+    path === "" ? { name, bytes: snapshot.bytes } : [],
+  );
+  const target = await firstWithRoom(call, nodes, { copies, nodeId: "", replace: false });
+  return store.view((tx) => {
+    const view = volumeView(tx);
+    const plan = orPrecondition(planOn(view, request, { items: found, names, target }));
+    const note = unfit || partialText(view, names, group);
+    const services = restartedServices(view, names, target);
+    for (const { name, snapshot, warning } of backups) {
+      const message = [warning, note].filter(Boolean).join("; ");
+      report({ step: "planned", name, snapshot, hostname: displayName(target), services, message });
+    }
+    return plan;
+  });
+}

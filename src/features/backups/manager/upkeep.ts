@@ -1,0 +1,87 @@
+import { errorCodeOf } from "../../../base/errors.ts";
+import { precondition } from "../../../manager/validation/refuse.ts";
+import { BACKUP_RECORDS } from "../../../manager/volumes/backup-records.ts";
+import { dataSinceMs } from "../../../manager/volumes/volume-records.ts";
+import { lastTimesOfEarlierData } from "../core/earlier-data.ts";
+import { accessOf, attempt, listBackups, type BackupCall } from "./backup-call.ts";
+import { changeRecord } from "./records.ts";
+import type { Saved } from "./save-volumes.ts";
+import { settingsOf } from "./settings.ts";
+
+const VERIFY_INTERVAL_MS = 7 * 24 * 3_600_000;
+const VERIFY_PERCENT = 10;
+
+/** Returns true if the repository is intact. The caller must have its turn. */
+export async function verifyBackup(
+  call: BackupCall,
+  name: string,
+  percent: number,
+): Promise<boolean> {
+  const { store, seams, clock, report } = call;
+  report({ name, step: "verifying" });
+  const verifyError = await attempt(call, [name], async (inner) => {
+    const access = accessOf(call, name);
+    const last = store.view((tx) => BACKUP_RECORDS.get(tx, name)?.last);
+    const snapshots = await listBackups(inner, access);
+    if (last && !snapshots.some(({ timeMs }) => timeMs >= last.timeMs))
+      precondition(`the latest backup is missing from ${access.url}: run "skein backups run"`);
+    await seams.open(access).verify(percent, inner.signal);
+  });
+  const verifiedMs = Math.floor(clock.wallMs());
+  await call.update((tx) => changeRecord(tx, name, () => ({ verifyError, verifiedMs })));
+  if (verifyError === "") report({ name, step: "verified" });
+  return verifyError === "";
+}
+
+/**
+ * Verifies and prunes the repositories of a group whose backups a saved state names. If another run
+ * has reached the group since, that run does it, after it has saved its own state.
+ */
+export async function maintainGroup(call: BackupCall, group: readonly Saved[]): Promise<void> {
+  const { store, turns, signal } = call;
+  const names = group.map(({ name }) => name);
+  const isLatest = ({ name, last }: Saved): boolean =>
+    store.view((tx) => BACKUP_RECORDS.get(tx, name)?.last?.id) === last.id;
+  if (turns.isTaken(names) || !group.every(isLatest)) return;
+  await turns.during(names, signal, async () => {
+    // A first backup leaves nothing to prune, and each start of restic derives a key for half a second.
+    for (const { name, isFirst } of group.toReversed())
+      if (!isFirst) await maintain(call, name, names.at(-1));
+  });
+}
+
+/**
+ * `lastOfGroup` is uploaded last, so it has only the instants of complete runs. The others keep those
+ * too, although failed runs count toward their own retention.
+ */
+async function maintain(call: BackupCall, name: string, lastOfGroup = name): Promise<void> {
+  const { store, seams, locks, clock, report } = call;
+  const stored = store.view((tx) => BACKUP_RECORDS.get(tx, name));
+  if (!stored) return;
+  // A sample could miss the damage that an earlier verification found.
+  const percent = stored.verifyError === "" ? VERIFY_PERCENT : 100;
+  const isDue = percent === 100 || clock.wallMs() > stored.verifiedMs + VERIFY_INTERVAL_MS;
+  if (isDue && !(await verifyBackup(call, name, percent))) return;
+  // A restore may be reading an old backup.
+  if (locks.has(name)) return;
+  report({ name, step: "pruning" });
+  const { keep } = store.view(settingsOf);
+  const sinceMs = store.view((tx) => dataSinceMs(tx, name));
+  const pruneError = await attempt(call, [name], async (inner) => {
+    const complete =
+      name === lastOfGroup ? [] : await listBackups(inner, accessOf(call, lastOfGroup));
+    await seams
+      .open(accessOf(call, name))
+      .prune(keep, inner.signal, (snapshots) => [
+        ...complete.map(({ timeMs }) => timeMs),
+        ...lastTimesOfEarlierData(snapshots, sinceMs),
+      ])
+      .catch((error: unknown) => {
+        // The lock of a host that has crashed expires, and a later run prunes.
+        if (inner.signal.aborted || errorCodeOf(error) !== "aborted") throw error;
+        call.log.warn("a repository is locked, not pruning", { volume: name });
+      });
+  });
+  if (pruneError !== stored.pruneError)
+    await call.update((tx) => changeRecord(tx, name, () => ({ pruneError })));
+}

@@ -1,0 +1,177 @@
+import { refuse, type CommandContext } from "../../../../cli/command.ts";
+import { canaryOf, type Service, type ServiceSpec } from "../../../../cli/engine-api/service.ts";
+import { isScheduled } from "../../../../cli/progress/assess.ts";
+import { isCurrent } from "../../../../cli/progress/task-failure.ts";
+import { observe } from "../../../../cli/progress/wait.ts";
+import { readProjectOrName, type ProjectFlags } from "../files/read-project.ts";
+import { isLive, waitForTasks } from "../stack/remove-stack.ts";
+import type { ServiceChange } from "../stack/service-change.ts";
+import { listStackObjects } from "../stack/stack-labels.ts";
+import { allDependencies } from "../up/plan-up.ts";
+import { composeNameOf, isJobService } from "../up/project-services.ts";
+import { rollOut } from "../up/rollout.ts";
+import { hasExited } from "../up/service-state.ts";
+import { StackObserver } from "../up/stack-observer.ts";
+import { applyUnlessChanged } from "../up/start-service.ts";
+import { stopOrder, withDependencies, withDependents, type Services } from "../../core/up/order.ts";
+import { ownerOf } from "../../core/up/pre-start-jobs.ts";
+import { forced, planProject } from "../plan/plan-project.ts";
+import { runConcurrently } from "../../../../system/async/run-concurrently.ts";
+import { withProject } from "../releases/project-lock.ts";
+import { inOrder } from "../releases/release-services.ts";
+import { refuseUndeployed, tasksOf } from "./containers.ts";
+import { isStopped, startedSpec, stoppedSpec } from "./stopped-spec.ts";
+
+const NS_PER_S = 1e9;
+const DEFAULT_GRACE_S = 10;
+
+type Command = "stop" | "start" | "restart";
+
+interface Flags extends ProjectFlags {
+  readonly noDeps?: boolean;
+  readonly takeLock?: boolean;
+  readonly timeout?: number;
+  readonly waitTimeout?: number;
+}
+
+/** Stops, starts or restarts deployed services. The files select and order them. */
+export async function changeState(
+  outer: CommandContext,
+  command: Command,
+  flags: Flags,
+  keys: readonly string[],
+): Promise<void> {
+  const { stack, project } = await readProjectOrName(outer, flags, command, keys);
+  const graph: Services = project?.model.services ?? new Map();
+  const timeout = flags.waitTimeout ? flags.waitTimeout * NS_PER_S : undefined;
+  const options = { command, timeout, takeLock: flags.takeLock };
+  await withProject(outer, stack, options, async (held, context) => {
+    const existing = await listStackObjects<Service>(context.client, "services", stack);
+    const deployed = new Map(existing.map((each) => [composeNameOf(stack, each), each]));
+    // A script can run `stop web` before every `up`, also before the first.
+    const isKnown = (key: string): boolean =>
+      deployed.has(key) || (command === "stop" && graph.has(key));
+    for (const key of keys) if (!isKnown(key)) refuseUndeployed(stack, key);
+    if (deployed.size === 0 && command !== "stop")
+      refuse(`project ${stack} is not deployed: run 'skein up'`);
+    const selected = keys.length > 0 ? select(command, flags, graph, keys) : undefined;
+    const isEnabled = (key: string): boolean => !project || graph.has(ownerOf(key));
+    const targets = [...deployed].filter(([key]) => selected?.has(key) ?? isEnabled(key));
+    for (const [, service] of targets) await checkService(context, command, flags, service);
+    if (command === "stop") return stopServices(context, stack, graph, new Map(targets));
+    const changes = new Map<string, ServiceChange>();
+    for (const [key, service] of targets) {
+      const change = await planStart(context, command, service, keys.includes(key));
+      if (!change) continue;
+      if (command === "start" && graph.get(key)?.deploy?.replicas === 0)
+        context.stderr.write(`Not starting ${key}: the files give it 0 replicas\n`);
+      else changes.set(key, change);
+    }
+    // Without the cluster's state, the plan only orders the changes.
+    const { steps } = planProject(inOrder(changes, allDependencies(graph)), undefined, new Map());
+    const restarts = steps.map((step) => ({ ...step, action: "restart" as const }));
+    await rollOut(context, restarts, {
+      observer: new StackObserver(context.client, stack),
+      held,
+      timeout,
+      command: ["compose", command, ...keys].join(" "),
+      promotes: command === "restart",
+    });
+  });
+}
+
+function select(
+  command: Command,
+  { noDeps }: Flags,
+  graph: Services,
+  keys: readonly string[],
+): ReadonlySet<string> {
+  if (command === "start") return withDependencies(graph, keys);
+  return command === "stop" || noDeps === true
+    ? new Set(keys)
+    : withDependents(graph, keys, ({ restart }) => restart);
+}
+
+async function checkService(
+  { client, stderr }: CommandContext,
+  command: Command,
+  { timeout = 0 }: Flags,
+  service: Service,
+): Promise<void> {
+  const {
+    Spec: { Name: name = "", TaskTemplate: task },
+    UpdateStatus: update,
+  } = service;
+  const grace =
+    Number(task.ContainerSpec?.StopGracePeriod ?? DEFAULT_GRACE_S * NS_PER_S) / NS_PER_S;
+  if (timeout > grace)
+    refuse(
+      `--timeout: ${name} would be killed after ${grace} s: deploy a longer stop_grace_period, or omit the flag`,
+    );
+  if (isJobService(service) || (update?.State !== "paused" && canaryOf(update) === undefined))
+    return;
+  // A script pauses its update by ending.
+  if (hasExited(await observe(client, service.ID))) return;
+  const problem = `the update of ${name} is unfinished, and all new tasks get its settings`;
+  if (command === "restart")
+    refuse(`${problem}: finish it first, or run 'skein service rollback ${name}'`);
+  if (command === "stop") stderr.write(`WARNING: ${problem}\n`);
+}
+
+async function stopServices(
+  context: CommandContext,
+  stack: string,
+  graph: Services,
+  targets: ReadonlyMap<string, Service>,
+): Promise<void> {
+  for (const group of [[...targets.keys()].filter((key) => !graph.has(key)), ...stopOrder(graph)]) {
+    const members = group.flatMap((key) => targets.get(key) ?? []);
+    await runConcurrently(
+      context.interrupt,
+      members.map((each) => (interrupt) => stopService({ ...context, interrupt }, stack, each)),
+    );
+  }
+}
+
+async function stopService(
+  context: CommandContext,
+  stack: string,
+  service: Service,
+): Promise<void> {
+  const { ID: id, Spec: spec } = service;
+  const tasks = await tasksOf(context, id);
+  // Any update would run a finished job again.
+  if (isJobService(service) && !isScheduled(service) && !tasks.some(isLive)) return;
+  if (!isStopped(spec) || tasks.some(isCurrent)) {
+    context.stdout.write(`Stopping service ${spec.Name ?? id}\n`);
+    await applyUnlessChanged(context, changeOf(service, stoppedSpec(spec)));
+  }
+  // A task may have been replaced since the first list.
+  const running = (await tasksOf(context, id)).filter(({ NodeID: node }) => node);
+  if (isScheduled(service) && running.some(isLive))
+    context.stderr.write(
+      `Letting the current run finish: to end it, run 'skein down ${composeNameOf(stack, service)}' instead\n`,
+    );
+  await waitForTasks(context, stack, running, { timeout: undefined, command: "the same command" });
+}
+
+/** Returns undefined if the service is left as it is. */
+async function planStart(
+  context: CommandContext,
+  command: Command,
+  service: Service,
+  isNamed: boolean,
+): Promise<ServiceChange | undefined> {
+  const tasks = await tasksOf(context, service.ID);
+  const isIdle = !tasks.some(isCurrent);
+  const isForced = isJobService(service)
+    ? isNamed && isIdle && !isScheduled(service)
+    : tasks.length > 0 && (command === "restart" || isIdle);
+  const change = changeOf(service, startedSpec(service.Spec));
+  if (isForced) return forced(change);
+  return isStopped(service.Spec) ? change : undefined;
+}
+
+function changeOf(current: Service, spec: ServiceSpec): ServiceChange {
+  return { spec, current, isSame: false, headers: {} };
+}

@@ -1,0 +1,154 @@
+import { ok } from "../../../../base/result.ts";
+import { defineCommand, refuse, type CommandContext } from "../../../../cli/command.ts";
+import type { Service } from "../../../../cli/engine-api/service.ts";
+import { listFlag, switchFlag } from "../../../../cli/flags/flag.ts";
+import { cut } from "../../../../cli/notation/key-value.ts";
+import { newEnvironment } from "../../../../cli/spec/environment.ts";
+import { readProject, type Project } from "../files/read-project.ts";
+import { PROJECT_FLAGS, TAKE_LOCK_FLAG } from "../project-flags.ts";
+import { listStackObjects } from "../stack/stack-labels.ts";
+import { selectServices, withServices } from "../up/up-project.ts";
+import { buildProject, localImages } from "../images/build-project.ts";
+import { withProject } from "../releases/project-lock.ts";
+import { NULL_OUTPUT } from "../../../../cli/progress/wait.ts";
+import { defaultImageName } from "../../core/project/image.ts";
+import { ownerOf, withPreStartJobs } from "../../core/up/pre-start-jobs.ts";
+import { planBuild } from "../images/bake-file.ts";
+import { pullAndInspect } from "../../../images/cli/inspect-image.ts";
+import { ProjectPins } from "../images/project-pins.ts";
+import { canonicalImage } from "../../../../model/images/pins.ts";
+import { isStoredImage } from "../../../../model/images/reference.ts";
+
+const SHARED = { usage: "[OPTIONS] [SERVICE...]", arity: { least: 0, most: Infinity } };
+const quiet = switchFlag("quiet", "Print nothing to stdout", { short: "q" });
+
+export const build = defineCommand({
+  ...SHARED,
+  name: "build",
+  summary: "Build the project's images into the cluster's store",
+  details: "Changes no service.",
+  examples: [["skein compose build --pull web", "Build one image on the latest base image"]],
+  seeAlso: ["skein compose up --no-build   deploy the images that were built last"],
+  flags: {
+    ...PROJECT_FLAGS,
+    buildArg: listFlag(
+      "build-arg",
+      "Set an argument: NAME=VALUE, or NAME to pass it on",
+      ok<string>,
+    ),
+    noCache: switchFlag("no-cache", "Run every step again"),
+    pull: switchFlag("pull", "Pull newer base images"),
+    quiet,
+    takeLock: TAKE_LOCK_FLAG,
+    withDependencies: switchFlag("with-dependencies", "Include the services' dependencies"),
+  },
+  run: async (context, flags, keys) => {
+    const project = await readProject(context, flags, keys);
+    const named = selectServices(project, { services: keys, noDeps: !flags.withDependencies });
+    const args = newEnvironment([], flags.buildArg ?? [], context.env)
+      .map((each) => cut(each, "="))
+      .flatMap(([name, value]) => (value === undefined ? [] : [[name, value] as const]));
+    const overrides = {
+      ...(flags.noCache && { no_cache: true }),
+      ...(flags.pull && { pull: true }),
+    };
+    const services = new Map(project.model.services);
+    for (const [key, { build: old, ...service }] of services) {
+      if (!old) continue;
+      const settings = { ...old, ...overrides, args: new Map([...(old.args ?? []), ...args]) };
+      services.set(key, { ...service, build: settings });
+    }
+    const selected = new Set([...named].filter((key) => services.get(key)?.build));
+    if (selected.size === 0) context.stderr.write("No services to build\n");
+    await withProject(
+      quieted(context, flags),
+      project.name,
+      { command: "build", takeLock: flags.takeLock },
+      (_held, inner) =>
+        buildProject(inner, withServices(project, services), { selected, noBuild: false }),
+    );
+    if (args.length > 0)
+      context.stderr.write(
+        "To deploy these images, use 'skein up --no-build': otherwise they are built again without --build-arg\n",
+      );
+  },
+});
+
+export const pull = defineCommand({
+  ...SHARED,
+  name: "pull",
+  summary: "Fetch the latest images for the next up",
+  details: "Looks up each tag again, and pulls it on the manager. Changes no service.",
+  examples: [["skein compose pull db", "Let the next up update the database's image"]],
+  seeAlso: ["skein compose up --pull always   pull and deploy"],
+  flags: {
+    ...PROJECT_FLAGS,
+    ignoreBuildable: switchFlag("ignore-buildable", "Skip services with build"),
+    ignorePullFailures: switchFlag(
+      "ignore-pull-failures",
+      "Exit with 0 if an image cannot be pulled",
+    ),
+    includeDeps: switchFlag("include-deps", "Include the services' dependencies"),
+    quiet,
+    takeLock: TAKE_LOCK_FLAG,
+    withRegistryAuth: switchFlag(
+      "with-registry-auth",
+      "Use the registry's credentials from docker's config.json",
+    ),
+  },
+  run: async (outer, flags, keys) => {
+    const project = await readProject(outer, flags, keys);
+    const named = selectServices(project, { services: keys, noDeps: !flags.includeDeps });
+    const { withRegistryAuth = false } = flags;
+    await withProject(
+      quieted(outer, flags),
+      project.name,
+      { command: "pull", takeLock: flags.takeLock },
+      async (held, context) => {
+        if (!held.record)
+          refuse(
+            "The managers cannot record images: upgrade them, or use 'skein up --pull always'",
+          );
+        const services = await listStackObjects<Service>(context.client, "services", project.name);
+        const pins = new ProjectPins(context, held.record.images, services, {
+          withRegistryAuth,
+          trust: held.trust,
+        });
+        for (const [tag, isBuildable] of pullableTags(project, named)) {
+          if (isBuildable && flags.ignoreBuildable === true) continue;
+          const pin = (await pins.pull(tag)) ? pins.get(tag) : undefined;
+          const problem = `cannot pull ${tag}: check its name, or add --with-registry-auth`;
+          if (pin) {
+            await pullAndInspect(context, pin.reference, withRegistryAuth);
+            context.stdout.write(`${pin.reference}\n`);
+          } else if (isBuildable || flags.ignorePullFailures === true)
+            context.stderr.write(`WARNING: ${problem}\n`);
+          else refuse(problem);
+        }
+        await held.update({ images: pins.recorded });
+        await pins.tagOnManager();
+      },
+    );
+  },
+});
+
+/** Maps each tag that a registry may have to true if the project can also build it. */
+function pullableTags(project: Project, named: ReadonlySet<string>): ReadonlyMap<string, boolean> {
+  const local = localImages(project, planBuild(project));
+  const defaults = [...project.model.services.keys()].map((key) =>
+    defaultImageName(project.name, key),
+  );
+  const tags = new Map<string, boolean>();
+  for (const [key, { image = "", pull_policy: policy = "" }] of withPreStartJobs(
+    project.model.services,
+  )) {
+    const isOwn =
+      isStoredImage(image) || defaults.includes(image) || ["never", "build"].includes(policy);
+    if (named.has(ownerOf(key)) && !isOwn) tags.set(canonicalImage(image), local.has(key));
+  }
+  return tags;
+}
+
+function quieted(context: CommandContext, flags: { readonly quiet?: boolean }): CommandContext {
+  return flags.quiet === true ? { ...context, stdout: NULL_OUTPUT } : context;
+}

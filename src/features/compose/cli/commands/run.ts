@@ -1,0 +1,218 @@
+import { randomBytes } from "node:crypto";
+import { servicePath } from "../../../../cli/client/services.ts";
+import { defineCommand, orRefuse, refuse, type CommandContext } from "../../../../cli/command.ts";
+import type { Service, ServiceSpec } from "../../../../cli/engine-api/service.ts";
+import { listFlag, switchFlag, textFlag, valueFlag } from "../../../../cli/flags/flag.ts";
+import type { FlagValues } from "../../../../cli/flags/parse-flags.ts";
+import { parseLabel } from "../../../../cli/notation/key-value.ts";
+import { parseShellWords } from "../../../../cli/notation/shell-words.ts";
+import { newEnvironment } from "../../../../cli/spec/environment.ts";
+import { IMAGE_FLAGS } from "../compose-up.ts";
+import { readProject, type Project } from "../files/read-project.ts";
+import { PROJECT_FLAGS, TAKE_LOCK_FLAG } from "../project-flags.ts";
+import { selectServices, upProject } from "../up/up-project.ts";
+import { PROCESS_FLAGS, streamsOf, type Streams } from "./attach.ts";
+import { containerIdOf } from "./containers.ts";
+import { attachToJob, untilStarted } from "./one-off-session.ts";
+import { oneOffSpec } from "./one-off-spec.ts";
+import { checkFeatureSupport } from "../../../../cli/spec/feature-support.ts";
+import { LABELS } from "../../../../model/labels/table.ts";
+import { planService } from "../stack/service-change.ts";
+import { composeNameOf } from "../up/project-services.ts";
+import { executeUp } from "../up/plan-up.ts";
+import { ownerOf } from "../../core/up/pre-start-jobs.ts";
+import { withDeadline } from "../../../../system/async/deadline.ts";
+import { refuseWindows } from "../up/laptop-hints.ts";
+import { parsePublish } from "../../../../cli/flags/publish.ts";
+import { labelPorts } from "../../../../cli/spec/publish-labels.ts";
+import { mountOf } from "../stack/container-spec.ts";
+import { listStackObjects } from "../stack/stack-labels.ts";
+import { reviewSpecs } from "../releases/project-trust.ts";
+import { nodeWithMounts, nodeWithPaths, parseVolume } from "./run-mounts.ts";
+import { hasDeployersImage } from "../../../../model/labels/stack-labels.ts";
+
+/** After this, the removal is left to the leader. */
+const DISCARD_MS = 5_000;
+
+// After `run`, Compose reads -p as a port.
+const { short: _short, ...projectName } = PROJECT_FLAGS.projectName;
+
+const FLAGS = {
+  ...PROJECT_FLAGS,
+  projectName,
+  ...PROCESS_FLAGS,
+  ...IMAGE_FLAGS,
+  entrypoint: valueFlag("entrypoint", "Override the entrypoint", parseShellWords, {
+    takes: "command",
+  }),
+  label: listFlag("label", "Set a label of the container", parseLabel, { short: "l" }),
+  name: textFlag("name", "Name of the job, after PROJECT_ (default SERVICE-run-ID)"),
+  noDeps: switchFlag("no-deps", "Do not deploy the service's dependencies"),
+  publish: listFlag("publish", "Publish a port, as [ADDRESS:]PUBLISHED:TARGET", parsePublish, {
+    short: "p",
+  }),
+  rm: switchFlag("rm", "Remove the container afterwards; always in effect"),
+  servicePorts: switchFlag("service-ports", "Publish the service's ports", { short: "P" }),
+  takeLock: TAKE_LOCK_FLAG,
+  useAliases: switchFlag("use-aliases", "Answer to the service's names on its networks"),
+  volume: listFlag("volume", "Mount a volume or a path, as SOURCE:TARGET[:ro]", parseVolume, {
+    short: "v",
+  }),
+} as const;
+
+export const run = defineCommand({
+  name: "run",
+  usage: "[OPTIONS] SERVICE [COMMAND] [ARG...]",
+  summary: "Run a command in a new container of a service",
+  details:
+    "Deploys the service's dependencies, then runs one container as the files describe it, on the " +
+    "node with the service's data. Exits with the command's exit code. The cluster removes the " +
+    "container 30 s after a lost connection, or with --detach, an hour after it has ended.",
+  examples: [
+    ["skein compose run web rake db:migrate", "Migrate with the new code, before it is deployed"],
+    ["skein compose run --no-deps --entrypoint sh web", "Open a shell"],
+    ["skein compose run -v ./out:/out web tar cf /out/a.tar /data", "Mount a path of this node"],
+  ],
+  seeAlso: ["skein compose exec   use a running container"],
+  arity: { least: 1, most: Infinity },
+  interspersed: false,
+  flags: FLAGS,
+  run: async (context, flags, [key = "", ...words]) => {
+    const command = words[0] === "--" ? words.slice(1) : words;
+    // The command's output may be a dump, so progress goes to stderr.
+    const id = await createJob({ ...context, stdout: context.stderr }, key, {
+      ...flags,
+      ...streamsOf(context, flags),
+      command,
+    });
+    let isKept = false;
+    try {
+      if (flags.detach === true) {
+        context.stdout.write(`${containerIdOf(await untilStarted(context, id))}\n`);
+        isKept = true;
+      } else await attachToJob(context, id, streamsOf(context, flags));
+    } finally {
+      const discard = (signal: AbortSignal): Promise<void> =>
+        context.client.discard(servicePath(id), signal);
+      if (!isKept)
+        await withDeadline(context.clock, DISCARD_MS, new AbortController().signal, discard).catch(
+          () => undefined,
+        );
+    }
+  },
+});
+
+type RunRequest = FlagValues<typeof FLAGS> & Streams & { readonly command: readonly string[] };
+
+/** Refuses an invalid request before any dependency is deployed. */
+async function checkRequest(
+  context: CommandContext,
+  key: string,
+  request: RunRequest,
+): Promise<{ project: Project; current: Service | undefined; pathNodeId: string | undefined }> {
+  refuseWindows(context);
+  if (request.servicePorts === true && request.publish)
+    refuse("--publish and --service-ports conflict: use only one");
+  const project = await readProject(context, request, [key]);
+  selectServices(project, { services: [key], noDeps: true });
+  if (request.name !== undefined) checkName(project.model, request.name);
+  await checkFeatureSupport(context.client, {
+    Labels: { [LABELS.oneOff.key]: "attached" },
+    TaskTemplate: {},
+  });
+  const existing = await listStackObjects<Service>(context.client, "services", project.name);
+  const current = existing.find((each) => composeNameOf(project.name, each) === key);
+  if (request.servicePorts === true) checkPortsFree(key, current);
+  return {
+    project,
+    current,
+    pathNodeId: await nodeWithPaths(context, request.volume ?? [], current),
+  };
+}
+
+/** Flags such as `--volume` can give the job more rights than its service has. */
+async function refusePrivileges(
+  { client }: CommandContext,
+  key: string,
+  job: ServiceSpec,
+): Promise<void> {
+  const [privilege] = (await reviewSpecs(client, [job])).privileges.values();
+  if (privilege === undefined) return;
+  refuse(
+    `a deployer may have chosen the image of ${key}, and this job needs an admin (${privilege}): add --pull always, or name the image by digest`,
+  );
+}
+
+async function createJob(
+  context: CommandContext,
+  key: string,
+  request: RunRequest,
+): Promise<string> {
+  const { project, current, pathNodeId } = await checkRequest(context, key, request);
+  const { name = `${key}-run-${randomBytes(4).toString("hex")}`, publish, volume = [] } = request;
+  const published = publish && orRefuse(labelPorts(publish.flat(), {}));
+  const env = newEnvironment([], request.env ?? [], context.env).filter((each) =>
+    each.includes("="),
+  );
+  const hasHostname = project.model.services.get(key)?.hostname !== undefined;
+  let id = "";
+  await upProject(context, project, {
+    services: [key],
+    build: request.build,
+    pull: request.pull,
+    noBuild: request.noBuild ?? false,
+    noDeps: request.noDeps ?? false,
+    withRegistryAuth: request.withRegistryAuth ?? false,
+    takeLock: request.takeLock ?? false,
+    forceRecreate: false,
+    removeOrphans: false,
+    renewAnonVolumes: false,
+    timeout: undefined,
+    runInstead: async (prepared, up) => {
+      const deployed = new Map(
+        [...up.deployed].filter(([other]) => other !== key && ownerOf(other) !== key),
+      );
+      await executeUp(context, prepared, { ...up, deployed, isRelease: false }, () =>
+        Promise.resolve(),
+      );
+      const { spec, headers } = await planService(context, prepared, key, {
+        current: undefined,
+        resolveImage: "never",
+        trust: up.held.trust,
+      });
+      const nodeId = pathNodeId ?? (await nodeWithMounts(context, current));
+      const here = { ...prepared.stackContext, folder: context.folder };
+      const job = oneOffSpec(spec, {
+        ...request,
+        stack: project.name,
+        key,
+        name,
+        env,
+        nodeId,
+        hasHostname,
+        published,
+        mounts: volume.map((use) => mountOf(use, here)),
+      });
+      if (hasDeployersImage(spec.Labels)) await refusePrivileges(context, key, job);
+      ({ ID: id } = await context.client.post<{ ID: string }>("/services/create", job, {
+        headers,
+      }));
+    },
+  });
+  return id;
+}
+
+function checkName({ services, disabledServices }: Project["model"], name: string): void {
+  if (!/^[a-z\d]([\w.-]*[a-z\d])?$/i.test(name) || services.has(name) || disabledServices.has(name))
+    refuse("--name must consist of letters, digits and hyphens, and differ from all services");
+}
+
+function checkPortsFree(key: string, service: Service | undefined): void {
+  const port = service?.Spec.EndpointSpec?.Ports?.find(
+    (each) => each.PublishedPort && each.PublishMode !== "host",
+  );
+  if (port)
+    refuse(
+      `--service-ports: ${key} holds port ${port.PublishedPort}, even while it is stopped: run 'skein down ${key}' first`,
+    );
+}

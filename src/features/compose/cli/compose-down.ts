@@ -1,0 +1,55 @@
+import { defineCommand, PLAN_FLAG } from "../../../cli/command.ts";
+import { switchFlag } from "../../../cli/flags/flag.ts";
+import { readProjectOrName } from "./files/read-project.ts";
+import { downProject } from "./up/down-project.ts";
+import { PROJECT_FLAGS, TAKE_LOCK_FLAG } from "./project-flags.ts";
+
+export const down = defineCommand({
+  name: "down",
+  usage: "[OPTIONS] [SERVICE...]",
+  summary: "Remove the Compose project in this directory",
+  details:
+    "Stops each service before those that it depends on, then removes configs, secrets and " +
+    "networks. With -p and without -f, no file is read, and the whole stack is removed. From " +
+    "another machine, a terminal asks before --volumes deletes data.",
+  examples: [
+    ["skein compose down", "Remove the project and keep its data"],
+    ["skein compose down -v", "Delete its data too"],
+    ["skein compose down web", "Remove one service"],
+    ["skein compose down -p shop", "Remove a project without its files"],
+  ],
+  seeAlso: ["skein volume ls   list the volumes that remain"],
+  arity: { least: 0, most: Infinity },
+  flags: {
+    ...PROJECT_FLAGS,
+    removeOrphans: switchFlag("remove-orphans", "Also remove services that are not in the files"),
+    volumes: switchFlag(
+      "volumes",
+      "Also delete the volumes of the enabled services, on all nodes",
+      {
+        short: "v",
+      },
+    ),
+    plan: PLAN_FLAG,
+    takeLock: TAKE_LOCK_FLAG,
+    yes: switchFlag("yes", "Do not ask", { short: "y" }),
+  },
+  run: async (context, flags, services) => {
+    const {
+      removeOrphans = false,
+      volumes = false,
+      plan = false,
+      yes = false,
+      takeLock = false,
+    } = flags;
+    const { stack, project } = await readProjectOrName(context, flags, "down", services);
+    await downProject(context, stack, project, {
+      services,
+      removeOrphans,
+      volumes,
+      plan,
+      yes,
+      takeLock,
+    });
+  },
+});

@@ -1,0 +1,179 @@
+import { must } from "../../../../base/assert.ts";
+import {
+  isStoredImage,
+  splitReference,
+  storeReference,
+} from "../../../../model/images/reference.ts";
+import { refuse, type CommandContext } from "../../../../cli/command.ts";
+import type { Image, PushedImage } from "../../../../model/images/image-types.ts";
+import type { Project } from "../files/read-project.ts";
+import { planBuild, type BuildPlan } from "./bake-file.ts";
+import { withBuiltImages } from "./bake.ts";
+import { inspectOnBuilder, inspectOnManager } from "../../../images/cli/inspect-image.ts";
+import {
+  uploadImage,
+  withTag,
+  listImages,
+  needsSending,
+  pushImage,
+  sendLocalImage,
+  warnOfOtherPlatforms,
+} from "../../../images/cli/push-image.ts";
+import {
+  storeNameOf,
+  buildsOnClient,
+  type ImageInspection,
+} from "../../../images/cli/own-engine.ts";
+
+const BUILT_ELSEWHERE =
+  "was last built with another engine's cache, so its tasks are replaced even if its source is unchanged. --no-build avoids that";
+
+export interface BuildOptions {
+  /** The services that will be deployed. */
+  readonly selected: ReadonlySet<string>;
+  /** Uses the images that were pushed last. */
+  readonly noBuild: boolean;
+  /** Builds, but pushes nothing. */
+  readonly plan?: boolean;
+}
+
+export interface BuiltProject {
+  /** With the references of the images in the store. */
+  readonly project: Project;
+  /** By service. Undefined if the builder's engine does not have the image. */
+  readonly inspections: ReadonlyMap<string, ImageInspection | undefined>;
+}
+
+interface LocalImage {
+  /** The image's tag in the engine. */
+  readonly source: string;
+  /** Its name in the store. */
+  readonly name: string;
+  readonly isBuilt: boolean;
+}
+
+/**
+ * Builds the project's images and pushes them to the cluster's store, with the local images that
+ * must not be pulled.
+ */
+export async function buildProject(
+  context: CommandContext,
+  project: Project,
+  { selected, noBuild, plan: isPlan = false }: BuildOptions,
+): Promise<BuiltProject> {
+  const plan = planBuild(project);
+  const sources = [...localImages(project, plan)].filter(([key]) => selected.has(key));
+  const inspections = new Map<string, ImageInspection | undefined>();
+  if (sources.length === 0) return { project, inspections };
+  const stored = await listImages(context);
+  const images = [...new Set(sources.map(([, image]) => image))];
+  const fresh = images.filter((image) => !noBuild && plan.targets.has(image));
+  const foreign = await builtElsewhere(context, stored, fresh);
+  const services = new Map(project.model.services);
+  const pushed: PushedImage[] = [];
+  const referenceOf = async (local: LocalImage): Promise<string> => {
+    const { name, isBuilt } = local;
+    if (noBuild && isBuilt) return lastPushed(stored, name);
+    // An image has no digest before its push, so a changed one appears under its tag.
+    if (isPlan)
+      return (await isUnchanged(context, stored, local)) ? lastPushed(stored, name) : withTag(name);
+    const image = await push(context, local);
+    if (foreign.has(name) && findStored(stored, name)?.Digest !== image.Digest)
+      context.stderr.write(`${name} ${BUILT_ELSEWHERE}\n`);
+    pushed.push(image);
+    return image.Reference;
+  };
+  await withBuiltImages(context, project, fresh, async (privateTags) => {
+    for (const image of images) {
+      const source = privateTags.get(image) ?? image;
+      const name = await storeNameOf(context, project.name, image);
+      const reference = await referenceOf({ source, name, isBuilt: plan.targets.has(image) });
+      const inspection = await inspectOnBuilder(context, source);
+      for (const [key] of sources.filter(([, each]) => each === image)) {
+        const service = must(services.get(key), "the project has this service");
+        services.set(key, { ...service, image: reference });
+        inspections.set(key, inspection);
+      }
+    }
+  });
+  await warnOfOtherPlatforms(
+    context,
+    pushed,
+    (platforms) =>
+      `To include them, set build.platforms to [${platforms.join(", ")}]. The engine that builds then needs the containerd image store and QEMU`,
+  );
+  return { project: { ...project, model: { ...project.model, services } }, inspections };
+}
+
+function isUploaded(context: CommandContext, { isBuilt }: LocalImage): Promise<boolean> {
+  return isBuilt ? buildsOnClient(context) : context.client.isDeployer();
+}
+
+async function push(context: CommandContext, local: LocalImage): Promise<PushedImage> {
+  const { source, name, isBuilt } = local;
+  if (await isUploaded(context, local)) return uploadImage(context, source, name);
+  if (!isBuilt) await sendLocalImage(context, source);
+  return pushImage(context, name, { source });
+}
+
+async function isUnchanged(
+  context: CommandContext,
+  stored: readonly Image[],
+  local: LocalImage,
+): Promise<boolean> {
+  // The digest of an upload is unknown until the manager has read it.
+  if (await isUploaded(context, local)) return false;
+  if (!local.isBuilt && (await needsSending(context, local.source))) return false;
+  const last = findStored(stored, local.name);
+  return last !== undefined && wasPushedAs(context, local.source, last);
+}
+
+async function wasPushedAs(
+  context: CommandContext,
+  source: string,
+  { Digest: digest }: Image,
+): Promise<boolean> {
+  const digests = (await inspectOnManager(context, source))?.RepoDigests ?? [];
+  return digests.some((each) => each.endsWith(digest));
+}
+
+/** Maps services to images that no registry has. A service may use the image that another builds. */
+export function localImages({ model }: Project, plan: BuildPlan): ReadonlyMap<string, string> {
+  const sources = new Map(plan.images);
+  const builtByName = new Map<string, string>();
+  for (const [name, image] of [...plan.images].reverse()) {
+    for (const tag of [image, ...(model.services.get(name)?.build?.tags ?? [])])
+      builtByName.set(withTag(tag), image);
+  }
+  for (const [name, { image = "", pull_policy: policy }] of model.services) {
+    const isLocal = policy === "never" && !image.includes("@") && !isStoredImage(image);
+    const source = builtByName.get(withTag(image)) ?? (isLocal ? image : undefined);
+    if (source !== undefined && !sources.has(name)) sources.set(name, source);
+  }
+  return sources;
+}
+
+export function findStored(stored: readonly Image[], source: string): Image | undefined {
+  const { name, tag } = splitReference(withTag(source));
+  return stored.find(({ Name, Tags }) => Name === name && Tags.includes(tag));
+}
+
+function lastPushed(stored: readonly Image[], source: string): string {
+  const image = findStored(stored, source);
+  if (!image) refuse(`The cluster does not have the image ${source}: omit --no-build`);
+  return storeReference({ ...splitReference(withTag(source)), digest: image.Digest });
+}
+
+/** Returns the images whose stored version is not the last one that this manager's engine built. */
+async function builtElsewhere(
+  context: CommandContext,
+  stored: readonly Image[],
+  sources: readonly string[],
+): Promise<ReadonlySet<string>> {
+  const foreign = new Set<string>();
+  for (const source of (await buildsOnClient(context)) ? [] : sources) {
+    const last = findStored(stored, source);
+    if (last && !(await wasPushedAs(context, source, last))) foreign.add(source);
+  }
+  return foreign;
+}

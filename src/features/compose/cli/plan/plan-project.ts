@@ -1,0 +1,124 @@
+import { createHash } from "node:crypto";
+import { stringifyJson } from "../../../../base/json.ts";
+import type { Service } from "../../../../cli/engine-api/service.ts";
+import type { Observation } from "../../../../cli/progress/stall-detector.ts";
+import type { ServiceChange } from "../stack/service-change.ts";
+import { isJobService } from "../up/project-services.ts";
+import { hasExited, needsRetry } from "../up/service-state.ts";
+import {
+  planRollout,
+  type Decision,
+  type RolloutPlan,
+  type ServiceFacts,
+} from "../../core/up/plan-rollout.ts";
+import { serviceNameOf } from "../../../../model/labels/stack-labels.ts";
+import type { ProjectState, ReleaseDependency } from "../../../../model/generated/types.ts";
+import { LABELS } from "../../../../model/labels/table.ts";
+import type { OrderedChange } from "./plan-stack.ts";
+import { routeKeysOf } from "../../../../model/proxy/routes.ts";
+
+/** A service as the files or a release define it. */
+export interface WantedService extends Pick<ServiceFacts, "key" | "dependencies" | "isRecreated"> {
+  readonly change: ServiceChange;
+}
+
+interface ComparedService extends WantedService, ServiceFacts {
+  readonly name: string;
+  readonly before: Observation | undefined;
+}
+
+export type Step = ComparedService & Decision;
+
+export interface ProjectPlan extends RolloutPlan<ComparedService> {
+  readonly observed: ReadonlyMap<string, Observation>;
+}
+
+/** Returns the plan that `--plan` prints, and that `up` and `rollback` execute. Makes no request. */
+export function planProject(
+  wanted: readonly WantedService[],
+  record: ProjectState | undefined,
+  observed: ReadonlyMap<string, Observation>,
+): ProjectPlan {
+  const compared = wanted.map((each) => compare(each, observed));
+  const plan = planRollout(compared, record?.pending ?? []);
+  const steps = plan.steps.map((step) => {
+    if (step.force) return { ...step, change: forced(step.change) };
+    // An older manager would run the job for its new credentials.
+    const keepsLogin = !record && step.action === "keep" && step.kind === "job";
+    return keepsLogin ? { ...step, change: { ...step.change, headers: {} } } : step;
+  });
+  return { ...plan, steps, observed };
+}
+
+/** Marks the unselected jobs that a full deployment would run, so that `up` migrates after `up -V db`. */
+export function withDueJobs(
+  plan: ProjectPlan,
+  stack: string,
+  dependencies: readonly ReleaseDependency[],
+): ProjectPlan {
+  const { steps, observed } = plan;
+  const pending = new Map(plan.pending.map((each) => [each.service, each]));
+  const changed = new Set(steps.flatMap(({ key, action }) => (action === "keep" ? [] : key)));
+  const markDue = (key: string): boolean => {
+    const job = observed.get(serviceNameOf(stack, key))?.service;
+    if (!job || !isJobService(job) || steps.some((each) => each.key === key)) return false;
+    pending.set(key, {
+      service: key,
+      fingerprint: "",
+      staleGeneration: generationOf(job),
+      routes: [],
+    });
+    return true;
+  };
+  // The iteration also visits the keys that it adds.
+  for (const key of changed) {
+    for (const { service, on, condition, restart } of dependencies) {
+      if (on === key && restart && markDue(service)) changed.add(service);
+      if (service === key && condition === "service_completed_successfully" && markDue(on))
+        changed.add(on);
+    }
+  }
+  return { ...plan, pending: [...pending.values()] };
+}
+
+/** Returns the plan's requests, with dependencies first. */
+export function projectChanges({ steps }: ProjectPlan): readonly OrderedChange[] {
+  return steps.flatMap(({ action, change, after }) => {
+    const dependsOn = steps.flatMap(({ key, name }) => (after.has(key) ? name : []));
+    return action === "keep" ? [] : { ...change, dependsOn };
+  });
+}
+
+function compare(wanted: WantedService, all: ReadonlyMap<string, Observation>): ComparedService {
+  const { spec, current, isSame } = wanted.change;
+  const name = spec.Name ?? "";
+  const before = current && all.get(name);
+  const jobKind = LABELS.schedule.isSet(spec.Labels) ? "scheduled" : "job";
+  const kind = isJobService({ Spec: spec }) ? jobKind : "server";
+  const stateOf = (observation: Observation): ServiceFacts["state"] => {
+    if (!isSame) return "different";
+    if (kind === "scheduled" || !needsRetry(observation)) return "same";
+    return hasExited(observation) ? "exited" : "failed";
+  };
+  const hash = createHash("sha256").update(stringifyJson([current?.Version ?? {}, spec]));
+  return {
+    ...wanted,
+    name,
+    before,
+    kind,
+    routes: routeKeysOf(spec.Labels),
+    state: before ? stateOf(before) : "absent",
+    generation: current ? generationOf(current) : "",
+    fingerprint: hash.digest("base64url"),
+  };
+}
+
+function generationOf({ ID: id, JobStatus: job, Spec: spec }: Service): string {
+  return `${id}.${job?.JobIteration?.Index ?? 0}.${spec.TaskTemplate.ForceUpdate ?? 0}`;
+}
+
+export function forced(change: ServiceChange): ServiceChange {
+  const { TaskTemplate: task } = change.spec;
+  const ForceUpdate = Number(task.ForceUpdate ?? 0) + 1;
+  return { ...change, spec: { ...change.spec, TaskTemplate: { ...task, ForceUpdate } } };
+}

@@ -1,0 +1,86 @@
+import { deepEqual } from "../../../../base/object/deep-equal.ts";
+import {
+  makeProjectState,
+  type ProjectRecord,
+  type ProjectState,
+  type Release,
+  type ReleaseDependency,
+  type UpdateProjectRequest,
+} from "../../../../model/generated/types.ts";
+import { trustedState, withChange } from "../../../../model/projects/delegation.ts";
+import type { StackTrust } from "../../core/up/stack-trust.ts";
+
+export interface RecordWriter {
+  send(update: Partial<UpdateProjectRequest>): Promise<void>;
+  confirm(): Promise<void>;
+}
+
+/** A project's record during one command. Without a writer, changes stay in memory. */
+export class HeldProject {
+  /** The releases before this command, oldest first. */
+  readonly releases: readonly Release[];
+  /** Set for an admin's command in a project that deployers change too. */
+  readonly trust: StackTrust | undefined;
+  readonly #writer: RecordWriter | undefined;
+  #states: { readonly state: ProjectState; readonly adminState?: ProjectState } | undefined;
+
+  constructor(project: ProjectRecord | undefined, writer?: RecordWriter, trust?: StackTrust) {
+    const adminState = trust && project?.adminState;
+    this.#states = project && {
+      state: project.state ?? makeProjectState(),
+      ...(adminState && { adminState }),
+    };
+    this.releases = project?.releases ?? [];
+    this.trust = trust;
+    this.#writer = writer;
+  }
+
+  /** Undefined if the managers keep no records. */
+  get record(): ProjectState | undefined {
+    const { state, adminState } = this.#states ?? {};
+    return state && adminState && this.trust
+      ? trustedState({ state, adminState }, this.trust)
+      : state;
+  }
+
+  /** The images that a deployer's command would use. */
+  get deployersImages(): ProjectState["images"] {
+    return this.#states?.state.images ?? [];
+  }
+
+  /** Replaces the given lists. */
+  async update(lists: Partial<ProjectState>): Promise<void> {
+    const before = this.#states;
+    this.#apply(lists);
+    if (!deepEqual(before, this.#states)) await this.#writer?.send({ ...this.#states });
+  }
+
+  /** Begins this command's release or sets its result, and replaces the given lists atomically. */
+  async report(
+    release: Release,
+    lists: Partial<ProjectState>,
+    dependencies: readonly ReleaseDependency[],
+  ): Promise<void> {
+    this.#apply(lists);
+    await this.#writer?.send({ ...this.#states, release, dependencies });
+  }
+
+  async remove(): Promise<void> {
+    this.#states &&= { state: makeProjectState() };
+    await this.#writer?.send({ clear: true });
+  }
+
+  /** Rejects if the lock is lost, as after a laptop's sleep. Call it before a change. */
+  async confirm(): Promise<void> {
+    await this.#writer?.confirm();
+  }
+
+  #apply(lists: Partial<ProjectState>): void {
+    const { record, trust } = this;
+    if (!record) return;
+    const next = { ...record, ...lists };
+    const { state = next, adminState } = this.#states ?? {};
+    this.#states =
+      adminState && trust ? withChange({ state, adminState }, next, trust) : { state: next };
+  }
+}

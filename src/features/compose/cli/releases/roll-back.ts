@@ -1,0 +1,174 @@
+import { serviceSpec } from "../../../../api/json/service-spec/service-spec-json.ts";
+import { stackProblem } from "../../../../api/json/stack-check-json.ts";
+import { reasonOf } from "../../../../base/errors.ts";
+import { refuse, type CommandContext } from "../../../../cli/command.ts";
+import type { Service, ServiceSpec } from "../../../../cli/engine-api/service.ts";
+import type { Observation } from "../../../../cli/progress/stall-detector.ts";
+import { registryAuthHeader } from "../../../../cli/spec/registry-auth.ts";
+import { isSameSpec } from "../stack/same-spec.ts";
+import { keepAutoscaledCount, keepTasks } from "../stack/service-change.ts";
+import { networkNames } from "../stack/stack-networks.ts";
+import { isJobService } from "../up/project-services.ts";
+import { StackObserver } from "../up/stack-observer.ts";
+import { restoredPins } from "../../core/up/release-rules.ts";
+import type {
+  ProjectImage,
+  ProjectState,
+  Release,
+  ReleaseContents,
+} from "../../../../model/generated/types.ts";
+import { serviceKeyOf } from "../../../../model/labels/stack-labels.ts";
+import { LABELS } from "../../../../model/labels/table.ts";
+import { planProject, projectChanges, type WantedService } from "../plan/plan-project.ts";
+import { plannedService } from "../plan/plan-stack.ts";
+import { showPlan } from "../../../../cli/plan/show-plan.ts";
+import { chooseRelease } from "./choose-release.ts";
+import { isStopped } from "../commands/stopped-spec.ts";
+import { deployRelease } from "./deploy-release.ts";
+import type { HeldProject } from "./held-project.ts";
+import { readRelease } from "./project-client.ts";
+import { sentFilesNote } from "../../core/up/path-records.ts";
+import { inheritedServices, inOrder, isScript } from "./release-services.ts";
+import { reviewRelease } from "./review-release.ts";
+
+export interface RollbackOptions {
+  readonly name: string;
+  readonly to: number | undefined;
+  readonly plan: boolean;
+  readonly withRegistryAuth: boolean;
+  /** In nanoseconds. */
+  readonly timeout: number | undefined;
+}
+
+interface CompareOptions extends RollbackOptions, Pick<Release, "inherited"> {
+  readonly kinds: ProjectState["kinds"] | undefined;
+  readonly trust: HeldProject["trust"];
+}
+
+interface Comparison {
+  readonly wanted: readonly WantedService[];
+  readonly removed: readonly Service[];
+  /** Jobs and finished scripts: an old migration must not run on a newer schema. */
+  readonly skipped: readonly string[];
+}
+
+/** Returns a project's services to the specs of a release. Reads no file. */
+export async function rollBack(
+  context: CommandContext,
+  held: HeldProject,
+  options: RollbackOptions,
+): Promise<void> {
+  const { client, stdout } = context;
+  const { name, timeout } = options;
+  const observer = new StackObserver(client, name);
+  const observed = await observer.all();
+  const chosen = await chooseRelease(client, held, observed, options);
+  const { number: restored, commit, inherited } = chosen;
+  const contents = await readRelease(client, name, restored);
+  const { missing, dependencies } = contents;
+  if (missing.length > 0) {
+    refuse(
+      `release ${restored} needs what was removed: ${missing.join(", ")}. ` +
+        `Run '${context.program} up' with its files, or choose another release`,
+    );
+  }
+  await reviewRelease(context, held, { ...options, chosen, contents, observed });
+  const { wanted, removed, skipped } = await compare(context, contents, observed, {
+    ...options,
+    inherited,
+    kinds: held.record?.kinds,
+    trust: held.trust,
+  });
+  const plan = planProject(wanted, held.record, observed);
+  const changes = projectChanges(plan);
+  const Stack = { RemovedServiceIDs: removed.map(({ ID: id }) => id) };
+  await checkChanges(context, { ...Stack, Services: changes.map(({ spec }) => spec) });
+  const jobs = skipped.length > 0 ? ` Not run again: ${skipped.join(", ")}.` : "";
+  const note = `A rollback to release ${restored} undoes no migration: data stays as it is.${jobs}${sentFilesNote(contents.specs, held.record?.paths)}`;
+  if (options.plan) {
+    // With dependencies, the leader would predict a stop at each canary.
+    const Services = changes.map((each) => plannedService({ ...each, dependsOn: [] }));
+    return showPlan(context, { Stack, Services }, { notes: [note] });
+  }
+  stdout.write(`${note}\n`);
+  const prepare = (): Promise<void> => held.update({ images: imagesAfter(held, contents, wanted) });
+  const release = {
+    commit,
+    restored,
+    dependencies,
+    inherited: inheritedServices(name, plan, inherited),
+  };
+  await deployRelease(context, held, { ...release, observer, plan, removed, timeout, prepare });
+}
+
+async function compare(
+  context: CommandContext,
+  { specs, dependencies }: ReleaseContents,
+  observed: ReadonlyMap<string, Observation>,
+  { name: stack, withRegistryAuth, inherited, kinds, trust }: CompareOptions,
+): Promise<Comparison> {
+  const networks = await networkNames(context.client);
+  const removed = new Set([...observed.values()].map(({ service }) => service));
+  const skipped: string[] = [];
+  const changes = new Map<string, WantedService["change"]>();
+  for (const each of specs) {
+    const released = serviceSpec.write(each) as ServiceSpec; // The API's own codec.
+    const { name, labels } = each.annotations;
+    const [key, before] = [serviceKeyOf(stack, name, labels), observed.get(name)];
+    const current =
+      before && modeOf(before.service.Spec) === modeOf(released) ? before.service : undefined;
+    if (current) removed.delete(current);
+    const isJob = isJobService({ Spec: released }) && !LABELS.schedule.isSet(labels);
+    if (
+      isJob ||
+      isScript(
+        key,
+        released,
+        current && trust?.keeps(current) !== false ? before : undefined,
+        kinds,
+      )
+    ) {
+      skipped.push(key);
+      continue;
+    }
+    // It was not running in that release either.
+    if (inherited.includes(key) && (!before || isStopped(before.service.Spec))) continue;
+    const spec = current
+      ? keepTasks(keepAutoscaledCount(released, current.Spec), current.Spec)
+      : released;
+    const isSame = current !== undefined && isSameSpec(spec, current.Spec, networks);
+    const image = each.task.container?.image ?? "";
+    const headers = withRegistryAuth ? await registryAuthHeader(image, context) : {};
+    changes.set(key, { spec, current, isSame, headers });
+  }
+  return { wanted: inOrder(changes, dependencies), removed: [...removed], skipped };
+}
+
+function modeOf({ Mode: mode = {} }: ServiceSpec): string {
+  return Object.keys(mode).join();
+}
+
+function imagesAfter(
+  { record, trust }: HeldProject,
+  { images: released }: ReleaseContents,
+  wanted: readonly WantedService[],
+): readonly ProjectImage[] {
+  const specs = wanted.map(({ change }) => change.spec);
+  const images = restoredPins(trust, released, specs);
+  const others = record?.images.filter((each) => images.every((own) => own.name !== each.name));
+  return [...images, ...(others ?? [])];
+}
+
+/** Another service may have taken a port or a route since the release. */
+async function checkChanges({ client }: CommandContext, changes: object): Promise<void> {
+  const found = await client
+    .post<unknown[]>("/swarm/check-stack", changes)
+    .catch((error: unknown) => {
+      if (reasonOf(error) !== "tooLarge") throw error;
+      return [];
+    });
+  const lines = found
+    .map((each) => stackProblem.read(each, ""))
+    .map(({ name, message }) => `service ${name}: ${message}`);
+  if (lines.length > 0) refuse([...lines, "Nothing was changed"].join("\n"));
+}

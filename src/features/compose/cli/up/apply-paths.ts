@@ -1,0 +1,74 @@
+import { mkdir } from "node:fs/promises";
+import type { CommandContext } from "../../../../cli/command.ts";
+import { updateNode } from "../../../../cli/client/nodes.ts";
+import type { Labels } from "../../../../cli/engine-api/common.ts";
+import type { Node, NodeSpec } from "../../../../cli/engine-api/node.ts";
+import { LABELS } from "../../../../model/labels/table.ts";
+import type { PlannedNode } from "../../../../cli/plan/plan-types.ts";
+import { rootsOf, type Comparisons, type PathDecision } from "../../core/up/decide-paths.ts";
+import { describePath } from "../../core/up/describe-path.ts";
+import { isWritten, localRootOf, locationOf } from "../../core/up/host-path.ts";
+import { fillVolume } from "./fill-volume.ts";
+
+export async function applyPaths(
+  context: CommandContext,
+  decision: PathDecision,
+  { volumes }: Comparisons,
+): Promise<void> {
+  const { paths, storage, actions, cluster } = decision;
+  for (const path of paths) {
+    const line = describePath(path, decision);
+    if (line) context.stdout.write(`${path.service}: ${path.use.source ?? ""} ${line}\n`);
+  }
+  for (const [path, { name, subpath, directory, nodeId }] of storage) {
+    if (path.kind !== "missing" || path.relative === undefined || cluster.data.has(name)) continue;
+    // An engine does not create a missing part of a volume, so the copy must contain it.
+    if (directory === undefined && subpath !== "" && isWritten(path))
+      await mkdir(path.source, { recursive: true });
+    // If the user may not create it, the engine does.
+    if (directory === path.source && cluster.isOnNode && nodeId === cluster.connectedId)
+      await mkdir(directory, { recursive: true }).catch(() => undefined);
+  }
+  for (const [path, root] of rootsOf(decision)) {
+    const { name, nodeId: node } = root;
+    const [action, source] = [actions.get(name), localRootOf(path, root)];
+    if (action === "fill") await fillVolume(context, source, name, { node });
+    const listed = volumes.get(name)?.listed ?? [];
+    if (action === "update") await fillVolume(context, source, name, { listed });
+  }
+  for (const [id, labels] of newLabels(decision))
+    await updateNode(context.client, id, (node) => withLabels(node, labels));
+}
+
+export function labelledNodes(
+  { client }: CommandContext,
+  decision: PathDecision,
+): Promise<readonly PlannedNode[]> {
+  return Promise.all(
+    [...newLabels(decision)].map(async ([ID, labels]) => ({
+      ID,
+      Spec: withLabels(await client.get<Node>(`/nodes/${ID}`), labels),
+    })),
+  );
+}
+
+function withLabels({ Spec: spec }: Node, labels: Labels): NodeSpec {
+  return { ...spec, Labels: { ...spec.Labels, ...labels } };
+}
+
+/** Returns, by node, the labels that state where a new or relocated directory is. */
+function newLabels({ storage, cluster: { data } }: PathDecision): ReadonlyMap<string, Labels> {
+  const byNode = new Map<string, Labels>();
+  for (const [{ ancestry }, each] of storage) {
+    const { directory, nodeId = "" } = each;
+    if (directory === undefined) continue;
+    const sources = new Map([[each.name, directory]]);
+    // A path inside another one has its own home if it was deployed first.
+    if (data.has(ancestry[0].name)) sources.set(ancestry[0].name, locationOf(each));
+    for (const [name, source] of sources) {
+      if (data.get(name)?.directory !== source)
+        byNode.set(nodeId, { ...byNode.get(nodeId), [LABELS.tiedPath.key + name]: source });
+    }
+  }
+  return byNode;
+}

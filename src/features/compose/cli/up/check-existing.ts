@@ -1,0 +1,103 @@
+import { ignoreNotFound } from "../../../../base/errors.ts";
+import type { EngineClient } from "../../../../cli/client/client.ts";
+import { listVolumes } from "../../../volumes/cli/volume-client.ts";
+import { isExternal, type ComposeNetwork } from "../../core/fields/read-resources.ts";
+import { keyAt } from "../../core/fields/read.ts";
+import { scopedName } from "../../core/model.ts";
+import { Report } from "../../core/report.ts";
+import type { Labels } from "../../../../cli/engine-api/common.ts";
+import type { NetworkResource } from "../../../../cli/engine-api/network.ts";
+import type { Service } from "../../../../cli/engine-api/service.ts";
+import { throwErrors } from "../stack/check-stack.ts";
+import type { Project } from "../files/read-project.ts";
+import { listStackObjects } from "../stack/stack-labels.ts";
+import { mountsAny } from "./project-volumes.ts";
+
+interface StoredNetwork extends NetworkResource {
+  readonly Options?: Labels | null;
+  readonly IPAM?: { readonly Config?: readonly { readonly Subnet?: string }[] | null };
+}
+
+/** Rejects networks and external volumes that would not be what the files ask for. */
+export async function checkExisting(
+  client: EngineClient,
+  project: Project,
+  selected: ReadonlySet<string>,
+): Promise<void> {
+  const report = new Report();
+  await checkNetworks(client, project, report);
+  await checkExternalVolumes(client, project, selected, report);
+  throwErrors(report.errors);
+}
+
+async function checkNetworks(
+  client: EngineClient,
+  { name: stack, model }: Project,
+  report: Report,
+): Promise<void> {
+  const existing = await client.get<StoredNetwork[]>("/networks");
+  for (const [key, network] of model.networks) {
+    const name = scopedName(stack, key, network);
+    const namesakes = existing.filter(({ Name }) => Name === name);
+    const stored = namesakes.find(({ Scope: scope }) => scope === "swarm");
+    const changed = stored && !isExternal(network) ? changedKey(network, stored) : undefined;
+    if (changed !== undefined) {
+      const message = `differs from the existing network ${name}, which cannot change: run skein down first`;
+      report.error(keyAt(network, changed), `networks.${key}.${changed}`, message);
+    }
+    if (!stored && isExternal(network) && name !== "bridge" && namesakes[0]?.Driver === "bridge") {
+      const message =
+        `network ${name} is a bridge on this node only: replace it with ` +
+        `docker network rm ${name} and skein network create -d overlay --attachable ${name}`;
+      report.error(network.at, `networks.${key}`, message);
+    }
+  }
+}
+
+/** The stored network has more options and subnets than were requested, so only the requested ones count. */
+function changedKey(network: ComposeNetwork, stored: StoredNetwork): string | undefined {
+  const {
+    internal = false,
+    enable_ipv6: hasIpv6 = stored.EnableIPv6,
+    driver_opts: options = [],
+    ipam,
+  } = network;
+  if (internal !== stored.Internal) return "internal";
+  if (hasIpv6 !== stored.EnableIPv6) return "enable_ipv6";
+  if ([...options].some(([option, value]) => stored.Options?.[option] !== value))
+    return "driver_opts";
+  // IPv6 subnets have several spellings.
+  const subnets = (ipam?.config ?? []).flatMap(({ subnet = "" }) =>
+    subnet.includes(".") ? subnet : [],
+  );
+  const isStored = (subnet: string): boolean =>
+    stored.IPAM?.Config?.some(({ Subnet }) => Subnet === subnet) === true;
+  return subnets.every(isStored) ? undefined : "ipam";
+}
+
+/** An engine would create a missing volume, and the service would start without its data. */
+async function checkExternalVolumes(
+  client: EngineClient,
+  { name: stack, model }: Project,
+  selected: ReadonlySet<string>,
+  report: Report,
+): Promise<void> {
+  const uses = [...selected].flatMap((key) => model.services.get(key)?.volumes ?? []);
+  const externals = [...model.volumes].filter(
+    ([key, volume]) => isExternal(volume) && uses.some(({ source }) => source === key),
+  );
+  if (externals.length === 0) return;
+  const listed = await listVolumes(client);
+  const services = await listStackObjects<Service>(client, "services", stack);
+  for (const [key, volume] of externals) {
+    const name = scopedName(stack, key, volume);
+    if (name.includes("{{") || listed.some((each) => each.name === name)) continue;
+    if (services.some((service) => mountsAny(service, new Set([name])))) continue;
+    // The list omits volumes with a driver or options.
+    if (await client.isDeployer()) continue;
+    if (await client.get<object>(`/volumes/${encodeURIComponent(name)}`).catch(ignoreNotFound))
+      continue;
+    const message = `external volume ${name} does not exist: check its name, or create it with docker volume create`;
+    report.error(volume.at, `volumes.${key}`, message);
+  }
+}

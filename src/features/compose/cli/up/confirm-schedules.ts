@@ -1,0 +1,29 @@
+import { listNames } from "../../../../base/text.ts";
+import { refuse, type CommandContext } from "../../../../cli/command.ts";
+import { confirm } from "../../../../cli/prompts/confirm.ts";
+import type { Service } from "../../../../cli/engine-api/service.ts";
+import { LABELS } from "../../../../model/labels/table.ts";
+import { serviceLabelsOf } from "../../core/up/service-labels.ts";
+import type { Project } from "../files/read-project.ts";
+import { composeNameOf } from "./project-services.ts";
+
+/** A job that loses its schedule runs at once, although the user may have meant to stop it. */
+export async function confirmSchedules(
+  context: CommandContext,
+  { name: stack, model }: Project,
+  existing: readonly Service[],
+): Promise<void> {
+  const keys = existing
+    .filter(({ Spec: spec }) => LABELS.schedule.isSet(spec.Labels))
+    .map((service) => composeNameOf(stack, service))
+    .filter((key) => {
+      const next = model.services.get(key);
+      return next && next.deploy?.replicas !== 0 && !LABELS.schedule.isSet(serviceLabelsOf(next));
+    });
+  if (keys.length === 0) return;
+  context.stderr.write(
+    `Without its schedule, ${listNames(keys)} would run now. To pause a job, set its schedule to off.\n`,
+  );
+  if ((await confirm(context, "Run it now?")) !== true)
+    refuse('Nothing was changed. To run it now, run "skein up --yes"');
+}

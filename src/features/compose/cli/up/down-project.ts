@@ -1,0 +1,139 @@
+import { refuse, type CommandContext } from "../../../../cli/command.ts";
+import { ProjectPins } from "../images/project-pins.ts";
+import type { HeldProject } from "../releases/held-project.ts";
+import { withProject } from "../releases/project-lock.ts";
+import { stopOrder } from "../../core/up/order.ts";
+import type { Service } from "../../../../cli/engine-api/service.ts";
+import type { Project } from "../files/read-project.ts";
+import { removeServices, removeStack } from "../stack/remove-stack.ts";
+import { WITH_ONE_OFFS, isOneOff, listStackObjects } from "../stack/stack-labels.ts";
+import { isDisabled, isOrphan, composeNameOf, warnOfOrphans } from "./project-services.ts";
+import {
+  chooseVolumes,
+  forgetDeletedData,
+  mountsUnlistedData,
+  confirmDeletion,
+  type DownScope,
+} from "./down-volumes.ts";
+import { mountsAny, removeVolumes } from "./project-volumes.ts";
+import { declaredVolumes, readVolumeState, volumesToRecord } from "./recorded-volumes.ts";
+import { planRemoval } from "../plan/plan-removal.ts";
+import { ownerOf } from "../../core/up/pre-start-jobs.ts";
+import { volumesOfServices } from "../../core/up/deleted-volumes.ts";
+
+export interface DownOptions {
+  /** Removes only these, unless it is empty. */
+  readonly services?: readonly string[];
+  readonly removeOrphans: boolean;
+  readonly volumes: boolean;
+  /** Prints the changes instead of making them. */
+  readonly plan?: boolean;
+  readonly yes?: boolean;
+  readonly takeLock?: boolean;
+}
+
+/**
+ * Removes a project's services, each before its dependencies, and then the rest of its stack.
+ * Without `project`, all services of the stack are removed together.
+ */
+export async function downProject(
+  context: CommandContext,
+  stack: string,
+  project: Project | undefined,
+  options: DownOptions,
+): Promise<void> {
+  await withProject(context, stack, { ...options, command: "down" }, (held, locked) =>
+    removeProject(locked, held, { stack, project }, options),
+  );
+}
+
+async function removeProject(
+  context: CommandContext,
+  held: HeldProject,
+  { stack, project }: { readonly stack: string; readonly project: Project | undefined },
+  options: DownOptions,
+): Promise<void> {
+  const all = await listStackObjects<Service>(context.client, "services", stack, WITH_ONE_OFFS);
+  const existing = all.filter((each) => !isOneOff(each));
+  const { services: keys = [] } = options;
+  const kept = keptServices(stack, project, all, options);
+  const removed = all.filter((each) => !kept.includes(each));
+  const named =
+    keys.length > 0
+      ? removed.filter((each) => keys.includes(composeNameOf(stack, each)))
+      : undefined;
+  // The services are the only source for what an older CLI has deployed, and the tasks for their nodes.
+  const state = await readVolumeState(context.client, stack, existing);
+  const recorded = volumesToRecord(held.record?.volumes ?? [], state);
+  const pins = new ProjectPins(context, held.record?.images ?? [], existing, { trust: held.trust });
+  const hasUnlistedData = held.record?.hasUnlistedData === true || mountsUnlistedData(stack, all);
+  await held.update({ images: pins.recorded, volumes: recorded, hasUnlistedData });
+  const mounted = named && volumesOfServices(keys, named, recorded);
+  const scope = { stack, project, removed, recorded, named: mounted };
+  if (options.plan === true) {
+    const volumes = options.volumes ? await chooseVolumes(context, scope) : [];
+    return planRemoval(context, {
+      services: removed,
+      stacks: named || kept.length > 0 ? [] : [stack],
+      volumes: volumes.map(({ name }) => name),
+    });
+  }
+  if (options.volumes && options.yes !== true) await confirmDeletion(context, scope);
+  await removeInOrder(context, scope);
+  if (project && kept.length > 0)
+    warnOfOrphans(
+      context,
+      project,
+      kept.filter((each) => !isOneOff(each)),
+    );
+  else if (
+    !named &&
+    !(await removeStack(context, stack, { detach: false, timeout: undefined })) &&
+    all.length === 0
+  ) {
+    context.stderr.write(`Nothing found in project: ${stack}\n`);
+  }
+  if (!options.volumes) return;
+  await held.confirm();
+  await removeVolumes(context, await chooseVolumes(context, scope));
+  await forgetDeletedData(context, held, scope, kept);
+}
+
+async function removeInOrder(
+  context: CommandContext,
+  { stack, project, removed }: DownScope,
+): Promise<void> {
+  const groups = project ? stopOrder(project.model.services) : [];
+  // Services outside the order go first: they can depend on those in it, but not the reverse.
+  const turnOf = (service: Service): number =>
+    groups.findIndex((keys) => keys.includes(composeNameOf(stack, service)));
+  for (let turn = -1; turn < groups.length; turn++) {
+    await removeServices(
+      context,
+      stack,
+      removed.filter((each) => turnOf(each) === turn),
+    );
+  }
+}
+
+function keptServices(
+  stack: string,
+  project: Project | undefined,
+  all: readonly Service[],
+  { services: keys = [], removeOrphans, volumes }: DownOptions,
+): readonly Service[] {
+  const keyOf = (service: Service): string => ownerOf(composeNameOf(stack, service));
+  const known = new Set([...(project?.model.services.keys() ?? []), ...all.map(keyOf)]);
+  for (const key of keys.filter((each) => !known.has(each)))
+    refuse(`no such service: ${key}: list them with 'skein stack services ${stack}'`);
+  const declared = declaredVolumes(project, false);
+  return all.filter((service) => {
+    if (keys.includes(keyOf(service))) return false;
+    if (!project || isOneOff(service)) return keys.length > 0;
+    if (isOrphan(project, service)) return !removeOrphans;
+    // As in Compose, a service of another profile protects the volumes that it shares.
+    return (
+      keys.length > 0 || (volumes && isDisabled(project, service) && mountsAny(service, declared))
+    );
+  });
+}

@@ -1,0 +1,70 @@
+import { existsSync } from "node:fs";
+import { buffer, text } from "node:stream/consumers";
+import { messageOf } from "../../../../base/errors.ts";
+import { startProgram } from "../../../../cli/client/run-program.ts";
+import { importVolume } from "../../../volumes/cli/volume-client.ts";
+import { refuse, type CommandContext } from "../../../../cli/command.ts";
+import { TransferBar } from "../../../../cli/progress/transfer-bar.ts";
+import { EMPTY_ARCHIVE, UPDATE_LIST } from "../../../../model/task/sent-files.ts";
+
+/** Creates or updates a volume with the contents of a directory. A failed upload changes nothing. */
+export async function fillVolume(
+  context: CommandContext,
+  source: string,
+  name: string,
+  { node, listed }: { readonly node?: string | undefined; readonly listed?: readonly string[] },
+): Promise<void> {
+  const bar = new TransferBar(context.stderr, context.clock);
+  // A failed upload reaches the caller only as a lost connection.
+  let readError: unknown;
+  async function* upload(): AsyncGenerator<Uint8Array> {
+    try {
+      if (listed) yield await listEntry(listed);
+      yield* bar.follow(archiveOf(context, source));
+    } catch (error) {
+      readError = error;
+      throw error;
+    }
+  }
+  try {
+    await importVolume(context.client, name, upload(), listed ? { update: true } : { node });
+  } catch (error) {
+    if (context.interrupt.aborted) throw error;
+    refuse(`cannot fill volume ${name} from ${source}: ${messageOf(readError ?? error)}`);
+  } finally {
+    bar.erase();
+  }
+}
+
+/** Returns an archive of the list without its end, so that another one can follow. */
+async function listEntry(lines: readonly string[]): Promise<Uint8Array> {
+  const archive = (await import("tar-stream")).pack();
+  archive.entry({ name: UPDATE_LIST, mode: 0o600 }, lines.join("\n"));
+  archive.finalize();
+  return (await buffer(archive as AsyncIterable<Uint8Array>)).subarray(0, -EMPTY_ARCHIVE.length);
+}
+
+export async function* archiveOf(
+  { env, interrupt: signal }: CommandContext,
+  source: string,
+): AsyncGenerator<Uint8Array> {
+  if (!existsSync(source)) {
+    yield EMPTY_ARCHIVE;
+    return;
+  }
+  // Without the variable, the tar of macOS adds a `._` file beside each file.
+  const options = { env: { ...env, COPYFILE_DISABLE: "1" }, signal };
+  const tar = startProgram("tar", ["--numeric-owner", "-C", source, "-cf", "-", "."], options);
+  const problem = Promise.all([tar.ended, text(tar.stderr)]).then(
+    ([{ exitCode }, message]) => (exitCode === 0 ? undefined : message.trim()),
+    messageOf,
+  );
+  try {
+    yield* tar.stdout as AsyncIterable<Buffer>;
+    // `tar` skips a file that it cannot read, and still completes the archive.
+    const message = await problem;
+    if (message !== undefined) refuse(message);
+  } finally {
+    tar.kill();
+  }
+}

@@ -1,0 +1,168 @@
+import { posix } from "node:path";
+import type { Result } from "../../../../base/result.ts";
+import { refuse, type CommandContext } from "../../../../cli/command.ts";
+import {
+  formatRecords,
+  parseRecords,
+  type PathRecord,
+  type RecordedPaths,
+} from "../../core/up/path-records.ts";
+import type { PlannedNode } from "../../../../cli/plan/plan-types.ts";
+import { Report } from "../../core/report.ts";
+import {
+  decidePaths,
+  hostOf,
+  layOutPaths,
+  pendingRecords,
+  rootsOf,
+  type Comparisons,
+  type PathLayout,
+} from "../../core/up/decide-paths.ts";
+import {
+  hostSourceOf,
+  localRootOf,
+  type HostPath,
+  type PathCluster,
+} from "../../core/up/host-path.ts";
+import type { FolderState, VolumeState } from "../../core/up/path-changes.ts";
+import { rewritePaths, type Copy } from "../../core/up/rewrite-paths.ts";
+import { withSharedData } from "../../core/up/shared-data.ts";
+import type { Project } from "../files/read-project.ts";
+import { throwErrors } from "../stack/check-stack.ts";
+import { applyPaths, labelledNodes } from "./apply-paths.ts";
+import { compareFolders } from "./compare-folders.ts";
+import { historyOf, writersOf, type Traces } from "../../core/up/path-history.ts";
+import { hostPathsOf } from "./host-paths.ts";
+import { readPathCluster, readTraces } from "./path-cluster.ts";
+import { readCopy } from "./read-copy.ts";
+import { confirmPaths } from "./confirm-paths.ts";
+
+export interface PathPlan {
+  /** The project with secrets, configs and volumes in place of its paths. */
+  readonly project: Project;
+  /** Labels the services that share data, once the project has all its services. */
+  readonly withSharing: (project: Project) => Project;
+  /** Asks before a path starts without data that may exist. */
+  readonly confirm: () => Promise<void>;
+  /** The paths to record before `apply`. */
+  readonly pending: RecordedPaths;
+  /** Creates directories and volumes, and prints a line for each path. Returns the paths to record. */
+  readonly apply: () => Promise<RecordedPaths>;
+  /** Returns the node specs that `apply` would write. */
+  readonly nodeChanges: () => Promise<readonly PlannedNode[]>;
+}
+
+/**
+ * Decides how each bind mount reaches its tasks (docs/deploy/compose-paths.md). Changes nothing.
+ * Older managers have no `stored` paths.
+ */
+export async function planPaths(
+  context: CommandContext,
+  project: Project,
+  stored?: RecordedPaths,
+): Promise<PathPlan> {
+  const { name, model } = project;
+  const uses = [...model.services.values()]
+    .flatMap((service) => [service, ...(service.pre_start ?? [])])
+    .flatMap(({ volumes = [] }) => volumes);
+  const unchanged = {
+    project,
+    confirm: () => Promise.resolve(),
+    pending: stored ?? {},
+    apply: () => Promise.resolve(stored ?? {}),
+    nodeChanges: () => Promise.resolve([]),
+  };
+  if (uses.length === 0) return { ...unchanged, withSharing: (same) => same };
+  const cluster = await readPathCluster(context.client);
+  if (!uses.some((use) => hostSourceOf(use, model) !== undefined))
+    return { ...unchanged, withSharing: (whole) => withSharing(whole, cluster) };
+  const traces = await readTraces(context.client, project, cluster);
+  const paths = (await hostPathsOf(context, project, cluster.isOnNode)).map((path) => ({
+    ...path,
+    ...historyOf(path, traces),
+  }));
+  const recorded = stored && parseRecords(stored);
+  const report = new Report();
+  const input = { project: name, model, cluster, host: hostOf(recorded ?? [], cluster) };
+  const layout = layOutPaths(paths, input, cachedCopies(), report);
+  throwErrors(report.errors);
+  const compared = await compare(context, layout, traces, recorded);
+  const decision = decidePaths(layout, compared, report);
+  throwErrors(report.errors);
+  const data = new Map(cluster.data);
+  for (const { name: key, directory, nodeId = "" } of decision.storage.values())
+    data.set(key, { directory, nodeIds: [nodeId], isMounted: true });
+  return {
+    project: { ...project, model: rewritePaths(model, decision) },
+    withSharing: (whole) => withSharing(whole, { ...cluster, data }),
+    confirm: () => confirmPaths(context, decision, compared, traces),
+    pending: { ...stored, ...formatRecords(pendingRecords(decision, compared)) },
+    apply: () =>
+      applyPaths(context, decision, compared).then(() => formatRecords(decision.records)),
+    nodeChanges: () => labelledNodes(context, decision),
+  };
+}
+
+function withSharing(project: Project, cluster: PathCluster): Project {
+  const model = withSharedData(project.name, project.model, cluster);
+  return model.ok ? { ...project, model: model.value } : refuse(model.error);
+}
+
+function cachedCopies(): (path: HostPath) => Result<Copy, string> {
+  const bySource = new Map<string, Result<Copy, string>>();
+  return (path) => {
+    const copy = bySource.get(path.source) ?? readCopy(path);
+    bySource.set(path.source, copy);
+    return copy;
+  };
+}
+
+async function compare(
+  context: CommandContext,
+  layout: PathLayout,
+  traces: Traces,
+  recorded: readonly PathRecord[] | undefined,
+): Promise<Comparisons> {
+  const { isOnNode, connectedId, data } = layout.cluster;
+  const [folders, volumes] = [new Map<string, FolderState>(), new Map<string, VolumeState>()];
+  for (const [path, storage] of rootsOf(layout)) {
+    const { name, directory, nodeId } = storage;
+    const local = localRootOf(path, storage);
+    const sent = recorded?.find((each) => each.name === name && each.source === (directory ?? ""));
+    if (directory === undefined) {
+      const isNew = !data.has(name);
+      if (!recorded || !(isNew || (path.hasFiles && path.use.read_only !== false))) continue;
+      const { compareVolume } = await import("./compare-volume.ts");
+      const mountPoints = mountPointsIn(name, layout);
+      volumes.set(
+        name,
+        await compareVolume(context, { name, directory: local, isNew, sent, mountPoints }),
+      );
+    } else if (isOnNode && nodeId === connectedId && directory !== local) {
+      const isInUse = writersOf(directory, traces).some(({ State: state }) => state === "running");
+      const identity = data.get(name)?.identity ?? "";
+      const former = { path: directory, deployedMs: sent?.time ?? 0, isInUse, identity };
+      folders.set(name, await compareFolders(local, former, context.interrupt));
+    }
+  }
+  return {
+    folders,
+    volumes,
+    recorded,
+    folder: traces.project.folder,
+    nowMs: context.clock.wallMs(),
+  };
+}
+
+function mountPointsIn(volume: string, { storage, model }: PathLayout): readonly string[] {
+  return [...storage]
+    .filter(([, { name }]) => name === volume)
+    .flatMap(([{ service, use }, { subpath }]) => {
+      const { volumes = [], configs = [], secrets = [] } = model.services.get(service) ?? {};
+      return [...volumes, ...configs, ...secrets].flatMap(({ target = "" }) =>
+        target.startsWith(posix.join(use.target, "/")) && target !== use.target
+          ? posix.join(subpath, posix.relative(use.target, target))
+          : [],
+      );
+    });
+}

@@ -1,0 +1,89 @@
+import type { CommandContext } from "../../../../cli/command.ts";
+import type { ReleaseDependency } from "../../../../model/generated/types.ts";
+import { serviceNameOf } from "../../../../model/labels/stack-labels.ts";
+import {
+  planProject,
+  withDueJobs,
+  type ProjectPlan,
+  type WantedService,
+} from "../plan/plan-project.ts";
+import { deployRelease, type Deployment } from "../releases/deploy-release.ts";
+import type { HeldProject } from "../releases/held-project.ts";
+import { inheritedServices } from "../releases/release-services.ts";
+import { dependenciesOf, type Services } from "../../core/up/order.ts";
+import type { Project } from "../files/read-project.ts";
+import type { CheckedStack } from "../stack/check-stack.ts";
+import { planService, type SpecInputs } from "../stack/service-change.ts";
+import { StackObserver } from "./stack-observer.ts";
+import { reportRoutes } from "./report-routes.ts";
+
+export interface UpRequest
+  extends Pick<CheckedStack, "removed">, Pick<Deployment, "timeout" | "isRelease"> {
+  readonly held: HeldProject;
+  readonly project: Project;
+  /** The project's services to deploy. */
+  readonly deployed: Services;
+  /** Services whose tasks are replaced even if they are unchanged. */
+  readonly recreated: ReadonlySet<string>;
+}
+
+/** Reads the cluster's state once, and plans the services of the files. */
+export async function planUp(
+  context: CommandContext,
+  inputs: SpecInputs,
+  { held, project, deployed, removed, recreated }: UpRequest,
+  observer = new StackObserver(context.client, project.name),
+): Promise<ProjectPlan> {
+  const observed = await observer.all();
+  const wanted: WantedService[] = [];
+  for (const key of deployed.keys()) {
+    const { service: stored, assessment } = observed.get(serviceNameOf(project.name, key)) ?? {};
+    const current = removed.some(({ ID: id }) => id === stored?.ID) ? undefined : stored;
+    const isRunning = assessment?.converged === true;
+    const change = await planService(context, inputs, key, {
+      current,
+      resolveImage: "never",
+      trust: held.trust,
+      isRunning,
+    });
+    const dependencies = dependenciesOf(deployed, key);
+    wanted.push({ key, change, dependencies, isRecreated: recreated.has(key) });
+  }
+  const plan = planProject(wanted, held.record, observed);
+  return withDueJobs(plan, project.name, allDependencies(project.model.services));
+}
+
+export async function executeUp(
+  context: CommandContext,
+  inputs: SpecInputs,
+  request: UpRequest,
+  prepare: Deployment["prepare"],
+): Promise<void> {
+  const { held, project } = request;
+  const observer = new StackObserver(context.client, project.name);
+  const [plan, commit] = await Promise.all([
+    planUp(context, inputs, request, observer),
+    gitCommitOf(context, project.folder),
+  ]);
+  const { services } = project.model;
+  const inherited = inheritedServices(project.name, plan, [...services.keys()]);
+  const release = { commit, restored: 0, inherited, dependencies: allDependencies(services) };
+  await deployRelease(context, held, { ...request, ...release, observer, plan, prepare });
+  if (request.isRelease !== false) await reportRoutes(context, plan.steps);
+}
+
+export function allDependencies(services: Services): readonly ReleaseDependency[] {
+  return [...services.keys()].flatMap((service) =>
+    [...dependenciesOf(services, service)].map(([on, each]) => ({ service, on, ...each })),
+  );
+}
+
+/** Returns "" without git or outside a repository. Uncommitted changes add "-dirty". */
+async function gitCommitOf(context: CommandContext, folder: string): Promise<string> {
+  const status = ["status", "--porcelain=v2", "--branch", "--untracked-files=no"];
+  // Without the first flag, `sudo skein up` would leave an index that belongs to root.
+  const args = ["--no-optional-locks", "-c", "core.fsmonitor=", "-C", folder, ...status];
+  const { stdout } = await context.runProgram("git", args, "").catch(() => ({ stdout: "" }));
+  const hash = /^# branch\.oid ([0-9a-f]{12})/m.exec(stdout)?.[1];
+  return hash === undefined ? "" : hash + (/^[12u] /m.test(stdout) ? "-dirty" : "");
+}

@@ -1,0 +1,135 @@
+import { posix } from "node:path";
+import { messageOf, OperationalError } from "../../../../base/errors.ts";
+import { isAnonymousVolume } from "../../../../model/task/named-volumes.ts";
+import {
+  homeOf,
+  listVolumes,
+  removeVolume,
+  volumePath,
+} from "../../../volumes/cli/volume-client.ts";
+import { type CommandContext, refuse } from "../../../../cli/command.ts";
+import type { Services } from "../../core/up/order.ts";
+import type { Service } from "../../../../cli/engine-api/service.ts";
+import { forEachItem } from "../../../../cli/exit.ts";
+import { isVolumeInUse } from "../../../../model/status/stored-texts.ts";
+import { LABELS } from "../../../../model/labels/table.ts";
+import type { Observation } from "../../../../cli/progress/stall-detector.ts";
+import type { VolumeSummary, VolumeCopy } from "../../../../model/generated/types.ts";
+
+const SLOT = "{{.Task.Slot}}";
+/** Replaces `SLOT` for a task without a slot, or in slot 0: that of a global service or a job. */
+const NODE_ID = /(?<![\da-z])[\da-z]{25}$/;
+/** After this, the container that uses a volume is assumed not to belong to the project. */
+const IN_USE_TIMEOUT_MS = 30_000;
+const POLL_MS = 500;
+
+/** A name in `names` can end with the template of the slot. */
+export function isAmong(names: ReadonlySet<string>, name: string): boolean {
+  return names.has(name) || [/\d+$/, NODE_ID].some((slot) => names.has(name.replace(slot, SLOT)));
+}
+
+export function mountsAny({ Spec: spec }: Service, names: ReadonlySet<string>): boolean {
+  const mounts = spec.TaskTemplate.ContainerSpec?.Mounts ?? [];
+  return mounts.some(({ Source: source = "" }) => isAmong(names, source));
+}
+
+/** Returns the names of the volumes that stand for anonymous ones. The key of a declared volume has no braces. */
+export function anonymousVolumesOf(services: Services): ReadonlySet<string> {
+  const uses = [...services.values()].flatMap(({ volumes = [] }) => volumes);
+  return new Set(
+    uses.flatMap(({ type, source = "" }) =>
+      type === "volume" && source.endsWith(SLOT) ? source : [],
+    ),
+  );
+}
+
+export async function existingVolumes(
+  { client }: CommandContext,
+  names: ReadonlySet<string>,
+): Promise<readonly VolumeSummary[]> {
+  if (names.size === 0) return [];
+  return (await listVolumes(client)).filter(({ name }) => isAmong(names, name));
+}
+
+/** Returns a service of any stack that still mounts the volume once `removed` are gone. */
+export function otherUserOf(
+  { services: users }: VolumeSummary,
+  removed: readonly Service[],
+): string | undefined {
+  return users.find((name) => !removed.some(({ Spec: spec }) => spec.Name === name));
+}
+
+export interface VolumeRemoval extends VolumeSummary {
+  readonly kept?: readonly VolumeCopy[];
+}
+
+/** Deletes the volumes on all nodes, except for their kept copies. */
+export async function removeVolumes(
+  context: CommandContext,
+  volumes: readonly VolumeRemoval[],
+): Promise<void> {
+  const byName = new Map(volumes.map((each) => [each.name, each]));
+  await forEachItem([...byName.keys()], async (name) => {
+    context.stdout.write(`Removing volume ${name}\n`);
+    const volume = byName.get(name);
+    if (!volume?.kept?.length) return removeWhenUnused(context, name);
+    for (const copy of volume.copies.toReversed()) {
+      if (copy.role !== "missing" && !volume.kept.includes(copy))
+        await removeWhenUnused(context, name, copy.nodeId);
+    }
+    // The next deployment must neither wait for the deleted home nor take a kept copy.
+    if (homeOf(volume)) await context.client.delete(`${volumePath(name)}/home`);
+  });
+}
+
+/** A node reports a task as stopped before it has removed the task's container. */
+async function removeWhenUnused(
+  { client, clock, interrupt }: CommandContext,
+  name: string,
+  node?: string,
+): Promise<void> {
+  const deadlineMs = clock.monotonicMs() + IN_USE_TIMEOUT_MS;
+  for (;;) {
+    try {
+      await removeVolume(client, name, { node });
+      return;
+    } catch (error) {
+      if (!isVolumeInUse(messageOf(error)) || clock.monotonicMs() >= deadlineMs) throw error;
+    }
+    await clock.sleep(POLL_MS, interrupt);
+  }
+}
+
+interface Container {
+  readonly Mounts?: readonly { readonly Name?: string; readonly Destination: string }[];
+}
+
+/** For an image that only its node has: `withImageVolumes` could not read it. */
+export async function checkImageVolumes(
+  { client, stderr }: CommandContext,
+  { service: { Spec: spec }, tasks }: Pick<Observation, "service" | "tasks">,
+): Promise<void> {
+  const id = tasks.find(({ Status: status }) => status.State === "running")?.Status.ContainerStatus
+    ?.ContainerID;
+  if (id === undefined) return;
+  const container = await client
+    .get<Container>(`/containers/${id}/json`)
+    .catch((error: unknown) => {
+      // A Docker Engine worker does not show its containers to the managers.
+      if (!(error instanceof OperationalError) || error.code === "cancelled") throw error;
+    });
+  // A tmpfs with an owner is an anonymous volume too.
+  const declared = spec.TaskTemplate.ContainerSpec?.Mounts?.map(({ Target }) =>
+    posix.resolve("/", Target),
+  );
+  const paths = (container?.Mounts ?? [])
+    .filter(({ Destination: path }) => declared?.includes(path) !== true)
+    .flatMap(({ Name: name = "", Destination: path }) => (isAnonymousVolume(name) ? path : []))
+    .join(", ");
+  if (paths === "") return;
+  const problem =
+    `the image of ${spec.Name ?? ""} keeps data in ${paths}, which starts empty after every update or restart, and has no backup. ` +
+    `To keep it, add ${paths} to the service's volumes`;
+  if (LABELS.volumes.find(spec.Labels) === "any") stderr.write(`WARNING: ${problem}\n`);
+  else refuse(`${problem}. If it is disposable, set x-skein: { volumes: any }`);
+}

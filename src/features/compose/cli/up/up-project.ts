@@ -1,0 +1,232 @@
+import { nearest } from "../../../../base/notation/nearest.ts";
+import { refuse, type CommandContext } from "../../../../cli/command.ts";
+import { isJob, withLifecycles } from "../../core/up/lifecycle.ts";
+import { withDependencies, type Services } from "../../core/up/order.ts";
+import { ownerOf, withPreStartJobs } from "../../core/up/pre-start-jobs.ts";
+import type { Service } from "../../../../cli/engine-api/service.ts";
+import { checkStack, readInputs, type StackInputs } from "../stack/check-stack.ts";
+import { reviewFiles } from "../stack/review-stack.ts";
+import { prepareStack, removeOldVersions, type PreparedStack } from "../stack/stack-objects.ts";
+import { prepareImages, type PreparedImages } from "../images/project-images.ts";
+import { planPaths, type PathPlan } from "./plan-paths.ts";
+import type { Project } from "../files/read-project.ts";
+import { withSeccompProfiles } from "../files/seccomp-profiles.ts";
+import { checkExisting } from "./check-existing.ts";
+import { checkOrphans, checkOtherStacks, checkUnpulled } from "./check-orphans.ts";
+import { checkComposeContainers, removeComposeNetworks } from "./docker-compose.ts";
+import { readVolumeState, volumesToRecord } from "./recorded-volumes.ts";
+import { listStackObjects } from "../stack/stack-labels.ts";
+import { isJobService, isOrphan, composeNameOf, warnOfOrphans } from "./project-services.ts";
+import {
+  anonymousVolumesOf,
+  mountsAny,
+  otherUserOf,
+  removeVolumes,
+  existingVolumes,
+} from "./project-volumes.ts";
+import { executeUp, planUp, type UpRequest } from "./plan-up.ts";
+import { removalOf } from "../plan/plan-removal.ts";
+import { planStack } from "../plan/plan-stack.ts";
+import { projectChanges } from "../plan/plan-project.ts";
+import type { HeldProject } from "../releases/held-project.ts";
+import { withProject } from "../releases/project-lock.ts";
+import { refuseWindows, withLoginHint } from "./laptop-hints.ts";
+import { keepSpreadTraefik } from "./spread-traefik.ts";
+import { confirmSchedules } from "./confirm-schedules.ts";
+import { confirmOwnImages } from "./privileged-services.ts";
+
+const NO_RECORD =
+  "The managers keep no record of projects, so this deployment has no lock and no history: upgrade them\n";
+
+export interface UpOptions extends Pick<UpRequest, "timeout"> {
+  /** Overrides each service's `pull_policy`. */
+  readonly pull: string | undefined;
+  readonly withRegistryAuth: boolean;
+  /** Names of the services to deploy. Empty for all. */
+  readonly services: readonly string[];
+  readonly forceRecreate: boolean;
+  readonly build?: boolean | undefined;
+  readonly noBuild: boolean;
+  readonly noDeps: boolean;
+  readonly removeOrphans: boolean;
+  readonly renewAnonVolumes: boolean;
+  readonly yes?: boolean;
+  readonly takeLock?: boolean;
+  /** Prints the changes instead of making them. */
+  readonly plan?: boolean;
+  /** Replaces the rollout, for `run`. The named service is prepared, but never removed. */
+  readonly runInstead?: (prepared: PreparedStack, request: UpRequest) => Promise<void>;
+}
+
+/** Deploys a project as a stack, in dependency order. Resolves when its services are ready. */
+export async function upProject(
+  context: CommandContext,
+  written: Project,
+  options: UpOptions,
+): Promise<void> {
+  refuseWindows(context);
+  await withProject(context, written.name, { ...options, command: "up" }, (held, locked) =>
+    deployProject(locked, held, written, options),
+  ).catch(async (error: unknown) => {
+    throw options.withRegistryAuth ? error : await withLoginHint(context, written, error);
+  });
+}
+
+async function deployProject(
+  context: CommandContext,
+  held: HeldProject,
+  written: Project,
+  options: UpOptions,
+): Promise<void> {
+  if (!held.record) context.stderr.write(NO_RECORD);
+  const selected = selectServices(written, options);
+  // Destructive flags do not reach the dependencies.
+  const targets = options.services.length > 0 ? new Set(options.services) : selected;
+  const renewing = new Set(options.renewAnonVolumes ? targets : []);
+  const resolved = await resolveProject(context, held, written, { ...options, selected });
+  const { project, paths, images, existing, inputs: read } = resolved;
+  const deployed = withSteps(project, selected);
+  const named = withSteps(project, targets);
+  const renewed = anonymousVolumesOf(withSteps(project, renewing));
+  const isReplaced = (service: Service): boolean => {
+    const key = composeNameOf(written.name, service);
+    if (options.runInstead && targets.has(ownerOf(key))) return false;
+    if (named.has(key) && mountsAny(service, renewed)) return true;
+    const next = deployed.get(key);
+    // A service cannot become a job, or the reverse. A step can have left the files.
+    return next ? isJob(next) !== isJobService(service) : selected.has(ownerOf(key));
+  };
+  const checked = await checkStack(context, written.name, withServices(project, deployed), {
+    isRemoved: (each) => isReplaced(each) || (options.removeOrphans && isOrphan(written, each)),
+    withRegistryAuth: options.withRegistryAuth,
+    inputs: read,
+  });
+  if (options.renewAnonVolumes) checkUnpulled(images.unpulled, checked, "-V");
+  if (options.removeOrphans) checkUnpulled(images.unpulled, checked, "--remove-orphans");
+  else warnOfOrphans(context, written, checked.existing);
+  const volumes = await existingVolumes(context, renewed);
+  for (const volume of volumes) {
+    const user = otherUserOf(volume, checked.removed);
+    if (user !== undefined)
+      refuse(`-V cannot renew volume ${volume.name}: remove it from service ${user} first`);
+  }
+  const recreated = new Set(options.forceRecreate || options.renewAnonVolumes ? named.keys() : []);
+  const request = { ...options, held, project, deployed, recreated, removed: checked.removed };
+  if (options.plan === true) {
+    return planStack(context, checked, {
+      changesOf: async (inputs) => projectChanges(await planUp(context, inputs, request)),
+      isRelease: true,
+      prune: options.removeOrphans,
+      nodes: await paths.nodeChanges(),
+      objects: volumes.map(({ name }) => removalOf("volume", name)),
+    });
+  }
+  await held.confirm();
+  await recordData(context, held, withServices(project, deployed), { ...images, existing });
+  await held.update({ paths: paths.pending });
+  await held.update({ paths: await paths.apply() });
+  await removeComposeNetworks(context, checked.planned);
+  const prepared = await prepareStack(context, { ...checked, removed: [] });
+  if (options.runInstead) return options.runInstead(prepared, request);
+  await executeUp(context, prepared, request, async () =>
+    removeVolumes(context, await existingVolumes(context, renewed)),
+  );
+  await removeOldVersions(context, prepared, options.removeOrphans);
+}
+
+interface ResolvedProject {
+  readonly project: Project;
+  readonly paths: PathPlan;
+  readonly images: PreparedImages;
+  readonly existing: readonly Service[];
+  /** Set if the leader had to review the files. */
+  readonly inputs: StackInputs | undefined;
+}
+
+/** Decides on paths, images and lifecycles. Builds images, but changes no service. */
+async function resolveProject(
+  context: CommandContext,
+  held: HeldProject,
+  written: Project,
+  options: UpOptions & { readonly selected: ReadonlySet<string> },
+): Promise<ResolvedProject> {
+  const { selected } = options;
+  const [existing] = await Promise.all([
+    listStackObjects<Service>(context.client, "services", written.name),
+    checkComposeContainers(context, written.name),
+  ]);
+  await checkExisting(context.client, written, selected);
+  // `compose run` deploys only the dependencies of its service.
+  const deployed = new Set(
+    [...selected].filter((key) => !options.runInstead || !options.services.includes(key)),
+  );
+  if (options.yes !== true && options.plan !== true)
+    await confirmSchedules(context, withServices(written, withSteps(written, deployed)), existing);
+
+  // These steps see all services, so that a spec does not depend on which of them are selected.
+  const joined = await keepSpreadTraefik(context, written, options);
+  const paths = await planPaths(
+    context,
+    await withSeccompProfiles(context, joined),
+    held.record?.paths,
+  );
+  if (options.yes !== true) await paths.confirm();
+  await checkOrphans(context, paths.project, existing, options);
+  await checkOtherStacks(context, paths.project, selected);
+  const { trust } = held;
+  const withJobs = withServices(paths.project, withPreStartJobs(paths.project.model.services));
+  const reviewed = withServices(withJobs, withSteps(withJobs, selected));
+  const inputs = trust && (await readInputs(context, written.name, reviewed));
+  if (inputs) trust.addSpecs(await reviewFiles(context.client, inputs));
+  const known = { written, selected, existing, trust, recorded: held.record?.images ?? [] };
+  const images = await prepareImages(context, paths.project, {
+    ...held.record,
+    ...options,
+    ...known,
+  });
+  if (options.yes !== true && options.plan !== true)
+    await confirmOwnImages(context, held, images, { existing, selected });
+  let { project } = images;
+  project = withServices(project, withLifecycles(withPreStartJobs(project.model.services)));
+  project = paths.withSharing(project);
+  return { project, paths, images, existing, inputs };
+}
+
+/** Precedes the first change, so that `down` and a repeated `up` know of an interrupted deployment. */
+async function recordData(
+  { client }: CommandContext,
+  held: HeldProject,
+  project: Project,
+  { pins, imageVolumes, existing }: PreparedImages & { readonly existing: readonly Service[] },
+): Promise<void> {
+  const state = await readVolumeState(client, project.name, existing);
+  const volumes = volumesToRecord(held.record?.volumes ?? [], state, project);
+  await held.update({ images: pins.recorded, imageVolumes, volumes });
+  await pins.tagOnManager();
+}
+
+/** Returns these services and their `pre_start` jobs. */
+function withSteps({ model }: Project, keys: ReadonlySet<string>): Services {
+  return new Map([...model.services].filter(([key]) => keys.has(ownerOf(key)) || keys.has(key)));
+}
+
+export function withServices(project: Project, services: Services): Project {
+  return { ...project, model: { ...project.model, services } };
+}
+
+export function selectServices(
+  { model }: Project,
+  options: Pick<UpOptions, "services" | "noDeps">,
+): ReadonlySet<string> {
+  const all = [...model.services.keys()];
+  for (const name of options.services.filter((each) => !all.includes(each))) {
+    const closest = nearest(name, all);
+    const remedy =
+      closest === undefined ? `use one of ${all.join(", ")}` : `did you mean ${closest}?`;
+    refuse(`no such service: ${name}: ${remedy}`);
+  }
+  if (options.services.length === 0) return new Set(all);
+  return options.noDeps
+    ? new Set(options.services)
+    : withDependencies(model.services, options.services);
+}

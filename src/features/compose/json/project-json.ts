@@ -1,0 +1,137 @@
+import { HIDDEN, always, named, omitEmpty, record } from "../../../api/json/codec/json-codec.ts";
+import { choice, flag, listOf, text, textMap, uint32 } from "../../../api/json/codec/values.ts";
+import { serviceSpec } from "../../../api/json/service-spec/service-spec-json.ts";
+import { time } from "../../../api/json/time-json.ts";
+import {
+  makeLockProjectRequest,
+  makeLockProjectResponse,
+  makePendingChange,
+  makeProjectImage,
+  makeProjectLock,
+  makeProjectRecord,
+  makeProjectState,
+  makeProjectVolume,
+  makeRelease,
+  makeReleaseContents,
+  makeReleaseDependency,
+  makeUpdateProjectRequest,
+} from "../../../model/generated/types.ts";
+import { RESULTS } from "../../../model/projects/releases.ts";
+
+const result = choice(RESULTS, {
+  unknown: () => `Release.Result: use one of ${Object.keys(RESULTS).join(", ")}`,
+});
+
+const image = record(makeProjectImage, {
+  name: always("Name", text),
+  reference: always("Reference", text),
+  platforms: always("Platforms", listOf(text)),
+  replaces: always("Replaces", listOf(text)),
+});
+
+const volume = record(makeProjectVolume, {
+  name: always("Name", text),
+  service: always("Service", text),
+  nodeIds: always("NodeIDs", listOf(text)),
+  isAdopted: always("Adopted", flag),
+});
+
+const pendingChange = record(makePendingChange, {
+  service: always("Service", text),
+  fingerprint: always("Fingerprint", text),
+  staleGeneration: always("StaleGeneration", text),
+  routes: always("Routes", listOf(text)),
+});
+
+const state = named(
+  "ProjectState",
+  record(makeProjectState, {
+    images: always("Images", listOf(image)),
+    volumes: always("Volumes", listOf(volume)),
+    paths: always("Paths", textMap),
+    imageVolumes: always("ImageVolumes", textMap),
+    kinds: always("Kinds", textMap),
+    hasUnlistedData: always("HasUnlistedData", flag),
+    pending: always("Pending", listOf(pendingChange)),
+  }),
+);
+
+const lock = record(makeProjectLock, {
+  id: HIDDEN,
+  command: always("Command", text),
+  author: always("Author", text),
+  caller: always("Caller", text),
+  at: always("CreatedAt", time),
+  renewals: HIDDEN,
+  isReleased: HIDDEN,
+  release: HIDDEN,
+  isTaken: HIDDEN,
+});
+
+const release = named(
+  "Release",
+  record(makeRelease, {
+    number: always("Number", uint32),
+    at: always("CreatedAt", time),
+    author: always("Author", text),
+    caller: always("Caller", text),
+    commit: always("Commit", text),
+    result: always("Result", result),
+    restored: always("Restored", uint32),
+    changed: always("Changed", listOf(text)),
+    deferred: always("Deferred", listOf(text)),
+    inherited: always("Inherited", listOf(text)),
+    isByDeployer: omitEmpty("ByDeployer", flag),
+  }),
+);
+
+const dependency = record(makeReleaseDependency, {
+  service: always("Service", text),
+  on: always("On", text),
+  condition: always("Condition", text),
+  required: always("Required", flag),
+  restart: always("Restart", flag),
+});
+
+export const projectRecord = named(
+  "ProjectRecord",
+  record(makeProjectRecord, {
+    name: always("Name", text),
+    state: always("State", state),
+    releases: always("Releases", listOf(release)),
+    lock: always("Lock", lock),
+    adminState: always("AdminState", state),
+    deployer: omitEmpty("Deployer", text),
+  }),
+);
+
+export const lockRequest = record(makeLockProjectRequest, {
+  name: HIDDEN,
+  lockId: always("LockID", text),
+  command: always("Command", text),
+  author: always("Author", text),
+  take: omitEmpty("Take", flag),
+});
+
+export const lockResponse = record(makeLockProjectResponse, {
+  isGranted: always("Granted", flag),
+  project: always("Project", projectRecord),
+});
+
+export const projectUpdate = record(makeUpdateProjectRequest, {
+  name: HIDDEN,
+  lockId: always("LockID", text),
+  state: always("State", state),
+  release: always("Release", release),
+  dependencies: always("Dependencies", listOf(dependency)),
+  clear: always("Clear", flag),
+  unlock: always("Unlock", flag),
+  adminState: always("AdminState", state),
+});
+
+export const releaseContents = record(makeReleaseContents, {
+  specs: always("Specs", listOf(serviceSpec)),
+  images: always("Images", listOf(image)),
+  dependencies: always("Dependencies", listOf(dependency)),
+  missing: always("Missing", listOf(text)),
+});

@@ -1,0 +1,103 @@
+import { mkdir, realpath, rename, writeFile } from "node:fs/promises";
+import { dirname, join } from "node:path";
+import { errorCodeOf, messageOf } from "../../../base/errors.ts";
+import { err, ok, type Result } from "../../../base/result.ts";
+import { contextName } from "../../../cli/client/connect.ts";
+import {
+  contextPaths,
+  currentContext,
+  readContext,
+  readJson,
+} from "../../../cli/client/context.ts";
+import { configFolder } from "../../../cli/client/docker-config.ts";
+import { DEFAULT_HOST } from "../../../cli/client/host.ts";
+import { refuse, type CommandContext } from "../../../cli/command.ts";
+import type { Info } from "../../../cli/engine-api/system.ts";
+
+export const DEFAULT_CONTEXT = "skein";
+
+export function parseContextName(name: string): Result<string, string> {
+  return /^[a-z\d][\w.+-]{1,63}$/i.test(name) && name !== "default"
+    ? ok(name)
+    : err('use 2 to 64 letters, digits, dots and dashes, and not "default"');
+}
+
+/** False if the selected daemon is a local engine, or in no cluster. An outage must not lead to a second cluster. */
+export async function hasSelectedCluster(context: CommandContext): Promise<boolean> {
+  const { client } = context;
+  const isLocal = client.host.startsWith("unix://") && !context.exists("/var/lib/skein");
+  try {
+    if (!(await client.identifiesAsSkein()) && isLocal) return false;
+    return (await client.get<Info>("/info")).Swarm?.LocalNodeState !== "inactive";
+  } catch (error) {
+    if (errorCodeOf(error) === "cancelled") throw error;
+    if (isLocal) return false;
+    return refuse(
+      `${messageOf(error)}\nIf that host is lost, add --new NAME, and name another manager too. Without one, that creates a new cluster.`,
+    );
+  }
+}
+
+/**
+ * Adds Skein's socket to an SSH address, because `docker` would otherwise reach the engine.
+ * Docker's CLI before 24 rejects a path, even in `docker context use default`.
+ */
+export async function contextHost(
+  context: Pick<CommandContext, "runProgram">,
+  host: string,
+): Promise<string> {
+  const version = await context.runProgram("docker", ["--version"], "").catch(() => undefined);
+  const isOld = Number(/^Docker version (\d+)/.exec(version?.stdout ?? "")?.[1]) < 24;
+  return isOld ? host : DEFAULT_HOST.replace("unix://", host);
+}
+
+/**
+ * Returns the plan's line for `selectContext`. Only a context that the user has named may move from
+ * another SSH host. Also fails if Docker's settings are unreadable.
+ */
+export async function planContext(
+  context: CommandContext,
+  chosenName: string | undefined,
+  host: string,
+): Promise<string> {
+  const name = chosenName ?? DEFAULT_CONTEXT;
+  await currentContext(context);
+  const exists = context.exists(contextPaths(name, context).meta);
+  const former = exists ? (await readContext(name, context)).host : host;
+  if (former !== host && (chosenName === undefined || !former.startsWith("ssh://"))) {
+    refuse(
+      `The context "${name}" leads to ${former}. To extend that cluster, use 'skein --context ${name} node add'. Otherwise, choose another name with --new NAME`,
+    );
+  }
+  return `Select the context "${name}" (${host}${former === host ? "" : ` instead of ${former}`}), also for docker`;
+}
+
+/** Does what `docker context create` and `docker context use` do. This machine may have no `docker`. */
+export async function selectContext(
+  context: CommandContext,
+  name: string,
+  host: string,
+): Promise<void> {
+  await replaceJson(contextPaths(name, context).meta, {
+    Name: name,
+    Metadata: { Description: "Skein cluster" },
+    Endpoints: { docker: { Host: host, SkipTLSVerify: false } },
+  });
+  const path = join(configFolder(context.env), "config.json");
+  await replaceJson(path, { ...((await readJson(path, context)) ?? {}), currentContext: name });
+  if ((await contextName({}, context)) === name) return;
+  context.stderr.write(
+    `WARNING: a variable or this machine's own node overrides the context: use 'skein --context ${name}'\n`,
+  );
+}
+
+/** Atomic, because config.json has the registry passwords. It may be a symbolic link. */
+async function replaceJson(path: string, value: object): Promise<void> {
+  const target = await realpath(path).catch(() => path);
+  await mkdir(dirname(target), { recursive: true });
+  await writeFile(`${target}.new`, JSON.stringify(value, undefined, "\t"), {
+    mode: 0o600,
+    flush: true,
+  });
+  await rename(`${target}.new`, target);
+}

@@ -1,0 +1,191 @@
+import { reasonOf } from "../../../base/errors.ts";
+import { defineCommand, refuse, type CommandContext } from "../../../cli/command.ts";
+import { updateNode } from "../../../cli/client/nodes.ts";
+import type { Node } from "../../../cli/engine-api/node.ts";
+import type { Task } from "../../../cli/engine-api/task.ts";
+import { filterQuery } from "../../../cli/flags/filter-flag.ts";
+import { switchFlag } from "../../../cli/flags/flag.ts";
+import type { FlagValues } from "../../../cli/flags/parse-flags.ts";
+import { escapeForTerminal } from "../../../cli/format/terminal-text.ts";
+import { nameOf, runsSkein } from "../core/nodes.ts";
+import {
+  cancellationOf,
+  hasRebooted,
+  holdRefusal,
+  planReboot,
+  rebootReport,
+  servicesToKeep,
+  stopWait,
+  withHold,
+  withoutHold,
+  withoutRebootLabel,
+  jobsOn,
+} from "../core/reboot.ts";
+import type { Workload } from "../core/rolling.ts";
+import { checkEach, waitFor } from "./host-loop.ts";
+import { SSH_FAILED, withShells } from "./host-shell.ts";
+import {
+  ROLLING_FLAGS,
+  UNCHANGED,
+  limitMsOf,
+  logIn,
+  readWorkload,
+  roll,
+  selectNodes,
+  type Step,
+  type Target,
+} from "./rolling.ts";
+import type { Service } from "../../../cli/engine-api/service.ts";
+import { changePlan } from "../../../api/json/plan-json.ts";
+import type { ChangePlan } from "../../../model/generated/types.ts";
+
+/** `ufw limit` blocks the sixth login in 30 s. */
+const LOGIN_PAUSES = { firstMs: 2_000, maxMs: 7_000 };
+const BOOT_ID = "/proc/sys/kernel/random/boot_id";
+const NOTE = "A host's own addresses do not answer during its reboot. Its tasks wait for it.";
+
+const FLAGS = {
+  all: switchFlag("all", "Reboot every node"),
+  force: switchFlag(
+    "force",
+    "Reboot even if a job is running, or a service's replica fails to start on another host",
+  ),
+  renewAnonVolumes: switchFlag(
+    "renew-anon-volumes",
+    "Accept that services outside projects restart on empty anonymous volumes",
+  ),
+  ...ROLLING_FLAGS,
+};
+
+export const reboot = defineCommand({
+  name: "reboot",
+  usage: "[OPTIONS] NODE...|--all",
+  summary: "Reboot hosts in turn, over SSH",
+  details:
+    "Lists the services that will be down, and waits for running jobs. A service without data that runs only on one host first " +
+    "gets a replica elsewhere. The other tasks stop, and return to their host. Waits for each node " +
+    "and its services, and stops at the first failure. To continue, run the command again.",
+  examples: [
+    ["skein node reboot --all --plan", "See what would be down"],
+    ["skein node reboot --all", "Reboot every host"],
+    ["skein node reboot host2", "Reboot one"],
+  ],
+  seeAlso: ["skein upgrade   upgrade Skein without a reboot"],
+  arity: { least: 0, most: Infinity },
+  flags: FLAGS,
+  run: (context, flags, names) =>
+    withShells(context, async (open) => {
+      const { client, stdout } = context;
+      if ((flags.all === true) === names.length > 0) refuse("name the nodes, or use --all");
+      const nodes = await selectNodes(context, names);
+      await checkHolds(context, nodes, [UNCHANGED]);
+      const targets = await logIn(context, open, flags, nodes);
+      const workload = await readWorkload(context);
+      const steps = await checkEach(targets, [UNCHANGED], (target) =>
+        planStep(context, flags, target, workload),
+      );
+      if (!(await roll(context, flags, steps, NOTE))) return;
+      for (const { ID } of await client.get<Node[]>("/nodes"))
+        await updateNode(client, ID, ({ Spec }) => withoutRebootLabel(Spec));
+      const skipped = steps.flatMap(({ restart, shell }) => (restart ? [] : shell.name));
+      stdout.write(`\n${rebootReport(steps.length, skipped)}\n`);
+    }),
+});
+
+async function checkHolds(
+  { client }: CommandContext,
+  selected: readonly Node[],
+  advice: readonly string[],
+): Promise<void> {
+  await checkEach(await client.get<Node[]>("/nodes"), advice, async (node) => {
+    const refusal = holdRefusal(node, selected);
+    if (refusal !== undefined) refuse(`${nameOf(node)}: ${refusal}`);
+  });
+}
+
+async function planStep(
+  context: CommandContext,
+  flags: FlagValues<typeof FLAGS>,
+  target: Target,
+  workload: Workload,
+): Promise<Step> {
+  const { node, facts, shell } = target;
+  const release = () => updateNode(context.client, node.ID, ({ Spec }) => withoutHold(Spec));
+  if (hasRebooted(node, facts.bootId, context.clock.wallMs()))
+    return { ...target, release, restart: undefined, summary: "rebooted by an unfinished run" };
+  const ownBootId = (await context.readTextFile(BOOT_ID).catch(() => "")).trim();
+  const { tasks: changes } = await planHold(context, target);
+  const jobs = await findJobs(context, node);
+  const plan = planReboot({ ...flags, node, facts, ownBootId, workload, changes, jobs });
+  const { summary, down } = plan.ok ? plan.value : refuse(`${shell.name}: ${plan.error}`);
+  return { ...target, release, summary, restart: () => rebootHost(context, flags, target, down) };
+}
+
+async function findJobs({ client }: CommandContext, { ID }: Node): Promise<readonly string[]> {
+  const tasks = await client.get<Task[]>("/tasks", { filters: filterQuery([["node", ID]]) });
+  return jobsOn({ services: await client.get<Service[]>("/services"), tasks }, ID);
+}
+
+function waitForJobs(context: CommandContext, node: Node, limitMs: number): Promise<void> {
+  const advice = "Try again later, raise --timeout, or interrupt the job with --force.";
+  return waitFor(context, { limitMs, advice, what: "its jobs" }, async () => {
+    const jobs = await findJobs(context, node);
+    return jobs.length > 0 ? `${jobs.join(", ")} still running` : undefined;
+  });
+}
+
+async function planHold(
+  { client, clock }: CommandContext,
+  { node, facts }: Target,
+): Promise<ChangePlan> {
+  const hold = { ID: node.ID, Spec: withHold(node.Spec, facts.bootId, clock.wallMs()) };
+  const plan = await client.post("/swarm/plan", { Nodes: [hold] }).catch((error: unknown) => {
+    if (reasonOf(error) !== "unknownRoute") throw error;
+    // Managers without plans have no holds either.
+    return refuse("The managers need skeind 0.2.0 or newer: run 'skein upgrade'");
+  });
+  return changePlan.read(plan, "");
+}
+
+async function rebootHost(
+  context: CommandContext,
+  flags: FlagValues<typeof FLAGS>,
+  { node, shell, facts: { bootId } }: Target,
+  down: readonly string[],
+): Promise<void> {
+  const { client, clock } = context;
+  const advice = `${shell.name} stays held. To give up, run 'skein node update --availability active ${shell.name}'.`;
+  const wait = { limitMs: limitMsOf(flags), advice };
+  if (flags.force !== true) await waitForJobs(context, node, wait.limitMs);
+  // Another operator may have begun a reboot.
+  await checkHolds(context, [node], []);
+  const kept =
+    flags.force === true ? [] : servicesToKeep(await readWorkload(context), node.ID, down);
+  let cancellation: string | undefined;
+  shell.say("Stopping its tasks");
+  await updateNode(client, node.ID, ({ Spec }) => withHold(Spec, bootId, clock.wallMs(), kept));
+  await waitFor(context, { ...wait, what: "its tasks to stop" }, async () => {
+    const { Status, Spec } = await client.get<Node>(`/nodes/${node.ID}`);
+    cancellation = cancellationOf(Spec);
+    if (Status.State === "down" || cancellation !== undefined) return undefined;
+    return stopWait(
+      await client.get<Task[]>("/tasks", { filters: filterQuery([["node", node.ID]]) }),
+    );
+  });
+  if (cancellation !== undefined)
+    refuse(`${shell.name} was not rebooted: ${escapeForTerminal(context.stderr, cancellation)}`);
+  shell.say("Rebooting");
+  const { exitCode, stderr } = await shell.attempt("systemctl reboot");
+  // The shutdown may close the connection first.
+  if (exitCode !== 0 && exitCode !== SSH_FAILED && stderr !== "")
+    refuse(`${shell.name}: cannot reboot: ${stderr}${advice}`);
+  await waitFor(context, { ...wait, what: shell.name, pauses: LOGIN_PAUSES }, async () => {
+    const { stdout, stderr: cause } = await shell.attempt(`cat ${BOOT_ID}`);
+    if (stdout === "") return cause.trim();
+    if (stdout.includes(bootId)) return "it has not shut down";
+    const now = await shell.probe();
+    return now.bootId !== bootId && (now.swarm || !runsSkein(node))
+      ? undefined
+      : "skeind has not started";
+  });
+}

@@ -1,0 +1,70 @@
+import { defineCommand, refuse, type CommandContext } from "../../../cli/command.ts";
+import { counted } from "../../../model/board/text.ts";
+import { nameOf, runsSkein } from "../core/nodes.ts";
+import { packageToUpgrade, runsVersion, type DebianPackage } from "../core/packages.ts";
+import { checkEach } from "./host-loop.ts";
+import { withShells, type HostShell } from "./host-shell.ts";
+import { FROM_FLAG, findPackages, installPackage, sendPackage } from "./install.ts";
+import { ROLLING_FLAGS, UNCHANGED, logIn, roll, selectNodes, type Unlock } from "./rolling.ts";
+
+const UNLOCK_POLL_MS = 1_000;
+const NOTE = "No task restarts. On each host, lookups wait while its daemon restarts.";
+
+export const upgrade = defineCommand({
+  name: "upgrade",
+  usage: "[OPTIONS] [NODE...]",
+  summary: "Upgrade Skein on the nodes in turn, over SSH",
+  details:
+    "Installs the newest Debian package on the followers, the leader and the workers. Tasks keep " +
+    "running. Waits for each node, and stops at the first failure. To continue, run the command again.",
+  examples: [
+    ["skein upgrade --plan", "Compare the nodes with the packages"],
+    ["skein upgrade", "Upgrade all nodes"],
+    ["skein upgrade --from dist host2", "Try a build on one node"],
+  ],
+  seeAlso: ["skein node reboot   reboot the hosts in turn"],
+  arity: { least: 0, most: Infinity },
+  flags: { from: FROM_FLAG, ...ROLLING_FLAGS },
+  run: (context, flags, names) =>
+    withShells(context, async (open) => {
+      const packages = await findPackages(context, flags.from);
+      const nodes = await selectNodes(context, names);
+      for (const node of nodes.filter((each) => !runsSkein(each)))
+        context.stdout.write(`Skipping ${nameOf(node)}, which does not run skeind\n`);
+      const targets = await logIn(context, open, flags, nodes.filter(runsSkein));
+      const steps = await checkEach(targets, [UNCHANGED], async (target) => {
+        const { shell, facts } = target;
+        const found = packageToUpgrade(facts, packages);
+        const next = found.ok ? found.value : refuse(`${shell.name}: ${found.error}`);
+        return {
+          ...target,
+          summary: next
+            ? `replace ${facts.packageVersion} with ${next.path}`
+            : `already runs ${facts.commit}`,
+          restart: next && ((unlock: Unlock) => upgradeHost(context, shell, next, unlock)),
+        };
+      });
+      if (await roll(context, flags, steps, NOTE))
+        context.stdout.write(`\n${counted(steps.length, "node is", "nodes are")} up to date.\n`);
+    }),
+});
+
+async function upgradeHost(
+  context: CommandContext,
+  shell: HostShell,
+  next: DebianPackage,
+  unlock: Unlock,
+): Promise<void> {
+  await sendPackage(context, shell, next);
+  const installed = new AbortController();
+  // apt's triggers run after the restart, and may outlast the time for which the node keeps its tasks.
+  const unlockEarly = async (): Promise<void> => {
+    while (!(await unlock()) && !installed.signal.aborted)
+      await context.clock.sleep(UNLOCK_POLL_MS, installed.signal);
+  };
+  await Promise.all([installPackage(shell, next).finally(() => installed.abort()), unlockEarly()]);
+  if (runsVersion(await shell.probe(), next.version)) return;
+  refuse(
+    `${shell.name}: skeind does not run ${next.version}. Run 'systemctl restart skeind' there, and read 'journalctl -u skeind'`,
+  );
+}

@@ -1,0 +1,22 @@
+import { imagePushes, storedImages } from "../../../../manager/images/image-records.ts";
+import type { ReadTx } from "../../../../manager/store/store.ts";
+import { gauge, type MetricFamily } from "../../../../system/metrics.ts";
+
+export function imageMetrics(tx: ReadTx, nodeId: string): readonly MetricFamily[] {
+  const images = storedImages(tx);
+  const sizes = new Map(
+    images.flatMap(({ blobs }) => blobs.map((b) => [b.digest, b.size] as const)),
+  );
+  const bytes = [...sizes.values()].reduce((sum, size) => sum + size, 0);
+  const missing = images.filter(({ holderIds }) => !holderIds.includes(nodeId));
+  return [
+    gauge("skein_images", "Images in the cluster's store.", images.length),
+    gauge("skein_images_bytes", "Size of the stored images. Shared layers count once.", bytes),
+    gauge("skein_images_missing", "Stored images that this manager does not have.", missing.length),
+    gauge(
+      "skein_image_pushes",
+      "Pushes that are being copied to the managers.",
+      imagePushes(tx).length,
+    ),
+  ];
+}

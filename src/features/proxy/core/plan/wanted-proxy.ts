@@ -1,0 +1,116 @@
+import {
+  formatSubnet,
+  isIpv4,
+  parseIpSubnet,
+  subtractSubnets,
+  type IpSubnet,
+  overlap,
+} from "../../../../model/ip-address.ts";
+import type { ProxySettings } from "../../../../model/proxy/settings.ts";
+import { renderCaddyConfig } from "./caddy-config.ts";
+import type { Revision } from "./proxy-spec.ts";
+import type { RouteTable, PlannedRoute } from "./route-table.ts";
+import { isProtected, type Certificate } from "./site.ts";
+
+/** Keeps the secret below the 1.5 MiB of a transaction. */
+const MAX_CONFIG_BYTES = 1_500_000;
+const MAX_CERTIFICATE_BYTES = 1_200_000;
+/** Field names, the id, and escaped line breaks. */
+const BYTES_PER_ENTRY = 300;
+
+export interface WantedProxy extends Revision, RouteTable {
+  readonly config: string;
+  /** The certificates that do not fit into the configuration. */
+  readonly omitted: readonly Certificate[];
+}
+
+export function wantedProxy(
+  {
+    image,
+    constraints,
+    trustedProxies,
+    proxyProtocolSenders,
+    healthPath,
+    accessLog,
+  }: ProxySettings,
+  table: RouteTable,
+  certificates: readonly Certificate[],
+  thumbprint: string | undefined,
+): WantedProxy {
+  const site = {
+    routes: table.routes
+      .filter(({ isIncluded }) => isIncluded)
+      .map((route) => ({ ...route, excluded: excludedSubnets(route, table) })),
+    thumbprint,
+    healthPath,
+    accessLog,
+    meshSubnets: table.meshSubnets,
+    trustedProxies: trustedProxies && withoutOverlays(trustedProxies, table),
+    proxyProtocolSenders: proxyProtocolSenders && withoutOverlays(proxyProtocolSenders, table),
+  };
+  const freeBytes = MAX_CONFIG_BYTES - renderCaddyConfig({ ...site, certificates: [] }).length;
+  const fitting = fittingCertificates(certificates, Math.min(freeBytes, MAX_CERTIFICATE_BYTES));
+  const config = renderCaddyConfig({
+    ...site,
+    certificates: certificates.filter((each) => fitting.has(each)),
+  });
+  const omitted = certificates.filter((each) => !fitting.has(each));
+  const hasProtectedRoutes = site.routes.some(isProtected);
+  return { ...table, hasProtectedRoutes, image, constraints, thumbprint, config, omitted };
+}
+
+/**
+ * A range such as 10.0.0.0/8 would also trust other stacks' containers, and every client that the mesh
+ * forwards. A range within a routed network stays, for a tunnel that runs as a service.
+ */
+function withoutOverlays(ranges: readonly string[], table: RouteTable): readonly string[] {
+  const [mesh, joined] = [parse(table.meshSubnets), parse(table.joinedSubnets)];
+  return parse(ranges).flatMap((range) => {
+    const holes = [...mesh, ...joined.filter(({ prefixBits }) => prefixBits > range.prefixBits)];
+    const ofFamily = holes.filter(({ address }) => isIpv4(address) === isIpv4(range.address));
+    return subtractSubnets(range, ofFamily).map(formatSubnet);
+  });
+}
+
+/** An allowed range such as 10.0.0.0/8 means the user's own network, and not other stacks' containers. */
+function excludedSubnets(
+  { protection, network }: PlannedRoute,
+  table: RouteTable,
+): readonly string[] {
+  const allowed = parse((protection?.ok ? protection.value.allowed : undefined) ?? []);
+  if (allowed.length === 0) return [];
+  const own = network?.ipam?.configs.map(({ subnet }) => subnet) ?? [];
+  const holes = parse(table.joinedSubnets.filter((each) => !own.includes(each))).flatMap(
+    (joined) => {
+      const ranges = allowed.filter((each) => overlap(each, joined));
+      const explicit = ranges.filter(({ prefixBits }) => prefixBits >= joined.prefixBits);
+      return explicit.length < ranges.length ? subtractSubnets(joined, explicit) : [];
+    },
+  );
+  // Subtracting twice merges adjacent networks, which keeps the configuration small.
+  const merged = allowed.flatMap((range) => {
+    const inside = holes.filter((each) => overlap(each, range));
+    return inside.length === 0 ? [] : subtractSubnets(range, subtractSubnets(range, inside));
+  });
+  return [...new Set(merged.map(formatSubnet))];
+}
+
+function parse(texts: readonly string[]): readonly IpSubnet[] {
+  return texts.flatMap((text) => parseIpSubnet(text) ?? []);
+}
+
+/** Leaves out the largest certificates until the others fit. */
+function fittingCertificates(
+  certificates: readonly Certificate[],
+  maxBytes: number,
+): ReadonlySet<Certificate> {
+  const sizeOf = ({ chain, key }: Certificate): number =>
+    chain.length + key.length + BYTES_PER_ENTRY;
+  const fitting = new Set<Certificate>();
+  let bytes = 0;
+  for (const certificate of certificates.toSorted((left, right) => sizeOf(left) - sizeOf(right))) {
+    bytes += sizeOf(certificate);
+    if (bytes <= maxBytes) fitting.add(certificate);
+  }
+  return fitting;
+}

@@ -1,0 +1,26 @@
+import type { ReadTx } from "../../../../manager/store/store.ts";
+import { NodeStatus_State } from "../../../../model/generated/types.ts";
+import { routedHosts } from "../../../../model/proxy/routes.ts";
+import type { ProxySettings } from "../../../../model/proxy/settings.ts";
+import type { ReportInput } from "../../core/certificates/report.ts";
+import type { CertificateState } from "../../core/certificates/state.ts";
+import { answersChallenges } from "../../core/plan/proxy-state.ts";
+import { storedCertificates } from "./records.ts";
+
+export function readState(tx: ReadTx, settings: ProxySettings): CertificateState {
+  const stored = storedCertificates(tx);
+  return {
+    ...stored,
+    settings,
+    hosts: routedHosts(tx.services.all()),
+    answersChallenges: !!stored.account && answersChallenges(tx, stored.account.thumbprint),
+  };
+}
+
+export function readReportInput(tx: ReadTx, settings: ProxySettings, nowMs: number): ReportInput {
+  const nodeAddresses = tx.nodes.all().map((node) => ({
+    address: node.status.addr,
+    isDown: node.status.state === NodeStatus_State.DOWN,
+  }));
+  return { ...readState(tx, settings), nodeAddresses, nowMs };
+}

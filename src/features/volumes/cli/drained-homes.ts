@@ -1,0 +1,34 @@
+import { listNames } from "../../../base/text.ts";
+import type { CommandContext } from "../../../cli/command.ts";
+import type { Node } from "../../../cli/engine-api/node.ts";
+import { escapeForTerminal } from "../../../cli/format/terminal-text.ts";
+import { homeOf, volumesAt } from "./volume-client.ts";
+
+const GUARD_MS = 8_000;
+const POLL_MS = 200;
+
+/** Waits until a drained node protects its homes from a prune, and warns about those that it does not. */
+export async function untilGuarded(
+  { client, clock, stderr, interrupt }: CommandContext,
+  node: string,
+): Promise<void> {
+  const { Status: status } = await client.get<Node>(`/nodes/${encodeURIComponent(node)}`);
+  const endMs = clock.monotonicMs() + (status.State === "ready" ? GUARD_MS : 0);
+  for (;;) {
+    const exposed = (await volumesAt(client, node))
+      .filter(
+        (each) =>
+          each.path === "" && homeOf(each)?.role === "home" && homeOf(each)?.isGuarded !== true,
+      )
+      .map(({ name }) => name);
+    if (exposed.length === 0) return;
+    if (clock.monotonicMs() >= endMs) {
+      const names = escapeForTerminal(stderr, listNames(exposed));
+      stderr.write(
+        `WARNING: do not run "docker system prune --volumes" or "docker volume prune" on ${node}: they may delete ${names}\n`,
+      );
+      return;
+    }
+    await clock.sleep(POLL_MS, interrupt);
+  }
+}

@@ -1,0 +1,221 @@
+import { OperationalError, errorCodeOf } from "../../../base/errors.ts";
+import { defineCommand, PLAN_FLAG, type CommandContext } from "../../../cli/command.ts";
+import type { Service } from "../../../cli/engine-api/service.ts";
+import { ENDED_STATES, type Task } from "../../../cli/engine-api/task.ts";
+import { EXIT, ExitError } from "../../../cli/exit.ts";
+import { filterQuery } from "../../../cli/flags/filter-flag.ts";
+import { switchFlag } from "../../../cli/flags/flag.ts";
+import { formatBytes } from "../../../cli/format/quantity.ts";
+import { escapeForTerminal } from "../../../cli/format/terminal-text.ts";
+import { inBackground, isTransient, poll } from "../../../cli/progress/poll.ts";
+import { SERVICE_STALL_MS } from "../../../cli/progress/stall-detector.ts";
+import { TransferBar } from "../../../cli/progress/transfer-bar.ts";
+import { observe, waitForService } from "../../../cli/progress/wait.ts";
+import { showPlan } from "../../../cli/plan/show-plan.ts";
+import { drainNode, moveVolume, volumesAt } from "./volume-client.ts";
+import type { VolumeProgress } from "../../../model/generated/types.ts";
+
+const RETRY_MS = 500;
+/** A request that has lasted this long had reached the leader. */
+const LONG_CALL_MS = 14_000;
+
+export const move = defineCommand({
+  name: "move",
+  usage: "[OPTIONS] VOLUME [NODE]",
+  summary: "Move a volume or directory and its services to another node",
+  details:
+    "Copies and verifies the files, stops the services for the last changes, and starts them on NODE. Other " +
+    "volumes that they mount go along. Without NODE, a node with room and few tasks is chosen. " +
+    "The old copy stays, marked as superseded. After an interruption, the services start on the old node.",
+  examples: [
+    ["skein volume move db host3", "Move a database to host3"],
+    ["skein volume move --replace db host2", "Move it back, over the copy that it left there"],
+  ],
+  seeAlso: ["skein volume rm --superseded   delete the old copy"],
+  arity: { least: 1, most: 2 },
+  flags: {
+    replace: switchFlag(
+      "replace",
+      "Overwrite a superseded copy on NODE, or rename a directory that is in the way",
+    ),
+    detach: switchFlag("detach", "Do not wait for the services to start", { short: "d" }),
+    plan: PLAN_FLAG,
+  },
+  run: async (context, { replace, detach = false, plan = false }, [name = "", node]) => {
+    if (plan) return showPlan(context, { Volumes: [{ Name: name, Node: node, Replace: replace }] });
+    const { services } = await moveAndShow(context, name, { node, replace });
+    if (!detach) await waitForAll(context, services);
+  },
+});
+
+/** Returns the names of the node's volumes that services use. */
+export async function usedVolumesAt(
+  { client }: CommandContext,
+  node: string,
+): Promise<readonly string[]> {
+  const volumes = await volumesAt(client, node);
+  return volumes.flatMap(({ name, services: users }) => (users.length > 0 ? name : []));
+}
+
+/** Has the leader move the node's volumes and drain it, and shows the progress. */
+export async function moveVolumesOff(context: CommandContext, node: string): Promise<void> {
+  const { client, program, stderr } = context;
+  const interrupted = inBackground(
+    `${program} node update --availability active ${node}`,
+    "cancel it",
+  );
+  const follow = async (): Promise<Partial<VolumeProgress>> => {
+    const startMs = context.clock.monotonicMs();
+    const last = await showSteps(context, drainNode(client, node), "drained").catch(
+      (error: unknown) => {
+        // `poll` would count the time of a long move as an outage.
+        if (!isTransient(error) || context.clock.monotonicMs() - startMs < LONG_CALL_MS)
+          throw error;
+      },
+    );
+    return last ?? {};
+  };
+  try {
+    await poll(
+      context,
+      { intervalMs: RETRY_MS, interrupted },
+      follow,
+      ({ step }) => step === "drained",
+    ).catch((error: unknown) => {
+      if (errorCodeOf(error) !== "notFound") throw error;
+      return moveEach(context, node);
+    });
+  } catch (error) {
+    if (isTransient(error))
+      stderr.write("The leader may continue: repeat the command to follow it.\n");
+    else if (!context.interrupt.aborted)
+      stderr.write(`The availability of ${node} was not changed.\n`);
+    throw error;
+  }
+}
+
+/** The leader of an earlier release only moves single volumes. */
+async function moveEach(context: CommandContext, node: string): Promise<void> {
+  const moved = new Set<string>();
+  for (const name of await usedVolumesAt(context, node)) {
+    if (moved.has(name)) continue;
+    const result = await moveAndShow(context, name, {});
+    for (const each of result.volumes) moved.add(each);
+    await waitForAll(context, result.services);
+  }
+}
+
+async function moveAndShow(
+  context: CommandContext,
+  name: string,
+  query: Parameters<typeof moveVolume>[2],
+): Promise<VolumeProgress> {
+  const last = await showSteps(context, moveVolume(context.client, name, query), "moved").catch(
+    (error: unknown) => {
+      if (errorCodeOf(error) !== "cancelled") throw error;
+      throw new ExitError(`Interrupted. ${whereNow(name)}`, EXIT.interrupted, { cause: error });
+    },
+  );
+  if (last) return last;
+  throw new OperationalError("unavailable", `The daemon is stopping. ${whereNow(name)}`);
+}
+
+/** Returns undefined if the steps end before `lastStep`. */
+async function showSteps(
+  { stdout, clock }: CommandContext,
+  steps: AsyncIterable<VolumeProgress>,
+  lastStep: string,
+): Promise<VolumeProgress | undefined> {
+  let bar: TransferBar | undefined;
+  let step = "";
+  let hasFirstPass = false;
+  try {
+    for await (const progress of steps) {
+      if (progress.step !== step || step === "waiting") {
+        bar?.erase();
+        stdout.write(stepText(escapeForTerminal(stdout, progress), step, hasFirstPass));
+      }
+      step = progress.step;
+      if (step === lastStep) return progress;
+      hasFirstPass = progress.isLive || (hasFirstPass && step !== "pulling");
+      if (step === "pulling" || step === "stopping") bar = undefined;
+      // The size of the changes is unknown.
+      const total = hasFirstPass && !progress.isLive ? undefined : progress.totalBytes;
+      if (step === "copying")
+        (bar ??= new TransferBar(stdout, clock)).show(progress.copiedBytes, total);
+    }
+    return undefined;
+  } finally {
+    bar?.erase();
+  }
+}
+
+function whereNow(name: string): string {
+  return `No data is lost: "skein volume ls" shows where ${name} is now.`;
+}
+
+function stepText(progress: VolumeProgress, previous: string, hasFirstPass: boolean): string {
+  const { services, source, target, totalBytes: total } = progress;
+  const volumes = progress.volumes.join(", ");
+  const heading = hasFirstPass
+    ? ""
+    : `Moving ${volumes} (${formatBytes(total)}) from ${source} to ${target}\n`;
+  switch (progress.step) {
+    case "pulling":
+      return services.length === 0
+        ? ""
+        : `Pulling the images of ${services.join(", ")} on ${target}\n`;
+    case "stopping":
+      return services.length === 0 ? heading : `${heading}Stopping ${services.join(", ")}\n`;
+    case "copying":
+      if (previous === "verifying") return "Copying the next volume\n";
+      if (progress.isLive) return `${heading}Copying while the services run\n`;
+      return hasFirstPass ? "Copying the changes\n" : "Copying\n";
+    case "verifying":
+      return "Verifying\n";
+    case "waiting":
+      return `Waiting for ${services.join(", ") || "nodes to reconnect, or another volume command to end"}\n`;
+    case "moved":
+      return (
+        `Moved ${volumes} to ${target}. To delete the old data on ${source}: ` +
+        `skein volume rm --superseded ${progress.volumes.join(" ")}\n`
+      );
+    default:
+      return "";
+  }
+}
+
+async function waitForAll(context: CommandContext, services: readonly string[]): Promise<void> {
+  for (const name of services) {
+    const { service } = await observe(context.client, name);
+    // The outcome of an earlier update says nothing about the move.
+    const { State: state = "completed" } = service.UpdateStatus ?? {};
+    const options = { quiet: false, timeout: undefined };
+    if (!state.endsWith("paused"))
+      await waitForService(context, name, {
+        ...options,
+        unchanged: service.UpdateStatus && service,
+      });
+    else await untilStarted(context, service);
+  }
+}
+
+/** During a paused update the tasks keep their spec, so the service never converges. */
+async function untilStarted(
+  context: CommandContext,
+  { ID: id, Spec: spec }: Service,
+): Promise<void> {
+  const { client, stdout, program, clock } = context;
+  const name = spec.Name ?? id;
+  const filters = filterQuery([["service", id]]);
+  const isStarting = ({ Status: { State: state }, DesiredState: desired }: Task): boolean =>
+    ["ready", "running"].includes(desired) && state !== "running" && !ENDED_STATES.includes(state);
+  const endMs = clock.monotonicMs() + SERVICE_STALL_MS;
+  await poll(
+    context,
+    { intervalMs: RETRY_MS, interrupted: inBackground(`${program} service ps ${name}`) },
+    () => client.get<Task[]>("/tasks", { filters }),
+    (tasks) => !tasks.some(isStarting) || clock.monotonicMs() > endMs,
+  );
+  stdout.write(`The update of ${name} is still paused: see "${program} service ps ${name}"\n`);
+}

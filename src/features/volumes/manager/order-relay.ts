@@ -1,0 +1,138 @@
+import { OperationalError } from "../../../base/errors.ts";
+import {
+  makeVolumeOrder,
+  type Node,
+  type VolumeChunk,
+  type VolumeOrder,
+  type VolumeReply,
+} from "../../../model/generated/types.ts";
+import { displayName } from "../../../model/node/node-name.ts";
+import { BoundedQueue, type QueueLimits } from "../../../system/async/bounded-queue.ts";
+import { STALL_TOLERANT, withDeadline } from "../../../system/async/deadline.ts";
+import { NodeCalls } from "../../../system/async/node-calls.ts";
+import type { Context } from "../../../system/context.ts";
+import { newId } from "../../../system/entropy.ts";
+
+/** A working node sends a message every 2 s. This also covers an agent that is reconnecting. */
+const SILENCE_MS = 15_000;
+const MAX_ORDERS_PER_NODE = 32;
+const REPLY_LIMITS: QueueLimits<VolumeReply> = {
+  capacity: 1 << 20,
+  sizeOf: ({ chunk }) => 1024 + (chunk?.data.length ?? 0),
+};
+
+export type OrderRequest = Partial<Omit<VolumeOrder, "id">>;
+
+interface OpenOrder {
+  readonly replies: BoundedQueue<VolumeReply>;
+  input: AsyncIterable<VolumeChunk> | Iterable<VolumeChunk> | undefined;
+}
+
+/** Passes orders to the nodes and their replies back, during one term of leadership. */
+export class OrderRelay {
+  readonly #deps: Pick<Context, "clock" | "entropy">;
+  /** By node id, then by order id. */
+  readonly #orders = new Map<string, Map<string, OpenOrder>>();
+  readonly calls = new NodeCalls<VolumeOrder>();
+
+  constructor(deps: Pick<Context, "clock" | "entropy">) {
+    this.#deps = deps;
+  }
+
+  /** Yields the node's replies until it is done. Returning early makes the node abandon the order. */
+  async *stream(
+    node: Node,
+    request: OrderRequest,
+    signal: AbortSignal,
+    input?: AsyncIterable<VolumeChunk> | Iterable<VolumeChunk>,
+  ): AsyncGenerator<VolumeReply> {
+    const host = displayName(node);
+    const orders = this.#orders.get(node.id) ?? new Map<string, OpenOrder>();
+    if (orders.size >= MAX_ORDERS_PER_NODE)
+      throw new OperationalError(
+        "resourceExhausted",
+        `${host} has ${orders.size} volume commands in progress: try again later`,
+      );
+    const order = makeVolumeOrder({ ...request, id: newId(this.#deps.entropy) });
+    const replies = new BoundedQueue(REPLY_LIMITS);
+    this.#orders.set(node.id, orders.set(order.id, { replies, input }));
+    this.calls.send(node.id, order);
+    try {
+      for (;;) {
+        for (const reply of await this.#take(replies, host, signal)) {
+          if (reply.error !== "")
+            throw new OperationalError("failedPrecondition", `${host}: ${reply.error}`);
+          if (reply.isDone) return;
+          if (reply.orderId === "") yield reply;
+        }
+      }
+    } finally {
+      replies.fail(new OperationalError("cancelled", "The command has ended"));
+      this.calls.withdraw(node.id, order);
+      orders.delete(order.id);
+      if (orders.size === 0) this.#orders.delete(node.id);
+    }
+  }
+
+  /** Runs an order with few replies, and returns them. */
+  async call(...call: Parameters<OrderRelay["stream"]>): Promise<readonly VolumeReply[]> {
+    const replies: VolumeReply[] = [];
+    for await (const reply of this.stream(...call))
+      if (replies.push(reply) > (call[1].names?.length ?? 1)) break;
+    return replies;
+  }
+
+  async *fetch(nodeId: string, orderId: string): AsyncGenerator<VolumeChunk> {
+    const open = this.#find(nodeId, orderId);
+    const { input } = open;
+    open.input = undefined;
+    try {
+      yield* input ?? [];
+    } catch (error) {
+      // The cause is the source's, so the command must not get it as this node's error.
+      open.replies.fail(error as Error);
+      throw new OperationalError("cancelled", "The command has ended", { cause: error });
+    }
+  }
+
+  async receive(
+    nodeId: string,
+    messages: AsyncIterable<VolumeReply>,
+    signal: AbortSignal,
+  ): Promise<void> {
+    let replies: BoundedQueue<VolumeReply> | undefined;
+    try {
+      for await (const reply of messages) {
+        replies ??= this.#find(nodeId, reply.orderId).replies;
+        if (reply.isDone || reply.error !== "") {
+          replies.push([reply]);
+          return;
+        }
+        await replies.write(reply, signal);
+      }
+    } finally {
+      replies?.end();
+    }
+  }
+
+  #find(nodeId: string, orderId: string): OpenOrder {
+    const open = this.#orders.get(nodeId)?.get(orderId);
+    if (!open) throw new OperationalError("notFound", "The command has ended");
+    return open;
+  }
+
+  async #take(
+    replies: BoundedQueue<VolumeReply>,
+    host: string,
+    parent: AbortSignal,
+  ): Promise<readonly VolumeReply[]> {
+    const take = (signal: AbortSignal) => replies.take(signal);
+    const batch = await withDeadline(this.#deps.clock, SILENCE_MS, parent, take, STALL_TOLERANT);
+    parent.throwIfAborted();
+    if (batch) return batch;
+    const cause = replies.ended
+      ? "lost its connection"
+      : `has not answered for ${SILENCE_MS / 1000} s`;
+    throw new OperationalError("unavailable", `${host} ${cause}: check its daemon, and try again`);
+  }
+}

@@ -1,0 +1,118 @@
+import { messageOf } from "../../../base/errors.ts";
+import { unmarkedCopies, withoutLock } from "../../../manager/volumes/core/home-change.ts";
+import type { Wake } from "../../../system/async/wake.ts";
+import {
+  VOLUME_HOMES,
+  VOLUME_INVENTORIES,
+  volumeView,
+} from "../../../manager/volumes/volume-records.ts";
+import type { Change, WriteTx } from "../../../manager/store/store.ts";
+import type { CommandCall } from "./command-call.ts";
+import {
+  directoryPath,
+  linkedPath,
+  unsupportedProblem,
+} from "../../../manager/volumes/core/directories.ts";
+import { unreachableProblem } from "../../../manager/volumes/core/problems.ts";
+import { guardChangeOf } from "../../../manager/volumes/core/prune-guards.ts";
+
+/** Limits how often all homes are read. */
+const PAUSE_MS = 500;
+const RETRY_MS = 15_000;
+
+/**
+ * Ends the locks of commands that no longer run, marks superseded copies, links directories and guards
+ * drained homes. Runs for one term of leadership. `changed` must be set when a command ends.
+ */
+export async function tidy(call: CommandCall, changed: Wake): Promise<void> {
+  const { store, clock, signal } = call;
+  const unsubscribe = store.onCommit(({ changes }) => {
+    if (changes.some(mayNeedOrders)) changed.set();
+  });
+  try {
+    while (!signal.aborted) {
+      const isDone = await tidyOnce(call);
+      await clock.sleep(PAUSE_MS, signal);
+      await changed.wait(signal, isDone ? undefined : { clock, ms: RETRY_MS });
+    }
+  } finally {
+    unsubscribe();
+  }
+}
+
+function mayNeedOrders(change: Change): boolean {
+  if (change.kind !== "node")
+    return VOLUME_INVENTORIES.isChangedBy(change) || VOLUME_HOMES.isChangedBy(change);
+  if (change.action !== "update") return false;
+  const { previous, object } = change;
+  return (
+    previous.status.state !== object.status.state ||
+    previous.spec.availability !== object.spec.availability
+  );
+}
+
+/** Returns false if work remains. Locks come first, because tasks wait for them. */
+async function tidyOnce(call: CommandCall): Promise<boolean> {
+  const { store, locks, log, signal } = call;
+  let isDone = true;
+  const attempt = (name: string, work: () => Promise<void>): Promise<void> =>
+    locks.ifIdle(name, work).catch((error: unknown) => {
+      isDone = false;
+      if (!signal.aborted)
+        log.debug("a volume was not tidied", { volume: name, reason: messageOf(error) });
+    });
+  const homes = store.view((tx) => volumeView(tx).homes.all());
+  for (const { name } of homes.filter(({ hold }) => hold))
+    await attempt(name, () => call.update((tx) => unlock(tx, name)));
+  for (const { name } of homes.filter(({ supersededNodeIds }) => supersededNodeIds.length > 0))
+    await attempt(name, () => markCopies(call, name));
+  for (const { name } of homes.filter(({ path }) => path !== ""))
+    await attempt(name, () => linkDirectory(call, name));
+  return (await guardHomes(call)) && isDone;
+}
+
+/** Returns false if an order failed. */
+async function guardHomes({ store, relay, signal }: CommandCall): Promise<boolean> {
+  const changes = store.view((tx) =>
+    tx.nodes.all().flatMap((node) => {
+      const names = guardChangeOf(volumeView(tx), node);
+      return names ? { node, names } : [];
+    }),
+  );
+  const results = await Promise.allSettled(
+    changes.map(({ node, names }) => relay.call(node, { action: "guard", names }, signal)),
+  );
+  return results.every(({ status }) => status === "fulfilled");
+}
+
+/** Has a node, by default the home, watch the directory. The caller must have its lock. */
+export async function linkDirectory(
+  call: CommandCall,
+  name: string,
+  nodeId?: string,
+): Promise<void> {
+  const { store, relay, signal } = call;
+  const link = store.view((tx) => {
+    const view = volumeView(tx);
+    const node = tx.nodes.get(nodeId ?? view.homes.get(name)?.nodeId ?? "");
+    const path = directoryPath(view, name);
+    if (!node || path === "" || linkedPath(view, node.id, name) === path) return undefined;
+    const problem = unreachableProblem(view, node) ?? unsupportedProblem(view, node, name);
+    return problem === undefined ? { node, path } : undefined;
+  });
+  if (link) await relay.call(link.node, { action: "link", names: [name], path: link.path }, signal);
+}
+
+function unlock(tx: WriteTx, name: string): void {
+  const home = VOLUME_HOMES.get(tx, name);
+  if (home?.hold) VOLUME_HOMES.put(tx, name, withoutLock(volumeView(tx), home));
+}
+
+/** The caller must have the volume's lock, so that no copy becomes the home in between. */
+export async function markCopies(
+  { store, relay, signal }: CommandCall,
+  name: string,
+): Promise<void> {
+  for (const node of store.view((tx) => unmarkedCopies(volumeView(tx), name)))
+    await relay.call(node, { action: "mark", names: [name] }, signal);
+}

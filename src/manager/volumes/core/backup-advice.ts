@@ -1,0 +1,55 @@
+import { ageText } from "../../../model/board/text.ts";
+import { NodeStatus_State, type BackupRecord, type Task } from "../../../model/generated/types.ts";
+import { isAnchor, namedVolumesOf } from "../../../model/task/named-volumes.ts";
+import { isRecreated } from "./identity.ts";
+import { currentHome, hasCopy, type VolumeView } from "./volume-view.ts";
+
+const MAX_NAMES = 5;
+
+/** True if the volume's home is down, was removed or no longer has the data. */
+export function isLost(view: VolumeView, name: string): boolean {
+  const home = currentHome(view, name);
+  if (!home || isAnchor(name)) return false;
+  const state = view.nodes.get(home.nodeId)?.status.state ?? NodeStatus_State.DOWN;
+  const hasVanished = home.isCreated && hasCopy(view, home.nodeId, name) === false;
+  return state === NodeStatus_State.DOWN || hasVanished || isRecreated(view, name);
+}
+
+/** Returns undefined without a backup. */
+export function restoreCommandOf(view: VolumeView, name: string): string | undefined {
+  const record = backupWith(view, name);
+  return record?.last && `"skein volume restore ${record.name}"`;
+}
+
+/** A task's status is stored, so it cannot have the age. */
+export function backupAdvice(
+  view: VolumeView,
+  tasks: readonly Task[],
+  nowMs: number,
+): readonly string[] {
+  const names = new Set(tasks.flatMap((task) => namedVolumesOf(task).map(({ name }) => name)));
+  const records = [
+    ...new Set(
+      [...names]
+        .filter((name) => isLost(view, name))
+        .flatMap((name) => backupWith(view, name) ?? []),
+    ),
+  ];
+  const saved = records.flatMap(({ name, last }) =>
+    last ? { name, ageMs: nowMs - last.timeMs } : [],
+  );
+  if (saved.length === 0) return [];
+  const ages = saved
+    .slice(0, MAX_NAMES)
+    .map(({ name, ageMs }) => `of ${name} is ${ageText(ageMs)} old`);
+  const selection = saved.length > MAX_NAMES ? "--lost" : saved.map(({ name }) => name).join(" ");
+  return [
+    `The last backup ${ages.join(", and that ")}: "skein volume restore ${selection}" returns to it, without the later writes.`,
+  ];
+}
+
+/** A directory inside another is a part of that one's backup. */
+function backupWith(view: VolumeView, name: string): BackupRecord | undefined {
+  const record = view.backupOf?.(name);
+  return record?.parent ? view.backupOf?.(record.parent) : record;
+}

@@ -1,0 +1,201 @@
+import {
+  NodeSpec_Availability,
+  NodeStatus_State,
+  type Node,
+  type VolumeHold,
+  type VolumeHome,
+} from "../../../model/generated/types.ts";
+import { LABELS } from "../../../model/labels/table.ts";
+import { FEATURES, hasFeature } from "../../../model/node/features.ts";
+import { displayName, nodeArgument } from "../../../model/node/node-name.ts";
+import { isHeld } from "../../../model/node/hold.ts";
+import {
+  hasCopy,
+  isExternalOn,
+  isMarked,
+  supersededIdsOf,
+  type VolumeView,
+} from "./volume-view.ts";
+import { listNames } from "../../../base/text.ts";
+import { isRecreated } from "./identity.ts";
+import { isAnchor } from "../../../model/task/named-volumes.ts";
+import { isShutDown } from "../../../model/status/stored-texts.ts";
+import { restoreCommandOf } from "./backup-advice.ts";
+
+// Each text says why a volume's tasks wait and, after a colon, the ways out.
+
+type HomeName = Pick<VolumeHome, "name" | "nodeId" | "hostname">;
+
+const FORGET = (view: VolumeView, name: string): string =>
+  `run ${restoreCommandOf(view, name) ?? `"skein volume import --replace ${name}" with an archive`}, or "skein volume forget ${name}" to start with an empty volume`;
+
+export function homeProblem(view: VolumeView, home: VolumeHome): string | undefined {
+  if (home.hold) return lockProblem(home.name, home.hold);
+  const node = isAnchor(home.name) ? undefined : view.nodes.get(home.nodeId);
+  return dataProblem(view, home) ?? (node && nodeProblem(view, home.name, node));
+}
+
+export function lockProblem(name: string, { activity }: VolumeHold): string {
+  return `volume ${name} is being ${activity}: wait until that command ends, or interrupt it`;
+}
+
+/** Says why the home's copy is missing or may be stale. */
+export function dataProblem(view: VolumeView, home: VolumeHome): string | undefined {
+  const { name, nodeId, hostname, rivalNodeIds, isCreated } = home;
+  if (isAnchor(name)) return undefined;
+  const rivals = rivalNodeIds.filter(
+    (id) => view.nodes.get(id) && hasCopy(view, id, name) !== false,
+  );
+  const node = view.nodes.get(nodeId);
+  if (!node)
+    return `volume ${name} was on ${hostname}, which was removed: ${otherCopy(view, home)}${FORGET(view, name)}${olderCopy(view, home)}. If that host still has the data, let it join again instead`;
+  if (isCreated && hasCopy(view, nodeId, name) === false) {
+    return `volume ${name} has vanished from ${displayName(node)}: restore it there, as by mounting its disk, or ${otherCopy(view, home)}${FORGET(view, name)}${olderCopy(view, home)}`;
+  }
+  if (isRecreated(view, name)) return recreatedProblem(view, home, node);
+  if (isMarked(view, nodeId, name)) return supersededProblem(view, name, nodeId);
+  return rivals.length > 0 ? choiceProblem(view, name, [nodeId, ...rivals]) : undefined;
+}
+
+function recreatedProblem(view: VolumeView, home: VolumeHome, node: Node): string {
+  const [{ name }, host] = [home, nodeArgument(view, node.id)];
+  return (
+    `volume ${name} on ${displayName(node)} was created again, and is not the one that held the data: mount its disk, ` +
+    `or run ${restoreCommandOf(view, name) ?? `"skein volume import --replace --node ${host} ${name}" with an archive`}, ` +
+    `or "skein volume choose ${name} ${host}" to use it as it is${olderCopy(view, home)}`
+  );
+}
+
+/** A full disk does not keep tasks from starting, but they may fail. */
+export function fullDiskProblem(
+  view: VolumeView,
+  nodeId: string,
+  name: string,
+): string | undefined {
+  if (view.inventoryOf(nodeId)?.fullNames.includes(name) !== true) return undefined;
+  return `the disk of volume ${name} on ${nodeArgument(view, nodeId)} is full: free some space there, or run "skein volume move ${name}"`;
+}
+
+export function supersededProblem(view: VolumeView, name: string, nodeId: string): string {
+  const node = nodeArgument(view, nodeId);
+  const newer = otherNodesWithCopy(view, { name, nodeId, hostname: "" }).filter(
+    ({ id }) => !isMarked(view, id, name),
+  );
+  const way =
+    newer.length > 0
+      ? `run ${chooseCommand(view, name, newer)} to use the copy there`
+      : `bring back the node with the newer copy and choose that`;
+  return (
+    `volume ${name} on ${node} was superseded by another copy, which a restored backup does not know: ` +
+    `${way}, or run "skein volume choose ${name} ${node}" to return to the old data` +
+    (restoreCommandOf(view, name)
+      ? `. If "skein volume restore" was interrupted, repeat that instead`
+      : "")
+  );
+}
+
+/** Says why the node with the volume takes no tasks. */
+export function nodeProblem(view: VolumeView, name: string, node: Node): string | undefined {
+  const start = `volume ${name} is on ${displayName(node)}, which is`;
+  if (node.status.state !== NodeStatus_State.READY) {
+    const state = node.status.state === NodeStatus_State.DOWN ? "down" : "not connected";
+    // Such as a full disk. The data is intact, so no other copy is offered.
+    const fault = LABELS.engineMissing.read(node.description?.engine?.labels);
+    if (fault !== undefined && !isShutDown(node.status))
+      return `${start} ${state}: repair that node, which reports "${fault}"`;
+    return `${start} ${state}: start that node, or ${otherCopy(view, { name, nodeId: node.id, hostname: displayName(node) })}${FORGET(view, name)}`;
+  }
+  if (node.spec.availability === NodeSpec_Availability.ACTIVE) return undefined;
+  if (isHeld(node))
+    return `${start} held: wait until its reboot, takeover or hand-back has finished`;
+  const state = node.spec.availability === NodeSpec_Availability.DRAIN ? "drained" : "paused";
+  return `${start} ${state}: run "skein node update --availability active ${nodeArgument(view, node.id)}", or "skein volume move ${name} NODE"`;
+}
+
+/** Says why the leader cannot read, write or remove the node's volumes. */
+export function unreachableProblem(view: VolumeView, node: Node): string | undefined {
+  const host = displayName(node);
+  if (node.status.state !== NodeStatus_State.READY)
+    return `${host} is down: start it, or remove the node`;
+  if (!hasFeature(node, FEATURES.volumeHomes))
+    return `${host} does not run ${FEATURES.volumeHomes.requirement}: upgrade it, or use "docker volume" there`;
+  return view.inventoryOf(node.id)
+    ? undefined
+    : `${host} has not listed its volumes: check its engine`;
+}
+
+export function choiceProblem(view: VolumeView, name: string, nodeIds: readonly string[]): string {
+  const nodes = listNames(nodeIds.map((id) => nodeArgument(view, id)).sort());
+  return (
+    `volume ${name} is on several nodes (${nodes}): run "skein volume choose ${name} NODE", ` +
+    `or set ${LABELS.volumes.key}=any on the service if every copy will do`
+  );
+}
+
+export function mixedProblem(view: VolumeView, name: string): string | undefined {
+  const nodeIds = view.nodes.all().map(({ id }) => id);
+  const local = nodeIds.filter((id) => hasCopy(view, id, name) === true);
+  if (local.length === 0) return undefined;
+  const external = nodeIds.filter((id) => isExternalOn(view, id, name));
+  const names = (ids: readonly string[]): string =>
+    listNames(ids.map((id) => nodeArgument(view, id)).sort());
+  return (
+    `volume ${name} is local on ${names(local)}, but has a driver or options on ${names(external)}: ` +
+    `run "skein volume choose ${name} NODE" to use a local copy, or "skein volume rm --node NODE ${name}" for each`
+  );
+}
+
+/** A node that has just joined or been upgraded may turn out to have the volume. */
+export function inventoryProblem(view: VolumeView, name: string): string | undefined {
+  const silent = view.nodes.all().find((node) => owesInventory(view, node));
+  return (
+    silent &&
+    `volume ${name} may be on ${displayName(silent)}, which has not listed its volumes yet: if this lasts, check its engine`
+  );
+}
+
+function owesInventory(view: VolumeView, node: Node): boolean {
+  return (
+    node.status.state === NodeStatus_State.READY &&
+    hasFeature(node, FEATURES.volumeHomes) &&
+    LABELS.engineMissing.read(node.description?.engine?.labels) === undefined &&
+    view.inventoryOf(node.id) === undefined
+  );
+}
+
+/** Never offers a superseded copy: the home may be only out of contact, with its tasks running. */
+function otherCopy(view: VolumeView, home: HomeName): string {
+  const superseded = supersededIdsOf(view, home.name);
+  const others = otherNodesWithCopy(view, home).filter(({ id }) => !superseded.includes(id));
+  if (others.length === 0) return "";
+  return `run ${chooseCommand(view, home.name, others)} to use that node's copy, which may be outdated, or `;
+}
+
+/** The last resort, once the home's data is gone. */
+function olderCopy(view: VolumeView, { name, nodeId }: HomeName): string {
+  const nodes = supersededIdsOf(view, name)
+    .flatMap((id) => view.nodes.get(id) ?? [])
+    .filter(({ id, status }) => id !== nodeId && status.state === NodeStatus_State.READY);
+  if (nodes.length === 0) return "";
+  return `. ${chooseCommand(view, name, nodes)} returns to a superseded copy, which lacks all later writes`;
+}
+
+/** Returns the likeliest copies: that on the home's own host, or else those without a mark. */
+function otherNodesWithCopy(
+  view: VolumeView,
+  { name, nodeId, hostname }: HomeName,
+): readonly Node[] {
+  const others = view.nodes
+    .all()
+    .filter(({ id, status }) => id !== nodeId && status.state === NodeStatus_State.READY)
+    .filter(({ id }) => hasCopy(view, id, name) === true);
+  const unmarked = others.filter(({ id }) => !isMarked(view, id, name));
+  const sameHost = unmarked.filter((node) => displayName(node) === hostname);
+  return [sameHost, unmarked].find((nodes) => nodes.length > 0) ?? others;
+}
+
+function chooseCommand(view: VolumeView, name: string, nodes: readonly Node[]): string {
+  const names = nodes.map(({ id }) => nodeArgument(view, id)).sort();
+  if (names.length === 1) return `"skein volume choose ${name} ${names.join()}"`;
+  return `"skein volume choose ${name} NODE" with one of ${listNames(names)}`;
+}

@@ -1,0 +1,110 @@
+import { err, ok, type Result } from "../../../base/result.ts";
+import type { Node, Task } from "../../../model/generated/types.ts";
+import { displayName, nodeArgument } from "../../../model/node/node-name.ts";
+import { isTerminal } from "../../../model/task/task-state.ts";
+import { FILTERS, isReady } from "../../../scheduler/filters.ts";
+import { NodeInfo } from "../../../scheduler/node-info.ts";
+import { unreachableProblem } from "./problems.ts";
+import { hasCopy, isExternalOn, supersededIdsOf, type VolumeView } from "./volume-view.ts";
+import { unsupportedProblem, occupiedProblem } from "./directories.ts";
+import { isMovingVolumes } from "./drain.ts";
+import { isRecreated } from "./identity.ts";
+import { isAnchor } from "../../../model/task/named-volumes.ts";
+
+export interface TargetRequest {
+  readonly names: readonly string[];
+  /** The tasks that will run beside the volumes. */
+  readonly tasks: readonly Task[];
+  /** If undefined, every node but the source is a candidate. */
+  readonly node: Node | undefined;
+  readonly sourceId: string;
+  /** Allows overwriting a superseded copy, but only on a node that the user has named. */
+  readonly replace: boolean;
+}
+
+/** Each candidate is asked for its free space. */
+const MAX_CANDIDATES = 8;
+
+/** Returns the nodes that may receive the volumes, the one with the fewest tasks first. */
+export function targetsOf(
+  view: VolumeView,
+  request: TargetRequest,
+  among = view.nodes.all(),
+): Result<readonly Node[], string> {
+  const { node, sourceId, names } = request;
+  const nodes = node
+    ? [node]
+    : among.filter((each) => isReady(each) && !isMovingVolumes(each) && each.id !== sourceId);
+  const candidates = nodes.map((each) => {
+    const info = new NodeInfo(each);
+    const tasks = view.tasks.onNode(each.id).filter(({ status }) => !isTerminal(status.state));
+    for (const task of tasks) info.add({ task, generic: task.assignedGenericResources });
+    return { node: each, load: tasks.length, problem: targetProblem(view, info, request) };
+  });
+  const fitting = candidates
+    .filter(({ problem }) => problem === undefined)
+    .sort((left, right) => left.load - right.load);
+  if (fitting.length > 0) return ok(fitting.slice(0, MAX_CANDIDATES).map((each) => each.node));
+  const problem = candidates[0]?.problem ?? "no other node is active";
+  return err(node ? problem : `no node can take volume ${names.join(", ")}: ${problem}`);
+}
+
+function targetProblem(
+  view: VolumeView,
+  info: NodeInfo,
+  request: TargetRequest,
+): string | undefined {
+  const { node } = info;
+  const mayOverwrite = request.replace && request.node !== undefined;
+  return (
+    unreachableProblem(view, node) ??
+    request.names.map((name) => unsupportedProblem(view, node, name)).find(Boolean) ??
+    request.names.map((name) => occupiedProblem(view, node, name)).find(Boolean) ??
+    request.names.map((name) => copyProblem(view, node, name, mayOverwrite)).find(Boolean) ??
+    request.tasks.map((task) => claimOrProblem(info, task)).find(Boolean)
+  );
+}
+
+/** True if the node's copy is left from a move that did not finish, or holds no data. */
+export function isUnfinished(view: VolumeView, { id }: Node, name: string): boolean {
+  const home = view.homes.get(name);
+  const isLeft = home?.unfinishedNodeId === id && home.supersededNodeIds.includes(id);
+  return (isLeft || isAnchor(name)) && hasCopy(view, id, name) === true;
+}
+
+function copyProblem(
+  view: VolumeView,
+  node: Node,
+  name: string,
+  mayOverwrite: boolean,
+): string | undefined {
+  const host = displayName(node);
+  if (isExternalOn(view, node.id, name))
+    return `${host} has a volume ${name} with a driver or options: remove it there`;
+  if (hasCopy(view, node.id, name) === undefined)
+    return `${host} has more volumes than it can list: remove some there`;
+  if (hasCopy(view, node.id, name) === false || isUnfinished(view, node, name)) return undefined;
+  if (view.homes.get(name)?.nodeId === node.id && isRecreated(view, name))
+    return mayOverwrite
+      ? undefined
+      : `${host} has a new volume ${name}: add --replace and name that node to overwrite it`;
+  if (view.homes.get(name)?.nodeId === node.id && !supersededIdsOf(view, name).includes(node.id))
+    return `${host} has the current data of volume ${name}: to overwrite it, run "skein volume forget ${name}", then add --replace and name that node`;
+  if (!supersededIdsOf(view, name).includes(node.id)) {
+    const command = `skein volume rm --node ${nodeArgument(view, node.id)} ${name}`;
+    return `${host} already has a copy of volume ${name}: if it is not needed, run "${command}"`;
+  }
+  return mayOverwrite
+    ? undefined
+    : `${host} has a superseded copy of volume ${name}: add --replace and name that node to overwrite it, or run "skein volume rm --superseded ${name}"`;
+}
+
+function claimOrProblem(info: NodeInfo, task: Task): string | undefined {
+  const failed = FILTERS.map((filter) => filter(task)).find(
+    (check) => check?.admits(info) === false,
+  );
+  if (!failed) return void info.claim(task);
+  const detail = failed.detail?.([info]);
+  const reason = failed.explain(1) + (detail === undefined ? "" : ` (${detail})`);
+  return `${task.serviceAnnotations.name} cannot run on ${displayName(info.node)}: ${reason}`;
+}

@@ -1,0 +1,66 @@
+import type { VolumeView } from "./core/volume-view.ts";
+import { VolumeHomeCodec, VolumeInventoryCodec } from "../../wire/generated/codecs.ts";
+import type { ReadTx, WriteTx } from "../store/store.ts";
+import { ResourceKind } from "../replicated-store/resources.ts";
+import type { VolumeHome } from "../../model/generated/types.ts";
+import { LABELS } from "../../model/labels/table.ts";
+import { BACKUP_RECORDS } from "./backup-records.ts";
+
+/** By volume name. */
+export const VOLUME_HOMES = new ResourceKind("skein.v1.VolumeHome", VolumeHomeCodec);
+/** By node id. Stored, so that a new leader knows the volumes of a node that is down. */
+export const VOLUME_INVENTORIES = new ResourceKind(
+  "skein.v1.VolumeInventory",
+  VolumeInventoryCodec,
+);
+
+export function volumeView(tx: ReadTx): VolumeView {
+  const { nodes, services, tasks, clusters } = tx;
+  return {
+    nodes,
+    services,
+    tasks,
+    clusters,
+    homes: {
+      get: (name) => VOLUME_HOMES.get(tx, name),
+      all: () => VOLUME_HOMES.keys(tx).flatMap((name) => VOLUME_HOMES.get(tx, name) ?? []),
+    },
+    inventoryOf: (nodeId) => VOLUME_INVENTORIES.get(tx, nodeId),
+    backupOf: (name) => BACKUP_RECORDS.get(tx, name),
+  };
+}
+
+/** Returns when the volume began: earlier data of this name was deleted or given up. 0 without a record. */
+export function dataSinceMs(tx: ReadTx, name: string): number {
+  const forgottenMs = VOLUME_HOMES.get(tx, name)?.forgottenMs ?? 0;
+  return Math.floor(Math.max(VOLUME_HOMES.createdMs(tx, name), forgottenMs));
+}
+
+/** Writes a record whose node may have changed. A directory's label follows it. */
+export function putHome(tx: WriteTx, home: VolumeHome): void {
+  VOLUME_HOMES.put(tx, home.name, home);
+  moveLabel(tx, home);
+}
+
+export function removeHome(tx: WriteTx, name: string): void {
+  const home = VOLUME_HOMES.get(tx, name);
+  if (home) moveLabel(tx, { ...home, nodeId: "" });
+  VOLUME_HOMES.remove(tx, name);
+}
+
+function moveLabel(tx: WriteTx, { name, nodeId, path }: VolumeHome): void {
+  if (path === "") return;
+  for (const { id } of tx.nodes.all())
+    setNodeLabel(tx, id, LABELS.tiedPath.key + name, id === nodeId ? path : undefined);
+}
+
+/** Without `value`, removes the label. */
+export function setNodeLabel(tx: WriteTx, nodeId: string, key: string, value?: string): void {
+  const node = tx.nodes.get(nodeId);
+  if (!node) return;
+  const { [key]: former, ...others } = node.spec.annotations.labels;
+  if (former === value) return;
+  const labels = value === undefined ? others : { ...others, [key]: value };
+  const spec = { ...node.spec, annotations: { ...node.spec.annotations, labels } };
+  tx.update("node", { ...node, spec });
+}

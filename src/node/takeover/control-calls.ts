@@ -1,0 +1,45 @@
+// What a switch reads and writes through the Control API, which Docker's managers serve too.
+
+import { must } from "../../base/assert.ts";
+import { OperationalError } from "../../base/errors.ts";
+import {
+  makeGetNodeRequest,
+  makeListNodesRequest,
+  makeListTasksRequest,
+  makeListTasksRequest_Filters,
+  makeUpdateNodeRequest,
+  type NodeSpec,
+} from "../../model/generated/types.ts";
+import { heldSpec, releasedSpec } from "../../model/node/hold.ts";
+import { ControlService } from "../../wire/generated/services.ts";
+import { gatherClusterFacts, type ControlCall } from "./gather-facts.ts";
+import { swarmViewOf, type SwarmView } from "../../features/takeover/core/observed.ts";
+import { planSwitch, type Plan, type PlanRequest } from "../../features/takeover/core/plan.ts";
+
+export async function readView(call: ControlCall, nodeId: string): Promise<SwarmView> {
+  const filters = makeListTasksRequest_Filters({ nodeIds: [nodeId] });
+  const { nodes } = await call(ControlService.ListNodes, makeListNodesRequest());
+  const { tasks } = await call(ControlService.ListTasks, makeListTasksRequest({ filters }));
+  const node = nodes.find(({ id }) => id === nodeId);
+  if (!node) throw new OperationalError("notFound", `Node ${nodeId} was removed from the swarm`);
+  return swarmViewOf(node, nodes, tasks);
+}
+
+export async function readPlan(call: ControlCall, request: PlanRequest): Promise<Plan> {
+  return planSwitch(await gatherClusterFacts(call), request);
+}
+
+export function setHold(call: ControlCall, nodeId: string, isHeld: boolean): Promise<void> {
+  return changeNode(call, nodeId, isHeld ? heldSpec : releasedSpec);
+}
+
+export async function changeNode(
+  call: ControlCall,
+  nodeId: string,
+  change: (spec: NodeSpec) => NodeSpec,
+): Promise<void> {
+  const { node } = await call(ControlService.GetNode, makeGetNodeRequest({ nodeId }));
+  const { meta, spec } = must(node, "GetNode returns a node");
+  const request = makeUpdateNodeRequest({ nodeId, nodeVersion: meta.version, spec: change(spec) });
+  await call(ControlService.UpdateNode, request);
+}

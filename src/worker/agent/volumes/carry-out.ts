@@ -1,0 +1,191 @@
+import { OperationalError } from "../../../base/errors.ts";
+import {
+  makeImagePull,
+  makeVolumeChunk,
+  makeVolumeFacts,
+  type VolumeChunk,
+  type VolumeFacts,
+  type VolumeOrder,
+  type VolumeReply,
+} from "../../../model/generated/types.ts";
+import type { Engine, EngineVolumes, DirectoryTarget } from "../../engine/engine.ts";
+import { isOtherData } from "../../../model/task/data-identity.ts";
+
+/** Carries out the orders that have a repository. */
+export type BackupOrders = (call: OrderCall) => AsyncIterable<Partial<VolumeReply>>;
+
+export interface OrderCall {
+  readonly backupOrders?: BackupOrders;
+  readonly volumes: EngineVolumes;
+  readonly engine: Pick<Engine, "pull">;
+  readonly mayRead: boolean;
+  readonly order: VolumeOrder;
+  /** Name of the volume that receives the data of a `write`. */
+  readonly staging: string;
+  readonly input: () => AsyncIterable<VolumeChunk>;
+  readonly signal: AbortSignal;
+}
+
+type Replies = AsyncGenerator<Partial<VolumeReply>, void, undefined>;
+
+/** Yields the output of one order. An error's text follows the node's name in the user's message. */
+export async function* carryOut(call: OrderCall): Replies {
+  const { volumes, order, signal } = call;
+  const [name = ""] = order.names;
+  if (order.backup && call.backupOrders) {
+    yield* call.backupOrders(call);
+    return;
+  }
+  switch (order.action) {
+    case "measure":
+      if (order.verify) checkReadable(call);
+      for (const each of order.names) yield { facts: await volumes.measure(each, signal) };
+      return;
+    case "space":
+      yield { freeBytes: await volumes.freeBytes(signal, directoryOf(order)) };
+      return;
+    case "pull":
+      for (const [image, registryAuth] of Object.entries(order.images))
+        await call.engine.pull?.(makeImagePull({ image, registryAuth }), signal);
+      return;
+    case "read":
+      yield* read(call, name);
+      return;
+    case "send":
+      yield* send(call, name);
+      return;
+    case "receive":
+      yield* receive(call, name);
+      yield { facts: await identify(call, name) };
+      return;
+    case "write":
+      await write(call, name);
+      yield { facts: await identify(call, name) };
+      return;
+    case "guard":
+      return volumes.guard(order.names, signal);
+    case "link":
+      return volumes.link(name, order.path, signal);
+    case "update":
+      await volumes.stage(call.staging, archiveIn(call.input()[Symbol.asyncIterator]()), signal);
+      // Not cancelled with the order: that would leave a mix of old and new files.
+      return volumes.update(call.staging, name, new AbortController().signal);
+    case "mark":
+    case "unmark":
+      return volumes.mark(name, order.action === "mark", signal);
+    case "remove":
+      return volumes.remove(name, signal);
+    default:
+      throw new OperationalError("unimplemented", `it cannot ${order.action} volumes: upgrade it`);
+  }
+}
+
+function directoryOf(order: VolumeOrder): DirectoryTarget | undefined {
+  return order.path === "" ? undefined : order;
+}
+
+function checkReadable({ mayRead }: OrderCall): void {
+  if (!mayRead)
+    throw new OperationalError("permissionDenied", "its daemon runs with --no-remote-containers");
+}
+
+/** Throws unless the volume may be read, and has the recorded data. */
+export async function checkSource(call: OrderCall, name: string, identity: string): Promise<void> {
+  checkReadable(call);
+  // The leader's inventory may predate a reboot without the volume's disk.
+  if (isOtherData(identity, (await identify(call, name)).identity))
+    throw new OperationalError(
+      "failedPrecondition",
+      `volume ${name} was created again: see "skein volume ls"`,
+    );
+}
+
+async function* read(call: OrderCall, name: string): Replies {
+  const { volumes, order, signal } = call;
+  await checkSource(call, name, order.identity);
+  if (!order.live) await volumes.checkUnused(name, signal);
+  yield* partOf(volumes.read(name, order.live, signal));
+  // Read after the archive, so that it differs from the copy's if anything has changed since.
+  const fingerprint = order.verify ? await volumes.fingerprint(name, signal) : "";
+  if (!order.live) await volumes.checkUnused(name, signal);
+  if (order.verify) yield { chunk: makeVolumeChunk({ fingerprint }) };
+}
+
+async function write(call: OrderCall, name: string): Promise<void> {
+  const { volumes, order, staging, input, signal } = call;
+  const chunks = input()[Symbol.asyncIterator]();
+  await volumes.stage(staging, archiveIn(chunks), signal, directoryOf(order));
+  if (order.verify) await verify(await volumes.fingerprint(staging, signal), chunks);
+  await publish(call, name);
+}
+
+/** `VolumeChunk` describes the exchange with `receive`. */
+async function* send(call: OrderCall, name: string): Replies {
+  const { volumes, input, signal } = call;
+  await checkSource(call, name, call.order.identity);
+  const sender = await volumes.send(name, signal);
+  yield* partOf(sender.firstPass());
+  const chunks = input()[Symbol.asyncIterator]();
+  await sender.compare(archiveIn(chunks));
+  yield* partOf([]);
+  await nextChunk(chunks); // The services have stopped.
+  await checkSource(call, name, call.order.identity);
+  await volumes.checkUnused(name, signal);
+  const { kept, archive } = await sender.secondPass();
+  yield* partOf(kept);
+  yield* partOf(archive);
+  const fingerprint = await sender.fingerprint();
+  await volumes.checkUnused(name, signal);
+  yield { chunk: makeVolumeChunk({ fingerprint }) };
+}
+
+async function* receive(call: OrderCall, name: string): Replies {
+  const { volumes, order, staging, input, signal } = call;
+  const receiver = await volumes.receive(staging, signal, directoryOf(order));
+  const chunks = input()[Symbol.asyncIterator]();
+  yield* partOf(receiver.firstPass(archiveIn(chunks)));
+  await nextChunk(chunks); // The source has compared the digests.
+  await receiver.secondPass({ kept: archiveIn(chunks), archive: archiveIn(chunks) });
+  await verify(await receiver.fingerprint(), chunks);
+  await publish(call, name);
+}
+
+async function* partOf(bytes: AsyncIterable<Uint8Array> | readonly Uint8Array[]): Replies {
+  for await (const data of bytes) yield { chunk: makeVolumeChunk({ data }) };
+  yield { chunk: makeVolumeChunk({ isEnd: true }) };
+}
+
+async function verify(own: string, chunks: AsyncIterator<VolumeChunk>): Promise<void> {
+  if (own !== (await nextChunk(chunks)).fingerprint)
+    throw new OperationalError(
+      "dataLoss",
+      "the copy differs from the source: stop whatever writes to the volume, and check both disks",
+    );
+}
+
+async function publish(
+  { volumes, order, staging, signal }: OrderCall,
+  name: string,
+): Promise<void> {
+  if (order.path !== "") {
+    await volumes.publishDirectory(staging, name, order, signal);
+    return;
+  }
+  if (order.replace) await volumes.remove(name, signal);
+  await volumes.publish(staging, name, order.labels, signal);
+}
+
+async function identify({ volumes, signal }: OrderCall, name: string): Promise<VolumeFacts> {
+  return makeVolumeFacts({ name, identity: (await volumes.inspect(name, signal))?.identity ?? "" });
+}
+
+async function* archiveIn(chunks: AsyncIterator<VolumeChunk>): AsyncGenerator<Uint8Array> {
+  for (let chunk = await nextChunk(chunks); !chunk.isEnd; chunk = await nextChunk(chunks))
+    yield chunk.data;
+}
+
+async function nextChunk(chunks: AsyncIterator<VolumeChunk>): Promise<VolumeChunk> {
+  const next = await chunks.next();
+  if (next.done === true) throw new OperationalError("unavailable", "the data ended early");
+  return next.value;
+}

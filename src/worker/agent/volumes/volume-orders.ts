@@ -1,0 +1,126 @@
+import { OperationalError, errorCodeOf, messageOf } from "../../../base/errors.ts";
+import {
+  makeVolumeReply,
+  type VolumeOrder,
+  type VolumeReply,
+} from "../../../model/generated/types.ts";
+import { STAGING_PREFIX } from "../../../model/task/named-volumes.ts";
+import { runConcurrently } from "../../../system/async/run-concurrently.ts";
+import { WaitGroup } from "../../../system/async/wait-group.ts";
+import { Wake } from "../../../system/async/wake.ts";
+import type { Context } from "../../../system/context.ts";
+import type { Channel } from "../../../system/rpc.ts";
+import { VolumeOrdersService } from "../../../wire/generated/services.ts";
+import type { Engine, EngineVolumes } from "../../engine/engine.ts";
+import { carryOut, type BackupOrders } from "./carry-out.ts";
+
+export interface VolumeOrdersDeps extends Pick<Context, "clock" | "log"> {
+  readonly volumes: EngineVolumes;
+  readonly engine: Pick<Engine, "pull">;
+  /** False with `--no-remote-containers`, which also keeps the volumes' data on this node. */
+  readonly mayRead: boolean;
+  readonly backupOrders?: BackupOrders;
+}
+
+const RETRY_MS = 500;
+const DISCARD_RETRY_MS = 5_000;
+/** Also the longest time for which an order continues after the leader has given it up. */
+const KEEPALIVE_MS = 2_000;
+
+/** Carries out the leader's orders. They outlast the session in which they arrived. */
+export class VolumeOrders {
+  readonly #deps: VolumeOrdersDeps;
+  readonly #running: WaitGroup;
+  readonly #lifetime = new AbortController();
+  /** Names of the staging volumes that running orders may use. */
+  readonly #stagings = new Set<string>();
+  readonly #hasLeftovers = new Wake();
+
+  constructor(deps: VolumeOrdersDeps) {
+    this.#deps = deps;
+    this.#running = new WaitGroup((error) => {
+      deps.log.info("a volume order was interrupted", { reason: messageOf(error) });
+    });
+  }
+
+  /** Removes what interrupted copies have left, also before a restart, until `signal` aborts. */
+  async run(signal: AbortSignal): Promise<void> {
+    const { volumes, clock, log } = this.#deps;
+    while (!signal.aborted) {
+      try {
+        await volumes.discardStaging(this.#stagings, signal);
+        await this.#hasLeftovers.wait(signal);
+      } catch (error) {
+        log.debug("incomplete volumes were not removed", { reason: messageOf(error) });
+        await clock.sleep(DISCARD_RETRY_MS, signal);
+      }
+    }
+    this.#lifetime.abort(new OperationalError("cancelled", "its daemon stopped"));
+    await this.#running.settled();
+  }
+
+  /** Receives orders during one session. Each gets its own connection, so that heartbeats never wait. */
+  async listen(session: Channel, connect: () => Channel, signal: AbortSignal): Promise<void> {
+    const { clock, log } = this.#deps;
+    while (!signal.aborted) {
+      try {
+        for await (const order of session.serverStream(VolumeOrdersService.Listen, {}, { signal }))
+          this.#running.start(this.#serve(order, connect()));
+      } catch (error) {
+        // The manager runs an earlier release. Its upgrade ends this session.
+        if (errorCodeOf(error) === "unimplemented") return;
+        if (!signal.aborted) log.debug("no volume orders", { reason: messageOf(error) });
+      }
+      await clock.sleep(RETRY_MS, signal);
+    }
+  }
+
+  async #serve(order: VolumeOrder, channel: Channel): Promise<void> {
+    const staging = STAGING_PREFIX + order.id;
+    this.#stagings.add(staging);
+    try {
+      await this.#answer(order, staging, channel);
+    } finally {
+      channel.close();
+      this.#stagings.delete(staging);
+      if (["write", "receive", "update", "backup", "restore"].includes(order.action))
+        this.#hasLeftovers.set();
+    }
+  }
+
+  async #answer(order: VolumeOrder, staging: string, channel: Channel): Promise<void> {
+    const { clock, log } = this.#deps;
+    const { id: orderId, action, names } = order;
+    const replies = channel.clientStream(VolumeOrdersService.Reply, {
+      signal: this.#lifetime.signal,
+    });
+    const send = (reply: Partial<VolumeReply>): Promise<void> =>
+      replies.send(makeVolumeReply(reply));
+    const keepAlive = async (signal: AbortSignal): Promise<void> => {
+      while (!signal.aborted) {
+        await send({ orderId });
+        await clock.sleep(KEEPALIVE_MS, signal);
+      }
+    };
+    const work = async (signal: AbortSignal): Promise<void> => {
+      const input = () => channel.serverStream(VolumeOrdersService.Fetch, { orderId }, { signal });
+      for await (const reply of carryOut({ ...this.#deps, order, staging, input, signal }))
+        await send(reply);
+    };
+    try {
+      await runConcurrently(this.#lifetime.signal, [keepAlive, work], { untilFirst: true });
+      this.#lifetime.signal.throwIfAborted();
+      if (action !== "measure" && action !== "space")
+        log.info("carried out a volume order", { command: action, volume: names[0] });
+      await send({ isDone: true });
+    } catch (error) {
+      log.warn("a volume order failed", {
+        command: action,
+        volume: names[0],
+        reason: messageOf(error),
+      });
+      await send({ error: messageOf(error) });
+    }
+    await replies.finish();
+  }
+}

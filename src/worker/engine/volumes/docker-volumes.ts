@@ -1,0 +1,373 @@
+import { mkdir, realpath, rename } from "node:fs/promises";
+import { join } from "node:path";
+import { ignoreNotFound, messageOf } from "../../../base/errors.ts";
+import {
+  makeVolumeFacts,
+  type CopySource,
+  type VolumeFacts,
+} from "../../../model/generated/types.ts";
+import type { Labels } from "../../../model/labels/schema/label.ts";
+import { LABELS } from "../../../model/labels/table.ts";
+import type { DockerHttp } from "../docker/docker-http.ts";
+import type {
+  EngineVolume,
+  EngineVolumes,
+  DirectoryTarget,
+  FileSource,
+  MoveReceiver,
+  MoveSender,
+  BackupCopies,
+} from "../engine.ts";
+import type { JsonView } from "../json-view.ts";
+import { checkTar, pack, unpack } from "./archives.ts";
+import { diskUsage, freeBytes, syncFileSystem } from "./disk.ts";
+import { updateFiles } from "./update-files.ts";
+import { fingerprintOf } from "./fingerprint.ts";
+import {
+  unpackedPath,
+  createStaging,
+  putInPlace,
+  refusal,
+  removeStaging,
+  roomAt,
+  stagingPath,
+} from "./directories.ts";
+import {
+  describe,
+  directoryOf,
+  isPlain,
+  isStaging,
+  linkOf,
+  nameOf,
+  stagingOf,
+  visible,
+} from "./volume-fields.ts";
+import { VolumeWatch } from "./volume-watch.ts";
+import { PruneGuard } from "./prune-guard.ts";
+import type { Clock } from "../../../system/clock.ts";
+import type { MeasuredDisk } from "../disks/measure.ts";
+import { mainStagingOf } from "../../../model/task/named-volumes.ts";
+import { SerialQueue } from "../../../system/async/serial-queue.ts";
+import { moveReceiver, moveSender, type KnownChecksums } from "../volume-copies/move-passes.ts";
+import { resumeRecorded } from "../volume-copies/pause.ts";
+import { fillStaging, swapFiles } from "./restored-files.ts";
+import { writeMark } from "./marks.ts";
+import { VolumeMounts, checkNone, containerName } from "./volume-mounts.ts";
+
+/** Deleting many files takes long. */
+const REMOVE_MS = 3_600_000;
+const TASK_LABEL = "com.docker.swarm.task.id";
+
+/** The engine creates, lists and removes volumes. Their files are read and written directly. */
+export class DockerVolumes implements EngineVolumes {
+  readonly #http: DockerHttp;
+  readonly #owner: string;
+  readonly #guard: PruneGuard;
+  readonly #watch: VolumeWatch;
+  readonly #mounts: VolumeMounts;
+  readonly #clock: Clock;
+  readonly #pauses = new SerialQueue();
+
+  constructor(http: DockerHttp, owner: string, clock: Clock) {
+    this.#http = http;
+    this.#owner = owner;
+    this.#clock = clock;
+    this.#mounts = new VolumeMounts(http);
+    this.#guard = new PruneGuard(http, owner);
+    this.#watch = new VolumeWatch({ http, guard: this.#guard, clock, owner });
+  }
+
+  async inspect(name: string, signal: AbortSignal): Promise<EngineVolume | undefined> {
+    const volume = await this.#find(name, signal);
+    const found = volume && (await describe(volume, this.#owner));
+    return found?.directory?.exists === false ? undefined : found;
+  }
+
+  get disks(): readonly MeasuredDisk[] {
+    return this.#watch.disks;
+  }
+
+  watch(signal: AbortSignal): AsyncIterable<readonly EngineVolume[]> {
+    return this.#watch.lists(signal);
+  }
+
+  async measure(name: string, signal: AbortSignal): Promise<VolumeFacts> {
+    const volume = await this.#get(name, signal);
+    const labels = volume.at("Labels").entries();
+    const containers = await this.#users(name, signal);
+    return makeVolumeFacts({
+      name,
+      bytes: await diskUsage(await directoryOf(volume), signal),
+      labels: Object.fromEntries(labels.map(([key, value]) => [key, value.text()])),
+      otherContainers: containers
+        .filter((each) => each.at("Labels", LABELS.owner.key).text() !== this.#owner)
+        .map(containerName),
+    });
+  }
+
+  async freeBytes(signal: AbortSignal, directory?: DirectoryTarget): Promise<number> {
+    await checkTar(signal);
+    const volumes = await this.#root(signal);
+    if (directory?.replace === true)
+      checkNone(await this.#mounts.binding(directory.path, signal), directory.path);
+    return directory ? roomAt(directory) : freeBytes(volumes);
+  }
+
+  async checkUnused(name: string, signal: AbortSignal): Promise<void> {
+    checkNone(await this.#users(name, signal), `volume ${name}`);
+  }
+
+  async *read(name: string, isLive: boolean, signal: AbortSignal): AsyncGenerator<Uint8Array> {
+    await checkTar(signal);
+    yield* pack(await directoryOf(await this.#get(name, signal)), isLive, signal);
+  }
+
+  async fingerprint(name: string, signal: AbortSignal, known?: KnownChecksums): Promise<string> {
+    const volume = await this.#get(name, signal);
+    const path = await directoryOf(volume);
+    const root = isStaging(name) && linkOf(volume) ? await unpackedPath(path) : path;
+    return fingerprintOf(root, signal, known);
+  }
+
+  async stage(
+    staging: string,
+    archive: AsyncIterable<Uint8Array>,
+    signal: AbortSignal,
+    target?: DirectoryTarget,
+  ): Promise<void> {
+    const directory = await directoryOf(
+      await this.#createScratch(staging, target?.path, signal, 0o777),
+    );
+    await unpack(directory, archive, signal);
+    await syncFileSystem(directory, signal);
+  }
+
+  async send(name: string, signal: AbortSignal): Promise<MoveSender> {
+    await checkTar(signal);
+    const root = await this.#realPath(name, signal);
+    const fingerprint = (known: KnownChecksums) => this.fingerprint(name, signal, known);
+    return moveSender({ root, fingerprint, signal }, this.#clock);
+  }
+
+  async receive(name: string, signal: AbortSignal, to?: DirectoryTarget): Promise<MoveReceiver> {
+    const root = await directoryOf(await this.#createScratch(name, to?.path, signal));
+    const scratch = await directoryOf(await this.#createScratch(`${name}-0`, to?.path, signal));
+    const fingerprint = (known: KnownChecksums) => this.fingerprint(name, signal, known);
+    return moveReceiver({ root, fingerprint, signal }, scratch);
+  }
+
+  async copyForBackup(
+    staging: string,
+    sources: readonly CopySource[],
+    signal: AbortSignal,
+  ): Promise<BackupCopies> {
+    const { scratchNeighbour, makeBackupCopies } =
+      await import("../volume-copies/backup-copies.ts");
+    const deps = {
+      http: this.#http,
+      clock: this.#clock,
+      pauses: this.#pauses,
+      pathOf: (name: string) => this.#realPath(name, signal),
+      writersOf: (name: string) => this.#writers(name, signal),
+      createScratch: async (index: number, path: string) => {
+        const name = `${staging}-${index}`;
+        const beside = await scratchNeighbour(path, await this.#root(signal), name);
+        return this.#createScratch(name, beside, signal);
+      },
+    };
+    return makeBackupCopies(deps, sources, signal);
+  }
+
+  async stageFiles(
+    staging: string,
+    source: FileSource,
+    signal: AbortSignal,
+    target?: DirectoryTarget,
+  ): Promise<void> {
+    const volume = await this.#createScratch(staging, target?.path, signal);
+    await fillStaging(await directoryOf(volume), source, target, signal);
+  }
+
+  async replace(staging: string, name: string, kept: string, signal: AbortSignal): Promise<void> {
+    const [staged, current] = [await this.#get(staging, signal), await this.#get(name, signal)];
+    await swapFiles(staged, current, await this.#create(kept, {}, signal), signal);
+    this.#watch.changed();
+  }
+
+  /** The commit point is the removal of the staging volume: until then, `watch` omits the new one. */
+  async publish(staging: string, name: string, labels: Labels, signal: AbortSignal): Promise<void> {
+    const from = await directoryOf(await this.#get(staging, signal));
+    const volume = await this.#create(name, { ...labels, [LABELS.staging.key]: staging }, signal);
+    // The engine returns an existing volume instead of an error.
+    if (stagingOf(volume) !== staging) throw refusal(`a volume ${name} was created there just now`);
+    const to = await directoryOf(volume);
+    await rename(from, to);
+    await mkdir(from);
+    await syncFileSystem(from, signal);
+    await this.#delete(staging, signal);
+    // The engine does not sync a removal. If a power cut undid it, `discardStaging` would delete the data.
+    await syncFileSystem(to, signal);
+  }
+
+  async publishDirectory(
+    staging: string,
+    name: string,
+    target: DirectoryTarget,
+    signal: AbortSignal,
+  ): Promise<string> {
+    checkNone(await this.#mounts.binding(target.path, signal), target.path);
+    const register = async (): Promise<void> => {
+      await this.link(name, target.path, signal);
+      await this.mark(name, false, signal);
+    };
+    const staged = linkOf(await this.#get(staging, signal));
+    return putInPlace(staged, target, register, signal).finally(() => this.#watch.changed());
+  }
+
+  /** The record is a volume that binds the path. No engine prunes such a volume, or deletes its files. */
+  async link(name: string, path: string, signal: AbortSignal): Promise<void> {
+    const former = linkOf(await this.#create(name, {}, signal, path));
+    if (former === path) return;
+    if (former === "") throw refusal(`it has a volume ${name} that is not ${path}: remove it`);
+    await this.#delete(name, signal);
+    await this.#create(name, {}, signal, path);
+  }
+
+  async update(staging: string, name: string, signal: AbortSignal): Promise<void> {
+    const to = await directoryOf(await this.#get(name, signal));
+    await updateFiles(await directoryOf(await this.#get(staging, signal)), to, signal);
+  }
+
+  async discardStaging(inUse: ReadonlySet<string>, signal: AbortSignal): Promise<void> {
+    for (const staging of (await this.#list(signal)).map(nameOf).filter(isStaging)) {
+      if (inUse.has(mainStagingOf(staging))) continue;
+      // List again: its order may have published it since the first list.
+      const volumes = await this.#list(signal);
+      const volume = volumes.find((each) => nameOf(each) === staging);
+      if (!volume) continue;
+      await resumeRecorded(this.#http, volume);
+      await removeStaging(linkOf(volume), signal);
+      const incomplete = volumes.find((each) => stagingOf(each) === staging);
+      if (incomplete) await this.#delete(nameOf(incomplete), signal);
+      await this.#delete(staging, signal);
+    }
+  }
+
+  mark(name: string, isSuperseded: boolean, signal: AbortSignal): Promise<void> {
+    return this.#writeMark(name, isSuperseded ? "" : undefined, signal);
+  }
+
+  markRehearsal(name: string, signal: AbortSignal): Promise<void> {
+    return this.#writeMark(name, this.#owner, signal);
+  }
+
+  async #writeMark(name: string, exemptId: string | undefined, signal: AbortSignal): Promise<void> {
+    const volume = await this.#find(name, signal);
+    if (!volume || !isPlain(volume)) return;
+    await writeMark(await visible(volume.at("Mountpoint").text()), exemptId);
+    this.#watch.changed();
+  }
+
+  async guard(names: readonly string[], signal: AbortSignal): Promise<void> {
+    const volumes = names.length === 0 ? [] : await this.#list(signal);
+    await this.#guard.set(
+      volumes.map(nameOf).filter((name) => names.includes(name)),
+      signal,
+    );
+    this.#watch.changed();
+  }
+
+  async remove(name: string, signal: AbortSignal): Promise<void> {
+    checkNone(await this.#mounts.containers(name, { all: false }, signal), `volume ${name}`);
+    const containers = await this.#mounts.containers(name, { all: true }, signal);
+    const other = containers.find((each) => !each.at("Labels", TASK_LABEL).exists);
+    if (other) throw refusal(`container ${containerName(other)} mounts volume ${name}: remove it`);
+    for (const each of containers) await this.#removeContainer(each.at("Id").text(), signal);
+    const guarded = await this.#guard.names(signal);
+    if (guarded.includes(name))
+      await this.#guard.set(
+        guarded.filter((each) => each !== name),
+        signal,
+      );
+    await this.#delete(name, signal);
+  }
+
+  /** If the container stays, the engine refuses to remove its volume. */
+  async #removeContainer(id: string, signal: AbortSignal): Promise<void> {
+    try {
+      await this.#http.change({ method: "DELETE", path: `/containers/${id}?v=1` }, signal);
+    } catch (error) {
+      // The agent removes the containers of a removed service at the same time.
+      if (!messageOf(error).includes("already in progress")) return;
+      const path = `/containers/${id}/wait?condition=removed`;
+      await this.#http.call({ method: "POST", path }, signal).catch(() => undefined);
+    }
+  }
+
+  async #root(signal: AbortSignal): Promise<string> {
+    const info = await this.#http.call({ path: "/info" }, signal);
+    return visible(join(info.at("DockerRootDir").text(), "volumes"));
+  }
+
+  async #realPath(name: string, signal: AbortSignal): Promise<string> {
+    return realpath(await directoryOf(await this.#get(name, signal)));
+  }
+
+  /** Creates a staging volume. With `beside`, its files are next to that path. */
+  async #createScratch(
+    name: string,
+    beside: string | undefined,
+    signal: AbortSignal,
+    mode = 0o700,
+  ): Promise<JsonView> {
+    const path = beside === undefined ? undefined : await stagingPath(beside, name);
+    const volume = await this.#create(name, {}, signal, path);
+    if (path !== undefined) await createStaging(path, mode);
+    return volume;
+  }
+
+  async #list(signal: AbortSignal): Promise<readonly JsonView[]> {
+    return (await this.#http.call({ path: "/volumes" }, signal)).at("Volumes").items();
+  }
+
+  #find(name: string, signal: AbortSignal): Promise<JsonView | undefined> {
+    return this.#http.call({ path: volumePath(name) }, signal).catch(ignoreNotFound);
+  }
+
+  async #get(name: string, signal: AbortSignal): Promise<JsonView> {
+    const volume = await this.#find(name, signal);
+    if (volume && isPlain(volume)) return volume;
+    throw refusal(`it has no local volume ${name}`);
+  }
+
+  #create(name: string, labels: Labels, signal: AbortSignal, path?: string): Promise<JsonView> {
+    const link = path !== undefined && {
+      Labels: { [LABELS.linkedPath.key]: path },
+      DriverOpts: { type: "none", o: "bind", device: path },
+    };
+    const body = { Name: name, Driver: "local", Labels: labels, ...link };
+    return this.#http.change({ method: "POST", path: "/volumes/create", body }, signal);
+  }
+
+  async #delete(name: string, signal: AbortSignal): Promise<void> {
+    const request = { method: "DELETE", path: volumePath(name), extraMs: REMOVE_MS } as const;
+    await this.#http.call(request, signal).catch(ignoreNotFound);
+  }
+
+  /** Returns the running containers that mount the volume or directory. */
+  async #users(name: string, signal: AbortSignal): Promise<readonly JsonView[]> {
+    const volume = await this.#find(name, signal);
+    return volume && linkOf(volume)
+      ? this.#mounts.binding(linkOf(volume), signal)
+      : this.#mounts.containers(name, { all: false }, signal);
+  }
+
+  async #writers(name: string, signal: AbortSignal): Promise<readonly JsonView[]> {
+    const path = await directoryOf(await this.#get(name, signal));
+    return this.#mounts.binding(path, signal, (mount) => mount.at("RW").isTrue());
+  }
+}
+
+function volumePath(name: string): string {
+  return `/volumes/${encodeURIComponent(name)}`;
+}

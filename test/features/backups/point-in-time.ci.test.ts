@@ -1,0 +1,24 @@
+import test from "ava";
+import { parsePointInTime } from "../../../src/features/backups/cli/point-in-time.ts";
+
+const NOW_MS = new Date(2026, 5, 10, 9).getTime();
+
+test("--at: a day includes its end, and times are local", (t) => {
+  const endOfDay = new Date(2026, 5, 9, 23, 59, 59, 999);
+  const times = {
+    yesterday: endOfDay,
+    "2026-06-09": endOfDay,
+    "2026-06-09 14:30": new Date(2026, 5, 9, 14, 30),
+    "2026-06-09T03:00:00.123Z": new Date("2026-06-09T03:00:00.123Z"),
+    "2h": new Date(2026, 5, 10, 7),
+    "7d": new Date(2026, 5, 3, 9),
+  };
+  for (const [text, time] of Object.entries(times))
+    t.like(parsePointInTime(text, NOW_MS), { value: { atMs: time.getTime() } }, text);
+  t.like(parsePointInTime("1234567d", NOW_MS), { value: { atMs: 0, snapshotId: "1234567d" } });
+});
+
+test("--at: an unclear time is refused instead of selecting the latest backup", (t) => {
+  for (const text of ["", "0", "2026", "-2h", "01/02/2026", "2026-02-30", "1969-01-01", "monday"])
+    t.false(parsePointInTime(text, NOW_MS).ok, text);
+});

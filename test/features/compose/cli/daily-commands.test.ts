@@ -1,0 +1,126 @@
+import test from "ava";
+import type { ServiceSpec } from "../../../../src/cli/engine-api/service.ts";
+import { oneOffSpec } from "../../../../src/features/compose/cli/commands/one-off-spec.ts";
+import {
+  startedSpec,
+  stoppedSpec,
+} from "../../../../src/features/compose/cli/commands/stopped-spec.ts";
+import type { Outcome } from "../../../cli/run-in-process.ts";
+import { SwarmFixture } from "./swarm-fixture.ts";
+
+const IDLE = "image: a, scale: 0, deploy: {update_config: {monitor: 1ms}}";
+const PROJECT = `services:
+  db: {${IDLE}}
+  web: {${IDLE}, depends_on: [db]}
+  mail: {${IDLE}, container_name: mail}`;
+
+function compose(swarm: SwarmFixture, line: string): Promise<Outcome> {
+  return swarm.run(["compose", ...line.split(" ")], {
+    files: { "/zz/compose.yaml": PROJECT },
+    folder: "/zz",
+  });
+}
+
+test("compose down SERVICE: removes only the named services, dependents first", async (t) => {
+  await using swarm = await SwarmFixture.open();
+  await compose(swarm, "up");
+
+  t.is((await compose(swarm, "down db")).stdout, "Removing service zz_db\n");
+  await compose(swarm, "up");
+  t.like(await compose(swarm, "down db web"), {
+    code: 0,
+    stdout: "Removing service zz_web\nRemoving service zz_db\n",
+  });
+});
+
+test("compose stop: a service that is not deployed is no error", async (t) => {
+  await using swarm = await SwarmFixture.open();
+
+  t.like(await compose(swarm, "stop web"), { code: 0, stderr: "" });
+});
+
+test("compose up --scale: overrides the count until the next up", async (t) => {
+  await using swarm = await SwarmFixture.open();
+  await compose(swarm, "up --scale db=3 --wait-timeout 1 db");
+  t.is((await swarm.spec("db")).Mode?.Replicated?.Replicas, 3);
+
+  await compose(swarm, "up");
+  t.is((await swarm.spec("db")).Mode?.Replicated?.Replicas, 0);
+});
+
+test("compose: invalid operands of the daily commands change nothing", async (t) => {
+  await using swarm = await SwarmFixture.open();
+  await compose(swarm, "up");
+  const before = await swarm.objects();
+
+  for (const [line, message] of [
+    ["stop db wbe", /no deployed service wbe/],
+    ["stop -t 60", /stop_grace_period/],
+    ["down db wbe", /no such service: wbe/],
+    ["up --scale wbe=1", /no such service: wbe/],
+    ["up --scale web=x", /--scale/],
+    ["up --scale mail=2", /container_name/],
+    ["run wbe", /no such service: wbe/],
+    ["run --name db web", /--name/],
+    ["run -v data:files web", /absolute path/],
+    ["run -v data:/files:readonly web", /write ro/],
+    ["run -p shop web", /--publish/],
+    ["run -p 80:80 -P web", /use only one/],
+    ["exec --index 2 web true", /replica 2 of service zz_web is not running/],
+    ["cp web:/a db:/b", /the other a local path/],
+    ["pull", /cannot pull a:latest/],
+    ["build wbe", /no such service: wbe/],
+  ] as const) {
+    const { code, stderr } = await compose(swarm, line);
+    t.not(code, 0, line);
+    t.regex(stderr, message);
+  }
+  t.deepEqual(await swarm.objects(), before);
+});
+
+test("startedSpec: undoes one or two stops in every mode", (t) => {
+  const base = { Labels: {}, TaskTemplate: { Placement: { Constraints: ["node.role==worker"] } } };
+  for (const spec of [
+    { ...base, Mode: { Replicated: { Replicas: 3 } } },
+    { ...base, Mode: { Global: {} } },
+    { ...base, Mode: { ReplicatedJob: {} }, Labels: { "skein.schedule": "@daily" } },
+  ])
+    t.deepEqual(startedSpec(stoppedSpec(stoppedSpec(spec))), spec);
+});
+
+test("oneOffSpec: keeps a service's data, but none of its traffic", (t) => {
+  const volume = (Source: string) => ({ Type: "volume", Source, Target: "/a" });
+  const spec: ServiceSpec = {
+    Labels: { "skein.route": "a.example:80", "skein.volumes": "home", "skein.schedule": "@daily" },
+    EndpointSpec: { Mode: "vip" },
+    TaskTemplate: {
+      Networks: [{ Target: "zz_default", Aliases: ["web"] }],
+      ContainerSpec: {
+        Labels: { "traefik.enable": "true" },
+        Mounts: [volume("data{{.Task.Slot}}"), volume("zz_web.a.{{.Task.Slot}}")],
+      },
+    },
+  };
+  const job = oneOffSpec(spec, {
+    stack: "zz",
+    key: "web",
+    name: "once",
+    command: [],
+    env: [],
+    hasInput: true,
+    hasTty: false,
+  });
+
+  t.deepEqual(job.Labels, { "skein.volumes": "home", "skein.one-off": "attached" });
+  t.notRegex(JSON.stringify(job), /traefik|"web"|EndpointSpec/);
+  t.like(job.TaskTemplate.ContainerSpec?.Mounts, [{ Source: "data1" }, { Source: undefined }]);
+});
+
+test("oneOffSpec: keeps the backup method, so that a backup does not pause a live service", (t) => {
+  const Labels = { "skein.backup": "live", "skein.backup.command": "dump" };
+  const run = { stack: "zz", key: "web", name: "once", command: [], env: [] };
+
+  const job = oneOffSpec({ Labels, TaskTemplate: {} }, { ...run, hasInput: false, hasTty: false });
+
+  t.deepEqual(job.Labels, { "skein.backup": "live", "skein.one-off": "attached" });
+});

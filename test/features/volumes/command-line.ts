@@ -1,0 +1,76 @@
+import { Readable } from "node:stream";
+import { setImmediate } from "node:timers/promises";
+import { runSkein } from "../../../src/commands/program.ts";
+import { SerialQueue } from "../../../src/system/async/serial-queue.ts";
+import type { Channel } from "../../../src/system/rpc.ts";
+import { ApiScene } from "../../api/support/api-scene.ts";
+import { inProcessCli } from "../../cli/run-in-process.ts";
+import type { SimCluster } from "../../simulator/cluster.ts";
+
+/** Turns of the event loop after which the client and the API only wait for the cluster. */
+const IDLE_TURNS = 30;
+/** Virtual time before each call, so that a command that polls sees progress. */
+const CALL_MS = 100;
+
+export const ARCHIVE = "archived rows";
+
+/**
+ * Runs a command through the real client and HTTP API on a simulated cluster, and returns its output.
+ * Its input is `ARCHIVE`, and it gets "y" for any question.
+ */
+export async function runLine(
+  cluster: SimCluster,
+  line: string,
+  { onQuestion }: { readonly onQuestion?: () => void } = {},
+): Promise<string> {
+  await using api = await ApiScene.managing();
+  const queue = new SerialQueue();
+  api.node.control = () => steppingChannel(cluster, queue);
+  const cli = inProcessCli({
+    host: `unix://${api.socket}`,
+    input: "y",
+    columns: 500,
+    isTerminal: false,
+  });
+  const streamInput = () => Readable.from([Buffer.from(ARCHIVE)]);
+  const ask = (prompt: string): Promise<string> => {
+    onQuestion?.();
+    return cli.ask!(prompt);
+  };
+  const code = await runSkein(line.split(" ").slice(1), { ...cli, streamInput, ask });
+  await queue.idle();
+  if (code !== 0) throw new Error(`${line}: ${cli.stderr.text}`);
+  return cli.stdout.text + cli.stderr.text;
+}
+
+/** Real I/O must not overlap with the simulation, which therefore runs only during a call. */
+export function steppingChannel(
+  cluster: SimCluster,
+  queue: SerialQueue,
+  channel = cluster.managers[0]!.control(),
+): Channel {
+  const step = <T>(call: () => Promise<T>): Promise<T> =>
+    queue.run(async () => {
+      for (let turn = 0; turn < IDLE_TURNS; turn++) await setImmediate();
+      await cluster.sim.advance(CALL_MS);
+      return cluster.sim.finish(call());
+    });
+  return {
+    unary: (...call) => step(() => channel.unary(...call)),
+    async *serverStream(...call) {
+      yield* await step(async () => {
+        const messages = [];
+        for await (const message of channel.serverStream(...call)) messages.push(message);
+        return messages;
+      });
+    },
+    clientStream(...call) {
+      const stream = channel.clientStream(...call);
+      return {
+        send: (message) => step(() => stream.send(message)),
+        finish: () => step(() => stream.finish()),
+      };
+    },
+    close: () => undefined,
+  };
+}

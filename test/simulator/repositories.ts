@@ -1,0 +1,129 @@
+import { stateAccess, volumeAccess } from "../../src/features/backups/node/restic/layout.ts";
+import { Backups } from "../../src/features/backups/manager/backups.ts";
+import type { Repository, SaveOptions } from "../../src/features/backups/manager/seams.ts";
+import { backUpVolumes } from "../../src/features/backups/node/backup-order.ts";
+import { must } from "../../src/base/assert.ts";
+import { OperationalError, type ErrorCode } from "../../src/base/errors.ts";
+import type { BackupSnapshot, RepositoryAccess } from "../../src/model/generated/types.ts";
+import type { MemberDeps } from "../../src/node/membership/member-deps.ts";
+import type { Clock } from "../../src/system/clock.ts";
+import type { SimMachine } from "./machine.ts";
+import type { SimNetwork } from "./network.ts";
+import { carryOutRestore, type Download } from "../../src/features/backups/node/restore-order.ts";
+
+const REQUEST_MS = 300;
+
+interface SimRepository {
+  readonly passwords: string[];
+  snapshots: (BackupSnapshot & { readonly data: string })[];
+  isDamaged?: boolean;
+}
+
+/** The backup storage that all machines of a network reach. Retention knows only `last`. */
+export class SimRepositories {
+  static readonly #byNetwork = new WeakMap<SimNetwork, SimRepositories>();
+  readonly byUrl = new Map<string, SimRepository>();
+  /** Called halfway through each request. It may throw. */
+  onRequest: ((action: string, access: RepositoryAccess) => void) | undefined;
+  /** Returns how much longer an upload to the repository takes. */
+  uploadMs: (url: string) => number = () => 0;
+  /** Returns further tags that an upload reports. */
+  tagsOf: (url: string) => readonly string[] = () => [];
+  downloadMs = 0;
+  stateWarning = "";
+  #savedCount = 0;
+
+  static on(network: SimNetwork): SimRepositories {
+    const storage = this.#byNetwork.get(network) ?? new SimRepositories();
+    this.#byNetwork.set(network, storage);
+    return storage;
+  }
+
+  connect({ engine }: SimMachine, clock: Clock): Pick<MemberDeps, "openBackups" | "backupOrders"> {
+    const open = (access: RepositoryAccess) => this.open(access, clock);
+    const download: Download = async ({ repository, snapshot }, staging, _onProgress, signal) => {
+      await open(repository!).snapshots(signal);
+      this.onRequest?.("restore", repository!);
+      await clock.sleep(this.downloadMs, signal);
+      const found = this.byUrl
+        .get(repository!.url)
+        ?.snapshots.find(({ id }) => id === snapshot?.id);
+      engine.volumes.write(staging, found?.data ?? fail("notFound", "no such snapshot"));
+    };
+    return {
+      openBackups: async () =>
+        new Backups({
+          stateAccess,
+          volumeAccess,
+          open,
+          saveState: async (access, ...rest) => ({
+            snapshot: await open(access).save(() => "state", ...rest),
+            warning: this.stateWarning,
+          }),
+        }),
+      backupOrders: (call) =>
+        call.order.action === "restore"
+          ? carryOutRestore(call, download)
+          : backUpVolumes(call, (access, path, ...rest) =>
+              open(access).save(
+                () => must(engine.volumes.get(path), "the copy exists").data,
+                ...rest,
+              ),
+            ),
+    };
+  }
+
+  open(
+    access: RepositoryAccess,
+    clock: Clock,
+  ): Repository & {
+    save(read: () => string, options: SaveOptions, signal: AbortSignal): Promise<BackupSnapshot>;
+  } {
+    const { url, password } = access;
+    const request = async (action: string, signal: AbortSignal): Promise<SimRepository> => {
+      await clock.sleep(REQUEST_MS / 2, signal);
+      this.onRequest?.(action, access);
+      await clock.sleep(REQUEST_MS / 2, signal);
+      signal.throwIfAborted();
+      if (action === "create") {
+        if (this.byUrl.has(url)) fail("failedPrecondition", `${url} exists`);
+        this.byUrl.set(url, { passwords: [password], snapshots: [] });
+      }
+      const found = this.byUrl.get(url) ?? fail("notFound", `there are no backups at ${url}`);
+      return found.passwords.includes(password)
+        ? found
+        : fail("permissionDenied", `the key does not open ${url}`);
+    };
+    return {
+      snapshots: async (signal) => [...(await request("list", signal)).snapshots],
+      create: async (signal) => {
+        await request("create", signal);
+      },
+      addPassword: async (added, signal) =>
+        void (await request("key", signal)).passwords.push(added),
+      async prune(keep, signal, spare) {
+        const found = await request("prune", signal);
+        const sparedMs = spare?.(found.snapshots) ?? [];
+        const kept = found.snapshots.slice(-Number(/last=(\d+)/.exec(keep)?.[1]));
+        found.snapshots = found.snapshots.filter(
+          (each) => kept.includes(each) || sparedMs.includes(each.timeMs),
+        );
+      },
+      async verify(_percent, signal) {
+        if ((await request("verify", signal)).isDamaged)
+          fail("failedPrecondition", "it is damaged");
+      },
+      save: async (read, { timeMs, tags }, signal) => {
+        if (this.uploadMs(url) > 0) await clock.sleep(this.uploadMs(url), signal);
+        const { snapshots } = await request("save", signal);
+        const snapshot = { id: String(++this.#savedCount), timeMs, tags, bytes: read().length };
+        snapshots.push({ ...snapshot, data: read() });
+        return { ...snapshot, tags: [...tags, ...this.tagsOf(url)] };
+      },
+    };
+  }
+}
+
+function fail(code: ErrorCode, message: string): never {
+  throw new OperationalError(code, message);
+}
