@@ -1,8 +1,7 @@
 import { WATCH_FLAG, type CommandContext } from "../command.ts";
 import { switchFlag, textFlag } from "../flags/flag.ts";
 import { JSON_ARRAY, printListing } from "./listing.ts";
-import type { NamedTask } from "./objects/task-rows.ts";
-import { sortTasks, taskRows, TASK_STYLE } from "./objects/task-rows.ts";
+import { sortTasks, taskRows, TASK_STYLE, type NamedTask } from "./objects/task-rows.ts";
 import { mixedFamiliesWarning } from "../client/mixed-families.ts";
 import { nameTasks } from "../client/task-names.ts";
 import type { Node } from "../engine-api/node.ts";

@@ -1,5 +1,4 @@
-import { defineCommand } from "../../cli/command.ts";
-import { orRefuse } from "../../cli/command.ts";
+import { defineCommand, orRefuse } from "../../cli/command.ts";
 import type { Version } from "../../cli/engine-api/system.ts";
 import { textFlag } from "../../cli/flags/flag.ts";
 import { renderValue } from "../../cli/format/inspect.ts";

@@ -1,5 +1,4 @@
-import { ResourceType, TaskState } from "../../model/generated/types.ts";
-import type { Task } from "../../model/generated/types.ts";
+import { ResourceType, TaskState, type Task } from "../../model/generated/types.ts";
 
 /** The secrets and configs that a task needs on its node. */
 export interface Dependencies {

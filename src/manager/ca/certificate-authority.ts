@@ -12,15 +12,12 @@ import type {
   IssueNodeCertificateResponse,
 } from "../../model/generated/types.ts";
 import { managerUnlockKey } from "../../model/unlock-key.ts";
-import type { Entropy } from "../../system/entropy.ts";
-import { newId } from "../../system/entropy.ts";
-import { serve } from "../../system/rpc.ts";
-import type { Route } from "../../system/rpc.ts";
+import { newId, type Entropy } from "../../system/entropy.ts";
+import { serve, type Route } from "../../system/rpc.ts";
 import { CAService, NodeCAService } from "../../wire/generated/services.ts";
 import { admit, renew, roleOfToken, requireCluster } from "./admission.ts";
 import { Issuances } from "./issuance.ts";
-import { runSigner } from "./signer.ts";
-import type { SignerDeps } from "./signer.ts";
+import { runSigner, type SignerDeps } from "./signer.ts";
 
 export interface CertificateAuthorityDeps extends SignerDeps {
   readonly entropy: Entropy;

@@ -1,5 +1,4 @@
-import { NodeRole } from "../../model/generated/types.ts";
-import type { Node, RootCA } from "../../model/generated/types.ts";
+import { NodeRole, type Node, type RootCA } from "../../model/generated/types.ts";
 import type { Certificates } from "../../system/certificates.ts";
 import { deepEqual } from "../../base/object/deep-equal.ts";
 

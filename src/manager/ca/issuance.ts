@@ -1,6 +1,5 @@
 import { OperationalError } from "../../base/errors.ts";
-import { IssuanceStatus_State } from "../../model/generated/types.ts";
-import type { Certificate, Node } from "../../model/generated/types.ts";
+import { IssuanceStatus_State, type Certificate, type Node } from "../../model/generated/types.ts";
 import { childController } from "../../system/async/deadline.ts";
 import { Wake } from "../../system/async/wake.ts";
 import type { Change, Store } from "../store/store.ts";

@@ -7,14 +7,12 @@ import {
   makeUpdateVolumeStatusResponse,
 } from "../../model/generated/types.ts";
 import { TermState } from "../../system/async/term-state.ts";
-import { callerIdOf, serve } from "../../system/rpc.ts";
-import type { CallContext, Route } from "../../system/rpc.ts";
+import { callerIdOf, serve, type CallContext, type Route } from "../../system/rpc.ts";
 import { AgentsService, DispatcherService } from "../../wire/generated/services.ts";
 import { syncPulls } from "../assignment/pulls.ts";
 import type { DispatcherDeps } from "./dispatcher-deps.ts";
 import { LeadingDispatcher } from "./leading-dispatcher.ts";
-import { DISPATCHER_DEFAULTS } from "./core/options.ts";
-import type { DispatcherOptions } from "./core/options.ts";
+import { DISPATCHER_DEFAULTS, type DispatcherOptions } from "./core/options.ts";
 import { assignmentMessages, sessionMessages, taskLists } from "./streams.ts";
 import { SessionRequestExtensionCodec } from "../../wire/generated/codecs.ts";
 

@@ -1,5 +1,4 @@
-import { NodeStatus_State } from "../../model/generated/types.ts";
-import type { Node, WeightedPeer } from "../../model/generated/types.ts";
+import { NodeStatus_State, type Node, type WeightedPeer } from "../../model/generated/types.ts";
 import { timestampMs } from "../../model/time.ts";
 import { LABELS } from "../../model/labels/table.ts";
 import { TASKS_PER_TURN, forEachInTurns } from "../../system/async/pacing.ts";

@@ -11,8 +11,7 @@ import { STREAMS_PER_TURN, TurnLimit, forEachInTurns } from "../../system/async/
 import { ClusterUpdates } from "./cluster-updates.ts";
 import type { DispatcherDeps } from "./dispatcher-deps.ts";
 import { FailureDetector } from "./failure-detector.ts";
-import { requireNode, refreshReady, writeReady } from "./node-writes.ts";
-import type { Registration } from "./node-writes.ts";
+import { requireNode, refreshReady, writeReady, type Registration } from "./node-writes.ts";
 import type { DispatcherOptions } from "./core/options.ts";
 import { RegistrationLimit } from "./registration-limit.ts";
 import { Session, invalidSession } from "./session.ts";

@@ -1,5 +1,4 @@
-import { makeSubscriptionMessage } from "../../model/generated/types.ts";
-import type { SubscriptionMessage } from "../../model/generated/types.ts";
+import { makeSubscriptionMessage, type SubscriptionMessage } from "../../model/generated/types.ts";
 import { forwardAbort } from "../../system/async/deadline.ts";
 import { Wake } from "../../system/async/wake.ts";
 

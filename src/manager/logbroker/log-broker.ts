@@ -1,7 +1,6 @@
 import { makePublishLogsResponse } from "../../model/generated/types.ts";
 import { TermState } from "../../system/async/term-state.ts";
-import { callerIdOf, serve } from "../../system/rpc.ts";
-import type { Route } from "../../system/rpc.ts";
+import { callerIdOf, serve, type Route } from "../../system/rpc.ts";
 import { LogBrokerService, LogsService } from "../../wire/generated/services.ts";
 import { LeadingBroker, type LogBrokerDeps } from "./leading-broker.ts";
 

@@ -1,6 +1,5 @@
 import { OperationalError } from "../../base/errors.ts";
-import { TaskState } from "../../model/generated/types.ts";
-import type { LogSelector, Task } from "../../model/generated/types.ts";
+import { TaskState, type LogSelector, type Task } from "../../model/generated/types.ts";
 import { isTerminal } from "../../model/task/task-state.ts";
 import type { ReadTx } from "../store/store.ts";
 

@@ -1,8 +1,7 @@
 import { concatBytes } from "../../base/bytes/bytes.ts";
 import { OperationalError, upgradeRequired } from "../../base/errors.ts";
 import { err, ok, type Result } from "../../base/result.ts";
-import type { Action } from "../store/action.ts";
-import { fromStoreAction, toStoreAction } from "../store/action.ts";
+import { fromStoreAction, toStoreAction, type Action } from "../store/action.ts";
 import { makeInternalRaftRequest } from "../../model/generated/types.ts";
 import { InternalRaftRequestCodec } from "../../wire/generated/codecs.ts";
 import { UnsafeIntegerError } from "../../wire/runtime.ts";

@@ -1,5 +1,4 @@
-import type { Service, StoredImage, Task } from "../generated/types.ts";
-import { TaskState } from "../generated/types.ts";
+import { TaskState, type Service, type StoredImage, type Task } from "../generated/types.ts";
 import { isTerminal } from "../task/task-state.ts";
 import { timestampMs, timestampOf } from "../time.ts";
 import { imageKey, imageKeyOf, isStoredImage, splitReference } from "./reference.ts";

@@ -1,5 +1,4 @@
-import type { Entry, LogIndex } from "../core/messages.ts";
-import { entryBytes } from "../core/messages.ts";
+import { entryBytes, type Entry, type LogIndex } from "../core/messages.ts";
 
 /** Snapshot thresholds and log retention. */
 export interface CompactionLimits {

@@ -1,6 +1,5 @@
 import { isTerminal } from "../../model/task/task-state.ts";
-import { TaskState } from "../../model/generated/types.ts";
-import type { Task } from "../../model/generated/types.ts";
+import { TaskState, type Task } from "../../model/generated/types.ts";
 
 /** The agent's next action for a task. */
 export type Step =

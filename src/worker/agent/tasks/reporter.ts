@@ -1,6 +1,5 @@
 import { OperationalError, errorCodeOf } from "../../../base/errors.ts";
-import { makeUpdateTaskStatusRequest } from "../../../model/generated/types.ts";
-import type { TaskStatus } from "../../../model/generated/types.ts";
+import { makeUpdateTaskStatusRequest, type TaskStatus } from "../../../model/generated/types.ts";
 import { withShortTexts } from "../../../model/task/task-status.ts";
 import { withDeadline } from "../../../system/async/deadline.ts";
 import type { Channel } from "../../../system/rpc.ts";

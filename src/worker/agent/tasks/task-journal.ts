@@ -1,6 +1,5 @@
 import { isTerminal } from "../../../model/task/task-state.ts";
-import { TaskState } from "../../../model/generated/types.ts";
-import type { Task } from "../../../model/generated/types.ts";
+import { TaskState, type Task } from "../../../model/generated/types.ts";
 import type { Clock } from "../../../system/clock.ts";
 import type { Storage, StorageChange } from "../../../system/storage/storage.ts";
 import { runConcurrently } from "../../../system/async/run-concurrently.ts";

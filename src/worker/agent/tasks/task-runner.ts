@@ -5,12 +5,9 @@ import { TaskState, type Task, type TaskStatus } from "../../../model/generated/
 import { childController } from "../../../system/async/deadline.ts";
 import type { Log } from "../../../system/log.ts";
 import { Wake } from "../../../system/async/wake.ts";
-import { isTemporary } from "../../engine/engine.ts";
-import type { Engine, Exit } from "../../engine/engine.ts";
-import { nextStep } from "../../task/next-step.ts";
-import type { Step, Work } from "../../task/next-step.ts";
-import { statusAfter } from "../../task/task-status.ts";
-import type { Observation, StepOutcome } from "../../task/task-status.ts";
+import { isTemporary, type Engine, type Exit } from "../../engine/engine.ts";
+import { nextStep, type Step, type Work } from "../../task/next-step.ts";
+import { statusAfter, type Observation, type StepOutcome } from "../../task/task-status.ts";
 import { stepRetryMs } from "../../../system/async/retry.ts";
 import type { Semaphore } from "../../../system/async/semaphore.ts";
 import type { Context } from "../../../system/context.ts";

@@ -19,8 +19,7 @@ import type { Context } from "../../../system/context.ts";
 import type { Reporter } from "./reporter.ts";
 import { awaitsCredentials, type TaskJournal } from "./task-journal.ts";
 import { TaskLeases } from "./task-leases.ts";
-import { TaskRunner } from "./task-runner.ts";
-import type { TaskRunnerDeps } from "./task-runner.ts";
+import { TaskRunner, type TaskRunnerDeps } from "./task-runner.ts";
 import type { ShutdownPhase } from "../../task/host-shutdown.ts";
 import { attemptReload } from "./proxy-reloads.ts";
 

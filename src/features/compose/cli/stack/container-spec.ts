@@ -1,11 +1,10 @@
 import { resolve } from "node:path";
 import { omitUndefined } from "../../../../base/object/omit-undefined.ts";
 import { familiarImage } from "../../../../model/task/equivalent-container.ts";
-import type { ComposeModel } from "../../core/model.ts";
+import { scopedName, type ComposeModel } from "../../core/model.ts";
 import { isExternal } from "../../core/fields/read-resources.ts";
 import type { ComposeService, FileUse } from "../../core/fields/read-service.ts";
 import { mountsOf, type VolumeUse } from "../../core/fields/read-volume.ts";
-import { scopedName } from "../../core/model.ts";
 import type {
   ConfigReference,
   ContainerSpec,

@@ -1,9 +1,8 @@
 import { errorCodeOf, reasonOf } from "../../../../base/errors.ts";
 import { omitUndefined } from "../../../../base/object/omit-undefined.ts";
 import type { EngineClient } from "../../../../cli/client/client.ts";
-import type { ComposeModel } from "../../core/model.ts";
+import { scopedName, type ComposeModel } from "../../core/model.ts";
 import { isExternal, type ComposeNetwork } from "../../core/fields/read-resources.ts";
-import { scopedName } from "../../core/model.ts";
 import type { NetworkSummary } from "../../../../cli/engine-api/network.ts";
 import { nonEmpty } from "../../../../cli/spec/create-spec.ts";
 import { listStackObjects, stackLabels } from "./stack-labels.ts";
