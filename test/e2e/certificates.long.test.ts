@@ -3,7 +3,7 @@
 import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import test from "ava";
-import type { Certificate } from "../../src/features/proxy/cli/cert.ts";
+import type { CertificateJson } from "../../src/features/proxy/json/proxy-json.ts";
 import { selfSigned } from "../features/proxy/certificates/openssl.ts";
 import { send, type Target } from "./proxy/client.ts";
 import { ProxyScene } from "./proxy/scene.ts";
@@ -19,7 +19,7 @@ const SLOW = { withinMs: 120_000, everyMs: 200 };
 let scene: ProxyScene;
 test.after.always(() => (scene as ProxyScene | undefined)?.[Symbol.asyncDispose]());
 
-const certificates = (): Promise<readonly Certificate[]> =>
+const certificates = (): Promise<readonly CertificateJson[]> =>
   scene.manager.read("/skein/certificates");
 
 /** Undefined unless the certificate is verified and the application answers. */
@@ -30,7 +30,7 @@ const serialAt = (target: Target): Promise<string | undefined> =>
   );
 
 async function untilState(name: string, state: RegExp): Promise<void> {
-  let last: Certificate | undefined;
+  let last: CertificateJson | undefined;
   const matches = async (): Promise<boolean> => {
     last = (await certificates().catch(() => [])).find(({ Names }) => Names.includes(name));
     return state.test(last?.State ?? "");

@@ -8,32 +8,20 @@ import { badRequest } from "../api-error.ts";
 import { OK, json, param, strictFlag, type ApiRequest, type ApiRoute } from "../http/request.ts";
 import { adviseUpgrade } from "../swarm/old-leader.ts";
 import { hashOfSecret } from "./bearer.ts";
-import { tokenRequest } from "./token-json.ts";
 import {
-  returns,
-  arrayOf,
-  objectOf,
-  TEXT,
-  TEXTS,
-  booleanParameter,
-  DONE,
-} from "../description/operation.ts";
-import type { SchemaBuilder } from "../json/codec/schema.ts";
+  tokenRequest,
+  CREATED_TOKEN,
+  TOKEN,
+  type CreatedTokenJson,
+  type TokenJson,
+} from "../json/token-json.ts";
+import { returns, arrayOf, booleanParameter, DONE } from "../description/operation.ts";
+import { objectOf, TEXT } from "../json/codec/schema.ts";
 
 const MAX_DAYS = 3650;
 const SECRET_BYTES = 32;
 
 const needsUpgrade = adviseUpgrade("manage tokens");
-
-const TOKEN: SchemaBuilder = () =>
-  objectOf({
-    Name: TEXT,
-    Role: TEXT,
-    Stacks: TEXTS,
-    CreatedAt: TEXT,
-    CreatedBy: TEXT,
-    ExpiresAt: TEXT,
-  });
 
 /** Tokens for this API. Not part of Docker's API. */
 export function tokenRoutes(entropy: Entropy): readonly ApiRoute[] {
@@ -43,7 +31,10 @@ export function tokenRoutes(entropy: Entropy): readonly ApiRoute[] {
       path: "/skein/tokens",
       access: "read credential",
       summary: "List the API tokens, without their secrets.",
-      answers: returns("The tokens.", arrayOf(TOKEN)),
+      answers: returns(
+        "The tokens.",
+        arrayOf(() => TOKEN),
+      ),
       handle: async ({ control, signal }) => {
         const { tokens } = await control(TokensService.List, {}, signal).catch(needsUpgrade);
         return json(tokens.map(tokenJson));
@@ -55,11 +46,7 @@ export function tokenRoutes(entropy: Entropy): readonly ApiRoute[] {
       access: "create credential",
       summary: "Create an API token.",
       accepts: tokenRequest.schema,
-      answers: returns(
-        "The token, which no other response contains.",
-        () => objectOf({ Name: TEXT, Token: TEXT, ExpiresAt: TEXT }),
-        201,
-      ),
+      answers: returns("The token, which no other response contains.", () => CREATED_TOKEN, 201),
       handle: async (request) => json(await createToken(request, entropy), 201),
     },
     {
@@ -92,7 +79,7 @@ export function tokenRoutes(entropy: Entropy): readonly ApiRoute[] {
 }
 
 /** The secret exists only here and in the response: the leader gets its hash. */
-async function createToken(request: ApiRequest, entropy: Entropy): Promise<object> {
+async function createToken(request: ApiRequest, entropy: Entropy): Promise<CreatedTokenJson> {
   const body = tokenRequest.read(await request.json(), "");
   if (body.role === "" && body.stacks.length === 0)
     badRequest("Role: give a role, or the stacks of a deployer");
@@ -118,7 +105,7 @@ function checkedName(name: string): string {
   return badRequest("Name: use up to 80 letters, digits, dots, dashes and underscores");
 }
 
-function tokenJson({ name, role, stacks, createdMs, createdBy, expiresMs }: ApiToken): object {
+function tokenJson({ name, role, stacks, createdMs, createdBy, expiresMs }: ApiToken): TokenJson {
   return {
     Name: name,
     Role: role,

@@ -4,15 +4,14 @@ import { json, param, type ApiRequest, type ApiRoute } from "../http/request.ts"
 import { findService } from "../objects/lookup.ts";
 import { adviseUpgrade } from "../swarm/old-leader.ts";
 import { badRequest } from "../api-error.ts";
+import { returns, arrayOf, stringParameter } from "../description/operation.ts";
 import {
-  returns,
-  arrayOf,
+  type JsonSchema,
+  type SchemaBuilder,
+  objectOf,
   TEXT,
   COUNT,
-  stringParameter,
-  objectOf,
-} from "../description/operation.ts";
-import type { JsonSchema, SchemaBuilder } from "../json/codec/schema.ts";
+} from "../json/codec/schema.ts";
 
 const RUN: JsonSchema = {
   type: "object",

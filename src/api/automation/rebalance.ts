@@ -2,24 +2,16 @@ import { makeSetRebalanceRequest, type TaskMove } from "../../model/generated/ty
 import { RebalancingService } from "../../wire/generated/services.ts";
 import { OK, json, type ApiRequest, type ApiResponse, type ApiRoute } from "../http/request.ts";
 import { adviseUpgrade } from "../swarm/old-leader.ts";
-import { returns, objectOf, TEXT, COUNT, TEXTS, DONE } from "../description/operation.ts";
-import type { JsonSchema } from "../json/codec/schema.ts";
+import { returns, DONE } from "../description/operation.ts";
+import {
+  REBALANCE_PLAN,
+  REBALANCE_STATUS,
+  type MoveJson,
+  type RebalancePlanJson,
+  type RebalanceStatusJson,
+} from "../json/rebalance-json.ts";
 
 const onOldLeader = adviseUpgrade("rebalance tasks");
-
-const MOVES: JsonSchema = {
-  type: "array",
-  items: objectOf({
-    Name: TEXT,
-    TaskID: TEXT,
-    NewTaskID: TEXT,
-    From: TEXT,
-    To: TEXT,
-    Reason: TEXT,
-    State: { type: "string", enum: ["planned", "moving", "moved", "cancelled", "failed"] },
-    Error: TEXT,
-  }),
-};
 
 /** Routes of `skein rebalance`. The moves continue in the background. */
 export const REBALANCE_ROUTES: readonly ApiRoute[] = [
@@ -28,16 +20,7 @@ export const REBALANCE_ROUTES: readonly ApiRoute[] = [
     path: "/skein/rebalance",
     access: "read task",
     summary: "Get the progress of rebalancing, with the last 40 moves.",
-    answers: returns("The progress.", () =>
-      objectOf({
-        Requested: { type: "boolean" },
-        Wait: TEXT,
-        Moved: COUNT,
-        Failed: COUNT,
-        Moves: MOVES,
-        Notes: TEXTS,
-      }),
-    ),
+    answers: returns("The progress.", () => REBALANCE_STATUS),
     handle: status,
   },
   {
@@ -45,9 +28,7 @@ export const REBALANCE_ROUTES: readonly ApiRoute[] = [
     path: "/skein/rebalance/plan",
     access: "read task",
     summary: "List the moves that rebalancing would make.",
-    answers: returns("The moves, and why other tasks stay.", () =>
-      objectOf({ Moves: MOVES, Notes: TEXTS }),
-    ),
+    answers: returns("The moves, and why other tasks stay.", () => REBALANCE_PLAN),
     handle: plan,
   },
   {
@@ -79,12 +60,12 @@ async function status({ control, signal }: ApiRequest): Promise<ApiResponse> {
     Failed: state?.failures.length ?? 0,
     Moves: (state?.moves ?? []).map(moveJson),
     Notes: state?.notes ?? [],
-  });
+  } satisfies RebalanceStatusJson);
 }
 
 async function plan({ control, signal }: ApiRequest): Promise<ApiResponse> {
   const { moves, notes } = await control(RebalancingService.Plan, {}, signal).catch(onOldLeader);
-  return json({ Moves: moves.map(moveJson), Notes: notes });
+  return json({ Moves: moves.map(moveJson), Notes: notes } satisfies RebalancePlanJson);
 }
 
 async function set({ control, signal }: ApiRequest, isRequested: boolean): Promise<ApiResponse> {
@@ -93,7 +74,7 @@ async function set({ control, signal }: ApiRequest, isRequested: boolean): Promi
   return OK;
 }
 
-function moveJson({ name, taskId, newTaskId, from, to, reason, state, error }: TaskMove): object {
+function moveJson({ name, taskId, newTaskId, from, to, reason, state, error }: TaskMove): MoveJson {
   return {
     Name: name,
     TaskID: taskId,

@@ -1,6 +1,6 @@
 import { NEWEST } from "../../rpc/engine-api/version.ts";
-import type { JsonSchema } from "../json/codec/schema.ts";
-import { TEXT, objectOf, type ResponseDescription, type Operation } from "./operation.ts";
+import { type JsonSchema, objectOf, TEXT } from "../json/codec/schema.ts";
+import type { ResponseDescription, Operation } from "./operation.ts";
 import { BOARD_ROUTES } from "../board/board-routes.ts";
 
 type Json = Readonly<Record<string, unknown>>;

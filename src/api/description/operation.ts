@@ -41,18 +41,9 @@ export function sends(description: string, type = "application/json", status = 2
 
 export const anyObject: SchemaBuilder = () => ({ type: "object" });
 
-/** Builds an object schema in which every property is required. */
-export function objectOf(properties: Readonly<Record<string, JsonSchema>>): JsonSchema {
-  return { type: "object", properties, required: Object.keys(properties) };
-}
-
 export function arrayOf(item: SchemaBuilder): SchemaBuilder {
   return (registry) => ({ type: "array", items: item(registry) });
 }
-
-export const TEXT: JsonSchema = { type: "string" };
-export const TEXTS: JsonSchema = { type: "array", items: TEXT };
-export const COUNT: JsonSchema = { type: "integer", minimum: 0 };
 
 export const booleanParameter = (description: string): JsonSchema => ({
   type: "boolean",

@@ -4,7 +4,8 @@ import { ApiError } from "../api-error.ts";
 import { LocalNetworks } from "./local-networks.ts";
 import { findNetwork } from "./find-network.ts";
 import { json, param, type ApiRoute } from "../http/request.ts";
-import { returns, TEXT, objectOf } from "../description/operation.ts";
+import { returns } from "../description/operation.ts";
+import { objectOf, TEXT } from "../json/codec/schema.ts";
 
 const FINDING = objectOf({ Kind: TEXT, Subject: TEXT, OK: { type: "boolean" }, Detail: TEXT });
 

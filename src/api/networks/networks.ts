@@ -52,14 +52,13 @@ import {
   filtersParameter,
   returns,
   arrayOf,
-  TEXT,
   stringParameter,
   booleanParameter,
   REMOVED,
   anyObject,
   created,
 } from "../description/operation.ts";
-import type { SchemaBuilder } from "../json/codec/schema.ts";
+import { type SchemaBuilder, TEXT } from "../json/codec/schema.ts";
 import { checkRoute } from "./check-route.ts";
 
 interface Deps {

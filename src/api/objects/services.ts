@@ -50,14 +50,11 @@ import {
   returns,
   arrayOf,
   stringParameter,
-  objectOf,
-  TEXT,
-  TEXTS,
   VERSION_PARAMETER,
   DONE,
   created,
 } from "../description/operation.ts";
-import type { JsonSchema } from "../json/codec/schema.ts";
+import { type JsonSchema, objectOf, TEXTS, TEXT } from "../json/codec/schema.ts";
 
 interface Deps {
   readonly entropy: Entropy;

@@ -28,14 +28,13 @@ import { ignoreUnimplemented } from "../swarm/old-leader.ts";
 import {
   DONE,
   REMOVED,
-  TEXT,
   VERSION_PARAMETER,
   arrayOf,
   filtersParameter,
-  objectOf,
   returns,
   created,
 } from "../description/operation.ts";
+import { objectOf, TEXT } from "../json/codec/schema.ts";
 
 export interface StoredFilters {
   readonly names?: readonly string[];

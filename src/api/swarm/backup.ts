@@ -16,11 +16,9 @@ import {
   booleanParameter,
   sends,
   returns,
-  objectOf,
-  TEXT,
-  TEXTS,
   DONE,
 } from "../description/operation.ts";
+import { objectOf, TEXTS, TEXT } from "../json/codec/schema.ts";
 
 const availability = choice(AVAILABILITIES, {
   empty: AVAILABILITIES.active,

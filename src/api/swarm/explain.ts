@@ -18,7 +18,8 @@ import { isProxy } from "../../model/proxy/proxy-service.ts";
 import { hasMisplacedRoute, routesOf } from "../../model/proxy/routes.ts";
 import { explainRoutes as explainProxyRoutes } from "../../model/proxy/status-text.ts";
 import { ignoreUnimplemented } from "./old-leader.ts";
-import { returns, objectOf, TEXT, TEXTS } from "../description/operation.ts";
+import { returns } from "../description/operation.ts";
+import { EXPLANATION } from "../json/explanation-json.ts";
 
 /**
  * Skein extension that explains the state of a service or task. Besides the usual references, it
@@ -31,14 +32,7 @@ export function explainRoutes(): readonly ApiRoute[] {
       path: "/skein/explain/{object}",
       access: "read task",
       summary: "Explain the state of a service or task.",
-      answers: returns("The explanation.", () =>
-        objectOf({
-          Kind: { type: "string", enum: ["service", "task"] },
-          ID: TEXT,
-          Name: TEXT,
-          Sentences: TEXTS,
-        }),
-      ),
+      answers: returns("The explanation.", () => EXPLANATION),
       handle: explain,
     },
   ];

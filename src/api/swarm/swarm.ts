@@ -19,15 +19,8 @@ import {
   type ApiRequest,
   type ApiRoute,
 } from "../http/request.ts";
-import {
-  returns,
-  objectOf,
-  TEXT,
-  DONE,
-  booleanParameter,
-  VERSION_PARAMETER,
-} from "../description/operation.ts";
-import type { SchemaBuilder } from "../json/codec/schema.ts";
+import { returns, DONE, booleanParameter, VERSION_PARAMETER } from "../description/operation.ts";
+import { type SchemaBuilder, objectOf, TEXT } from "../json/codec/schema.ts";
 
 interface Deps {
   readonly node: NodeControl;

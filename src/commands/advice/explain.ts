@@ -5,13 +5,9 @@ import { ExitError, gather } from "../../cli/exit.ts";
 import { textFlag } from "../../cli/flags/flag.ts";
 import { renderInspection } from "../../cli/format/inspect.ts";
 import { lastOutput, type LastOutput } from "../../cli/logs/last-output.ts";
+import type { ExplanationJson } from "../../api/json/explanation-json.ts";
 
-/** Response of `GET /skein/explain/{name}`. */
-interface Explanation {
-  readonly Kind: "service" | "task";
-  readonly ID: string;
-  readonly Name: string;
-  readonly Sentences: readonly string[];
+interface Explanation extends ExplanationJson {
   /** Added by this command. */
   readonly LastOutput?: LastOutput;
 }

@@ -5,33 +5,16 @@ import { switchFlag } from "../../cli/flags/flag.ts";
 import { printPlan } from "../../cli/plan/print-plan.ts";
 import { escapeForTerminal } from "../../cli/format/terminal-text.ts";
 import { inBackground, poll } from "../../cli/progress/poll.ts";
+import type {
+  MoveJson,
+  RebalancePlanJson,
+  RebalanceStatusJson,
+} from "../../api/json/rebalance-json.ts";
 
 const PATH = "/skein/rebalance";
 const POLL_MS = 500;
 /** Covers a leader election. */
 const MAX_OUTAGE_MS = 30_000;
-
-interface Move {
-  readonly Name: string;
-  readonly NewTaskID: string;
-  readonly From: string;
-  readonly To: string;
-  readonly Reason: string;
-  readonly State: string;
-  readonly Error: string;
-}
-
-interface Moves {
-  readonly Moves: readonly Move[];
-  readonly Notes: readonly string[];
-}
-
-interface Status extends Moves {
-  readonly Requested: boolean;
-  readonly Wait: string;
-  readonly Moved: number;
-  readonly Failed: number;
-}
 
 export const rebalance = defineCommand({
   name: "rebalance",
@@ -56,7 +39,7 @@ export const rebalance = defineCommand({
     const { client } = context;
     if (plan && stop) refuse("--plan and --stop cannot be combined");
     if (plan) {
-      const { Moves: moves, Notes: notes } = await client.get<Moves>(`${PATH}/plan`);
+      const { Moves: moves, Notes: notes } = await client.get<RebalancePlanJson>(`${PATH}/plan`);
       const tasks = moves.map(({ Name: name, From: from, To: to }) => ({
         name,
         action: "move",
@@ -82,7 +65,7 @@ async function follow(context: CommandContext): Promise<void> {
   };
   const interrupted = inBackground(`${program} rebalance --stop`, "end it");
   const options = { intervalMs: POLL_MS, maxOutageMs: MAX_OUTAGE_MS, interrupted };
-  const read = () => client.get<Status>(PATH);
+  const read = () => client.get<RebalanceStatusJson>(PATH);
   const status = await poll(context, options, read, ({ Moves, Wait, Requested }) => {
     for (const move of Moves) print(lineOf(move), move.NewTaskID);
     print(Wait);
@@ -94,7 +77,7 @@ async function follow(context: CommandContext): Promise<void> {
   throw new ExitError(`${counted(status.Failed, "move")} failed. The old tasks keep running`);
 }
 
-function lineOf({ Name, From, To, Reason, State, Error: error }: Move): string {
+function lineOf({ Name, From, To, Reason, State, Error: error }: MoveJson): string {
   if (State === "moving") return `${Name}: moving from ${From} to ${To}, because ${Reason}`;
   return State === "moved" ? `${Name}: runs on ${To}` : `${Name}: not moved, because ${error}`;
 }

@@ -6,19 +6,11 @@ import { choiceFlag, listFlag, switchFlag, valueFlag } from "../../cli/flags/fla
 import { ago, humanDuration } from "../../cli/format/ago.ts";
 import { LISTING_FLAGS } from "../../cli/format/listing-flags.ts";
 import { printListing, type ListingStyle, type Row } from "../../cli/format/listing.ts";
+import type { CreatedTokenJson, TokenJson } from "../../api/json/token-json.ts";
 
 const PATH = "/skein/tokens";
 const DAY_SECONDS = 86_400;
 const DEFAULT_DAYS = 90;
-
-interface Token {
-  readonly Name: string;
-  readonly Role: string;
-  readonly Stacks: readonly string[];
-  readonly CreatedAt: string;
-  readonly CreatedBy: string;
-  readonly ExpiresAt: string;
-}
 
 const STYLE: ListingStyle = {
   table: "{{.Name}}\t{{.Role}}\t{{.Stacks}}\t{{.Expires}}\t{{.Created}}\t{{.CreatedBy}}",
@@ -65,7 +57,7 @@ const create = defineCommand({
     const { role, stack = [], for: seconds = DEFAULT_DAYS * DAY_SECONDS } = flags;
     if (role === undefined && stack.length === 0) refuse("give --stack NAME, or --role");
     const body = { Name: name, Role: role, Stacks: stack, LifetimeSeconds: seconds };
-    const created = await client.post<Token & { readonly Token: string }>(PATH, body);
+    const created = await client.post<CreatedTokenJson>(PATH, body);
     stdout.write(`${created.Token}\n`);
     stderr.write(`Token ${created.Name} expires at ${created.ExpiresAt}. It is not shown again.\n`);
   },
@@ -82,7 +74,7 @@ const list = defineCommand({
   arity: { least: 0, most: 0 },
   flags: { ...LISTING_FLAGS, quiet: switchFlag("quiet", "Print only names", { short: "q" }) },
   run: async ({ client, clock, stdout }, { quiet = false, format }) => {
-    const rows = (await client.get<Token[]>(PATH)).map((each) => rowOf(each, clock.wallMs()));
+    const rows = (await client.get<TokenJson[]>(PATH)).map((each) => rowOf(each, clock.wallMs()));
     printListing(stdout, rows, STYLE, quiet ? "{{.Name}}" : format);
   },
 });
@@ -139,7 +131,7 @@ function parseLifetime(text: string): Result<number, string> {
   return err('use a duration of at least a second, such as "90d", "12h" or "30m"');
 }
 
-function rowOf(each: Token, nowMs: number): Row {
+function rowOf(each: TokenJson, nowMs: number): Row {
   const leftMs = Date.parse(each.ExpiresAt) - nowMs;
   return {
     ...each,

@@ -1,7 +1,6 @@
 import type {
   HostSwitch,
   PlanJson,
-  StepJson,
   SwitchRequest,
 } from "../../features/takeover/api/switch-routes.ts";
 import { must } from "../../base/assert.ts";
@@ -29,6 +28,7 @@ import { isAllowed, withHostFacts, type Direction } from "../../features/takeove
 import { stepText, waitAdvice } from "../../features/takeover/core/step-text.ts";
 import { RecordFile } from "./record.ts";
 import { SwarmLink } from "./swarm-link.ts";
+import type { StepJson } from "../../features/takeover/json/switch-json.ts";
 
 const MAX_WAITING = 8;
 

@@ -1,4 +1,4 @@
-import type { ProxyStatus } from "../../../src/features/proxy/cli/proxy-status.ts";
+import type { ProxyStatusJson } from "../../../src/features/proxy/json/proxy-json.ts";
 import type { Host } from "../rig/host.ts";
 import { until } from "../rig/shell.ts";
 import { Cluster } from "../skein/cluster.ts";
@@ -95,8 +95,8 @@ export class ProxyScene {
     return performance.now() - startMs;
   }
 
-  status(): Promise<ProxyStatus> {
-    return this.manager.read<ProxyStatus>("/skein/proxy");
+  status(): Promise<ProxyStatusJson> {
+    return this.manager.read<ProxyStatusJson>("/skein/proxy");
   }
 
   /** The ids of a service's containers on all hosts. */

@@ -29,16 +29,18 @@ import { checkOwnImage } from "../../../model/access/rules/image-rules.ts";
 import {
   returns,
   arrayOf,
-  objectOf,
-  TEXT,
-  TEXTS,
-  COUNT,
   stringParameter,
   sends,
   DONE,
   anyObject,
 } from "../../../api/description/operation.ts";
-import type { SchemaBuilder } from "../../../api/json/codec/schema.ts";
+import {
+  type SchemaBuilder,
+  objectOf,
+  TEXTS,
+  TEXT,
+  COUNT,
+} from "../../../api/json/codec/schema.ts";
 import type { PushLine } from "../../../model/images/image-types.ts";
 
 const PROGRESS_MS = 250;

@@ -8,42 +8,14 @@ import {
 import { badRequest } from "../../../api/api-error.ts";
 import { OK, json, param, type ApiRoute } from "../../../api/http/request.ts";
 import { adviseUpgrade } from "../../../api/swarm/old-leader.ts";
+import { returns, arrayOf, DONE } from "../../../api/description/operation.ts";
+import { objectOf, TEXT } from "../../../api/json/codec/schema.ts";
 import {
-  returns,
-  objectOf,
-  TEXT,
-  COUNT,
-  TEXTS,
-  arrayOf,
-  DONE,
-} from "../../../api/description/operation.ts";
-import type { SchemaBuilder } from "../../../api/json/codec/schema.ts";
-
-const ROUTE = objectOf({
-  Host: TEXT,
-  Path: TEXT,
-  Port: COUNT,
-  ServiceID: TEXT,
-  ServiceName: TEXT,
-  Broken: { type: "boolean" },
-  Problem: TEXT,
-  HealthyTasks: COUNT,
-  DesiredTasks: COUNT,
-  Settings: TEXTS,
-  Certificate: TEXT,
-  ExpiresAt: TEXT,
-});
-
-const CERTIFICATE: SchemaBuilder = () =>
-  objectOf({
-    ID: TEXT,
-    Names: TEXTS,
-    Issuer: TEXT,
-    ExpiresAt: TEXT,
-    RenewsAt: TEXT,
-    State: TEXT,
-    Problem: TEXT,
-  });
+  CERTIFICATE,
+  PROXY_STATUS,
+  type CertificateJson,
+  type ProxyStatusJson,
+} from "../json/proxy-json.ts";
 
 /** The state of the HTTPS proxy. Its settings are labels, which `POST /swarm/update` changes. */
 export const PROXY_ROUTES: readonly ApiRoute[] = [
@@ -52,14 +24,7 @@ export const PROXY_ROUTES: readonly ApiRoute[] = [
     path: "/skein/proxy",
     access: "read service",
     summary: "Get the state of the HTTPS proxy and its routes.",
-    answers: returns("The state.", () =>
-      objectOf({
-        State: { type: "string", enum: ["disabled", "updating", "running", "failed"] },
-        Summary: TEXT,
-        Routes: { type: "array", items: ROUTE },
-        Problems: TEXTS,
-      }),
-    ),
+    answers: returns("The state.", () => PROXY_STATUS),
     handle: async ({ control, signal }) => {
       const status = control(ProxyService.GetStatus, {}, signal);
       return json(statusJson(await status.catch(adviseUpgrade("run the proxy"))));
@@ -67,7 +32,7 @@ export const PROXY_ROUTES: readonly ApiRoute[] = [
   },
 ];
 
-function statusJson(status: ProxyStatus): object {
+function statusJson(status: ProxyStatus): ProxyStatusJson {
   const { state, summary, routes, problems } = status;
   return {
     State: state,
@@ -102,7 +67,10 @@ export const CERTIFICATE_ROUTES: readonly ApiRoute[] = [
     path: "/skein/certificates",
     access: "read secret",
     summary: "List the proxy's certificates.",
-    answers: returns("The certificates.", arrayOf(CERTIFICATE)),
+    answers: returns(
+      "The certificates.",
+      arrayOf(() => CERTIFICATE),
+    ),
     handle: async ({ control, signal }) => {
       const { certificates } = await control(Certificates.List, {}, signal).catch(needsUpgrade);
       return json(certificates.map(summaryJson));
@@ -114,7 +82,7 @@ export const CERTIFICATE_ROUTES: readonly ApiRoute[] = [
     access: "create secret",
     summary: "Supply a certificate and its key, both in PEM.",
     accepts: () => objectOf({ Chain: TEXT, Key: TEXT }),
-    answers: returns("Stored.", CERTIFICATE, 201),
+    answers: returns("Stored.", () => CERTIFICATE, 201),
     handle: async ({ control, signal, json: readBody }) => {
       const body = await readBody();
       const request = { chain: pemField(body, "Chain"), key: pemField(body, "Key") };
@@ -166,7 +134,7 @@ function pemField(body: unknown, field: string): string {
   return typeof value === "string" ? value : badRequest(`${field}: expected a string in PEM`);
 }
 
-function summaryJson(summary: CertificateSummary): object {
+function summaryJson(summary: CertificateSummary): CertificateJson {
   const timeOf = (ms: number): string => (ms === 0 ? "" : new Date(ms).toISOString());
   return {
     ID: summary.id,

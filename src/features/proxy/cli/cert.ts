@@ -4,18 +4,9 @@ import { printListing, type ListingStyle, type Row } from "../../../cli/format/l
 import { wrapForTerminal } from "../../../cli/format/terminal-text.ts";
 import { LISTING_FLAGS } from "../../../cli/format/listing-flags.ts";
 import { readData } from "../../../cli/objects/stored-data.ts";
+import type { CertificateJson } from "../json/proxy-json.ts";
 
 const PATH = "/skein/certificates";
-
-export interface Certificate {
-  readonly ID: string;
-  readonly Names: readonly string[];
-  readonly Issuer: string;
-  readonly ExpiresAt: string;
-  readonly RenewsAt: string;
-  readonly State: string;
-  readonly Problem: string;
-}
 
 const STYLE: ListingStyle = {
   table: "{{.ID}}\t{{.Names}}\t{{.Issuer}}\t{{.State}}",
@@ -44,7 +35,7 @@ const list = defineCommand({
   arity: { least: 0, most: 0 },
   flags: { ...LISTING_FLAGS, quiet: switchFlag("quiet", "Print only IDs", { short: "q" }) },
   run: async ({ client, stdout, stderr }, { quiet = false, format }) => {
-    const all = await client.get<readonly Certificate[]>(PATH);
+    const all = await client.get<readonly CertificateJson[]>(PATH);
     const rows = all.filter(({ ID }) => !quiet || ID !== "").map(rowOf);
     printListing(stdout, rows, STYLE, quiet ? "{{.ID}}" : format);
     if (quiet || format !== undefined) return;
@@ -74,7 +65,7 @@ const add = defineCommand({
       new TextDecoder().decode(await readData(context, file));
     const Chain = await read(chainFile);
     const Key = keyFile === chainFile ? Chain : await read(keyFile);
-    const { ID, Names, State } = await context.client.post<Certificate>(PATH, { Chain, Key });
+    const { ID, Names, State } = await context.client.post<CertificateJson>(PATH, { Chain, Key });
     context.stdout.write(`${ID}\n`);
     if (State === "unused")
       context.stderr.write(`No route uses it yet. It covers ${Names.join(", ")}.\n`);
@@ -134,7 +125,7 @@ export const cert: CommandGroup = {
   commands: [list, add, remove, renew, root].map(entryOf),
 };
 
-function rowOf(certificate: Certificate): Row {
+function rowOf(certificate: CertificateJson): Row {
   const { Names, Issuer } = certificate;
   return { ...certificate, Names: Names.join(","), Issuer: Issuer.split("/")[2] ?? Issuer };
 }

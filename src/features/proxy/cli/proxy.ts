@@ -4,7 +4,8 @@ import { printListing, type ListingStyle, type Row } from "../../../cli/format/l
 import { wrapForTerminal } from "../../../cli/format/terminal-text.ts";
 import { LISTING_FLAGS } from "../../../cli/format/listing-flags.ts";
 import { disable, enable } from "./proxy-enable.ts";
-import { readProxyStatus, type ProxyRoute } from "./proxy-status.ts";
+import { readProxyStatus } from "./proxy-status.ts";
+import type { RouteJson } from "../json/proxy-json.ts";
 
 const STYLE: ListingStyle = {
   table: "{{.Route}}\t{{.Service}}\t{{.Port}}\t{{.Healthy}}\t{{.Certificate}}",
@@ -50,7 +51,7 @@ export const proxy: CommandGroup = {
   commands: [enable, disable, list].map(entryOf),
 };
 
-function routeRow(route: ProxyRoute): Row {
+function routeRow(route: RouteJson): Row {
   return {
     Route: route.Host + route.Path,
     Service: route.ServiceName,

@@ -8,6 +8,7 @@ import {
   returns,
   stringParameter,
 } from "../../../api/description/operation.ts";
+import type { StepJson } from "../json/switch-json.ts";
 
 const GOALS = ["trial", "skein", "docker", "undo"] as const;
 const UNLOCK_KEY_HEADER = "X-Skein-Unlock-Key";
@@ -29,17 +30,6 @@ export interface PlanJson {
   readonly Lines: readonly string[];
   readonly IsAllowed: boolean;
   readonly Hosts: readonly object[];
-}
-
-export interface StepJson {
-  readonly Kind: "act" | "wait" | "refuse" | "done";
-  readonly Name: string;
-  readonly Text: string;
-  readonly EngineSocket: string;
-  readonly Notes?: readonly string[];
-  readonly Advice?: string;
-  readonly UnlockKey?: string;
-  readonly EngineCount?: number;
 }
 
 /** Switches the daemon's host between Docker's swarm mode and Skein. */

@@ -9,6 +9,7 @@ import type { Swarm, SwarmSpec } from "../../../cli/engine-api/swarm.ts";
 import { confirm } from "../../../cli/prompts/confirm.ts";
 import { updateSwarm } from "../../../cli/client/update-swarm.ts";
 import type { SwarmHost } from "../../hosts/cli/logins.ts";
+import type { StepJson } from "../json/switch-json.ts";
 
 export type Goal = "trial" | "skein" | "docker" | "undo";
 
@@ -17,17 +18,6 @@ export interface SwitchPlan {
   readonly IsAllowed: boolean;
   /** In the order of their switches. */
   readonly Hosts: readonly SwarmHost[];
-}
-
-interface Step {
-  readonly Kind: "act" | "wait" | "refuse" | "done";
-  readonly Name: string;
-  readonly Text: string;
-  readonly EngineSocket: string;
-  readonly Notes?: readonly string[];
-  readonly Advice?: string;
-  readonly UnlockKey?: string;
-  readonly EngineCount?: number;
 }
 
 interface SwitchOptions {
@@ -96,7 +86,7 @@ export async function runSwitch(
     const query = { goal, pilotPort, socketPending };
     const headers = { "X-Skein-Unlock-Key": unlockKey };
     const step = await client
-      .post<Step>("/swarm/switch/step", undefined, { query, headers })
+      .post<StepJson>("/swarm/switch/step", undefined, { query, headers })
       .catch((error: unknown) => retryAfter(context, error));
     if (step.Kind === "refuse") refuse(step.Text);
     progress.note(step);
@@ -134,13 +124,13 @@ function outliveTerminal(): void {
     stream.removeAllListeners("error").on("error", ignore);
 }
 
-function socketDeps({ stdout, interrupt }: CommandContext, { EngineSocket }: Step) {
+function socketDeps({ stdout, interrupt }: CommandContext, { EngineSocket }: StepJson) {
   const report = (line: string): void => stdout.write(`${line}\n`);
   return { dockerSocket: EngineSocket, report, signal: interrupt };
 }
 
 /** A step may fail while skeind restarts or the leader changes, so a failure counts as a wait. */
-async function retryAfter({ clock, interrupt }: CommandContext, error: unknown): Promise<Step> {
+async function retryAfter({ clock, interrupt }: CommandContext, error: unknown): Promise<StepJson> {
   if (interrupt.aborted || errorCodeOf(error) === "invalidArgument") throw error;
   await clock.sleep(RETRY_MS, interrupt);
   const Text = `Trying again after: ${messageOf(error)}`;
@@ -165,7 +155,7 @@ class Progress {
     this.#sinceMs = context.clock.monotonicMs();
   }
 
-  note({ Name, Text, Notes = [], Advice }: Step): void {
+  note({ Name, Text, Notes = [], Advice }: StepJson): void {
     const { clock, stdout, program } = this.#context;
     if (Text !== this.#lastText && Text !== "") stdout.write(`${[Text, ...Notes].join("\n")}\n`);
     // Steps that only alternate are no progress.
