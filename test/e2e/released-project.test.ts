@@ -1,16 +1,13 @@
 // A manager's state directory, project and backups, as `release/write-project-fixture.ts` had eae472f5
 // write them. Its clock showed 2025-01-01, and its certificates last until 2124. The tags `db:1` and
 // `cache:1` have moved since the project pinned them, and the registry of `cache` stays down.
-// All tests but the last share one daemon.
+// The tests share one daemon. `release/released-backups.long.test.ts` restores the backups.
 
 import { readFileSync } from "node:fs";
 import test from "ava";
 import { skeinOn } from "./release/fixture-host.ts";
 import {
-  RESTORE,
-  listData,
   prepareProjectHost,
-  startSpare,
   unpack,
   untilServed,
   type ProjectFacts,
@@ -94,22 +91,3 @@ rigTest("state of eae472f5: a rollback returns to release 1, and keeps the data"
   ]);
   t.is(readFileSync(daemon.logFile, "utf8").match(/.*"level":(50|"error").*/g), null);
 });
-
-rigTest(
-  "backups of eae472f5: a new host gets the records, the images and every file",
-  async (t) => {
-    await rig?.down();
-    rig = await Rig.up({ hosts: [{ engine: "local" }] });
-    const host = rig.host(1);
-    [daemon, facts] = await startSpare(host);
-
-    await skein(RESTORE);
-
-    t.deepEqual(listData(host), facts.listings[1]);
-    t.deepEqual(await untilServed(host, "2"), ["page 2", "password 2", "photo", "pinned", "row"]);
-    // The lost node keeps its tasks, and a new one has the homes.
-    const others = ["/nodes", "/tasks", VOLUMES];
-    for (const path of Object.keys(facts.answers).filter((each) => !others.includes(each)))
-      t.deepEqual(...(await answerPair(daemon, facts, path)), path);
-  },
-);

@@ -4,8 +4,27 @@ import { rigTests } from "../rig/guard.ts";
 import { Rig } from "../rig/rig.ts";
 import { skeinOn } from "./fixture-host.ts";
 import { RESTORE, listData, startSpare, untilServed } from "./project-fixture.ts";
+import { answerPair } from "./released-answers.ts";
 
 const rigTest = await rigTests();
+
+rigTest(
+  "backups of eae472f5: a new host gets the records, the images and every file",
+  async (t) => {
+    await using rig = await Rig.up({ hosts: [{ engine: "local" }] });
+    const host = rig.host(1);
+    const [daemon, facts] = await startSpare(host);
+
+    await skeinOn(daemon, RESTORE);
+
+    t.deepEqual(listData(host), facts.listings[1]);
+    t.deepEqual(await untilServed(host, "2"), ["page 2", "password 2", "photo", "pinned", "row"]);
+    // The lost node keeps its tasks, and a new one has the homes.
+    const others = ["/nodes", "/tasks", "/skein/volumes"];
+    for (const path of Object.keys(facts.answers).filter((each) => !others.includes(each)))
+      t.deepEqual(...(await answerPair(daemon, facts, path)), path);
+  },
+);
 
 rigTest("backups of eae472f5: the older one is restored, and new ones follow it", async (t) => {
   await using rig = await Rig.up({ hosts: [{ engine: "local" }] });
