@@ -51,7 +51,12 @@ export async function restoreOn(
   const address = addressOf(machine);
   const { node, credentials } = await createFirstManager(
     backup,
-    { clusterId, advertiseAddress: address, availability: NodeSpec_Availability.ACTIVE },
+    {
+      clusterId,
+      advertiseAddress: address,
+      availability: NodeSpec_Availability.ACTIVE,
+      labels: {},
+    },
     { clock, entropy, log, certificates: new SimCertificates(clock, entropy) },
     new AbortController().signal,
   );

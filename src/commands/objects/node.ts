@@ -33,6 +33,7 @@ import type { PlannedNode } from "../../cli/plan/plan-types.ts";
 import { INSPECT_FLAGS, inspection } from "../../cli/objects/inspection.ts";
 import { LABELS } from "../../model/labels/table.ts";
 import { untilGuarded } from "../../features/volumes/cli/drained-homes.ts";
+import { confirmActivation } from "../advice/rehearsal.ts";
 
 const ANY_NUMBER = Infinity;
 const ROLES = ["worker", "manager"] as const;
@@ -136,10 +137,11 @@ const update = defineCommand({
       ...(flags.availability !== undefined && { Availability: flags.availability }),
       Labels: changedNodeLabels(spec.Labels ?? {}, flags.labelAdd ?? [], [
         ...(flags.labelRm ?? []),
-        ...(flags.availability === undefined ? [] : moveLabelsOf(spec)),
+        ...(flags.availability === undefined ? [] : endedLabelsOf(spec, flags.availability)),
       ]),
     });
     if (flags.plan === true) return planUpdates(context, [name], change, flags);
+    if (flags.availability === "active") await confirmActivation(context, name);
     if (flags.moveVolumes === true) {
       change(await client.get<Node>(nodePath(name))); // Refuses an unknown label before anything moves.
       await moveVolumesOff(context, name);
@@ -277,11 +279,11 @@ export const node: CommandGroup = {
   ],
 };
 
-/** Setting the availability cancels `--move-volumes`, and clears its failure. */
-function moveLabelsOf({ Labels: labels }: NodeSpec): readonly string[] {
-  return [LABELS.movingVolumes, LABELS.moveFailure].flatMap((row) =>
-    row.isSet(labels) ? row.key : [],
-  );
+/** Setting the availability cancels `--move-volumes`, and clears its failure. An active node is no rehearsal. */
+function endedLabelsOf({ Labels: labels }: NodeSpec, availability: string): readonly string[] {
+  const rows = [LABELS.movingVolumes, LABELS.moveFailure];
+  if (availability === "active") rows.push(LABELS.rehearsal);
+  return rows.flatMap((row) => (row.isSet(labels) ? row.key : []));
 }
 
 function changedNodeLabels(

@@ -16,8 +16,8 @@ import {
 import { AT_FLAG } from "../../features/backups/cli/point-in-time.ts";
 import { restoreFrom } from "../../features/backups/cli/restore-from.ts";
 import type { Info } from "../../cli/engine-api/system.ts";
-import { askOnTerminal } from "../../cli/prompts/confirm.ts";
 import { NO_VOLUMES } from "./backup.ts";
+import { confirmCopyStart } from "../advice/rehearsal.ts";
 
 export const restore = defineCommand({
   name: "restore",
@@ -93,14 +93,9 @@ async function confirmCopy(context: CommandContext): Promise<void> {
   const { Name: host = context.client.host, Swarm: swarm } =
     await context.client.get<Info>("/info");
   if (swarm?.LocalNodeState !== "inactive") return;
-  await askOnTerminal(
-    context,
-    [
-      `Without --adopt, this starts a second copy of all services on ${host}, with their real secrets. ` +
-        "They may send mail or charge cards. To rehearse without them, add --availability drain.",
-    ],
-    "Start the services?",
-  );
+  const advice =
+    "To rehearse without them, add --availability drain. To replace the original, add --adopt.";
+  await confirmCopyStart(context, host, advice);
 }
 
 async function printReport(

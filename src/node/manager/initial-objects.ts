@@ -102,13 +102,14 @@ export function makeFirstNode(options: {
   readonly certificate: Uint8Array;
   readonly availability: NodeSpec_Availability;
   readonly advertiseAddress?: string;
+  readonly labels?: Readonly<Record<string, string>>;
 }): Node {
-  const { nodeId, certificate, availability } = options;
+  const { nodeId, certificate, availability, labels = {} } = options;
   return makeNode({
     id: nodeId,
     role: NodeRole.MANAGER,
     spec: makeNodeSpec({
-      annotations: makeAnnotations(),
+      annotations: makeAnnotations({ labels }),
       desiredRole: NodeRole.MANAGER,
       membership: NodeSpec_Membership.ACCEPTED,
       availability,

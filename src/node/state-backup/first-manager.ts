@@ -18,6 +18,7 @@ interface Settings {
   readonly clusterId: string;
   readonly advertiseAddress: string;
   readonly availability: NodeSpec_Availability;
+  readonly labels: Readonly<Record<string, string>>;
 }
 
 /** Creates the restoring node's identity, signed as the backup's CA would, also during a root rotation. */

@@ -7,7 +7,11 @@ import {
   copiedStore,
   type RestoredStore,
 } from "../../manager/restore/restored-store.ts";
-import { NodeRole, type StoreSnapshot } from "../../model/generated/types.ts";
+import {
+  NodeRole,
+  type StoreSnapshot,
+  NodeSpec_Availability,
+} from "../../model/generated/types.ts";
 import { isDockerEngine } from "../../model/labels/engine-kind.ts";
 import { displayName } from "../../model/node/node-name.ts";
 import { managerUnlockKey } from "../../model/unlock-key.ts";
@@ -24,6 +28,7 @@ import { createFirstManager } from "./first-manager.ts";
 import { readBackup, type Backup } from "./read-backup.ts";
 import { checkManagersLost, surveyWorkers, type Survey } from "./survey.ts";
 import { TOKENS } from "../../manager/access/token-records.ts";
+import { LABELS } from "../../model/labels/table.ts";
 
 /** Object versions are raft indexes. The gap avoids reusing those issued after the backup. */
 export const INDEX_GAP = 100_000_000;
@@ -54,7 +59,9 @@ export async function prepareRestore(
   const { listen, advertise } = initAddresses(request.listenAddress, request.advertiseAddress);
   const backup = await readBackup(request.file, request.passphrase);
   const clusterId = adopt ? backup.cluster.id : newId(entropy);
-  const settings = { clusterId, advertiseAddress: advertise, availability };
+  const isRehearsal = !adopt && availability !== NodeSpec_Availability.ACTIVE;
+  const labels = isRehearsal ? { [LABELS.rehearsal.key]: "true" } : {};
+  const settings = { clusterId, advertiseAddress: advertise, availability, labels };
   const { node, credentials, facts } = await createFirstManager(backup, settings, context, signal);
   const caller = { clock, credentials, advertiseAddress: advertise };
   if (adopt) await checkManagersLost(caller, backup, signal);

@@ -2,7 +2,7 @@ import { randomBytes } from "node:crypto";
 import { readFileSync, readdirSync, statSync, watch, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import test from "ava";
-import { skein, type Outcome } from "../../cli/run-in-process.ts";
+import { skein, type Outcome, type RunOptions } from "../../cli/run-in-process.ts";
 import { address, call, init, start, untilResponse, untilSwarm } from "../skeind.ts";
 import { temporaryFolder } from "./support.ts";
 
@@ -63,4 +63,27 @@ test("skein backup, verify and restore: refusals change nothing, and a killed re
   if (LocalNodeState !== "active") t.regex((await run([...RESTORE, "good"])).stdout, /^Restored/);
   const listed = await untilResponse(daemon, "/configs", ({ status }) => status === 200);
   t.is((listed.body as unknown[]).length, CONFIGS);
+});
+
+test("node update: on a terminal, asks once before the node of a rehearsal starts the services", async (t) => {
+  const folder = temporaryFolder(t);
+  const daemon = start(t, temporaryFolder(t));
+  const run = (line: string, options: RunOptions = {}): Promise<Outcome> =>
+    skein(line.split(" "), { host: `unix://${daemon.socket}`, folder, ...options });
+  await init(daemon);
+  writeFileSync(join(folder, "key"), "correct horse");
+  await run("backup --key-file key state");
+  await run("leave --force");
+  await run(`${RESTORE.join(" ")} --availability drain --key-file key state`);
+  await untilResponse(daemon, "/nodes", ({ status }) => status === 200);
+  const id = (await run("node ls -q")).stdout.trim();
+  const set = (availability: string, input: string): Promise<Outcome> =>
+    run(`node update --availability ${availability} ${id}`, { columns: 200, input });
+
+  t.is((await set("pause", "n")).code, 0);
+  t.regex((await set("active", "n")).stderr, /real secrets.*Nothing was changed/s);
+  t.is((await run("node ls --format {{.Availability}}")).stdout, "Pause\n");
+  t.is((await set("active", "y")).code, 0);
+  await set("drain", "n");
+  t.like(await set("active", "n"), { code: 0, stderr: "" });
 });

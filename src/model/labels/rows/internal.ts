@@ -51,6 +51,11 @@ export const INTERNAL_LABELS = {
     "node",
     "Reason why the leader cancelled a reboot's hold",
   ),
+  rehearsal: internalLabel(
+    "skein.rehearsal",
+    "node",
+    "Present from a restore of a copy that started no services, until the node becomes active",
+  ),
   copy: internalLabel(
     "skein.copy",
     "node",
