@@ -98,3 +98,22 @@ test("compose run: asks about a dependency that has lost its schedule, not about
   t.notRegex(await run("purge"), QUESTION);
   t.is(await scheduleOf(swarm), "0 3 * * *");
 });
+
+test("stack deploy: asks on a terminal about a job that has lost its schedule, and otherwise warns", async (t) => {
+  await using swarm = await withScheduledJob();
+  const deploy = (job: string, options: RunOptions = {}): Promise<Outcome> => {
+    const files = { "/zz/stack.yaml": `services: {sweep: {image: "localhost:1/a", ${job}}}` };
+    const line = "stack deploy -c /zz/stack.yaml --detach --resolve-image never old";
+    return swarm.run(line.split(" "), { files, folder: "/zz", ...options });
+  };
+  const scheduled = async (): Promise<boolean> =>
+    (await swarm.run(["service", "inspect", "old_sweep"])).stdout.includes("0 3 * * *");
+  await deploy(`${AS_JOB}, ${NIGHTLY}`);
+  t.like(await deploy(`${AS_JOB}, ${NIGHTLY}`), { code: 0, stderr: "" });
+
+  t.is((await deploy(AS_JOB, { columns: 200, input: "n" })).code, 1);
+  t.true(await scheduled());
+  const { code, stderr } = await deploy(AS_JOB);
+  t.is(code, 0);
+  t.regex(stderr, /Without its schedule, sweep would run now/);
+});

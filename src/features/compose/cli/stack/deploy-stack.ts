@@ -13,6 +13,7 @@ import { prepareStack, removeOldVersions } from "./stack-objects.ts";
 import type { StackFiles } from "../files/stack-files.ts";
 import { planStack } from "../plan/plan-stack.ts";
 import { routeKeysOf } from "../../../../model/proxy/routes.ts";
+import { confirmStackSchedules } from "../up/confirm-schedules.ts";
 
 export interface DeployOptions {
   /** Remove objects that are no longer in the Compose files. */
@@ -53,6 +54,7 @@ export async function deployStack(
     };
     return planStack(context, checked, { changesOf, prune });
   }
+  await confirmStackSchedules(context, stack, files.model, checked.existing);
   const prepared = await prepareStack(context, checked);
   const deploy = async (change: ServiceChange): Promise<void> => {
     const name = change.spec.Name ?? "";

@@ -1,11 +1,13 @@
 import { listNames } from "../../../../base/text.ts";
 import { refuse, type CommandContext } from "../../../../cli/command.ts";
-import { confirm } from "../../../../cli/prompts/confirm.ts";
+import { confirm, askOnTerminal } from "../../../../cli/prompts/confirm.ts";
 import type { Service } from "../../../../cli/engine-api/service.ts";
 import { LABELS } from "../../../../model/labels/table.ts";
 import { serviceLabelsOf } from "../../core/up/service-labels.ts";
 import type { Project } from "../files/read-project.ts";
 import { composeNameOf } from "./project-services.ts";
+
+const QUESTION = "Run it now?";
 
 /** A job that loses its schedule runs at once, although the user may have meant to stop it. */
 export async function confirmSchedules(
@@ -13,6 +15,29 @@ export async function confirmSchedules(
   { name: stack, model }: Project,
   existing: readonly Service[],
 ): Promise<void> {
+  if (!warnOfLostSchedules(context, stack, model, existing)) return;
+  if ((await confirm(context, QUESTION)) !== true)
+    refuse('Nothing was changed. To run it now, run "skein up --yes"');
+}
+
+/** Without a terminal, `stack deploy` only warns: scripts continue, as with Docker's. */
+export async function confirmStackSchedules(
+  context: CommandContext,
+  stack: string,
+  model: Pick<Project["model"], "services">,
+  existing: readonly Service[],
+): Promise<void> {
+  if (warnOfLostSchedules(context, stack, model, existing))
+    await askOnTerminal(context, [], QUESTION);
+}
+
+/** Returns true if it has warned. */
+function warnOfLostSchedules(
+  { stderr }: CommandContext,
+  stack: string,
+  model: Pick<Project["model"], "services">,
+  existing: readonly Service[],
+): boolean {
   const keys = existing
     .filter(({ Spec: spec }) => LABELS.schedule.isSet(spec.Labels))
     .map((service) => composeNameOf(stack, service))
@@ -20,10 +45,9 @@ export async function confirmSchedules(
       const next = model.services.get(key);
       return next && next.deploy?.replicas !== 0 && !LABELS.schedule.isSet(serviceLabelsOf(next));
     });
-  if (keys.length === 0) return;
-  context.stderr.write(
+  if (keys.length === 0) return false;
+  stderr.write(
     `Without its schedule, ${listNames(keys)} would run now. To pause a job, set its schedule to off.\n`,
   );
-  if ((await confirm(context, "Run it now?")) !== true)
-    refuse('Nothing was changed. To run it now, run "skein up --yes"');
+  return true;
 }
