@@ -63,6 +63,19 @@ const stateFile = defineCommand({
   },
 });
 
+/** Words that look like a subcommand, although "skein backups" has none of that name. */
+const MISTAKEN_COMMANDS = ["help", "restore", "status"];
+
+const notACommand = defineCommand({
+  ...stateFile,
+  flags: {},
+  run: async (_context, _flags, [word = ""]) =>
+    refuse(
+      `"backup ${word}" is not a command. See "skein backups ls", "skein restore" and "skein volume restore". ` +
+        `To write a state file of that name, name it ./${word}`,
+    ),
+});
+
 /** One missing letter must not write a file called "run", which looks like a backup of the data. */
 export const backup: CommandDefinition = {
   ...stateFile,
@@ -74,6 +87,7 @@ export const backup: CommandDefinition = {
     );
     // `backup verify FILE` has its own meaning.
     const isOwn = rest.some(isForFile) || (first === "verify" && rest.length > 0);
+    if (MISTAKEN_COMMANDS.includes(first) && rest.length === 0) return notACommand.prepare(line);
     return meant && !isOwn ? meant.prepare(rest) : stateFile.prepare(line);
   },
 };

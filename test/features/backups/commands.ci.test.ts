@@ -120,6 +120,7 @@ test("skein backup run: means backups run, unless it has a passphrase option", a
   t.regex(await run("backup run"), /\(state\): saved/);
   t.is(await run("backup ls -q"), await run("backups ls -q"));
   t.regex(await run("backup verify"), /\(state\): verified/);
+  await run("backup restore", 1, /is not a command.* \.\/restore/s);
   t.deepEqual(readdirSync(folder), ["key", "store"]);
   t.regex(await run("backup --key-file key run"), /A state file has no volumes/);
   t.deepEqual(readdirSync(folder), ["key", "run", "store"]);
