@@ -138,6 +138,7 @@ export const EDGE = {
     ...worker("diagnosis", "doctor", "socket", "socket/core"),
     "cli",
     "features/*/cli",
+    "features/*/core",
     "features/*/json",
   ],
   node: ["**"],
