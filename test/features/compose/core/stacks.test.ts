@@ -7,7 +7,7 @@ import { yaml } from "./support.ts";
 const FOLDER = "test/features/compose/stacks";
 const STACKS = [
   ...readdirSync(FOLDER).filter((name) => name.endsWith(".yaml")),
-  "../../../deploy/stack.example.yaml",
+  "../../../../deploy/stack.example.yaml",
 ];
 const ENV: Readonly<Record<string, string>> = { GRAFANA_URL: "https://grafana.example.com" };
 const EXPECTED_WARNINGS: Readonly<Record<string, readonly string[]>> = {
