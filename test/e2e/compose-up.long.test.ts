@@ -310,13 +310,7 @@ rigTest(
   async (t) => {
     const worker = (await sharedCluster()).rig.host(2);
     await worker.docker("create", "--name", "template", IMAGE);
-    await worker.docker(
-      "commit",
-      "--change",
-      "VOLUME /state",
-      "template",
-      "rig.invalid/stateful:1",
-    );
+    await worker.docker("commit", "-c", "VOLUME /state", "template", "rig.invalid/stateful:1");
     const folder = await project(
       "renewing",
       `
@@ -332,8 +326,13 @@ rigTest(
       const { code, stderr } = await folder.attempt("skein up");
       t.deepEqual([code, stderr.match(/keeps data in [^,]+/g)], [1, ["keeps data in /state"]]);
     }
+    await folder.run("skein compose exec -T web touch /state/kept");
+    await folder.run("skein compose exec -T web chown 70 /state/kept");
     await folder.replace("compose.yaml", "[/cache]", "[/cache, /state]");
-    await folder.run("skein up --force-recreate");
+    const { stderr: advice } = await folder.attempt("skein up");
+    await folder.runShell(/skein compose cp .*/.exec(advice)![0]);
+    await folder.run("skein up --yes");
+    t.is(await folder.run("skein compose exec -T web stat -c %u /state/kept"), "70\n");
     t.regex(await logsWith(folder, "2 /cache"), /1 \/cache/);
 
     await folder.run("skein up -V");

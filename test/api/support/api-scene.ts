@@ -69,8 +69,8 @@ export class ApiScene implements AsyncDisposable {
   }
 
   /** Opens a scene and initializes a swarm. */
-  static async managing(): Promise<ApiScene> {
-    const scene = await ApiScene.open();
+  static async managing(engineSocket?: string): Promise<ApiScene> {
+    const scene = await ApiScene.open(engineSocket);
     await scene.post("/swarm/init", { ListenAddr: "0.0.0.0:2377" });
     return scene;
   }

@@ -20,7 +20,7 @@ const MARK = /mark\.\w+\.\w+\.\w+/g;
 const OWN_LAYER = /\.tmpfs\.|\.oneoff\.(anonymous|image)\./;
 /** Naming these as not covered is not enough. */
 const MUST_BE_SAVED =
-  /^mark\.(single|replicas|stepped|job|scheduled|oneoff)\.(named|renamed|second|relative|absolute)\./;
+  /^mark\.(single|replicas|stepped|job|scheduled|oneoff)\.(named|renamed|second|relative|absolute|anonymous)\./;
 
 async function logsOf(host: Host): Promise<string> {
   const ids = (await host.docker("ps", "--all", "--quiet")).match(/\w+/g) ?? [];

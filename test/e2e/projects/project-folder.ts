@@ -68,6 +68,15 @@ export class ProjectFolder {
     return host.attempt(command, { env, cwd: this.path, timeoutMs: COMMAND_TIMEOUT_MS });
   }
 
+  /** Runs a line with pipes, as a user would paste it from a message. Throws on failure. */
+  async runShell(line: string): Promise<void> {
+    const { host, installation, socket } = this.#daemon;
+    const script = `set -o pipefail; skein() { command ${installation.skein.join(" ")} "$@"; }; ${line}`;
+    const options = { env: { SKEIN_HOST: `unix://${socket}` }, cwd: this.path };
+    const { code, stderr } = await host.attempt(["bash", "-c", script], options);
+    if (code !== 0) throw new Error(`${line} in ${this.path}: exit ${code}\n${stderr}`);
+  }
+
   /** Like `attempt`, but returns stdout and throws on failure. */
   async run(line: string): Promise<string> {
     const { code, stdout, stderr } = await this.attempt(line);

@@ -83,3 +83,11 @@ test.serial("backups run: names a volume with a driver once, also without a serv
   for (const host of scene.hostsWith("share")) scene.volumesOn(host).remove("share");
   t.is(await named(), null);
 });
+
+test.serial("backups run: names a job whose image could not be read", async (t) => {
+  const { scene, cluster, skein } = await backedUp();
+  const labels = { ...OF_A_PROJECT, "app.skein-compose.unread-image": "true" };
+  await scene.do(() => cluster.operator.declare(job("dump", "dumps", labels)));
+
+  t.regex(await skein("backups run"), /dump:VOLUME is not covered: its image could not be read/);
+});

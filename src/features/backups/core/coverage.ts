@@ -24,6 +24,7 @@ import {
 } from "../../../manager/volumes/core/volume-view.ts";
 import { constraintsOf } from "../../../model/task/requirements.ts";
 import { STACK_LABEL } from "../../../model/labels/stack-labels.ts";
+import { LABELS } from "../../../model/labels/table.ts";
 import { shortened } from "../../../base/text.ts";
 import { groupBy } from "../../../base/object/group-by.ts";
 
@@ -87,6 +88,7 @@ export function coverageOf(view: VolumeView, location: string): Coverage {
   const omissions = inTurns([
     ...omitted,
     ...services.flatMap((each) => omittedMounts(view, each)),
+    ...services.flatMap(unreadImage),
     ...idleExternalVolumes(view).filter(({ name }) => !usesOf.has(name)),
   ]);
   return { targets, parents, omissions };
@@ -100,6 +102,13 @@ function idleExternalVolumes(view: VolumeView): readonly Omission[] {
   return [...new Set(names)]
     .filter((name) => !written.has(name))
     .map((name) => ({ name, reason: DRIVER_REASON, stack: undefined }));
+}
+
+function unreadImage({ spec: { annotations } }: Service): readonly Omission[] {
+  if (!LABELS.unreadImage.isSet(annotations.labels)) return [];
+  const reason =
+    'its image could not be read, and may have a volume that the job does not mount: run "skein up" after the job\'s first run';
+  return [{ name: `${annotations.name}:VOLUME`, reason, stack: annotations.labels[STACK_LABEL] }];
 }
 
 function inTurns(omitted: readonly Omission[]): Coverage["omissions"] {

@@ -130,6 +130,11 @@ export const INTERNAL_LABELS = {
     "service",
     "Present if a service of `skein up` may be a script; a failure early in its first run is not restarted",
   ),
+  unreadImage: internalLabel(
+    "app.skein-compose.unread-image",
+    "service",
+    "Present if `skein up` could not read which volumes a scheduled job's image declares",
+  ),
   sentFiles: label({
     key: "skein.sent-files",
     scopes: ["container"],

@@ -12,8 +12,8 @@ export class SwarmFixture implements AsyncDisposable {
     this.scene = scene;
   }
 
-  static async open(): Promise<SwarmFixture> {
-    return new SwarmFixture(await ApiScene.managing());
+  static async open(engineSocket?: string): Promise<SwarmFixture> {
+    return new SwarmFixture(await ApiScene.managing(engineSocket));
   }
 
   run(args: readonly string[], options: RunOptions = {}): Promise<Outcome> {

@@ -4,7 +4,7 @@ import type { ServiceSpec } from "../../../../cli/engine-api/service.ts";
 import { changedEnvironment } from "../../../../cli/spec/environment.ts";
 import type { LabelledPorts } from "../../../../cli/spec/publish-labels.ts";
 import { withoutTemplates } from "../../core/project/process.ts";
-import { anonymousVolumeName } from "../../core/project/volumes.ts";
+import { anonymousVolumeName, templateOf } from "../../core/project/volumes.ts";
 import type { Labels } from "../../../../model/labels/schema/label.ts";
 import { IMAGE_LABEL, STACK_LABEL, serviceNameOf } from "../../../../model/labels/stack-labels.ts";
 import { LABELS, usesContainerOptions } from "../../../../model/labels/table.ts";
@@ -87,7 +87,7 @@ export function oneOffSpec(spec: ServiceSpec, run: OneOff): ServiceSpec {
 }
 
 function containerOf(
-  { Name: name = "", TaskTemplate: task }: ServiceSpec,
+  { Name: name = "", Mode: mode, TaskTemplate: task }: ServiceSpec,
   run: OneOff,
 ): ContainerSpec {
   const { ContainerSpec: container = {} } = task;
@@ -115,8 +115,9 @@ function containerOf(
       .filter((each) => isFree(each.Target))
       .concat(mounts)
       .map(({ Source: source = "", ...mount }) => {
-        // As in Compose, anonymous volumes start empty.
-        if (source === anonymousVolumeName(run.stack, run.key, mount.Target)) return mount;
+        // As in Compose, anonymous volumes start empty. A job mounts its own without the template.
+        const template = mode?.ReplicatedJob ? templateOf(source) : source;
+        if (template === anonymousVolumeName(run.stack, run.key, mount.Target)) return mount;
         const Source = source.replace("{{.Task.Slot}}", "1").replace("{{.Service.Name}}", name);
         return { ...mount, Source };
       }),

@@ -2,6 +2,7 @@ import type { CommandContext } from "../../../../cli/command.ts";
 import type { Service } from "../../../../cli/engine-api/service.ts";
 import type { Project } from "../files/read-project.ts";
 import { withImageVolumes } from "../up/image-volumes.ts";
+import { readScheduledImages } from "../up/unread-images.ts";
 import { composeNameOf } from "../up/project-services.ts";
 import { defaultImageName } from "../../core/project/image.ts";
 import { pinOfSpec } from "../../core/spec-image.ts";
@@ -75,8 +76,10 @@ export async function prepareImages(
   };
   await Promise.all([...new Set(pulled.map(([, pin]) => pin.reference))].map(inspect));
   const pinned = { ...built.project, model: { ...built.project.model, pins: chosen } };
+  const read = await readScheduledImages(context, pinned, unpulled, existing);
+  for (const [key, found] of read.inspections) inspections.set(key, found);
   return {
-    project: withImageVolumes(pinned, written, inspections, existing),
+    project: withImageVolumes(read.project, written, inspections, existing),
     pins,
     unpulled,
     imageVolumes: Object.fromEntries(declared),

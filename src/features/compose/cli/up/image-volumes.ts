@@ -36,12 +36,12 @@ export function withImageVolumes(
   return { ...project, model: { ...model, volumes: withAnonymousVolumes(model) } };
 }
 
-function declaredPaths(found: ImageInspection): readonly string[] {
+export function declaredPaths(found: ImageInspection): readonly string[] {
   return [...new Set(Object.keys(found.Config?.Volumes ?? {}).map(cleanPath))].sort();
 }
 
 /** A registry that is down must not take a running service's volumes away. */
-function deployedPaths(
+export function deployedPaths(
   existing: readonly Service[],
   stack: string,
   key: string,
@@ -53,7 +53,7 @@ function deployedPaths(
   );
 }
 
-function isMounted({ volumes = [], tmpfs = [] }: ProjectService, path: string): boolean {
+export function isMounted({ volumes = [], tmpfs = [] }: ProjectService, path: string): boolean {
   return [...volumes, ...tmpfs].some(({ target }) => cleanPath(target) === cleanPath(path));
 }
 

@@ -1,24 +1,18 @@
-import { posix } from "node:path";
-import { messageOf, OperationalError } from "../../../../base/errors.ts";
-import { isAnonymousVolume } from "../../../../model/task/named-volumes.ts";
+import { messageOf } from "../../../../base/errors.ts";
 import {
   homeOf,
   listVolumes,
   removeVolume,
   volumePath,
 } from "../../../volumes/cli/volume-client.ts";
-import { type CommandContext, refuse } from "../../../../cli/command.ts";
+import type { CommandContext } from "../../../../cli/command.ts";
+import { NODE_ID, SLOT } from "../../core/project/volumes.ts";
 import type { Services } from "../../core/up/order.ts";
 import type { Service } from "../../../../cli/engine-api/service.ts";
 import { forEachItem } from "../../../../cli/exit.ts";
 import { isVolumeInUse } from "../../../../model/status/stored-texts.ts";
-import { LABELS } from "../../../../model/labels/table.ts";
-import type { Observation } from "../../../../cli/progress/stall-detector.ts";
 import type { VolumeSummary, VolumeCopy } from "../../../../model/generated/types.ts";
 
-const SLOT = "{{.Task.Slot}}";
-/** Replaces `SLOT` for a task without a slot, or in slot 0: that of a global service or a job. */
-const NODE_ID = /(?<![\da-z])[\da-z]{25}$/;
 /** After this, the container that uses a volume is assumed not to belong to the project. */
 const IN_USE_TIMEOUT_MS = 30_000;
 const POLL_MS = 500;
@@ -98,38 +92,4 @@ async function removeWhenUnused(
     }
     await clock.sleep(POLL_MS, interrupt);
   }
-}
-
-interface Container {
-  readonly Mounts?: readonly { readonly Name?: string; readonly Destination: string }[];
-}
-
-/** For an image that only its node has: `withImageVolumes` could not read it. */
-export async function checkImageVolumes(
-  { client, stderr }: CommandContext,
-  { service: { Spec: spec }, tasks }: Pick<Observation, "service" | "tasks">,
-): Promise<void> {
-  const id = tasks.find(({ Status: status }) => status.State === "running")?.Status.ContainerStatus
-    ?.ContainerID;
-  if (id === undefined) return;
-  const container = await client
-    .get<Container>(`/containers/${id}/json`)
-    .catch((error: unknown) => {
-      // A Docker Engine worker does not show its containers to the managers.
-      if (!(error instanceof OperationalError) || error.code === "cancelled") throw error;
-    });
-  // A tmpfs with an owner is an anonymous volume too.
-  const declared = spec.TaskTemplate.ContainerSpec?.Mounts?.map(({ Target }) =>
-    posix.resolve("/", Target),
-  );
-  const paths = (container?.Mounts ?? [])
-    .filter(({ Destination: path }) => declared?.includes(path) !== true)
-    .flatMap(({ Name: name = "", Destination: path }) => (isAnonymousVolume(name) ? path : []))
-    .join(", ");
-  if (paths === "") return;
-  const problem =
-    `the image of ${spec.Name ?? ""} keeps data in ${paths}, which starts empty after every update or restart, and has no backup. ` +
-    `To keep it, add ${paths} to the service's volumes`;
-  if (LABELS.volumes.find(spec.Labels) === "any") stderr.write(`WARNING: ${problem}\n`);
-  else refuse(`${problem}. If it is disposable, set x-skein: { volumes: any }`);
 }

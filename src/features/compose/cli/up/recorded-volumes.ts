@@ -10,7 +10,7 @@ import { STACK_LABEL } from "../../../../model/labels/stack-labels.ts";
 import { listVolumes } from "../../../volumes/cli/volume-client.ts";
 import { isExternal } from "../../core/fields/read-resources.ts";
 import { scopedName } from "../../core/model.ts";
-import { anonymousVolumeName } from "../../core/project/volumes.ts";
+import { anonymousVolumeName, templateOf } from "../../core/project/volumes.ts";
 import type { Project } from "../files/read-project.ts";
 import { listStackObjects } from "../stack/stack-labels.ts";
 import { composeNameOf } from "./project-services.ts";
@@ -101,6 +101,6 @@ function plannedVolumes({ name: stack, model }: Project): readonly ProjectVolume
 }
 
 function entryOf(stack: string, key: string, name: string, target: string): ProjectVolume {
-  const isAnonymous = name === anonymousVolumeName(stack, key, target);
+  const isAnonymous = templateOf(name) === anonymousVolumeName(stack, key, target);
   return makeProjectVolume({ name, service: isAnonymous ? key : "" });
 }

@@ -33,6 +33,8 @@ import { withProject } from "../releases/project-lock.ts";
 import { refuseWindows, withLoginHint } from "./laptop-hints.ts";
 import { keepSpreadTraefik } from "./spread-traefik.ts";
 import { confirmSchedules } from "./confirm-schedules.ts";
+import { nameJobVolumes } from "./job-volumes.ts";
+import { confirmNewMounts } from "./unnamed-volumes.ts";
 import { confirmOwnImages } from "./privileged-services.ts";
 
 const NO_RECORD =
@@ -83,11 +85,11 @@ async function deployProject(
   // Destructive flags do not reach the dependencies.
   const targets = options.services.length > 0 ? new Set(options.services) : selected;
   const renewing = new Set(options.renewAnonVolumes ? targets : []);
-  const resolved = await resolveProject(context, held, written, { ...options, selected });
+  const resolved = await resolveProject(context, held, written, { ...options, selected, renewing });
   const { project, paths, images, existing, inputs: read } = resolved;
   const deployed = withSteps(project, selected);
   const named = withSteps(project, targets);
-  const renewed = anonymousVolumesOf(withSteps(project, renewing));
+  const renewed = renewedVolumes(written, project, renewing);
   const isReplaced = (service: Service): boolean => {
     const key = composeNameOf(written.name, service);
     if (options.runInstead && targets.has(ownerOf(key))) return false;
@@ -148,7 +150,7 @@ async function resolveProject(
   context: CommandContext,
   held: HeldProject,
   written: Project,
-  options: UpOptions & { readonly selected: ReadonlySet<string> },
+  options: UpOptions & Readonly<Record<"selected" | "renewing", ReadonlySet<string>>>,
 ): Promise<ResolvedProject> {
   const { selected } = options;
   const [existing] = await Promise.all([
@@ -165,9 +167,11 @@ async function resolveProject(
 
   // These steps see all services, so that a spec does not depend on which of them are selected.
   const joined = await keepSpreadTraefik(context, written, options);
+  const recorded = held.record?.volumes ?? [];
+  const named = await nameJobVolumes(context, joined, { ...options, existing, recorded });
   const paths = await planPaths(
     context,
-    await withSeccompProfiles(context, joined),
+    await withSeccompProfiles(context, named),
     held.record?.paths,
   );
   if (options.yes !== true) await paths.confirm();
@@ -184,8 +188,12 @@ async function resolveProject(
     ...options,
     ...known,
   });
-  if (options.yes !== true && options.plan !== true)
+  if (options.yes !== true && options.plan !== true) {
     await confirmOwnImages(context, held, images, { existing, selected });
+    const kept = new Set([...deployed].filter((key) => !options.renewing.has(key)));
+    const next = withServices(images.project, withSteps(images.project, kept));
+    await confirmNewMounts(context, next, existing);
+  }
   let { project } = images;
   project = withServices(project, withLifecycles(withPreStartJobs(project.model.services)));
   project = paths.withSharing(project);
@@ -203,6 +211,17 @@ async function recordData(
   const volumes = volumesToRecord(held.record?.volumes ?? [], state, project);
   await held.update({ images: pins.recorded, imageVolumes, volumes });
   await pins.tagOnManager();
+}
+
+/** Only `written` has the templates of a job's volumes, and only `resolved` those of the images. */
+function renewedVolumes(
+  written: Project,
+  resolved: Project,
+  keys: ReadonlySet<string>,
+): ReadonlySet<string> {
+  return new Set(
+    [written, resolved].flatMap((each) => [...anonymousVolumesOf(withSteps(each, keys))]),
+  );
 }
 
 /** Returns these services and their `pre_start` jobs. */

@@ -6,7 +6,7 @@ import { pollPauseMs } from "../../../../cli/progress/poll.ts";
 import type { Observation } from "../../../../cli/progress/stall-detector.ts";
 import { describeCauses, hasFailed } from "../../../../cli/progress/task-failure.ts";
 import { waitForService, type WaitOptions } from "../../../../cli/progress/wait.ts";
-import { checkImageVolumes } from "./project-volumes.ts";
+import { checkImageVolumes } from "./unnamed-volumes.ts";
 import { hasExited } from "./service-state.ts";
 import { canaryOf } from "../../../../cli/engine-api/service.ts";
 import { failureIn } from "../../../../model/status/stored-texts.ts";

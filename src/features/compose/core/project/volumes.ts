@@ -2,7 +2,10 @@ import type { ComposeVolume } from "../fields/read-resources.ts";
 import type { ProjectModel } from "./project-service.ts";
 import type { Translation } from "./translation.ts";
 
-const PER_REPLICA = ".{{.Task.Slot}}";
+export const SLOT = "{{.Task.Slot}}";
+const PER_REPLICA = `.${SLOT}`;
+/** Replaces `SLOT` for a task without a slot, or in slot 0: that of a global service or a job. */
+export const NODE_ID = /(?<![\da-z])[\da-z]{25}$/;
 
 /**
  * Compose keeps an anonymous volume when it replaces a container, but a new task gets a new one.
@@ -20,6 +23,11 @@ export const translateAnonymousVolumes: Translation = (service, { project, name 
 
 export function anonymousVolumeName(project: string, service: string, target: string): string {
   return `${project}_${service}${volumeSuffix(target)}${PER_REPLICA}`;
+}
+
+/** Returns the template from which a replica's or a node's volume has its name, or else the name itself. */
+export function templateOf(name: string): string {
+  return name.replace(NODE_ID, SLOT).replace(/(?<=\.)\d+$/, SLOT);
 }
 
 /** Returns the project's volumes, with those that replace the translated services' anonymous ones. */

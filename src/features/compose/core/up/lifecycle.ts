@@ -11,15 +11,22 @@ export function withLifecycles(services: Services): Services {
   return new Map(
     [...services].map(([name, service]) => {
       const dependents = dependenciesOn(services, name);
-      const isAwaited = dependents.some(
-        (each) => each.condition === "service_completed_successfully",
-      );
-      const next =
-        isAwaited || isJob(service)
-          ? asJob(name, service)
-          : asServer(withOwnName(name, service), dependents);
+      const next = runsAsJob(services, name)
+        ? asJob(name, service)
+        : asServer(withOwnName(name, service), dependents);
       return [name, withContainerName(next)];
     }),
+  );
+}
+
+/** True if the files make the service a job, or if another one waits for it to complete. */
+export function runsAsJob(services: Services, name: string): boolean {
+  const service = services.get(name);
+  return (
+    (service !== undefined && isJob(service)) ||
+    dependenciesOn(services, name).some(
+      (each) => each.condition === "service_completed_successfully",
+    )
   );
 }
 
