@@ -4,7 +4,7 @@ import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import test from "ava";
 import type { CertificateJson } from "../../src/features/proxy/json/proxy-json.ts";
-import { selfSigned } from "../features/proxy/certificates/openssl.ts";
+import { selfSigned } from "../features/proxy/manager/issuance/openssl.ts";
 import { send, type Target } from "./proxy/client.ts";
 import { ProxyScene } from "./proxy/scene.ts";
 import { rigTests } from "./rig/guard.ts";

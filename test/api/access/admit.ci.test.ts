@@ -22,7 +22,7 @@ import { SILENT_LOG } from "../../manager/support/test-store.ts";
 import { Machine, until } from "../../node/machines.ts";
 import { reservePort } from "../../support/addresses.ts";
 import { RecordingLog } from "../../support/recording-log.ts";
-import { NAME, RemoteScene } from "../remote/remote-scene.ts";
+import { NAME, RemoteScene } from "../engine/remote/remote-scene.ts";
 import { ApiScene } from "../support/api-scene.ts";
 import { SoloNode } from "../support/solo-node.ts";
 import { StandInEngine } from "../support/stand-in-engine.ts";

@@ -12,7 +12,7 @@ import { realClock } from "../../../src/system/real/clock.ts";
 import { SILENT_LOG } from "../../manager/support/test-store.ts";
 import { SimEntropy } from "../../simulator/entropy.ts";
 import { reservePort } from "../../support/addresses.ts";
-import { CONTAINER, EXEC, RemoteScene, TASK } from "../remote/remote-scene.ts";
+import { CONTAINER, EXEC, RemoteScene, TASK } from "./remote/remote-scene.ts";
 import { ApiScene } from "../support/api-scene.ts";
 import { SoloNode } from "../support/solo-node.ts";
 import { StandInEngine } from "../support/stand-in-engine.ts";

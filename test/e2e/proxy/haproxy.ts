@@ -1,7 +1,7 @@
 import { spawn } from "node:child_process";
 import { mkdtemp, writeFile } from "node:fs/promises";
 import { join } from "node:path";
-import { selfSigned } from "../../features/proxy/certificates/openssl.ts";
+import { selfSigned } from "../../features/proxy/manager/issuance/openssl.ts";
 import { reservePort } from "../../support/addresses.ts";
 import { aptGet } from "../rig/apt.ts";
 import { run, until } from "../rig/shell.ts";

@@ -3,7 +3,7 @@ import { once } from "node:events";
 import { createServer, type Server } from "node:http";
 import { PORTS, renderCaddyConfig } from "../../../src/features/proxy/core/plan/caddy-config.ts";
 import type { ServedRoute, Site } from "../../../src/features/proxy/core/plan/site.ts";
-import { selfSigned } from "../../features/proxy/certificates/openssl.ts";
+import { selfSigned } from "../../features/proxy/manager/issuance/openssl.ts";
 import { reservePort } from "../../support/addresses.ts";
 import { run, until } from "../rig/shell.ts";
 import { send, type Target } from "./client.ts";

@@ -4,7 +4,7 @@ import test from "ava";
 import { parse } from "yaml";
 import type { Service } from "../../../../../src/cli/engine-api/service.ts";
 import { LABELS } from "../../../../../src/model/labels/table.ts";
-import { PathScene } from "../../cli/paths/path-scene.ts";
+import { PathScene } from "../../cli/up/path-scene.ts";
 import { web } from "./samples.ts";
 import { translate } from "./support.ts";
 

@@ -1,6 +1,6 @@
-import { LocalEngine } from "../../../src/api/engine/local-engine.ts";
-import { ContainerServer } from "../../../src/api/engine/remote/container-server.ts";
-import { createPassages } from "../../../src/manager/passages/passages.ts";
+import { LocalEngine } from "../../../../src/api/engine/local-engine.ts";
+import { ContainerServer } from "../../../../src/api/engine/remote/container-server.ts";
+import { createPassages } from "../../../../src/manager/passages/passages.ts";
 import {
   NodeRole,
   NodeStatus_State,
@@ -13,15 +13,15 @@ import {
   makeNodeStatus,
   makeTask,
   makeTaskStatus,
-} from "../../../src/model/generated/types.ts";
-import { LABELS } from "../../../src/model/labels/table.ts";
-import { localChannel } from "../../../src/node/manager/local-channel.ts";
-import type { Log, LogFields } from "../../../src/system/log.ts";
-import { realClock } from "../../../src/system/real/clock.ts";
-import { realEntropy } from "../../../src/system/real/entropy.ts";
-import { PassageAcceptor } from "../../../src/worker/agent/passages.ts";
-import { ApiScene } from "../support/api-scene.ts";
-import { StandInEngine } from "../support/stand-in-engine.ts";
+} from "../../../../src/model/generated/types.ts";
+import { LABELS } from "../../../../src/model/labels/table.ts";
+import { localChannel } from "../../../../src/node/manager/local-channel.ts";
+import type { Log, LogFields } from "../../../../src/system/log.ts";
+import { realClock } from "../../../../src/system/real/clock.ts";
+import { realEntropy } from "../../../../src/system/real/entropy.ts";
+import { PassageAcceptor } from "../../../../src/worker/agent/passages.ts";
+import { ApiScene } from "../../support/api-scene.ts";
+import { StandInEngine } from "../../support/stand-in-engine.ts";
 
 export const TASK = "t".repeat(25);
 export const CONTAINER = "c".repeat(64);

@@ -6,7 +6,7 @@ import test from "ava";
 import { realSeams } from "../../../../src/features/proxy/node/site-crypto.ts";
 import { realClock } from "../../../../src/system/real/clock.ts";
 import { testNeeding } from "../../../support/requirements.ts";
-import { selfSigned } from "./openssl.ts";
+import { selfSigned } from "../manager/issuance/openssl.ts";
 
 const { crypto } = realSeams(realClock);
 

@@ -5,8 +5,8 @@ import type {
   SiteCrypto,
   WebRequest,
   WebResponse,
-} from "../../../../src/features/proxy/manager/issuance/seams.ts";
-import type { Clock } from "../../../../src/system/clock.ts";
+} from "../../../../../src/features/proxy/manager/issuance/seams.ts";
+import type { Clock } from "../../../../../src/system/clock.ts";
 
 export const DIRECTORY = "https://ca.test/dir";
 export const DAY_MS = 86_400_000;

@@ -3,9 +3,9 @@ import {
   addCertificate,
   removeCertificate,
   renewCertificate,
-} from "../../../../src/features/proxy/manager/issuance/commands.ts";
-import { certificateMetrics } from "../../../../src/features/proxy/manager/issuance/metrics.ts";
-import { rolloutMetrics } from "../../../../src/features/proxy/manager/rollout/metrics.ts";
+} from "../../../../../src/features/proxy/manager/issuance/commands.ts";
+import { certificateMetrics } from "../../../../../src/features/proxy/manager/issuance/metrics.ts";
+import { rolloutMetrics } from "../../../../../src/features/proxy/manager/rollout/metrics.ts";
 import { IssuanceScene, SHOP } from "./issuance-scene.ts";
 import { DAY_MS, problem } from "./sim-acme.ts";
 

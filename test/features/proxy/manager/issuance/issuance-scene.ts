@@ -1,7 +1,7 @@
-import { explainRoutes } from "../../../../src/model/proxy/status-text.ts";
-import { runIssuance } from "../../../../src/features/proxy/manager/issuance/issuance.ts";
-import type { IssuanceDeps } from "../../../../src/features/proxy/manager/issuance/seams.ts";
-import { RolloutScene } from "../rollout-scene.ts";
+import { explainRoutes } from "../../../../../src/model/proxy/status-text.ts";
+import { runIssuance } from "../../../../../src/features/proxy/manager/issuance/issuance.ts";
+import type { IssuanceDeps } from "../../../../../src/features/proxy/manager/issuance/seams.ts";
+import { RolloutScene } from "../../rollout-scene.ts";
 import { DIRECTORY, SimAcme } from "./sim-acme.ts";
 
 export const SHOP = "shop.example.org";
