@@ -1,5 +1,5 @@
 /** Build step: writes the forwarding modules that compat/README.md describes. */
-import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
+import { existsSync, mkdirSync, readFileSync, writeFileSync, rmSync } from "node:fs";
 import { posix } from "node:path";
 import { findStoredParameters, type StoredParameters } from "./compat/stored-parameters.ts";
 import { expandFolderRows, parseReleasedModules } from "./compat/folder-rows.ts";
@@ -23,13 +23,14 @@ for (const module of new Set(found.map((each) => each.module))) {
   append(module, `import { completeArguments as $complete } from "${from}";`);
 }
 for (const each of found) append(each.module, completion(each));
+const releasedModules = parseReleasedModules(readFileSync("compat/released-modules.txt", "utf8"));
 const rows = expandFolderRows(
   readFileSync("compat/moved.tsv", "utf8")
     .trim()
     .split(/\r?\n/)
     .slice(1)
     .map((line) => line.split("\t")),
-  parseReleasedModules(readFileSync("compat/released-modules.txt", "utf8")),
+  releasedModules,
   (module) => existsSync(`${module}.ts`),
 );
 for (const cells of rows) {
@@ -45,6 +46,10 @@ for (const cells of rows) {
   else append(released.module, reExport(released, current));
 }
 for (const [module, code] of codeByModule) writeModule(module, code);
+// An earlier build may have written a forwarding module whose row is gone.
+for (const module of releasedModules)
+  if (!codeByModule.has(module) && !existsSync(`${module}.ts`))
+    rmSync(`build/${module}.js`, { force: true });
 
 function parseReference(cell: string): Reference {
   const [module = "", name, member] = cell.split(/[:.]/);
@@ -83,7 +88,7 @@ function targetOf(name: string, member: string | undefined): string {
 }
 
 function specifier(from: Reference, to: Reference): string {
-  return `./${posix.relative(posix.dirname(from.module), to.module)}.js`;
+  return `./${posix.relative(posix.dirname(from.module), `${to.module}.js`)}`;
 }
 
 function ownerOf(className: string, member: string): string {

@@ -2,6 +2,7 @@ import { execFile } from "node:child_process";
 import { existsSync, readFileSync } from "node:fs";
 import { promisify } from "node:util";
 import test from "ava";
+import { parseReleasedModules } from "../../tools/compat/folder-rows.ts";
 
 /** Maps each export, method and getter to its type, or to its parameter count if it is a function. */
 type Exports = Readonly<Record<string, string | number>>;
@@ -33,6 +34,21 @@ test("compat: every released module keeps its exports and methods", async (t) =>
       }
     }
   }
+});
+
+/** Internal modules whose contents were spread over other modules. */
+const DISSOLVED = /-operations$|\/(shared-volumes|canary-phase)$/;
+
+test("compat: every module of all releases imports, unless it was internal and has no successor", async (t) => {
+  const modules = parseReleasedModules(readFileSync("compat/released-modules.txt", "utf8"));
+  const failed: string[] = [];
+  for (const module of modules.filter((each) => each.startsWith("src/")))
+    await import(`../../${module}.js`).catch(() => failed.push(module));
+
+  t.deepEqual(
+    failed.filter((module) => !DISSOLVED.test(module)),
+    [],
+  );
 });
 
 // An appended re-export can close an import cycle, which fails for some entry points only.
