@@ -113,7 +113,7 @@ export const EDGE = {
   "worker/usage": [...WIRE, "worker/engine"],
   api: API,
   cli: CLI,
-  "features/*/api": [...API, "api", "features/*/json"],
+  "features/*/api": [...API, "api", "features/*/core", "features/*/json"],
   "features/*/cli": [
     ...CLI,
     ...RULES,
@@ -131,6 +131,7 @@ export const EDGE = {
     "raft",
     "api",
     "features/*/core",
+    "features/*/json",
     "features/*/manager",
   ],
   commands: [
