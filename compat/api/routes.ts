@@ -36,7 +36,8 @@ function withControl(route: ApiRoute, control: ControlCall | undefined): ApiRout
 export function wrapApiRoutes(current: typeof apiRoutes): typeof apiRoutes {
   return (deps, engine, ring) => {
     const control = withElectionRetry(controlOf(deps.node, deps.clock), deps.clock);
-    const { features = featureRoutes(deps) }: Partial<typeof deps> = deps;
+    const given: Partial<typeof deps> = deps;
+    const features = given.features ?? featureRoutes(deps);
     return current(withMembers(deps, { features }), engine, ring).map((route) => ({
       ...route,
       handle: (request: Omit<ApiRequest, "control" | "caller">) =>

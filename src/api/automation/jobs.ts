@@ -1,6 +1,6 @@
 import { JobRun_State, type JobRun, type ScheduledJob } from "../../model/generated/types.ts";
 import { JobsService } from "../../wire/generated/services.ts";
-import { json, param, type ApiRequest, type ApiRoute } from "../http/request.ts";
+import { json, param, type ApiRequest, type ApiRoute, type ApiResponse } from "../http/request.ts";
 import { findService } from "../objects/lookup.ts";
 import { adviseUpgrade } from "../swarm/old-leader.ts";
 import { badRequest } from "../api-error.ts";
@@ -55,7 +55,7 @@ export const JOB_ROUTES: readonly ApiRoute[] = [
     access: "read service",
     summary: "Inspect a scheduled job.",
     answers: returns("The job, with its oldest run first.", JOB),
-    handle: async (request) => {
+    handle: async (request: ApiRequest): Promise<ApiResponse> => {
       const jobs = await listJobs(request, await serviceIdOf(request));
       return json(jobs.map(jobJson)[0]);
     },
@@ -67,7 +67,7 @@ export const JOB_ROUTES: readonly ApiRoute[] = [
     summary: "Run a scheduled job now.",
     query: { replace: stringParameter("With true, a run in progress is stopped first.") },
     answers: returns("The number of the run.", () => objectOf({ Number: COUNT })),
-    handle: async (request) => {
+    handle: async (request: ApiRequest): Promise<ApiResponse> => {
       const replace = request.query.get("replace") ?? "false";
       if (replace !== "true" && replace !== "false") badRequest("replace must be true or false");
       const call = { serviceId: await serviceIdOf(request), replace: replace === "true" };
@@ -84,7 +84,7 @@ export const JOB_ROUTES: readonly ApiRoute[] = [
     summary: "Keep the job of `compose run` for another 30 s.",
     query: { attached: stringParameter("With true, the job's container may start.") },
     answers: returns("The job is renewed.", () => objectOf({})),
-    handle: async (request) => {
+    handle: async (request: ApiRequest): Promise<ApiResponse> => {
       const attached = request.query.get("attached") ?? "false";
       if (attached !== "true" && attached !== "false") badRequest("attached must be true or false");
       const call = { serviceId: await serviceIdOf(request), isAttached: attached === "true" };

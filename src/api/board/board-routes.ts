@@ -80,7 +80,7 @@ export const BOARD_ROUTES: readonly BoardRoute[] = [
     access: "read service",
     summary: "Describe a service's rollout, spec and usage",
     answers: success("Service", SERVICE_DETAILS),
-    handle: async (request, { source }) => {
+    handle: async (request: ApiRequest, { source }: RouteDeps): Promise<ApiResponse> => {
       const id = param(request, "id");
       return json({ ...source().service(id), routes: await source().routes(id) });
     },
@@ -91,7 +91,7 @@ export const BOARD_ROUTES: readonly BoardRoute[] = [
     access: "read log",
     summary: "Follow the logs of a service",
     answers: events("LogLine", LOG_LINE),
-    handle: async (request, { source, clock }) => {
+    handle: async (request: ApiRequest, { source, clock }: RouteDeps): Promise<ApiResponse> => {
       const selector = { serviceIds: [param(request, "id")] };
       const query = { selector, tail: LOG_TAIL, follow: true };
       return eventStream(encodeEvents(logLines({ node: source(), clock }, query, request.signal)));
@@ -121,7 +121,7 @@ export const BOARD_ROUTES: readonly BoardRoute[] = [
     access: "create link",
     summary: "Create a link that is valid for 12 hours",
     answers: success("Link", LINK),
-    handle: async (_, { createLink, log, client }) => {
+    handle: async (_: ApiRequest, { createLink, log, client }: RouteDeps): Promise<ApiResponse> => {
       const link = createLink();
       log.child("audit").info("created a link to the board", { client });
       return json(link);
@@ -134,7 +134,10 @@ export const BOARD_ROUTES: readonly BoardRoute[] = [
     summary: "Run an action; requires --board-write",
     accepts: named("Action", ACTION),
     answers: DONE,
-    handle: async (request, { source, log, client }) => {
+    handle: async (
+      request: ApiRequest,
+      { source, log, client }: RouteDeps,
+    ): Promise<ApiResponse> => {
       const action = await readAction(request);
       if (action.version === undefined)
         badRequest("version is missing: copy it from the action's plan");
@@ -149,7 +152,10 @@ export const BOARD_ROUTES: readonly BoardRoute[] = [
     access: "exec container",
     summary: "Open a shell; requires --board-write",
     answers: events("ShellOutput", SHELL_OUTPUT),
-    handle: async (request, { shells, log, client }) => {
+    handle: async (
+      request: ApiRequest,
+      { shells, log, client }: RouteDeps,
+    ): Promise<ApiResponse> => {
       const taskId = param(request, "id");
       const output = await shells.open(taskId, client, request.signal);
       log.child("audit").info("opened a shell from the board", { client, taskId });
@@ -163,7 +169,7 @@ export const BOARD_ROUTES: readonly BoardRoute[] = [
     summary: "Send text or a new size to a shell",
     accepts: named("ShellInput", SHELL_INPUT),
     answers: DONE,
-    handle: async (request, { shells }) => {
+    handle: async (request: ApiRequest, { shells }: RouteDeps): Promise<ApiResponse> => {
       const { text, columns, rows } = await readObject(request);
       const shell = shells.get(param(request, "id"));
       if (typeof text === "string") await shell.write(text);

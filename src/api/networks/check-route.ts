@@ -1,7 +1,7 @@
 import { makeCheckNetworkRequest } from "../../model/generated/types.ts";
 import { OverlaysService } from "../../wire/generated/services.ts";
 import { ApiError } from "../api-error.ts";
-import { LocalNetworks } from "./local-networks.ts";
+import type { LocalNetworks } from "./local-networks.ts";
 import { findNetwork } from "./find-network.ts";
 import { json, param, type ApiRoute } from "../http/request.ts";
 import { returns } from "../description/operation.ts";

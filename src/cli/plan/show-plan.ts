@@ -11,10 +11,12 @@ export async function showPlan(
   changes: Changes,
   { objects = [], notes = [] }: Partial<ChangePlan> = {},
 ): Promise<void> {
-  const json = await context.client.post("/swarm/plan", changes).catch((error: unknown) => {
-    if (reasonOf(error) !== "unknownRoute") throw error;
-    return refuse("--plan needs skeind 0.2.0 or newer on the managers. Nothing was changed");
-  });
+  const json = await context.client
+    .post<unknown>("/swarm/plan", changes)
+    .catch((error: unknown) => {
+      if (reasonOf(error) !== "unknownRoute") throw error;
+      return refuse("--plan needs skeind 0.2.0 or newer on the managers. Nothing was changed");
+    });
   const plan = changePlan.read(json, "");
   printPlan(context, {
     objects: [...plan.objects, ...objects],

@@ -109,7 +109,6 @@ export class ManagerServices {
     this.rebalancer = new Rebalancer(deps);
     const members = (): RaftStatus["members"] =>
       raft.status().members.map((member) => ({ ...member, reachable: isReplicating(member) }));
-    const usage = usageCalls(deps);
     const confined = { ...deps, members, store: confiningStore(fenced) };
     const control = [
       ...controlCalls(confined),
@@ -122,7 +121,7 @@ export class ManagerServices {
     control.push(...deployerCalls(fenced, [...control, ...this.#volumes.clientRoutes]));
     const self = { nodeId, role: NodeRole.MANAGER, organization: clusterId };
     const clientRoutes = [
-      ...usage,
+      ...usageCalls(deps),
       ...this.#logs.readerRoutes,
       ...this.#passages.openerRoutes,
       ...this.#volumes.clientRoutes,

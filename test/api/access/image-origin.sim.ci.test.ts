@@ -138,7 +138,7 @@ test.serial(
       { message: /at most 500 objects/ },
     );
     const networks = (prefix: string): string[] =>
-      Array.from({ length: 260 }, (_, at) => prefix + at);
+      Array.from({ length: 260 }, (_, at) => `${prefix}${at}`);
     const [one, other] = [networks("a"), networks("b")];
     shop.write(
       { web: web({ networks: one }), agent: privileged({ image: IMAGES.later, networks: other }) },

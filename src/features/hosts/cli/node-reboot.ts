@@ -139,11 +139,13 @@ async function planHold(
   { node, facts }: Target,
 ): Promise<ChangePlan> {
   const hold = { ID: node.ID, Spec: withHold(node.Spec, facts.bootId, clock.wallMs()) };
-  const plan = await client.post("/swarm/plan", { Nodes: [hold] }).catch((error: unknown) => {
-    if (reasonOf(error) !== "unknownRoute") throw error;
-    // Managers without plans have no holds either.
-    return refuse("The managers need skeind 0.2.0 or newer: run 'skein upgrade'");
-  });
+  const plan = await client
+    .post<unknown>("/swarm/plan", { Nodes: [hold] })
+    .catch((error: unknown) => {
+      if (reasonOf(error) !== "unknownRoute") throw error;
+      // Managers without plans have no holds either.
+      return refuse("The managers need skeind 0.2.0 or newer: run 'skein upgrade'");
+    });
   return changePlan.read(plan, "");
 }
 

@@ -1,6 +1,13 @@
 import { ChangesService } from "../../../wire/generated/services.ts";
 import { badRequest } from "../../../api/api-error.ts";
-import { OK, list, param, type ApiRequest, type ApiRoute } from "../../../api/http/request.ts";
+import {
+  OK,
+  list,
+  param,
+  type ApiRequest,
+  type ApiRoute,
+  type ApiResponse,
+} from "../../../api/http/request.ts";
 import { findService } from "../../../api/objects/lookup.ts";
 import { adviseUpgrade } from "../../../api/swarm/old-leader.ts";
 import { returns, arrayOf, DONE } from "../../../api/description/operation.ts";
@@ -14,7 +21,7 @@ export const ROLLOUT_ROUTES: readonly ApiRoute[] = [
     access: "read service",
     summary: "List the last ten revisions of a service. Not part of Docker's API.",
     answers: returns("Oldest first.", arrayOf(revision.schema)),
-    handle: async (request) => {
+    handle: async (request: ApiRequest): Promise<ApiResponse> => {
       const { revisions } = await request
         .control(ChangesService.ListRevisions, await serviceOf(request), request.signal)
         .catch(adviseUpgrade("list revisions"));
@@ -27,7 +34,7 @@ export const ROLLOUT_ROUTES: readonly ApiRoute[] = [
     access: "read service",
     summary: "List the secrets and configs that tasks or revisions need. Not part of Docker's API.",
     answers: returns("One for each service.", arrayOf(dataUse.schema)),
-    handle: async ({ control, signal }) => {
+    handle: async ({ control, signal }: ApiRequest): Promise<ApiResponse> => {
       const call = control(ChangesService.ListDataUses, {}, signal);
       return list(dataUse, (await call.catch(adviseUpgrade("list uses"))).uses);
     },
@@ -39,7 +46,7 @@ export const ROLLOUT_ROUTES: readonly ApiRoute[] = [
     summary: "Roll a service back to a revision. Not part of Docker's API.",
     query: { revision: { type: "integer", minimum: 1, description: "Number of the revision." } },
     answers: DONE,
-    handle: async (request) => {
+    handle: async (request: ApiRequest): Promise<ApiResponse> => {
       const text = request.query.get("revision") ?? "";
       if (!/^[1-9]\d{0,8}$/.test(text)) badRequest("revision must be a number from 1");
       const call = { ...(await serviceOf(request)), revision: Number(text) };
@@ -55,7 +62,7 @@ export const ROLLOUT_ROUTES: readonly ApiRoute[] = [
     access: "update service",
     summary: "Continue an update whose canary is ready. Not part of Docker's API.",
     answers: DONE,
-    handle: async (request) => {
+    handle: async (request: ApiRequest): Promise<ApiResponse> => {
       await request
         .control(ChangesService.Promote, await serviceOf(request), request.signal)
         .catch(adviseUpgrade("promote canaries"));

@@ -6,7 +6,14 @@ import {
   SiteCertificatesService as Certificates,
 } from "../../../wire/generated/services.ts";
 import { badRequest } from "../../../api/api-error.ts";
-import { OK, json, param, type ApiRoute } from "../../../api/http/request.ts";
+import {
+  OK,
+  json,
+  param,
+  type ApiRoute,
+  type ApiRequest,
+  type ApiResponse,
+} from "../../../api/http/request.ts";
 import { adviseUpgrade } from "../../../api/swarm/old-leader.ts";
 import { returns, arrayOf, DONE } from "../../../api/description/operation.ts";
 import { objectOf, TEXT } from "../../../api/json/codec/schema.ts";
@@ -25,7 +32,7 @@ export const PROXY_ROUTES: readonly ApiRoute[] = [
     access: "read service",
     summary: "Get the state of the HTTPS proxy and its routes.",
     answers: returns("The state.", () => PROXY_STATUS),
-    handle: async ({ control, signal }) => {
+    handle: async ({ control, signal }: ApiRequest): Promise<ApiResponse> => {
       const status = control(ProxyService.GetStatus, {}, signal);
       return json(statusJson(await status.catch(adviseUpgrade("run the proxy"))));
     },
@@ -71,7 +78,7 @@ export const CERTIFICATE_ROUTES: readonly ApiRoute[] = [
       "The certificates.",
       arrayOf(() => CERTIFICATE),
     ),
-    handle: async ({ control, signal }) => {
+    handle: async ({ control, signal }: ApiRequest): Promise<ApiResponse> => {
       const { certificates } = await control(Certificates.List, {}, signal).catch(needsUpgrade);
       return json(certificates.map(summaryJson));
     },
@@ -83,7 +90,7 @@ export const CERTIFICATE_ROUTES: readonly ApiRoute[] = [
     summary: "Supply a certificate and its key, both in PEM.",
     accepts: () => objectOf({ Chain: TEXT, Key: TEXT }),
     answers: returns("Stored.", () => CERTIFICATE, 201),
-    handle: async ({ control, signal, json: readBody }) => {
+    handle: async ({ control, signal, json: readBody }: ApiRequest): Promise<ApiResponse> => {
       const body = await readBody();
       const request = { chain: pemField(body, "Chain"), key: pemField(body, "Key") };
       return json(
@@ -98,7 +105,7 @@ export const CERTIFICATE_ROUTES: readonly ApiRoute[] = [
     access: "create secret",
     summary: "Get the root of the CA for private names, and create it if necessary.",
     answers: returns("The root in PEM.", () => objectOf({ Certificate: TEXT })),
-    handle: async ({ control, signal }) => {
+    handle: async ({ control, signal }: ApiRequest): Promise<ApiResponse> => {
       const { certificate } = await control(Certificates.Root, {}, signal).catch(needsUpgrade);
       return json({ Certificate: certificate });
     },
@@ -109,7 +116,7 @@ export const CERTIFICATE_ROUTES: readonly ApiRoute[] = [
     access: "update secret",
     summary: "Start a renewal, by ID or host name.",
     answers: DONE,
-    handle: async (request) => {
+    handle: async (request: ApiRequest): Promise<ApiResponse> => {
       const reference = param(request, "id");
       await request.control(Certificates.Renew, { reference }, request.signal).catch(needsUpgrade);
       return OK;
@@ -121,7 +128,7 @@ export const CERTIFICATE_ROUTES: readonly ApiRoute[] = [
     access: "delete secret",
     summary: "Remove a supplied or unused certificate, by ID or host name.",
     answers: DONE,
-    handle: async (request) => {
+    handle: async (request: ApiRequest): Promise<ApiResponse> => {
       const reference = param(request, "id");
       await request.control(Certificates.Remove, { reference }, request.signal).catch(needsUpgrade);
       return OK;

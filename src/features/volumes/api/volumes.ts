@@ -43,7 +43,7 @@ export const VOLUME_ROUTES: readonly ApiRoute[] = [
     summary: "Inspect a volume on all nodes.",
     query: { size: SIZE },
     answers: VOLUME,
-    handle: async (request) => {
+    handle: async (request: ApiRequest): Promise<ApiResponse> => {
       const name = param(request, "name");
       const found = (await listVolumes(request)).filter((each) => each.name === name);
       const [volume] = await withSizes(request, found, name);
@@ -58,7 +58,7 @@ export const VOLUME_ROUTES: readonly ApiRoute[] = [
     summary: "Make a node's copy the volume's home.",
     query: { node: stringParameter("Name or ID of the node.") },
     answers: VOLUME,
-    handle: async (request) => {
+    handle: async (request: ApiRequest): Promise<ApiResponse> => {
       const node = request.query.get("node") ?? "";
       if (node === "") badRequest("node: give the name or ID of the node that has the volume");
       return setHome(request, (await findNode(request.control, node, request.signal)).id);
