@@ -16,10 +16,10 @@ function loadedWith(path: string, loaded = new Set<string>()): ReadonlySet<strin
   return loaded;
 }
 
-/** Omits the HTTP routes, which every daemon serves. */
+/** Omits the HTTP routes and their schemas, which every daemon serves. */
 function proxyCodeOf(path: string): readonly string[] {
   return [...loadedWith(path)].filter((each) =>
-    /^(build\/src\/features\/proxy\/(?!api\/)|jose)/.test(each),
+    /^(build\/src\/features\/proxy\/(?!api\/|json\/)|jose)/.test(each),
   );
 }
 
