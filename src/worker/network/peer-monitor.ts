@@ -19,6 +19,8 @@ interface Deps extends Pick<NodeNetworksDeps, "kernel" | "clock" | "log" | "node
 const ROUND_MS = 1_000;
 /** A new leader usually takes over sooner, so a failover causes no probes. */
 const START_DELAY_MS = 1_000;
+/** A leader has marked the dead nodes down by then. If still no peer answers, the probes are at fault. */
+const TRUST_LEADER_AFTER_ROUNDS = 60;
 
 /**
  * Probes the other nodes while no leader reports dead ones. A new leader needs time to mark them
@@ -29,6 +31,7 @@ export class PeerMonitor {
   readonly #wake = new Wake();
   readonly #health = new PeerHealth();
   #hasLeader = true;
+  #roundsWithLeader = 0;
   #isStale = true;
   #excluded: ReadonlySet<string> = new Set();
 
@@ -72,7 +75,11 @@ export class PeerMonitor {
       await Promise.all([untilAborted(deadline), ...probes]);
     };
     await withDeadline(this.#deps.clock, ROUND_MS, signal, probeAll, STALL_TOLERANT);
-    if (!signal.aborted) this.#publish(this.#health.excluded());
+    if (signal.aborted) return;
+    this.#roundsWithLeader = this.#hasLeader ? this.#roundsWithLeader + 1 : 0;
+    const trustsLeader =
+      this.#roundsWithLeader > TRUST_LEADER_AFTER_ROUNDS && !this.#health.hasAnswers;
+    this.#publish(trustsLeader ? new Set() : this.#health.excluded());
   }
 
   async #probe({ nodeId, targets }: PeerProbe, deadline: AbortSignal): Promise<void> {

@@ -112,6 +112,43 @@ test.serial(
   },
 );
 
+for (const nodes of [
+  [1, 2],
+  [1, 2, 3],
+]) {
+  test.serial(
+    `PeerMonitor: the last of ${nodes.length} nodes uses only its own task`,
+    async (t) => {
+      const machine = await newMachine(stateOf(nodes));
+      powerOff(machine, 2, 3);
+      machine.networks.end();
+      await machine.sim.advance(DETECTION_MS);
+      t.deepEqual(usedNodes(machine), [1]);
+      await machine.sim.advance(120_000);
+      t.deepEqual(usedNodes(machine), [1]);
+
+      powerOff(machine);
+      await machine.sim.advance(DETECTION_MS);
+      t.deepEqual(usedNodes(machine), nodes);
+      await machine.stop();
+    },
+  );
+}
+
+test.serial("PeerMonitor: if no probe ever works, the exclusion ends under a leader", async (t) => {
+  const machine = await newMachine(stateOf([1, 2]));
+  machine.host.answers = () => false;
+  machine.networks.end();
+  await machine.sim.advance(DETECTION_MS);
+  await machine.send(stateOf([1, 2]));
+  await machine.sim.advance(30_000);
+  t.deepEqual(usedNodes(machine), [1], "the leader may not have noticed a dead node yet");
+
+  await machine.sim.advance(40_000);
+  t.deepEqual(usedNodes(machine), [1, 2]);
+  await machine.stop();
+});
+
 test.serial("PeerMonitor: a service whose tasks are all on dead peers keeps them", async (t) => {
   const machine = await newMachine(stateOf([1, 2, 3, 4], [2, 3]));
   machine.networks.end();
@@ -124,7 +161,7 @@ test.serial("PeerMonitor: a service whose tasks are all on dead peers keeps them
 });
 
 test.serial(
-  "PeerMonitor: without a leader, exactly the live peers are used, or all if none answers",
+  "PeerMonitor: without a leader, exactly the live peers are used, also if none answers",
   async (t) => {
     await forSeeds(t, 10, async (seed) => {
       const prng = new Prng(seed);
@@ -140,7 +177,7 @@ test.serial(
         const live = peers.filter(() => !chance(prng, deadShare));
         machine.host.answers = (address) => live.includes(nodeOf(address)) && !isHidden(address);
         await machine.sim.advance(DETECTION_MS + prng.below(1_000));
-        const expected = [1, ...(live.length > 0 ? live : peers)];
+        const expected = [1, ...live];
         t.deepEqual(usedNodes(machine), expected, `seed ${seed}, phase ${phase}`);
 
         const { answers } = machine.host;

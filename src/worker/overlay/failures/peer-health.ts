@@ -55,12 +55,19 @@ export class PeerHealth {
     this.#states.set(nodeId, state);
   }
 
-  /** The silent peers with tasks. Empty if no peer answers, because the fault may be local. */
+  /** False if all peers are dead, this node is cut off, or a firewall drops its probes. */
+  get hasAnswers(): boolean {
+    return [...this.#states.values()].some((each) => each.responder && !isSilent(each));
+  }
+
+  /** The silent peers with tasks. Even if the fault is local, this node's own tasks work. */
   excluded(): ReadonlySet<string> {
     const states = [...this.#states.values()];
-    const isSilent = ({ misses }: PeerState): boolean => misses >= MAX_MISSES;
-    if (!states.some((each) => each.responder && !isSilent(each))) return new Set();
     const silent = states.filter((each) => isSilent(each) && each.peer.hasServingTasks);
     return new Set(silent.map(({ peer }) => peer.nodeId));
   }
+}
+
+function isSilent({ misses }: PeerState): boolean {
+  return misses >= MAX_MISSES;
 }
