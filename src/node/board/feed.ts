@@ -30,6 +30,11 @@ export class Feed {
   readonly #backlog: Uint8Array[] = [];
   #eventCount = 0;
   #summary = EMPTY_STATE.summary;
+  /** Counts the store's commits. The state at the feed's start is the first. */
+  #commitCount = 1;
+  #summarizedCount = 0;
+  /** The count that the latest `overview` waits for. */
+  #awaitedCount = 0;
   #readAtMs: number;
 
   constructor(deps: BoardDeps) {
@@ -37,9 +42,10 @@ export class Feed {
     const { store } = deps.manager;
     this.#readAtMs = deps.clock.monotonicMs();
     this.#projection = store.view((tx) => new Projection(tx));
-    const unsubscribe = store.onCommit(({ changes }) =>
-      store.view((tx) => changes.forEach((change) => this.#projection.record(change, tx))),
-    );
+    const unsubscribe = store.onCommit(({ changes }) => {
+      this.#commitCount++;
+      store.view((tx) => changes.forEach((change) => this.#projection.record(change, tx)));
+    });
     void this.#run(this.#lifetime.signal)
       .catch((error: unknown) => deps.log.error("the board's feed failed", { error }))
       .finally(() => {
@@ -55,9 +61,11 @@ export class Feed {
     return this.#lifetime.signal.aborted;
   }
 
+  /** Includes every earlier commit, so that `top` shows the effect of the command before it. */
   async overview(signal: AbortSignal): Promise<Overview> {
     this.#readAtMs = this.#deps.clock.monotonicMs();
-    await this.#published.until(() => this.#eventCount > 0, signal);
+    const count = (this.#awaitedCount = this.#commitCount);
+    await this.#published.until(() => this.#summarizedCount >= count, signal);
     return {
       summary: this.#summary,
       nodes: [...this.#projection.nodes.values()].sort(compareNodes),
@@ -111,7 +119,9 @@ export class Feed {
         : undefined;
       const nowMs = clock.wallMs();
       const isLoading = this.#eventCount === 0 && projection.isDirty;
-      if (!isLoading && clock.monotonicMs() >= summaryDueMs) {
+      const isAwaited = this.#awaitedCount > this.#summarizedCount && !projection.isDirty;
+      if (!isLoading && (isAwaited || clock.monotonicMs() >= summaryDueMs)) {
+        this.#summarizedCount = this.#commitCount;
         summaryDueMs = clock.monotonicMs() + SUMMARY_MS;
         const summary = {
           ...manager.store.view((tx) => summarize({ tx, projection, facts, nowMs })),
