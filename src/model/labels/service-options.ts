@@ -17,18 +17,22 @@ export function updateLimitMs({ spec }: Service): number {
   return LABELS.updateLimit.read(spec.annotations.labels);
 }
 
+/** Outlasts a brief interruption of the network, during which a replacement would run beside the task. */
+const SINGLE_REPLICA_PATIENCE_MS = 10_000;
+
 /**
- * Without its own label, a service with several replicas and no writable volume or bind mount has
- * no patience: it loses nothing by a replacement.
+ * Without its own label, a service waits only as long as a needless replacement could do harm.
+ * The cluster's label applies to all but several replicas without data.
  */
 export function patienceMs({ spec }: Service, cluster: Cluster | undefined): number {
   const ownMs = LABELS.patience.find(spec.annotations.labels);
   if (ownMs !== undefined) return ownMs;
-  const isDisposable =
-    (spec.replicated?.replicas ?? 0) > 1 &&
-    !writesStorage(spec.task) &&
-    !LABELS.atMostOne.read(spec.annotations.labels);
-  return isDisposable ? 0 : LABELS.patience.read(cluster?.spec.annotations.labels);
+  const clusterLabels = cluster?.spec.annotations.labels;
+  const hasData = writesStorage(spec.task) || LABELS.atMostOne.read(spec.annotations.labels);
+  if (hasData || !spec.replicated) return LABELS.patience.read(clusterLabels);
+  if (spec.replicated.replicas > 1) return 0;
+  const mayRunTwice = spec.update?.order === UpdateConfig_UpdateOrder.START_FIRST;
+  return LABELS.patience.find(clusterLabels) ?? (mayRunTwice ? 0 : SINGLE_REPLICA_PATIENCE_MS);
 }
 
 /** About three years. nft rejects a longer timeout, and with it the rules of all other services. */

@@ -12,6 +12,9 @@ import {
   makeTaskSpec,
   type Annotations,
   type Service,
+  UpdateConfig_UpdateOrder,
+  makeReplicatedJob,
+  makeUpdateConfig,
 } from "../../../src/model/generated/types.ts";
 import { patienceMs } from "../../../src/model/labels/service-options.ts";
 import { LABELS } from "../../../src/model/labels/table.ts";
@@ -34,15 +37,34 @@ function service(replicas: number, hasVolume: boolean, patience?: string): Servi
   });
 }
 
-test("patienceMs: only several replicas without writable storage are replaced at once", (t) => {
+function startingFirst(each: Service): Service {
+  const update = makeUpdateConfig({ order: UpdateConfig_UpdateOrder.START_FIRST });
+  return { ...each, spec: { ...each.spec, update } };
+}
+
+test("patienceMs: tasks without data that may run twice are replaced at once", (t) => {
   t.is(patienceMs(service(2, false), undefined), 0);
-  t.is(patienceMs(service(1, false), undefined), 30_000);
-  t.is(patienceMs(service(2, true), undefined), 30_000);
+  t.is(patienceMs(startingFirst(service(1, false)), undefined), 0);
+  t.is(patienceMs(service(1, false), undefined), 10_000);
+});
+
+test("patienceMs: data, at-most-one tasks and jobs wait 30 s", (t) => {
+  const { spec } = service(1, false);
+  const { replicated: _replicated, ...withoutMode } = spec;
+  const annotations = makeAnnotations({ labels: { [LABELS.atMostOne.key]: "true" } });
+  for (const each of [
+    service(2, true),
+    startingFirst(service(1, true)),
+    makeService({ spec: { ...spec, annotations } }),
+    makeService({ spec: { ...withoutMode, replicatedJob: makeReplicatedJob() } }),
+  ])
+    t.is(patienceMs(each, undefined), 30_000);
 });
 
 test("patienceMs: the service's label overrides the cluster's", (t) => {
   const cluster = makeCluster({ spec: makeClusterSpec({ annotations: labelled("2m") }) });
   t.is(patienceMs(service(1, true), cluster), 120_000);
+  t.is(patienceMs(startingFirst(service(1, false)), cluster), 120_000);
   t.is(patienceMs(service(2, false), cluster), 0);
   t.is(patienceMs(service(1, true, "0s"), cluster), 0);
   t.is(patienceMs(service(2, false, "10s"), cluster), 10_000);

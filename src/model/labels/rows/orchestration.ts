@@ -119,8 +119,8 @@ export const ORCHESTRATION_LABELS = {
     type: durationMs(24),
     default: "30s",
     description:
-      "Time that tasks stay on a down node before they are replaced; a service with several " +
-      "replicas and no writable volume waits only if it has its own setting",
+      "Time that tasks stay on a down node before they are replaced. Without a writable volume, " +
+      "several replicas wait only if their service sets it, and by default one waits at most 10s",
     setting: {
       title: "Patience",
       onInvalid: "reject",
