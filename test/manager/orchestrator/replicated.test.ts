@@ -65,6 +65,17 @@ test("reconcileReplicas: scaling down prefers to keep running tasks, then low sl
   t.is(reconcile(1, tasks), "removeTask a, removeTask c");
 });
 
+test("reconcileReplicas: scaling down keeps serving tasks on one node, not starting ones on another", (t) => {
+  const tasks = [
+    task("a", { slot: 1, nodeId: "n1", state: TaskState.STARTING }),
+    task("b", { slot: 2, nodeId: "n2" }),
+    task("c", { slot: 3, nodeId: "n1", state: TaskState.STARTING }),
+    task("d", { slot: 4, nodeId: "n2" }),
+  ];
+  t.is(reconcile(2, tasks), "removeTask a, removeTask c");
+  t.is(reconcile(3, tasks), "removeTask c");
+});
+
 test("reconcileReplicas: scaling down removes unassigned tasks first", (t) => {
   const tasks = [
     task("a", { slot: 1, nodeId: "", state: TaskState.PENDING }),

@@ -42,14 +42,14 @@ export function reconcileReplicas(
   const filled = [...slots.values()]
     .map((slot) => ({ ...slot, tasks: tasksFillingSlot(slot, service) }))
     .filter((slot) => slot.tasks.length > 0);
-  // An outage must not decide which data is kept.
-  const isExpendable = writesStorage(service.spec.task) ? () => false : isUnusable;
+  // Neither an outage nor a restart must decide which data is kept.
+  const sort = writesStorage(service.spec.task)
+    ? (each: readonly Slot[]) => sortBySpread(each, () => false)
+    : (each: readonly Slot[]) => sortByService(each, isUnusable);
   const byHome = (a: Slot, b: Slot): number =>
     Number(homeSlots.has(b.number)) - Number(homeSlots.has(a.number));
   const retained =
-    filled.length > replicas
-      ? sortByRetention(filled, isExpendable).toSorted(byHome).slice(0, replicas)
-      : filled;
+    filled.length > replicas ? sort(filled).toSorted(byHome).slice(0, replicas) : filled;
   const retainedNumbers = new Set(retained.map(({ number }) => number));
   const newNumbers = freeSlotNumbers(
     retainedNumbers,
@@ -107,12 +107,22 @@ export function freeSlotNumbers(
   return free;
 }
 
+/** Sorts slots for scaling down, with those that serve first. Each group is sorted by its spread. */
+function sortByService(
+  filled: readonly Slot[],
+  isUnusable: (nodeId: string) => boolean,
+): readonly Slot[] {
+  const serves = ({ tasks }: Slot): boolean =>
+    tasks.some((task) => isRunningTask(task) && !isUnusable(task.nodeId));
+  return sortBySpread(filled, isUnusable).toSorted((a, b) => Number(serves(b)) - Number(serves(a)));
+}
+
 /**
  * Sorts slots for scaling down, with those to keep first. Prefers an even spread across nodes, then
  * running tasks, then low numbers. Slots that are unassigned, being updated or on an unusable node
  * come last.
  */
-function sortByRetention(
+function sortBySpread(
   filled: readonly Slot[],
   isUnusable: (nodeId: string) => boolean,
 ): readonly Slot[] {
@@ -124,9 +134,13 @@ function sortByRetention(
     .map(({ slot }) => slot);
 }
 
-/** A hold counts like an outage, during which the tasks keep their last state. */
 function isRunning({ tasks }: Slot): boolean {
-  return tasks.some((task) => stateOf(task) === TaskState.RUNNING || isWaitingSuccessor(task));
+  return tasks.some(isRunningTask);
+}
+
+/** A hold counts like an outage, during which the tasks keep their last state. */
+function isRunningTask(task: Task): boolean {
+  return stateOf(task) === TaskState.RUNNING || isWaitingSuccessor(task);
 }
 
 /** The slot's 1-based rank on its node, or Infinity if it has no single usable node. */
