@@ -14,7 +14,7 @@ import { timestampOf } from "../../src/model/time.ts";
 import { LABELS } from "../../src/model/labels/table.ts";
 import { webService } from "../manager/support/cluster.ts";
 import { node } from "../support/build.ts";
-import { BoardScene, GIB, reserving } from "./scene.ts";
+import { BoardScene, GIB, reserving, never } from "./scene.ts";
 import { hold } from "../manager/support/holds.ts";
 import { LEASE_WAIT } from "../../src/model/status/stored-texts.ts";
 
@@ -163,4 +163,40 @@ test.serial("board: a held node that is down is not offered for removal", async 
 
   t.regex(service!.detail, /^One task has waited .* for host-n., which is held\.$/);
   t.like(host, { title: `host-${nodeId} is held and down`, command: undefined });
+});
+
+test.serial(
+  "board: replicas that stay on one node name the setting that spreads them",
+  async (t) => {
+    const scene = new BoardScene(1, [node("n1"), node("n2")]);
+    await scene.killNode("n2");
+    await scene.createService(webService(2));
+    await scene.waitForRunning("web", 2);
+    const keys = async (): Promise<string[]> => (await scene.problems()).map(({ key }) => key);
+    t.false((await keys()).includes("shared-node/web"));
+
+    await scene.reviveNode("n2");
+
+    t.like(await scene.problems(), [
+      {
+        title: "All replicas of web run on host-n1",
+        command: "skein swarm update --rebalance auto",
+      },
+    ]);
+    await scene.updateService("web", (spec) => ({
+      ...spec,
+      annotations: { ...spec.annotations, labels: { [LABELS.rebalance.key]: "manual" } },
+    }));
+    t.deepEqual(await keys(), []);
+  },
+);
+
+test.serial("board: an overview includes a change just before it", async (t) => {
+  const scene = new BoardScene(1, [node("n1"), node("n2")]);
+  await scene.problems();
+
+  await scene.killNode("n2");
+
+  const { summary } = await scene.sim.finish(scene.board.overview(never));
+  t.regex(summary.detail, /on 1 of 2 nodes/);
 });

@@ -65,7 +65,9 @@ rigTest("api: responses match those of a Docker Engine in swarm mode byte for by
     [theirs, other.address],
   ] as const) {
     // Skein sets these labels on every new swarm.
-    const Spec = { Labels: { "skein.volumes": "home", "skein.cleanup": "on" } };
+    const Spec = {
+      Labels: { "skein.volumes": "home", "skein.cleanup": "on", "skein.rebalance": "auto" },
+    };
     const body = { ListenAddr: "0.0.0.0:2377", AdvertiseAddr: `${address}:2377`, Spec };
     const init: ScriptedRequest = { method: "POST", path: "/swarm/init", body };
     client.define("address", address);

@@ -40,6 +40,12 @@ export class Projection {
     return [...(this.#totals.get(ownerId)?.suspects ?? [])];
   }
 
+  /** Returns the id of the node that runs all of the service's running tasks. */
+  onlyNodeOf(serviceId: string): string | undefined {
+    const [first, second] = this.#totals.get(serviceId)?.runningOn ?? [];
+    return second === undefined ? first?.[0] : undefined;
+  }
+
   record(change: Change, tx: ReadTx): void {
     if (change.kind === "task") this.#mark(change.object);
     if (change.kind === "service" || change.kind === "node")

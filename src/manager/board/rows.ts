@@ -13,6 +13,7 @@ import { nodeName } from "../orchestrator/explain/cluster-view.ts";
 import { isJob, isPerNode } from "../orchestrator/mode.ts";
 import { availabilityOf, isDown } from "../orchestrator/node-fitness.ts";
 import type { ReadTx } from "../store/store.ts";
+import { Counter } from "../../base/object/counter.ts";
 
 /** Running totals over the tiles of one node or service. */
 export class Totals {
@@ -22,13 +23,18 @@ export class Totals {
   memory = 0;
   /** An integer, so that sums do not drift. */
   milliCpus = 0;
+  /** Running tiles by node id. */
+  readonly runningOn = new Counter();
   /** Tiles that may be part of a problem. */
   readonly suspects = new Set<BoardTask>();
 
   count(tile: BoardTask, sign: 1 | -1): void {
     const { health } = tile;
     this.tiles += sign;
-    if (health === "running") this.running += sign;
+    if (health === "running") {
+      this.running += sign;
+      this.runningOn.add(tile.nodeId, sign);
+    }
     if (health !== "lost" && health !== "stopping") this.wanted += sign;
     this.memory += sign * tile.memory;
     this.milliCpus += sign * Math.round(tile.cpus * 1000);

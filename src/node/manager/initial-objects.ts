@@ -42,14 +42,18 @@ const HOUR_MS = 3_600_000;
 
 /**
  * Swarm's defaults, except for a heartbeat period of 1 s instead of 5 s. A node is down after three
- * missed heartbeats, so its tasks are replaced sooner. Unlike in older clusters, volumes get homes
- * and nodes clean up.
+ * missed heartbeats, so its tasks are replaced sooner. Unlike in older clusters, volumes get homes,
+ * nodes clean up, and rebalancing is automatic.
  * Source: swarmkit manager/state/raft DefaultRaftConfig, ca/certificates.go.
  */
 export const DEFAULT_CLUSTER_SPEC: ClusterSpec = makeClusterSpec({
   annotations: makeAnnotations({
     name: "default",
-    labels: { [LABELS.volumes.key]: "home", [LABELS.cleanup.key]: "on" },
+    labels: {
+      [LABELS.volumes.key]: "home",
+      [LABELS.cleanup.key]: "on",
+      [LABELS.rebalance.key]: "auto",
+    },
   }),
   orchestration: makeOrchestrationConfig({ taskHistoryRetentionLimit: 5 }),
   raft: makeRaftConfig({

@@ -1,9 +1,18 @@
-import type { Problem } from "../../../model/board/messages.ts";
+import type { Problem, BoardService } from "../../../model/board/messages.ts";
 import { capitalized } from "../../../model/board/text.ts";
 import type { Service } from "../../../model/generated/types.ts";
 import { replicaRangeOf } from "../../../model/labels/autoscaling.ts";
 import type { Situation } from "../situation.ts";
-import { recentFailures } from "../../orchestrator/moves/rebalance.ts";
+import {
+  recentFailures,
+  findObstacle,
+  lacksRebalanceMode,
+} from "../../orchestrator/moves/rebalance.ts";
+import { acceptsNewTasks } from "../../orchestrator/modes/global.ts";
+import { nodeName } from "../../orchestrator/explain/cluster-view.ts";
+import { satisfiesAll } from "../../../model/constraint.ts";
+import { constraintsOf } from "../../../model/task/requirements.ts";
+import { TURN_ON_REBALANCING } from "../../../model/labels/rows/balancing.ts";
 
 /** Reports what keeps the autoscaler from following the load. */
 export function scalingProblems(
@@ -25,6 +34,33 @@ export function scalingProblems(
   const command = `skein service update --autoscale ${range.min}..${2 * range.max} ${name}`;
   return [
     { ...problem, title: `${name} is at its maximum`, advice: "To allow more replicas:", command },
+  ];
+}
+
+/** Reports replicas that share a node only because nobody has turned automatic rebalancing on. */
+export function sharedNodeProblems(
+  { tx, projection }: Situation,
+  service: Service,
+  row: BoardService,
+): readonly Problem[] {
+  const nodeId = row.running > 1 ? projection.onlyNodeOf(row.id) : undefined;
+  if (nodeId === undefined || !lacksRebalanceMode(tx, service)) return [];
+  const constraints = constraintsOf(service.spec.task);
+  const other = tx.nodes
+    .all()
+    .find((node) => node.id !== nodeId && acceptsNewTasks(node) && satisfiesAll(node, constraints));
+  if (!other || findObstacle(tx, service)) return [];
+  const name = nodeName(tx, nodeId);
+  return [
+    {
+      key: `shared-node/${row.id}`,
+      tone: "waiting",
+      title: `All replicas of ${row.name} run on ${name}`,
+      detail: `If ${name} fails, none is left. This cluster does not move tasks to a node that has joined or returned, such as ${nodeName(tx, other.id)}.`,
+      serviceId: row.id,
+      advice: "To spread them, now and after every outage:",
+      command: TURN_ON_REBALANCING,
+    },
   ];
 }
 

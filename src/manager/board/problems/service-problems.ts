@@ -22,7 +22,7 @@ import { failuresOf, hasFailed } from "../tiles.ts";
 import { volumeCopyProblems } from "./volume-problems.ts";
 import { leaseProblems, rollback, unmatchedProblems, waitingProblems } from "./waiting-problems.ts";
 import { imageProblems } from "./image-problems.ts";
-import { scalingProblems } from "./balancing-problems.ts";
+import { scalingProblems, sharedNodeProblems } from "./balancing-problems.ts";
 import { isScheduledJob } from "../../../model/task/service-mode.ts";
 import { jobProblems } from "./job-problems.ts";
 import { canaryPhaseOf } from "../../orchestrator/update/canary-specs.ts";
@@ -67,7 +67,11 @@ export function serviceProblems(situation: Situation, row: BoardService): readon
   ];
   return problems.length > 0
     ? problems
-    : [...emptySlots(service, row), ...slowStarts(situation, row)];
+    : [
+        ...emptySlots(service, row),
+        ...slowStarts(situation, row),
+        ...sharedNodeProblems(situation, service, row),
+      ];
 }
 
 /** Failing tasks and the update that they paused are one problem. */

@@ -63,6 +63,12 @@ export function rebalanceModeOf(view: ClusterView, { spec }: Service): "auto" | 
   return LABELS.rebalance.find(spec.annotations.labels) ?? LABELS.rebalance.read(clusterLabels);
 }
 
+/** True if nobody has chosen a mode for the service, as in a cluster from before it was automatic. */
+export function lacksRebalanceMode(view: ClusterView, { spec }: Service): boolean {
+  const labels = [spec.annotations.labels, view.clusters.all()[0]?.spec.annotations.labels];
+  return labels.every((each) => LABELS.rebalance.find(each) === undefined);
+}
+
 function settingObstacle(view: ClusterView, service: Service): string | undefined {
   const { spec } = service;
   const { labels } = spec.annotations;
@@ -72,7 +78,10 @@ function settingObstacle(view: ClusterView, service: Service): string | undefine
   if ((LABELS.placement.find(labels) ?? LABELS.placement.read(clusterLabels)) === "binpack") {
     return "its placement is binpack";
   }
-  const hasStorage = spec.task.container?.mounts.some(({ type }) => type !== Mount_Type.TMPFS);
+  // A read-only volume would be empty on another node. A missing path only makes the move fail.
+  const hasStorage = spec.task.container?.mounts.some(({ type, readonly }) =>
+    type === Mount_Type.BIND ? !readonly : type !== Mount_Type.TMPFS,
+  );
   const hasHostPort = spec.endpoint?.ports.some(
     ({ publishMode }) => publishMode === PortConfig_PublishMode.HOST,
   );

@@ -12,6 +12,8 @@ function clusterSetting(title: string, flag: string, example: LabelOption["examp
   return { ...setting(title, flag, example), option: { flag, example } };
 }
 
+export const TURN_ON_REBALANCING = "skein swarm update --rebalance auto";
+
 /** The rows of `LABELS` for autoscaling and rebalancing. */
 export const BALANCING_LABELS = {
   scale: label({
@@ -69,7 +71,7 @@ export const BALANCING_LABELS = {
     type: choice("auto", "manual", "off"),
     default: "manual",
     description:
-      "When tasks move to emptier nodes: also after a node joins or returns, only with `skein rebalance`, or never",
+      "When tasks move to emptier nodes: also after a node joins or returns, as in new swarms, only with `skein rebalance`, or never",
     setting: {
       ...setting("Rebalancing", "rebalance", ["auto", "Fill a node again after it returns"]),
       since: "0.2.0",

@@ -86,6 +86,25 @@ test.serial("rebalancer: volumes, host ports and single replicas need permission
   t.is(allowed.tasksPerNode()[2], 2);
 });
 
+test.serial(
+  "rebalancer: a read-only path lets a task move, and a read-only volume does not",
+  async (t) => {
+    const reading = (id: string, type: model.Mount_Type): model.Service => {
+      const mounts = [model.makeMount({ type, source: id, target: "/in", readonly: true })];
+      const container = { ...WITH_VOLUME, mounts };
+      return webService(3, { id, spec: { task: appTask({ container }) } });
+    };
+    const { BIND, VOLUME } = model.Mount_Type;
+    const cluster = await afterReturn(reading("path", BIND), reading("volume", VOLUME));
+
+    await cluster.rebalance();
+
+    const isOnThird = (id: string): boolean =>
+      cluster.running(id).some(({ nodeId }) => nodeId === "n3");
+    t.deepEqual(["path", "volume"].map(isOnThird), [true, false]);
+  },
+);
+
 test.serial("rebalancer: a flapping node gets tasks after 10 steady minutes", async (t) => {
   const cluster = await afterReturn(labelled(webService(6), AUTO));
   for (const upMs of [10_000, 5 * MINUTE, 9 * MINUTE]) {

@@ -16,6 +16,7 @@ import type { CheckedStack } from "../stack/check-stack.ts";
 import { planService, type SpecInputs } from "../stack/service-change.ts";
 import { StackObserver } from "./stack-observer.ts";
 import { reportRoutes } from "./report-routes.ts";
+import { reportSharedNodes } from "./report-shared-nodes.ts";
 
 export interface UpRequest
   extends Pick<CheckedStack, "removed">, Pick<Deployment, "timeout" | "isRelease"> {
@@ -69,7 +70,9 @@ export async function executeUp(
   const inherited = inheritedServices(project.name, plan, [...services.keys()]);
   const release = { commit, restored: 0, inherited, dependencies: allDependencies(services) };
   await deployRelease(context, held, { ...request, ...release, observer, plan, prepare });
-  if (request.isRelease !== false) await reportRoutes(context, plan.steps);
+  if (request.isRelease === false) return;
+  await reportRoutes(context, plan.steps);
+  await reportSharedNodes(context, observer);
 }
 
 export function allDependencies(services: Services): readonly ReleaseDependency[] {

@@ -33,6 +33,12 @@ export class StackObserver {
     return (await this.#poll()).byName;
   }
 
+  /** Returns what the last poll has seen. */
+  async latest(): Promise<{ services: readonly Observation[]; nodes: readonly Node[] }> {
+    const { byName, nodes } = await (this.#latest ?? this.#poll());
+    return { services: [...byName.values()], nodes };
+  }
+
   /** Returns a newer observation than the last one of this service. */
   async next(name: string, mustBeNew = false): Promise<Observation> {
     if (mustBeNew) this.changed(name);
