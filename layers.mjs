@@ -1,4 +1,4 @@
-// Import rules. Read by .dependency-cruiser.mjs, eslint.config.js and test/tidy.test.ts.
+// Import rules. Read by .dependency-cruiser.mjs, tools/lint-rules.mjs and test/tidy.test.ts.
 // Adding an edge is an architectural change: it needs a sentence in the commit body.
 
 const features = (...names) => names.map((name) => `features/${name}`);

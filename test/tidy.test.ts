@@ -123,7 +123,7 @@ test("tidy: there are no skipped or exclusive tests, suppressed checks or to-do 
     ".on" + "ly(",
     "test.sk" + "ip",
     "serial.sk" + "ip",
-    "eslint-" + "disable",
+    "lint-" + "disable",
     "@ts-" + "ignore",
   ];
   // Only these helpers may skip tests. They add the missing requirement to the title.

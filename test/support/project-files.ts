@@ -3,7 +3,7 @@ import { existsSync, readdirSync } from "node:fs";
 import { join } from "node:path";
 
 /** The entries of .gitignore, and git's own folder. */
-const IGNORED = /^(\.git|node_modules|build|dist|\.eslintcache|.*\.log)$/;
+const IGNORED = /^(\.git|node_modules|build|dist|.*\.log)$/;
 
 /**
  * Lists the project's files, including new ones. Reads the folders in a source archive, and if git

@@ -10,7 +10,7 @@ const STATIC = [
   check("types of the pure layers", "tsc -p tsconfig.pure.json"),
   check("types of the board", "tsc -p src/board"),
 ];
-const STYLE = [check("lint", "eslint ."), check("format", "prettier --check --log-level warn .")];
+const STYLE = [check("lint", "oxlint"), check("format", "prettier --check --log-level warn .")];
 
 /** A test file's first lines may state its load. Most end-to-end tests mainly wait. */
 const LOAD = /^\/\/ Load: (busy|alone)\b/m;

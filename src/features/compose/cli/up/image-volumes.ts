@@ -48,7 +48,7 @@ export function deployedPaths(
 ): readonly string[] {
   const current = existing.find((each) => composeNameOf(stack, each) === key);
   return (current?.Spec.TaskTemplate.ContainerSpec?.Mounts ?? []).flatMap(
-    ({ Source: source, Target: target = "" }) =>
+    ({ Source: source, Target: target }) =>
       source === anonymousVolumeName(stack, key, target) ? target : [],
   );
 }
