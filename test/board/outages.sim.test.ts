@@ -1,6 +1,7 @@
 import test from "ava";
 import {
   Mount_Type,
+  NodeStatus_State,
   TaskState,
   makeAnnotations,
   makeContainerSpec,
@@ -100,6 +101,24 @@ test.serial("board: a node that reported a disk failure is not called silent", a
   t.like(await scene.problems(), [
     { detail: "Its last report: disk failure: full.", command: "skein doctor" },
   ]);
+});
+
+test.serial("board: a database on a full disk still serves, and the cure is space", async (t) => {
+  const [scene] = await withDatabase(["node.id==n2"]);
+  const message = "disk failure: No space left on device";
+  const engine = makeEngineDescription({ labels: { [LABELS.engineMissing.key]: message } });
+  await scene.setNode("n2", (old) => ({
+    ...old,
+    description: { ...old.description!, engine },
+    status: { ...old.status, state: NodeStatus_State.DOWN, message },
+  }));
+  const problems = await scene.problems();
+
+  t.deepEqual(problems.map(({ title }) => title).sort(), [
+    "db depends on the disk of host-n2",
+    "host-n2 cannot write to its state directory",
+  ]);
+  for (const { advice } of problems) t.regex(advice!, /^Free space on host-n2/);
 });
 
 const POWER_CUT = "task: non-zero exit (255)";

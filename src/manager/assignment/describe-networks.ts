@@ -38,7 +38,7 @@ import {
   requestedPort,
 } from "../../model/labels/restricted-ports.ts";
 import { isOfProject, stableHostnameOf } from "../../model/task/project-habits.ts";
-import { hasStopped, isShutDown } from "../../model/status/stored-texts.ts";
+import { hasStopped, isShutDown, servesWithFailedDisk } from "../../model/status/stored-texts.ts";
 
 // Converts store objects to the overlay entries sent to nodes. Each `describe…` function returns
 // undefined if its entry does not exist.
@@ -59,6 +59,12 @@ export function isServing(task: Task | undefined): boolean {
 /** The desired state of a job's running task is COMPLETE. */
 export function isStopping(task: Task | undefined): boolean {
   return task !== undefined && task.desiredState > TaskState.COMPLETE;
+}
+
+/** True if the node's tasks may get traffic. */
+export function isRoutable(node: Node | undefined): boolean {
+  if (!node) return false;
+  return node.status.state !== NodeStatus_State.DOWN || servesWithFailedDisk(node.status);
 }
 
 export function describeNetwork(
@@ -115,7 +121,7 @@ export function describeEndpoint(
   const attachment = task.networks.find(({ network }) => network.id === networkId);
   const node = tx.nodes.get(task.nodeId);
   if (!attachment || attachment.addresses.length === 0) return undefined;
-  const down = !node || node.status.state === NodeStatus_State.DOWN;
+  const down = !isRoutable(node);
   const subnet = hasFeature(node, FEATURES.meshIpv6)
     ? derivedSubnetOf(attachment.network.driverState)
     : undefined;

@@ -3,7 +3,7 @@ import { dataPathAddressOf } from "../../model/labels/data-path.ts";
 import { wireGuardKeyOf } from "../../model/node/wireguard-keys.ts";
 import { isIngress, needsIngress, networksOf } from "../allocator/attachments.ts";
 import type { Change, ReadTx } from "../store/store.ts";
-import { isOnNetwork, isServing, isStopping } from "./describe-networks.ts";
+import { isOnNetwork, isRoutable, isServing, isStopping } from "./describe-networks.ts";
 import { FEATURES, hasFeature } from "../../model/node/features.ts";
 
 export type EntryKind = "network" | "peer" | "endpoint" | "service";
@@ -98,7 +98,8 @@ export class NetworkUsage {
     const addressChanged =
       dataPathAddressOf(before) !== dataPathAddressOf(after) ||
       hasFeature(before, FEATURES.meshIpv6) !== hasFeature(after, FEATURES.meshIpv6);
-    const stateChanged = before?.status.state !== after?.status.state;
+    const stateChanged =
+      before?.status.state !== after?.status.state || isRoutable(before) !== isRoutable(after);
     const rekeyed = wireGuardKeyOf(before) !== wireGuardKeyOf(after);
     const changed = addressChanged || rekeyed || before?.attachments !== after?.attachments;
     const all = changed ? [...new Set([...left, ...joined])] : [];

@@ -1,5 +1,6 @@
 import { NodeStatus_State, type Node, type WeightedPeer } from "../../model/generated/types.ts";
 import { timestampMs } from "../../model/time.ts";
+import { servesWithFailedDisk } from "../../model/status/stored-texts.ts";
 import { LABELS } from "../../model/labels/table.ts";
 import { TASKS_PER_TURN, forEachInTurns } from "../../system/async/pacing.ts";
 import { runConcurrently } from "../../system/async/run-concurrently.ts";
@@ -135,7 +136,9 @@ export class FailureDetector {
     // The time is not recorded, so use the node's last update as an upper bound.
     const wallMs = this.#deps.clock.wallMs();
     const agoMs = Math.max(0, wallMs - (timestampMs(node.meta.updatedAt) || wallMs));
-    const downForMs = node.status.state === DOWN.state ? agoMs : undefined;
+    // A node that serves with a failed disk must register like any other to keep its traffic.
+    const isSilent = node.status.state === DOWN.state && !servesWithFailedDisk(node.status);
+    const downForMs = isSilent ? agoMs : undefined;
     this.#apply(nodeId, { kind: "inherited", node, downForMs });
   }
 

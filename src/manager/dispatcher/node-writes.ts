@@ -5,6 +5,7 @@ import type { Node, NodeDescription, NodeStatus, Task } from "../../model/genera
 import { RELEASE_FEATURES, FEATURES, hasFeature } from "../../model/node/features.ts";
 import { timestampOf } from "../../model/time.ts";
 import { wireGuardKeyOf } from "../../model/node/wireguard-keys.ts";
+import { servesWithFailedDisk } from "../../model/status/stored-texts.ts";
 import { LABELS } from "../../model/labels/table.ts";
 import { displayName } from "../../model/node/node-name.ts";
 import type { ReadTx, Store } from "../store/store.ts";
@@ -119,12 +120,14 @@ export async function writeState(
       (tx) => {
         for (const nodeId of chunk) {
           const node = tx.nodes.get(nodeId);
-          if (node === undefined || !stillApplies(nodeId) || node.status.state === status.state)
-            continue;
-          tx.update("node", {
-            ...node,
-            status: { ...node.status, ...status },
-          });
+          if (node === undefined || !stillApplies(nodeId)) continue;
+          // Such a node is down already, but gets traffic until its message changes.
+          const hasServed = servesWithFailedDisk(node.status);
+          if (node.status.state === status.state && !hasServed) continue;
+          const message = hasServed
+            ? `${status.message}, after a ${node.status.message}`
+            : status.message;
+          tx.update("node", { ...node, status: { ...node.status, ...status, message } });
         }
       },
       { divisible: true },

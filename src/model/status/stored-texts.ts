@@ -14,6 +14,8 @@ export const NOT_HEALTHY_YET =
 export const CONTAINER_STOPPED = "its container has stopped";
 /** Status message of a down node that stops its own tasks, or has stopped them. */
 export const HOST_SHUTDOWN = "the host is shutting down or rebooting";
+/** Starts the fault of a node that cannot write to its state directory. */
+export const DISK_FAILURE = "disk failure: ";
 export const OUT_OF_MEMORY = "out of memory";
 export const PULL_FAILURE = "failure to pull the image on";
 /** Swarm's status message of an evicted task. Evictions do not count as failures. */
@@ -92,6 +94,10 @@ export const reportsEncryption = (detail: string): boolean => detail.endsWith(BY
 export const describesRestart = (cause = ""): boolean => /^task \S+ ended/.test(cause);
 export const hasStopped = ({ err }: TaskStatus): boolean => err === CONTAINER_STOPPED;
 export const isShutDown = (status?: NodeStatus): boolean => status?.message === HOST_SHUTDOWN;
+export const isDiskFailure = (fault = ""): boolean => fault.startsWith(DISK_FAILURE);
+/** True if the node is down only for its disk: its agent is connected, and its tasks keep running. */
+export const servesWithFailedDisk = (status?: NodeStatus): boolean =>
+  isDiskFailure(status?.message);
 export const wasEvicted = ({ message }: TaskStatus): boolean => message === ENFORCER_MESSAGE;
 export const awaitsAdoption = ({ message }: NodeStatus): boolean => message === AWAITING_ADOPTION;
 

@@ -1,6 +1,7 @@
 import type { NodeStatus } from "../../api/node-control.ts";
 import { InvariantError } from "../../base/assert.ts";
 import { OperationalError, errorCodeOf, messageOf } from "../../base/errors.ts";
+import { DISK_FAILURE } from "../../model/status/stored-texts.ts";
 import { Condition } from "../../system/async/condition.ts";
 import { RetryTimer } from "../../system/async/retry-timer.ts";
 import { SerialQueue } from "../../system/async/serial-queue.ts";
@@ -138,13 +139,15 @@ export class Supervisor {
 
   /** See `NodeControl.attachmentsReady`. */
   async attachmentsReady(signal: AbortSignal): Promise<void> {
-    if (!(await this.#within(READY_TIMEOUT_MS, () => !isAgentStarting(this.#phase), signal)))
+    const timeout = { clock: this.#deps.clock, ms: READY_TIMEOUT_MS };
+    if (!(await this.#progress.within(() => !isAgentStarting(this.#phase), signal, timeout)))
       throw new OperationalError("unavailable", "This node's agent is still starting: try again");
   }
 
   /** Waits briefly for the first session, which gives the managers this node's host name. */
   async registered(signal: AbortSignal): Promise<void> {
-    await this.#within(FIRST_SESSION_MS, () => this.running?.member.hasSession !== false, signal);
+    const timeout = { clock: this.#deps.clock, ms: FIRST_SESSION_MS };
+    await this.#progress.within(() => this.running?.member.hasSession !== false, signal, timeout);
   }
 
   /** Shuts down without leaving the swarm. Containers keep running. */
@@ -208,6 +211,9 @@ export class Supervisor {
       onCopy: () => {
         if (this.running === running) this.#becomeCopy(running.member.state, running);
       },
+      onDegraded: (error) => {
+        if (this.running === running) void this.#onFailure(running, error);
+      },
       onManager: (manager) => {
         this.#lastError = "";
         if (manager.status().members.length > 1) {
@@ -263,18 +269,6 @@ export class Supervisor {
 
   checkUnlocked(): void {
     if (this.#phase.kind === "locked") throw new OperationalError("unavailable", LOCKED);
-  }
-
-  /** Returns false after a timeout or an abort. */
-  async #within(timeoutMs: number, isDone: () => boolean, signal: AbortSignal): Promise<boolean> {
-    const { clock } = this.#deps;
-    const deadlineMs = clock.monotonicMs() + timeoutMs;
-    while (!isDone()) {
-      const ms = deadlineMs - clock.monotonicMs();
-      if (signal.aborted || ms <= 0) return false;
-      await this.#progress.wait(signal, { clock, ms });
-    }
-    return true;
   }
 
   async #leaveRunning(running: RunningMember, force: boolean): Promise<void> {
@@ -345,12 +339,21 @@ export class Supervisor {
   async #supervise(running: RunningMember): Promise<void> {
     const error = await running.ended;
     if (error === undefined) return;
+    running.member.diskFault = undefined; // No agent is left to keep running.
+    void this.#onFailure(running, error);
+    if (error instanceof StorageFailure)
+      await this.#faults.report(
+        running.member,
+        DISK_FAILURE + error.message,
+        this.#stopping.signal,
+      );
+  }
+
+  async #onFailure(running: RunningMember, error: unknown): Promise<void> {
     this.#phase = { kind: "failed", error: messageOf(error), running: this.running };
     this.#progress.changed();
     this.#deps.log.error("this node's membership failed", { error });
     if (!(error instanceof StorageFailure)) return;
-    const fault = `disk failure: ${error.message}`;
-    void this.#faults.report(running.member, fault, this.#stopping.signal);
     // An `init` or `join` in progress reports the failure and rolls back. No retry is needed then.
     await this.transitions.idle();
     if (this.running !== running) return;
@@ -363,6 +366,16 @@ export class Supervisor {
     if (this.#phase.kind !== "failed") return;
     if (this.#phase.state?.phase === "leaving") return this.#retryLeave(this.#phase.state);
     this.#lastError = this.#phase.error;
+    // A restart on a disk that is still full would end the agent, and with it the containers' DNS.
+    const isBlocked =
+      this.running?.member.diskFault !== undefined && !(await this.#deps.directory.canReopen());
+    if (this.#stopping.signal.aborted) return;
+    if (isBlocked) {
+      this.#deps.log.info("disk failure, retrying later", {
+        retryInMs: this.#retryTimer.schedule(),
+      });
+      return;
+    }
     await this.stopMember();
     await this.resume();
   }

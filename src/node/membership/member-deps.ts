@@ -8,6 +8,7 @@ import type { InitialObjects } from "../manager/initial-objects.ts";
 import type { Manager } from "../manager/manager.ts";
 import type { NodeState } from "../state/state-file.ts";
 import type { Channel } from "../../system/rpc.ts";
+import type { StorageFailure } from "../../system/storage/storage.ts";
 import type { RunManagerContext } from "./run-manager.ts";
 import type { BackupOrders } from "../../worker/agent/volumes/carry-out.ts";
 
@@ -29,6 +30,11 @@ export interface MemberDeps extends RunManagerContext {
   readonly onEarlierTasksRejected?: (() => void) | undefined;
   /** Called when the leader reports that another machine is this node. */
   readonly onCopy?: () => void;
+  /**
+   * Called at the first disk failure. The manager then stops, and the agent continues without its
+   * journal. Without this listener, the failure stops the member.
+   */
+  readonly onDegraded?: (error: StorageFailure) => void;
   /** Called whenever the manager starts. The returned function is called when it stops. */
   readonly onManager?: (manager: Manager) => () => void;
 }

@@ -59,6 +59,8 @@ export class Member implements ManagerHost {
   backupStatus: BackupStatus | undefined;
   /** True if the engine did not respond to the latest `describe` call. */
   isEngineMissing = false;
+  /** Set while the agent continues after a disk failure. The managers get it as the node's fault. */
+  diskFault: string | undefined;
   /** The cluster's `skein.cleanup`, as of the latest session. */
   cleansUp = false;
   disks: () => Promise<readonly Disk[]> = async () => [];

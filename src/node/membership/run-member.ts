@@ -1,10 +1,18 @@
 import { OperationalError } from "../../base/errors.ts";
-import { makeNodeTLSInfo, type NodeDescription } from "../../model/generated/types.ts";
+import {
+  makeEngineDescription,
+  makeNodeTLSInfo,
+  type NodeDescription,
+} from "../../model/generated/types.ts";
+import { LABELS } from "../../model/labels/table.ts";
+import { DISK_FAILURE } from "../../model/status/stored-texts.ts";
+import { forwardAbort } from "../../system/async/deadline.ts";
 import { runConcurrently } from "../../system/async/run-concurrently.ts";
 import type { Context } from "../../system/context.ts";
-import type { Storage } from "../../system/storage/storage.ts";
+import { StorageFailure, type Storage } from "../../system/storage/storage.ts";
 import type { AgentDeps } from "../../worker/agent/agent-deps.ts";
 import { runAgent } from "../../worker/agent/agent.ts";
+import { lossyStorage } from "./lossy-storage.ts";
 import type { MemberDeps } from "./member-deps.ts";
 import type { Member } from "./member.ts";
 import { runManager } from "./run-manager.ts";
@@ -13,7 +21,7 @@ const RETRY_MS = 5_000;
 
 /**
  * Runs the manager, certificate renewal and the agent side by side until `parent` aborts or one of
- * them fails. Containers keep running afterwards.
+ * them fails. Containers keep running afterwards. See `onDegraded` for disk failures.
  */
 export async function runMember(
   deps: MemberDeps,
@@ -22,13 +30,29 @@ export async function runMember(
   otherLoops: readonly ((signal: AbortSignal) => Promise<void>)[] = [],
 ): Promise<void> {
   const journal = await deps.directory.openTasks();
+  const writers = new AbortController();
+  const onFailure = (error: unknown): void => {
+    if (!(error instanceof StorageFailure) || !deps.onDegraded) throw error;
+    if (writers.signal.aborted) return;
+    writers.abort();
+    member.diskFault = `${DISK_FAILURE}${error.message}`;
+    member.descriptionChanged.set();
+    deps.onDegraded(error);
+  };
+  const storage = deps.onDegraded ? lossyStorage(journal, onFailure) : journal;
   const agent = (signal: AbortSignal): Promise<void> =>
-    runMemberAgent(deps, member, journal, signal);
+    runMemberAgent(deps, member, storage, signal);
+  const untilDiskFails =
+    (run: (signal: AbortSignal) => Promise<void>) =>
+    async (signal: AbortSignal): Promise<void> => {
+      const unlink = forwardAbort(signal, writers);
+      await run(writers.signal).catch(onFailure).finally(unlink);
+    };
   try {
     await runConcurrently(parent, [
-      (signal) => runManager(deps, member, signal),
+      untilDiskFails((signal) => runManager(deps, member, signal)),
       (signal) => member.renewer.run(signal),
-      (signal) => member.throwOnDiskFailure(signal),
+      untilDiskFails((signal) => member.throwOnDiskFailure(signal)),
       (signal) => keepAgentRunning(agent, deps, signal),
       ...otherLoops,
     ]);
@@ -101,11 +125,18 @@ async function describe(
   try {
     const description = await deps.describe(signal);
     member.isEngineMissing = false;
-    return withTlsInfo(member, description);
+    return withTlsInfo(member, withDiskFault(member, description));
   } catch (error) {
     member.isEngineMissing = deps.describeWithoutEngine !== undefined && !signal.aborted;
     throw error;
   }
+}
+
+/** Uses the label of a missing engine, so that a leader of any release assigns no more tasks. */
+function withDiskFault({ diskFault }: Member, description: NodeDescription): NodeDescription {
+  if (diskFault === undefined) return description;
+  const labels = { ...description.engine?.labels, [LABELS.engineMissing.key]: diskFault };
+  return { ...description, engine: makeEngineDescription({ ...description.engine, labels }) };
 }
 
 /** Adds the trusted root and the issuer, which the leader uses to track a root rotation. */

@@ -54,7 +54,7 @@ export interface RunningMember {
 
 export interface MemberListeners extends Pick<
   MemberDeps,
-  "onManager" | "onStatusChange" | "onCopy"
+  "onManager" | "onStatusChange" | "onCopy" | "onDegraded"
 > {
   /** See `AddressWatchDeps`. */
   readonly onAddressChange?: () => void;

@@ -22,6 +22,7 @@ import { DataKeys, RAFT_LOG, TASK_JOURNAL, type DataKeysOptions } from "./data-k
 import { openEncrypted, type EncryptedStore } from "./encrypted-store.ts";
 import { KeyVault } from "./key-vault.ts";
 import { LOG_KEYS, ReplacedLogs } from "./replaced-logs.ts";
+import { hasRoomToReopen } from "./room.ts";
 import { formatNodeState, parseNodeState, type NodeState } from "./state-file.ts";
 import { BlobDirectory } from "../../system/real/blob-directory.ts";
 import type { BlobFiles } from "../../system/storage/blob-files.ts";
@@ -357,6 +358,10 @@ export class StateDirectory {
     });
     this.#tasks = await openEncrypted(storage, options);
     return this.#tasks.storage;
+  }
+
+  canReopen(): Promise<boolean> {
+    return hasRoomToReopen(this.path, [RAFT, TASKS]);
   }
 
   async #keysOptions(name: typeof LOG_KEYS | typeof TASK_KEYS): Promise<DataKeysOptions> {

@@ -44,6 +44,21 @@ export class Condition {
     });
   }
 
+  /** Waits until `predicate` is true. Returns false after a timeout or an abort. */
+  async within(
+    predicate: () => boolean,
+    signal: AbortSignal,
+    { clock, ms }: WaitTimeout,
+  ): Promise<boolean> {
+    const deadlineMs = clock.monotonicMs() + ms;
+    while (!predicate()) {
+      const leftMs = deadlineMs - clock.monotonicMs();
+      if (signal.aborted || leftMs <= 0) return false;
+      await this.wait(signal, { clock, ms: leftMs });
+    }
+    return true;
+  }
+
   /** Marks the state as final: from now on, `until` rejects with `error` instead of waiting. */
   fail(error: Error): void {
     this.#failure = error;

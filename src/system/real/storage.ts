@@ -201,7 +201,7 @@ function diskFailure(
   }
   const isFull = /no space left|file too large|quota exceeded/i.test(reason);
   const remedy = isFull
-    ? ". Free some space and start again: nothing that was acknowledged is lost"
+    ? ". Free some space: the node then resumes, and nothing that was acknowledged is lost"
     : ". Check the disk, then start again";
   const text = `Cannot ${operation} the database ${directory}: ${reason}${remedy}`;
   return new StorageFailure("unavailable", text, { cause });

@@ -14,7 +14,8 @@ import {
 import { Simulation } from "../../simulator/simulation.ts";
 import { LocalStore } from "../../support/local-store.ts";
 
-type Step = keyof typeof NodeStatus_State | `desired ${"COMPLETE" | "SHUTDOWN" | "REMOVE"}`;
+type Step =
+  keyof typeof NodeStatus_State | "FULL_DISK" | `desired ${"COMPLETE" | "SHUTDOWN" | "REMOVE"}`;
 
 /** Returns the state of a task's endpoint, as nodes know it after each step. */
 async function statesAfter(
@@ -46,7 +47,11 @@ async function statesAfter(
   for (const step of steps) {
     const [nodeState, desired] = step.split(" ") as [keyof typeof NodeStatus_State, "SHUTDOWN"?];
     await store.write((tx) => {
-      const status = makeNodeStatus({ state: NodeStatus_State[nodeState] });
+      const status = makeNodeStatus(
+        step === "FULL_DISK"
+          ? { state: NodeStatus_State.DOWN, message: "disk failure: full" }
+          : { state: NodeStatus_State[nodeState] },
+      );
       if (desired)
         tx.update("task", { ...tx.tasks.get("task")!, desiredState: TaskState[desired] });
       else tx.update("node", { ...tx.nodes.get("node")!, status });
@@ -60,6 +65,18 @@ test.serial("endpoints: a task on a down node is withdrawn until the node return
   for (const first of ["UNKNOWN", "desired COMPLETE"] as const)
     t.deepEqual(await statesAfter([first, "DOWN", "READY"]), ["serving", "withdrawn", "serving"]);
 });
+
+test.serial(
+  "endpoints: a task on a full disk serves until it must stop or its node is silent",
+  async (t) => {
+    t.deepEqual(await statesAfter(["FULL_DISK", "DOWN", "FULL_DISK", "desired SHUTDOWN"]), [
+      "serving",
+      "withdrawn",
+      "serving",
+      "withdrawn",
+    ]);
+  },
+);
 
 test.serial("endpoints: a task that must stop while its node is down is given up", async (t) => {
   for (const state of [TaskState.RUNNING, TaskState.STARTING])

@@ -2,6 +2,7 @@ import test from "ava";
 import { makeEngineDescription, makeNodeDescription } from "../../../src/model/generated/types.ts";
 import { FEATURES, featureLabels } from "../../../src/model/node/features.ts";
 import { LABELS } from "../../../src/model/labels/table.ts";
+import { isRoutable } from "../../../src/manager/assignment/describe-networks.ts";
 import { Scene } from "./scene.ts";
 
 test.serial("dispatcher: the log quotes the disk failure that a down node reported", async (t) => {
@@ -50,3 +51,24 @@ test.serial(
     t.deepEqual(await labelsAfter(fault), { ...ofHost, ...fault });
   },
 );
+
+for (const when of ["under the same leader", "during an election"]) {
+  test.serial(`dispatcher: a node with a full disk that dies ${when} stops serving`, async (t) => {
+    const scene = await Scene.begin();
+    await scene.addNode("n1");
+    scene.lead();
+    const agent = scene.worker("n1");
+    const engine = makeEngineDescription({
+      labels: { [LABELS.engineMissing.key]: "disk failure: full" },
+    });
+    await agent.register(makeNodeDescription({ engine }));
+    t.true(isRoutable(scene.node("n1")));
+
+    if (when === "during an election") await scene.stepDown();
+    agent.disconnect();
+    if (when === "during an election") scene.lead();
+    await scene.sim.runUntil(() => !isRoutable(scene.node("n1")), 120_000, "the withdrawal");
+
+    t.regex(scene.node("n1").status.message, /^heartbeat failure/);
+  });
+}

@@ -11,8 +11,8 @@ import { isLow, type Situation } from "../situation.ts";
 import { featureConflicts } from "../../../model/node/feature-gate.ts";
 import { LABELS } from "../../../model/labels/table.ts";
 import { isHeld } from "../../../model/node/hold.ts";
-import { isShutDown } from "../../../model/status/stored-texts.ts";
-import { diskProblems } from "./disk-problems.ts";
+import { isShutDown, servesWithFailedDisk } from "../../../model/status/stored-texts.ts";
+import { diskProblems, repairDisk } from "./disk-problems.ts";
 import { PLAIN_OVERLAYS_RISK, exposedNodes } from "../../../model/labels/encryption.ts";
 
 export const NO_LEADER_KEY = "no-leader";
@@ -68,7 +68,7 @@ function addressProblem(
   };
 }
 
-/** A restart does not help the managers in `movedIds`. */
+/** A restart does not help the managers in `movedIds`, or those with a failed disk. */
 function spareProblems(
   { tx }: Situation,
   managers: readonly BoardManager[],
@@ -94,10 +94,12 @@ function spareProblems(
   }
   const names = nodeIds.map((id) => nodeName(tx, id)).join(", ");
   const detail = `${names} cannot be reached. After one more failure, no task could be started or moved.`;
-  if (nodeIds.every((id) => movedIds.includes(id))) return [{ ...problem, detail, nodeIds }];
-  return [
-    { ...problem, detail, nodeIds, advice: `On ${names}:`, command: "systemctl restart skeind" },
-  ];
+  const silent = nodeIds
+    .filter((id) => !movedIds.includes(id) && !servesWithFailedDisk(tx.nodes.get(id)?.status))
+    .map((id) => nodeName(tx, id));
+  if (silent.length === 0) return [{ ...problem, detail, nodeIds }];
+  const advice = `On ${silent.join(", ")}:`;
+  return [{ ...problem, detail, nodeIds, advice, command: "systemctl restart skeind" }];
 }
 
 export function nodeProblems(situation: Situation, node: BoardNode): readonly Problem[] {
@@ -172,6 +174,11 @@ function downProblem(
   } as const;
   const fault = LABELS.engineMissing.read(tx.nodes.get(id)?.description?.engine?.labels);
   const isPlanned = isShutDown(tx.nodes.get(id)?.status);
+  if (fault !== undefined && servesWithFailedDisk(tx.nodes.get(id)?.status)) {
+    const title = `${name} cannot write to its state directory`;
+    const detail = `It counts as down, but its tasks keep their traffic until they are replaced. It reports a ${fault}.${targets.length > 0 ? moved : ""}`;
+    return { ...problem, title, detail, ...repairDisk(name) };
+  }
   if (fault !== undefined && !isPlanned) {
     const detail = `Its last report: ${fault}.${targets.length > 0 ? moved : ""}`;
     return { ...problem, detail, advice: `On ${name}:`, command: "skein doctor" };

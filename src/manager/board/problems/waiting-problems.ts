@@ -143,7 +143,7 @@ function awaitedNode(situation: Situation, spec: TaskSpec): Remedy | undefined {
   const nodes = eligibleNodes(situation, spec);
   const [first] = nodes;
   return first && nodes.every(({ state }) => state === "down")
-    ? recoverNode(first.name)
+    ? recoverNode(situation, first.id)
     : undefined;
 }
 
