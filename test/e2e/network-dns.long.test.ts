@@ -162,7 +162,13 @@ async function checkWithoutLeader(
 ): Promise<void> {
   const [first, second] = [cluster.daemon(1), cluster.daemon(2)];
   const vip = await virtualIp(cluster, "app", "back");
+  const nodeId = await second.must("info", "--format", "{{.Swarm.NodeID}}");
   await Promise.all([first.kill(), second.kill()]);
+  await second.start();
+  await far.untilResolved("app", vip);
+
+  await second.kill();
+  await second.host.exec(["rm", `/run/skein-tasks/${nodeId}.overlays`]);
   await second.start();
   await far.untilResolved("outside.test", ANSWERS.resolver);
   t.is(await far.lookup("far-1 app"), `${await far.endpoint("back")}\nESERVFAIL`);

@@ -2788,6 +2788,24 @@ export function makeOverlayChange(fields: Partial<OverlayChange> = {}): OverlayC
   };
 }
 
+export interface OverlayRecord {
+  readonly changes: readonly OverlayChange[];
+  readonly nodeAddress: string;
+  readonly excludedNodeIds: readonly string[];
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a OverlayRecord. Omitted fields are absent or zero. */
+export function makeOverlayRecord(fields: Partial<OverlayRecord> = {}): OverlayRecord {
+  return {
+    changes: NOTHING,
+    nodeAddress: "",
+    excludedNodeIds: NOTHING,
+    ...fields,
+  };
+}
+
 export interface OverlayCheck {
   readonly id: string;
   readonly networkId: string;

@@ -8,6 +8,7 @@ import type { DaemonOptions } from "../config/daemon-options.ts";
 import { TasksRunningError, checkTasksStopped, clearTasks } from "../membership/leave.ts";
 import type { EngineKind } from "./engine-kind.ts";
 import { releaseClaim } from "./former-identities.ts";
+import { overlayFileOf } from "./overlay-file.ts";
 
 interface Deps extends Context {
   readonly options: DaemonOptions;
@@ -23,6 +24,7 @@ const NETWORKS_MS = 60_000;
 /** Removes the containers, files, networks and rules of a node id. Volumes stay. */
 export async function clearEngine(nodeId: string, deps: Deps, signal: AbortSignal): Promise<void> {
   const { clock, engineKind, networkLack, options } = deps;
+  overlayFileOf(options, nodeId).remove();
   const engine = openEngine(engineKind, nodeId, options, deps);
   const host =
     networkLack === undefined

@@ -76,6 +76,7 @@ export function openNetworks(
     readonly nodeId: string;
     readonly nodeAddress: () => string | undefined;
     readonly former?: NodeNetworksDeps["former"];
+    readonly overlayLog?: NodeNetworksDeps["overlayLog"];
   },
 ): HostNetworks | undefined {
   if (!(engine instanceof DockerEngine)) return undefined;

@@ -13,6 +13,7 @@ import { openContainers } from "../engine/container-access.ts";
 import { describeNode, describeWithoutEngine, openEngine } from "../engine/engine-choice.ts";
 import type { EngineKind } from "../engine/engine-kind.ts";
 import { openNetworks, type HostNetworks } from "../engine/host-networks.ts";
+import { overlayFileOf } from "../engine/overlay-file.ts";
 import { PULLED_IMAGES, type StateDirectory } from "../state/state-directory.ts";
 import type { NodeState } from "../state/state-file.ts";
 import { reportUsage, type UsageDeps } from "../../worker/usage/report-usage.ts";
@@ -68,7 +69,6 @@ export function startMember(
 ): RunningMember {
   const { options, engineKind, networkLack } = deps;
   const { nodeId, dataPath } = memberOptions.state;
-  const nodeAddress = isBehindNat(dataPath) ? () => undefined : () => member.address;
   const { engine, images, cleanup } = openMemberEngine(
     deps,
     nodeId,
@@ -76,9 +76,13 @@ export function startMember(
     async (containerId, signal) => hostNetworks?.networks.started(containerId, signal),
   );
   const former = openFormerIdentities(deps, nodeId);
-  const networkDeps = { ...deps, nodeId, nodeAddress, former };
-  const hostNetworks: HostNetworks | undefined =
-    networkLack === undefined ? openNetworks(engine, networkDeps) : undefined;
+  const hostNetworks: HostNetworks | undefined = openMemberNetworks(
+    deps,
+    engine,
+    memberOptions.state,
+    () => member,
+    former,
+  );
   const containers = openContainers(engineKind, options, deps);
   const memberDeps: MemberDeps = {
     ...deps,
@@ -120,6 +124,23 @@ export function startMember(
     }
   };
   return { member, engine, hostNetworks, images, cleanup, controller, ended: run() };
+}
+
+function openMemberNetworks(
+  deps: DaemonDeps,
+  engine: Engine,
+  { nodeId, dataPath }: NodeState,
+  member: () => Member,
+  former: FormerIdentities | undefined,
+): HostNetworks | undefined {
+  if (deps.networkLack !== undefined) return undefined;
+  return openNetworks(engine, {
+    ...deps,
+    nodeId,
+    former,
+    nodeAddress: isBehindNat(dataPath) ? () => undefined : () => member().address,
+    overlayLog: overlayFileOf(deps.options, nodeId),
+  });
 }
 
 function engineFallback(deps: DaemonDeps): Pick<MemberDeps, "describeWithoutEngine"> {

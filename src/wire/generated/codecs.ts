@@ -9171,6 +9171,64 @@ export function readOverlayChange(r: Reader, end: number, depth: number): model.
 
 export const OverlayChangeCodec: Codec<model.OverlayChange> = rt.codec("OverlayChange", writeOverlayChange, readOverlayChange);
 
+export function writeOverlayRecord(w: Writer, m: model.OverlayRecord): Writer {
+  for (const item of m.changes) {
+    w.uint32(10);
+    writeOverlayChange(w.fork(), item).ldelim();
+  }
+  if (m.nodeAddress !== "") {
+    w.uint32(18);
+    w.string(m.nodeAddress);
+  }
+  for (const item of m.excludedNodeIds) {
+    w.uint32(26);
+    w.string(item);
+  }
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readOverlayRecord(r: Reader, end: number, depth: number): model.OverlayRecord {
+  rt.checkDepth(depth);
+  let changes: model.OverlayRecord["changes"] = rt.NOTHING;
+  let nodeAddress: model.OverlayRecord["nodeAddress"] = "";
+  let excludedNodeIds: model.OverlayRecord["excludedNodeIds"] = rt.NOTHING;
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        rt.checkWire(tag, 2);
+        (changes = rt.grown(changes)).push(readOverlayChange(r, rt.readEnd(r), depth + 1));
+        break;
+      }
+      case 2: {
+        rt.checkWire(tag, 2);
+        nodeAddress = r.string();
+        break;
+      }
+      case 3: {
+        rt.checkWire(tag, 2);
+        (excludedNodeIds = rt.grown(excludedNodeIds)).push(r.string());
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+    changes,
+    nodeAddress,
+    excludedNodeIds,
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const OverlayRecordCodec: Codec<model.OverlayRecord> = rt.codec("OverlayRecord", writeOverlayRecord, readOverlayRecord);
+
 export function writeOverlayCheck(w: Writer, m: model.OverlayCheck): Writer {
   if (m.id !== "") {
     w.uint32(10);

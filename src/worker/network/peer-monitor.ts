@@ -33,6 +33,8 @@ export class PeerMonitor {
   #hasLeader = true;
   #roundsWithLeader = 0;
   #isStale = true;
+  /** True from `resume` until the peers are known. */
+  #isResuming = false;
   #excluded: ReadonlySet<string> = new Set();
 
   constructor(deps: Deps) {
@@ -46,6 +48,14 @@ export class PeerMonitor {
   setHasLeader(hasLeader: boolean): void {
     this.#hasLeader = hasLeader;
     if (!hasLeader) this.#wake.set();
+  }
+
+  /** Continues with the results of an earlier daemon. Probing starts after the next `invalidate`. */
+  resume(excluded: ReadonlySet<string>): void {
+    this.#excluded = excluded;
+    this.#isResuming = true;
+    this.#isStale = false;
+    this.setHasLeader(false);
   }
 
   /** Call when the plan or the networks that are up may have changed. */
@@ -67,7 +77,8 @@ export class PeerMonitor {
   }
 
   async #round(signal: AbortSignal): Promise<void> {
-    if (this.#isStale) this.#health.setPeers(this.#peers());
+    if (this.#isStale) this.#health.setPeers(this.#peers(), this.#excluded);
+    this.#isResuming &&= !this.#isStale;
     this.#isStale = false;
     const probeAll = async (deadline: AbortSignal): Promise<void> => {
       setMaxListeners(0, deadline); // Each probe adds one.
@@ -75,7 +86,7 @@ export class PeerMonitor {
       await Promise.all([untilAborted(deadline), ...probes]);
     };
     await withDeadline(this.#deps.clock, ROUND_MS, signal, probeAll, STALL_TOLERANT);
-    if (signal.aborted) return;
+    if (signal.aborted || this.#isResuming) return;
     this.#roundsWithLeader = this.#hasLeader ? this.#roundsWithLeader + 1 : 0;
     const trustsLeader =
       this.#roundsWithLeader > TRUST_LEADER_AFTER_ROUNDS && !this.#health.hasAnswers;

@@ -145,6 +145,11 @@ export class OverlayPlan {
     return [...this.#mesh.values()];
   }
 
+  /** Returns a message that gives a new plan the same contents. */
+  snapshot(): OverlayChange {
+    return this.#tables.snapshot();
+  }
+
   apply(change: OverlayChange): PlanChange {
     const differences = this.#tables.apply(change);
     this.#index(differences);

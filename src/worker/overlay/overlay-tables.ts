@@ -1,11 +1,12 @@
 import { deepEqual } from "../../base/object/deep-equal.ts";
-import type {
-  OverlayChange,
-  OverlayEndpoint,
-  OverlayNetwork,
-  OverlayPeer,
-  OverlayPort,
-  OverlayService,
+import {
+  makeOverlayChange,
+  type OverlayChange,
+  type OverlayEndpoint,
+  type OverlayNetwork,
+  type OverlayPeer,
+  type OverlayPort,
+  type OverlayService,
 } from "../../model/generated/types.ts";
 
 /** `before` is undefined for a created object, and `after` for a removed one. */
@@ -47,6 +48,18 @@ export class OverlayTables {
   readonly endpoints = new Map<string, OverlayEndpoint>();
   readonly services = new Map<string, OverlayService>();
   version = 0;
+
+  /** Returns a message that fills empty tables alike. Its `ports` include the restricted ones. */
+  snapshot(): OverlayChange {
+    return makeOverlayChange({
+      version: this.version,
+      complete: true,
+      networks: [...this.networks.values()],
+      peers: [...this.peers.values()],
+      endpoints: [...this.endpoints.values()],
+      services: [...this.services.values()],
+    });
+  }
 
   apply(change: OverlayChange): Differences {
     const { complete } = change;

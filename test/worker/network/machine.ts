@@ -9,6 +9,7 @@ import {
 import type { OverlayChange } from "../../../src/model/generated/types.ts";
 import type { ProxiedPort } from "../../../src/worker/overlay/balancers.ts";
 import { NodeNetworks } from "../../../src/worker/network/sync/node-networks.ts";
+import type { OverlayLog } from "../../../src/worker/network/sync/node-networks-deps.ts";
 import { CONTAINER_TABLE, containerScript } from "../../../src/worker/overlay/container-rules.ts";
 import type { DnsListener } from "../../../src/worker/overlay/dns/dns-redirect.ts";
 import { tableScript } from "../../../src/worker/overlay/firewall/table-script.ts";
@@ -35,6 +36,10 @@ export class Machine {
   served: readonly string[] = [];
   /** Takes effect at the next start. */
   dnsListeners: (() => readonly DnsListener[]) | undefined;
+  /** Takes effect at the next start. */
+  overlayLog: OverlayLog | undefined;
+  /** Undefined stands for a daemon that has had no session. */
+  nodeAddress: string | undefined = "192.0.2.1";
   managers: readonly string[] = ["192.0.2.9:2377"];
   #controller = new AbortController();
   #running: Promise<void>;
@@ -55,7 +60,8 @@ export class Machine {
       entropy: process.entropy,
       log: process.log,
       nodeId: LOCAL_NODE,
-      nodeAddress: () => "192.0.2.1",
+      nodeAddress: () => this.nodeAddress,
+      overlayLog: this.overlayLog,
       hasIpv6: () => this.hasIpv6,
       onNetworks: async (up) => {
         this.served = up.flatMap(({ gateways }) => gateways);

@@ -1,3 +1,4 @@
+import type { OverlayRecord } from "../../../model/generated/types.ts";
 import type { Context } from "../../../system/context.ts";
 import type { EngineNetworks } from "../../engine/engine-networks.ts";
 import type { ProxiedPort } from "../../overlay/balancers.ts";
@@ -22,11 +23,23 @@ export interface NodeNetworksDeps extends Pick<Context, "clock" | "entropy" | "l
   readonly hasIpv6: () => boolean;
   /** Removes the networks and rules of this host's earlier node ids. Absent while one of them is cleared. */
   readonly former?: { clearIfDue(signal: AbortSignal): Promise<void> } | undefined;
+  /** If absent, a restarted daemon has no plan until a leader sends one. */
+  readonly overlayLog?: OverlayLog | undefined;
   /** If absent, network checks skip the reachability tests. */
   readonly probe?: Probe;
   /** Called with the published TCP ports that need an IPv6-to-IPv4 proxy. */
   readonly onMeshPorts?: (ports: readonly number[]) => Promise<void>;
   readonly proxied?: ProxiedMesh;
+}
+
+/** A list of records that outlives the daemon. Writes return their size in bytes. */
+export interface OverlayLog {
+  /** Throws if any record is damaged. */
+  read(): readonly OverlayRecord[];
+  replace(record: OverlayRecord): number;
+  append(record: OverlayRecord): number;
+  /** Never throws. */
+  remove(): void;
 }
 
 /** Userspace proxy for published ports that use the PROXY protocol. */

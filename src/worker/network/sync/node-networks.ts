@@ -30,6 +30,10 @@ import { ConnectionResetter } from "../connection-resetter.ts";
 import { ReplyRouteSync } from "../links/reply-route-sync.ts";
 import { PeerMonitor } from "../peer-monitor.ts";
 import { PublishedPorts } from "../published-ports.ts";
+import { appliedStateOf } from "./applied-state.ts";
+import { ChangeQueue } from "./change-queue.ts";
+import { NetworkWaits } from "./network-waits.ts";
+import { SavedOverlays } from "./saved-overlays.ts";
 
 export type { AppliedState };
 
@@ -37,8 +41,6 @@ export type { AppliedState };
 type Addresses = readonly string[] | undefined;
 
 const RETRY_MS = 1_000;
-/** `accept` applies backpressure once this many changes are queued. */
-const MAX_QUEUED = 256;
 
 /**
  * Reconciles the kernel and the engine with the overlay state from the managers, and reports the
@@ -66,17 +68,13 @@ export class NodeNetworks {
   readonly #guard: SubnetGuard;
   readonly #wake = new Wake();
   readonly #condition = new Condition();
-  #queue: { readonly change: OverlayChange; readonly stream: number }[] = [];
-  #stream = 0;
-  #plannedStream = 0;
+  readonly #queue = new ChangeQueue();
+  readonly #saved: SavedOverlays;
   /** Planned changes that are not applied yet. A failed pass leaves them for the next pass. */
   #pending = new PendingChanges();
   readonly #finder: ContainerFinder;
   readonly #waits: ContainerWaits;
-  /** Networks that are up and have their DNS server. */
-  #served = new Set<string>();
-  #hasPlan = false;
-  #isUnsupported = false;
+  readonly #readiness: NetworkWaits;
   #managers: () => readonly string[] = () => [];
   readonly #pendingNames = new PendingNames();
   /** Undefined until the first version is applied. */
@@ -90,6 +88,8 @@ export class NodeNetworks {
     const syncDeps = { kernel, engine, repairs: this.#repairs, alias: `skein ${nodeId}` };
     this.#wireGuard = new WireGuardSync({ ...syncDeps, clock, entropy, log: this.#log, nodeId });
     this.#plan = new OverlayPlan(nodeId);
+    const common = { ...deps, log: this.#log, plan: this.#plan };
+    this.#saved = new SavedOverlays({ ...common, ...syncDeps });
     this.#rules = new RulesSync(kernel, this.#repairs);
     this.#balancers = new BalancerBatch(this.#plan);
     this.#conntrack = new ConntrackCleaner(kernel, this.#log);
@@ -97,12 +97,9 @@ export class NodeNetworks {
     this.#guard = new SubnetGuard({ kernel, engine, log: this.#log, managers });
     const wake = (): void => this.#wake.set();
     this.#links = new LinkSync({
+      ...common,
       ...syncDeps,
-      log: this.#log,
-      nodeId,
-      nodeAddress: deps.nodeAddress,
-      hasIpv6: deps.hasIpv6,
-      plan: this.#plan,
+      nodeAddress: this.#saved.nodeAddress,
       guard: this.#guard,
       wireGuard: this.#wireGuard,
       onConflictsChanged: wake,
@@ -113,11 +110,12 @@ export class NodeNetworks {
     this.#finder = new ContainerFinder({ engine, clock, log: this.#log, onFound: wake });
     const [condition, finder, rules] = [this.#condition, this.#finder, this.#rules];
     this.#waits = new ContainerWaits({ ...deps, condition, finder, rules, names: this.names });
-    const common = { ...deps, log: this.#log, plan: this.#plan };
+    const [up, guard] = [this.#links.up, this.#guard];
+    this.#readiness = new NetworkWaits({ condition, up, guard, names: this.names });
     this.#ports = new PublishedPorts({ ...common, mesh: this.#mesh });
     this.#resetter = new ConnectionResetter({ ...common, rules });
     this.#replies = new ReplyRouteSync({ ...common, rules, repairs: this.#repairs });
-    this.#peers = new PeerMonitor({ ...common, up: this.#links.up, onChange: wake });
+    this.#peers = new PeerMonitor({ ...common, up, onChange: wake });
     this.#resync = new Resync(clock, this.#isIdle, [
       (signal) => this.#links.sync(new PendingChanges(), true, signal),
       (signal) => this.#links.mtus.apply(rules, signal),
@@ -171,7 +169,7 @@ export class NodeNetworks {
 
   /** Starts a new stream and returns its number. Versions of different streams are not comparable. */
   begin(): number {
-    return ++this.#stream;
+    return this.#queue.begin();
   }
 
   end(): void {
@@ -180,12 +178,11 @@ export class NodeNetworks {
 
   /** Queues a change from the manager. Waits while the queue is full. */
   async accept(change: OverlayChange, signal: AbortSignal): Promise<void> {
-    while (this.#queue.length >= MAX_QUEUED && !signal.aborted) await this.#condition.wait(signal);
+    while (this.#queue.isFull && !signal.aborted) await this.#condition.wait(signal);
     signal.throwIfAborted();
-    // A complete state supersedes all queued changes.
-    if (change.complete) this.#queue = [];
-    this.#queue.push({ change, stream: this.#stream });
-    this.#isUnsupported = false;
+    this.#queue.put(change);
+    this.#saved.supersede();
+    this.#readiness.isUnsupported = false;
     this.#peers.setHasLeader(true);
     this.#pendingNames.onReceived(change, this.#plan.names);
     this.#wake.set();
@@ -205,32 +202,17 @@ export class NodeNetworks {
 
   /** Records that the current manager has no Overlays service, as with Docker's managers. */
   markUnsupported(): void {
-    this.#isUnsupported = true;
+    this.#readiness.isUnsupported = true;
     this.#condition.changed();
   }
 
-  /**
-   * Waits until these networks are up, unless the manager has no Overlays service. Throws if one of
-   * them would cut this node off.
-   */
-  async ready(networkIds: readonly string[], signal: AbortSignal): Promise<void> {
-    while (
-      !this.#isUnsupported &&
-      !networkIds.every((id) => this.#links.up.has(id) && this.#served.has(id)) &&
-      !signal.aborted
-    ) {
-      this.#guard.refuseBlocked(networkIds);
-      await this.#condition.wait(signal);
-    }
-    signal.throwIfAborted();
+  /** Waits until these networks are up, unless the manager has no Overlays service. */
+  ready(networkIds: readonly string[], signal: AbortSignal): Promise<void> {
+    return this.#readiness.ready(networkIds, signal);
   }
 
-  async serving(networkId: string, taskId: string, signal: AbortSignal): Promise<void> {
-    await this.ready([networkId], signal);
-    await this.#condition.until(
-      () => this.names.isServing(taskId) && this.#served.has(networkId),
-      signal,
-    );
+  serving(networkId: string, taskId: string, signal: AbortSignal): Promise<void> {
+    return this.#readiness.serving(networkId, taskId, signal);
   }
 
   members(networkId: string): ReturnType<OverlayPlan["members"]> {
@@ -303,7 +285,8 @@ export class NodeNetworks {
       let delayMs = RETRY_MS;
       try {
         const complete = await this.#pass(signal);
-        const resyncInMs = this.#hasPlan ? this.#resync.dueInMs : RESYNC_INTERVAL_MS;
+        const unplannedMs = Math.min(this.#saved.restoreInMs, RESYNC_INTERVAL_MS);
+        const resyncInMs = this.#hasPlan ? this.#resync.dueInMs : unplannedMs;
         const pauseMs = this.#balancers.pauseMs(clock.monotonicMs()) ?? Infinity;
         delayMs = Math.min(complete ? resyncInMs : RETRY_MS, pauseMs);
       } catch (error) {
@@ -322,6 +305,11 @@ export class NodeNetworks {
   /** Applies received changes, then resyncs if due. Returns false if a retry is needed. */
   async #pass(signal: AbortSignal): Promise<boolean> {
     const { clock } = this.#deps;
+    const restored = this.#hasPlan ? undefined : await this.#saved.restore(signal);
+    if (restored && this.#queue.isEmpty) {
+      this.#queue.put(restored.change, 0); // No manager gets an acknowledgement of this stream.
+      this.#peers.resume(restored.excluded);
+    }
     this.#drainQueue();
     const pending = this.#pending;
     this.#finder.drainInto(this.#rules);
@@ -341,7 +329,7 @@ export class NodeNetworks {
     await this.#replies.apply(false, signal);
     this.#pending = new PendingChanges();
     const unserved = await this.#dns.serve([...this.#links.up.values()], signal);
-    this.#served = new Set(this.#links.up.keys());
+    this.#readiness.served = new Set(this.#links.up.keys());
     this.#pendingNames.allApplied();
     // Acknowledge only once all containers are known: rules from before a restart may still route
     // to stopping tasks.
@@ -359,7 +347,11 @@ export class NodeNetworks {
     return Object.keys(this.#applied?.failed ?? {}).every((id) => this.#guard.isBlocked(id));
   }
 
-  readonly #isIdle = (): boolean => this.#queue.length === 0 && !this.#finder.hasResults;
+  readonly #isIdle = (): boolean => this.#queue.isEmpty && !this.#finder.hasResults;
+
+  get #hasPlan(): boolean {
+    return this.#queue.takenStream !== undefined;
+  }
 
   #meshPlan(): MeshPlan {
     const plan = this.#guard.meshOf(this.#plan);
@@ -369,32 +361,25 @@ export class NodeNetworks {
 
   #drainQueue(): void {
     const pending = this.#pending;
-    for (const { change, stream } of this.#queue.splice(0)) {
-      this.#plannedStream = stream;
-      this.#hasPlan = true;
+    const changes = this.#queue.take();
+    for (const change of changes) {
       const planned = this.#plan.apply(change);
       this.#pendingNames.onPlanned(planned);
       this.#balancers.onPlanned(planned.balancers);
-      for (const { key } of planned.networks) this.#served.delete(key);
+      for (const { key } of planned.networks) this.#readiness.served.delete(key);
       pending.add(planned);
       this.#resetter.add(planned.dead ?? []);
     }
     pending.add(this.#plan.exclude(this.#peers.excluded));
+    if (this.#hasPlan) this.#saved.save(changes, this.#peers.excluded);
     this.#pendingNames.allPlanned();
     this.#condition.changed();
   }
 
   #recordApplied(unserved: ReadonlyMap<string, string>): void {
-    const { networks, version } = this.#plan;
-    const failed = new Map(
-      [...unserved, ...this.#links.failed, ...this.#rules.failures()].filter(([id]) =>
-        networks.has(id),
-      ),
-    );
-    const mesh = this.#plan.meshNetwork;
-    const meshFailure = this.#ports.failure;
-    if (mesh && meshFailure !== undefined) failed.set(mesh.id, meshFailure);
-    const applied = { stream: this.#plannedStream, version, failed: Object.fromEntries(failed) };
+    const failures = [...unserved, ...this.#links.failed, ...this.#rules.failures()];
+    const stream = this.#queue.takenStream ?? 0;
+    const applied = appliedStateOf(this.#plan, stream, failures, this.#ports.failure);
     if (!deepEqual(applied, this.#applied)) this.#applied = applied;
   }
 }

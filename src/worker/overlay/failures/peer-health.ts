@@ -19,12 +19,13 @@ export class PeerHealth {
   /** Ordered from least to most recently probed. */
   readonly #states = new Map<string, PeerState>();
 
-  /** Keeps the results and the order of peers that are already known. */
-  setPeers(peers: readonly ProbedPeer[]): void {
+  /** Keeps the results and the order of peers that are already known. New ones in `silent` start silent. */
+  setPeers(peers: readonly ProbedPeer[], silent: ReadonlySet<string> = new Set()): void {
     const nodeIds = new Set(peers.map(({ nodeId }) => nodeId));
     for (const nodeId of this.#states.keys()) if (!nodeIds.has(nodeId)) this.#states.delete(nodeId);
     for (const peer of peers) {
-      const { misses = 0, responder } = this.#states.get(peer.nodeId) ?? {};
+      const initial = silent.has(peer.nodeId) ? MAX_MISSES : 0;
+      const { misses = initial, responder } = this.#states.get(peer.nodeId) ?? {};
       this.#states.set(peer.nodeId, { peer, misses, responder });
     }
   }
