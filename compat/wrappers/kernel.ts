@@ -43,7 +43,7 @@ function completeKernel(kernel: Kernel): Kernel {
     resetConnections: skip,
     enableHairpin: skip,
     addRoutes: () => Promise.resolve(0),
-    admitOverlays: skip,
+    admitOverlays: () => Promise.resolve(undefined),
   });
   if (complete === kernel) return kernel;
   return withMembers(complete, {

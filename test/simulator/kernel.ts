@@ -27,6 +27,7 @@ import {
 import { NftModel } from "./nft-model.ts";
 import type { SimProcess } from "./process.ts";
 import { SimWireGuard } from "./wireguard.ts";
+import type { EngineRules } from "../../src/worker/network/kernel/netfilter.ts";
 import { chance } from "../support/random.ts";
 import { UnmodelledKernel } from "./unmodelled-kernel.ts";
 
@@ -65,6 +66,8 @@ export class SimHostNetworks {
   /** Decides whether a probe of an overlay address is answered. */
   answers: (address: string) => boolean = () => true;
   probeCount = 0;
+  /** Undefined on a host without iptables. */
+  engineRules: EngineRules | undefined;
   asking: readonly StandaloneContainer[] = [];
   /** Number of mutating calls. */
   changeCount = 0;
@@ -131,6 +134,10 @@ export class SimKernel extends UnmodelledKernel implements Kernel {
 
   unsupportedReason(): Promise<string | undefined> {
     return this.#call(() => undefined);
+  }
+
+  async admitOverlays(): Promise<EngineRules | undefined> {
+    return this.#host.engineRules;
   }
 
   links(): Promise<readonly Link[]> {

@@ -7,5 +7,4 @@ export class UnmodelledKernel {
   probeFrom: Kernel["probeFrom"] = async () => [];
   redirectResolver: Kernel["redirectResolver"] = async () => undefined;
   keepAdvertisedRoutes: Kernel["keepAdvertisedRoutes"] = async () => undefined;
-  admitOverlays: Kernel["admitOverlays"] = async () => undefined;
 }

@@ -85,6 +85,7 @@ export interface NetworkSupport {
   readonly lack: string | undefined;
   readonly encryption: Encryption | undefined;
   readonly hasMeshIpv6?: boolean | undefined;
+  readonly isFirewallFlushed?: boolean | undefined;
 }
 
 /**
@@ -95,7 +96,7 @@ export interface NetworkSupport {
 export async function describeNode(
   engine: Engine,
   options: DaemonOptions,
-  { lack: unsupportedReason, encryption, hasMeshIpv6 }: NetworkSupport,
+  { lack: unsupportedReason, encryption, hasMeshIpv6, isFirewallFlushed }: NetworkSupport,
   signal: AbortSignal,
 ): Promise<NodeDescription> {
   const description = makeNodeDescription(await engine.describe(signal));
@@ -109,6 +110,7 @@ export async function describeNode(
     ...encryptionLabels(encryption),
     ...featureLabels(hasMeshIpv6 === true ? [FEATURES.meshIpv6] : []),
     ...featureLabels(engineMajor >= IPV6_ONLY_ENGINE ? [FEATURES.ipv6Only] : []),
+    ...(isFirewallFlushed === true && { [LABELS.firewallFlushed.key]: "true" }),
     ...accessLabels,
     ...RELEASE_LABELS,
   };

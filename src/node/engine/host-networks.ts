@@ -77,6 +77,7 @@ export function openNetworks(
     readonly nodeAddress: () => string | undefined;
     readonly former?: NodeNetworksDeps["former"];
     readonly overlayLog?: NodeNetworksDeps["overlayLog"];
+    readonly onFirewallChange?: () => void;
   },
 ): HostNetworks | undefined {
   if (!(engine instanceof DockerEngine)) return undefined;
@@ -89,6 +90,7 @@ export function openNetworks(
     ...deps,
     kernel: new HostKernel(run),
     engine: engine.networks,
+    engineFirewall: (signal) => engine.networks.firewall(signal),
     hasIpv6: () => hasOwnIpv6(machineAddresses()),
     probe: nameserverProbe(clock),
     onNetworks: (up) => names.serve(up),

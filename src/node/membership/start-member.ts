@@ -100,8 +100,8 @@ export function startMember(
     ...hostSeams(deps, () => member),
     describe: async (signal) => {
       const encryption = await hostNetworks?.networks.encryption(signal);
-      const hasMeshIpv6 = hostNetworks?.networks.hasMeshIpv6;
-      const support = { lack: networkLack, encryption, hasMeshIpv6 };
+      const { hasMeshIpv6, isFirewallFlushed } = hostNetworks?.networks ?? {};
+      const support = { lack: networkLack, encryption, hasMeshIpv6, isFirewallFlushed };
       const description = await describeNode(engine, options, support, signal);
       return hostNetworks ? withDataPath(description, dataPath) : description;
     },
@@ -140,6 +140,7 @@ function openMemberNetworks(
     former,
     nodeAddress: isBehindNat(dataPath) ? () => undefined : () => member().address,
     overlayLog: overlayFileOf(deps.options, nodeId),
+    onFirewallChange: () => member().descriptionChanged.set(),
   });
 }
 

@@ -24,7 +24,7 @@ export function nodeMetrics(daemon: Daemon, nowMs: number): readonly MetricFamil
     gauge("swarm_node_manager", "1 if this node runs a manager.", manager !== undefined),
     gauge("swarm_manager_leader", "1 on the leader.", manager?.status().leading === true),
     ...(member ? memberMetrics(member, nowMs) : []),
-    ...(member ? dnsMetrics(daemon) : []),
+    ...(member ? networkMetrics(daemon) : []),
     ...(member?.hasManagerRole === true ? backupMetrics(member) : []),
     ...(manager?.collectMetrics() ?? []),
   ];
@@ -52,9 +52,14 @@ function memberMetrics(member: Member, nowMs: number): readonly MetricFamily[] {
   ];
 }
 
-function dnsMetrics({ hostNetworks }: Daemon): readonly MetricFamily[] {
+function networkMetrics({ hostNetworks }: Daemon): readonly MetricFamily[] {
   const { hits = 0, misses = 0, bytes = 0 } = hostNetworks?.dnsCacheStats() ?? {};
   return [
+    gauge(
+      "skein_network_firewall_flushed",
+      "1 if the engine's firewall rules are gone.",
+      hostNetworks?.networks.isFirewallFlushed === true,
+    ),
     counter("skein_dns_cache_lookups_total", "Lookups of outside names in the DNS cache.", [
       [{ result: "hit" }, hits],
       [{ result: "miss" }, misses],

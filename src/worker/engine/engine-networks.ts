@@ -15,6 +15,12 @@ export interface EngineNetwork {
   readonly internal: boolean;
 }
 
+/** The engine's settings for the host's firewall. */
+export interface EngineFirewall {
+  readonly usesIptables: boolean;
+  readonly masqueradesDefaultBridge: boolean;
+}
+
 /** A running task container or standalone container that is connected to an overlay. */
 export interface AttachedContainer {
   readonly containerId: string;

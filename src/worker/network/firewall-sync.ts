@@ -1,5 +1,4 @@
 import { messageOf } from "../../base/errors.ts";
-import type { Log } from "../../system/log.ts";
 import { RepeatedWarning } from "../../system/repeated-warning.ts";
 import { isIpv6 } from "../overlay/addresses.ts";
 import { halfClosedRules, timeoutsTable } from "../overlay/firewall/conntrack-timeouts.ts";
@@ -15,16 +14,8 @@ import { loopbackTable } from "../overlay/firewall/loopback-guard.ts";
 import { tunnelGuardRules, type Uplinks } from "../overlay/firewall/tunnel-guard.ts";
 import type { NetworkPlan } from "../overlay/network-plan.ts";
 import { OverlayPlan } from "../overlay/overlay-plan.ts";
+import { FlushedFirewall, type FlushedFirewallDeps as Deps } from "./flushed-firewall.ts";
 import { HostTable } from "./kernel/host-table.ts";
-import type { Netfilter } from "./kernel/netfilter.ts";
-import type { Repairs } from "./sync/repairs.ts";
-
-interface Deps {
-  readonly kernel: Netfilter;
-  readonly repairs: Repairs;
-  readonly log: Log;
-  readonly nodeId: string;
-}
 
 /** Keeps overlays apart, and lets their traffic pass the engine's and the operator's firewall. */
 export class FirewallSync {
@@ -33,6 +24,7 @@ export class FirewallSync {
   readonly #ingress: HostTable;
   readonly #ipv6: HostTable;
   readonly #timeouts: HostTable;
+  readonly #flushed: FlushedFirewall;
   readonly #warning: RepeatedWarning;
 
   constructor(deps: Deps) {
@@ -43,10 +35,16 @@ export class FirewallSync {
     this.#ingress = new HostTable(kernel, ingressTable(nodeId), onRepaired);
     this.#ipv6 = new HostTable(kernel, ipv6Table(nodeId), () => repairs.add("routes"));
     this.#timeouts = new HostTable(kernel, timeoutsTable(nodeId), () => repairs.add("routes"));
+    this.#flushed = new FlushedFirewall(deps);
     this.#warning = new RepeatedWarning(
       log,
       "cannot update the firewall, which may drop overlay traffic",
     );
+  }
+
+  /** True while the engine's own rules are gone. */
+  get isFlushed(): boolean {
+    return this.#flushed.isFlushed;
   }
 
   /** Returns why the network is not isolated. It must then get no new containers. */
@@ -79,6 +77,7 @@ export class FirewallSync {
     const { kernel, nodeId } = this.#deps;
     await this.isolate(new OverlayPlan(nodeId), [], { links: [], local: undefined }, false, signal);
     await this.admit([], false, signal);
+    await this.#flushed.clear(signal);
     await new HostTable(kernel, loopbackTable(nodeId), () => undefined).put([], false, signal);
   }
 
@@ -97,8 +96,9 @@ export class FirewallSync {
       const hasTimeouts = networks.length > 0 && (await kernel.forgetsSoon(signal));
       const timeouts = hasTimeouts ? halfClosedRules(this.#timeouts.name, hasIpv6) : [];
       await this.#timeouts.put(timeouts, isResync, signal);
-      await kernel.admitOverlays(networks, `skein_${nodeId}`, signal);
-      const failure = this.#ipv6.failure ?? this.#timeouts.failure;
+      const engineRules = await kernel.admitOverlays(networks, `skein_${nodeId}`, signal);
+      if (engineRules) await this.#flushed.update(engineRules, networks, isResync, signal);
+      const failure = this.#ipv6.failure ?? this.#timeouts.failure ?? this.#flushed.failure;
       if (failure === undefined) this.#warning.succeeded();
       else this.#warning.failed(failure);
     } catch (error) {

@@ -9,6 +9,7 @@ import { bareAddress, preferIpv4 } from "../overlay/addresses.ts";
 import { withLikelyCauses } from "../overlay/failures/traffic-trials.ts";
 import type { NetworkPlan } from "../overlay/network-plan.ts";
 import type { OverlayPlan } from "../overlay/overlay-plan.ts";
+import { FLUSHED_FIREWALL } from "./flushed-firewall.ts";
 import { bridgeFaults, bridgeSpec } from "./links/bridge-spec.ts";
 import type { Kernel } from "./kernel/kernel.ts";
 import type { Probe } from "./network-probe.ts";
@@ -26,6 +27,7 @@ export interface CheckDeps {
   readonly guard: Pick<SubnetGuard, "overlapOf">;
   /** Nodes that this node has taken out of load balancing. */
   readonly excluded: ReadonlySet<string>;
+  readonly isFirewallFlushed: boolean;
 }
 
 /** Small enough for any MTU, so that it tests only reachability. */
@@ -78,6 +80,9 @@ export async function checkNetwork(
   ]);
   return [
     up,
+    ...(deps.isFirewallFlushed
+      ? [makeNetworkFinding({ kind: "firewall", subject: "engine", detail: FLUSHED_FIREWALL })]
+      : []),
     ...overlapFindings(network, deps.guard.overlapOf(networkId)),
     ...withLikelyCauses(network, [...pathsByPeer.flat(), ...traffic]),
     ...exclusionFindings(deps, networkId),

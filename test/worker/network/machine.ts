@@ -10,6 +10,7 @@ import type { OverlayChange } from "../../../src/model/generated/types.ts";
 import type { ProxiedPort } from "../../../src/worker/overlay/balancers.ts";
 import { NodeNetworks } from "../../../src/worker/network/sync/node-networks.ts";
 import type { OverlayLog } from "../../../src/worker/network/sync/node-networks-deps.ts";
+import type { EngineFirewall } from "../../../src/worker/engine/engine-networks.ts";
 import { CONTAINER_TABLE, containerScript } from "../../../src/worker/overlay/container-rules.ts";
 import type { DnsListener } from "../../../src/worker/overlay/dns/dns-redirect.ts";
 import { tableScript } from "../../../src/worker/overlay/firewall/table-script.ts";
@@ -40,6 +41,7 @@ export class Machine {
   overlayLog: OverlayLog | undefined;
   /** Undefined stands for a daemon that has had no session. */
   nodeAddress: string | undefined = "192.0.2.1";
+  engineFirewall: EngineFirewall | undefined;
   managers: readonly string[] = ["192.0.2.9:2377"];
   #controller = new AbortController();
   #running: Promise<void>;
@@ -61,6 +63,7 @@ export class Machine {
       log: process.log,
       nodeId: LOCAL_NODE,
       nodeAddress: () => this.nodeAddress,
+      engineFirewall: async () => this.engineFirewall,
       overlayLog: this.overlayLog,
       hasIpv6: () => this.hasIpv6,
       onNetworks: async (up) => {

@@ -107,7 +107,11 @@ export function nodeProblems(situation: Situation, node: BoardNode): readonly Pr
   if (node.state === "down") return [downProblem(situation, node)];
   const { tx, facts, nowMs } = situation;
   const { id, name } = node;
-  const problems = [...copyProblems(situation, node), ...diskProblems(situation, node)];
+  const problems = [
+    ...copyProblems(situation, node),
+    ...diskProblems(situation, node),
+    ...firewallProblems(situation, node),
+  ];
   const validity = facts.validity(tx.nodes.get(id)?.certificate?.certificate);
   if (validity && validity.toMs - nowMs < (validity.toMs - validity.fromMs) * OVERDUE_SHARE) {
     problems.push({
@@ -121,6 +125,23 @@ export function nodeProblems(situation: Situation, node: BoardNode): readonly Pr
     });
   }
   return problems;
+}
+
+function firewallProblems({ tx }: Situation, { id, name }: BoardNode): readonly Problem[] {
+  const labels = tx.nodes.get(id)?.description?.engine?.labels;
+  if (LABELS.firewallFlushed.read(labels) === undefined) return [];
+  return [
+    {
+      key: `firewall/${id}`,
+      tone: "waiting",
+      nodeIds: [id],
+      title: `The engine on ${name} has lost its firewall rules`,
+      detail:
+        "New networks and host ports may fail there, and its bridges and DOCKER-USER filter nothing. A restart of the host's firewall can cause this.",
+      advice: `Restart the engine, which also restarts its containers unless it has live-restore. On ${name}:`,
+      command: "systemctl restart docker",
+    },
+  ];
 }
 
 function copyProblems({ tx }: Situation, { id, name }: BoardNode): readonly Problem[] {

@@ -169,6 +169,11 @@ export const INTERNAL_LABELS = {
     "engine",
     "Why the node does not support overlay networks",
   ),
+  firewallFlushed: internalLabel(
+    "io.skein.networks.firewall-flushed",
+    "engine",
+    "`true` while the engine's iptables rules are gone",
+  ),
   wireGuardKey: internalLabel("io.skein.networks.key", "engine", "WireGuard public key in base64"),
   encryptionMissing: internalLabel(
     "io.skein.networks.encryption.missing",

@@ -1,21 +1,29 @@
 import { readdir, readFile, readlink } from "node:fs/promises";
 import { isAbsolute } from "node:path";
 import { parseIpAddress } from "../../../model/ip-address.ts";
+import type { EngineFirewall } from "../engine-networks.ts";
 import { unlessExhausted } from "../exhaustion.ts";
 import { JsonView } from "../json-view.ts";
 
 const DEFAULT_CONFIG = "/etc/docker/daemon.json";
 const DEFAULT_DATA_ROOT = "/var/lib/docker";
 
-/**
- * Returns the engine's default nameservers, from its `--dns` flags or its configuration file. The API
- * does not report them, so this finds the `dockerd` process in this network namespace. If there are
- * several, `dataRoot` selects one. Returns an empty list if none is found.
- */
+/** Returns the engine's default nameservers, or an empty list if its process is not found. */
 export async function readEngineNameservers(
   dataRoot: () => Promise<string>,
   proc = "/proc",
 ): Promise<readonly string[]> {
+  return (await readEngineSettings(dataRoot, proc))?.nameservers ?? [];
+}
+
+/**
+ * Reads the engine's flags and configuration file. The API does not report these settings, so this
+ * finds the `dockerd` process in this network namespace. If there are several, `dataRoot` selects one.
+ */
+export async function readEngineSettings(
+  dataRoot: () => Promise<string>,
+  proc = "/proc",
+): Promise<EngineSettings | undefined> {
   const namespaceOf = (pid: string): Promise<string> =>
     readlink(`${proc}/${pid}/ns/net`).catch(unlessExhausted(""));
   const own = await namespaceOf("self");
@@ -27,13 +35,13 @@ export async function readEngineNameservers(
     if (!/^Uid:\t0\t/m.test(await readText(`${proc}/${pid}/status`))) continue;
     engines.push(await settingsOf(`${proc}/${pid}`));
   }
-  if (engines.length <= 1) return engines[0]?.nameservers ?? [];
+  if (engines.length <= 1) return engines[0];
   // With `userns-remap`, the engine reports a subdirectory.
   const root = `${await dataRoot()}/`;
-  return engines.find((each) => root.startsWith(`${each.dataRoot}/`))?.nameservers ?? [];
+  return engines.find((each) => root.startsWith(`${each.dataRoot}/`));
 }
 
-interface EngineSettings {
+export interface EngineSettings extends EngineFirewall {
   readonly nameservers: readonly string[];
   readonly dataRoot: string;
 }
@@ -53,7 +61,14 @@ async function settingsOf(process: string): Promise<EngineSettings> {
     .flatMap((each) => each.split(","))
     .filter((each) => parseIpAddress(each) !== undefined);
   const dataRoot = flag("data-root").at(-1) ?? (config.at("data-root").text() || DEFAULT_DATA_ROOT);
-  return { nameservers, dataRoot: dataRoot.replace(/\/+$/, "") };
+  const isOn = (name: string): boolean =>
+    config.fields()[name] !== false && !/^(false|f|0)$/i.test(flag(name).at(-1) ?? "");
+  return {
+    nameservers,
+    dataRoot: dataRoot.replace(/\/+$/, ""),
+    usesIptables: isOn("iptables"),
+    masqueradesDefaultBridge: isOn("ip-masq"),
+  };
 }
 
 /** The file is optional, and may have been edited since the engine read it. */

@@ -2,12 +2,13 @@ import { OperationalError, ignoreNotFound } from "../../../base/errors.ts";
 import type { Task } from "../../../model/generated/types.ts";
 import { parseRequestedNetworks } from "../../../model/labels/requested-networks.ts";
 import { isIpv6 } from "../../overlay/addresses.ts";
-import { readEngineNameservers } from "../create/engine-nameservers.ts";
+import { readEngineNameservers, readEngineSettings } from "../create/engine-nameservers.ts";
 import { attachedOf, withoutLoops, type OverlayBridge } from "../standalone/attached-view.ts";
 import { pathOf, type DockerHttp } from "./docker-http.ts";
 import type {
   StandaloneContainer,
   AttachedContainer,
+  EngineFirewall,
   EngineNetwork,
   EngineNetworks,
 } from "../engine-networks.ts";
@@ -50,6 +51,7 @@ export class DockerNetworks implements EngineNetworks {
   readonly #freedNames = new Set<string>();
   /** Read once per connection to the engine, which cannot reload this setting. */
   #engineNameservers: Promise<readonly string[]> | undefined;
+  #firewall: { readonly settings: EngineFirewall | undefined } | undefined;
 
   constructor(http: DockerHttp, owner: string) {
     this.#http = http;
@@ -194,12 +196,24 @@ export class DockerNetworks implements EngineNetworks {
     return this.#inspect(containerId, await this.#overlays(signal), signal);
   }
 
+  /** Undefined if the engine's process is not visible. Read once per connection to the engine. */
+  async firewall(signal: AbortSignal): Promise<EngineFirewall | undefined> {
+    if (this.#firewall) return this.#firewall.settings;
+    const info = await this.#http.call({ path: "/info" }, signal);
+    const own = await readEngineSettings(() => Promise.resolve(info.at("DockerRootDir").text()));
+    const usesNftables = info.at("FirewallBackend", "Driver").text().startsWith("nftables");
+    const settings = usesNftables ? { usesIptables: false, masqueradesDefaultBridge: false } : own;
+    this.#firewall = { settings };
+    return settings;
+  }
+
   async follow(onChange: (containerId: string) => void, signal: AbortSignal): Promise<void> {
     const filters = JSON.stringify({
       type: ["network", "container"],
       event: ["connect", "disconnect", "rename"],
     });
     this.#engineNameservers = undefined;
+    this.#firewall = undefined;
     const events = await this.#http.stream({ path: pathOf("/events", { filters }) }, signal);
     this.localNames.invalidate();
     for await (const event of events) {

@@ -1,4 +1,5 @@
 import { createHash } from "node:crypto";
+import { readFile } from "node:fs/promises";
 import { messageOf } from "../../../base/errors.ts";
 import { HALF_CLOSED_S, UNANSWERED_S } from "../../overlay/firewall/conntrack-timeouts.ts";
 import {
@@ -8,11 +9,12 @@ import {
 } from "../../overlay/firewall/engine-rules.ts";
 import { isIpv6 } from "../../overlay/addresses.ts";
 import { syncFirewalld } from "../links/firewalld.ts";
-import type { Netfilter, NetworkNamespace } from "./netfilter.ts";
+import type { EngineRules, Netfilter, NetworkNamespace } from "./netfilter.ts";
 import { countFlows, nsenterPrefix } from "./namespaces.ts";
 import { outputOf, type Run } from "./programs.ts";
 import { resetConnections } from "./tcp-reset.ts";
-import { firewallCommands, type FirewalledNetwork } from "../../overlay/firewall/firewall-rules.ts";
+import { firewallCommands, hasEngineRules } from "../../overlay/firewall/firewall-rules.ts";
+import type { NetworkPlan } from "../../overlay/network-plan.ts";
 
 const PROBE_TABLE = "inet skein_probe";
 /** Tests the required nftables features in a temporary table. */
@@ -38,6 +40,8 @@ const CONTAINER_NFT = `nft -f - || exit $?
 timeout=/proc/sys/net/netfilter/nf_conntrack_tcp_timeout
 { echo ${UNANSWERED_S} > \${timeout}_syn_sent; echo ${HALF_CLOSED_S} > \${timeout}_close_wait; } 2> /dev/null || true`;
 
+/** Lists the tables of iptables-legacy that are in use. */
+const LEGACY_TABLES = "/proc/net/ip_tables_names";
 const NO_TABLE = /No such file or directory/;
 /** The program and each IP family are optional. */
 const NO_IPTABLES = /ENOENT|No such file|not supported|can't initialize|does not exist/;
@@ -118,21 +122,21 @@ export class HostRules implements Netfilter {
       await resetConnections(this.#run, namespace, addresses, signal);
   }
 
-  admitMesh(bridge: string, signal: AbortSignal): Promise<void> {
-    return this.#editFilter((listing) => admitMeshCommands(listing, bridge), signal);
+  async admitMesh(bridge: string, signal: AbortSignal): Promise<void> {
+    await this.#editFilter((listing) => admitMeshCommands(listing, bridge), signal);
   }
 
-  withdrawMesh(bridge: string, signal: AbortSignal): Promise<void> {
-    return this.#editFilter((listing) => withdrawMeshCommands(listing, bridge), signal);
+  async withdrawMesh(bridge: string, signal: AbortSignal): Promise<void> {
+    await this.#editFilter((listing) => withdrawMeshCommands(listing, bridge), signal);
   }
 
   async admitOverlays(
-    networks: readonly FirewalledNetwork[],
+    networks: readonly NetworkPlan[],
     owner: string,
     signal: AbortSignal,
-  ): Promise<void> {
+  ): Promise<EngineRules | undefined> {
     // The first commands count positions, so they must run before the jump is inserted.
-    await this.#editFilter(
+    const ipv4Listing = await this.#editFilter(
       (listing, ipv6) => [
         ...firewallCommands(listing, networks, owner),
         ...(ipv6 ? userChainCommands(listing, networks.length > 0, owner) : []),
@@ -141,20 +145,30 @@ export class HostRules implements Netfilter {
     );
     const bridges = networks.map(({ bridge }) => bridge);
     await syncFirewalld(this.#run, bridges, signal);
+    if (ipv4Listing === undefined) return undefined;
+    if (hasEngineRules(ipv4Listing, networks)) return "present";
+    const legacyTables = await readFile(LEGACY_TABLES, "utf8").catch(() => "");
+    return legacyTables.includes("filter") ? "unseen" : "missing";
   }
 
-  /** Changes the filter table of each IP family atomically, so that a rule can move without a gap. */
+  /**
+   * Changes the filter table of each IP family atomically, so that a rule can move without a gap.
+   * Returns the earlier listing for IPv4.
+   */
   async #editFilter(
     commandsFor: (listing: string, ipv6: boolean) => readonly string[],
     signal: AbortSignal,
-  ): Promise<void> {
+  ): Promise<string | undefined> {
+    let ipv4Listing: string | undefined;
     for (const program of ["iptables", "ip6tables"]) {
       const listing = await this.#outputUnless(NO_IPTABLES, [program, "-w", "-S"], signal);
+      if (program === "iptables") ipv4Listing = listing;
       const commands = listing === undefined ? [] : commandsFor(listing, program === "ip6tables");
       if (commands.length === 0) continue;
       const script = ["*filter", ...commands, "COMMIT", ""].join("\n");
       await outputOf(this.#run, [`${program}-restore`, "-w", "--noflush"], script, signal);
     }
+    return ipv4Listing;
   }
 
   /** Returns undefined if the program fails with a message that matches `absent`. */

@@ -1,7 +1,10 @@
-import type { FirewalledNetwork } from "../../overlay/firewall/firewall-rules.ts";
+import type { NetworkPlan } from "../../overlay/network-plan.ts";
 
 /** The host's namespace, or that of the container whose init process has `pid`. */
 export type NetworkNamespace = "host" | { readonly pid: number };
+
+/** State of the engine's iptables rules. "unseen" ones may be in the other variant of iptables. */
+export type EngineRules = "present" | "missing" | "unseen";
 
 /** The part of `Kernel` that filters, translates and tracks packets. */
 export interface Netfilter {
@@ -42,10 +45,13 @@ export interface Netfilter {
   /** Lets mesh traffic pass the engine's firewall rules, after those in DOCKER-USER. */
   admitMesh(bridge: string, signal: AbortSignal): Promise<void>;
   withdrawMesh(bridge: string, signal: AbortSignal): Promise<void>;
-  /** Exempts exactly these networks from DROP policies of the host's firewall. */
+  /**
+   * Exempts exactly these networks from DROP policies of the host's firewall. Returns what the same
+   * listing shows of the engine's rules, or undefined without iptables.
+   */
   admitOverlays(
-    networks: readonly FirewalledNetwork[],
+    networks: readonly NetworkPlan[],
     owner: string,
     signal: AbortSignal,
-  ): Promise<void>;
+  ): Promise<EngineRules | undefined>;
 }

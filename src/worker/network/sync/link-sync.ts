@@ -15,11 +15,13 @@ import type { SubnetGuard } from "./subnet-guard.ts";
 import type { WireGuardSync } from "./wireguard-sync.ts";
 import { isIpv6 } from "../../overlay/addresses.ts";
 import { FirewallSync } from "../firewall-sync.ts";
+import { FLUSHED_FIREWALL, type FlushedFirewallDeps } from "../flushed-firewall.ts";
 import { RouteSync } from "../links/route-sync.ts";
 import { isUsedBy } from "../../overlay/tunnel-entries.ts";
 import { MtuSync } from "../links/mtu-sync.ts";
 
-export interface LinkSyncDeps extends SyncDeps {
+export interface LinkSyncDeps
+  extends SyncDeps, Pick<FlushedFirewallDeps, "engineFirewall" | "onFirewallChange"> {
   readonly log: Log;
   readonly nodeId: string;
   readonly nodeAddress: () => string | undefined;
@@ -73,13 +75,21 @@ export class LinkSync {
     return actual ?? this.#deps.hasIpv6();
   }
 
+  get isFirewallFlushed(): boolean {
+    return this.#firewall.isFlushed;
+  }
+
   /** Error messages by network id. */
   get failed(): ReadonlyMap<string, string> {
     const unisolated = [...this.#up.values()].flatMap((network) => {
       const reason = this.#firewall.failureOf(network);
       return reason === undefined ? [] : [[network.id, reason] as const];
     });
-    return new Map([...unisolated, ...this.#failed]);
+    const failed = [...this.#failed].map(([id, reason]): readonly [string, string] => {
+      const isFlushed = this.isFirewallFlushed && !this.#guard.isBlocked(id);
+      return [id, isFlushed ? `${FLUSHED_FIREWALL} (${reason})` : reason];
+    });
+    return new Map([...unisolated, ...failed]);
   }
 
   /**
@@ -103,7 +113,8 @@ export class LinkSync {
       // The mesh also depends on subnet conflicts, so request another pass.
       if (await this.#guard.check(this.#plan, host, signal)) this.#deps.onConflictsChanged();
       const strays = await this.#dropStrays(host, signal);
-      const isUsed = this.#plan.networks.size + host.engineNetworks.length + gone.length > 0;
+      const count = this.#plan.networks.size + host.engineNetworks.length + gone.length;
+      const isUsed = count > 0 || this.isFirewallFlushed;
       if (isUsed) await this.#firewall.isolate(this.#plan, strays, host, isResync, signal);
       due = [...this.#plan.networks.values()].filter(
         (each) => (isRecreated && each.encryption !== undefined) || isDue(each),

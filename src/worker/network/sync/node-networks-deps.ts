@@ -1,6 +1,6 @@
 import type { OverlayRecord } from "../../../model/generated/types.ts";
 import type { Context } from "../../../system/context.ts";
-import type { EngineNetworks } from "../../engine/engine-networks.ts";
+import type { EngineFirewall, EngineNetworks } from "../../engine/engine-networks.ts";
 import type { ProxiedPort } from "../../overlay/balancers.ts";
 import type { DnsListener, ServedNetwork } from "../../overlay/dns/dns-redirect.ts";
 import type { Kernel } from "../kernel/kernel.ts";
@@ -25,6 +25,10 @@ export interface NodeNetworksDeps extends Pick<Context, "clock" | "entropy" | "l
   readonly former?: { clearIfDue(signal: AbortSignal): Promise<void> } | undefined;
   /** If absent, a restarted daemon has no plan until a leader sends one. */
   readonly overlayLog?: OverlayLog | undefined;
+  /** Resolves with undefined if the engine's settings are unknown. */
+  readonly engineFirewall?: (signal: AbortSignal) => Promise<EngineFirewall | undefined>;
+  /** Called when `isFirewallFlushed` changes. */
+  readonly onFirewallChange?: (() => void) | undefined;
   /** If absent, network checks skip the reachability tests. */
   readonly probe?: Probe;
   /** Called with the published TCP ports that need an IPv6-to-IPv4 proxy. */

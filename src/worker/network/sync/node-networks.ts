@@ -141,7 +141,7 @@ export class NodeNetworks {
       this.#applied?.failed[id] ?? (this.#links.up.has(id) ? undefined : "it is not up yet");
     const [plan, rules, guard] = [this.#plan, this.#rules, this.#guard];
     const deps = { kernel, probe, plan, rules, guard, failure, excluded: this.excludedNodes };
-    return checkNetwork(deps, networkId, signal);
+    return checkNetwork({ ...deps, isFirewallFlushed: this.isFirewallFlushed }, networkId, signal);
   }
 
   /** Returns this node's public key, or the reason why it cannot encrypt. */
@@ -151,6 +151,11 @@ export class NodeNetworks {
 
   get hasMeshIpv6(): boolean {
     return this.#links.hasMeshIpv6;
+  }
+
+  /** True while the engine's own firewall rules are gone. */
+  get isFirewallFlushed(): boolean {
+    return this.#links.isFirewallFlushed;
   }
 
   /** Number of repairs by kind. */

@@ -27,11 +27,8 @@ export function firewallCommands(
 ): readonly string[] {
   const lines = listing.replaceAll(`"${owner}"`, owner).split("\n");
   const suffix = ` -m comment --comment ${owner} -j ACCEPT`;
-  // An engine that manages iptables has rules of its own for packets from each bridge.
-  const isManaged = (bridge: string): boolean =>
-    lines.some((line) => /^-A DOCKER-(?!USER)/.test(line) && line.includes(` -i ${bridge} `));
   const wanted = {
-    FORWARD: networks.filter(({ bridge }) => !isManaged(bridge)).flatMap(forwardMatches),
+    FORWARD: networks.filter(({ bridge }) => !isManaged(lines, bridge)).flatMap(forwardMatches),
     INPUT: networks.flatMap(dnsMatches),
   };
   const kept = new Set<string>();
@@ -54,6 +51,20 @@ export function firewallCommands(
       return `${index === undefined ? `-A ${chain}` : `-I ${chain} ${position}`} ${match}${suffix}`;
     }),
   ];
+}
+
+/** An engine that manages iptables has rules of its own for packets from each bridge. */
+function isManaged(lines: readonly string[], bridge: string): boolean {
+  return lines.some((line) => /^-A DOCKER-(?!USER)/.test(line) && line.includes(` -i ${bridge} `));
+}
+
+/** True if the output of `iptables -S` has the engine's chain, and its rules for each network with IPv4. */
+export function hasEngineRules(listing: string, networks: readonly NetworkPlan[]): boolean {
+  const lines = listing.split("\n");
+  return (
+    lines.includes("-N DOCKER") &&
+    networks.every(({ bridge, subnets }) => isManaged(lines, bridge) || subnets.every(isIpv6))
+  );
 }
 
 /**
@@ -103,11 +114,38 @@ export function ipv6Table(nodeId: string): string {
  * do that only for IPv4. The rules of newer engines come first.
  */
 export function ipv6Rules(table: string, networks: readonly NetworkPlan[]): readonly string[] {
-  const rules = networks.flatMap(({ bridge, subnets, internal }) =>
-    (internal ? [] : subnets.filter(isIpv6)).map(
-      (subnet) => `add rule ${table} source ip6 saddr ${subnet} oifname != "${bridge}" masquerade`,
-    ),
+  return masqueradeRules(table, outboundMatches(networks, "ip6"));
+}
+
+export function outboundTable(nodeId: string): string {
+  return `ip skein_outbound_${nodeId.slice(0, 12)}`;
+}
+
+/** Returns the contents of the table that masquerades IPv4 traffic while the engine's rules are gone. */
+export function outboundRules(
+  table: string,
+  networks: readonly NetworkPlan[],
+  hasDefaultBridge: boolean,
+): readonly string[] {
+  const fromDefault = hasDefaultBridge ? ['iifname "docker0" oifname != "docker0"'] : [];
+  return masqueradeRules(table, [...outboundMatches(networks, "ip"), ...fromDefault]);
+}
+
+function outboundMatches(
+  networks: readonly NetworkPlan[],
+  family: "ip" | "ip6",
+): readonly string[] {
+  return networks.flatMap(({ bridge, subnets, internal }) =>
+    subnets
+      .filter((subnet) => !internal && isIpv6(subnet) === (family === "ip6"))
+      .map((subnet) => `${family} saddr ${subnet} oifname != "${bridge}"`),
   );
-  if (rules.length === 0) return [];
-  return [`add chain ${table} source { type nat hook postrouting priority 105; }`, ...rules];
+}
+
+function masqueradeRules(table: string, matches: readonly string[]): readonly string[] {
+  if (matches.length === 0) return [];
+  return [
+    `add chain ${table} source { type nat hook postrouting priority 105; }`,
+    ...matches.map((match) => `add rule ${table} source ${match} masquerade`),
+  ];
 }

@@ -2,7 +2,10 @@ import { mkdir, mkdtemp, rm, symlink, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import test, { type ExecutionContext } from "ava";
-import { readEngineNameservers } from "../../../../src/worker/engine/create/engine-nameservers.ts";
+import {
+  readEngineNameservers,
+  readEngineSettings,
+} from "../../../../src/worker/engine/create/engine-nameservers.ts";
 
 interface Process {
   readonly command: string;
@@ -11,8 +14,8 @@ interface Process {
   readonly files?: Readonly<Record<string, string>>;
 }
 
-/** Lays out the processes like /proc, and reads the nameservers from there. */
-async function read(t: ExecutionContext, ...processes: readonly Process[]): Promise<string> {
+/** Lays out the processes like /proc, and returns that directory. */
+async function procOf(t: ExecutionContext, processes: readonly Process[]): Promise<string> {
   const proc = await mkdtemp(join(tmpdir(), "proc-"));
   t.teardown(() => rm(proc, { recursive: true }));
   const all: readonly Process[] = [{ command: "skeind" }, ...processes];
@@ -28,6 +31,11 @@ async function read(t: ExecutionContext, ...processes: readonly Process[]): Prom
       await writeFile(join(directory, path), text);
     }
   }
+  return proc;
+}
+
+async function read(t: ExecutionContext, ...processes: readonly Process[]): Promise<string> {
+  const proc = await procOf(t, processes);
   return (await readEngineNameservers(() => Promise.resolve("/data/100.100"), proc)).join(" ");
 }
 
@@ -58,4 +66,15 @@ test("readEngineNameservers: ignores other programs, users, namespaces and data 
   t.is(await read(t, ...others), "");
   const engines = ["dockerd --dns 192.0.2.4", "dockerd --dns 192.0.2.5 --data-root /data/"];
   t.is(await read(t, ...others, ...engines.map((command) => ({ command }))), "192.0.2.5");
+});
+
+test("readEngineSettings: iptables is on unless a flag or the file switches it off", async (t) => {
+  const usesIptables = async (command: string, json = "{}"): Promise<boolean | undefined> => {
+    const proc = await procOf(t, [{ command, files: { "root/etc/docker/daemon.json": json } }]);
+    return (await readEngineSettings(() => Promise.resolve("/"), proc))?.usesIptables;
+  };
+  t.true(await usesIptables("dockerd --iptables --ip6tables=false"));
+  t.false(await usesIptables("dockerd --iptables=false"));
+  t.false(await usesIptables("dockerd", '{ "iptables": false }'));
+  t.is(await usesIptables("containerd"), undefined);
 });
