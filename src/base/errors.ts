@@ -38,6 +38,8 @@ const REASONS = {
   labelsOnly: /only updates to Labels are allowed/,
   /** The object has changed since the caller read it. */
   outdated: /update out of sequence/,
+  /** A demotion needs a manager that is still joining, or still copying the stored images. */
+  noSuccessor: / promoted, but not a manager yet| has the only copy of .*: try again when/,
   noAddress: /could not (choose an IP address to advertise|find the system's IP address)/,
   unknownRoute: /(^|: )(404 )?page not found/,
   /** Docker's manager lacks one of Skein's gRPC services. */

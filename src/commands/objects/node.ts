@@ -22,6 +22,7 @@ import { printListing } from "../../cli/format/listing.ts";
 import { escapeForTerminal } from "../../cli/format/terminal-text.ts";
 import { nodePretty } from "../../cli/format/objects/node-pretty.ts";
 import { nodeRow, NODE_STYLE, sortNodes } from "../../cli/format/objects/node-rows.ts";
+import { demoteNode } from "../../cli/progress/wait-successor.ts";
 import { waitUntilDrained } from "../../cli/progress/wait-drained.ts";
 import { changedLabels } from "../../cli/spec/changed-lists.ts";
 import { volumesAt } from "../../features/volumes/cli/volume-client.ts";
@@ -147,7 +148,9 @@ const update = defineCommand({
       await moveVolumesOff(context, name);
     }
     const volumes = isDrain ? await volumesAt(client, name) : [];
-    await updateNode(client, name, change);
+    await (flags.role === "worker"
+      ? demoteNode(context, name, change)
+      : updateNode(client, name, change));
     warnAboutLabels(context, "node", Object.fromEntries(flags.labelAdd ?? []));
     stdout.write(`${name}\n`);
     for (const { name: volume, services: users } of escapeForTerminal(stderr, volumes)) {
@@ -183,7 +186,9 @@ const demote = defineCommand({
   name: "demote",
   usage: "[OPTIONS] NODE [NODE...]",
   summary: "Demote one or more nodes from manager in the swarm",
-  details: "The node keeps running tasks as a worker.",
+  details:
+    "The node keeps running tasks as a worker. After a promotion, the command waits up to a " +
+    "minute for the new manager.",
   examples: [["skein node demote manager3", "Make a manager a worker"]],
   seeAlso: [
     "skein node promote   make a worker a manager",
@@ -328,11 +333,14 @@ async function setRoles(
   if (plan) return planUpdates(context, names, ({ Spec: spec }) => ({ ...spec, Role: role }));
   await forEachItem(names, async (name) => {
     let outcome = done(name);
-    await updateNode(client, name, ({ ID: id, Spec: spec }) => {
+    const change = ({ ID: id, Spec: spec }: Node): NodeSpec | undefined => {
       if (spec.Role !== role) return { ...spec, Role: role };
       outcome = `Node ${id} is already a ${role}.`;
       return undefined;
-    });
+    };
+    await (role === "worker"
+      ? demoteNode(context, name, change)
+      : updateNode(client, name, change));
     stdout.write(`${outcome}\n`);
   });
 }

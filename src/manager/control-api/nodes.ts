@@ -1,4 +1,5 @@
 import { deepEqual } from "../../base/object/deep-equal.ts";
+import { listNames } from "../../base/text.ts";
 import { withBlacklisted } from "../../model/node/blacklist.ts";
 import {
   NodeRole,
@@ -142,8 +143,17 @@ function isDemotion(node: Node, spec: NodeSpec): boolean {
 function checkDemotion(tx: ReadTx, node: Node, members: readonly ManagerMember[]): void {
   const managers = tx.nodes.all().filter(({ spec }) => spec.desiredRole === NodeRole.MANAGER);
   if (managers.length <= 1) precondition("attempting to demote the last manager of the swarm");
+  checkQuorumKept(tx, node, managers, members);
   if (members.some(({ nodeId, reachable }) => nodeId === node.id && reachable))
     checkImagesKept(tx, node);
+}
+
+function checkQuorumKept(
+  tx: ReadTx,
+  node: Node,
+  managers: readonly Node[],
+  members: readonly ManagerMember[],
+): void {
   const voters = members.filter(({ learner }) => !learner);
   const rest = voters.filter(({ nodeId }) => nodeId !== node.id);
   if (rest.length === voters.length) return; // The node is not a voter.
@@ -151,12 +161,27 @@ function checkDemotion(tx: ReadTx, node: Node, members: readonly ManagerMember[]
   const reachable = rest.length - unreachable.length;
   const needed = Math.floor(rest.length / 2) + 1;
   if (reachable >= needed) return;
+  const refusal = "can't remove member from the raft: this would result in a loss of quorum";
+  if (rest.length === 0) {
+    const successors = managers.filter(({ id }) => id !== node.id);
+    precondition(`${refusal} (${successorAdvice(tx, successors)})`);
+  }
   const missing = unreachable.map(({ nodeId }) => nodeName(tx, nodeId)).join(", ");
   precondition(
-    "can't remove member from the raft: this would result in a loss of quorum " +
-      `(of the ${rest.length} managers that would remain ${reachable} can be reached and ${needed} ` +
+    `${refusal} (of the ${rest.length} managers that would remain ${reachable} can be reached and ${needed} ` +
       `are needed; not reachable: ${missing}. Start them again, or demote those first)`,
   );
+}
+
+/** `successors` are promoted, and do not vote yet. */
+function successorAdvice(tx: ReadTx, successors: readonly Node[]): string {
+  const ready = successors.filter(({ status }) => status.state === NodeStatus_State.READY);
+  const names = (nodes: readonly Node[]): string =>
+    `${listNames(nodes.map(({ id }) => nodeName(tx, id)))} ${nodes.length === 1 ? "is" : "are"}`;
+  return ready.length === 0
+    ? `${names(successors)} promoted, but down. Start a promoted node, or promote another`
+    : `${names(ready)} promoted, but not a manager yet. Try again when "skein node ls" shows a second manager. ` +
+        "If none appears, check that the nodes reach each other's cluster port";
 }
 
 /**

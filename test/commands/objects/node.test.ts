@@ -98,6 +98,52 @@ test("node demote: makes a manager a worker", async (t) => {
   t.like(daemon.requests.at(-1)?.body, { Role: "worker" });
 });
 
+const LEADER = {
+  ...MANAGER,
+  ManagerStatus: { Leader: true, Reachability: "reachable", Addr: "192.0.2.2:2377" },
+};
+const PROMOTED = node("n1", { Spec: MANAGER.Spec });
+
+test("node demote: waits until a promoted node has joined the managers", async (t) => {
+  let lists = 0;
+  const { code, stderr, daemon } = await skein(["node", "demote", "n2"], {
+    routes: {
+      ...ROUTES,
+      "GET /nodes/n2": { json: LEADER },
+      "GET /nodes": () => ({ json: [LEADER, ++lists < 3 ? PROMOTED : { ...LEADER, ID: "n1" }] }),
+    },
+  });
+
+  t.like(
+    { code, stderr, lists },
+    { code: 0, stderr: "Waiting for the successor of n2\n", lists: 3 },
+  );
+  t.is(daemon.calls.indexOf("POST /nodes/n2/update"), daemon.calls.length - 1);
+});
+
+test("node demote: does not wait with an unreachable manager", async (t) => {
+  const lost = { ...LEADER, ManagerStatus: { Reachability: "unreachable" } };
+  const routes = { ...ROUTES, "GET /nodes/n2": { json: lost }, "GET /nodes": { json: [PROMOTED] } };
+
+  t.like(await skein(["node", "demote", "n2"], { routes }), { code: 0, stderr: "" });
+});
+
+for (const [line, message] of [
+  ["node demote n2", "n1 is promoted, but not a manager yet"],
+  ["node update --role worker n2", 'n2 has the only copy of web: try again when "skein image ls"'],
+] as const) {
+  test(`${line}: repeats a refusal for lack of a successor, for a limited time`, async (t) => {
+    const run = (refusals: number): ReturnType<typeof skein> => {
+      let tries = 0;
+      const update = () => (++tries > refusals ? { json: undefined } : { status: 400, message });
+      return skein(line.split(" "), { routes: { ...ROUTES, "POST /nodes/n2/update": update } });
+    };
+
+    t.is((await run(2)).code, 0);
+    t.true((await run(Infinity)).stderr.includes(message));
+  });
+}
+
 test("node rm: sends --force and continues after a failure", async (t) => {
   const down = { status: 400, message: "node n2 is not down" };
   const { code, stdout, stderr, daemon } = await skein(["node", "rm", "-f", "n1", "n2", "n3"], {

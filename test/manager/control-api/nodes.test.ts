@@ -205,6 +205,20 @@ test("UpdateNode: rejects demoting the last manager or one needed for quorum", a
   t.is(promoted?.spec?.desiredRole, NodeRole.MANAGER);
 });
 
+for (const [title, state, more, advice] of [
+  ["has not joined", "READY", [], /\(host-m2 is promoted, but not a manager yet\. Try again/],
+  ["does not vote yet", "READY", [member("m2", { learner: true })], /not a manager yet/],
+  ["is down", "DOWN", [], /\(host-m2 is promoted, but down\. Start/],
+] as const) {
+  test(`UpdateNode: a refused demotion names the successor that ${title}`, async (t) => {
+    const role = "MANAGER";
+    const scene = await sceneOf(node("m1", { role }), node("m2", { role, state }));
+    scene.members = [member("m1"), ...more];
+
+    t.regex(await refusal(update(scene, "m1", { desiredRole: NodeRole.WORKER })), advice);
+  });
+}
+
 test("RemoveNode: rejects a Raft member, and requires force for a ready node", async (t) => {
   const scene = await sceneOf(node("m1", { role: "MANAGER" }), node("w1"));
   scene.members = [member("m1")];
